@@ -246,7 +246,7 @@ export const closed = <A extends object>(
   }
   const is = (value: unknown): value is A => {
     if (!isObject(value)) return false
-    for (const key of Object.keys(value)) {
+    for (const key in value) {
       const field = byKey.get(key)
       if (field === undefined || !fits(field.codec, value[key])) return false
     }

@@ -27,6 +27,23 @@ const keysOf = (value: unknown): number => {
   return keys
 }
 
+/** The place of the quote that closes the one at `from`. */
+const endOfString = (json: string, from: number): number => {
+  let at = from + 1
+  for (; json[at] !== '"'; at++) if (json[at] === '\\') at++
+  return at
+}
+
+/** The place of the bracket that closes a list of a text that is JSON, from a place between its items. */
+export const endOfList = (json: string, from: number): number => {
+  let at = from
+  for (let depth = 1; depth > 0; at++)
+    if (json[at] === '[') depth++
+    else if (json[at] === ']') depth--
+    else if (json[at] === '"') at = endOfString(json, at)
+  return at - 1
+}
+
 /** The first key that an object of a text has twice. */
 const repeatedKey = (json: string): unknown => {
   const objects: Set<unknown>[] = []
@@ -36,7 +53,7 @@ const repeatedKey = (json: string): unknown => {
     else if (json[at] === '}') objects.pop()
     else if (json[at] === '"') {
       const start = at
-      for (at++; json[at] !== '"'; at++) if (json[at] === '\\') at++
+      at = endOfString(json, at)
       text = json.slice(start, at + 1)
     } else if (json[at] === ':') {
       const key: unknown = JSON.parse(text)

@@ -3,7 +3,7 @@
  * nothing is kept, so that a trace may be longer than the memory.
  */
 import type { Either } from 'fp-ts/lib/Either.js'
-import { isLeft, isRight, left, map, mapLeft, right } from 'fp-ts/lib/Either.js'
+import { isLeft, isRight, left, map, right } from 'fp-ts/lib/Either.js'
 import { misplaced } from './Arguments.ts'
 import type { Codec } from './Codec.ts'
 import { contradictionIn } from '../raft/Combination.ts'
@@ -15,6 +15,7 @@ import { linesOf, type Lines, type NumberedText, type TraceProblem } from './lin
 import type { ObservedMessage, ObservedState } from './Observed.ts'
 import { FORMAT, TraceHeader, TraceLine, VERSION } from './RaftTrace.ts'
 import { isEtcdLine, openEtcd } from './readEtcd.ts'
+import { sharingLogs } from './sharingLogs.ts'
 import { type Kind, variables } from './Variables.ts'
 
 export interface NumberedLine {
@@ -38,14 +39,12 @@ export const LONGEST_LINE = 1 << 24
 const decode = <A>(
   codec: Codec<A>,
   whole: string,
-  numbered: NumberedText,
+  { text, number }: NumberedText,
 ): Either<TraceProblem, A> => {
-  const value = parseJson(numbered.text, 'one JSON object on the line')
-  const decoded = value._tag === 'Left' ? value : decodeValue(codec, whole, value.right)
-  const advice = value._tag === 'Left' ? '; correct or remove it' : ''
-  return mapLeft((message: string) => ({ line: numbered.number, message: message + advice }))(
-    decoded,
-  )
+  const value = parseJson(text, 'one JSON object on the line')
+  if (isLeft(value)) return left({ line: number, message: `${value.left}; correct or remove it` })
+  const decoded = decodeValue(codec, whole, value.right)
+  return isLeft(decoded) ? left({ line: number, message: decoded.left }) : decoded
 }
 
 /** The servers that a value of a state names. */
@@ -107,8 +106,9 @@ const stranger = (servers: ReadonlySet<string>, line: TraceLine): string | null 
 /** Decodes the lines after the header, and holds their servers to those of the header. */
 const lineDecoder = (header: TraceHeader) => {
   const servers = new Set(header.servers)
+  const decodeLine = sharingLogs((numbered) => decode(TraceLine, 'the line', numbered))
   return (numbered: NumberedText): Either<TraceProblem, NumberedLine> => {
-    const decoded = decode(TraceLine, 'the line', numbered)
+    const decoded = decodeLine(numbered)
     if (decoded._tag === 'Left') return decoded
     const unknown = stranger(servers, decoded.right)
     const message =

@@ -101,7 +101,8 @@ export const checkServerLogs = async (
   const serverLog = (log: OpenLog): ServerLog => {
     const lines = linesOfServer(log)
     const next = async (): Promise<NumberedLine | undefined> => {
-      shown.update(() => `${logs.length} logs: ${count(read++)} lines read`)
+      read++
+      shown.update(() => `${logs.length} logs: ${count(read)} lines read`)
       return (await lines.next()).value ?? undefined
     }
     return { server: log.server, next }

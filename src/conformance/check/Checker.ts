@@ -335,6 +335,8 @@ const fromElsewhere = (memory: Memory, line: TraceLine): Found | undefined => {
   const { scene, limits } = memory
   if (scene.isNextIndexFree) return undefined
   scene.isNextIndexFree = true
+  memory.allSent.clear()
+  scene.heartbeats.clear()
   const found = search(scene, statesOf(memory, line.server), line, limits.perLine)
   scene.isNextIndexFree = found.points.length > 0 && found.points.length <= limits.states
   return scene.isNextIndexFree ? found : undefined

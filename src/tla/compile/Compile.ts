@@ -51,7 +51,7 @@ const createAction = (compiler: Compiler, name: string): Action => {
     compiler.base,
     runner(compiler, definition.body, undefined, definition.params),
   )
-  const test = guarded(compiler.base, evaluator(compiler, definition.body, definition.params))
+  let test: ReturnType<typeof evaluator> | undefined
   return {
     name,
     arity: definition.params.length,
@@ -60,7 +60,10 @@ const createAction = (compiler: Compiler, name: string): Action => {
       run(state, (_, next) => states.push(next), ...args)
       return states
     },
-    holds: (args, state, next) => compiler.base.boolean(test(state, next, ...args), -1),
+    holds: (args, state, next) => {
+      test ??= guarded(compiler.base, evaluator(compiler, definition.body, definition.params))
+      return compiler.base.boolean(test(state, next, ...args), -1)
+    },
   }
 }
 

@@ -44,6 +44,8 @@ const createAlgebra = (base: Base) => {
   const merged = (a: SetLike, b: SetLike, kind: keyof typeof keeps, at: At): SetValue => {
     const left = base.finite(a, at)
     const right = base.finite(b, at)
+    if (right.items.length === 0) return keeps[kind].left ? left : right
+    if (left.items.length === 0) return keeps[kind].right ? right : left
     try {
       return interner.sortedSet(merge(left.items, right.items, keeps[kind]))
     } catch (error) {

@@ -175,13 +175,22 @@ const internAppend = (tables: Tables, parent: SequenceValue, last: Value): Seque
   })
 }
 
+/** With the fields of every other sequence, in their order: code that meets few layouts is fast. */
 const createEmpty = (id: number): SequenceValue => {
-  const part = { kind: 'Sequence', id, hash1: seeds.sequence1, hash2: seeds.sequence2 } as const
-  const empty = { ...part, length: 0, last: false, flat: [] as readonly Value[] }
-  const tied = empty as typeof empty & { parent: SequenceValue; jump: SequenceValue }
-  tied.parent = tied
-  tied.jump = tied
-  return tied
+  const empty: Record<keyof SequenceValue, unknown> = {
+    kind: 'Sequence',
+    id,
+    hash1: seeds.sequence1,
+    hash2: seeds.sequence2,
+    length: 0,
+    parent: undefined,
+    last: false,
+    jump: undefined,
+    flat: [],
+  }
+  empty.parent = empty
+  empty.jump = empty
+  return empty as SequenceValue
 }
 
 const isOneToN = (domain: SetValue): boolean =>

@@ -107,3 +107,31 @@ test('a log may have been written at once or entry by entry, and what is acknowl
   t.is(verdict([step, hasBoth]), 'conforms')
   t.is(verdict([hasBoth]), 'diverges')
 })
+
+test('a state that needs a write done is kept, though another explains the line without', async (t) => {
+  const check = checking(await raftSpecification())
+  const header: TraceHeader = {
+    ...{ format: 'raft-trace', version: 1, servers: ['s1', 's2', 's3'] },
+    options: ['AsynchronousStorage'],
+  }
+  const takes = (server: string): TraceLine => ({
+    server,
+    message: { type: 'AppendEntriesRequest', prevLogIndex: 0, entries: [{ term: 1, value: 'x' }] },
+  })
+  const hears = (source: string): TraceLine => ({
+    server: 's1',
+    message: { type: 'AppendEntriesResponse', source, term: 1, success: true },
+  })
+  const lines: readonly TraceLine[] = [
+    { server: 's1', action: 'Timeout' },
+    { server: 's2', message: { type: 'RequestVoteRequest' }, state: { votedFor: 's1' } },
+    { server: 's1', message: { type: 'RequestVoteResponse' }, state: { role: 'Leader' } },
+    { server: 's1', action: 'ClientRequest', args: { v: 'x' } },
+    ...['s2', 's2', 's3', 's3'].map(takes),
+    hears('s3'),
+    // By both followers, or by s2 and the leader's own disk.
+    { ...hears('s2'), state: { commitIndex: 1 } },
+    { server: 's1', action: 'AppendEntries', state: { matchIndex: { s3: 0 } } },
+  ]
+  t.deepEqual(check({ header, lines }), { verdict: 'conforms' })
+})

@@ -2,7 +2,7 @@
 import type { Difference } from '../observed/Observation.ts'
 import type { Divergence, Reason } from '../reasons/Divergence.ts'
 
-const typeOf = (message: object): string =>
+export const typeOf = (message: object): string =>
   'type' in message && typeof message.type === 'string' ? message.type : 'Message'
 
 /** The first name in an expression that is a variable's or a definition's. */
@@ -11,10 +11,10 @@ const subjectOf = (expression = ''): string => {
   return words.find((word) => !['Cardinality', 'Len', 'DOMAIN'].includes(word)) ?? 'guard'
 }
 
-const actionOf = (instance: string): string => instance.replace(/\(.*/s, '')
+export const actionOf = (instance: string): string => instance.replace(/\(.*/s, '')
 
 /** Of an answer, whether it grants or succeeds says more than what goes with that. */
-const telling = (differences: readonly Difference[]): Difference | undefined =>
+export const telling = (differences: readonly Difference[]): Difference | undefined =>
   differences.find(({ field }) => field === 'voteGranted' || field === 'success') ?? differences[0]
 
 const kindOfReason = (reason: Reason): string => {
@@ -42,18 +42,23 @@ const kindOfReason = (reason: Reason): string => {
   }
 }
 
+/** Of the reasons why a line differs, the one that says most. */
+export const tellingReason = (reasons: readonly Reason[]): Reason | undefined => {
+  const [first] = reasons
+  // What was tried besides, for the sake of a variable, says less than that it has another value.
+  const behind = reasons.find((reason) => reason._tag === 'OtherState')
+  const isBeside =
+    first?._tag === 'NotEnabled' &&
+    behind !== undefined &&
+    !behind.actions.some((name) => name === actionOf(first.action))
+  return isBeside ? behind : first
+}
+
 /**
  * The way in which a line differs: an action and what does not let it be taken, or the variable that is
  * another behind it; or a message and its field, or `sent` where only one of the two sends one.
  */
 export const kindOf = ({ reasons, property }: Divergence): string => {
-  const [first] = reasons
-  if (first === undefined) return property?.property ?? 'Server'
-  // What was tried besides, for the sake of a variable, says less than that it has another value.
-  const behind = reasons.find((reason) => reason._tag === 'OtherState')
-  const isBeside =
-    first._tag === 'NotEnabled' &&
-    behind !== undefined &&
-    !behind.actions.some((name) => name === actionOf(first.action))
-  return kindOfReason(isBeside ? behind : first)
+  const reason = tellingReason(reasons)
+  return reason === undefined ? (property?.property ?? 'Server') : kindOfReason(reason)
 }

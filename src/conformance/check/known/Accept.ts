@@ -1,5 +1,6 @@
 /** What a check knows more once a line is explained. */
 import type { ActionName } from '../../../raft/Actions.ts'
+import type { State } from '../../../tla/compile/Machine.ts'
 import type { TraceLine } from '../../../trace/RaftTrace.ts'
 import { commonLength } from '../../../tla/values/Sequence.ts'
 import type { FunctionValue, SequenceValue, Value } from '../../../tla/values/Value.ts'
@@ -11,7 +12,8 @@ import { huntFor } from '../search/Scene.ts'
 import type { Found } from '../search/Search.ts'
 import { mayHaveSent, withOtherCommit } from '../search/UnloggedSends.ts'
 import { noteUnknown } from './BeforeFirstLine.ts'
-import { isBehindLostLines, wholeAt, type Memory } from './Memory.ts'
+import { sameState } from '../search/InternalActions.ts'
+import { isBehindLostLines, statesOf, wholeAt, type Memory } from './Memory.ts'
 
 /** The whole log of a server at a point; something stands for what nobody tells any more. */
 const wholeLogOf = (memory: Memory, point: Point): SequenceValue =>
@@ -84,9 +86,16 @@ const takeSent = (
     point.sent.forEach(take)
     withOtherCommit(scene, line, point, limit).forEach(take)
   }
+  // From a state in which the server was before it can send nothing else.
+  const before = memory.allSent.has(i) ? statesOf(memory, line.server) : []
+  if (line.sent === undefined && line.state?.commitIndex === undefined) memory.allSent.add(i)
+  else memory.allSent.delete(i)
   if (line.sent !== undefined) return true
   const hunt = huntFor(scene, line, limit)
-  mayHaveSent(hunt, points, (point) => wholeLogOf(memory, point))
+  const others = points.filter(({ state }) => !before.some((known) => sameState(known, state)))
+  mayHaveSent(hunt, others, (point) => wholeLogOf(memory, point))
+  for (const point of points)
+    if (leads(point)) sent.keepLog(i, point.view.currentTerm, wholeLogOf(memory, point))
   return hunt.effort.left > 0
 }
 
@@ -123,15 +132,22 @@ const hasCommandLast = ({ log }: ServerView): boolean =>
  * The actions of the first way to explain a line. Those of the others count once a later line shows that
  * they were the ones.
  */
-const taken = ({ alsoTaken }: Memory, points: readonly Point[]): readonly ActionName[] => {
-  const leadingTo = ({ start, actions }: Point) => [...(alsoTaken.get(start) ?? []), ...actions]
-  const [first, ...others] = points
-  const counted = first === undefined ? [] : leadingTo(first)
-  for (const other of others) {
-    const more = leadingTo(other).filter((name) => !counted.includes(name))
-    if (more.length > 0) alsoTaken.set(other.state, [...new Set(more)])
+const taken = (
+  { alsoTaken }: Memory,
+  i: Value,
+  points: readonly Point[],
+): readonly ActionName[] => {
+  const before = alsoTaken.get(i)
+  const open = new Map<State, readonly ActionName[]>()
+  let counted: readonly ActionName[] | undefined
+  for (const { start, state, actions } of points) {
+    const leading = before?.get(start)?.concat(actions) ?? actions
+    const first = (counted ??= leading)
+    const more = leading.filter((name, k) => !first.includes(name) && leading.indexOf(name) === k)
+    if (more.length > 0) open.set(state, more)
   }
-  return counted
+  alsoTaken.set(i, open)
+  return counted ?? []
 }
 
 /** Takes a line for explained; false if not all that it may have sent can be told within the limit. */
@@ -156,7 +172,7 @@ export const accept = (memory: Memory, line: TraceLine, number: number, found: F
     points.map(({ state }) => state),
   )
   memory.mostStates = Math.max(memory.mostStates, points.length)
-  memory.coverage.line(line, taken(memory, points))
+  memory.coverage.line(line, taken(memory, i, points))
   memory.explained = points
   return isAllTold
 }

@@ -3,7 +3,7 @@ import type { Machine, State } from '../../../tla/compile/Machine.ts'
 import type { ActionName } from '../../../raft/Actions.ts'
 import type { ServerId } from '../../../raft/Server.ts'
 import { items } from '../../../tla/values/Sequence.ts'
-import type { FunctionValue, SequenceValue, Value } from '../../../tla/values/Value.ts'
+import type { SequenceValue, Value } from '../../../tla/values/Value.ts'
 import { namesOf, type Place, type TraceHeader, type TraceLine } from '../../../trace/RaftTrace.ts'
 import { createCoverage, type Coverage } from '../observed/Coverage.ts'
 import type { Attempt, Point } from '../search/Path.ts'
@@ -32,7 +32,7 @@ export interface CheckLimits {
   readonly values: number
 }
 
-export const defaultLimits: CheckLimits = { perLine: 10_000, states: 1_000, values: 10_000 }
+export const defaultLimits: CheckLimits = { perLine: 10_000, states: 1_000, values: 50_000 }
 
 /** Lines in which leaders sent from elsewhere than nextIndex, where they may. */
 export interface MovesOfNextIndex {
@@ -72,11 +72,13 @@ export interface Memory {
   readonly shownTerms: Map<Value, number>
   /** Every line has shown for certain what its server said: to receive it tells nothing more. */
   isAllSaid: boolean
+  /** Servers of whose states all is taken that they may have sent there, whatever they committed. */
+  readonly allSent: Set<Value>
   /** Servers of whose log the last step of the paper, or a line behind it, has told the end. */
   readonly showsLog: Set<Value>
   readonly coverage: Coverage
-  /** What else was done on the way to a state, if that is the one that its server is in. */
-  readonly alsoTaken: WeakMap<State, readonly ActionName[]>
+  /** By server, what else was done on the way to a state, if that is the one that it is in. */
+  readonly alsoTaken: Map<Value, ReadonlyMap<State, readonly ActionName[]>>
   /** What may be gone back to holds these values. */
   readonly heldBySaved: Set<readonly Value[]>
   /** What was found for lines looked at ahead, which holds until another line is taken. */
@@ -140,9 +142,10 @@ export const createMemory = (
     said: saidBefore(scene, started),
     shownTerms: new Map(started.map(({ server, start }) => [server, start.currentTerm])),
     isAllSaid: true,
+    allSent: new Set(),
     showsLog: new Set(scene.vocabulary.servers),
     coverage: createCoverage(scene.options),
-    alsoTaken: new WeakMap(),
+    alsoTaken: new Map(),
     heldBySaved: new Set(),
     foundAhead: new Map(),
     explained: [],
@@ -214,43 +217,34 @@ export const sweep = (memory: Memory): void => {
 /** Puts the commands that were learnt into every log in which they were unknown. */
 const takeIn = (memory: Memory, learnt: readonly Learnt[]): void => {
   const { machine, states, wholeLogs, recorded, scene, properties } = memory
-  const { interner, specification } = machine
+  const { interner } = machine
   const rewrite = rewriting(interner, learnt)
-  const positionOf = (variable: string): number =>
-    specification.variables.findIndex(({ name }) => name === variable)
-  const [log, stored] = [positionOf('log'), positionOf('stored')]
-  const inView = (view: ServerView): ServerView => {
-    const known = (one: SequenceValue) => rewrite(one, lastIncluded(view))
-    const logs = items(view.stored).map((one) => known(one as SequenceValue))
-    return { ...view, log: known(view.log), stored: interner.sequence(logs) }
-  }
-  const inState = (state: State): State => {
-    const { domain } = state[log] as FunctionValue
-    const views = domain.items.map((server) => inView(scene.viewOf(state, server)))
-    const put = (of: 'log' | 'stored'): Value =>
-      interner.fn(
-        domain,
-        views.map((view) => view[of]),
-      )
-    return state.with(log, put('log')).with(stored, put('stored'))
+  /** The logs of a server with the commands; undefined where they lack none. */
+  const logsOf = (view: ServerView): Pick<ServerView, 'log' | 'stored'> | undefined => {
+    const known = (one: Value) => rewrite(one as SequenceValue, lastIncluded(view))
+    const [log, stored] = [known(view.log), interner.sequence(items(view.stored).map(known))]
+    return log === view.log && stored === view.stored ? undefined : { log, stored }
   }
   for (const [i, ofServer] of states) {
     const known = wholeLogs.get(i)
-    const changed = ofServer.map((state) => [inState(state), known?.get(state)] as const)
-    states.set(
-      i,
-      changed.map(([state]) => state),
-    )
-    const logs = changed.flatMap(([state, log]) =>
-      log === undefined ? [] : [[state, rewrite(log)] as const],
-    )
-    wholeLogs.set(i, new Map(logs))
+    const whole = new Map<State, SequenceValue>()
+    const changed = ofServer.map((before) => {
+      const logs = logsOf(scene.viewOf(before, i))
+      const state = logs === undefined ? before : scene.put(before, i, logs)
+      const log = known?.get(before)
+      if (log !== undefined) whole.set(state, rewrite(log))
+      return state
+    })
+    states.set(i, changed)
+    if (known !== undefined) wholeLogs.set(i, whole)
   }
-  for (const [i, whole] of recorded)
-    recorded.set(i, { view: inView(whole.view), log: whole.log && rewrite(whole.log) })
+  for (const [i, { view, log }] of recorded) {
+    const logs = logsOf(view)
+    recorded.set(i, { view: logs ? { ...view, ...logs } : view, log: log && rewrite(log) })
+  }
   const firstTerm = learnt.reduce((least, { term }) => Math.min(least, term), Infinity)
   scene.sent.rewriteLogs(firstTerm, rewrite)
-  properties.rewriteLogs(rewrite)
+  properties.rewriteLogs(firstTerm, rewrite)
 }
 
 /** Whether steps may be missing before a line, since its server stopped without writing them. */
@@ -290,6 +284,7 @@ export const save = (memory: Memory): Saved => {
     savedMaps(states),
     savedMaps(wholeLogs),
     savedMaps(recorded),
+    savedMaps(memory.alsoTaken),
     savedSet(mayHaveRestarted),
     savedSet(memory.openTerms),
     savedSet(memory.guessedTerms),
@@ -302,9 +297,11 @@ export const save = (memory: Memory): Saved => {
     savedMaps(memory.shownTerms),
     memory.digests.save(),
     savedSet(memory.showsLog),
+    savedSet(memory.allSent),
     coverage.save(),
     () => {
       memory.foundAhead.clear()
+      scene.heartbeats.clear()
       Object.assign(memory, { events, wentOn, movesOfNextIndex, unchecked, mostStates })
       scene.isNextIndexFree = isNextIndexFree
     },

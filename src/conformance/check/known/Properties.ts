@@ -69,8 +69,8 @@ export interface Properties {
   readonly record: (change: Change) => void
   /** How often each property was evaluated on something that could have broken it. */
   readonly evaluations: () => Readonly<Record<string, number>>
-  /** Puts other logs in the place of those that the records hold on to. */
-  readonly rewriteLogs: (rewrite: (log: SequenceValue) => SequenceValue) => void
+  /** Puts other logs in the place of those that the records hold on to, of leaders from a term on. */
+  readonly rewriteLogs: (fromTerm: number, rewrite: (log: SequenceValue) => SequenceValue) => void
   /** The terms that somebody is known to have led, and who led one. */
   readonly terms: () => readonly number[]
   readonly leaderOf: (term: number) => ServerId | undefined
@@ -312,12 +312,12 @@ export const createProperties = (empty: SequenceValue, leader: Value): Propertie
     },
     evaluations: () =>
       Object.fromEntries(propertyNames.map((property) => [property, counts.get(property) ?? 0])),
-    rewriteLogs: (rewrite) => {
+    rewriteLogs: (fromTerm, rewrite) => {
       records.committed = rewrite(records.committed)
       for (const { log, at } of records.logs.values())
         records.logs.set(at.server, { log: rewrite(log), at })
       for (const [term, { log, at }] of records.leaders)
-        records.leaders.set(term, { log: rewrite(log), at })
+        if (term >= fromTerm) records.leaders.set(term, { log: rewrite(log), at })
     },
     terms: () => [...records.leaders.keys()],
     leaderOf: (term) => records.leaders.get(term)?.at.server,

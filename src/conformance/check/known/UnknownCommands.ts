@@ -50,13 +50,13 @@ export const createUnknownCommands = (
   const unknown = new Map<string, Value>()
   /** The keys of those that may hold nothing. */
   const perhapsNothing = new Set<string>()
-  const learnt = ({ term, index, value }: ShownOrNothing): readonly Learnt[] => {
-    if (term === undefined || index === undefined) return []
+  const learnt = ({ term, index, value }: ShownOrNothing): Learnt | undefined => {
+    if (term === undefined || index === undefined) return undefined
     const key = keyOf(term, index)
     const found = unknown.get(key)
-    if (found === undefined || (value === null && !perhapsNothing.has(key))) return []
+    if (found === undefined || (value === null && !perhapsNothing.has(key))) return undefined
     unknown.delete(key)
-    return [{ term, index, unknown: found, known: entry(term, command(value)) }]
+    return { term, index, unknown: found, known: entry(term, command(value)) }
   }
   return {
     note: (log, before, mayBeNothing = false) => {
@@ -67,7 +67,12 @@ export const createUnknownCommands = (
       unknown.set(key, last)
       if (mayBeNothing) perhapsNothing.add(key)
     },
-    learn: (line) => (unknown.size === 0 ? [] : valuesShown(line, covered).flatMap(learnt)),
+    learn: (line) =>
+      unknown.size === 0
+        ? []
+        : valuesShown(line, covered)
+            .map(learnt)
+            .filter((one) => one !== undefined),
     isUnsure: (line) =>
       unknown.size > 0 &&
       (perhapsNothing.size > 0 ? valuesShown : commandsShown)(line, covered).some(

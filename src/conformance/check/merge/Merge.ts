@@ -88,9 +88,7 @@ interface Run {
   furthest: Ended | undefined
 }
 
-const headOf = async ({ log, ahead }: Track): Promise<NumberedLine | undefined> => {
-  const known = ahead.at(-1)
-  if (known !== undefined) return known
+const readHead = async ({ log, ahead }: Track): Promise<NumberedLine | undefined> => {
   const read = await log.next()
   if (read !== undefined) ahead.push(read)
   return read
@@ -146,11 +144,9 @@ const goOn = async (run: Run): Promise<Verdict | undefined> => {
   for (let before = -1; before < run.checked;) {
     before = run.checked
     for (const track of run.tracks)
-      for (
-        let line = await headOf(track);
-        line !== undefined && isReady(run, track, line);
-        line = await headOf(track)
-      ) {
+      for (;;) {
+        const line = track.ahead.at(-1) ?? (await readHead(track))
+        if (line === undefined || !isReady(run, track, line)) break
         const failed = checkHead(run, track)
         if (failed !== undefined) return failed
       }
@@ -185,7 +181,10 @@ const tryOne = (run: Run): 'stuck' | Verdict | undefined => {
   const { track, messages } = first
   if (another !== undefined) {
     const choice = {
-      ...{ track, messages, saved: run.checker.save(), at: run.checked },
+      track,
+      messages,
+      saved: run.checker.save(),
+      at: run.checked,
       postponed: new Map(run.postponed),
     }
     run.first ??= choice

@@ -23,7 +23,7 @@ const receiveOf = (line: TraceLine): Receive | undefined => {
   const { source } = message
   const isAnswer = message.type.endsWith('Response')
   const [asks, answers] = isAnswer ? [line.server, source] : [source, line.server]
-  return { isAnswer, source, pair: JSON.stringify([asks, answers]) }
+  return { isAnswer, source, pair: `${asks} ${answers}` }
 }
 
 export interface Turns {

@@ -1,5 +1,5 @@
 /** Which commands a line shows, and where in a log they stand. */
-import type { ObservedEntry, ObservedMessage, ObservedState } from '../../../trace/Observed.ts'
+import type { ObservedEntry, ObservedMessage } from '../../../trace/Observed.ts'
 import type { TraceLine } from '../../../trace/RaftTrace.ts'
 
 /** A command that a line shows, with the place of its entry as far as the line tells it. */
@@ -13,34 +13,6 @@ export interface Shown {
 /** The same where an entry may hold nothing. */
 export type ShownOrNothing = Omit<Shown, 'value'> & { readonly value: string | null }
 
-/** @param first the index of the first of the entries */
-const shownIn = (
-  entries: readonly ObservedEntry[] | undefined,
-  first: number | undefined,
-): readonly ShownOrNothing[] =>
-  (entries ?? []).flatMap(({ term, value, clientId }, k) =>
-    value === undefined || clientId !== undefined
-      ? []
-      : [{ term, index: first === undefined ? first : first + k, value }],
-  )
-
-const shownInState = (
-  { log, logTail, snapshot }: ObservedState,
-  covered: number | undefined,
-): readonly ShownOrNothing[] => {
-  const before = snapshot?.lastIncludedIndex ?? covered
-  return [
-    ...shownIn(log, before === undefined ? undefined : before + 1),
-    ...shownIn(logTail?.entries, logTail?.from),
-  ]
-}
-
-const shownInMessage = (message: ObservedMessage): readonly ShownOrNothing[] => {
-  if (!('entries' in message)) return []
-  const { entries, prevLogIndex } = message
-  return shownIn(entries, prevLogIndex === undefined ? undefined : prevLogIndex + 1)
-}
-
 /**
  * Every value that a line shows in the state after it, or in a message.
  *
@@ -50,10 +22,22 @@ const shownInMessage = (message: ObservedMessage): readonly ShownOrNothing[] => 
 export const valuesShown = (
   { state, message, sent }: TraceLine,
   covered: number | undefined,
-): readonly ShownOrNothing[] => [
-  ...shownInState(state ?? {}, covered),
-  ...[...(message === undefined ? [] : [message]), ...(sent ?? [])].flatMap(shownInMessage),
-]
+): readonly ShownOrNothing[] => {
+  const shown: ShownOrNothing[] = []
+  const take = (entries: readonly ObservedEntry[] | undefined, before: number | undefined): void =>
+    entries?.forEach(({ term, value, clientId }, k) => {
+      if (value !== undefined && clientId === undefined)
+        shown.push({ term, index: before === undefined ? before : before + 1 + k, value })
+    })
+  const takeMessage = (one: ObservedMessage): void => {
+    if ('entries' in one) take(one.entries, one.prevLogIndex)
+  }
+  take(state?.log, state?.snapshot?.lastIncludedIndex ?? covered)
+  if (state?.logTail !== undefined) take(state.logTail.entries, state.logTail.from - 1)
+  if (message !== undefined) takeMessage(message)
+  sent?.forEach(takeMessage)
+  return shown
+}
 
 const isCommand = (shown: ShownOrNothing): shown is Shown => shown.value !== null
 

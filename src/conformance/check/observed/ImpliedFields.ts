@@ -16,7 +16,10 @@ const optional = new Map(
 export const determined = (options: Options, message: ObservedMessage): ObservedMessage => {
   const fields = 'type' in message ? (optional.get(message.type) ?? []) : []
   const missing = fields.filter(({ field, option }) => !options[option] && !(field in message))
-  return missing.length === 0
-    ? message
-    : { ...message, ...Object.fromEntries(missing.map(({ field, nothing }) => [field, nothing])) }
+  if (missing.length === 0) return message
+  // What is copied by spreading is slow to take more fields.
+  const whole: Record<string, unknown> = {}
+  Object.assign(whole, message)
+  for (const { field, nothing } of missing) whole[field] = nothing
+  return whole
 }

@@ -14,7 +14,7 @@ import type {
 } from '../../../trace/Observed.ts'
 import { allMessageFields, forEachKind, type Kind, variables } from '../../../trace/Variables.ts'
 import { show } from '../../../tla/values/Show.ts'
-import { at as entryAt } from '../../../tla/values/Sequence.ts'
+import { at as entryAt, prefix } from '../../../tla/values/Sequence.ts'
 import type { FunctionValue, SequenceValue, Value } from '../../../tla/values/Value.ts'
 import { numberMappingOf } from '../../readValue.ts'
 import { field, textOf } from './Records.ts'
@@ -77,6 +77,23 @@ const isSequence = (value: Value | undefined, given: readonly ObservedEntry[]): 
   value.kind === 'Sequence' &&
   value.length === given.length &&
   endsWith(value, given)
+
+/** By its first entry, the last whole log that was as shown: lines share entries (`sharingLogs`). */
+const lastShown = new WeakMap<ObservedEntry, readonly [SequenceValue, readonly ObservedEntry[]]>()
+
+/** As `isSequence`, without comparing again what is the very same on both sides. */
+const isLog = (value: Value, given: readonly ObservedEntry[]): boolean => {
+  const [log, first] = [value as SequenceValue, given[0]]
+  if (first === undefined || log.length !== given.length) return log.length === given.length
+  const [logBefore, givenBefore] = lastShown.get(first) ?? [log, []]
+  const both = Math.min(log.length, logBefore.length)
+  const shared = prefix(log, both) === prefix(logBefore, both) ? both : 0
+  let same = 0
+  while (same < shared && given[same] === givenBefore[same]) same++
+  if (!endsWith(log, given.slice(same))) return false
+  lastShown.set(first, [log, given])
+  return true
+}
 
 /** A function of the peers; a cluster of one server has none. */
 const isMapPart = (value: Value, given: Readonly<Record<string, number>>): boolean =>
@@ -183,7 +200,7 @@ const { currentTerm, votedFor, role, commitIndex, lastApplied, ...ofRoles } = fo
   ({ kind }, name) => compare(({ view }) => view[name], holdsOf[kind]),
 )
 
-const log = compare(({ view }) => view.log, isSequence)
+const log = compare(({ view }) => view.log, isLog)
 const length = compare(({ view }) => lastIndex(view))
 
 /** Every key that `state` of a line may have. */

@@ -55,15 +55,6 @@ export const durableIndex = (view: ServerView): number =>
     view.log.length,
   )
 
-/** The same text for two views in which some variables have the same values. */
-export const keyOf = (view: ServerView, variables: readonly ServerVariable[]): string =>
-  variables
-    .map((name) => {
-      const value = view[name]
-      return typeof value === 'object' ? (value as FunctionValue).id : value
-    })
-    .join()
-
 /** Reads the share of a server. */
 export type ViewOf = (state: State, server: Value) => ServerView
 

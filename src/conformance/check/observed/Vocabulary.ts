@@ -100,10 +100,10 @@ const allKinds = new Map<string, Kind<unknown>>([
 
 /** Whether every field of a message was observed. */
 export const isComplete = (observed: ObservedMessage): boolean => {
+  const fields = observed as Readonly<Record<string, unknown>>
   if (!('type' in observed)) return false
   const { type, source, dest, term } = observed
   if (source === undefined || dest === undefined || term === undefined) return false
-  const fields: Readonly<Record<string, unknown>> = { ...observed }
   return (kindsOf.get(type) ?? []).every(
     ([name, kind]) => fields[name] !== undefined && isWhole(kind, fields[name]),
   )

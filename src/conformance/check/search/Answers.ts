@@ -6,7 +6,10 @@ import type { ObservedMessage } from '../../../trace/Observed.ts'
 import type { TraceLine } from '../../../trace/RaftTrace.ts'
 import type { FunctionValue } from '../../../tla/values/Value.ts'
 import { fieldOf, textOf } from '../observed/Records.ts'
-import type { ServerView } from '../observed/ServerView.ts'
+import { determined } from '../observed/ImpliedFields.ts'
+import { lastIndex, type ServerView } from '../observed/ServerView.ts'
+import { isComplete } from '../observed/Vocabulary.ts'
+import type { Scene } from './Scene.ts'
 
 /** The matchIndex of the sender that an answer has to exceed for its receiver to learn from it. */
 const knownTo = (view: ServerView, source: string, term: number): number => {
@@ -30,6 +33,36 @@ export const acknowledgedBefore = (
   return Math.min(...views.map((view) => knownTo(view, source, term)))
 }
 
+/** What is copied by spreading is slow to take more fields. */
+const acknowledging = (observed: ObservedMessage, matchIndex: number): ObservedMessage =>
+  Object.assign({}, observed, { success: true, matchIndex })
+
+/** How many of the last indexes of a log are tried one by one. */
+const mostIndexes = 100
+
+/**
+ * The answers that an observed one can be of which matchIndex alone is missing: all that tell the receiver
+ * something new, and one that does not. Undefined where more is missing, or they are not found so.
+ */
+export const answersLike = (
+  { sent, vocabulary, options }: Scene,
+  observed: ObservedMessage,
+  views: readonly ServerView[],
+): readonly FunctionValue[] | undefined => {
+  const known = acknowledgedBefore(observed, views)
+  const answer = (matchIndex: number) => determined(options, acknowledging(observed, matchIndex))
+  if (known === undefined || !('success' in observed) || !isComplete(answer(0))) return undefined
+  const found: FunctionValue[] = []
+  const last = Math.max(0, ...views.map(lastIndex))
+  for (let index = last; index >= Math.max(0, last - mostIndexes); index--) {
+    const message = vocabulary.message(answer(index))
+    if (!sent.has(message)) continue
+    found.push(message)
+    if (index <= known) return found
+  }
+  return undefined
+}
+
 /** The answer with the matchIndex to which the line shows that it moved the leader's. */
 export const withMatchIndex = (
   observed: ObservedMessage,
@@ -40,5 +73,5 @@ export const withMatchIndex = (
   const known = acknowledgedBefore(observed, views)
   return shown === undefined || known === undefined || shown <= known
     ? observed
-    : { ...observed, success: true, matchIndex: shown }
+    : acknowledging(observed, shown)
 }

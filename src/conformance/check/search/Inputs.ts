@@ -1,5 +1,6 @@
 /** The inputs of a server: what a line names, and what it may stand for where it names nothing. */
 import { type ActionName, actions } from '../../../raft/Actions.ts'
+import type { Options } from '../../../raft/Server.ts'
 import type { FunctionValue, Value } from '../../../tla/values/Value.ts'
 import { ACTIONS, isSend } from '../../../trace/RaftTrace.ts'
 import { isPossible, kindOf } from '../../Correspondence.ts'
@@ -180,14 +181,33 @@ const ofALeader = ACTIONS.filter(
 /** What is asked of a leader may wait until it has committed what it can, which no line need say. */
 const asked = (hunt: Hunt, point: Point, name: ActionName): readonly Point[] => {
   const reached = named(hunt, point, name, undefined)
-  if (reached.length > 0 || !leads(point)) return reached
+  if (reached.length > 0) return reached
   const [committed] = commitAnything(hunt, point)
   return committed === undefined ? [] : named(hunt, committed, name, undefined)
 }
 
-/** Every input but a message that a line can stand for which does not name one, or none. */
-export const anyInput: Move = (hunt, point) => {
-  const names = leads(point) ? [...ofAnyServer, ...ofALeader] : ofAnyServer
-  const possible = names.filter((name) => isPossible(name, hunt.scene.options))
-  return [point, ...possible.flatMap((name) => asked(hunt, point, name))]
+const byOptions = new WeakMap<Options, readonly ActionName[]>()
+
+/** Those of both lists that can occur under some options. */
+const inputsUnder = (options: Options): readonly ActionName[] => {
+  const known = byOptions.get(options)
+  if (known !== undefined) return known
+  const possible = [...ofAnyServer, ...ofALeader].filter((name) => isPossible(name, options))
+  byOptions.set(options, possible)
+  return possible
 }
+
+/** A restart, the costliest input to try, makes a follower, whose log is no longer than one that it wrote. */
+const showsNoRestart = (hunt: Hunt, point: Point): boolean =>
+  hunt.line.state?.role === 'Leader' ||
+  (point.view.stored.length < 2 && (shownEnd(hunt, point) ?? 0) > lastIndex(point.view))
+
+/** Every input but a message that a line can stand for which does not name one, or none. */
+export const anyInput: Move = (hunt, point) => [
+  point,
+  ...chain(inputsUnder(hunt.scene.options), (name) => {
+    if (name === 'Restart' && showsNoRestart(hunt, point)) return []
+    if (ofAnyServer.includes(name)) return named(hunt, point, name, undefined)
+    return leads(point) ? asked(hunt, point, name) : []
+  }),
+]

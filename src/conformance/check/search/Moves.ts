@@ -21,9 +21,13 @@ import type { MessageType } from '../../../trace/Variables.ts'
 
 export type Move = (hunt: Hunt, point: Point) => readonly Point[]
 
-/** `flatMap`; of most lists with their one element, which then costs no copy. */
-export const chain = <A, B>(from: readonly A[], next: (item: A) => readonly B[]): readonly B[] =>
-  from.length === 1 ? next(from[0] as A) : from.flatMap(next)
+/** `flatMap`, in a fraction of its time; a list of one element, as most are, costs no copy. */
+export const chain = <A, B>(from: readonly A[], next: (item: A) => readonly B[]): readonly B[] => {
+  if (from.length === 1) return next(from[0] as A)
+  const all: B[] = []
+  for (const item of from) for (const one of next(item)) all.push(one)
+  return all
+}
 
 export const leads = ({ view }: Point): boolean => textOf(view.role) === 'Leader'
 export const campaigns = ({ view }: Point): boolean => textOf(view.role) === 'Candidate'
@@ -46,9 +50,11 @@ const onlyRises = ({ line }: Hunt): boolean => {
  */
 export const commitAll = (hunt: Hunt, point: Point, most: number): readonly Point[] => {
   const { commitIndex, matchIndex } = point.view
-  const held = [most, durableIndex(point.view), ...mappingOf(matchIndex).images.map(Number)]
-  const indexes = new Set(held.filter((N) => N > commitIndex && N <= most))
-  for (const N of [...indexes].sort((a, b) => b - a)) {
+  if (most <= commitIndex) return []
+  const held = [durableIndex(point.view), ...mappingOf(matchIndex).images.map(Number)]
+  const below = (bound: number): number =>
+    held.reduce((highest, N) => (N < bound && N > highest ? N : highest), 0)
+  for (let N = most; N > commitIndex; N = below(N)) {
     const committed = commit(hunt, point, N)
     if (committed.length > 0) return committed
   }
@@ -234,9 +240,9 @@ export const sendsOf = (
   point: Point,
   type: MessageType | undefined,
 ): readonly Point[] =>
-  senders
-    .filter((name) => type === undefined || sentBy[name] === type)
-    .flatMap((name) => sendsBy(hunt, point, name))
+  chain(senders, (name) =>
+    type === undefined || sentBy[name] === type ? sendsBy(hunt, point, name) : [],
+  )
 
 /**
  * The send that a line names, of which it must show one. Where it shows none, what the action would

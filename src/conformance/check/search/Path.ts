@@ -149,10 +149,10 @@ export const createTake = (machine: Machine, viewOf: ViewOf): Take => {
     compiled.set(name, action)
     return action
   }
-  const withoutSends = (state: State): State => {
-    const changed = state.slice()
-    changed[messages] = emptySet
-    return changed
+  /** The very same state where the action only sends, as most do. */
+  const withoutSends = (next: State, before: State): State => {
+    if (next.every((value, k) => value === before[k] || k === messages)) return before
+    return next[messages] === emptySet ? next : next.with(messages, emptySet)
   }
   return (point, name, args, effort) => {
     if (effort.left <= 0) return []
@@ -171,20 +171,25 @@ export const createTake = (machine: Machine, viewOf: ViewOf): Take => {
       if (rest === undefined) {
         const observed = unexplained
         effort.obstacles.push({
-          ...{ _tag: 'SendsOther', action: name, args, state, message: send, observed },
+          _tag: 'SendsOther',
+          action: name,
+          args,
+          state,
+          message: send,
+          observed,
         })
         return []
       }
       unexplained = rest
     }
-    const reached = sends.length === 0 ? next : withoutSends(next)
+    const reached = withoutSends(next, state)
     const { server, start, sent, actions, last, movesNextIndex } = point
     return [
       {
         server,
         start,
         state: reached,
-        view: viewOf(reached, server),
+        view: reached === state ? point.view : viewOf(reached, server),
         sent: sends.length === 0 ? sent : [...sent, ...sends],
         unexplained,
         actions: actions.at(-1) === name ? actions : [...actions, name],

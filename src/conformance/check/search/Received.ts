@@ -8,7 +8,7 @@ import { matchesMessage, messageDifferences, type Difference } from '../observed
 import type { Obstacle } from './Path.ts'
 import { fieldOf, textOf } from '../observed/Records.ts'
 import type { ServerView } from '../observed/ServerView.ts'
-import { acknowledgedBefore, withMatchIndex } from './Answers.ts'
+import { acknowledgedBefore, answersLike, withMatchIndex } from './Answers.ts'
 import type { Hunt, Scene } from './Scene.ts'
 import type { SentMessages } from '../sent/SentMessages.ts'
 import { type MessageType, messageTypes } from '../../../trace/Variables.ts'
@@ -152,12 +152,41 @@ const requestWithIndexes = (
     : undefined
 }
 
+/**
+ * What the line received, where it shows enough to look it up: nothing, if that was never sent. Undefined
+ * where it may be any of the messages that fit.
+ */
+const lookedUp = (
+  { scene, line }: Hunt,
+  observed: ObservedMessage,
+  views: readonly ServerView[],
+): readonly Received[] | undefined => {
+  const { vocabulary, sent, mayBeOlder, options, links } = scene
+  const shown = withMatchIndex(observed, line, views)
+  const exact = determined(options, shown)
+  if (isComplete(exact)) {
+    const message = vocabulary.message(exact)
+    if (sent.has(message)) return [{ message, unchecked: false }]
+    if (shown === observed && mayBeOlder(message)) return [{ message, unchecked: true }]
+    // An entry need not show that it is of a session.
+    if (shown === observed && !options.ClientSessions) return []
+  }
+  const known = shown === observed ? exact : determined(options, observed)
+  const byIndexes = requestWithIndexes(scene, known)
+  if (byIndexes !== undefined && matchesMessage(byIndexes, known))
+    return [{ message: byIndexes, unchecked: false }]
+  // In ordered links it matters which of the same answers arrived.
+  const answers = links === undefined ? answersLike(scene, observed, views) : undefined
+  return answers?.map((message) => ({ message, unchecked: false }))
+}
+
 /** The messages that the line shows, in whatever order they were sent. */
 const fitting = (
-  { scene, line, i, effort }: Hunt,
+  hunt: Hunt,
   observed: ObservedMessage,
   views: readonly ServerView[],
 ): readonly Received[] => {
+  const { scene, line, i, effort } = hunt
   const { vocabulary, sent, mayBeOlder, options, links } = scene
   const wrong = misfit(line, observed)
   if (wrong !== undefined) {
@@ -172,17 +201,10 @@ const fitting = (
     if (parts.length === 0) effort.obstacles.push(neverSent(scene, observed))
     return parts
   }
-  const shown = withMatchIndex(observed, line, views)
-  const exact = determined(options, shown)
-  if (isComplete(exact)) {
-    const message = vocabulary.message(exact)
-    if (sent.has(message)) return [{ message, unchecked: false }]
-    if (shown === observed && mayBeOlder(message)) return [{ message, unchecked: true }]
-  }
-  const known = shown === observed ? exact : determined(options, observed)
-  const byIndexes = requestWithIndexes(scene, known)
-  if (byIndexes !== undefined && matchesMessage(byIndexes, known))
-    return [{ message: byIndexes, unchecked: false }]
+  const certain = lookedUp(hunt, observed, views)
+  if (certain?.length === 0) effort.obstacles.push(neverSent(scene, observed))
+  if (certain !== undefined) return certain
+  const known = determined(options, observed)
   const found: Received[] = []
   const tried = (message: FunctionValue): boolean => {
     if (effort.left <= 0) return false
@@ -191,7 +213,6 @@ const fitting = (
       found.push({ message, unchecked: false })
     return true
   }
-  // In ordered links it matters which of the same answers arrived.
   sent.to(i, tried, known, links === undefined ? acknowledgedBefore(observed, views) : undefined)
   if (!('type' in observed)) found.push(...snapshotParts(sent, i, observed))
   if (found.length === 0) effort.obstacles.push(neverSent(scene, observed))

@@ -9,6 +9,7 @@ import { createVocabulary, type Vocabulary } from '../observed/Vocabulary.ts'
 import { olderMessages, type MayBeOlder } from '../sent/InFlight.ts'
 import { createLinks, type Links } from '../sent/Links.ts'
 import { createSentMessages, type SentMessages } from '../sent/SentMessages.ts'
+import { alikeBut, type Alike } from './Alike.ts'
 import { createConfigurations, type Configurations } from './Configurations.ts'
 import {
   createAssign,
@@ -31,8 +32,12 @@ export interface Scene {
   readonly put: Put
   readonly take: Take
   readonly assign: Assign
+  /** By all but what may still happen unseen, so that a server that is behind in it may catch up. */
+  readonly alikeForGood: Alike
   readonly configurations: Configurations
   readonly sent: SentMessages
+  /** Tells some heartbeats that are known to `sent`; may be emptied at any time. */
+  readonly heartbeats: Set<string>
   /** Where links keep the order of what is sent (`"network": "ordered"`). */
   readonly links: Links | undefined
   /** Messages from before the trace may be received (`"inFlight": "unknown"`). */
@@ -56,8 +61,10 @@ export const createScene = (machine: Machine, header: TraceHeader): Scene => {
     put: createPut(machine),
     take: createTake(machine, viewOf),
     assign: createAssign(machine, viewOf),
+    alikeForGood: alikeBut(specification, ['heardFromLeader', 'stored']),
     configurations: createConfigurations(machine),
     sent,
+    heartbeats: new Set(),
     links: header.network === 'ordered' ? createLinks(sent.numberOf, mayBeOlder) : undefined,
     inFlightUnknown: header.inFlight === 'unknown',
     mayBeOlder,

@@ -27,9 +27,7 @@ import {
   sendsOf,
 } from './Moves.ts'
 import { withNextIndex } from './NextIndex.ts'
-import { serverVariables, type ServerVariable } from '../../Projection.ts'
 import { matchesState } from '../observed/Observation.ts'
-import { keyOf } from '../observed/ServerView.ts'
 import type { Obstacle, Point } from './Path.ts'
 import { candidates, handlerOf, mayHideMessage, receivedBy, typeOf } from './Received.ts'
 import { attempt, huntFor, pointAt, receive, type Hunt, type Scene } from './Scene.ts'
@@ -262,9 +260,6 @@ const paths = (hunt: Hunt, start: Point, m: Message, all: boolean): readonly Poi
   return ended.filter((point) => fits(hunt, point))
 }
 
-/** What may still happen unseen, so that a server behind in it may catch up. */
-const happensLater: ReadonlySet<ServerVariable> = new Set(['heardFromLeader', 'stored'])
-
 /** Whether the last writes of one sequence are all of the other. */
 const endsWithAll = (stored: SequenceValue, last: SequenceValue): boolean => {
   if (stored.length < last.length) return false
@@ -273,37 +268,38 @@ const endsWithAll = (stored: SequenceValue, last: SequenceValue): boolean => {
   return true
 }
 
-/** The variables of which a difference lasts. */
-const lasting = serverVariables.filter((name) => !happensLater.has(name))
-
 /**
- * Of two points that differ at most in that: whether all that can follow the other can follow the
+ * Of two points that differ at most in what may still happen unseen: whether all that can follow the other can follow the
  * point, whose contact may lapse later, and whose writes may be done later.
  */
 const covers = ({ view }: Point, other: Point): boolean =>
   (view.heardFromLeader === true || other.view.heardFromLeader === false) &&
   endsWithAll(view.stored, other.view.stored)
 
-const also = (point: Point, other: Point): Point => ({
-  ...point,
-  sent: [...point.sent, ...other.sent],
-})
+const also = (point: Point, other: Point): Point =>
+  other.sent.length === 0 ? point : { ...point, sent: [...point.sent, ...other.sent] }
 
-/** One point for each state; what any of the ways to it sent was sent. */
-const distinct = (points: readonly Point[]): readonly Point[] => {
-  if (points.length < 2) return points
-  const byKey = new Map<string, Point[]>()
-  for (const point of points) {
-    const key = keyOf(point.view, lasting)
-    const kept = byKey.get(key) ?? []
-    byKey.set(key, kept)
+/** Of points that differ at most in that, those that no other covers. */
+const uncovered = (alike: readonly Point[]): readonly Point[] => {
+  const kept: Point[] = []
+  for (const point of alike) {
     const at = kept.findIndex((known) => covers(known, point) || covers(point, known))
-    const known = kept[at]
+    const known = at < 0 ? undefined : kept[at]
     if (known === undefined) kept.push(point)
     else kept[at] = covers(known, point) ? also(known, point) : also(point, known)
   }
-  return [...byKey.values()].flat()
+  return kept
 }
+
+/** One point for each state; what any of the ways to it sent was sent. */
+const distinct = (scene: Scene, points: readonly Point[]): readonly Point[] =>
+  points.length < 2 ? points : chain(scene.alikeForGood(points), uncovered)
+
+/**
+ * Whether a state may be the true one though nothing observed leads from it to the line, and something does
+ * from another: no observation asks for a write to be done.
+ */
+const mayBeBehind = ({ view }: Point): boolean => view.stored.length > 1
 
 /** A line that does not say what it did can have handled any message, if it may hide one. */
 const hidden = (scene: Scene, line: TraceLine, limit: number): readonly Message[] =>
@@ -335,24 +331,31 @@ export const search = (
   const starts = states.map((state) => pointAt(hunt, state))
   const views = starts.map(({ view }) => view)
   const found = observed === undefined ? [] : candidates(hunt, observed, views)
-  const tryAll = (messages: readonly Message[], all: boolean): readonly Point[] =>
-    chain(starts, (start) => chain(messages, (m) => paths(hunt, start, m, all)))
   const messages: readonly Message[] =
     observed === undefined
       ? [undefined, ...(unlogged?.messages ?? hidden(scene, line, limit))]
       : found.map(({ message }) => message)
-  // Nothing observed asks for what a step did by itself that nobody logged.
-  const direct = tryAll(messages, unlogged !== undefined)
+  const failed: (readonly [Point, Message])[] = []
+  const direct = chain(starts, (start) =>
+    chain(messages, (m) => {
+      // Nothing observed asks for what a step did by itself that nobody logged.
+      const reached = paths(hunt, start, m, unlogged !== undefined)
+      if (reached.length === 0) failed.push([start, m])
+      return reached
+    }),
+  )
   const strange =
     direct.length > 0 ? undefined : namesOf(line).find((name) => !isPossible(name, scene.options))
   const obstacles: readonly Obstacle[] =
     strange === undefined
       ? [...effort.obstacles]
       : [{ _tag: 'NotAllowed', action: strange }, ...effort.obstacles]
-  const points = direct.length > 0 ? direct : tryAll(messages, true)
+  const indirect = chain(failed, ([start, m]) =>
+    direct.length === 0 || mayBeBehind(start) ? paths(hunt, start, m, true) : [],
+  )
   const unchecked = found.filter((received) => received.unchecked)
   return {
-    points: distinct(points),
+    points: distinct(scene, indirect.length === 0 ? direct : [...direct, ...indirect]),
     unchecked: unchecked.length > 0,
     obstacles,
     limitReached: effort.left <= 0,

@@ -1,15 +1,15 @@
 /** What a server may have sent without a word from its line. */
 import type { ActionName } from '../../../raft/Actions.ts'
-import type { FunctionValue, SequenceValue, Value } from '../../../tla/values/Value.ts'
-import { allPieces, campaigns, commitAll, leads, preCampaigns } from './Moves.ts'
+import { prefix } from '../../../tla/values/Sequence.ts'
+import type { FunctionValue, SequenceValue, StringValue, Value } from '../../../tla/values/Value.ts'
+import { allPieces, campaigns, chain, commitAll, leads, preCampaigns } from './Moves.ts'
 import { beforeSnapshot, indexOf, lowestNextIndex } from './NextIndex.ts'
 import type { Point } from './Path.ts'
 import type { TraceLine } from '../../../trace/RaftTrace.ts'
 import { attempt, huntFor, type Hunt, type Scene } from './Scene.ts'
 import { matchesMessage } from '../observed/Observation.ts'
 import { fieldOf, textOf } from '../observed/Records.ts'
-import { keyOf, lastIndex } from '../observed/ServerView.ts'
-import { serverVariables } from '../../Projection.ts'
+import { lastIndex } from '../observed/ServerView.ts'
 
 /**
  * A leader that has committed all that it can, with all of its writes done, which a line may leave
@@ -18,8 +18,8 @@ import { serverVariables } from '../../Projection.ts'
 const furtherCommitted = (hunt: Hunt, reached: Point): readonly Point[] => {
   const { assign, vocabulary } = hunt.scene
   const { stored } = reached.view
-  const written = vocabulary.interner.sequence([stored.last])
-  const point = stored.length > 1 ? assign(reached, 'stored', written) : reached
+  const written = () => vocabulary.interner.sequence([stored.last])
+  const point = stored.length > 1 ? assign(reached, 'stored', written()) : reached
   return commitAll(hunt, point, lastIndex(point.view))
 }
 
@@ -49,23 +49,21 @@ export const withOtherCommit = (
   )
 }
 
-/** The variables that tell something of each peer apart. */
-const ofPeers = ['nextIndex', 'matchIndex'] as const
-const ofServer = serverVariables.filter((name) => !ofPeers.some((one) => one === name))
+/** So many heartbeats are remembered: a leader soon sends others. */
+const MOST_HEARTBEATS = 1_000
 
-/**
- * For each peer, the points in which the server is not the same to it: in others it sends it the same.
- */
-const distinctTo = (points: readonly Point[]): ((j: Value) => readonly Point[]) => {
-  if (points.length < 2) return () => points
-  const own = points.map(({ view }) => keyOf(view, ofServer))
-  return (j) => {
-    const ofKey = points.map(({ view }, k): readonly [string, Point] => [
-      [own[k], ...ofPeers.map((name) => indexOf(view[name], j))].join(),
-      points[k] as Point,
-    ])
-    return [...new Map(ofKey).values()]
-  }
+/** Takes the heartbeat that a leader can send to a peer. Most of its states have the same one. */
+const allowHeartbeat = (hunt: Hunt, point: Point, j: Value, log: SequenceValue): void => {
+  const { sent, heartbeats, isNextIndexFree } = hunt.scene
+  const { currentTerm, nextIndex, commitIndex, readRound } = point.view
+  const before = prefix(log, Math.max(0, indexOf(nextIndex, j) - 1)).id
+  const key = `${(hunt.i as StringValue).id} ${(j as StringValue).id} ${currentTerm} ${before} ${commitIndex} ${readRound}`
+  if (heartbeats.has(key)) return
+  const heartbeat = attempt(hunt, point, 'AppendEntries', j, 0)[0]?.sent[0]
+  if (heartbeat === undefined) return
+  sent.allow(heartbeat, log, isNextIndexFree)
+  if (heartbeats.size === MOST_HEARTBEATS) heartbeats.clear()
+  heartbeats.add(key)
 }
 
 /** Takes what the server may have sent where its line led to. */
@@ -77,30 +75,27 @@ export const mayHaveSent = (
   const { scene, line, i } = hunt
   const { sent, vocabulary, options } = scene
   const further = line.state?.commitIndex === undefined ? furtherCommitted : () => []
-  const points = reached.flatMap((one) => {
+  const points = chain(reached, (one) => {
+    if (textOf(one.view.role) === 'Follower') return []
     const point: Point = { ...one, sent: [], unexplained: undefined }
     return leads(point) ? [point, ...further(hunt, point)] : [point]
   })
   const sentAt = (at: Point, name: ActionName, ...args: readonly Value[]) =>
-    attempt(hunt, at, name, ...args).flatMap((next) => next.sent)
-  const pointsTo = distinctTo(points)
-  for (const j of vocabulary.peersOf(i))
-    for (const point of pointsTo(j)) {
-      const log = logOf(point)
-      const add = (messages: readonly FunctionValue[]): void => {
-        for (const message of messages) sent.add(message, log)
-      }
+    chain(attempt(hunt, at, name, ...args), (next) => next.sent)
+  for (const point of points) {
+    const log = logOf(point)
+    const add = (messages: readonly FunctionValue[]): void => {
+      for (const message of messages) sent.add(message, log)
+    }
+    for (const j of vocabulary.peersOf(i)) {
       if (preCampaigns(point)) add(sentAt(point, 'RequestPreVote', j))
       if (campaigns(point)) add(sentAt(point, 'RequestVote', j))
       if (!leads(point)) continue
       if (options.Compaction)
         for (const at of beforeSnapshot(hunt, point, j))
           add(allPieces.flatMap((n) => sentAt(at, 'InstallSnapshot', j, n)))
-      for (const at of lowestNextIndex(hunt, point, j))
-        for (const heartbeat of sentAt(at, 'AppendEntries', j, 0))
-          sent.allow(heartbeat, log, scene.isNextIndexFree)
+      for (const at of lowestNextIndex(hunt, point, j)) allowHeartbeat(hunt, at, j, log)
     }
-  for (const point of points)
-    if (point.view.transferTarget !== vocabulary.nil)
-      for (const message of sentAt(point, 'TimeoutNow')) sent.add(message, logOf(point))
+    if (point.view.transferTarget !== vocabulary.nil) add(sentAt(point, 'TimeoutNow'))
+  }
 }

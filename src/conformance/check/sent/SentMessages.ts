@@ -65,6 +65,8 @@ export interface SentMessages {
   readonly snapshotsTo: (dest: Value) => readonly FunctionValue[]
   /** Puts other logs in the place of those that leaders had from a term on. */
   readonly rewriteLogs: (fromTerm: number, rewrite: (log: SequenceValue) => SequenceValue) => void
+  /** Takes the log that a server has as the leader of a term. */
+  readonly keepLog: (leader: Value, term: number, log: SequenceValue) => void
   /** The log that a server had when it last sent entries, or could have, as the leader of a term. */
   readonly leaderLog: (leader: Value, term: number) => SequenceValue | undefined
   readonly size: () => number
@@ -85,15 +87,13 @@ const createLeaderLogs = (interner: Interner) => {
     logs.get(source)?.get(term)
   return {
     logOf,
-    /** Takes the log that the sender of an AppendEntries has. */
-    keep: (message: FunctionValue, log: SequenceValue): void => {
-      const source = fieldOf(message, 'source')
+    keep: (source: Value, term: number, log: SequenceValue): void => {
       const ofSource = logs.get(source) ?? new Map<number, SequenceValue>()
       logs.set(source, ofSource)
-      const kept = ofSource.get(termOf(message))
+      const kept = ofSource.get(term)
       // Of the logs that it may have, one may go on behind another.
       if (kept !== undefined && kept.length > log.length && prefix(kept, log.length) === log) return
-      ofSource.set(termOf(message), log)
+      ofSource.set(term, log)
     },
     /** Whether the log of its sender has the entries of an AppendEntries, where it says. */
     hasEntriesOf: (message: FunctionValue): boolean => {
@@ -230,12 +230,12 @@ export const createSentMessages = (interner: Interner, servers: readonly Value[]
         whole.add(message)
         return
       }
-      if (isAppend(message)) logs.keep(message, log)
+      if (isAppend(message)) logs.keep(fieldOf(message, 'source'), termOf(message), log)
       rows.add(encode(message))
     },
     addForeign: (message) => void whole.add(message),
     allow: (heartbeat, log, orLater) => {
-      logs.keep(heartbeat, log)
+      logs.keep(fieldOf(heartbeat, 'source'), termOf(heartbeat), log)
       allowed.allow(heartbeat, orLater)
     },
     has,
@@ -268,6 +268,7 @@ export const createSentMessages = (interner: Interner, servers: readonly Value[]
       return isSnapshot(message) ? -1 : rows.numberOf(encode(message))
     },
     rewriteLogs: logs.rewrite,
+    keepLog: logs.keep,
     leaderLog: logs.logOf,
     snapshotsTo: (dest) => wholeTo(dest).filter(isSnapshot),
     size: () => rows.size() + whole.size,
