@@ -3,14 +3,8 @@ import { match } from 'ts-pattern'
 import type { Ending } from '../conformance/adapter/Run.ts'
 import type { Total } from '../conformance/adapter/Total.ts'
 import type { TraceHeader } from '../trace/RaftTrace.ts'
-import {
-  showCoverage,
-  showDifferences,
-  showDivergence,
-  showExplanation,
-  showProperties,
-  showTerms,
-} from './Check.ts'
+import { showCoverage, showDifferences, showProperties, showTerms } from './Check.ts'
+import { showDivergence, showExplanation } from './Divergence.ts'
 import { count, plural } from './Figures.ts'
 
 /** A run that ended before its schedule did, with the last thing that was asked and answered. */

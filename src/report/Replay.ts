@@ -1,7 +1,8 @@
 /** What a person, or a program, sees of the replay of one trace on the core. */
 import { match } from 'ts-pattern'
 import type { Mismatch, ReplayReport } from '../conformance/replay/Replay.ts'
-import { showCoverage, showDifference } from './Check.ts'
+import { showCoverage } from './Check.ts'
+import { showDifference } from './Divergence.ts'
 import { plural } from './Figures.ts'
 
 /** A line on which the core does otherwise than the trace says. */

@@ -255,7 +255,8 @@ const reasons: readonly (readonly [Reason, string])[] = [
 
 for (const [k, [reason, expected]] of reasons.entries())
   test(`reason ${k + 1}, ${reason._tag}, is said in words`, (t) => {
-    t.true(explained(reason).includes(`on server s1\n${expected}  The state of s1`))
+    const behindTheRule = explained(reason).replace(/ {2}Figure 2: .*\n/, '')
+    t.true(behindTheRule.includes(`on server s1\n${expected}  The state of s1`))
   })
 
 test('as data: verdict, options and report in one record', (t) => {

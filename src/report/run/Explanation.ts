@@ -8,8 +8,10 @@ import type {
 import type { Place } from '../../trace/RaftTrace.ts'
 import { sectionOf } from '../../conformance/sections.ts'
 import { showSpan } from '../../tla/syntax/Span.ts'
-import { showDifference, showProperty, showReason, type CheckedTrace } from '../Check.ts'
+import type { CheckedTrace } from '../Check.ts'
+import { showDifference, showProperty, showReason } from '../Divergence.ts'
 import { showFollowUp } from '../FollowUp.ts'
+import { inFigure2 } from '../InWords.ts'
 import { element, textOf, type Markup } from '../Markup.ts'
 
 const conjunct = ({ text, span, values, error }: FalseConjunct): readonly Markup[] => [
@@ -42,18 +44,17 @@ const reason = (given: Reason): readonly Markup[] => {
   ]
 }
 
-const explanation = ({ property, reasons }: Divergence): readonly Markup[] => [
-  ...(property === undefined
-    ? []
-    : [
-        element(
-          'p',
-          { class: 'property' },
-          `${property.property}: ${showProperty(property).trim()}`,
-        ),
-      ]),
-  ...reasons.flatMap(reason),
-]
+const explanation = (divergence: Divergence): readonly Markup[] => {
+  const { property, reasons } = divergence
+  const inWords =
+    property === undefined
+      ? inFigure2(divergence)
+      : [`${property.property}: ${showProperty(property).trim()}`]
+  return [
+    ...inWords.map((sentence) => element('p', { class: 'property' }, sentence)),
+    ...reasons.flatMap(reason),
+  ]
+}
 
 /** The same in a few words, for the row of the step. */
 const inShort = ({ property, reasons }: Divergence): string => {

@@ -128,7 +128,7 @@ test('a divergence names the conjunct that is false, and where it stands', async
   t.is(code, 1)
   t.regex(
     stdout,
-    /^run\.ndjson:2: [^\n]* at event 1, on server s1[^\n]*\n {2}BecomeLeader\("s1"\) is not enabled:\n {6}spec\/LeaderElection\.tla:\d+:\d+: role\[i\] = "Candidate" is false \(section 5\.2 and 5\.4\.1 of the paper\)\n {8}role\[i\] = "Follower"\n/,
+    /^run\.ndjson:2: [^\n]* at event 1, on server s1[^\n]*\n {2}Figure 2: a candidate leads.*\n {2}BecomeLeader\("s1"\) is not enabled:\n {6}spec\/LeaderElection\.tla:\d+:\d+: role\[i\] = "Candidate" is false \(section 5\.2 and 5\.4\.1 of the paper\)\n {8}role\[i\] = "Follower"\n/,
   )
 })
 

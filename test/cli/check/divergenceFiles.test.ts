@@ -43,7 +43,7 @@ test('the lines that lead to a divergence are as few as it takes, and diverge ag
   const again = await check({ c: read('c') }, 'c')
   t.regex(
     again.stdout,
-    /^c:3: [^\n]* at event 2, on server s1[^\n]*\n {2}BecomeLeader\("s1"\) is not/,
+    /^c:3: [^\n]* at event 2, on server s1[^\n]*\n {2}Figure 2: a candidate leads.*\n {2}BecomeLeader\("s1"\) is not/,
   )
 })
 

@@ -17,7 +17,10 @@ test('a wrong rule diverges, is explained, and what was saved diverges for check
   }
   const { code, stdout, io, files } = await replay(wrong, '--save', 'run.ndjson')
   t.is(code, 1)
-  t.regex(stdout, /^seed \d: [^\n]* at event \d+, on server s\d\n.*HandleRequestVoteRequest /)
+  t.regex(
+    stdout,
+    /^seed \d: [^\n]* at event \d+, on server s\d\n {2}Figure 2.*\n.*HandleRequestVoteRequest /,
+  )
   t.regex(stdout, /\n {2}asked: {4}\{"event":\{[^\n]+\n {2}answered: \{"state":/)
   t.true(files.has('run.ndjson'))
   t.is(await main(['check', 'run.ndjson'], io), 1)
