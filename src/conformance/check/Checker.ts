@@ -30,7 +30,7 @@ import {
   createMemory,
   isBehindLostLines,
   defaultLimits,
-  learnFrom,
+  learnCommands,
   recordedOf,
   save,
   statesOf,
@@ -42,6 +42,7 @@ import {
   type MovesOfNextIndex,
   type Saved,
 } from './known/Memory.ts'
+import { learnOfLeader, mayBeOfOtherLog } from './known/OpenTerms.ts'
 import { kindOf } from './differences/Kinds.ts'
 import { land } from './differences/Landing.ts'
 import { heldAgainst, type Held } from './differences/Promises.ts'
@@ -149,18 +150,6 @@ const undecided = ({ limits }: Memory, at: Place, doubt: Doubt, detail = ''): Ve
   remedy: doubts[doubt].remedy,
 })
 
-/**
- * Whether the server goes by what a leader may have sent, of whose possible logs one was kept. That a term
- * does not fall rests on no log.
- */
-const mayBeOfOtherLog = (memory: Memory, { message, server, state }: TraceLine): boolean => {
-  const { guessedTerms } = memory
-  if (guessedTerms.size === 0) return false
-  const terms = viewsOf(memory, server).map(({ currentTerm }) => currentTerm)
-  if (terms.every((term) => term > (state?.currentTerm ?? Infinity))) return false
-  return [...terms, message?.term ?? 0].some((term) => guessedTerms.has(term))
-}
-
 /** A server before and after a line; undefined where nobody knows any more what a snapshot covers. */
 const changeOf = (
   memory: Memory,
@@ -243,6 +232,12 @@ const unexplained = (memory: Memory, at: Place, line: TraceLine, found: Found): 
   const reasons = reasonsFor(machine, found.obstacles, line)
   memory.refused = found.obstacles.flatMap(triedBefore)
   return diverges(memory, at, views, reasons, change && properties.violated(change))
+}
+
+/** Takes what a line tells of steps before it, which their own lines have left open. */
+const learnFrom = (memory: Memory, line: TraceLine): void => {
+  learnCommands(memory, line)
+  learnOfLeader(memory, line)
 }
 
 const searched = (memory: Memory, line: TraceLine): Found => {

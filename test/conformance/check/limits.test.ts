@@ -64,7 +64,7 @@ test('of the states that a server may start in, not many more are made than are 
   })
 })
 
-test('where a leader may have appended one of several entries, what it sent of them is undecided', async (t) => {
+test('a leader that may have appended one of several entries may send either; both do not conform', async (t) => {
   const of: TraceHeader = { ...header, options: ['ClientSessions'] }
   const checker = await checkerWith({}, of)
   const vote = { source: 's2', dest: 's1', term: 1, voteGranted: true } as const
@@ -84,12 +84,9 @@ test('where a leader may have appended one of several entries, what it sent of t
   for (const [k, line] of lines.entries()) t.is(checker.line(line, k + 2), undefined)
   const entries = [{ term: 1, value: 'x' }]
   const message = { type: 'AppendEntriesRequest', ...sends, entries, leaderCommit: 0 } as const
-  t.like(checker.line({ server: 's2', message }, 6), {
-    verdict: 'undecided',
-    server: 's2',
-    line: 6,
-    limit: 'what a leader can have appended in a line without an action',
-  })
+  t.is(checker.line({ server: 's2', message }, 6), undefined)
+  const other = { ...message, dest: 's3', entries: [{ term: 1, registration: true }] } as const
+  t.like(checker.line({ server: 's3', message: other }, 7), { verdict: 'undecided', line: 7 })
 })
 
 test('dropping the values that nothing refers to changes no verdict', async (t) => {

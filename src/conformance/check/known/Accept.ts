@@ -2,8 +2,7 @@
 import type { ActionName } from '../../../raft/Actions.ts'
 import type { State } from '../../../tla/compile/Machine.ts'
 import type { TraceLine } from '../../../trace/RaftTrace.ts'
-import { commonLength } from '../../../tla/values/Sequence.ts'
-import type { FunctionValue, SequenceValue, Value } from '../../../tla/values/Value.ts'
+import type { FunctionValue, Value } from '../../../tla/values/Value.ts'
 import { field } from '../observed/Records.ts'
 import { lastIncluded, type ServerView } from '../observed/ServerView.ts'
 import { leads } from '../search/Moves.ts'
@@ -13,28 +12,8 @@ import type { Found } from '../search/Search.ts'
 import { mayHaveSent, withOtherCommit } from '../search/UnloggedSends.ts'
 import { noteUnknown } from './BeforeFirstLine.ts'
 import { sameState } from '../search/InternalActions.ts'
-import { isBehindLostLines, statesOf, wholeAt, type Memory } from './Memory.ts'
-
-/** The whole log of a server at a point; something stands for what nobody tells any more. */
-const wholeLogOf = (memory: Memory, point: Point): SequenceValue =>
-  wholeAt(memory, point) ?? memory.behindForgotten(point.view)
-
-/** Notes whether the server leads, and which of several logs it has is not known. */
-const noteOpenTerm = (memory: Memory, points: readonly Point[]): void => {
-  const { openTerms } = memory
-  if (points.length === 1 && openTerms.size === 0) return
-  const leading = points.filter(leads)
-  const [longest, ...others] = leading
-    .map((point) => wholeLogOf(memory, point))
-    .toSorted((a, b) => b.length - a.length)
-  const term = leading[0]?.view.currentTerm
-  if (longest === undefined || term === undefined) return
-  // Of logs that only differ in how far they go, the longest has them all.
-  if (others.some((log) => commonLength(longest, log) < log.length)) {
-    openTerms.add(term)
-    memory.guessedTerms.add(term)
-  } else openTerms.delete(term)
-}
+import { isBehindLostLines, statesOf, wholeAt, wholeLogOf, type Memory } from './Memory.ts'
+import { noteOpenTerm } from './OpenTerms.ts'
 
 /** Takes what the line received. What it grants or acknowledges was said, whoever logged that. */
 const takeReceived = (

@@ -180,6 +180,10 @@ export const wholeAt = (
   )
 }
 
+/** The whole log of a server at a point; something stands for what nobody tells any more. */
+export const wholeLogOf = (memory: Memory, point: Point): SequenceValue =>
+  wholeAt(memory, point) ?? memory.behindForgotten(point.view)
+
 export const statesOf = ({ scene, states, initial }: Memory, server: ServerId): readonly State[] =>
   states.get(scene.vocabulary.server(server)) ?? initial
 
@@ -251,7 +255,7 @@ const takeIn = (memory: Memory, learnt: readonly Learnt[]): void => {
 export const isBehindLostLines = ({ mayLoseTail }: Memory, line: TraceLine): boolean =>
   mayLoseTail && namesOf(line).includes('Restart')
 
-export const learnFrom = (memory: Memory, line: TraceLine): void => {
+export const learnCommands = (memory: Memory, line: TraceLine): void => {
   const learnt = memory.unknownCommands.learn(line)
   if (learnt.length === 0) return
   takeIn(memory, learnt)

@@ -64,7 +64,7 @@ const isEntry = (value: Value, given: ObservedEntry): boolean => {
 }
 
 /** Whether `given` are the last entries of a sequence; from its end, in time of their number. */
-const endsWith = (sequence: SequenceValue, given: readonly ObservedEntry[]): boolean => {
+export const endsWith = (sequence: SequenceValue, given: readonly ObservedEntry[]): boolean => {
   if (sequence.length < given.length) return false
   let s = sequence
   for (let k = given.length - 1; k >= 0; k--, s = s.parent)
