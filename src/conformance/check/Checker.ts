@@ -46,6 +46,7 @@ import { learnOfLeader, mayBeOfOtherLog } from './known/OpenTerms.ts'
 import { kindOf } from './differences/Kinds.ts'
 import { land } from './differences/Landing.ts'
 import { heldAgainst, type Held } from './differences/Promises.ts'
+import { bySpare, followSpare, keepSpare } from './differences/Spare.ts'
 import { doubts, type Doubt } from './reasons/Doubts.ts'
 import { triedBefore, type Attempt, type Point } from './search/Path.ts'
 import { isFree, type Change, type Violation } from './known/Properties.ts'
@@ -245,7 +246,8 @@ const searched = (memory: Memory, line: TraceLine): Found => {
   const ahead = foundAhead.get(line)
   if (ahead !== undefined) return ahead
   const through = isBehindLostLines(memory, line) ? searchLostLines : search
-  return through(scene, statesOf(memory, line.server), line, limits.perLine)
+  const found = through(scene, statesOf(memory, line.server), line, limits.perLine)
+  return found.points.length > 0 || found.limitReached ? found : (bySpare(memory, line) ?? found)
 }
 
 /** What is wrong with the start that the header tells, as a verdict on the header. */
@@ -295,6 +297,7 @@ const checkLine = (memory: Memory, line: TraceLine, number: number): Verdict | u
   const doubt = doubtOf(memory, line, found)
   if (doubt !== undefined) return undecided(memory, at, doubt)
   if (found.points.length === 0) return unexplained(memory, at, line, found)
+  followSpare(memory, line, found.points)
   const wasOpen = memory.openTerms.size > 0 || mayBeOfOtherLog(memory, line)
   if (!accept(memory, line, number, found)) return undecided(memory, at, 'manySends')
   const violation = judge(memory, at, found.points, line)
@@ -343,12 +346,14 @@ const goOn = (memory: Memory, line: TraceLine, number: number, difference: Diver
   const at: Place = { server: line.server, line: number }
   const elsewhere = fromElsewhere(memory, line)
   if (elsewhere !== undefined) {
+    followSpare(memory, line, elsewhere.points)
     accept(memory, line, number, elsewhere)
     const broken = judge(memory, at, elsewhere.points, line)
     return { kind: otherNextIndex, kept: [], ...(broken && { broken }) }
   }
-  const { point, sent, isLogShown } = land(memory, statesOf(memory, line.server), line)
+  const { point, spare, sent, isLogShown } = land(memory, statesOf(memory, line.server), line)
   const { server, view, state } = point
+  keepSpare(memory, line, spare, [point])
   memory.wentOn = true
   const change = changeOf(memory, at, view, namesOf(line).includes('Restart'))
   if (isLogShown) showsLog.add(server)

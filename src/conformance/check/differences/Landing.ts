@@ -14,7 +14,6 @@ import type {
   ObservedState,
 } from '../../../trace/Observed.ts'
 import type { TraceLine } from '../../../trace/RaftTrace.ts'
-import type { ServerValues } from '../../Projection.ts'
 import { wholeAfter, type Memory } from '../known/Memory.ts'
 import { determined } from '../observed/ImpliedFields.ts'
 import { matchesState, stateDifferences, type Observable } from '../observed/Observation.ts'
@@ -28,6 +27,8 @@ import { search } from '../search/Search.ts'
 
 export interface Landing {
   readonly point: Point
+  /** The state in which nothing has changed but what the line shows. */
+  readonly spare: State
   /** What the line says that the server sent, as far as it is known whole. */
   readonly sent: readonly FunctionValue[]
   /** The line shows where the server's log ends. */
@@ -264,12 +265,7 @@ const inRole = (
 }
 
 /** All that the line shows, and of the rest what can be together with it. */
-const valuesShown = (
-  memory: Memory,
-  i: Value,
-  nearest: Nearest,
-  shown: ObservedState,
-): Partial<ServerValues> => {
+const valuesShown = (memory: Memory, i: Value, nearest: Nearest, shown: ObservedState) => {
   const { view } = nearest
   const { scene, machine } = memory
   const { interner } = machine
@@ -311,6 +307,25 @@ const valuesShown = (
     snapshot: snapshotShown(memory, view, covered, snapshot),
     stored: options.AsynchronousStorage ? interner.sequence([log]) : view.stored,
   }
+}
+
+const withOnlyShown = (memory: Memory, i: Value, state: State, shown: ObservedState): State => {
+  const { viewOf, put, vocabulary, options } = memory.scene
+  const view = viewOf(state, i)
+  const values = valuesShown(memory, i, { before: view, view }, shown)
+  const { commitIndex, lastApplied, log, snapshot } = values
+  const goesOnWriting =
+    options.AsynchronousStorage && snapshot === view.snapshot && shown.durableIndex === undefined
+  const writes = log === view.log ? view.stored : vocabulary.interner.append(view.stored, log)
+  const stored = goesOnWriting ? writes : values.stored
+  return put(state, i, {
+    ...vocabulary.withShown(view, shown),
+    commitIndex,
+    lastApplied,
+    log,
+    snapshot,
+    stored,
+  })
 }
 
 /** A leader sends of its log: entries that it is not known to have show the end of that. */
@@ -357,6 +372,7 @@ export const land = (memory: Memory, states: readonly State[], line: TraceLine):
   const { log, logTail, lastLogIndex, logLength } = shown
   return {
     point: { ...nearest, state, view: scene.viewOf(state, server) },
+    spare: withOnlyShown(memory, server, memory.spares.get(line.server) ?? nearest.start, shown),
     sent: observed,
     isLogShown: (log ?? logTail ?? lastLogIndex ?? logLength) !== undefined,
   }

@@ -52,7 +52,9 @@ export interface Memory {
   readonly initial: readonly State[]
   /** By server, the states that fit what was observed of it. */
   readonly states: Map<Value, readonly State[]>
-  /** By server, in each of these states, its log with what its snapshot covers, where that is known. */
+  /** By server, another state that it may be in behind a line that differed: see `Spare`. */
+  readonly spares: Map<ServerId, State>
+  /** By server, in each of the states that fit, its log with what its snapshot covers, where that is known. */
   readonly wholeLogs: Map<Value, ReadonlyMap<State, SequenceValue>>
   /** By server, its part of the last state that was the only one, with its whole log. */
   readonly recorded: Map<Value, Whole>
@@ -130,6 +132,7 @@ export const createMemory = (
       ...vocabulary.servers.map((i) => [i, initial] as const),
       ...started.map(({ server, states }) => [server, states] as const),
     ]),
+    spares: new Map(),
     wholeLogs: new Map(),
     recorded: new Map(),
     unknownCommands: createUnknownCommands(vocabulary, logsAreWhole(header)),
@@ -198,6 +201,7 @@ const valuesHeldBy = (memory: Memory): readonly Value[] => {
   return [
     ...initial.flat(),
     ...[...states.values()].flat(2),
+    ...[...memory.spares.values()].flat(),
     ...[...wholeLogs.values()].flatMap((ofServer) => [...ofServer.values()]),
     ...[...recorded.values()].flatMap(({ view, log }) => [
       ...Object.values<Value>({ ...view }),
@@ -286,6 +290,7 @@ export const save = (memory: Memory): Saved => {
   heldBySaved.add(held)
   const restore = inTurn(
     savedMaps(states),
+    savedMaps(memory.spares),
     savedMaps(wholeLogs),
     savedMaps(recorded),
     savedMaps(memory.alsoTaken),

@@ -2,12 +2,7 @@
  * One server's share of a state of the specification: the value at that server of each variable
  * but `messages`, under the variable's name.
  */
-import {
-  serverNames,
-  serverValues,
-  type ServerValues,
-  type ServerVariable,
-} from '../../Projection.ts'
+import { serverNames, serverValues, type ServerValues } from '../../Projection.ts'
 import type { Machine, State } from '../../../tla/compile/Machine.ts'
 import type { Specification } from '../../../tla/names/Ir.ts'
 import { commonLength, items } from '../../../tla/values/Sequence.ts'

@@ -54,9 +54,8 @@ export const beforeEntries = (
   const before = 'prevLogIndex' in to ? to.prevLogIndex : undefined
   if (before !== undefined) {
     const there = moved(hunt, point, j, before + 1)
-    const isHeartbeat = 'entries' in to && to.entries.length === 0
-    // From where no leader sends, the heartbeat that it can send tells what differs.
-    return there.length === 0 && isHeartbeat ? [point] : there
+    // From where no leader sends, what it can send tells what differs.
+    return there.length === 0 ? [point] : there
   }
   // Where sends were not observed, all that may have been sent is taken as sent.
   return point.unexplained === undefined ? [point] : anyNextIndex(hunt, point, j)
