@@ -27,5 +27,5 @@ export const acceptOption = (): Option =>
     '--accept <kinds>',
     'differences from the paper that are no failure, by the names under which they are reported',
   )
-    .argParser((text: string) => text.split(','))
+    .argParser((text: string, before: readonly string[]) => [...before, ...text.split(',')])
     .default([], 'none')

@@ -29,6 +29,10 @@ test('a difference is a failure until it is accepted', async (t) => {
   )
 })
 
+test('kinds are accepted by each --accept that is given', async (t) => {
+  t.like(await check(lowerLeaderCommit, '--accept', kind, '--accept', 'Restart.role'), { code: 0 })
+})
+
 test('behind an accepted difference another one is a failure', async (t) => {
   const restart = '{"server":"s2","action":"Restart","state":{"commitIndex":1}}\n'
   const { code, stdout } = await check(lowerLeaderCommit + restart, '--accept', kind)
