@@ -32,7 +32,7 @@ const clusterOf = (seed: number, { JointConsensus, SingleServerChanges }: Partia
     : { servers: seed % 5 === 0 ? 5 : 3, voters: 5, changes: 0 }
 
 /** Under every fault, with the first options in turn. */
-const configOf = (seed: number, { options }: Wanted): Config => ({
+export const configOf = (seed: number, { options }: Wanted): Config => ({
   ...defaultConfig,
   ...clusterOf(seed, options),
   transfers: options.LeadershipTransfer === true ? 3 : 0,
@@ -53,7 +53,7 @@ const configOf = (seed: number, { options }: Wanted): Config => ({
 })
 
 /** The lines until the run ends, or the core throws: a server that panics logs nothing more. */
-function* linesOf(config: Config, wrong: Rules): Generator<TraceLine> {
+export function* linesOf(config: Config, wrong: Rules): Generator<TraceLine> {
   const run = simulate(config, wrong)
   for (;;) {
     let next: ReturnType<typeof run.next>

@@ -366,7 +366,7 @@ const goOn = (memory: Memory, line: TraceLine, number: number, difference: Diver
   if (change !== undefined) properties.record(change)
   memory.recorded.set(server, { view, log: change?.logs.after })
   const broken = figure3 && !isFree(figure3) ? figure3 : held?.broken
-  return { kind: kindOf(difference), kept: held?.kept ?? [], ...(broken && { broken }) }
+  return { kind: kindOf(difference, line), kept: held?.kept ?? [], ...(broken && { broken }) }
 }
 
 /** How often each property was evaluated; digests tell of State Machine Safety, too. */

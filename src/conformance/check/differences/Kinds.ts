@@ -1,4 +1,5 @@
 /** Names for the ways in which lines differ from the paper, in the specification's words. */
+import type { TraceLine } from '../../../trace/RaftTrace.ts'
 import type { Difference } from '../observed/Observation.ts'
 import type { Divergence, Reason } from '../reasons/Divergence.ts'
 
@@ -55,10 +56,38 @@ export const tellingReason = (reasons: readonly Reason[]): Reason | undefined =>
 }
 
 /**
+ * Some kinds are accepted for most systems, for one cause each. Where a line cannot have that cause its kind
+ * has another name, so that it is not accepted with them.
+ */
+const narrower = (
+  kind: string,
+  reason: Reason,
+  { before }: Divergence,
+  { message }: TraceLine,
+): string => {
+  if (kind === 'BecomeCandidate.servers') {
+    const mayBeGranted =
+      message !== undefined && !('voteGranted' in message && !message.voteGranted)
+    return mayBeGranted ? kind : 'BecomeCandidate.voteGranted'
+  }
+  if (reason._tag !== 'SendsOther') return kind
+  if (kind === 'PreVoteResponse.voteGranted') {
+    const isBehind = reason.because.some(({ text }) => text.includes('m.lastLog'))
+    return isBehind ? 'PreVoteResponse.UpToDate' : kind
+  }
+  if (kind !== 'AppendEntriesResponse.matchIndex') return kind
+  const { expected, observed } = telling(reason.differences) ?? {}
+  const known = Math.max(Number(expected), Number(new Map(before).get('commitIndex')))
+  return Number(observed) > known ? 'AppendEntriesResponse.Acknowledged' : kind
+}
+
+/**
  * The way in which a line differs: an action and what does not let it be taken, or the variable that is
  * another behind it; or a message and its field, or `sent` where only one of the two sends one.
  */
-export const kindOf = ({ reasons, property }: Divergence): string => {
-  const reason = tellingReason(reasons)
-  return reason === undefined ? (property?.property ?? 'Server') : kindOfReason(reason)
+export const kindOf = (divergence: Divergence, line: TraceLine): string => {
+  const reason = tellingReason(divergence.reasons)
+  return reason === undefined
+    ? (divergence.property?.property ?? 'Server')
+    : narrower(kindOfReason(reason), reason, divergence, line)
 }
