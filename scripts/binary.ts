@@ -29,7 +29,7 @@ const SETTINGS = `${FOLDER}/settings.json`
 const OWN = [
   'spec',
   'starter',
-  'recorders/lab',
+  'recorders',
   'build/grammar',
   'node_modules/web-tree-sitter/web-tree-sitter.wasm',
 ]

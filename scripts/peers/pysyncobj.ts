@@ -5,7 +5,7 @@ import { run } from '../running/Process.ts'
 import type { Bug, Cluster, Peer } from './Peer.ts'
 
 const FOLDER = join('test', 'peers', 'pysyncobj')
-const RECORDER = join('recorders', 'pysyncobj')
+const RECORDER = join('recorders', 'python')
 
 /** The folder of a released version, which is installed there if it is not yet. */
 const installed = async (version: string): Promise<string> => {

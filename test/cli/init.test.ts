@@ -13,6 +13,7 @@ import type { ExecutionContext } from 'ava'
 import test from 'ava'
 import { nodeIo } from '../../src/cli/io/nodeIo.ts'
 import { main } from '../../src/cli/program.ts'
+import { recorders } from '../../src/cli/recorders.ts'
 import { memoryIo } from './memoryIo.ts'
 
 const { createFiles, isFile, packageRoot, readText } = nodeIo()
@@ -86,6 +87,42 @@ test('init refuses a folder that is a file', async (t) => {
     stderr,
     `${file}/raft-traces/sample.ndjson: a part of the path is a file, not a directory; check the path\n`,
   )
+})
+
+for (const [name, { language, files, page }] of Object.entries(recorders))
+  test(`init --recorder ${name} copies its files, and names a page that says so`, async (t) => {
+    const folder = emptyFolder(t)
+    const { code, stdout } = await init(folder, '--recorder', name)
+    t.deepEqual([code, filesIn(folder)], [0, files.toSorted()])
+    for (const file of files)
+      t.deepEqual(readFileSync(join(folder, file)), readFileSync(join('recorders', language, file)))
+    t.true(stdout.includes(`: ${join(packageRoot, 'docs', page)}\n`))
+    t.true(readFileSync(join('docs', page), 'utf8').includes(`init --recorder ${name}`))
+    t.true(readFileSync('docs/Recorders.md', 'utf8').includes(`](${page})`))
+  })
+
+test('init --recorder --json says the same as one document', async (t) => {
+  const folder = emptyFolder(t)
+  const { stdout } = await init(folder, '--recorder', 'raft-rs', '--json')
+  t.deepEqual(JSON.parse(stdout), {
+    wrote: [`${folder}/raft_trace.rs`, `${folder}/raft_rs_trace.rs`],
+    page: join(packageRoot, 'docs/RecorderRaftRs.md'),
+    next: 'npx raft-conformance check traces/run1/*.ndjson',
+  })
+})
+
+test('init --recorder writes nothing for an unknown name, with --lab, or where a file exists', async (t) => {
+  const folder = emptyFolder(t)
+  writeFileSync(join(folder, 'raft_rs_trace.rs'), 'mine')
+  for (const [why, ...flags] of [
+    [/cobol.*raft-rs/s, 'cobol'],
+    [/--lab/, 'pysyncobj', '--lab'],
+    [/exists already/, 'raft-rs'],
+  ] as const) {
+    const { code, stderr } = await init(folder, '--recorder', ...flags)
+    t.deepEqual([code, filesIn(folder)], [2, ['raft_rs_trace.rs']])
+    t.regex(stderr, why)
+  }
 })
 
 test('init says so where the package is not whole', async (t) => {

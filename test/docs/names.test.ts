@@ -10,7 +10,7 @@ const words = new Set([
   ...pages().map((page) => basename(page, '.md')),
   ...FOLDERS.flatMap((folder) =>
     readdirSync(folder, { recursive: true, encoding: 'utf8' })
-      .filter((name) => /\.(?:tla|ts|mjs|py|go|rs)$/.test(name))
+      .filter((name) => /\.(?:tla|ts|mjs|py|go|rs|java)$/.test(name))
       .flatMap((name) => readFileSync(join(folder, name), 'utf8').match(/\w+/g) ?? []),
   ),
 ])

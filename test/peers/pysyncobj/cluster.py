@@ -7,7 +7,7 @@ from pysyncobj.journal import MemoryJournal
 from pysyncobj.node import Node
 from pysyncobj.transport import Transport
 
-from raft_trace import (
+from pysyncobj_trace import (
     MEMBERSHIP,
     entry_of,
     index_of,

@@ -12,7 +12,7 @@ from tempfile import TemporaryDirectory
 from pysyncobj.version import VERSION
 
 from cluster import Cluster, Id
-from raft_trace import private
+from pysyncobj_trace import private
 
 
 def receive(cluster, i, j):

@@ -11,7 +11,7 @@ import time
 
 from pysyncobj import SyncObj, SyncObjConf, replicated
 
-import raft_trace
+import pysyncobj_trace
 
 SECONDS = 8
 
@@ -26,7 +26,7 @@ class Counter(SyncObj):
 
 
 def serve(number):
-    raft_trace.record(joining=ids[3:])
+    pysyncobj_trace.record(joining=ids[3:])
     began = time.monotonic()
     # It starts once it is a member; before that it would stand for election all the same.
     time.sleep(5 if ids[number] in ids[3:] else 0)

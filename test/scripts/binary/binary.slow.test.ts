@@ -1,6 +1,8 @@
 import { spawnSync } from 'node:child_process'
+import { readFile } from 'node:fs/promises'
 import test from 'ava'
 import { main } from '../../../scripts/binary.ts'
+import { inTemporaryFolder } from '../../../scripts/running/Process.ts'
 import { PATIENCE_MS } from '../../patience.ts'
 
 /** Without any environment: no Node is found there. What it says, but for times and memory. */
@@ -29,4 +31,9 @@ test('the executable says without Node what the package says with it', async (t)
     t.deepEqual(binary, node, args.join(' '))
     t.is(binary.status, status, binary.said)
   }
+  const copied = await inTemporaryFolder((folder) => {
+    t.is(run(program, ['init', '--recorder', 'raft-rs', folder]).status, 0)
+    return readFile(`${folder}/raft_trace.rs`, 'utf8')
+  })
+  t.is(copied, await readFile('recorders/rust/raft_trace.rs', 'utf8'))
 })

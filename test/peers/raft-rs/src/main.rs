@@ -1,6 +1,8 @@
 //! Runs a cluster of TiKV's raft-rs, which logs what it does: `raft-rs-cluster SEED STEPS SERVERS [OPTION,...]`.
 
-#[path = "../../../../recorders/raft-rs/raft_trace.rs"]
+#[path = "../../../../recorders/rust/raft_rs_trace.rs"]
+mod raft_rs_trace;
+#[path = "../../../../recorders/rust/raft_trace.rs"]
 mod raft_trace;
 mod server;
 

@@ -1,6 +1,6 @@
 //! A server of raft-rs, and what it does with what the library asks for.
 
-use crate::raft_trace::Recorder;
+use crate::raft_rs_trace::Recorder;
 use protobuf::Message as _;
 use raft::eraftpb::{ConfChange, ConfChangeType, Entry, EntryType, Message};
 use raft::storage::MemStorage;

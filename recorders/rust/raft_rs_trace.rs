@@ -1,32 +1,13 @@
-//! Logs what a server of the crate `raft` 0.7 does, for `raft-conformance check`. Put this file beside your program; it
-//! needs `serde_json` and `protobuf`, too.
-//!
-//! ```ignore
-//! mod raft_trace;
-//! let mut trace = raft_trace::Recorder::new(&node, &[1, 2, 3]); // all servers, also those that join later
-//!
-//! trace.step(&mut node, message)?;                // for node.step(message)
-//! trace.act(&mut node, |node| node.tick());       // around each other call: campaign, propose, apply_conf_change, ...
-//! trace.advanced(&node, light_ready.messages());  // behind node.advance(ready)
-//! trace.flush();                                  // before you send messages
-//! ```
-//!
-//! With RAFT_TRACE=FOLDER in the environment each server then writes its steps to a file of its own in that folder;
-//! without it nothing is recorded. One folder holds one run:
-//!
-//! ```sh
-//! npx raft-conformance check FOLDER/*.ndjson
-//! ```
+//! Records a server of the crate `raft` 0.7 for `raft-conformance check`: docs/RecorderRaftRs.md.
 
 use std::collections::HashMap;
-use std::fs::{create_dir_all, File, OpenOptions};
-use std::io::Write;
-use std::path::Path;
 
 use protobuf::Message as _;
 use raft::eraftpb::{ConfChange, ConfChangeSingle, ConfChangeType, ConfChangeV2, ConfState, Entry, EntryType, Message, MessageType};
 use raft::{Changer, GetEntriesContext, ProgressState, RawNode, Result, StateRole, Storage};
 use serde_json::{json, Map, Value};
+
+use super::raft_trace;
 
 /// What the library does otherwise than the paper, and is safe: docs/Differences.md has each.
 const ACCEPTED: [&str; 16] = [
@@ -53,10 +34,9 @@ const ACCEPTED: [&str; 16] = [
 ];
 
 /// Records one server; without RAFT_TRACE it does nothing.
+#[derive(Default)]
 pub struct Recorder {
-    file: Option<File>,
-    /// What is not written yet: it is lost with the server, as are the writes and messages that go with it.
-    lines: String,
+    trace: raft_trace::Recorder,
     /// What the last line said, but for the log and how much of it is applied.
     said: Value,
     /// The last change of the membership that was applied, which the library counts with what follows.
@@ -114,52 +94,29 @@ fn change_in(entry: &Entry) -> ConfChangeV2 {
 impl Recorder {
     /// `servers`: the ids of all, also of those that join later.
     pub fn new<T: Storage>(node: &RawNode<T>, servers: &[u64]) -> Recorder {
-        let folder = std::env::var_os("RAFT_TRACE").filter(|folder| !folder.is_empty());
-        let path = folder.map(|folder| Path::new(&folder).join(format!("s{}.ndjson", node.raft.id)));
-        let is_new = path.as_ref().is_some_and(|path| !path.exists());
-        let file = path.map(|path| {
-            let folder = create_dir_all(path.parent().expect("a folder"));
-            let opened = folder.and_then(|()| OpenOptions::new().create(true).append(true).open(&path));
-            opened.unwrap_or_else(|error| panic!("RAFT_TRACE: {}: {error}", path.display()))
-        });
-        let (lines, said, configurations) = (String::new(), Value::Null, HashMap::new());
-        let mut new = Recorder { file, lines, said, applied: 0, snapshot: 0, end: (0, 0), configurations };
-        if new.file.is_none() {
-            return new;
-        }
-        if is_new {
-            new.begin(node, servers);
-        } else {
-            new.tell(node, json!({"action": "Restart"}), &[], None);
-        }
-        new.flush();
-        new
-    }
-
-    fn begin<T: Storage>(&mut self, node: &RawNode<T>, servers: &[u64]) {
         let voters = node.raft.prs().conf().to_conf_state();
-        let mut header = json!({
-            "format": "raft-trace", "version": 1, "servers": names(servers),
-            "implementation": {"name": "raft-rs", "version": "0.7.0"}, "accept": ACCEPTED,
-        });
+        let mut header = json!({"implementation": {"name": "raft-rs", "version": "0.7.0"}, "accept": ACCEPTED});
         if !voters.get_voters().is_empty() {
             header["initialVoters"] = names(voters.get_voters()).into();
         }
-        self.lines = format!("{header}\n");
-        self.said = self.state(node);
+        let trace = raft_trace::Recorder::open(name(node.raft.id), &names(servers), header);
+        let mut new = Recorder { trace, ..Default::default() };
+        if new.trace.restarted() {
+            new.tell(node, json!({"action": "Restart"}), &[], None);
+            new.flush();
+        }
+        new.said = new.state(node);
+        new
     }
 
     /// Writes down what is known, before anybody learns of it.
     pub fn flush(&mut self) {
-        if let Some(file) = &mut self.file {
-            file.write_all(self.lines.as_bytes()).expect("RAFT_TRACE cannot be written");
-        }
-        self.lines.clear();
+        self.trace.flush();
     }
 
     /// Has the server handle a message.
     pub fn step<T: Storage>(&mut self, node: &mut RawNode<T>, message: Message) -> Result<()> {
-        if self.file.is_none() {
+        if !self.trace.on() {
             return node.step(message);
         }
         self.settle(node);
@@ -194,7 +151,7 @@ impl Recorder {
 
     /// Has the server do something of its own accord, or that a client or an operator asks for.
     pub fn act<T: Storage, R>(&mut self, node: &mut RawNode<T>, act: impl FnOnce(&mut RawNode<T>) -> R) -> R {
-        if self.file.is_none() {
+        if !self.trace.on() {
             return act(node);
         }
         self.settle(node);
@@ -207,7 +164,7 @@ impl Recorder {
 
     /// Tells what a server sends once its entries are written.
     pub fn advanced<T: Storage>(&mut self, node: &RawNode<T>, sent: &[Message]) {
-        if self.file.is_some() {
+        if self.trace.on() {
             self.tell(node, json!({}), sent, None);
         }
     }
@@ -387,7 +344,7 @@ impl Recorder {
                 let taken = json!({"lastIncludedIndex": index, "lastIncludedTerm": m.get_snapshot().get_metadata().term});
                 self.said["snapshot"] = taken.clone();
                 let state = json!({"snapshot": taken});
-                self.lines += &format!("{}\n", json!({"server": name(m.from), "action": "TakeSnapshot", "state": state}));
+                self.trace.record(json!({"action": "TakeSnapshot", "state": state}));
             }
         }
         let sent: Vec<Value> = sent.iter().filter_map(|m| self.words(node, m, answer(m))).collect();
@@ -419,10 +376,9 @@ impl Recorder {
         state["lastLogIndex"] = end.0.into();
         state["lastLogTerm"] = end.1.into();
         state["lastApplied"] = self.applied.max(log.applied()).max(log.first_index() - 1).into();
-        line["server"] = name(node.raft.id).into();
         line["state"] = state;
         line["sent"] = sent.into();
-        self.lines += &format!("{line}\n");
+        self.trace.record(line);
     }
 }
 

@@ -1,13 +1,4 @@
-"""Logs what servers of pysyncobj do, for `raft-conformance check`. Put this file beside your program, and
-
-    import raft_trace
-
-    raft_trace.record()  # before the first SyncObj is made
-
-With RAFT_TRACE=FOLDER in the environment each server then writes its steps to a file of its own in that folder; without
-it nothing is recorded. One folder holds one run:
-
-    npx raft-conformance check FOLDER/*.ndjson
+"""Records the servers of pysyncobj for `raft-conformance check`: docs/RecorderPySyncObj.md.
 
 The log of pysyncobj begins with an entry of term 0 at index 1, the same on every server, committed and applied from the
 start. The paper's log begins empty. So that entry is taken for what comes before the first, at index 0, and every other
@@ -17,12 +8,13 @@ index is one less here.
 import json
 import os
 import pickle
-import re
 from functools import lru_cache, wraps
 from weakref import WeakKeyDictionary
 
 from pysyncobj import SyncObj
 from pysyncobj.version import VERSION
+
+import raft_trace
 
 ROLES = ("Follower", "Candidate", "Leader")
 NO_OP, MEMBERSHIP = 1, 2
@@ -200,7 +192,7 @@ def message_of(theirs, ends, server, request):
 class Recorder:
     """Writes down what one server does, a line for each of its steps."""
 
-    def __init__(self, server, path, joining):
+    def __init__(self, server, joining):
         self.id = server.selfNode.id
         self.servers = sorted({*joining, *voters_of(server)})
         self.is_member = self.id not in joining
@@ -211,8 +203,8 @@ class Recorder:
         # commitIndex as it was found on disk, where the paper does not keep it. It may be an old one.
         self.loaded = None
         self.next = 2  # behind the end of the log, as the last line told it
-        is_new = not os.path.exists(path)
-        self.file = open(path, "a", buffering=1)
+        voters = [i for i in self.servers if i not in joining]
+        self.trace = raft_trace.Recorder(self.id, self.servers, **HEADER, initialVoters=voters)
         send = private(server, "transport").send
 
         def send_and_note(node, theirs):
@@ -222,15 +214,9 @@ class Recorder:
             return is_sent
 
         private(server, "transport").send = send_and_note
-        if is_new:
-            voters = [i for i in self.servers if i not in joining]
-            self.write(HEADER | {"servers": self.servers, "initialVoters": voters})
-        else:
+        if self.trace.restarted:
             self.next = private(server, "raftLog")[0][1] + 1
             self.tell(server, action="Restart")
-
-    def write(self, line):
-        self.file.write(json.dumps(line, separators=(",", ":")) + "\n")
 
     def settle(self, server):
         """Tells what the server has done by itself since the last line, if it has done anything."""
@@ -256,7 +242,7 @@ class Recorder:
         if any(one[0][0] == MEMBERSHIP for one in new):
             for one in new[:-1]:
                 tail = {"from": index_of(one[1]), "entries": [entry_of(one)]}
-                self.write({"server": self.id, **request_for(one), "state": {"logTail": tail}, "sent": []})
+                self.trace.record(**request_for(one), state={"logTail": tail}, sent=[])
                 self.next += 1
         self.tell(server, **request_for(new[-1]))
 
@@ -282,7 +268,8 @@ class Recorder:
         # A request that is not answered is refused, by the paper: that answer is lost.
         is_unanswered = line.get("message", {}).get("type", "").endswith("Request") and not self.sent
         sent = {} if is_unanswered else {"sent": self.sent}
-        self.write({"server": self.id, **line, "state": state, **sent})
+        self.trace.record(**line, state=state, **sent)
+        self.trace.flush()
         self.next, self.sent = last + 1, []
 
     def receive(self, server, node, theirs, handle):
@@ -309,7 +296,7 @@ class Recorder:
             del messages[0]["term"]  # the leader is not told
         *first, last = messages
         for message in first:
-            self.write({"server": self.id, "action": "Handle" + message["type"], "message": message})
+            self.trace.record(action="Handle" + message["type"], message=message)
         self.tell(server, action="Handle" + last["type"], message=last)
 
 
@@ -334,8 +321,6 @@ def request_for(theirs):
 
 
 HEADER = {
-    "format": "raft-trace",
-    "version": 1,
     "implementation": {"name": "pysyncobj", "version": VERSION},
     "network": "ordered",
     "logMayLoseTail": True,
@@ -354,10 +339,8 @@ def record(joining=()):
 
     joining: the ids of the servers that join later
     """
-    folder = os.environ.get("RAFT_TRACE")
-    if not folder:
+    if not os.environ.get("RAFT_TRACE"):
         return
-    os.makedirs(folder, exist_ok=True)
 
     def patch(name, around):
         plain = getattr(SyncObj, name)
@@ -366,8 +349,7 @@ def record(joining=()):
     def tick(plain, server, *args):
         """Nothing happens before the first tick."""
         if server not in recorders and server.selfNode is not None and private(server, "transport").ready:
-            path = os.path.join(folder, re.sub(r"[^\w.-]", "_", server.selfNode.id) + ".ndjson")
-            recorders[server] = Recorder(server, path, joining)
+            recorders[server] = Recorder(server, joining)
         plain(server, *args)
         if server in recorders:
             recorders[server].settle(server)
