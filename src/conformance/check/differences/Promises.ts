@@ -93,9 +93,9 @@ const voteForUpToDate: Keeps = (memory, step) => {
   const asked = 'lastLogTerm' in m && 'lastLogIndex' in m ? m : {}
   const { lastLogTerm, lastLogIndex, source } = asked
   if (lastLogTerm === undefined || lastLogIndex === undefined) return 'idle'
-  const isGiven = votesGiven(memory, step).some(
-    ({ candidate }) => candidate !== server && textOf(candidate) === source,
-  )
+  const isGiven = votesGiven(memory, step)
+    .filter(({ candidate, term }) => memory.said.voteOf(server, term) !== candidate)
+    .some(({ candidate }) => candidate !== server && textOf(candidate) === source)
   if (!isGiven || !memory.showsLog.has(server)) return 'idle'
   const [theirs, own]: readonly [End, End] = [[lastLogTerm, lastLogIndex], endOf(logs.before)]
   // Within one line it may drop entries first; whether it may do that, others tell.

@@ -17,6 +17,7 @@ const kinds: Readonly<Record<string, readonly string[]>> = {
   'led-before-the-trace': ['AppendEntries.role'],
   'lower-leader-commit': ['AppendEntriesRequest.leaderCommit'],
   'refuses-a-free-vote': ['RequestVoteResponse.voteGranted'],
+  'repeats-its-vote': ['RequestVoteResponse.voteGranted'],
   'sends-after-stepping-down': ['AppendEntries.role'],
   'sends-entries-behind-its-snapshot': ['AppendEntries.prevLogIndex'],
   'sends-to-a-server-that-joins-later': ['AppendEntriesRequest.sent', 'AppendEntriesResponse.sent'],
