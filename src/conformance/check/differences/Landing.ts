@@ -14,7 +14,7 @@ import type {
   ObservedState,
 } from '../../../trace/Observed.ts'
 import type { TraceLine } from '../../../trace/RaftTrace.ts'
-import { wholeAfter, type Memory } from '../known/Memory.ts'
+import { wholeAfter, wholeAt, type Memory } from '../known/Memory.ts'
 import { determined } from '../observed/ImpliedFields.ts'
 import { matchesState, stateDifferences, type Observable } from '../observed/Observation.ts'
 import { field, fieldOf, termAt, textOf } from '../observed/Records.ts'
@@ -233,6 +233,8 @@ const snapshotShown = (
 interface Nearest {
   readonly before: ServerView
   readonly view: ServerView
+  /** Its log there, with what its snapshot covers: the record is old where several states fitted. */
+  readonly whole?: SequenceValue | undefined
 }
 
 /** The role that a line shows; who shows a later term than the paper's step, and no role, only follows in it. */
@@ -271,7 +273,7 @@ const valuesShown = (memory: Memory, i: Value, nearest: Nearest, shown: Observed
   const { interner } = machine
   const { vocabulary, options } = scene
   const { snapshot = {} } = shown
-  const known = wholeAfter(memory, i, view) ?? memory.behindForgotten(view)
+  const known = nearest.whole ?? wholeAfter(memory, i, view) ?? memory.behindForgotten(view)
   const isLeader = roleShown(view, shown) === 'Leader'
   const whole = withLastConfiguration(
     memory,
@@ -357,12 +359,13 @@ export const land = (memory: Memory, states: readonly State[], line: TraceLine):
   const { server, view, sent } = nearest
   const shown = withSentEntries(nearest, line)
   const of: Observable = { view, configuration: () => scene.configurations.of(nearest) }
+  const before = scene.viewOf(states[0] ?? [], server)
   const state = matchesState(of, shown)
     ? nearest.state
     : scene.put(
         nearest.state,
         server,
-        valuesShown(memory, server, { before: scene.viewOf(states[0] ?? [], server), view }, shown),
+        valuesShown(memory, server, { before, view, whole: wholeAt(memory, nearest) }, shown),
       )
   const observed = (line.sent ?? []).flatMap((one) => {
     const given = { source: line.server, ...one }

@@ -22,6 +22,7 @@ const kinds: Readonly<Record<string, readonly string[]>> = {
   'sends-entries-behind-its-snapshot': ['AppendEntries.prevLogIndex'],
   'sends-to-a-server-that-joins-later': ['AppendEntriesRequest.sent', 'AppendEntriesResponse.sent'],
   'snapshot-in-the-background': ['TakeSnapshot.snapshot'],
+  'snapshot-of-a-leader-known-in-part': ['TakeSnapshot.snapshot'],
   'steps-down-into-the-next-term': ['Server.currentTerm'],
   'takes-a-later-entry-for-committed': ['ApplyEntry.commitIndex'],
   'timeout-now-goes-out-early': ['TimeoutNow.matchIndex'],
