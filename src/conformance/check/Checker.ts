@@ -37,6 +37,7 @@ import {
   sweep,
   viewsOf,
   wholeAfter,
+  wholeAt,
   type CheckLimits,
   type Memory,
   type MovesOfNextIndex,
@@ -157,10 +158,11 @@ const changeOf = (
   at: Place,
   after: ServerView,
   restarted: boolean,
+  point?: Point,
 ): Change | undefined => {
   const i = memory.scene.vocabulary.server(at.server)
   const { view, log } = recordedOf(memory, i)
-  const whole = wholeAfter(memory, i, after)
+  const whole = wholeAfter(memory, i, after) ?? (point && wholeAt(memory, point))
   if (whole === undefined) return undefined
   return { at, before: view, after, logs: { before: log ?? whole, after: whole }, restarted }
 }
@@ -175,7 +177,7 @@ const judge = (
   const [only, another] = points
   if (only === undefined || another !== undefined) return undefined
   const { server, view, state, sent } = only
-  const change = changeOf(memory, at, view, memory.mayHaveRestarted.has(server))
+  const change = changeOf(memory, at, view, memory.mayHaveRestarted.has(server), only)
   const violation =
     change &&
     (memory.properties.violated(change) ??
@@ -355,7 +357,7 @@ const goOn = (memory: Memory, line: TraceLine, number: number, difference: Diver
   const { server, view, state } = point
   keepSpare(memory, line, spare, [point])
   memory.wentOn = true
-  const change = changeOf(memory, at, view, namesOf(line).includes('Restart'))
+  const change = changeOf(memory, at, view, namesOf(line).includes('Restart'), point)
   if (isLogShown) showsLog.add(server)
   else if (change?.logs.before !== change?.logs.after) showsLog.delete(server)
   const figure3 = (change && properties.violated(change)) ?? memory.digests.violated(at, line)

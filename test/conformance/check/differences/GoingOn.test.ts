@@ -23,6 +23,7 @@ const kinds: Readonly<Record<string, readonly string[]>> = {
   'sends-to-a-server-that-joins-later': ['AppendEntriesRequest.sent', 'AppendEntriesResponse.sent'],
   'snapshot-in-the-background': ['TakeSnapshot.snapshot'],
   'snapshot-of-a-leader-known-in-part': ['TakeSnapshot.snapshot'],
+  'snapshot-of-what-is-known-in-part': ['TakeSnapshot.snapshot'],
   'steps-down-into-the-next-term': ['Server.currentTerm'],
   'takes-a-later-entry-for-committed': ['ApplyEntry.commitIndex'],
   'timeout-now-goes-out-early': ['TimeoutNow.matchIndex'],
