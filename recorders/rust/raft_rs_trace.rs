@@ -4,13 +4,13 @@ use std::collections::HashMap;
 
 use protobuf::Message as _;
 use raft::eraftpb::{ConfChange, ConfChangeSingle, ConfChangeType, ConfChangeV2, ConfState, Entry, EntryType, Message, MessageType};
-use raft::{Changer, GetEntriesContext, ProgressState, RawNode, Result, StateRole, Storage};
+use raft::{Changer, GetEntriesContext, RawNode, Result, StateRole, Storage};
 use serde_json::{json, Map, Value};
 
 use super::raft_trace;
 
 /// What the library does otherwise than the paper, and is safe: docs/Differences.md has each.
-const ACCEPTED: [&str; 16] = [
+const ACCEPTED: &[&str] = &[
     // What was sent is taken for received, until somebody says otherwise.
     "AppendEntries.nextIndex",
     "AppendEntriesRequest.leaderCommit",
@@ -19,6 +19,13 @@ const ACCEPTED: [&str; 16] = [
     // A storage may keep entries that a snapshot covers, and send them.
     "TakeSnapshot.snapshot",
     "AppendEntries.prevLogIndex",
+    "Restart.snapshot",
+    "ApplyEntry.snapshot",
+    // A snapshot is answered as if it were entries; who has its last entry only commits up to there.
+    "InstallSnapshotResponse.sent",
+    "HandleInstallSnapshotRequest.snapshot",
+    // Of a server that it removes and adds again, a leader knows nothing.
+    "MatchIndexMonotonic",
     // Votes and pre-votes carry commitIndex, and the receiver commits by it.
     "HandlePreVoteRequest.commitIndex",
     "HandlePreVoteResponse.commitIndex",
@@ -39,8 +46,10 @@ pub struct Recorder {
     trace: raft_trace::Recorder,
     /// What the last line said, but for the log and how much of it is applied.
     said: Value,
-    /// The last change of the membership that was applied, which the library counts with what follows.
+    /// The last entry that is known to be applied.
     applied: u64,
+    /// The configuration that the server went by at the last line, whether or not it was a member.
+    goes_by: Value,
     /// The last entry that a snapshot covers, of those that it has sent.
     snapshot: u64,
     /// Index and term of the last entry then.
@@ -58,7 +67,9 @@ fn name_or_nil(id: u64) -> Value {
 }
 
 fn names(ids: &[u64]) -> Vec<String> {
-    ids.iter().map(|id| name(*id)).collect()
+    let mut names: Vec<String> = ids.iter().map(|id| name(*id)).collect();
+    names.sort();
+    names
 }
 
 fn configuration(of: &ConfState) -> Value {
@@ -92,20 +103,25 @@ fn change_in(entry: &Entry) -> ConfChangeV2 {
 }
 
 impl Recorder {
-    /// `servers`: the ids of all, also of those that join later.
-    pub fn new<T: Storage>(node: &RawNode<T>, servers: &[u64]) -> Recorder {
-        let voters = node.raft.prs().conf().to_conf_state();
-        let mut header = json!({"implementation": {"name": "raft-rs", "version": "0.7.0"}, "accept": ACCEPTED});
-        if !voters.get_voters().is_empty() {
-            header["initialVoters"] = names(voters.get_voters()).into();
+    /// `founders`: the voters that the cluster starts with; `joining`: the servers that join it later.
+    pub fn new<T: Storage>(node: &RawNode<T>, founders: &[u64], joining: &[u64]) -> Recorder {
+        let (id, log) = (name(node.raft.id), &node.raft.raft_log);
+        let mut new = Recorder { goes_by: configuration(&node.raft.prs().conf().to_conf_state()), ..Default::default() };
+        new.said = new.state(node);
+        let mut header = json!({
+            "initialVoters": names(founders), "implementation": {"name": "raft-rs", "version": "0.7.0"}, "accept": ACCEPTED,
+        });
+        // A cluster may be founded with a snapshot.
+        if log.first_index() > 1 {
+            header["initial"][&id] = new.said.clone();
+            header["initial"][&id]["log"] = json!([]);
         }
-        let trace = raft_trace::Recorder::open(name(node.raft.id), &names(servers), header);
-        let mut new = Recorder { trace, ..Default::default() };
+        new.trace = raft_trace::Recorder::open(id, &names(&[founders, joining].concat()), header);
         if new.trace.restarted() {
             new.tell(node, json!({"action": "Restart"}), &[], None);
             new.flush();
         }
-        new.said = new.state(node);
+        new.end = (log.last_index(), log.last_term());
         new
     }
 
@@ -122,17 +138,12 @@ impl Recorder {
         self.settle(node);
         let before = node.raft.msgs.len();
         let received = message.clone();
-        let progress = node.raft.prs().get(message.from);
-        let answer = Answer {
-            agrees: true,
-            to_snapshot: progress.is_some_and(|of| of.state == ProgressState::Snapshot && of.pending_snapshot <= message.index),
-        };
         let handled = node.step(message);
         self.note_configurations(node);
         // It tells the leader nothing of the log.
         let tells = received.get_msg_type() != MessageType::MsgHeartbeatResponse;
         let mut line = json!({});
-        if let Some(mut said) = self.words(node, &received, answer).filter(|_| tells && handled.is_ok()) {
+        if let Some(mut said) = self.words(node, &received, true).filter(|_| tells && handled.is_ok()) {
             let untold: &[&str] = match received.get_msg_type() {
                 // Only the leader knows from where on it sends one.
                 MessageType::MsgHeartbeat => &["prevLogIndex", "prevLogTerm"],
@@ -144,6 +155,10 @@ impl Recorder {
                 said.as_object_mut().expect("an object").remove(*field);
             }
             line = json!({"action": format!("Handle{}", said["type"].as_str().expect("a name")), "message": said});
+        }
+        if received.get_msg_type() == MessageType::MsgSnapshot {
+            // The answer has a line of its own, so that to accept how it differs hides nothing of this one.
+            self.tell(node, line.clone(), &[], None);
         }
         self.tell(node, line, added(node, before), Some(&received));
         handled
@@ -174,6 +189,18 @@ impl Recorder {
         self.tell(node, json!({}), &[], None);
     }
 
+    /// Another configuration shows that the next change has been applied, before the library counts it so.
+    fn note_applied<T: Storage>(&mut self, node: &RawNode<T>) {
+        let now = configuration(&node.raft.prs().conf().to_conf_state());
+        self.applied = self.applied.max(node.raft.raft_log.applied());
+        if now != self.goes_by {
+            let unapplied = log_from(node, self.applied + 1);
+            let change = unapplied.iter().find(|entry| entry.get_entry_type() != EntryType::EntryNormal);
+            self.applied = change.map_or(self.applied, |entry| entry.index);
+            self.goes_by = now;
+        }
+    }
+
     /// Remembers what the changes of the membership lead to that are not applied yet.
     fn note_configurations<T: Storage>(&mut self, node: &RawNode<T>) {
         let raft = &node.raft;
@@ -181,7 +208,7 @@ impl Recorder {
             return;
         }
         let mut tracker = raft.prs().clone();
-        for entry in log_from(node, raft.raft_log.applied() + 1) {
+        for entry in log_from(node, self.applied + 1) {
             if entry.get_entry_type() == EntryType::EntryNormal {
                 continue;
             }
@@ -202,9 +229,12 @@ impl Recorder {
         }
     }
 
-    fn entries(&self, all: &[Entry]) -> Vec<Value> {
-        let said = |entry: &Entry| match entry.get_entry_type() {
-            EntryType::EntryNormal if entry.data.is_empty() => json!({"term": entry.term, "value": null}),
+    /// `before`: the term of the entry before them. Only the first of a term is the paper's no-op; another empty entry,
+    /// as a refused change of the membership leaves it, is an empty command.
+    fn entries(&self, before: u64, all: &[Entry]) -> Vec<Value> {
+        let terms = std::iter::once(before).chain(all.iter().map(|entry| entry.term));
+        let said = |(entry, before): (&Entry, u64)| match entry.get_entry_type() {
+            EntryType::EntryNormal if entry.data.is_empty() && entry.term != before => json!({"term": entry.term, "value": null}),
             EntryType::EntryNormal => json!({"term": entry.term, "value": text(&entry.data)}),
             // Of one that was applied before the server started, nothing else is known.
             _ => match self.configurations.get(&(entry.index, entry.term)) {
@@ -212,7 +242,7 @@ impl Recorder {
                 None => json!({"term": entry.term}),
             },
         };
-        all.iter().map(said).collect()
+        all.iter().zip(terms).map(said).collect()
     }
 
     fn state<T: Storage>(&self, node: &RawNode<T>) -> Value {
@@ -230,16 +260,14 @@ impl Recorder {
         let conf = raft.prs().conf().to_conf_state();
         // Who joins, or has left, goes by none.
         if conf.get_voters().contains(&raft.id) || conf.get_learners().contains(&raft.id) {
-            state["configuration"] = configuration(&conf);
+            state["configuration"] = self.goes_by.clone();
         }
         // What a leader sends it has taken, though its log goes back further.
         let covered = self.snapshot.max(log.first_index() - 1);
-        if covered > 0 {
-            state["snapshot"] = json!({"lastIncludedIndex": covered});
-            // A storage need not know the term of an entry that it has cut off.
-            if let Ok(term @ 1..) = log.term(covered) {
-                state["snapshot"]["lastIncludedTerm"] = term.into();
-            }
+        state["snapshot"] = json!({"lastIncludedIndex": covered});
+        // A storage need not know the term of an entry that it has cut off.
+        if let Ok(term @ 1..) = log.term(covered) {
+            state["snapshot"]["lastIncludedTerm"] = term.into();
         }
         if role == "Leader" {
             let (mut next, mut matched) = (Map::new(), Map::new());
@@ -254,11 +282,12 @@ impl Recorder {
         state
     }
 
-    /// A message in the paper's words, unless the paper knows no such message.
-    fn words<T: Storage>(&self, node: &RawNode<T>, m: &Message, answer: Answer) -> Option<Value> {
+    /// A message in the paper's words, unless the paper knows no such message. `is_current`: it answers a request of
+    /// its own term, which it does not say itself.
+    fn words<T: Storage>(&self, node: &RawNode<T>, m: &Message, is_current: bool) -> Option<Value> {
         let log = &node.raft.raft_log;
         let append = |before: u64, term: u64| {
-            json!({"prevLogIndex": before, "prevLogTerm": term, "entries": self.entries(&m.entries), "leaderCommit": m.commit})
+            json!({"prevLogIndex": before, "prevLogTerm": term, "entries": self.entries(term, &m.entries), "leaderCommit": m.commit})
         };
         let (kind, fields) = match m.get_msg_type() {
             MessageType::MsgRequestVote => ("RequestVoteRequest", json!({"lastLogIndex": m.index, "lastLogTerm": m.log_term})),
@@ -276,12 +305,9 @@ impl Recorder {
                 }
                 ("AppendEntriesRequest", fields)
             }
-            MessageType::MsgAppendResponse if answer.to_snapshot => {
-                ("InstallSnapshotResponse", json!({"lastIncludedIndex": m.index, "offset": 0, "done": true}))
-            }
             MessageType::MsgAppendResponse => {
                 // To a request of an earlier term it says its own term, and does not call it a rejection.
-                let success = !m.reject && answer.agrees;
+                let success = !m.reject && is_current;
                 ("AppendEntriesResponse", json!({"success": success, "matchIndex": if success { m.index } else { 0 }}))
             }
             MessageType::MsgHeartbeatResponse => ("AppendEntriesResponse", json!({"success": true})),
@@ -321,7 +347,7 @@ impl Recorder {
                 EntryType::EntryNormal => plain("ClientRequest"),
                 _ => asked(&change_in(entry)),
             }
-        } else if is("snapshot") != was("snapshot") {
+        } else if is("snapshot")["lastIncludedIndex"] != was("snapshot")["lastIncludedIndex"] {
             plain("TakeSnapshot")
         } else if let Some(first) = sent.first() {
             plain(first["type"].as_str().expect("a name").trim_end_matches("Request"))
@@ -333,10 +359,8 @@ impl Recorder {
     /// Adds a line, unless nothing has happened that the paper knows of.
     fn tell<T: Storage>(&mut self, node: &RawNode<T>, mut line: Value, sent: &[Message], received: Option<&Message>) {
         let log = &node.raft.raft_log;
-        let answer = |m: &Message| Answer {
-            agrees: received.is_some_and(|request| request.term == m.term),
-            to_snapshot: received.is_some_and(|request| request.get_msg_type() == MessageType::MsgSnapshot),
-        };
+        self.note_applied(node);
+        let is_current = |m: &Message| received.is_some_and(|request| request.term == m.term);
         for m in sent.iter().filter(|m| m.get_msg_type() == MessageType::MsgSnapshot) {
             let index = m.get_snapshot().get_metadata().index;
             if index > self.snapshot.max(log.first_index() - 1) {
@@ -347,47 +371,34 @@ impl Recorder {
                 self.trace.record(json!({"action": "TakeSnapshot", "state": state}));
             }
         }
-        let sent: Vec<Value> = sent.iter().filter_map(|m| self.words(node, m, answer(m))).collect();
+        let sent: Vec<Value> = sent.iter().filter_map(|m| self.words(node, m, is_current(m))).collect();
         let mut state = self.state(node);
         let end = (log.last_index(), log.last_term());
         let is_answer = line["message"]["type"].as_str().is_some_and(|kind| kind.ends_with("Response"));
         if sent.is_empty() && !is_answer && end == self.end && state == self.said && line["action"] != "Restart" {
             return;
         }
-        if self.said["configuration"].is_object() && state["configuration"] != self.said["configuration"] {
-            let unapplied = log_from(node, self.applied.max(log.applied()) + 1);
-            let change = unapplied.iter().find(|entry| entry.get_entry_type() != EntryType::EntryNormal);
-            self.applied = change.map_or(self.applied, |entry| entry.index);
-        }
         if line.get("action").is_none() {
             let new = if end.0 > self.end.0 { log_from(node, self.end.0 + 1) } else { vec![] };
             line = self.action(&state, &new, &sent);
         }
-        let said = std::mem::replace(&mut self.said, state.clone());
-        if line["action"] == "Restart" || said["snapshot"] == state["snapshot"] {
-            state.as_object_mut().expect("an object").remove("snapshot");
-        }
+        self.said = state.clone();
         if end != self.end {
             // What has changed since it was written.
             let from = log.unstable().offset.max(self.snapshot + 1);
-            state["logTail"] = json!({"from": from, "entries": self.entries(&log_from(node, from))});
+            let entries = self.entries(log.term(from - 1).unwrap_or(self.end.1), &log_from(node, from));
+            state["logTail"] = json!({"from": from, "entries": entries});
             self.end = end;
         }
         state["lastLogIndex"] = end.0.into();
         state["lastLogTerm"] = end.1.into();
-        state["lastApplied"] = self.applied.max(log.applied()).max(log.first_index() - 1).into();
+        state["lastApplied"] = self.applied.max(log.first_index() - 1).into();
         line["state"] = state;
-        line["sent"] = sent.into();
+        if !sent.is_empty() || line["action"] != "HandleInstallSnapshotRequest" {
+            line["sent"] = sent.into();
+        }
         self.trace.record(line);
     }
-}
-
-/// What a message is an answer to, which it does not say itself.
-#[derive(Clone, Copy)]
-struct Answer {
-    /// A request of the same term.
-    agrees: bool,
-    to_snapshot: bool,
 }
 
 /// The messages that wait to be sent, from one on; `ready` takes them away.

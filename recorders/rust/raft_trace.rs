@@ -49,6 +49,7 @@ impl Recorder {
     }
 
     /// Whether the server ran before in this run, and so owes a line with the action Restart.
+    #[allow(dead_code)] // not every Raft restarts
     pub fn restarted(&self) -> bool {
         self.restarted
     }

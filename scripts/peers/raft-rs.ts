@@ -6,7 +6,12 @@ import type { Peer } from './Peer.ts'
 const MANIFEST = join('test', 'peers', 'raft-rs', 'Cargo.toml')
 
 /** What a run uses of what the library offers; each seed has the next of them. */
-const OPTIONS = ['PreVote,CheckQuorum,LeadershipTransfer', 'PreVote', ''] as const
+const OPTIONS = [
+  'PreVote,CheckQuorum,LeadershipTransfer',
+  'PreVote',
+  '',
+  'SingleServerChanges,Compaction,PreVote',
+] as const
 
 export const raftRs: Peer = {
   name: 'raft-rs',
@@ -23,7 +28,7 @@ export const raftRs: Peer = {
         command: 'env',
         args: (seed, steps) => [
           ...[`RAFT_TRACE=${logs(seed)}`, join(folder, 'release', 'raft-rs-cluster')],
-          ...[String(seed), String(steps), seed % 2 === 0 ? '3' : '5'],
+          ...[String(seed), String(steps), seed % 3 === 2 ? '3' : '5'],
           OPTIONS[seed % OPTIONS.length] ?? '',
         ],
         logs,

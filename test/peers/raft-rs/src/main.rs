@@ -120,10 +120,10 @@ fn main() {
     let options: Vec<&str> = given.get(3).map_or(vec![], |text| text.split(',').filter(|name| !name.is_empty()).collect());
     let ids: Vec<u64> = (1..=size).collect();
     let has = |name: &str| options.contains(&name);
-    let voters = if has("SingleServerChanges") { &ids[..3] } else { &ids[..] };
+    let (voters, joining) = ids.split_at(if has("SingleServerChanges") { 3 } else { ids.len() });
     let mut cluster = Cluster {
         random: Random(seed.wrapping_mul(0x9e37_79b9_7f4a_7c15) | 1),
-        servers: ids.iter().map(|id| Server::new(*id, &ids, voters, has("PreVote"), has("CheckQuorum"))).collect(),
+        servers: ids.iter().map(|id| Server::new(*id, voters, joining, has("PreVote"), has("CheckQuorum"))).collect(),
         network: vec![],
         cut_off: None,
         transfers: has("LeadershipTransfer"),
@@ -131,7 +131,7 @@ fn main() {
         compacts: has("Compaction"),
         commands: 0,
     };
-    for _ in 0..steps {
+    while cluster.servers.iter().map(|server| server.steps).sum::<u64>() < steps {
         cluster.step();
     }
 }

@@ -12,8 +12,11 @@ const ELECTION_TICKS: usize = 10;
 
 pub struct Server {
     pub node: RawNode<MemStorage>,
+    /// How often it was given something to do.
+    pub steps: u64,
     trace: Recorder,
-    servers: Vec<u64>,
+    voters: Vec<u64>,
+    joining: Vec<u64>,
     config: Config,
     applied: u64,
 }
@@ -23,7 +26,7 @@ fn start(config: &Config, storage: MemStorage) -> RawNode<MemStorage> {
 }
 
 impl Server {
-    pub fn new(id: u64, servers: &[u64], voters: &[u64], pre_vote: bool, check_quorum: bool) -> Server {
+    pub fn new(id: u64, voters: &[u64], joining: &[u64], pre_vote: bool, check_quorum: bool) -> Server {
         let config = Config {
             id,
             election_tick: ELECTION_TICKS,
@@ -36,8 +39,8 @@ impl Server {
         };
         let storage = MemStorage::new_with_conf_state((voters.to_vec(), vec![]));
         let node = start(&config, storage);
-        let trace = Recorder::new(&node, servers);
-        Server { node, trace, servers: servers.to_vec(), config, applied: 0 }
+        let trace = Recorder::new(&node, voters, joining);
+        Server { node, steps: 0, trace, voters: voters.to_vec(), joining: joining.to_vec(), config, applied: 0 }
     }
 
     pub fn leads(&self) -> bool {
@@ -56,7 +59,7 @@ impl Server {
     pub fn restart(&mut self) {
         self.config.applied = self.applied;
         self.node = start(&self.config, self.node.store().clone());
-        self.trace = Recorder::new(&self.node, &self.servers);
+        self.trace = Recorder::new(&self.node, &self.voters, &self.joining);
     }
 
     /// Takes a message, and does what follows from it. Returns what it sends.
@@ -97,10 +100,11 @@ impl Server {
     }
 
     /// Asks a leader to take in another server, or to remove it if three are left. It refuses while another change is
-    /// under way.
+    /// under way. It would not wait for an entry of its own term, as the dissertation does, so the driver does.
     pub fn change(&mut self, other: u64) -> Vec<Message> {
         let voters = self.node.raft.prs().conf().to_conf_state().get_voters().to_vec();
-        if other == self.config.id || voters.contains(&other) && voters.len() <= 3 {
+        let may = self.node.raft.commit_to_current_term() && other != self.config.id;
+        if !may || voters.contains(&other) && voters.len() <= 3 {
             return vec![];
         }
         let mut change = ConfChange::default();
@@ -122,6 +126,7 @@ impl Server {
     }
 
     fn settle(&mut self) -> Vec<Message> {
+        self.steps += 1;
         let mut sent = vec![];
         while self.node.has_ready() {
             let mut ready = self.node.ready();
