@@ -8,6 +8,7 @@ index is one less here.
 import json
 import os
 import pickle
+from collections import deque
 from functools import lru_cache, wraps
 from weakref import WeakKeyDictionary
 
@@ -100,12 +101,6 @@ def is_piece(theirs):
     return "serialized" in theirs and not theirs["serialized"][2]
 
 
-def is_covered(theirs, server):
-    """Whether a request follows an entry that the server's snapshot covers, and so is refused. By
-    the paper it matches; it counts as lost, and its answer too."""
-    return 0 < (theirs.get("prevLogIdx") or 0) < private(server, "raftLog")[0][1]
-
-
 def snapshot_messages(theirs, ends, server):
     """A piece of a snapshot. Each but the last tells the receiver no more than that there is a
     leader, as a heartbeat does from the end of the log. The last brings the entry behind the
@@ -140,8 +135,6 @@ def messages_of(theirs, source, dest, server, request):
     ends = {"source": source, "dest": dest, "term": theirs.get("term", term)}
     if "serialized" in theirs:
         return snapshot_messages(theirs, ends, server)
-    if request is not None and is_covered(request, server) and theirs["type"] == "next_node_idx":
-        return []
     return [message_of(theirs, ends, server, request)]
 
 
@@ -200,23 +193,32 @@ class Recorder:
         self.request = None  # what is being answered
         self.told = None  # a leader told it to stand for election
         self.state = state_of(server)
-        # commitIndex as it was found on disk, where the paper does not keep it. It may be an old one.
+        # commitIndex as it was found on disk, where the paper does not keep it. It may be older than the snapshot.
         self.loaded = None
         self.next = 2  # behind the end of the log, as the last line told it
         voters = [i for i in self.servers if i not in joining]
         self.trace = raft_trace.Recorder(self.id, self.servers, **HEADER, initialVoters=voters)
-        send = private(server, "transport").send
+        self.waiting = deque()
+        self.send = private(server, "transport").send
 
-        def send_and_note(node, theirs):
-            is_sent = send(node, theirs)
-            if is_sent and node.id in self.servers:
+        def hold(node, theirs):
+            if node.id in self.servers:
                 self.sent += messages_of(theirs, self.id, node.id, server, self.request)
-            return is_sent
+            self.waiting.append((node, theirs))
+            return True
 
-        private(server, "transport").send = send_and_note
+        private(server, "transport").send = hold
         if self.trace.restarted:
             self.next = private(server, "raftLog")[0][1] + 1
+            self.loaded = private(server, "raftCommitIndex")
             self.tell(server, action="Restart")
+            # commitIndex has a line of its own, or lost steps would be searched for one that explains it.
+            self.tell(server)
+
+    def release(self):
+        """Lets messages leave, now that the steps that sent them are written."""
+        while self.waiting:
+            self.send(*self.waiting.popleft())
 
     def settle(self, server):
         """Tells what the server has done by itself since the last line, if it has done anything."""
@@ -233,6 +235,10 @@ class Recorder:
             self.take(server, new)
         elif after.get("snapshot") != before.get("snapshot"):
             self.tell(server, action="TakeSnapshot")
+        elif self.sent and self.sent[0]["type"] == "TimeoutNowRequest":
+            # The leader takes no more notice of the transfer.
+            actions = ["TransferLeadership", "TimeoutNow", "AbortTransfer"]
+            self.tell(server, actions=actions, args={"j": self.sent[0]["dest"]})
         elif self.sent:
             self.tell(server, action=self.sent[0]["type"].removesuffix("Request"))
 
@@ -250,10 +256,10 @@ class Recorder:
         """Writes a line, with what was sent and the state after it."""
         self.state, self.told = state_of(server), None
         committed = private(server, "raftCommitIndex")
-        if line["action"] == "Restart":
-            self.loaded = committed
-        if committed == self.loaded:
+        if line.get("action") == "Restart":
             del self.state["commitIndex"], self.state["lastApplied"]
+        elif committed == self.loaded:
+            self.state["commitIndex"] = max(self.state["commitIndex"], self.state["lastApplied"])
         log = private(server, "raftLog")
         last = log[-1][1]
         first = max(min(self.next, last + 1), log[0][1] + 1)
@@ -275,11 +281,12 @@ class Recorder:
     def receive(self, server, node, theirs, handle):
         """Has the server handle a message, and tells it."""
         self.settle(server)
-        covered = is_covered(theirs, server)
+        before = state_of(server)
         self.request = theirs
         handle(server, node, theirs)
         self.request = None
-        if covered or node.id not in self.servers or is_piece(theirs):
+        is_ignored = theirs.get("term", before["currentTerm"]) < before["currentTerm"] or is_piece(theirs)
+        if node.id not in self.servers or (is_ignored and state_of(server) == before):
             return
         if theirs["type"] == "append_entries" and self.sent and self.sent[-1].get("success"):
             log = private(server, "raftLog")
@@ -294,6 +301,8 @@ class Recorder:
             return
         if theirs["type"] == "next_node_idx":
             del messages[0]["term"]  # the leader is not told
+        if is_piece(theirs):
+            del messages[0]["prevLogIndex"], messages[0]["prevLogTerm"]  # only the leader knows them
         *first, last = messages
         for message in first:
             self.trace.record(action="Handle" + message["type"], message=message)
@@ -320,6 +329,13 @@ def request_for(theirs):
     return {"action": "AddServer" if kind == "add" else "RemoveServer", "args": {"j": name}}
 
 
+def load_snapshot(server):
+    """Does now what the first tick would begin with, so that a restart is told with all that was on disk."""
+    if private(server, "needLoadDumpFile") and os.path.isfile(server.conf.fullDumpFile or ""):
+        private(server, "loadDumpFile")(clearJournal=False)
+        server._SyncObj__needLoadDumpFile = False
+
+
 HEADER = {
     "implementation": {"name": "pysyncobj", "version": VERSION},
     "network": "ordered",
@@ -328,6 +344,8 @@ HEADER = {
         "AppendEntries.nextIndex",  # what was sent is taken for received, until somebody says otherwise
         "TakeSnapshot.snapshot",  # it is written while more is applied
         "ApplyEntry.snapshot",
+        "AppendEntriesResponse.success",  # entries that follow one which a snapshot covers are refused
+        "Server.commitIndex",  # it is kept in a file
     ],
 }
 
@@ -349,14 +367,19 @@ def record(joining=()):
     def tick(plain, server, *args):
         """Nothing happens before the first tick."""
         if server not in recorders and server.selfNode is not None and private(server, "transport").ready:
+            load_snapshot(server)
             recorders[server] = Recorder(server, joining)
+        if server in recorders:
+            recorders[server].settle(server)  # what another thread has asked for
         plain(server, *args)
         if server in recorders:
             recorders[server].settle(server)
+            recorders[server].release()
 
     def receive(plain, server, node, message):
         if server in recorders:
             recorders[server].receive(server, node, message, plain)
+            recorders[server].release()
         else:
             plain(server, node, message)
 

@@ -11,7 +11,6 @@ from pysyncobj_trace import (
     MEMBERSHIP,
     entry_of,
     index_of,
-    is_covered,
     is_piece,
     messages_of,
     private,
@@ -32,6 +31,12 @@ def latest_change(server):
     """Index and term of the last entry of the log that changes the membership; None if none does."""
     log = private(server, "raftLog")[:]
     return next(((k, term) for command, k, term in reversed(log) if command[0] == MEMBERSHIP), None)
+
+
+def is_covered(theirs, server):
+    """Whether a request follows an entry that the server's snapshot covers, and so is refused. By
+    the paper it matches; it counts as lost, and its answer too."""
+    return 0 < (theirs.get("prevLogIdx") or 0) < private(server, "raftLog")[0][1]
 
 
 def is_needless(messages, server):
@@ -145,6 +150,8 @@ class Cluster:
         if (i, j) not in self.connected:
             return False
         messages = messages_of(theirs, i, j, self.servers[i], self.request)
+        if theirs["type"] == "next_node_idx" and is_covered(self.request, self.servers[i]):
+            messages = []
         link = self.links[i, j]
         continues = self.whole and link and is_piece(link[-1][0][-1])
         arriving = link.pop()[0] if continues else []
