@@ -11,11 +11,12 @@ import { say, unusable, wholeNumber } from './running/CommandLine.ts'
 import { run } from './running/Process.ts'
 import { etcd } from './peers/etcd.ts'
 import { lab } from './peers/lab.ts'
+import { microRaft } from './peers/microraft.ts'
 import { PROGRAM, type Bug, type Cluster, type Peer } from './peers/Peer.ts'
 import { pysyncobj } from './peers/pysyncobj.ts'
 import { raftRs } from './peers/raft-rs.ts'
 
-const PEERS: readonly Peer[] = [etcd, pysyncobj, raftRs, lab]
+const PEERS: readonly Peer[] = [etcd, pysyncobj, raftRs, microRaft, lab]
 
 const USAGE = `npm run peers [-- NAME...] [-- --seeds N] [-- --steps N]
 
