@@ -63,6 +63,9 @@ const LANGUAGES: Readonly<Record<string, string>> = {
   tla: 'tla',
   cfg: 'tla',
   ts: 'ts',
+  java: 'java',
+  py: 'python',
+  rs: 'rust',
   ndjson: 'json',
 }
 

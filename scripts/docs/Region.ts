@@ -3,8 +3,8 @@ import { left, right } from 'fp-ts/lib/Either.js'
 import type { SourceFile, Statement } from 'typescript'
 import ts from 'typescript'
 
-const REGION = /^\s*(?:\\\*|\/\/)\s*#region\s+(.+?)\s*$/
-const END = /^\s*(?:\\\*|\/\/)\s*#endregion\b/
+const REGION = /^\s*(?:\\\*|\/\/|#)\s*#region\s+(.+?)\s*$/
+const END = /^\s*(?:\\\*|\/\/|#)\s*#endregion\b/
 
 const indentationOf = (line: string): number => line.length - line.trimStart().length
 

@@ -20,4 +20,17 @@ export const recorders = {
     files: ['raft_trace.rs', 'raft_rs_trace.rs'],
     page: 'RecorderRaftRs.md',
   },
+  microraft: {
+    language: 'java',
+    files: [
+      'rafttrace/Recorder.java',
+      'rafttrace/MicroRaftRecorder.java',
+      'rafttrace/MicroRaftSteps.java',
+    ],
+    page: 'RecorderMicroRaft.md',
+  },
+  java: { language: 'java', files: ['rafttrace/Recorder.java'], page: 'RecorderJava.md' },
+  python: { language: 'python', files: ['raft_trace.py'], page: 'RecorderPython.md' },
+  rust: { language: 'rust', files: ['raft_trace.rs'], page: 'RecorderRust.md' },
+  typescript: { language: 'typescript', files: ['raftTrace.ts'], page: 'RecorderTypeScript.md' },
 } as const satisfies Readonly<Record<string, Recorder>>

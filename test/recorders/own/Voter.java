@@ -1,0 +1,31 @@
+import static rafttrace.Recorder.fields;
+
+import java.util.List;
+import rafttrace.Recorder;
+
+/** As voter.py. */
+final class Voter {
+    public static void main(String[] args) {
+        String candidate = args[0];
+        List<String> servers = List.of("s3", "s2", "s1");
+
+        Recorder other = new Recorder(candidate, servers, fields("note", args[1]));
+        other.record(fields("action", "Timeout"));
+        other.flush();
+
+        // #region lines
+        Recorder trace = new Recorder("s2", servers, fields());
+        if (trace.restarted())
+            trace.record(fields("action", "Restart", "state", fields("currentTerm", 1, "votedFor", null)));
+
+        // Where a step ends: persist, record, flush, send.
+        var message = fields("type", "RequestVoteRequest", "source", candidate, "dest", "s2", "term", 1);
+        var state = fields("votedFor", candidate);
+        trace.record(fields("action", "HandleRequestVoteRequest", "message", message, "state", state));
+        trace.flush();
+        // #endregion
+
+        trace.record(fields("note", "lost in the crash"));
+        trace.close();
+    }
+}
