@@ -72,7 +72,8 @@ const narrower = (
   }
   if (reason._tag !== 'SendsOther') return kind
   if (kind === 'PreVoteResponse.voteGranted') {
-    const isBehind = reason.because.some(({ text }) => text.includes('m.lastLog'))
+    // An equal log fails the first half of UpToDate, too; only the second tells.
+    const isBehind = reason.because.some(({ text }) => /m\.lastLog(Index|Term =)/.test(text))
     return isBehind ? 'PreVoteResponse.UpToDate' : kind
   }
   if (kind !== 'AppendEntriesResponse.matchIndex') return kind

@@ -16,6 +16,7 @@ const kinds: Readonly<Record<string, readonly string[]>> = {
   'leads-alone-in-one-line': ['Timeout.lastLogIndex'],
   'led-before-the-trace': ['AppendEntries.role'],
   'lower-leader-commit': ['AppendEntriesRequest.leaderCommit'],
+  'pre-vote-despite-a-leader': ['PreVoteResponse.voteGranted'],
   'refuses-a-free-vote': ['RequestVoteResponse.voteGranted'],
   'repeats-its-vote': ['RequestVoteResponse.voteGranted'],
   'sends-after-stepping-down': ['AppendEntries.role'],
