@@ -110,11 +110,13 @@ export const witness = (
   const was = before.servers.get(s.id)
   const past = withServer(before, s)
   const changed = was?.log !== s.log || was.role !== s.role
+  // A later leader may be there already when an earlier one commits.
+  const concerned = past.committed === before.committed ? [s] : [...past.servers.values()]
   const holds: Readonly<Record<Property, boolean>> = {
     'Election Safety': electionSafety(past, s),
     'Leader Append-Only': leaderAppendOnly(was, s),
     'Log Matching': !changed || logMatching(past, s),
-    'Leader Completeness': leaderCompleteness(past, s),
+    'Leader Completeness': concerned.every((one) => leaderCompleteness(past, one)),
     'State Machine Safety': was?.lastApplied === s.lastApplied || stateMachineSafety(past, s),
   }
   return { past, broken: PROPERTIES.filter((property) => !holds[property]) }
