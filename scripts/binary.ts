@@ -112,7 +112,8 @@ const make = async (): Promise<void> => {
   const postject = 'node_modules/postject/dist/cli.js'
   run(process.execPath, postject, PROGRAM, 'NODE_SEA_BLOB', BLOB, ...fuse, ...mac)
   if (isMac) run('codesign', '--sign', '-', PROGRAM)
-  writeFileSync(`${FOLDER}/LICENCES`, licences(metafile))
+  writeFileSync(`${FOLDER}/THIRD-PARTY-LICENSES`, licences(metafile))
+  copyFileSync('LICENSE', `${FOLDER}/LICENSE`)
   for (const file of [BUNDLE, BLOB, LIST, SETTINGS]) rmSync(file)
 }
 

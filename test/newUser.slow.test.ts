@@ -93,3 +93,17 @@ test('whoever writes TypeScript finds the types of each entry', (t) => {
     t.regex(end, /: 0$/, said)
   }
 })
+
+test('npm would publish the package as it is, without tests, scripts or source maps', (t) => {
+  // No registry is asked, and no cache knows whether this version is out already.
+  const alone = `--offline --cache '${join(folder, 'cache')}'`
+  const { end, stdout, said } = runIn('.', `npm publish --dry-run --ignore-scripts --json ${alone}`)
+  t.regex(end, /: 0$/, said)
+  t.notRegex(said, /auto-corrected/)
+  const paths = [...stdout.matchAll(/"path": "(.+)"/g)].map(([, path = '']) => path)
+  t.true(paths.includes('build/src/cli/bin.js') && paths.includes('LICENSE'))
+  t.deepEqual(
+    paths.filter((path) => /^build\/(?!src|spec|grammar)|^(scripts|site)\/|\.map$/.test(path)),
+    [],
+  )
+})

@@ -20,7 +20,10 @@ jobs:
       - uses: actions/setup-node@v4
         with:
           node-version: 24
+      - name: The tag names the version of the package
+        run: test "$GITHUB_REF_NAME" = "v$(node -p 'require("./package.json").version')"
       - run: npm install --global npm@11
+      # The proof holds only if the package names the repository that builds it.
       - run: npm pkg set "repository=github:$GITHUB_REPOSITORY"
       - run: npm publish --provenance --access public
 

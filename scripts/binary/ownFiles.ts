@@ -29,7 +29,8 @@ export const readFile = async (
   const name = ownName(path)
   if (name === null) return disk.readFile(path, encoding)
   if (!names.includes(name)) throw absent(path)
-  return Buffer.from(getAsset(name))
+  const bytes = Buffer.from(getAsset(name))
+  return encoding === undefined ? bytes : bytes.toString(encoding)
 }
 
 export const readdir = async (path: PathLike): Promise<readonly string[]> => {
