@@ -1,7 +1,8 @@
-/** How long a crashed leader is missed, for timeouts that somebody drags: the experiment of Figure 16. */
+/** For timeouts that somebody drags: elections and commits of one run, and the experiment of Figure 16. */
 import { defineComponent, h, onBeforeUnmount, shallowRef, type VNode } from 'vue'
 import { duration } from '../../src/report/Figures.ts'
 import { PATIENCE, timeWithoutLeader } from '../../src/sim/Elections.ts'
+import { type Course, courseOf, LENGTH } from './Course.ts'
 import './timing.css'
 
 /** As in the figure, together 15 ms until a candidate is heard as leader. */
@@ -30,6 +31,28 @@ const picture = (times: readonly number[]): VNode =>
     ),
   ])
 
+/** So many entries are the height of the graph: more than clients ask for. */
+const MOST_COMMITS = 140
+
+/** Each commit is a stair, and each election a stroke below them. */
+const graph = ({ elections, commits, crash }: Course): VNode => {
+  const at = (time: number): number => 20 + (time / LENGTH) * (WIDTH - 40)
+  const ground = HEIGHT - 14
+  const stairs = commits.map((time) => `H${at(time)}v${-ground / MOST_COMMITS}`)
+  const strokes = elections.map((time) => `M${at(time)} ${HEIGHT}v-10`)
+  return h('div', [
+    h('svg', { viewBox: `0 0 ${WIDTH} ${HEIGHT}`, 'aria-hidden': 'true' }, [
+      crash !== null && [
+        h('line', { x1: at(crash), x2: at(crash), y1: 18, y2: HEIGHT }),
+        h('text', { x: at(crash), y: 12 }, 'the leader crashes'),
+      ],
+      h('path', { class: 'commits', d: `M${at(0)} ${ground}${stairs.join('')}H${at(LENGTH)}` }),
+      h('path', { class: 'elections', d: strokes.join('') }),
+    ]),
+    `One run of ${duration(LENGTH)}. Entries committed (the line): ${commits.length}. Elections (the strokes): ${elections.length}.`,
+  ])
+}
+
 const isHard = (times: readonly number[]): boolean =>
   times.slice(0, FEW).filter((time) => time === Infinity).length > FEW / 2
 
@@ -49,10 +72,12 @@ export const timing = defineComponent(() => {
   const least = shallowRef(150)
   const spread = shallowRef(150)
   const times = shallowRef<readonly number[]>([])
+  const course = shallowRef<Course>({ elections: [], commits: [], crash: null })
   let frame = 0
   const measure = (): void => {
     const electionTimeout = { least: least.value, most: least.value + spread.value }
     const more = [...times.value]
+    if (more.length === 0) course.value = courseOf({ electionTimeout, ...FIXED })
     const began = performance.now()
     while (!isDone(more) && performance.now() - began < SLICE)
       more.push(timeWithoutLeader({ electionTimeout, ...FIXED }, more.length + 1))
@@ -83,6 +108,7 @@ export const timing = defineComponent(() => {
     h('section', { class: 'timing', 'aria-label': 'Play it' }, [
       slider('Each waits at least', least, 5, 500),
       slider('and up to so much longer', spread, 0, 300),
+      graph(course.value),
       picture(times.value),
       h('p', { role: 'status' }, result(times.value, least.value + spread.value)),
     ])

@@ -323,6 +323,17 @@ export function* run(world: World): Generator<SimulatedStep, void, undefined> {
   }
 }
 
+/** Sets the timers of a new cluster, and of those who ask something of it. */
+export const start = (world: World): void => {
+  const { config } = world
+  for (const node of world.nodes) startTimers(world, node)
+  setRate(world, config.requests, 'Request')
+  if (config.options.ReadIndex) setRate(world, config.reads, 'Read')
+  setRate(world, config.transfers, 'Transfer')
+  setRate(world, config.changes, 'Change')
+  startClients(world)
+}
+
 /**
  * Runs a new cluster until it has taken the steps asked for, or is at rest.
  *
@@ -334,12 +345,7 @@ export function* simulate(
   record: (operation: Operation) => void = () => undefined,
 ): Generator<SimulatedStep, Tally, undefined> {
   const world = newWorld(config, rules, record)
-  for (const node of world.nodes) startTimers(world, node)
-  setRate(world, config.requests, 'Request')
-  if (config.options.ReadIndex) setRate(world, config.reads, 'Read')
-  setRate(world, config.transfers, 'Transfer')
-  setRate(world, config.changes, 'Change')
-  startClients(world)
+  start(world)
   yield* run(world)
   stopClients(world)
   return { ...world.tally }
