@@ -109,27 +109,47 @@ const withoutOnePromise = (name: string): Broken | undefined => {
   }
 }
 
+const noSuchMutant = (name: string): number => {
+  say(`no mutant ${name} that breaks a property: npm run break lists them`)
+  return UNUSABLE
+}
+
+/** @param names of mutants; none for all */
+const update = async (names: readonly string[]): Promise<number> => {
+  const unknown = names.find((name) => brokenByMutant(name) === undefined)
+  if (unknown !== undefined) return noSuchMutant(unknown)
+  // It brings the core and the engine along, which nothing else here needs.
+  const { COUNTEREXAMPLES, playable } = await import('./break/Playable.ts')
+  for (const mutant of specMutants) {
+    const { name, breaks } = mutant
+    if (breaks === undefined || (names.length > 0 && !names.includes(name))) continue
+    const file = `${COUNTEREXAMPLES}/${name}.ndjson`
+    writeFileSync(file, await playable(mutant, breaks))
+    say(`${file}: written`)
+  }
+  return 0
+}
+
 /**
  * @param args the name of a mutant or of a promise, and `--show VARIABLES` (with commas between them)
- *   to be told of these alone; none: lists the mutants and the property that each breaks
+ *   to be told of these alone; none: lists the mutants and the property that each breaks;
+ *   `--update [MUTANT...]` writes their runs down for the playground
  * @returns the exit code of `explore`: 1 where the property is violated
  */
-export const main = (args: readonly string[]): number => {
+export const main = (args: readonly string[]): number | Promise<number> => {
   const { values, positionals } = parseArgs({
     args: [...args],
-    options: { show: { type: 'string' } },
+    options: { show: { type: 'string' }, update: { type: 'boolean' } },
     allowPositionals: true,
   })
+  if (values.update === true) return update(positionals)
   const [name] = positionals
   if (name === undefined) {
     listMutants()
     return 0
   }
   const broken = brokenByMutant(name) ?? withoutOnePromise(name)
-  if (broken === undefined) {
-    say(`no mutant ${name} that breaks a property: npm run break lists them`)
-    return UNUSABLE
-  }
+  if (broken === undefined) return noSuchMutant(name)
   const folder = mkdtempSync(join(tmpdir(), 'break-'))
   try {
     const { model, root } = broken(folder)

@@ -18,7 +18,9 @@ jobs:
         command:
           - npm start -- --up-to all
           - npm run mutants
+          - npm run break -- --update && git diff --exit-code
           - npm run judge -- models mutants traces generated histories
+          - EVERY_PAGE=1 npm test -- --browser
           - npm run soak
           - npm run peers -- lab --seeds 100 --steps 1000
           - npm run bench

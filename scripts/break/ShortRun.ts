@@ -73,7 +73,11 @@ const brief = (value: string): string =>
 const isServer = (name: string): boolean => /^s\d+$/.test(name)
 
 /** Where two values differ, as far down as both have the same fields. */
-const changes = (path: string, before: string | undefined, after: string): readonly string[] => {
+export const changes = (
+  path: string,
+  before: string | undefined,
+  after: string,
+): readonly string[] => {
   if (before === after) return []
   const [was, is] = [fieldsOf(before ?? ''), fieldsOf(after)]
   const isSameShape = is.size > 0 && [...is.keys()].join(' ') === [...was.keys()].join(' ')

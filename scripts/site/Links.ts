@@ -1,6 +1,6 @@
 /**
  * Links of the pages as the site needs them: those that lead out of `docs` go to the code host, but a scenario
- * is played.
+ * or a counterexample is played.
  */
 import { dirname, join, normalize } from 'node:path'
 
@@ -23,6 +23,8 @@ export const hrefOf = (
   const path = normalize(join('docs', dirname(page), link))
   const [, scenario] = /^traces\/(.+)\.scenario$/.exec(path) ?? []
   if (scenario !== undefined) return `/Playground#${scenario}`
+  const [, mutant] = /^site\/counterexamples\/(\w+)\.ndjson$/.exec(path) ?? []
+  if (mutant !== undefined) return `/Playground#break/${mutant}`
   return path.startsWith('docs/') ? link : sources && `${sources}/${path}`
 }
 

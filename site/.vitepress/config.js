@@ -8,6 +8,7 @@ const docs = resolve(import.meta.dirname, '../../docs')
 /** Pages that are there for what can be done on them; the playground has its page for itself. */
 const FRONTMATTER = {
   'DropATrace.md': { aside: false, pageClass: 'wide' },
+  'PlainRaft.md': { aside: false, sidebar: false, pageClass: 'wide' },
   'Playground.md': { layout: 'page', sidebar: false },
 }
 

@@ -1,6 +1,8 @@
 /** What the site makes of the Markdown of `docs`, which stays as a code host wants it. */
+import { readFileSync } from 'node:fs'
 import type { MarkdownOptions } from 'vitepress'
 import { anchorOf, hrefOf, sourcesAt } from '../../scripts/site/Links.ts'
+import { sideBySide } from '../../scripts/site/SideBySide.ts'
 import { highlightDifference, highlightTla } from '../../scripts/site/Signs.ts'
 
 type Markdown = Parameters<NonNullable<MarkdownOptions['config']>>[0]
@@ -21,6 +23,14 @@ const showComponents = ({ renderer }: Markdown): void => {
       ? (before?.(tokens, at, ...rest) ?? '')
       : `<div class="component ${name}"><ClientOnly><${name}${props} /></ClientOnly></div>\n`
   }
+}
+
+const showPlainRaft = ({ core }: Markdown): void => {
+  core.ruler.before('normalize', 'side-by-side', (state) => {
+    state.src = state.src.replace('<!-- side by side -->', () =>
+      sideBySide(readFileSync('plain/Raft.tla', 'utf8'), readFileSync('plain/Raft.ts', 'utf8')),
+    )
+  })
 }
 
 const isGoal = ({ content }: { readonly content: string }): boolean =>
@@ -66,6 +76,7 @@ export const markdownOf = (environment: NodeJS.ProcessEnv): MarkdownOptions => (
   anchor: { slugify: anchorOf },
   config: (md) => {
     showComponents(md)
+    showPlainRaft(md)
     dropEmptyHeaders(md)
     linkToSources(md, sourcesAt(environment))
     const { highlight } = md.options

@@ -4,11 +4,12 @@ import type { Recent, RecentMessage, RecentStep } from '../../src/conformance/ch
 import type { ServerId } from '../../src/raft/Server.ts'
 import { serversAt } from '../../src/report/run/Panel.ts'
 import { conjunctsAt } from '../engine/Engine.ts'
+import { chartView } from '../playground/view/ChartView.ts'
 import { drawn } from '../playground/view/Cluster.ts'
 import { bubble } from '../playground/view/Menu.ts'
 import { type Rule, RuleView } from '../playground/view/RuleView.ts'
 import { slider } from '../playground/view/TimeBar.ts'
-import { label, pictureBehind } from './pictureBehind.ts'
+import { chartBehind, label, pictureBehind } from './pictureBehind.ts'
 import '../playground/view/playground.css'
 
 type Thing = ServerId | RecentMessage
@@ -112,6 +113,7 @@ export const RunView = defineComponent({
           beside: chosen.value === null ? null : beside(chosen.value),
         }),
         slider({ number: number.value, last, says: nameOf(step), go }),
+        chartView(chartBehind(recent), { number: number.value, last, go }),
         h('p', { class: 'hint' }, EXPLAINED),
         h('div', { class: 'story wide', 'aria-live': 'polite' }, [
           h('p', { class: { refused: step.after === undefined } }, `${nameOf(step)}${told(step)}`),

@@ -1,6 +1,7 @@
 /** A cluster as a check knows it behind one of the last lines of a trace. */
 import type { Recent, RecentMessage, ShownServer } from '../../src/conformance/check/Recent.ts'
 import { serversAt } from '../../src/report/run/Panel.ts'
+import type { Chart } from '../playground/Chart.ts'
 import { waitsAt } from '../playground/Film.ts'
 import { type RoleName, showRole } from '../playground/Look.ts'
 import { type Face, type Label, labelOf, type Parcel, type Picture } from '../playground/Picture.ts'
@@ -59,8 +60,21 @@ const parcelsAt = ({ messages }: Recent, step: number): readonly Parcel<RecentMe
   })
 }
 
+const facesAt = (recent: Recent, step: number): ReadonlyMap<string, Face> =>
+  new Map([...serversAt(recent, step)].map(([id, server]) => [id, faceOf(server)]))
+
 /** @param step its number among those of the run that are known */
 export const pictureBehind = (recent: Recent, step: number): Picture<RecentMessage> => ({
-  faces: new Map([...serversAt(recent, step)].map(([id, server]) => [id, faceOf(server)])),
+  faces: facesAt(recent, step),
   parcels: parcelsAt(recent, step),
+})
+
+/** A message of which nobody knows when it was sent is left out. */
+export const chartBehind = (recent: Recent): Chart => ({
+  servers: recent.servers,
+  standingAt: (step) => facesAt(recent, step),
+  arrows: recent.messages.flatMap((message) => {
+    const { sentAt: sent, receivedAt: received = null } = message
+    return sent === undefined ? [] : [{ ...label(message), sent, received }]
+  }),
 })

@@ -21,6 +21,9 @@ export interface Flight {
   /** null: it is still on its way. */
   readonly endsAt: number | null
   readonly isLost: boolean
+  /** The numbers of the moments in which it was sent and delivered; null: it was not. */
+  readonly sent: number
+  readonly received: number | null
   /** Where on its way it waits to be delivered, between 0 and 1: those of one way not at one place. */
   readonly waits: number
 }
@@ -52,7 +55,8 @@ export const momentAt = ({ times }: Film, time: number): number =>
     times.findLastIndex((at) => at <= time),
   )
 
-const WAITING = [0.5, 0.38, 0.62, 0.26, 0.74]
+/** Not half-way, where it would lie on one that comes the other way. */
+const WAITING = [0.43, 0.3, 0.64, 0.2, 0.76]
 
 /** Where on its way a message waits that has so many of the same way beside it. */
 export const waitsAt = (beside: number): number => WAITING[beside % WAITING.length] ?? 0.5
@@ -66,14 +70,20 @@ interface Way {
 const sameWay = (a: Message, b: Message): boolean => a.source === b.source && a.dest === b.dest
 
 /** Which of the messages on the way have gone, and which are new: the stage keeps them in order. */
-const carryOn = ({ flights, open }: Way, { stage, command }: Moment, time: number): Way => {
+const carryOn = (
+  { flights, open }: Way,
+  { stage, command }: Moment,
+  number: number,
+  time: number,
+): Way => {
+  const isLost = !command.startsWith('deliver')
   const all = [...flights]
   const still: number[] = []
   for (const at of open) {
     const flight = all[at]
     if (flight === undefined) continue
     if (stage.onTheWay[still.length] === flight.message) still.push(at)
-    else all[at] = { ...flight, endsAt: time, isLost: !command.startsWith('deliver') }
+    else all[at] = { ...flight, endsAt: time, isLost, received: isLost ? null : number }
   }
   for (const message of stage.onTheWay.slice(still.length)) {
     const beside = still.filter((at) => {
@@ -81,7 +91,8 @@ const carryOn = ({ flights, open }: Way, { stage, command }: Moment, time: numbe
       return other !== undefined && sameWay(other, message)
     }).length
     still.push(all.length)
-    all.push({ message, sentAt: time, endsAt: null, isLost: false, waits: waitsAt(beside) })
+    const unended = { endsAt: null, received: null, isLost: false }
+    all.push({ message, sentAt: time, sent: number, ...unended, waits: waitsAt(beside) })
   }
   return { flights: all, open: still }
 }
@@ -129,7 +140,7 @@ export const filmOf = (run: Run): Film => {
   let way: Way = { flights: [], open: [] }
   for (const moment of run) {
     const time = times.length === 0 ? 0 : timeOf(moment, times.at(-1) ?? 0, way)
-    way = carryOn(way, moment, time)
+    way = carryOn(way, moment, times.length, time)
     times.push(time)
   }
   const timers = Object.fromEntries(

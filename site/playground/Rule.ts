@@ -1,11 +1,14 @@
 /** The rules that a command led to, each with the cluster as it was when the rule was tried. */
+import { hasRule } from '../../src/conformance/Correspondence.ts'
 import { actions, type Label, runRule } from '../../src/raft/Actions.ts'
 import type { Event } from '../../src/raft/Event.ts'
 import type { Message } from '../../src/raft/Message.ts'
 import { type Constants, peersOf, type Server, type ServerId } from '../../src/raft/Server.ts'
 import { defaultPolicy, opening, step } from '../../src/raft/step.ts'
 import { parseCommand } from '../../src/sim/scenario/Command.ts'
+import type { Moment } from '../../src/sim/scenario/Run.ts'
 import { opened, rulesOf, select, type Stage } from '../../src/sim/scenario/Stage.ts'
+import { isFound } from './Counterexample.ts'
 
 interface Copies {
   readonly message: Message
@@ -57,23 +60,30 @@ const wanted = (constants: Constants, { id, event }: Happening): readonly Label[
   })
 }
 
+const triedOn = (stage: Stage, action: Label, changed?: Server): Tried => {
+  const { machine: _, ...constants } = stage.constants
+  const servers = Object.fromEntries(
+    Object.entries(stage.machines).map(([id, one]) => [
+      id,
+      id === changed?.id ? changed : one.server,
+    ]),
+  )
+  return { action, constants, cluster: { servers, network: networkOf(stage) } }
+}
+
 const tried = (stage: Stage, command: string): readonly Tried[] => {
   const { constants, machines } = stage
   const rules = rulesOf(stage)
   const happening = happeningOf(stage, command)
   const machine = happening && machines[happening.id]
   if (happening === undefined || machine?.up !== true) return []
-  const { machine: _, ...data } = constants
-  const network = networkOf(stage)
   const taken = step(constants, machine.server, happening.event, defaultPolicy, rules).labels
   let server = machine.server
   return (taken.length === 0 ? wanted(constants, happening) : taken).map((action) => {
-    const servers = Object.fromEntries(
-      Object.entries(machines).map(([id, one]) => [id, id === server.id ? server : one.server]),
-    )
+    const one = triedOn(stage, action, server)
     const next = runRule(constants, server, action, rules)
     if (next._tag === 'Some') server = next.value.server
-    return { action, constants: data, cluster: { servers, network } }
+    return one
   })
 }
 
@@ -87,4 +97,10 @@ export const triedBy = (stage: Stage, command: string): readonly Tried[] => {
   } catch {
     return []
   }
+}
+
+/** The actions that led from one moment to the next. */
+export const takenBetween = ({ stage }: Moment, moment: Moment): readonly Tried[] => {
+  if (!isFound(moment)) return triedBy(stage, moment.command)
+  return hasRule(moment.action) ? [triedOn(stage, moment.action)] : []
 }

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs'
 import { gzipSync } from 'node:zlib'
 import test from 'ava'
 import { openBrowser } from './browser.mjs'
-import { openPage } from './site.mjs'
+import { openPage, overflow } from './site.mjs'
 
 let browser
 
@@ -56,10 +56,7 @@ for (const window of [WIDE, NARROW]) {
     await act(goal, 's2 → s3: vote granted', 'Deliver')
     t.regex(await goal.locator('.reached').innerText(), /^✓ One term, two leaders/)
     t.deepEqual(await violations(page), [])
-    const overflow = await page.evaluate(
-      () => document.documentElement.scrollWidth - document.documentElement.clientWidth,
-    )
-    t.is(overflow, 0, 'nothing is cut off at the side')
+    t.is(await overflow(page), 0, 'nothing is cut off at the side')
     await page.screenshot({ path: `build/Goal-${width}.png` })
     t.deepEqual(trouble, [])
   })

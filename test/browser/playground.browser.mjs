@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs'
 import { gzipSync } from 'node:zlib'
 import test from 'ava'
 import { openBrowser } from './browser.mjs'
-import { openPage } from './site.mjs'
+import { openPage, overflow, violations } from './site.mjs'
 
 let browser
 
@@ -69,15 +69,35 @@ for (const window of [WIDE, NARROW]) {
   })
 }
 
-test('the link to a scenario plays it, with the words of its author', async (t) => {
-  const { page, trouble } = await openPage(browser, '/Commitment')
-  await page.locator('a[href$="#Commitment/Figure8e"]').first().click()
-  const prose = page.locator('header.prose')
-  await prose.filter({ hasText: '(a) s1 leads term 2' }).waitFor()
-  t.deepEqual(inWords(await logs(page)), Array(5).fill('1 o'))
-  await page.getByRole('button', { name: 'play', exact: true }).click()
-  await prose.filter({ hasText: '(b) s1 crashes; s5 is elected for term 3' }).waitFor()
-  t.deepEqual(inWords(await logs(page)), ['1 o 2 x', '1 o 2 x', '1 o', '1 o', '1 o'])
+for (const window of [WIDE, NARROW]) {
+  const { width } = window.viewport
+  test(`the link to a scenario plays it, with the words of its author, ${width} pixels wide`, async (t) => {
+    const { page, trouble } = await openPage(browser, '/Commitment', window)
+    await page.locator('a[href$="#Commitment/Figure8e"]').first().click()
+    const prose = page.locator('header.prose')
+    await prose.filter({ hasText: '(a) s1 leads term 2' }).waitFor()
+    t.deepEqual(inWords(await logs(page)), Array(5).fill('1 o'))
+    await page.getByRole('button', { name: 'play', exact: true }).click()
+    await prose.filter({ hasText: '(b) s1 crashes; s5 is elected for term 3' }).waitFor()
+    t.deepEqual(inWords(await logs(page)), ['1 o 2 x', '1 o 2 x', '1 o', '1 o', '1 o'])
+    t.is(await overflow(page), 0)
+    await page.screenshot({ path: `build/Scenario-${width}.png`, fullPage: true })
+    t.deepEqual(trouble, [])
+  })
+}
+
+test('the link to a counterexample plays it up to the bug, whose conjunct is false', async (t) => {
+  const { page, trouble } = await openPage(browser, '/Commitment', NARROW)
+  await page.getByRole('link', { name: 'Play this run' }).click()
+  await page.getByText('Here it makes a difference').waitFor()
+  await page.getByRole('button', { name: 'one step on' }).click()
+  t.regex(await page.locator('.story').innerText(), /bug: commitIndex = 1\s+in Raft: not enabled/)
+  await page.getByRole('button', { name: 'AdvanceCommitIndex' }).click()
+  t.regex(await page.locator('.fails').innerText(), /TermAt\(i, N\) = currentTerm\[i\]/)
+  t.deepEqual(await violations(page), [])
+  await page.screenshot({ path: 'build/Counterexample.png', fullPage: true })
+  await page.locator('.chart rect').last().click()
+  t.regex(await page.locator('.lamps .broken').innerText(), /Leader Completeness/)
   t.deepEqual(trouble, [])
 })
 

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs'
 import test from 'ava'
 import { openBrowser } from './browser.mjs'
-import { openPage, violations } from './site.mjs'
+import { openPage, overflow, violations } from './site.mjs'
 
 let browser
 
@@ -45,13 +45,10 @@ for (const window of [WIDE, NARROW]) {
     const failed = page.locator('.fails')
     t.regex(await failed.innerText(), /TermAt\(i, N\) = currentTerm\[i\]\s+TermAt\(i, N\): 1/)
     t.is(await page.locator('.holds').count(), 6)
-    const overflow = await page.evaluate(
-      () => document.documentElement.scrollWidth - document.documentElement.clientWidth,
-    )
-    t.is(overflow, 0, 'nothing is cut off at the side')
+    t.is(await overflow(page), 0, 'nothing is cut off at the side')
     t.deepEqual(await violations(page), [])
-    await page.locator('.cluster').scrollIntoViewIfNeeded()
-    await page.screenshot({ path: `build/DropATrace-${width}.png` })
+    t.true((await page.locator('.chart .arrow').count()) > 0)
+    await page.locator('.results').screenshot({ path: `build/DropATrace-${width}.png` })
 
     const time = page.getByRole('slider')
     await time.press('ArrowLeft')

@@ -47,3 +47,7 @@ export const violations = async (page, rules = {}) => {
     return found.violations.flatMap(({ id, nodes }) => nodes.map(({ html }) => `${id}: ${html}`))
   }, rules)
 }
+
+/** By how many pixels a page is wider than its window. */
+export const overflow = (page) =>
+  page.locator('html').evaluate(({ scrollWidth, clientWidth }) => scrollWidth - clientWidth)

@@ -119,15 +119,23 @@ export const editOf =
   (file, text) =>
     file === module ? replaceOnce(text, passage, replacement) : text
 
+/** Explores the mutated specification in a model, for one property. */
+export const exploreMutant = async (
+  mutant: SpecMutant,
+  { property, model }: NonNullable<SpecMutant['breaks']>,
+) => {
+  const machine = await loadSafetyModel(checkingOnly(configText(model), property), editOf(mutant))
+  const result = explore(machine)
+  if (isLeft(result)) throw new Error(`${mutant.name}: ${result.left.message}`)
+  return { ...result.right, machine }
+}
+
 /** Whether exploring the mutated specification breaks the property that rests on the passage. */
 export const seenByExplore = async (mutant: SpecMutant): Promise<Fate> => {
   if (mutant.breaks === undefined) return survived
   const { property, model } = mutant.breaks
-  const config = checkingOnly(configText(model), property)
-  const result = explore(await loadSafetyModel(config, editOf(mutant)))
-  if (isLeft(result)) throw new Error(`${mutant.name}: ${result.left.message}`)
-  const { ending } = result.right.outcome
-  const { states } = result.right
+  const { outcome, states } = await exploreMutant(mutant, mutant.breaks)
+  const { ending } = outcome
   if (ending._tag !== 'Violated' || !('name' in ending.violation)) return survived
   const { name } = ending.violation
   const depth = states.length

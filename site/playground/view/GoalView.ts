@@ -4,7 +4,16 @@ import { upTo } from '../../../src/sim/scenario/Run.ts'
 import { fragmentOf, runAt } from '../Address.ts'
 import { type Beginning, beginningOf, endingOf, type Goal, goals } from '../Goal.ts'
 import { majoritiesIn } from '../Look.ts'
-import { at, momentOf, numberOf, type Player, playerOf, proseOf, toldOf } from '../Player.ts'
+import {
+  at,
+  isInThePast,
+  momentOf,
+  numberOf,
+  type Player,
+  playerOf,
+  proseOf,
+  toldOf,
+} from '../Player.ts'
 import { cluster } from './Cluster.ts'
 import { lineInFull, lineToStrike } from './Lines.ts'
 import { HINT, menu } from './Menu.ts'
@@ -23,13 +32,16 @@ const begin = async (goal: Goal): Promise<Beginning> => {
 const news = (goal: Goal, player: Player): VNode => {
   const number = numberOf(player)
   const ending = player.isPlaying ? null : endingOf(goal, upTo(player.run, number))
+  const prose = proseOf(player)
+  // An author speaks of what is yet to be seen.
+  const said = prose !== '' && isInThePast(player) ? `Next, with ▶: ${prose}` : prose
   // What a message says stands on it.
   const told = toldOf(momentOf(player)).map((line) =>
     line.replace(/( receives from \w+): .*/, '$1'),
   )
   return h('div', { class: 'news', 'aria-live': 'polite' }, [
     ending === null
-      ? h('p', proseOf(player) || (number === 0 ? HINT : told.join('; ')))
+      ? h('p', said || (number === 0 ? HINT : told.join('; ')))
       : h('p', { class: 'reached' }, `✓ ${ending}`),
   ])
 }

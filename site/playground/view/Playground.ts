@@ -1,7 +1,10 @@
 /** The playground: the first minute, which leads somebody by the hand, and then everything there is. */
 import { defineComponent, h, type VNode } from 'vue'
 import type { ServerId } from '../../../src/raft/Server.ts'
+import { chartOf } from '../Chart.ts'
+import { at, numberOf } from '../Player.ts'
 import { nextTask } from '../Tour.ts'
+import { chartView } from './ChartView.ts'
 import { cluster } from './Cluster.ts'
 import { firstMinute, reminder } from './FirstMinute.ts'
 import { lamps } from './Lamps.ts'
@@ -23,6 +26,14 @@ const onServer = ({ state, goOnWithTour }: Playground, id: ServerId): VNode | nu
   return h('button', { class: 'does', onClick }, task.control)
 }
 
+const chart = ({ state, look }: Playground): VNode => {
+  const { player } = state.value
+  const go = (to: number): void => {
+    look(at(player, to))
+  }
+  return chartView(chartOf(player), { number: numberOf(player), last: player.run.length - 1, go })
+}
+
 export const playground = defineComponent(() => {
   const given = usePlayground()
   const onKeydown = ({ key }: KeyboardEvent): void => {
@@ -40,6 +51,7 @@ export const playground = defineComponent(() => {
         beside: chosen === null ? null : menu(given, chosen),
       }),
       timeBar(player, tour !== null, given.look),
+      tour === null ? chart(given) : null,
       lamps(player),
       ...(tour === null ? [story(given), tools(given)] : [reminder(player)]),
     ])

@@ -43,6 +43,7 @@ const atAGlance = ({ text, values: known }: Conjunct): VNode | null =>
         known.filter(
           (one) =>
             one.text.length > 1 &&
+            one.text !== text &&
             one.shown.length < 40 &&
             !text.startsWith(`${one.text} = ${one.shown}`),
         ),

@@ -1,7 +1,7 @@
 /** What has just happened, in words, and by which rules; and what the author says of what comes next. */
 import { h, type VNode } from 'vue'
 import { momentOf, numberOf, proseOf, toldOf } from '../Player.ts'
-import { type Tried, triedBy } from '../Rule.ts'
+import { takenBetween, type Tried, triedBy } from '../Rule.ts'
 import { HINT } from './Menu.ts'
 import { type Rule, RuleView } from './RuleView.ts'
 import type { Playground, State } from './usePlayground.ts'
@@ -14,9 +14,9 @@ export const prose = ({ player }: State): VNode =>
 
 /** One for each name: a leader may send the same to many. */
 const rulesOf = ({ player, asked }: State): readonly Tried[] => {
-  const number = numberOf(player)
-  const before = asked === null ? player.run[number - 1] : momentOf(player)
-  const tried = before ? triedBy(before.stage, asked ?? momentOf(player).command) : []
+  const [before, now] = [player.run[numberOf(player) - 1], momentOf(player)]
+  const taken = before ? takenBetween(before, now) : []
+  const tried = asked === null ? taken : triedBy(now.stage, asked)
   const names = tried.map(({ action }) => action.action)
   return tried.filter(({ action }, k) => names.indexOf(action.action) === k)
 }
@@ -29,7 +29,7 @@ const ruleOf = (tried: Tried): Rule => {
 
 export const story = ({ state, open }: Playground): VNode => {
   const { player, refused, rule } = state.value
-  const [first, ...rest] = refused === null ? toldOf(momentOf(player)) : [refused]
+  const [first = HINT, ...rest] = refused === null ? toldOf(momentOf(player)) : [refused]
   const tried = player.isPlaying ? [] : rulesOf(state.value)
   const shown = tried.find(({ action }) => action.action === rule)
   return h('div', { class: ['story', { wide: shown }], 'aria-live': 'polite' }, [

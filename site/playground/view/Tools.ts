@@ -27,7 +27,7 @@ const scenarios = (): VNode => {
     ...[...folders].map(([folder, names]) =>
       h(
         'optgroup',
-        { label: folder },
+        { label: folder === 'break' ? 'Bugs, and the shortest run of each' : folder },
         names.map((name) => h('option', { value: name }, inWords(name))),
       ),
     ),

@@ -1,10 +1,14 @@
-/** The narrated scenarios of `traces/`, each loaded when somebody opens it. */
-const files = import.meta.glob<string>('../../../traces/*/*.scenario', {
-  query: '?raw',
-  import: 'default',
-})
+/** The narrated scenarios of `traces/` and the counterexamples, each loaded when somebody opens it. */
+const files = import.meta.glob<string>(
+  ['../../../traces/*/*.scenario', '../../counterexamples/*.ndjson'],
+  {
+    query: '?raw',
+    import: 'default',
+  },
+)
 
-const nameOf = (file: string): string => file.replace(/^.*\/traces\/|\.scenario$/g, '')
+const nameOf = (file: string): string =>
+  file.replace(/^.*\/traces\/|\.\w+$/g, '').replace(/^.*\/counterexamples/, 'break')
 
 const loaders = new Map(Object.entries(files).map(([file, load]) => [nameOf(file), load]))
 

@@ -2,6 +2,7 @@ import { InvalidArgumentError, Option } from 'commander'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { map, right } from 'fp-ts/lib/Either.js'
 import { optionsNamed } from '../../raft/Server.ts'
+import { plural } from '../../report/Figures.ts'
 import { type Config, defaultConfig, serverIds, type Span } from '../../sim/Config.ts'
 import { type Operation, operationText } from '../../sim/History.ts'
 import { headerOf, type SimulatedStep, simulate } from '../../sim/Simulation.ts'
@@ -165,7 +166,7 @@ const administration = (
 
 const summary = (config: Config, tally: Tally): readonly string[] => [
   `${tally.steps} steps of ${config.servers} servers in ${(tally.time / SECOND).toFixed(1)} s of virtual time, seed ${config.seed}`,
-  `elections   ${tally.leaders} leaders in ${tally.terms} terms`,
+  `elections   ${plural(tally.leaders, 'leader')} in ${plural(tally.terms, 'term')}`,
   ...administration(config, tally),
   `log         ${tally.requests} requests taken, ${tally.committed} entries committed, ${tally.applied} applied`,
   `messages    ${tally.sent} sent, ${tally.received} received, ${tally.lost} lost, ${tally.duplicated} duplicated`,

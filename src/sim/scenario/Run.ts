@@ -65,6 +65,25 @@ const changedIn = (before: Stage, after: Stage) =>
     before.machines[id]?.server === server ? [] : [server],
   )
 
+/** What a command has led to, with the properties that it breaks. */
+export const momentAfter = (
+  before: Moment,
+  command: string,
+  { stage, told: done }: Pick<Moment, 'stage' | 'told'>,
+  place: Place,
+): Moment => {
+  let { past } = before
+  const broken: Property[] = []
+  for (const server of changedIn(before.stage, stage)) {
+    const seen = witness(past, server)
+    past = seen.past
+    const known = [...before.broken, ...broken]
+    broken.push(...seen.broken.filter((property) => !known.includes(property)))
+  }
+  const told = [...done, ...broken.map((property) => `${property} is broken`)]
+  return { command, told, stage, past, broken: [...before.broken, ...broken], ...place }
+}
+
 /** More moments, or messages at once, than anybody looks at; an address may ask for any number. */
 const MOST = 2000
 
@@ -74,18 +93,7 @@ const next = (run: Run, text: string, command: OneThing, place: Place): Either<s
   if (before.stage.onTheWay.length > MOST) return left(`at most ${MOST} messages can be on the way`)
   const result = performed(before.stage, command)
   if (result._tag === 'Left') return result
-  const { stage } = result.right
-  let { past } = before
-  const broken: Property[] = []
-  for (const server of changedIn(before.stage, stage)) {
-    const seen = witness(past, server)
-    past = seen.past
-    const known = [...before.broken, ...broken]
-    broken.push(...seen.broken.filter((property) => !known.includes(property)))
-  }
-  const told = [...result.right.told, ...broken.map((property) => `${property} is broken`)]
-  const moment = { command: text, told, stage, past, broken: [...before.broken, ...broken] }
-  return right([...run, { ...moment, ...place }])
+  return right([...run, momentAfter(before, text, result.right, place)])
 }
 
 const firstOf = ({ source, dest }: Message): string => `deliver first ${source} ${dest}`
@@ -168,16 +176,18 @@ const introduction = ({ servers, initialVoters, options }: Constants): string =>
   return `${who}${others}${how}: followers of term 0 with empty logs`
 }
 
+export const firstMoment = (command: string, constants: Constants, place: Place): Moment => {
+  const told = [introduction(constants)]
+  return { command, told, stage: newStage(constants), past: nothingYet, broken: [], ...place }
+}
+
 const BEGINNING = 'a scenario begins with: cluster ID...'
 
 const begin = (text: string, place: Place): Either<string, Run> => {
   const command = parseCommand(text)
   if (command._tag === 'Left') return command
   if (command.right._tag !== 'Cluster') return left(BEGINNING)
-  const { constants } = command.right
-  const told = [introduction(constants)]
-  const stage = newStage(constants)
-  return right([{ command: text, told, stage, past: nothingYet, broken: [], ...place }])
+  return right([firstMoment(text, command.right.constants, place)])
 }
 
 const QUIETLY = 'quietly '

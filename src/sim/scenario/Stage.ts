@@ -21,7 +21,7 @@ import { narrate } from './narrate.ts'
 import { refusal } from './refusal.ts'
 import { showLog, showMessage, showServers } from './show.ts'
 
-interface Machine {
+export interface Machine {
   readonly server: Server
   readonly disk: Disk
   readonly up: boolean

@@ -8,7 +8,7 @@ import type { StepLabel, TraceState } from './Outcome.ts'
 const sameState = (a: State, b: State): boolean => a.every((value, i) => value === b[i])
 
 /** The first instance, in the order of Next, that leads from one state to the other. */
-const labelOf = (machine: Machine, from: State, to: State): Label | undefined => {
+export const labelOf = (machine: Machine, from: State, to: State): Label | undefined => {
   let found: Label | undefined
   try {
     machine.successors(from, (label, next) => {

@@ -27,3 +27,8 @@ test('a link to a scenario plays it', (t) => {
   const link = '../traces/Commitment/Figure8e.scenario'
   t.is(hrefOf(sources, 'Commitment.md', link), '/Playground#Commitment/Figure8e')
 })
+
+test('so does a link to a counterexample', (t) => {
+  const link = '../site/counterexamples/VotesTwice.ndjson'
+  t.is(hrefOf(sources, 'Safety.md', link), '/Playground#break/VotesTwice')
+})

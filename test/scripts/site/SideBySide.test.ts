@@ -1,0 +1,13 @@
+import { readFileSync } from 'node:fs'
+import test from 'ava'
+import { sideBySide } from '../../../scripts/site/SideBySide.ts'
+
+test('each of the thirteen actions of a server stands beside its rule', (t) => {
+  const page = sideBySide(
+    readFileSync('plain/Raft.tla', 'utf8'),
+    readFileSync('plain/Raft.ts', 'utf8'),
+  )
+  const pairs = page.split(/^## /m).slice(1, -1)
+  t.is(pairs.length, 13)
+  for (const pair of pairs) t.regex(pair, /^(\w+)\n[^]*\n\1\([^]*```ts[^]*const \1\b/)
+})
