@@ -1,7 +1,4 @@
-/**
- * The rules of axe-core, on some pages of the site: each eighth, so that whatever is new has its turn, and those
- * that are more than text.
- */
+/** The rules of axe-core, on one page of each kind; with `EVERY_PAGE=1`, as each night, on all. */
 import { readdirSync } from 'node:fs'
 import test from 'ava'
 import { openBrowser } from './browser.mjs'
@@ -17,10 +14,10 @@ test.after.always(() => browser?.close())
 
 const PAGES = readdirSync('site/build').filter((file) => /^[A-Z].*\.html$/.test(file))
 
-const SAMPLE = ['', 'DropATrace.html', 'Playground.html', ...PAGES.filter((_, at) => at % 8 === 0)]
+const SAMPLE = ['DropATrace', 'Playground', 'Terms', 'PreVote', 'Timing', 'Roles', 'Recorders']
 
-for (const path of new Set(SAMPLE))
-  test(`everybody can read /${path}, in light and in dark`, async (t) => {
+for (const path of ['', ...(process.env.EVERY_PAGE ? PAGES : SAMPLE)])
+  test.serial(`everybody can read /${path}, in light and in dark`, async (t) => {
     const { page } = await openPage(browser, `/${path}`, { colorScheme: 'light' })
     // The playground is drawn once its script is there.
     await page.locator('h1').first().waitFor({ state: 'attached' })
@@ -28,4 +25,5 @@ for (const path of new Set(SAMPLE))
     await page.emulateMedia({ colorScheme: 'dark', reducedMotion: 'reduce' })
     await page.locator('html.dark').waitFor()
     t.deepEqual(await violations(page, { runOnly: ['color-contrast'] }), [])
+    await page.context().close()
   })
