@@ -12,7 +12,7 @@ export const sourcesAt = (environment: NodeJS.ProcessEnv): string | undefined =>
 
 /**
  * @param page the path in `docs` of the page that links
- * @returns the address on the code host, if there is one; the link itself if it stays within the pages
+ * @returns the address on the code host, if there is one; that on the site if it stays within the pages
  */
 export const hrefOf = (
   sources: string | undefined,
@@ -25,7 +25,8 @@ export const hrefOf = (
   if (scenario !== undefined) return `/Playground#${scenario}`
   const [, mutant] = /^site\/counterexamples\/(\w+)\.ndjson$/.exec(path) ?? []
   if (mutant !== undefined) return `/Playground#break/${mutant}`
-  return path.startsWith('docs/') ? link : sources && `${sources}/${path}`
+  if (path.startsWith('docs/')) return link.replace('README.md', 'index.md')
+  return sources && `${sources}/${path}`
 }
 
 /** As a code host makes it of a heading, so that one link does for both. */

@@ -19,8 +19,12 @@ test('where no code host is known, it leads nowhere', (t) => {
 })
 
 test('a link to a page, a part of one, or another host stays as it is', (t) => {
-  for (const link of ['Safety.md#proof', '#proof', 'https://raft.github.io/', 'adr/README.md'])
+  for (const link of ['Safety.md#proof', '#proof', 'https://raft.github.io/'])
     t.is(hrefOf(sources, 'Terms.md', link), link)
+})
+
+test('the README of a folder is its index on the site', (t) => {
+  t.is(hrefOf(sources, 'Terms.md', 'adr/README.md#why'), 'adr/index.md#why')
 })
 
 test('a link to a scenario plays it', (t) => {
