@@ -12,7 +12,7 @@ const run = (program: string, args: readonly string[]) => {
     env: {},
     timeout: PATIENCE_MS,
   })
-  return { status, said: `${stdout}${stderr}`.replace(/[\d.,]+ (lines\/s|m?s\b|MB)/g, '') }
+  return { status, said: `${stdout}${stderr}`.replace(/; \S+ lines\/s|[\d.,]+ (m?s\b|MB)/g, '') }
 }
 
 test('the executable says without Node what the package says with it', async (t) => {
