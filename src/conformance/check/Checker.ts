@@ -404,10 +404,11 @@ export const createChecker = (
       // Whatever was sent, the line has the verdict on the header.
       if (falseStart !== undefined) return 'Ready'
       learnFrom(memory, line)
-      // Lost steps may have received what others have yet to send.
-      return isBehindLostLines(memory, line)
-        ? 'Open'
-        : readinessOf(scene, line, viewsOf(memory, line.server))
+      if (!isBehindLostLines(memory, line))
+        return readinessOf(scene, line, viewsOf(memory, line.server))
+      // If steps were lost, they may have received what others have yet to send.
+      const { points } = search(scene, statesOf(memory, line.server), line, limits.perLine)
+      return points.length > 0 ? 'Ready' : 'Open'
     },
     goOn: (line, number, difference) => goOn(memory, line, number, difference),
     outlook: (line) => outlook(memory, line),

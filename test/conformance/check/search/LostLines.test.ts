@@ -3,6 +3,8 @@ import test from 'ava'
 import type { ObservedState } from '../../../../src/trace/Observed.ts'
 import type { TraceHeader, TraceLine } from '../../../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../../../src/conformance/check/raftSpecification.ts'
+import { createChecker } from '../../../../src/conformance/check/Checker.ts'
+import { raftMachines } from '../../../../src/conformance/check/RaftMachine.ts'
 import { checking } from '../corrupted.ts'
 import { changingRun, losingRun } from '../partsOfRuns.ts'
 
@@ -49,4 +51,11 @@ test('a restart that does not tell what was on disk leaves open what was lost', 
     ...{ verdict: 'undecided', server: 's1', line: 3 },
     limit: 'what a Restart line without votedFor tells of steps lost before it',
   })
+})
+
+test('a restart waits for the logs of others only if steps were lost before it', async (t) => {
+  const checker = createChecker(raftMachines(await raftSpecification())(header), header)
+  checker.line(stands, 2)
+  t.is(checker.readiness(restarts(disk)), 'Ready')
+  t.is(checker.readiness(restarts({ ...disk, currentTerm: 2 })), 'Open')
 })
