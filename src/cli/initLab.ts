@@ -8,8 +8,6 @@ import type { Io } from './io/Io.ts'
 import type { Problem } from './Problem.ts'
 import { printJson, refuse, type CommonOptions } from './Subcommand.ts'
 
-const RECORDER = 'raft_trace.go'
-
 /** What the recorder does besides, under the same name; the network's own then begins with a small letter. */
 const RECORDED = [
   'func MakeNetwork(',
@@ -39,28 +37,57 @@ const withRecorder = (file: string, network: string): Either<Problem, string> =>
       })
 }
 
-/** Writes both files or none: without the other, neither compiles. */
+/** A file of `recorders/go`, where it comes to lie, and what it says otherwise there. */
+type Copy = readonly [from: string, to: string, adapted: (text: string) => string]
+
+/** The test that tells the verdict imports the network as the Raft does; without a Raft there is none. */
+const copiesFor = (network: string, tests: string, raft: string): readonly Copy[] => {
+  const recorder: readonly Copy[] = [
+    ['lab/raft_trace.go', join(network, 'raft_trace.go'), (text) => text],
+    [
+      'rafttrace/trace.go',
+      join(network, 'raft_trace_base.go'),
+      (text) => text.replace('package rafttrace', 'package labrpc'),
+    ],
+  ]
+  const imported = /"[^"\n]*\blabrpc"/.exec(raft)?.[0]
+  return imported === undefined
+    ? recorder
+    : [
+        ...recorder,
+        [
+          'lab/raft_trace_test.go',
+          join(tests, 'raft_trace_test.go'),
+          (text) => text.replace('"lab/labrpc"', imported),
+        ],
+      ]
+}
+
+/** Writes all that is missing, or nothing: no file compiles without the others. */
 const install = async (
   io: Io,
-  folder: string,
-  recorder: string,
+  file: string,
+  copies: readonly Copy[],
 ): Promise<Either<Problem, readonly string[]>> => {
-  const file = join(folder, 'labrpc.go')
   const network = await io.readText(file)
   if (network._tag === 'Left') return network
   const changed = withRecorder(file, network.right)
   if (changed._tag === 'Left') return changed
-  const own = join(folder, RECORDER)
-  const isNew = !(await io.isFile(own))
+  const missing = new Map<string, string>()
+  for (const [from, to, adapted] of copies) {
+    const text = await io.readText(join(io.packageRoot, 'recorders', 'go', from))
+    if (text._tag === 'Left') return text
+    if (!(await io.isFile(to))) missing.set(to, adapted(text.right))
+  }
   const isOld = changed.right !== network.right
   const written = isOld ? await io.writeText(file, changed.right) : right(undefined)
   if (written._tag === 'Left') return written
-  const created = isNew ? await io.createFiles(new Map([[own, recorder]])) : right(undefined)
+  const created = await io.createFiles(missing)
   if (created._tag === 'Left') {
     await io.writeText(file, network.right)
     return created
   }
-  return right([...(isNew ? [own] : []), ...(isOld ? [file] : [])])
+  return right([...missing.keys(), ...(isOld ? [file] : [])])
 }
 
 /** The lines of the Raft that are left to its author: where they are, and what to write. */
@@ -71,6 +98,8 @@ const linesToChange = (file: string, raft: string): readonly string[] => {
     const at = lines.findIndex((line, k) => k > from && wanted.test(line))
     return from < 0 || at < 0 ? file : `${file}:${at + 1}`
   }
+  const restored = /^\s+rf\.readPersist\(/
+  const made = lines.some((line) => restored.test(line)) ? restored : /^func Make\(/
   return [
     ...(raft.includes('labrpc.Mutex')
       ? []
@@ -79,7 +108,9 @@ const linesToChange = (file: string, raft: string): readonly string[] => {
         ]),
     ...(raft.includes('.Record(rf)')
       ? []
-      : [`${after(/^func Make\(/, /^\s+go /)}: rf.mu.Record(rf), before Make starts a goroutine`]),
+      : [
+          `${after(made, /^\s+go /)}: rf.mu.Record(rf), before Make starts its goroutines, with the state read from the persister`,
+        ]),
   ]
 }
 
@@ -103,10 +134,6 @@ export const runInitLab = async (
       file: folder,
       message: 'has neither src/labrpc/labrpc.go nor labrpc/labrpc.go; name the folder of the labs',
     })
-  const recorder = await io.readText(join(io.packageRoot, 'recorders', 'lab', RECORDER))
-  if (recorder._tag === 'Left') return refuse(io, options, recorder.left)
-  const wrote = await install(io, join(network, '..'), recorder.right)
-  if (wrote._tag === 'Left') return refuse(io, options, wrote.left)
   const raft = await firstFile(
     io,
     ['raft1', 'raft'].map((name) => join(network, '..', '..', name, 'raft.go')),
@@ -115,6 +142,8 @@ export const runInitLab = async (
   if (text._tag === 'Left') return refuse(io, options, text.left)
   const change = linesToChange(raft ?? 'raft.go', text.right)
   const tests = raft === undefined ? join(network, '..', '..', 'raft') : join(raft, '..')
+  const wrote = await install(io, network, copiesFor(join(network, '..'), tests, text.right))
+  if (wrote._tag === 'Left') return refuse(io, options, wrote.left)
   const next = [
     `(cd ${tests} && RAFT_TRACE=traces go test -run '[^D]$')`,
     `${io.program} check ${join(tests, 'traces')}/*/*.ndjson`,
@@ -125,7 +154,7 @@ export const runInitLab = async (
       ...wrote.right.map((file) => `wrote ${file}`),
       ...(change.length === 0 ? [] : ['Now change these lines of the Raft:']),
       ...change.map((line) => `  ${line}`),
-      'Then record a test, and check it:',
+      'Then run the tests, the last of which tells the verdict; check tells it again:',
       ...next.map((line) => `  ${line}`),
     ])
   return HOLDS

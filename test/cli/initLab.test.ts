@@ -8,17 +8,20 @@ import { memoryIo } from './memoryIo.ts'
 const LAB = 'test/recorders/lab'
 const network = readFileSync(`${LAB}/labrpc/labrpc.go`, 'utf8')
 const raft = readFileSync(`${LAB}/raft/raft.go`, 'utf8')
-const recorder = readFileSync('recorders/lab/raft_trace.go', 'utf8')
+const recorder = readFileSync('recorders/go/lab/raft_trace.go', 'utf8')
+const packaged = Object.fromEntries(
+  ['lab/raft_trace.go', 'lab/raft_trace_test.go', 'rafttrace/trace.go'].map((file) => [
+    `/package/recorders/go/${file}`,
+    readFileSync(`recorders/go/${file}`, 'utf8'),
+  ]),
+)
 
 const initLab = async (
   given: Readonly<Record<string, string>>,
   overrides: Partial<Io> = {},
   ...flags: readonly string[]
 ) => {
-  const { io, stdout, stderr, files } = memoryIo(
-    { '/package/recorders/lab/raft_trace.go': recorder, ...given },
-    overrides,
-  )
+  const { io, stdout, stderr, files } = memoryIo({ ...packaged, ...given }, overrides)
   const code = await main(['init', '--lab', 'mine', ...flags], io)
   return { code, stdout: stdout(), stderr: stderr(), files }
 }
@@ -46,6 +49,15 @@ test('init --lab puts the recorder into the network, and says which lines of the
   t.true(stdout.includes(`\n  ${placeOf('go rf.ticker()')}: rf.mu.Record(rf), before `))
 })
 
+test('init --lab fits the general recorder and the test of the verdict to the packages of the lab', async (t) => {
+  const { files } = await initLab({
+    'mine/labrpc/labrpc.go': network,
+    'mine/raft/raft.go': raft.replace('"lab/labrpc"', '"6.5840/labrpc"'),
+  })
+  t.regex(files.get('mine/labrpc/raft_trace_base.go') ?? '', /^package labrpc$/m)
+  t.regex(files.get('mine/raft/raft_trace_test.go') ?? '', /^\t"6.5840\/labrpc"$/m)
+})
+
 test('init --lab once more changes nothing, nor names that were added to the recorder', async (t) => {
   const once = await initLab({ 'mine/labrpc/labrpc.go': network, 'mine/raft/raft.go': raft })
   const edited = {
@@ -57,6 +69,12 @@ test('init --lab once more changes nothing, nor names that were added to the rec
   t.is(code, 0)
   t.deepEqual(Object.fromEntries(files), edited)
   t.like(JSON.parse(stdout), { wrote: [], change: [] })
+})
+
+test('init --lab has the recording begin only when the state is read from the persister', async (t) => {
+  const early = 'func Make() {\n\tgo rf.replicator()\n\trf.readPersist(state)\n\tgo rf.ticker()\n}'
+  const { stdout } = await initLab({ 'mine/labrpc/labrpc.go': network, 'mine/raft/raft.go': early })
+  t.true(stdout.includes('raft.go:4: rf.mu.Record(rf)'))
 })
 
 test('init --lab says what to change where there is no raft.go yet', async (t) => {
@@ -76,7 +94,7 @@ test('init --lab refuses a folder without labs, and a network that it does not k
   t.is(code, 2)
   t.true(stderr.startsWith('mine/labrpc/labrpc.go: has no "func MakeService(...", expected '))
   t.is(files.get('mine/labrpc/labrpc.go'), other['mine/labrpc/labrpc.go'])
-  t.is(files.size, 2)
+  t.is(files.size, Object.keys(packaged).length + 1)
 })
 
 test('init --lab leaves the network as it was where something cannot be written', async (t) => {
@@ -86,6 +104,6 @@ test('init --lab leaves the network as it was where something cannot be written'
     const { code, stderr, files } = await initLab(given, overrides)
     t.deepEqual([code, stderr], [2, 'the disk is full\n'])
     t.is(files.get('mine/labrpc/labrpc.go'), network)
-    t.is(files.size, 2)
+    t.is(files.size, Object.keys(packaged).length + 1)
   }
 })

@@ -4,18 +4,16 @@
 //
 // RAFT_TRACE names a folder. Each test gets a folder of its own in there, with a file for each server, and in it a line
 // for each time that the server unlocked its mutex and had done something. Without RAFT_TRACE nothing is recorded.
+// The files are written by raft_trace_base.go, which is the general recorder for Go.
 
 package labrpc
 
 import (
-	"bufio"
 	"bytes"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"log"
 	"os"
-	"path/filepath"
 	"reflect"
 	"regexp"
 	"runtime"
@@ -23,6 +21,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"unsafe"
 )
 
@@ -61,7 +60,7 @@ type Mutex struct {
 
 // Record begins to record a Raft, given as the pointer to its struct.
 func (m *Mutex) Record(raft interface{}) {
-	if folder != "" {
+	if recording {
 		m.server = start(reflect.ValueOf(raft).Elem())
 	}
 }
@@ -74,23 +73,14 @@ func (m *Mutex) Unlock() {
 	m.RWMutex.Unlock()
 }
 
-type object map[string]interface{}
-
-// A line of a trace.
-type line struct {
-	Server  string `json:"server"`
-	Action  string `json:"action,omitempty"`
-	Message object `json:"message,omitempty"`
-	State   object `json:"state"`
-}
-
 // A server from its start to its crash. The next one goes on in the same file.
 type server struct {
 	me      int
 	peers   []*ClientEnd
 	fields  map[string]reflect.Value // of the Raft, by the names of Figure 2
-	path    string
-	file    *os.File
+	dead    reflect.Value            // what Kill sets
+	trace   *Recorder
+	term    int64         // in the last line
 	written string        // the state in the last line, but for the log
 	log     reflect.Value // a copy of the log in the last line
 }
@@ -103,28 +93,26 @@ type message struct {
 }
 
 var (
-	folder   = os.Getenv("RAFT_TRACE")
-	received sync.Map // messages, by goroutine
+	// Runs are the folders of the tests so far.
+	Runs []string
 
-	files   sync.Mutex             // held to write, and for what follows
-	running = map[string]*server{} // by path
-	roles   []string               // the values of the role, in the order in which they occurred
+	recording = On()
+	started   int32    // how many servers have called Record
+	received  sync.Map // messages, by goroutine
+
+	rolesMu sync.Mutex
+	roles   []string // the values of the role, in the order in which they occurred
 )
 
 // ---- What the network calls
 
-// MakeNetwork begins a run, if a test calls it. Servers that are processes of their own learn by the environment where
-// it is recorded.
+// MakeNetwork begins a run, if a test calls it.
 func MakeNetwork() *Network {
 	test := regexp.MustCompile(`\.((?:Test|Benchmark)\w+)`).FindSubmatch(debug.Stack())
-	for n := 1; folder != "" && test != nil; n++ {
-		run := filepath.Join(folder, fmt.Sprintf("%s-%d", test[1], n))
-		must(os.MkdirAll(folder, 0o777))
-		if err := os.Mkdir(run, 0o777); !os.IsExist(err) {
-			must(err)
-			must(os.Setenv("RAFT_TRACE_RUN", run))
-			break
-		}
+	if recording && test != nil {
+		run := newRun(string(test[1]))
+		must(os.Setenv(runVariable, run))
+		Runs = append(Runs, run)
 	}
 	return makeNetwork()
 }
@@ -137,10 +125,7 @@ func MakeService(receiver interface{}) *Service {
 		if kind == "" {
 			continue
 		}
-		files.Lock()
-		nobody := len(running) == 0
-		files.Unlock()
-		if nobody {
+		if atomic.LoadInt32(&started) == 0 {
 			log.Fatal("RAFT_TRACE: nothing is recorded, since Make does not call rf.mu.Record(rf)")
 		}
 		method.Func = reflect.MakeFunc(handle.Type(), func(in []reflect.Value) []reflect.Value {
@@ -163,18 +148,13 @@ func (e *ClientEnd) Call(method string, args interface{}, reply interface{}) boo
 
 // DeleteServer is a crash. What the server does from now on does not reach its file.
 func (rn *Network) DeleteServer(name interface{}) {
-	if folder != "" {
+	if recording {
 		words := strings.Split(fmt.Sprint(name), "-")
 		path := pathOf("s" + words[len(words)-1])
-		files.Lock()
-		if s := running[path]; s != nil {
-			must(s.file.Close())
-		}
-		delete(running, path)
+		closeFile(path)
 		if file, err := os.Stat(path); err == nil {
 			must(os.Setenv("RAFT_TRACE_"+path, strconv.FormatInt(file.Size(), 10)))
 		}
-		files.Unlock()
 	}
 	rn.deleteServer(name)
 }
@@ -182,7 +162,7 @@ func (rn *Network) DeleteServer(name interface{}) {
 // The RPC of the paper that a method is, if it is one and is recorded.
 func kindOf(method string) string {
 	for _, kind := range []string{"RequestVote", "AppendEntries"} {
-		if folder != "" && strings.HasSuffix(method, kind) && !strings.Contains(method, "Pre") {
+		if recording && strings.HasSuffix(method, kind) && !strings.Contains(method, "Pre") {
 			return kind
 		}
 	}
@@ -194,39 +174,16 @@ func goroutine() string {
 	return strings.Fields(string(text[:runtime.Stack(text, false)]))[1]
 }
 
-func must(err error) {
-	if err != nil {
-		log.Fatalf("RAFT_TRACE: %v", err)
-	}
-}
-
 // ---- Files
 
 func id(i int) string { return "s" + strconv.Itoa(i) }
 
-func pathOf(server string) string {
-	return filepath.Join(os.Getenv("RAFT_TRACE_RUN"), server+".ndjson")
-}
-
 // Begins the file of a server, or goes on in it with what the server found on its disk.
 func start(raft reflect.Value) *server {
-	s := &server{me: int(number(named(raft, "me"))), fields: map[string]reflect.Value{}}
+	s := &server{me: int(number(named(raft, "me"))), dead: named(raft, "dead"), fields: map[string]reflect.Value{}}
 	s.peers = named(raft, "peers").Interface().([]*ClientEnd)
-	s.path = pathOf(id(s.me))
-	file, err := os.OpenFile(s.path, os.O_CREATE|os.O_RDWR|os.O_APPEND, 0o666)
-	must(err)
-	s.file = file
-	files.Lock()
-	running[s.path] = s
-	files.Unlock()
-	first := line{Server: id(s.me)}
-	end, crashed := os.LookupEnv("RAFT_TRACE_" + s.path)
-	if crashed {
-		first.Action = "Restart"
-		s.cut(end)
-	} else {
-		s.writeHeader()
-	}
+	s.open()
+	atomic.AddInt32(&started, 1)
 	for i, name := range []string{"currentTerm", "votedFor", "role", "log", "commitIndex", "lastApplied", "matchIndex"} {
 		field := find(raft, name)
 		if list := name == "log" || name == "matchIndex"; field.IsValid() && list == (field.Kind() == reflect.Slice) {
@@ -238,68 +195,65 @@ func start(raft reflect.Value) *server {
 		}
 	}
 	s.log = reflect.MakeSlice(s.fields["log"].Type(), 0, 0)
-	first.State, _ = s.observe()
-	s.write(first)
+	if state, _ := s.observe(); s.trace.Restarted() {
+		s.write(Object{"action": "Restart", "state": state})
+	}
 	return s
 }
 
-func (s *server) writeHeader() {
+func (s *server) open() {
+	// What a process wrote between its crash and its end is removed.
+	path := pathOf(id(s.me))
+	if size, err := strconv.ParseInt(os.Getenv("RAFT_TRACE_"+path), 10, 64); err == nil {
+		must(os.Truncate(path, size))
+	}
 	servers := []string{}
 	for i := range s.peers {
 		servers = append(servers, id(i))
 	}
-	s.write(object{
-		"format": "raft-trace", "version": 1, "servers": servers,
-		// Leaders send again from further back; what a server did while it crashed may be missing.
-		"accept": []string{"AppendEntries.nextIndex"}, "logMayLoseTail": true,
-	})
+	// Leaders send again from further back; what a server did while it crashed may be missing.
+	s.trace = Open(id(s.me), servers, Object{"accept": []string{"AppendEntries.nextIndex"}, "logMayLoseTail": true})
 }
 
-// Removes what a process wrote between its crash and its end; a line that was begun stays.
-func (s *server) cut(end string) {
-	at, err := strconv.ParseInt(end, 10, 64)
-	must(err)
-	_, err = s.file.Seek(at-1, 0)
-	must(err)
-	rest, _ := bufio.NewReader(s.file).ReadString('\n')
-	must(s.file.Truncate(at - 1 + int64(len(rest))))
-}
-
-func (s *server) write(what interface{}) {
-	text, err := json.Marshal(what)
-	must(err)
-	files.Lock()
-	defer files.Unlock()
-	if running[s.path] == s {
-		_, err = s.file.Write(append(text, '\n'))
-		must(err)
-	}
+func (s *server) write(line Object) {
+	s.trace.Record(line)
+	s.trace.Flush()
 }
 
 // ---- What a line says
 
 func (s *server) record() {
+	term := s.term
 	state, changed := s.observe()
-	next := line{Server: id(s.me), State: state}
+	// Some have a fourth role, which Kill gives them.
+	if role := state["role"]; role != "Follower" && role != "Candidate" && role != "Leader" && s.isKilled() {
+		s.trace.Close()
+	}
+	var handled Object
 	if found, is := received.LoadAndDelete(goroutine()); is {
 		m := found.(message)
-		next.Message = s.show(m)
+		handled = s.show(m)
 		// An answer of a later term that is not taken was dropped unread.
-		if term, shown := next.Message["term"].(int64); shown && m.end != nil && term > number(s.fields["currentTerm"]) {
-			next.Message = nil
+		if term, shown := handled["term"].(int64); shown && m.end != nil && term > number(s.fields["currentTerm"]) {
+			handled = nil
 		}
 	}
-	if next.Message != nil {
-		next.Action = fmt.Sprint("Handle", next.Message["type"])
-	}
-	if changed || next.Message != nil {
-		s.write(next)
+	if handled != nil {
+		s.write(Object{"action": fmt.Sprint("Handle", handled["type"]), "message": handled, "state": state})
+	} else if state["role"] == "Candidate" && s.term > term {
+		s.write(Object{"action": "Timeout", "state": state})
+	} else if changed {
+		s.write(Object{"state": state})
 	}
 }
 
+func (s *server) isKilled() bool {
+	return s.dead.Kind() == reflect.Int32 && atomic.LoadInt32(s.dead.Addr().Interface().(*int32)) != 0
+}
+
 // The state, of the log only what is new, and whether it differs from the last line.
-func (s *server) observe() (object, bool) {
-	state := object{}
+func (s *server) observe() (Object, bool) {
+	state := Object{}
 	for name, field := range s.fields {
 		switch name {
 		case "role":
@@ -315,7 +269,7 @@ func (s *server) observe() (object, bool) {
 		}
 	}
 	if match, found := s.fields["matchIndex"]; found && state["role"] == "Leader" {
-		known := object{}
+		known := Object{}
 		for i := range s.peers {
 			if i != s.me {
 				known[id(i)] = count(match.Index(i))
@@ -325,11 +279,11 @@ func (s *server) observe() (object, bool) {
 	}
 	text := fmt.Sprint(state)
 	changed := text != s.written
-	s.written = text
+	s.written, s.term = text, count(s.fields["currentTerm"])
 	return state, s.observeLog(state) || changed
 }
 
-func (s *server) observeLog(state object) bool {
+func (s *server) observeLog(state Object) bool {
 	log := s.fields["log"]
 	before := 0 // many have something at 0 that is no entry, so that the first is at 1
 	if log.Len() > 0 && count(need(log.Index(0), "entry.term")) == 0 {
@@ -347,7 +301,7 @@ func (s *server) observeLog(state object) bool {
 	if same < before {
 		same = before
 	}
-	state["logTail"] = object{"from": same - before + 1, "entries": entries(log.Slice(same, log.Len()))}
+	state["logTail"] = Object{"from": same - before + 1, "entries": entries(log.Slice(same, log.Len()))}
 	return changed
 }
 
@@ -371,10 +325,10 @@ func memory(slice reflect.Value) (content []byte) {
 	return content
 }
 
-func entries(slice reflect.Value) []object {
-	list := []object{}
+func entries(slice reflect.Value) []Object {
+	list := []Object{}
 	for i := 0; i < slice.Len(); i++ {
-		entry := object{"term": count(need(slice.Index(i), "entry.term"))}
+		entry := Object{"term": count(need(slice.Index(i), "entry.term"))}
 		if value := find(slice.Index(i), "entry.value"); value.IsValid() {
 			entry["value"] = fmt.Sprint(value)
 		}
@@ -388,8 +342,8 @@ func entries(slice reflect.Value) []object {
 // Nobody leads who was not a candidate, and all begin as followers: the order tells what the values mean.
 func role(field reflect.Value) string {
 	value := fmt.Sprint(field)
-	files.Lock()
-	defer files.Unlock()
+	rolesMu.Lock()
+	defer rolesMu.Unlock()
 	for i, name := range []string{"Follower", "Candidate", "Leader"} {
 		if i == len(roles) {
 			roles = append(roles, value)
@@ -402,8 +356,8 @@ func role(field reflect.Value) string {
 }
 
 // The message as the paper has it; nil if it is none between servers.
-func (s *server) show(m message) object {
-	shown := object{"type": m.kind + "Request", "dest": id(s.me)}
+func (s *server) show(m message) Object {
+	shown := Object{"type": m.kind + "Request", "dest": id(s.me)}
 	content, fields := m.args, "term lastLogIndex lastLogTerm prevLogIndex prevLogTerm entries leaderCommit"
 	if m.end != nil {
 		shown["type"] = m.kind + "Response"
