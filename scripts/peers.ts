@@ -3,25 +3,35 @@
  * `check` judge what they log. Copies of a trace that conforms, each with one figure changed, must
  * diverge, or the check would prove nothing.
  */
-import { mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
-import { dirname, join } from 'node:path'
+import {
+  chmodSync,
+  cpSync,
+  mkdirSync,
+  readFileSync,
+  readdirSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs'
+import { basename, dirname, join, resolve } from 'node:path'
 import process from 'node:process'
 import { parseArgs } from 'node:util'
 import { say, unusable, wholeNumber } from './running/CommandLine.ts'
 import { run } from './running/Process.ts'
 import { etcd } from './peers/etcd.ts'
+import { hashicorp, hashicorpFaults } from './peers/hashicorp.ts'
 import { lab } from './peers/lab.ts'
 import { microRaft } from './peers/microraft.ts'
-import { PROGRAM, type Bug, type Cluster, type Peer } from './peers/Peer.ts'
+import { PROGRAM, type Bug, type Cluster, type GoTest, type Peer } from './peers/Peer.ts'
 import { pysyncobj } from './peers/pysyncobj.ts'
 import { raftRs } from './peers/raft-rs.ts'
 
-const PEERS: readonly Peer[] = [etcd, pysyncobj, raftRs, microRaft, lab]
+const PEERS: readonly Peer[] = [etcd, hashicorp, hashicorpFaults, pysyncobj, raftRs, microRaft, lab]
 
 const USAGE = `npm run peers [-- NAME...] [-- --seeds N] [-- --steps N]
 
-Runs clusters of implementations (${PEERS.map(({ name }) => name).join(', ')}; all unless named) and checks their traces.
-They are in build/peers afterwards.
+Runs clusters of implementations (${PEERS.map(({ name }) => name).join(', ')}) and checks their traces:
+those that are named, or all whose verdict does not depend on chance. They are in build/peers afterwards.
 
   --seeds N   how many runs of each cluster (50)
   --steps N   events of each run (2000)
@@ -71,18 +81,20 @@ const FIGURES: Readonly<Record<string, RegExp>> = {
   term: /("message":\{[^}]*"term":)(\d+)/,
 }
 
-/** Copies in which one line of the second half says one figure too high. */
-const corrupted = (file: string): readonly string[] => {
-  const lines = readFileSync(file, 'utf8').trimEnd().split('\n')
+/** Copies in which one line of the second half of the longest file says one figure too high. */
+const corrupted = ({ name }: Cluster, files: Run): readonly Run[] => {
+  const [longest = ''] = files.toSorted((a, b) => statSync(b).size - statSync(a).size)
+  const lines = readFileSync(longest, 'utf8').trimEnd().split('\n')
   return Object.entries(FIGURES).map(([field, figure]) => {
     const at = lines.findIndex((line, k) => k >= lines.length / 2 && figure.test(line))
     const changed = (lines[at] ?? '').replace(
       figure,
       (_, before: string, known: string) => `${before}${String(Number(known) + 1)}`,
     )
-    const copy = file.replace(/\.ndjson$/, `-other-${field}.ndjson`)
-    writeFileSync(copy, `${lines.with(at, changed).join('\n')}\n`)
-    return copy
+    const copyOf = (file: string): string => join(FOLDER, `${name}-other-${field}`, basename(file))
+    for (const file of files) cpSync(file, copyOf(file))
+    writeFileSync(copyOf(longest), `${lines.with(at, changed).join('\n')}\n`)
+    return files.map(copyOf)
   })
 }
 
@@ -153,19 +165,19 @@ const tryCluster = async (cluster: Cluster, seeds: number, steps: number): Promi
     runs.push(...(await Promise.all(next.map((seed) => log(cluster, seed, steps)))))
   }
   const verdicts = await checkAll(runs, cluster)
-  const right = verdicts.find(({ verdict }) => verdict === 'conforms')
+  const right = runs.find(([first = '']) =>
+    verdicts.some(({ file, verdict }) => verdict === 'conforms' && file.includes(first)),
+  )
+  const { showsAll = cluster.logs === undefined } = cluster
   const copies = await checkAll(
-    // Where servers log for themselves, wrong solutions show the same.
-    right === undefined || cluster.logs !== undefined
-      ? []
-      : corrupted(right.file).map((file) => [file]),
+    right !== undefined && showsAll ? corrupted(cluster, right) : [],
     cluster,
   )
   const problems = [
     ...problemsOf(cluster, verdicts),
     ...copies
       .filter(({ verdict }) => verdict !== 'diverges')
-      .map(({ file }) => `a corrupted copy does not diverge: raft-conformance check ${file}`),
+      .map(({ file }) => `a corrupted copy does not diverge: ${againOf(cluster, file)}`),
   ]
   say(`${problems.length === 0 ? '✓' : '✗'} ${summaryOf(cluster, verdicts)}`)
   problems.forEach((problem) => {
@@ -190,6 +202,26 @@ const tryAdapter = async (
   return passed
 }
 
+const tryGoTest = async (
+  { name, command, args }: Cluster,
+  { flags, passes, says }: GoTest,
+  steps: number,
+): Promise<boolean> => {
+  chmodSync(PROGRAM, 0o755)
+  const { status, output } = await run('env', [
+    `RAFT_CONFORMANCE=${resolve(PROGRAM)}`,
+    command,
+    ...args(1, steps),
+    ...flags,
+  ])
+  const passed = (status === 0) === passes && output.includes(says)
+  say(
+    `${passed ? '✓' : '✗'} ${name}: go test ${flags.join(' ')} ${passes ? 'passes' : 'fails'} with "${says}"`,
+  )
+  if (!passed) say(output.slice(0, 2000))
+  return passed
+}
+
 const tryPeers = async (
   peers: readonly Peer[],
   seeds: number,
@@ -199,7 +231,8 @@ const tryPeers = async (
   for (const peer of peers)
     for (const cluster of await peer.prepare()) {
       passed.push(await tryCluster(cluster, seeds, steps))
-      const { adapter } = cluster
+      const { adapter, goTest } = cluster
+      if (goTest !== undefined) passed.push(await tryGoTest(cluster, goTest, steps))
       if (adapter !== undefined) passed.push(await tryAdapter(cluster, adapter, seeds))
     }
   return passed
@@ -209,7 +242,9 @@ const peersNamed = (names: readonly string[]): readonly Peer[] => {
   const unknown = names.find((name) => !PEERS.some((peer) => peer.name === name))
   if (unknown !== undefined)
     throw new Error(`${unknown}: known are ${PEERS.map(({ name }) => name).join(', ')}`)
-  return names.length === 0 ? PEERS : PEERS.filter(({ name }) => names.includes(name))
+  return PEERS.filter(({ name, onlyByName = false }) =>
+    names.length === 0 ? !onlyByName : names.includes(name),
+  )
 }
 
 /** @returns the exit code */

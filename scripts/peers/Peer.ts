@@ -13,6 +13,13 @@ export interface Bug {
   readonly seed: number
 }
 
+export interface GoTest {
+  readonly flags: readonly string[]
+  readonly passes: boolean
+  /** A text that it prints. */
+  readonly says: string
+}
+
 /** A cluster of one version of it. The program writes a raft-trace to standard output, unless it has `logs`. */
 export interface Cluster {
   /** Also the name of its traces. */
@@ -29,12 +36,18 @@ export interface Cluster {
    * are none, every trace must conform, but for the kinds above.
    */
   readonly bugs?: readonly Bug[]
+  /** Its logs leave nothing open, so that any figure that is changed in them must be found. */
+  readonly showsAll?: boolean
+  /** With these flags besides, it is a test of Go that asks for the verdict itself. */
+  readonly goTest?: GoTest
   /** Its adapter, as a command line for `replay --adapter`. */
   readonly adapter?: string
 }
 
 export interface Peer {
   readonly name: string
+  /** Its runs cannot be repeated, so CI leaves it out. */
+  readonly onlyByName?: boolean
   /** Builds or installs what it needs. Throws with a text that says what is missing. */
   readonly prepare: () => Promise<readonly Cluster[]>
 }

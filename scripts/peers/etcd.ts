@@ -1,6 +1,6 @@
 /** etcd's Raft, which needs Go. */
-import { join, resolve } from 'node:path'
-import { run } from '../running/Process.ts'
+import { join } from 'node:path'
+import { compiled, recording, withRecorder } from './go.ts'
 import type { Cluster, Peer } from './Peer.ts'
 
 const FOLDER = join('test', 'peers', 'etcd')
@@ -14,13 +14,6 @@ const OPTIONS = [
   'PreVote,Compaction',
 ] as const
 
-const built = async (folder: string): Promise<string> => {
-  const program = resolve('build', 'peers', `etcd-${folder}`)
-  const { status, output } = await run('go', ['-C', FOLDER, 'build', '-o', program, `./${folder}`])
-  if (status !== 0) throw new Error(`Go could not build ${FOLDER}:\n${output}`)
-  return program
-}
-
 const argumentsOf =
   (options: readonly string[]): Cluster['args'] =>
   (seed, steps) => [
@@ -29,38 +22,35 @@ const argumentsOf =
     ...[`-seed=${String(seed)}`, `-steps=${String(steps)}`],
   ]
 
-/** Its leaders send ahead of the answers; a heartbeat follows what the peer is known to have. */
+/** For the adapter, which has no header. Leaders send ahead of the answers; a heartbeat follows what the peer is known to have. */
 const DIFFERS = [
   'AppendEntries.nextIndex',
   'AppendEntries.prevLogIndex',
   'AppendEntriesResponse.matchIndex',
   'BecomeCandidate.servers',
-  'InstallSnapshotResponse.lastIncludedIndex',
   'PreVoteResponse.voteGranted',
 ]
 
 export const etcd: Peer = {
   name: 'etcd',
   prepare: async () => {
-    const [released, old] = [await built('v37'), await built('v35')]
+    const folder = await withRecorder(FOLDER, 'etcd', '--recorder=etcd')
+    const released = await compiled(folder, 'program', 'v37')
+    const old = await compiled(folder, 'program', 'v35')
     return [
       {
-        name: 'etcd-3.7.0',
-        command: released,
-        args: argumentsOf(OPTIONS),
+        ...recording('etcd-3.7.0', released, argumentsOf(OPTIONS)),
+        showsAll: true,
         differs: DIFFERS,
         adapter: `'${released}' -adapter`,
       },
       {
-        name: 'etcd-3.5.0',
-        command: old,
-        args: argumentsOf(['']),
-        differs: DIFFERS,
+        ...recording('etcd-3.5.0', old, argumentsOf([''])),
         bugs: [
           {
             what: 'etcd-io/raft 149, nextIndex not above matchIndex',
             shows: '"property":"NextIndexAboveMatchIndex"',
-            seed: 18,
+            seed: 5,
           },
         ],
       },

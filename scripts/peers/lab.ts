@@ -2,11 +2,10 @@
  * A Raft as students write it, with the recorder of `init --lab`: a right one, and the same with
  * errors that the tests of such a lab do not find. Needs Go.
  */
-import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { join, resolve } from 'node:path'
-import process from 'node:process'
-import { run } from '../running/Process.ts'
-import { PROGRAM, type Bug, type Cluster, type Peer } from './Peer.ts'
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { compiled, recording, withRecorder } from './go.ts'
+import type { Bug, Cluster, Peer } from './Peer.ts'
 
 const LAB = join('test', 'recorders', 'lab')
 
@@ -90,39 +89,32 @@ const replaceIn = (file: string, replaced: readonly Replaced[]): void => {
   )
 }
 
-const must = async (command: string, args: readonly string[]): Promise<void> => {
-  const { status, output } = await run(command, args)
-  if (status !== 0) throw new Error(`${command} ${args.join(' ')}:\n${output}`)
-}
-
 /** Makes a lab as a student would, and compiles its tests. */
 const built = async (name: string, errors: readonly Replaced[]): Promise<Cluster> => {
-  const folder = resolve('build', 'peers', `lab-${name}`)
-  rmSync(folder, { recursive: true, force: true })
-  cpSync(LAB, folder, { recursive: true })
-  await must(process.execPath, [PROGRAM, 'init', '--lab', folder])
+  const folder = await withRecorder(LAB, `lab-${name}`, '--lab')
   replaceIn(join(folder, 'raft', 'raft.go'), [...RECORDED, ...errors])
-  const program = join(folder, 'raft.test')
-  await must('go', ['-C', folder, 'test', '-c', '-o', program, './raft'])
-  const logs = (seed: number): string => join(folder, 'traces', String(seed))
-  return {
-    name: `lab-${name}`,
-    command: 'env',
-    args: (seed, steps) => [
-      `RAFT_TRACE=${logs(seed)}`,
-      ...[program, `-seed=${String(seed)}`, `-rounds=${String(Math.ceil(steps / 50))}`],
-    ],
-    logs,
-    differs: [],
-  }
+  return recording(`lab-${name}`, await compiled(folder, 'tests', 'raft'), (seed, steps) => [
+    '-test.skip=Conformance',
+    `-seed=${String(seed)}`,
+    `-rounds=${String(Math.ceil(steps / 50))}`,
+  ])
 }
+
+/** The verdict is told though `-run` does not ask for it. */
+const flags = ['-test.skip=', '-test.run=TestRaft', '-test.v']
 
 export const lab: Peer = {
   name: 'lab',
   prepare: async () => {
-    const clusters = [await built('right', [])]
+    const clusters: Cluster[] = [
+      { ...(await built('right', [])), goTest: { flags, passes: true, says: ': conforms' } },
+    ]
     for (const { name, errors, ...bug } of WRONG)
-      clusters.push({ ...(await built(name, errors)), bugs: [bug] })
+      clusters.push({
+        ...(await built(name, errors)),
+        bugs: [bug],
+        ...(name === 'vote-forgotten' && { goTest: { flags, passes: false, says: bug.shows } }),
+      })
     return clusters
   },
 }

@@ -10,6 +10,17 @@ export interface Recorder {
 }
 
 export const recorders = {
+  go: { language: 'go', files: ['rafttrace/trace.go'], page: 'RecorderGo.md' },
+  etcd: {
+    language: 'go',
+    files: ['rafttrace/trace.go', 'rafttrace/etcd.go'],
+    page: 'RecorderEtcd.md',
+  },
+  hashicorp: {
+    language: 'go',
+    files: ['rafttrace/trace.go', 'rafttrace/hashicorp.go'],
+    page: 'RecorderHashicorp.md',
+  },
   pysyncobj: {
     language: 'python',
     files: ['raft_trace.py', 'pysyncobj_trace.py'],

@@ -1,9 +1,9 @@
 package driver
 
 import (
-	"encoding/json"
 	"fmt"
-	"io"
+	"hash"
+	"hash/crc32"
 	"math/rand/v2"
 	"slices"
 )
@@ -13,43 +13,48 @@ const lost, repeated = 50, 50
 
 type cluster struct {
 	random   *rand.Rand
-	trace    *json.Encoder
+	course   hash.Hash32
 	options  []string
 	servers  []*server
-	network  []packet
+	network  []Message
 	cutOff   *server
-	lines    int
+	steps    int
 	commands int
 }
 
 func (c *cluster) has(option string) bool { return slices.Contains(c.options, option) }
 
-// do lets a server take a step, logs it, and sends what it sends. That is the order in which a
-// server has to do it: what is received later is then logged later.
-func (c *cluster) do(s *server, line words, begin func()) {
-	logged, packets := s.act(line, begin)
-	c.network = append(c.network, packets...)
-	if logged != nil {
-		c.write(logged)
-		c.lines++
+// settle finishes a step of a server, and sends what it sends.
+func (c *cluster) settle(s *server) {
+	c.steps++
+	if status := s.Status(); status.Leads {
+		for _, id := range status.Voters {
+			s.knownIn[id] = status.Term
+		}
 	}
-	// It may crash before it applies a change.
-	if s.Holds() && c.random.IntN(10) > 0 {
-		c.do(s, words{"action": "ApplyEntry"}, func() {})
-	} else if s.Holds() {
-		c.do(s, words{"action": "Restart"}, s.Restart)
+	for _, sent := range s.Settle() {
+		fmt.Fprint(c.course, sent.Type, sent.From, sent.To)
+		c.network = append(c.network, sent)
+	}
+	if s.Holds() {
+		// It may crash before it applies a change.
+		if c.random.IntN(10) == 0 {
+			s.Restart()
+		}
+		c.settle(s)
 	}
 }
 
-func (c *cluster) write(line words) {
-	check(c.trace.Encode(line))
+func (c *cluster) do(s *server, call func()) {
+	s.Act(call)
+	c.settle(s)
 }
 
 func (c *cluster) any() *server { return c.servers[c.random.IntN(len(c.servers))] }
 
 // leader returns one of the servers that take themselves for the leader, or nil.
 func (c *cluster) leader() *server {
-	leaders := slices.DeleteFunc(slices.Clone(c.servers), func(s *server) bool { return s.role != "Leader" })
+	leaders := slices.DeleteFunc(slices.Clone(c.servers), func(s *server) bool { return !s.Status().Leads })
 	if len(leaders) == 0 {
 		return nil
 	}
@@ -57,48 +62,13 @@ func (c *cluster) leader() *server {
 }
 
 func (c *cluster) campaign(s *server) {
-	action := "Timeout"
-	if c.has("PreVote") {
-		action = "BecomePreCandidate"
-	}
-	c.do(s, words{"action": action}, func() {
-		s.LoseContact()
-		_ = s.Campaign()
-	})
+	s.LoseContact()
+	c.do(s, func() { _ = s.Campaign() })
 }
 
 func (c *cluster) request(s *server) {
 	c.commands++
-	command := fmt.Sprintf("x%d", c.commands)
-	line := words{}
-	c.do(s, line, func() {
-		if err := s.Propose([]byte(command)); err == nil {
-			line["action"], line["args"] = "ClientRequest", words{"v": command}
-		}
-	})
-}
-
-// tick lets a leader's clock go on. It sends heartbeats, unless it finds that no quorum answers.
-func (c *cluster) tick(s *server) {
-	line := words{}
-	c.do(s, line, func() {
-		before := s.Status()
-		s.Tick()
-		switch after := s.Status(); {
-		case after.Role != before.Role:
-			line["action"] = "QuorumContactLapsed"
-		case after.Transferee != before.Transferee:
-			line["action"] = "AbortTransfer"
-		}
-	})
-}
-
-// isSettled reports whether a leader's configuration is a plain one, with no change under way, and the
-// leader has committed an entry of its own term.
-func (s *server) isSettled() bool {
-	status := s.Status()
-	return len(status.Configuration.NewVoters) == 0 && s.TermAt(status.Applied) == status.Term &&
-		!slices.ContainsFunc(s.Log(status.Applied+1), func(entry Entry) bool { return entry.IsChange })
+	c.do(s, func() { _ = s.Propose(fmt.Appendf(nil, "x%d", c.commands)) })
 }
 
 // change asks a leader for other voters: any two at least, or one more or less. It is not asked while
@@ -106,8 +76,8 @@ func (s *server) isSettled() bool {
 // is no voter any more, whose matchIndex the library forgets.
 func (c *cluster) change(s *server) {
 	status := s.Status()
-	voters := status.Configuration.Voters
-	if !s.isSettled() || !slices.Contains(voters, s.id) || status.Transferee != 0 {
+	voters := status.Voters
+	if !status.Settled || !slices.Contains(voters, s.id) {
 		return
 	}
 	change := Change{Joint: c.has("JointConsensus")}
@@ -119,7 +89,7 @@ func (c *cluster) change(s *server) {
 		case isVoter && len(wanted) > 2:
 			change.Remove = append(change.Remove, each.id)
 			wanted = slices.DeleteFunc(wanted, func(id uint64) bool { return id == each.id })
-		case !isVoter && !s.known[each.id]:
+		case !isVoter && s.knownIn[each.id] != status.Term:
 			change.Add = append(change.Add, each.id)
 			wanted = append(wanted, each.id)
 		}
@@ -127,17 +97,7 @@ func (c *cluster) change(s *server) {
 	if slices.Equal(wanted, voters) {
 		return
 	}
-	line := words{"action": "ChangeConfiguration", "args": words{"newVoters": names(wanted)}}
-	s.wanted = Configuration{Voters: voters, NewVoters: wanted}
-	if !change.Joint {
-		s.wanted = Configuration{Voters: wanted}
-		line = words{"action": "AddServer"}
-		if len(change.Remove) > 0 {
-			line["action"] = "RemoveServer"
-		}
-		line["args"] = words{"j": name(append(change.Add, change.Remove...)[0])}
-	}
-	c.do(s, line, func() { check(s.ProposeChange(change)) })
+	c.do(s, func() { check(s.ProposeChange(change)) })
 }
 
 func check(err error) {
@@ -146,21 +106,14 @@ func check(err error) {
 	}
 }
 
-func (c *cluster) compact(s *server) {
-	if status := s.Status(); status.Applied > status.Snapshot.Index {
-		c.do(s, words{"action": "TakeSnapshot"}, s.Compact)
-	}
-}
-
 // transfer asks a leader to hand over. It is not asked while the voters change: the library then gives
 // it up by itself if the successor is no voter any more.
 func (c *cluster) transfer(s *server) {
 	to := c.any()
-	if to == s || s.Status().Transferee != 0 || !s.isSettled() {
+	if to == s || !s.Status().Settled {
 		return
 	}
-	line := words{"action": "TransferLeadership", "args": words{"j": name(to.id)}}
-	c.do(s, line, func() { s.TransferLeader(to.id) })
+	c.do(s, func() { s.TransferLeader(to.id) })
 }
 
 // deliver takes a message from the network: mostly one of the oldest, now and then any.
@@ -177,43 +130,42 @@ func (c *cluster) deliver() {
 	if chance >= repeated {
 		c.network = slices.Delete(c.network, at, at+1)
 	}
-	isCutOff := c.cutOff != nil && (got.source == c.cutOff.id || got.dest == c.cutOff.id)
+	isCutOff := c.cutOff != nil && (got.From == c.cutOff.id || got.To == c.cutOff.id)
 	isLost := isCutOff || chance >= 1000-lost
-	if got.isSnapshot {
-		c.servers[got.source-1].ReportSnapshot(got.dest, !isLost)
+	if got.Type == "MsgSnap" {
+		sender := c.servers[got.From-1]
+		c.do(sender, func() { sender.ReportSnapshot(got.To, !isLost) })
 	}
 	if isLost {
 		return
 	}
-	s := c.servers[got.dest-1]
-	line := words{}
-	if got.means != nil {
-		line = words{"action": "Handle" + got.means["type"].(string), "message": got.means}
-	}
-	c.do(s, line, func() { s.Receive(got.wire) })
+	s := c.servers[got.To-1]
+	s.Receive(got.Wire)
+	c.settle(s)
 }
 
 // step lets one thing happen, to whom it may.
 func (c *cluster) step() {
 	switch chance := c.random.IntN(1000); {
 	case chance < 10:
-		if s := c.any(); s.role != "Leader" {
+		if s := c.any(); !s.Status().Leads {
 			c.campaign(s)
 		}
 	case chance < 15:
 		s := c.any()
-		c.do(s, words{"action": "Restart"}, s.Restart)
+		s.Restart()
+		c.settle(s)
 	case chance < 18:
 		c.cutOff = c.any()
 	case chance < 22:
 		c.cutOff = nil
 	case chance < 30:
-		if s := c.any(); s.role != "Leader" {
+		if s := c.any(); !s.Status().Leads {
 			s.LoseContact()
 		}
 	case chance < 40:
 		if c.has("Compaction") {
-			c.compact(c.any())
+			c.any().Compact()
 		}
 	case chance < 200:
 		if s := c.leader(); s == nil {
@@ -225,40 +177,23 @@ func (c *cluster) step() {
 		} else if chance < 152 && c.has("LeadershipTransfer") {
 			c.transfer(s)
 		} else {
-			c.tick(s)
+			c.do(s, s.Tick)
 		}
 	default:
 		c.deliver()
 	}
 }
 
-// used names the options of a run: every leader begins its term with an entry of its own, and a server
-// goes by the configuration that it has applied.
-func used(options []string) []string {
-	return append([]string{"LeaderNoOp", "ConfigurationAppliedLate"}, options...)
-}
-
-// run logs as many steps of a cluster as are asked for. The seed decides all that happens.
-func run(library Library, size, steps int, seed uint64, options []string, trace io.Writer) {
-	c := &cluster{random: rand.New(rand.NewPCG(seed, 0)), trace: json.NewEncoder(trace), options: options}
-	ids := []uint64{}
-	for id := uint64(1); id <= uint64(size); id++ {
-		ids = append(ids, id)
-	}
-	voters := ids
+// run lets a cluster take as many steps as are asked for. The seed decides all that happens.
+func run(library Library, size, steps int, seed uint64, options []string) (checksum uint32) {
+	c := &cluster{random: rand.New(rand.NewPCG(seed, 0)), course: crc32.NewIEEE(), options: options}
+	voters := size
 	if c.has("JointConsensus") || c.has("SingleServerChanges") {
-		voters = ids[:size/2+1]
+		voters = size/2 + 1
 	}
-	known := changes{}
-	for _, id := range ids {
-		c.servers = append(c.servers, newServer(library, id, voters, options, known))
-	}
-	c.write(words{
-		"format": "raft-trace", "version": 1, "implementation": library.inWords(), "seed": seed,
-		"servers": names(ids), "initialVoters": names(voters),
-		"options": used(options),
-	})
-	for c.lines < steps {
+	c.servers = startAll(library, size, voters, options)
+	for c.steps < steps {
 		c.step()
 	}
+	return c.course.Sum32()
 }

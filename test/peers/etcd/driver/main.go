@@ -1,9 +1,8 @@
 // Package driver runs a cluster of etcd's Raft in one process, with a schedule that a seed decides,
-// and logs what it does in the format raft-trace.
+// and with the recorder that `init --recorder etcd` puts beside it.
 package driver
 
 import (
-	"bufio"
 	"flag"
 	"fmt"
 	"os"
@@ -11,11 +10,11 @@ import (
 	"strings"
 )
 
-// Main runs a cluster as the command line says, and writes its trace to standard output; or it does
+// Main runs a cluster as the command line says, and prints a checksum of the course that it took; or it does
 // what it is asked for.
 func Main(library Library) {
 	servers := flag.Int("servers", 3, "how many servers")
-	steps := flag.Int("steps", 2000, "how many lines to log")
+	steps := flag.Int("steps", 2000, "how many steps the servers take")
 	seed := flag.Uint64("seed", 1, "what decides the schedule")
 	named := flag.String("options", "", "which options to use, by their names in docs/Options.md, with commas")
 	adapter := flag.Bool("adapter", false, "do what is asked on standard input, for raft-conformance replay --adapter")
@@ -31,7 +30,5 @@ func Main(library Library) {
 			os.Exit(2)
 		}
 	}
-	out := bufio.NewWriter(os.Stdout)
-	defer out.Flush()
-	run(library, *servers, *steps, *seed, options, out)
+	fmt.Printf("%08x\n", run(library, *servers, *steps, *seed, options))
 }

@@ -9,12 +9,12 @@ import (
 	"errors"
 	"io"
 	"log"
-	"math"
 
 	"go.etcd.io/etcd/raft/v3"
 	pb "go.etcd.io/etcd/raft/v3/raftpb"
 
 	"raft-conformance/peers/etcd/driver"
+	"raft-conformance/peers/etcd/rafttrace"
 )
 
 // An election timeout in heartbeats, as in v37.
@@ -34,8 +34,10 @@ func (d *disk) InitialState() (pb.HardState, pb.ConfState, error) {
 
 type node struct {
 	*raft.RawNode
-	id   uint64
-	disk *disk
+	trace    *rafttrace.Node[pb.Message]
+	id       uint64
+	disk     *disk
+	settings driver.Settings
 }
 
 func check(err error) {
@@ -49,8 +51,8 @@ func must[T any](value T, err error) T {
 	return value
 }
 
-func start(id uint64, voters []uint64, _ driver.Settings) driver.Node {
-	n := &node{id: id, disk: &disk{raft.NewMemoryStorage(), voters, 0}}
+func start(id uint64, settings driver.Settings) driver.Node {
+	n := &node{id: id, disk: &disk{raft.NewMemoryStorage(), settings.Founders, 0}, settings: settings}
 	n.Restart()
 	return n
 }
@@ -66,7 +68,10 @@ func (n *node) Restart() {
 		MaxInflightMsgs: 4,
 		Logger:          &raft.DefaultLogger{Logger: log.New(io.Discard, "", 0)},
 	}))
+	n.trace = rafttrace.Etcd(n.RawNode, n.settings.Cluster)
 }
+
+func (n *node) Act(call func()) { n.trace.Act(call) }
 
 func (n *node) LoseContact() {
 	for range electionTicks {
@@ -77,28 +82,26 @@ func (n *node) LoseContact() {
 func (n *node) Receive(wire []byte) {
 	message := pb.Message{}
 	check(message.Unmarshal(wire))
-	_ = n.RawNode.Step(message)
+	_ = n.trace.Step(message)
 }
 
-func (n *node) Settle() (sent []driver.Message, written uint64) {
+func (n *node) Settle() (sent []driver.Message) {
 	for n.HasReady() {
 		ready := n.Ready()
 		if !raft.IsEmptyHardState(ready.HardState) {
 			check(n.disk.SetHardState(ready.HardState))
 		}
 		check(n.disk.Append(ready.Entries))
-		if len(ready.Entries) > 0 && (written == 0 || ready.Entries[0].Index < written) {
-			written = ready.Entries[0].Index
-		}
 		for _, message := range ready.Messages {
 			sent = append(sent, fields(message))
 		}
 		for _, entry := range ready.CommittedEntries {
 			n.disk.applied = entry.Index
 		}
-		n.Advance(ready)
+		n.Act(func() { n.Advance(ready) })
 	}
-	return sent, written
+	n.trace.Flush()
+	return sent
 }
 
 // Changes of the configuration and snapshots are options, of which this version has none.
@@ -108,58 +111,11 @@ func (n *node) Compact()                          {}
 func (n *node) ReportSnapshot(uint64, bool)       {}
 
 func (n *node) Status() driver.Status {
-	status := n.RawNode.Status()
-	progress := map[uint64]driver.Progress{}
-	for id, of := range status.Progress {
-		if id != n.id {
-			progress[id] = driver.Progress{Next: of.Next, Match: of.Match}
-		}
-	}
-	return driver.Status{
-		Term:          status.Term,
-		Vote:          status.Vote,
-		Lead:          status.Lead,
-		Commit:        status.Commit,
-		Applied:       status.Applied,
-		Last:          must(n.disk.LastIndex()),
-		Role:          status.RaftState.String(),
-		Progress:      progress,
-		Configuration: driver.Configuration{Voters: n.disk.voters},
-	}
-}
-
-func (n *node) Log(from uint64) []driver.Entry {
-	last := must(n.disk.LastIndex())
-	if from > last {
-		return nil
-	}
-	return entries(must(n.disk.Entries(from, last+1, math.MaxUint64)))
-}
-
-func (n *node) TermAt(index uint64) uint64 { return must(n.disk.Term(index)) }
-
-func entries(all []pb.Entry) []driver.Entry {
-	translated := make([]driver.Entry, 0, len(all))
-	for _, entry := range all {
-		said := driver.Entry{Index: entry.Index, Term: entry.Term, Command: string(entry.Data)}
-		translated = append(translated, said)
-	}
-	return translated
+	return driver.Status{Leads: n.BasicStatus().RaftState == raft.StateLeader}
 }
 
 func fields(m pb.Message) driver.Message {
-	return driver.Message{
-		Type:    m.Type.String(),
-		From:    m.From,
-		To:      m.To,
-		Term:    m.Term,
-		Index:   m.Index,
-		LogTerm: m.LogTerm,
-		Commit:  m.Commit,
-		Entries: entries(m.Entries),
-		Reject:  m.Reject,
-		Wire:    must(m.Marshal()),
-	}
+	return driver.Message{Type: m.Type.String(), From: m.From, To: m.To, Wire: must(m.Marshal())}
 }
 
 func main() {

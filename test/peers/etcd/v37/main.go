@@ -13,6 +13,7 @@ import (
 	pb "go.etcd.io/raft/v3/raftpb"
 
 	"raft-conformance/peers/etcd/driver"
+	"raft-conformance/peers/etcd/rafttrace"
 )
 
 // An election timeout in heartbeats. Only a leader's clock is wound: elections begin where the driver
@@ -43,6 +44,7 @@ func (d *disk) Snapshot() (*pb.Snapshot, error) {
 
 type node struct {
 	*raft.RawNode
+	trace    *rafttrace.Node[*pb.Message]
 	id       uint64
 	disk     *disk
 	settings driver.Settings
@@ -61,10 +63,10 @@ func must[T any](value T, err error) T {
 	return value
 }
 
-func start(id uint64, voters []uint64, settings driver.Settings) driver.Node {
+func start(id uint64, settings driver.Settings) driver.Node {
 	n := &node{
 		id:       id,
-		disk:     &disk{raft.NewMemoryStorage(), &pb.ConfState{Voters: voters}, 0},
+		disk:     &disk{raft.NewMemoryStorage(), &pb.ConfState{Voters: settings.Founders}, 0},
 		settings: settings,
 	}
 	n.Restart()
@@ -86,7 +88,10 @@ func (n *node) Restart() {
 		StepDownOnRemoval: true,
 		Logger:            &raft.DefaultLogger{Logger: log.New(io.Discard, "", 0)},
 	}))
+	n.trace = rafttrace.Etcd(n.RawNode, n.settings.Cluster)
 }
+
+func (n *node) Act(call func()) { n.trace.Act(call) }
 
 func (n *node) LoseContact() {
 	for range electionTicks {
@@ -111,8 +116,12 @@ func (n *node) ProposeChange(change driver.Change) error {
 }
 
 func (n *node) Compact() {
+	if n.disk.applied < must(n.disk.FirstIndex()) {
+		return
+	}
 	must(n.disk.CreateSnapshot(n.disk.applied, n.disk.configuration, nil))
 	check(n.disk.MemoryStorage.Compact(n.disk.applied))
+	n.trace.Flush()
 }
 
 func (n *node) ReportSnapshot(to uint64, arrived bool) {
@@ -126,18 +135,15 @@ func (n *node) ReportSnapshot(to uint64, arrived bool) {
 func (n *node) Receive(wire []byte) {
 	message := &pb.Message{}
 	check(proto.Unmarshal(wire, message))
-	_ = n.RawNode.Step(message)
+	_ = n.trace.Step(message)
 }
 
-func (n *node) Settle() (sent []driver.Message, written uint64) {
+func (n *node) Settle() (sent []driver.Message) {
 	for n.held != nil || n.HasReady() {
 		if n.held == nil {
 			ready := n.Ready()
 			n.held = &ready
 			n.write(ready)
-			if len(ready.Entries) > 0 && (written == 0 || ready.Entries[0].GetIndex() < written) {
-				written = ready.Entries[0].GetIndex()
-			}
 			for _, message := range ready.Messages {
 				sent = append(sent, fields(message))
 			}
@@ -146,10 +152,11 @@ func (n *node) Settle() (sent []driver.Message, written uint64) {
 			}
 		}
 		n.apply(n.held.CommittedEntries)
-		n.Advance(*n.held)
+		n.Act(func() { n.Advance(*n.held) })
 		n.held = nil
 	}
-	return sent, written
+	n.trace.Flush()
+	return sent
 }
 
 func (n *node) Holds() bool { return n.held != nil }
@@ -173,82 +180,27 @@ func (n *node) apply(entries []*pb.Entry) {
 		if isChange(entry) {
 			change := &pb.ConfChangeV2{}
 			check(proto.Unmarshal(entry.GetData(), change))
-			n.disk.configuration = n.ApplyConfChange(change)
+			n.Act(func() { n.disk.configuration = n.ApplyConfChange(change) })
 		}
 		n.disk.applied = entry.GetIndex()
 	}
 }
 
 func (n *node) Status() driver.Status {
-	status := n.RawNode.Status()
-	snapshot := must(n.disk.MemoryStorage.Snapshot()).GetMetadata()
-	progress := map[uint64]driver.Progress{}
-	for id, of := range status.Progress {
-		if id != n.id {
-			progress[id] = driver.Progress{Next: of.Next, Match: of.Match}
-		}
-	}
+	status, configuration := n.BasicStatus(), n.disk.configuration
+	// It is an error to ask for none.
+	unapplied, _ := n.disk.Entries(n.disk.applied+1, must(n.disk.LastIndex())+1, math.MaxUint64)
 	return driver.Status{
-		Term:          status.GetTerm(),
-		Vote:          status.GetVote(),
-		Lead:          status.Lead,
-		Commit:        status.GetCommit(),
-		Applied:       status.Applied,
-		Last:          must(n.disk.LastIndex()),
-		Role:          status.RaftState.String(),
-		Transferee:    status.LeadTransferee,
-		Snapshot:      driver.Snapshot{Index: snapshot.GetIndex(), Term: snapshot.GetTerm()},
-		Progress:      progress,
-		Configuration: configuration(n.disk.configuration),
+		Leads:  status.RaftState == raft.StateLeader,
+		Term:   status.GetTerm(),
+		Voters: slices.Concat(configuration.GetVoters(), configuration.GetVotersOutgoing()),
+		Settled: len(configuration.GetVotersOutgoing()) == 0 && !slices.ContainsFunc(unapplied, isChange) &&
+			status.LeadTransferee == 0 && must(n.disk.Term(n.disk.applied)) == status.GetTerm(),
 	}
-}
-
-// configuration tells the library's in the paper's way: in a joint one its voters are the new ones.
-func configuration(of *pb.ConfState) driver.Configuration {
-	if len(of.GetVotersOutgoing()) == 0 {
-		return driver.Configuration{Voters: of.GetVoters()}
-	}
-	return driver.Configuration{Voters: of.GetVotersOutgoing(), NewVoters: of.GetVoters()}
-}
-
-func (n *node) Log(from uint64) []driver.Entry {
-	last := must(n.disk.LastIndex())
-	if from > last {
-		return nil
-	}
-	return entries(must(n.disk.MemoryStorage.Entries(from, last+1, math.MaxUint64)))
-}
-
-func (n *node) TermAt(index uint64) uint64 { return must(n.disk.Term(index)) }
-
-func entries(all []*pb.Entry) []driver.Entry {
-	translated := make([]driver.Entry, 0, len(all))
-	for _, entry := range all {
-		said := driver.Entry{Index: entry.GetIndex(), Term: entry.GetTerm(), IsChange: isChange(entry)}
-		if !said.IsChange {
-			said.Command = string(entry.GetData())
-		}
-		translated = append(translated, said)
-	}
-	return translated
 }
 
 func fields(m *pb.Message) driver.Message {
-	snapshot := m.GetSnapshot().GetMetadata()
-	return driver.Message{
-		Type:               m.GetType().String(),
-		From:               m.GetFrom(),
-		To:                 m.GetTo(),
-		Term:               m.GetTerm(),
-		Index:              m.GetIndex(),
-		LogTerm:            m.GetLogTerm(),
-		Commit:             m.GetCommit(),
-		Entries:            entries(m.GetEntries()),
-		Reject:             m.GetReject(),
-		LeadershipTransfer: string(m.GetContext()) == "CampaignTransfer",
-		Snapshot:           driver.Snapshot{Index: snapshot.GetIndex(), Term: snapshot.GetTerm()},
-		Wire:               must(proto.Marshal(m)),
-	}
+	return driver.Message{Type: m.GetType().String(), From: m.GetFrom(), To: m.GetTo(), Wire: must(proto.Marshal(m))}
 }
 
 func main() {
