@@ -1,6 +1,6 @@
 // This file records what each server of a Raft does, for `raft-conformance check`. It lies in the folder labrpc of the
 // labs, whose network calls it. Two lines of the Raft change: `mu sync.Mutex` becomes `mu labrpc.Mutex`, and Make calls
-// `rf.mu.Record(rf)` before it starts the first goroutine.
+// `rf.mu.Record(rf)` when it has read the persister, before it starts its goroutines.
 //
 // RAFT_TRACE names a folder. Each test gets a folder of its own in there, with a file for each server, and in it a line
 // for each time that the server unlocked its mutex and had done something. Without RAFT_TRACE nothing is recorded.
