@@ -38,6 +38,9 @@ var names = map[string]string{
 	// of an entry of the log
 	"entry.term":  "term",
 	"entry.value": "command cmd",
+	// the methods that handle requests, by the end of their names
+	"RequestVote":   "RequestVote",
+	"AppendEntries": "AppendEntries AppendEntry",
 	// of requests and answers
 	"term":         "term",
 	"candidateId":  "candidateId",
@@ -119,7 +122,7 @@ func MakeNetwork() *Network {
 
 // MakeService notes each request before the Raft handles it.
 func MakeService(receiver interface{}) *Service {
-	service := makeService(receiver)
+	service, found := makeService(receiver), map[string]bool{}
 	for name, method := range service.methods {
 		kind, handle := kindOf(name), method.Func
 		if kind == "" {
@@ -132,7 +135,10 @@ func MakeService(receiver interface{}) *Service {
 			received.Store(goroutine(), message{kind: kind, args: in[1]})
 			return handle.Call(in)
 		})
-		service.methods[name] = method
+		service.methods[name], found[kind] = method, true
+	}
+	if len(found) == 1 {
+		must(errors.New("RequestVote or AppendEntries is not found: say in raft_trace.go what the Raft calls it"))
 	}
 	return service
 }
@@ -162,8 +168,10 @@ func (rn *Network) DeleteServer(name interface{}) {
 // The RPC of the paper that a method is, if it is one and is recorded.
 func kindOf(method string) string {
 	for _, kind := range []string{"RequestVote", "AppendEntries"} {
-		if recording && strings.HasSuffix(method, kind) && !strings.Contains(method, "Pre") {
-			return kind
+		for _, name := range strings.Fields(names[kind]) {
+			if recording && strings.HasSuffix(method, name) && !strings.Contains(method, "Pre") {
+				return kind
+			}
 		}
 	}
 	return ""
