@@ -86,7 +86,7 @@ type watcher struct {
 
 	// What follows belongs to the goroutine of watch.
 	role          string
-	term          uint64
+	term, commit  uint64
 	last, covered position // the ends of the log and of the snapshot
 	news          Object   // what the next line tells of the state besides
 	handling      Object   // the request that the main goroutine has
@@ -201,9 +201,10 @@ func (w *watcher) tell(line Object, sent ...Object) {
 	if w.last.index <= w.covered.index {
 		w.last = w.covered
 	}
+	w.commit = max(w.raft.CommitIndex(), w.covered.index)
 	line["sent"] = append([]Object{}, sent...)
 	line["state"] = with(w.news, Object{
-		"currentTerm": w.term, "role": w.role, "commitIndex": max(w.raft.CommitIndex(), w.covered.index),
+		"currentTerm": w.term, "role": w.role, "commitIndex": w.commit,
 		"lastLogIndex": w.last.index, "lastLogTerm": w.last.term, "snapshot": Object{"lastIncludedIndex": w.covered.index},
 	})
 	w.trace.Record(line)
@@ -268,8 +269,8 @@ func (w *watcher) appends(entries []*raft.Log) {
 	if last.Index == founding.index {
 		return
 	}
-	if first.Type == raft.LogConfiguration && w.handling == nil {
-		w.tell(Object{}) // what it has committed so far, it has by the old voters
+	if first.Type == raft.LogConfiguration && w.handling == nil && w.raft.CommitIndex() > w.commit {
+		w.tell(Object{"action": "AdvanceCommitIndex"}) // by the old voters
 	}
 	w.last = position{last.Index, last.Term}
 	w.news["logTail"] = Object{"from": first.Index, "entries": entriesInWords(entries)}
