@@ -92,12 +92,14 @@ type etcdServer struct {
 	trace     *Recorder
 	raft, log view
 	storage   etcdStorage
-	told      etcdState // by the last line
-	restored  uint64    // commitIndex at the restart
+	told      etcdState         // by the last line
+	restored  uint64            // commitIndex at the restart
+	terms     map[uint64]uint64 // by index: a heartbeat may follow an entry that is cut off by now
 }
 
 type etcdStorage interface {
 	FirstIndex() (uint64, error)
+	LastIndex() (uint64, error)
 	Term(index uint64) (uint64, error)
 }
 
@@ -108,20 +110,19 @@ type etcdState struct {
 	covered                     uint64 // by a snapshot
 	members                     members
 	next, match                 Object
-	// Between ApplyConfChange and Advance more is applied than the library counts.
-	applying bool
 	// After a restart a server may apply its log anew, and one that joins begins without any voters. Its configuration is
 	// not told until it has caught up.
 	replays, joins bool
 }
 
 func startEtcd(raft view, cluster Cluster) *etcdServer {
-	s := &etcdServer{raft: raft, log: raft.at("raftLog")}
+	s := &etcdServer{raft: raft, log: raft.at("raftLog"), terms: map[uint64]uint64{}}
 	s.storage = s.log.at("storage").Interface().(etcdStorage)
 	me := etcdName(raft.at("id").number())
 	s.told = etcdState{members: membersOf(s.tracker()), covered: coveredBefore(me)}
 	s.told.joins = len(s.told.members.voters) == 0
 	s.told = s.observe()
+	s.rememberTerms(s.firstIndex() - 1)
 	options := []string{"LeaderNoOp", "ConfigurationAppliedLate", "LeadershipTransfer", "Compaction"}
 	for option, isOn := range map[string]bool{
 		"PreVote": raft.at("preVote").flag(), "CheckQuorum": raft.at("checkQuorum").flag(),
@@ -211,6 +212,7 @@ func (s *etcdServer) tell(received Object, messages []view) {
 	state := s.state(now)
 	line := Object{"state": state, "sent": sent}
 	from, added := s.added(was)
+	s.rememberTerms(from)
 	entries := etcdEntries(added)
 	if len(added) > 0 {
 		state["logTail"] = Object{"from": from, "entries": entries}
@@ -261,12 +263,15 @@ func (s *etcdServer) observe() etcdState {
 	now := etcdState{
 		role: strings.TrimPrefix(raft.at("state").name(), "State"),
 		term: raft.at("Term").number(), vote: raft.at("Vote").number(),
-		commit: s.log.at("committed").number(), applied: s.log.at("applied").number(),
+		commit: s.log.at("committed").number(), applied: max(was.applied, s.log.at("applied").number()),
 		last: s.lastIndex(), covered: max(was.covered, s.firstIndex()-1),
 		transferee: raft.at("leadTransferee").number(), members: membersOf(s.tracker()),
 	}
 	now.lastTerm = s.termAt(now.last)
-	now.applying = now.applied == was.applied && (was.applying || !reflect.DeepEqual(was.members, now.members))
+	// The library counts a change as applied only at Advance.
+	if now.covered == was.covered && !reflect.DeepEqual(was.members, now.members) {
+		now.applied = s.changeBehind(now.applied)
+	}
 	now.replays = now.applied < s.restored
 	now.joins = was.joins && !slices.Contains(now.members.all(), raft.at("id").number())
 	// A candidate that a majority has refused calls itself a follower. By the paper it is none until it hears from a leader.
@@ -290,7 +295,7 @@ func (s *etcdServer) state(now etcdState) Object {
 		"lastLogIndex": now.last, "lastLogTerm": now.lastTerm,
 		"snapshot": Object{"lastIncludedIndex": now.covered, "lastIncludedTerm": s.termAt(now.covered)},
 	}
-	if !now.applying && !now.replays {
+	if !now.replays {
 		state["lastApplied"] = max(now.applied, now.covered)
 	}
 	if now.applied >= now.covered && !now.replays && !now.joins {
@@ -352,6 +357,27 @@ func (s *etcdServer) added(was etcdState) (uint64, []view) {
 	return from, entries.from(int(from - first))
 }
 
+// The index of the next change of the membership in the storage; the one given if there is none.
+func (s *etcdServer) changeBehind(index uint64) uint64 {
+	last, err := s.storage.LastIndex()
+	must(err)
+	read := reflect.ValueOf(s.storage).MethodByName("Entries")
+	for next := max(index+1, s.firstIndex()); next <= last; next++ {
+		one := read.Call([]reflect.Value{reflect.ValueOf(next), reflect.ValueOf(next + 1), reflect.ValueOf(uint64(0))})
+		if slices.ContainsFunc(view{one[0]}.from(0), isChange) {
+			return next
+		}
+	}
+	return index
+}
+
+func (s *etcdServer) rememberTerms(from uint64) {
+	s.terms[s.told.covered] = s.termAt(s.told.covered)
+	for index := from; index <= s.told.last; index++ {
+		s.terms[index] = s.termAt(index)
+	}
+}
+
 func isChange(entry view) bool { return entry.at("Type").name() != "EntryNormal" }
 
 // Of a change only the leader that appends it tells where it leads: the entry does not.
@@ -394,7 +420,7 @@ func (s *etcdServer) sending(m view, answered Object) Object {
 			commit = carried
 		}
 		m.at("Index").set(match)
-		m.at("LogTerm").set(s.termAt(match))
+		m.at("LogTerm").set(s.terms[match])
 		m.at("RejectHint").set(commit)
 	case "MsgHeartbeatResp":
 		// It tells the leader nothing of the log, so only its sender shows it.
@@ -437,14 +463,10 @@ func etcdMessage(m view) Object {
 			"leaderCommit": m.at("Commit").number(), "readRound": 0,
 		})
 	case "MsgHeartbeat":
-		fields := Object{
+		return addressed(m, "AppendEntriesRequest", Object{
 			"prevLogIndex": index, "prevLogTerm": logTerm, "entries": []Object{},
 			"leaderCommit": m.at("RejectHint").number(), "readRound": 0,
-		}
-		if index > 0 && logTerm == 0 {
-			delete(fields, "prevLogTerm") // the leader's log is cut there
-		}
-		return addressed(m, "AppendEntriesRequest", fields)
+		})
 	case "MsgAppResp":
 		if context == answersSnapshot {
 			return addressed(m, "InstallSnapshotResponse", Object{"lastIncludedIndex": index, "offset": 0, "done": true})
