@@ -24,7 +24,7 @@ jobs:
           - npm run soak
           - npm run peers -- lab --seeds 100 --steps 1000
           - npm run bench
-          - npm run peers -- microraft
+          - npm run peers -- etcd raft-rs microraft
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4

@@ -108,8 +108,9 @@ export const checkServerLogs = async (
     return { server: log.server, next }
   }
   try {
-    const { beyond, end } = differences
-    const verdict = end(await checkLogs(checker, logs.map(serverLog), mergeLimits, beyond))
+    const verdict = differences.end(
+      await checkLogs(checker, logs.map(serverLog), mergeLimits, differences),
+    )
     const problem = logs.find((log) => log.problem !== undefined)?.problem
     if (problem !== undefined) return left(problem)
     const torn = logs.flatMap(({ file, tornLine }) =>

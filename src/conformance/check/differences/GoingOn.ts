@@ -7,6 +7,7 @@ import { placeOf, type Checker, type Verdict, type WentOn } from '../Checker.ts'
 import { isFree } from '../known/Properties.ts'
 import type { Divergence } from '../reasons/Divergence.ts'
 import { otherNextIndex } from '../search/Scene.ts'
+import { kindOf } from './Kinds.ts'
 import { promiseNames, type PromiseName } from './Promises.ts'
 
 /** The lines of a trace that differ from the paper in one way. */
@@ -28,6 +29,8 @@ export interface Differences {
 export interface GoingOn extends Checker {
   /** Goes on behind a line that has this verdict, if it may; else the verdict on the trace. */
   readonly beyond: (line: TraceLine, number: number, verdict: Verdict) => Verdict | undefined
+  /** Whether a line differs in a way that is accepted. */
+  readonly accepts: (line: TraceLine, divergence: Divergence) => boolean
   /** The verdict on a trace, by that in which its check ended. */
   readonly end: (last?: Verdict) => Verdict
   readonly differences: () => Differences
@@ -105,6 +108,7 @@ export const goingOn = (checker: Checker, accepted: readonly string[] = []): Goi
       return verdict && beyond(line, number, verdict)
     },
     beyond,
+    accepts: (line, divergence) => accepted.includes(kindOf(divergence, line)),
     end,
     breaks: () => breaks,
     differences: () => ({

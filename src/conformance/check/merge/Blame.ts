@@ -10,6 +10,8 @@ import type { Reason, Wait } from '../reasons/Divergence.ts'
 export interface Stuck {
   readonly server: string
   readonly line: NumberedLine
+  /** The lowest term that the server may be in. */
+  readonly term: number
   /** The lines after that one, as far as they are looked at, and whether these are all. */
   readonly later: readonly NumberedLine[]
   readonly isAll: boolean
@@ -51,9 +53,15 @@ const sending = (sender: Stuck | undefined, message: ObservedMessage): Sending =
   const lines = [sender.line, ...sender.later]
   const found = lines.find(({ line }) => line.sent?.some((sent) => agree(sent, message)))
   if (found !== undefined) return { server: sender.server, line: found.number }
-  const { dest } = message
+  const { dest, term } = message
+  if (isAnswer(message) && term !== undefined && term < sender.term) return 'never'
+  // A pre-vote is granted in the term that was asked for; any other answer has that of its sender.
+  const inTerm = 'type' in message && message.type === 'PreVoteResponse' ? undefined : term
+  const answers = (line: TraceLine): boolean =>
+    (dest === undefined || mayAnswer(line, dest)) &&
+    (inTerm === undefined || (line.state?.currentTerm ?? inTerm) === inTerm)
   const maySend = ({ line }: NumberedLine): boolean =>
-    line.sent === undefined && !(isAnswer(message) && dest !== undefined && !mayAnswer(line, dest))
+    line.sent === undefined && (!isAnswer(message) || answers(line))
   return sender.isAll && !lines.some(maySend) ? 'never' : 'unknown'
 }
 

@@ -12,8 +12,8 @@
  * can go on.
  */
 import type { NumberedLine } from '../../../trace/read.ts'
-import type { TraceLine } from '../../../trace/RaftTrace.ts'
 import type { Checker, Verdict } from '../Checker.ts'
+import type { GoingOn } from '../differences/GoingOn.ts'
 import type { Divergence, Reason } from '../reasons/Divergence.ts'
 import { blameOf, type Stuck } from './Blame.ts'
 import { textOf } from '../observed/Records.ts'
@@ -28,7 +28,7 @@ export interface ServerLog {
 }
 
 export interface MergeLimits {
-  /** How often lines are taken back. */
+  /** How often lines are taken back, from one line that differs to the next. */
   readonly retries: number
   /** How many lines can be taken back at once. */
   readonly lines: number
@@ -55,8 +55,10 @@ interface Choice {
   readonly postponed: ReadonlyMap<Track, number>
 }
 
-/** A line that has a verdict, and what it gets instead: undefined where the check goes on behind it. */
-export type Beyond = (line: TraceLine, number: number, verdict: Verdict) => Verdict | undefined
+/** Behind which lines that differ the check goes on. */
+type Differences = Pick<GoingOn, 'beyond' | 'accepts'>
+
+const none: Differences = { beyond: (_line, _number, verdict) => verdict, accepts: () => false }
 
 /** Where a way to merge the logs ended. */
 interface Ended {
@@ -68,7 +70,7 @@ interface Ended {
 
 interface Run {
   readonly checker: Checker
-  readonly beyond: Beyond
+  readonly differences: Differences
   readonly tracks: readonly Track[]
   readonly limits: MergeLimits
   readonly turns: Turns
@@ -225,6 +227,7 @@ const lookAhead = async (
   return {
     server: log.server,
     line,
+    term: Math.min(...checker.views(log.server).map(({ currentTerm }) => currentTerm)),
     later: ahead.slice(0, -1).reverse(),
     isAll: next === undefined,
     wasSent,
@@ -279,11 +282,13 @@ const goBeyond = (run: Run, { divergence, line, way }: Ended): Verdict | undefin
     first.saved.release()
     taken.length = 0
   }
+  for (const { saved } of run.choices.splice(0)) saved.release()
+  run.retries = 0
   run.first = undefined
   run.furthest = undefined
   run.postponed = new Map()
   for (const track of run.tracks) track.waiting = null
-  return run.beyond(line.line, line.number, { verdict: 'diverges', divergence })
+  return run.differences.beyond(line.line, line.number, { verdict: 'diverges', divergence })
 }
 
 /** Some ways to tell which messages were received are left untried. */
@@ -312,7 +317,9 @@ const failed = async (run: Run, failure: Verdict | 'stuck'): Promise<Verdict | u
     takeBack(run, choice)
     return undefined
   }
-  return run.forgotten || choices.length > 0
+  // Whether another way would have done without a difference that is accepted need not be known.
+  const isAccepted = run.differences.accepts(furthest.line.line, furthest.divergence)
+  return run.forgotten || (choices.length > 0 && !isAccepted)
     ? undecided(run, furthest.divergence)
     : goBeyond(run, furthest)
 }
@@ -321,17 +328,17 @@ const failed = async (run: Run, failure: Verdict | 'stuck'): Promise<Verdict | u
  * Reads and checks all logs of one run.
  *
  * @param logs one for each server that has taken a step
- * @param beyond tells behind which lines the check goes on; behind none, if it is left out
+ * @param differences tells behind which lines the check goes on; behind none, if it is left out
  */
 export const checkLogs = async (
   checker: Checker,
   logs: readonly ServerLog[],
   limits: MergeLimits = mergeLimits,
-  beyond: Beyond = (_line, _number, verdict) => verdict,
+  differences = none,
 ): Promise<Verdict> => {
   const run: Run = {
     checker,
-    beyond,
+    differences,
     tracks: logs.map((log) => ({ log, ahead: [], checked: 0, waiting: null })),
     limits,
     turns: createTurns(),

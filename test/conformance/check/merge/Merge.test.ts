@@ -5,6 +5,7 @@ import {
   type Checker,
   type Verdict,
 } from '../../../../src/conformance/check/Checker.ts'
+import { goingOn } from '../../../../src/conformance/check/differences/GoingOn.ts'
 import {
   checkLogs,
   mergeLimits,
@@ -360,4 +361,35 @@ test('a property that broke names the log in which the earlier line stands', asy
     line: 2,
     property: { property: 'ElectionSafety', earlier: { server: 's1', line: 4 } },
   })
+})
+
+test('an answer with a wrong term is told as that, though its sender waits too', async (t) => {
+  const state = { currentTerm: 1 }
+  for (const term of [0, 2]) {
+    const answer = answers('s2', 's1', true)
+    const { server, reasons } = await reasonsOf([
+      { server: 's1', action: 'Timeout' },
+      { server: 's2', action: 'HandleRequestVoteRequest', state },
+      { ...answer, message: { ...answer.message, term } },
+      { server: 's2', message: { ...heartbeat, dest: 's2' }, state },
+    ])
+    t.is(server, 's1')
+    t.like(reasons, [{ _tag: 'NeverSent', differences: [{ field: 'term', observed: `${term}` }] }])
+  }
+})
+
+test('ways that are left untried leave a difference undecided, but not one that is accepted', async (t) => {
+  const lines: readonly TraceLine[] = [
+    { server: 's1', action: 'Timeout' },
+    { server: 's2', action: 'HandleRequestVoteRequest' },
+    { server: 's3', action: 'HandleRequestVoteRequest' },
+    { server: 's2', action: 'Restart', state: { currentTerm: 2 } },
+  ]
+  const accepting = (kinds: readonly string[]) => {
+    const checker = createChecker(machineFor(header), header)
+    const limits = { ...mergeLimits, retries: 0 }
+    return checkLogs(checker, logsOf({ header, lines }), limits, goingOn(checker, kinds))
+  }
+  t.like(await accepting([]), { verdict: 'undecided' })
+  t.like(await accepting(['Restart.currentTerm']), { verdict: 'conforms' })
 })
