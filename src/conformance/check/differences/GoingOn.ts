@@ -86,6 +86,8 @@ export const goingOn = (checker: Checker, accepted: readonly string[] = []): Goi
     if (verdict.verdict !== 'diverges') return end(verdict)
     const { divergence } = verdict
     if (divergence.event === 0) return end(verdict)
+    // Behind a circle lines would be judged before those that they rest on, and accused for it.
+    if (divergence.reasons.some(({ _tag }) => _tag === 'Circle')) return end(verdict)
     // A line that breaks a property without a reason is a step of the paper.
     const isStep = divergence.reasons.length === 0 && divergence.property !== undefined
     const { kept, broken, kind } = isStep ? notHeld : checker.goOn(line, number, divergence)

@@ -2,31 +2,13 @@
  * What every safe Raft owes, whatever else it does: the promises of `spec/Promises.tla` under their names,
  * held against a step that is none of the paper's. What a line leaves open keeps no promise from holding.
  */
-import type { State } from '../../../tla/compile/Machine.ts'
-import { at as entryAt, commonLength, prefix } from '../../../tla/values/Sequence.ts'
-import type { FunctionValue, SequenceValue, SetValue, Value } from '../../../tla/values/Value.ts'
-import type { TraceLine } from '../../../trace/RaftTrace.ts'
+import { commonLength, prefix } from '../../../tla/values/Sequence.ts'
+import type { FunctionValue, SequenceValue, Value } from '../../../tla/values/Value.ts'
 import type { Memory } from '../known/Memory.ts'
-import type { Change, Judgement, Violation } from '../known/Properties.ts'
+import type { Violation } from '../known/Properties.ts'
 import { endOf, field, fieldOf, isUpToDate, termAt, textOf, type End } from '../observed/Records.ts'
-
-/** One step of a server. */
-export interface Step extends Change {
-  readonly server: Value
-  readonly line: TraceLine
-  /** The state behind it. */
-  readonly state: State
-  /** What the server has sent for certain. */
-  readonly sent: readonly FunctionValue[]
-}
-
-type Keeps = (memory: Memory, step: Step) => Judgement
-
-const leads = ({ role }: Step['after']): boolean => textOf(role) === 'Leader'
-
-/** Leads, and led the same term before. */
-const goesOnLeading = ({ before, after }: Step): boolean =>
-  leads(before) && leads(after) && before.currentTerm === after.currentTerm
+import { oneChangeAtATime, ownTermFirst, quorumsMeet } from './PromisesOfChanges.ts'
+import { goesOnLeading, leads, names, type Keeps, type Step } from './Step.ts'
 
 const showEnd = ([term, index]: End): string => `entry ${index} of term ${term}`
 
@@ -130,9 +112,6 @@ const areQuorum = (
   const all = machine.interner.set([...servers, server])
   return machine.evaluate('IsQuorum', [all, configuration], state) === true
 }
-
-const names = (servers: readonly Value[]): string =>
-  servers.length === 0 ? 'nobody' : servers.map((server) => textOf(server)).join(', ')
 
 /** The term that the server begins to lead; who sends entries leads, whatever role it shows. */
 const termLed = ({ properties }: Memory, step: Step): number | undefined => {
@@ -261,10 +240,17 @@ const commitsMore = (step: Step): boolean =>
 const isAcknowledged = (memory: Memory, step: Step, index: number): boolean =>
   areQuorum(memory, step, memory.said.acknowledging(step.after.currentTerm, index))
 
+/** The same, or by its configuration before the line: within one it may commit, and then change that. */
+const wasAcknowledged = (memory: Memory, step: Step, index: number): boolean => {
+  if (isAcknowledged(memory, step, index)) return true
+  const state = memory.scene.put(step.state, step.server, step.before)
+  return index <= step.logs.before.length && isAcknowledged(memory, { ...step, state }, index)
+}
+
 const commitsByQuorum: Keeps = (memory, step) => {
   const [term, index] = [step.after.currentTerm, lastCommitted(step)]
   if (!commitsMore(step)) return 'idle'
-  if (isAcknowledged(memory, step, index)) return 'holds'
+  if (wasAcknowledged(memory, step, index)) return 'holds'
   const servers = names(memory.said.acknowledging(term, index))
   return {
     because: `${step.at.server} commits up to entry ${index} in term ${term}, which ${servers} acknowledged`,
@@ -276,7 +262,7 @@ const commitsOwnTerm: Keeps = (memory, step) => {
   const index = lastCommitted(step)
   if (!commitsMore(step) || commitsByQuorum(memory, step) !== 'holds') return 'idle'
   const own = firstOfTerm(logs.after, index, after.currentTerm)
-  return own !== undefined && isAcknowledged(memory, step, own)
+  return own !== undefined && wasAcknowledged(memory, step, own)
     ? 'holds'
     : {
         because: `${at.server} commits up to entry ${index} in term ${after.currentTerm}, and no quorum has an entry of that term from there on`,
@@ -312,103 +298,6 @@ const knowsCommitted: Keeps = (memory, step) => {
         because: `${at.server} takes ${index} entries for committed; of its log ${known} are`,
       }
 }
-
-/** A configuration that a leader makes, and the one that it had before. */
-interface ChangeOfMembers {
-  readonly index: number
-  readonly oldIndex: number
-  readonly old: Value
-  readonly made: Value
-}
-
-const changesMade = ({ machine }: Memory, step: Step): readonly ChangeOfMembers[] => {
-  const { server, state, logs } = step
-  if (!goesOnLeading(step) || logs.before === logs.after) return []
-  const changes: ChangeOfMembers[] = []
-  for (let k = commonLength(logs.before, logs.after) + 1; k <= logs.after.length; k++) {
-    const made = field(entryAt(logs.after, k) as FunctionValue, 'configuration')
-    if (made === undefined) continue
-    const [old, oldIndex] = ['LatestConfiguration', 'LatestConfigurationIndex'].map((name) =>
-      machine.evaluate(name, [server, k - 1], state),
-    ) as [Value, number]
-    changes.push({ index: k, oldIndex, old, made })
-  }
-  return changes
-}
-
-/** Whether no change that the step makes is wrong. */
-const eachChange =
-  (wrong: (memory: Memory, step: Step, change: ChangeOfMembers) => string | undefined): Keeps =>
-  (memory, step) => {
-    const changes = changesMade(memory, step)
-    for (const change of changes) {
-      const because = wrong(memory, step, change)
-      if (because !== undefined) return { because }
-    }
-    return changes.length === 0 ? 'idle' : 'holds'
-  }
-
-const oneChangeAtATime = eachChange((_, { at: { server }, after }, { index, oldIndex }) =>
-  oldIndex <= after.commitIndex
-    ? undefined
-    : `${server} makes a configuration at index ${index}, and the one at ${oldIndex} is not committed`,
-)
-
-/** Every set of these servers, with the others. */
-function* splits(servers: readonly Value[]): Iterable<readonly [Value[], Value[]]> {
-  for (let chosen = 0; chosen < 1 << servers.length; chosen++) {
-    const isChosen = (_: Value, k: number): boolean => ((chosen >> k) & 1) === 1
-    yield [servers.filter(isChosen), servers.filter((server, k) => !isChosen(server, k))]
-  }
-}
-
-/** The sets of voters are enumerated, of so many at most. */
-const MOST_VOTERS = 12
-
-const quorums = ({ machine, scene }: Memory, { state }: Step, { old, made }: ChangeOfMembers) => {
-  const { interner } = machine
-  const isQuorum = (servers: readonly Value[], configuration: Value): boolean =>
-    machine.evaluate('IsQuorum', [interner.set(servers), configuration], state) === true
-  const votes = new Set(
-    [old, made].flatMap((one) => (machine.evaluate('Voters', [one], state) as SetValue).items),
-  )
-  const voters = scene.vocabulary.servers.filter((server) => votes.has(server))
-  return {
-    all: voters.length > MOST_VOTERS ? [] : [...splits(voters)],
-    isOld: (servers: readonly Value[]) => isQuorum(servers, old),
-    isNew: (servers: readonly Value[]) => isQuorum(servers, made),
-  }
-}
-
-const quorumsMeet = eachChange((memory, step, change) => {
-  const { all, isOld, isNew } = quorums(memory, step, change)
-  const apart = all.find(([some, others]) => isOld(some) && isNew(others))
-  return (
-    apart &&
-    `${step.at.server} makes a configuration at index ${change.index} in which ${names(apart[1])} decide, while ${names(apart[0])} can decide in the one before`
-  )
-})
-
-const ownTermFirst = eachChange((memory, step, change) => {
-  const { at: place, after, logs, state } = step
-  const { old, made, index } = change
-  const ask = (name: string, configuration: Value): Value =>
-    memory.machine.evaluate(name, [configuration], state)
-  if (ask('IsJoint', old) === true) {
-    const isCompleted =
-      field(made as FunctionValue, 'voters') === field(old as FunctionValue, 'newVoters') &&
-      ask('IsJoint', made) === false
-    return isCompleted
-      ? undefined
-      : `${place.server} makes a configuration at index ${index} that does not complete the joint one before`
-  }
-  const { commitIndex, currentTerm } = after
-  if (endOf(prefix(logs.after, commitIndex))[0] === currentTerm) return undefined
-  const { all, isOld, isNew } = quorums(memory, step, change)
-  return all.every(([some]) => !isNew(some) || isOld(some))
-    ? undefined
-    : `${place.server} makes a configuration at index ${index}, and no entry of term ${currentTerm} is committed`
-})
 
 const promises = {
   TermNeverFalls: termNeverFalls,

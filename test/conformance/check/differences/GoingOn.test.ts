@@ -55,3 +55,28 @@ for (const [name, found] of Object.entries(kinds))
       : trace.replace('{', `{${accept},`)
     t.is((await checkTrace(accepting)).verdict, 'conforms')
   })
+
+test('behind a difference a leader may still commit, and change its quorum, in one line', async (t) => {
+  const lines = [
+    {
+      format: 'raft-trace',
+      version: 1,
+      servers: ['s1', 's2'],
+      initialVoters: ['s1'],
+      options: ['JointConsensus'],
+      accept: ['Restart.currentTerm'],
+    },
+    { server: 's2', action: 'Restart', state: { currentTerm: 1 } },
+    { server: 's1', actions: ['Timeout', 'BecomeLeader'] },
+    { server: 's1', action: 'ClientRequest', args: { v: 'x' } },
+    {
+      server: 's1',
+      action: 'ChangeConfiguration',
+      args: { newVoters: ['s1', 's2'] },
+      state: { commitIndex: 1 },
+    },
+  ]
+  t.like(await checkTrace(lines.map((line) => JSON.stringify(line)).join('\n')), {
+    verdict: 'conforms',
+  })
+})

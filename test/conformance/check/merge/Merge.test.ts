@@ -393,3 +393,18 @@ test('ways that are left untried leave a difference undecided, but not one that 
   t.like(await accepting([]), { verdict: 'undecided' })
   t.like(await accepting(['Restart.currentTerm']), { verdict: 'conforms' })
 })
+
+test('lines that wait for each other end the check, and break no promise', async (t) => {
+  const entries = [{ term: 1, value: 'x' }]
+  const lines: readonly TraceLine[] = [
+    {
+      server: 's1',
+      message: { ...heartbeat, source: 's3', dest: 's1', entries, leaderCommit: 1 },
+      state: { log: entries, commitIndex: 1 },
+    },
+    { server: 's3', message: heartbeat },
+  ]
+  const checker = createChecker(machineFor(header), header)
+  const verdict = await checkLogs(checker, logsOf({ header, lines }), mergeLimits, goingOn(checker))
+  t.like(verdict, { divergence: { reasons: [{ _tag: 'Circle' }], property: undefined } })
+})
