@@ -187,8 +187,7 @@ const checkFile = async (
     })
   const followUp = await followUpOf(io, options, [file], verdict, {
     header,
-    // A broken promise may stand behind lines that only differ.
-    begin: (of) => (checker.breaks() ? goingOn(plain(of), header.accept) : plain(of)),
+    begin: (of) => checker.again(plain(of)),
     again,
   })
   if (isLeft(followUp)) return followUp
@@ -236,10 +235,7 @@ const checkRun = async (
   const seconds = (io.now() - started) / 1000
   const followUp = await followUpOf(io, options, files, verdict, {
     header,
-    begin: (of) => {
-      const plain = checkerFor(machineFor, of, options)
-      return differences.breaks() ? goingOn(plain, header.accept) : plain
-    },
+    begin: (of) => differences.again(checkerFor(machineFor, of, options)),
     again: () => inOrder(io, run, ordered.order()),
   })
   if (followUp._tag === 'Left') return followUp

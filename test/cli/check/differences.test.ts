@@ -157,3 +157,9 @@ test('what a run shows in one file it shows where each server writes its own', a
   }
   t.true(named.length > 20)
 })
+
+test('the cause of a difference is found behind one that is accepted', async (t) => {
+  const restart = '{"server":"s3","action":"Restart","state":{"commitIndex":1}}\n'
+  const { files } = await check(lowerLeaderCommit + restart, '--accept', kind, '--cause', 'cause')
+  t.regex((await check(files.get('cause') ?? '')).stdout, /"accept":\["Restart\.commitIndex"\]/)
+})

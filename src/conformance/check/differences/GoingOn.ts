@@ -34,8 +34,8 @@ export interface GoingOn extends Checker {
   /** The verdict on a trace, by that in which its check ended. */
   readonly end: (last?: Verdict) => Verdict
   readonly differences: () => Differences
-  /** Whether a line broke what is not accepted. */
-  readonly breaks: () => boolean
+  /** Has another checker end where this one has found its verdict: at a broken promise, or at a difference. */
+  readonly again: (checker: Checker) => Checker
 }
 
 const notHeld: WentOn = { kind: '', kept: [] }
@@ -112,7 +112,7 @@ export const goingOn = (checker: Checker, accepted: readonly string[] = []): Goi
     beyond,
     accepts: (line, divergence) => accepted.includes(kindOf(divergence, line)),
     end,
-    breaks: () => breaks,
+    again: (other) => (breaks ? goingOn : untilUnaccepted)(other, accepted),
     differences: () => ({
       ...(ended && { ended: { server: ended.server, line: ended.line } }),
       kinds: allKinds(),
@@ -123,5 +123,17 @@ export const goingOn = (checker: Checker, accepted: readonly string[] = []): Goi
         }),
       ),
     }),
+  }
+}
+
+/** Goes on only behind the differences that are accepted. */
+const untilUnaccepted = (checker: Checker, accepted: readonly string[]): Checker => {
+  const going = goingOn(checker, accepted)
+  return {
+    ...going,
+    line: (line, number) => {
+      const verdict = going.line(line, number) ?? going.end()
+      return verdict.verdict === 'conforms' ? undefined : verdict
+    },
   }
 }
