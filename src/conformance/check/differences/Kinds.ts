@@ -72,8 +72,8 @@ const narrower = (
   }
   if (reason._tag !== 'SendsOther') return kind
   if (kind === 'PreVoteResponse.voteGranted') {
-    // An equal log fails the first half of UpToDate, too; only the second tells.
-    const isBehind = reason.because.some(({ text }) => /m\.lastLog(Index|Term =)/.test(text))
+    // Only the branch that got furthest tells: one half of UpToDate is false of any log.
+    const isBehind = reason.because[0]?.text.includes('m.lastLog') === true
     return isBehind ? 'PreVoteResponse.UpToDate' : kind
   }
   if (kind !== 'AppendEntriesResponse.matchIndex') return kind

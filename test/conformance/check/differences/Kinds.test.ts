@@ -23,3 +23,48 @@ for (const [name, accepted, reported] of [
     const { explanation } = await checkTrace(lines.map((line) => JSON.stringify(line)).join('\n'))
     t.true(explanation.includes(`"accept":["${reported}"]`), explanation)
   })
+
+test('a pre-vote for a later log, given despite a leader, is not taken for one that is behind', async (t) => {
+  const asks = { source: 's2', dest: 's1', term: 2, lastLogIndex: 1, lastLogTerm: 1 }
+  const heartbeat = {
+    source: 's3',
+    dest: 's1',
+    term: 1,
+    prevLogIndex: 0,
+    prevLogTerm: 0,
+    entries: [],
+    leaderCommit: 0,
+  }
+  const initial = {
+    s2: {
+      currentTerm: 1,
+      role: 'Follower',
+      commitIndex: 0,
+      lastApplied: 0,
+      votedFor: 's3',
+      log: [{ term: 1, value: 'x' }],
+    },
+    s3: { currentTerm: 2, role: 'Follower', votedFor: null, log: [] },
+  }
+  const lines = [
+    {
+      format: 'raft-trace',
+      version: 1,
+      servers: ['s1', 's2', 's3'],
+      options: ['PreVote'],
+      inFlight: 'unknown',
+      initial,
+    },
+    { server: 's2', action: 'BecomePreCandidate' },
+    { server: 's1', action: 'HandleAppendEntriesRequest', message: heartbeat },
+    {
+      server: 's1',
+      action: 'HandlePreVoteRequest',
+      message: asks,
+      state: { heardFromLeader: true },
+      sent: [{ type: 'PreVoteResponse', voteGranted: true }],
+    },
+  ]
+  const { explanation } = await checkTrace(lines.map((line) => JSON.stringify(line)).join('\n'))
+  t.true(explanation.includes('"accept":["PreVoteResponse.voteGranted"]'), explanation)
+})
