@@ -16,6 +16,7 @@ export const hashicorp: Peer = {
   prepare: async () => [
     {
       ...recording('hashicorp-1.8.0', await built('hashicorp'), (seed) => [
+        // That test is the peer below.
         '-test.skip=Faults',
         `-seed=${String(seed)}`,
       ]),

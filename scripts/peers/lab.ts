@@ -94,6 +94,7 @@ const built = async (name: string, errors: readonly Replaced[]): Promise<Cluster
   const folder = await withRecorder(LAB, `lab-${name}`, '--lab')
   replaceIn(join(folder, 'raft', 'raft.go'), [...RECORDED, ...errors])
   return recording(`lab-${name}`, await compiled(folder, 'tests', 'raft'), (seed, steps) => [
+    // The runs of all seeds are checked together afterwards; `goTest` tries that test.
     '-test.skip=Conformance',
     `-seed=${String(seed)}`,
     `-rounds=${String(Math.ceil(steps / 50))}`,
