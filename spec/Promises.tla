@@ -146,10 +146,18 @@ AcknowledgesWhatItHas(i) ==
 \* The terms that i has led and commits entries in.
 CommitsIn(i) == {t \in Term : <<t, i>> \in leaders /\ leaderCommit'[t] # leaderCommit[t]}
 
+\* A model in which no entry has a configuration may say so.
+MembershipIsFixed == FALSE
+
+\* Then it is enough that nobody is elected without one of the servers: half of an even number will do.
+Commits(servers, configuration) ==
+  IF MembershipIsFixed THEN ~IsQuorum(Server \ servers, configuration)
+  ELSE IsQuorum(servers, configuration)
+
 \* A leader commits what a quorum has acknowledged in its term,
 CommitsByQuorum(i) ==
   \A t \in CommitsIn(i) : \E configuration \in ConfigurationsOf(leaderLog[t]) :
-    IsQuorum({j \in Server : acknowledged[t][j] >= leaderCommit'[t]}, configuration)
+    Commits({j \in Server : acknowledged[t][j] >= leaderCommit'[t]}, configuration)
 
 \* up to an entry of that term.
 CommitsOwnTerm(i) == \A t \in CommitsIn(i) : leaderLog[t][leaderCommit'[t]].term = t

@@ -114,6 +114,15 @@ const showPairs = ({ server, property }: Divergence): readonly string[] => {
     : []
 }
 
+/** A witness is sent something in the place of each command; no line tells that from a command that is garbled. */
+const showWitness = ({ server, property, reasons }: Divergence): readonly string[] =>
+  property?.property === 'LogMatching' &&
+  reasons.some((one) => one._tag === 'NeverSent' && one.differences?.[0]?.field === 'entries')
+    ? [
+        `  If ${server} is a witness, which gets entries without their commands, log those without "value".`,
+      ]
+    : []
+
 /** The paper's logs begin empty; many a cluster begins with an entry that names its servers. */
 const showEmptyStart = ({
   server,
@@ -157,6 +166,7 @@ export const showExplanation = (divergence: Divergence): readonly string[] => [
   ...(divergence.property === undefined ? [] : [showProperty(divergence.property)]),
   ...inFigure2(divergence).map((rule) => `  ${rule}`),
   ...showPairs(divergence),
+  ...showWitness(divergence),
   ...showEmptyStart(divergence),
   ...divergence.reasons.flatMap(showReason),
   ...showMissingLine(divergence),

@@ -31,7 +31,7 @@ final class MicroRaftSteps {
             // A leader writes while it sends. Who finds two changes of the membership knows the first to be committed.
             "Restart.logTail", "Restart.commitIndex",
             // Who knows a leader refuses its vote; who has given it says so again.
-            "RequestVoteResponse.voteGranted",
+            "RequestVoteResponse.Refused", "RequestVoteResponse.voteGranted",
             // A successor checks by itself that it has the whole log; a removed leader sends once more.
             "TimeoutNow.matchIndex", "AppendEntries.role");
 

@@ -22,6 +22,10 @@ OnlyInTheFirstTwo(t) == IF t <= 2 THEN {"x"} ELSE {}
 FirstThenThird(t)    == {IF t = 1 THEN "s1" ELSE "s3"}
 TheSecondIsInBoth(t) == {"s2"} \cup FirstThenThird(t)
 
+\* The same among four servers, of which s4 takes no entry: what is committed, s1 and s2 have alone.
+AllButTheOther(t) == {"s2", "s4"} \cup FirstThenThird(t)
+TheFourthOnlyVotes == log["s4"] = <<>>
+
 OneEntryEach == \A t \in Term : Len(leaderLog[t]) <= t
 
 \* The first leader makes the cluster consist of itself: at once, or by a joint configuration.

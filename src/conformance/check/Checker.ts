@@ -9,7 +9,7 @@ import type { ActionName } from '../../raft/Actions.ts'
 import type { ServerId } from '../../raft/Server.ts'
 import type { Machine } from '../../tla/compile/Machine.ts'
 import { namesOf, type Place, type TraceHeader, type TraceLine } from '../../trace/RaftTrace.ts'
-import { accept } from './known/Accept.ts'
+import { accept, takeShown } from './known/Accept.ts'
 import { begin } from './known/BeforeFirstLine.ts'
 import type { CoverageReport } from './observed/Coverage.ts'
 import {
@@ -60,7 +60,6 @@ import { searchLostLines, untold } from './search/LostLines.ts'
 import { mayBeFromBefore, mayContinueSnapshot } from './search/Received.ts'
 import { nothingFound, search, type Found } from './search/Search.ts'
 import type { ServerView } from './observed/ServerView.ts'
-import type { FunctionValue } from '../../tla/values/Value.ts'
 
 export type Verdict =
   | { readonly verdict: 'conforms' }
@@ -107,6 +106,8 @@ export interface Checker {
   readonly line: (line: TraceLine, number: number) => Verdict | undefined
   /** Goes on behind a line that diverges, from what it shows. */
   readonly goOn: (line: TraceLine, number: number, difference: Divergence) => WentOn
+  /** The name of the way in which a line diverges. */
+  readonly kindOf: (line: TraceLine, difference: Divergence) => string
   /** Whether a server can take an input next. */
   readonly enables: (wanted: Wanted, asking: Asking) => Enabledness
   /** What a server does by itself, could have done, and shows that it has not. */
@@ -317,19 +318,6 @@ const checkLine = (memory: Memory, line: TraceLine, number: number): Verdict | u
   return undefined
 }
 
-/** Takes what a line shows that its server has sent. */
-const noteSent = (
-  { scene, said }: Memory,
-  number: number,
-  sent: readonly FunctionValue[],
-): void => {
-  for (const message of sent) {
-    if (!scene.sent.has(message)) scene.sent.addForeign(message)
-    scene.links?.sent(message, number)
-    said.note(message, 'sure')
-  }
-}
-
 /** The ways to explain a line by a leader that sends from elsewhere; from then on leaders may. */
 const fromElsewhere = (memory: Memory, line: TraceLine): Found | undefined => {
   const { scene, limits } = memory
@@ -353,6 +341,7 @@ const goOn = (memory: Memory, line: TraceLine, number: number, difference: Diver
     const broken = judge(memory, at, elsewhere.points, line)
     return { kind: otherNextIndex, kept: [], ...(broken && { broken }) }
   }
+  const kind = kindOf(memory, line, difference)
   const { point, spare, sent, isLogShown } = land(memory, statesOf(memory, line.server), line)
   const { server, view, state } = point
   keepSpare(memory, line, spare, [point])
@@ -362,13 +351,13 @@ const goOn = (memory: Memory, line: TraceLine, number: number, difference: Diver
   else if (change?.logs.before !== change?.logs.after) showsLog.delete(server)
   const figure3 = (change && properties.violated(change)) ?? memory.digests.violated(at, line)
   const held = change && heldAgainst(memory, { ...change, server, state, line, sent })
-  noteSent(memory, number, sent)
+  takeShown(memory, number, view, sent)
   const reached = line.sent === undefined ? point : { ...point, sent: [] }
   accept(memory, line, number, { ...nothingFound, points: [reached] })
   if (change !== undefined) properties.record(change)
   memory.recorded.set(server, { view, log: change?.logs.after })
   const broken = figure3 && !isFree(figure3) ? figure3 : held?.broken
-  return { kind: kindOf(difference, line), kept: held?.kept ?? [], ...(broken && { broken }) }
+  return { kind, kept: held?.kept ?? [], ...(broken && { broken }) }
 }
 
 /** How often each property was evaluated; digests tell of State Machine Safety, too. */
@@ -411,6 +400,7 @@ export const createChecker = (
       return points.length > 0 ? 'Ready' : 'Open'
     },
     goOn: (line, number, difference) => goOn(memory, line, number, difference),
+    kindOf: (line, difference) => kindOf(memory, line, difference),
     outlook: (line) => outlook(memory, line),
     save: () => save(memory),
     enables: (wanted, asking) =>

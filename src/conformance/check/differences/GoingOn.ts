@@ -7,7 +7,6 @@ import { placeOf, type Checker, type Verdict, type WentOn } from '../Checker.ts'
 import { isFree } from '../known/Properties.ts'
 import type { Divergence } from '../reasons/Divergence.ts'
 import { otherNextIndex } from '../search/Scene.ts'
-import { kindOf } from './Kinds.ts'
 import { promiseNames, type PromiseName } from './Promises.ts'
 
 /** The lines of a trace that differ from the paper in one way. */
@@ -110,7 +109,7 @@ export const goingOn = (checker: Checker, accepted: readonly string[] = []): Goi
       return verdict && beyond(line, number, verdict)
     },
     beyond,
-    accepts: (line, divergence) => accepted.includes(kindOf(divergence, line)),
+    accepts: (line, divergence) => accepted.includes(checker.kindOf(line, divergence)),
     end,
     again: (other) => (breaks ? goingOn : untilUnaccepted)(other, accepted),
     differences: () => ({

@@ -1,6 +1,8 @@
 /** Names for the ways in which lines differ from the paper, in the specification's words. */
 import type { TraceLine } from '../../../trace/RaftTrace.ts'
+import { statesOf, type Memory } from '../known/Memory.ts'
 import type { Difference } from '../observed/Observation.ts'
+import { textOf } from '../observed/Records.ts'
 import type { Divergence, Reason } from '../reasons/Divergence.ts'
 
 export const typeOf = (message: object): string =>
@@ -55,30 +57,54 @@ export const tellingReason = (reasons: readonly Reason[]): Reason | undefined =>
   return isBeside ? behind : first
 }
 
+/** Whether a quorum has granted a server pre-votes, if those count that it asked for to begin its term. */
+const hasEarlierPreVotes = (memory: Memory, dest: string, currentTerm: number): boolean => {
+  const { sent, vocabulary, configurations, inFlightUnknown } = memory.scene
+  const server = vocabulary.server(dest)
+  const hasGranted = (source = ''): boolean =>
+    [currentTerm, currentTerm + 1].some((term) =>
+      sent.has(
+        vocabulary.message({ type: 'PreVoteResponse', source, dest, term, voteGranted: true }),
+      ),
+    )
+  const granting = vocabulary.servers.filter((j) => j === server || hasGranted(textOf(j)))
+  return (
+    inFlightUnknown ||
+    statesOf(memory, dest).some((state) => configurations.isQuorum({ server, state }, granting))
+  )
+}
+
 /**
  * Some kinds are accepted for most systems, for one cause each. Where a line cannot have that cause its kind
  * has another name, so that it is not accepted with them.
  */
 const narrower = (
-  kind: string,
+  memory: Memory,
   reason: Reason,
   { before }: Divergence,
-  { message }: TraceLine,
+  { server, message }: TraceLine,
 ): string => {
+  const kind = kindOfReason(reason)
+  const was = (variable: string): number => Number(new Map(before).get(variable))
   if (kind === 'BecomeCandidate.servers') {
     const mayBeGranted =
       message !== undefined && !('voteGranted' in message && !message.voteGranted)
-    return mayBeGranted ? kind : 'BecomeCandidate.voteGranted'
+    return mayBeGranted && hasEarlierPreVotes(memory, server, was('currentTerm'))
+      ? kind
+      : 'BecomeCandidate.voteGranted'
   }
   if (reason._tag !== 'SendsOther') return kind
+  const { field, expected, observed } = telling(reason.differences) ?? {}
+  // In its own term a server may know that the election is over.
+  if (field === 'voteGranted' && observed === 'false' && (message?.term ?? 0) > was('currentTerm'))
+    return `${reason.type}.Refused`
   if (kind === 'PreVoteResponse.voteGranted') {
     // Only the branch that got furthest tells: one half of UpToDate is false of any log.
     const isBehind = reason.because[0]?.text.includes('m.lastLog') === true
     return isBehind ? 'PreVoteResponse.UpToDate' : kind
   }
   if (kind !== 'AppendEntriesResponse.matchIndex') return kind
-  const { expected, observed } = telling(reason.differences) ?? {}
-  const known = Math.max(Number(expected), Number(new Map(before).get('commitIndex')))
+  const known = Math.max(Number(expected), was('commitIndex'))
   return Number(observed) > known ? 'AppendEntriesResponse.Acknowledged' : kind
 }
 
@@ -86,9 +112,9 @@ const narrower = (
  * The way in which a line differs: an action and what does not let it be taken, or the variable that is
  * another behind it; or a message and its field, or `sent` where only one of the two sends one.
  */
-export const kindOf = (divergence: Divergence, line: TraceLine): string => {
+export const kindOf = (memory: Memory, line: TraceLine, divergence: Divergence): string => {
   const reason = tellingReason(divergence.reasons)
   return reason === undefined
     ? (divergence.property?.property ?? 'Server')
-    : narrower(kindOfReason(reason), reason, divergence, line)
+    : narrower(memory, reason, divergence, line)
 }

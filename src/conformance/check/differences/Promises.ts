@@ -102,17 +102,6 @@ const asksTruly: Keeps = ({ showsLog }, step) => {
   return 'holds'
 }
 
-/** Whether these servers are a quorum of the configuration that the server goes by. */
-const areQuorum = (
-  { machine, scene }: Memory,
-  { server, state }: Step,
-  servers: readonly Value[],
-): boolean => {
-  const configuration = scene.configurations.of({ server, state })
-  const all = machine.interner.set([...servers, server])
-  return machine.evaluate('IsQuorum', [all, configuration], state) === true
-}
-
 /** The term that the server begins to lead; who sends entries leads, whatever role it shows. */
 const termLed = ({ properties }: Memory, step: Step): number | undefined => {
   const { at, after } = step
@@ -130,7 +119,7 @@ const ledByVotes: Keeps = (memory, step) => {
   const isOlder = memory.started.some(({ start }) => start.currentTerm >= term)
   if (isOlder && memory.properties.leaderOf(term) === undefined) return 'idle'
   const voters = memory.said.votersFor(server, term)
-  return areQuorum(memory, step, voters)
+  return memory.scene.configurations.isQuorum(step, [...voters, server])
     ? 'holds'
     : { because: `${at.server} leads term ${term} by the votes of ${names(voters)}` }
 }
@@ -236,9 +225,20 @@ const lastCommitted = ({ after, line }: Step): number => {
 const commitsMore = (step: Step): boolean =>
   goesOnLeading(step) && lastCommitted(step) > step.before.commitIndex
 
+/** Whether these servers, with that of the step, are enough to commit: `Commits` of the specification. */
+const commit = ({ scene }: Memory, step: Step, peers: readonly Value[]): boolean => {
+  const { configurations, options, vocabulary } = scene
+  const isMembershipFixed = !options.JointConsensus && !options.SingleServerChanges
+  const servers = [...peers, step.server]
+  const others = vocabulary.servers.filter((j) => !servers.includes(j))
+  return isMembershipFixed
+    ? !configurations.isQuorum(step, others)
+    : configurations.isQuorum(step, servers)
+}
+
 /** Whether a quorum has acknowledged the log that the server leads its term with. */
 const isAcknowledged = (memory: Memory, step: Step, index: number): boolean =>
-  areQuorum(memory, step, memory.said.acknowledging(step.after.currentTerm, index))
+  commit(memory, step, memory.said.acknowledging(step.after.currentTerm, index))
 
 /** The same, or by its configuration before the line: within one it may commit, and then change that. */
 const wasAcknowledged = (memory: Memory, step: Step, index: number): boolean => {
@@ -275,7 +275,7 @@ const mayBeCommitted = (memory: Memory, step: Step, log: SequenceValue, index: n
     const ofLeader = logOfLeader(memory, term)
     if (ofLeader === undefined || commonLength(log, ofLeader) < index) return false
     const own = firstOfTerm(ofLeader, index, term)
-    return own !== undefined && areQuorum(memory, step, memory.said.acknowledging(term, own))
+    return own !== undefined && commit(memory, step, memory.said.acknowledging(term, own))
   })
 
 /** Whether each server is known to be in one state. */

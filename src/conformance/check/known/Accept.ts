@@ -3,8 +3,8 @@ import type { ActionName } from '../../../raft/Actions.ts'
 import type { State } from '../../../tla/compile/Machine.ts'
 import type { TraceLine } from '../../../trace/RaftTrace.ts'
 import type { FunctionValue, Value } from '../../../tla/values/Value.ts'
-import { field } from '../observed/Records.ts'
-import { lastIncluded, type ServerView } from '../observed/ServerView.ts'
+import { endOf, field, fieldOf } from '../observed/Records.ts'
+import { durableIndex, lastIncluded, type ServerView } from '../observed/ServerView.ts'
 import { leads } from '../search/Moves.ts'
 import type { Point } from '../search/Path.ts'
 import { huntFor } from '../search/Scene.ts'
@@ -14,6 +14,7 @@ import { noteUnknown } from './BeforeFirstLine.ts'
 import { sameState } from '../search/InternalActions.ts'
 import { isBehindLostLines, statesOf, wholeAt, wholeLogOf, type Memory } from './Memory.ts'
 import { noteOpenTerm } from './OpenTerms.ts'
+import type { Certainty, Said } from './Said.ts'
 
 /** Takes what the line received. What it grants or acknowledges was said, whoever logged that. */
 const takeReceived = (
@@ -41,6 +42,35 @@ const takeVote = ({ said }: Memory, { state }: TraceLine, points: readonly Point
     said.vote({ voter: server, candidate: view.votedFor, certainty: 'sure' }, view.currentTerm)
 }
 
+/**
+ * Takes what a server said. A refusal of entries may tell where its log ends, as RabbitMQ's does: if with an
+ * entry of this term, the leader knows that all of it is as its own.
+ */
+const takeSaid = (
+  said: Said,
+  view: ServerView,
+  message: FunctionValue,
+  certainty: Certainty,
+): void => {
+  said.note(message, certainty)
+  if (field(message, 'success') === false && endOf(view.log)[0] === view.currentTerm)
+    said.mayAcknowledge(fieldOf(message, 'source'), view.currentTerm, durableIndex(view))
+}
+
+/** Takes what a line that differs shows that its server has sent. */
+export const takeShown = (
+  { scene, said }: Memory,
+  number: number,
+  view: ServerView,
+  sent: readonly FunctionValue[],
+): void => {
+  for (const message of sent) {
+    if (!scene.sent.has(message)) scene.sent.addForeign(message)
+    scene.links?.sent(message, number)
+    takeSaid(said, view, message, 'sure')
+  }
+}
+
 /** Takes what the server sent, or may have sent; false if not all of that can be told within the limit. */
 const takeSent = (
   memory: Memory,
@@ -60,7 +90,7 @@ const takeSent = (
     const take = (message: FunctionValue): void => {
       sent.add(message, log)
       links?.sent(message, number)
-      said.note(message, certainty)
+      takeSaid(said, point.view, message, certainty)
     }
     point.sent.forEach(take)
     withOtherCommit(scene, line, point, limit).forEach(take)

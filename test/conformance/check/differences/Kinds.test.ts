@@ -14,6 +14,9 @@ for (const [name, accepted, reported] of [
   ['PreVoteForAnyLog', 'PreVoteResponse.voteGranted', 'PreVoteResponse.UpToDate'],
   ['ElectionWithoutPreVotes', 'BecomeCandidate.servers', 'BecomeCandidate.voteGranted'],
   ['PreVoteRefusalCounts', 'BecomeCandidate.servers', 'BecomeCandidate.voteGranted'],
+  ['UnionGrantsPreVotes', 'BecomeCandidate.servers', 'BecomeCandidate.voteGranted'],
+  ['EqualLogRefused', 'RequestVoteResponse.voteGranted', 'RequestVoteResponse.Refused'],
+  ['CampaignersRefuseOneAnother', 'PreVoteResponse.voteGranted', 'PreVoteResponse.Refused'],
 ] as const)
   test(`${name} is found though ${accepted} is accepted`, async (t) => {
     const mutant = mutants.find((one) => one.name === name) ?? t.fail('no such mutant')
@@ -67,4 +70,26 @@ test('a pre-vote for a later log, given despite a leader, is not taken for one t
   ]
   const { explanation } = await checkTrace(lines.map((line) => JSON.stringify(line)).join('\n'))
   t.true(explanation.includes('"accept":["PreVoteResponse.voteGranted"]'), explanation)
+})
+
+test('a witness conforms if its entries are logged without commands, and is told so', async (t) => {
+  const leader = { currentTerm: 1, role: 'Leader', commitIndex: 0, log: [{ term: 1, value: 'x' }] }
+  const s1 = { ...leader, nextIndex: { s2: 1 }, matchIndex: { s2: 0 } }
+  const request = { source: 's1', term: 1, prevLogIndex: 0, prevLogTerm: 0, leaderCommit: 0 }
+  const receiving = (entry: object) =>
+    checkTrace(
+      [
+        { format: 'raft-trace', version: 1, servers: ['s1', 's2'], initial: { s1 } },
+        { server: 's1', action: 'AppendEntries' },
+        {
+          server: 's2',
+          action: 'HandleAppendEntriesRequest',
+          message: { ...request, entries: [entry] },
+        },
+      ]
+        .map((line) => JSON.stringify(line))
+        .join('\n'),
+    )
+  t.like(await receiving({ term: 1 }), { verdict: 'conforms' })
+  t.regex((await receiving({ term: 1, value: 'metadata' })).explanation, /If s2 is a witness/)
 })

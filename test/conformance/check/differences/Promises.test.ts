@@ -194,6 +194,37 @@ for (const [property, trace] of Object.entries(broken))
     t.like(await judge(trace), { verdict: 'diverges', divergence: { property: { property } } })
   })
 
+const commits: TraceLine = { server: 's1', action: 'AdvanceCommitIndex', state: { commitIndex: 1 } }
+const onlyDiffers = { verdict: 'diverges', divergence: { server: 's1', property: undefined } }
+const lacksQuorum = { divergence: { property: { property: 'CommitsByQuorum' } } }
+
+test('two of four may commit, as in MicroRaft, unless the membership can change', async (t) => {
+  const four = {
+    ...led({ nextIndex: { s2: 1, s3: 1, s4: 1 }, matchIndex: { s2: 0, s3: 0, s4: 0 } }),
+    servers: ['s1', 's2', 's3', 's4'],
+  }
+  const lines = [sends, receives({ logLength: 1 }), commits]
+  t.like(await judge([four, ...lines]), onlyDiffers)
+  t.like(await judge([four, commits]), lacksQuorum)
+  t.like(await judge([{ ...four, options: ['SingleServerChanges'] }, ...lines]), lacksQuorum)
+})
+
+test('a refusal may tell a leader what its follower has, as in RabbitMQ', async (t) => {
+  const log = ['a', 'b'].map((value) => ({ term: 1, value }))
+  const { initial } = led({ log, nextIndex: { s2: 3, s3: 3 } })
+  const has = (n: number) => ({
+    initial: { ...initial, s2: { ...initial?.['s2'], log: log.slice(0, n) } },
+  })
+  const message = { ...sendsEntry, prevLogIndex: 2, prevLogTerm: 1, entries: [] }
+  const refusal: readonly TraceLine[] = [
+    { ...sends, sent: [message] },
+    { server: 's2', message, sent: [{ type: 'AppendEntriesResponse', success: false }] },
+  ]
+  t.like(await judge([has(1), ...refusal, commits]), onlyDiffers)
+  t.like(await judge([has(0), ...refusal, commits]), lacksQuorum)
+  t.like(await judge([has(1), commits]), lacksQuorum)
+})
+
 const heartbeat: ObservedMessage = {
   ...{ type: 'AppendEntriesRequest', source: 's3', dest: 's2', term: 1 },
   ...{ prevLogIndex: 0, prevLogTerm: 0, entries: [], leaderCommit: 0 },
