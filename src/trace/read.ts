@@ -62,7 +62,9 @@ const namedBy = (name: string, value: unknown): readonly (string | null)[] => {
 }
 
 const strangerIn = (servers: ReadonlySet<string>, state: ObservedState): string | null => {
-  for (const [name, value] of Object.entries(state)) {
+  for (const name in state) {
+    const value = state[name as keyof ObservedState]
+    if (typeof value === 'number') continue
     const unknown = namedBy(name, value).find((id) => id !== null && !servers.has(id))
     if (unknown !== undefined)
       return `state.${name} ${unknown === value ? 'is' : 'names'} ${show(unknown)}`
@@ -73,12 +75,12 @@ const strangerIn = (servers: ReadonlySet<string>, state: ObservedState): string 
 /** Of what a leader keeps for each peer, many systems have one for the leader itself. It says nothing. */
 const withoutItself = (line: TraceLine): TraceLine => {
   const { server, state } = line
-  const own = Object.entries(state ?? {}).filter(
-    ([name, value]) => kinds[name]?.kind === 'perPeer' && server in (value as object),
+  const own = Object.keys(state ?? {}).filter(
+    (name) => kinds[name]?.kind === 'perPeer' && server in (state?.[name as 'nextIndex'] ?? {}),
   )
   if (own.length === 0) return line
-  const others = own.map(([name, value]) => {
-    const { [server]: _, ...peers } = value as Readonly<Record<string, number>>
+  const others = own.map((name) => {
+    const { [server]: _, ...peers } = state?.[name as 'nextIndex'] ?? {}
     return [name, peers]
   })
   return { ...line, state: { ...state, ...(Object.fromEntries(others) as ObservedState) } }

@@ -301,12 +301,12 @@ const checkLine = (memory: Memory, line: TraceLine, number: number): Verdict | u
   if (doubt !== undefined) return undecided(memory, at, doubt)
   if (found.points.length === 0) return unexplained(memory, at, line, found)
   followSpare(memory, line, found.points)
-  const wasOpen = memory.openTerms.size > 0 || mayBeOfOtherLog(memory, line)
+  const [wasOpen, before] = [memory.openTerms.size > 0, statesOf(memory, line.server)]
   if (!accept(memory, line, number, found)) return undecided(memory, at, 'manySends')
   const violation = judge(memory, at, found.points, line)
   if (violation !== undefined) {
     const { view } = recordedOf(memory, memory.scene.vocabulary.server(line.server))
-    return wasOpen
+    return wasOpen || mayBeOfOtherLog(memory, line, before)
       ? undecided(memory, at, 'logOfLeader')
       : diverges(memory, at, [view], [], violation)
   }
@@ -324,7 +324,7 @@ const fromElsewhere = (memory: Memory, line: TraceLine): Found | undefined => {
   if (scene.isNextIndexFree) return undefined
   scene.isNextIndexFree = true
   memory.allSent.clear()
-  scene.heartbeats.clear()
+  scene.heartbeats.length = 0
   const found = search(scene, statesOf(memory, line.server), line, limits.perLine)
   scene.isNextIndexFree = found.points.length > 0 && found.points.length <= limits.states
   return scene.isNextIndexFree ? found : undefined
@@ -394,7 +394,7 @@ export const createChecker = (
       if (falseStart !== undefined) return 'Ready'
       learnFrom(memory, line)
       if (!isBehindLostLines(memory, line))
-        return readinessOf(scene, line, viewsOf(memory, line.server))
+        return readinessOf(scene, line, () => viewsOf(memory, line.server))
       // If steps were lost, they may have received what others have yet to send.
       const { points } = search(scene, statesOf(memory, line.server), line, limits.perLine)
       return points.length > 0 ? 'Ready' : 'Open'

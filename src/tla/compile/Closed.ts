@@ -18,7 +18,7 @@ const varies = (node: Expr): boolean => {
   )
 }
 
-const isClosed = (params: readonly Binder[], body: Expr, context: Context): boolean =>
+export const isClosed = (params: readonly Binder[], body: Expr, context: Context): boolean =>
   [...context.freeBinders(body)].every((binder) => params.includes(binder)) &&
   !reaches(body, varies)
 

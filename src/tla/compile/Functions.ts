@@ -25,6 +25,10 @@ export interface FieldCache {
 
 export const createFieldCache = (): FieldCache => ({ domain: undefined, index: 0 })
 
+/** Most keys are: code that meets only these kinds of values is faster than `normal`, which meets all. */
+const isName = (key: Value): boolean =>
+  typeof key === 'object' && (key.kind === 'String' || key.kind === 'ModelValue')
+
 const positionIn = (domain: SetValue, argument: Value): number => {
   const all = domain.items
   if (all.length > scanned) return indexOf(domain, argument)
@@ -47,7 +51,7 @@ const createApplication = (base: Base) => {
       return base.fail('type', `expected a function or sequence, found ${shown(fn)}`, at)
     }
     if (fn.kind === 'Function') {
-      const argument = base.normal(x, at)
+      const argument = isName(x) ? x : base.normal(x, at)
       const k = position(fn, argument, at)
       return k < 0 ? outside(fn, argument, at) : (fn.values[k] as Value)
     }
@@ -90,8 +94,8 @@ const createExcept = (base: Base) => {
   }
   /** `[fn EXCEPT ![key] = change(@)]`; a key outside the domain changes nothing, as in TLC. */
   const except = (fn: Value, key: Value, change: Change, at: At): Value => {
-    const base0 = base.normal(fn, at)
-    const argument = base.normal(key, at)
+    const base0 = typeof fn === 'object' && fn.kind === 'Function' ? fn : base.normal(fn, at)
+    const argument = isName(key) ? key : base.normal(key, at)
     if (typeof base0 === 'object' && base0.kind === 'Sequence') {
       return inSequence(base0, argument, (old) => base.normal(change(old), at))
     }
@@ -106,6 +110,9 @@ const createExcept = (base: Base) => {
   }
   return { except }
 }
+
+/** What is tabulated is never freed. */
+const mostTabulated = 64
 
 const createDefinitions = (base: Base) => {
   const { interner } = base
@@ -130,6 +137,25 @@ const createDefinitions = (base: Base) => {
   }
   return {
     fnOf,
+    /** A definition that depends on its one argument alone, as `[j \in Peers(i) |-> 0]` does, once for each name. */
+    tabulated: (of: (state: unknown, next: unknown, x: Value) => Value): typeof of => {
+      const known = new Map<Value, Value>()
+      return (state, next, x) => {
+        const found = known.get(x)
+        if (found !== undefined) return found
+        const value = of(state, next, x)
+        if (
+          isName(x) &&
+          typeof value === 'object' &&
+          value.kind === 'Function' &&
+          known.size < mostTabulated
+        ) {
+          interner.pin(value)
+          known.set(x, value)
+        }
+        return value
+      }
+    },
     /** A function of several arguments: of the tuples of `sets`. */
     fnOfTuples: (sets: readonly Value[], of: (...choice: Value[]) => Value, at: At): Value => {
       const product: LazySet = {

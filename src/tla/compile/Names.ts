@@ -1,6 +1,7 @@
 /** Names, applications and arguments: how a call is made, and when an argument is evaluated. */
 import type { Argument, Binder, Definition, Expr, Level, OperatorArgument } from '../names/Ir.ts'
 import type { Value } from '../values/Value.ts'
+import { isClosed } from './Closed.ts'
 import type { Context, Place } from './Context.ts'
 import { value } from './Expression.ts'
 import { builtinFunction } from './Operators.ts'
@@ -312,6 +313,10 @@ export const bindDefinitions = (
   return scope
 }
 
+/** Whether a definition makes a function of its one argument and of constants alone. */
+const isTable = ({ params, body, level }: Definition, context: Context): boolean =>
+  body.kind === 'Function' && level === 0 && params.length === 1 && isClosed(params, body, context)
+
 /** The arrow function of a definition: of state, next state and its parameters. */
 export const definitionFunction = (definition: Definition, place: Place): string => {
   const { strictness } = place.context
@@ -327,7 +332,7 @@ export const definitionFunction = (definition: Definition, place: Place): string
   const isConstant = definition.params.length === 0 && definition.level === 0
   const inner: Place = { ...place, scope, block }
   const js = value(definition.body, inner)
-  if (!isConstant)
-    return `(s,n${names.map((name) => `,${name}`).join('')})=>${arrowBody(block, js)}`
-  return `(s,n)=>${place.context.once(`(()=>${arrowBody(block, js)})()`)}`
+  if (isConstant) return `(s,n)=>${place.context.once(`(()=>${arrowBody(block, js)})()`)}`
+  const arrow = `(s,n${names.map((name) => `,${name}`).join('')})=>${arrowBody(block, js)}`
+  return isTable(definition, place.context) ? `tabulated(${arrow})` : arrow
 }

@@ -50,6 +50,9 @@ const givenNames = (path: Path): readonly string[] => {
   return path.kind === 'given' ? [...path.names, ...givenNames(path.rest)] : givenNames(path.rest)
 }
 
+/** JavaScript of slots without values: a literal is made faster than an array is filled, and has no holes. */
+const unassigned = (variables: number): string => `[${'undefined,'.repeat(variables)}]`
+
 export type Run = (state: State, emit: Emit, ...args: readonly Value[]) => void
 
 /** Next along a path, or a definition: `emit` gets a label, and a copy of the slots. */
@@ -66,7 +69,7 @@ export const runner = (
     path,
     target: plainTarget('n'),
     before: ['s', 'emit'],
-    preamble: `const n=new Array(${String(variables)}).fill(undefined);let label;`,
+    preamble: `const n=${unassigned(variables)};let label;`,
     leaf: (status, place) => `${complete('n', status, expr, place)}emit(label,n.slice());`,
   }
   return compileAction(compiler.linker, plan, variables) as Run
@@ -86,7 +89,7 @@ export const initialStates = (compiler: Compiler): (() => State[]) => {
       top: place.block,
       recursions: new Map(),
     })
-    const slots = `const s=new Array(${String(variables.length)}).fill(undefined);`
+    const slots = `const s=${unassigned(variables.length)};`
     return `(emit)=>{${slots}${place.block.declarations.join('')}${code}}`
   }) as (emit: (state: State) => void) => void
   return () => {

@@ -20,16 +20,19 @@ const mixOther = (hash: number): number => {
   return h ^ (h >>> 15)
 }
 
+/** What is lazy has none; to ask first, with `in`, takes longer than to read. */
+type Hashed = Partial<Record<'hash1' | 'hash2', number>>
+
 export const hash1 = (value: Value): number => {
   if (typeof value === 'number') return mix(value ^ 0x1b873593)
   if (typeof value === 'boolean') return value ? 0x7f4a7c15 : 0x3c6ef372
-  return 'hash1' in value ? value.hash1 : 0
+  return (value as Hashed).hash1 ?? 0
 }
 
 export const hash2 = (value: Value): number => {
   if (typeof value === 'number') return mixOther(value ^ 0x5bd1e995)
   if (typeof value === 'boolean') return value ? 0x165667b1 : 0x27d4eb2f
-  return 'hash2' in value ? value.hash2 : 0
+  return (value as Hashed).hash2 ?? 0
 }
 
 /** What one element adds to the hash of a set. */

@@ -15,11 +15,10 @@ import type {
 } from '../../../trace/Observed.ts'
 import type { TraceLine } from '../../../trace/RaftTrace.ts'
 import { wholeAfter, wholeAt, type Memory } from '../known/Memory.ts'
-import { determined } from '../observed/ImpliedFields.ts'
 import { matchesState, stateDifferences, type Observable } from '../observed/Observation.ts'
 import { field, fieldOf, termAt, textOf } from '../observed/Records.ts'
 import { lastIncluded, lastIndex, type ServerView } from '../observed/ServerView.ts'
-import { isComplete, isCompleteEntry } from '../observed/Vocabulary.ts'
+import { isCompleteEntry } from '../observed/Vocabulary.ts'
 import type { Point } from '../search/Path.ts'
 import { nearestSent, receivedBy } from '../search/Received.ts'
 import { huntFor, pointAt, type Scene } from '../search/Scene.ts'
@@ -37,21 +36,18 @@ export interface Landing {
 
 /** A message as it was observed, and where nothing was, as the one most like it. */
 const messageOf = (
-  { vocabulary, options }: Scene,
+  { vocabulary }: Scene,
   observed: ObservedMessage,
   like: FunctionValue | undefined,
-): FunctionValue | undefined => {
-  const known = determined(options, observed)
-  if (isComplete(known)) return vocabulary.message(known)
-  return like && vocabulary.messageLike(like, observed)
-}
+): FunctionValue | undefined =>
+  vocabulary.whole(observed) ?? (like && vocabulary.messageLike(like, observed))
 
 /** Takes what the line received for sent, if nobody is known to have sent it. */
 const takeForSent = ({ scene, said }: Memory, line: TraceLine): void => {
   const observed = receivedBy(line)
   if (observed?.dest !== line.server) return
   // Where the line shows it whole, nothing needs to be looked for.
-  const isWhole = isComplete(determined(scene.options, observed))
+  const isWhole = scene.vocabulary.whole(observed) !== undefined
   const nearest = isWhole ? undefined : nearestSent(scene, observed)
   if (nearest?.differences.length === 0) return
   const message = messageOf(scene, observed, nearest?.message)

@@ -7,6 +7,7 @@ import type { FunctionValue, SequenceValue, Value } from '../../../tla/values/Va
 import type { Memory } from '../known/Memory.ts'
 import type { Violation } from '../known/Properties.ts'
 import { endOf, field, fieldOf, isUpToDate, termAt, textOf, type End } from '../observed/Records.ts'
+import { isMembershipFixed } from '../search/Scene.ts'
 import { oneChangeAtATime, ownTermFirst, quorumsMeet } from './PromisesOfChanges.ts'
 import { goesOnLeading, leads, names, type Keeps, type Step } from './Step.ts'
 
@@ -228,10 +229,9 @@ const commitsMore = (step: Step): boolean =>
 /** Whether these servers, with that of the step, are enough to commit: `Commits` of the specification. */
 const commit = ({ scene }: Memory, step: Step, peers: readonly Value[]): boolean => {
   const { configurations, options, vocabulary } = scene
-  const isMembershipFixed = !options.JointConsensus && !options.SingleServerChanges
   const servers = [...peers, step.server]
   const others = vocabulary.servers.filter((j) => !servers.includes(j))
-  return isMembershipFixed
+  return isMembershipFixed(options)
     ? !configurations.isQuorum(step, others)
     : configurations.isQuorum(step, servers)
 }

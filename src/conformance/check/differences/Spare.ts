@@ -7,8 +7,7 @@
 import type { State } from '../../../tla/compile/Machine.ts'
 import type { TraceLine } from '../../../trace/RaftTrace.ts'
 import { wholeAfter, type Memory } from '../known/Memory.ts'
-import { sameState } from '../search/InternalActions.ts'
-import type { Point } from '../search/Path.ts'
+import { sameState, type Point } from '../search/Path.ts'
 import { search, type Found } from '../search/Search.ts'
 
 /** The ways to explain a line from the spare of its server, if there are any. */

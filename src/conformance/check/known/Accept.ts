@@ -6,12 +6,11 @@ import type { FunctionValue, Value } from '../../../tla/values/Value.ts'
 import { endOf, field, fieldOf } from '../observed/Records.ts'
 import { durableIndex, lastIncluded, type ServerView } from '../observed/ServerView.ts'
 import { leads } from '../search/Moves.ts'
-import type { Point } from '../search/Path.ts'
+import { sameState, type Point } from '../search/Path.ts'
 import { huntFor } from '../search/Scene.ts'
 import type { Found } from '../search/Search.ts'
 import { mayHaveSent, withOtherCommit } from '../search/UnloggedSends.ts'
 import { noteUnknown } from './BeforeFirstLine.ts'
-import { sameState } from '../search/InternalActions.ts'
 import { isBehindLostLines, statesOf, wholeAt, wholeLogOf, type Memory } from './Memory.ts'
 import { noteOpenTerm } from './OpenTerms.ts'
 import type { Certainty, Said } from './Said.ts'
@@ -35,10 +34,10 @@ const takeReceived = (
 
 /** Takes the vote that a line shows, where it is certain in which term. */
 const takeVote = ({ said }: Memory, { state }: TraceLine, points: readonly Point[]): void => {
-  const [first, ...others] = points
+  const first = points[0]
   if (first === undefined || (state?.votedFor ?? null) === null) return
   const { server, view } = first
-  if (others.every((other) => other.view.currentTerm === view.currentTerm))
+  if (points.every((other) => other.view.currentTerm === view.currentTerm))
     said.vote({ voter: server, candidate: view.votedFor, certainty: 'sure' }, view.currentTerm)
 }
 
@@ -147,6 +146,7 @@ const taken = (
   points: readonly Point[],
 ): readonly ActionName[] => {
   const before = alsoTaken.get(i)
+  if (before === undefined && points.length === 1) return points[0]?.actions ?? []
   const open = new Map<State, readonly ActionName[]>()
   let counted: readonly ActionName[] | undefined
   for (const { start, state, actions } of points) {
@@ -155,7 +155,8 @@ const taken = (
     const more = leading.filter((name, k) => !first.includes(name) && leading.indexOf(name) === k)
     if (more.length > 0) open.set(state, more)
   }
-  alsoTaken.set(i, open)
+  if (open.size > 0) alsoTaken.set(i, open)
+  else alsoTaken.delete(i)
   return counted ?? []
 }
 

@@ -310,7 +310,7 @@ export const save = (memory: Memory): Saved => {
     coverage.save(),
     () => {
       memory.foundAhead.clear()
-      scene.heartbeats.clear()
+      scene.heartbeats.length = 0
       Object.assign(memory, { events, wentOn, movesOfNextIndex, unchecked, mostStates })
       scene.isNextIndexFree = isNextIndexFree
     },

@@ -12,7 +12,7 @@ import { isCompleteEntry } from '../observed/Vocabulary.ts'
 import { leads } from '../search/Moves.ts'
 import type { Point } from '../search/Path.ts'
 import { huntFor, pointAt } from '../search/Scene.ts'
-import { statesOf, viewsOf, wholeLogOf, type Memory } from './Memory.ts'
+import { statesOf, wholeLogOf, type Memory } from './Memory.ts'
 
 /** Notes whether the server leads, and which of several logs it has is not known. */
 export const noteOpenTerm = (memory: Memory, points: readonly Point[]): void => {
@@ -34,11 +34,17 @@ export const noteOpenTerm = (memory: Memory, points: readonly Point[]): void => 
 /**
  * Whether the server goes by what a leader may have sent, of whose possible logs one was kept. That a term
  * does not fall rests on no log.
+ *
+ * @param states those that the server may have been in before the line
  */
-export const mayBeOfOtherLog = (memory: Memory, { message, server, state }: TraceLine): boolean => {
-  const { guessedTerms } = memory
+export const mayBeOfOtherLog = (
+  memory: Memory,
+  { message, server, state }: TraceLine,
+  states = statesOf(memory, server),
+): boolean => {
+  const { guessedTerms, scene } = memory
   if (guessedTerms.size === 0) return false
-  const terms = viewsOf(memory, server).map(({ currentTerm }) => currentTerm)
+  const terms = states.map((one) => scene.viewOf(one, scene.vocabulary.server(server)).currentTerm)
   if (terms.every((term) => term > (state?.currentTerm ?? Infinity))) return false
   return [...terms, message?.term ?? 0].some((term) => guessedTerms.has(term))
 }

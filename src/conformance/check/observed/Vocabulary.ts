@@ -1,7 +1,7 @@
 /** The words of a trace as values of the specification: server ids, commands, messages. */
 import type { Configuration } from '../../../raft/Configuration.ts'
 import type { Entry } from '../../../raft/Log.ts'
-import type { Message } from '../../../raft/Message.ts'
+import { optionsNamed, type Options } from '../../../raft/Server.ts'
 import type { Interner } from '../../../tla/values/Interner.ts'
 import type { FunctionValue, Value } from '../../../tla/values/Value.ts'
 import type {
@@ -23,7 +23,7 @@ import {
 } from '../../../trace/Variables.ts'
 import { namesInTraces } from '../../Atoms.ts'
 import { orNil } from '../../Bijection.ts'
-import { kindProjection, messageProjection } from '../../KindProjection.ts'
+import { kindProjection, type KindProjection } from '../../KindProjection.ts'
 import { messageDifferences } from './Observation.ts'
 import { textOf } from './Records.ts'
 import type { ServerView } from './ServerView.ts'
@@ -46,6 +46,12 @@ export interface Vocabulary {
   readonly observedEntry: (observed: ObservedEntry) => Value
   /** A message of which every field was observed, as a value. */
   readonly message: (observed: ObservedMessage) => FunctionValue
+  /**
+   * The same if every field was observed, or has one value under the options; undefined if not.
+   *
+   * @param more what else is known of it
+   */
+  readonly whole: (observed: ObservedMessage, more?: Fields) => FunctionValue | undefined
   /** A message with what was observed in its place, if all of that is known that differs. */
   readonly messageLike: (
     message: FunctionValue,
@@ -54,6 +60,8 @@ export interface Vocabulary {
   /** The variables of a server with what was shown of them in their place, of a peer or of all. */
   readonly withShown: (view: ServerView, shown: ObservedState) => VariableValues
 }
+
+type Fields = Readonly<Record<string, unknown>>
 
 type VariableValues = Readonly<Record<keyof Variables, Value>>
 
@@ -114,10 +122,53 @@ const withAllLists = (observed: ObservedConfiguration): Configuration => ({
   ...observed,
 })
 
-export const createVocabulary = (interner: Interner, ids: readonly string[]): Vocabulary => {
+/** Each line asks for this, some several times: one pass over the fields, and no copy of the message. */
+const createWhole = (
+  interner: Interner,
+  { ofKind }: KindProjection,
+  options: Options,
+): Vocabulary['whole'] => {
+  const partOf = (name: string, kind = allKinds.get(name)) => ({
+    name,
+    kind,
+    alpha: (kind === undefined ? interner.string : ofKind(kind).alpha) as (given: unknown) => Value,
+    implied: kind?.option === undefined || options[kind.option] ? undefined : kind.nothing(),
+  })
+  const layouts = new Map(
+    Array.from(kindsOf, ([type, fields]) => {
+      const own = new Map(fields)
+      const domain = interner.set(
+        ['type', 'source', 'dest', 'term', ...own.keys()].map(interner.string),
+      )
+      interner.pin(domain)
+      const parts = domain.items
+        .flatMap((key) => textOf(key) ?? [])
+        .map((name) => partOf(name, own.get(name)))
+      return [type as unknown, { domain, parts }]
+    }),
+  )
+  return (observed, more) => {
+    const fields = observed as Fields
+    const layout = layouts.get(fields['type'])
+    if (layout === undefined) return undefined
+    const values: Value[] = []
+    for (const { name, kind, alpha, implied } of layout.parts) {
+      const given = fields[name] ?? implied ?? more?.[name]
+      if (given === undefined || (kind !== undefined && !isWhole(kind, given))) return undefined
+      values.push(alpha(given))
+    }
+    return interner.fn(layout.domain, values) as FunctionValue
+  }
+}
+
+export const createVocabulary = (
+  interner: Interner,
+  ids: readonly string[],
+  options = optionsNamed([]),
+): Vocabulary => {
   const names = namesInTraces(interner)
   const kinds = kindProjection(names, interner)
-  const messages = messageProjection(names, kinds, interner)
+  const whole = createWhole(interner, kinds, options)
   const servers: readonly Value[] = ids.map(interner.string)
   const peers = new Map(servers.map((i) => [i, servers.filter((j) => j !== i)]))
   const withShown = (view: ServerView, shown: ObservedState): VariableValues =>
@@ -149,10 +200,11 @@ export const createVocabulary = (interner: Interner, ids: readonly string[]): Vo
     configuration: (observed) => kinds.configuration.alpha(withAllLists(observed)),
     observedEntry: (observed) => {
       const { configuration } = observed
-      const whole = configuration && { ...observed, configuration: withAllLists(configuration) }
-      return kinds.entry.alpha((whole ?? observed) as Entry)
+      const listed = configuration && { ...observed, configuration: withAllLists(configuration) }
+      return kinds.entry.alpha((listed ?? observed) as Entry)
     },
-    message: (observed) => messages.alpha(observed as Message) as FunctionValue,
+    message: (observed) => whole(observed) as FunctionValue,
+    whole,
     messageLike: (message, observed) => {
       const differing = messageDifferences(message, observed).map(({ field }) => field)
       const given: Readonly<Record<string, unknown>> = { ...observed }

@@ -6,9 +6,7 @@ import type { ObservedMessage } from '../../../trace/Observed.ts'
 import type { TraceLine } from '../../../trace/RaftTrace.ts'
 import type { FunctionValue } from '../../../tla/values/Value.ts'
 import { fieldOf, textOf } from '../observed/Records.ts'
-import { determined } from '../observed/ImpliedFields.ts'
 import { lastIndex, type ServerView } from '../observed/ServerView.ts'
-import { isComplete } from '../observed/Vocabulary.ts'
 import type { Scene } from './Scene.ts'
 
 /** The matchIndex of the sender that an answer has to exceed for its receiver to learn from it. */
@@ -33,10 +31,6 @@ export const acknowledgedBefore = (
   return Math.min(...views.map((view) => knownTo(view, source, term)))
 }
 
-/** What is copied by spreading is slow to take more fields. */
-const acknowledging = (observed: ObservedMessage, matchIndex: number): ObservedMessage =>
-  Object.assign({}, observed, { success: true, matchIndex })
-
 /** How many of the last indexes of a log are tried one by one. */
 const mostIndexes = 100
 
@@ -45,17 +39,17 @@ const mostIndexes = 100
  * something new, and one that does not. Undefined where more is missing, or they are not found so.
  */
 export const answersLike = (
-  { sent, vocabulary, options }: Scene,
+  { sent, vocabulary }: Scene,
   observed: ObservedMessage,
   views: readonly ServerView[],
 ): readonly FunctionValue[] | undefined => {
   const known = acknowledgedBefore(observed, views)
-  const answer = (matchIndex: number) => determined(options, acknowledging(observed, matchIndex))
-  if (known === undefined || !('success' in observed) || !isComplete(answer(0))) return undefined
+  if (known === undefined || !('success' in observed)) return undefined
   const found: FunctionValue[] = []
   const last = Math.max(0, ...views.map(lastIndex))
   for (let index = last; index >= Math.max(0, last - mostIndexes); index--) {
-    const message = vocabulary.message(answer(index))
+    const message = vocabulary.whole(observed, { matchIndex: index })
+    if (message === undefined) return undefined
     if (!sent.has(message)) continue
     found.push(message)
     if (index <= known) return found
@@ -63,15 +57,14 @@ export const answersLike = (
   return undefined
 }
 
-/** The answer with the matchIndex to which the line shows that it moved the leader's. */
-export const withMatchIndex = (
+/** What an answer acknowledged, where the line shows that it moved the leader's matchIndex there. */
+export const acknowledgedIn = (
   observed: ObservedMessage,
   { state }: TraceLine,
-  views: readonly ServerView[],
-): ObservedMessage => {
-  const shown = state?.matchIndex?.[observed.source ?? '']
-  const known = acknowledgedBefore(observed, views)
-  return shown === undefined || known === undefined || shown <= known
-    ? observed
-    : acknowledging(observed, shown)
+  views: () => readonly ServerView[],
+) => {
+  const matchIndex = state?.matchIndex?.[observed.source ?? '']
+  if (matchIndex === undefined || 'matchIndex' in observed) return undefined
+  const known = acknowledgedBefore(observed, views()) ?? Infinity
+  return matchIndex > known ? { success: true, matchIndex } : undefined
 }

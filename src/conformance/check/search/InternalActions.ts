@@ -4,7 +4,6 @@
  * said here.
  */
 import type { ActionName } from '../../../raft/Actions.ts'
-import type { State } from '../../../tla/compile/Machine.ts'
 import type { FunctionValue } from '../../../tla/values/Value.ts'
 import { namesOf } from '../../../trace/RaftTrace.ts'
 import { isPossible } from '../../Correspondence.ts'
@@ -16,7 +15,7 @@ import {
   leads,
   preCampaigns,
 } from './Moves.ts'
-import type { Point } from './Path.ts'
+import { sameState, type Point } from './Path.ts'
 import { attempt, type Hunt } from './Scene.ts'
 import { typeOf } from './Received.ts'
 import { fieldOf, textOf } from '../observed/Records.ts'
@@ -58,8 +57,6 @@ const internalActions = (hunt: Hunt, point: Point): readonly Point[] => [
   ...(hunt.scene.options.ConfigurationAppliedLate ? applyNextChange(hunt, point) : []),
   ...(readsWait(point) ? applyOne(hunt, point) : []),
 ]
-
-export const sameState = (a: State, b: State): boolean => a.every((value, k) => value === b[k])
 
 /** Every point that internal actions lead to. Applying can wait, unless it or a read counts on it. */
 export const closure = (hunt: Hunt, start: Point): readonly Point[] => {

@@ -10,13 +10,13 @@ import type { FunctionValue, SequenceValue, Value } from '../../../tla/values/Va
 import type { ObservedState } from '../../../trace/Observed.ts'
 import type { TraceLine } from '../../../trace/RaftTrace.ts'
 import { leads } from './Moves.ts'
-import type { Point } from './Path.ts'
+import { sameState, type Point } from './Path.ts'
 import { typeOf } from './Received.ts'
 import { fieldOf, textOf } from '../observed/Records.ts'
 import type { Scene } from './Scene.ts'
 import { search, type Found } from './Search.ts'
 import { lastIncluded, lastIndex, type ServerView } from '../observed/ServerView.ts'
-import { isNewer, sameState } from './InternalActions.ts'
+import { isNewer } from './InternalActions.ts'
 
 /** What a Restart line must tell, so that it does not matter which steps were lost. */
 export const untold = ({ options }: Scene, state: ObservedState = {}) => {

@@ -138,6 +138,11 @@ const successor = (action: Action, args: readonly Value[], state: State): State 
   }
 }
 
+export const sameState = (a: State, b: State): boolean => {
+  if (a !== b) for (let k = 0; k < a.length; k++) if (a[k] !== b[k]) return false
+  return true
+}
+
 export const createTake = (machine: Machine, viewOf: ViewOf): Take => {
   const { emptySet } = machine.interner
   const compiled = new Map<ActionName, Action>()
@@ -149,10 +154,10 @@ export const createTake = (machine: Machine, viewOf: ViewOf): Take => {
     compiled.set(name, action)
     return action
   }
-  /** The very same state where the action only sends, as most do. */
-  const withoutSends = (next: State, before: State): State => {
-    if (next.every((value, k) => value === before[k] || k === messages)) return before
-    return next[messages] === emptySet ? next : next.with(messages, emptySet)
+  /** The very same state where the action only sends, as most do; `next` is the action's own copy. */
+  const withoutSends = (next: Value[], before: State): State => {
+    next[messages] = emptySet
+    return sameState(next, before) ? before : next
   }
   return (point, name, args, effort) => {
     if (effort.left <= 0) return []
@@ -182,7 +187,7 @@ export const createTake = (machine: Machine, viewOf: ViewOf): Take => {
       }
       unexplained = rest
     }
-    const reached = withoutSends(next, state)
+    const reached = withoutSends(next as Value[], state)
     const { server, start, sent, actions, last, movesNextIndex } = point
     return [
       {

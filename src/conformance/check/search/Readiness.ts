@@ -1,10 +1,9 @@
 /** Whether a line can be checked before the other servers go on, each of which has its own log. */
 import type { FunctionValue } from '../../../tla/values/Value.ts'
 import type { TraceLine } from '../../../trace/RaftTrace.ts'
-import { determined } from '../observed/ImpliedFields.ts'
 import { matchesMessage } from '../observed/Observation.ts'
 import { mayHideMessage, receivedBy } from './Received.ts'
-import { withMatchIndex } from './Answers.ts'
+import { acknowledgedIn } from './Answers.ts'
 import type { Scene } from './Scene.ts'
 import type { ServerView } from '../observed/ServerView.ts'
 import { isComplete } from '../observed/Vocabulary.ts'
@@ -21,7 +20,7 @@ export type Readiness =
 export const readinessOf = (
   scene: Scene,
   line: TraceLine,
-  views: readonly ServerView[],
+  views: () => readonly ServerView[],
 ): Readiness => {
   const observed = receivedBy(line)
   if (observed === undefined) return mayHideMessage(scene, line) ? 'Open' : 'Ready'
@@ -34,8 +33,7 @@ export const readinessOf = (
     if (!isComplete({ ...observed, data: [] })) return 'Open'
     return parts.some((part) => matchesMessage(part, observed) && arrives(part)) ? 'Ready' : 'Waits'
   }
-  const known = determined(scene.options, withMatchIndex(observed, line, views))
-  if (!isComplete(known)) return 'Open'
-  const message = vocabulary.message(known)
+  const message = vocabulary.whole(observed, acknowledgedIn(observed, line, views))
+  if (message === undefined) return 'Open'
   return sent.has(message) && arrives(message) ? 'Ready' : 'Waits'
 }

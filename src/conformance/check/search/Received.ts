@@ -8,11 +8,10 @@ import { matchesMessage, messageDifferences, type Difference } from '../observed
 import type { Obstacle } from './Path.ts'
 import { fieldOf, textOf } from '../observed/Records.ts'
 import type { ServerView } from '../observed/ServerView.ts'
-import { acknowledgedBefore, answersLike, withMatchIndex } from './Answers.ts'
+import { acknowledgedBefore, acknowledgedIn, answersLike } from './Answers.ts'
 import type { Hunt, Scene } from './Scene.ts'
 import type { SentMessages } from '../sent/SentMessages.ts'
 import { type MessageType, messageTypes } from '../../../trace/Variables.ts'
-import { isComplete } from '../observed/Vocabulary.ts'
 
 const handledBy = new Map(
   messageTypes.map((type): readonly [ActionName, MessageType] => [`Handle${type}`, type]),
@@ -31,13 +30,14 @@ export interface Received {
  * Whether a line may have received a message from before the trace which it does not show in full, so
  * that what that message held is unknown.
  */
-export const mayBeFromBefore = ({ inFlightUnknown, options }: Scene, line: TraceLine): boolean => {
+export const mayBeFromBefore = (
+  { inFlightUnknown, vocabulary }: Scene,
+  line: TraceLine,
+): boolean => {
   const observed = receivedBy(line)
   return (
     inFlightUnknown &&
-    (observed === undefined
-      ? namesOf(line).length === 0
-      : !isComplete(determined(options, observed)))
+    (observed === undefined ? namesOf(line).length === 0 : vocabulary.whole(observed) === undefined)
   )
 }
 
@@ -146,10 +146,8 @@ const requestWithIndexes = (
   observed: ObservedMessage,
 ): FunctionValue | undefined => {
   const { entries } = observed
-  const heartbeat: ObservedMessage = { prevLogTerm: 0, ...observed, entries: [] }
-  return entries !== undefined && isComplete(heartbeat)
-    ? sent.carrying(vocabulary.message(heartbeat), entries.length)
-    : undefined
+  const heartbeat = entries && vocabulary.whole({ ...observed, entries: [] }, { prevLogTerm: 0 })
+  return heartbeat && sent.carrying(heartbeat, entries.length)
 }
 
 /**
@@ -162,18 +160,16 @@ const lookedUp = (
   views: readonly ServerView[],
 ): readonly Received[] | undefined => {
   const { vocabulary, sent, mayBeOlder, options, links } = scene
-  const shown = withMatchIndex(observed, line, views)
-  const exact = determined(options, shown)
-  if (isComplete(exact)) {
-    const message = vocabulary.message(exact)
+  const told = acknowledgedIn(observed, line, () => views)
+  const message = vocabulary.whole(observed, told)
+  if (message !== undefined) {
     if (sent.has(message)) return [{ message, unchecked: false }]
-    if (shown === observed && mayBeOlder(message)) return [{ message, unchecked: true }]
+    if (told === undefined && mayBeOlder(message)) return [{ message, unchecked: true }]
     // An entry need not show that it is of a session.
-    if (shown === observed && !options.ClientSessions) return []
+    if (told === undefined && !options.ClientSessions) return []
   }
-  const known = shown === observed ? exact : determined(options, observed)
-  const byIndexes = requestWithIndexes(scene, known)
-  if (byIndexes !== undefined && matchesMessage(byIndexes, known))
+  const byIndexes = requestWithIndexes(scene, observed)
+  if (byIndexes !== undefined && matchesMessage(byIndexes, observed))
     return [{ message: byIndexes, unchecked: false }]
   // In ordered links it matters which of the same answers arrived.
   const answers = links === undefined ? answersLike(scene, observed, views) : undefined
@@ -195,7 +191,7 @@ const fitting = (
   }
   if ('type' in observed && observed.type === 'InstallSnapshotRequest') {
     const parts = snapshotParts(sent, i, observed)
-    const message = isComplete(observed) ? vocabulary.message(observed) : undefined
+    const message = vocabulary.whole(observed)
     if (parts.length === 0 && message !== undefined && mayBeOlder(message))
       return [{ message, unchecked: true }]
     if (parts.length === 0) effort.obstacles.push(neverSent(scene, observed))

@@ -4,7 +4,13 @@ import { optionsNamed, type Options } from '../../../raft/Server.ts'
 import type { Machine, State } from '../../../tla/compile/Machine.ts'
 import type { Value } from '../../../tla/values/Value.ts'
 import type { TraceHeader, TraceLine } from '../../../trace/RaftTrace.ts'
-import { createPut, createView, type Put, type ViewOf } from '../observed/ServerView.ts'
+import {
+  createPut,
+  createView,
+  type Put,
+  type ServerView,
+  type ViewOf,
+} from '../observed/ServerView.ts'
 import { createVocabulary, type Vocabulary } from '../observed/Vocabulary.ts'
 import { olderMessages, type MayBeOlder } from '../sent/InFlight.ts'
 import { createLinks, type Links } from '../sent/Links.ts'
@@ -23,6 +29,18 @@ import {
 /** The kind of difference that a leader is of which that is true. */
 export const otherNextIndex = 'AppendEntries.nextIndex'
 
+export const isMembershipFixed = (options: Options): boolean =>
+  !options.JointConsensus && !options.SingleServerChanges
+
+/** All that a heartbeat from i to j depends on. */
+interface Heartbeat {
+  readonly i: Value
+  readonly j: Value
+  readonly view: ServerView
+  /** The log before nextIndex. */
+  readonly before: Value
+}
+
 export interface Scene {
   readonly options: Options
   /** Leaders send from any index behind matchIndex, whatever was answered: accepted, or seen before. */
@@ -36,8 +54,10 @@ export interface Scene {
   readonly alikeForGood: Alike
   readonly configurations: Configurations
   readonly sent: SentMessages
-  /** Tells some heartbeats that are known to `sent`; may be emptied at any time. */
-  readonly heartbeats: Set<string>
+  /** The last heartbeats that `sent` was told of; may be emptied at any time. */
+  readonly heartbeats: Heartbeat[]
+  /** No server is ever a quorum by itself. */
+  readonly needsPeers: boolean
   /** Where links keep the order of what is sent (`"network": "ordered"`). */
   readonly links: Links | undefined
   /** Messages from before the trace may be received (`"inFlight": "unknown"`). */
@@ -49,12 +69,13 @@ export interface Scene {
 
 export const createScene = (machine: Machine, header: TraceHeader): Scene => {
   const { interner, specification } = machine
-  const vocabulary = createVocabulary(interner, header.servers)
+  const options = optionsNamed(header.options ?? [])
+  const vocabulary = createVocabulary(interner, header.servers, options)
   const viewOf = createView(specification)
   const sent = createSentMessages(interner, vocabulary.servers)
   const mayBeOlder = olderMessages(header)
   return {
-    options: optionsNamed(header.options ?? []),
+    options,
     isNextIndexFree: header.accept?.includes(otherNextIndex) === true,
     vocabulary,
     viewOf,
@@ -64,7 +85,8 @@ export const createScene = (machine: Machine, header: TraceHeader): Scene => {
     alikeForGood: alikeBut(specification, ['heardFromLeader', 'stored']),
     configurations: createConfigurations(machine),
     sent,
-    heartbeats: new Set(),
+    heartbeats: [],
+    needsPeers: isMembershipFixed(options) && (header.initialVoters ?? header.servers).length > 1,
     links: header.network === 'ordered' ? createLinks(sent.numberOf, mayBeOlder) : undefined,
     inFlightUnknown: header.inFlight === 'unknown',
     mayBeOlder,

@@ -1,7 +1,7 @@
 /** What a server may have sent without a word from its line. */
 import type { ActionName } from '../../../raft/Actions.ts'
 import { prefix } from '../../../tla/values/Sequence.ts'
-import type { FunctionValue, SequenceValue, StringValue, Value } from '../../../tla/values/Value.ts'
+import type { FunctionValue, SequenceValue, Value } from '../../../tla/values/Value.ts'
 import { allPieces, campaigns, chain, commitAll, leads, preCampaigns } from './Moves.ts'
 import { beforeSnapshot, indexOf, lowestNextIndex } from './NextIndex.ts'
 import type { Point } from './Path.ts'
@@ -16,11 +16,14 @@ import { lastIndex } from '../observed/ServerView.ts'
  * unsaid: the only other leaderCommit that it may have sent.
  */
 const furtherCommitted = (hunt: Hunt, reached: Point): readonly Point[] => {
-  const { assign, vocabulary } = hunt.scene
-  const { stored } = reached.view
+  const { assign, vocabulary, needsPeers } = hunt.scene
+  const { stored, matchIndex } = reached.view
   const written = () => vocabulary.interner.sequence([stored.last])
   const point = stored.length > 1 ? assign(reached, 'stored', written()) : reached
-  return commitAll(hunt, point, lastIndex(point.view))
+  const most = needsPeers
+    ? Math.max(...((matchIndex as FunctionValue).values as number[]))
+    : Infinity
+  return commitAll(hunt, point, Math.min(most, lastIndex(point.view)))
 }
 
 const noMessages: readonly FunctionValue[] = []
@@ -50,23 +53,30 @@ export const withOtherCommit = (
 }
 
 /** So many heartbeats are remembered: a leader soon sends others. */
-const MOST_HEARTBEATS = 1_000
+const MOST_HEARTBEATS = 32
 
 /** Takes the heartbeat that a leader can send to a peer. Most of its states have the same one. */
 const allowHeartbeat = (hunt: Hunt, point: Point, j: Value, log: SequenceValue): void => {
   const { sent, heartbeats, isNextIndexFree } = hunt.scene
-  const { currentTerm, nextIndex, commitIndex, readRound } = point.view
-  const before = prefix(log, Math.max(0, indexOf(nextIndex, j) - 1)).id
-  const key = `${(hunt.i as StringValue).id} ${(j as StringValue).id} ${currentTerm} ${before} ${commitIndex} ${readRound}`
-  if (heartbeats.has(key)) return
+  const { server: i, view } = point
+  const before = prefix(log, Math.max(0, indexOf(view.nextIndex, j) - 1))
+  const isKnown = heartbeats.some(
+    (one) =>
+      one.before === before &&
+      one.j === j &&
+      one.i === i &&
+      one.view.commitIndex === view.commitIndex &&
+      one.view.currentTerm === view.currentTerm &&
+      one.view.readRound === view.readRound,
+  )
+  if (isKnown) return
   const heartbeat = attempt(hunt, point, 'AppendEntries', j, 0)[0]?.sent[0]
   if (heartbeat === undefined) return
   sent.allow(heartbeat, log, isNextIndexFree)
-  if (heartbeats.size === MOST_HEARTBEATS) heartbeats.clear()
-  heartbeats.add(key)
+  if (heartbeats.unshift({ i, j, view, before }) > MOST_HEARTBEATS) heartbeats.pop()
 }
 
-/** Takes what the server may have sent where its line led to. */
+/** Takes what the server may have sent where its line, which shows no sends, led to. */
 export const mayHaveSent = (
   hunt: Hunt,
   reached: readonly Point[],
@@ -77,7 +87,7 @@ export const mayHaveSent = (
   const further = line.state?.commitIndex === undefined ? furtherCommitted : () => []
   const points = chain(reached, (one) => {
     if (textOf(one.view.role) === 'Follower') return []
-    const point: Point = { ...one, sent: [], unexplained: undefined }
+    const point: Point = one.sent.length === 0 ? one : { ...one, sent: [] }
     return leads(point) ? [point, ...further(hunt, point)] : [point]
   })
   const sentAt = (at: Point, name: ActionName, ...args: readonly Value[]) =>
