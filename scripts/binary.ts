@@ -16,6 +16,7 @@ import {
 } from 'node:fs'
 import { join } from 'node:path'
 import { build, type Metafile } from 'esbuild'
+import { licencesIn } from './build/licences.ts'
 import { say, unusable } from './running/CommandLine.ts'
 
 const FOLDER = 'build/binary'
@@ -81,19 +82,6 @@ const licenceOfNode = (): string => {
   return `Node.js\n\n${file === undefined ? address : readFileSync(file, 'utf8')}`
 }
 
-/** Whose work the executable holds, with their licences. */
-const licences = ({ inputs }: Metafile): string => {
-  const packages = Object.keys(inputs).flatMap(
-    (path) => /^node_modules\/(?:@[^/]+\/)?[^/]+/.exec(path) ?? [],
-  )
-  const texts = [...new Set(packages), 'build/grammar'].map((folder) => {
-    const file = readdirSync(folder).find((name) => /^licen[cs]e/i.test(name))
-    if (file === undefined) throw new Error(`${folder} has no licence`)
-    return `${folder.replace(/^\w+\//, '')}\n\n${readFileSync(join(folder, file), 'utf8')}`
-  })
-  return [licenceOfNode(), ...texts].join('\n\n\n')
-}
-
 const make = async (): Promise<void> => {
   rmSync(FOLDER, { recursive: true, force: true })
   const metafile = await bundle()
@@ -112,7 +100,10 @@ const make = async (): Promise<void> => {
   const postject = 'node_modules/postject/dist/cli.js'
   run(process.execPath, postject, PROGRAM, 'NODE_SEA_BLOB', BLOB, ...fuse, ...mac)
   if (isMac) run('codesign', '--sign', '-', PROGRAM)
-  writeFileSync(`${FOLDER}/THIRD-PARTY-LICENSES`, licences(metafile))
+  writeFileSync(
+    `${FOLDER}/THIRD-PARTY-LICENSES`,
+    [licenceOfNode(), ...licencesIn(metafile, 'build/grammar')].join('\n\n\n'),
+  )
   copyFileSync('LICENSE', `${FOLDER}/LICENSE`)
   for (const file of [BUNDLE, BLOB, LIST, SETTINGS]) rmSync(file)
 }

@@ -152,6 +152,7 @@ const isFresh = (stamp) =>
 const STEPS = [
   ['compiling', 'node_modules/typescript-7/bin/tsc', '-p', '.'],
   ['parsing the specification', 'build/scripts/build/parseSpec.js'],
+  ['bundling', 'build/scripts/build/bundle.js'],
 ]
 
 /** @returns whether build/ now stands for the sources */

@@ -103,7 +103,9 @@ test('npm would publish the package as it is, without tests, scripts or source m
   const paths = [...stdout.matchAll(/"path": "(.+)"/g)].map(([, path = '']) => path)
   t.true(paths.includes('build/src/cli/bin.js') && paths.includes('LICENSE'))
   t.deepEqual(
-    paths.filter((path) => /^build\/(?!src|spec|grammar)|^(scripts|site)\/|\.map$/.test(path)),
+    paths.filter((path) =>
+      /^build\/(?!src|spec|grammar|bundle)|^(scripts|site)\/|\.map$/.test(path),
+    ),
     [],
   )
 })

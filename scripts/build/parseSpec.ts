@@ -22,9 +22,12 @@ mkdirSync('build/grammar', { recursive: true })
 for (const name of [WASM, 'LICENSE'])
   copyFileSync(join(PACKAGE, name), join('build/grammar', name))
 
+/** Half of all the text, and no trace is held to them. */
+const OF_MODELS = ['Promises.tla', 'Safety.tla', 'TraceRaft.tla']
+
 const grammar = await readGrammar()
 const modules = readdirSync('spec')
-  .filter((name) => name.endsWith('.tla'))
+  .filter((name) => name.endsWith('.tla') && !OF_MODELS.includes(name))
   .map((name) => ({ file: `spec/${name}`, text: readFileSync(join('spec', name), 'utf8') }))
   .map((source) => ({ ...source, syntax: parseModule(grammar, source) }))
 mkdirSync('build/spec', { recursive: true })

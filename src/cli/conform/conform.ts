@@ -100,7 +100,7 @@ const compareAll = async (
   io: Io,
 ): Promise<Either<Problem, readonly Compared[]>> => {
   const shown = makeProgress(io, models)
-  const pool = workers === 1 ? undefined : startPool(workers)
+  const pool = workers === 1 ? undefined : await startPool(workers)
   const task: RunTask = pool?.run ?? ((given, update) => compareModel(io, given, update))
   const runModel: RunModel = (model) =>
     task({ model, memo }, (now) => {

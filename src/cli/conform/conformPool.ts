@@ -1,7 +1,6 @@
 /** Compares models in worker threads: each model whole in one of them, the largest first. */
 import { MessageChannel, type MessagePort } from 'node:worker_threads'
 import type { Either } from 'fp-ts/lib/Either.js'
-import { Tinypool } from 'tinypool'
 import type { ConformProgress } from '../../conformance/conform.ts'
 import type { Compared } from '../../report/Conformance.ts'
 import type { CatalogueModel } from './modelCatalogue.ts'
@@ -32,7 +31,9 @@ export interface Pool {
 }
 
 /** @param workers how many models are compared at a time */
-export const startPool = (workers: number): Pool => {
+export const startPool = async (workers: number): Promise<Pool> => {
+  // Not before it is needed: the bundle, which shows the help of this command, cannot import.
+  const { Tinypool } = await import('tinypool')
   const pool = new Tinypool({
     filename: new URL('./conformWorker.js', import.meta.url).href,
     name: 'compareInWorker',

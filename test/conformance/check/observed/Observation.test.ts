@@ -192,9 +192,7 @@ test('lists of a configuration that were not observed are empty', (t) => {
 })
 
 test('a message without a type has no value', (t) => {
-  t.throws(() => words.message({ dest: 's2' }), {
-    message: 'no message has the type undefined',
-  })
+  t.is(words.whole({ dest: 's2' }), undefined)
 })
 
 test('a server that the trace does not know has no peers, but a name', (t) => {
