@@ -19,8 +19,7 @@ const actual = createHash('sha256')
 if (actual !== SHA256)
   throw new Error(`${join(PACKAGE, WASM)} has sha256 ${actual}, expected ${SHA256}`)
 mkdirSync('build/grammar', { recursive: true })
-for (const name of [WASM, 'LICENSE'])
-  copyFileSync(join(PACKAGE, name), join('build/grammar', name))
+for (const name of [WASM, 'LICENSE']) copyFileSync(join(PACKAGE, name), join('build/grammar', name))
 
 /** Half of all the text, and no trace is held to them. */
 const OF_MODELS = ['Promises.tla', 'Safety.tla', 'TraceRaft.tla']
