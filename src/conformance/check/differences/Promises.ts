@@ -173,14 +173,22 @@ const keepsAcknowledged: Keeps = (memory, step) => {
   if (kept === logs.before.length || !memory.showsLog.has(server)) return 'idle'
   const ofTerm = logOfLeader(memory, after.currentTerm)
   if (ofTerm !== undefined && kept >= commonLength(logs.before, ofTerm)) return 'holds'
-  for (const [term, index] of memory.said.acknowledgedBy(server)) {
+  const isRequest = 'prevLogIndex' in (step.line.message ?? {})
+  let judgement: 'holds' | 'idle' = 'holds'
+  for (const [term, { sure, possible }] of memory.said.acknowledgedBy(server)) {
     const log = logOfLeader(memory, term)
-    if (log !== undefined && kept < Math.min(index, commonLength(logs.before, log)))
+    if (log === undefined || kept >= Math.min(possible, commonLength(logs.before, log))) continue
+    const removes = `${at.server} removes entry ${kept + 1} of its log`
+    if (kept < sure)
+      return { because: `${removes}, and has acknowledged up to ${sure} in term ${term}` }
+    // Where answers are not logged a crash may have come before one; the leader's next request is no such excuse.
+    if (isRequest && term === after.currentTerm)
       return {
-        because: `${at.server} removes entry ${kept + 1} of its log, and has acknowledged up to ${index} in term ${term}`,
+        because: `${removes}, and has accepted up to ${possible} from the leader of term ${term}`,
       }
+    judgement = 'idle'
   }
-  return 'holds'
+  return judgement
 }
 
 const acknowledgesWhatItHas: Keeps = (memory, step) => {

@@ -28,8 +28,8 @@ export interface Said {
   readonly votersFor: (candidate: Value, term: number) => readonly Value[]
   /** Who may have acknowledged the log of a term's leader up to an index. */
   readonly acknowledging: (term: number, index: number) => readonly Value[]
-  /** By term, up to where a server has acknowledged the log of the leader for certain. */
-  readonly acknowledgedBy: (server: Value) => readonly (readonly [term: number, index: number])[]
+  /** By term, up to where a server has acknowledged the log of the leader. */
+  readonly acknowledgedBy: (server: Value) => ReadonlyMap<number, Acknowledged>
   readonly save: () => Restore
 }
 
@@ -98,10 +98,7 @@ export const createSaid = (): Said => {
       [...acknowledged]
         .filter(([, ofServer]) => (ofServer.get(term)?.possible ?? -1) >= index)
         .map(([server]) => server),
-    acknowledgedBy: (server) =>
-      [...(acknowledged.get(server) ?? [])]
-        .filter(([, { sure }]) => sure > 0)
-        .map(([term, { sure }]) => [term, sure] as const),
+    acknowledgedBy: (server) => acknowledged.get(server) ?? new Map(),
     save: () =>
       inTurn(savedMaps(votes), savedMaps(acknowledged), savedMaps(...acknowledged.values())),
   }

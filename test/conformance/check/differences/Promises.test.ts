@@ -225,6 +225,21 @@ test('a refusal may tell a leader what its follower has, as in RabbitMQ', async 
   t.like(await judge([has(1), commits]), lacksQuorum)
 })
 
+test('where answers are not logged, a late request that removes entries breaks a promise, and a crash need not', async (t) => {
+  const before: Trace = [
+    led(),
+    { server: 's1', action: 'AppendEntries' },
+    { server: 's2', message: sendsEntry, state: { logLength: 1 } },
+  ]
+  const loses = { server: 's2', state: { logLength: 0 } }
+  t.like(await judge([...before, { ...loses, message: { ...sendsEntry, entries: [] } }]), {
+    divergence: { property: { property: 'KeepsAcknowledged' } },
+  })
+  t.like(await judge([...before, { ...loses, action: 'Restart' }]), {
+    divergence: { line: 4, property: undefined },
+  })
+})
+
 const heartbeat: ObservedMessage = {
   ...{ type: 'AppendEntriesRequest', source: 's3', dest: 's2', term: 1 },
   ...{ prevLogIndex: 0, prevLogTerm: 0, entries: [], leaderCommit: 0 },
