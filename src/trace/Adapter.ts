@@ -14,6 +14,7 @@ import {
   isObject,
   list,
   name,
+  nullable,
   optional,
   required,
   text,
@@ -33,12 +34,18 @@ import {
 export type ClusterAsked = Pick<TraceHeader, 'servers' | 'initialVoters' | 'maxSessions'> &
   Required<Pick<TraceHeader, 'options'>>
 
+const ABILITIES = ['crash', 'meanwhile', 'shorten'] as const
+
+/** What some runs of the bug gallery need of an adapter: docs/BugGallery.md. */
+export type Ability = (typeof ABILITIES)[number]
+
 /** What the implementation says of itself when the cluster is there. */
 export interface Ready {
   readonly ready: true
   readonly implementation?: TraceHeader['implementation']
   /** The actions that it takes by itself within a step; all others are asked for. */
   readonly does: readonly ActionName[]
+  readonly can?: readonly Ability[]
   /** What it really uses, if not what was asked for. */
   readonly options?: readonly OptionName[]
   /** Kinds of difference from the paper that count for nothing. */
@@ -68,12 +75,18 @@ export interface Input {
   readonly action: ActionName
   readonly args?: ObservedArguments
   readonly received?: Envelope
+  /** The server crashes behind so many writes and sends of this step, or at its end, and restarts. */
+  readonly crash?: number
+  /** Arrives while the server is in this step. */
+  readonly meanwhile?: Envelope
 }
 
 /** What came of an input: the server after its step, and exactly what it sent. */
 export interface Taken {
   readonly state: ObservedState
   readonly sent: readonly Envelope[]
+  /** The command that its state machine executed last; null: none. */
+  readonly executed?: string | null
 }
 
 export const initText = (cluster: ClusterAsked): string => JSON.stringify({ init: cluster })
@@ -83,8 +96,14 @@ export const resetText = JSON.stringify({ reset: true })
 const withNote = ({ message, note }: Envelope): unknown =>
   note === undefined ? message : { ...message, note }
 
-export const inputText = ({ received, ...event }: Input): string =>
-  JSON.stringify({ event: { ...event, ...(received && { message: withNote(received) }) } })
+export const inputText = ({ received, meanwhile, ...event }: Input): string =>
+  JSON.stringify({
+    event: {
+      ...event,
+      ...(received && { message: withNote(received) }),
+      ...(meanwhile && { meanwhile: withNote(meanwhile) }),
+    },
+  })
 
 const Implementation = closed<{ readonly name: string; readonly version?: string }>(
   'an implementation',
@@ -95,6 +114,7 @@ const Ready = closed<Ready>('the answer to init', {
   ready: required(constant(true)),
   implementation: optional(Implementation),
   does: required(list(name(ACTIONS), { unique: true })),
+  can: optional(list(name(ABILITIES), { unique: true })),
   options: optional(list(name(OPTIONS), { unique: true })),
   accept: optional(list(text('a kind of difference'), { unique: true })),
 })
@@ -102,14 +122,14 @@ const Ready = closed<Ready>('the answer to init', {
 const Refusal = closed<Refusal>('a refusal', { refused: required(text('text')) })
 const Loss = closed<Loss>('a loss', { lost: required(text('text')) })
 
-interface TakenAsWritten {
-  readonly state: ObservedState
+interface TakenAsWritten extends Omit<Taken, 'sent'> {
   readonly sent: readonly unknown[]
 }
 
 const Taken = closed<TakenAsWritten>('the answer', {
   state: required(ObservedState),
   sent: required(list(anything)),
+  executed: optional(nullable(text('a command'))),
 })
 
 const has = (value: unknown, key: string): boolean => isObject(value) && Object.hasOwn(value, key)
@@ -142,12 +162,12 @@ export const readTaken = (line: string): Either<string, Taken | Refusal | Loss> 
   if (has(value.right, 'lost')) return decodeValue(Loss, 'the answer', value.right)
   const answer = decodeAnswer(Taken, value.right)
   if (answer._tag === 'Left' || 'refused' in answer.right) return answer as Either<string, Refusal>
-  const { state, sent } = answer.right
+  const { sent, ...rest } = answer.right
   const envelopes: Envelope[] = []
   for (const [at, value] of sent.entries()) {
     const envelope = readEnvelope(value, at)
     if (envelope._tag === 'Left') return envelope
     envelopes.push(envelope.right)
   }
-  return right({ state, sent: envelopes })
+  return right({ ...rest, sent: envelopes })
 }

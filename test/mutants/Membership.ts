@@ -27,7 +27,7 @@ const CatchUp = { JointConsensus: true, CatchUp: true }
 /** Whether these servers are enough, by another measure than a quorum. */
 type Enough = (constants: Constants, s: Server, servers: readonly ServerId[]) => boolean
 
-const commitsIf = (enough: Enough) =>
+export const commitsIf = (enough: Enough) =>
   advanceIf(
     (constants, s, role, N) =>
       ofThisTerm(s, N) && enough(constants, s, [s.id, ...replicas(constants, s, role, N)]),

@@ -134,7 +134,7 @@ const headerOf = (
 })
 
 /** A question to the process, and what is wrong with what it answers. */
-const ask = async <A>(
+export const ask = async <A>(
   conversation: Conversation,
   question: string,
   seconds: number,
@@ -273,7 +273,8 @@ const emptiness = (total: Total): string | undefined => {
     : 'nothing was compared, since no answer has anything in "state" or "sent"; give what you have'
 }
 
-const complaint = (message: string, complaints: string): Problem => ({
+/** What went wrong with the process, and what it has said of that itself. */
+export const complaint = (message: string, complaints: string): Problem => ({
   message,
   ...(complaints !== '' && {
     details: ['its standard error ends with:', ...complaints.trimEnd().split('\n')],

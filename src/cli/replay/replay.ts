@@ -8,6 +8,7 @@ import type { ReplayedTrace } from '../../report/Replay.ts'
 import { OPTIONS } from '../../trace/RaftTrace.ts'
 import { LONGEST_LINE } from '../../trace/read.ts'
 import { runAdapter, type AdapterOptions } from './adapter.ts'
+import { runBugs } from './bugs.ts'
 import { FOUND, HOLDS, type ExitCode } from '../ExitCode.ts'
 import type { Io } from '../io/Io.ts'
 import { judgeEach } from '../judgeEach.ts'
@@ -54,7 +55,10 @@ const replayFile = async (
   return right({ file, mismatch: undefined, report: replay.report(), ...end })
 }
 
-type ReplayOptions = Omit<AdapterOptions, 'adapter'> & { readonly adapter?: string }
+type ReplayOptions = Omit<AdapterOptions, 'adapter'> & {
+  readonly adapter?: string
+  readonly bugs?: true
+}
 
 export const runReplay = (
   files: readonly string[],
@@ -78,16 +82,21 @@ specification.
 With --adapter the inputs are given to an implementation in any language, which runs as a
 process of its own and says what came of each: those of the traces, or without any trace
 those of random walks of the specification. docs/Adapters.md describes what the two say to
-each other.`,
+each other.
+
+With --bugs it is tried for the bugs that other implementations had: for all, or for those
+that are named in the place of traces. docs/BugGallery.md lists them.`,
   exits: {
     holds: 'the core, or the implementation, does what the specification does',
     found: 'it differs',
-    undecided: 'a limit was reached (only with --adapter)',
+    undecided:
+      'a limit was reached (only with --adapter); no bug could be tried, or a run broke off',
   },
   examples: [
     ['raft-conformance replay traces/LeaderElection/*.ndjson', 'golden runs of section 5.2'],
     ['raft-conformance simulate | raft-conformance replay -', "the simulator's own run"],
     ['raft-conformance replay --adapter "python3 my_raft.py"', 'random walks on your own Raft'],
+    ['raft-conformance replay --adapter ./my_raft --bugs', 'has it a known bug?'],
   ],
 } as const
 
@@ -95,6 +104,7 @@ const mostServers = 9
 
 const adapterOptions = (): readonly Option[] => [
   new Option('--adapter <command>', 'the implementation to drive; your shell runs the command'),
+  new Option('--bugs', 'with --adapter: try it for known bugs, a row each'),
   new Option('--walks <n>', 'with --adapter, without traces: how many random walks')
     .argParser(integer(1))
     .default(20),
@@ -130,8 +140,13 @@ export const replayCommand: Subcommand = (io, finish) => {
     .addOption(itfOptionsOption())
   for (const option of adapterOptions()) command.addOption(option)
   return command.action(async (traces: readonly string[], options: ReplayOptions) => {
-    const { adapter } = options
-    if (adapter !== undefined) finish(await runAdapter(traces, { ...options, adapter }, io))
+    const { adapter, bugs } = options
+    const run = bugs ? runBugs : runAdapter
+    if (adapter !== undefined) finish(await run(traces, { ...options, adapter }, io))
+    else if (bugs)
+      finish(
+        await refuse(io, options, { message: '--bugs needs an implementation: add --adapter' }),
+      )
     else if (traces.length === 0)
       finish(
         await refuse(io, options, {

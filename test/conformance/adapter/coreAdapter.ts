@@ -7,11 +7,11 @@ import type { Conversation } from '../../../src/cli/io/conversation.ts'
 import { eventsIn } from '../../../src/conformance/conform/StepReplay.ts'
 import { bind, kindOf } from '../../../src/conformance/Correspondence.ts'
 import { type ActionName, type Rules, runRule } from '../../../src/raft/Actions.ts'
-import { initialServer } from '../../../src/raft/Disk.ts'
+import { crashed, diskAfter, emptyDisk, initialServer, written } from '../../../src/raft/Disk.ts'
 import type { Effect } from '../../../src/raft/Effect.ts'
 import type { Event } from '../../../src/raft/Event.ts'
 import type { Message } from '../../../src/raft/Message.ts'
-import { constantsOf, type Constants, type Server } from '../../../src/raft/Server.ts'
+import { constantsOf, type Constants, type Disk, type Server } from '../../../src/raft/Server.ts'
 import { opening, step } from '../../../src/raft/step.ts'
 import type { ClusterAsked } from '../../../src/trace/Adapter.ts'
 import { sentIn, shown, stateOf } from '../../../src/trace/observe.ts'
@@ -22,11 +22,13 @@ import {
   type OptionName,
 } from '../../../src/trace/RaftTrace.ts'
 
-interface Asked {
+export interface Asked {
   readonly server: string
   readonly action: ActionName
   readonly args?: ObservedArguments
   readonly message?: Message
+  readonly crash?: number
+  readonly meanwhile?: Message
 }
 
 type Taken = { readonly server: Server; readonly effects: readonly Effect[] } | undefined
@@ -69,20 +71,65 @@ export interface CoreAdapter {
   readonly rules?: Rules
   /** The options that it has, if not those that are asked for. */
   readonly options?: readonly OptionName[]
+  /** What it does not do by itself, although its grain is the step. */
+  readonly waitsFor?: readonly ActionName[]
+  /** The rules of a step that a message has come into, by the server as it was before that. */
+  readonly interrupted?: (before: Server) => Rules
+  /** Whether an answer says what was executed. */
+  readonly executes?: true
   /** What an answer says of a state. */
-  readonly show?: (state: ReturnType<typeof stateOf>) => object
+  readonly show?: (state: ReturnType<typeof stateOf>, server: Server) => object
 }
 
 /** Answers one line, as the process of an adapter would. */
 export const coreAdapter = (given: CoreAdapter): ((line: string) => string) => {
-  const { grain, rules = {}, show = (state: object): object => state } = given
-  const does = grain === 'step' ? doesByItself : []
+  const { grain, rules = {}, waitsFor = [], show = (state: object): object => state } = given
+  const does = grain === 'step' ? doesByItself.filter((name) => !waitsFor.includes(name)) : []
+  const waiting: Rules = Object.fromEntries(waitsFor.map((name) => [name, () => none]))
   let constants = constantsOf([])
   const cluster = new Map<string, Server>()
+  const disks = new Map<string, Disk>()
   const begin = (): string => {
-    for (const id of constants.servers) cluster.set(id, initialServer(constants, id))
+    cluster.clear()
+    disks.clear()
     const implementation = { name: 'the core', version: '1' }
-    return JSON.stringify({ ready: true, implementation, does, options: given.options })
+    return JSON.stringify({
+      ready: true,
+      implementation,
+      does,
+      can: ['crash', 'meanwhile'],
+      options: given.options,
+    })
+  }
+  const serverOf = (id: string): Server => cluster.get(id) ?? initialServer(constants, id)
+  /** Gives the effects that came about; undefined: refused. */
+  const take = (asked: Asked, by: Rules = rules): readonly Effect[] | undefined => {
+    const { server, action, crash } = asked
+    const known = disks.get(server) ?? emptyDisk(constants)
+    const disk =
+      action === 'Restart' ? crashed(known) : action === 'CompleteWrite' ? written(known) : known
+    const { currentTerm, votedFor, log, snapshot } = disk
+    const before = {
+      ...serverOf(server),
+      ...(action === 'Restart' && { currentTerm, votedFor, log, snapshot }),
+    }
+    const taken =
+      grain === 'step' && !waitsFor.includes(action)
+        ? byStep(constants, before, asked, { ...by, ...waiting })
+        : byRule(constants, before, asked, by)
+    if (taken === undefined) return undefined
+    const effects = taken.effects
+      .filter(({ _tag }) => ['Persist', 'Write', 'Send'].includes(_tag))
+      .slice(0, crash)
+    cluster.set(server, taken.server)
+    disks.set(server, diskAfter(disk, effects))
+    if (crash !== undefined) take({ server, action: 'Restart' })
+    return effects
+  }
+  const takeBoth = (asked: Asked, message: Message): readonly Effect[] => {
+    const stale = given.interrupted?.(serverOf(asked.server))
+    const first = take({ server: asked.server, action: `Handle${message.type}`, message })
+    return [...(first ?? []), ...(take(asked, { ...rules, ...stale }) ?? [])]
   }
   return (line) => {
     const { init, event } = JSON.parse(line) as {
@@ -92,13 +139,15 @@ export const coreAdapter = (given: CoreAdapter): ((line: string) => string) => {
     if (init !== undefined)
       constants = constantsOf(init.servers, { ...init, options: given.options ?? init.options })
     if (event === undefined) return begin()
-    const before = cluster.get(event.server) ?? initialServer(constants, event.server)
-    const take = grain === 'step' ? byStep : byRule
-    const taken = take(constants, before, event, rules)
-    if (taken === undefined) return JSON.stringify({ refused: 'no rule is enabled' })
-    cluster.set(event.server, taken.server)
-    const state = show(stateOf(constants, taken.server))
-    return JSON.stringify({ state, sent: sentIn(taken.effects).map(shown) })
+    const effects = event.meanwhile ? takeBoth(event, event.meanwhile) : take(event)
+    if (effects === undefined) return JSON.stringify({ refused: 'no rule is enabled' })
+    const server = serverOf(event.server)
+    const state = show(stateOf(constants, server), server)
+    return JSON.stringify({
+      state,
+      sent: sentIn(effects).map(shown),
+      ...(given.executes && { executed: server.machine.state }),
+    })
   }
 }
 
