@@ -64,7 +64,9 @@ export const timeOut = async (c: Cluster, server: ServerId): Promise<boolean> =>
     server,
     action: c.options.includes('PreVote') ? 'BecomePreCandidate' : 'Timeout',
   })
-  return shown(c, server, 'role') !== 'Follower'
+  const role = shown(c, server, 'role')
+  sure(role !== 'Candidate' || !c.options.includes('PreVote'), `${server} asks for no pre-votes`)
+  return role !== 'Follower'
 }
 
 /** What a candidate or pre-candidate asks of a voter. */
