@@ -11,6 +11,7 @@ import { pictures } from './generate/pictures.ts'
 import { plainRaft } from './generate/plain.ts'
 import { scenarios } from './generate/scenarios.ts'
 import { say } from './running/CommandLine.ts'
+import { FOLDER, vectorFiles } from './vectors/Files.ts'
 
 /** Files that belong together. */
 export interface Generated {
@@ -37,6 +38,7 @@ export const generated = {
   },
   scenarios: { folder: 'traces', pattern: /\.scenario$/, texts: scenarios },
   schemas: { folder: 'traces/schema', pattern: /./, texts: schemas },
+  vectors: { folder: FOLDER, pattern: /./, texts: () => vectorFiles() },
   examples: { folder: 'traces/examples', pattern: /./, texts: examples },
   'files of plain Raft': { folder: 'plain', pattern: /./, texts: plainRaft },
   pictures: { folder: 'docs/pictures', pattern: /./, texts: pictures },
@@ -57,15 +59,18 @@ const write = (file: string, text: string): void => {
   say(`${file}: written`)
 }
 
+/** Writes the files of a kind that differ, and removes those that are no longer made. */
+export const renew = async (kind: Generated): Promise<void> => {
+  const texts = await kind.texts()
+  for (const [name, text] of texts) write(join(kind.folder, name), text)
+  for (const name of present(kind).filter((name) => !texts.has(name))) {
+    rmSync(join(kind.folder, name))
+    say(`${join(kind.folder, name)}: removed`)
+  }
+}
+
 /** @returns the exit code */
 export const main = async (): Promise<number> => {
-  for (const kind of Object.values(generated)) {
-    const texts = await kind.texts()
-    for (const [name, text] of texts) write(join(kind.folder, name), text)
-    for (const name of present(kind).filter((name) => !texts.has(name))) {
-      rmSync(join(kind.folder, name))
-      say(`${join(kind.folder, name)}: removed`)
-    }
-  }
+  for (const kind of Object.values(generated)) await renew(kind)
   return 0
 }

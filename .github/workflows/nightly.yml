@@ -18,6 +18,7 @@ jobs:
         command:
           - npm start -- --up-to all
           - npm run mutants
+          - npm run gallery
           - npm run break -- --update && git diff --exit-code
           - npm run judge -- models mutants traces generated histories
           - EVERY_PAGE=1 npm test -- --browser

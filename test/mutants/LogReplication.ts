@@ -16,7 +16,7 @@ import type { Mutant } from './Mutant.ts'
 import { accepts, altered, misled, onlyIf, sending, withEntries, withRole } from './patch.ts'
 
 /** The handler of requests that it accepts, with another outcome. */
-const accepting = (
+export const accepting = (
   change: (step: Step, before: Server, m: AppendEntriesRequest) => Step,
 ): Rule<Received> =>
   altered(HandleAppendEntriesRequest, (step, before, { m }) =>

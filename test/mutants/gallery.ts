@@ -125,6 +125,7 @@ const others: Readonly<Record<string, Wrong>> = {
   CrashInCompactionLosesTheLog: {
     rules: {
       TakeSnapshot: altered(TakeSnapshot, ({ server, effects }) => {
+        if (server.stored.length > 0) return { server, effects }
         const keep = server.snapshot.lastIncludedIndex
         const anew = [[], toEntries(server.log)].map((append) => persist({ log: { keep, append } }))
         return { server, effects: [...effects, ...anew] }

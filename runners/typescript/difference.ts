@@ -1,0 +1,21 @@
+/** Where `got` first differs from what a vector expects; undefined if nowhere. It may have more fields. */
+export const difference = (
+  expected: unknown,
+  got: unknown,
+  ignored: readonly string[],
+  path = '',
+): string | undefined => {
+  if (expected === got) return undefined
+  const lengthOf = (value: unknown) => (Array.isArray(value) ? value.length : -1)
+  if (
+    !(expected instanceof Object && got instanceof Object) ||
+    lengthOf(expected) !== lengthOf(got)
+  )
+    return `${path}: expected ${JSON.stringify(expected)}, got ${JSON.stringify(got)}`
+  for (const [key, part] of Object.entries(expected)) {
+    if (ignored.includes(key)) continue
+    const found = difference(part, (got as Record<string, unknown>)[key], ignored, `${path}/${key}`)
+    if (found !== undefined) return found
+  }
+  return undefined
+}

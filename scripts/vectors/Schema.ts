@@ -1,0 +1,100 @@
+/** The JSON Schema of a file of vectors. States, messages and arguments are those of the trace format. */
+import { type ClosedForm, flag, type Form, name, text } from '../../src/trace/Codec.ts'
+import { Natural, ObservedMessage, ObservedState, ServerId } from '../../src/trace/Observed.ts'
+import { ACTIONS, TraceLine } from '../../src/trace/RaftTrace.ts'
+import { schemaDocument } from '../../src/trace/schema.ts'
+import { variables } from '../../src/trace/Variables.ts'
+import { VECTOR_OPTIONS } from './Step.ts'
+import type { Vector } from './Vector.ts'
+
+/** The form of a field, or of the items of a list that it is. */
+const partOf = (form: Form, ...[key, ...rest]: string[]): Form => {
+  if (key === undefined) return form
+  if (form._tag === 'List') return partOf(form.of, ...rest)
+  const { fields } = (form._tag === 'Cases' ? form.otherwise : form) as ClosedForm
+  const field = new Map(fields).get(key)
+  if (field === undefined) throw new Error(`the trace format has no ${key}`)
+  return partOf(field.form, ...rest)
+}
+
+type Forms = Readonly<Record<string, Form>>
+
+const record = (title: string, required: Forms, optional: Forms = {}): Form => ({
+  _tag: 'Closed',
+  name: title,
+  atMostOne: [],
+  fields: Object.entries({ ...required, ...optional }).map(([key, form]) => [
+    key,
+    { form, optional: key in optional },
+  ]),
+})
+
+const listOf = (of: Form): Form => ({ _tag: 'List', of, least: 0, most: Infinity, unique: false })
+
+const [words, index, message] = [text('text', 1).form, Natural.form, ObservedMessage.form]
+const log = partOf(ObservedState.form, 'log')
+const data = partOf(message, 'data')
+const machine = record('a machine', {
+  state: partOf(data, '*', 'state'),
+  sessions: partOf(data, '*', 'sessions'),
+})
+const end = { lastIncludedIndex: index, lastIncludedTerm: index }
+
+const state = record(
+  'a state',
+  {},
+  {
+    ...Object.fromEntries(
+      Object.keys(variables).map((key) => [key, partOf(ObservedState.form, key)]),
+    ),
+    log,
+    machine,
+    stored: listOf(log),
+    snapshot: record('a snapshot', {
+      ...end,
+      configuration: partOf(message, 'configuration'),
+      machine,
+    }),
+    incoming: { _tag: 'Nullable', of: record('an incoming snapshot', { ...end, data }) },
+  },
+)
+
+const input = record(
+  'an input',
+  { action: name(ACTIONS).form },
+  { args: partOf(TraceLine.form, 'args'), message },
+)
+const options = listOf(name(VECTOR_OPTIONS).form)
+
+const fields: Record<Exclude<keyof Vector, 'free'>, Form> = {
+  id: words,
+  why: words,
+  section: words,
+  level: name(['must', 'may']).form,
+  bugs: listOf(words),
+  options,
+  unless: options,
+  servers: listOf(ServerId.form),
+  initialVoters: listOf(ServerId.form),
+  server: ServerId.form,
+  before: state,
+  input,
+  refused: flag.form,
+  expect: record(
+    'an outcome',
+    {
+      after: state,
+      sent: listOf(message),
+      durable: state,
+      applied: listOf(record('an applied entry', { index, entry: partOf(log, '*') })),
+    },
+    { served: listOf(index) },
+  ),
+  run: listOf(input),
+  runUnless: options,
+}
+
+export const schema = schemaDocument(
+  'Raft test vectors, v1',
+  listOf(record('a vector', fields, { free: words })),
+)
