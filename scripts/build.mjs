@@ -108,6 +108,7 @@ const stampOfInputs = () => {
   const inputs = [
     ...sources(),
     ...siteSources(),
+    ...filesBelow(join(root, 'runners', 'typescript')),
     ...modules(),
     ...['tsconfig.json', 'package.json', 'package-lock.json'].map((name) => join(root, name)),
   ]

@@ -53,15 +53,7 @@ class Server:
         self.current_term += 1
         self.voted_for = self.name
         self.votes = {self.name}
-        return self.lead_if_elected() or [
-            self.message(
-                "RequestVoteRequest",
-                peer,
-                lastLogIndex=len(self.log),
-                lastLogTerm=self.term_at(len(self.log)),
-            )
-            for peer in self.peers
-        ]
+        return self.lead_if_elected() or [self.request_vote(peer) for peer in self.peers]
 
     def client_request(self, command):
         self.log.append({"term": self.current_term, "value": command})
@@ -85,6 +77,12 @@ class Server:
         return handlers[m["type"]](m)
 
     # Section 5.2: elections.
+
+    def request_vote(self, peer):
+        last = len(self.log)
+        return self.message(
+            "RequestVoteRequest", peer, lastLogIndex=last, lastLogTerm=self.term_at(last)
+        )
 
     def handle_vote_request(self, m):
         mine = (self.term_at(len(self.log)), len(self.log))

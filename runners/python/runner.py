@@ -1,0 +1,48 @@
+"""Runs the Raft test vectors (docs/Vectors.md) on your Raft: python3 runner.py FILE..."""
+
+import json
+import sys
+
+from raft import play  # Yours: takes a vector, gives what came of its input.
+
+OPTIONS = set()  # The options that your Raft has.
+IGNORED = {"durable", "applied"}  # The fields that it has not.
+UNLESS = "runUnless"  # "unless" if play sets the state, "runUnless" if it takes the run.
+
+
+def differences(expected, got, path=""):
+    """Where got differs from what a vector expects. It may have more fields."""
+    if isinstance(expected, dict) and isinstance(got, dict):
+        for key in expected:
+            if key not in IGNORED:
+                yield from differences(expected[key], got.get(key), f"{path}/{key}")
+    elif isinstance(expected, list) and isinstance(got, list) and len(expected) == len(got):
+        for index, item in enumerate(expected):
+            yield from differences(item, got[index], f"{path}/{index}")
+    elif expected != got:
+        yield f"{path}: expected {json.dumps(expected)}, got {json.dumps(got)}"
+
+
+def verdict(vector):
+    if not OPTIONS.issuperset(vector["options"]) or OPTIONS.intersection(vector[UNLESS]):
+        return "skipped"
+    found = next(differences(vector["expect"], play(vector)), None)
+    if found is None:
+        return "passed"
+    word = "failed" if vector["level"] == "must" else "differed"
+    print(f"{vector['id']} {word} at {found}\n  {vector['why']}")
+    return word
+
+
+def main(files):
+    counts = dict.fromkeys(["passed", "failed", "differed", "skipped"], 0)
+    for name in files:
+        with open(name, encoding="utf-8") as file:
+            for vector in json.load(file):
+                counts[verdict(vector)] += 1
+    print(", ".join(f"{count} {word}" for word, count in counts.items()))
+    return 1 if counts["failed"] or not counts["passed"] else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main(sys.argv[1:]))
