@@ -130,7 +130,7 @@ const adapterOptions = (): readonly Option[] => [
     .default(LONGEST_LINE),
   new Option(
     '--save <file>',
-    'write the last run, which is the one that diverges, as a raft-trace',
+    'write the last run, which is the one that diverges, as a raft-trace; with --bugs, as it was said',
   ),
 ]
 
