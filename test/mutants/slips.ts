@@ -1,16 +1,19 @@
 /**
- * Mistakes of plain Raft that no single wrong condition of the specification amounts to. `conform` compares
+ * Mistakes that no single wrong condition of the specification amounts to. `conform` compares
  * every transition and needs no such list; the vectors are few, and are chosen to catch these too.
  */
-import { HandleRequestVoteRequest } from '../../src/raft/LeaderElection.ts'
-import { type Entry, toEntries } from '../../src/raft/Log.ts'
-import { HandleAppendEntriesRequest } from '../../src/raft/LogReplication.ts'
+import { InstallSnapshot } from '../../src/raft/Compaction.ts'
+import { HandleRequestVoteRequest, RequestVote } from '../../src/raft/LeaderElection.ts'
+import { cut, type Entry, toEntries } from '../../src/raft/Log.ts'
+import { AppendEntries, HandleAppendEntriesRequest } from '../../src/raft/LogReplication.ts'
 import type { AppendEntriesRequest } from '../../src/raft/Message.ts'
+import { RequestPreVote } from '../../src/raft/PreVote.ts'
+import type { Rule } from '../../src/raft/Rule.ts'
 import { follower } from '../../src/raft/Server.ts'
 import { other } from './define.ts'
 import { accepting } from './LogReplication.ts'
 import type { Mutant } from './Mutant.ts'
-import { altered, misled, withEntries, withRole } from './patch.ts'
+import { altered, misled, mistaken, sending, withEntries, withRole } from './patch.ts'
 
 /** A follower whose log is another after a request with entries; undefined: the right one. */
 const storing = (
@@ -22,7 +25,49 @@ const storing = (
   }),
 })
 
+const byWhatIsCommitted = <A>(rule: Rule<A>): Rule<A> =>
+  mistaken(
+    rule,
+    (s) => ({ ...s, log: cut(s.log, s.commitIndex) }),
+    ({ log }) => ({ log }),
+  )
+
 export const slips: readonly Mutant[] = [
+  other({
+    name: 'AsksByWhatIsCommitted',
+    section: '5.4.1',
+    describe: 'a candidate names its last committed entry, not the last of its log',
+    replaces: { RequestVote: byWhatIsCommitted(RequestVote) },
+  }),
+  other({
+    name: 'AsksForPreVotesByWhatIsCommitted',
+    section: 'D 9.6',
+    options: { PreVote: true },
+    describe: 'a pre-candidate names its last committed entry, not the last of its log',
+    replaces: { RequestPreVote: byWhatIsCommitted(RequestPreVote) },
+  }),
+  other({
+    name: 'RoundNotSent',
+    section: 'D 6.4',
+    options: { ReadIndex: true },
+    describe: 'a request does not name the round of reads that it is to confirm',
+    replaces: {
+      AppendEntries: altered(AppendEntries, (step) =>
+        sending(step, (m) => ({ ...m, readRound: 0 })),
+      ),
+    },
+  }),
+  other({
+    name: 'SnapshotOfThePresentTerm',
+    section: '7',
+    options: { Compaction: true },
+    describe: 'a leader gives its own term for that of the last entry of its snapshot',
+    replaces: {
+      InstallSnapshot: altered(InstallSnapshot, (step) =>
+        sending(step, (m) => ({ ...m, lastIncludedTerm: m.term })),
+      ),
+    },
+  }),
   other({
     name: 'OldLeaderDeposes',
     section: '5.1',
