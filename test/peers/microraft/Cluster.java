@@ -17,7 +17,7 @@ import rafttrace.MicroRaftRecorder;
 final class Cluster {
     private static final String NEW_TERM = "new term";
 
-    private record Id(String getId) implements RaftEndpoint {}
+    record Id(String getId) implements RaftEndpoint {}
 
     private record Event(long time, long number, Runnable happen) {}
 
@@ -48,6 +48,10 @@ final class Cluster {
             cluster.now = next.time();
             next.happen().run();
         }
+    }
+
+    static String text(Object command) {
+        return command == NEW_TERM ? null : (String) command;
     }
 
     private void after(long millis, Runnable happen) {
@@ -101,7 +105,7 @@ final class Cluster {
             var founders = options.contains("SingleServerChanges") ? ids.subList(0, 3) : ids;
             if (found == null) builder.setLocalEndpoint(id).setInitialGroupMembers(founders);
             else builder.setRestoredState(found);
-            node = MicroRaftRecorder.build(builder, this, this, ids, command -> command == NEW_TERM ? null : (String) command);
+            node = MicroRaftRecorder.build(builder, this, this, ids, Cluster::text);
             node.start();
         }
 
@@ -135,7 +139,7 @@ final class Cluster {
         }
     }
 
-    private static final class Stateless implements StateMachine {
+    static final class Stateless implements StateMachine {
         public Object runOperation(long index, Object command) {
             return command;
         }

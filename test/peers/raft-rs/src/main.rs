@@ -1,5 +1,9 @@
 //! Runs a cluster of TiKV's raft-rs, which logs what it does: `raft-rs-cluster SEED STEPS SERVERS [OPTION,...]`.
+//! Without arguments it is an adapter.
 
+mod adapter;
+#[path = "../../adapter/adapter_loop.rs"]
+mod adapter_loop;
 #[path = "../../../../recorders/rust/raft_rs_trace.rs"]
 mod raft_rs_trace;
 #[path = "../../../../recorders/rust/raft_trace.rs"]
@@ -116,6 +120,9 @@ impl Cluster {
 
 fn main() {
     let given: Vec<String> = std::env::args().skip(1).collect();
+    if given.is_empty() {
+        return adapter_loop::serve::<adapter::Asked>();
+    }
     let [seed, steps, size] = [0, 1, 2].map(|k| given[k].parse::<u64>().expect("a number"));
     let options: Vec<&str> = given.get(3).map_or(vec![], |text| text.split(',').filter(|name| !name.is_empty()).collect());
     let ids: Vec<u64> = (1..=size).collect();

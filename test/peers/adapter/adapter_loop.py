@@ -1,0 +1,25 @@
+"""What the adapters in Python have in common: the loop of docs/Adapters.md."""
+
+import json
+import sys
+
+DOES = ["UpdateTerm", "BecomeLeader", "AdvanceCommitIndex", "ApplyEntry", "RequestVote", "AppendEntries"]
+
+
+def serve(start, implementation, options):
+    """Answers until the input ends.
+
+    start: makes of the ids of the servers a cluster, whose `take` answers an event
+    options: those that the library always has; no others are offered"""
+    for line in sys.stdin:
+        asked = json.loads(line)
+        if "init" in asked:
+            init = asked["init"]
+        if "event" in asked:
+            answer = cluster.take(asked["event"])
+        elif lacking := [one for one in init["options"] if one not in options]:
+            answer = {"refused": f"the adapter has no {lacking[0]}"}
+        else:
+            cluster = start(init["servers"])
+            answer = {"ready": True, "implementation": implementation, "options": options, "does": DOES}
+        print(json.dumps(answer), flush=True)
