@@ -20,8 +20,8 @@ pub trait Server: Sized {
     fn start(ids: &[u64], voters: &[u64], options: &[&str]) -> Vec<Self>;
     /// An input that is no message. The error says why it is refused.
     fn act(&mut self, action: &str, args: &Value) -> Result<Sent<Self::Message>, String>;
-    /// None if the server ignores it.
-    fn receive(&mut self, message: Self::Message) -> Option<Sent<Self::Message>>;
+    /// None if the server ignores it. Of a request only so many entries arrive.
+    fn receive(&mut self, message: Self::Message, entries: usize) -> Option<Sent<Self::Message>>;
     fn state(&mut self) -> Value;
 }
 
@@ -56,13 +56,14 @@ impl<S: Server> Cluster<S> {
         let ids = |field| each(init.get(field).unwrap_or(&init["servers"])).map(id).collect::<Vec<_>>();
         *self = Cluster { servers: S::start(&ids("servers"), &ids("initialVoters"), &options), sent: vec![] };
         let ([name, version], options, does) = (S::LIBRARY, [S::HAS, &options].concat(), [DOES, S::DOES].concat());
-        json!({"ready": true, "implementation": {"name": name, "version": version}, "options": options, "does": does})
+        json!({"ready": true, "implementation": {"name": name, "version": version}, "options": options, "does": does, "can": ["shorten"]})
     }
 
     fn take(&mut self, event: &Value) -> Result<Value, Value> {
         let server = &mut self.servers[id(&event["server"]) as usize - 1];
+        let entries = event["message"]["entries"].as_array().map_or(0, Vec::len);
         let outbox = match event["message"]["note"].as_u64() {
-            Some(at) => server.receive(self.sent[at as usize].clone()).ok_or(json!({"lost": "the server ignores it"}))?,
+            Some(at) => server.receive(self.sent[at as usize].clone(), entries).ok_or(json!({"lost": "the server ignores it"}))?,
             None => server.act(text(&event["action"]), &event["args"]).map_err(|why| json!({"refused": why}))?,
         };
         let mut sent = vec![];

@@ -15,7 +15,10 @@ import (
 type event struct {
 	Server, Action string
 	Args           struct{ V string }
-	Message        *struct{ Note pb.Message }
+	Message        *struct {
+		Note    pb.Message
+		Entries []any
+	}
 }
 
 type cluster struct {
@@ -42,7 +45,7 @@ func (c *cluster) start() words {
 		c.servers[name(id)].start()
 	}
 	return words{
-		"ready": true, "implementation": words{"name": "dragonboat", "version": "3.3.8"}, "options": options,
+		"ready": true, "implementation": words{"name": "dragonboat", "version": "3.3.8"}, "options": options, "can": []string{"shorten"},
 		"does": []string{"UpdateTerm", "BecomeLeader", "AdvanceCommitIndex", "ApplyEntry", "RequestVote", "AppendEntries"},
 	}
 }
@@ -70,6 +73,7 @@ func (s *server) take(e *event) words {
 		return words{"lost": "the answer to a heartbeat tells a leader nothing"}
 	default:
 		m := e.Message.Note
+		m.Entries = m.Entries[:len(e.Message.Entries)]
 		s.Handle(m)
 		if isAnswer := m.Type == pb.RequestVoteResp || m.Type == pb.ReplicateResp; !isAnswer && !s.HasUpdate(false) {
 			return words{"lost": "the server ignores it"}

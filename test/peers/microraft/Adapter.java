@@ -70,7 +70,7 @@ final class Adapter {
 
         private void start(RaftNode.RaftNodeBuilder builder) {
             InstantSource time = () -> Instant.ofEpochMilli(now);
-            builder.setGroupId("group").setConfig(RaftConfig.newBuilder().setAppendEntriesRequestBatchSize(2).build());
+            builder.setGroupId("group").setConfig(RaftConfig.newBuilder().setAppendEntriesRequestBatchSize(1).build());
             builder.setStore(disk).setStateMachine(new Cluster.Stateless()).setClock(time.withZone(ZoneOffset.UTC));
             node = (RaftNodeImpl) MicroRaftRecorder.build(builder, this, this, ids(init.servers()), Cluster::text);
             node.start();

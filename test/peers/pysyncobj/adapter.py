@@ -27,9 +27,13 @@ class Asked(Cluster):
             return False
         for _ in range(notes.index(message["note"])):
             self.links[i, j].popleft()
+        if "entries" in message:
+            [theirs], _ = self.links[i, j][0]
+            del theirs["entries"][len(message["entries"]) :]
         self.receive(i, j)
         if self.servers[j]._isLeader():
-            self.tick(j, 0)  # where it commits
+            # It commits when it ticks, and sends what was refused with its next heartbeat.
+            self.tick(j, 0 if message.get("success", True) else HEARTBEAT)
         return True
 
     def variables(self, i):
@@ -69,4 +73,4 @@ def terms_of(entries):
     return [{"term": entry["term"]} for entry in entries]
 
 
-serve(Asked, {"name": "pysyncobj", "version": VERSION}, ["LeaderNoOp"])
+serve(Asked, {"name": "pysyncobj", "version": VERSION}, ["LeaderNoOp"], can=["shorten"])

@@ -125,7 +125,10 @@ impl Server for Node {
         }
     }
 
-    fn receive(&mut self, message: Message) -> Option<Sent<Message>> {
+    fn receive(&mut self, mut message: Message, entries: usize) -> Option<Sent<Message>> {
+        if let Message::AppendEntries(m) = &mut message {
+            m.entries.truncate(entries);
+        }
         // Without the option nobody is kept from voting by a leader that it hears from.
         if !self.pre_votes && !self.raft.is_leader() {
             self.step(Event::Tick).expect("a tick");

@@ -72,7 +72,8 @@ impl adapter_loop::Server for Asked {
         Ok(self.told(sent).unwrap_or_default())
     }
 
-    fn receive(&mut self, message: Message) -> Option<Sent<Message>> {
+    fn receive(&mut self, mut message: Message, entries: usize) -> Option<Sent<Message>> {
+        message.entries.truncate(entries);
         if message.get_msg_type() == MessageType::MsgHeartbeatResponse {
             self.withheld.push(message);
             return None;

@@ -84,7 +84,10 @@ impl Server for Node {
         Ok(self.send(first))
     }
 
-    fn receive(&mut self, (source, message): Self::Message) -> Option<Sent<Self::Message>> {
+    fn receive(&mut self, (source, mut message): Self::Message, entries: usize) -> Option<Sent<Self::Message>> {
+        if let Some(Rpc::AppendRequest(m)) = &mut message.rpc {
+            m.entries.truncate(entries);
+        }
         let answer = self.raft.receive(message, source);
         Some(self.send(answer))
     }
