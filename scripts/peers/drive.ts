@@ -21,7 +21,7 @@ import {
   type ClusterAsked,
   type Input,
 } from '../../src/trace/Adapter.ts'
-import type { ObservedState } from '../../src/trace/Observed.ts'
+import type { ObservedMessage, ObservedState } from '../../src/trace/Observed.ts'
 import { ACTIONS, FORMAT, VERSION, type OptionName } from '../../src/trace/RaftTrace.ts'
 import { headerText, lineText } from '../../src/trace/write.ts'
 
@@ -46,6 +46,12 @@ const isSensible = (
   if (under?.some((option) => options.includes(option)) === false) return false
   if (received !== undefined || action === 'Restart' || action === 'TakeSnapshot') return true
   return TIMEOUTS.includes(action) !== (role === 'Leader')
+}
+
+/** Whether a heartbeat brings entries or a snapshot is for the leader to say. */
+const nameOf = (action: ActionName, sent: readonly ObservedMessage[]): ActionName => {
+  if (action !== 'AppendEntries' && action !== 'InstallSnapshot') return action
+  return sent.some((message) => 'entries' in message) ? 'AppendEntries' : 'InstallSnapshot'
 }
 
 /** @returns the text of the trace. Throws if the adapter fails, or does not offer the cluster. */
@@ -79,10 +85,16 @@ export const drive = async (adapter: string, { cluster, next }: Play): Promise<s
       shown.set(server, state)
       // An input that comes to nothing is no step, but a message or a crash may change what is not shown.
       if (isSame && taken.sent.length === 0 && !received && action !== 'Restart') continue
-      const sent = taken.sent.map((one) => ({ ...one, message: { ...one.message, source: server } }))
+      const sent = taken.sent.map((one) => ({
+        ...one,
+        message: { ...one.message, source: server },
+      }))
       stage.network.send(sent)
       const told = { ...(args && { args }), ...(received && { message: received.message }) }
-      lines.push(lineText({ server, action, ...told, state, sent: sent.map((m) => m.message) }))
+      const messages = sent.map(({ message }) => message)
+      lines.push(
+        lineText({ server, action: nameOf(action, messages), ...told, state, sent: messages }),
+      )
     }
     return `${lines.join('\n')}\n`
   } finally {
@@ -102,7 +114,11 @@ function* arrivals(stage: Stage, path: readonly string[]): Generator<Input, unde
     }
 }
 
-function* inputsOf(stage: Stage, file: string, lines: readonly string[]): Generator<Input, undefined> {
+function* inputsOf(
+  stage: Stage,
+  file: string,
+  lines: readonly string[],
+): Generator<Input, undefined> {
   for (const [k, line] of lines.entries()) {
     const [server = '', word, value] = line.split(' ')
     const action = ACTIONS.find((name) => name === word)

@@ -1,7 +1,8 @@
 /** etcd's Raft, which needs Go. */
 import { join } from 'node:path'
-import { compiled, recording, withRecorder } from './go.ts'
-import type { Cluster, Peer } from './Peer.ts'
+import { compiled, withRecorder } from './go.ts'
+import { issue, type Bug, type Cluster, type Peer } from './Peer.ts'
+import { recorded } from './tools.ts'
 
 const FOLDER = join('test', 'peers', 'etcd')
 
@@ -14,13 +15,28 @@ const OPTIONS = [
   'PreVote,Compaction',
 ] as const
 
-const argumentsOf =
-  (options: readonly string[]): Cluster['args'] =>
-  (seed, steps) => [
+const LIBRARY = { name: 'etcd raft', language: 'Go' }
+
+const logOf = (program: string, options: readonly string[]): Cluster['log'] =>
+  recorded((seed, steps) => [
+    program,
     `-servers=${seed % 2 === 0 ? '3' : '5'}`,
     `-options=${options[seed % options.length] ?? ''}`,
     ...[`-seed=${String(seed)}`, `-steps=${String(steps)}`],
-  ]
+  ])
+
+/** The flaw that the library has passed on to those that were written after it. */
+export const lateRefusal = (code: string, report: string): Bug => ({
+  what: 'a late refusal takes nextIndex back to matchIndex',
+  shows: /NextIndexAboveMatchIndex/,
+  read: {
+    section: 'replication',
+    code,
+    losesData: false,
+    report,
+    like: ['RefusalBelowMatchIndex'],
+  },
+})
 
 /** For the adapter, which has no header. Leaders send ahead of the answers; a heartbeat follows what the peer is known to have. */
 const DIFFERS = [
@@ -39,20 +55,19 @@ export const etcd: Peer = {
     const old = await compiled(folder, 'program', 'v35')
     return [
       {
-        ...recording('etcd-3.7.0', released, argumentsOf(OPTIONS)),
+        name: 'etcd-3.7.0',
+        library: { ...LIBRARY, version: '3.7.0' },
+        log: logOf(released, OPTIONS),
         showsAll: true,
         differs: DIFFERS,
         adapter: `'${released}' -adapter`,
+        walks: true,
       },
       {
-        ...recording('etcd-3.5.0', old, argumentsOf([''])),
-        bugs: [
-          {
-            what: 'etcd-io/raft 149, nextIndex not above matchIndex',
-            shows: '"property":"NextIndexAboveMatchIndex"',
-            seed: 5,
-          },
-        ],
+        name: 'etcd-3.5.0',
+        library: { ...LIBRARY, version: '3.5.0' },
+        log: logOf(old, ['']),
+        bugs: [{ ...lateRefusal('tracker/progress.go:190', issue('etcd-io/raft', 149)), seed: 5 }],
       },
     ]
   },

@@ -1,7 +1,8 @@
 /** hashicorp/raft, which needs Go. */
 import { join } from 'node:path'
-import { compiled, recording, withRecorder } from './go.ts'
-import type { Peer } from './Peer.ts'
+import { compiled, withRecorder } from './go.ts'
+import type { Library, Peer } from './Peer.ts'
+import { recorded } from './tools.ts'
 
 const built = async (name: string): Promise<string> =>
   compiled(
@@ -10,30 +11,42 @@ const built = async (name: string): Promise<string> =>
     '.',
   )
 
+const library: Library = {
+  name: 'hashicorp/raft',
+  version: '1.8.0',
+  language: 'Go',
+  noAdapter:
+    'the library has goroutines and timers of its own, and cannot be given one step at a time',
+}
+
 /** A script of faults, whose verdict does not depend on chance. */
 export const hashicorp: Peer = {
   name: 'hashicorp',
-  prepare: async () => [
-    {
-      ...recording('hashicorp-1.8.0', await built('hashicorp'), (seed) => [
-        // That test is the peer below.
-        '-test.skip=Faults',
-        `-seed=${String(seed)}`,
-      ]),
-      goTest: { flags: ['-check', '-forgetful'], passes: false, says: 'breaks TermNeverFalls' },
-    },
-  ],
+  prepare: async () => {
+    const program = await built('hashicorp')
+    // That test is the peer below.
+    const args = (seed: number) => [program, '-test.skip=Faults', `-seed=${seed}`]
+    const goTest = {
+      args: () => args(1),
+      flags: ['-check', '-forgetful'],
+      passes: false,
+      says: 'breaks TermNeverFalls',
+    }
+    return [{ name: 'hashicorp-1.8.0', library, log: recorded(args), goTest }]
+  },
 }
 
 /** Random faults. No seed repeats a run of this library. */
 export const hashicorpFaults: Peer = {
   name: 'hashicorp-faults',
-  onlyByName: true,
-  prepare: async () => [
-    recording('hashicorp-1.8.0-faults', await built('hashicorp-faults'), (seed, steps) => [
+  prepare: async () => {
+    const program = await built('hashicorp-faults')
+    const log = recorded((seed, steps) => [
+      program,
       '-test.run=Faults',
-      `-seed=${String(seed)}`,
-      `-steps=${String(steps)}`,
-    ]),
-  ],
+      `-seed=${seed}`,
+      `-steps=${steps}`,
+    ])
+    return [{ name: 'hashicorp-1.8.0-faults', log }]
+  },
 }

@@ -4,8 +4,9 @@
  */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { compiled, recording, withRecorder } from './go.ts'
-import type { Bug, Cluster, Peer } from './Peer.ts'
+import { compiled, withRecorder } from './go.ts'
+import type { Bug, Cluster, GoTest, Peer } from './Peer.ts'
+import { recorded } from './tools.ts'
 
 const LAB = join('test', 'recorders', 'lab')
 
@@ -19,6 +20,7 @@ const RECORDED: readonly Replaced[] = [
 
 interface Wrong extends Bug {
   readonly name: string
+  readonly shows: RegExp
   readonly errors: readonly Replaced[]
 }
 
@@ -27,21 +29,21 @@ const WRONG: readonly Wrong[] = [
     name: 'vote-not-persisted',
     what: 'the vote is not on disk',
     errors: [['{rf.currentTerm, rf.votedFor, rf.log}', '{rf.currentTerm, -1, rf.log}']],
-    shows: 'Restart.votedFor',
+    shows: /Restart.votedFor/,
     seed: 1,
   },
   {
     name: 'vote-forgotten',
     what: 'the vote is forgotten when the leader is heard',
     errors: [['rf.role = Follower\n', 'rf.role, rf.votedFor = Follower, -1\n']],
-    shows: 'HandleAppendEntriesRequest.votedFor',
+    shows: /HandleAppendEntriesRequest.votedFor/,
     seed: 1,
   },
   {
     name: 'match-kept',
     what: 'a new leader keeps matchIndex of its last term',
     errors: [['\t\t\trf.matchIndex[j] = 0\n', '']],
-    shows: 'NextIndexAboveMatchIndex',
+    shows: /NextIndexAboveMatchIndex/,
     seed: 25,
   },
   {
@@ -53,14 +55,14 @@ const WRONG: readonly Wrong[] = [
         'args.PrevLogIndex + len(args.Entries)',
       ],
     ],
-    shows: 'MatchIndexMonotonic',
+    shows: /MatchIndexMonotonic/,
     seed: 1,
   },
   {
     name: 'old-term-counted',
     what: 'an entry of an earlier term is committed by counting',
     errors: [[' && rf.log[n].Term == rf.currentTerm; n--', '; n--']],
-    shows: 'CommitsOwnTerm',
+    shows: /CommitsOwnTerm/,
     seed: 25,
   },
   {
@@ -74,7 +76,7 @@ const WRONG: readonly Wrong[] = [
         'max(1, args.PrevLogIndex)',
       ],
     ],
-    shows: 'KeepsAcknowledged',
+    shows: /KeepsAcknowledged/,
     seed: 1,
   },
 ]
@@ -89,33 +91,41 @@ const replaceIn = (file: string, replaced: readonly Replaced[]): void => {
   )
 }
 
+/** The verdict is told though `-run` does not ask for it. */
+const flags = ['-test.skip=', '-test.run=TestRaft', '-test.v']
+
 /** Makes a lab as a student would, and compiles its tests. */
-const built = async (name: string, errors: readonly Replaced[]): Promise<Cluster> => {
+const built = async (
+  name: string,
+  errors: readonly Replaced[],
+  verdict?: Pick<GoTest, 'passes' | 'says'>,
+): Promise<Cluster> => {
   const folder = await withRecorder(LAB, `lab-${name}`, '--lab')
   replaceIn(join(folder, 'raft', 'raft.go'), [...RECORDED, ...errors])
-  return recording(`lab-${name}`, await compiled(folder, 'tests', 'raft'), (seed, steps) => [
+  const program = await compiled(folder, 'tests', 'raft')
+  const args = (seed: number, steps: number) => [
+    program,
     // The runs of all seeds are checked together afterwards; `goTest` tries that test.
     '-test.skip=Conformance',
     `-seed=${String(seed)}`,
     `-rounds=${String(Math.ceil(steps / 50))}`,
-  ])
+  ]
+  return {
+    name: `lab-${name}`,
+    log: recorded(args),
+    ...(verdict && { goTest: { args: (steps) => args(1, steps), flags, ...verdict } }),
+  }
 }
-
-/** The verdict is told though `-run` does not ask for it. */
-const flags = ['-test.skip=', '-test.run=TestRaft', '-test.v']
 
 export const lab: Peer = {
   name: 'lab',
   prepare: async () => {
-    const clusters: Cluster[] = [
-      { ...(await built('right', [])), goTest: { flags, passes: true, says: ': conforms' } },
-    ]
-    for (const { name, errors, ...bug } of WRONG)
-      clusters.push({
-        ...(await built(name, errors)),
-        bugs: [bug],
-        ...(name === 'vote-forgotten' && { goTest: { flags, passes: false, says: bug.shows } }),
-      })
+    const clusters = [await built('right', [], { passes: true, says: ': conforms' })]
+    for (const { name, errors, ...bug } of WRONG) {
+      const verdict =
+        name === 'vote-forgotten' ? { passes: false, says: bug.shows.source } : undefined
+      clusters.push({ ...(await built(name, errors, verdict)), bugs: [bug] })
+    }
     return clusters
   },
 }

@@ -1,21 +1,11 @@
 /** PySyncObj, which needs Python with pip. */
-import { existsSync } from 'node:fs'
-import { join, resolve } from 'node:path'
-import { run } from '../running/Process.ts'
-import type { Bug, Cluster, Peer } from './Peer.ts'
+import { ours, type Bug, type Cluster, type Peer, type Reading } from './Peer.ts'
+import { commandLine, must, printed, python, recorded } from './tools.ts'
 
-const FOLDER = join('test', 'peers', 'pysyncobj')
-const RECORDER = join('recorders', 'python')
+/** Earlier versions are here to show that their known bugs are found. */
+const library = { name: 'PySyncObj', version: '0.3.17', language: 'Python', isOrdered: true }
 
-/** The folder of a released version, which is installed there if it is not yet. */
-const installed = async (version: string): Promise<string> => {
-  const folder = resolve('build', 'peers', `pysyncobj-${version}`)
-  if (existsSync(join(folder, 'pysyncobj'))) return folder
-  const requirement = ['--require-hashes', '-r', join(FOLDER, `${version}.txt`)]
-  const ended = await run('python3', ['-m', 'pip', 'install', '--target', folder, ...requirement])
-  if (ended.status !== 0) throw new Error(`pip could not install it:\n${ended.output}`)
-  return folder
-}
+const script = (version: string, name: string) => python('pysyncobj', version, name)
 
 const cluster = async (
   version: string,
@@ -23,64 +13,99 @@ const cluster = async (
   flags: readonly string[] = [],
   what = '',
 ): Promise<Cluster> => {
-  const folder = await installed(version)
+  const main = await script(version, 'main.py')
   return {
     name: `pysyncobj-${version}${what}`,
-    command: 'env',
-    args: (seed, steps) => [
-      ...[`PYTHONPATH=${folder}:${RECORDER}`, 'python3', '-B', join(FOLDER, 'main.py')],
-      ...['--seed', String(seed), '--steps', String(steps), ...flags],
-    ],
+    ...(version === library.version && {
+      library,
+      adapter: commandLine(await script(version, 'adapter.py')),
+    }),
+    log: printed((seed, steps) =>
+      must('env', [...main, '--seed', String(seed), '--steps', String(steps), ...flags]),
+    ),
+    showsAll: true,
     // It removes what it has acknowledged whenever a request comes again; the rest is checked all the same.
     differs: ['AppendEntries.nextIndex', 'KeepsAcknowledged'],
     bugs,
   }
 }
 
-const issue166 = { what: 'commitIndex goes back (166)', shows: 'CommitIndexMonotonic' }
+/** Data can be lost by each of those that are new. */
+const read = (
+  section: Reading['section'],
+  code: string,
+  report: string,
+  ...like: readonly string[]
+): Reading => ({ section, code, losesData: true, report: ours(`pysyncobj-${report}`), like })
+
+const issue166 = { what: 'commitIndex goes back (166)', shows: /CommitIndexMonotonic/ }
 const issue167 = {
   what: 'nextIndex is not above matchIndex (167)',
-  shows: 'HandleAppendEntriesResponse.nextIndex',
+  shows: /HandleAppendEntriesResponse.nextIndex/,
 }
-const issue169 = { what: 'an old term is committed (169)', shows: 'TermAt(i, N) = currentTerm[i]' }
-const forgets = { what: 'acknowledged entries are removed', shows: 'KeepsAcknowledged' }
-const countsOldAnswer = { what: 'an old answer counts', shows: '"field":"matchIndex"' }
-const losesCommitted = { what: 'a committed entry is lost', shows: 'LeaderCompleteness' }
+const issue169 = {
+  what: 'an old term is committed (169)',
+  shows: /TermAt\(i, N\) = currentTerm\[i\]/,
+}
+
+const forgets = {
+  what: 'a request removes acknowledged entries',
+  shows: /KeepsAcknowledged/,
+  read: read('replication', 'syncobj.py:991-1004', 'removed', 'CutsWhatMatches'),
+}
+const countsOldAnswer = {
+  what: 'an answer of an earlier term counts',
+  shows: /"field":"matchIndex"/,
+  read: read('replication', 'syncobj.py:1070-1082', 'old-answer', 'ResponseOfAnEarlierTermCounts'),
+}
+
+/** What comes of `forgets`. */
+const sendsAgain = {
+  ...forgets,
+  what: 'so nextIndex goes back below matchIndex',
+  shows: /NextIndexAboveMatchIndex/,
+}
+const losesCommitted = {
+  ...forgets,
+  what: 'so a committed entry is lost',
+  shows: /LeaderCompleteness/,
+}
 
 const commitsUnseen = {
-  what: 'a follower commits what it has not compared',
-  shows: '"differences":[{"field":"commitIndex"',
+  what: 'a piece of a snapshot commits what was not compared',
+  shows: /"differences":\[\{"field":"commitIndex"/,
+  read: read('snapshots', 'syncobj.py:1032-1033', 'not-compared', 'ChunkCommits'),
 }
-const goesBack = { what: 'a snapshot takes committed entries back', shows: 'KeepsAcknowledged' }
-const losesLog = { what: 'a crash empties the log', shows: '"actions":["Restart"' }
+const goesBack = {
+  what: 'a snapshot takes committed entries back',
+  shows: /KeepsAcknowledged/,
+  read: read('snapshots', 'syncobj.py:1022-1025', 'taken-back', 'StaleSnapshotInstalled'),
+}
+const losesLog = {
+  what: 'a crash empties the log',
+  shows: /"actions":\["Restart"/,
+  read: read('crashes', 'journal.py:252-256', 'crash', 'CrashInCompactionLosesTheLog'),
+}
 const changesAtOnce = {
   what: 'a change of the membership begins before the last one is committed',
-  shows: 'LatestConfigurationIndex(i, LastIndex(i))',
+  shows: /LatestConfigurationIndex\(i, LastIndex\(i\)\)/,
+  read: read('membership', 'syncobj.py:1361-1369', 'changes-at-once', 'ServerRemovedDuringAChange'),
 }
 const changesAgain = {
   what: 'an earlier change takes effect once more when it is applied',
-  shows: '"actions":["ApplyEntry"',
+  shows: /"actions":\["ApplyEntry"/,
+  read: read('membership', 'syncobj.py:887-890', 'changes-again', 'ChangeMadeAgainWhenApplied'),
 }
 const coversTooMuch = {
   what: 'a snapshot brings a change that it does not cover',
-  shows: '"HandleAppendEntriesRequest","ApplyEntry"],"differences":[{"field":"configuration"',
+  shows: /"HandleAppendEntriesRequest","ApplyEntry"\],"differences":\[\{"field":"configuration"/,
+  read: read('snapshots', 'syncobj.py:1469-1470', 'covers-too-much', 'LatestConfigurationCovered'),
 }
 
 /** Processes of their own with the recorder, as users have them. */
-const recorded = async (version: string): Promise<Cluster> => {
-  const folder = await installed(version)
-  const logs = (seed: number): string =>
-    resolve('build', 'peers', `pysyncobj-${version}-recorded`, String(seed))
-  return {
-    name: `pysyncobj-${version}-recorded`,
-    command: 'env',
-    args: (seed) => [
-      ...[`RAFT_TRACE=${logs(seed)}`, `PYTHONPATH=${folder}:${RECORDER}`, 'python3', '-B'],
-      ...[join(FOLDER, 'recorded.py'), String(seed)],
-    ],
-    logs,
-    differs: [],
-  }
+const processes = async (version: string): Promise<Cluster> => {
+  const main = await script(version, 'recorded.py')
+  return { name: `pysyncobj-${version}-recorded`, log: recorded((seed) => [...main, String(seed)]) }
 }
 
 /** All that is to be sent goes into one message, so that nothing else is removed. */
@@ -103,7 +128,7 @@ export const pysyncobj: Peer = {
       [
         { ...forgets, seed: 230 },
         { ...countsOldAnswer, seed: 380 },
-        { ...issue167, shows: 'NextIndexAboveMatchIndex', seed: 271 },
+        { ...sendsAgain, seed: 271 },
         { ...losesCommitted, seed: 186 },
       ],
       // With less in a message, more is cut off by the next one.
@@ -133,6 +158,6 @@ export const pysyncobj: Peer = {
       ['--changes', '--servers', '5', '--snapshots', ...IN_ONE],
       '-changes',
     ),
-    await recorded('0.3.17'),
+    await processes('0.3.17'),
   ],
 }

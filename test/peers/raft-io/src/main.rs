@@ -115,6 +115,9 @@ impl Server for Node {
             "TakeSnapshot" => self.step(Event::Snapshot { index: self.raft.last_applied(), data: vec![] }),
             "AddServer" => self.step(Event::AddServer(id(&args["j"]))),
             "AddLearner" => self.step(Event::AddLearner(id(&args["j"]))),
+            "RemoveServer" | "RemoveLearner" if self.raft.learners().contains(&id(&args["j"])) != (action == "RemoveLearner") => {
+                Err("it has no such member".into())
+            }
             "RemoveServer" | "RemoveLearner" => self.step(Event::RemoveServer(id(&args["j"]))),
             "Restart" => {
                 self.raft = RaftNode::with_log(self.config.clone(), self.raft.log().clone());
