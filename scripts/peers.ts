@@ -19,10 +19,10 @@ import { MEASURED, PAGE, keptTrace, measured, titleOf, withTables } from './peer
 import { answerOf } from './peers/tools.ts'
 import { told, traceOf, tryCluster, tryGoTest, tryWalks } from './peers/trial.ts'
 
-const RECORDED = [etcd, hashicorp, pysyncobj, raftRs, microRaft]
-const IN_CI = [...RECORDED, lab]
-const IN_TABLE = [...RECORDED, laterMicroRaft, ...adapted]
-const PEERS = [...IN_TABLE, hashicorpFaults, lab]
+const RECORDED = [etcd, pysyncobj, raftRs, microRaft]
+const IN_CI = [...RECORDED, hashicorp, lab]
+const IN_TABLE = [...RECORDED, hashicorpFaults, laterMicroRaft, ...adapted]
+const PEERS = [...IN_TABLE, hashicorp, lab]
 
 const namesOf = (peers: readonly Peer[]): string => peers.map(({ name }) => name).join(', ')
 

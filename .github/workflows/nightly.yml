@@ -26,6 +26,7 @@ jobs:
           - npm run peers -- lab --seeds 100 --steps 1000
           - npm run bench
           - npm run peers -- etcd raft-rs microraft
+          - npm run peers -- --table --seeds 12 --steps 500
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4

@@ -136,10 +136,10 @@ const simpleRaft: Adapted = {
   },
   build: async () => [await cargoBuilt('simple-raft', 'simple-raft-adapter')],
   runs: [[5], [3]],
-  showsAll: true,
   differs: [
     'AppendEntries.nextIndex',
     'AppendEntriesRequest.leaderCommit',
+    'HandleAppendEntriesResponse.nextIndex',
     'NextIndexAboveMatchIndex',
   ],
 }
@@ -149,7 +149,7 @@ const raftos: Adapted = {
   build: () => python('raftos', '0.2.6', 'adapter.py'),
   runs: [[5], [3]],
   // Who steps down for a request does not answer it.
-  differs: ['AppendEntriesResponse.sent', 'RequestVoteResponse.sent'],
+  differs: ['AppendEntries.nextIndex', 'AppendEntriesResponse.sent', 'RequestVoteResponse.sent'],
   bugs: [
     scheduled(
       'raftos/half-is-a-majority',
@@ -163,7 +163,7 @@ const raftos: Adapted = {
       'raftos/old-vote',
       {
         what: 'a vote counts though it is of an earlier term, or has come before',
-        shows: /LedByVotes/,
+        shows: /LedByVotes|BecomeLeader.servers/,
       },
       {
         section: 'elections',
@@ -256,6 +256,7 @@ const gaggle: Adapted = {
   runs: [[4]],
   differs: [
     'AppendEntries.nextIndex',
+    'AppendEntries.prevLogIndex',
     'AppendEntriesRequest.prevLogIndex',
     'AppendEntriesResponse.matchIndex',
   ],

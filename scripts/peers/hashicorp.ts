@@ -16,7 +16,7 @@ const library: Library = {
   version: '1.8.0',
   language: 'Go',
   noAdapter:
-    'the library has goroutines and timers of its own, and cannot be given one step at a time',
+    'it has no adapter: the goroutines and random timers of the library take steps that nobody asks for',
 }
 
 /** A script of faults, whose verdict does not depend on chance. */
@@ -32,7 +32,7 @@ export const hashicorp: Peer = {
       passes: false,
       says: 'breaks TermNeverFalls',
     }
-    return [{ name: 'hashicorp-1.8.0', library, log: recorded(args), goTest }]
+    return [{ name: 'hashicorp-1.8.0', log: recorded(args), goTest }]
   },
 }
 
@@ -47,6 +47,6 @@ export const hashicorpFaults: Peer = {
       `-seed=${seed}`,
       `-steps=${steps}`,
     ])
-    return [{ name: 'hashicorp-1.8.0-faults', log }]
+    return [{ name: 'hashicorp-1.8.0-faults', library, log }]
   },
 }

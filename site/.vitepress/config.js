@@ -5,9 +5,10 @@ import { orderOf } from '../../scripts/site/Order.ts'
 
 const docs = resolve(import.meta.dirname, '../../docs')
 
-/** Pages that are there for what can be done on them; the playground has its page for itself. */
+/** Pages that are there for what can be done on them, or for wide tables; the playground has its page for itself. */
 const FRONTMATTER = {
   'DropATrace.md': { aside: false, pageClass: 'wide' },
+  'Implementations.md': { aside: false, sidebar: false, pageClass: 'wide' },
   'PlainRaft.md': { aside: false, sidebar: false, pageClass: 'wide' },
   'Playground.md': { layout: 'page', sidebar: false },
 }
@@ -28,7 +29,11 @@ export default defineConfig({
   srcDir: docs,
   outDir: 'build',
   cacheDir: 'node_modules/.cache',
-  rewrites: { 'README.md': 'index.md', 'adr/README.md': 'adr/index.md' },
+  rewrites: {
+    'README.md': 'index.md',
+    'adr/README.md': 'adr/index.md',
+    'reports/README.md': 'reports/index.md',
+  },
   markdown: markdownOf(process.env),
   transformPageData: ({ relativePath }) => ({ frontmatter: FRONTMATTER[relativePath] ?? {} }),
   vite: {

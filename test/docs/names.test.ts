@@ -25,8 +25,8 @@ const quotedIn = (page: string): readonly string[] =>
       .matchAll(/`([^`\n]+)`/g),
   ].map(([, quoted = '']) => quoted)
 
-// That one speaks of the sources of others.
-for (const page of pages().filter((page) => !page.endsWith('Implementations.md')))
+// Those speak of the sources of others.
+for (const page of pages().filter((page) => !/Implementations|reports/.test(page)))
   test(`the names and files that ${page} quotes exist`, (t) => {
     const quoted = quotedIn(page).filter((text) => !text.endsWith('.png'))
     const names = quoted.flatMap((text) => text.match(/\w*[a-z][A-Z]\w*/g) ?? [])
