@@ -24,7 +24,9 @@ const table = (head: readonly string[], rows: readonly (readonly string[])[]): s
 const code = (text: string): string => `\`${text}\``
 
 const gradeOf = ({ bugs, taken, differs }: Row, section: Section): string => {
-  if (bugs.some((bug) => bug.section === section)) return '[**diverges**](#the-bugs)'
+  const found = bugs.filter((bug) => bug.section === section)
+  if (found.some((bug) => bug.losesData)) return '[**diverges, can lose data**](#the-bugs)'
+  if (found.length > 0) return '[diverges](#the-bugs)'
   const steps = taken[section]
   if (steps === undefined) return 'not tried'
   return `${differs.some((kind) => sectionOf(kind) === section) ? 'differs' : 'conforms'} (${count(steps)})`

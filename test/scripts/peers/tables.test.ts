@@ -54,7 +54,7 @@ test('a cell says how often its section was exercised, or that it was not', (t) 
     'conforms (3)',
     'differs (5)',
     'not tried',
-    '[**diverges**](#the-bugs)',
+    '[**diverges, can lose data**](#the-bugs)',
   ])
 })
 
