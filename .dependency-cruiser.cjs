@@ -91,9 +91,9 @@ module.exports = {
     },
     {
       name: 'resolvable',
-      comment: 'Every import is found.',
+      comment: 'Every import is found, but that of a peer, which is installed when it is run.',
       severity: 'error',
-      from: {},
+      from: { pathNot: '^test/peers/' },
       to: { couldNotResolve: true },
     },
   ],
