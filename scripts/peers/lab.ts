@@ -76,7 +76,7 @@ const WRONG: readonly Wrong[] = [
         'max(1, args.PrevLogIndex)',
       ],
     ],
-    shows: /"field":"logTail"/,
+    shows: /KeepsAcknowledged/,
     seed: 1,
   },
 ]
