@@ -10,19 +10,21 @@ import { historyFileTasks, historyTasks, isHistory } from './judge/Histories.ts'
 import { tlcJar } from './judge/Jar.ts'
 import { knowsBothVerdicts, tally } from './judge/Tally.ts'
 import { runTasks, type Judgement, type Task } from './judge/Task.ts'
+import { temporalTasks } from './judge/Temporal.ts'
 import { fileTasks, sampleTasks } from './judge/Traces.ts'
 
-const USAGE = `npm run judge [-- [models | small | mutants | traces | generated | histories | FILE]...]
+const USAGE = `npm run judge [-- [models | small | mutants | traces | generated | temporal | histories | FILE]...]
 
 Has TLC judge the built-in engine, and Porcupine the histories of clients. The one needs
 Java, and Maven to fetch TLC once, or TLA2TOOLS_JAR in the environment; the other needs Go.
-Without arguments: models, mutants, traces and generated.
+Without arguments: models, mutants, traces, generated and temporal.
 
   models       every model of spec/models: generated, distinct, depth
   small        of these the small ones
   mutants      every mutant of the specification, every promise not kept: which property, at what depth
   traces       runs of the simulator, as they are and corrupted: the verdict
   generated    thousands of small specifications, drawn at random: the counts
+  temporal     thousands of temporal formulas, drawn at random: the verdict
   histories    what clients saw: linearisable, and not so with a wrong rule
   FILE         a raft-trace, or a history in a *.history.ndjson: the verdict
 
@@ -30,7 +32,7 @@ Exit code 0 if all agree, 1 if any disagree, 2 if nothing could be judged.
 `
 
 const AT_ONCE = 2
-const KINDS = ['models', 'small', 'mutants', 'traces', 'generated', 'histories']
+const KINDS = ['models', 'small', 'mutants', 'traces', 'generated', 'temporal', 'histories']
 
 const showJudgement = ({ subject, agrees, answer }: Judgement): string =>
   `${agrees ? '✓' : '✗'} ${subject}: ${answer}`
@@ -64,6 +66,7 @@ const tlcTasks = async (
     ...(does('mutants') ? mutantTasks(jar) : []),
     ...(does('traces') ? await sampleTasks(jar) : []),
     ...(does('generated') ? generatedTasks(jar) : []),
+    ...(does('temporal') ? temporalTasks(jar) : []),
     ...(files.length > 0 ? await fileTasks(jar, files) : []),
   ]
 }

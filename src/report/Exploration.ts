@@ -6,6 +6,7 @@ import {
   neverOccurring,
   type ActionCount,
   type Ending,
+  type Loop,
   type Outcome,
   type StepLabel,
   type TraceState,
@@ -58,14 +59,19 @@ const showState = (
   ]
 }
 
-const showTrace = (trace: readonly TraceState[]): readonly string[] =>
+const showTrace = (title: string, trace: readonly TraceState[]): readonly string[] =>
   trace.length === 0
     ? []
     : [
         '',
-        `The shortest run to it, ${plural(trace.length, 'state')}, changed variables only:`,
+        `${title}, ${plural(trace.length, 'state')}, changed variables only:`,
         ...trace.flatMap(showState),
       ]
+
+const showLoop = ({ to, step }: Loop): string =>
+  step === undefined
+    ? `It stays in state ${to + 1} for ever: no fairness condition makes it go on.`
+    : `Back to state ${to + 1}: ${showStep(step)}, and so on for ever.`
 
 const nameViolation = (violation: Violation): string =>
   match(violation)
@@ -77,7 +83,9 @@ const nameViolation = (violation: Violation): string =>
     )
     .with({ kind: 'invariant' }, ({ name }) => `Invariant ${name} is violated`)
     .with({ kind: 'action property' }, ({ name }) => `Action property ${name} is violated`)
-    .with({ kind: 'temporal property' }, () => 'A temporal property is violated')
+    .with({ kind: 'temporal property' }, ({ name }) =>
+      name === '' ? 'A temporal property is violated' : `Temporal property ${name} is violated`,
+    )
     .with({ kind: 'initial predicate' }, ({ name }) => `Property ${name} is false initially`)
     .exhaustive()
 
@@ -98,10 +106,12 @@ const nameEnding = (ending: Ending): string =>
 /** What another program has said, and the run that leads there. */
 const showEvidence = (ending: Ending): readonly string[] => {
   const found = ending._tag === 'Violated' ? ending.violation : ending
+  if ('loop' in found)
+    return [...showTrace('A run that never ends', found.trace), '', showLoop(found.loop)]
   const details = 'diagnostic' in found ? found.diagnostic.details : undefined
   return [
     ...(details ?? []).map((line) => `  ${line}`),
-    ...('trace' in found ? showTrace(found.trace) : []),
+    ...('trace' in found ? showTrace('The shortest run to it', found.trace) : []),
   ]
 }
 
@@ -167,6 +177,7 @@ const endingToJson = (ending: Ending) =>
         ...('diagnostic' in violation && { problem: violation.diagnostic }),
       },
       ...('trace' in violation && { trace: traceToJson(violation.trace) }),
+      ...('loop' in violation && { loop: { to: violation.loop.to, ...violation.loop.step } }),
     }))
     .exhaustive()
 

@@ -30,6 +30,7 @@ export type {
   Outcome,
   Ending,
   Violation,
+  Loop,
   TraceState,
   StepLabel,
   ActionCount,

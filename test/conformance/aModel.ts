@@ -32,6 +32,7 @@ export const constantsOnly = (values: Readonly<Record<string, ConfigValue>>): Sp
   invariants: [],
   actionProperties: [],
   initialPredicates: [],
+  temporalProperties: [],
   constraints: [],
   actionConstraints: [],
   view: undefined,

@@ -104,7 +104,7 @@ test('every ending is said in words', (t) => {
     [
       violated({ kind: 'action property', ...named }),
       violated({ kind: 'initial predicate', ...named }),
-      violated({ kind: 'temporal property', ...named }),
+      violated({ kind: 'temporal property', ...named, name: '', loop: { to: 0, step: undefined } }),
       violated({ kind: 'deadlock', trace: [] }),
       violated({ kind: 'assertion', diagnostic, trace: [] }),
       violated({ kind: 'assumption', diagnostic }),

@@ -211,6 +211,8 @@ export const showExpr = (expr: Argument, specification: Specification): string =
       return `const:${specification.constants[expr.index]?.name ?? '?'}`
     case 'Variable':
       return `var:${specification.variables[expr.index]?.name ?? '?'}`
+    case 'Mapped':
+      return show(expr.body)
     case 'Local':
     case 'BinderRef':
       return expr.binder.name

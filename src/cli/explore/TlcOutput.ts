@@ -3,7 +3,7 @@
  * framed by a code; the codes are those of TLC's `tlc2.output.EC` and are stable across versions.
  */
 import type { Diagnostic } from '../../tla/syntax/Diagnostic.ts'
-import type { Ending, Outcome, TraceState, Violation } from '../../tla/explore/Outcome.ts'
+import type { Ending, Loop, Outcome, TraceState, Violation } from '../../tla/explore/Outcome.ts'
 
 type Message = { readonly code: number; readonly isError: boolean; readonly text: string }
 
@@ -17,6 +17,7 @@ const codes = {
   temporal: 2116,
   parsing: 3002,
   behavior: 2121,
+  backToState: 2122,
   assertion: 2132,
   success: 2193,
   depth: 2194,
@@ -78,7 +79,19 @@ const said = (code: string, text: string): Diagnostic => {
 const diagnosticOf = ({ code, text }: Message): Diagnostic =>
   said(`TLC${code}`, text.replace(/^(: )?@!@!@.*\n?/gm, '').trim())
 
-const violationOf = (message: Message, trace: readonly TraceState[]): Violation | undefined => {
+/** `2: Back to state: <Action line ...>`; without it the run stutters. */
+const loopOf = (messages: readonly Message[], trace: readonly TraceState[]): Loop => {
+  const text = messages.find(({ code }) => code === codes.backToState)?.text
+  if (text === undefined) return { to: trace.length - 1, step: undefined }
+  const action = /<(\S+)/.exec(text)?.[1] ?? 'Next'
+  return { to: Number(/\d+/.exec(text)?.[0]) - 1, step: { action, args: [] } }
+}
+
+const violationOf = (
+  message: Message,
+  trace: readonly TraceState[],
+  messages: readonly Message[],
+): Violation | undefined => {
   switch (message.code) {
     case codes.invariant:
       return { kind: 'invariant', name: nameIn(message), trace }
@@ -89,7 +102,7 @@ const violationOf = (message: Message, trace: readonly TraceState[]): Violation 
     case codes.actionProperty:
       return { kind: 'action property', name: nameIn(message), trace }
     case codes.temporal:
-      return { kind: 'temporal property', name: '', trace }
+      return { kind: 'temporal property', name: '', trace, loop: loopOf(messages, trace) }
     case codes.deadlock:
       return { kind: 'deadlock', trace }
     case codes.assertion:
@@ -114,7 +127,7 @@ const endingOf = (output: string, messages: readonly Message[]): Ending => {
   const trace = messages.filter(({ code }) => code === codes.state).map(({ text }) => stateOf(text))
   const errors = messages.filter(({ code, isError }) => isError && !accompanying.has(code))
   for (const error of errors) {
-    const violation = violationOf(error, trace)
+    const violation = violationOf(error, trace, messages)
     if (violation !== undefined) return { _tag: 'Violated', violation }
   }
   const [first] = errors

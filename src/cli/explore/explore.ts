@@ -28,6 +28,7 @@ export type ExploreOptions = CommonOptions & {
   readonly engine: 'builtin' | 'tlc'
   readonly memo: boolean
   readonly workers: number
+  readonly out?: string
   readonly maxStates?: number
   readonly maxDepth?: number
   readonly maxSeconds?: number
@@ -45,6 +46,7 @@ const conflict = (options: ExploreOptions): Problem | undefined => {
     if (limited.some((limit) => limit !== undefined)) {
       return { message: 'TLC knows no --max-... limits; leave them out, or use --engine builtin' }
     }
+    if (options.out !== undefined) return { message: '--out concerns --engine builtin only' }
     return options.memo ? undefined : { message: '--no-memo concerns --engine builtin only' }
   }
   return options.workers === 1
@@ -137,6 +139,12 @@ const exploreBuiltin = async (
     maxSeconds === undefined ? search() : within(maxSeconds * 1000 - (io.now() - started), search)
   shown.clear()
   if (explored?._tag === 'Left') return left(problemOfDiagnostic(explored.left))
+  if (options.out !== undefined && explored !== undefined && explored.right.states.length > 0) {
+    // It brings the codecs of Raft along, which take longer to load than a small model to explore.
+    const { writeCounterexample } = await import('./counterexampleFile.ts')
+    const written = await writeCounterexample(io, options.out, machine.right, explored.right)
+    if (written._tag === 'Left') return written
+  }
   const outcome: Outcome = explored?.right.outcome ?? {
     module: machine.right.specification.module,
     engine: 'builtin',
@@ -190,7 +198,7 @@ const presentation = {
   name: 'explore',
   summary: 'explore every reachable state of a TLA+ model',
   description: [
-    'Explores every reachable state of any TLA+ model, breadth first, and counts exactly as TLC does: states generated, distinct states, depth. Stops at the first violated invariant, action property or deadlock, and prints a shortest run to it.',
+    'Explores every reachable state of any TLA+ model, breadth first, and counts exactly as TLC does: states generated, distinct states, depth. Stops at the first violated invariant, action property or deadlock, and prints a shortest run to it. Then it checks the temporal properties, and against one prints a run that ends in a loop.',
     'The specification is X.tla beside X.cfg, or else the only .tla file in that folder. Modules are looked up beside the specification, then in each --library.',
   ].join('\n\n'),
   exits: {
@@ -228,6 +236,10 @@ export const exploreCommand: Subcommand = (io, finish) => {
       new Option('--engine <engine>', 'which model checker')
         .choices(['builtin', 'tlc'])
         .default('builtin'),
+    )
+    .option(
+      '--out <file>',
+      'write the counterexample: as ITF if the name ends in .json, else as a raft-trace',
     )
     .addOption(new Option('--no-memo', 'evaluate every step: the same counts, slower'))
     .addOption(

@@ -27,6 +27,8 @@ export type Continue = (status: Status) => string
 export interface Target {
   /** JavaScript of the array of slots. */
   readonly slots: string
+  /** JavaScript that tells that no more branches are wanted; all are, without it. */
+  readonly isDone?: string
   /** Statements that fill a slot with the value of an expression, or leave the variable as it is. */
   assign: (variable: number, to: Expr | 'unchanged', place: Place) => string
   /** The same with the JavaScript of an interned value. */
@@ -70,7 +72,8 @@ export const shared = (flow: Flow, branches: (then: Continue) => string): string
 export const block = (flow: Flow, make: (inner: Flow) => string): string => {
   const inner = createBlock()
   const code = make({ ...flow, place: { ...flow.place, block: inner } })
-  return `{${inner.declarations.join('')}${code}}`
+  const whole = `{${inner.declarations.join('')}${code}}`
+  return flow.target.isDone === undefined ? whole : `{if(!${flow.target.isDone})${whole}}`
 }
 
 const mayBranchHere = (expr: Expr, place: Place): boolean => {
@@ -411,6 +414,8 @@ export const conjunct = (expr: Expr, outer: Flow): string => {
       return functionConjunct(expr, flow)
     case 'Builtin':
       return builtin(expr, flow)
+    case 'Mapped':
+      return conjunct(expr.body, flow)
     case 'Unchanged':
       return unchanged(expr.body, flow)
     case 'BoxAction':

@@ -54,6 +54,7 @@ const conjunctsOf = (expr: Expr): readonly Expr[] => {
       return expr.items
     case 'Exists':
     case 'Forall':
+    case 'Mapped':
     case 'Let':
       return [expr.body]
     case 'If':
@@ -150,11 +151,40 @@ export interface Strictness {
   primesParameter: (definition: Definition) => boolean
 }
 
-const isPrimed = (expr: Expr): boolean => expr.kind === 'Prime' || expr.kind === 'Unchanged'
+const createPrimesParameter = (): Strictness['primesParameter'] => {
+  const known = new Map<Definition, boolean>()
+  /** Whether something passes the test in a part of the node that is evaluated with other states. */
+  const primes = (node: Expr, test: (node: Expr) => boolean): boolean => {
+    switch (node.kind) {
+      case 'Prime':
+      case 'Unchanged':
+      case 'Enabled':
+        return reaches(node, test)
+      case 'BoxAction':
+      case 'AngleAction':
+        return reaches(node.subscript, test)
+      case 'Apply':
+        return primesParameter(node.definition) && reaches(node, test)
+      default:
+        return false
+    }
+  }
+  const primesParameter = (definition: Definition): boolean => {
+    const found = known.get(definition)
+    if (found !== undefined) return found
+    known.set(definition, false)
+    const { params, body, level } = definition
+    const mentions = (node: Expr): boolean =>
+      (node.kind === 'Local' || node.kind === 'ApplyLocal') && params.includes(node.binder)
+    const answer = params.length > 0 && level > 0 && reaches(body, (node) => primes(node, mentions))
+    known.set(definition, answer)
+    return answer
+  }
+  return primesParameter
+}
 
 export const createStrictness = (): Strictness => {
   const known = new Map<Definition, ReadonlySet<Binder>>()
-  const primes = new Map<Definition, boolean>()
   const strictParams = (definition: Definition): ReadonlySet<Binder> => {
     const found = known.get(definition)
     if (found !== undefined) return found
@@ -178,16 +208,6 @@ export const createStrictness = (): Strictness => {
   }
   return {
     strict: (definition, param) => param.arity === 0 && strictParams(definition).has(param),
-    primesParameter: (definition) => {
-      const found = primes.get(definition)
-      if (found !== undefined) return found
-      const params = new Set(definition.params)
-      const mentions = (node: Expr): boolean => node.kind === 'Local' && params.has(node.binder)
-      const answer =
-        params.size > 0 &&
-        reaches(definition.body, (node) => isPrimed(node) && reaches(node, mentions))
-      primes.set(definition, answer)
-      return answer
-    },
+    primesParameter: createPrimesParameter(),
   }
 }

@@ -3,6 +3,7 @@ import type { Expr } from '../names/Ir.ts'
 import { shared } from './Action.ts'
 import type { Flow } from './Action.ts'
 import type { Place } from './Context.ts'
+import { slotOf } from './Enabled.ts'
 import { value } from './Expression.ts'
 import { resumed } from './Names.ts'
 import { lookup, primed } from './Scope.ts'
@@ -16,13 +17,18 @@ const expansion = (expr: Expr, place: Place): { expr: Expr; place: Place } | und
     ref?.kind === 'lazy' || ref?.kind === 'inline'
       ? { expr: ref.expr, place: resumed(ref.scope, place) }
       : undefined
+  if (expr.kind === 'Mapped') return { expr: expr.body, place }
   if (expr.kind === 'Local') return of(lookup(place.scope, expr.binder))
   if (expr.kind !== 'Apply' || expr.args.length > 0) return undefined
   return of(lookup(place.scope, expr.definition)) ?? { expr: expr.definition.body, place }
 }
 
+const hasSlot = (expr: Expr & { kind: 'Mapped' }, { scope }: Place): boolean =>
+  scope.mapped?.includes(expr.variable) === true
+
 const variableOf = (expr: Expr, place: Place): number | undefined => {
   if (expr.kind === 'Variable') return expr.index
+  if (expr.kind === 'Mapped' && hasSlot(expr, place)) return slotOf(expr.variable, place)
   const inner = expansion(expr, place)
   return inner && variableOf(inner.expr, inner.place)
 }
@@ -84,6 +90,8 @@ export const assignment = (expr: Expr & { kind: 'Builtin' }, flow: Flow): string
 /** UNCHANGED of a variable, of a tuple of such, or of a name for either; else a comparison. */
 export const unchanged = (body: Expr, flow: Flow): string => {
   if (body.kind === 'Variable') return assign(body.index, 'unchanged', flow)
+  if (body.kind === 'Mapped' && hasSlot(body, flow.place))
+    return assign(slotOf(body.variable, flow.place), body, flow)
   if (body.kind === 'Tuple') {
     const from = (k: number, inner: Flow): string => {
       const item = body.items[k]

@@ -67,7 +67,8 @@ const createAction = (compiler: Compiler, name: string): Action => {
   }
 }
 
-const memoised = <K, V>(make: (key: K) => V): ((key: K) => V) => {
+/** `make`, called once for each key. */
+export const memoised = <K, V>(make: (key: K) => V): ((key: K) => V) => {
   const known = new Map<K, V>()
   return (key) => {
     const found = known.get(key)

@@ -98,22 +98,6 @@ export const evaluator = (
     return `(${['s', 'n', ...names].join(',')})=>${arrowBody(place.block, js)}`
   }) as Evaluator
 
-/** An expression in the scope that `around` makes; code finds the values in `v`. */
-export const evaluateAt = (
-  compiler: Compiler,
-  expr: Expr,
-  around: (place: Place) => Place,
-  state: State,
-  next: readonly (Value | undefined)[],
-  values: readonly Value[],
-): Value => {
-  const run = compiler.linker.link((context) => {
-    const place = around(placeOf(context, 'evaluate'))
-    return `(s,n,v)=>${arrowBody(place.block, value(expr, place))}`
-  }) as (s: State, n: readonly (Value | undefined)[], v: readonly Value[]) => Value
-  return compiler.base.normal(run(state, next, values), -1)
-}
-
 const unknownName = (name: string, module: string): never => {
   throw new TlaError({ code: 'TLA402', message: `module ${module} defines no operator ${name}` })
 }

@@ -7,6 +7,7 @@ import type { Expr } from '../names/Ir.ts'
 import { isBoolean } from './Analysis.ts'
 import { binding } from './Bounds.ts'
 import type { Place } from './Context.ts'
+import { enabled, mappedVariable } from './Enabled.ts'
 import { createFieldCache } from './Functions.ts'
 import { apply, applyLocal, bindDefinitions, constant, local } from './Names.ts'
 import { builtin } from './Operators.ts'
@@ -228,7 +229,9 @@ const compound = (expr: Expr, place: Place): string => {
     case 'AngleAction':
       return `(${boolean(expr.action, place)}&&!${unchanged(expr.subscript, place)})`
     case 'Enabled':
-      return unsupported('ENABLED', expr.span)
+      return enabled(expr, place)
+    case 'Mapped':
+      return mappedVariable(expr, place)
     case 'Unsupported':
       return unsupported(expr.what, expr.span)
     default:

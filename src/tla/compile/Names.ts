@@ -21,6 +21,8 @@ export const resumed = (scope: Scope, place: Place): Place => ({
 
 /** May the value be kept while the code that surrounds it runs? */
 const isStable = (lazy: Lazy, scope: Scope): boolean => {
+  // Under an ENABLED it is not known what changes around it.
+  if (scope.mapped !== undefined && lazy.scope.next !== scope.next) return false
   switch (scope.mode) {
     case 'evaluate':
       return true
@@ -33,7 +35,7 @@ const isStable = (lazy: Lazy, scope: Scope): boolean => {
 
 export const version = (lazy: Lazy, place: Place): LazyVersion => {
   const { scope, context } = place
-  const found = lazy.versions.get(scope.state)
+  const found = lazy.versions.get(scope.state + scope.next)
   if (found !== undefined) return found
   const evaluate = context.fresh('g')
   const block = createBlock()
@@ -55,7 +57,7 @@ export const version = (lazy: Lazy, place: Place): LazyVersion => {
       : `${force}()`
     made = { force: `${force}()`, cell, peek }
   }
-  lazy.versions.set(scope.state, made)
+  lazy.versions.set(scope.state + scope.next, made)
   return made
 }
 
@@ -195,11 +197,11 @@ export const operator = (arg: OperatorArgument, place: Place): string => {
 }
 
 const localOperator = (ref: Ref & { kind: 'local operator' }, place: Place): string => {
-  const { state } = place.scope
-  const found = ref.versions.get(state)
+  const states = place.scope.state + place.scope.next
+  const found = ref.versions.get(states)
   if (found !== undefined) return found
   const name = place.context.fresh('h')
-  ref.versions.set(state, name)
+  ref.versions.set(states, name)
   const { params, body } = ref.definition
   const js = lambda(params, body, resumed(ref.scope, place))
   ref.block.declarations.push(`const ${name}=${js};`)

@@ -31,7 +31,7 @@ export interface Lazy {
    * TLC does with names of a LET that it leaves behind when it splits Next; never entered.
    */
   readonly entry: 'once' | 'always' | 'never'
-  /** Per state expression: the cell and the function that fills it. */
+  /** Per pair of states: the cell and the function that fills it. */
   readonly versions: Map<string, LazyVersion>
 }
 
@@ -60,7 +60,7 @@ export type Ref =
   | { readonly kind: 'inline operator'; readonly operator: OperatorArgument; readonly scope: Scope }
   /** A JavaScript function of values or thunks. */
   | { readonly kind: 'operator'; readonly js: string }
-  /** A LET definition with parameters, per state expression a local function. */
+  /** A LET definition with parameters, per pair of states a local function. */
   | {
       readonly kind: 'local operator'
       readonly definition: Definition
@@ -90,6 +90,8 @@ export interface Scope {
   /** JavaScript of the array that primed variables are read from. */
   readonly next: string
   readonly mode: Mode
+  /** Under ENABLED: the `Mapped` variables that have slots of their own. */
+  readonly mapped?: readonly number[]
   /** In recorded code: nothing is evaluated ahead of its place any more, since that failed. */
   readonly inOrder?: boolean
 }

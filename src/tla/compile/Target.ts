@@ -32,9 +32,9 @@ export const labelOf = (name: string, args: readonly Argument[], place: Place): 
   return `({name:${place.context.embed({ text: name })}.text,args:${list}})`
 }
 
-export const plainTarget = (slots: string): Target => {
+export const plainTarget = (slots: string, state = 's'): Target => {
   const slot = (variable: number): string => `${slots}[${String(variable)}]`
-  const present = (variable: number): string => `s[${String(variable)}]`
+  const present = (variable: number): string => `${state}[${String(variable)}]`
   return {
     slots,
     assign: (variable, to, place) =>

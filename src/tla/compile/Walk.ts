@@ -129,6 +129,7 @@ const forEachPlainChild = (expr: Extract<Expr, { kind: Plain }>, visit: Visit): 
       return
     case 'Prime':
     case 'Unchanged':
+    case 'Mapped':
     case 'Enabled':
     case 'Always':
     case 'Eventually':

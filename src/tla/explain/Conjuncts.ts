@@ -7,7 +7,12 @@ import type { Machine, State } from '../compile/Machine.ts'
 import type { Expr } from '../names/Ir.ts'
 import type { Span } from '../syntax/Span.ts'
 import type { Value } from '../values/Value.ts'
-import { instanceOf, nothingYet, withDefinitions, type Environment } from './Environment.ts'
+import {
+  instanceOf,
+  nothingYet,
+  withDefinitions,
+  type Environment,
+} from '../compile/Environment.ts'
 import { presentAll, type FalseConjunct } from './Explain.ts'
 import { sourceText } from './SourceText.ts'
 import { valuesIn, type NamedValue } from './ValuesIn.ts'

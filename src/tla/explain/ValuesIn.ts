@@ -6,7 +6,7 @@ import type { Expr } from '../names/Ir.ts'
 import { TlaError } from '../syntax/Diagnostic.ts'
 import { show } from '../values/Show.ts'
 import type { Value } from '../values/Value.ts'
-import { evaluateIn } from './Environment.ts'
+import { evaluateIn } from '../compile/Environment.ts'
 import { sourceText } from './SourceText.ts'
 import type { Failure } from './Walk.ts'
 

@@ -16,8 +16,8 @@ import {
   withArguments,
   withDefinitions,
   withValue,
-} from './Environment.ts'
-import type { Environment } from './Environment.ts'
+} from '../compile/Environment.ts'
+import type { Environment } from '../compile/Environment.ts'
 
 export type Slots = readonly (Value | undefined)[]
 

@@ -3,7 +3,13 @@ import type { Label, Machine, State } from '../compile/Machine.ts'
 import { TlaError } from '../syntax/Diagnostic.ts'
 import { show } from '../values/Show.ts'
 import type { Value } from '../values/Value.ts'
-import type { StepLabel, TraceState } from './Outcome.ts'
+import type { Ending, StepLabel, TraceState } from './Outcome.ts'
+
+/** An ending, and the states of its trace as values. */
+export interface Finding {
+  readonly ending: Ending
+  readonly states: readonly State[]
+}
 
 const sameState = (a: State, b: State): boolean => a.every((value, i) => value === b[i])
 

@@ -4,9 +4,12 @@ import type { NamedExpr, Specification } from '../names/Ir.ts'
 import type { Diagnostic } from '../syntax/Diagnostic.ts'
 import { fail, failures } from '../values/Failure.ts'
 import type { Value } from '../values/Value.ts'
-import { describePath } from './Counterexample.ts'
+import { describePath, type Finding } from './Counterexample.ts'
+import { checkLiveness, objectionsOf } from './Liveness.ts'
 import type { ActionCount, Ending, Outcome, PropertyKind } from './Outcome.ts'
-import { endingOfError, search, type SearchOptions, type SearchResult } from './Search.ts'
+import { endingOfError, pathTo, search } from './Search.ts'
+import type { SearchEnding, SearchOptions, SearchResult } from './Search.ts'
+import { createStepLog } from './StateGraph.ts'
 import type { Stepper } from './Stepper.ts'
 
 /** What was found, and the way there. */
@@ -54,7 +57,7 @@ const propertiesOf = (
   'initial predicate': specification.initialPredicates,
 })
 
-const endingOf = (machine: Machine, { ending }: SearchResult, states: readonly State[]): Ending => {
+const endingOf = (machine: Machine, ending: SearchEnding, states: readonly State[]): Ending => {
   if (ending._tag === 'Complete' || ending._tag === 'LimitReached') return ending
   const trace = describePath(machine, states)
   if (ending._tag === 'EvaluationError') {
@@ -81,7 +84,7 @@ const actionCounts = (stepper: Stepper<Value>, result: SearchResult): readonly A
  * Explores every reachable state of a specification, or stops at the first violation or limit.
  *
  * @param stepper built from the same machine: `makePlainStepper`, or the memo layer's
- * @throws never a TlaError: what cannot be evaluated is an ending
+ * @throws a TlaError for a temporal formula that cannot be compiled; what fails in a state is an ending
  */
 export const exploreMachine = (
   machine: Machine,
@@ -97,20 +100,43 @@ export const exploreMachine = (
   }
   const broken = brokenAssumption(machine)
   if (broken !== undefined) return nothingExplored(machine, broken)
+  const objections = objectionsOf(machine)
+  const steps = objections.length > 0 ? createStepLog(stepper) : undefined
   const result = search(stepper, {
     ...options,
+    onStep: steps?.add,
     checkDeadlock: specification.checkDeadlock,
     invariants: specification.invariants.length,
     initialPredicates: specification.initialPredicates.length,
     actionProperties: specification.actionProperties.length,
   })
+  const found = (ending: SearchEnding, path: readonly Int32Array[]): Finding => {
+    interner.guard.look = () => undefined
+    const states = ending._tag === 'LimitReached' ? [] : path.map((row) => stepper.decode(row, 0))
+    return { ending: endingOf(machine, ending, states), states }
+  }
+  const afterSafety = (): Finding => {
+    if (steps === undefined || result.ending._tag !== 'Complete')
+      return found(result.ending, result.path)
+    let last = -1
+    try {
+      return checkLiveness(
+        machine,
+        objections,
+        steps.graph(result.table),
+        (state) => (last = state),
+      )
+    } catch (error) {
+      return found(endingOfError(error), pathTo(result.table, last, stepper.width))
+    }
+  }
+  const { ending, states } = afterSafety()
   interner.guard.look = () => undefined
-  const states = result.path.map((row) => stepper.decode(row, 0))
   return {
     outcome: {
       module: specification.module,
       engine: 'builtin',
-      ending: endingOf(machine, result, states),
+      ending,
       generated: result.generated,
       distinct: result.distinct,
       depth: result.depth,

@@ -17,13 +17,23 @@ export interface TraceState {
 /** What a named property is; an action property is a `[][A]_v`. */
 export type PropertyKind = 'invariant' | 'action property' | 'initial predicate'
 
-/** What does not hold, with a shortest run to where it does not. */
+/** How a run goes on for ever after its last state. */
+export interface Loop {
+  /** The state that comes next, as an index of the trace. */
+  readonly to: number
+  /** What leads there; undefined where the run stays in its last state. */
+  readonly step: StepLabel | undefined
+}
+
+/** What does not hold, with a shortest run to where it does not, or with a run that never ends. */
 export type Violation =
+  | { readonly kind: PropertyKind; readonly name: string; readonly trace: readonly TraceState[] }
   | {
-      /** Only TLC checks temporal properties; it does not say which one is violated. */
-      readonly kind: PropertyKind | 'temporal property'
+      readonly kind: 'temporal property'
+      /** Empty from TLC, which does not say it. */
       readonly name: string
       readonly trace: readonly TraceState[]
+      readonly loop: Loop
     }
   | { readonly kind: 'deadlock'; readonly trace: readonly TraceState[] }
   /** An Assert of module TLC failed. */

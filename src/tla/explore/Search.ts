@@ -41,6 +41,8 @@ export interface SearchOptions {
   readonly limits?: Limits
   /** Called every few expansions; thinning out by time is the caller's, who may ask at any time. */
   readonly progress?: (now: () => Progress) => void
+  /** Told each step within the constraints while it is under visit, by the numbers of its states. */
+  readonly onStep?: ((from: number, to: number) => void) | undefined
 }
 
 /** Why the search ended; `index` counts in the specification's list of that kind. */
@@ -68,6 +70,7 @@ export interface SearchResult {
    * on; empty otherwise. The last one may lie outside the constraints.
    */
   readonly path: readonly Int32Array[]
+  readonly table: StateTable
 }
 
 /** Expansions between two looks at the clock and two reports of progress. */
@@ -207,6 +210,15 @@ const visitSuccessor = <V>(run: Run, stepper: Stepper<V>, options: SearchOptions
   }
 }
 
+const tellingSteps = (run: Run, key: Int32Array, visit: Visit, { onStep }: SearchOptions): Visit =>
+  onStep === undefined
+    ? visit
+    : (action, hash, inModel) => {
+        if (visit(action, hash, inModel)) return true
+        if (inModel) onStep(run.current, run.table.find(key, hash))
+        return false
+      }
+
 const limitReached = (run: Run, limits: Limits): string | undefined => {
   if (run.level === limits.depth) return `depth ${String(limits.depth)}`
   return (
@@ -218,7 +230,7 @@ const limitReached = (run: Run, limits: Limits): string | undefined => {
 const expandAll = <V>(run: Run, stepper: Stepper<V>, options: SearchOptions): SearchEnding => {
   const { table } = run
   const limits = options.limits ?? {}
-  const visit = visitSuccessor(run, stepper, options)
+  const visit = tellingSteps(run, stepper.key, visitSuccessor(run, stepper, options), options)
   run.levelEnd = table.count()
   for (run.current = 0; run.current < table.count(); run.current++) {
     if (run.current === run.levelEnd) {
@@ -248,11 +260,12 @@ const run = <V>(state: Run, stepper: Stepper<V>, options: SearchOptions): Search
   }
 }
 
-const pathTo = (run: Run, width: number): readonly Int32Array[] => {
-  const path = run.culprit === undefined ? [] : [run.culprit]
-  for (let state = run.current; state >= 0; state = run.table.parentOf(state)) {
-    const offset = run.table.offsetOf(state)
-    path.push(run.table.chunkOf(state).slice(offset, offset + width))
+/** The rows from an initial state to the one with this number; none for -1. */
+export const pathTo = (table: StateTable, last: number, width: number): readonly Int32Array[] => {
+  const path: Int32Array[] = []
+  for (let state = last; state >= 0; state = table.parentOf(state)) {
+    const offset = table.offsetOf(state)
+    path.push(table.chunkOf(state).slice(offset, offset + width))
   }
   return path.reverse()
 }
@@ -261,6 +274,7 @@ const pathTo = (run: Run, width: number): readonly Int32Array[] => {
 export const search = <V>(stepper: Stepper<V>, options: SearchOptions): SearchResult => {
   const state = startRun(stepper)
   const ending = run(state, stepper, options)
+  const { table, current, culprit } = state
   const isUneventful = ending._tag === 'Complete' || ending._tag === 'LimitReached'
   return {
     ending,
@@ -269,6 +283,9 @@ export const search = <V>(stepper: Stepper<V>, options: SearchOptions): SearchRe
       generated: state.generatedBy[index] ?? 0,
       distinct: state.distinctBy[index] ?? 0,
     })),
-    path: isUneventful ? [] : pathTo(state, stepper.width),
+    path: isUneventful
+      ? []
+      : [...pathTo(table, current, stepper.width), ...(culprit ? [culprit] : [])],
+    table,
   }
 }

@@ -13,6 +13,7 @@ import type { Reading } from './Reads.ts'
 const isFixed = new Set<Expr['kind']>([
   'Prime',
   'Unchanged',
+  'Enabled',
   'ApplyLocal',
   'BoxAction',
   'AngleAction',

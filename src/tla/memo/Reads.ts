@@ -39,7 +39,7 @@ interface Search {
   opaque: boolean
 }
 
-const unmemoisable = new Set<Expr['kind']>(['Unchanged', 'BoxAction', 'AngleAction'])
+const unmemoisable = new Set<Expr['kind']>(['Unchanged', 'BoxAction', 'AngleAction', 'Enabled'])
 
 const enterDefinition = (definition: Definition, search: Search): void => {
   // Inside the definition itself, its parameters are names of the surroundings.
@@ -182,6 +182,7 @@ export const mayBeLazy = (expr: Expr): boolean => {
         expr.arms.some((arm) => mayBeLazy(arm.value)) ||
         (expr.otherwise !== undefined && mayBeLazy(expr.otherwise))
       )
+    case 'Mapped':
     case 'Let':
       return mayBeLazy(expr.body)
     case 'Apply':

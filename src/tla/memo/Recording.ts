@@ -147,6 +147,7 @@ export const recording = (sites: Sites): Flavour => ({
     if (primesSlots(definition, place)) giveUp()
   },
   intercept: (expr, place) => {
+    if (expr.kind === 'Enabled') return giveUp()
     if (expr.kind === 'Local' || expr.kind === 'Prime') return undefined
     if (levelIn(expr, place) === 0) return undefined
     if (expr.kind === 'Variable' && isPrimed(place) && place.scope.mode === 'next') {

@@ -216,7 +216,7 @@ const applyEntry = (
 ): Expr => {
   switch (entry.kind) {
     case 'Builtin':
-      return applyBuiltin(entry.operator, args(entry.operator.params, name), span)
+      return applyBuiltin(entry.operator, args(entry.operator.params, name), span, env)
     case 'Definition':
       return applyItem(context, entry.item, explicit, args, env, span)
     case 'Constant':
@@ -237,9 +237,15 @@ const applyEntry = (
         return applyArgument(context, entry.argument, entry.arity, args, outer, span)
       args([], name)
       const value = context.argument(entry.argument, 0, outer)
-      return isExpr(value)
-        ? value
-        : refuse('TLA104', `\`${name}\` is no operator, so none can take its place.`, value.span)
+      if (!isExpr(value))
+        return refuse(
+          'TLA104',
+          `\`${name}\` is no operator, so none can take its place.`,
+          value.span,
+        )
+      const { variable } = entry
+      const level = maxLevel([1, value.level])
+      return variable === undefined ? value : { kind: 'Mapped', variable, body: value, level, span }
     }
     case 'Unassigned':
       return refuse('TLA106', `The constant \`${name}\` has no value.`, span)

@@ -1,9 +1,9 @@
-/** Takes SPECIFICATION and PROPERTY formulas apart into what a check of safety needs. */
+/** Takes SPECIFICATION and PROPERTY formulas apart into what they say of states, steps and behaviours. */
 import type { Name } from '../syntax/Ast.ts'
 import type { Span } from '../syntax/Span.ts'
 import { refuse } from './Context.ts'
 import type { Bound, Expr, NamedExpr } from './Ir.ts'
-import { isExpr, levelName, levelOfAll } from './Levels.ts'
+import { isExpr, levelOfAll } from './Levels.ts'
 import { mentions } from './Mentions.ts'
 
 /** The formula behind definitions without parameters, which temporal formulas usually hide in. */
@@ -102,20 +102,14 @@ export interface Properties {
   readonly invariants: readonly NamedExpr[]
   readonly actionProperties: readonly NamedExpr[]
   readonly initialPredicates: readonly NamedExpr[]
+  readonly temporalProperties: readonly NamedExpr[]
 }
 
-/** What one conjunct of a property asks: of every state, of every step, or of initial states. */
+/** What one conjunct of a property asks: of every state, of every step, of initial states, or of behaviours. */
 interface Demand {
   readonly of: keyof Properties
   readonly expr: Expr
 }
-
-const refuseProperty = (part: Expr, name: Name): never =>
-  refuse(
-    'CFG111',
-    `PROPERTY ${name.text} cannot be checked by this engine: ${isLiveness(part) ? 'this is liveness' : `this is ${levelName(part.level)}-level formula of another form`}. It checks \`[]P\`, \`[][A]_v\` and state predicates; remove the property, or check it with TLC.`,
-    part.span,
-  )
 
 interface Quantified {
   readonly bounds: readonly Bound[]
@@ -123,7 +117,7 @@ interface Quantified {
 }
 
 /** `\A x \in S : []P` is `[]\A x \in S : P` where S is constant; likewise for steps. */
-const underForall = ({ bounds, span }: Quantified, demand: Demand, name: Name): Demand => {
+const underForall = ({ bounds, span }: Quantified, demand: Demand): Demand => {
   const over = (body: Expr): Expr => ({
     kind: 'Forall',
     bounds,
@@ -134,7 +128,8 @@ const underForall = ({ bounds, span }: Quantified, demand: Demand, name: Name): 
   const { expr } = demand
   if (expr.kind !== 'BoxAction') return { ...demand, expr: over(expr) }
   const binders = bounds.flatMap((b) => b.binders)
-  if (binders.some((binder) => mentions(expr.subscript, binder))) refuseProperty(expr, name)
+  if (binders.some((binder) => mentions(expr.subscript, binder)))
+    return { of: 'temporalProperties', expr: over({ kind: 'Always', body: expr, level: 3, span }) }
   return { ...demand, expr: { ...expr, action: over(expr.action) } }
 }
 
@@ -143,14 +138,19 @@ const demandsOf = (property: Expr, name: Name): readonly Demand[] =>
     if (part.level <= 1) return [{ of: 'initialPredicates', expr: part }]
     const constant = part.kind === 'Forall' && part.bounds.every((b) => b.domain.level === 0)
     if (part.kind === 'Forall' && constant)
-      return demandsOf(part.body, name).map((demand) => underForall(part, demand, name))
+      return demandsOf(part.body, name).map((demand) => underForall(part, demand))
     const body = part.kind === 'Always' ? opened(part.body) : undefined
     if (body !== undefined && body.level <= 1) return [{ of: 'invariants', expr: body }]
     if (body?.kind === 'BoxAction') return [{ of: 'actionProperties', expr: body }]
-    return refuseProperty(part, name)
+    if (part.level === 3) return [{ of: 'temporalProperties', expr: part }]
+    return refuse(
+      'CFG111',
+      `PROPERTY ${name.text}: this is an action, which says nothing of a behaviour; write \`[][A]_v\` or \`[]<><<A>>_v\`.`,
+      part.span,
+    )
   })
 
-/** Each conjunct of a PROPERTY as what it asks of states or of steps; never skipped in silence. */
+/** Each conjunct of a PROPERTY as what it asks; never skipped in silence. */
 export const propertiesOf = (property: Expr, name: Name): Properties => {
   const demands = demandsOf(property, name)
   const asking = (of: keyof Properties): readonly NamedExpr[] =>
@@ -159,5 +159,6 @@ export const propertiesOf = (property: Expr, name: Name): Properties => {
     invariants: asking('invariants'),
     actionProperties: asking('actionProperties'),
     initialPredicates: asking('initialPredicates'),
+    temporalProperties: asking('temporalProperties'),
   }
 }

@@ -3,9 +3,10 @@ import type { Span } from '../syntax/Span.ts'
 import { refuse } from './Context.ts'
 import type { Argument, Expr } from './Ir.ts'
 import { atMost, isExpr, levelOfAll } from './Levels.ts'
+import type { Env } from './Scope.ts'
 import type { StandardOperator } from './Standard.ts'
 
-type Special = (args: readonly Expr[], span: Span) => Expr
+type Special = (args: readonly Expr[], span: Span, env: Env) => Expr
 
 const first = (args: readonly Expr[], span: Span): Expr =>
   args[0] ?? refuse('TLA103', 'An argument is missing here.', span)
@@ -53,8 +54,9 @@ const special: ReadonlyMap<string, Special> = new Map<string, Special>([
   ],
   [
     'ENABLED',
-    (args, span) => ({
+    (args, span, env) => ({
       kind: 'Enabled',
+      mapped: env.scope.instantiation.mapped,
       body: atMost(first(args, span), 2, '`ENABLED`'),
       level: 1,
       span,
@@ -82,9 +84,10 @@ export const applyBuiltin = (
   operator: StandardOperator,
   args: readonly Argument[],
   span: Span,
+  env: Env,
 ): Expr => {
   const node = special.get(operator.name)
   return node === undefined
     ? { kind: 'Builtin', operator: operator.name, args, level: levelOfAll(args), span }
-    : node(args.filter(isExpr), span)
+    : node(args.filter(isExpr), span, env)
 }

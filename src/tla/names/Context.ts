@@ -24,6 +24,8 @@ export interface Context {
   /** Settings whose name has been met. */
   readonly applied: Set<Setting>
   readonly variables: { readonly name: string; readonly span: Span }[]
+  /** Variables of instantiated modules for which expressions stand. */
+  readonly mapped: Name[]
   readonly constants: {
     readonly name: string
     readonly value: ConfigValue

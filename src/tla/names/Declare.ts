@@ -127,7 +127,14 @@ const declared = (place: Place, parameter: Name & { readonly arity: number }, un
   }
   if (scope.slots.has(parameter.text))
     refuse('TLA102', `\`${parameter.text}\` is declared twice.`, parameter.span)
-  const entry = substitute === undefined ? fresh() : substitute(parameter, parameter.arity)
+  const numbered = (entry: Entry): Entry => {
+    if (unit.kind !== 'Variables' || entry.kind !== 'Substituted') return entry
+    const variable = context.mapped.push(parameter) - 1
+    scope.instantiation.mapped.push(variable)
+    return { ...entry, variable }
+  }
+  const entry =
+    substitute === undefined ? fresh() : numbered(substitute(parameter, parameter.arity))
   const found =
     configuredInside(scope, parameter, entry, context) ??
     configured(scope, parameter, entry, context)
@@ -335,6 +342,7 @@ export const instantiate = (
     parameters: inLet ? unit.params : [...around.parameters, ...unit.params],
     scopes: new Map(),
     substitute,
+    mapped: [],
     sink: env.sink,
   }
   const scope = scopeOf(unit.instance.module, instantiation, env, context)

@@ -133,14 +133,18 @@ export type Expr = Node &
         readonly action: Expr
         readonly subscript: Expr
       }
-    /** ENABLED A; []P; <>P; P ~> Q; WF_v(A); SF_v(A): carried for a later version, refused by name. */
-    | { readonly kind: 'Enabled'; readonly body: Expr }
+    /** What stands for a variable of an instantiated module; such variables are numbered from 0. */
+    | { readonly kind: 'Mapped'; readonly variable: number; readonly body: Expr }
+    /** `mapped`: the variables of the module in which it is written, as far as they are `Mapped`. */
+    | { readonly kind: 'Enabled'; readonly body: Expr; readonly mapped: readonly number[] }
     | { readonly kind: 'Always' | 'Eventually'; readonly body: Expr }
     | { readonly kind: 'LeadsTo'; readonly left: Expr; readonly right: Expr }
     | {
         readonly kind: 'WeakFairness' | 'StrongFairness'
         readonly subscript: Expr
         readonly action: Expr
+        /** As of the ENABLED that it implies. */
+        readonly mapped: readonly number[]
       }
     /** What TLA+ has and this engine has not: `what` names it; refused only where it is evaluated. */
     | { readonly kind: 'Unsupported'; readonly what: string }
@@ -182,13 +186,15 @@ export interface Specification {
   readonly actionProperties: readonly NamedExpr[]
   /** `[]P` and `P` of PROPERTY with P a state predicate are among the invariants resp. here. */
   readonly initialPredicates: readonly NamedExpr[]
+  /** The other conjuncts of PROPERTY: only an infinite behaviour decides them. */
+  readonly temporalProperties: readonly NamedExpr[]
   readonly constraints: readonly NamedExpr[]
   readonly actionConstraints: readonly NamedExpr[]
   readonly view: Expr | undefined
   readonly symmetry: Expr | undefined
   readonly assumptions: readonly Expr[]
   readonly checkDeadlock: boolean
-  /** WF and SF conjuncts of SPECIFICATION: recorded, not needed where only safety is checked. */
+  /** WF, SF and their like in SPECIFICATION: what temporal properties may assume. */
   readonly fairness: readonly Expr[]
   /** What a person should be told although nothing is wrong, for example about fairness. */
   readonly notices: readonly Diagnostic[]

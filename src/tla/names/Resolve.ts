@@ -117,8 +117,10 @@ const step = (
 ): Expr => {
   const action = atMost(context.resolve(syntax.action, env), 2, 'A step')
   const subscript = atMost(context.resolve(syntax.subscript, env), 1, 'A subscript')
-  const level = syntax.kind === 'BoxAction' || syntax.kind === 'AngleAction' ? 2 : 3
-  return { kind: syntax.kind, action, subscript, level, span: syntax.span }
+  const { kind, span } = syntax
+  return kind === 'BoxAction' || kind === 'AngleAction'
+    ? { kind, action, subscript, level: 2, span }
+    : { kind, action, subscript, mapped: env.scope.instantiation.mapped, level: 3, span }
 }
 
 const rules: Rules = {

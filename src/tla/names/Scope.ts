@@ -19,6 +19,8 @@ export interface Instantiation {
   readonly scopes: Map<string, ModuleScope>
   /** What a declared constant or variable stands for; undefined in the root. */
   readonly substitute: ((name: Name, arity: number) => Entry) | undefined
+  /** The numbers of its variables for which expressions stand. */
+  readonly mapped: number[]
   /** Definitions of an INSTANCE inside a LET join those of the LET. */
   readonly sink: Definition[] | undefined
 }
@@ -81,6 +83,8 @@ export type Entry =
       readonly kind: 'Substituted'
       readonly argument: ArgumentSyntax
       readonly arity: number
+      /** Its number, if it is a variable. */
+      readonly variable?: number
       /** Where the INSTANCE stands; given the parameters of the definition that is being resolved. */
       readonly env: (parameters: readonly Binder[]) => Env
     }

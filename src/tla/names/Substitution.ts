@@ -30,6 +30,8 @@ export const substitution = (unit: InstanceUnit, env: Env, inLet: boolean): Subs
   const depth = inLet ? env.parameters.length : captured.length + around.length
   const given = new Map(unit.instance.substitutions.map(([name, value]) => [name.text, value]))
   const used = new Set<string>()
+  /** Two variables for which the same one stands remain two under ENABLED. */
+  const taken = new Set<Entry>()
   const outer: Extract<Entry, { kind: 'Substituted' }>['env'] = (parameters) => {
     const own = parameters.slice(depth, depth + unit.params.length)
     return bindAll({ ...env, parameters: parameters.slice(0, depth) }, own)
@@ -48,15 +50,11 @@ export const substitution = (unit: InstanceUnit, env: Env, inLet: boolean): Subs
   const substitute: Substitution['substitute'] = (name, arity) => {
     used.add(name.text)
     const argument = given.get(name.text) ?? implicit(name)
-    const shadowed = unit.params.length > 0
-    return (
-      (shadowed ? undefined : direct(argument, env)) ?? {
-        kind: 'Substituted',
-        argument,
-        arity,
-        env: outer,
-      }
-    )
+    const plain = unit.params.length > 0 ? undefined : direct(argument, env)
+    if (plain === undefined || taken.has(plain))
+      return { kind: 'Substituted', argument, arity, env: outer }
+    if (plain.kind === 'Variable') taken.add(plain)
+    return plain
   }
   const unused = (): readonly Name[] =>
     unit.instance.substitutions.map(([name]) => name).filter((name) => !used.has(name.text))

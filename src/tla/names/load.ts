@@ -55,6 +55,7 @@ const newContext = (
     parameters: [],
     scopes: new Map(),
     substitute: undefined,
+    mapped: [],
     sink: undefined,
   }
   const context: Context = {
@@ -62,6 +63,7 @@ const newContext = (
     settings: settingsOf(config),
     applied: new Set(),
     variables: [],
+    mapped: [],
     constants: [],
     items: [],
     assumptions: [],
@@ -162,6 +164,7 @@ const properties = (resolved: Resolved, config: Config): Properties => {
     invariants: [...invariants, ...parts.flatMap((p) => p.invariants)],
     actionProperties: parts.flatMap((p) => p.actionProperties),
     initialPredicates: parts.flatMap((p) => p.initialPredicates),
+    temporalProperties: parts.flatMap((p) => p.temporalProperties),
   }
 }
 
@@ -175,22 +178,34 @@ const definitionsOf = ({ context, env }: Resolved): ReadonlyMap<string, Definiti
   return definitions
 }
 
-const noticesOf = (config: Config, { fairness }: Behaviour): readonly Diagnostic[] => [
-  ...fairness.map((f) => ({
-    code: 'TLA901',
-    message: 'This fairness condition is not needed: only safety is checked.',
-    span: f.span,
-  })),
-  ...(config.alias === undefined
-    ? []
-    : [
-        {
-          code: 'CFG901',
-          message: `ALIAS ${config.alias.text} is not applied: states are printed as they are.`,
-          span: config.alias.span,
-        },
-      ]),
-]
+/** What may surprise about fairness and temporal properties. Refuses them under SYMMETRY. */
+const temporalNotices = (
+  { symmetry, constraints, actionConstraints }: Config,
+  { fairness }: Behaviour,
+  [first]: readonly NamedExpr[],
+): readonly Diagnostic[] => {
+  if (first === undefined) {
+    const message = 'This fairness condition is not needed: only safety is checked.'
+    return fairness.map(({ span }) => ({ code: 'TLA901', message, span }))
+  }
+  if (symmetry !== undefined)
+    refuse(
+      'CFG113',
+      `PROPERTY ${first.name} cannot be checked under SYMMETRY: a cycle of states that only look alike need not be a behaviour. Remove one of the two.`,
+      symmetry.span,
+    )
+  return [...constraints, ...actionConstraints].map(({ text, span }) => ({
+    code: 'CFG903',
+    message: `Temporal properties are checked only on behaviours that stay within ${text} for ever; where fairness leads out of it, they hold for lack of any.`,
+    span,
+  }))
+}
+
+const aliasNotices = ({ alias }: Config): readonly Diagnostic[] => {
+  if (alias === undefined) return []
+  const message = `ALIAS ${alias.text} is not applied: states are printed as they are.`
+  return [{ code: 'CFG901', message, span: alias.span }]
+}
 
 /**
  * Reads the root module, everything it needs, and the configuration, and resolves every name.
@@ -206,19 +221,24 @@ export const loadSpecification = (text: SpecificationText): Specification => {
     names.map((name) => ({ name: name.text, expr: named(resolved, name, role, most) }))
   const { view, symmetry } = config
   const behaves = behaviour(resolved, config)
+  const demanded = properties(resolved, config)
   return {
     module: env.scope.name,
     variables: context.variables,
     constants: context.constants,
     ...behaves,
-    ...properties(resolved, config),
+    ...demanded,
     constraints: all(config.constraints, 'CONSTRAINT', 1),
     actionConstraints: all(config.actionConstraints, 'ACTION_CONSTRAINT', 2),
     view: view && named(resolved, view, 'VIEW', 1),
     symmetry: symmetry && named(resolved, symmetry, 'SYMMETRY', 0),
     assumptions,
     checkDeadlock: config.checkDeadlock,
-    notices: [...unusedValues(config, context), ...noticesOf(config, behaves)],
+    notices: [
+      ...unusedValues(config, context),
+      ...temporalNotices(config, behaves, demanded.temporalProperties),
+      ...aliasNotices(config),
+    ],
     definitions: definitionsOf(resolved),
     sources: new Map([...modules.sources, [config.file, expandTabs(text.config.text)]]),
   }

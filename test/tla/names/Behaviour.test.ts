@@ -1,6 +1,6 @@
 import test from 'ava'
 import type { NamedExpr, Specification } from '../../../src/tla/names/Ir.ts'
-import { load, messageOf, moduleM, refusal, showExpr } from '../support.ts'
+import { load, moduleM, refusal, showExpr } from '../support.ts'
 
 const head = `EXTENDS Naturals
 VARIABLE x
@@ -105,17 +105,13 @@ const refused = [
     'CFG110 8:31',
   ],
   ['an action inside', 'Spec == Init /\\ Next /\\ [][Next]_x', 'SPECIFICATION Spec', 'CFG110 5:9'],
-  ['<> in a property', 'L == []P /\\ <>P', 'INIT Init NEXT Next PROPERTY L', 'CFG111 8:13'],
-  ['~> in a property', 'L == P ~> P', 'INIT Init NEXT Next PROPERTY L', 'CFG111 8:6'],
-  ['fairness in a property', 'L == WF_x(Next)', 'INIT Init NEXT Next PROPERTY L', 'CFG111 8:6'],
-  ['another temporal formula', 'L == ~[]P', 'INIT Init NEXT Next PROPERTY L', 'CFG111 8:6'],
-  ['an action as property', '', 'INIT Init NEXT Next PROPERTY Next', 'CFG111 5:9'],
   [
-    'a subscript under its quantifier',
-    'L == \\A y \\in {1} : [][TRUE]_<<x, y>>',
-    'INIT Init NEXT Next PROPERTY L',
-    'CFG111 8:23',
+    'liveness under symmetry',
+    'L == <>P S == {}',
+    'INIT Init NEXT Next PROPERTY L SYMMETRY S',
+    'CFG113 1:41',
   ],
+  ['an action as property', '', 'INIT Init NEXT Next PROPERTY Next', 'CFG111 5:9'],
   ['an operator with arguments', 'L(y) == P', 'INIT Init NEXT Next INVARIANT L', 'TLA103 1:31'],
 ] as const
 
@@ -127,10 +123,20 @@ for (const [title, lines, config, place] of refused)
     )
   })
 
-test('a property of liveness is refused by name, never skipped', (t) => {
-  t.is(
-    messageOf(() => withConfig('L == <>P', 'INIT Init NEXT Next PROPERTY L')),
-    'PROPERTY L cannot be checked by this engine: this is liveness. It checks `[]P`, `[][A]_v` and state predicates; remove the property, or check it with TLC.',
+test('what is left of a property is temporal, and a constraint beside it is warned of', (t) => {
+  const lines = 'L == []P /\\ <>P /\\ \\A y \\in {1} : [][TRUE]_<<x, y>>'
+  const { invariants, temporalProperties, notices } = withConfig(
+    lines,
+    'INIT Init NEXT Next PROPERTY L CONSTRAINT P',
+  )
+  t.is(invariants.length, 1)
+  t.deepEqual(
+    temporalProperties.map(({ expr }) => expr.kind),
+    ['Eventually', 'Forall'],
+  )
+  t.deepEqual(
+    notices.map(({ code }) => code),
+    ['CFG903'],
   )
 })
 

@@ -1,12 +1,13 @@
 /** Evaluating a subexpression where it stands: with the names that are bound around it. */
-import { assignable as assignableIn } from '../compile/Assignment.ts'
-import { definitionOf, evaluateAt } from '../compile/Compiler.ts'
-import type { Compiler } from '../compile/Compiler.ts'
-import type { Place } from '../compile/Context.ts'
-import type { State } from '../compile/Machine.ts'
-import { bindDefinitions, inlineArguments } from '../compile/Names.ts'
-import { bind } from '../compile/Scope.ts'
-import type { Argument, Binder, Definition, Expr } from '../names/Ir.ts'
+import { assignable as assignableIn } from './Assignment.ts'
+import { definitionOf, placeOf } from './Compiler.ts'
+import type { Compiler } from './Compiler.ts'
+import type { Place } from './Context.ts'
+import { value } from './Expression.ts'
+import type { State } from './Machine.ts'
+import { bindDefinitions, inlineArguments, levelIn } from './Names.ts'
+import { arrowBody, bind } from './Scope.ts'
+import type { Argument, Binder, Definition, Expr, Level } from '../names/Ir.ts'
 import type { Value } from '../values/Value.ts'
 
 /** What was bound on the way to an expression, outermost first. */
@@ -55,6 +56,35 @@ const replay = (env: Environment, place: Place): Place =>
 const valuesOf = (env: Environment): readonly Value[] =>
   env.map((step) => (step.kind === 'value' ? step.value : false))
 
+/** The argument that a parameter stands for, and what is bound around that. */
+export const argumentOf = (
+  env: Environment,
+  param: Binder,
+): { readonly argument: Argument | undefined; readonly env: Environment } => {
+  const at = env.findLastIndex((step) => step.kind === 'arguments' && step.params.includes(param))
+  const step = env[at]
+  const argument = step?.kind === 'arguments' ? step.args[step.params.indexOf(param)] : undefined
+  return { argument, env: env.slice(0, at) }
+}
+
+/** The level of an expression with what its parameters stand for. */
+export const levelWithin = ({ linker }: Compiler, expr: Expr, env: Environment): Level =>
+  levelIn(expr, replay(env, placeOf(linker.context, 'evaluate')))
+
+/** An expression as a function of a state and the next values, which throws as evaluation does. */
+export const compileIn = (
+  { linker, base }: Compiler,
+  expr: Expr,
+  env: Environment,
+): ((state: State, next: readonly (Value | undefined)[]) => Value) => {
+  const run = linker.link((context) => {
+    const place = replay(env, placeOf(context, 'evaluate'))
+    return `(s,n,v)=>${arrowBody(place.block, value(expr, place))}`
+  }) as (s: State, n: readonly (Value | undefined)[], v: readonly Value[]) => Value
+  const values = valuesOf(env)
+  return (state, next) => base.normal(run(state, next, values), -1)
+}
+
 /** The value of an expression; throws as evaluation does. */
 export const evaluateIn = (
   compiler: Compiler,
@@ -62,7 +92,7 @@ export const evaluateIn = (
   env: Environment,
   state: State,
   next: readonly (Value | undefined)[],
-): Value => evaluateAt(compiler, expr, (place) => replay(env, place), state, next, valuesOf(env))
+): Value => compileIn(compiler, expr, env)(state, next)
 
 /** The variable that `x' = e` or `x' \in S` gives a value to. */
 export const assignedVariable = (
