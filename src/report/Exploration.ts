@@ -76,7 +76,9 @@ const showLoop = ({ to, step }: Loop): string =>
 const nameViolation = (violation: Violation): string =>
   match(violation)
     .with({ kind: 'deadlock' }, () => 'Deadlock: a state without a successor is reachable')
-    .with({ kind: 'assumption' }, ({ diagnostic }) => showDiagnostic(diagnostic))
+    .with({ kind: 'assumption' }, { kind: 'postcondition' }, ({ diagnostic }) =>
+      showDiagnostic(diagnostic),
+    )
     .with(
       { kind: 'assertion' },
       ({ diagnostic }) => `An assertion failed: ${showDiagnostic(diagnostic)}`,
@@ -104,14 +106,16 @@ const nameEnding = (ending: Ending): string =>
     .exhaustive()
 
 /** What another program has said, and the run that leads there. */
-const showEvidence = (ending: Ending): readonly string[] => {
+const showEvidence = ({ ending, seed }: Outcome): readonly string[] => {
   const found = ending._tag === 'Violated' ? ending.violation : ending
   if ('loop' in found)
     return [...showTrace('A run that never ends', found.trace), '', showLoop(found.loop)]
   const details = 'diagnostic' in found ? found.diagnostic.details : undefined
   return [
     ...(details ?? []).map((line) => `  ${line}`),
-    ...('trace' in found ? showTrace('The shortest run to it', found.trace) : []),
+    ...('trace' in found
+      ? showTrace(seed === undefined ? 'The shortest run to it' : 'A run to it', found.trace)
+      : []),
   ]
 }
 
@@ -139,6 +143,7 @@ const showCosts = ({ outcome, seconds, peakMemory }: Exploration): string =>
     duration(seconds * 1000),
     ...(peakMemory === undefined ? [] : [`peak memory ${megabytes(peakMemory)}`]),
     outcome.engine === 'tlc' ? 'TLC' : 'built-in engine',
+    ...(outcome.seed === undefined ? [] : [`seed ${outcome.seed}`]),
   ].join(', ')
 
 /** The whole report. */
@@ -148,7 +153,10 @@ export const showExploration = (exploration: Exploration): readonly string[] => 
   const left = queued === 0 ? '' : `, ${count(queued)} not expanded`
   return [
     `${outcome.module}: ${nameEnding(outcome.ending)}`,
-    ...showEvidence(outcome.ending),
+    ...(outcome.leftOut
+      ? [`NOT CHECKED, as asked: what is temporal of ${outcome.leftOut.join(', ')}.`]
+      : []),
+    ...showEvidence(outcome),
     ...showActions(actions),
     ...showWarning(neverOccurring(outcome)),
     '',
@@ -187,6 +195,8 @@ export const explorationToJson = ({ outcome, seconds, peakMemory }: Exploration)
   module: outcome.module,
   engine: outcome.engine,
   ...endingToJson(outcome.ending),
+  ...(outcome.leftOut && { leftOut: outcome.leftOut }),
+  ...(outcome.seed !== undefined && { seed: outcome.seed }),
   states: {
     generated: outcome.generated,
     distinct: outcome.distinct,

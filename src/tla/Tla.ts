@@ -6,10 +6,11 @@ import type { Either } from 'fp-ts/lib/Either.js'
 import { left, right } from 'fp-ts/lib/Either.js'
 import { createMachine } from './compile/Compile.ts'
 import type { Machine } from './compile/Machine.ts'
+import { usesRegisters } from './compile/Standard.ts'
 import type { Exploration } from './explore/Explore.ts'
 import { exploreMachine } from './explore/Explore.ts'
 import { makePlainStepper } from './explore/PlainStepper.ts'
-import type { Limits, Progress } from './explore/Search.ts'
+import type { Limits, Progress, Simulation } from './explore/Search.ts'
 import type { Stepper } from './explore/Stepper.ts'
 import { createMemo } from './memo/Memo.ts'
 import { makeMemoStepper } from './memo/MemoStepper.ts'
@@ -35,7 +36,7 @@ export type {
   StepLabel,
   ActionCount,
 } from './explore/Outcome.ts'
-export type { Limits, Progress } from './explore/Search.ts'
+export type { Limits, Progress, Simulation } from './explore/Search.ts'
 export type { Machine, State, Label, Emit, Instance, Action } from './compile/Machine.ts'
 export type { Specification, ConfigValue } from './names/Ir.ts'
 export type { Value } from './values/Value.ts'
@@ -45,6 +46,7 @@ export { showSpan } from './syntax/Span.ts'
 /** What an exploration may be told; all of it can be left out. */
 export interface ExploreOptions {
   readonly limits?: Limits
+  readonly simulation?: Simulation | undefined
   /** Called every few states; `now` says at any time how far the search is. */
   readonly progress?: (now: () => Progress) => void
   /** Record what each action reads and answer from the record: the same counts, sooner; unless false. */
@@ -78,12 +80,24 @@ export const compile = (text: SpecificationText): Either<Diagnostic, Machine> =>
     return machine
   })
 
+/** Whether all that the search evaluates depends on states alone. */
+const isPure = ({ specification: s }: Machine): boolean => {
+  const named = [
+    s.invariants,
+    s.initialPredicates,
+    s.actionProperties,
+    s.constraints,
+    s.actionConstraints,
+  ]
+  return ![s.next, s.view ?? [], named.flat().map(({ expr }) => expr)].flat().some(usesRegisters)
+}
+
 /**
  * Under a VIEW the first state found stands for all that look alike, so that even the counts
  * depend on the order of successors: only the plain stepper keeps TLC's.
  */
 const stepperOf = (machine: Machine, memo: boolean): Stepper<Value> =>
-  memo && machine.specification.view === undefined
+  memo && machine.specification.view === undefined && isPure(machine)
     ? makeMemoStepper(createMemo(machine))
     : makePlainStepper(machine)
 

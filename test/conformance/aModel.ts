@@ -33,6 +33,8 @@ export const constantsOnly = (values: Readonly<Record<string, ConfigValue>>): Sp
   actionProperties: [],
   initialPredicates: [],
   temporalProperties: [],
+  leftOut: [],
+  postconditions: [],
   constraints: [],
   actionConstraints: [],
   view: undefined,

@@ -29,6 +29,13 @@ export type ExploreOptions = CommonOptions & {
   readonly memo: boolean
   readonly workers: number
   readonly out?: string
+  /** Absent: as the configuration says. */
+  readonly checkDeadlock?: boolean
+  readonly temporal: boolean
+  /** How many random runs. */
+  readonly simulate?: number
+  readonly depth?: number
+  readonly seed?: number
   readonly maxStates?: number
   readonly maxDepth?: number
   readonly maxSeconds?: number
@@ -37,17 +44,27 @@ export type ExploreOptions = CommonOptions & {
 
 type Result = { readonly outcome: Outcome; readonly peakMemory: number | undefined }
 
+/** Of a random run, as in TLC. */
+const DEPTH = 100
 const MEGABYTE = 1_000_000
 
 /** Options of one engine that the other would have to ignore in silence. */
 const conflict = (options: ExploreOptions): Problem | undefined => {
+  if (options.simulate === undefined && (options.depth ?? options.seed) !== undefined)
+    return { message: '--depth and --seed concern random runs; add --simulate, or leave them out' }
   const limited = [options.maxStates, options.maxDepth, options.maxSeconds, options.maxMemory]
   if (options.engine === 'tlc') {
     if (limited.some((limit) => limit !== undefined)) {
       return { message: 'TLC knows no --max-... limits; leave them out, or use --engine builtin' }
     }
-    if (options.out !== undefined) return { message: '--out concerns --engine builtin only' }
-    return options.memo ? undefined : { message: '--no-memo concerns --engine builtin only' }
+    const given = Object.entries({
+      '--no-memo': !options.memo,
+      '--no-temporal': !options.temporal,
+      '--check-deadlock': options.checkDeadlock,
+      '--simulate': options.simulate,
+      '--out': options.out,
+    }).find(([, value]) => value)
+    return given && { message: `${given[0]} concerns --engine builtin only` }
   }
   return options.workers === 1
     ? undefined
@@ -80,12 +97,17 @@ const exitCodes: Readonly<Record<ReturnType<typeof verdictOf>, ExitCode>> = {
 
 const exploreWithTlc = async (
   files: SpecFiles,
-  { workers }: ExploreOptions,
+  { workers, checkDeadlock }: ExploreOptions,
   io: Io,
 ): Promise<Either<Problem, Result>> => {
   const jar = await findTlcJar(io)
   if (jar._tag === 'Left') return jar
-  const job = { ...files, module: moduleNameOf(files.spec), workers }
+  const job = {
+    ...files,
+    module: moduleNameOf(files.spec),
+    workers,
+    allowsDeadlock: checkDeadlock === false,
+  }
   return runTlc(jar.right, job, io.cwd)
 }
 
@@ -117,7 +139,11 @@ const exploreBuiltin = async (
   io: Io,
 ): Promise<Either<Problem, Result>> => {
   const started = io.now()
-  const machine = await loadMachine(io, files)
+  const machine = await loadMachine(io, files, (config) => ({
+    ...config,
+    checkDeadlock: options.checkDeadlock ?? config.checkDeadlock,
+    isSafetyOnly: !options.temporal,
+  }))
   if (machine._tag === 'Left') return machine
   for (const notice of machine.right.specification.notices) {
     const [first = '', ...rest] = showProblem(problemOfDiagnostic(notice))
@@ -125,9 +151,11 @@ const exploreBuiltin = async (
   }
   const shown = progress(io)
   let reached = (): SearchProgress => ({ generated: 0, distinct: 0, depth: 0, queued: 0 })
+  const { simulate: runs, depth = DEPTH, seed = 1 } = options
   const search = () =>
     exploreMachine(machine.right, {
       memo: options.memo,
+      simulation: runs === undefined ? undefined : { runs, depth, seed },
       limits: limitsOf(options, io, started),
       progress: (now) => {
         reached = now
@@ -204,7 +232,7 @@ const presentation = {
   exits: {
     holds: 'every reachable state was examined and nothing is violated',
     found: 'an invariant, a property, an assertion or an ASSUME is violated, or a deadlock reached',
-    undecided: 'a --max-... limit was reached first',
+    undecided: 'a --max-... limit was reached first, or random runs found nothing',
   },
   examples: [
     [
@@ -241,6 +269,12 @@ export const exploreCommand: Subcommand = (io, finish) => {
       '--out <file>',
       'write the counterexample: as ITF if the name ends in .json, else as a raft-trace',
     )
+    .option('--check-deadlock', 'a state without a successor is a violation, whatever the cfg says')
+    .option('--no-check-deadlock', 'it is none')
+    .option('--no-temporal', 'leave temporal properties out; the report names them')
+    .option('--simulate <runs>', 'make random runs instead of exploring all states', integer(1))
+    .option('--depth <n>', `most states of a random run (default: ${DEPTH})`, integer(1))
+    .option('--seed <n>', 'of the random runs (default: 1)', integer(0, 2 ** 32 - 1))
     .addOption(new Option('--no-memo', 'evaluate every step: the same counts, slower'))
     .addOption(
       new Option('--workers <n>', 'threads of TLC; the built-in engine uses one')

@@ -15,6 +15,7 @@ import { parseTlcOutput } from './TlcOutput.ts'
 export type TlcJob = SpecFiles & {
   readonly module: string
   readonly workers: number
+  readonly allowsDeadlock?: boolean
 }
 
 export type TlcRun = {
@@ -108,6 +109,7 @@ const argumentsFor = (jar: string, work: string, job: TlcJob, cwd: string): read
   'tlc2.TLC',
   '-tool',
   ...['-metadir', join(work, 'states')],
+  ...(job.allowsDeadlock ? ['-deadlock'] : []),
   ...['-workers', String(job.workers)],
   ...['-config', resolve(cwd, job.config)],
   resolve(cwd, job.spec),

@@ -9,6 +9,7 @@ import { elements } from '../values/Iterate.ts'
 import type { Enumeration } from '../values/Iterate.ts'
 import type { SetLike, SetValue, Value } from '../values/Value.ts'
 import type { Limits } from './Machine.ts'
+import type { Registers } from './standard/Registers.ts'
 
 /** An index into the table of spans; compiled code hands it to whatever can fail. */
 export type At = number
@@ -21,6 +22,7 @@ export interface Base {
   readonly limits: Limits
   readonly enumeration: Enumeration
   readonly spans: Span[]
+  readonly registers: Registers
   /** Throws with the position. */
   fail: (failure: Failure, message: string, at: At) => never
   /** Adds the position to an error that has none; what is thrown, whatever was caught. */
@@ -99,6 +101,7 @@ export const createBase = (interner: Interner, limits: Limits, spans: Span[]): B
     limits,
     enumeration,
     spans,
+    registers: { numbered: new Map(), named: () => ({}), from: undefined, level: -1 },
     fail: failAt,
     locate,
     normal,

@@ -101,6 +101,13 @@ export const compilerOf = (machine: Machine): Compiler => {
   return compiler
 }
 
+/** For `TLCGet("level")`: the successors of this state come next; of none, at level 0, the initial ones. */
+export const standAt = (machine: Machine, from: State | undefined, level: number): void => {
+  const { registers } = compilerOf(machine).base
+  registers.from = from
+  registers.level = level
+}
+
 export const createMachine = (
   specification: Specification,
   limits: Limits = defaultLimits,

@@ -1,5 +1,6 @@
 /** Applications of builtin operators. */
 import type { Argument, Expr } from '../names/Ir.ts'
+import { registerOperators } from '../names/Standard.ts'
 import type { Span } from '../syntax/Span.ts'
 import { images } from './Bounds.ts'
 import { closedOperator } from './Closed.ts'
@@ -92,6 +93,11 @@ const special = (expr: Application, place: Place): string | undefined => {
       const js = membership(expr, place)
       return js && `!${js}`
     }
+    case 'TLCGet':
+      return (
+        first &&
+        `${functionName('TLCGet', expr.span, place)}(${value(first, place)},${place.context.at(expr.span)},${place.scope.state})`
+      )
     case 'UNION':
       return united(expr, place)
     default:
@@ -137,6 +143,7 @@ const functionName = (name: string, span: Span, place: Place): string => {
 /** A builtin passed as an argument: a function of values or thunks. */
 export const builtinFunction = (name: string, span: Span, place: Place): string => {
   const at = place.context.at(span)
+  if (registerOperators.has(name)) unsupported(`${name} as an argument; write a LAMBDA`, span)
   const logical = new Map([
     ['~', `a=>!bool(force(a),${at})`],
     ['=>', `(a,b)=>!bool(force(a),${at})||bool(force(b),${at})`],

@@ -1,4 +1,5 @@
 /** A path of states with the action that makes each step, in TLA+ text. */
+import { standAt } from '../compile/Compile.ts'
 import type { Label, Machine, State } from '../compile/Machine.ts'
 import { TlaError } from '../syntax/Diagnostic.ts'
 import { show } from '../values/Show.ts'
@@ -40,6 +41,7 @@ export const describePath = (machine: Machine, path: readonly State[]): readonly
   const names = machine.specification.variables.map(({ name }) => name)
   return path.map((state, k) => {
     const before = path[k - 1]
+    standAt(machine, before, k)
     return {
       step: before === undefined ? undefined : showLabel(labelOf(machine, before, state)),
       variables: names.map((name, i) => [name, show(state[i] as Value)] as const),

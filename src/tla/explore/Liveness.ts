@@ -1,6 +1,8 @@
 /** Temporal properties on the graph of a complete search: is there a fair behaviour against one? */
 import { compilerOf, memoised } from '../compile/Compile.ts'
 import type { Machine, State } from '../compile/Machine.ts'
+import { usesRegisters } from '../compile/Standard.ts'
+import { unsupported } from '../compile/Unsupported.ts'
 import { and, itemsOf, not } from '../temporal/Formula.ts'
 import type { Atom, Formula } from '../temporal/Formula.ts'
 import { ground } from '../temporal/Ground.ts'
@@ -20,6 +22,8 @@ export interface Objection {
 export const objectionsOf = (machine: Machine): readonly Objection[] => {
   const { temporalProperties, fairness } = machine.specification
   if (temporalProperties.length === 0) return []
+  const changing = [...fairness, ...temporalProperties.map(({ expr }) => expr)].find(usesRegisters)
+  if (changing) unsupported('TLCGet or TLCSet in a temporal formula', changing.span)
   const compiler = compilerOf(machine)
   const fair = fairness.map((expr) => ground(compiler, expr))
   return temporalProperties.flatMap(({ name, expr }) =>
@@ -115,11 +119,11 @@ export const checkLiveness = (
   objections: readonly Objection[],
   graph: StateGraph,
   evaluating: (state: number) => void,
-): Finding => {
+): Finding | undefined => {
   const behaviours = behavioursOf(machine, graph, evaluating)
   for (const { name, formula } of objections) {
     const lasso = findLasso(behaviours, formula)
     if (lasso !== undefined) return findingOf(machine, graph, name, lasso)
   }
-  return { ending: { _tag: 'Complete' }, states: [] }
+  return undefined
 }

@@ -42,8 +42,8 @@ export type Violation =
       readonly diagnostic: Diagnostic
       readonly trace: readonly TraceState[]
     }
-  /** An ASSUME is false: nothing was explored. */
-  | { readonly kind: 'assumption'; readonly diagnostic: Diagnostic }
+  /** An ASSUME is false, and nothing was explored; or a POSTCONDITION, after all was. */
+  | { readonly kind: 'assumption' | 'postcondition'; readonly diagnostic: Diagnostic }
 
 /** Why the search ended. */
 export type Ending =
@@ -84,6 +84,10 @@ export interface Outcome {
   readonly queued: number
   /** One entry per action of Next, in their order; undefined where the engine does not say. */
   readonly actions: readonly ActionCount[] | undefined
+  /** Properties whose temporal conjuncts were left out, on request. */
+  readonly leftOut?: readonly string[]
+  /** Of a simulation: its runs are not shortest ones, and `depth` is that of the longest. */
+  readonly seed?: number
 }
 
 /** Actions that never produced a successor, if that is known and the search was complete. */

@@ -2,6 +2,7 @@
  * The compiled machine as a `Stepper`: every successor is computed by evaluation, then turned into
  * a row. The memo layer must count exactly what this counts.
  */
+import { standAt } from '../compile/Compile.ts'
 import type { Machine, State } from '../compile/Machine.ts'
 import type { NamedExpr } from '../names/Ir.ts'
 import type { Value } from '../values/Value.ts'
@@ -90,17 +91,20 @@ export const makePlainStepper = (machine: Machine): Stepper<Value> => {
 
   const initialStates = (visit: Visit): void => {
     visited.stopped = false
-    for (const to of machine.initialStates()) {
+    const states = machine.initialStates()
+    standAt(machine, undefined, 0)
+    for (const to of states) {
       for (let i = 0; i < width; i++) row[i] = ids[i]?.idOf(to[i] ?? 0) ?? 0
       show(0, rowHash(row, 0, width), to, firstFalse(constraints, to) < 0, visit)
       if (isStopped()) return
     }
   }
 
-  const successors = (rows: Int32Array, offset: number, visit: Visit): void => {
+  const successors = (rows: Int32Array, offset: number, visit: Visit, level = 1): void => {
     const from = decode(rows, offset)
     const hash = rowHash(rows, offset, width)
     const base = { state: from, row: rows.subarray(offset, offset + width), hash }
+    standAt(machine, from, level)
     visited.from = from
     visited.stopped = false
     for (const [index, instance] of machine.instances.entries()) {

@@ -12,7 +12,7 @@ import { TlaError, type Diagnostic } from '../syntax/Diagnostic.ts'
 import { failures } from '../values/Failure.ts'
 import type { PropertyKind } from './Outcome.ts'
 import { makeStateTable, type StateTable } from './StateTable.ts'
-import type { Stepper, Visit } from './Stepper.ts'
+import { cellHash, type Stepper, type Visit } from './Stepper.ts'
 
 /** Reaching a limit ends the search undecided, soon after: limits are looked at now and then. */
 export interface Limits {
@@ -32,7 +32,17 @@ export interface Progress {
   readonly queued: number
 }
 
+/** Runs by chance instead of a search of all states: they can find a violation, never rule one out. */
+export interface Simulation {
+  readonly runs: number
+  /** Most states of a run. */
+  readonly depth: number
+  /** Of 32 bits; the same seed gives the same runs. */
+  readonly seed: number
+}
+
 export interface SearchOptions {
+  readonly simulation?: Simulation | undefined
   readonly checkDeadlock: boolean
   /** How many there are: with none, the stepper is never asked. */
   readonly invariants: number
@@ -47,6 +57,7 @@ export interface SearchOptions {
 
 /** Why the search ended; `index` counts in the specification's list of that kind. */
 export type SearchEnding =
+  /** All states are expanded; of a simulation, all runs are made. */
   | { readonly _tag: 'Complete' }
   | {
       readonly _tag: 'Violation'
@@ -91,6 +102,8 @@ interface Run {
   /** The level of `current`, initial states being level 1, and the first state beyond it. */
   level: number
   levelEnd: number
+  /** Of a simulation, which has no queue: the states of its longest run. */
+  deepest: number | undefined
   ending: SearchEnding | undefined
   /** Whether the state under visit was added: it is queued only once its properties hold. */
   isAdded: boolean
@@ -107,6 +120,7 @@ const startRun = <V>(stepper: Stepper<V>): Run => ({
   dequeued: 0,
   level: 1,
   levelEnd: 0,
+  deepest: undefined,
   ending: undefined,
   isAdded: false,
   culprit: undefined,
@@ -120,8 +134,11 @@ const depthOf = (run: Run): number => {
 const progressOf = (run: Run): Progress => ({
   generated: run.generated,
   distinct: run.table.count(),
-  depth: depthOf(run),
-  queued: run.table.count() - run.dequeued - (run.culprit !== undefined && run.isAdded ? 1 : 0),
+  depth: run.deepest ?? depthOf(run),
+  queued:
+    run.deepest !== undefined
+      ? 0
+      : run.table.count() - run.dequeued - (run.culprit !== undefined && run.isAdded ? 1 : 0),
 })
 
 /** Why evaluation was given up; throws what is no error of the specification. */
@@ -222,30 +239,62 @@ const tellingSteps = (run: Run, key: Int32Array, visit: Visit, { onStep }: Searc
 const limitReached = (run: Run, limits: Limits): string | undefined => {
   if (run.level === limits.depth) return `depth ${String(limits.depth)}`
   return (
-    quantityReached(run, limits) ?? (run.current % STRIDE === 0 ? limits.reached?.() : undefined)
+    quantityReached(run, limits) ?? (run.dequeued % STRIDE === 0 ? limits.reached?.() : undefined)
   )
+}
+
+/** A function that visits the successors of the current state, and says if that ends the search. */
+const expansion = <V>(run: Run, stepper: Stepper<V>, options: SearchOptions) => {
+  const { table } = run
+  const limits = options.limits ?? {}
+  const visit = tellingSteps(run, stepper.key, visitSuccessor(run, stepper, options), options)
+  return (): SearchEnding | undefined => {
+    const limit = limitReached(run, limits)
+    if (limit !== undefined) return { _tag: 'LimitReached', limit }
+    if (run.dequeued % STRIDE === 0) options.progress?.(() => progressOf(run))
+    run.dequeued++
+    const before = run.generated
+    stepper.successors(table.chunkOf(run.current), table.offsetOf(run.current), visit, run.level)
+    const isStuck = options.checkDeadlock && run.generated === before
+    return isStuck ? { _tag: 'Violation', kind: 'deadlock' } : run.ending
+  }
 }
 
 /** Expands the states in the order of their numbers, which is breadth first. */
 const expandAll = <V>(run: Run, stepper: Stepper<V>, options: SearchOptions): SearchEnding => {
   const { table } = run
-  const limits = options.limits ?? {}
-  const visit = tellingSteps(run, stepper.key, visitSuccessor(run, stepper, options), options)
+  const expand = expansion(run, stepper, options)
   run.levelEnd = table.count()
   for (run.current = 0; run.current < table.count(); run.current++) {
     if (run.current === run.levelEnd) {
       run.level++
       run.levelEnd = table.count()
     }
-    const limit = limitReached(run, limits)
-    if (limit !== undefined) return { _tag: 'LimitReached', limit }
-    if (run.current % STRIDE === 0) options.progress?.(() => progressOf(run))
-    run.dequeued++
-    const before = run.generated
-    stepper.successors(table.chunkOf(run.current), table.offsetOf(run.current), visit)
-    if (run.ending !== undefined) return run.ending
-    if (options.checkDeadlock && run.generated === before) {
-      return { _tag: 'Violation', kind: 'deadlock' }
+    const ending = expand()
+    if (ending !== undefined) return ending
+  }
+  return { _tag: 'Complete' }
+}
+
+/** All successors of a state are examined, and the run goes on with any one of them. */
+const simulate = <V>(
+  run: Run,
+  stepper: Stepper<V>,
+  options: SearchOptions,
+  { runs, depth, seed }: Simulation,
+): SearchEnding => {
+  const initial = Array.from({ length: run.table.count() }, (_, state) => state)
+  let choices = initial
+  const expand = expansion(run, stepper, { ...options, onStep: (_, to) => choices.push(to) })
+  run.deepest = depthOf(run)
+  for (let k = 0; k < runs; k++) {
+    choices = initial
+    for (run.level = 1; run.level < depth && choices.length > 0; run.level++) {
+      run.current = choices[(cellHash(seed, run.dequeued) >>> 0) % choices.length] as number
+      choices = []
+      const ending = expand()
+      if (choices.length > 0 || run.culprit) run.deepest = Math.max(run.deepest, run.level + 1)
+      if (ending !== undefined) return ending
     }
   }
   return { _tag: 'Complete' }
@@ -254,7 +303,11 @@ const expandAll = <V>(run: Run, stepper: Stepper<V>, options: SearchOptions): Se
 const run = <V>(state: Run, stepper: Stepper<V>, options: SearchOptions): SearchEnding => {
   try {
     stepper.initialStates(visitInitial(state, stepper, options))
-    return state.ending ?? expandAll(state, stepper, options)
+    if (state.ending !== undefined) return state.ending
+    const { simulation } = options
+    return simulation
+      ? simulate(state, stepper, options, simulation)
+      : expandAll(state, stepper, options)
   } catch (error) {
     return state.ending ?? endingOfError(error)
   }

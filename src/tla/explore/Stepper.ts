@@ -38,8 +38,10 @@ export interface Stepper<V> {
   /**
    * Visits every successor of the state that stands in `rows` from `offset` on: one visit per
    * branch, duplicates and stuttering steps included. `rows` is never written to.
+   *
+   * @param level of that state: 1 for an initial one
    */
-  readonly successors: (rows: Int32Array, offset: number, visit: Visit) => void
+  readonly successors: (rows: Int32Array, offset: number, visit: Visit, level?: number) => void
 
   /** During a visit: the first invariant that `row` breaks, as its index, or -1. */
   readonly brokenInvariant: () => number

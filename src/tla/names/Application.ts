@@ -1,11 +1,13 @@
 /** Names and applications: what a name stands for, with which arguments. */
-import type { ArgumentSyntax, Syntax } from '../syntax/Ast.ts'
+import { OTHER_PART } from '../syntax/Ast.ts'
+import type { ArgumentSyntax, Qualifier, Syntax } from '../syntax/Ast.ts'
 import type { Span } from '../syntax/Span.ts'
 import { refuse } from './Context.ts'
 import type { Context } from './Context.ts'
 import type { Argument, Binder, Definition, Expr, OperatorArgument } from './Ir.ts'
 import { applyBuiltin } from './Builtins.ts'
 import { isExpr, levelOf, levelOfAll, maxLevel } from './Levels.ts'
+import { partAt } from './Parts.ts'
 import { find, handedOn } from './Scope.ts'
 import type { Entry, Env, InstanceEntry, Item } from './Scope.ts'
 import { language } from './Standard.ts'
@@ -265,7 +267,9 @@ const applyBinder = (binder: Binder, args: Arguments, span: Span): Expr => {
     : { kind: 'ApplyLocal', binder, args: all, level: levelOfAll(all), span }
 }
 
-/** `A!1`, `A!Label`: TLA+ can name a part of a definition; this engine cannot. */
+const otherPart = (span: Span): Expr => ({ kind: 'Unsupported', what: OTHER_PART, level: 0, span })
+
+/** `A!Label` */
 const isPartOfDefinition = ({ path }: Reference, env: Env): boolean => {
   const [first] = path
   return first !== undefined && find(env, first.text)?.kind === 'Definition'
@@ -273,16 +277,34 @@ const isPartOfDefinition = ({ path }: Reference, env: Env): boolean => {
 
 /** A name or an application, resolved. */
 export const resolveReference = (context: Context, reference: Reference, env: Env): Expr => {
-  if (isPartOfDefinition(reference, env))
-    return {
-      kind: 'Unsupported',
-      what: 'a reference into a definition (`A!:`, `A!1`)',
-      level: 0,
-      span: reference.span,
-    }
+  if (isPartOfDefinition(reference, env)) return otherPart(reference.span)
   const { entry, explicit } = lookUp(context, reference, env)
   const args = argumentsOf(context, reference.args, env, reference.span)
   return applyEntry(context, entry, explicit, args, env, reference.span, reference.name)
+}
+
+/** `A(x)!2` applies a definition that has the parameters of A, and that part of its body. */
+export const resolvePart = (
+  { path, positions, span }: Extract<Syntax, { kind: 'Part' }>,
+  env: Env,
+  context: Context,
+): Expr => {
+  const { text: name, args } = path.at(-1) as Qualifier
+  const reference: Reference = { kind: 'Reference', path: path.slice(0, -1), name, args, span }
+  if (isPartOfDefinition(reference, env)) return otherPart(span)
+  const { entry, explicit } = lookUp(context, reference, env)
+  if (entry.kind !== 'Definition' || entry.item.unit.kind !== 'Operator') return otherPart(span)
+  const { unit, definition } = entry.item
+  const body = partAt(unit.body, positions)
+  if (body === undefined) return otherPart(span)
+  const item: Item = {
+    ...entry.item,
+    unit: { ...unit, body },
+    definition: { ...definition, name: [name, ...positions].join('!'), recursive: false, level: 0 },
+    state: 'waiting',
+    anticipated: false,
+  }
+  return applyItem(context, item, explicit, argumentsOf(context, args, env, span), env, span)
 }
 
 const wrongArity = (name: string, arity: number, takes: number, span: Span): never =>

@@ -2,7 +2,7 @@
 import type { Span } from '../syntax/Span.ts'
 import { refuse } from './Context.ts'
 import type { Argument, Expr } from './Ir.ts'
-import { atMost, isExpr, levelOfAll } from './Levels.ts'
+import { atMost, isExpr, levelOfAll, maxLevel } from './Levels.ts'
 import type { Env } from './Scope.ts'
 import type { StandardOperator } from './Standard.ts'
 
@@ -88,6 +88,12 @@ export const applyBuiltin = (
 ): Expr => {
   const node = special.get(operator.name)
   return node === undefined
-    ? { kind: 'Builtin', operator: operator.name, args, level: levelOfAll(args), span }
+    ? {
+        kind: 'Builtin',
+        operator: operator.name,
+        args,
+        level: maxLevel([operator.level, levelOfAll(args)]),
+        span,
+      }
     : node(args.filter(isExpr), span, env)
 }

@@ -16,7 +16,9 @@ type InstanceUnit = Extract<Unit, { kind: 'Instance' }>
 /** The same definition, or one of another module with the same text, which SANY lets pass as well. */
 const alike = (a: Item, b: Item): boolean => {
   const text = ({ unit }: Item): string =>
-    JSON.stringify(unit, (key, value: unknown) => (key === 'span' ? undefined : value))
+    JSON.stringify(unit, (key, value: unknown) =>
+      ['span', 'bullets', 'isList'].includes(key) ? undefined : value,
+    )
   return a.unit === b.unit || (a.definition.module !== b.definition.module && text(a) === text(b))
 }
 

@@ -188,11 +188,15 @@ export interface Specification {
   readonly initialPredicates: readonly NamedExpr[]
   /** The other conjuncts of PROPERTY: only an infinite behaviour decides them. */
   readonly temporalProperties: readonly NamedExpr[]
+  /** The names of the properties whose temporal conjuncts were left out, on request. */
+  readonly leftOut: readonly string[]
   readonly constraints: readonly NamedExpr[]
   readonly actionConstraints: readonly NamedExpr[]
   readonly view: Expr | undefined
   readonly symmetry: Expr | undefined
   readonly assumptions: readonly Expr[]
+  /** Evaluated after a search that found nothing. */
+  readonly postconditions: readonly NamedExpr[]
   readonly checkDeadlock: boolean
   /** WF, SF and their like in SPECIFICATION: what temporal properties may assume. */
   readonly fairness: readonly Expr[]

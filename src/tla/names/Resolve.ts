@@ -1,7 +1,7 @@
 /** From the syntax of expressions to the resolved form: a function per kind of expression. */
 import type { ArgumentSyntax, BoundSyntax, LambdaSyntax, Syntax } from '../syntax/Ast.ts'
 import { levelOfAll, atMost, maxLevel } from './Levels.ts'
-import { resolveOperator, resolveReference } from './Application.ts'
+import { resolveOperator, resolvePart, resolveReference } from './Application.ts'
 import { bindBounds, binderOfAll } from './Binding.ts'
 import { refuse } from './Context.ts'
 import type { Context } from './Context.ts'
@@ -128,6 +128,7 @@ const rules: Rules = {
   String: ({ kind, value, span }) => ({ kind, value, level: 0, span }),
   Boolean: ({ kind, value, span }) => ({ kind, value, level: 0, span }),
   Reference: (syntax, env, context) => resolveReference(context, syntax, env),
+  Part: resolvePart,
   At: ({ span }, env) =>
     env.at === undefined
       ? refuse('TLA107', '`@` has a meaning only on the right of `=` in an EXCEPT.', span)

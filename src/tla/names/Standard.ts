@@ -24,10 +24,13 @@ export interface StandardModule {
   readonly yields: boolean
 }
 
+/** Their values change during a search, so they have the level of a variable, as in TLC. */
+export const registerOperators: ReadonlySet<string> = new Set(['TLCGet', 'TLCSet'])
+
 /** `Name`, `Name 0 0`: the name and one digit per parameter. */
 const operatorOf = (row: string): StandardOperator => {
   const [name = '', ...params] = row.split(' ')
-  return { name, params: params.map(Number), level: 0 }
+  return { name, params: params.map(Number), level: registerOperators.has(name) ? 1 : 0 }
 }
 
 const standard = (

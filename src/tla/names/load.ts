@@ -1,4 +1,5 @@
 /** From texts to a specification that is ready to be compiled. */
+import { reaches } from '../compile/Walk.ts'
 import type { Name } from '../syntax/Ast.ts'
 import { parseConfig } from '../syntax/Config.ts'
 import type { Config } from '../syntax/Config.ts'
@@ -84,6 +85,12 @@ const newContext = (
   return context
 }
 
+/** Refuses what needs a state; TLCGet and TLCSet do not, in spite of their level. */
+const stateless = (expr: Expr, where: string): Expr =>
+  expr.level === 1 && !reaches(expr, ({ kind }) => kind === 'Variable')
+    ? expr
+    : atMost(expr, 0, where)
+
 /** Levels of recursive definitions only rise from round to round, so the rounds come to an end. */
 const resolveRoot = (modules: Modules, root: string, config: Config): Resolved => {
   const levels: Context['levels'] = new Map()
@@ -93,7 +100,7 @@ const resolveRoot = (modules: Modules, root: string, config: Config): Resolved =
     checkSettings(config, context)
     for (const item of context.items) context.force(item)
     const assumptions = context.assumptions.map(({ body, env }) =>
-      atMost(context.resolve(body, env), 0, 'ASSUME'),
+      stateless(context.resolve(body, env), 'ASSUME'),
     )
     const env: Env = {
       scope,
@@ -152,7 +159,10 @@ const behaviour = (resolved: Resolved, config: Config): Behaviour => {
   }
 }
 
-const properties = (resolved: Resolved, config: Config): Properties => {
+const properties = (
+  resolved: Resolved,
+  config: Config,
+): Properties & Pick<Specification, 'leftOut'> => {
   const parts = config.properties.map((name) =>
     propertiesOf(named(resolved, name, 'PROPERTY', 3), name),
   )
@@ -160,11 +170,13 @@ const properties = (resolved: Resolved, config: Config): Properties => {
     name: name.text,
     expr: named(resolved, name, 'INVARIANT', 1),
   }))
+  const temporal = parts.flatMap((p) => p.temporalProperties)
   return {
     invariants: [...invariants, ...parts.flatMap((p) => p.invariants)],
     actionProperties: parts.flatMap((p) => p.actionProperties),
     initialPredicates: parts.flatMap((p) => p.initialPredicates),
-    temporalProperties: parts.flatMap((p) => p.temporalProperties),
+    temporalProperties: config.isSafetyOnly ? [] : temporal,
+    leftOut: config.isSafetyOnly ? [...new Set(temporal.map(({ name }) => name))] : [],
   }
 }
 
@@ -233,6 +245,10 @@ export const loadSpecification = (text: SpecificationText): Specification => {
     view: view && named(resolved, view, 'VIEW', 1),
     symmetry: symmetry && named(resolved, symmetry, 'SYMMETRY', 0),
     assumptions,
+    postconditions: all(config.postconditions, 'POSTCONDITION', 3).map(({ name, expr }) => ({
+      name,
+      expr: stateless(expr, `POSTCONDITION ${name}`),
+    })),
     checkDeadlock: config.checkDeadlock,
     notices: [
       ...unusedValues(config, context),

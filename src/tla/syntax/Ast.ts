@@ -50,52 +50,72 @@ export interface ExceptSyntax {
 
 export type FieldSyntax = readonly [Name, Syntax]
 
-export type Syntax = { readonly span: Span } & (
-  | { readonly kind: 'Number'; readonly value: number }
-  | { readonly kind: 'String'; readonly value: string }
-  | { readonly kind: 'Boolean'; readonly value: boolean }
-  /** A name or an application, `a + b` included: there `name` is `+`. */
-  | {
-      readonly kind: 'Reference'
-      readonly path: readonly Qualifier[]
-      readonly name: string
-      readonly args: readonly ArgumentSyntax[]
-    }
-  | { readonly kind: 'At' }
-  | { readonly kind: 'And' | 'Or' | 'Product'; readonly items: readonly Syntax[] }
-  | { readonly kind: 'FunctionApply'; readonly fn: Syntax; readonly args: readonly Syntax[] }
-  | { readonly kind: 'Field'; readonly record: Syntax; readonly field: string }
-  | {
-      readonly kind: 'Exists' | 'Forall' | 'Function'
-      readonly bounds: readonly BoundSyntax[]
-      readonly body: Syntax
-    }
-  | { readonly kind: 'Choose' | 'SetFilter'; readonly bound: BoundSyntax; readonly body: Syntax }
-  | { readonly kind: 'SetMap'; readonly bounds: readonly BoundSyntax[]; readonly body: Syntax }
-  | { readonly kind: 'FunctionSet'; readonly domain: Syntax; readonly range: Syntax }
-  | { readonly kind: 'Record' | 'RecordSet'; readonly fields: readonly FieldSyntax[] }
-  | { readonly kind: 'Except'; readonly base: Syntax; readonly clauses: readonly ExceptSyntax[] }
-  | { readonly kind: 'Tuple' | 'SetEnum'; readonly items: readonly Syntax[] }
-  | {
-      readonly kind: 'BoxAction' | 'AngleAction' | 'WeakFairness' | 'StrongFairness'
-      readonly action: Syntax
-      readonly subscript: Syntax
-    }
-  | {
-      readonly kind: 'If'
-      readonly test: Syntax
-      readonly then: Syntax
-      readonly otherwise: Syntax
-    }
-  | {
-      readonly kind: 'Case'
-      readonly arms: readonly { readonly guard: Syntax; readonly value: Syntax }[]
-      readonly otherwise: Syntax | undefined
-    }
-  | { readonly kind: 'Let'; readonly units: readonly Unit[]; readonly body: Syntax }
-  /** What TLA+ has and this engine has not; refused where it is used. */
-  | { readonly kind: 'Unsupported'; readonly what: string }
-)
+/** What is unsupported of references like `Part`. */
+export const OTHER_PART = 'a reference into a definition, other than `A!:` or to an operand, `A!1`'
+
+interface Written {
+  readonly span: Span
+  /** How many lists of a single item stand around it: `A!1` counts them. */
+  readonly bullets?: number
+}
+
+export type Syntax = Written &
+  (
+    | { readonly kind: 'Number'; readonly value: number }
+    | { readonly kind: 'String'; readonly value: string }
+    | { readonly kind: 'Boolean'; readonly value: boolean }
+    /** A name or an application, `a + b` included: there `name` is `+`. */
+    | {
+        readonly kind: 'Reference'
+        readonly path: readonly Qualifier[]
+        readonly name: string
+        readonly args: readonly ArgumentSyntax[]
+      }
+    /** `A!2!1` has the positions 2 and 1, `A!:` none. */
+    | {
+        readonly kind: 'Part'
+        readonly path: readonly Qualifier[]
+        readonly positions: readonly number[]
+      }
+    | { readonly kind: 'At' }
+    | {
+        readonly kind: 'And' | 'Or' | 'Product'
+        readonly items: readonly Syntax[]
+        readonly isList?: true
+      }
+    | { readonly kind: 'FunctionApply'; readonly fn: Syntax; readonly args: readonly Syntax[] }
+    | { readonly kind: 'Field'; readonly record: Syntax; readonly field: string }
+    | {
+        readonly kind: 'Exists' | 'Forall' | 'Function'
+        readonly bounds: readonly BoundSyntax[]
+        readonly body: Syntax
+      }
+    | { readonly kind: 'Choose' | 'SetFilter'; readonly bound: BoundSyntax; readonly body: Syntax }
+    | { readonly kind: 'SetMap'; readonly bounds: readonly BoundSyntax[]; readonly body: Syntax }
+    | { readonly kind: 'FunctionSet'; readonly domain: Syntax; readonly range: Syntax }
+    | { readonly kind: 'Record' | 'RecordSet'; readonly fields: readonly FieldSyntax[] }
+    | { readonly kind: 'Except'; readonly base: Syntax; readonly clauses: readonly ExceptSyntax[] }
+    | { readonly kind: 'Tuple' | 'SetEnum'; readonly items: readonly Syntax[] }
+    | {
+        readonly kind: 'BoxAction' | 'AngleAction' | 'WeakFairness' | 'StrongFairness'
+        readonly action: Syntax
+        readonly subscript: Syntax
+      }
+    | {
+        readonly kind: 'If'
+        readonly test: Syntax
+        readonly then: Syntax
+        readonly otherwise: Syntax
+      }
+    | {
+        readonly kind: 'Case'
+        readonly arms: readonly { readonly guard: Syntax; readonly value: Syntax }[]
+        readonly otherwise: Syntax | undefined
+      }
+    | { readonly kind: 'Let'; readonly units: readonly Unit[]; readonly body: Syntax }
+    /** What TLA+ has and this engine has not; refused where it is used. */
+    | { readonly kind: 'Unsupported'; readonly what: string }
+  )
 
 export interface InstanceSyntax {
   readonly module: Name

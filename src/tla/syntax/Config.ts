@@ -49,7 +49,10 @@ export interface Config {
   readonly symmetry: Name | undefined
   /** Changes only how TLC prints a trace. */
   readonly alias: Name | undefined
+  readonly postconditions: readonly Name[]
   readonly checkDeadlock: boolean
+  /** No file says this: what only an infinite behaviour decides of the properties is left out. */
+  readonly isSafetyOnly?: boolean
 }
 
 type Section =
@@ -65,7 +68,7 @@ type Section =
   | 'symmetry'
   | 'alias'
   | 'checkDeadlock'
-  | 'postcondition'
+  | 'postconditions'
 
 const keywords: ReadonlyMap<string, Section> = new Map<string, Section>([
   ['CONSTANT', 'constants'],
@@ -85,7 +88,8 @@ const keywords: ReadonlyMap<string, Section> = new Map<string, Section>([
   ['SYMMETRY', 'symmetry'],
   ['ALIAS', 'alias'],
   ['CHECK_DEADLOCK', 'checkDeadlock'],
-  ['POSTCONDITION', 'postcondition'],
+  ['POSTCONDITION', 'postconditions'],
+  ['POSTCONDITIONS', 'postconditions'],
 ])
 
 /** The tokens of a file and how far they have been read. */
@@ -197,6 +201,7 @@ const listSections: ReadonlySet<Section> = new Set<Section>([
   'properties',
   'constraints',
   'actionConstraints',
+  'postconditions',
 ])
 
 const section = (cursor: Cursor, draft: Draft): void => {
@@ -205,8 +210,6 @@ const section = (cursor: Cursor, draft: Draft): void => {
   if (keyword === undefined || found === undefined)
     return expected(cursor, 'a keyword such as SPECIFICATION, CONSTANTS or INVARIANT')
   cursor.at += 1
-  if (found === 'postcondition')
-    refuse(keyword, 'POSTCONDITION is not supported by this engine: remove it, or use TLC.')
   if (found === 'constants') {
     while (isName(peek(cursor))) constant(cursor, draft)
   } else if (listSections.has(found)) {
@@ -253,6 +256,7 @@ export const parseConfig = (source: SourceText): Config => {
     view: draft.single.get('view'),
     symmetry: draft.single.get('symmetry'),
     alias: draft.single.get('alias'),
+    postconditions: draft.lists.get('postconditions') ?? [],
     checkDeadlock: deadlock(draft.single.get('checkDeadlock')),
   }
 }

@@ -10,6 +10,7 @@ import type {
   Qualifier,
   Syntax,
 } from './Ast.ts'
+import { OTHER_PART } from './Ast.ts'
 import { childIn, inField, named, nth, ofType } from './Cst.ts'
 import type { CstNode } from './Cst.ts'
 import { TlaError } from './Diagnostic.ts'
@@ -103,6 +104,7 @@ const bound: Rule = (node, read) => {
 }
 
 const qualifier = (node: CstNode, read: Reader): Qualifier | undefined => {
+  if (node.type !== 'subexpr_component') return undefined
   const inner = nth(named(node), 0)
   if (inner.type === 'identifier_ref') return { ...nameOf(inner), args: [] }
   if (inner.type !== 'bound_op') return undefined
@@ -112,14 +114,21 @@ const qualifier = (node: CstNode, read: Reader): Qualifier | undefined => {
 
 /** `I!J(x)!Op(y)` */
 const prefixed: Rule = (node, read) => {
-  const components = named(childIn(node, 'prefix'))
-  const path = components.map((c) =>
-    c.type === 'subexpr_component' ? qualifier(c, read) : undefined,
-  )
+  const path = named(childIn(node, 'prefix')).map((c) => qualifier(c, read))
   const op = expression(childIn(node, 'op'), read)
-  if (op.kind !== 'Reference' || path.includes(undefined))
-    return unsupported(node, 'a reference into a definition (`A!:`, `A!1`)')
+  if (op.kind !== 'Reference' || path.includes(undefined)) return unsupported(node, OTHER_PART)
   return { ...op, path: path.filter((q) => q !== undefined), span: node.span }
+}
+
+/** `I!Op(x)!2!1`, `Theorem!:` */
+const part: Rule = (node, read) => {
+  const steps = [...named(nth(named(node), 0)), nth(named(node), 1)]
+  const path = steps.flatMap((step) => qualifier(step, read) ?? [])
+  const rest = steps.slice(path.length).map((step) => named(step)[0])
+  const positions = rest.filter((step) => step?.type !== 'colon').map((step) => Number(step?.text))
+  return path.length > 0 && positions.every((position) => position > 0)
+    ? { kind: 'Part', path, positions, span: node.span }
+    : unsupported(node, OTHER_PART)
 }
 
 const prefix: Rule = (node, read) => {
@@ -175,7 +184,9 @@ const junctions =
   (node, read) => {
     const items = named(node).map((item) => expression(nth(named(item), 1), read))
     const [only] = items
-    return items.length === 1 && only !== undefined ? only : { kind, items, span: node.span }
+    return items.length === 1 && only !== undefined
+      ? { ...only, bullets: (only.bullets ?? 0) + 1 }
+      : { kind, items, isList: true, span: node.span }
   }
 
 // Bound names
@@ -394,7 +405,7 @@ const rules: ReadonlyMap<string, Rule> = new Map<string, Rule>([
   ['boolean_set', namedSet],
   ['parentheses', (node, read) => expression(nth(named(node), 0), read)],
   ['label', (node, read) => expression(childIn(node, 'expression'), read)],
-  ['subexpression', (node) => unsupported(node, 'a reference into a definition (`A!:`, `A!1`)')],
+  ['subexpression', part],
   ['proof_step_ref', (node) => unsupported(node, 'a reference to a step of a proof')],
   ['identifier_ref', reference],
   ['bound_op', bound],

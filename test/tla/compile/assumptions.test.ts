@@ -14,7 +14,9 @@ const folder = 'test/tla/compile/assumptions'
 
 for (const file of readdirSync(folder)) {
   const lines = readFileSync(`${folder}/${file}`, 'utf8').split('\n')
-  const head = lines.filter((line) => /^(EXTENDS|CONSTANTS?) |^\w+(\(.*\))? == /.test(line))
+  const head = lines.filter((line) =>
+    /^(EXTENDS|CONSTANTS?|THEOREM| +\/\\) |^\w+(\(.*\))? == /.test(line),
+  )
   for (const line of lines.filter((text) => text.startsWith('ASSUME '))) {
     const assumption = line.slice('ASSUME '.length)
     test(`${file}: ${assumption}`, async (t) => {

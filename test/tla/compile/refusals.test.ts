@@ -64,7 +64,6 @@ const notImplemented: readonly (readonly [string, string])[] = [
   ['ReplaceAllSubSeqs', 'ReplaceAllSubSeqs(<<1>>, <<2>>, <<2>>)'],
   ['AssertEq', 'AssertEq(1, 1)'],
   ['RandomSubset', 'RandomSubset(1, {1})'],
-  ['TLCGet', 'TLCGet(1)'],
 ]
 
 for (const [name, expression] of notImplemented) {

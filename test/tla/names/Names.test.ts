@@ -139,8 +139,8 @@ test('a theorem with a name is an operator for those who use it, and otherwise n
   t.false(loadM(lines).definitions.has('Wrong'))
 })
 
-test('a reference into a definition is refused where it is used', (t) => {
-  t.is(resolved(loadM('B == x = 1 /\\ x = 2\nA == B!1'), 'A'), 'Unsupported')
+test('a reference to an operand that a definition lacks is refused where it is used', (t) => {
+  t.is(resolved(loadM('B == x = 1 /\\ x = 2\nA == B!3'), 'A'), 'Unsupported')
 })
 
 test('a definition of its own wins over a community module, not over a standard one', (t) => {

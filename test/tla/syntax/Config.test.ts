@@ -114,7 +114,6 @@ const faults = [
   ['SPECIFICATION', 'CFG001 1:1', 'The file ends after this'],
   ['INIT A\nINIT B', 'CFG001 2:1', '`INIT` stands here a second time'],
   ['CHECK_DEADLOCK MAYBE', 'CFG001 1:16', 'CHECK_DEADLOCK takes TRUE or FALSE'],
-  ['POSTCONDITION P', 'CFG001 1:1', 'POSTCONDITION is not supported'],
   ['INVARIANT A ; B', 'CFG001 1:13', '`;` has no meaning'],
   ['\n (* open', 'CFG001 2:2', 'never closed'],
   ['CONSTANT S = "abc', 'CFG001 1:14', '`"` has no meaning'],

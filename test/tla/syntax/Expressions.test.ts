@@ -129,7 +129,7 @@ rows('Names of instances', [
   ['I!Op', '(I)!Op'],
   ['I(x)!J!Op(y)', '((I x)!(J)!Op y)'],
   ['I!+(1, 2)', '((I)!+ 1 2)'],
-  ['A!:', '(unsupported: a reference into a definition (`A!:`, `A!1`))'],
+  ['A!@', '(unsupported: a reference into a definition, other than `A!:` or to an operand, `A!1`)'],
 ])
 
 test('operators of any form are defined by their symbol', (t) => {
