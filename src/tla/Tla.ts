@@ -92,14 +92,8 @@ const isPure = ({ specification: s }: Machine): boolean => {
   return ![s.next, s.view ?? [], named.flat().map(({ expr }) => expr)].flat().some(usesRegisters)
 }
 
-/**
- * Under a VIEW the first state found stands for all that look alike, so that even the counts
- * depend on the order of successors: only the plain stepper keeps TLC's.
- */
 const stepperOf = (machine: Machine, memo: boolean): Stepper<Value> =>
-  memo && machine.specification.view === undefined && isPure(machine)
-    ? makeMemoStepper(createMemo(machine))
-    : makePlainStepper(machine)
+  memo && isPure(machine) ? makeMemoStepper(createMemo(machine)) : makePlainStepper(machine)
 
 /**
  * Explores every reachable state, or stops at the first violation or limit. A `Left` says why the

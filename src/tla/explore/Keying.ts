@@ -3,10 +3,10 @@
  * SYMMETRY the key is the row of the smallest image of the state; with VIEW it is the value of the
  * view, taken in that smallest image, as TLC does.
  */
-import type { Machine, State } from '../compile/Machine.ts'
-import type { Value } from '../values/Value.ts'
+import type { Machine } from '../compile/Machine.ts'
+import type { Expr } from '../names/Ir.ts'
 import { rowHash } from './Stepper.ts'
-import { smallestImage, symmetryGroup } from './Symmetry.ts'
+import { createSmallestImage, symmetryGroup } from './Symmetry.ts'
 import { makeValueIds, type ValueIds } from './ValueIds.ts'
 
 export interface Keying {
@@ -16,12 +16,13 @@ export interface Keying {
    * Writes the key of a state whose row has been written, and returns the hash of the key. Not to
    * be called for a state outside the model: TLC evaluates no VIEW there.
    */
-  readonly write: (state: State, rowHash: number) => number
+  readonly write: (rowHash: number) => number
 }
 
-const writeIds = (ids: readonly ValueIds[], key: Int32Array, values: readonly Value[]): number => {
-  for (const [i, variable] of ids.entries()) key[i] = variable.idOf(values[i] as Value)
-  return rowHash(key, 0, key.length)
+/** Tuples are equal where their items are; most views are tuples of variables, whose ids are at hand. */
+const itemsOf = (view: Expr): readonly Expr[] => {
+  if (view.kind === 'Tuple') return view.items.flatMap(itemsOf)
+  return view.kind === 'Apply' && view.args.length === 0 ? itemsOf(view.definition.body) : [view]
 }
 
 /**
@@ -36,18 +37,29 @@ export const makeKeying = (
   rowIds: readonly ValueIds[],
 ): Keying => {
   const { view, symmetry } = machine.specification
-  if (view === undefined && symmetry === undefined) return { key: row, write: (_, hash) => hash }
-  const group =
-    symmetry === undefined ? [] : symmetryGroup(machine.interner, machine.evaluate(symmetry, []))
-  if (view === undefined) {
-    const key = new Int32Array(row.length)
-    return { key, write: (state) => writeIds(rowIds, key, smallestImage(group, state)) }
-  }
-  const key = new Int32Array(1)
-  const viewIds = [makeValueIds()]
+  if (view === undefined && symmetry === undefined) return { key: row, write: (hash) => hash }
+  const group = symmetry && symmetryGroup(machine.interner, machine.evaluate(symmetry, []))
+  const writeImage = group && createSmallestImage(group, rowIds, view ? 'values' : 'ids')
+  const image = group ? new Int32Array(row.length) : row
+  const cells = (view ? itemsOf(view) : []).map((item): (() => number) => {
+    if (item.kind === 'Variable') return () => image[item.index] as number
+    const { idOf } = makeValueIds()
+    return () =>
+      idOf(
+        machine.evaluate(
+          item,
+          [],
+          rowIds.map(({ valueOf }, k) => valueOf(image[k] as number)),
+        ),
+      )
+  })
+  const key = view ? new Int32Array(cells.length) : image
   return {
     key,
-    write: (state) =>
-      writeIds(viewIds, key, [machine.evaluate(view, [], smallestImage(group, state))]),
+    write: () => {
+      writeImage?.(row, image)
+      cells.forEach((cell, k) => (key[k] = cell()))
+      return rowHash(key, 0, key.length)
+    },
   }
 }

@@ -84,7 +84,7 @@ export const makePlainStepper = (machine: Machine): Stepper<Value> => {
 
   const show = (action: number, hash: number, to: State, inModel: boolean, visit: Visit): void => {
     visited.to = to
-    visited.stopped = visit(action, inModel ? keying.write(to, hash) : 0, inModel)
+    visited.stopped = visit(action, inModel ? keying.write(hash) : 0, inModel)
   }
 
   const isStopped = (): boolean => visited.stopped

@@ -1,7 +1,8 @@
 /**
  * What breadth-first search asks of a transition system, and nothing more. Two implementations:
  * the plain compiled machine (`PlainStepper.ts`), which visits successors in TLC's order, and the
- * memo layer (`../memo`), which visits the same ones grouped by what they read. States, depth and
+ * memo layer (`../memo`), which visits the same ones grouped by what they read (under a VIEW in
+ * the same order). States, depth and
  * the length of a counterexample do not depend on that order; which action was the first to reach
  * a state, and which of several shortest runs is shown, do.
  *

@@ -2,12 +2,12 @@
  * SYMMETRY: a group of permutations of model values, and the smallest of the images of a state
  * under it. States with the same smallest image count as one.
  */
-import type { State } from '../compile/Machine.ts'
 import { fail } from '../values/Failure.ts'
 import { compareAny } from '../values/Compare.ts'
 import type { Interner } from '../values/Interner.ts'
 import { items } from '../values/Sequence.ts'
 import type { Composite, FunctionValue, SequenceValue, Value } from '../values/Value.ts'
+import type { ValueIds } from './ValueIds.ts'
 
 /** Replaces the model values within a value. */
 export type Permute = (value: Value) => Value
@@ -123,23 +123,48 @@ export const symmetryGroup = (interner: Interner, symmetry: Value): readonly Per
   )
 }
 
-const isSmaller = (a: State, b: State): boolean => {
-  for (let i = 0; i < a.length; i++) {
-    const difference = compareAny(a[i] as Value, b[i] as Value)
-    if (difference !== 0) return difference < 0
+/** The id of the image of a variable's value under the permutation with this index. */
+const imagesOf = (group: readonly Permute[], { idOf, valueOf }: ValueIds) => {
+  const known: (Int32Array | undefined)[] = []
+  return (id: number, permutation: number): number => {
+    while (known.length <= id) known.push(undefined)
+    const images = (known[id] ??= new Int32Array(group.length).fill(-1))
+    if (images[permutation] === -1)
+      images[permutation] = idOf((group[permutation] as Permute)(valueOf(id)))
+    return images[permutation] as number
   }
-  return false
 }
 
 /**
- * The first of a state's images in the order of values, variable by variable. That order must be
- * total: were it not, images of one state could have different smallest ones.
+ * A function that writes the first of a row's images, variable by variable; only the permutations
+ * that are still tied go on to the next. Any total order gives all images of a state the same first
+ * one, and that of ids is the cheapest. A VIEW sees which one it is, and needs TLC's order of values.
  */
-export const smallestImage = (group: readonly Permute[], state: State): State => {
-  let smallest = state
-  for (const permute of group) {
-    const image = state.map(permute)
-    if (isSmaller(image, smallest)) smallest = image
+export const createSmallestImage = (
+  group: readonly Permute[],
+  ids: readonly ValueIds[],
+  order: 'ids' | 'values',
+) => {
+  const all = [(value: Value) => value, ...group]
+  const variables = ids.map((of) => ({ imageOf: imagesOf(all, of), valueOf: of.valueOf }))
+  const tied = new Int32Array(all.length)
+  return (row: Int32Array, into: Int32Array): void => {
+    let count = tied.length
+    for (let k = 0; k < count; k++) tied[k] = k
+    variables.forEach(({ imageOf, valueOf }, variable) => {
+      const id = row[variable] as number
+      let least = imageOf(id, tied[0] as number)
+      let kept = 1
+      for (let k = 1; k < count; k++) {
+        const image = imageOf(id, tied[k] as number)
+        const sign = order === 'ids' ? image - least : compareAny(valueOf(image), valueOf(least))
+        if (sign > 0) continue
+        if (sign < 0) kept = 0
+        least = image
+        tied[kept++] = tied[k] as number
+      }
+      count = kept
+      into[variable] = least
+    })
   }
-  return smallest
 }

@@ -220,12 +220,23 @@ const chunks = <T>(items: readonly T[]): readonly (readonly T[])[] =>
     items.slice(k * largest, (k + 1) * largest),
   )
 
+/** Members that have the same loop, or none. */
+const groupOf = (workshop: Workshop, members: readonly Member[]): Group => {
+  const loop = members[0]?.part.loop
+  if (loop === undefined) return staticGroup(workshop, members)
+  return recordable(() => dynamicGroup(workshop, members, loop)) ?? plainGroup(workshop, members)
+}
+
 export const createGroups = (workshop: Workshop): readonly Group[] => {
   const { machine, compiler } = workshop
   const members = splitParts(compiler).map((part, k) => ({
     part,
     instance: machine.instances[k] as Instance,
   }))
+  // Under a VIEW the first state found stands for all that look alike, so that even the counts
+  // depend on the order of successors: it must stay that of Next.
+  if (machine.specification.view !== undefined)
+    return members.map((member) => groupOf(workshop, [member]))
   const shape = createShape()
   const dynamic = members.filter(({ part }) => part.loop !== undefined)
   const others = members.filter(({ part }) => part.loop === undefined)
@@ -244,14 +255,6 @@ export const createGroups = (workshop: Workshop): readonly Group[] => {
     const first = firstElement(path)
     return `${domains.join()} ${first === undefined ? '' : show(first)}`
   })
-  return [
-    ...groupBy(others, ({ part }) => firstElement(part.path))
-      .flatMap(chunks)
-      .map((group) => staticGroup(workshop, group)),
-    ...loops.map((group) => {
-      const loop = group[0]?.part.loop
-      const made = loop && recordable(() => dynamicGroup(workshop, group, loop))
-      return made ?? plainGroup(workshop, group)
-    }),
-  ]
+  const alike = groupBy(others, ({ part }) => firstElement(part.path)).flatMap(chunks)
+  return [...alike, ...loops].map((group) => groupOf(workshop, group))
 }

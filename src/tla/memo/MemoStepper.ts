@@ -92,7 +92,7 @@ export const makeMemoStepper = (memo: Memo): Stepper<Value> => {
     applyStep(successor, row, breaks, applied, isHasty)
     const inModel = isInModel()
     const hash = (baseHash + applied.hash) | 0
-    const key = isKeyed && inModel ? keying.write(memo.stateOf(row), hash) : hash
+    const key = isKeyed && inModel ? keying.write(hash) : hash
     const stop = visit(actionOf(successor), key, inModel)
     const { changed, count } = applied
     for (let k = 0; k < count; k++) row[changed[k] as number] = pair[changed[k] as number] as number
@@ -113,7 +113,7 @@ export const makeMemoStepper = (memo: Memo): Stepper<Value> => {
         row.set(memo.rowOf(state))
         const hash = rowHash(row, 0, width)
         const inModel = formulae.constraints.firstFalse(row) < 0
-        if (visit(0, inModel ? keying.write(state, hash) : hash, inModel)) return
+        if (visit(0, inModel ? keying.write(hash) : hash, inModel)) return
       }
     },
     successors: (rows, offset, visit) => {

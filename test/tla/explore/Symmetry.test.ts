@@ -1,6 +1,7 @@
 import test from 'ava'
 import fc from 'fast-check'
-import { smallestImage, symmetryGroup } from '../../../src/tla/explore/Symmetry.ts'
+import { createSmallestImage, symmetryGroup } from '../../../src/tla/explore/Symmetry.ts'
+import { makeValueIds } from '../../../src/tla/explore/ValueIds.ts'
 import { TlaError } from '../../../src/tla/syntax/Diagnostic.ts'
 import { createInterner } from '../../../src/tla/values/Interner.ts'
 import type { Value } from '../../../src/tla/values/Value.ts'
@@ -50,14 +51,28 @@ test('all images of a state have the same smallest image, which is one of them',
     ),
   }))
   fc.assert(
-    fc.property(fc.array(value, { minLength: 1, maxLength: 3 }), (state) => {
-      const images = [state, ...group.map((permute) => state.map(permute))]
-      const smallest = smallestImage(group, state)
-      t.true(images.some((image) => image.every((item, i) => item === smallest[i])))
-      // Values are interned: the same value is the same object.
-      for (const image of images)
-        t.true(smallestImage(group, image).every((item, i) => item === smallest[i]))
-    }),
+    fc.property(
+      fc.array(value, { minLength: 1, maxLength: 3 }),
+      fc.constantFrom('ids', 'values'),
+      (state, order) => {
+        const ids = makeValueIds()
+        const write = createSmallestImage(
+          group,
+          state.map(() => ids),
+          order,
+        )
+        const images = [state, ...group.map((permute) => state.map(permute))].map((image) =>
+          Int32Array.from(image, ids.idOf),
+        )
+        const smallest = images.map((row) => {
+          const into = new Int32Array(row.length)
+          write(row, into)
+          return into.join()
+        })
+        t.is(new Set(smallest).size, 1)
+        t.true(images.some((row) => row.join() === smallest[0]))
+      },
+    ),
     { numRuns: 200 },
   )
 })
