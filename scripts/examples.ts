@@ -1,10 +1,10 @@
 /** The engine on the models of github.com/tlaplus/Examples, against what their manifests say. */
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import process from 'node:process'
 import { parseArgs } from 'node:util'
+import { nodeIo } from '../src/cli/io/nodeIo.ts'
+import { main as program } from '../src/cli/program.ts'
 import { say, unusable } from './running/CommandLine.ts'
-import { run } from './running/Process.ts'
 
 const USAGE = `npm run examples -- EXAMPLES [--library DIR]... [--only REGEX] [--table FILE]
 
@@ -42,6 +42,7 @@ const modelsIn = (root: string) =>
     .flatMap((file) => (JSON.parse(readFileSync(file, 'utf8')) as Manifest).modules)
     .flatMap(({ path, models }) => models.map((model) => ({ ...model, spec: path })))
     .filter(({ mode, runtime }) => mode === 'exhaustive search' && runtime < '00:01:00')
+    .sort((a, b) => a.runtime.localeCompare(b.runtime))
 
 /** In the words of the manifests, which follow TLC's exit codes. */
 const RESULTS: Readonly<Record<string, string>> = {
@@ -65,6 +66,21 @@ const compare = (model: Model, { verdict, violation, problem, states }: Answer) 
     : ['different', ...ours, `the manifest has ${theirs.join(', ')}`]
 }
 
+const io = nodeIo()
+
+/** In this process: most models take less time than to start another. */
+const explored = async (args: readonly string[]): Promise<Answer> => {
+  const said = { stdout: '', stderr: '' }
+  await program(['explore', ...args, '--json', '--max-states', '5000000'], {
+    ...io,
+    stdout: (lines) => Promise.resolve(void (said.stdout += lines.join(''))),
+    stderr: (lines) => (said.stderr += lines.join(' ')),
+  })
+  return said.stdout === ''
+    ? { verdict: 'unusable', problem: { message: said.stderr } }
+    : (JSON.parse(said.stdout) as Answer)
+}
+
 const exploreAll = async (args: readonly string[]): Promise<number> => {
   const text = { type: 'string' } as const
   const { values, positionals } = parseArgs({
@@ -77,15 +93,13 @@ const exploreAll = async (args: readonly string[]): Promise<number> => {
   const libraries = (values.library ?? []).flatMap((folder) => ['--library', folder])
   const rows = [['model', 'compared', 'verdict', 'generated', 'distinct', 'remark']]
   for (const model of modelsIn(root).filter(({ path }) => RegExp(values.only ?? '').test(path))) {
-    const { stdout, output } = await run(process.execPath, [
-      ...['build/src/cli/bin.js', 'explore', join(root, model.path), '--json'],
-      ...['--spec', join(root, model.spec), ...libraries, '--max-seconds', '600'],
+    const answer = await explored([
+      join(root, model.path),
+      '--spec',
+      join(root, model.spec),
+      ...libraries,
     ])
-    if (stdout === '') throw new Error(`${model.path}: ${output}`)
-    const row = [
-      model.path.replace('specifications/', ''),
-      ...compare(model, JSON.parse(stdout) as Answer).map(String),
-    ]
+    const row = [model.path.replace('specifications/', ''), ...compare(model, answer).map(String)]
     rows.push(row)
     say(row.join('  '))
   }

@@ -4,7 +4,7 @@
  */
 import { parseArgs } from 'node:util'
 import { say, unusable } from './running/CommandLine.ts'
-import { modelTasks, mutantTasks } from './judge/Explorations.ts'
+import { livenessTasks, modelTasks, mutantTasks } from './judge/Explorations.ts'
 import { generatedTasks } from './judge/Generated.ts'
 import { historyFileTasks, historyTasks, isHistory } from './judge/Histories.ts'
 import { tlcJar } from './judge/Jar.ts'
@@ -13,11 +13,11 @@ import { runTasks, type Judgement, type Task } from './judge/Task.ts'
 import { temporalTasks } from './judge/Temporal.ts'
 import { fileTasks, sampleTasks } from './judge/Traces.ts'
 
-const USAGE = `npm run judge [-- [models | small | mutants | traces | generated | temporal | histories | FILE]...]
+const USAGE = `npm run judge [-- [models | small | mutants | traces | generated | temporal | liveness | histories | FILE]...]
 
 Has TLC judge the built-in engine, and Porcupine the histories of clients. The one needs
 Java, and Maven to fetch TLC once, or TLA2TOOLS_JAR in the environment; the other needs Go.
-Without arguments: models, mutants, traces, generated and temporal.
+Without arguments: models, mutants, traces, generated, temporal and liveness.
 
   models       every model of spec/models: generated, distinct, depth
   small        of these the small ones
@@ -25,6 +25,7 @@ Without arguments: models, mutants, traces, generated and temporal.
   traces       runs of the simulator, as they are and corrupted: the verdict
   generated    thousands of small specifications, drawn at random: the counts
   temporal     thousands of temporal formulas, drawn at random: the verdict
+  liveness     the models of Raft's liveness: the verdict, and that their terms stand for Raft's
   histories    what clients saw: linearisable, and not so with a wrong rule
   FILE         a raft-trace, or a history in a *.history.ndjson: the verdict
 
@@ -32,7 +33,16 @@ Exit code 0 if all agree, 1 if any disagree, 2 if nothing could be judged.
 `
 
 const AT_ONCE = 2
-const KINDS = ['models', 'small', 'mutants', 'traces', 'generated', 'temporal', 'histories']
+const KINDS = [
+  'models',
+  'small',
+  'mutants',
+  'traces',
+  'generated',
+  'temporal',
+  'liveness',
+  'histories',
+]
 
 const showJudgement = ({ subject, agrees, answer }: Judgement): string =>
   `${agrees ? '✓' : '✗'} ${subject}: ${answer}`
@@ -67,6 +77,7 @@ const tlcTasks = async (
     ...(does('traces') ? await sampleTasks(jar) : []),
     ...(does('generated') ? generatedTasks(jar) : []),
     ...(does('temporal') ? temporalTasks(jar) : []),
+    ...(does('liveness') ? livenessTasks(jar) : []),
     ...(files.length > 0 ? await fileTasks(jar, files) : []),
   ]
 }

@@ -20,7 +20,7 @@ jobs:
           - npm run mutants
           - npm run gallery
           - npm run break -- --update && git diff --exit-code
-          - npm run judge -- models mutants traces generated temporal histories
+          - npm run judge -- models mutants traces generated temporal liveness histories
           - EVERY_PAGE=1 npm test -- --browser
           - npm run soak
           - npm run peers -- lab --seeds 100 --steps 1000

@@ -4,6 +4,11 @@ import { join, resolve } from 'node:path'
 import process from 'node:process'
 import { parseTlcOutput } from '../../src/cli/explore/TlcOutput.ts'
 import { count } from '../../src/report/Figures.ts'
+import {
+  comparedWithRenumbered,
+  LIVENESS,
+  withRisingTerms,
+} from '../../test/conformance/renumbering.ts'
 import { specMutants } from '../../test/mutants/spec.ts'
 import { inTemporaryFolder, run } from '../running/Process.ts'
 import {
@@ -221,3 +226,42 @@ export const mutantTasks = (jar: string): readonly Task[] => [
   ...specMutantTasks(jar),
   ...promiseTasks(jar),
 ]
+
+const RENUMBERED_PAIRS = 10_000
+
+const judgeRenumbering = async (model: string): Promise<Judgement> => {
+  const different = comparedWithRenumbered(await withRisingTerms(model), RENUMBERED_PAIRS)
+  const answer =
+    different === undefined ? 'other steps' : `the same steps in ${count(different)} states`
+  return { subject: `liveness ${model}, renumbered`, agrees: (different ?? 0) > 0, answer }
+}
+
+/** TLC names no temporal property, and may find its lasso before it has all states. */
+const judgeLiveness = async (jar: string, model: string, expected: string): Promise<Judgement> => {
+  const job = {
+    config: resolve(LIVENESS, `${model}.cfg`),
+    spec: resolve(LIVENESS, 'MCTiming.tla'),
+    libraries: [SPEC],
+  }
+  const { ours, tlc } = await explore(jar, job)
+  const show = (answer: Answer) =>
+    answer.verdict === 'holds' ? `holds, ${showCounts(answer)}` : showViolation(answer)
+  const isSame =
+    expected === 'holds'
+      ? show(tlc.answer) === show(ours.answer)
+      : tlc.answer.verdict === 'violates '
+  return {
+    subject: `liveness ${model}`,
+    agrees: ours.answer.verdict === expected && isSame,
+    answer: `${show(ours.answer)}; TLC: ${show(tlc.answer)} (${seconds(ours, tlc)})`,
+  }
+}
+
+/** Raft's liveness with what it assumes, and a lasso without each assumption. */
+export const livenessTasks = (jar: string): readonly Task[] => {
+  const text = readFileSync(join(LIVENESS, 'expected.json'), 'utf8')
+  return Object.entries(JSON.parse(text) as Record<string, string>).flatMap(([name, expected]) => [
+    { name, run: async () => [await judgeLiveness(jar, name, expected)] },
+    { name, run: async () => [await judgeRenumbering(name)] },
+  ])
+}

@@ -1,0 +1,16 @@
+/** One model; `npm run judge -- liveness` takes all. The page Timing runs two of them. */
+import test from 'ava'
+import { comparedWithRenumbered, withRisingTerms } from './renumbering.ts'
+
+const PAIRS = 2500
+
+test('to count terms anew changes nothing but terms', async (t) => {
+  t.true((comparedWithRenumbered(await withRisingTerms('ShakyServer'), PAIRS) ?? 0) > 0)
+})
+
+test('to take a term out of the count that a server still has is found out', async (t) => {
+  const machine = await withRisingTerms('ShakyServer', (text) =>
+    text.replace('t < currentTerm', 't <= currentTerm'),
+  )
+  t.is(comparedWithRenumbered(machine, PAIRS), undefined)
+})
