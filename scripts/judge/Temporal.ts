@@ -13,6 +13,7 @@ import type { Judgement, Task } from './Task.ts'
 
 const PARTS = 4
 const AT_ONCE = 500
+const MOST_UNJUDGED = 10
 
 const endingsOfTlc = (jar: string, cases: readonly Case[]): Promise<readonly Ending[]> =>
   inTemporaryFolder(async (root) => {
@@ -40,20 +41,41 @@ const endingsOfTlc = (jar: string, cases: readonly Case[]): Promise<readonly End
 const lassoLength = (ending: Ending): number =>
   ending._tag === 'Violated' && 'loop' in ending.violation ? ending.violation.trace.length : NaN
 
+/**
+ * TLC 2.18 refuses a few of the formulas, and where a temporal formula stands on the left of a
+ * negated `~>` it may give a lasso that, by the definitions, satisfies the property.
+ */
+const faultOfTlc = ({ isAgainst }: Case, tlc: Ending): string | undefined => {
+  if (tlc._tag === 'EvaluationError' && tlc.diagnostic.code === 'TLC2214') return 'TLC refuses it'
+  if (tlc._tag !== 'Violated' || !('loop' in tlc.violation)) return undefined
+  const { trace, loop } = tlc.violation
+  const states = trace.map(({ variables }) => Number(variables[0]?.[1]))
+  return isAgainst({ states, loop: loop.to }) ? undefined : "TLC's lasso is no counterexample"
+}
+
 const judgePart = async (jar: string, seed: number): Promise<readonly Judgement[]> => {
   const cases = drawCases(seed, AT_ONCE)
   const endings = await endingsOfTlc(jar, cases)
-  const judged = cases.map(({ text, kinds }, k) => {
+  const judged = cases.flatMap((drawn, k) => {
+    const { text, kinds } = drawn
+    const subject = `formula ${k} of seed ${seed}`
     const [ours, tlc] = [explored({ M: text }, CONFIG).outcome.ending, endings[k] as Ending]
     const agrees = verdictOf(ours) === verdictOf(tlc) && verdictOf(ours) !== 'unusable'
+    const fault = agrees ? undefined : faultOfTlc(drawn, tlc)
+    if (fault !== undefined) {
+      say(`  not judged: ${subject}: ${fault}`)
+      return []
+    }
     return {
-      subject: `formula ${k} of seed ${seed}`,
+      subject,
       agrees,
       answer: agrees ? verdictOf(ours) : `${JSON.stringify({ ours, tlc })}\n${text}`,
       kinds: kinds.map((kind) => `temporal: ${kind}`),
       sign: Math.sign(lassoLength(ours) - lassoLength(tlc)),
     }
   })
+  if (judged.length < AT_ONCE - MOST_UNJUDGED)
+    throw new Error(`TLC judged only ${judged.length} formulas of seed ${seed}`)
   const count = (wanted: number): number => judged.filter(({ sign }) => sign === wanted).length
   say(`  lassos: ${count(-1)} shorter than TLC's, ${count(0)} as long, ${count(1)} longer`)
   return judged
