@@ -7,9 +7,10 @@ import type { Problem } from './Problem.ts'
 
 /**
  * A subcommand: its name, arguments, options and help, and an action that ends in
- * `finish(await run(options, io))`. `run` is exported beside it for the tests.
+ * `finish(await run(options, io))`. `run` is exported beside it for the tests. The code is an
+ * `ExitCode`, but for the command that stands in for TLC.
  */
-export type Subcommand = (io: Io, finish: (code: ExitCode) => void) => Command
+export type Subcommand = (io: Io, finish: (code: number) => void) => Command
 
 /** Options that every subcommand has; see `subcommand`. */
 export type CommonOptions = { readonly json: boolean; readonly debug: boolean }

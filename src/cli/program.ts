@@ -17,6 +17,7 @@ const subcommands: ReadonlyMap<string, () => Promise<Subcommand>> = new Map([
   ['replay', async () => (await import('./replay/replay.ts')).replayCommand],
   ['simulate', async () => (await import('./simulate/simulate.ts')).simulateCommand],
   ['explore', async () => (await import('./explore/explore.ts')).exploreCommand],
+  ['tlc', async () => (await import('./explore/likeTlc.ts')).tlcCommand],
   ['init', async () => (await import('./init.ts')).initCommand],
 ])
 
@@ -32,7 +33,7 @@ const DESCRIPTION = `Raft as a purely functional core beside a TLA+ specificatio
 held together in both directions by machine.`
 
 const EXIT_CODES = `
-Exit codes, the same for every command:
+Exit codes, the same for every command but tlc:
   0  all was done and holds
   1  found: a divergence, a violated property, a difference
   2  the input cannot be used; one message says where and why
@@ -46,7 +47,7 @@ const describeOption = (option: Option): string =>
 
 const linesOf = (text: string): readonly string[] => text.replace(/\n$/, '').split('\n')
 
-const program = (io: Io, finish: (code: ExitCode) => void, commands: readonly Subcommand[]) => {
+const program = (io: Io, finish: (code: number) => void, commands: readonly Subcommand[]) => {
   const root = new Command('raft-conformance')
     .description(DESCRIPTION)
     .version(version, '-V, --version', 'print the version')
@@ -103,9 +104,9 @@ export const main = async (
   args: readonly string[],
   io: Io,
   given?: readonly Subcommand[],
-): Promise<ExitCode> => {
-  const ended: { code: ExitCode } = { code: HOLDS }
-  const finish = (code: ExitCode): void => {
+): Promise<number> => {
+  const ended: { code: number } = { code: HOLDS }
+  const finish = (code: number): void => {
     ended.code = code
   }
   try {

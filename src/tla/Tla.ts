@@ -3,7 +3,6 @@
  * processes: texts and bytes are handed in. A type that it does not export is opaque.
  */
 import type { Either } from 'fp-ts/lib/Either.js'
-import { left, right } from 'fp-ts/lib/Either.js'
 import { createMachine } from './compile/Compile.ts'
 import type { Machine } from './compile/Machine.ts'
 import { usesRegisters } from './compile/Standard.ts'
@@ -17,7 +16,7 @@ import { makeMemoStepper } from './memo/MemoStepper.ts'
 import type { SpecificationText } from './names/load.ts'
 import { loadSpecification } from './names/load.ts'
 import type { Diagnostic } from './syntax/Diagnostic.ts'
-import { TlaError } from './syntax/Diagnostic.ts'
+import { attempt } from './syntax/attempt.ts'
 import type { Value } from './values/Value.ts'
 
 export { loadGrammar } from './syntax/Grammar.ts'
@@ -51,24 +50,6 @@ export interface ExploreOptions {
   readonly progress?: (now: () => Progress) => void
   /** Record what each action reads and answer from the record: the same counts, sooner; unless false. */
   readonly memo?: boolean
-}
-
-/** A recursion of ours, or the JavaScript parser's over what we generated, ran out of stack. */
-const exhausted: Diagnostic = {
-  code: 'TLA403',
-  message:
-    'The specification nests deeper than this engine can follow: its definitions or expressions exhaust the stack.',
-}
-
-/** The engine throws one kind of error for what is wrong with its input; here it becomes a value. */
-const attempt = <A>(work: () => A): Either<Diagnostic, A> => {
-  try {
-    return right(work())
-  } catch (error) {
-    if (error instanceof TlaError) return left(error.diagnostic)
-    if (error instanceof RangeError) return left(exhausted)
-    throw error
-  }
 }
 
 /** Reads, resolves and compiles a specification as its configuration sets it up. */

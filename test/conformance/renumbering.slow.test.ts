@@ -10,7 +10,7 @@ test('to count terms anew changes nothing but terms', async (t) => {
 
 test('to take a term out of the count that a server still has is found out', async (t) => {
   const machine = await withRisingTerms('ShakyServer', (text) =>
-    text.replace('t < currentTerm', 't <= currentTerm'),
+    text.replace(': IsSpare(t)}', ': TRUE}'),
   )
   t.is(comparedWithRenumbered(machine, PAIRS), undefined)
 })

@@ -3,12 +3,15 @@ import { Option } from 'commander'
 import type { Verdict } from '../../conformance/check/Checker.ts'
 import { defaultLimits } from '../../conformance/check/known/Memory.ts'
 import { checkedTraceToJson, showCheckedTrace, type CheckedTrace } from '../../report/Check.ts'
+import { showFollowed } from '../../report/Followed.ts'
 import { FOUND, HOLDS, UNDECIDED, type ExitCode } from '../ExitCode.ts'
 import type { Io } from '../io/Io.ts'
 import { judgeEach, type Judged } from '../judgeEach.ts'
 import { acceptOption, itfOptionsOption } from '../raftOptions.ts'
+import { libraryOption, specOption } from '../spec/specOptions.ts'
 import { integer, refuse, subcommand, type Subcommand } from '../Subcommand.ts'
 import { tracesArgument } from '../traceFiles.ts'
+import type { ModelOptions } from './anyModel.ts'
 import { htmlOption, junitOption, writeReports, type ReportOptions } from './checkReports.ts'
 import { MOST_HELD } from './divergenceFiles.ts'
 import { judgedRuns, type JudgeOptions, type Judging } from './judge.ts'
@@ -48,6 +51,30 @@ export const runCheck = (
     toJson: checkedTraceToJson,
     report: (judged) => writeReports(io, options, judged),
   })
+
+const checkWithModel = async (
+  files: readonly string[],
+  options: CheckOptions & ModelOptions,
+  io: Io,
+): Promise<ExitCode> => {
+  if (options.model === undefined)
+    return refuse(io, options, { message: '--spec, --library and --mapping need --model' })
+  // It brings the parser and the explorer along, which a check of Raft does without.
+  const { followFile, loadModel } = await import('./anyModel.ts')
+  const model = await loadModel(io, options.model, options)
+  if (model._tag === 'Left') return refuse(io, options, model.left)
+  return judgeEach(io, files, options.json, {
+    judge: (file) => followFile(io, model.right, file, options.states),
+    exit: ({ verdict }) => exits[verdict],
+    show: showFollowed,
+    toJson: (followed) => followed,
+  })
+}
+
+const modelOption = (): Option =>
+  new Option('--model <cfg>', 'hold the lines to this TLA+ model instead of Raft').conflicts(
+    'itfOptions oneRun perLine accept explain prefix cause junit html'.split(' '),
+  )
 
 const prefixOption = (): Option =>
   new Option(
@@ -126,6 +153,12 @@ export const checkCommand: Subcommand = (io, finish) =>
     .addOption(causeOption())
     .addOption(junitOption())
     .addOption(htmlOption())
-    .action(async (traces: readonly string[], options: CheckOptions) => {
-      finish(await runCheck(traces, options, io))
+    .addOption(modelOption())
+    .addOption(specOption())
+    .addOption(libraryOption())
+    .option('--mapping <operator>', 'of the model: makes [action, args, state] of a line')
+    .action(async (traces: readonly string[], options: CheckOptions & ModelOptions) => {
+      const isRaft =
+        (options.model ?? options.spec ?? options.mapping ?? options.library?.[0]) === undefined
+      finish(await (isRaft ? runCheck : checkWithModel)(traces, options, io))
     })

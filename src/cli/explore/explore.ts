@@ -16,10 +16,11 @@ import type { Io } from '../io/Io.ts'
 import type { Problem } from '../Problem.ts'
 import { problemOfDiagnostic, showProblem } from '../Problem.ts'
 import { progress } from '../progress.ts'
+import { libraryOption, specOption } from '../spec/specOptions.ts'
 import type { SpecFiles } from '../spec/SpecFiles.ts'
-import { findSpec, loadMachine, moduleNameOf } from '../spec/SpecFiles.ts'
+import { filesOfModel, loadMachine, moduleNameOf } from '../spec/SpecFiles.ts'
 import type { CommonOptions, Subcommand } from '../Subcommand.ts'
-import { integer, printJson, refuse, repeated, subcommand } from '../Subcommand.ts'
+import { integer, printJson, refuse, subcommand } from '../Subcommand.ts'
 import { findTlcJar, runTlc } from './tlc.ts'
 
 export type ExploreOptions = CommonOptions & {
@@ -198,28 +199,35 @@ const exploreEither = (
   options: ExploreOptions,
   io: Io,
 ): Promise<Either<Problem, Result>> => {
-  const { spec, library, engine } = options
-  const explore = engine === 'tlc' ? exploreWithTlc : exploreBuiltin
+  const explore = options.engine === 'tlc' ? exploreWithTlc : exploreBuiltin
   return pipe(
-    () => io.readText(config),
-    TE.flatMap(() => (spec === undefined ? () => findSpec(io, config) : TE.right(spec))),
-    TE.flatMap((found) => () => explore({ config, spec: found, libraries: library }, options, io)),
+    () => filesOfModel(io, config, options),
+    TE.flatMap((files) => () => explore(files, options, io)),
     TE.flatMapEither(withRun(config)),
   )()
 }
 
-/** Explores the model that `config` describes and prints the report. */
-export const run = async (config: string, options: ExploreOptions, io: Io): Promise<ExitCode> => {
+/** Explores the model that `config` describes, and prints the report or the problem. */
+export const exploreAndTell = async (
+  config: string,
+  options: ExploreOptions,
+  io: Io,
+): Promise<Either<Problem, Result>> => {
   const problem = conflict(options)
-  if (problem !== undefined) return refuse(io, options, problem)
   const started = io.now()
-  const result = await exploreEither(config, options, io)
-  if (result._tag === 'Left') return refuse(io, options, result.left)
-  const { outcome, peakMemory } = result.right
-  const exploration: Exploration = { outcome, seconds: (io.now() - started) / 1000, peakMemory }
-  if (options.json) await printJson(io, explorationToJson(exploration))
-  else await io.stdout(showExploration(exploration))
-  return exitCodes[verdictOf(outcome.ending)]
+  const result = problem === undefined ? await exploreEither(config, options, io) : left(problem)
+  if (result._tag === 'Left') await refuse(io, options, result.left)
+  else {
+    const exploration: Exploration = { ...result.right, seconds: (io.now() - started) / 1000 }
+    if (options.json) await printJson(io, explorationToJson(exploration))
+    else await io.stdout(showExploration(exploration))
+  }
+  return result
+}
+
+export const run = async (config: string, options: ExploreOptions, io: Io): Promise<ExitCode> => {
+  const result = await exploreAndTell(config, options, io)
+  return result._tag === 'Left' ? UNUSABLE : exitCodes[verdictOf(result.right.outcome.ending)]
 }
 
 const presentation = {
@@ -254,12 +262,8 @@ const LIMITS = [
 export const exploreCommand: Subcommand = (io, finish) => {
   const command = subcommand(presentation)
     .addArgument(new Argument('<cfg>', 'the configuration file, as TLC reads it'))
-    .addOption(new Option('--spec <file>', 'the root module, if not X.tla beside X.cfg'))
-    .addOption(
-      new Option('--library <dir>', 'where else modules lie; may be repeated')
-        .argParser(repeated)
-        .default([], 'none'),
-    )
+    .addOption(specOption())
+    .addOption(libraryOption())
     .addOption(
       new Option('--engine <engine>', 'which model checker')
         .choices(['builtin', 'tlc'])

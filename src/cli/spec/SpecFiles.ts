@@ -36,7 +36,7 @@ const ambiguous = (config: string, names: readonly string[]): Problem => ({
  * The specification that belongs to a configuration: `X.tla` beside `X.cfg`, or else the only
  * `.tla` file in that folder.
  */
-export const findSpec = async (io: Io, config: string): Promise<Either<Problem, string>> => {
+const findSpec = async (io: Io, config: string): Promise<Either<Problem, string>> => {
   const folder = dirname(config)
   const sameName = join(folder, `${withoutExtension(config)}.tla`)
   if (await io.isFile(sameName)) return right(sameName)
@@ -47,6 +47,14 @@ export const findSpec = async (io: Io, config: string): Promise<Either<Problem, 
   return only !== undefined && specs.length === 1
     ? right(join(folder, only))
     : left(ambiguous(config, specs))
+}
+
+/** The files of a configuration, by what `--spec` and `--library` say. */
+export const filesOfModel = async (io: Io, config: string, { spec, library }: { readonly spec?: string; readonly library?: readonly string[] }): Promise<Either<Problem, SpecFiles>> => {
+  const text = await io.readText(config)
+  if (text._tag === 'Left') return text
+  const found = spec === undefined ? await findSpec(io, config) : right(spec)
+  return found._tag === 'Left' ? found : right({ config, spec: found.right, libraries: library ?? [] })
 }
 
 /** The path of every module that lies in one of the folders; the first folder wins. */
