@@ -4,7 +4,7 @@ import { TlaError } from '../syntax/Diagnostic.ts'
 import type { Grammar } from '../syntax/Grammar.ts'
 import { maximumModules } from '../syntax/Limits.ts'
 import { parseModule } from '../syntax/parse.ts'
-import { expandTabs } from '../syntax/Source.ts'
+import { expandTabs, laterModule } from '../syntax/Source.ts'
 import type { SourceText } from '../syntax/Span.ts'
 import { refuse } from './Context.ts'
 
@@ -52,12 +52,16 @@ const parse = (grammar: Grammar | undefined, source: SourceText): ModuleSyntax =
 export const modulesOf = (grammar: Grammar | undefined, read: ReadModule): Modules => {
   const known = new Map<string, ModuleSyntax>()
   const sources = new Map<string, string>()
+  const behindRoot = (name: string): ModuleText | undefined => {
+    const [root] = sources
+    return root && laterModule({ file: root[0], text: root[1] }, name)
+  }
   const find = (name: string): ModuleSyntax | undefined => {
     const module = known.get(name)
     if (module !== undefined) return module
-    const source = known.size < maximumModules ? read(name) : undefined
+    const source = known.size < maximumModules ? (read(name) ?? behindRoot(name)) : undefined
     if (source === undefined) return undefined
-    sources.set(source.file, expandTabs(source.text))
+    if (!sources.has(source.file)) sources.set(source.file, expandTabs(source.text))
     const parsed = checkName(source.syntax ?? parse(grammar, source), name)
     known.set(name, parsed)
     return parsed

@@ -116,3 +116,12 @@ export const moduleText = (source: SourceText): SourceText => {
   checkNesting(prepared)
   return prepared
 }
+
+/** A module that stands behind the first one of a file, with all before it blank: TLC looks there too. */
+export const laterModule = ({ file, text }: SourceText, name: string): SourceText | undefined => {
+  const found = [...text.matchAll(/^-{4,} *MODULE +(\w+)/gm)].find(([, named]) => named === name)
+  const isLater = found && found.index >= blankComments({ file, text }, text.search(header), [])
+  return isLater
+    ? { file, text: blank(text.slice(0, found.index)) + text.slice(found.index) }
+    : undefined
+}

@@ -183,3 +183,8 @@ for (const [title, lines, place] of refused)
       place,
     )
   })
+
+test('a module may stand behind the root module, in its file', (t) => {
+  const M = `${moduleM('EXTENDS Later')}---- MODULE Later ----\nA == 1\n====`
+  t.like(load({ M }, '').definitions.get('A')?.span, { file: 'M.tla', line: 5 })
+})
