@@ -41,7 +41,9 @@ Joined(servers, tasks) ==
   IF servers = {} THEN <<>>
   ELSE LET i == CHOOSE j \in servers : TRUE IN tasks[i] \o Joined(servers \ {i}, tasks)
 
-Broadcast(i) == Append(Joined(Peers(i), [j \in Server |-> <<<<"Send", i, j>>>>]), <<"Count", i>>)
+Each(task, servers) == Joined(servers, [i \in Server |-> <<<<task, i>>>>])
+Calls(i)            == Joined(Peers(i), [j \in Server |-> <<<<"Send", i, j>>>>])
+Broadcast(i)        == Append(Calls(i), <<"Count", i>>)
 
 IsNext(task) == messages = NoMessages /\ agenda # <<>> /\ Head(agenda) = task
 IsQuiet      == messages = NoMessages /\ agenda = <<>>
@@ -76,7 +78,7 @@ Call(i, j) ==
   /\ Then(<<>>)
 
 Campaign(i) ==
-  IsNext(<<"Expire", i>>) /\ (Timeout(i) \/ BecomePreCandidate(i)) /\ Then(Broadcast(i))
+  IsNext(<<"Expire", i>>) /\ (Timeout(i) \/ BecomePreCandidate(i)) /\ Then(<<>>)
 
 Win(i) == IsNext(<<"Count", i>>) /\ BecomeLeader(i) /\ Then(Broadcast(i))
 
@@ -104,11 +106,12 @@ Lapse(i) == IsQuiet /\ i \in due /\ LeaderContactLapsed(i) /\ UNCHANGED clock
 Together == (SUBSET Server) \ {{}}
 Alone    == {{i} : i \in Server}
 
-\* These servers time out at the same moment.
+\* These servers time out at the same moment: all have asked before one counts its answers.
 Expire(servers) ==
   /\ IsQuiet /\ servers \subseteq due /\ \A i \in due : ~heardFromLeader[i]
   /\ due' = due \ servers
-  /\ agenda' = Joined(servers, [i \in Server |-> <<<<"Expire", i>>>>])
+  /\ agenda' = Each("Expire", servers) \o Joined(servers, [i \in Server |-> Calls(i)])
+                 \o Each("Count", servers)
   /\ UNCHANGED <<vars, phase>>
 
 -----------------------------------------------------------------------------
