@@ -76,8 +76,11 @@ const showLoop = ({ to, step }: Loop): string =>
 const nameViolation = (violation: Violation): string =>
   match(violation)
     .with({ kind: 'deadlock' }, () => 'Deadlock: a state without a successor is reachable')
-    .with({ kind: 'assumption' }, { kind: 'postcondition' }, ({ diagnostic }) =>
-      showDiagnostic(diagnostic),
+    .with(
+      { kind: 'assumption' },
+      { kind: 'postcondition' },
+      { kind: 'unnamed' },
+      ({ diagnostic }) => showDiagnostic(diagnostic),
     )
     .with(
       { kind: 'assertion' },

@@ -23,6 +23,7 @@ const codes = {
   depth: 2194,
   counts: 2199,
   state: 2217,
+  serverReady: 7000,
 } as const
 
 /** Errors that only accompany another one. */
@@ -134,6 +135,11 @@ const endingOf = (output: string, messages: readonly Message[]): Ending => {
   if (first !== undefined && first.code !== codes.parsing) {
     return { _tag: 'EvaluationError', diagnostic: diagnosticOf(first), trace }
   }
+  if (messages.some(({ code }) => code === codes.behavior)) {
+    // The run that its server prints lacks states.
+    const text = 'Distributed TLC has found an error, and does not say which; a single process will'
+    return { _tag: 'Violated', violation: { kind: 'unnamed', diagnostic: said('TLC', text) } }
+  }
   if (messages.some(({ code }) => code === codes.success)) return { _tag: 'Complete' }
   const message = unframed(output) || 'TLC ended without a verdict'
   return { _tag: 'EvaluationError', diagnostic: said('TLC', message), trace }
@@ -157,3 +163,10 @@ export const parseTlcOutput = (output: string, module: string): Outcome => {
   const ending = endingOf(output, messages)
   return { module, engine: 'tlc', ending, generated, distinct, depth, queued, actions: undefined }
 }
+
+/** Of the server of the distributed mode, by what it has printed so far. */
+export const awaitsWorkers = (output: string): boolean =>
+  messagesOf(output).some(({ code }) => code === codes.serverReady)
+
+/** Of a worker, whose exit code does not tell. */
+export const hasDoneItsWork = (output: string): boolean => output.includes('work completed')

@@ -21,6 +21,7 @@ import type { SpecFiles } from '../spec/SpecFiles.ts'
 import { filesOfModel, loadMachine, moduleNameOf } from '../spec/SpecFiles.ts'
 import type { CommonOptions, Subcommand } from '../Subcommand.ts'
 import { integer, printJson, refuse, subcommand } from '../Subcommand.ts'
+import { problemOfDistribution } from './distributed.ts'
 import { findTlcJar, runTlc } from './tlc.ts'
 
 export type ExploreOptions = CommonOptions & {
@@ -29,6 +30,7 @@ export type ExploreOptions = CommonOptions & {
   readonly engine: 'builtin' | 'tlc'
   readonly memo: boolean
   readonly workers: number
+  readonly distributed?: string
   readonly out?: string
   /** Absent: as the configuration says. */
   readonly checkDeadlock?: boolean
@@ -67,6 +69,7 @@ const conflict = (options: ExploreOptions): Problem | undefined => {
     }).find(([, value]) => value)
     return given && { message: `${given[0]} concerns --engine builtin only` }
   }
+  if (options.distributed !== undefined) return { message: '--distributed needs --engine tlc' }
   return options.workers === 1
     ? undefined
     : { message: 'the built-in engine uses one worker; leave out --workers, or use --engine tlc' }
@@ -98,15 +101,19 @@ const exitCodes: Readonly<Record<ReturnType<typeof verdictOf>, ExitCode>> = {
 
 const exploreWithTlc = async (
   files: SpecFiles,
-  { workers, checkDeadlock }: ExploreOptions,
+  { workers, checkDeadlock, distributed }: ExploreOptions,
   io: Io,
 ): Promise<Either<Problem, Result>> => {
+  const problem =
+    distributed !== undefined && (await problemOfDistribution(io, files.config, distributed))
+  if (problem) return left(problem)
   const jar = await findTlcJar(io)
   if (jar._tag === 'Left') return jar
   const job = {
     ...files,
     module: moduleNameOf(files.spec),
     workers,
+    distributed,
     allowsDeadlock: checkDeadlock === false,
   }
   return runTlc(jar.right, job, io.cwd)
@@ -284,6 +291,12 @@ export const exploreCommand: Subcommand = (io, finish) => {
       new Option('--workers <n>', 'threads of TLC; the built-in engine uses one')
         .argParser(integer(1))
         .default(1),
+    )
+    .addOption(
+      new Option(
+        '--distributed [address]',
+        'of TLC: let workers on other machines join at this address',
+      ).preset('127.0.0.1'),
     )
   LIMITS.forEach(([flags, text]) =>
     command.addOption(new Option(flags, text).argParser(integer(1))),

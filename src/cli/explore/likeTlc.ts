@@ -57,6 +57,7 @@ const VIOLATED: Readonly<Record<Violation['kind'], number>> = {
   postcondition: 10,
   deadlock: 11,
   invariant: 12,
+  unnamed: 12,
   'initial predicate': 13,
   'action property': 13,
   'temporal property': 13,

@@ -44,6 +44,8 @@ export type Violation =
     }
   /** An ASSUME is false, and nothing was explored; or a POSTCONDITION, after all was. */
   | { readonly kind: 'assumption' | 'postcondition'; readonly diagnostic: Diagnostic }
+  /** All that TLC's distributed mode tells. */
+  | { readonly kind: 'unnamed'; readonly diagnostic: Diagnostic }
 
 /** Why the search ended. */
 export type Ending =

@@ -53,6 +53,11 @@ const cases = [
   ['Tree PROPERTY Ends', '--simulate 1', 2, /Random runs cannot check/],
   ['Tree PROPERTY Ends', '--simulate 1 --no-temporal', 1, /Invariant Ends[^]*A run to it/],
   ['Up', '--simulate 1', 1, /Deadlock/],
+  ['Up', '--distributed', 2, /needs --engine tlc/],
+  ['Up', '--engine tlc --distributed there', 2, /expected an IPv4 address/],
+  ['Up PROPERTY Ends', '--engine tlc --distributed', 2, /cannot be relied on with Ends/],
+  ['Up ACTION_CONSTRAINT Up', '--engine tlc --distributed', 2, /cannot be relied on with Up/],
+  ['Up', '--engine tlc --distributed', 2, /TLC is not here/],
   ['Up', '--seed 1', 2, /add --simulate/],
   ['Up', '--simulate 1 --engine tlc', 2, /--simulate concerns --engine builtin only/],
 ] as const

@@ -90,6 +90,31 @@ test.serial('its temporary folder is removed afterwards', async (t) => {
   t.deepEqual(rest, [])
 })
 
+/** A server that is ready, and finds an error once the worker has left a file. */
+const distributed = (worker: string) => {
+  const java = `#!/bin/sh
+say() { printf '@!@!@STARTMSG %s @!@!@\\n\\n@!@!@ENDMSG %s @!@!@\\n' "$1:$2" "$1"; }
+case "$*" in
+  *hostname=127.0.0.1*Bound.java*TLCWorker' 127.0.0.1') ${worker};;
+  *hostname=127.0.0.1*Bound.java*TLCServer*)
+    say 7000 0; until [ -e "$TMPDIR/joined" ]; do /bin/sleep 0.05; done; say 2121 1;;
+esac`
+  return withPrograms({ java }, () => runTlc('t.jar', { ...job, distributed: '127.0.0.1' }, '/'))
+}
+
+test.serial('an error that the distributed mode does not name is a violation', async (t) => {
+  t.like(await distributed('echo work completed; : > "$TMPDIR/joined"'), {
+    right: { outcome: { ending: { violation: { kind: 'unnamed' } } } },
+  })
+})
+
+test.serial('a server does not wait for a worker that has failed', async (t) => {
+  t.deepEqual(
+    await distributed('echo no memory'),
+    left({ message: "TLC's worker has failed", details: ['no memory'] }),
+  )
+})
+
 test.serial('without Java the message says what to install', async (t) => {
   const run = await withPrograms({}, () => runTlc('t.jar', job, '/project'))
   t.deepEqual(

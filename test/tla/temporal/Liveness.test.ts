@@ -8,6 +8,7 @@ const { raw } = String
 
 const RING = raw`EXTENDS Naturals
 VARIABLE x
+vars == <<x>>
 Go(k) == x = k /\ x' = (k + 1) % 3
 Next == \E k \in 0..2 : Go(k)
 Idle == x = 0 /\ [][Next]_x
@@ -61,6 +62,7 @@ const properties = [
   [raw`[][LET up == x' > x IN (up \/ x = 2) /\ ~ENABLED (x' = 0 /\ up = TRUE)]_x`, 'Complete'],
   [raw`[](ENABLED (Next \/ x' = 1 \div 0))`, 'Complete'],
   ["[][Then(x) = x']_x", 'Complete'],
+  ['WF_vars(x = 0)', 'EvaluationError 0'],
   ['I(x = 1)!Spec', 'Complete'],
   // No step of ours flips it, and yet a step of Bit is enabled.
   ['I(x = 3)!Spec', '(0 1 2)'],
