@@ -260,13 +260,22 @@ export const bodyPlace = (definition: Definition, bindings: Scope, place: Place)
   return { ...place, scope }
 }
 
+/** Under ENABLED a variable often has no next value, which only code in place looks out for. */
+const readsOpenSlots = (
+  { level, recursive }: Definition,
+  { mapped, state, next }: Scope,
+): boolean => mapped !== undefined && !recursive && level > (state === next ? 0 : 1)
+
 export const apply = (expr: Expr & { kind: 'Apply' }, place: Place): string => {
   const { definition, args } = expr
   const ref = lookup(place.scope, definition)
   if (ref?.kind === 'lazy') return version(ref, place).force
   if (ref?.kind === 'value') return ref.js
   if (ref?.kind === 'inline') return value(ref.expr, resumed(ref.scope, place))
-  if (place.context.strictness.primesParameter(definition)) {
+  if (
+    place.context.strictness.primesParameter(definition) ||
+    readsOpenSlots(definition, place.scope)
+  ) {
     if (definition.recursive) {
       return unsupported(`the recursive operator ${definition.name} primes a parameter`, expr.span)
     }

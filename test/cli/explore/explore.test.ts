@@ -253,9 +253,9 @@ const refusals: readonly (readonly [string, string, Files, string])[] = [
     'm/M.cfg',
     {
       'm/M.cfg': `${BEHAVIOUR}PROPERTY Live\n`,
-      'm/M.tla': COUNTER.replace('Small ==', 'Live == <>(x = 3)\nSmall =='),
+      'm/M.tla': COUNTER.replace('Small ==', 'Live == UNCHANGED x\nSmall =='),
     },
-    'm/M.tla:8:9: PROPERTY Live cannot be checked by this engine: this is liveness. It checks `[]P`, `[][A]_v` and state predicates; remove the property, or check it with TLC. [CFG111]',
+    'm/M.tla:8:9: PROPERTY Live: this is an action, which says nothing of a behaviour; write `[][A]_v` or `[]<><<A>>_v`. [CFG111]',
   ],
   [
     'an initial predicate that cannot be evaluated',
