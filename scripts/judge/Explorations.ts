@@ -232,8 +232,10 @@ const RENUMBERED_PAIRS = 10_000
 const judgeRenumbering = async (model: string): Promise<Judgement> => {
   const different = comparedWithRenumbered(await withRisingTerms(model), RENUMBERED_PAIRS)
   const answer =
-    different === undefined ? 'other steps' : `the same steps in ${count(different)} states`
-  return { subject: `liveness ${model}, renumbered`, agrees: (different ?? 0) > 0, answer }
+    different === undefined
+      ? 'other steps'
+      : `the same steps; terms differ in ${count(different)} states`
+  return { subject: `liveness ${model}, renumbered`, agrees: different !== undefined, answer }
 }
 
 /** TLC names no temporal property, and may find its lasso before it has all states. */
