@@ -17,6 +17,8 @@ export type Lines<Line, Problem = TraceProblem> = Either<
     readonly lines: readonly Line[]
     /** The number of the last line of all, if its writer was cut off within: it is left out. */
     readonly tornLine?: number
+    /** Of a text that is still being written, there is no more just now: an empty piece said so. */
+    readonly pauses?: true
   }
 >
 
@@ -69,6 +71,10 @@ async function* wholeLines(
   let begun: Uint8Array[] = []
   let length = 0
   for await (const piece of pieces) {
+    if (piece.length === 0) {
+      yield piece
+      continue
+    }
     const end = piece.lastIndexOf(NEWLINE) + 1
     if (end > 0) {
       yield joined([...begun, piece.subarray(0, end)])
@@ -121,6 +127,7 @@ export async function* linesOf(
   let from = 1
   // No unit takes more than three bytes.
   for await (const bytes of wholeLines(pieces, 3 * longest)) {
+    if (bytes.length === 0 && from > 1) yield right({ lines: [], pauses: true })
     const decoded = textOfUtf8(bytes)
     const text = isLeft(decoded) ? decoded.left : decoded.right
     const texts = (from === 1 ? text.replace(BYTE_ORDER_MARK, '') : text).split('\n')

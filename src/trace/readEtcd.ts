@@ -45,7 +45,8 @@ export const openEtcd = async (
   let end: { readonly tornLine?: number } = {}
   for await (const batch of texts) {
     if (isLeft(batch)) return batch
-    const { lines, ...rest } = batch.right
+    const { lines, pauses, ...rest } = batch.right
+    if (pauses) return left({ message: 'the log of etcd is read whole; leave out --follow' })
     end = rest
     for (const line of lines) {
       const event = eventOf(line)

@@ -73,6 +73,9 @@ export const memoryIo = (
       for (const [path, text] of texts) files.set(path, text)
       return Promise.resolve(right(undefined))
     },
+    watch: () => {
+      throw new Error('no test has said how the files grow')
+    },
     converse: () => {
       throw new Error('no test has said what the process answers')
     },

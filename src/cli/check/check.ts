@@ -1,5 +1,6 @@
 /** `check`: is what an implementation logged a behaviour of the specification? */
 import { Option } from 'commander'
+import { isLeft, left } from 'fp-ts/lib/Either.js'
 import type { Verdict } from '../../conformance/check/Checker.ts'
 import { defaultLimits } from '../../conformance/check/known/Memory.ts'
 import { checkedTraceToJson, showCheckedTrace, type CheckedTrace } from '../../report/Check.ts'
@@ -14,9 +15,10 @@ import { tracesArgument } from '../traceFiles.ts'
 import type { ModelOptions } from './anyModel.ts'
 import { htmlOption, junitOption, writeReports, type ReportOptions } from './checkReports.ts'
 import { MOST_HELD } from './divergenceFiles.ts'
+import { follow } from './follow.ts'
 import { judgedRuns, type JudgeOptions, type Judging } from './judge.ts'
 
-type CheckOptions = JudgeOptions & ReportOptions
+type CheckOptions = JudgeOptions & ReportOptions & { readonly follow?: boolean }
 
 const exits: Readonly<Record<Verdict['verdict'], ExitCode>> = {
   conforms: HOLDS,
@@ -35,7 +37,11 @@ export const checkEach = async (
   if (runs._tag === 'Left') return refuse(io, options, runs.left)
   const judging = runs.right
   return judgeEach(io, [...judging.keys()], options.json, {
-    judge: (name) => (judging.get(name) as Judging)(),
+    judge: async (name) => {
+      const judged = await (judging.get(name) as Judging)()
+      const problem = options.following?.problem()
+      return problem === undefined ? judged : left(problem)
+    },
     ...told,
   })
 }
@@ -73,8 +79,15 @@ const checkWithModel = async (
 
 const modelOption = (): Option =>
   new Option('--model <cfg>', 'hold the lines to this TLA+ model instead of Raft').conflicts(
-    'itfOptions oneRun perLine accept explain prefix cause junit html'.split(' '),
+    'itfOptions oneRun follow perLine accept explain prefix cause junit html'.split(' '),
   )
+
+const runFollowing: typeof runCheck = async (files, options, io) => {
+  const following = await follow(io, files)
+  return isLeft(following)
+    ? refuse(io, options, following.left)
+    : runCheck(files, { ...options, following: following.right, oneRun: files.length > 1 }, io)
+}
 
 const prefixOption = (): Option =>
   new Option(
@@ -118,6 +131,7 @@ nothing needs to be said for that. Each report can be had together with the othe
     ],
     ['raft-conformance check run.ndjson --junit report.xml', 'with a test report for CI'],
     ['raft-conformance check run.ndjson --html run.html', 'with a page that shows the run'],
+    ['raft-conformance check --follow run/*.ndjson', 'a cluster, while it runs'],
     ['my-raft --trace | raft-conformance check -', 'from standard input'],
   ],
 } as const
@@ -132,6 +146,12 @@ export const checkCommand: Subcommand = (io, finish) =>
         .conflicts('separateRuns'),
     )
     .addOption(new Option('--separate-runs', 'each file is a run of its own').default(false))
+    .addOption(
+      new Option(
+        '--follow',
+        'judge one run while its files grow, until it diverges or Ctrl-C',
+      ).conflicts('separateRuns'),
+    )
     .addOption(
       new Option('--per-line <n>', 'most action instances evaluated for one line')
         .argParser(integer(1))
@@ -160,5 +180,6 @@ export const checkCommand: Subcommand = (io, finish) =>
     .action(async (traces: readonly string[], options: CheckOptions & ModelOptions) => {
       const isRaft =
         (options.model ?? options.spec ?? options.mapping ?? options.library?.[0]) === undefined
-      finish(await (isRaft ? runCheck : checkWithModel)(traces, options, io))
+      const checkRaft = options.follow ? runFollowing : runCheck
+      finish(await (isRaft ? checkRaft : checkWithModel)(traces, options, io))
     })

@@ -18,11 +18,12 @@ import { raftSpecification } from '../../conformance/check/raftSpecification.ts'
 import type { CheckedTrace } from '../../report/Check.ts'
 import type { Machine } from '../../tla/compile/Machine.ts'
 import type { TraceHeader } from '../../trace/RaftTrace.ts'
-import { lackingStart } from '../../trace/read.ts'
+import { lackingStart, noEvent } from '../../trace/read.ts'
 import { createShownOptions } from '../../trace/ShownOptions.ts'
 import type { FileIo } from '../io/Io.ts'
 import type { Problem } from '../Problem.ts'
 import { followUpOf, refusal, type DivergenceOptions } from './divergenceFiles.ts'
+import type { Following } from './follow.ts'
 import { inOrder, lineAfterLine, type LinesAgain } from './linesAgain.ts'
 import { outOfOrder } from './outOfOrder.ts'
 import { nameOf, type OneRun } from './oneRun.ts'
@@ -41,6 +42,8 @@ export interface JudgeOptions extends TraceOptions, RunOptions, DivergenceOption
   readonly upTo?: number
   /** What is to be told besides: the last steps, or who leads. */
   readonly tells?: 'steps' | 'leader'
+  /** Where the files are still being written. */
+  readonly following?: Following
 }
 
 /** Steps that are shown: as many as a person would go through, in a page of some megabyte. */
@@ -114,14 +117,14 @@ const judgeLines = async (
   checker: GoingOn,
   file: string,
   batches: TraceFile['batches'],
-  upTo = Number.POSITIVE_INFINITY,
+  { upTo = Number.POSITIVE_INFINITY, following }: JudgeOptions,
 ) => {
   const servers = new Set<string>()
   const groups = new Set<string | undefined>()
   let end: { readonly tornLine?: number } = {}
   for await (const batch of batches) {
     if (isLeft(batch)) return batch
-    const { lines, ...rest } = batch.right
+    const { lines, pauses, ...rest } = batch.right
     for (const { line, number } of lines) {
       if (number > upTo) return right({ verdict: checker.end(), servers })
       servers.add(line.server)
@@ -131,7 +134,10 @@ const judgeLines = async (
       if (verdict !== undefined) return right({ verdict, servers })
     }
     end = rest
+    following?.tell(checker)
+    if (pauses && (await following?.goesOn(checker)) === false) break
   }
+  if (servers.size === 0) return left({ file, ...noEvent })
   return right({ verdict: checker.end(), servers, ...end })
 }
 
@@ -144,7 +150,7 @@ const checkFile = async (
   options: JudgeOptions,
 ): Promise<Either<Problem, CheckedTrace>> => {
   const started = io.now()
-  const opened = await openTraceFile(io, file, options.itfOptions)
+  const opened = await openTraceFile(options.following?.io ?? io, file, options.itfOptions)
   if (isLeft(opened)) return opened
   const known = await completed(io, [file], opened.right.header, options)
   if (isLeft(known)) return known
@@ -156,7 +162,7 @@ const checkFile = async (
     options.explain ?? 0,
   )
   const checker = goingOn(explained, header.accept)
-  const judged = await judgeLines(checker, file, opened.right.batches, options.upTo)
+  const judged = await judgeLines(checker, file, opened.right.batches, options)
   if (judged._tag === 'Left') return judged
   const { verdict, servers, ...end } = judged.right
   const taken = explained.taken()
@@ -226,7 +232,8 @@ const checkRun = async (
   const ordered = withOrder(checkerFor(machineFor, header, options), header.servers)
   const checker = watched(ordered, machineFor(header), header, options)
   const differences = goingOn(checker, header.accept)
-  const checked = await checkServerLogs(io, run, checker, differences)
+  const { following } = options
+  const checked = await checkServerLogs(following?.io ?? io, run, checker, differences, following)
   if (checked._tag === 'Left') return checked
   const { verdict, torn } = checked.right
   const report = checker.report()

@@ -9,6 +9,7 @@ import { checkLogs, mergeLimits, type ServerLog } from '../../conformance/check/
 import { count } from '../../report/Figures.ts'
 import { openTrace, type NumberedLine, type OpenTrace } from '../../trace/read.ts'
 import type { FileIo } from '../io/Io.ts'
+import type { Following } from './follow.ts'
 import type { OneRun, ServerFile } from './oneRun.ts'
 import type { Problem } from '../Problem.ts'
 import { progress } from '../progress.ts'
@@ -58,14 +59,18 @@ const stranger = ({ file, server }: OpenLog, { line, number }: NumberedLine): Pr
   message: `server is "${line.server}", but the lines before are of ${server}, expected the log of one server; write a file for each`,
 })
 
-/** The lines of one server, up to one that cannot be used: nothing after it can be judged. */
-export async function* linesOfServer(log: OpenLog): AsyncGenerator<NumberedLine, void> {
+/**
+ * The lines of one server, up to one that cannot be used: nothing after it can be judged. Where a log
+ * that grows has no more just now, there is undefined.
+ */
+export async function* linesOfServer(log: OpenLog): AsyncGenerator<NumberedLine | undefined, void> {
   for await (const batch of log.trace.batches) {
     if (isLeft(batch)) {
       log.problem = { file: log.file, ...batch.left }
       return
     }
-    const { lines, tornLine } = batch.right
+    const { lines, tornLine, pauses } = batch.right
+    if (pauses) yield undefined
     for (const line of lines) {
       if (line.line.server !== log.server) {
         log.problem = stranger(log, line)
@@ -92,6 +97,7 @@ export const checkServerLogs = async (
   run: OneRun,
   checker: Checker,
   differences: GoingOn,
+  following?: Following,
 ): Promise<Either<Problem, CheckedLogs>> => {
   const opened = await openServerLogs(io, run)
   if (isLeft(opened)) return opened
@@ -102,16 +108,19 @@ export const checkServerLogs = async (
     const lines = linesOfServer(log)
     const next = async (): Promise<NumberedLine | undefined> => {
       read++
+      following?.tell(differences)
       shown.update(() => `${logs.length} logs: ${count(read)} lines read`)
       return (await lines.next()).value ?? undefined
     }
     return { server: log.server, next }
   }
+  const unusable = () => logs.find((log) => log.problem !== undefined)?.problem
+  const grows = following && (async () => unusable() === undefined && following.goesOn(differences))
   try {
     const verdict = differences.end(
-      await checkLogs(checker, logs.map(serverLog), mergeLimits, differences),
+      await checkLogs(checker, logs.map(serverLog), mergeLimits, differences, grows),
     )
-    const problem = logs.find((log) => log.problem !== undefined)?.problem
+    const problem = unusable()
     if (problem !== undefined) return left(problem)
     const torn = logs.flatMap(({ file, tornLine }) =>
       tornLine === undefined ? [] : [`${file}:${tornLine}`],

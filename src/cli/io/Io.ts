@@ -48,6 +48,8 @@ export type Io = FileIo & {
   readonly createFiles: (texts: ReadonlyMap<string, string>) => Promise<Either<Problem, void>>
   /** For files that others write to as well, as a log. */
   readonly appendText: (path: string, text: string) => Promise<Either<Problem, void>>
+  /** For files that grow. From now on the first Ctrl-C does not end the process: `pause` tells of it. */
+  readonly watch: () => Watch
 
   /**
    * Starts a command of the user's, as their shell would, to talk to it line by line.
@@ -66,6 +68,13 @@ export type Io = FileIo & {
   readonly cores: number
   /** The most memory that the process has held, in bytes. */
   readonly peakMemory: () => number
+}
+
+export type Watch = {
+  /** A file in whole lines, without an end: an empty piece says that there is no more just now. */
+  readonly read: (path: string) => AsyncIterable<Uint8Array>
+  /** Waits a little. Left: a file that is being read has done something else than grow. */
+  readonly pause: () => Promise<Either<Problem, 'waited' | 'interrupted'>>
 }
 
 /** A file being written. Exactly one of `commit` and `discard` ends it. */

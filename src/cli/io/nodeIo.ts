@@ -13,6 +13,7 @@ import { UNUSABLE } from '../ExitCode.ts'
 import { createFiles } from './newFiles.ts'
 import { showProblem, type Problem } from '../Problem.ts'
 import { problemOfSystemError } from './systemError.ts'
+import { watch } from './watch.ts'
 import { notUtf8, textOfUtf8 } from '../../trace/lines.ts'
 
 /** Compiled, this module is `build/src/cli/io/nodeIo.js`. */
@@ -115,6 +116,7 @@ export const nodeIo = (): Io => {
   return {
     ...filesBelow(process.cwd()),
     converse,
+    watch,
     stdout: (lines) => writeAndWait(printed(lines)),
     stderr: (lines) => void process.stderr.write(printed(lines)),
     control: (text) => void process.stderr.write(text),

@@ -23,7 +23,7 @@ import { createTurns, type Turns } from './Turns.ts'
 /** The log of one server, which is read when it is needed. */
 export interface ServerLog {
   readonly server: string
-  /** The next line; undefined behind the last. */
+  /** The next line; undefined behind the last. A log that grows may have one when it is asked again. */
   readonly next: () => Promise<NumberedLine | undefined>
 }
 
@@ -141,10 +141,14 @@ const isReady = ({ checker, tracks }: Run, track: Track, line: NumberedLine): bo
   return false
 }
 
-/** Lets every server go on as far as it need not wait; the verdict if one does what it may not. */
+/**
+ * Lets every server go on as far as it need not wait; the verdict if one does what it may not. The last
+ * round reads no line: so where logs grow, each has ended after the lines that wait were written.
+ */
 const goOn = async (run: Run): Promise<Verdict | undefined> => {
-  for (let before = -1; before < run.checked;) {
-    before = run.checked
+  const read = (): number => run.tracks.reduce((sum, { ahead }) => sum + ahead.length, run.checked)
+  for (let before = -1; before < run.checked + read();) {
+    before = run.checked + read()
     for (const track of run.tracks)
       for (;;) {
         const line = track.ahead.at(-1) ?? (await readHead(track))
@@ -329,12 +333,14 @@ const failed = async (run: Run, failure: Verdict | 'stuck'): Promise<Verdict | u
  *
  * @param logs one for each server that has taken a step
  * @param differences tells behind which lines the check goes on; behind none, if it is left out
+ * @param grows asked when all lines are checked: whether to look for more
  */
 export const checkLogs = async (
   checker: Checker,
   logs: readonly ServerLog[],
   limits: MergeLimits = mergeLimits,
   differences = none,
+  grows?: () => Promise<boolean>,
 ): Promise<Verdict> => {
   const run: Run = {
     checker,
@@ -354,6 +360,7 @@ export const checkLogs = async (
   for (;;) {
     const failure = (await goOn(run)) ?? tryOne(run)
     const verdict = failure === undefined ? undefined : await failed(run, failure)
+    if (verdict?.verdict === 'conforms' && (await grows?.())) continue
     if (verdict !== undefined) return verdict
   }
 }
