@@ -23,7 +23,7 @@ export const root = fileURLToPath(new URL('..', import.meta.url))
 
 const [LEAST_MAJOR, LEAST_MINOR] = [20, 19]
 
-const SOURCES = ['src', 'test', 'scripts', 'plain']
+const SOURCES = ['src', 'test', 'scripts', 'plain', 'examples']
 const STAMP = join(root, 'build', '.stamp')
 const COMPILER_STATE = join(root, 'build', '.tsbuildinfo')
 const OUTPUTS = ['.js', '.js.map', '.d.ts']

@@ -34,6 +34,8 @@ export type { Effect, DiskChange, LogChange } from './Effect.ts'
 export { register } from './StateMachine.ts'
 export type { StateMachine, Plain, Machine, Session, SnapshotPiece } from './StateMachine.ts'
 export type { Answer } from './ClientSessions.ts'
+export { configurationOf } from './ServerConfiguration.ts'
+export { toEntries } from './Log.ts'
 export { quorumContact } from './CheckQuorum.ts'
 export type {
   Constants,

@@ -10,5 +10,6 @@ import type { Constants, Index, Server } from './Server.ts'
 export const configurationUpTo = ({ log, snapshot }: Server, index: Index): Configuration =>
   latestConfiguration(cut(log, index), snapshot.configuration)
 
+/** Who votes and who learns, as far as a server knows (6). */
 export const configurationOf = (constants: Constants, s: Server): Configuration =>
   configurationUpTo(s, constants.options.ConfigurationAppliedLate ? s.lastApplied : s.log.length)
