@@ -15,7 +15,7 @@ process.stdout.on('error', (error) => {
 const [name, ...args] = process.argv.slice(2)
 process.chdir(root)
 // The site has packages of its own, which most people do without.
-const withSite = ['site', 'check'].includes(name) || args.includes('--browser')
+const withSite = ['site', 'check', 'cluster'].includes(name) || args.includes('--browser')
 if (await makeReady(withSite ? ['.', 'site'] : ['.'])) {
   const { main } = await import(`../build/scripts/${name}.js`)
   process.exitCode = await main(args)

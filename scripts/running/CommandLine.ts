@@ -17,3 +17,11 @@ export const wholeNumber = (name: string, text: string, least: number): number =
   if (Number.isSafeInteger(value) && value >= least) return value
   throw new Error(`--${name} ${text}: expected a whole number from ${String(least)} on`)
 }
+
+/** A row of a table in Markdown, as soon as it is known. */
+export const sayRow = (...cells: readonly string[]): void => say(`| ${cells.join(' | ')} |`)
+
+export const sayHead = (...names: readonly string[]): void => {
+  sayRow(...names)
+  say(`|${'---|'.repeat(names.length)}`)
+}
