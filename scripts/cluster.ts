@@ -10,7 +10,7 @@ import { clusterOf, FIVE, LOOPBACK, placesOf } from './cluster/Cluster.ts'
 import { followTraces } from './cluster/Follower.ts'
 import { servePage } from './cluster/Page.ts'
 import { HELP, obey } from './cluster/Shell.ts'
-import { say, unusable, wholeNumber } from './running/CommandLine.ts'
+import { exitAtSignals, say, unusable, wholeNumber } from './running/CommandLine.ts'
 
 /** With few batches, so that the check keeps up. */
 const config = () => ({ batchInterval: 20 })
@@ -58,6 +58,7 @@ const options = {
 
 /** @returns the exit code: 1 if the traces do not conform */
 export const main = async (args: string[]): Promise<number> => {
+  exitAtSignals()
   try {
     const { port, folder } = parseArgs({ args, options }).values
     return (await runCluster(wholeNumber('port', port, 1), folder)) ? 0 : 1

@@ -8,7 +8,14 @@ import { count } from '../src/report/Figures.ts'
 import { BUGS } from './faults/Bugs.ts'
 import { JUDGES, runTrial, type Trial } from './faults/Trial.ts'
 import { porcupine } from './judge/Porcupine.ts'
-import { say, sayHead, sayRow, unusable, wholeNumber } from './running/CommandLine.ts'
+import {
+  exitAtSignals,
+  say,
+  sayHead,
+  sayRow,
+  unusable,
+  wholeNumber,
+} from './running/CommandLine.ts'
 
 const holds = async (trial: Trial): Promise<boolean> => {
   say(`seed ${trial.seed}; journals, traces and the history are kept in ${trial.folder}`)
@@ -44,6 +51,7 @@ const options = {
 
 /** @returns the exit code */
 export const main = async (args: string[]): Promise<number> => {
+  exitAtSignals()
   try {
     const { values } = parseArgs({ args, options })
     const trial = {

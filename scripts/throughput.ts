@@ -12,7 +12,14 @@ import { count, duration } from '../src/report/Figures.ts'
 import { askAt, leaderOf, until } from './cluster/Client.ts'
 import { clusterOf, FIVE, freePorts, placesOf, type Plan } from './cluster/Cluster.ts'
 import { followTraces } from './cluster/Follower.ts'
-import { say, sayHead, sayRow, unusable, wholeNumber } from './running/CommandLine.ts'
+import {
+  exitAtSignals,
+  say,
+  sayHead,
+  sayRow,
+  unusable,
+  wholeNumber,
+} from './running/CommandLine.ts'
 import { etcdVersion, startEtcd } from './throughput/Etcd.ts'
 import { load, type System } from './throughput/Load.ts'
 import { sharesIn } from './throughput/Profile.ts'
@@ -131,6 +138,7 @@ const whileChecked = async (seconds: number): Promise<void> => {
 
 /** @returns the exit code */
 export const main = async (args: string[]): Promise<number> => {
+  exitAtSignals()
   try {
     const { values } = parseArgs({
       args,

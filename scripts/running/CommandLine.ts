@@ -1,4 +1,5 @@
 /** What the scripts share that have a command line of their own. */
+import { constants } from 'node:os'
 import process from 'node:process'
 
 export const say = (text: string): void => {
@@ -9,6 +10,12 @@ export const say = (text: string): void => {
 export const unusable = (error: unknown): number => {
   process.stderr.write(`${error instanceof Error ? error.message : String(error)}\n`)
   return 2
+}
+
+/** Has a signal end the process by `exit`, whose listeners end its children. */
+export const exitAtSignals = (): void => {
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
+    process.once(signal, () => process.exit(128 + constants.signals[signal]))
 }
 
 /** The value of an option that is a whole number. Throws with a text that names the option. */
