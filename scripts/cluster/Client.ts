@@ -47,13 +47,11 @@ export const until = async <A>(
   attempt: () => Promise<A | undefined | false>,
   seconds = 300,
 ): Promise<A> => {
-  for (
-    const end = performance.now() + 1000 * seconds;
-    performance.now() < end;
-    await setTimeout(100)
-  ) {
+  const end = performance.now() + 1000 * seconds
+  while (performance.now() < end) {
     const found = await attempt()
     if (found !== undefined && found !== false) return found
+    await setTimeout(100)
   }
   throw new Error(`waited ${seconds} s in vain for ${what}`)
 }

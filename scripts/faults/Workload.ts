@@ -49,9 +49,10 @@ const persevere = async (
   question: Question,
   mayRepeat: boolean,
 ): Promise<Reply> => {
-  for (; ; await setTimeout(200)) {
+  for (;;) {
     const reply = await ask(work.cluster, question, TIMEOUT_MS)
     if (work.isOver || !(reply.status === 503 || (mayRepeat && reply.status === 504))) return reply
+    await setTimeout(200)
   }
 }
 

@@ -26,16 +26,16 @@ test('a write outlasts a rolling restart, and the page shows servers and verdict
   // An election may come between any two words.
   const insist = (line) => until(line, async () => /^(null|")/.test(await type(line)) && said)
   await prompt()
-  await insist('set colour red')
+  await insist('set x red')
   t.regex(await type('restart'), /restarted s1 s2 s3 s4 s5/)
   await type('kill s5')
-  t.regex(await insist('get colour'), /^"red"/)
-  await insist('set size 7')
+  t.regex(await insist('get x'), /^"red"/)
+  await insist('set y 7')
 
   const browser = await openBrowser()
   t.teardown(() => browser.close())
   const page = await browser.newPage({
-    viewport: { width: 900, height: 520 },
+    viewport: { width: 900, height: 480 },
     reducedMotion: 'reduce',
   })
   page.setDefaultTimeout(PATIENCE_MS)

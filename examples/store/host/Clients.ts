@@ -89,7 +89,7 @@ export const answer = ({ entries, round }: Clients, { server, effects }: Outcome
     if (effect._tag !== 'Apply') continue
     const waiting = entries.get(effect.index)
     entries.delete(effect.index)
-    const isOurs = effect.entry.term === waiting?.term // Duty 5: when applied, and of the same term.
+    const isOurs = effect.entry.term === waiting?.term // Duty 5: applied, and of the same term.
     waiting?.reply(isOurs ? (effect.answer ?? { _tag: 'Done' }) : { _tag: 'Refused' })
   }
   if (server.role._tag === 'Leader') return
