@@ -13,7 +13,10 @@ export interface Timers {
   readonly answers: Map<ServerId, number>
 }
 
-const nextElection = (timeout: number): number => performance.now() + timeout * (1 + Math.random()) // Duty 4: between T and 2T, anew each time.
+const nextElection = (timeout: number): number => {
+  const length = timeout * (1 + Math.random()) // Duty 4: between T and 2T, anew each time.
+  return performance.now() + length
+}
 
 export const startTimers = (timeout: number): Timers => ({
   timeout,
