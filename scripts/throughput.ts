@@ -35,6 +35,8 @@ const startStore = async (name: string, plan: Partial<Plan> = {}) => {
   const { id } = await until('a leader', () => leaderOf(cluster))
   const pidOf = (server: string): number => cluster.running.get(server)?.pid ?? 0
   const port = cluster.ports.get(id) ?? 0
+  // The clients connect beforehand: a busy Node accepts one connection in each turn of its loop.
+  await Promise.all(Array.from({ length: MANY }, () => askAt(port, ['GET', '/status'])))
   const system: System = {
     put: async (key, value) => (await askAt(port, ['PUT', `/keys/${key}`, value])).status === 200,
     leader: pidOf(id),
@@ -97,11 +99,13 @@ const besideEtcd = async (seconds: number): Promise<void> => {
   say(`${sharesIn(join(FOLDER, profiled.id))}.`)
 }
 
+/** Milliseconds between batches, and writes a second. */
 const PACES = [
   [0, 100],
   [0, 1000],
   [20, 1000],
-  [40, 2000],
+  [50, 1000],
+  [50, 2000],
 ] as const
 
 const whileChecked = async (seconds: number): Promise<void> => {
