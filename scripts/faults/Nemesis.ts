@@ -84,8 +84,12 @@ const FAULTS: readonly Fault[] = [
     order(nemesis, victims, (isBack ? -1 : 1) * nemesis.dice.below(10 * nemesis.timeout))
     nemesis.count(`clocks turned ${isBack ? 'back' : 'forward'}`)
   },
-  (nemesis) => {
-    const voters = shuffled(nemesis.dice, nemesis.cluster.ids).slice(nemesis.dice.below(3))
+  async (nemesis) => {
+    const { cluster, dice } = nemesis
+    const voters = shuffled(dice, cluster.ids).slice(dice.below(3))
+    const present = (await leaderOf(cluster))?.configuration.voters ?? cluster.ids
+    // From all to all would be no change.
+    if (Math.min(voters.length, present.length) === cluster.ids.length) voters.pop()
     return administer(nemesis, 'changes of the membership', ['PUT', '/voters', voters.join(' ')])
   },
   (nemesis, victims) =>
