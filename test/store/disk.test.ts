@@ -32,11 +32,11 @@ test.serial(
   },
 )
 
-test.serial('damage before a whole record is refused, and the file left as it is', (t) => {
+test.serial('damage is refused, in the last record too, and the file left as it is', (t) => {
   const folder = folderOf(t)
   const { path, bytes } = twoRecords(folder)
-  fs.writeFileSync(path, bytes.fill('x', 14, 15))
-  t.throws(() => openJournal(folder), { message: /journal:1: wrong checksum/ })
+  fs.writeFileSync(path, bytes.fill('x', bytes.length - 3, bytes.length - 2))
+  t.throws(() => openJournal(folder), { message: /journal:2: wrong checksum/ })
   t.deepEqual(fs.readFileSync(path), bytes)
 })
 

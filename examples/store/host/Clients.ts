@@ -94,6 +94,6 @@ export const answer = ({ entries, round }: Clients, { server, effects }: Outcome
   }
   if (server.role._tag === 'Leader') return
   for (const reply of round.splice(0)) reply({ _tag: 'Refused' })
-  for (const { reply } of entries.values()) reply({ _tag: 'InDoubt' })
+  for (const { reply } of entries.values()) reply({ _tag: 'InDoubt' }) // Duty 5: nobody is left waiting.
   entries.clear()
 }

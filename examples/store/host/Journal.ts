@@ -38,24 +38,23 @@ const syncName = (path: string): void => {
 /**
  * Opens the journal in a folder, which is made if it is missing.
  *
- * @throws Error if a damaged record is followed by a whole one: it may have been acknowledged
+ * @throws Error if a record is damaged, and not just cut short: it may have been acknowledged
  */
 export const openJournal = <Item>(folder: string): Journal<Item> => {
   if (!fs.existsSync(folder)) fs.mkdirSync(folder)
   const path = join(folder, 'journal')
   const file = fs.openSync(path, 'a')
   const lines = fs.readFileSync(path, 'utf8').split('\n').slice(0, -1)
-  const kept = lines.slice(0, lines.findLastIndex(isWhole) + 1)
-  const damaged = kept.findIndex((line) => !isWhole(line))
+  const damaged = lines.findIndex((line) => !isWhole(line))
   if (damaged >= 0)
     throw new Error(`${path}:${damaged + 1}: wrong checksum; replace this server by a new one`)
-  const length = kept.reduce((sum, line) => sum + Buffer.byteLength(line) + 1, 0)
+  const length = lines.reduce((sum, line) => sum + Buffer.byteLength(line) + 1, 0)
   const torn = fs.fstatSync(file).size - length
   fs.ftruncateSync(file, length) // Duty 6: a torn record never was.
   fs.fdatasyncSync(file) // Duty 6: what a killed process wrote may still be in memory only.
   syncName(path)
   syncName(folder)
-  const found = kept.map((line) => JSON.parse(line.slice(9)) as Item)
+  const found = lines.map((line) => JSON.parse(line.slice(9)) as Item)
   return { path, file, waiting: [], isSyncing: false, found, torn }
 }
 
@@ -89,8 +88,8 @@ export const append = <Item>(journal: Journal<Item>, record: Item, done: () => v
 export const replace = <Item>(journal: Journal<Item>, record: Item): void => {
   const { path, file: old } = journal
   journal.file = fs.openSync(`${path}.new`, 'w')
-  appendNow(journal, record)
+  appendNow(journal, record) // Duty 3: a snapshot is synced before the entries go.
   fs.renameSync(`${path}.new`, path)
-  syncName(path)
+  syncName(path) // Duty 3: and so is its name.
   journal.waiting.push(() => fs.closeSync(old)) // A sync of it may be under way.
 }

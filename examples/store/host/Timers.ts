@@ -54,6 +54,7 @@ export const keepTime = (timers: Timers, { servers }: Constants, outcome: Outcom
 export const elapsed = (timers: Timers, constants: Constants, server: Server): readonly Event[] => {
   const now = performance.now()
   const contact = quorumContact(constants, server, timers.answers, now)
+  // Duty 4: these deadlines, too.
   const deadlines = [
     ['LeaderContactTimeout', timers.leaderContact],
     ['ElectionTimeout', timers.election],

@@ -4,7 +4,6 @@
  */
 import { once } from 'node:events'
 import net from 'node:net'
-import { createInterface } from 'node:readline'
 import tls from 'node:tls'
 import type { Message, ServerId } from 'raft-conformance'
 
@@ -24,6 +23,8 @@ export interface Network {
 
 /** Bytes that may wait for a slow peer. */
 const BACKLOG = 1 << 20
+/** In characters; a snapshot is one message. */
+const LONGEST_MESSAGE = 1 << 28
 const RECONNECT_MS = 100
 const SILENCE_MS = 10_000
 
@@ -65,6 +66,18 @@ const parsed = (line: string): Message | null => {
   }
 }
 
+/** Not by `node:readline`, which has no limit, and in some versions ends a line at U+2028 within a value. */
+const onLines = (socket: net.Socket, take: (line: string) => void): void => {
+  let begun = ''
+  socket.setEncoding('utf8').on('data', (piece: string) => {
+    const [first = '', ...others] = piece.split('\n')
+    const lines = [begun + first, ...others]
+    begun = lines.pop() ?? ''
+    if (begun.length > LONGEST_MESSAGE) socket.destroy()
+    lines.forEach(take)
+  })
+}
+
 /** Resolves when server `id` listens. With TLS a peer speaks only in the name on its certificate. */
 export const listen = async (
   id: ServerId,
@@ -78,8 +91,7 @@ export const listen = async (
         !(socket instanceof tls.TLSSocket) || socket.getPeerCertificate().subject.CN === name,
     )
     if (names.length === 0) drop()
-    const lines = createInterface(socket.on('error', drop)).on('error', drop)
-    lines.on('line', (line) => {
+    onLines(socket.setTimeout(SILENCE_MS, drop).on('error', drop), (line) => {
       const message = socket.destroyed ? null : parsed(line)
       if (message !== null && names.includes(message.source)) receive(message)
       else drop()
