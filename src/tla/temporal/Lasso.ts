@@ -103,12 +103,10 @@ export const findLasso = (system: Behaviours, formula: Formula): Lasso | undefin
   const tableau = createTableau(and(conjuncts.filter((_, k) => !ofLoop[k])), system.truth)
   const { graph, stepOf, demandsAfter, stepsTo } = productOf(system, tableau)
   const conditions = [
-    ...tableau
-      .fulfilments()
-      .map((isFree): Condition => ({
-        asks: () => true,
-        answers: (edge) => isFree(demandsAfter(edge)),
-      })),
+    ...tableau.fulfilments().map((isFree): Condition => ({
+      asks: () => true,
+      answers: (edge) => isFree(demandsAfter(edge)),
+    })),
     ...ofLoop
       .filter((condition) => condition !== undefined)
       .map(({ asks, answers }): Condition => ({

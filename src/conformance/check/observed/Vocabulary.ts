@@ -17,6 +17,7 @@ import {
   forEachKind,
   type Kind,
   messageFields,
+  type MessageType,
   messageTypes,
   type Variables,
   variables,
@@ -144,12 +145,12 @@ const createWhole = (
       const parts = domain.items
         .flatMap((key) => textOf(key) ?? [])
         .map((name) => partOf(name, own.get(name)))
-      return [type as unknown, { domain, parts }]
+      return [type, { domain, parts }]
     }),
   )
   return (observed, more) => {
     const fields = observed as Fields
-    const layout = layouts.get(fields['type'])
+    const layout = layouts.get(fields['type'] as MessageType)
     if (layout === undefined) return undefined
     const values: Value[] = []
     for (const { name, kind, alpha, implied } of layout.parts) {
