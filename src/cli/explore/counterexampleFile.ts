@@ -18,8 +18,9 @@ export const writeCounterexample = async (
   machine: Machine,
   exploration: Exploration,
 ): Promise<Either<Problem, void>> => {
-  const itf = itfOfCounterexample(machine, exploration)
-  const text = isRunOfSpec(file) ? right(writeItf(itf)) : raftTraceOfCounterexample(machine, itf)
+  const text = isRunOfSpec(file)
+    ? right(writeItf(itfOfCounterexample(machine, exploration)))
+    : raftTraceOfCounterexample(machine, exploration)
   return text._tag === 'Right'
     ? io.writeText(file, text.right)
     : left({

@@ -79,7 +79,7 @@ export const memoised = <K, V>(make: (key: K) => V): ((key: K) => V) => {
   }
 }
 
-const createInstances = (compiler: Compiler): readonly Instance[] =>
+export const createInstances = (compiler: Compiler): readonly Instance[] =>
   splitParts(compiler).map((part) => {
     const run = runner(compiler, compiler.specification.next, part.path, [])
     return {

@@ -12,7 +12,7 @@ export interface Finding {
   readonly states: readonly State[]
 }
 
-const sameState = (a: State, b: State): boolean => a.every((value, i) => value === b[i])
+export const sameState = (a: State, b: State): boolean => a.every((value, i) => value === b[i])
 
 /** The first instance, in the order of Next, that leads from one state to the other. */
 export const labelOf = (machine: Machine, from: State, to: State): Label | undefined => {

@@ -40,3 +40,48 @@ test('a run of Raft is written as a raft-trace, which conforms', async (t) => {
   t.regex(files.get('run.ndjson') ?? '', /"sent":\[\{"type":"AppendEntriesRequest"/)
   t.is(await main(['check', 'run.ndjson'], io), 0)
 })
+
+/** Elections without end, by a schedule that takes their terms back. */
+const campaigning = async (takingBack: string) => {
+  const world = specIo({
+    'spec/M.tla': `---- MODULE M ----
+EXTENDS Raft
+VARIABLE turn
+Others == UNCHANGED <<messages, votedFor, log, stored, snapshotVars, commitVars, roleVars>>
+Stand == turn \\in {0, 1, 4} /\\ Timeout("s1") /\\ turn' = IF turn = 4 THEN 2 ELSE turn + 1
+Wait == turn = 2 /\\ UNCHANGED vars /\\ turn' = 3
+${takingBack} == turn = 3 /\\ currentTerm' = [currentTerm EXCEPT !["s1"] = 1] /\\ Others /\\ turn' = 4
+Turn == Stand \\/ Wait \\/ ${takingBack}
+Timed == Init /\\ turn = 0 /\\ [][Turn]_<<vars, turn>> /\\ WF_turn(Turn)
+Leads == <>(role["s1"] = "Leader")
+====`,
+    'M.cfg': readFileSync('spec/models/liveness/SplitVotes.cfg', 'utf8')
+      .replace(/PROPERTIES.*/, 'PROPERTY Leads')
+      .replace(/Cut.*/, ''),
+  })
+  const code = await main(
+    ['explore', 'M.cfg', '--spec', 'spec/M.tla', '--out', 'run.ndjson'],
+    world.io,
+  )
+  return { ...world, code }
+}
+
+test('a lasso that counts terms anew is written in actions of Raft, with terms that rise', async (t) => {
+  const { io, files, stderr, code } = await campaigning('Renumber')
+  t.is(code, 1, stderr())
+  const lines = (files.get('run.ndjson') ?? '').trimEnd().split('\n')
+  t.like(
+    lines.map((line): unknown => JSON.parse(line)),
+    [
+      { note: 'the actions from line 4 on are repeated for ever' },
+      ...[1, 2, 3].map((currentTerm) => ({ action: 'Timeout', state: { currentTerm } })),
+    ],
+  )
+  t.is(await main(['check', 'run.ndjson'], io), 0)
+})
+
+test('any other step that is none of Raft is not passed over', async (t) => {
+  const { stderr, code } = await campaigning('Forget')
+  t.is(code, 2)
+  t.regex(stderr(), /no action of Raft leads to state 5/)
+})
