@@ -67,10 +67,19 @@ const isInfinite = (value: Value): boolean =>
 /** A primed variable that no conjunct has given a value yet: no Value, whatever its type says. */
 const isUnassigned = (value: Value | undefined): boolean => value === undefined
 
+/** Two strings, or model values of one type: most of what is compared, and identity tells all. */
+const areNames = (a: Value, b: Value): boolean =>
+  typeof a === 'object' &&
+  typeof b === 'object' &&
+  (a.kind === 'ModelValue'
+    ? b.kind === 'ModelValue' && a.type === b.type
+    : a.kind === 'String' && b.kind === 'String')
+
 export const createComparisons = (base: Base) => {
   const eq = (a: Value, b: Value, at: At): boolean => {
     if (a === b) return true
     if (typeof a === 'number' && typeof b === 'number') return false
+    if (areNames(a, b)) return false
     // Two infinite sets are never compared by their elements.
     if (isInfinite(a) !== isInfinite(b)) return false
     try {

@@ -15,7 +15,10 @@ import { eager, shown } from './Base.ts'
 import type { At, Base } from './Base.ts'
 
 /** Below this size a scan by identity is faster than a binary search. */
-const scanned = 8
+const scanned = 64
+
+/** In a larger domain an argument that is not found is searched for, which tells if it is ill-typed. */
+const small = 8
 
 /** Where a field was found last: records of one site mostly have one domain. */
 export interface FieldCache {
@@ -33,7 +36,7 @@ const positionIn = (domain: SetValue, argument: Value): number => {
   const all = domain.items
   if (all.length > scanned) return indexOf(domain, argument)
   for (let k = 0; k < all.length; k++) if (all[k] === argument) return k
-  return -1
+  return all.length > small ? indexOf(domain, argument) : -1
 }
 
 const createApplication = (base: Base) => {

@@ -39,7 +39,7 @@ export const makeKeying = (
   const { view, symmetry } = machine.specification
   if (view === undefined && symmetry === undefined) return { key: row, write: (hash) => hash }
   const group = symmetry && symmetryGroup(machine.interner, machine.evaluate(symmetry, []))
-  const writeImage = group && createSmallestImage(group, rowIds, view ? 'values' : 'ids')
+  const writeImage = group && createSmallestImage(group, rowIds, view ? 'values' : 'hashes')
   const image = group ? new Int32Array(row.length) : row
   const cells = (view ? itemsOf(view) : []).map((item): (() => number) => {
     if (item.kind === 'Variable') return () => image[item.index] as number

@@ -4,13 +4,20 @@
  */
 import { fail } from '../values/Failure.ts'
 import { compareAny } from '../values/Compare.ts'
+import { hashOf, ofPair } from '../values/Hash.ts'
 import type { Interner } from '../values/Interner.ts'
 import { items } from '../values/Sequence.ts'
-import type { Composite, FunctionValue, SequenceValue, Value } from '../values/Value.ts'
+import type { FunctionValue, ModelValue, SequenceValue, SetValue, Value } from '../values/Value.ts'
 import type { ValueIds } from './ValueIds.ts'
 
-/** Replaces the model values within a value. */
-export type Permute = (value: Value) => Value
+/** Permutations of model values, numbered; 0 is the identity. */
+export interface Group {
+  readonly size: number
+  /** Replaces the model values within a value. */
+  readonly image: (value: Value, permutation: number) => Value
+  /** A hash of each image, for which none of them has to be made. */
+  readonly hashes: (value: Value) => readonly number[]
+}
 
 type Permutation = ReadonlyMap<Value, Value>
 
@@ -48,7 +55,7 @@ const compose = (a: Permutation, b: Permutation, moved: readonly Value[]): Permu
 const signature = (permutation: Permutation, moved: readonly Value[]): string =>
   moved.map((value) => moved.indexOf(permutation.get(value) ?? value)).join()
 
-/** The permutations of the group that the given ones generate, without the identity. */
+/** The permutations of the group that the given ones generate, the identity first. */
 const closure = (generators: readonly Permutation[]): readonly Permutation[] => {
   const moved = [...new Set(generators.flatMap((permutation) => [...permutation.keys()]))]
   const group = new Map<string, Permutation>([[signature(new Map(), moved), new Map()]])
@@ -59,112 +66,137 @@ const closure = (generators: readonly Permutation[]): readonly Permutation[] => 
       if (!group.has(name)) group.set(name, product)
     }
   }
-  group.delete(signature(new Map(), moved))
   return [...group.values()]
 }
 
-const permuteFunction = (interner: Interner, fn: FunctionValue, permute: Permute): Value => {
-  const images = new Map(
-    fn.domain.items.map((key, k) => [permute(key), permute(fn.values[k] as Value)]),
-  )
-  const domain = interner.set([...images.keys()])
-  return interner.fn(
-    domain,
-    domain.items.map((key) => images.get(key) as Value),
-  )
+type Movable = ModelValue | SetValue | FunctionValue | SequenceValue
+
+/** States hold nothing lazy. */
+const isMovable = (value: Value): value is Movable =>
+  typeof value === 'object' && value.kind !== 'String'
+
+/** Makes room for an id: an array with long gaps becomes a slow one. */
+const upTo = <A>(known: (A | undefined)[], id: number): (A | undefined)[] => {
+  while (known.length <= id) known.push(undefined)
+  return known
 }
 
-const permuteSequence = (
-  interner: Interner,
-  sequence: SequenceValue,
-  permute: Permute,
-): SequenceValue => interner.sequence(items(sequence).map(permute))
-
-const permuteComposite = (
-  interner: Interner,
-  permutation: Permutation,
-  value: Composite,
-  permute: Permute,
-): Value => {
-  switch (value.kind) {
-    case 'ModelValue':
-      return permutation.get(value) ?? value
-    case 'Set':
-      return interner.set(value.items.map(permute))
-    case 'Function':
-      return permuteFunction(interner, value, permute)
-    case 'Sequence':
-      return permuteSequence(interner, value, permute)
-    case 'String':
-    case 'LazySet':
-    case 'LazyFunction':
-      return value
+const createImage = (interner: Interner, group: readonly Permutation[]): Group['image'] => {
+  const known: (Value | undefined)[][] = []
+  const ofFunction = ({ domain, values }: FunctionValue, p: number): Value => {
+    const keys = image(domain, p) as SetValue
+    const images = values.slice()
+    domain.items.forEach((key, k) => {
+      images[keys.items.indexOf(image(key, p))] = image(values[k] as Value, p)
+    })
+    return interner.fn(keys, images)
   }
-}
-
-const makePermute = (interner: Interner, permutation: Permutation): Permute => {
-  const images = new Map<Composite, Value>()
-  const permute: Permute = (value) => {
-    if (typeof value !== 'object') return value
-    const known = images.get(value)
-    if (known !== undefined) return known
-    const image = permuteComposite(interner, permutation, value, permute)
-    images.set(value, image)
-    return image
+  const made = (value: Movable, p: number): Value => {
+    switch (value.kind) {
+      case 'ModelValue':
+        return group[p]?.get(value) ?? value
+      case 'Set':
+        return interner.set(value.items.map((item) => image(item, p)))
+      case 'Sequence':
+        return interner.sequence(items(value).map((item) => image(item, p)))
+      case 'Function':
+        return ofFunction(value, p)
+    }
   }
-  return permute
+  const image: Group['image'] = (value, p) => {
+    if (p === 0 || !isMovable(value)) return value
+    const images = (upTo(known, value.id)[value.id] ??= new Array<undefined>(group.length))
+    return (images[p] ??= made(value, p))
+  }
+  return image
 }
 
-/** Every permutation but the identity of the group that the value of SYMMETRY generates. */
-export const symmetryGroup = (interner: Interner, symmetry: Value): readonly Permute[] => {
+const createHashes = (group: readonly Permutation[]): Group['hashes'] => {
+  const known: (readonly number[])[] = []
+  const made = (value: Movable): readonly number[] => {
+    if (value.kind === 'ModelValue') return group.map((one) => hashOf(one.get(value) ?? value))
+    const sums = group.map(() => 0)
+    const add = (key: Value, image: Value): void => {
+      const [keys, images] = [hashes(key), hashes(image)]
+      for (let p = 0; p < sums.length; p++)
+        sums[p] = ((sums[p] as number) + ofPair(keys[p] as number, images[p] as number)) | 0
+    }
+    if (value.kind === 'Set') for (const item of value.items) add(item, item)
+    else if (value.kind === 'Sequence') for (const [k, item] of items(value).entries()) add(k, item)
+    else for (const [k, key] of value.domain.items.entries()) add(key, value.values[k] as Value)
+    return sums
+  }
+  const hashes: Group['hashes'] = (value) =>
+    isMovable(value)
+      ? (upTo(known, value.id)[value.id] ??= made(value))
+      : group.map(() => hashOf(value))
+  return hashes
+}
+
+/** The group that the value of SYMMETRY generates. */
+export const symmetryGroup = (interner: Interner, symmetry: Value): Group => {
   if (typeof symmetry !== 'object' || symmetry.kind !== 'Set') return refuse()
-  return closure(symmetry.items.map(permutationOf)).map((permutation) =>
-    makePermute(interner, permutation),
-  )
+  const group = closure(symmetry.items.map(permutationOf))
+  return { size: group.length, image: createImage(interner, group), hashes: createHashes(group) }
 }
 
-/** The id of the image of a variable's value under the permutation with this index. */
-const imagesOf = (group: readonly Permute[], { idOf, valueOf }: ValueIds) => {
-  const known: (Int32Array | undefined)[] = []
-  return (id: number, permutation: number): number => {
-    while (known.length <= id) known.push(undefined)
-    const images = (known[id] ??= new Int32Array(group.length).fill(-1))
-    if (images[permutation] === -1)
-      images[permutation] = idOf((group[permutation] as Permute)(valueOf(id)))
-    return images[permutation] as number
+/** The permutations that give a state its smallest image, as far as it has been looked at. */
+interface Tied {
+  readonly permutations: Int32Array
+  count: number
+}
+
+const keepLeastHashes = (tied: Tied, hashes: readonly number[]): void => {
+  const { permutations, count } = tied
+  let least = hashes[permutations[0] as number] as number
+  tied.count = 1
+  for (let k = 1; k < count; k++) {
+    const hash = hashes[permutations[k] as number] as number
+    if (hash > least) continue
+    if (hash < least) tied.count = 0
+    least = hash
+    permutations[tied.count++] = permutations[k] as number
   }
+}
+
+const keepLeastImages = (tied: Tied, { image }: Group, value: Value): Value => {
+  const { permutations, count } = tied
+  let least = image(value, permutations[0] as number)
+  tied.count = 1
+  for (let k = 1; k < count; k++) {
+    const other = image(value, permutations[k] as number)
+    const sign = compareAny(other, least)
+    if (sign > 0) continue
+    if (sign < 0) tied.count = 0
+    least = other
+    permutations[tied.count++] = permutations[k] as number
+  }
+  return least
 }
 
 /**
- * A function that writes the first of a row's images, variable by variable; only the permutations
- * that are still tied go on to the next. Any total order gives all images of a state the same first
- * one, and that of ids is the cheapest. A VIEW sees which one it is, and needs TLC's order of values.
+ * A function that writes the first of a row's images, variable by variable. Any total order gives all
+ * images of a state the same first one. The cheapest goes by hashes, and by values only where these are
+ * equal. A VIEW sees which image it is, and needs TLC's order, that of the values alone.
  */
 export const createSmallestImage = (
-  group: readonly Permute[],
+  group: Group,
   ids: readonly ValueIds[],
-  order: 'ids' | 'values',
+  order: 'hashes' | 'values',
 ) => {
-  const all = [(value: Value) => value, ...group]
-  const variables = ids.map((of) => ({ imageOf: imagesOf(all, of), valueOf: of.valueOf }))
-  const tied = new Int32Array(all.length)
+  const tied: Tied = { permutations: new Int32Array(group.size), count: 0 }
   return (row: Int32Array, into: Int32Array): void => {
-    let count = tied.length
-    for (let k = 0; k < count; k++) tied[k] = k
-    variables.forEach(({ imageOf, valueOf }, variable) => {
-      const id = row[variable] as number
-      let least = imageOf(id, tied[0] as number)
-      let kept = 1
-      for (let k = 1; k < count; k++) {
-        const image = imageOf(id, tied[k] as number)
-        const sign = order === 'ids' ? image - least : compareAny(valueOf(image), valueOf(least))
-        if (sign > 0) continue
-        if (sign < 0) kept = 0
-        least = image
-        tied[kept++] = tied[k] as number
-      }
-      count = kept
-      into[variable] = least
+    for (let p = 0; p < group.size; p++) tied.permutations[p] = p
+    tied.count = group.size
+    if (order === 'hashes')
+      ids.forEach(({ valueOf }, k) => {
+        if (tied.count > 1) keepLeastHashes(tied, group.hashes(valueOf(row[k] as number)))
+      })
+    ids.forEach(({ valueOf, idOf }, k) => {
+      const id = row[k] as number
+      const value = valueOf(id)
+      const least = keepLeastImages(tied, group, value)
+      into[k] = least === value ? id : idOf(least)
     })
   }
 }

@@ -7,14 +7,7 @@
 import { fail } from './Failure.ts'
 import { firstDifference } from './Sequence.ts'
 import { show } from './Show.ts'
-import type {
-  Composite,
-  FunctionValue,
-  ModelValue,
-  SequenceValue,
-  SetValue,
-  Value,
-} from './Value.ts'
+import type { Composite, FunctionValue, ModelValue, SequenceValue, Value } from './Value.ts'
 
 const kindName = (value: Value): string => {
   if (typeof value === 'number') return 'the integer'
@@ -63,8 +56,17 @@ const compareModels = (a: Value, b: Value, mixed: Mixed): number => {
   return (model.type === '' ? 0 : mixed(a, b)) || (model === a ? -1 : 1)
 }
 
+/** Of lists of one length. */
+const compareItems = (a: readonly Value[], b: readonly Value[], mixed: Mixed): number => {
+  for (let k = 0; k < a.length; k++)
+    if (a[k] !== b[k]) return compareWith(a[k] as Value, b[k] as Value, mixed)
+  return 0
+}
+
 const compareFunctions = (a: FunctionValue, b: FunctionValue, mixed: Mixed): number => {
   if (a.values.length !== b.values.length) return a.values.length - b.values.length
+  // Equal values are identical, so records of one type are compared at one field only.
+  if (a.domain === b.domain) return compareItems(a.values, b.values, mixed)
   for (let k = 0; k < a.values.length; k++) {
     const keys = compareWith(a.domain.items[k] as Value, b.domain.items[k] as Value, mixed)
     if (keys !== 0) return keys
@@ -81,25 +83,17 @@ const compareMixed = (a: FunctionValue, b: SequenceValue, mixed: Mixed): number 
   compareWith(a.domain.items[0] as Value, 1, mixed) ||
   1
 
-const compareSets = (a: SetValue, b: SetValue, mixed: Mixed): number => {
-  if (a.items.length !== b.items.length) return a.items.length - b.items.length
-  for (let k = 0; k < a.items.length; k++) {
-    const order = compareWith(a.items[k] as Value, b.items[k] as Value, mixed)
-    if (order !== 0) return order
-  }
-  return 0
-}
-
 const compareComposites = (a: Composite, b: Composite, mixed: Mixed): number => {
+  if (a.kind === 'Function' && b.kind === 'Function') return compareFunctions(a, b, mixed)
   if (a.kind === 'ModelValue' || b.kind === 'ModelValue') return compareModels(a, b, mixed)
   if (a.kind === 'String' && b.kind === 'String') return a.id - b.id
-  if (a.kind === 'Set' && b.kind === 'Set') return compareSets(a, b, mixed)
+  if (a.kind === 'Set' && b.kind === 'Set')
+    return a.items.length - b.items.length || compareItems(a.items, b.items, mixed)
   if (a.kind === 'Sequence' && b.kind === 'Sequence') {
     if (a.length !== b.length) return a.length - b.length
     const [x, y] = firstDifference(a, b)
     return compareWith(x, y, mixed)
   }
-  if (a.kind === 'Function' && b.kind === 'Function') return compareFunctions(a, b, mixed)
   if (a.kind === 'Function' && b.kind === 'Sequence') return compareMixed(a, b, mixed)
   if (a.kind === 'Sequence' && b.kind === 'Function') return -compareMixed(b, a, mixed)
   return mixed(a, b)

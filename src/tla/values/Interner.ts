@@ -3,7 +3,7 @@
  * state is an array of small things, and structural hashes are computed once per value.
  */
 import { compare } from './Compare.ts'
-import { element1, element2, hash1, hash2, pair1, pair2, seeds, text1, text2 } from './Hash.ts'
+import { hashOf, ofElement, ofPair, ofText, seeds } from './Hash.ts'
 import { createReachable } from './Reachable.ts'
 import { insert, retain, createTable } from './Table.ts'
 import type { Table } from './Table.ts'
@@ -81,31 +81,27 @@ const sameItems = (a: readonly Value[], b: readonly Value[]): boolean => {
 }
 
 const internSet = (tables: Tables, items: readonly Value[]): SetValue => {
-  let h1: number = seeds.set1
-  let h2: number = seeds.set2
-  for (const item of items) {
-    h1 = (h1 + element1(item)) | 0
-    h2 = (h2 + element2(item)) | 0
-  }
+  let hash: number = seeds.set
+  for (const item of items) hash = (hash + ofElement(hashOf(item))) | 0
   const { slots, mask } = tables.sets
-  for (let k = h1 & mask; ; k = (k + 1) & mask) {
+  for (let k = hash & mask; ; k = (k + 1) & mask) {
     const found = slots[k]
     if (found === undefined) break
-    if (found.hash1 === h1 && found.hash2 === h2 && sameItems(found.items, items)) return found
+    if (found.hash === hash && sameItems(found.items, items)) return found
   }
-  return insert(tables.sets, { kind: 'Set', id: newId(tables), hash1: h1, hash2: h2, items })
+  return insert(tables.sets, { kind: 'Set', id: newId(tables), hash, items })
 }
 
 const findFunction = (
   { functions: { slots, mask } }: Tables,
   domain: SetValue,
   values: readonly Value[],
-  h1: number,
+  hash: number,
 ): FunctionValue | undefined => {
-  for (let k = h1 & mask; ; k = (k + 1) & mask) {
+  for (let k = hash & mask; ; k = (k + 1) & mask) {
     const found = slots[k]
     if (found === undefined) return undefined
-    if (found.hash1 === h1 && found.domain === domain && sameItems(found.values, values))
+    if (found.hash === hash && found.domain === domain && sameItems(found.values, values))
       return found
   }
 }
@@ -116,16 +112,13 @@ const internFunction = (
   values: readonly Value[],
 ): FunctionValue => {
   const keys = domain.items
-  let h1: number = seeds.function1
+  let hash: number = seeds.function
   for (let k = 0; k < values.length; k++)
-    h1 = (h1 + pair1(hash1(keys[k] as Value), hash1(values[k] as Value))) | 0
-  const found = findFunction(tables, domain, values, h1)
+    hash = (hash + ofPair(hashOf(keys[k] as Value), hashOf(values[k] as Value))) | 0
+  const found = findFunction(tables, domain, values, hash)
   if (found !== undefined) return found
-  let h2: number = seeds.function2
-  for (let k = 0; k < values.length; k++)
-    h2 = (h2 + pair2(hash2(keys[k] as Value), hash2(values[k] as Value))) | 0
   const id = newId(tables)
-  return insert(tables.functions, { kind: 'Function', id, hash1: h1, hash2: h2, domain, values })
+  return insert(tables.functions, { kind: 'Function', id, hash, domain, values })
 }
 
 const internReplaced = (
@@ -139,25 +132,22 @@ const internReplaced = (
   const old = of.values[place] as Value
   const values = of.values.slice()
   values[place] = image
-  const key1 = hash1(key)
-  const h1 = (of.hash1 - pair1(key1, hash1(old)) + pair1(key1, hash1(image))) | 0
-  const found = findFunction(tables, domain, values, h1)
+  const ofKey = hashOf(key)
+  const hash = (of.hash - ofPair(ofKey, hashOf(old)) + ofPair(ofKey, hashOf(image))) | 0
+  const found = findFunction(tables, domain, values, hash)
   if (found !== undefined) return found
-  const key2 = hash2(key)
-  const h2 = (of.hash2 - pair2(key2, hash2(old)) + pair2(key2, hash2(image))) | 0
   const id = newId(tables)
-  return insert(tables.functions, { kind: 'Function', id, hash1: h1, hash2: h2, domain, values })
+  return insert(tables.functions, { kind: 'Function', id, hash, domain, values })
 }
 
 const internAppend = (tables: Tables, parent: SequenceValue, last: Value): SequenceValue => {
   const length = parent.length + 1
-  const h1 = (parent.hash1 + pair1(hash1(length), hash1(last))) | 0
-  const h2 = (parent.hash2 + pair2(hash2(length), hash2(last))) | 0
+  const hash = (parent.hash + ofPair(hashOf(length), hashOf(last))) | 0
   const { slots, mask } = tables.sequences
-  for (let k = h1 & mask; ; k = (k + 1) & mask) {
+  for (let k = hash & mask; ; k = (k + 1) & mask) {
     const found = slots[k]
     if (found === undefined) break
-    if (found.hash1 === h1 && found.parent === parent && found.last === last) return found
+    if (found.hash === hash && found.parent === parent && found.last === last) return found
   }
   // Myers's rule: merge two jumps of equal length into one, or start with a jump of one.
   const { jump } = parent
@@ -165,8 +155,7 @@ const internAppend = (tables: Tables, parent: SequenceValue, last: Value): Seque
   return insert(tables.sequences, {
     kind: 'Sequence',
     id: newId(tables),
-    hash1: h1,
-    hash2: h2,
+    hash,
     length,
     parent,
     last,
@@ -180,8 +169,7 @@ const createEmpty = (id: number): SequenceValue => {
   const empty: Record<keyof SequenceValue, unknown> = {
     kind: 'Sequence',
     id,
-    hash1: seeds.sequence1,
-    hash2: seeds.sequence2,
+    hash: seeds.sequence,
     length: 0,
     parent: undefined,
     last: false,
@@ -196,13 +184,29 @@ const createEmpty = (id: number): SequenceValue => {
 const isOneToN = (domain: SetValue): boolean =>
   domain.items[0] === 1 && domain.items[domain.items.length - 1] === domain.items.length
 
+/** Up to this length insertion is faster than `sort`, above all where one element was added to a set. */
+const SHORT = 48
+
+const ascending = (items: readonly Value[]): Value[] => {
+  const sorted = items.slice()
+  if (sorted.length > SHORT) return sorted.sort(compare)
+  for (let k = 1; k < sorted.length; k++) {
+    const item = sorted[k] as Value
+    let at = k
+    for (; at > 0 && compare(item, sorted[at - 1] as Value) < 0; at--)
+      sorted[at] = sorted[at - 1] as Value
+    sorted[at] = item
+  }
+  return sorted
+}
+
 const sortedDistinct = (items: readonly Value[]): Value[] => {
-  const sorted = [...items].sort(compare)
+  const sorted = ascending(items)
   let kept = 1
   for (let k = 1; k < sorted.length; k++) {
     if (sorted[k] !== sorted[k - 1]) sorted[kept++] = sorted[k] as Value
   }
-  sorted.length = Math.min(kept, sorted.length)
+  if (kept < sorted.length) sorted.length = kept
   return sorted
 }
 
@@ -222,8 +226,7 @@ const internString = (tables: Tables, text: string): StringValue => {
   const value: StringValue = {
     kind: 'String',
     id: tables.nextId++,
-    hash1: text1(seeds.string1, text),
-    hash2: text2(seeds.string2, text),
+    hash: ofText(seeds.string, text),
     text,
   }
   tables.strings.set(text, value)
@@ -236,8 +239,7 @@ const internModelValue = (tables: Tables, name: string): ModelValue => {
   const value: ModelValue = {
     kind: 'ModelValue',
     id: tables.nextId++,
-    hash1: text1(seeds.model1, name),
-    hash2: text2(seeds.model2, name),
+    hash: ofText(seeds.model, name),
     name,
     type: /^[A-Za-z]_/.test(name) ? name.charAt(0) : '',
   }

@@ -2,7 +2,7 @@
  * An open-addressing table of interned values of one kind. It stores no keys: a caller probes with
  * the structural hash and compares the candidate's parts itself.
  */
-export interface Table<T extends { readonly hash1: number }> {
+export interface Table<T extends { readonly hash: number }> {
   slots: (T | undefined)[]
   mask: number
   count: number
@@ -10,23 +10,23 @@ export interface Table<T extends { readonly hash1: number }> {
 
 const smallest = 1024
 
-export const createTable = <T extends { readonly hash1: number }>(): Table<T> => ({
+export const createTable = <T extends { readonly hash: number }>(): Table<T> => ({
   slots: new Array<T | undefined>(smallest).fill(undefined),
   mask: smallest - 1,
   count: 0,
 })
 
-const place = <T extends { readonly hash1: number }>(
+const place = <T extends { readonly hash: number }>(
   slots: (T | undefined)[],
   mask: number,
   value: T,
 ): void => {
-  let k = value.hash1 & mask
+  let k = value.hash & mask
   while (slots[k] !== undefined) k = (k + 1) & mask
   slots[k] = value
 }
 
-const rebuild = <T extends { readonly hash1: number }>(
+const rebuild = <T extends { readonly hash: number }>(
   table: Table<T>,
   capacity: number,
   keep: (value: T) => boolean,
@@ -43,7 +43,7 @@ const rebuild = <T extends { readonly hash1: number }>(
 }
 
 /** Adds a value that is known to be absent. */
-export const insert = <T extends { readonly hash1: number }>(table: Table<T>, value: T): T => {
+export const insert = <T extends { readonly hash: number }>(table: Table<T>, value: T): T => {
   if (2 * (table.count + 1) > table.slots.length) {
     rebuild(table, 2 * table.slots.length, () => true)
   }
@@ -53,7 +53,7 @@ export const insert = <T extends { readonly hash1: number }>(table: Table<T>, va
 }
 
 /** Drops every value that `keep` refuses. */
-export const retain = <T extends { readonly hash1: number }>(
+export const retain = <T extends { readonly hash: number }>(
   table: Table<T>,
   keep: (value: T) => boolean,
 ): void => {

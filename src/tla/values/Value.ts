@@ -11,12 +11,11 @@ export type Value = number | boolean | Composite
 export type Composite =
   StringValue | ModelValue | SetValue | FunctionValue | SequenceValue | LazySet | LazyFunction
 
-/** What every interned value carries. The hashes depend on the structure alone, never on `id`. */
+/** What every interned value carries. The hash depends on the structure alone, never on `id`. */
 interface Interned {
   /** Dense and unique within the interner, in order of creation. */
   readonly id: number
-  readonly hash1: number
-  readonly hash2: number
+  readonly hash: number
 }
 
 export interface StringValue extends Interned {

@@ -24,12 +24,12 @@ const rotations = values.set([permutation(abc, [b, c, a])])
 const swap = values.set([permutation([d, e], [e, d])])
 
 test('the group is closed: one rotation of three gives both', (t) => {
-  t.is(symmetryGroup(values, rotations).length, 2)
+  t.is(symmetryGroup(values, rotations).size, 3)
 })
 
 test('the union of two sets of permutations generates their product', (t) => {
   const both = values.set([...rotations.items, ...swap.items])
-  t.is(symmetryGroup(values, both).length, 3 * 2 - 1)
+  t.is(symmetryGroup(values, both).size, 3 * 2)
 })
 
 test('all images of a state have the same smallest image, which is one of them', (t) => {
@@ -37,7 +37,7 @@ test('all images of a state have the same smallest image, which is one of them',
     values,
     values.set([permutation(abc, [b, c, a]), permutation(abc, [b, a, c])]),
   )
-  t.is(group.length, 5)
+  t.is(group.size, 6)
   const leaf = fc.constantFrom<Value>(a, b, c, 1, true, values.string('a'))
   const { value } = fc.letrec<{ value: Value }>((tie) => ({
     value: fc.oneof(
@@ -53,16 +53,17 @@ test('all images of a state have the same smallest image, which is one of them',
   fc.assert(
     fc.property(
       fc.array(value, { minLength: 1, maxLength: 3 }),
-      fc.constantFrom('ids', 'values'),
-      (state, order) => {
+      fc.constantFrom('hashes', 'values'),
+      fc.boolean(),
+      (state, order, doHashesCollide) => {
         const ids = makeValueIds()
         const write = createSmallestImage(
-          group,
+          doHashesCollide ? { ...group, hashes: () => group.hashes(0) } : group,
           state.map(() => ids),
           order,
         )
-        const images = [state, ...group.map((permute) => state.map(permute))].map((image) =>
-          Int32Array.from(image, ids.idOf),
+        const images = Array.from({ length: group.size }, (_, p) =>
+          Int32Array.from(state, (one) => ids.idOf(group.image(one, p))),
         )
         const smallest = images.map((row) => {
           const into = new Int32Array(row.length)

@@ -7,7 +7,7 @@ import { fromJson, toJson } from '../../../src/tla/values/Json.ts'
 import type { Json } from '../../../src/tla/values/Json.ts'
 import { at, items, prefix } from '../../../src/tla/values/Sequence.ts'
 import { show } from '../../../src/tla/values/Show.ts'
-import { hash1, hash2 } from '../../../src/tla/values/Hash.ts'
+import { hashOf } from '../../../src/tla/values/Hash.ts'
 import type { FunctionValue, SequenceValue, Value } from '../../../src/tla/values/Value.ts'
 
 const integers = fc.integer({ min: -50, max: 50 })
@@ -66,7 +66,7 @@ test('a function with one image replaced is the one that is built with it, and h
         const replaced = interner.replace(built(interner, images), place, fromJson(image, interner))
         t.is(replaced, built(interner, images.with(place, image)))
         const same = built(other, images.with(place, image))
-        t.deepEqual([hash1(replaced), hash2(replaced)], [hash1(same), hash2(same)])
+        t.is(hashOf(replaced), hashOf(same))
       },
     ),
   )
@@ -78,8 +78,7 @@ test('hashes depend on the structure alone, not on the interner', (t) => {
       const [one, other] = [createInterner(), createInterner()]
       fromJson(noise, one)
       const [a, b] = [fromJson(data, one), fromJson(data, other)]
-      t.is(hash1(a), hash1(b))
-      t.is(hash2(a), hash2(b))
+      t.is(hashOf(a), hashOf(b))
     }),
   )
 })

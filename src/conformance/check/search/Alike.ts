@@ -10,7 +10,7 @@ export type Alike = <A extends { readonly state: State }>(all: readonly A[]) => 
 export const alikeBut = ({ variables }: Specification, free: readonly ServerVariable[]): Alike => {
   const compared = variables.flatMap(({ name }, k) => (free.some((one) => one === name) ? [] : [k]))
   const hashOf = (state: State): number =>
-    compared.reduce((hash, k) => (Math.imul(hash, 31) + (state[k] as FunctionValue).hash1) | 0, 0)
+    compared.reduce((hash, k) => (Math.imul(hash, 31) + (state[k] as FunctionValue).hash) | 0, 0)
   const differ = (a: State, b: State | undefined): boolean =>
     b !== undefined && compared.some((k) => a[k] !== b[k])
   return (all) => {
