@@ -32,7 +32,7 @@ export interface CheckLimits {
   readonly values: number
 }
 
-export const defaultLimits: CheckLimits = { perLine: 10_000, states: 1_000, values: 50_000 }
+export const defaultLimits: CheckLimits = { perLine: 10_000, states: 1_000, values: 8_000 }
 
 /** Lines in which leaders sent from elsewhere than nextIndex, where they may. */
 export interface MovesOfNextIndex {

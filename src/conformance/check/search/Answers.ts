@@ -5,7 +5,7 @@
 import type { ObservedMessage } from '../../../trace/Observed.ts'
 import type { TraceLine } from '../../../trace/RaftTrace.ts'
 import type { FunctionValue } from '../../../tla/values/Value.ts'
-import { fieldOf, textOf } from '../observed/Records.ts'
+import { field, fieldOf, textOf } from '../observed/Records.ts'
 import { lastIndex, type ServerView } from '../observed/ServerView.ts'
 import type { Scene } from './Scene.ts'
 
@@ -56,6 +56,15 @@ export const answersLike = (
   }
   return undefined
 }
+
+/**
+ * Whether an answer acknowledges more than its leader has. Where a line leaves open both how long the log is and
+ * which answer came, such a one belongs to another of the logs.
+ */
+export const exceedsLog = (message: FunctionValue, view: ServerView): boolean =>
+  textOf(view.role) === 'Leader' &&
+  fieldOf(message, 'term') === view.currentTerm &&
+  ((field(message, 'matchIndex') ?? 0) as number) > lastIndex(view)
 
 /** What an answer acknowledged, where the line shows that it moved the leader's matchIndex there. */
 export const acknowledgedIn = (

@@ -14,6 +14,7 @@ import type { FunctionValue, SequenceValue } from '../../../tla/values/Value.ts'
 import type { ObservedMessage } from '../../../trace/Observed.ts'
 import { isPossible } from '../../Correspondence.ts'
 import { isSend, namesOf, type TraceLine } from '../../../trace/RaftTrace.ts'
+import { exceedsLog } from './Answers.ts'
 import { anyInput, named } from './Inputs.ts'
 import {
   advanceCommitIndex,
@@ -335,11 +336,13 @@ export const search = (
     observed === undefined
       ? [undefined, ...(unlogged?.messages ?? hidden(scene, line, limit))]
       : found.map(({ message }) => message)
+  const isGuessed = starts.length > 1 && found.length > 1
   const failed: (readonly [Point, Message])[] = []
   const direct = chain(starts, (start) =>
     chain(messages, (m) => {
+      const isOfOtherLog = isGuessed && m !== undefined && exceedsLog(m, start.view)
       // Nothing observed asks for what a step did by itself that nobody logged.
-      const reached = paths(hunt, start, m, unlogged !== undefined)
+      const reached = isOfOtherLog ? [] : paths(hunt, start, m, unlogged !== undefined)
       if (reached.length === 0) failed.push([start, m])
       return reached
     }),
