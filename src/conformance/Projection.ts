@@ -117,14 +117,14 @@ export const serverProjection = (
   const gammaRole = roleProjection(kinds)
   const stored = sequenceOf(interner, entries)
   return {
-    alphaServer: (server) => ({
-      ...alphaEach(plain, variablesOf(constants, server)),
-      log: entries.alpha(toEntries(server.log)),
-      stored: stored.alpha(server.stored.map(toEntries)),
-      snapshot: snapshot.alpha(server.snapshot),
-      machine: machine.alpha(server.machine),
-      incoming: incoming.alpha(server.incoming),
-    }),
+    alphaServer: (server) =>
+      Object.assign(alphaEach(plain, variablesOf(constants, server)), {
+        log: entries.alpha(toEntries(server.log)),
+        stored: stored.alpha(server.stored.map(toEntries)),
+        snapshot: snapshot.alpha(server.snapshot),
+        machine: machine.alpha(server.machine),
+        incoming: incoming.alpha(server.incoming),
+      }),
     gammaServer: (id, values) => {
       const covered = snapshot.gamma(values.snapshot)
       const start = startAfter(covered.lastIncludedIndex, covered.lastIncludedTerm)

@@ -132,7 +132,7 @@ const runOnce = (side: CoreSide, label: Label, taken: number, place: number, sta
     if (fault !== undefined) return broken(fault)
     return {
       _tag: 'Taken',
-      to: side.states.number(place, server),
+      to: server === before ? state : side.states.number(place, server),
       change: side.bags.change(taken, sentBy(effects, side.bags)),
     }
   })
@@ -153,7 +153,7 @@ const stepOnce = (side: CoreSide, event: Event, place: number, state: number): C
     const taken = labels.map((label) => side.bindings.instance(label).taken)
     return {
       _tag: 'Taken',
-      to: side.states.number(place, outcome.server),
+      to: outcome.server === before ? state : side.states.number(place, outcome.server),
       change: side.bags.change(
         taken.find((message) => message >= 0) ?? -1,
         sentBy(outcome.effects, side.bags),
