@@ -17,7 +17,10 @@ process.chdir(root)
 // The site has packages of its own, which most people do without.
 const withSite = ['site', 'check', 'cluster'].includes(name) || args.includes('--browser')
 if (await makeReady(withSite ? ['.', 'site'] : ['.'])) {
-  const { main } = await import(`../build/scripts/${name}.js`)
+  const built = (module) => import(`../build/${module}.js`)
+  const { main } = await built(`scripts/${name}`)
+  const { setV8Flags } = await built('src/cli/v8Flags')
+  setV8Flags()
   process.exitCode = await main(args)
 } else {
   process.exitCode = 2

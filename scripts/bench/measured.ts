@@ -2,6 +2,7 @@
 import process from 'node:process'
 import { nodeIo } from '../../src/cli/io/nodeIo.ts'
 import { main } from '../../src/cli/program.ts'
+import { setV8Flags } from '../../src/cli/v8Flags.ts'
 
 export interface Measured {
   readonly code: number
@@ -13,6 +14,7 @@ export interface Measured {
   readonly peakMemory: number
 }
 
+setV8Flags()
 const pieces: string[] = []
 const started = performance.now()
 const code = await main(process.argv.slice(2), {

@@ -1,6 +1,7 @@
 #!/usr/bin/env node
 /** The program. Nothing imports this module: importing it would run it. */
 import { loadBundle, type Program } from './bundled.ts'
+import { setV8Flags } from './v8Flags.ts'
 
 const args = process.argv.slice(2)
 
@@ -12,4 +13,5 @@ const { main, nodeIo }: Program = needsModules
   ? { ...(await import('./program.ts')), ...(await import('./io/nodeIo.ts')) }
   : loadBundle()
 
+setV8Flags()
 process.exitCode = await main(args, nodeIo())
