@@ -60,14 +60,16 @@ ResetsTimer(m) ==
   \/ m.type = "AppendEntriesRequest" /\ m.term = currentTerm[m.dest]
   \/ m.type = "RequestVoteRequest" /\ GrantsVote(m, m.dest)
 
+Lose(m) == ~Arrives(m.source, m.dest) /\ DropMessage(m) /\ UNCHANGED clock
+
 Deliver(m) ==
-  IF ~Arrives(m.source, m.dest) THEN DropMessage(m) /\ UNCHANGED clock
-  ELSE IF TermComesFirst(m) THEN UpdateTerm(m) /\ UNCHANGED clock
-  ELSE /\ Handled(m)
-       /\ due' = IF ResetsTimer(m) THEN due \ {m.dest} ELSE due
-       /\ agenda' = IF m.type = "AppendEntriesResponse" /\ ~m.success
-                    THEN <<<<"Send", m.dest, m.source>>>> \o agenda ELSE agenda
-       /\ UNCHANGED phase
+  /\ Arrives(m.source, m.dest)
+  /\ IF TermComesFirst(m) THEN UpdateTerm(m) /\ UNCHANGED clock
+     ELSE /\ Handled(m)
+          /\ due' = IF ResetsTimer(m) THEN due \ {m.dest} ELSE due
+          /\ agenda' = IF m.type = "AppendEntriesResponse" /\ ~m.success
+                       THEN <<<<"Send", m.dest, m.source>>>> \o agenda ELSE agenda
+          /\ UNCHANGED phase
 
 Call(i, j) ==
   /\ IsNext(<<"Send", i, j>>)
@@ -155,7 +157,7 @@ Round ==
 
 -----------------------------------------------------------------------------
 TimedNext ==
-  \/ \E m \in DOMAIN messages : Deliver(m)
+  \/ \E m \in DOMAIN messages : Deliver(m) \/ Lose(m)
   \/ \E i \in Server : \E j \in Peers(i) : Call(i, j)
   \/ \E i \in Server : Campaign(i) \/ Win(i) \/ Conclude(i) \/ Rest(i) \/ Lapse(i)
   \/ \E servers \in Together : Expire(servers)

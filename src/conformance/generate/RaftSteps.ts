@@ -2,7 +2,7 @@
 import type { Either } from 'fp-ts/lib/Either.js'
 import { left, right } from 'fp-ts/lib/Either.js'
 import { compilerOf, createInstances } from '../../tla/compile/Compile.ts'
-import { sameState } from '../../tla/explore/Counterexample.ts'
+import { sameState } from '../../tla/compile/Machine.ts'
 import type { Label, Machine, State, Value } from '../../tla/Tla.ts'
 import { serverVariables } from '../Projection.ts'
 
@@ -48,8 +48,13 @@ export const stepsOfRaft = (
   const taken: Step[] = states.slice(0, 1).map((state) => ({ label: undefined, state }))
   for (const [k, to] of states.entries()) {
     const [from, reached] = [states[k - 1], taken.at(-1)?.state ?? []]
-    if (from === undefined || sameState(from, to) || run[k]?.label?.name === 'Renumber') continue
-    const step = stepsFrom(from).find(({ state }) => sameState(state, to))
+    const name = run[k]?.label?.name
+    if (from === undefined || sameState(from, to) || name === 'Renumber') continue
+    // An answer that tells nothing new leads to the same state, whether it is handled or lost.
+    const step = stepsFrom(from).find(
+      ({ label, state }) =>
+        sameState(state, to) && (name !== 'Lose' || label.name === 'DropMessage'),
+    )
     const same =
       step && !sameState(from, reached)
         ? stepsFrom(reached).find(({ label }) => isLike(label, step.label))

@@ -1,5 +1,5 @@
 /** Runs of the specification worth keeping: random ones, and the shortest to each goal. */
-import type { Label, Machine, State } from '../../tla/compile/Machine.ts'
+import { sameState, type Label, type Machine, type State } from '../../tla/compile/Machine.ts'
 import type { SpecRun, SpecStep } from './SpecRun.ts'
 
 const withinBounds = (machine: Machine): ((state: State) => boolean) => {
@@ -19,8 +19,6 @@ const initialOf = (machine: Machine): State => {
     throw new Error('expected a specification with one initial state')
   return initial
 }
-
-const sameState = (a: State, b: State): boolean => a.every((value, k) => value === b[k])
 
 /**
  * A random walk of steps that change something. `choose` picks a number below its argument, so that

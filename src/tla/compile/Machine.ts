@@ -9,6 +9,11 @@ import type { Value } from '../values/Value.ts'
 /** One value per variable, in the order of `Specification.variables`. */
 export type State = readonly Value[]
 
+export const sameState = (a: State, b: State): boolean => {
+  if (a !== b) for (let k = 0; k < a.length; k++) if (a[k] !== b[k]) return false
+  return true
+}
+
 /** The instance of an action that made a step: the definition's name, its parameters bound. */
 export interface Label {
   readonly name: string

@@ -1,6 +1,6 @@
 /** A path of states with the action that makes each step, in TLA+ text. */
 import { standAt } from '../compile/Compile.ts'
-import type { Label, Machine, State } from '../compile/Machine.ts'
+import { sameState, type Label, type Machine, type State } from '../compile/Machine.ts'
 import { TlaError } from '../syntax/Diagnostic.ts'
 import { show } from '../values/Show.ts'
 import type { Value } from '../values/Value.ts'
@@ -11,8 +11,6 @@ export interface Finding {
   readonly ending: Ending
   readonly states: readonly State[]
 }
-
-export const sameState = (a: State, b: State): boolean => a.every((value, i) => value === b[i])
 
 /** The first instance, in the order of Next, that leads from one state to the other. */
 export const labelOf = (machine: Machine, from: State, to: State): Label | undefined => {

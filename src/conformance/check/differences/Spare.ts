@@ -4,10 +4,10 @@
  * where a later line fits it alone, which so is no second difference. It is not among the states that fit,
  * since properties are evaluated only where one is left.
  */
-import type { State } from '../../../tla/compile/Machine.ts'
+import { sameState, type State } from '../../../tla/compile/Machine.ts'
 import type { TraceLine } from '../../../trace/RaftTrace.ts'
 import { wholeAfter, type Memory } from '../known/Memory.ts'
-import { sameState, type Point } from '../search/Path.ts'
+import type { Point } from '../search/Path.ts'
 import { search, type Found } from '../search/Search.ts'
 
 /** The ways to explain a line from the spare of its server, if there are any. */

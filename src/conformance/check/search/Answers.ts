@@ -59,12 +59,13 @@ export const answersLike = (
 
 /**
  * Whether an answer acknowledges more than its leader has. Where a line leaves open both how long the log is and
- * which answer came, such a one belongs to another of the logs.
+ * which answer came, such a one belongs to another of the logs, unless its sender differs from the paper.
  */
-export const exceedsLog = (message: FunctionValue, view: ServerView): boolean =>
+export const exceedsLog = ({ sent }: Scene, message: FunctionValue, view: ServerView): boolean =>
   textOf(view.role) === 'Leader' &&
   fieldOf(message, 'term') === view.currentTerm &&
-  ((field(message, 'matchIndex') ?? 0) as number) > lastIndex(view)
+  ((field(message, 'matchIndex') ?? 0) as number) > lastIndex(view) &&
+  !sent.isForeign(message)
 
 /** What an answer acknowledged, where the line shows that it moved the leader's matchIndex there. */
 export const acknowledgedIn = (

@@ -3,6 +3,7 @@
  * and that its contact with the leader lapses. Most of it can wait until something observed asks for it; what cannot is
  * said here.
  */
+import { sameState } from '../../../tla/compile/Machine.ts'
 import type { ActionName } from '../../../raft/Actions.ts'
 import type { FunctionValue } from '../../../tla/values/Value.ts'
 import { namesOf } from '../../../trace/RaftTrace.ts'
@@ -15,7 +16,7 @@ import {
   leads,
   preCampaigns,
 } from './Moves.ts'
-import { sameState, type Point } from './Path.ts'
+import type { Point } from './Path.ts'
 import { attempt, type Hunt } from './Scene.ts'
 import { typeOf } from './Received.ts'
 import { fieldOf, textOf } from '../observed/Records.ts'

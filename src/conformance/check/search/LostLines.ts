@@ -4,13 +4,13 @@
  * Whatever they were, nothing else is left of them: their messages were not sent, because a line is
  * written before its sends.
  */
-import type { State } from '../../../tla/compile/Machine.ts'
+import { sameState, type State } from '../../../tla/compile/Machine.ts'
 import { at } from '../../../tla/values/Sequence.ts'
 import type { FunctionValue, SequenceValue, Value } from '../../../tla/values/Value.ts'
 import type { ObservedState } from '../../../trace/Observed.ts'
 import type { TraceLine } from '../../../trace/RaftTrace.ts'
 import { leads } from './Moves.ts'
-import { sameState, type Point } from './Path.ts'
+import type { Point } from './Path.ts'
 import { typeOf } from './Received.ts'
 import { fieldOf, textOf } from '../observed/Records.ts'
 import type { Scene } from './Scene.ts'

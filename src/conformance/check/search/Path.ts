@@ -4,7 +4,7 @@
  * (`SentMessages`): of an action it holds the sends alone (`spec/CheckedRaft.tla`).
  */
 import type { ActionName } from '../../../raft/Actions.ts'
-import type { Action, Machine, State } from '../../../tla/compile/Machine.ts'
+import { sameState, type Action, type Machine, type State } from '../../../tla/compile/Machine.ts'
 import { TlaError } from '../../../tla/syntax/Diagnostic.ts'
 import type { FunctionValue, SetValue, Value } from '../../../tla/values/Value.ts'
 import type { ObservedMessage } from '../../../trace/Observed.ts'
@@ -136,11 +136,6 @@ const successor = (action: Action, args: readonly Value[], state: State): State 
     if (error instanceof TlaError) return undefined
     throw error
   }
-}
-
-export const sameState = (a: State, b: State): boolean => {
-  if (a !== b) for (let k = 0; k < a.length; k++) if (a[k] !== b[k]) return false
-  return true
 }
 
 export const createTake = (machine: Machine, viewOf: ViewOf): Take => {

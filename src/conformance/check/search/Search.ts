@@ -340,7 +340,7 @@ export const search = (
   const failed: (readonly [Point, Message])[] = []
   const direct = chain(starts, (start) =>
     chain(messages, (m) => {
-      const isOfOtherLog = isGuessed && m !== undefined && exceedsLog(m, start.view)
+      const isOfOtherLog = isGuessed && m !== undefined && exceedsLog(scene, m, start.view)
       // Nothing observed asks for what a step did by itself that nobody logged.
       const reached = isOfOtherLog ? [] : paths(hunt, start, m, unlogged !== undefined)
       if (reached.length === 0) failed.push([start, m])

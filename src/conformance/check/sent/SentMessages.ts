@@ -39,6 +39,7 @@ export interface SentMessages {
   readonly allow: (heartbeat: FunctionValue, log: SequenceValue, orLater: boolean) => void
   /** Takes a message that the specification would not send, as it is. */
   readonly addForeign: (message: FunctionValue) => void
+  readonly isForeign: (message: FunctionValue) => boolean
   readonly has: (message: FunctionValue) => boolean
   /** Tells the messages apart that were added; -1 for any other. */
   readonly numberOf: (message: FunctionValue) => number
@@ -234,6 +235,7 @@ export const createSentMessages = (interner: Interner, servers: readonly Value[]
       rows.add(encode(message))
     },
     addForeign: (message) => void whole.add(message),
+    isForeign: (message) => whole.has(message) && !isSnapshot(message),
     allow: (heartbeat, log, orLater) => {
       logs.keep(fieldOf(heartbeat, 'source'), termOf(heartbeat), log)
       allowed.allow(heartbeat, orLater)
