@@ -1,10 +1,9 @@
 import test from 'ava'
 import { main } from '../../../src/cli/program.ts'
-import type { TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { specIo } from '../specIo.ts'
 
-test('in the loop of its lasso a deaf leader sends, and receives nothing', async (t) => {
-  const { io, files, stderr } = specIo({})
+test('answers that a deaf leader does not hear are not written as received, though they tell nothing new', async (t) => {
+  const { io, files, stdout, stderr } = specIo({})
   const model = [
     'spec/models/liveness/DeafLeader.cfg',
     '--spec',
@@ -15,14 +14,10 @@ test('in the loop of its lasso a deaf leader sends, and receives nothing', async
     1,
     stderr(),
   )
-  const text = files.get('run.ndjson') ?? ''
-  const loop = text
-    .trimEnd()
-    .split('\n')
-    .slice(Number(/from line (\d+)/.exec(text)?.[1]) - 1)
-  t.deepEqual(
-    new Set(loop.map((line) => (JSON.parse(line) as TraceLine).action)),
-    new Set(['AppendEntries', 'HandleAppendEntriesRequest']),
+  t.regex(stdout(), /: Lose\(.*AppendEntriesResponse/)
+  t.is(
+    files.get('run.ndjson')?.match(/HandleAppendEntriesResponse/g)?.length,
+    stdout().match(/: Deliver\(.*AppendEntriesResponse/g)?.length ?? 0,
   )
   t.is(await main(['check', 'run.ndjson'], io), 0)
 })
