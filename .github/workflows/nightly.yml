@@ -24,7 +24,7 @@ jobs:
           - EVERY_PAGE=1 npm test -- --browser
           - npm run soak
           - npm run faults -- --seconds 3600 --rate 15 --seed $GITHUB_RUN_NUMBER
-          - npm run faults -- --bugs --seconds 300
+          - npm run faults -- --bugs
           - npm run peers -- lab --seeds 100 --steps 1000
           - npm run bench
           - npm run peers -- etcd raft-rs microraft

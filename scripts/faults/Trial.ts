@@ -99,6 +99,14 @@ const court = ({ porcupine }: Trial, work: Workload, { verdicts }: Findings) => 
   }
 }
 
+/** A forgotten vote shows only where its server dies before it writes anything else, which takes luck. */
+const SECONDS_FOR_A_BUG = 900
+
+const secondsOf = ({ bug, seconds }: Trial, { verdicts }: Findings): number =>
+  bug !== undefined && [...verdicts.values()].every(({ foundAfter }) => foundAfter === undefined)
+    ? Math.max(seconds, SECONDS_FOR_A_BUG)
+    : seconds
+
 /** It ends with a power cut of all servers, after which every key is read. */
 export const runTrial = async (trial: Trial): Promise<Findings> => {
   const findings: Findings = { counts: new Map(), verdicts: new Map(), troubles: [] }
@@ -116,7 +124,7 @@ export const runTrial = async (trial: Trial): Promise<Findings> => {
     for (let n = 0; ; n++) {
       await recovery(work)
       if (trial.bug !== undefined) await judge(follower.now())
-      if (n >= ROUNDS && performance.now() - began >= 1000 * trial.seconds) break
+      if (n >= ROUNDS && performance.now() - began >= 1000 * secondsOf(trial, findings)) break
       await round()
     }
     await powerCut(nemesis, cluster.ids)
