@@ -246,9 +246,12 @@ class Recorder:
         """Tells that a leader has taken requests into its log. One for another server is a step of its own."""
         note_changes(server, new)
         if any(one[0][0] == MEMBERSHIP for one in new):
+            # A tick commits before it takes requests: by the voters that there were before the change.
+            now = state_of(server)
+            committed = max(now["commitIndex"], now["lastApplied"])
             for one in new[:-1]:
                 tail = {"from": index_of(one[1]), "entries": [entry_of(one)]}
-                self.trace.record(**request_for(one), state={"logTail": tail}, sent=[])
+                self.trace.record(**request_for(one), state={"logTail": tail, "commitIndex": committed}, sent=[])
                 self.next += 1
         self.tell(server, **request_for(new[-1]))
 
