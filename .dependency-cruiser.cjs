@@ -1,46 +1,49 @@
 /**
- * Which module may import which:
+ * The import rules. Each layer of `src` may import only the layers to its left:
  *
- *   raft <- machines <- trace <- sim <- conformance <- report <- cli,   and   tla <- conformance
+ *   raft, tla <- trace <- mapping, sim <- check <- conform, adapter <- report <- cli
  *
- * `raft` and `tla` never see each other, and nothing below `src/cli` touches a Node built-in, so
- * that all of it runs in a browser.
+ * Directories in the same layer do not import each other. Only `src/cli` may use Node built-ins,
+ * so everything else also runs in a browser.
  */
 
-/** From the bottom: each may import itself and those before it. */
-const LAYERS = ['raft', 'machines', 'trace', 'sim', 'conformance', 'report', 'cli']
+const LAYERS = [
+  ['raft', 'tla'],
+  ['trace'],
+  ['mapping', 'sim'],
+  ['check'],
+  ['conform', 'adapter'],
+  ['report'],
+  ['cli'],
+]
 
-/** Who may import the engine: those from `conformance` on. */
-const ABOVE_THE_ENGINE = LAYERS.slice(LAYERS.indexOf('conformance'))
+/** The subdirectories of `src/check`, lowest layer first. */
+const CHECK_LAYERS = [['observed'], ['sent'], ['search'], ['known'], ['reasons'], ['merge']]
 
-/** The rooms of the check, from the bottom, too. */
-const ROOMS = ['observed', 'sent', 'search', 'known', 'reasons', 'merge']
-
-const oneWay = (parent, folders) =>
-  folders.slice(0, -1).map((folder, at) => ({
-    name: `${folder}-imports-downwards-only`,
-    comment: `Imports go one way: ${folders.join(' <- ')}.`,
-    severity: 'error',
-    from: { path: `^${parent}/${folder}/` },
-    to: { path: `^${parent}/(${folders.slice(at + 1).join('|')})/` },
-  }))
+/** Returns rules that forbid imports from a directory's own layer and from higher layers. */
+const oneWay = (parent, layers) =>
+  layers.flatMap((layer, at) =>
+    layer.map((directory) => ({
+      name: `${directory}-imports-lower-layers-only`,
+      comment: `Imports go one way: ${layers.map((names) => names.join(', ')).join(' <- ')}.`,
+      severity: 'error',
+      from: { path: `^${parent}/${directory}/` },
+      to: {
+        path: `^${parent}/(${layers.slice(at).flat().join('|')})/`,
+        pathNot: `^${parent}/${directory}/`,
+      },
+    })),
+  )
 
 module.exports = {
   forbidden: [
     ...oneWay('src', LAYERS),
-    ...oneWay('src/conformance/check', ROOMS),
+    ...oneWay('src/check', CHECK_LAYERS),
     {
-      name: 'the-engine-knows-nothing-of-raft',
-      comment: 'src/tla is exported on its own; only itself and libraries may stand below it.',
+      name: 'no-model-checker-in-trace-or-sim',
+      comment: 'The trace formats and the simulator are independent of the model checker.',
       severity: 'error',
-      from: { path: '^src/tla/' },
-      to: { path: '^src/', pathNot: '^src/tla/' },
-    },
-    {
-      name: 'only-conformance-and-above-see-the-engine',
-      comment: 'raft, trace and sim never see src/tla.',
-      severity: 'error',
-      from: { path: '^src/', pathNot: `^src/(tla|${ABOVE_THE_ENGINE.join('|')})/` },
+      from: { path: '^src/(trace|sim)/' },
       to: { path: '^src/tla/' },
     },
     {
@@ -78,7 +81,7 @@ module.exports = {
       name: 'every-file-in-a-layer',
       comment: 'A folder of src that no rule knows would be free to import anything.',
       severity: 'error',
-      from: { path: '^src/', pathNot: `^src/(tla|${LAYERS.join('|')})/` },
+      from: { path: '^src/', pathNot: `^src/(${LAYERS.flat().join('|')})/` },
       to: {},
     },
     {
@@ -93,7 +96,7 @@ module.exports = {
       name: 'resolvable',
       comment: 'Every import is found, but that of a peer, which is installed when it is run.',
       severity: 'error',
-      from: { pathNot: '^test/peers/' },
+      from: { pathNot: '^test/libraries/' },
       to: { couldNotResolve: true },
     },
   ],

@@ -191,7 +191,15 @@ const plain = {
 }
 
 export default [
-  { ignores: ['build/**', 'site/build/**', 'coverage/**', '**/node_modules/**', 'plain/**'] },
+  {
+    ignores: [
+      'build/**',
+      'docs/site/build/**',
+      'coverage/**',
+      '**/node_modules/**',
+      'docs/basic/**',
+    ],
+  },
   ...configs.strictTypeChecked.map((config) => ({ ...config, files: everywhere.files })),
   everywhere,
   tests,

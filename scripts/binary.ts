@@ -29,8 +29,8 @@ const SETTINGS = `${FOLDER}/settings.json`
 /** What the program reads of its package: it takes the executable for the package's folder. */
 const OWN = [
   'spec',
-  'starter',
-  'recorders',
+  'integrations/starter',
+  'integrations/recorders',
   'build/grammar',
   'node_modules/web-tree-sitter/web-tree-sitter.wasm',
 ]

@@ -23,7 +23,7 @@ export const root = fileURLToPath(new URL('..', import.meta.url))
 
 const [LEAST_MAJOR, LEAST_MINOR] = [20, 19]
 
-const SOURCES = ['src', 'test', 'scripts', 'plain', 'examples']
+const SOURCES = ['src', 'test', 'scripts', 'docs/basic', 'examples']
 const STAMP = join(root, 'build', '.stamp')
 const COMPILER_STATE = join(root, 'build', '.tsbuildinfo')
 const OUTPUTS = ['.js', '.js.map', '.d.ts']
@@ -98,9 +98,9 @@ const modules = () =>
 
 /** Of the site only what tests import is compiled here; no packages, nothing built. */
 const siteSources = () =>
-  readdirSync(join(root, 'site'), { withFileTypes: true })
+  readdirSync(join(root, 'docs', 'site'), { withFileTypes: true })
     .filter((entry) => entry.isDirectory() && !/^(\.|build$|node_modules$)/.test(entry.name))
-    .flatMap(({ name }) => filesBelow(join(root, 'site', name)))
+    .flatMap(({ name }) => filesBelow(join(root, 'docs', 'site', name)))
 
 /** Size and time of all that the build reads: as good as the content, and read in no time. */
 const stampOfInputs = () => {
@@ -108,7 +108,7 @@ const stampOfInputs = () => {
   const inputs = [
     ...sources(),
     ...siteSources(),
-    ...filesBelow(join(root, 'runners', 'typescript')),
+    ...filesBelow(join(root, 'integrations', 'runners', 'typescript')),
     ...modules(),
     ...['tsconfig.json', 'package.json', 'package-lock.json'].map((name) => join(root, name)),
   ]

@@ -8,7 +8,7 @@ import { headerSchema, lineSchema } from '../src/trace/schema.ts'
 import { examples } from './generate/examples.ts'
 import { golden } from './generate/golden.ts'
 import { pictures } from './generate/pictures.ts'
-import { plainRaft } from './generate/plain.ts'
+import { plainRaft } from './generate/basic.ts'
 import { scenarios } from './generate/scenarios.ts'
 import { say } from './running/CommandLine.ts'
 import { FOLDER, vectorFiles } from './vectors/Files.ts'
@@ -40,7 +40,7 @@ export const generated = {
   schemas: { folder: 'traces/schema', pattern: /./, texts: schemas },
   vectors: { folder: FOLDER, pattern: /./, texts: () => vectorFiles() },
   examples: { folder: 'traces/examples', pattern: /./, texts: examples },
-  'files of plain Raft': { folder: 'plain', pattern: /./, texts: plainRaft },
+  'files of plain Raft': { folder: 'docs/basic', pattern: /./, texts: plainRaft },
   pictures: { folder: 'docs/pictures', pattern: /./, texts: pictures },
 } satisfies Readonly<Record<string, Generated>>
 

@@ -15,10 +15,10 @@ process.stdout.on('error', (error) => {
 const [name, ...args] = process.argv.slice(2)
 process.chdir(root)
 // The site has packages of its own, which most people do without.
-const withSite = ['site', 'check', 'cluster'].includes(name) || args.includes('--browser')
-if (await makeReady(withSite ? ['.', 'site'] : ['.'])) {
+const withSite = /site|lint|cluster/.test(name) || args.includes('--browser')
+if (await makeReady(withSite ? ['.', 'docs/site'] : ['.'])) {
   const built = (module) => import(`../build/${module}.js`)
-  const { main } = await built(`scripts/${name}`)
+  const { main } = await built(name)
   const { setV8Flags } = await built('src/cli/v8Flags')
   setV8Flags()
   process.exitCode = await main(args)

@@ -6,17 +6,12 @@
 import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import test from 'ava'
-import {
-  type BoundName,
-  boundNames,
-  kindOf,
-  parametersOf,
-} from '../src/conformance/Correspondence.ts'
-import { eventsIn } from '../src/conformance/conform/StepReplay.ts'
+import { type BoundName, boundNames, kindOf, parametersOf } from '../src/mapping/Correspondence.ts'
+import { eventsIn } from '../src/conform/transitions/StepReplay.ts'
 import { internalActions, opening } from '../src/raft/step.ts'
 import type { Definition, Expr, Specification } from '../src/tla/names/Ir.ts'
 import { ACTIONS, isSend } from '../src/trace/RaftTrace.ts'
-import { configText, loadModel } from './conformance/loadModel.ts'
+import { configText, loadModel } from './spec/loadModel.ts'
 
 const specification = async (): Promise<Specification> =>
   (await loadModel(configText('Restart'))).machine.specification

@@ -14,7 +14,7 @@ import {
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import test from 'ava'
-import { commandsBelow } from '../scripts/docs/Page.ts'
+import { commandsBelow } from '../scripts/pages/Page.ts'
 import { PATIENCE_MS } from './patience.ts'
 
 const [install = '', ...commands] = commandsBelow(

@@ -29,7 +29,7 @@ jobs:
       # Porcupine, the judge of what clients see, and etcd's Raft are built with it.
       - uses: actions/setup-go@v5
         with:
-          go-version-file: test/peers/etcd/go.mod
+          go-version-file: test/libraries/etcd/go.mod
           cache-dependency-path: '**/go.sum'
       - run: .ci/run
       - uses: actions/upload-artifact@v4

@@ -41,6 +41,6 @@ jobs:
           java-version: 17
       - uses: actions/setup-go@v5
         with:
-          go-version-file: test/peers/etcd/go.mod
+          go-version-file: test/libraries/etcd/go.mod
           cache-dependency-path: '**/go.sum'
       - run: ${{ matrix.command }}

@@ -34,6 +34,6 @@ jobs:
       - run: npm run site -- build --base "${{ steps.pages.outputs.base_path }}/"
       - uses: actions/upload-pages-artifact@v3
         with:
-          path: site/build
+          path: docs/site/build
       - id: publish
         uses: actions/deploy-pages@v4

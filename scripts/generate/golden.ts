@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { readGrammar } from '../../src/cli/spec/grammar.ts'
-import { goldenTraces } from '../../src/conformance/generate/golden.ts'
+import { goldenTraces } from '../../src/conform/generate/golden.ts'
 import { createMachine } from '../../src/tla/compile/Compile.ts'
 import { loadSpecification } from '../../src/tla/names/load.ts'
 

@@ -23,9 +23,9 @@ export const hrefOf = (
   const path = normalize(join('docs', dirname(page), link))
   const [, scenario] = /^traces\/(.+)\.scenario$/.exec(path) ?? []
   if (scenario !== undefined) return `/Playground#${scenario}`
-  const [, mutant] = /^site\/counterexamples\/(\w+)\.ndjson$/.exec(path) ?? []
+  const [, mutant] = /^docs\/site\/counterexamples\/(\w+)\.ndjson$/.exec(path) ?? []
   if (mutant !== undefined) return `/Playground#break/${mutant}`
-  if (path.startsWith('docs/')) return link.replace('README.md', 'index.md')
+  if (/^docs\/(?!site\/|basic(\/|$))/.test(path)) return link.replace('README.md', 'index.md')
   return sources && `${sources}/${path}`
 }
 

@@ -1,7 +1,7 @@
 /** Plain Raft as the site shows it: the specification on the left, the core on the right. */
 import { rights } from 'fp-ts/lib/ReadonlyArray.js'
 import { ACTIONS } from '../../src/trace/RaftTrace.ts'
-import { extractRegion } from '../docs/Region.ts'
+import { extractRegion } from '../pages/Region.ts'
 
 const FENCE = '```'
 

@@ -1,7 +1,7 @@
 /** The files of `traces/vectors`. A vector that is there stays; only what none of them shows is searched for. */
 import { readdirSync, readFileSync } from 'node:fs'
 import { isDeepStrictEqual } from 'node:util'
-import { gallery } from '../../src/conformance/gallery/Gallery.ts'
+import { gallery } from '../../src/adapter/gallery/Gallery.ts'
 import { coverageOf, flawsOf, pageOf, table } from './Coverage.ts'
 import { schema } from './Schema.ts'
 import { search } from './Search.ts'

@@ -1,6 +1,6 @@
 /** Chooses vectors: for each goal the simplest situation that shows it, under the fewest options. */
 import { isDeepStrictEqual } from 'node:util'
-import { isPossible } from '../../src/conformance/Correspondence.ts'
+import { isPossible } from '../../src/mapping/Correspondence.ts'
 import { contradictionIn } from '../../src/raft/Combination.ts'
 import { serverIds } from '../../src/sim/Config.ts'
 import { type Goal, pairsIn, shownBy } from './Goals.ts'

@@ -1,5 +1,5 @@
 /** States, inputs and outcomes as a vector has them: without what belongs to another role or option. */
-import { difference } from '../../runners/typescript/difference.ts'
+import { difference } from '../../integrations/runners/typescript/difference.ts'
 import type { ActionName, Label } from '../../src/raft/Actions.ts'
 import { diskOf } from '../../src/raft/Disk.ts'
 import { toEntries } from '../../src/raft/Log.ts'

@@ -1,15 +1,15 @@
 /** The actions of the specification at one server, right or with a fault. */
-import { atomsOf, namesInTraces } from '../../src/conformance/Atoms.ts'
-import { createRaftMachine, wholeRaft } from '../../src/conformance/check/RaftMachine.ts'
-import { raftSpecification } from '../../src/conformance/check/raftSpecification.ts'
-import { alphaArguments } from '../../src/conformance/conform/Bindings.ts'
+import { atomsOf, namesInTraces } from '../../src/mapping/Atoms.ts'
+import { createRaftMachine, wholeRaft } from '../../src/check/RaftMachine.ts'
+import { raftSpecification } from '../../src/check/raftSpecification.ts'
+import { alphaArguments } from '../../src/conform/transitions/Bindings.ts'
 import {
   partOf,
   projectionOf,
   serverNames,
   serverValues,
   type State,
-} from '../../src/conformance/Projection.ts'
+} from '../../src/mapping/Projection.ts'
 import type { ActionName } from '../../src/raft/Actions.ts'
 import { diskOf } from '../../src/raft/Disk.ts'
 import { entryAt } from '../../src/raft/Log.ts'

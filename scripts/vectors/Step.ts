@@ -3,7 +3,7 @@
  * Whose actions it takes is left open: the specification's, the core's, or wrong ones.
  */
 import { isNone } from 'fp-ts/lib/Option.js'
-import { isPossible } from '../../src/conformance/Correspondence.ts'
+import { isPossible } from '../../src/mapping/Correspondence.ts'
 import { type ActionName, type Label, type Rules, runRule } from '../../src/raft/Actions.ts'
 import { crashed, diskAfter, diskOf, initialServer, written } from '../../src/raft/Disk.ts'
 import type { Entry } from '../../src/raft/Log.ts'

@@ -1,5 +1,5 @@
 /** Where vectors are looked for: what servers meet in seeded walks of small clusters, so all of it can happen. */
-import { instancesOf, isPossible } from '../../src/conformance/Correspondence.ts'
+import { instancesOf, isPossible } from '../../src/mapping/Correspondence.ts'
 import { type ActionName, actions, type Label } from '../../src/raft/Actions.ts'
 import { termAt } from '../../src/raft/Log.ts'
 import type { Message } from '../../src/raft/Message.ts'

@@ -13,7 +13,7 @@ import { printJson, refuse, subcommand, type CommonOptions, type Subcommand } fr
 
 const SAMPLE = 'raft-traces/sample.ndjson'
 
-/** The files of `starter/` in this package, which lie there as they come to lie in the repository. */
+/** The files of `integrations/starter/` in this package, which lie there as they come to lie in the repository. */
 const starterFiles = [
   [SAMPLE, 'an election and a committed command, as servers log them'],
   ['.github/workflows/raft-conformance.yml', 'checks raft-traces/ on GitHub, with every push'],
@@ -48,7 +48,7 @@ const runInitRecorder = async (
   options: CommonOptions,
   io: Io,
 ): Promise<ExitCode> => {
-  const wrote = await copy(io, join('recorders', language), files, folder)
+  const wrote = await copy(io, join('integrations', 'recorders', language), files, folder)
   if (wrote._tag === 'Left') return refuse(io, options, wrote.left)
   const place = await placeOf(io, page)
   const next = `${io.program} check traces/run1/*.ndjson`
@@ -69,7 +69,7 @@ export const runInit = async (
   io: Io,
 ): Promise<ExitCode> => {
   const files = starterFiles.map(([file]) => file)
-  const wrote = await copy(io, 'starter', files, folder)
+  const wrote = await copy(io, join('integrations', 'starter'), files, folder)
   if (wrote._tag === 'Left') return refuse(io, options, wrote.left)
   const next = `${io.program} check ${join(folder, SAMPLE)}`
   if (options.json) await printJson(io, { wrote: wrote.right, next })

@@ -37,7 +37,7 @@ const withRecorder = (file: string, network: string): Either<Problem, string> =>
       })
 }
 
-/** A file of `recorders/go`, where it comes to lie, and what it says otherwise there. */
+/** A file of `integrations/recorders/go`, where it comes to lie, and what it says otherwise there. */
 type Copy = readonly [from: string, to: string, adapted: (text: string) => string]
 
 /** The test that tells the verdict imports the network as the Raft does; without a Raft there is none. */
@@ -75,7 +75,7 @@ const install = async (
   if (changed._tag === 'Left') return changed
   const missing = new Map<string, string>()
   for (const [from, to, adapted] of copies) {
-    const text = await io.readText(join(io.packageRoot, 'recorders', 'go', from))
+    const text = await io.readText(join(io.packageRoot, 'integrations', 'recorders', 'go', from))
     if (text._tag === 'Left') return text
     if (!(await io.isFile(to))) missing.set(to, adapted(text.right))
   }

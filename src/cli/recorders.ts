@@ -1,7 +1,7 @@
 /** The recorders that `init --recorder` copies, by the name that it is given. */
 
 export interface Recorder {
-  /** Its folder in `recorders/`. */
+  /** Its folder in `integrations/recorders/`. */
   readonly language: string
   /** Below that folder, as they come to lie below the user's. */
   readonly files: readonly string[]

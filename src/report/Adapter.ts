@@ -1,7 +1,7 @@
 /** What a person, or a program, sees of an implementation that was driven through its adapter. */
 import { match } from 'ts-pattern'
-import type { Ending } from '../conformance/adapter/Run.ts'
-import type { Total } from '../conformance/adapter/Total.ts'
+import type { Ending } from '../adapter/Run.ts'
+import type { Total } from '../adapter/Total.ts'
 import type { TraceHeader } from '../trace/RaftTrace.ts'
 import { showCoverage, showDifferences, showProperties, showTerms } from './Check.ts'
 import { showDivergence, showExplanation } from './Divergence.ts'

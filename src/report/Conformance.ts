@@ -1,6 +1,6 @@
 /** What a person sees of `conform`. */
-import type { ActionRow, ConformResult } from '../conformance/conform.ts'
-import type { Difference } from '../conformance/conform/Difference.ts'
+import type { ActionRow, ConformResult } from '../conform/transitions/conform.ts'
+import type { Difference } from '../conform/transitions/Difference.ts'
 import { count, duration, plural } from './Figures.ts'
 import { type Column, showTable } from './Table.ts'
 

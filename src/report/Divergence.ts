@@ -1,14 +1,9 @@
 /** Why a line is no step of the specification, as text. */
 import { match } from 'ts-pattern'
-import { isFree, type Violation } from '../conformance/check/known/Properties.ts'
-import type { Difference } from '../conformance/check/observed/Observation.ts'
-import type {
-  Divergence,
-  FalseConjunct,
-  Reason,
-  Wait,
-} from '../conformance/check/reasons/Divergence.ts'
-import { sectionOf } from '../conformance/sections.ts'
+import { isFree, type Violation } from '../check/known/Properties.ts'
+import type { Difference } from '../check/observed/Observation.ts'
+import type { Divergence, FalseConjunct, Reason, Wait } from '../check/reasons/Divergence.ts'
+import { sectionOf } from '../mapping/sections.ts'
 import { showSpan } from '../tla/syntax/Span.ts'
 import { isEssential } from './essential.ts'
 import { count, plural } from './Figures.ts'

@@ -1,5 +1,5 @@
 /** What the bug gallery found, for people. */
-import type { Finding } from '../conformance/gallery/Bug.ts'
+import type { Finding } from '../adapter/gallery/Bug.ts'
 import { plural } from './Figures.ts'
 import { showTable } from './Table.ts'
 

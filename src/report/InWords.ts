@@ -1,8 +1,8 @@
 /** A divergence for who knows the paper and no TLA+: the rule of Figure 2 that it concerns, and what happened. */
 import { match } from 'ts-pattern'
-import { actionOf, telling, tellingReason, typeOf } from '../conformance/check/differences/Kinds.ts'
-import type { Difference } from '../conformance/check/observed/Observation.ts'
-import type { Divergence, Reason } from '../conformance/check/reasons/Divergence.ts'
+import { actionOf, telling, tellingReason, typeOf } from '../check/differences/Kinds.ts'
+import type { Difference } from '../check/observed/Observation.ts'
+import type { Divergence, Reason } from '../check/reasons/Divergence.ts'
 import { type ActionName, actions } from '../raft/Actions.ts'
 import type { ObservedState } from '../trace/Observed.ts'
 import type { MessageType } from '../trace/Variables.ts'

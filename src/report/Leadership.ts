@@ -1,5 +1,5 @@
 /** Who leads and who could, in plain words. */
-import type { Leadership, Refusal, Stand } from '../conformance/check/Leadership.ts'
+import type { Leadership, Refusal, Stand } from '../check/Leadership.ts'
 import type { ServerId } from '../raft/Server.ts'
 import type { RoleName } from '../trace/Variables.ts'
 import type { CheckedTrace } from './Check.ts'

@@ -1,5 +1,5 @@
 /** What a verdict on a trace leaves open, by what the trace shows of it. */
-import type { CheckReport } from '../conformance/check/Checker.ts'
+import type { CheckReport } from '../check/Checker.ts'
 
 /** What nobody has judged, with what would let it be. */
 export const notJudged = (

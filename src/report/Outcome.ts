@@ -1,5 +1,5 @@
 /** What became of one trace, in the words that all reports for CI share. */
-import { placeOf, type Verdict } from '../conformance/check/Checker.ts'
+import { placeOf, type Verdict } from '../check/Checker.ts'
 import { showCheckedTrace, type CheckedTrace } from './Check.ts'
 import type { JunitCase } from './Junit.ts'
 

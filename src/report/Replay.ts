@@ -1,6 +1,6 @@
 /** What a person, or a program, sees of the replay of one trace on the core. */
 import { match } from 'ts-pattern'
-import type { Mismatch, ReplayReport } from '../conformance/replay/Replay.ts'
+import type { Mismatch, ReplayReport } from '../conform/replay/Replay.ts'
 import { showCoverage } from './Check.ts'
 import { showDifference } from './Divergence.ts'
 import { plural } from './Figures.ts'

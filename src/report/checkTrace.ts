@@ -1,10 +1,10 @@
 /**
  * The checker for a program, say for a test of your own Raft: what `raft-conformance/check` exports.
  */
-import { createChecker, placeOf, type Verdict } from '../conformance/check/Checker.ts'
-import { goingOn } from '../conformance/check/differences/GoingOn.ts'
-import { raftMachines } from '../conformance/check/RaftMachine.ts'
-import { raftSpecification } from '../conformance/check/raftSpecification.ts'
+import { createChecker, placeOf, type Verdict } from '../check/Checker.ts'
+import { goingOn } from '../check/differences/GoingOn.ts'
+import { raftMachines } from '../check/RaftMachine.ts'
+import { raftSpecification } from '../check/raftSpecification.ts'
 import type { Machine } from '../tla/compile/Machine.ts'
 import type { OptionName, TraceHeader } from '../trace/RaftTrace.ts'
 import { createShownOptions } from '../trace/ShownOptions.ts'

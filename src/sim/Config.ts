@@ -8,7 +8,7 @@ import {
   type ServerId,
 } from '../raft/Server.ts'
 import { register } from '../raft/StateMachine.ts'
-import { keyValueStore } from '../machines/KeyValueStore.ts'
+import { keyValueStore } from './KeyValueStore.ts'
 import type { Policy } from '../raft/step.ts'
 
 /** Both ends included. */

@@ -12,7 +12,7 @@ test.before(async () => {
 
 test.after.always(() => browser?.close())
 
-const PAGES = readdirSync('site/build').filter((file) => /^[A-Z].*\.html$/.test(file))
+const PAGES = readdirSync('docs/site/build').filter((file) => /^[A-Z].*\.html$/.test(file))
 
 const SAMPLE = ['DropATrace', 'Playground', 'Terms', 'PreVote', 'Timing', 'Roles', 'Recorders']
 

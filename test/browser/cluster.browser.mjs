@@ -4,15 +4,22 @@ import { once } from 'node:events'
 import { appendFileSync, readFileSync, truncateSync } from 'node:fs'
 import { join } from 'node:path'
 import test from 'ava'
-import { until } from '../../build/scripts/cluster/Client.js'
-import { freePorts } from '../../build/scripts/cluster/Cluster.js'
+import { until } from '../../build/examples/store/cluster/Client.js'
+import { freePorts } from '../../build/examples/store/cluster/Cluster.js'
 import { PATIENCE_MS } from '../../build/test/patience.js'
 import { folderOf } from '../../build/test/store/folder.js'
 import { openBrowser } from './browser.mjs'
 
 test('a write outlasts a rolling restart, and the page shows servers and verdict as they change', async (t) => {
   const [folder, port] = [folderOf(t), await freePorts()]
-  const args = ['scripts/run.mjs', 'cluster', '--folder', folder, '--port', port]
+  const args = [
+    'scripts/run.mjs',
+    'examples/store/cluster/main',
+    '--folder',
+    folder,
+    '--port',
+    port,
+  ]
   const shell = spawn(process.execPath, args, { stdio: ['pipe', 'pipe', 'inherit'] })
   t.teardown(() => shell.kill())
   let said = ''

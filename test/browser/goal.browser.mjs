@@ -32,7 +32,7 @@ const act = async (goal, thing, choice) => {
 }
 
 const violations = async (page, part = '.goal') => {
-  await page.addScriptTag({ path: 'site/node_modules/axe-core/axe.min.js' })
+  await page.addScriptTag({ path: 'docs/site/node_modules/axe-core/axe.min.js' })
   return page.evaluate(async (where) => {
     const found = await globalThis.axe.run(where)
     return found.violations.flatMap(({ id, nodes }) => nodes.map(({ html }) => `${id}: ${html}`))
@@ -119,7 +119,7 @@ test('the script of a task comes when somebody scrolls there, and is light', asy
   )
   t.true(added.some((path) => /GoalView/.test(path)))
   const size = added.reduce(
-    (sum, path) => sum + gzipSync(readFileSync(`site/build${path}`)).length,
+    (sum, path) => sum + gzipSync(readFileSync(`docs/site/build${path}`)).length,
     0,
   )
   t.log(`${Math.round(size / 1000)} kB`)

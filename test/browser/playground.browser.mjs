@@ -139,7 +139,7 @@ test('the servers are there after less than 150 kB of script', async (t) => {
       .filter((path) => path.endsWith('.js')),
   )
   const size = scripts.reduce(
-    (sum, path) => sum + gzipSync(readFileSync(`site/build${path}`)).length,
+    (sum, path) => sum + gzipSync(readFileSync(`docs/site/build${path}`)).length,
     0,
   )
   t.log(`${Math.round(size / 1000)} kB`)

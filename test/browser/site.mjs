@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 
-const BUILT = 'site/build'
+const BUILT = 'docs/site/build'
 const HOST = 'http://site.test'
 
 /** As a web server finds the file of an address. */
@@ -41,7 +41,7 @@ export const openPage = async (browser, path, options = {}) => {
  * @param rules which; all if it is not said
  */
 export const violations = async (page, rules = {}) => {
-  await page.addScriptTag({ path: 'site/node_modules/axe-core/axe.min.js' })
+  await page.addScriptTag({ path: 'docs/site/node_modules/axe-core/axe.min.js' })
   return page.evaluate(async (options) => {
     const found = await globalThis.axe.run(globalThis.document, options)
     return found.violations.flatMap(({ id, nodes }) => nodes.map(({ html }) => `${id}: ${html}`))

@@ -38,11 +38,11 @@ const filesIn = (folder: string): readonly string[] =>
     .map((entry) => join(entry.parentPath, entry.name).slice(folder.length + 1))
     .sort()
 
-test('init writes all that lies in starter/, and names it with the next command', async (t) => {
+test('init writes all that lies in integrations/starter, and names it with the next command', async (t) => {
   const folder = join(emptyFolder(t), 'new')
   const { code, stdout, stderr } = await init(folder)
   t.deepEqual([code, stderr], [0, ''])
-  const starter = join(packageRoot, 'starter')
+  const starter = join(packageRoot, 'integrations/starter')
   t.deepEqual(filesIn(folder), filesIn(starter))
   for (const file of filesIn(folder)) {
     t.is(readFileSync(join(folder, file), 'utf8'), readFileSync(join(starter, file), 'utf8'))
@@ -95,7 +95,10 @@ for (const [name, { language, files, page }] of Object.entries(recorders))
     const { code, stdout } = await init(folder, '--recorder', name)
     t.deepEqual([code, filesIn(folder)], [0, files.toSorted()])
     for (const file of files)
-      t.deepEqual(readFileSync(join(folder, file)), readFileSync(join('recorders', language, file)))
+      t.deepEqual(
+        readFileSync(join(folder, file)),
+        readFileSync(join('integrations/recorders', language, file)),
+      )
     t.true(stdout.includes(`: ${join(packageRoot, 'docs', page)}\n`))
     t.true(readFileSync(join('docs', page), 'utf8').includes(`init --recorder ${name}`))
     t.true(readFileSync('docs/Recorders.md', 'utf8').includes(`](${page})`))
@@ -128,5 +131,5 @@ test('init --recorder writes nothing for an unknown name, with --lab, or where a
 test('init says so where the package is not whole', async (t) => {
   const { io, stderr } = memoryIo()
   t.is(await main(['init'], io), 2)
-  t.regex(stderr(), /^\/package\/starter\/\S+: no such file or directory/)
+  t.regex(stderr(), /^\/package\/integrations\/starter\/\S+: no such file or directory/)
 })

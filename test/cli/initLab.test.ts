@@ -5,14 +5,14 @@ import type { Io } from '../../src/cli/io/Io.ts'
 import { main } from '../../src/cli/program.ts'
 import { memoryIo } from './memoryIo.ts'
 
-const LAB = 'test/recorders/lab'
+const LAB = 'test/integrations/recorders/lab'
 const network = readFileSync(`${LAB}/labrpc/labrpc.go`, 'utf8')
 const raft = readFileSync(`${LAB}/raft/raft.go`, 'utf8')
-const recorder = readFileSync('recorders/go/lab/raft_trace.go', 'utf8')
+const recorder = readFileSync('integrations/recorders/go/lab/raft_trace.go', 'utf8')
 const packaged = Object.fromEntries(
   ['lab/raft_trace.go', 'lab/raft_trace_test.go', 'rafttrace/trace.go'].map((file) => [
-    `/package/recorders/go/${file}`,
-    readFileSync(`recorders/go/${file}`, 'utf8'),
+    `/package/integrations/recorders/go/${file}`,
+    readFileSync(`integrations/recorders/go/${file}`, 'utf8'),
   ]),
 )
 

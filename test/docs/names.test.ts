@@ -2,9 +2,19 @@
 import { existsSync, readFileSync, readdirSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import test from 'ava'
-import { pages } from '../../scripts/docs.ts'
+import { pages } from '../../scripts/pages.ts'
 
-const FOLDERS = ['spec', 'src', 'scripts', 'test/mutants', 'examples', 'recorders']
+const FOLDERS = [
+  'spec',
+  'src',
+  'scripts',
+  'test/mutants',
+  'test/oracles',
+  'test/libraries/runner',
+  'test/long',
+  'examples',
+  'integrations/recorders',
+]
 
 const words = new Set([
   ...pages().map((page) => basename(page, '.md')),

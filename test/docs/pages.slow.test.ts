@@ -1,8 +1,13 @@
 import { readFileSync } from 'node:fs'
 import test from 'ava'
-import { commandsBelow, commandsNotRun, expandPage, shownRegions } from '../../scripts/docs/Page.ts'
+import {
+  commandsBelow,
+  commandsNotRun,
+  expandPage,
+  shownRegions,
+} from '../../scripts/pages/Page.ts'
 import { ACTIONS } from '../../src/trace/RaftTrace.ts'
-import { pages, repository } from '../../scripts/docs.ts'
+import { pages, repository } from '../../scripts/pages.ts'
 
 const sources = await repository(pages())
 

@@ -3,8 +3,8 @@ import { existsSync, readFileSync } from 'node:fs'
 import { dirname, extname, join } from 'node:path'
 import test from 'ava'
 import ts from 'typescript'
-import { shownRegions } from '../../scripts/docs/Page.ts'
-import { pages } from '../../scripts/docs.ts'
+import { shownRegions } from '../../scripts/pages/Page.ts'
+import { pages } from '../../scripts/pages.ts'
 import { anchorOf } from '../../scripts/site/Links.ts'
 import { optionsNamed } from '../../src/raft/Server.ts'
 import { SECTION_5, SECTIONS } from './sections.ts'
@@ -105,7 +105,7 @@ const variablesIn = (module: string): readonly string[] => {
 }
 
 test('no block of section 5 names an option, or a variable that only options need', (t) => {
-  const plain = variablesIn('plain/Raft.tla')
+  const plain = variablesIn('docs/basic/Raft.tla')
   const others = variablesIn('spec/RaftState.tla').filter((name) => !plain.includes(name))
   t.true(plain.includes('votedFor') && others.includes('snapshot'))
   const names = new RegExp(`\\b(${[...Object.keys(optionsNamed([])), ...others].join('|')})\\b`)

@@ -1,7 +1,7 @@
 /** Whoever is new to TLA+ finds on one page every sign that the others use. */
 import { readFileSync } from 'node:fs'
 import test from 'ava'
-import { pages } from '../../scripts/docs.ts'
+import { pages } from '../../scripts/pages.ts'
 
 const SIGNS =
   /\\[a-z]+|\\[AE]\b|\/\\|\\\/|<<|>>|\|->|:>|@@|=>|==|<=|>=|->|\.\.|\[\]|\b[A-Z]{2,}\b|['~#=<>+*@!:\\-]/g

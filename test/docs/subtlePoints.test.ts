@@ -2,7 +2,7 @@
 import { readFileSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import test from 'ava'
-import { extractRegion } from '../../scripts/docs/Region.ts'
+import { extractRegion } from '../../scripts/pages/Region.ts'
 import { ACTIONS } from '../../src/trace/RaftTrace.ts'
 import { mutants } from '../mutants/mutants.ts'
 import { specMutants } from '../mutants/spec.ts'

@@ -1,7 +1,7 @@
 /** Every check of every mutant, in the order in which they are told. */
 import { makeMachines, seenByCheck } from './hunt.ts'
 import { shownBy } from './shownBy.ts'
-import { baseModels } from '../conformance/loadModel.ts'
+import { baseModels } from '../spec/loadModel.ts'
 import { judgeMutants, seenByTest } from './judges.ts'
 import { editOf, type Fate, makeModels, seenByConform, seenByExplore } from './kill.ts'
 import { anywhere } from './Mutant.ts'

@@ -3,8 +3,8 @@
  * and `check` is given its trace. What a mutant does to the disk shows only after a crash, and what
  * it hands to the state machine is not logged: not each mutant can be seen in this way.
  */
-import { createChecker } from '../../src/conformance/check/Checker.ts'
-import { raftMachines } from '../../src/conformance/check/RaftMachine.ts'
+import { createChecker } from '../../src/check/Checker.ts'
+import { raftMachines } from '../../src/check/RaftMachine.ts'
 import type { Rules } from '../../src/raft/Actions.ts'
 import { type Options, optionsNamed } from '../../src/raft/Server.ts'
 import { plural } from '../../src/report/Figures.ts'
@@ -12,7 +12,7 @@ import { type Config, defaultConfig } from '../../src/sim/Config.ts'
 import { headerOf, simulate } from '../../src/sim/Simulation.ts'
 import type { Machine } from '../../src/tla/Tla.ts'
 import type { TraceHeader, TraceLine } from '../../src/trace/RaftTrace.ts'
-import { raftSpecification } from '../../src/conformance/check/raftSpecification.ts'
+import { raftSpecification } from '../../src/check/raftSpecification.ts'
 import type { Fate } from './kill.ts'
 import type { Wanted } from './Mutant.ts'
 

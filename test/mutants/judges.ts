@@ -8,17 +8,17 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 import { inTemporaryFolder } from '../../scripts/running/Process.ts'
-import { replaceOnce } from '../../scripts/judge/Variant.ts'
+import { replaceOnce } from '../oracles/Variant.ts'
 import type { Fate } from './kill.ts'
 
 export interface JudgeMutant {
   readonly name: string
-  /** Below `src/conformance`, without its ending. */
+  /** Below `src`, without its ending. */
   readonly file: string
   /** It must occur in the compiled file exactly once. */
   readonly passage: string
   readonly replacement: string
-  /** The file of the test below `test/conformance`, and the name of the test that must fail. */
+  /** The file of the test below `test`, and the name of the test that must fail. */
   readonly test: readonly [file: string, name: string]
 }
 
@@ -32,32 +32,41 @@ const snapshots = [
 export const judgeMutants: readonly JudgeMutant[] = [
   {
     name: 'SeveralPersists',
-    file: 'conform/CoreRules',
+    file: 'conform/transitions/CoreRules',
     passage: 'persists > 1',
     replacement: 'persists > 9',
-    test: ['conform', 'a rule that persists twice is found, though the disk is right'],
+    test: [
+      'conform/transitions/conform',
+      'a rule that persists twice is found, though the disk is right',
+    ],
   },
   {
     name: 'RecoverUnchecked',
-    file: 'conform/CoreRules',
+    file: 'conform/transitions/CoreRules',
     passage: "if (label.action === 'Restart')",
     replacement: 'if (false)',
-    test: ['conform', 'a server that restarts otherwise than from its disk is found'],
+    test: [
+      'conform/transitions/conform',
+      'a server that restarts otherwise than from its disk is found',
+    ],
   },
   {
     name: 'DiskStoredUnchecked',
-    file: 'conform/CoreRules',
+    file: 'conform/transitions/CoreRules',
     passage: 'stored: disk.stored.map(contentOf)',
     replacement: 'stored: []',
-    test: ['conform', 'a write that never begins is found, though what is on disk is right'],
+    test: [
+      'conform/transitions/conform',
+      'a write that never begins is found, though what is on disk is right',
+    ],
   },
   {
     name: 'InternalMayChangeNothing',
-    file: 'conform/Comparison',
+    file: 'conform/transitions/Comparison',
     passage: "kind === 'internal' && sameRow(core, here)",
     replacement: 'false',
     test: [
-      'conform',
+      'conform/transitions/conform',
       'an internal action that changes nothing is found, though both sides take it',
     ],
   },
@@ -133,10 +142,10 @@ export const seenByTest = ({ file, passage, replacement, test }: JudgeMutant): P
     await cp(join(root, 'build'), join(folder, 'build'), { recursive: true })
     for (const name of ['node_modules', 'package.json', 'spec', 'test', 'src'])
       await symlink(join(root, name), join(folder, name))
-    const weakened = join(folder, 'build', 'src', 'conformance', `${file}.js`)
+    const weakened = join(folder, 'build', 'src', `${file}.js`)
     await writeFile(weakened, replaceOnce(await readFile(weakened, 'utf8'), passage, replacement))
     const [testFile, name] = test
-    const args = ['--tap', `build/test/conformance/${testFile}.test.js`, `--match=${name}`]
+    const args = ['--tap', `build/test/${testFile}.test.js`, `--match=${name}`]
     const ava = join(root, 'node_modules', 'ava', 'entrypoints', 'cli.mjs')
     const output = await promisify(execFile)(process.execPath, [ava, ...args], {
       cwd: folder,

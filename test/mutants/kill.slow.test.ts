@@ -1,6 +1,6 @@
 import test from 'ava'
 import { Timeout } from '../../src/raft/LeaderElection.ts'
-import { baseModels, moduleText } from '../conformance/loadModel.ts'
+import { baseModels, moduleText } from '../spec/loadModel.ts'
 import { editOf, makeModels, seenByConform, seenByExplore } from './kill.ts'
 import { anywhere } from './Mutant.ts'
 import { specMutants } from './spec.ts'

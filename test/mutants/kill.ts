@@ -4,22 +4,16 @@
  * that none shows has survived all of them whole.
  */
 import { isLeft } from 'fp-ts/lib/Either.js'
-import { atomsOf } from '../../src/conformance/Atoms.ts'
-import { memoSpecRunner } from '../../src/conformance/conform/memoSpecRunner.ts'
-import type { SpecRunner } from '../../src/conformance/conform/SpecRunner.ts'
-import { conform } from '../../src/conformance/conform.ts'
+import { atomsOf } from '../../src/mapping/Atoms.ts'
+import { memoSpecRunner } from '../../src/conform/transitions/memoSpecRunner.ts'
+import type { SpecRunner } from '../../src/conform/transitions/SpecRunner.ts'
+import { conform } from '../../src/conform/transitions/conform.ts'
 import type { Rules } from '../../src/raft/Actions.ts'
 import type { Options } from '../../src/raft/Server.ts'
 import { OPTIONS } from '../../src/trace/RaftTrace.ts'
-import { checkingOnly, replaceOnce } from '../../scripts/judge/Variant.ts'
+import { checkingOnly, replaceOnce } from '../oracles/Variant.ts'
 import { explore } from '../../src/tla/Tla.ts'
-import {
-  baseModels,
-  configText,
-  type Edit,
-  loadModel,
-  loadSafetyModel,
-} from '../conformance/loadModel.ts'
+import { baseModels, configText, type Edit, loadModel, loadSafetyModel } from '../spec/loadModel.ts'
 import { anywhere, type Wanted } from './Mutant.ts'
 import type { SpecMutant } from './SpecMutant.ts'
 

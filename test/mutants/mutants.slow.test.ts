@@ -1,7 +1,7 @@
 import { fc } from '@fast-check/ava'
 import test from 'ava'
 import { isNone, isSome, type Option } from 'fp-ts/lib/Option.js'
-import { bind, instancesOf } from '../../src/conformance/Correspondence.ts'
+import { bind, instancesOf } from '../../src/mapping/Correspondence.ts'
 import { type ActionName, type Label, type Rules, runRule } from '../../src/raft/Actions.ts'
 import { contentOf } from '../../src/raft/Log.ts'
 import type { Message } from '../../src/raft/Message.ts'

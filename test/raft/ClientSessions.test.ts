@@ -1,6 +1,6 @@
 import test from 'ava'
 import { fc, testProp } from '@fast-check/ava'
-import { keyValueStore } from '../../src/machines/KeyValueStore.ts'
+import { keyValueStore } from '../../src/sim/KeyValueStore.ts'
 import {
   type Applied,
   applied,

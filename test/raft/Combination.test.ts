@@ -1,9 +1,9 @@
 /** Options go together for the format exactly where the specification assumes that they do. */
 import test from 'ava'
-import { createRaftMachine } from '../../src/conformance/check/RaftMachine.ts'
+import { createRaftMachine } from '../../src/check/RaftMachine.ts'
 import { contradictionIn } from '../../src/raft/Combination.ts'
 import { OPTIONS, type TraceHeader } from '../../src/trace/RaftTrace.ts'
-import { raftSpecification } from '../../src/conformance/check/raftSpecification.ts'
+import { raftSpecification } from '../../src/check/raftSpecification.ts'
 
 /** Each one, each pair, and each pair beside LeaseRead, which needs two others. */
 const combinations: readonly (readonly string[])[] = OPTIONS.flatMap((one, k) =>

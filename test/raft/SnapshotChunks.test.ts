@@ -1,7 +1,7 @@
 /** Chunks of snapshots, lost, repeated, reordered and of several snapshots at once (7, 5.5). */
 import { fc, testProp } from '@fast-check/ava'
 import { isNone } from 'fp-ts/lib/Option.js'
-import { keyValueStoreInPieces } from '../../src/machines/KeyValueStore.ts'
+import { keyValueStoreInPieces } from '../../src/sim/KeyValueStore.ts'
 import { HandleInstallSnapshotRequest } from '../../src/raft/Compaction.ts'
 import { stable } from '../../src/raft/Configuration.ts'
 import { initialServer } from '../../src/raft/Disk.ts'

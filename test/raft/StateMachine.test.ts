@@ -1,5 +1,5 @@
 import test from 'ava'
-import { keyValueStoreInPieces } from '../../src/machines/KeyValueStore.ts'
+import { keyValueStoreInPieces } from '../../src/sim/KeyValueStore.ts'
 import { constantsOf } from '../../src/raft/Server.ts'
 import {
   dataOf,

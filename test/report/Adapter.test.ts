@@ -1,5 +1,5 @@
 import test from 'ava'
-import { totalOf } from '../../src/conformance/adapter/Total.ts'
+import { totalOf } from '../../src/adapter/Total.ts'
 import { drivenToJson, showDriven } from '../../src/report/Adapter.ts'
 
 const undecided = {

@@ -1,5 +1,5 @@
 import test from 'ava'
-import type { Divergence, Reason } from '../../src/conformance/check/reasons/Divergence.ts'
+import type { Divergence, Reason } from '../../src/check/reasons/Divergence.ts'
 import { checkedTraceToJson, showCheckedTrace, type CheckedTrace } from '../../src/report/Check.ts'
 import { printed } from '../../src/report/Printed.ts'
 

@@ -1,6 +1,6 @@
 import test from 'ava'
-import type { ConformResult } from '../../src/conformance/conform.ts'
-import type { Difference } from '../../src/conformance/conform/Difference.ts'
+import type { ConformResult } from '../../src/conform/transitions/conform.ts'
+import type { Difference } from '../../src/conform/transitions/Difference.ts'
 import {
   conformanceToJson,
   holds,

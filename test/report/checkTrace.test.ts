@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 import test from 'ava'
 import { checkTrace } from '../../src/report/checkTrace.ts'
 
-const sample = readFileSync('starter/raft-traces/sample.ndjson', 'utf8')
+const sample = readFileSync('integrations/starter/raft-traces/sample.ndjson', 'utf8')
 
 test('a trace that conforms does so as a text, with what was compared', async (t) => {
   const { explanation, ...checked } = await checkTrace(sample)

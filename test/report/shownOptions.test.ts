@@ -4,7 +4,7 @@ import { checkTrace } from '../../src/report/checkTrace.ts'
 import { headerText, lineText } from '../../src/trace/write.ts'
 import { OPTIONS, type TraceLine } from '../../src/trace/RaftTrace.ts'
 import { createShownOptions } from '../../src/trace/ShownOptions.ts'
-import { validTrace } from '../conformance/check/corrupted.ts'
+import { validTrace } from '../check/corrupted.ts'
 
 /** Of what it changes a run need not show anything. */
 const mayBeUnseen = ['ConfigurationAppliedLate'] as const

@@ -7,7 +7,7 @@ import { statSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Constants, Outcome, Server } from 'raft-conformance'
 import { headerWith, lineOf, restartLine } from 'raft-conformance/record'
-import { openRecorder } from '../../../recorders/typescript/raftTrace.ts'
+import { openRecorder } from '../../../integrations/recorders/typescript/raftTrace.ts'
 
 /** A line, and at which byte of the trace it belongs. */
 export interface Due {

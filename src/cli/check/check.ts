@@ -1,8 +1,8 @@
 /** `check`: is what an implementation logged a behaviour of the specification? */
 import { Option } from 'commander'
 import { isLeft, left } from 'fp-ts/lib/Either.js'
-import type { Verdict } from '../../conformance/check/Checker.ts'
-import { defaultLimits } from '../../conformance/check/known/Memory.ts'
+import type { Verdict } from '../../check/Checker.ts'
+import { defaultLimits } from '../../check/known/Memory.ts'
 import { checkedTraceToJson, showCheckedTrace, type CheckedTrace } from '../../report/Check.ts'
 import { showFollowed } from '../../report/Followed.ts'
 import { FOUND, HOLDS, UNDECIDED, type ExitCode } from '../ExitCode.ts'

@@ -1,7 +1,7 @@
 /** `check --follow`: the logs of one run are judged while they grow. ADR 0022 says why that is sound. */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { isLeft, isRight, left, right } from 'fp-ts/lib/Either.js'
-import type { GoingOn } from '../../conformance/check/differences/GoingOn.ts'
+import type { GoingOn } from '../../check/differences/GoingOn.ts'
 import { count } from '../../report/Figures.ts'
 import type { FileIo, Io, Watch } from '../io/Io.ts'
 import type { Problem } from '../Problem.ts'

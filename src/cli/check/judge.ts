@@ -1,20 +1,15 @@
 /** Judges runs as `check` does. Nothing here needs a process, so that a page can do it too. */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { isLeft, left, map, right } from 'fp-ts/lib/Either.js'
-import {
-  createChecker,
-  placeOf,
-  type Checker,
-  type Verdict,
-} from '../../conformance/check/Checker.ts'
-import { goingOn, type GoingOn } from '../../conformance/check/differences/GoingOn.ts'
-import { defaultLimits } from '../../conformance/check/known/Memory.ts'
-import { watchingLeadership } from '../../conformance/check/Leadership.ts'
-import { withRecent } from '../../conformance/check/Recent.ts'
-import { explaining } from '../../conformance/check/TakenLine.ts'
-import { withOrder } from '../../conformance/shrink/Order.ts'
-import { raftMachines } from '../../conformance/check/RaftMachine.ts'
-import { raftSpecification } from '../../conformance/check/raftSpecification.ts'
+import { createChecker, placeOf, type Checker, type Verdict } from '../../check/Checker.ts'
+import { goingOn, type GoingOn } from '../../check/differences/GoingOn.ts'
+import { defaultLimits } from '../../check/known/Memory.ts'
+import { watchingLeadership } from '../../check/Leadership.ts'
+import { withRecent } from '../../check/Recent.ts'
+import { explaining } from '../../check/TakenLine.ts'
+import { withOrder } from '../../check/shrink/Order.ts'
+import { raftMachines } from '../../check/RaftMachine.ts'
+import { raftSpecification } from '../../check/raftSpecification.ts'
 import type { CheckedTrace } from '../../report/Check.ts'
 import type { Machine } from '../../tla/compile/Machine.ts'
 import type { TraceHeader } from '../../trace/RaftTrace.ts'

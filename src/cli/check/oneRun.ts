@@ -6,7 +6,7 @@
 import type { Either } from 'fp-ts/lib/Either.js'
 import { left, right } from 'fp-ts/lib/Either.js'
 import { defaultMaxSessions } from '../../raft/Server.ts'
-import { sameStructure } from '../../conformance/sameStructure.ts'
+import { sameStructure } from '../../mapping/sameStructure.ts'
 import type { ObservedState } from '../../trace/Observed.ts'
 import type { TraceHeader, TraceLine } from '../../trace/RaftTrace.ts'
 import type { Problem } from '../Problem.ts'

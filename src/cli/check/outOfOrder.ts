@@ -1,8 +1,8 @@
 /** Whether a run only differs because its lines stand in another order than they were taken in. */
 import { isLeft } from 'fp-ts/lib/Either.js'
-import type { Checker, CheckReport } from '../../conformance/check/Checker.ts'
-import { checkLogs } from '../../conformance/check/merge/Merge.ts'
-import type { Divergence } from '../../conformance/check/reasons/Divergence.ts'
+import type { Checker, CheckReport } from '../../check/Checker.ts'
+import { checkLogs } from '../../check/merge/Merge.ts'
+import type { Divergence } from '../../check/reasons/Divergence.ts'
 import type { OutOfOrder } from '../../report/Check.ts'
 import type { NumberedLine } from '../../trace/read.ts'
 import { MOST_HELD } from './divergenceFiles.ts'

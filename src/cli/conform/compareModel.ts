@@ -1,10 +1,14 @@
 /** Compares one model of the package, from its files to what speaks against it. */
 import { type Either, isLeft, left, right } from 'fp-ts/lib/Either.js'
-import { actionsLeftOut, withoutReplacedActions } from '../../conformance/conform/leftOut.ts'
-import { memoSpecRunner } from '../../conformance/conform/memoSpecRunner.ts'
-import { plainSpecRunner } from '../../conformance/conform/plainSpecRunner.ts'
-import { failuresOf } from '../../conformance/conform/verdict.ts'
-import { conform, type ConformModel, type ConformProgress } from '../../conformance/conform.ts'
+import { actionsLeftOut, withoutReplacedActions } from '../../conform/transitions/leftOut.ts'
+import { memoSpecRunner } from '../../conform/transitions/memoSpecRunner.ts'
+import { plainSpecRunner } from '../../conform/transitions/plainSpecRunner.ts'
+import { failuresOf } from '../../conform/transitions/verdict.ts'
+import {
+  conform,
+  type ConformModel,
+  type ConformProgress,
+} from '../../conform/transitions/conform.ts'
 import { showFalseConjunct } from '../../report/FalseConjunct.ts'
 import type { Compared } from '../../report/Conformance.ts'
 import { explainDisabled } from '../../tla/explain/Explain.ts'

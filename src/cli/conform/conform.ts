@@ -3,8 +3,8 @@ import { Argument, Option } from 'commander'
 import { type Either, isLeft, left, right } from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import * as TE from 'fp-ts/lib/TaskEither.js'
-import { neverOccurring } from '../../conformance/conform/verdict.ts'
-import type { ConformProgress } from '../../conformance/conform.ts'
+import { neverOccurring } from '../../conform/transitions/verdict.ts'
+import type { ConformProgress } from '../../conform/transitions/conform.ts'
 import {
   type Compared,
   conformanceToJson,

@@ -1,7 +1,7 @@
 /** Compares models in worker threads: each model whole in one of them, the largest first. */
 import { MessageChannel, type MessagePort } from 'node:worker_threads'
 import type { Either } from 'fp-ts/lib/Either.js'
-import type { ConformProgress } from '../../conformance/conform.ts'
+import type { ConformProgress } from '../../conform/transitions/conform.ts'
 import type { Compared } from '../../report/Conformance.ts'
 import type { CatalogueModel } from './modelCatalogue.ts'
 import type { Problem } from '../Problem.ts'

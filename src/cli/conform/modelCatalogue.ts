@@ -53,7 +53,7 @@ export const readCatalogue = (io: Io): Promise<Either<Problem, readonly Catalogu
         .filter(([, { spec }]) => spec === BASE)
         .map(([name, { spec, leavesOut, ...counts }]) => ({
           ...{ name, library, ...counts },
-          config: join(folder, `${name}.cfg`),
+          config: join(folder, 'conformance', `${name}.cfg`),
           spec: join(folder, spec),
           leavesOut: Object.keys(leavesOut),
         })),

@@ -4,7 +4,7 @@ import { left, right } from 'fp-ts/lib/Either.js'
 import {
   itfOfCounterexample,
   raftTraceOfCounterexample,
-} from '../../conformance/generate/Counterexample.ts'
+} from '../../conform/generate/Counterexample.ts'
 import type { Exploration, Machine } from '../../tla/Tla.ts'
 import { writeItf } from '../../trace/itf.ts'
 import type { Io } from '../io/Io.ts'

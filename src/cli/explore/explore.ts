@@ -251,7 +251,7 @@ const presentation = {
   },
   examples: [
     [
-      'raft-conformance explore spec/models/LeaderElection.cfg --spec spec/models/MCRaft.tla --library spec',
+      'raft-conformance explore spec/models/conformance/LeaderElection.cfg --spec spec/models/MCRaft.tla --library spec',
       'elections among three servers',
     ],
     ['raft-conformance explore model.cfg --engine tlc', 'the same in TLC, for a second opinion'],

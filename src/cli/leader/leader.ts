@@ -1,6 +1,6 @@
 /** `leader`: who leads, and if nobody does, why? */
 import { Option } from 'commander'
-import { defaultLimits } from '../../conformance/check/known/Memory.ts'
+import { defaultLimits } from '../../check/known/Memory.ts'
 import { showLeadership } from '../../report/Leadership.ts'
 import { checkEach } from '../check/check.ts'
 import { FOUND, HOLDS, UNDECIDED, type ExitCode } from '../ExitCode.ts'

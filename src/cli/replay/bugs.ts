@@ -1,8 +1,8 @@
 /** `replay --adapter --bugs`: has an implementation the bugs that others had? */
 import type { Either } from 'fp-ts/lib/Either.js'
-import { tryBugs, type Subject } from '../../conformance/gallery/Bug.ts'
-import { giveUp } from '../../conformance/gallery/Cluster.ts'
-import { gallery } from '../../conformance/gallery/Gallery.ts'
+import { tryBugs, type Subject } from '../../adapter/gallery/Bug.ts'
+import { giveUp } from '../../adapter/gallery/Cluster.ts'
+import { gallery } from '../../adapter/gallery/Gallery.ts'
 import { showFindings } from '../../report/Gallery.ts'
 import { initText, inputText, readReady, readTaken, type Ready } from '../../trace/Adapter.ts'
 import { FOUND, HOLDS, UNDECIDED, type ExitCode } from '../ExitCode.ts'

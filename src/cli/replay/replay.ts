@@ -2,7 +2,7 @@
 import { Option } from 'commander'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { isLeft, left, right } from 'fp-ts/lib/Either.js'
-import { createReplay } from '../../conformance/replay/Replay.ts'
+import { createReplay } from '../../conform/replay/Replay.ts'
 import { replayedTraceToJson, showReplayedTrace } from '../../report/Replay.ts'
 import type { ReplayedTrace } from '../../report/Replay.ts'
 import { OPTIONS } from '../../trace/RaftTrace.ts'

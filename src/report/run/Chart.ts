@@ -1,5 +1,5 @@
 /** The run as a message-sequence chart: a lane for each server, time downwards, a row for each step. */
-import type { Recent, RecentMessage } from '../../conformance/check/Recent.ts'
+import type { Recent, RecentMessage } from '../../check/Recent.ts'
 import { element, type Markup } from '../Markup.ts'
 
 /** Pixels; the height of a row is that of the list beside the chart. */

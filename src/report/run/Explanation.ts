@@ -1,12 +1,8 @@
 /** Why a line diverges, with the conjunct that is false where the eye falls first. */
 import { match } from 'ts-pattern'
-import type {
-  Divergence,
-  FalseConjunct,
-  Reason,
-} from '../../conformance/check/reasons/Divergence.ts'
+import type { Divergence, FalseConjunct, Reason } from '../../check/reasons/Divergence.ts'
 import type { Place } from '../../trace/RaftTrace.ts'
-import { sectionOf } from '../../conformance/sections.ts'
+import { sectionOf } from '../../mapping/sections.ts'
 import { showSpan } from '../../tla/syntax/Span.ts'
 import type { CheckedTrace } from '../Check.ts'
 import { showDifference, showProperty, showReason } from '../Divergence.ts'

@@ -3,13 +3,8 @@
  * server, no script. The steps are a group of radio buttons, so that every browser steps through them
  * with the arrow keys; the styles show what belongs to the one that is selected.
  */
-import type {
-  Recent,
-  RecentMessage,
-  RecentStep,
-  ShownServer,
-} from '../../conformance/check/Recent.ts'
-import { kindOf } from '../../conformance/Correspondence.ts'
+import type { Recent, RecentMessage, RecentStep, ShownServer } from '../../check/Recent.ts'
+import { kindOf } from '../../mapping/Correspondence.ts'
 import type { CheckedTrace } from '../Check.ts'
 import { plural } from '../Figures.ts'
 import { element, textOf, type Markup } from '../Markup.ts'

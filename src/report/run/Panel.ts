@@ -1,6 +1,6 @@
 /** What is known at one step: of the server that took it in full, of all others in short. */
 import { isEssential } from '../essential.ts'
-import type { Recent, RecentStep, ShownServer } from '../../conformance/check/Recent.ts'
+import type { Recent, RecentStep, ShownServer } from '../../check/Recent.ts'
 import { element, textOf, type Markup } from '../Markup.ts'
 
 /**

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import test from 'ava'
 import { nodeIo } from '../../../src/cli/io/nodeIo.ts'
 import { main } from '../../../src/cli/program.ts'
-import { smallModel } from '../../conformance/smallModel.ts'
+import { smallModel } from '../../spec/smallModel.ts'
 import { memoryIo } from '../memoryIo.ts'
 
 const spec = join(nodeIo().packageRoot, 'spec')
@@ -30,7 +30,7 @@ interface Given {
 const conformed = async (args: readonly string[], { expected, files }: Given = {}) => {
   const memory = memoryIo({
     ...specification,
-    '/package/spec/models/Small.cfg': smallModel(),
+    '/package/spec/models/conformance/Small.cfg': smallModel(),
     '/package/spec/models/expected.json': JSON.stringify(expected ?? { Small: counts }),
     ...files,
   })
@@ -98,7 +98,7 @@ test.serial(
   async (t) => {
     const cfg = `${smallModel()}  Restart <- Never\n`
     const { code, stdout } = await conformed([], {
-      files: { '/package/spec/models/Small.cfg': cfg },
+      files: { '/package/spec/models/conformance/Small.cfg': cfg },
     })
     t.is(code, 1)
     t.true(stdout.includes('Small: vacuous: Restart never occurs'), stdout)
@@ -205,29 +205,29 @@ test.serial('a list of models that is no list: exit code 2', async (t) => {
 test.serial('a model without a constant that the ranges need: exit code 2', async (t) => {
   const cfg = smallModel().replace('Nil = Nil', 'Nil = 0')
   const { code, stderr } = await conformed([], {
-    files: { '/package/spec/models/Small.cfg': cfg },
+    files: { '/package/spec/models/conformance/Small.cfg': cfg },
   })
   t.is(code, 2)
   t.is(
     stderr,
-    '/package/spec/models/Small.cfg: servers, commands and Nil must be model values or strings\n',
+    '/package/spec/models/conformance/Small.cfg: servers, commands and Nil must be model values or strings\n',
   )
 })
 
 test.serial('a configuration that cannot be read: exit code 2, with its line', async (t) => {
   const cfg = `${smallModel()}CONSTANTS = 3\n`
   const { code, stderr } = await conformed([], {
-    files: { '/package/spec/models/Small.cfg': cfg },
+    files: { '/package/spec/models/conformance/Small.cfg': cfg },
   })
   t.is(code, 2)
-  t.regex(stderr, /^\/package\/spec\/models\/Small\.cfg:15:/)
+  t.regex(stderr, /^\/package\/spec\/models\/conformance\/Small\.cfg:15:/)
 })
 
 test.serial('progress on a terminal, with numbers', async (t) => {
   const memory = memoryIo(
     {
       ...specification,
-      '/package/spec/models/Small.cfg': smallModel(),
+      '/package/spec/models/conformance/Small.cfg': smallModel(),
       '/package/spec/models/expected.json': JSON.stringify({ Small: counts }),
     },
     { stderrIsTerminal: true },

@@ -33,7 +33,7 @@ test('what is no run of Raft is not written as one', async (t) => {
 test('a run of Raft is written as a raft-trace, which conforms', async (t) => {
   const { io, files, stderr } = specIo({
     'spec/M.tla': '---- MODULE M ----\nEXTENDS MCRaft\nP == log["s2"] = <<>>\n====',
-    'M.cfg': `${readFileSync('spec/models/PreVote.cfg', 'utf8')}INVARIANT P`,
+    'M.cfg': `${readFileSync('spec/models/conformance/PreVote.cfg', 'utf8')}INVARIANT P`,
   })
   const model = ['M.cfg', '--spec', 'spec/M.tla', '--library', 'spec/models']
   t.is(await main(['explore', ...model, '--out', 'run.ndjson'], io), 1, stderr())

@@ -3,7 +3,7 @@ import { none } from 'fp-ts/lib/Option.js'
 import { converse } from '../../../src/cli/io/conversation.ts'
 import { main } from '../../../src/cli/program.ts'
 import { HandleRequestVoteRequest } from '../../../src/raft/LeaderElection.ts'
-import { coreAdapter, type CoreAdapter } from '../../conformance/adapter/coreAdapter.ts'
+import { coreAdapter, type CoreAdapter } from '../../adapter/coreAdapter.ts'
 import { specIo } from '../specIo.ts'
 import { replay, replayOn } from './replayOn.ts'
 

@@ -1,7 +1,7 @@
 /** The core as the implementation that is driven: whatever its options, it does as it should. */
 import { readdirSync, readFileSync } from 'node:fs'
 import test from 'ava'
-import { coreAdapter } from '../../conformance/adapter/coreAdapter.ts'
+import { coreAdapter } from '../../adapter/coreAdapter.ts'
 import { replay, replayOn } from './replayOn.ts'
 
 const optionSets = [

@@ -1,6 +1,6 @@
 import test from 'ava'
 import { main } from '../../../src/cli/program.ts'
-import { coreAdapter } from '../../conformance/adapter/coreAdapter.ts'
+import { coreAdapter } from '../../adapter/coreAdapter.ts'
 import { wrongCores } from '../../mutants/gallery.ts'
 import { specIo } from '../specIo.ts'
 import { replay, replayOn } from './replayOn.ts'

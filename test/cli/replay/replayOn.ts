@@ -1,9 +1,5 @@
 import { main } from '../../../src/cli/program.ts'
-import {
-  conversationWith,
-  coreAdapter,
-  type CoreAdapter,
-} from '../../conformance/adapter/coreAdapter.ts'
+import { conversationWith, coreAdapter, type CoreAdapter } from '../../adapter/coreAdapter.ts'
 import { specIo } from '../specIo.ts'
 
 /** Replays on what answers each line, with some files beside the specification. */

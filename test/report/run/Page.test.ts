@@ -1,8 +1,8 @@
 /** What stands on the page of a run; how it looks and is gone through is tested in a browser. */
 import test from 'ava'
-import type { Verdict } from '../../../src/conformance/check/Checker.ts'
-import type { Divergence, Reason } from '../../../src/conformance/check/reasons/Divergence.ts'
-import type { Recent, RecentStep, ShownServer } from '../../../src/conformance/check/Recent.ts'
+import type { Verdict } from '../../../src/check/Checker.ts'
+import type { Divergence, Reason } from '../../../src/check/reasons/Divergence.ts'
+import type { Recent, RecentStep, ShownServer } from '../../../src/check/Recent.ts'
 import { runPage } from '../../../src/report/run/Page.ts'
 
 const server: ShownServer = {

@@ -33,6 +33,6 @@ test('a link to a scenario plays it', (t) => {
 })
 
 test('so does a link to a counterexample', (t) => {
-  const link = '../site/counterexamples/VotesTwice.ndjson'
+  const link = 'site/counterexamples/VotesTwice.ndjson'
   t.is(hrefOf(sources, 'Safety.md', link), '/Playground#break/VotesTwice')
 })

@@ -10,7 +10,7 @@ const linksIn = (entries: readonly Entry[]): readonly string[] =>
 
 test('each page has one place in the order', (t) => {
   const pages = readdirSync('docs', { recursive: true, encoding: 'utf8' })
-    .filter((file) => file.endsWith('.md') && file !== 'README.md')
+    .filter((file) => file.endsWith('.md') && file !== 'README.md' && !file.startsWith('site/'))
     .map((file) => `/${file.replace(/(README)?\.md$/, '')}`)
   t.deepEqual(linksIn(orderOf('docs')).toSorted(), pages.toSorted())
 })

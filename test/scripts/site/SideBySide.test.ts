@@ -4,8 +4,8 @@ import { sideBySide } from '../../../scripts/site/SideBySide.ts'
 
 test('each of the thirteen actions of a server stands beside its rule', (t) => {
   const page = sideBySide(
-    readFileSync('plain/Raft.tla', 'utf8'),
-    readFileSync('plain/Raft.ts', 'utf8'),
+    readFileSync('docs/basic/Raft.tla', 'utf8'),
+    readFileSync('docs/basic/Raft.ts', 'utf8'),
   )
   const pairs = page.split(/^## /m).slice(1, -1)
   t.is(pairs.length, 13)

@@ -1,10 +1,10 @@
 /** What a trace that diverges looks like, line by line. */
 import { readFileSync } from 'node:fs'
 import test from 'ava'
-import { pictureBehind } from '../../../site/dropATrace/pictureBehind.ts'
-import { check } from '../../../site/engine/check.ts'
-import type { Picture } from '../../../site/playground/Picture.ts'
-import type { Explained } from '../../../src/conformance/check/Recent.ts'
+import { pictureBehind } from '../../../docs/site/dropATrace/pictureBehind.ts'
+import { check } from '../../../docs/site/engine/check.ts'
+import type { Picture } from '../../../docs/site/playground/Picture.ts'
+import type { Explained } from '../../../src/check/Recent.ts'
 
 const checked = async (name: string, text: string): Promise<Explained> => {
   const [run] = await check([{ name, text }])

@@ -1,5 +1,5 @@
 import test from 'ava'
-import { conjuncts } from '../../../site/engine/conjuncts.ts'
+import { conjuncts } from '../../../docs/site/engine/conjuncts.ts'
 import { initialServer } from '../../../src/raft/Disk.ts'
 import { constantsOf } from '../../../src/raft/Server.ts'
 

@@ -1,7 +1,7 @@
 import test from 'ava'
-import { runOf } from '../../../site/playground/Address.ts'
-import { around, chartOf } from '../../../site/playground/Chart.ts'
-import { playerOf } from '../../../site/playground/Player.ts'
+import { runOf } from '../../../docs/site/playground/Address.ts'
+import { around, chartOf } from '../../../docs/site/playground/Chart.ts'
+import { playerOf } from '../../../docs/site/playground/Player.ts'
 
 test('an arrow leads from the moment that sent a message to the one that delivered it', (t) => {
   const run = runOf('cluster s1 s2 s3\nquietly timeout s1; drop s1 s3; deliver s1 s2; crash s3')

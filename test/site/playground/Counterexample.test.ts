@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import test from 'ava'
-import { COUNTEREXAMPLES, playable } from '../../../scripts/break/Playable.ts'
-import { fragmentOf, runAt } from '../../../site/playground/Address.ts'
+import { COUNTEREXAMPLES, playable } from '../../mutants/break/Playable.ts'
+import { fragmentOf, runAt } from '../../../docs/site/playground/Address.ts'
 import { PROPERTIES, witness } from '../../../src/sim/Figure3.ts'
 import { lastOf, type Run } from '../../../src/sim/scenario/Run.ts'
 import { specMutants } from '../../mutants/spec.ts'
@@ -47,7 +47,7 @@ test('a page that prints a counterexample links to it', (t) => {
   for (const page of readdirSync('docs').filter((file) => file.endsWith('.md'))) {
     const text = readFileSync(`docs/${page}`, 'utf8')
     for (const { name } of breaking.filter(({ name }) => text.includes(`break -- ${name} --show`)))
-      t.true(text.includes(`(../${COUNTEREXAMPLES}/${name}.ndjson)`), `${page}: ${name}`)
+      t.true(text.includes(`(site/counterexamples/${name}.ndjson)`), `${page}: ${name}`)
   }
 })
 

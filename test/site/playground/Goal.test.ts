@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs'
 import test from 'ava'
-import { runAt } from '../../../site/playground/Address.ts'
-import { beginningOf, endingOf, type GoalName, goals } from '../../../site/playground/Goal.ts'
+import { runAt } from '../../../docs/site/playground/Address.ts'
+import { beginningOf, endingOf, type GoalName, goals } from '../../../docs/site/playground/Goal.ts'
 import { follow, lastOf, type Run, upTo } from '../../../src/sim/scenario/Run.ts'
 
 const root = new URL('../../../../', import.meta.url)

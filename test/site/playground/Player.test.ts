@@ -1,6 +1,6 @@
 import test from 'ava'
-import { choicesOfMessage, choicesOfServer } from '../../../site/playground/Choice.ts'
-import { endOf, patienceLeft } from '../../../site/playground/Film.ts'
+import { choicesOfMessage, choicesOfServer } from '../../../docs/site/playground/Choice.ts'
+import { endOf, patienceLeft } from '../../../docs/site/playground/Film.ts'
 import {
   act,
   at,
@@ -13,8 +13,8 @@ import {
   playerOf,
   playing,
   proseOf,
-} from '../../../site/playground/Player.ts'
-import { runOf } from '../../../site/playground/Address.ts'
+} from '../../../docs/site/playground/Player.ts'
+import { runOf } from '../../../docs/site/playground/Address.ts'
 import { lastOf } from '../../../src/sim/scenario/Run.ts'
 
 const playerFor = (scenario: string): Player => {

@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import test from 'ava'
 import { type Either, isRight } from 'fp-ts/lib/Either.js'
-import { fragmentOf, runAt, runOf } from '../../../site/playground/Address.ts'
-import { endOf, filmOf, seenAt } from '../../../site/playground/Film.ts'
+import { fragmentOf, runAt, runOf } from '../../../docs/site/playground/Address.ts'
+import { endOf, filmOf, seenAt } from '../../../docs/site/playground/Film.ts'
 import { lastOf, type Run } from '../../../src/sim/scenario/Run.ts'
 import { runScenario } from '../../../src/sim/Scenario.ts'
 

@@ -1,6 +1,6 @@
 import test from 'ava'
-import { endOf } from '../../../site/playground/Film.ts'
-import { later, momentOf } from '../../../site/playground/Player.ts'
+import { endOf } from '../../../docs/site/playground/Film.ts'
+import { later, momentOf } from '../../../docs/site/playground/Player.ts'
 import {
   goOn,
   newTour,
@@ -8,7 +8,7 @@ import {
   saying,
   type Tour,
   wordOf,
-} from '../../../site/playground/Tour.ts'
+} from '../../../docs/site/playground/Tour.ts'
 import { showLog } from '../../../src/sim/scenario/show.ts'
 
 const watched = (tour: Tour): Tour => ({

@@ -1,5 +1,5 @@
 import test from 'ava'
-import { courseOf } from '../../../site/timing/Course.ts'
+import { courseOf } from '../../../docs/site/timing/Course.ts'
 
 const under = (least: number, most: number) =>
   courseOf({

@@ -1,0 +1,69 @@
+/** What a check really compared: how often each field and each action, and what never. */
+import type { ActionName } from '../../raft/Actions.ts'
+import type { Options } from '../../raft/Server.ts'
+import type { ObservedMessage, ObservedState } from '../../trace/Observed.ts'
+import type { TraceLine } from '../../trace/RaftTrace.ts'
+import { ACTIONS } from '../../trace/RaftTrace.ts'
+import { allMessageFields } from '../../trace/Variables.ts'
+import { isPossible } from '../../mapping/Correspondence.ts'
+import { stateFields } from './Observation.ts'
+import { savedMaps, type Restore } from '../Restore.ts'
+
+export interface CoverageReport {
+  /** Comparisons by field: `state.<field>`, `message.<field>`, `sent.<field>`. */
+  readonly fields: Readonly<Record<string, number>>
+  /** How often each action was part of the way in which a line was explained. */
+  readonly actions: Readonly<Record<string, number>>
+  readonly fieldsNeverObserved: readonly string[]
+  /** Of those that the options of the trace allow. */
+  readonly actionsNeverTaken: readonly string[]
+}
+
+export interface Coverage {
+  readonly line: (line: TraceLine, actions: readonly ActionName[]) => void
+  readonly report: () => CoverageReport
+  readonly save: () => Restore
+}
+
+const messageKeys = ['type', 'source', 'dest', 'term', ...Object.keys(allMessageFields)]
+const allFields = [
+  ...stateFields.map((name) => `state.${name}`),
+  ...messageKeys.map((name) => `message.${name}`),
+  ...messageKeys.map((name) => `sent.${name}`),
+]
+
+type Counts = Map<string, number>
+
+const countKeys = (counts: Counts, of: ObservedState | ObservedMessage | undefined): void => {
+  for (const key in of) counts.set(key, (counts.get(key) ?? 0) + 1)
+}
+
+export const createCoverage = (options: Options): Coverage => {
+  const state: Counts = new Map()
+  const message: Counts = new Map()
+  const sent: Counts = new Map()
+  const actions: Counts = new Map()
+  const fieldCount = (name: string): number => {
+    const [group, key] = name.split('.') as [string, string]
+    return ({ state, message, sent }[group] ?? state).get(key) ?? 0
+  }
+  return {
+    line: (line, taken) => {
+      countKeys(state, line.state)
+      countKeys(message, line.message)
+      for (const observed of line.sent ?? []) countKeys(sent, observed)
+      for (const action of taken) actions.set(action, (actions.get(action) ?? 0) + 1)
+    },
+    save: () => savedMaps(state, message, sent, actions),
+    report: () => ({
+      fields: Object.fromEntries(
+        allFields.filter((name) => fieldCount(name) > 0).map((name) => [name, fieldCount(name)]),
+      ),
+      actions: Object.fromEntries(
+        ACTIONS.filter((name) => actions.has(name)).map((name) => [name, actions.get(name) ?? 0]),
+      ),
+      fieldsNeverObserved: allFields.filter((name) => fieldCount(name) === 0),
+      actionsNeverTaken: ACTIONS.filter((name) => !actions.has(name) && isPossible(name, options)),
+    }),
+  }
+}

@@ -1,0 +1,28 @@
+/** What the specification itself says of configurations, asked where a line depends on it. */
+import type { Machine } from '../../tla/compile/Machine.ts'
+import type { Value } from '../../tla/values/Value.ts'
+import type { Point } from './Path.ts'
+import { lastIndex } from '../observed/ServerView.ts'
+
+export interface Configurations {
+  /** The configuration that the server of a point goes by. */
+  readonly of: (point: Pick<Point, 'server' | 'state'>) => Value
+  /** Whether these servers are a quorum of that. */
+  readonly isQuorum: (point: Pick<Point, 'server' | 'state'>, servers: readonly Value[]) => boolean
+  /** Whether the latest configuration that the server's log has is joint: a change is under way. */
+  readonly isJointIn: (point: Pick<Point, 'server' | 'state' | 'view'>) => boolean
+}
+
+export const createConfigurations = ({ evaluate, interner }: Machine): Configurations => ({
+  of: ({ server, state }) => evaluate('ConfigurationOf', [server], state),
+  isQuorum: ({ server, state }, servers) =>
+    evaluate(
+      'IsQuorum',
+      [interner.set(servers), evaluate('ConfigurationOf', [server], state)],
+      state,
+    ) === true,
+  isJointIn: ({ server, state, view }) => {
+    const latest = evaluate('LatestConfiguration', [server, lastIndex(view)], state)
+    return evaluate('IsJoint', [latest]) === true
+  },
+})

@@ -1,0 +1,25 @@
+import test from 'ava'
+import { checkTrace } from '../../../src/report/checkTrace.ts'
+
+const header = '{"format":"raft-trace","version":1,"servers":["s1","s2","s3"]}'
+const shows = (server: string, lastApplied: number, digest: string): string =>
+  JSON.stringify({ server, state: { lastApplied }, digest })
+
+test('state machines that applied as many entries hold the same', async (t) => {
+  const same = [header, shows('s1', 0, 'a'), shows('s2', 0, 'a')]
+  const conforming = await checkTrace(same.join('\n'))
+  t.is(conforming.verdict, 'conforms')
+  t.regex(conforming.explanation, /evaluated .*StateMachineSafety 1/)
+  const { verdict, line, explanation } = await checkTrace([...same, shows('s3', 0, 'b')].join('\n'))
+  t.deepEqual([verdict, line], ['diverges', 4])
+  t.regex(
+    explanation,
+    /: breaks StateMachineSafety at .*\n {2}with 0 entries applied the state machine of s3 has the digest "b", and that of s1 had "a" \(line 2, of s1\)/,
+  )
+})
+
+test('a digest of nobody knows what is refused', async (t) => {
+  const { verdict, explanation } = await checkTrace(`${header}\n{"server":"s1","digest":"a"}`)
+  t.is(verdict, 'unusable')
+  t.regex(explanation, /digest stands without state\.lastApplied/)
+})

@@ -1,0 +1,199 @@
+/** What a line may leave out, field by field, and what must not be taken for a match. */
+import test from 'ava'
+import {
+  matchesMessage,
+  matchesState,
+  messageDifferences,
+  stateDifferences,
+  type Observable,
+} from '../../../src/check/observed/Observation.ts'
+import { viewOfValues } from '../../../src/check/observed/ServerView.ts'
+import { createVocabulary, isComplete } from '../../../src/check/observed/Vocabulary.ts'
+import { createInterner } from '../../../src/tla/values/Interner.ts'
+import type {
+  ObservedEntry,
+  ObservedMessage,
+  ObservedPiece,
+  ObservedState,
+} from '../../../src/trace/Observed.ts'
+
+const interner = createInterner()
+const words = createVocabulary(interner, ['s1', 's2', 's3'])
+
+const configuration = { voters: ['s1', 's2'], newVoters: [], learners: ['s3'] }
+const entries: readonly ObservedEntry[] = [
+  { term: 1, value: 'x' },
+  { term: 2, value: null },
+  { term: 2, configuration },
+]
+
+const byPeer = (first: number, second: number) =>
+  interner.fn(interner.set([words.server('s2'), words.server('s3')]), [first, second])
+
+/** A leader of term 2 with the three entries in its log. */
+const leader: Observable = {
+  view: {
+    ...viewOfValues({
+      currentTerm: 2,
+      votedFor: words.nil,
+      log: interner.sequence(entries.map(words.observedEntry)),
+      stored: interner.empty,
+      role: interner.string('Leader'),
+      commitIndex: 1,
+      lastApplied: 1,
+      snapshot: interner.record([['lastIncludedIndex', 0]]),
+      machine: interner.record([['state', words.nil]]),
+      incoming: interner.record([['lastIncludedIndex', 0]]),
+      heardFromLeader: false,
+      votesGranted: interner.set([]),
+      leadershipTransfer: false,
+      nextIndex: byPeer(4, 1),
+      matchIndex: byPeer(3, 0),
+      snapshotOffset: byPeer(0, 0),
+      roundEnd: byPeer(0, 0),
+      transferTarget: words.server('s2'),
+      readRound: 1,
+      readIndex: 1,
+      readAcks: interner.set([words.server('s3')]),
+      leaseWindow: interner.string('Open'),
+    }),
+  },
+  configuration: () => words.observedEntry({ term: 0, configuration }),
+}
+
+const shows: readonly ObservedState[] = [
+  {},
+  { log: entries },
+  { log: [{}, { term: 2 }, { configuration: { learners: ['s3'] } }] },
+  { log: [{ value: 'x' }, { value: null }, { configuration: {} }] },
+  { logTail: { from: 3, entries: entries.slice(2) }, logLength: 3, lastLogIndex: 3 },
+  { logTail: { from: 4, entries: [] }, lastLogTerm: 2, transferTarget: 's2' },
+  { votedFor: null, votesGranted: [], nextIndex: { s2: 4 }, matchIndex: {} },
+]
+
+for (const state of shows)
+  test(`of a leader, ${JSON.stringify(state)} holds`, (t) => {
+    t.true(matchesState(leader, state))
+    t.deepEqual(stateDifferences(leader, state), [])
+  })
+
+const differs: readonly (readonly [ObservedState, keyof ObservedState])[] = [
+  [{ log: entries.slice(1) }, 'log'],
+  [{ log: [{}, {}, { value: 'x' }] }, 'log'],
+  [{ log: [{}, { configuration }, {}] }, 'log'],
+  [{ log: [{}, {}, { configuration: { voters: ['s1'] } }] }, 'log'],
+  [{ log: [{}, {}, { configuration: { voters: ['s1', 's3'] } }] }, 'log'],
+  [{ logTail: { from: 1, entries: [...entries, {}] } }, 'logTail'],
+  [{ logTail: { from: 2, entries: entries.slice(2) } }, 'logTail'],
+  [{ votedFor: 's1' }, 'votedFor'],
+  [{ votesGranted: ['s1'] }, 'votesGranted'],
+  [{ nextIndex: { s2: 3 } }, 'nextIndex'],
+  [{ matchIndex: { s9: 0 } }, 'matchIndex'],
+  [{ transferTarget: null }, 'transferTarget'],
+]
+
+for (const [state, field] of differs)
+  test(`of a leader, ${JSON.stringify(state)} does not hold`, (t) => {
+    t.false(matchesState(leader, state))
+    t.deepEqual(
+      stateDifferences(leader, state).map((difference) => difference.field),
+      [field],
+    )
+  })
+
+test('an empty log ends in term 0', (t) => {
+  const of = { ...leader, view: { ...leader.view, log: interner.empty } }
+  t.true(matchesState(of, { lastLogTerm: 0, logLength: 0, log: [] }))
+  t.false(matchesState(of, { logTail: { from: 1, entries: [{}] } }))
+})
+
+const append: ObservedMessage = {
+  ...{ type: 'AppendEntriesRequest', source: 's1', dest: 's2', term: 2 },
+  ...{ prevLogIndex: 0, prevLogTerm: 0, entries, leaderCommit: 1, readRound: 0 },
+}
+
+test('a message is matched by any part of it', (t) => {
+  const message = words.message(append)
+  t.true(matchesMessage(message, append))
+  for (const part of [{}, { dest: 's2' }, { entries: [{}, {}, {}] }, { leaderCommit: 1 }])
+    t.true(matchesMessage(message, part), JSON.stringify(part))
+  for (const other of [{ dest: 's3' }, { entries: [] }, { term: 1 }, { voteGranted: true }])
+    t.false(matchesMessage(message, other), JSON.stringify(other))
+})
+
+test('where a message differs is told with both sides, also a field that it does not have', (t) => {
+  t.deepEqual(messageDifferences(words.message(append), { dest: 's3', voteGranted: true }), [
+    { field: 'dest', expected: '"s2"', observed: '"s3"' },
+    { field: 'voteGranted', expected: 'no such field', observed: 'true' },
+  ])
+})
+
+test('a message is complete when each of its fields and of those of its entries is given', (t) => {
+  t.true(isComplete(append))
+  const { term: _term, ...withoutTerm } = append
+  const partly: readonly (readonly ObservedEntry[])[] = [
+    [{ term: 2 }],
+    [{ value: 'x' }],
+    [{ term: 2, configuration: { voters: ['s1'], newVoters: [] } }],
+    [{ term: 2, configuration: { voters: ['s1'], learners: [] } }],
+    [{ term: 2, configuration: { newVoters: [], learners: [] } }],
+  ]
+  t.false(isComplete(withoutTerm))
+  t.false(isComplete({ dest: 's2' }))
+  for (const some of partly) t.false(isComplete({ ...append, entries: some }), JSON.stringify(some))
+})
+
+test('of a part of a snapshot, all of each session has to be given', (t) => {
+  const session = { clientId: 1, sequenceNum: 1, response: null, lastIndex: 2 }
+  const withData = (...data: readonly ObservedPiece[]): ObservedMessage => ({
+    ...{ type: 'InstallSnapshotRequest', source: 's1', dest: 's2', term: 2, configuration, data },
+    ...{ lastIncludedIndex: 2, lastIncludedTerm: 1, offset: 0, done: true },
+  })
+  t.true(isComplete(withData({ sessions: [session] }, { state: null })))
+  for (const name of Object.keys(session)) {
+    const { [name as 'clientId']: _absent, ...rest } = session
+    t.false(isComplete(withData({ sessions: [rest] })), name)
+  }
+  t.false(isComplete(withData({})))
+})
+
+test('of a snapshot its term is compared, and each part of its sessions and its state', (t) => {
+  const snapshot = interner.record([
+    ['lastIncludedIndex', 2],
+    ['lastIncludedTerm', 1],
+  ])
+  const of = { ...leader, view: { ...leader.view, snapshot } }
+  t.true(matchesState(of, { snapshot: { lastIncludedTerm: 1 } }))
+  t.false(matchesState(of, { snapshot: { lastIncludedTerm: 2 } }))
+  const session = { clientId: 1, sequenceNum: 1, response: 'x', lastIndex: 2 }
+  const request = {
+    ...{ type: 'InstallSnapshotRequest', source: 's1', dest: 's2', term: 2, configuration },
+    ...{ lastIncludedIndex: 2, lastIncludedTerm: 1, offset: 0, done: true },
+  } as const
+  const message = words.message({ ...request, data: [{ sessions: [session] }, { state: 'x' }] })
+  const holds = (given: Partial<typeof session>, state = 'x') =>
+    matchesMessage(message, { data: [{ sessions: [given] }, { state }] })
+  t.true(holds({}))
+  t.true(holds(session))
+  t.false(holds({ lastIndex: 3 }))
+  t.false(holds({ response: 'y' }))
+  t.false(holds({}, 'y'))
+})
+
+test('lists of a configuration that were not observed are empty', (t) => {
+  const lists = { newVoters: [], learners: [] }
+  t.is(
+    words.observedEntry({ term: 1, configuration: { voters: ['s1'] } }),
+    words.observedEntry({ term: 1, configuration: { voters: ['s1'], ...lists } }),
+  )
+})
+
+test('a message without a type has no value', (t) => {
+  t.is(words.whole({ dest: 's2' }), undefined)
+})
+
+test('a server that the trace does not know has no peers, but a name', (t) => {
+  t.deepEqual(words.peersOf(words.server('s9')), [])
+  t.is(words.server('s9'), interner.string('s9'))
+  t.deepEqual(words.peersOf(words.server('s1')), [words.server('s2'), words.server('s3')])
+})

@@ -1,0 +1,86 @@
+import test from 'ava'
+import fc from 'fast-check'
+import { createLinks } from '../../../src/check/sent/Links.ts'
+import { createInterner } from '../../../src/tla/values/Interner.ts'
+import type { Place } from '../../../src/trace/RaftTrace.ts'
+import type { FunctionValue } from '../../../src/tla/values/Value.ts'
+
+const interner = createInterner()
+
+/** Message `number` from s1 to s2. */
+const message = (number: number) =>
+  interner.record([
+    ['source', interner.string('s1')],
+    ['dest', interner.string('s2')],
+    ['term', number],
+  ]) as FunctionValue
+
+const ofS1 = (line: number): Place => ({ server: 's1', line })
+const ofS2 = (line: number): Place => ({ server: 's2', line })
+
+const links = () =>
+  createLinks(
+    (m) => m.values[m.domain.items.length - 1] as number,
+    () => false,
+  )
+
+test('what one line sends to a server has no order, what two lines send has', (t) => {
+  const link = links()
+  for (const [number, line] of [
+    [1, 2],
+    [2, 2],
+    [3, 3],
+  ] as const)
+    link.sent(message(number), line)
+  link.received([message(2)], 4)
+  t.is(link.overtaken(message(1)), undefined)
+  link.received([message(1)], 5)
+  t.deepEqual(link.overtaken(message(2)), {
+    sentAt: ofS1(2),
+    by: { sentAt: ofS1(2), receivedAt: ofS2(5) },
+  })
+  link.received([message(3)], 6)
+  t.deepEqual(link.overtaken(message(1)), {
+    sentAt: ofS1(2),
+    by: { sentAt: ofS1(3), receivedAt: ofS2(6) },
+  })
+})
+
+test('any part of what was sent may arrive in its order, and nothing else', (t) => {
+  const runs = fc.record({
+    sent: fc.array(fc.nat(3), { maxLength: 40 }),
+    tried: fc.array(fc.nat(3), { maxLength: 40 }),
+  })
+  fc.assert(
+    fc.property(runs, ({ sent, tried }) => {
+      const link = links()
+      sent.forEach((number, k) => {
+        link.sent(message(number), k)
+      })
+      let rest = sent
+      for (const number of tried) {
+        const at = rest.indexOf(number)
+        // Before anything has arrived, nothing was overtaken: then only what was sent is asked for.
+        if (rest === sent && at < 0) continue
+        t.is(link.overtaken(message(number)) === undefined, at >= 0)
+        if (at < 0) continue
+        link.received([message(number)], 100)
+        rest = rest.slice(at + 1)
+      }
+    }),
+  )
+})
+
+test('what was learnt of the order can be taken back', (t) => {
+  const link = links()
+  link.sent(message(1), 2)
+  const restore = link.save()
+  link.sent(message(2), 3)
+  link.received([message(2)], 4)
+  t.truthy(link.overtaken(message(1)))
+  restore()
+  t.is(link.overtaken(message(1)), undefined)
+  t.deepEqual(link.counts(), { compared: 0, notCompared: 0 })
+  link.received([message(1)], 5)
+  t.deepEqual(link.overtaken(message(2)), { by: { sentAt: ofS1(2), receivedAt: ofS2(5) } })
+})

@@ -1,0 +1,28 @@
+//! As voter.py.
+
+#[path = "../../../../integrations/recorders/rust/raft_trace.rs"]
+mod raft_trace;
+
+fn main() {
+    let [candidate, note] = [1, 2].map(|k| std::env::args().nth(k).expect("an argument"));
+    let servers = ["s3", "s2", "s1"];
+
+    let mut other = raft_trace::Recorder::open(&candidate, &servers, format!(r#"{{"note":{note:?}}}"#));
+    other.record(r#"{"action":"Timeout"}"#);
+    other.flush();
+
+    // #region lines
+    let mut trace = raft_trace::Recorder::open("s2", &servers, "{}");
+    if trace.restarted() {
+        trace.record(r#"{"action":"Restart","state":{"currentTerm":1,"votedFor":null}}"#);
+    }
+
+    // Where a step ends: persist, record, flush, send.
+    let message = format!(r#"{{"type":"RequestVoteRequest","source":"{candidate}","dest":"s2","term":1}}"#);
+    let state = format!(r#"{{"votedFor":"{candidate}"}}"#);
+    trace.record(format!(r#"{{"action":"HandleRequestVoteRequest","message":{message},"state":{state}}}"#));
+    trace.flush();
+    // #endregion
+
+    trace.record(r#"{"note":"lost in the crash"}"#);
+}

@@ -1,0 +1,23 @@
+/** As voter.py. */
+import { argv } from 'node:process'
+import { openRecorder } from '../../../../integrations/recorders/typescript/raftTrace.ts'
+
+const [candidate = '', note] = argv.slice(2)
+const servers = ['s3', 's2', 's1']
+
+const other = openRecorder(candidate, servers, { note })
+other.record({ action: 'Timeout' })
+other.flush()
+
+// #region lines
+const trace = openRecorder('s2', servers)
+if (trace.restarted) trace.record({ action: 'Restart', state: { currentTerm: 1, votedFor: null } })
+
+// Where a step ends: persist, record, flush, send.
+const message = { type: 'RequestVoteRequest', source: candidate, dest: 's2', term: 1 }
+trace.record({ action: 'HandleRequestVoteRequest', message, state: { votedFor: candidate } })
+trace.flush()
+// #endregion
+
+trace.record({ note: 'lost in the crash' })
+trace.close()

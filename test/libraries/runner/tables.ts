@@ -1,0 +1,111 @@
+/** The tables of `docs/Implementations.md`, each between `<!-- measured NAME -->` and `<!-- /measured -->`. */
+import { readFileSync } from 'node:fs'
+import { basename } from 'node:path'
+import { count } from '../../../src/report/Figures.ts'
+import { HAS_IT, HAS_NOT, type Found, type Row } from './Row.ts'
+import { SECTIONS, sectionOf, sections, type Section } from './sections.ts'
+
+export const PAGE = 'docs/Implementations.md'
+/** The rows as they were measured last, so that one library can be measured without the tools of all others. */
+export const MEASURED = 'traces/peers/measured.json'
+
+export const measured = (): readonly Row[] =>
+  JSON.parse(readFileSync(MEASURED, 'utf8')) as readonly Row[]
+
+export const titleOf = ({ name, version }: Row): string => `${name} ${version}`
+
+/** Where the trace of a schedule is kept. */
+export const keptTrace = (cluster: string, schedule: string): string =>
+  `traces/peers/${cluster}-${basename(schedule)}.ndjson`
+
+const table = (head: readonly string[], rows: readonly (readonly string[])[]): string =>
+  [head, head.map(() => '---'), ...rows].map((cells) => `| ${cells.join(' | ')} |`).join('\n')
+
+const code = (text: string): string => `\`${text}\``
+
+const gradeOf = ({ bugs, taken, differs }: Row, section: Section): string => {
+  const found = bugs.filter((bug) => bug.section === section)
+  if (found.some((bug) => bug.losesData)) return '[**diverges, can lose data**](#the-bugs)'
+  if (found.length > 0) return '[diverges](#the-bugs)'
+  const steps = taken[section]
+  if (steps === undefined) return 'not tried'
+  return `${differs.some((kind) => sectionOf(kind) === section) ? 'differs' : 'conforms'} (${count(steps)})`
+}
+
+const bySections = (rows: readonly Row[]): string =>
+  table(
+    ['implementation', ...sections.map((one) => SECTIONS[one][0])],
+    rows.map((row) => [
+      `${titleOf(row)}, ${row.language}`,
+      ...sections.map((one) => gradeOf(row, one)),
+    ]),
+  )
+
+const runs = (rows: readonly Row[]): string =>
+  table(
+    ['implementation', code('npm run peers --'), 'runs', 'lines checked', 'differs in'],
+    rows.map((row) => [
+      titleOf(row),
+      code(row.command),
+      count(row.runs),
+      count(row.events),
+      row.differs.map(code).join(', '),
+    ]),
+  )
+
+const runOf = ({ cluster, seed, schedule, like = [] }: Found): string => {
+  if (schedule !== undefined)
+    return `[schedule](../test/libraries/${schedule}.schedule), [trace](../${keptTrace(cluster, schedule)})`
+  return seed === undefined
+    ? `the gallery's ${like.map(code).join(', ')}`
+    : `seed ${seed} of ${cluster}`
+}
+
+const bugs = (rows: readonly Row[]): string =>
+  table(
+    ['implementation', 'section', 'bug', 'can lose data', 'their code', 'shown by', 'report'],
+    rows.flatMap((row) =>
+      row.bugs.map((bug) => [
+        titleOf(row),
+        SECTIONS[bug.section][0],
+        bug.what,
+        bug.losesData ? '**yes**' : 'no',
+        code(bug.code),
+        runOf(bug),
+        bug.report,
+      ]),
+    ),
+  )
+
+/** Reasons stand below the table, each once, and a cell has the number. */
+const byBugs = (all: readonly Row[]): string => {
+  const rows = all.filter(({ gallery, noAdapter }) => gallery ?? noAdapter)
+  const reasons = new Set<string>()
+  const note = (why: string): number => [...reasons.add(why)].indexOf(why) + 1
+  const cellOf = (row: Row, name: string): string => {
+    const outcome =
+      row.gallery?.[name] ?? row.noAdapter ?? 'it was measured before the gallery had this bug'
+    const excuse = row.excused?.[name]
+    if (outcome === HAS_IT) return excuse === undefined ? '**has it**' : `symptom (${note(excuse)})`
+    if (row.bugs.some(({ like }) => like?.includes(name))) return '**has it** †'
+    return outcome === HAS_NOT ? outcome : `? (${note(outcome)})`
+  }
+  const names = new Set(rows.flatMap(({ gallery = {} }) => Object.keys(gallery)))
+  const cells = [...names].map((name) => [name, ...rows.map((row) => cellOf(row, name))])
+  return [
+    table(['bug', ...rows.map(titleOf)], cells),
+    '',
+    ...[...reasons].map((why, k) => `${k + 1}. ${why}`),
+  ].join('\n')
+}
+
+/** The page with the tables of these rows; what is outside of the marks stays as it is. */
+export const withTables = (page: string, rows: readonly Row[]): string =>
+  Object.entries({ bySections, runs, bugs, byBugs }).reduce(
+    (text, [name, tableOf]) =>
+      text.replace(
+        new RegExp(`(?<=<!-- measured ${name} -->)[^]*?(?=<!-- /measured -->)`),
+        () => `\n\n${tableOf(rows)}\n\n`,
+      ),
+    page,
+  )

@@ -1,0 +1,132 @@
+/** Arbitrary clusters of three servers, reachable or not: the projection must not care. */
+import fc from 'fast-check'
+import type { Cluster } from '../../src/mapping/Projection.ts'
+import { appendAll, type Entry, startAfter } from '../../src/raft/Log.ts'
+import type { Message } from '../../src/raft/Message.ts'
+import type { IncomingSnapshot, Role, Server, ServerId, Snapshot } from '../../src/raft/Server.ts'
+import type { Machine, Session, SnapshotPiece } from '../../src/raft/StateMachine.ts'
+import {
+  forEachKind,
+  type Kind,
+  type Kinds,
+  messageFields,
+  messageTypes,
+  roleVariables,
+} from '../../src/trace/Variables.ts'
+
+/** Records as literals make them, with the prototype of plain objects. */
+const plain = <T>(model: { [K in keyof T]: fc.Arbitrary<T[K]> }): fc.Arbitrary<T> =>
+  fc.record(model, { noNullPrototype: true })
+
+const ids = ['s1', 's2', 's3'] as const
+const id: fc.Arbitrary<ServerId> = fc.constantFrom(...ids)
+const small = fc.nat({ max: 5 })
+
+const servers = fc.subarray([...ids])
+
+const configuration = plain({ voters: servers, newVoters: servers, learners: servers })
+const state = fc.constantFrom('x', 'y', null)
+const session: fc.Arbitrary<Session> = plain({
+  clientId: fc.integer({ min: 1, max: 5 }),
+  sequenceNum: small,
+  response: state,
+  lastIndex: small,
+})
+/** Of different clients, and none used at the same time as another. */
+const sessions = fc
+  .uniqueArray(session, { maxLength: 3, selector: ({ clientId }) => clientId })
+  .map((drawn) => drawn.map((one, k) => ({ ...one, lastIndex: one.lastIndex + 6 * k })))
+const machine: fc.Arbitrary<Machine> = plain({ state, sessions })
+const piece: fc.Arbitrary<SnapshotPiece> = fc.oneof(plain({ sessions }), plain({ state }))
+const data = fc.array(piece, { maxLength: 2 })
+
+const entry: fc.Arbitrary<Entry> = fc.oneof(
+  plain({ term: small, value: fc.constantFrom('x', 'y', null) }),
+  plain({
+    term: small,
+    configuration,
+  }),
+  plain({ term: small, registration: fc.constant(true as const) }),
+  plain({
+    term: small,
+    value: fc.constantFrom('x', 'y'),
+    clientId: small,
+    sequenceNum: small,
+  }),
+)
+const entries = fc.array(entry, { maxLength: 4 })
+
+const ofPeers = (self: ServerId) =>
+  plain(Object.fromEntries(ids.filter((other) => other !== self).map((peer) => [peer, small])))
+
+const ofKind = (of: Kind<unknown>, self: ServerId): fc.Arbitrary<unknown> =>
+  of.kind === 'name'
+    ? fc.constantFrom(...of.names)
+    : {
+        ...{ number: small, flag: fc.boolean(), server: fc.option(id), servers },
+        ...{ perPeer: ofPeers(self), entries, configuration, data },
+      }[of.kind]
+
+/** A value for each variable of a role, or for each field of a message. */
+const ofKinds = <A extends object>(kinds: Kinds<A>, self: ServerId): fc.Arbitrary<object> =>
+  plain<Readonly<Record<keyof A, unknown>>>(forEachKind(kinds, (kind) => ofKind(kind, self)))
+
+const role = (self: ServerId): fc.Arbitrary<Role> =>
+  fc.oneof(
+    ...Object.entries(roleVariables).map(([_tag, kinds]) =>
+      ofKinds<object>(kinds, self).map((ofRole) => ({ _tag, ...ofRole }) as Role),
+    ),
+  )
+
+const snapshot: fc.Arbitrary<Snapshot> = plain({
+  lastIncludedIndex: small,
+  lastIncludedTerm: small,
+  configuration,
+  machine,
+})
+
+const incoming: fc.Arbitrary<IncomingSnapshot> = plain({
+  lastIncludedIndex: fc.integer({ min: 1, max: 5 }),
+  lastIncludedTerm: small,
+  data,
+})
+
+export const server = (self: ServerId): fc.Arbitrary<Server> =>
+  plain({
+    id: fc.constant(self),
+    currentTerm: small,
+    votedFor: fc.option(id),
+    log: entries,
+    stored: fc.array(entries, { maxLength: 3 }),
+    snapshot,
+    role: role(self),
+    commitIndex: small,
+    lastApplied: small,
+    machine,
+    incoming: fc.option(incoming),
+  }).map((parts) => {
+    const { lastIncludedIndex, lastIncludedTerm } = parts.snapshot
+    const start = startAfter(lastIncludedIndex, lastIncludedTerm)
+    const logOf = (kept: readonly Entry[]) => appendAll(start, kept)
+    return { ...parts, log: logOf(parts.log), stored: parts.stored.map(logOf) }
+  })
+
+const envelope = plain({ source: id, dest: id, term: small })
+
+export const message: fc.Arbitrary<Message> = fc.oneof(
+  ...messageTypes.map((type) =>
+    fc
+      .tuple(envelope, ofKinds<object>(messageFields[type], 's1'))
+      .map(([common, fields]) => ({ type, ...common, ...fields }) as Message),
+  ),
+)
+
+const copies = plain({ message, copies: fc.integer({ min: 1, max: 3 }) })
+
+export const cluster: fc.Arbitrary<Cluster> = plain({
+  servers: plain({ s1: server('s1'), s2: server('s2'), s3: server('s3') }),
+  network: fc.uniqueArray(copies, {
+    maxLength: 4,
+    selector: (sent) => JSON.stringify(sent.message),
+  }),
+})

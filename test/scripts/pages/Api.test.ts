@@ -1,0 +1,88 @@
+import { left, right } from 'fp-ts/lib/Either.js'
+import test from 'ava'
+import { apiOf } from '../../../scripts/pages/Api.ts'
+
+const files: Readonly<Record<string, string>> = {
+  'src/Door.ts': `/**
+ * What it is for:
+ *
+ * 1. *this*
+ */
+import { hidden } from './other/Hidden.ts'
+export type { Shape } from './other/Shape.ts'
+/** Doubles. */
+export const twice = (n: number): number => hidden(n)
+const secret = 1
+`,
+  'src/other/Shape.ts': `/** Not of Shape. */
+
+/**
+ * A shape.
+ */
+export interface Shape {
+  /** In metres. */
+  readonly width: number
+}
+`,
+  'src/Tags.ts': `/** Of tags. */
+export { half } from './Half.ts'`,
+  'src/Half.ts': `/**
+ * Halves.
+ *
+ * @param n an even number
+ * @returns its half
+ * @throws Error for an odd one
+ */
+export const half = (n: number): number => n / 2`,
+  'src/Silent.ts': `/** Of silence. */
+export { nothing } from './Nothing.ts'`,
+  'src/Nothing.ts': '/** Of nothing. */\nimport x from "x"\nexport const nothing = x',
+  'src/Lost.ts': `export { half, third } from './Half.ts'`,
+}
+
+const api = (file: string) => apiOf(file, (name) => files[name])
+
+test('a module’s own words come first, then what can be called, then the types', (t) => {
+  t.deepEqual(
+    api('src/Door.ts'),
+    right(`What it is for:
+
+1. *this*
+
+### twice
+
+Doubles.
+
+\`\`\`ts
+export const twice = (n: number): number
+\`\`\`
+
+### Shape
+
+A shape.
+
+\`\`\`ts
+export interface Shape {
+  /** In metres. */
+  readonly width: number
+}
+\`\`\``),
+  )
+})
+
+test('what a function takes, returns and throws is a list', (t) => {
+  const text = api('src/Tags.ts')
+  t.regex(
+    text._tag === 'Right' ? text.right : '',
+    /\n\nHalves\.\n\n- `n`: an even number\n- returns its half\n- throws Error for an odd one\n\n/,
+  )
+})
+
+test('a name without a comment, and one that is not declared, are refused', (t) => {
+  t.deepEqual(
+    api('src/Silent.ts'),
+    left('src/Nothing.ts: nothing has no comment, expected what it is'),
+  )
+  t.deepEqual(api('src/Lost.ts'), left('src/Half.ts declares no third'))
+  t.deepEqual(api('src/None.ts'), left('src/None.ts: no such file'))
+})
