@@ -1,5 +1,5 @@
 /**
- * `npm run binary`: raft-conformance as one executable for machines without Node, in `build/binary`. It is for
+ * `npm run build -- --binary`: raft-conformance as one executable for machines without Node, in `build/binary`. It is for
  * the platform on which it is made, and holds the Node that makes it.
  *
  * https://nodejs.org/docs/latest-v20.x/api/single-executable-applications.html

@@ -1,37 +1,56 @@
 /**
- * `npm run coverage`: whether the tests that ran with `NODE_V8_COVERAGE=$PWD/coverage/tmp` executed enough of each
- * folder of `src`. Node gathers it, over as many runs as there were.
+ * Coverage thresholds for `npm test -- --coverage`: 100% in `src/raft` and 90% in every other
+ * directory of `src`. `c8 check-coverage` has no per-directory thresholds, so this module adds up
+ * c8's JSON summary.
  */
 import { spawnSync } from 'node:child_process'
-import { existsSync, readFileSync, rmSync } from 'node:fs'
-import process from 'node:process'
-import { coverageByFolder, parseLcov } from './coverage/Coverage.ts'
-import type { FolderCoverage } from './coverage/Coverage.ts'
-import { say, unusable } from './running/CommandLine.ts'
+import { readFileSync, readdirSync, rmSync } from 'node:fs'
+import { relative, resolve, sep } from 'node:path'
+import { say } from './running/CommandLine.ts'
 
-const C8 = 'node_modules/c8/bin/c8.js'
-const RAW = 'coverage/tmp'
-const LCOV = 'coverage/lcov.info'
+const METRICS = ['lines', 'functions', 'branches'] as const
 
-const showFolder = (row: FolderCoverage): string => {
-  const shares = [row.lines, row.functions, row.branches].map((share) =>
-    (Math.floor(share * 100) / 100).toFixed(2).padStart(7),
-  )
-  return `${row.folder.padEnd(18)}${shares.join('   ')}   ${row.threshold}${row.holds ? '' : '   too low'}`
+type FileSummary = Record<(typeof METRICS)[number], { total: number; covered: number }>
+
+/** Deletes old coverage data and returns the environment in which Node records new data. */
+export const coverageEnvironment = (): NodeJS.ProcessEnv => {
+  rmSync('coverage', { recursive: true, force: true })
+  return { NODE_V8_COVERAGE: resolve('coverage/tmp') }
 }
 
-/** @returns the exit code: 1 if a folder is covered too little, 2 if nothing was measured */
-export const main = (): number => {
-  rmSync(LCOV, { force: true })
-  if (existsSync(RAW))
-    spawnSync(process.execPath, [C8, 'report', '--temp-directory', RAW], { stdio: 'inherit' })
-  const folders = existsSync(LCOV) ? coverageByFolder(parseLcov(readFileSync(LCOV, 'utf8'))) : []
-  if (folders.length === 0)
-    return unusable('nothing was measured: run tests with NODE_V8_COVERAGE=$PWD/coverage/tmp first')
-  say('coverage            lines functions  branches   asked')
-  for (const folder of folders) say(showFolder(folder))
-  const low = folders.filter(({ holds }) => !holds)
-  for (const { folder, gaps } of low)
-    say(['', `${folder}: not executed, at least in part:`, ...gaps].join('\n'))
-  return low.length === 0 ? 0 : 1
+/**
+ * Returns one message for each directory and metric that misses its threshold. A directory without
+ * any data misses every threshold.
+ *
+ * @param summary c8's `json-summary` report, keyed by file path
+ */
+export const shortfalls = (
+  summary: Readonly<Record<string, FileSummary>>,
+  directories: readonly string[],
+): readonly string[] =>
+  directories.flatMap((directory) => {
+    const threshold = directory === 'raft' ? 100 : 90
+    const files = Object.entries(summary).filter(([file]) =>
+      relative('src', file).startsWith(directory + sep),
+    )
+    return METRICS.flatMap((metric) => {
+      const sum = (key: 'total' | 'covered') =>
+        files.reduce((count, [, file]) => count + file[metric][key], 0)
+      const [covered, total] = [sum('covered'), sum('total')]
+      return total > 0 && 100 * covered >= threshold * total
+        ? []
+        : [`src/${directory}: ${covered} of ${total} ${metric} covered, expected ${threshold}%`]
+    })
+  })
+
+/** Prints c8's report on the recorded data. Returns true if every threshold is met. */
+export const isCovered = (): boolean => {
+  const c8 = spawnSync(process.execPath, ['node_modules/c8/bin/c8.js', 'report'], {
+    stdio: 'inherit',
+  })
+  if (c8.status !== 0) return false
+  const text = readFileSync('coverage/coverage-summary.json', 'utf8')
+  const missed = shortfalls(JSON.parse(text) as Record<string, FileSummary>, readdirSync('src'))
+  missed.forEach(say)
+  return missed.length === 0
 }

@@ -10,7 +10,8 @@ import { golden } from './generate/golden.ts'
 import { pictures } from './generate/pictures.ts'
 import { plainRaft } from './generate/basic.ts'
 import { scenarios } from './generate/scenarios.ts'
-import { say } from './running/CommandLine.ts'
+import { updatePages } from './pages.ts'
+import { say, unusable } from './running/CommandLine.ts'
 import { FOLDER, vectorFiles } from './vectors/Files.ts'
 
 /** Files that belong together. */
@@ -31,7 +32,7 @@ const schemas = () =>
   )
 
 export const generated = {
-  'golden traces': {
+  golden: {
     folder: 'traces',
     pattern: /^(?!differences|examples|peers).*\.(ndjson|itf\.json)$/,
     texts: golden,
@@ -40,7 +41,7 @@ export const generated = {
   schemas: { folder: 'traces/schema', pattern: /./, texts: schemas },
   vectors: { folder: FOLDER, pattern: /./, texts: () => vectorFiles() },
   examples: { folder: 'traces/examples', pattern: /./, texts: examples },
-  'files of plain Raft': { folder: 'docs/basic', pattern: /./, texts: plainRaft },
+  basic: { folder: 'docs/basic', pattern: /./, texts: plainRaft },
   pictures: { folder: 'docs/pictures', pattern: /./, texts: pictures },
 } satisfies Readonly<Record<string, Generated>>
 
@@ -60,7 +61,7 @@ const write = (file: string, text: string): void => {
 }
 
 /** Writes the files of a kind that differ, and removes those that are no longer made. */
-export const renew = async (kind: Generated): Promise<void> => {
+const renew = async (kind: Generated): Promise<void> => {
   const texts = await kind.texts()
   for (const [name, text] of texts) write(join(kind.folder, name), text)
   for (const name of present(kind).filter((name) => !texts.has(name))) {
@@ -69,8 +70,25 @@ export const renew = async (kind: Generated): Promise<void> => {
   }
 }
 
-/** @returns the exit code */
-export const main = async (): Promise<number> => {
-  for (const kind of Object.values(generated)) await renew(kind)
+const KINDS = [...Object.keys(generated), 'pages']
+
+const isKind = (name: string): name is keyof typeof generated => Object.hasOwn(generated, name)
+
+/**
+ * Regenerates one kind of file, or every kind if none is named. `pages` accepts the pages to
+ * update. `vectors --from-scratch` discards the existing vectors and searches for all of them again.
+ *
+ * @returns the exit code: 1 if a page cannot be updated, and 2 for invalid arguments
+ */
+export const main = async ([name, ...args]: readonly string[]): Promise<number> => {
+  if (name === undefined) {
+    for (const kind of Object.values(generated)) await renew(kind)
+    return updatePages([])
+  }
+  if (name === 'pages') return updatePages(args)
+  if (name === 'vectors' && args.join(' ') === '--from-scratch')
+    await renew({ ...generated.vectors, texts: () => vectorFiles([]) })
+  else if (isKind(name) && args.length === 0) await renew(generated[name])
+  else return unusable(`Usage: npm run generate [-- KIND]. The kinds are: ${KINDS.join(', ')}`)
   return 0
 }

@@ -1,5 +1,5 @@
 /**
- * What `npm run check` does after the build: everything about the tree that can be judged without
+ * What `npm run lint` does after the build: everything about the tree that can be judged without
  * running it. Each check is one line; what a failed one has to say stands below it.
  */
 import { spawnSync } from 'node:child_process'

@@ -1,5 +1,5 @@
 /**
- * `npm run docs [-- PAGE...]`: puts the present sources and the present answers into the pages.
+ * `npm run generate -- pages [PAGE...]`: puts the present sources and the present answers into the pages.
  * The tests do the same and fail where a page would change.
  */
 import { existsSync, mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs'
@@ -86,7 +86,7 @@ export const repository = async (wanted: readonly string[]): Promise<Sources> =>
  * @param named pages to expand; none for all
  * @returns the exit code
  */
-export const main = async (named: readonly string[]): Promise<number> => {
+export const updatePages = async (named: readonly string[]): Promise<number> => {
   const missing = named.find((page) => !existsSync(page))
   if (missing !== undefined) {
     process.stderr.write(`${missing}: no such page, expected a path as docs/Terms.md\n`)

@@ -1,27 +1,88 @@
 /**
- * `npm run NAME [-- ARGUMENTS]`: makes the clone ready, then does the job of `scripts/NAME.ts`.
- *
- * A job is a module that exports `main`, which takes the arguments and returns the exit code.
+ * The entry point of the npm scripts. Installs missing packages, rebuilds stale output, and then
+ * runs the script's module. Each module exports `main`, which takes the command-line arguments and
+ * returns the exit code.
  */
 import process from 'node:process'
 import { makeReady, root } from './build.mjs'
 
-// A reader that has gone (`| head`) is no error.
+/** The tasks of `npm run verify -- NAME` and `npm run demo -- NAME`, as [module, description]. */
+const TASKS = {
+  verify: {
+    mutants: ['test/mutants/runMutants', 'Inject known bugs and check that each one is detected'],
+    gallery: ['test/mutants/runGallery', 'Run the whole bug gallery against each faulty core'],
+    oracles: ['test/oracles/main', 'Cross-check with TLC (needs Java) and Porcupine (needs Go)'],
+    examples: ['test/oracles/tlaplusExamples', 'Run the model checker on tlaplus/Examples'],
+    libraries: ['test/libraries/runner/main', 'Check traces of released Raft libraries'],
+    soak: ['test/long/soak/main', 'Simulate and check many seeds with all faults'],
+    corruptions: ['test/long/corruptions/main', 'Count the corrupted traces that check accepts'],
+    faults: ['examples/store/faults/main', 'Inject faults into the example key-value store'],
+    bench: ['test/long/bench/main', 'Measure the speed and memory use of check'],
+    throughput: ['examples/store/throughput/main', 'Benchmark the example store against etcd'],
+  },
+  demo: {
+    break: ['test/mutants/break/main', 'Break the specification and print a counterexample'],
+    roles: ['scripts/roles', 'Show how each role handles each RPC'],
+    timing: ['scripts/timing', 'Simulate the downtime after a leader crash (Figure 16)'],
+    cluster: ['examples/store/cluster/main', 'Run and check a five-server key-value store'],
+  },
+}
+
+const usage = (script) =>
+  [
+    `Usage: npm run ${script} -- NAME [ARGUMENTS]`,
+    '',
+    ...Object.entries(TASKS[script]).map(([name, [, text]]) => `  ${name.padEnd(13)}${text}`),
+    '',
+  ].join('\n')
+
+/** The site has its own packages, which are installed only for the jobs that use them. */
+const needsSite = (module, args) =>
+  ['scripts/site', 'scripts/lint', TASKS.demo.cluster[0]].includes(module) ||
+  args.includes('--browser')
+
+/** Builds the project, runs a module's `main`, and returns the exit code. */
+const runModule = async (module, args) => {
+  if (!(await makeReady(needsSite(module, args) ? ['.', 'docs/site'] : ['.']))) return 2
+  const { main } = await import(`../build/${module}.js`)
+  const { setV8Flags } = await import('../build/src/cli/v8Flags.js')
+  setV8Flags()
+  try {
+    return await main(args)
+  } catch (error) {
+    if (!String(error.code).startsWith('ERR_PARSE_ARGS')) throw error
+    process.stderr.write(`${error.message}\n`)
+    return 2
+  }
+}
+
+const runTask = (script, [name, ...args]) => {
+  if (Object.hasOwn(TASKS[script], name)) return runModule(TASKS[script][name][0], args)
+  if (name === undefined || name === '--help') {
+    process.stdout.write(usage(script))
+    return 0
+  }
+  process.stderr.write(`Unknown task "${name}".\n${usage(script)}`)
+  return 2
+}
+
+const runBuild = async (args) => {
+  if (args.length === 0) return (await makeReady()) ? 0 : 2
+  if (args.join(' ') === '--binary') return runModule('scripts/binary', [])
+  process.stderr.write('Usage: npm run build [-- --binary]\n')
+  return 2
+}
+
+const runScript = (script, args) => {
+  if (Object.hasOwn(TASKS, script)) return runTask(script, args)
+  return script === 'build' ? runBuild(args) : runModule(`scripts/${script}`, args)
+}
+
+// Exit quietly when the reader closes the pipe, as `| head` does.
 process.stdout.on('error', (error) => {
   if (error.code === 'EPIPE') process.exit(141)
   throw error
 })
 
-const [name, ...args] = process.argv.slice(2)
 process.chdir(root)
-// The site has packages of its own, which most people do without.
-const withSite = /site|lint|cluster/.test(name) || args.includes('--browser')
-if (await makeReady(withSite ? ['.', 'docs/site'] : ['.'])) {
-  const built = (module) => import(`../build/${module}.js`)
-  const { main } = await built(name)
-  const { setV8Flags } = await built('src/cli/v8Flags')
-  setV8Flags()
-  process.exitCode = await main(args)
-} else {
-  process.exitCode = 2
-}
+process.exitCode = await runScript(process.argv[2], process.argv.slice(3))

@@ -32,7 +32,7 @@ const conform = (args: readonly string[]): Promise<number> =>
 const NEXT = `
 What next?
   You have a Raft:    log what it does, and check that: README.md, "Check your own Raft"
-  You learn Raft:     read docs/README.md, and break a rule: npm run break -- VotesTwice
+  You learn Raft:     read docs/README.md, and break a rule: npm run demo -- break VotesTwice
   You write TLA+:     explore a model without Java: docs/Engine.md`
 
 /** @returns the exit code */

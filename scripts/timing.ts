@@ -1,5 +1,5 @@
 /**
- * `npm run timing [-- TIMEOUT...]`: how long a cluster is without a leader when its leader crashes, as a
+ * `npm run demo -- timing [TIMEOUT...]`: how long a cluster is without a leader when its leader crashes, as a
  * table and as a plot. Without timeouts it is Figure 16 of the paper, beside what the paper measured.
  */
 import { mkdirSync, writeFileSync } from 'node:fs'
@@ -12,7 +12,7 @@ import { say, unusable, wholeNumber } from './running/CommandLine.ts'
 import { type Curve, curvesOf, DELAY, DISK, PARTS, TIMEOUTS, within } from './timing/Figure16.ts'
 import { plotOf } from './timing/Plot.ts'
 
-const USAGE = `npm run timing [-- TIMEOUT...] [--delay MS] [--disk MS]
+const USAGE = `npm run demo -- timing [TIMEOUT...] [--delay MS] [--disk MS]
 
 Crashes the leader of five servers a thousand times under each election timeout, as 150-300 (20 times
 where elections fail again and again), and says how long there was no leader; none: there still was none after ${PATIENCE} election timeouts. Without a

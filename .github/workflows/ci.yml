@@ -8,38 +8,39 @@ permissions:
   contents: read
 
 jobs:
-  everything:
+  stage:
+    name: ${{ matrix.stage }} (Node ${{ matrix.node }})
     runs-on: ubuntu-latest
-    timeout-minutes: 90
+    timeout-minutes: 45
     strategy:
       fail-fast: false
       matrix:
-        node: [20, 22, 24]
+        stage: [quick, slow, libraries, lint, conform, oracles, mutants, faults, browser]
+        node: [20]
+        include:
+          - { stage: quick, node: 22 }
+          - { stage: quick, node: 24 }
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
         with:
           node-version: ${{ matrix.node }}
           cache: npm
-      # TLC, the judge of our engine, needs it; nothing else does.
+      # Java runs TLC, MicroRaft and the Java integrations.
       - uses: actions/setup-java@v4
+        if: contains(fromJSON('["slow", "libraries", "oracles"]'), matrix.stage)
         with:
           distribution: temurin
           java-version: 17
-      # Porcupine, the judge of what clients see, and etcd's Raft are built with it.
+      # Go builds Porcupine, the Go libraries and the Go integrations.
       - uses: actions/setup-go@v5
+        if: contains(fromJSON('["slow", "libraries", "oracles", "faults"]'), matrix.stage)
         with:
           go-version-file: test/libraries/etcd/go.mod
           cache-dependency-path: '**/go.sum'
-      - run: .ci/run
-      - uses: actions/upload-artifact@v4
-        if: failure()
-        with:
-          name: junit-node-${{ matrix.node }}
-          path: build/junit.xml
-          if-no-files-found: ignore
+      - run: .ci/run ${{ matrix.stage }}
 
-  # What others get who use the action: built from nothing, by whatever Node the runner has.
+  # Tests the GitHub action as its users get it: built from source with the runner's default Node.
   action:
     runs-on: ubuntu-latest
     timeout-minutes: 15

@@ -17,18 +17,18 @@ jobs:
       matrix:
         command:
           - npm start -- --up-to all
-          - npm run mutants
-          - npm run gallery
-          - npm run break -- --update && git diff --exit-code
-          - npm run judge -- models mutants traces generated temporal liveness histories
+          - npm run verify -- mutants
+          - npm run verify -- gallery
+          - npm run demo -- break --update && git diff --exit-code
+          - npm run verify -- oracles models mutants traces generated temporal liveness histories
           - EVERY_PAGE=1 npm test -- --browser
-          - npm run soak
-          - npm run faults -- --seconds 3600 --rate 15 --seed $GITHUB_RUN_NUMBER
-          - npm run faults -- --bugs
-          - npm run peers -- lab --seeds 100 --steps 1000
-          - npm run bench
-          - npm run peers -- etcd raft-rs microraft
-          - npm run peers -- --table --seeds 12 --steps 500
+          - npm run verify -- soak
+          - npm run verify -- faults --seconds 3600 --rate 15 --seed $GITHUB_RUN_NUMBER
+          - npm run verify -- faults --bugs
+          - npm run verify -- libraries lab --seeds 100 --steps 1000
+          - npm run verify -- bench
+          - npm run verify -- libraries etcd raft-rs microraft
+          - npm run verify -- libraries --table --seeds 12 --steps 500
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4

@@ -45,7 +45,7 @@ jobs:
       - uses: actions/setup-node@v4
         with:
           node-version: 24
-      - run: npm run binary
+      - run: npm run build -- --binary
       - run: build/binary/raft-conformance check traces/examples/follower-commits-rightly.ndjson
       - run: tar -cJf raft-conformance-${{ matrix.platform }}.tar.xz -C build/binary .
       - run: gh release upload "$GITHUB_REF_NAME" raft-conformance-${{ matrix.platform }}.tar.xz

@@ -62,7 +62,7 @@ export const pageOf = ({ shown, pairs }: Coverage): string => {
   ])
   return `${[
     '# What the vectors cover',
-    'Written by `npm run vectors`. [What it means](../../docs/Vectors.md#how-they-are-chosen).',
+    'Written by `npm run generate -- vectors`. [What it means](../../docs/Vectors.md#how-they-are-chosen).',
     table(
       ['', 'all', 'with a vector', 'with a reason'],
       [...sums, ['Pairs of actions', '', pairs.size, '']],

@@ -38,7 +38,7 @@ const bugsPage = (vectors: readonly Vector[]): string => {
     return [name, section, symptom, seenIn, ids.slice(0, 3).join(', ') || 'none']
   })
   const intro =
-    'Written by `npm run vectors`. Each has a run in [the gallery](../../docs/BugGallery.md), and most show in a single step too.'
+    'Written by `npm run generate -- vectors`. Each has a run in [the gallery](../../docs/BugGallery.md), and most show in a single step too.'
   return `# The known bugs\n\n${intro}\n\n${table(['bug', 'section', 'symptom', 'seen in', 'first vectors'], rows)}\n`
 }
 

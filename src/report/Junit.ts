@@ -5,7 +5,6 @@ export interface JunitCase {
   readonly className: string
   readonly name: string
   readonly seconds?: number
-  readonly skipped?: boolean
   /** `failure`: what was tested is wrong; `error`: it could not be tested. */
   readonly problem?: {
     readonly kind: 'failure' | 'error'
@@ -18,12 +17,11 @@ export interface JunitCase {
 }
 
 const testCase = ({ className, name, seconds, ...rest }: JunitCase): Markup => {
-  const { skipped = false, problem, output } = rest
+  const { problem, output } = rest
   const attributes = { classname: className, name, time: seconds?.toFixed(3) }
   return element(
     'testcase',
     attributes,
-    ...(skipped ? [element('skipped')] : []),
     ...(problem === undefined
       ? []
       : [
@@ -44,7 +42,7 @@ export const junitOf = (suite: string, cases: readonly JunitCase[]): string => {
     tests: cases.length,
     failures: count(({ problem }) => problem?.kind === 'failure'),
     errors: count(({ problem }) => problem?.kind === 'error'),
-    skipped: count(({ skipped }) => skipped === true),
+    skipped: 0,
   }
   const newLine = (indentation: string): Markup => ({ markup: `\n${indentation}` })
   const lines = cases.flatMap((one) => [newLine('    '), testCase(one)])

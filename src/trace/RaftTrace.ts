@@ -20,7 +20,6 @@ import {
   text,
   whole,
 } from './Codec.ts'
-import { DEVIATIONS, type Deviation } from './Deviations.ts'
 import { Command, Natural, ObservedMessage, ObservedState, Positive, ServerId } from './Observed.ts'
 
 export const FORMAT = 'raft-trace'
@@ -70,8 +69,6 @@ export interface TraceHeader {
   readonly options?: readonly OptionName[]
   /** Kinds of difference from the paper that `check` has found, and that are accepted. */
   readonly accept?: readonly string[]
-  /** An older way to say that; no header has it once it is read. */
-  readonly deviations?: readonly Deviation[]
   /** How many sessions a server keeps; 64 if it is not said. */
   readonly maxSessions?: number
   /** `ordered`: what is received on a link comes in the order in which it was sent. */
@@ -166,7 +163,6 @@ export const TraceHeader = closed<TraceHeader>('a header', {
   ),
   options: optional(list(name(OPTIONS), { unique: true })),
   accept: optional(list(text('a kind of difference'), { unique: true })),
-  deviations: optional(list(name(DEVIATIONS), { unique: true })),
   maxSessions: optional(Positive),
   network: optional(name<'unordered' | 'ordered'>(['unordered', 'ordered'])),
   seed: optional(whole(0)),

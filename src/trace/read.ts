@@ -7,7 +7,6 @@ import { isLeft, isRight, left, map, right } from 'fp-ts/lib/Either.js'
 import { misplaced } from './Arguments.ts'
 import type { Codec } from './Codec.ts'
 import { contradictionIn } from '../raft/Combination.ts'
-import { withoutDeviations } from './Deviations.ts'
 import { decodeValue, show } from './explain.ts'
 import { startOf } from './initial.ts'
 import { parseJson } from './Json.ts'
@@ -153,9 +152,8 @@ const decodeHeader = (first: NumberedText): Either<TraceProblem, TraceHeader> =>
   }
   const lacking = lackingStart(header.right)
   if (lacking !== undefined) return left({ line: first.number, message: lacking })
-  const known = withoutDeviations(header.right)
-  const message = contradictionIn(known.options ?? [])
-  return message === undefined ? right(known) : left({ line: first.number, message })
+  const message = contradictionIn(header.right.options ?? [])
+  return message === undefined ? header : left({ line: first.number, message })
 }
 
 /** @param first the text of the header, which a process may write again when it restarts */

@@ -1,4 +1,4 @@
-/** `npm run cluster` as a user meets it: the shell, and the page beside it. */
+/** `npm run demo -- cluster` as a user meets it: the shell, and the page beside it. */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { appendFileSync, readFileSync, truncateSync } from 'node:fs'
@@ -12,14 +12,7 @@ import { openBrowser } from './browser.mjs'
 
 test('a write outlasts a rolling restart, and the page shows servers and verdict as they change', async (t) => {
   const [folder, port] = [folderOf(t), await freePorts()]
-  const args = [
-    'scripts/run.mjs',
-    'examples/store/cluster/main',
-    '--folder',
-    folder,
-    '--port',
-    port,
-  ]
+  const args = ['scripts/run.mjs', 'demo', 'cluster', '--folder', folder, '--port', port]
   const shell = spawn(process.execPath, args, { stdio: ['pipe', 'pipe', 'inherit'] })
   t.teardown(() => shell.kill())
   let said = ''

@@ -12,31 +12,22 @@ import { pages, repository } from '../../scripts/pages.ts'
 const sources = await repository(pages())
 
 for (const page of pages())
-  test(`${page} shows the present sources and the present answers (npm run docs)`, (t) => {
+  test(`${page} shows the present sources and the present answers (npm run generate -- pages)`, (t) => {
     const text = readFileSync(page, 'utf8')
     const expanded = expandPage(text, sources)
     t.deepEqual(expanded.problems, [])
     t.is(expanded.text, text)
   })
 
-/** Commands that cannot run inside the tests: `.ci/run` runs them as they stand. */
-const stagesOfCi = (): readonly string[] => {
-  const script = readFileSync('.ci/run', 'utf8')
-  return [...script.matchAll(/^\s*(?:(?:stage|beside) \S+|tests) ((?:npm|npx) .*)$/gm)].map(
-    ([, command = '']) => command.trim(),
-  )
-}
-
-test('the stages of .ci/run are found', (t) => {
-  t.true(stagesOfCi().includes('npm cit'))
-  t.true(stagesOfCi().includes('npm run check'))
-})
-
-test('every command of the README is run, by a mark, by .ci/run or by newUser.slow.test.ts', (t) => {
-  const readme = pages().includes('README.md') ? readFileSync('README.md', 'utf8') : ''
-  const elsewhere = new Set([...stagesOfCi(), ...commandsBelow(readme, '## Check your own Raft')])
+test('every command in the README is run by a test or by CI', (t) => {
+  const readme = readFileSync('README.md', 'utf8')
+  const stages = readFileSync('.ci/run', 'utf8').match(/^stage_\w+\(\).*/gm) ?? []
+  const runByNewUserTest = commandsBelow(readme, '## Check your own Raft')
   t.deepEqual(
-    commandsNotRun(readme).filter((command) => !elsewhere.has(command)),
+    commandsNotRun(readme).filter(
+      (command) =>
+        !runByNewUserTest.includes(command) && !stages.some((stage) => stage.includes(command)),
+    ),
     [],
   )
 })

@@ -22,7 +22,7 @@ const testSources = readdirSync('test', { recursive: true, encoding: 'utf8' })
   .map((name) => readFileSync(join('test', name), 'utf8'))
 
 const isTitle = (title: string): boolean =>
-  testSources.some((source) => source.includes(`'${title}'`))
+  testSources.some((source) => source.includes(`'${title}'`) || source.includes(`"${title}"`))
 
 const quoted = (text: string): readonly string[] =>
   [...text.matchAll(/`([^`]+)`/g)].map(([, name = '']) => name)
@@ -51,7 +51,7 @@ test('every test that the page names exists', (t) => {
 
 test('every test of a point is on the page', (t) => {
   const titles = testSources.flatMap((source) =>
-    [...source.matchAll(/'(points? \d[^']*)'/g)].map(([, title = '']) => title),
+    [...source.matchAll(/(['"])(points? \d.*?)\1/g)].map(([, , title = '']) => title),
   )
   t.true(titles.length > 30)
   t.deepEqual(

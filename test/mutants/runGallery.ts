@@ -1,5 +1,5 @@
 /**
- * `npm run gallery`: the whole bug gallery on our own core, with each bug put in. Exit code 1 if a bug
+ * `npm run verify -- gallery`: the whole bug gallery on our own core, with each bug put in. Exit code 1 if a bug
  * is not found by its own run. The tests try that diagonal alone; this tells what lies beside it.
  */
 import { tryBugs } from '../../src/adapter/gallery/Bug.ts'

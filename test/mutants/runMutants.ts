@@ -1,5 +1,5 @@
 /**
- * `npm run mutants [-- NAME... | --every N]`: each mutant, or each Nth, killed by which check, at what depth, in what time,
+ * `npm run verify -- mutants [NAME... | --every N]`: each mutant, or each Nth, killed by which check, at what depth, in what time,
  * or survived. Exit code 1 if any survives. The checks run on two workers, and are told in the same
  * order each time. With `--update` it is written down which model shows each, to be tried first.
  */

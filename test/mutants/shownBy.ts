@@ -1,5 +1,5 @@
 /**
- * Which model showed each mutant last, as `npm run mutants -- --update` wrote it down: tried first, it
+ * Which model showed each mutant last, as `npm run verify -- mutants --update` wrote it down: tried first, it
  * saves the search through all the others. Where it shows the mutant no more, they are searched.
  */
 import { readFileSync, writeFileSync } from 'node:fs'

@@ -1,6 +1,6 @@
 /**
  * Mutants of the specification. Those with `breaks` show that no property is vacuous: it rests on a
- * conjunct whose removal breaks it, by name. `npm run judge` has TLC and the built-in engine find
+ * conjunct whose removal breaks it, by name. `npm run verify -- oracles` has TLC and the built-in engine find
  * each violation, at the depth that stands here.
  */
 import { compactionSpecMutants } from './specCompaction.ts'

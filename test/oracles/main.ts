@@ -13,7 +13,7 @@ import { runTasks, type Judgement, type Task } from './Task.ts'
 import { temporalTasks } from './Temporal.ts'
 import { fileTasks, sampleTasks } from './Traces.ts'
 
-const USAGE = `npm run judge [-- [models | small | mutants | traces | generated | temporal | liveness | histories | FILE]...]
+const USAGE = `npm run verify -- oracles [[models | small | mutants | traces | generated | temporal | liveness | histories | FILE]...]
 
 Has TLC judge the built-in engine, and Porcupine the histories of clients. The one needs
 Java, and Maven to fetch TLC once, or TLA2TOOLS_JAR in the environment; the other needs Go.

@@ -6,7 +6,7 @@ import { nodeIo } from '../../src/cli/io/nodeIo.ts'
 import { main as program } from '../../src/cli/program.ts'
 import { say, unusable } from '../../scripts/running/CommandLine.ts'
 
-const USAGE = `npm run examples -- EXAMPLES [--library DIR]... [--only REGEX] [--table FILE]
+const USAGE = `npm run verify -- examples EXAMPLES [--library DIR]... [--only REGEX] [--table FILE]
 
 EXAMPLES is a copy of tlaplus/Examples; the folder "modules" of tlaplus/CommunityModules is a
 library that some need. Explores each model that is exhaustive and takes TLC under a minute.

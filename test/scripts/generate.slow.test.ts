@@ -4,7 +4,7 @@ import test from 'ava'
 import { generated, present } from '../../scripts/generate.ts'
 
 for (const [name, kind] of Object.entries(generated))
-  test(`the ${name} are as they would be generated today (npm run generate)`, async (t) => {
+  test(`the generated files are up to date (npm run generate -- ${name})`, async (t) => {
     const texts = await kind.texts()
     t.true(texts.size > 0)
     t.deepEqual([...texts.keys()].sort(), present(kind))

@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process'
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -18,7 +18,6 @@ const runIn = (
   t: ExecutionContext,
   files: Readonly<Record<string, string>>,
   args: readonly string[],
-  junit = 'junit',
   timeout = '20m',
 ) => {
   const here = mkdtempSync(join(tmpdir(), 'raft-conformance-'))
@@ -43,7 +42,6 @@ const runIn = (
     status: ended.status,
     out: ended.stdout,
     last: ended.stdout.trimEnd().split('\n').at(-1),
-    junit: readFileSync(join(here, `build/${junit}.xml`), 'utf8'),
   }
 }
 
@@ -59,9 +57,8 @@ test('what fails and what crashes while it is loaded is shown, and ends the run 
   )
   t.is(ended.status, 1)
   t.regex(ended.last ?? '', /^1 passed, [2-9] failed$/)
-  t.regex(ended.out, /✗ bad › adds\n[^]*Difference[^]*2[^]*3/)
+  t.regex(ended.out, /bad › adds\n[^]*Difference[^]*2[^]*3/)
   t.regex(ended.out, /while loading/)
-  t.regex(ended.out, /build\/test\/crash\.test\.js reported no result/)
 })
 
 test('a test that ends the process is a failure, whatever the runner says', (t) => {
@@ -73,22 +70,21 @@ test('a test that ends the process is a failure, whatever the runner says', (t) 
 
 test('a test that hangs is a failure', (t) => {
   const hangs = `${IMPORT}test('hangs', async t => { await new Promise(r => setTimeout(r, 60000)); t.pass() })`
-  const ended = runIn(
-    t,
-    { 'build/test/a.test.js': GOOD, 'build/test/b.test.js': hangs },
-    [],
-    'junit',
-    '3s',
-  )
+  const ended = runIn(t, { 'build/test/a.test.js': GOOD, 'build/test/b.test.js': hangs }, [], '3s')
   t.is(ended.status, 1)
-  t.regex(ended.out, /the run was cut off before its end|reported no result/)
+  t.regex(ended.out, /[1-9] failed\n$/)
+})
+
+test('a file without tests and a run without files are failures', (t) => {
+  const files = { 'build/test/a.test.js': GOOD, 'build/test/empty.test.js': IMPORT }
+  t.is(runIn(t, files, []).last, '1 passed, 1 failed')
+  t.is(runIn(t, files, ['test/missing.test.ts']).last, '0 passed, 1 failed')
 })
 
 test('named files alone are run, by the name of their source', (t) => {
   const files = { 'build/test/a.test.js': GOOD, 'build/test/b.test.js': 'throw 1' }
   const ended = runIn(t, files, ['test/a.test.ts'])
   t.deepEqual([ended.last, ended.status], ['1 passed, 0 failed', 0])
-  t.regex(ended.junit, /<testsuite name="raft-conformance" tests="1" failures="0"/)
 })
 
 test('what takes long is run on its own, and only so', (t) => {
@@ -100,5 +96,5 @@ test('what takes long is run on its own, and only so', (t) => {
     'build/test/in/e.slow.test.js': `${IMPORT}test('fails', t => t.fail())`,
   }
   t.is(runIn(t, files, []).last, '2 passed, 0 failed')
-  t.is(runIn(t, files, ['--slow'], 'junit-slow').last, '2 passed, 1 failed')
+  t.is(runIn(t, files, ['--slow']).last, '2 passed, 1 failed')
 })

@@ -1,6 +1,6 @@
 /**
  * What every safe Raft owes: where all promises are kept, Figure 3 holds; where one is not, a
- * property breaks. `npm run judge` has TLC say the same.
+ * property breaks. `npm run verify -- oracles` has TLC say the same.
  */
 import test from 'ava'
 import {

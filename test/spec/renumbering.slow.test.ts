@@ -1,4 +1,4 @@
-/** One model; `npm run judge -- liveness` takes all. The page Timing runs two of them. */
+/** One model; `npm run verify -- oracles liveness` takes all. The page Timing runs two of them. */
 import test from 'ava'
 import { comparedWithRenumbered, withRisingTerms } from './renumbering.ts'
 

@@ -1,4 +1,4 @@
-/** What the page of `npm run cluster` is told, several times a second. */
+/** What the page of `npm run demo -- cluster` is told, several times a second. */
 import type { Face } from '../playground/Picture.ts'
 
 export interface Live {

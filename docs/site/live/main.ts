@@ -1,4 +1,4 @@
-/** The page of `npm run cluster`: real servers, drawn as the playground draws its own, and their verdict. */
+/** The page of `npm run demo -- cluster`: real servers, drawn as the playground draws its own, and their verdict. */
 import { createApp, h, shallowRef, type VNode } from 'vue'
 import { drawn } from '../playground/view/Cluster.ts'
 import '../playground/view/playground.css'

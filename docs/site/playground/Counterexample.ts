@@ -1,5 +1,5 @@
 /**
- * The shortest run that the engine has found in a broken specification (`npm run break`), as a run to play. Its
+ * The shortest run that the engine has found in a broken specification (`npm run demo -- break`), as a run to play. Its
  * file names the actions. The core takes them, and only where the bug does something else does the file say what.
  */
 import { toNullable } from 'fp-ts/lib/Option.js'

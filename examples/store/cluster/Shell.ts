@@ -1,4 +1,4 @@
-/** What can be typed at the prompt of `npm run cluster`. */
+/** What can be typed at the prompt of `npm run demo -- cluster`. */
 import { ask, askAt, leaderOf, type Question, statusesOf, until } from './Client.ts'
 import type { Cluster } from './Cluster.ts'
 import type { Follower } from './Follower.ts'

@@ -1,5 +1,5 @@
 /**
- * `npm run cluster [-- --port N --folder DIR]`: five servers of the store on loopback, `check --follow`
+ * `npm run demo -- cluster [--port N --folder DIR]`: five servers of the store on loopback, `check --follow`
  * beside them, a page that shows both, and a shell (docs/Hosting.md).
  */
 import { join } from 'node:path'

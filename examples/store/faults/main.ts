@@ -1,5 +1,5 @@
 /**
- * `npm run faults [-- --seconds N --seed N --rate N --bugs]`: the store under faults, and what three
+ * `npm run verify -- faults [--seconds N --seed N --rate N --bugs]`: the store under faults, and what three
  * judges say of it (docs/Hosting.md). With `--bugs` once for each known bug, which must be found.
  */
 import { join } from 'node:path'

@@ -1,5 +1,5 @@
 /**
- * `npm run throughput [-- --seconds N]`: the store beside etcd, as a table for docs/Hosting.md. With
+ * `npm run verify -- throughput [--seconds N]`: the store beside etcd, as a table for docs/Hosting.md. With
  * `--follow`: at which rates `check --follow` keeps up with the store. Both need Linux.
  */
 import { once } from 'node:events'

@@ -28,9 +28,9 @@ export type TlcRun = {
 }
 
 const JAR_MISSING =
-  'TLC is not here: point TLA2TOOLS_JAR at a tla2tools.jar, or run "npm run judge" once, which fetches one'
+  'TLC is not here: point TLA2TOOLS_JAR at a tla2tools.jar, or run "npm run verify -- oracles" once, which fetches one'
 
-/** The jar named by TLA2TOOLS_JAR, or the one that `npm run judge` fetched. */
+/** The jar named by TLA2TOOLS_JAR, or the one that `npm run verify -- oracles` fetched. */
 export const findTlcJar = async (
   io: Pick<Io, 'environment' | 'isFile' | 'listDirectory' | 'packageRoot'>,
 ): Promise<Either<Problem, string>> => {

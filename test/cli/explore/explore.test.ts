@@ -279,7 +279,7 @@ const refusals: readonly (readonly [string, string, Files, string])[] = [
     'TLC without a jar',
     'm/M.cfg --engine tlc',
     {},
-    'TLC is not here: point TLA2TOOLS_JAR at a tla2tools.jar, or run "npm run judge" once, which fetches one',
+    'TLC is not here: point TLA2TOOLS_JAR at a tla2tools.jar, or run "npm run verify -- oracles" once, which fetches one',
   ],
   [
     'a library that is not there',

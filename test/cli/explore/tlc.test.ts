@@ -138,5 +138,5 @@ test('the jar is the one that TLA2TOOLS_JAR names, or else the one in .judge', a
     }),
   )
   const missing = await findTlcJar(memoryIo().io)
-  t.true(missing._tag === 'Left' && missing.left.message.includes('npm run judge'))
+  t.true(missing._tag === 'Left' && missing.left.message.includes('npm run verify -- oracles'))
 })

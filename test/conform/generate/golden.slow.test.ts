@@ -8,7 +8,7 @@ import { defaultLimits } from '../../../src/check/known/Memory.ts'
 import { ACTIONS } from '../../../src/trace/RaftTrace.ts'
 
 const read = (name: string): string => readFileSync(`traces/${name}`, 'utf8')
-const ndjson = present(generated['golden traces']).filter((name) => name.endsWith('.ndjson'))
+const ndjson = present(generated.golden).filter((name) => name.endsWith('.ndjson'))
 
 /** Runs a command on the golden traces, with the real specification, and gives its verdicts. */
 const verdicts = async (

@@ -14,7 +14,7 @@ export interface Found extends Reading, Pick<Bug, 'what' | 'seed' | 'schedule'> 
 }
 
 export interface Row extends Library {
-  /** The arguments of `npm run peers` that measure it again. */
+  /** The arguments of `npm run verify -- libraries` that measure it again. */
   readonly command: string
   readonly runs: number
   readonly events: number

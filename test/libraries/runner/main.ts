@@ -1,5 +1,5 @@
 /**
- * `npm run peers`: runs clusters of real implementations with random schedules and faults, has `check`
+ * `npm run verify -- libraries`: runs clusters of real implementations with random schedules and faults, has `check`
  * judge what they log, and makes the tables of `docs/Implementations.md` of it.
  */
 import { cpSync, readFileSync, writeFileSync } from 'node:fs'
@@ -26,7 +26,7 @@ const PEERS = [...IN_TABLE, hashicorp, lab]
 
 const namesOf = (peers: readonly Peer[]): string => peers.map(({ name }) => name).join(', ')
 
-const USAGE = `npm run peers -- [NAME...] [--seeds N] [--steps N] [--table]
+const USAGE = `npm run verify -- libraries [NAME...] [--seeds N] [--steps N] [--table]
 
 Runs clusters of implementations and checks their traces, which are in build/peers/traces afterwards.
 Those that are named are tried for the bugs of the gallery, too.

@@ -76,7 +76,7 @@ test('an accusation needs both a run and a reading of the code', (t) => {
   })
 })
 
-test('the page shows what was measured (npm run peers -- --table)', (t) => {
+test('the page shows what was measured (npm run verify -- libraries --table)', (t) => {
   const page = readFileSync(PAGE, 'utf8')
   t.is(withTables(page, measured()), page)
   t.not(withTables(page, []), page)

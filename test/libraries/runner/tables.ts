@@ -43,7 +43,13 @@ const bySections = (rows: readonly Row[]): string =>
 
 const runs = (rows: readonly Row[]): string =>
   table(
-    ['implementation', code('npm run peers --'), 'runs', 'lines checked', 'differs in'],
+    [
+      'implementation',
+      code('npm run verify -- libraries --'),
+      'runs',
+      'lines checked',
+      'differs in',
+    ],
     rows.map((row) => [
       titleOf(row),
       code(row.command),

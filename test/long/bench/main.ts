@@ -1,5 +1,5 @@
 /**
- * `npm run bench`: how fast `check` is. One long simulated trace, and what is left of it for users who
+ * `npm run verify -- bench`: how fast `check` is. One long simulated trace, and what is left of it for users who
  * log less, each checked in a process of its own.
  */
 import { rmSync } from 'node:fs'
@@ -14,7 +14,7 @@ import { inTemporaryFolder, run } from '../../../scripts/running/Process.ts'
 import type { Measured } from './measured.ts'
 import { derive, variants } from './Variants.ts'
 
-const USAGE = `npm run bench [-- [--lines N] [--seed N]]
+const USAGE = `npm run verify -- bench [[--lines N] [--seed N]]
 
 Simulates one trace, derives variants of it that observe less, and checks each. Needs two gigabytes
 of disk in the system's folder for temporary files.

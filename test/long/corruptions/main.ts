@@ -1,4 +1,4 @@
-/** `npm run corruptions`: of each kind of corruption, how many traces `check` takes for valid. */
+/** `npm run verify -- corruptions`: of each kind of corruption, how many traces `check` takes for valid. */
 import process from 'node:process'
 import { plural } from '../../../src/report/Figures.ts'
 import { showTable, type Column } from '../../../src/report/Table.ts'

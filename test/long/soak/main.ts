@@ -1,5 +1,5 @@
 /**
- * `npm run soak`: many seeds, each simulated with faults, clients and whatever its options bring,
+ * `npm run verify -- soak`: many seeds, each simulated with faults, clients and whatever its options bring,
  * then checked, and its history judged. What fails is told with the commands that show it again.
  */
 import { readFileSync } from 'node:fs'
@@ -12,7 +12,7 @@ import { say, unusable, wholeNumber } from '../../../scripts/running/CommandLine
 import { inTemporaryFolder, run } from '../../../scripts/running/Process.ts'
 import { argumentsOf } from './Soak.ts'
 
-const USAGE = `npm run soak [-- --seeds N] [-- --first N] [-- --steps N]
+const USAGE = `npm run verify -- soak [--seeds N] [-- --first N] [-- --steps N]
 
 Simulates clusters with faults, snapshots, changes of membership and clients, checks each trace,
 and has Porcupine judge what the clients saw (with Go installed; without, it says so).
@@ -59,7 +59,7 @@ const again = (seed: number, steps: number): string =>
   [
     `raft-conformance simulate ${argumentsOf(seed, steps).join(' ')} --out run.ndjson --history run.history.ndjson`,
     'raft-conformance check run.ndjson',
-    'npm run judge -- run.history.ndjson',
+    'npm run verify -- oracles run.history.ndjson',
   ].join(' && ')
 
 /**

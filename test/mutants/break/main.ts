@@ -110,7 +110,7 @@ const withoutOnePromise = (name: string): Broken | undefined => {
 }
 
 const noSuchMutant = (name: string): number => {
-  say(`no mutant ${name} that breaks a property: npm run break lists them`)
+  say(`no mutant ${name} that breaks a property: npm run demo -- break lists them`)
   return UNUSABLE
 }
 

@@ -21,7 +21,7 @@ const opened = async (address: string): Promise<Run> => {
   return run.right
 }
 
-test('each counterexample plays, as long as TLC finds it, and ends with its lamp red (npm run break -- --update)', async (t) => {
+test('each counterexample plays, as long as TLC finds it, and ends with its lamp red (npm run demo -- break --update)', async (t) => {
   t.is(files.size, breaking.length)
   for (const { name, describe, breaks } of breaking) {
     const run = await opened(`#break/${name}`)
@@ -46,7 +46,7 @@ test('those of one model are as the engine finds them today; all are compared ea
 test('a page that prints a counterexample links to it', (t) => {
   for (const page of readdirSync('docs').filter((file) => file.endsWith('.md'))) {
     const text = readFileSync(`docs/${page}`, 'utf8')
-    for (const { name } of breaking.filter(({ name }) => text.includes(`break -- ${name} --show`)))
+    for (const { name } of breaking.filter(({ name }) => text.includes(`break ${name} --show`)))
       t.true(text.includes(`(site/counterexamples/${name}.ndjson)`), `${page}: ${name}`)
   }
 })

@@ -1,4 +1,4 @@
-/** A sample; `npm run judge -- generated` has TLC judge thousands. */
+/** A sample; `npm run verify -- oracles generated` has TLC judge thousands. */
 import test from 'ava'
 import fc from 'fast-check'
 import { answerTo, constructs } from './Answers.ts'

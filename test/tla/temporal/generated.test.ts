@@ -1,4 +1,4 @@
-/** A sample, held to the definitions; `npm run judge -- temporal` has TLC judge thousands. */
+/** A sample, held to the definitions; `npm run verify -- oracles temporal` has TLC judge thousands. */
 import test from 'ava'
 import { explored } from '../explored.ts'
 import { CONFIG, drawCases, KINDS } from './Generated.ts'

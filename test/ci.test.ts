@@ -1,0 +1,49 @@
+import { spawnSync } from 'node:child_process'
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { delimiter, join } from 'node:path'
+import test, { type ExecutionContext } from 'ava'
+import { parse } from 'yaml'
+
+/** Runs `.ci/run` with `npm` replaced by a shell script. */
+const runCi = (t: ExecutionContext, npm: string, ...stages: readonly string[]) => {
+  const bin = mkdtempSync(join(tmpdir(), 'raft-conformance-'))
+  t.teardown(() => {
+    rmSync(bin, { recursive: true })
+  })
+  writeFileSync(join(bin, 'npm'), `#!/bin/sh\n${npm}\n`, { mode: 0o755 })
+  const PATH = `${bin}${delimiter}${process.env['PATH'] ?? ''}`
+  const { status, stdout, stderr } = spawnSync('bash', ['.ci/run', ...stages], {
+    encoding: 'utf8',
+    env: { ...process.env, PATH, CHROMIUM: 'unused' },
+  })
+  return { status, stdout, stderr, last: stdout.trimEnd().split('\n').at(-1) }
+}
+
+const PASSES = 'echo "5 passed, 0 failed"'
+
+test('.ci/run runs the same stages as the GitHub workflow', (t) => {
+  const workflow = parse(readFileSync('.github/workflows/ci.yml', 'utf8')) as {
+    jobs: { stage: { strategy: { matrix: { stage: string[] } } } }
+  }
+  const { status, stdout, last } = runCi(t, PASSES)
+  const stages = [...stdout.matchAll(/^=== (\w+)$/gm)].map(([, name]) => name)
+  t.deepEqual(stages.toSorted(), workflow.jobs.stage.strategy.matrix.stage.toSorted())
+  t.deepEqual([status, last], [0, '21 passed, 0 failed'])
+})
+
+test('a failure in a background stage fails the run', (t) => {
+  const { status, last } = runCi(t, `${PASSES}; test "$2" != lint`)
+  t.deepEqual([status, last], [1, '20 passed, 1 failed'])
+})
+
+test('a test stage fails without its closing line or with a nonzero exit code', (t) => {
+  t.like(runCi(t, 'true', 'quick'), { status: 1, last: '0 passed, 1 failed' })
+  t.like(runCi(t, `${PASSES}; exit 1`, 'quick'), { status: 1, last: '5 passed, 1 failed' })
+})
+
+test('an unknown stage is rejected before any stage runs', (t) => {
+  const { status, stdout, stderr } = runCi(t, PASSES, 'quick', 'qiuck')
+  t.deepEqual([status, stdout], [2, ''])
+  t.regex(stderr, /Unknown stage "qiuck"/)
+})
