@@ -47,6 +47,13 @@ module.exports = {
       to: { path: '^src/tla/' },
     },
     {
+      name: 'model-checker-entry-points',
+      comment: 'Import the model checker through src/tla/Tla.ts or src/tla/Embedding.ts.',
+      severity: 'error',
+      from: { pathNot: '^(src|test)/tla/' },
+      to: { path: '^src/tla/', pathNot: '^src/tla/(Tla|Embedding)[.]ts$' },
+    },
+    {
       name: 'only-the-command-line-touches-node',
       comment: 'Below src/cli text comes in and text goes out: workers and bytes are handed in.',
       severity: 'error',

@@ -63,7 +63,13 @@ const checks: readonly Check[] = [
   { name: 'types of the site (tsc)', judge: tool('typescript-7/bin/tsc', '-p', 'docs/site') },
   {
     name: 'import directions (dependency-cruiser)',
-    judge: tool('dependency-cruiser/bin/dependency-cruise.mjs', 'src', 'test', 'scripts'),
+    judge: tool(
+      'dependency-cruiser/bin/dependency-cruise.mjs',
+      'src',
+      'test',
+      'scripts',
+      'examples/store',
+    ),
   },
   { name: 'dead code and dependencies (knip)', judge: tool('knip/bin/knip.js') },
   { name: 'lockfile and stray words', judge: inspectTree },

@@ -3,8 +3,7 @@ import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { readGrammar } from '../../src/cli/spec/grammar.ts'
 import { goldenTraces } from '../../src/conform/generate/golden.ts'
-import { createMachine } from '../../src/tla/compile/Compile.ts'
-import { loadSpecification } from '../../src/tla/names/load.ts'
+import { createMachine, loadSpecification } from '../../src/tla/Embedding.ts'
 
 /** Undefined: a module that the engine brings along. */
 const readModule = (name: string) => {

@@ -6,9 +6,15 @@
  * options become a variable too, so that it is compiled once for all of them.
  */
 import type { ActionName } from '../../src/raft/Actions.ts'
-import { definitionOf } from '../../src/tla/compile/Compiler.ts'
-import { sourceText } from '../../src/tla/explain/SourceText.ts'
-import type { Builtin, Definition, Expr, Level, Specification } from '../../src/tla/names/Ir.ts'
+import {
+  type Builtin,
+  type Definition,
+  definitionOf,
+  type Expr,
+  type Level,
+  sourceText,
+} from '../../src/tla/Embedding.ts'
+import type { Specification } from '../../src/tla/Tla.ts'
 import { isObject } from '../../src/trace/Codec.ts'
 import { ACTIONS } from '../../src/trace/RaftTrace.ts'
 

@@ -5,7 +5,7 @@
  */
 import type { ActionName } from '../raft/Actions.ts'
 import type { ServerId } from '../raft/Server.ts'
-import type { Machine } from '../tla/compile/Machine.ts'
+import type { Machine } from '../tla/Tla.ts'
 import type { Input, Loss, Refusal, Taken } from '../trace/Adapter.ts'
 import type { ObservedState } from '../trace/Observed.ts'
 import type { TraceHeader, TraceLine } from '../trace/RaftTrace.ts'

@@ -7,7 +7,7 @@
  */
 import type { ActionName } from '../raft/Actions.ts'
 import type { ServerId } from '../raft/Server.ts'
-import type { Machine } from '../tla/compile/Machine.ts'
+import type { Machine } from '../tla/Tla.ts'
 import { namesOf, type Place, type TraceHeader, type TraceLine } from '../trace/RaftTrace.ts'
 import { accept, takeShown } from './known/Accept.ts'
 import { begin } from './known/BeforeFirstLine.ts'

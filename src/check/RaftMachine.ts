@@ -1,7 +1,6 @@
 /** The specification, set up for the cluster that a trace's header describes. */
-import { createMachine } from '../tla/compile/Compile.ts'
-import type { Machine } from '../tla/compile/Machine.ts'
-import type { ConfigValue, Specification } from '../tla/names/Ir.ts'
+import { createMachine } from '../tla/Embedding.ts'
+import type { ConfigValue, Machine, Specification } from '../tla/Tla.ts'
 import { defaultMaxSessions } from '../raft/Server.ts'
 import type { TraceHeader } from '../trace/RaftTrace.ts'
 

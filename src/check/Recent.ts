@@ -6,11 +6,15 @@ import { actions, type ActionName } from '../raft/Actions.ts'
 import type { Entry } from '../raft/Log.ts'
 import type { Message } from '../raft/Message.ts'
 import { optionsNamed, type Options, type ServerId, type Term } from '../raft/Server.ts'
-import type { Machine } from '../tla/compile/Machine.ts'
-import { tryConjuncts, type TriedConjunct } from '../tla/explain/Conjuncts.ts'
-import { renewing } from '../tla/values/Renew.ts'
-import { commonLength, items } from '../tla/values/Sequence.ts'
-import type { FunctionValue, Value } from '../tla/values/Value.ts'
+import {
+  commonLength,
+  type FunctionValue,
+  items,
+  renewing,
+  type TriedConjunct,
+  tryConjuncts,
+} from '../tla/Embedding.ts'
+import type { Machine, Value } from '../tla/Tla.ts'
 import type { ObservedMessage } from '../trace/Observed.ts'
 import { isSend, namesOf, type TraceHeader, type TraceLine } from '../trace/RaftTrace.ts'
 import { namesInTraces } from '../mapping/Atoms.ts'

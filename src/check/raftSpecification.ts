@@ -1,7 +1,5 @@
-import { loadSpecification } from '../tla/names/load.ts'
-import type { Specification } from '../tla/names/Ir.ts'
-import type { ModuleText } from '../tla/names/Modules.ts'
-import { standardModules } from '../tla/names/Standard.ts'
+import { loadSpecification, standardModules } from '../tla/Embedding.ts'
+import type { ModuleText, Specification } from '../tla/Tla.ts'
 import { checkedRaft, type RaftModel } from './RaftMachine.ts'
 
 const load = async ({ root, configuration }: RaftModel): Promise<Specification> => {

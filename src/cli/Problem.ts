@@ -1,4 +1,4 @@
-import type { Diagnostic } from '../tla/syntax/Diagnostic.ts'
+import type { Diagnostic } from '../tla/Tla.ts'
 
 /** What is wrong with the input: never with the program. Shown as one message, exit code 2. */
 export type Problem = {

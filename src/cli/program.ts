@@ -6,7 +6,7 @@ import type { Io } from './io/Io.ts'
 import { problemOfDiagnostic, showProblem } from './Problem.ts'
 import type { Subcommand } from './Subcommand.ts'
 import { problemOfSystemError, systemErrorCode } from './io/systemError.ts'
-import { TlaError } from '../tla/syntax/Diagnostic.ts'
+import { TlaError } from '../tla/Embedding.ts'
 import { version } from './version.ts'
 
 /** In the order of the help. Each is loaded when it is needed: that is a good part of a short run. */

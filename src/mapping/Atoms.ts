@@ -3,9 +3,8 @@
  * specification they are model values or strings; in the core they are strings, and Nil is null.
  */
 import { constantsOf, type Constants, type ServerId } from '../raft/Server.ts'
-import type { ConfigValue, Specification } from '../tla/names/Ir.ts'
-import type { Interner } from '../tla/values/Interner.ts'
-import type { SetValue, Value } from '../tla/values/Value.ts'
+import type { Interner, SetValue } from '../tla/Embedding.ts'
+import type { ConfigValue, Specification, Value } from '../tla/Tla.ts'
 import type { Bijection } from './Bijection.ts'
 import { setItemsOf, textOf } from './readValue.ts'
 

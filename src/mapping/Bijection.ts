@@ -1,6 +1,6 @@
 /** One-to-one translations between what the core has and values of the specification, and back. */
-import type { Interner } from '../tla/values/Interner.ts'
-import type { Value } from '../tla/values/Value.ts'
+import type { Interner } from '../tla/Embedding.ts'
+import type { Value } from '../tla/Tla.ts'
 import { booleanOf, elementsOf, mappingOf, numberOf, textOf } from './readValue.ts'
 
 /** Both ways throw an Error for what has no counterpart on the other side. */

@@ -13,8 +13,8 @@ import {
 import type { Message } from '../raft/Message.ts'
 import type { IncomingSnapshot, PerPeer, Snapshot } from '../raft/Server.ts'
 import type { Machine, Plain, Session, SnapshotPiece } from '../raft/StateMachine.ts'
-import type { Interner } from '../tla/values/Interner.ts'
-import type { Value } from '../tla/values/Value.ts'
+import type { Interner } from '../tla/Embedding.ts'
+import type { Value } from '../tla/Tla.ts'
 import {
   allMessageFields,
   forEachKind,

@@ -1,5 +1,5 @@
 /** Reading values of the specification that must have a certain shape, or an error that says which. */
-import type { Value } from '../tla/values/Value.ts'
+import type { Value } from '../tla/Tla.ts'
 
 export const numberOf = (value: Value): number => {
   if (typeof value !== 'number') throw new Error('expected a number')

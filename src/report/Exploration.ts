@@ -1,17 +1,16 @@
 /** What a person, or a program, sees of an exploration. */
 import { match } from 'ts-pattern'
-import type { Diagnostic } from '../tla/syntax/Diagnostic.ts'
-import { showSpan } from '../tla/syntax/Span.ts'
-import {
-  neverOccurring,
-  type ActionCount,
-  type Ending,
-  type Loop,
-  type Outcome,
-  type StepLabel,
-  type TraceState,
-  type Violation,
-} from '../tla/explore/Outcome.ts'
+import { neverOccurring, showSpan } from '../tla/Embedding.ts'
+import type {
+  ActionCount,
+  Diagnostic,
+  Ending,
+  Loop,
+  Outcome,
+  StepLabel,
+  TraceState,
+  Violation,
+} from '../tla/Tla.ts'
 import { count, duration, megabytes, plural } from './Figures.ts'
 import { showTable } from './Table.ts'
 

@@ -1,5 +1,4 @@
-import type { FalseConjunct } from '../tla/explain/Explain.ts'
-import { showSpan } from '../tla/syntax/Span.ts'
+import { type FalseConjunct, showSpan } from '../tla/Embedding.ts'
 
 /** Where and what, then what its parts are worth, a line each. */
 export const showFalseConjunct = ({

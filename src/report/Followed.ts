@@ -1,6 +1,6 @@
 /** What a person sees of a log that was held to a specification of their own. */
 import { match } from 'ts-pattern'
-import type { Departure } from '../tla/follow/Follow.ts'
+import type { Departure } from '../tla/Embedding.ts'
 import { showFalseConjunct } from './FalseConjunct.ts'
 import { count, plural } from './Figures.ts'
 

@@ -4,8 +4,7 @@ import test from 'ava'
 import { readGrammar } from '../../src/cli/spec/grammar.ts'
 import { checkedRaft } from '../../src/check/RaftMachine.ts'
 import { raftSpecification } from '../../src/check/raftSpecification.ts'
-import { loadSpecification } from '../../src/tla/names/load.ts'
-import { modulesOf } from '../../src/tla/names/Modules.ts'
+import { loadSpecification, modulesOf } from '../../src/tla/Embedding.ts'
 
 const { root, configuration } = checkedRaft
 

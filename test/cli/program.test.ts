@@ -4,7 +4,7 @@ import { main } from '../../src/cli/program.ts'
 import type { Subcommand } from '../../src/cli/Subcommand.ts'
 import { subcommand } from '../../src/cli/Subcommand.ts'
 import { version } from '../../src/cli/version.ts'
-import { TlaError } from '../../src/tla/syntax/Diagnostic.ts'
+import { TlaError } from '../../src/tla/Embedding.ts'
 import { memoryIo } from './memoryIo.ts'
 
 /** A command that does what the test wants. */

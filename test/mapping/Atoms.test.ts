@@ -1,7 +1,7 @@
 import test from 'ava'
 import { atomsOf, numberConstant } from '../../src/mapping/Atoms.ts'
-import type { ConfigValue } from '../../src/tla/names/Ir.ts'
-import { createInterner } from '../../src/tla/values/Interner.ts'
+import { createInterner } from '../../src/tla/Embedding.ts'
+import type { ConfigValue } from '../../src/tla/Tla.ts'
 import { constantsOnly, projected } from './aModel.ts'
 
 const text = (value: string): ConfigValue => ({ kind: 'String', value })

@@ -6,7 +6,7 @@ import { mappingOf } from '../../src/mapping/readValue.ts'
 import { initialServer } from '../../src/raft/Disk.ts'
 import { constantsOf } from '../../src/raft/Server.ts'
 import { toEntries } from '../../src/raft/Log.ts'
-import { show } from '../../src/tla/values/Show.ts'
+import { show } from '../../src/tla/Embedding.ts'
 import { projected } from './aModel.ts'
 import { cluster, message, server } from './clusters.ts'
 

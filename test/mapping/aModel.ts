@@ -1,8 +1,8 @@
 /** Constants of a small model, for the tests of what needs no specification. */
 import { type Atoms, atomsOf } from '../../src/mapping/Atoms.ts'
 import { type Projection, projectionOf } from '../../src/mapping/Projection.ts'
-import type { ConfigValue, Specification } from '../../src/tla/names/Ir.ts'
-import { createInterner, type Interner } from '../../src/tla/values/Interner.ts'
+import { createInterner, type Interner } from '../../src/tla/Embedding.ts'
+import type { ConfigValue, Specification } from '../../src/tla/Tla.ts'
 
 const span = { file: 'Raft.tla', line: 1, column: 1, endLine: 1, endColumn: 1 }
 

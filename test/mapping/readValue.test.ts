@@ -8,8 +8,8 @@ import {
   setItemsOf,
   textOf,
 } from '../../src/mapping/readValue.ts'
-import { createInterner } from '../../src/tla/values/Interner.ts'
-import type { Value } from '../../src/tla/values/Value.ts'
+import { createInterner } from '../../src/tla/Embedding.ts'
+import type { Value } from '../../src/tla/Tla.ts'
 
 const interner = createInterner()
 const text = interner.string('a')

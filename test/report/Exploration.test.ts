@@ -6,7 +6,7 @@ import {
   type Exploration,
 } from '../../src/report/Exploration.ts'
 import { printed } from '../../src/report/Printed.ts'
-import type { Ending, Outcome, TraceState, Violation } from '../../src/tla/explore/Outcome.ts'
+import type { Ending, Outcome, TraceState, Violation } from '../../src/tla/Tla.ts'
 
 const shown = (exploration: Exploration): string => printed(showExploration(exploration))
 

@@ -4,11 +4,8 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { readGrammar } from '../../src/cli/spec/grammar.ts'
 import { actionsLeftOut, withoutReplacedActions } from '../../src/conform/transitions/leftOut.ts'
-import { createMachine } from '../../src/tla/compile/Compile.ts'
-import type { Machine } from '../../src/tla/compile/Machine.ts'
-import { loadSpecification } from '../../src/tla/names/load.ts'
-import { type Config, parseConfig } from '../../src/tla/syntax/Config.ts'
-import type { Grammar } from '../../src/tla/syntax/Grammar.ts'
+import { type Config, createMachine, loadSpecification, parseConfig } from '../../src/tla/Embedding.ts'
+import type { Grammar, Machine } from '../../src/tla/Tla.ts'
 
 const spec = fileURLToPath(new URL('../../../spec/', import.meta.url))
 const models = join(spec, 'models')

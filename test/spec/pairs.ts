@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url'
 import { type BoundName, boundNames, isPossible } from '../../src/mapping/Correspondence.ts'
 import { type ActionName, actions } from '../../src/raft/Actions.ts'
 import { optionsNamed } from '../../src/raft/Server.ts'
-import { parseConfig } from '../../src/tla/syntax/Config.ts'
+import { parseConfig } from '../../src/tla/Embedding.ts'
 import { OPTIONS, type OptionName } from '../../src/trace/RaftTrace.ts'
 import { configText } from './loadModel.ts'
 

@@ -1,7 +1,7 @@
 /** Whether the models of liveness, which count terms anew, stand for a Raft whose terms only rise. */
 import { readFileSync } from 'node:fs'
 import { loadMachine } from '../../src/cli/spec/SpecFiles.ts'
-import { makeValueIds } from '../../src/tla/explore/ValueIds.ts'
+import { makeValueIds } from '../../src/tla/Embedding.ts'
 import type { Machine, State } from '../../src/tla/Tla.ts'
 import { specIo } from '../cli/specIo.ts'
 

@@ -7,9 +7,8 @@ import { alphaArguments } from '../../../src/conform/transitions/Bindings.ts'
 import type { BoundAction } from '../../../src/mapping/Correspondence.ts'
 import { projectionOf, type Cluster, type State } from '../../../src/mapping/Projection.ts'
 import type { Constants } from '../../../src/raft/Server.ts'
-import type { Machine } from '../../../src/tla/compile/Machine.ts'
-import { tryConjuncts, type TriedConjunct } from '../../../src/tla/explain/Conjuncts.ts'
-import type { Span } from '../../../src/tla/syntax/Span.ts'
+import { type TriedConjunct, tryConjuncts } from '../../../src/tla/Embedding.ts'
+import type { Machine, Span } from '../../../src/tla/Tla.ts'
 import { OPTIONS } from '../../../src/trace/RaftTrace.ts'
 
 /** A cluster of the core, and an action with its arguments: `{ action: 'BecomeLeader', i: 's1' }`. */

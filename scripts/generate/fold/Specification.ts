@@ -2,7 +2,7 @@
  * The specification with its options chosen: what is left of its modules, in their order. Its models
  * are folded with it, so that what is left can be explored.
  */
-import type { Grammar } from '../../../src/tla/syntax/Grammar.ts'
+import type { Grammar } from '../../../src/tla/Tla.ts'
 import { constantOf, type Definition } from './Facts.ts'
 import { declarations } from './Declarations.ts'
 import { foldAll, type Folded } from './Fold.ts'

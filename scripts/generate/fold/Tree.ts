@@ -2,9 +2,8 @@
  * TLA+ as a tree that can be changed and written again: what stays keeps the layout that its author
  * gave it, wherever it moves to.
  */
-import type { CstNode } from '../../../src/tla/syntax/Cst.ts'
-import type { Grammar } from '../../../src/tla/syntax/Grammar.ts'
-import { moduleText } from '../../../src/tla/syntax/Source.ts'
+import { type CstNode, moduleText } from '../../../src/tla/Embedding.ts'
+import type { Grammar } from '../../../src/tla/Tla.ts'
 
 /** Where a node stands: at a column of a line that it begins, or so many spaces behind another one. */
 interface Place {

@@ -2,9 +2,8 @@
  * Where a server is behind a line that is no step of the paper: what the line shows holds, and all else is
  * as behind the step of the paper that comes nearest. So the lines that follow are judged by themselves.
  */
-import type { Machine, State } from '../../tla/compile/Machine.ts'
-import { items, prefix } from '../../tla/values/Sequence.ts'
-import type { FunctionValue, SequenceValue, Value } from '../../tla/values/Value.ts'
+import { type FunctionValue, items, prefix, type SequenceValue } from '../../tla/Embedding.ts'
+import type { Machine, State, Value } from '../../tla/Tla.ts'
 import type { ServerId } from '../../raft/Server.ts'
 import type {
   ObservedConfiguration,

@@ -2,8 +2,13 @@
  * What every safe Raft owes, whatever else it does: the promises of `spec/Promises.tla` under their names,
  * held against a step that is none of the paper's. What a line leaves open keeps no promise from holding.
  */
-import { commonLength, prefix } from '../../tla/values/Sequence.ts'
-import type { FunctionValue, SequenceValue, Value } from '../../tla/values/Value.ts'
+import {
+  commonLength,
+  type FunctionValue,
+  prefix,
+  type SequenceValue,
+} from '../../tla/Embedding.ts'
+import type { Value } from '../../tla/Tla.ts'
 import type { Memory } from '../known/Memory.ts'
 import type { Violation } from '../known/Properties.ts'
 import { endOf, field, fieldOf, isUpToDate, termAt, textOf, type End } from '../observed/Records.ts'

@@ -1,6 +1,12 @@
 /** The three promises of a leader that changes the membership. */
-import { at as entryAt, commonLength, prefix } from '../../tla/values/Sequence.ts'
-import type { FunctionValue, SetValue, Value } from '../../tla/values/Value.ts'
+import {
+  at as entryAt,
+  commonLength,
+  type FunctionValue,
+  prefix,
+  type SetValue,
+} from '../../tla/Embedding.ts'
+import type { Value } from '../../tla/Tla.ts'
 import type { Memory } from '../known/Memory.ts'
 import { endOf, field } from '../observed/Records.ts'
 import { goesOnLeading, names, type Keeps, type Step } from './Step.ts'

@@ -4,7 +4,8 @@
  * where a later line fits it alone, which so is no second difference. It is not among the states that fit,
  * since properties are evaluated only where one is left.
  */
-import { sameState, type State } from '../../tla/compile/Machine.ts'
+import { sameState } from '../../tla/Embedding.ts'
+import type { State } from '../../tla/Tla.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
 import { wholeAfter, type Memory } from '../known/Memory.ts'
 import type { Point } from '../search/Path.ts'

@@ -1,6 +1,6 @@
 /** What a promise is held against. */
-import type { State } from '../../tla/compile/Machine.ts'
-import type { FunctionValue, Value } from '../../tla/values/Value.ts'
+import type { FunctionValue } from '../../tla/Embedding.ts'
+import type { State, Value } from '../../tla/Tla.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
 import type { Memory } from '../known/Memory.ts'
 import type { Change, Judgement } from '../known/Properties.ts'

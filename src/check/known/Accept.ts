@@ -1,8 +1,8 @@
 /** What a check knows more once a line is explained. */
 import type { ActionName } from '../../raft/Actions.ts'
-import { sameState, type State } from '../../tla/compile/Machine.ts'
+import { type FunctionValue, sameState } from '../../tla/Embedding.ts'
+import type { State, Value } from '../../tla/Tla.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
-import type { FunctionValue, Value } from '../../tla/values/Value.ts'
 import { endOf, field, fieldOf } from '../observed/Records.ts'
 import { durableIndex, lastIncluded, type ServerView } from '../observed/ServerView.ts'
 import { leads } from '../search/Moves.ts'

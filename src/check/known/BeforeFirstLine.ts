@@ -3,10 +3,9 @@
  * can be held against from there on. What the start does not tell is left out of the records, so that
  * a property may go without an evaluation, but is never broken by it.
  */
-import type { State } from '../../tla/compile/Machine.ts'
-import { items, prefix } from '../../tla/values/Sequence.ts'
+import { type FunctionValue, items, prefix } from '../../tla/Embedding.ts'
+import type { State, Value } from '../../tla/Tla.ts'
 import type { Place } from '../../trace/RaftTrace.ts'
-import type { FunctionValue, Value } from '../../tla/values/Value.ts'
 import {
   matchesState,
   stateDifferences,

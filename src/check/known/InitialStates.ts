@@ -3,10 +3,14 @@
  * What the header leaves out is whatever fits the rest, and every such state is kept.
  */
 import type { ServerId } from '../../raft/Server.ts'
-import type { Machine, State } from '../../tla/compile/Machine.ts'
-import type { Interner } from '../../tla/values/Interner.ts'
-import { items, prefix } from '../../tla/values/Sequence.ts'
-import type { FunctionValue, SequenceValue, Value } from '../../tla/values/Value.ts'
+import {
+  type FunctionValue,
+  type Interner,
+  items,
+  prefix,
+  type SequenceValue,
+} from '../../tla/Embedding.ts'
+import type { Machine, State, Value } from '../../tla/Tla.ts'
 import { startOf, type ServerStart } from '../../trace/initial.ts'
 import type { ObservedEntry } from '../../trace/Observed.ts'
 import type { TraceHeader } from '../../trace/RaftTrace.ts'

@@ -1,9 +1,8 @@
 /** All that a check remembers of a trace, and what of it can be let go or gone back to. */
-import type { Machine, State } from '../../tla/compile/Machine.ts'
+import { items, type SequenceValue } from '../../tla/Embedding.ts'
+import type { Machine, State, Value } from '../../tla/Tla.ts'
 import type { ActionName } from '../../raft/Actions.ts'
 import type { ServerId } from '../../raft/Server.ts'
-import { items } from '../../tla/values/Sequence.ts'
-import type { SequenceValue, Value } from '../../tla/values/Value.ts'
 import { namesOf, type Place, type TraceHeader, type TraceLine } from '../../trace/RaftTrace.ts'
 import { createCoverage, type Coverage } from '../observed/Coverage.ts'
 import type { Attempt, Point } from '../search/Path.ts'

@@ -2,9 +2,8 @@
  * A leader's line that names no action may have appended one of several entries. What it sends is taken from
  * one of the logs that it may then have, until a follower receives what only another has.
  */
-import type { State } from '../../tla/compile/Machine.ts'
-import { commonLength, prefix } from '../../tla/values/Sequence.ts'
-import type { SequenceValue } from '../../tla/values/Value.ts'
+import { commonLength, prefix, type SequenceValue } from '../../tla/Embedding.ts'
+import type { State } from '../../tla/Tla.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
 import { endsWith } from '../observed/Observation.ts'
 import { lastIndex } from '../observed/ServerView.ts'

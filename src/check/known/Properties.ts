@@ -5,8 +5,8 @@
  * interleaved. A line costs O(log n) in the length of the logs, since equal sequences are identical
  * and so are their equal prefixes.
  */
-import { prefix, commonLength } from '../../tla/values/Sequence.ts'
-import type { SequenceValue, Value } from '../../tla/values/Value.ts'
+import { commonLength, prefix, type SequenceValue } from '../../tla/Embedding.ts'
+import type { Value } from '../../tla/Tla.ts'
 import type { ServerId } from '../../raft/Server.ts'
 import type { Place } from '../../trace/RaftTrace.ts'
 import { inTurn, savedMaps, type Restore } from '../Restore.ts'

@@ -2,7 +2,8 @@
  * What the servers have said, by which `spec/Promises.tla` binds them: the votes that they gave, and how
  * much of a leader's log they acknowledged. It stays said, whatever becomes of the messages.
  */
-import type { FunctionValue, Value } from '../../tla/values/Value.ts'
+import type { FunctionValue } from '../../tla/Embedding.ts'
+import type { Value } from '../../tla/Tla.ts'
 import { fieldOf, textOf } from '../observed/Records.ts'
 import { inTurn, savedMaps, type Restore } from '../Restore.ts'
 

@@ -1,7 +1,8 @@
 /** What elections depend on, of a server as a check knows it. */
 import { type Configuration, serverSet } from '../../raft/Configuration.ts'
 import type { Index, ServerId, Term } from '../../raft/Server.ts'
-import type { FunctionValue, Value } from '../../tla/values/Value.ts'
+import type { FunctionValue } from '../../tla/Embedding.ts'
+import type { Value } from '../../tla/Tla.ts'
 import type { RoleName } from '../../trace/Variables.ts'
 import { endOf, field, type End, textOf } from '../observed/Records.ts'
 import { includedTerm, lastIndex } from '../observed/ServerView.ts'

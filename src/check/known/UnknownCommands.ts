@@ -4,9 +4,14 @@
  * command it is follows from the entry's term and index alone (Log Matching), so the first line that
  * shows a value for both tells it, whatever server the line is of.
  */
-import type { Interner } from '../../tla/values/Interner.ts'
-import { at, prefix } from '../../tla/values/Sequence.ts'
-import type { FunctionValue, SequenceValue, Value } from '../../tla/values/Value.ts'
+import {
+  at,
+  type FunctionValue,
+  type Interner,
+  prefix,
+  type SequenceValue,
+} from '../../tla/Embedding.ts'
+import type { Value } from '../../tla/Tla.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
 import { field, fieldOf } from '../observed/Records.ts'
 import { inTurn, savedMaps, savedSet, type Restore } from '../Restore.ts'

@@ -3,9 +3,14 @@
  * committed entries alone, so what a server itself no longer has stands in the record of what was
  * committed.
  */
-import type { Interner } from '../../tla/values/Interner.ts'
-import { commonLength, items, prefix } from '../../tla/values/Sequence.ts'
-import type { SequenceValue, Value } from '../../tla/values/Value.ts'
+import {
+  commonLength,
+  type Interner,
+  items,
+  prefix,
+  type SequenceValue,
+} from '../../tla/Embedding.ts'
+import type { Value } from '../../tla/Tla.ts'
 import { termAt } from '../observed/Records.ts'
 import { includedTerm, lastIncluded, type ServerView } from '../observed/ServerView.ts'
 import type { Vocabulary } from '../observed/Vocabulary.ts'

@@ -13,9 +13,14 @@ import type {
   ObservedState,
 } from '../../trace/Observed.ts'
 import { allMessageFields, forEachKind, type Kind, variables } from '../../trace/Variables.ts'
-import { show } from '../../tla/values/Show.ts'
-import { at as entryAt, prefix } from '../../tla/values/Sequence.ts'
-import type { FunctionValue, SequenceValue, Value } from '../../tla/values/Value.ts'
+import {
+  at as entryAt,
+  type FunctionValue,
+  prefix,
+  type SequenceValue,
+  show,
+} from '../../tla/Embedding.ts'
+import type { Value } from '../../tla/Tla.ts'
 import { numberMappingOf } from '../../mapping/readValue.ts'
 import { field, textOf } from './Records.ts'
 import { lastIndex, type ServerView, durableIndex } from './ServerView.ts'

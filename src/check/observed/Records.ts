@@ -1,6 +1,6 @@
 /** Reading the records of the specification: messages and log entries. */
-import { at } from '../../tla/values/Sequence.ts'
-import type { FunctionValue, SequenceValue, Value } from '../../tla/values/Value.ts'
+import { at, type FunctionValue, type SequenceValue } from '../../tla/Embedding.ts'
+import type { Value } from '../../tla/Tla.ts'
 
 /** The value of a record's field; undefined if it has none of that name. */
 export const field = (record: FunctionValue, name: string): Value | undefined => {

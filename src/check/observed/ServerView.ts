@@ -3,10 +3,14 @@
  * but `messages`, under the variable's name.
  */
 import { serverNames, serverValues, type ServerValues } from '../../mapping/Projection.ts'
-import type { Machine, State } from '../../tla/compile/Machine.ts'
-import type { Specification } from '../../tla/names/Ir.ts'
-import { commonLength, items } from '../../tla/values/Sequence.ts'
-import type { FunctionValue, SequenceValue, SetValue, Value } from '../../tla/values/Value.ts'
+import {
+  commonLength,
+  type FunctionValue,
+  items,
+  type SequenceValue,
+  type SetValue,
+} from '../../tla/Embedding.ts'
+import type { Machine, Specification, State, Value } from '../../tla/Tla.ts'
 import type { Variables } from '../../trace/Variables.ts'
 import { fieldOf } from './Records.ts'
 

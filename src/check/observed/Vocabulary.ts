@@ -2,8 +2,8 @@
 import type { Configuration } from '../../raft/Configuration.ts'
 import type { Entry } from '../../raft/Log.ts'
 import { optionsNamed, type Options } from '../../raft/Server.ts'
-import type { Interner } from '../../tla/values/Interner.ts'
-import type { FunctionValue, Value } from '../../tla/values/Value.ts'
+import type { FunctionValue, Interner } from '../../tla/Embedding.ts'
+import type { Value } from '../../tla/Tla.ts'
 import type {
   ObservedConfiguration,
   ObservedEntry,

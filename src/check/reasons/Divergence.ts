@@ -1,10 +1,12 @@
 /** Why a line is no behaviour of the specification, in terms of its actions. */
 import { type ActionName, actions } from '../../raft/Actions.ts'
-import type { Machine, State } from '../../tla/compile/Machine.ts'
-import { explainDisabled } from '../../tla/explain/Explain.ts'
-import { prefix } from '../../tla/values/Sequence.ts'
-import type { Span } from '../../tla/syntax/Span.ts'
-import type { FunctionValue, SequenceValue, Value } from '../../tla/values/Value.ts'
+import {
+  explainDisabled,
+  type FunctionValue,
+  prefix,
+  type SequenceValue,
+} from '../../tla/Embedding.ts'
+import type { Machine, Span, State, Value } from '../../tla/Tla.ts'
 import type { ObservedMessage, ObservedState } from '../../trace/Observed.ts'
 import { namesOf, type Place, type TraceLine } from '../../trace/RaftTrace.ts'
 import {

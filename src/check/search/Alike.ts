@@ -1,7 +1,6 @@
 /** States that are the same, but for some variables. */
-import type { State } from '../../tla/compile/Machine.ts'
-import type { Specification } from '../../tla/names/Ir.ts'
-import type { FunctionValue } from '../../tla/values/Value.ts'
+import type { FunctionValue } from '../../tla/Embedding.ts'
+import type { Specification, State } from '../../tla/Tla.ts'
 import type { ServerVariable } from '../../mapping/Projection.ts'
 
 /** Sorts into groups whose states differ in nothing but some variables; all stays in its order. */

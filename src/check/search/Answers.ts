@@ -4,7 +4,7 @@
  */
 import type { ObservedMessage } from '../../trace/Observed.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
-import type { FunctionValue } from '../../tla/values/Value.ts'
+import type { FunctionValue } from '../../tla/Embedding.ts'
 import { field, fieldOf, textOf } from '../observed/Records.ts'
 import { lastIndex, type ServerView } from '../observed/ServerView.ts'
 import type { Scene } from './Scene.ts'

@@ -1,6 +1,5 @@
 /** What the specification itself says of configurations, asked where a line depends on it. */
-import type { Machine } from '../../tla/compile/Machine.ts'
-import type { Value } from '../../tla/values/Value.ts'
+import type { Machine, Value } from '../../tla/Tla.ts'
 import type { Point } from './Path.ts'
 import { lastIndex } from '../observed/ServerView.ts'
 

@@ -1,8 +1,8 @@
 /** Whether a server can take an input: asked before the input is given, not after it was logged. */
 import type { ActionName } from '../../raft/Actions.ts'
 import type { ServerId } from '../../raft/Server.ts'
-import type { State } from '../../tla/compile/Machine.ts'
-import type { FunctionValue } from '../../tla/values/Value.ts'
+import type { FunctionValue } from '../../tla/Embedding.ts'
+import type { State } from '../../tla/Tla.ts'
 import type { ObservedState } from '../../trace/Observed.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
 import { named } from './Inputs.ts'

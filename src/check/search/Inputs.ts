@@ -1,7 +1,8 @@
 /** The inputs of a server: what a line names, and what it may stand for where it names nothing. */
 import { type ActionName, actions } from '../../raft/Actions.ts'
 import type { Options } from '../../raft/Server.ts'
-import type { FunctionValue, Value } from '../../tla/values/Value.ts'
+import type { FunctionValue } from '../../tla/Embedding.ts'
+import type { Value } from '../../tla/Tla.ts'
 import { ACTIONS, isSend } from '../../trace/RaftTrace.ts'
 import { isPossible, kindOf } from '../../mapping/Correspondence.ts'
 import {

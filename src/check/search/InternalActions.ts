@@ -3,9 +3,8 @@
  * and that its contact with the leader lapses. Most of it can wait until something observed asks for it; what cannot is
  * said here.
  */
-import { sameState } from '../../tla/compile/Machine.ts'
+import { type FunctionValue, sameState } from '../../tla/Embedding.ts'
 import type { ActionName } from '../../raft/Actions.ts'
-import type { FunctionValue } from '../../tla/values/Value.ts'
 import { namesOf } from '../../trace/RaftTrace.ts'
 import { isPossible } from '../../mapping/Correspondence.ts'
 import {

@@ -4,9 +4,8 @@
  * Whatever they were, nothing else is left of them: their messages were not sent, because a line is
  * written before its sends.
  */
-import { sameState, type State } from '../../tla/compile/Machine.ts'
-import { at } from '../../tla/values/Sequence.ts'
-import type { FunctionValue, SequenceValue, Value } from '../../tla/values/Value.ts'
+import { at, type FunctionValue, sameState, type SequenceValue } from '../../tla/Embedding.ts'
+import type { State, Value } from '../../tla/Tla.ts'
 import type { ObservedState } from '../../trace/Observed.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
 import { leads } from './Moves.ts'

@@ -1,6 +1,5 @@
 /** Where in a log the membership changes: all that applying an entry can decide of what follows. */
-import { prefix } from '../../tla/values/Sequence.ts'
-import type { FunctionValue, SequenceValue } from '../../tla/values/Value.ts'
+import { type FunctionValue, prefix, type SequenceValue } from '../../tla/Embedding.ts'
 import { field } from '../observed/Records.ts'
 import { lastIncluded, type ServerView } from '../observed/ServerView.ts'
 

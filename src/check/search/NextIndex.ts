@@ -2,7 +2,8 @@
  * nextIndex of a leader that sends from wherever it likes, without an answer, as nearly every Raft does
  * (dissertation, 10.2.2). No line says so: what is sent, and nextIndex where a line shows it, tell.
  */
-import type { FunctionValue, Value } from '../../tla/values/Value.ts'
+import type { FunctionValue } from '../../tla/Embedding.ts'
+import type { Value } from '../../tla/Tla.ts'
 import type { ObservedMessage } from '../../trace/Observed.ts'
 import type { Point } from './Path.ts'
 import type { Hunt } from './Scene.ts'

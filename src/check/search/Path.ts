@@ -4,9 +4,8 @@
  * (`SentMessages`): of an action it holds the sends alone (`spec/CheckedRaft.tla`).
  */
 import type { ActionName } from '../../raft/Actions.ts'
-import { sameState, type Action, type Machine, type State } from '../../tla/compile/Machine.ts'
-import { TlaError } from '../../tla/syntax/Diagnostic.ts'
-import type { FunctionValue, SetValue, Value } from '../../tla/values/Value.ts'
+import { type FunctionValue, sameState, type SetValue, TlaError } from '../../tla/Embedding.ts'
+import type { Action, Machine, State, Value } from '../../tla/Tla.ts'
 import type { ObservedMessage } from '../../trace/Observed.ts'
 import type { Overtaken } from '../sent/Links.ts'
 import { matchesMessage, type Difference, type Observable } from '../observed/Observation.ts'

@@ -1,5 +1,5 @@
 /** Whether a line can be checked before the other servers go on, each of which has its own log. */
-import type { FunctionValue } from '../../tla/values/Value.ts'
+import type { FunctionValue } from '../../tla/Embedding.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
 import { matchesMessage } from '../observed/Observation.ts'
 import { mayHideMessage, receivedBy } from './Received.ts'

@@ -1,6 +1,7 @@
 /** Which message a line received: the one that it shows, or all that fit what it shows. */
 import type { ActionName } from '../../raft/Actions.ts'
-import type { FunctionValue, Value } from '../../tla/values/Value.ts'
+import type { FunctionValue } from '../../tla/Embedding.ts'
+import type { Value } from '../../tla/Tla.ts'
 import type { ObservedMessage } from '../../trace/Observed.ts'
 import { namesOf, type TraceLine } from '../../trace/RaftTrace.ts'
 import { determined } from '../observed/ImpliedFields.ts'

@@ -1,8 +1,7 @@
 /** What every line of a trace is explained in, and a line whose explanation is looked for. */
 import type { ActionName } from '../../raft/Actions.ts'
 import { optionsNamed, type Options } from '../../raft/Server.ts'
-import type { Machine, State } from '../../tla/compile/Machine.ts'
-import type { Value } from '../../tla/values/Value.ts'
+import type { Machine, State, Value } from '../../tla/Tla.ts'
 import type { TraceHeader, TraceLine } from '../../trace/RaftTrace.ts'
 import {
   createPut,

@@ -9,8 +9,8 @@
  * them tried.
  */
 import type { ActionName } from '../../raft/Actions.ts'
-import type { State } from '../../tla/compile/Machine.ts'
-import type { FunctionValue, SequenceValue } from '../../tla/values/Value.ts'
+import type { FunctionValue, SequenceValue } from '../../tla/Embedding.ts'
+import type { State } from '../../tla/Tla.ts'
 import type { ObservedMessage } from '../../trace/Observed.ts'
 import { isPossible } from '../../mapping/Correspondence.ts'
 import { isSend, namesOf, type TraceLine } from '../../trace/RaftTrace.ts'

@@ -1,7 +1,7 @@
 /** What a server may have sent without a word from its line. */
 import type { ActionName } from '../../raft/Actions.ts'
-import { prefix } from '../../tla/values/Sequence.ts'
-import type { FunctionValue, SequenceValue, Value } from '../../tla/values/Value.ts'
+import { type FunctionValue, prefix, type SequenceValue } from '../../tla/Embedding.ts'
+import type { Value } from '../../tla/Tla.ts'
 import { allPieces, campaigns, chain, commitAll, leads, preCampaigns } from './Moves.ts'
 import { beforeSnapshot, indexOf, lowestNextIndex } from './NextIndex.ts'
 import type { Point } from './Path.ts'

@@ -1,5 +1,5 @@
 /** Messages that were sent before the trace began (`"inFlight": "unknown"`). */
-import type { FunctionValue } from '../../tla/values/Value.ts'
+import type { FunctionValue } from '../../tla/Embedding.ts'
 import type { TraceHeader } from '../../trace/RaftTrace.ts'
 import { fieldOf, textOf } from '../observed/Records.ts'
 

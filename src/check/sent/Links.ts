@@ -3,7 +3,8 @@
  * may be lost, but none is overtaken, and none arrives twice. What one line sends to one server has no
  * order, since a line lists its sends in any.
  */
-import type { FunctionValue, Value } from '../../tla/values/Value.ts'
+import type { FunctionValue } from '../../tla/Embedding.ts'
+import type { Value } from '../../tla/Tla.ts'
 import type { Place } from '../../trace/RaftTrace.ts'
 import { fieldOf, textOf } from '../observed/Records.ts'
 import type { MayBeOlder } from './InFlight.ts'

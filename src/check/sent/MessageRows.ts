@@ -1,6 +1,6 @@
 /** Messages as rows of integers, and back: of entries only the number is kept. */
-import type { Interner } from '../../tla/values/Interner.ts'
-import type { FunctionValue, SequenceValue, SetValue, Value } from '../../tla/values/Value.ts'
+import type { FunctionValue, Interner, SequenceValue, SetValue } from '../../tla/Embedding.ts'
+import type { Value } from '../../tla/Tla.ts'
 import type { ObservedMessage } from '../../trace/Observed.ts'
 import {
   allMessageFields,

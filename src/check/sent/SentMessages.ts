@@ -4,9 +4,13 @@
  * place in two indexes: its fields as integers, and the entries of an AppendEntries as a range of
  * the log of its term's leader, which only appends (Leader Append-Only).
  */
-import { prefix } from '../../tla/values/Sequence.ts'
-import type { Interner } from '../../tla/values/Interner.ts'
-import type { FunctionValue, SequenceValue, Value } from '../../tla/values/Value.ts'
+import {
+  type FunctionValue,
+  type Interner,
+  prefix,
+  type SequenceValue,
+} from '../../tla/Embedding.ts'
+import type { Value } from '../../tla/Tla.ts'
 import type { ObservedMessage } from '../../trace/Observed.ts'
 import {
   beforeSlot,

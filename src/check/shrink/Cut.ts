@@ -2,8 +2,8 @@
  * Cuts the end out of a long trace: what came before goes into its header, as the state of each server
  * at the cut. Messages from before may arrive after it.
  */
-import { items } from '../../tla/values/Sequence.ts'
-import type { FunctionValue, Value } from '../../tla/values/Value.ts'
+import { type FunctionValue, items } from '../../tla/Embedding.ts'
+import type { Value } from '../../tla/Tla.ts'
 import { startOf } from '../../trace/initial.ts'
 import { ObservedState } from '../../trace/Observed.ts'
 import type { TraceHeader } from '../../trace/RaftTrace.ts'

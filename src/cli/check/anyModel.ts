@@ -4,11 +4,16 @@ import { left, mapLeft, right } from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import * as TE from 'fp-ts/lib/TaskEither.js'
 import type { Followed } from '../../report/Followed.ts'
-import { beginning, follow } from '../../tla/follow/Follow.ts'
-import { lineReader, type Line } from '../../tla/follow/Line.ts'
-import { attempt } from '../../tla/syntax/attempt.ts'
-import { show, type Machine, type State } from '../../tla/Tla.ts'
-import type { Json } from '../../tla/values/Json.ts'
+import {
+  attempt,
+  beginning,
+  follow,
+  type Json,
+  type Line,
+  lineReader,
+  show,
+} from '../../tla/Embedding.ts'
+import type { Machine, State } from '../../tla/Tla.ts'
 import { parseJson } from '../../trace/Json.ts'
 import { linesOf } from '../../trace/lines.ts'
 import { LONGEST_LINE } from '../../trace/read.ts'

@@ -2,8 +2,7 @@
  * What TLC prints with `-tool`, read into the form of our own explorations. Every message is
  * framed by a code; the codes are those of TLC's `tlc2.output.EC` and are stable across versions.
  */
-import type { Diagnostic } from '../../tla/syntax/Diagnostic.ts'
-import type { Ending, Loop, Outcome, TraceState, Violation } from '../../tla/explore/Outcome.ts'
+import type { Diagnostic, Ending, Loop, Outcome, TraceState, Violation } from '../../tla/Tla.ts'
 
 type Message = { readonly code: number; readonly isError: boolean; readonly text: string }
 

@@ -1,7 +1,6 @@
 /** What TLC's distributed mode needs to be used safely. */
 import { isIP } from 'node:net'
-import { attempt } from '../../tla/syntax/attempt.ts'
-import { parseConfig } from '../../tla/syntax/Config.ts'
+import { attempt, parseConfig } from '../../tla/Embedding.ts'
 import type { Io } from '../io/Io.ts'
 import { problemOfDiagnostic, type Problem } from '../Problem.ts'
 

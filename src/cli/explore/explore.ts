@@ -8,8 +8,12 @@ import * as TE from 'fp-ts/lib/TaskEither.js'
 import type { Exploration } from '../../report/Exploration.ts'
 import { explorationToJson, showExploration, verdictOf } from '../../report/Exploration.ts'
 import { count } from '../../report/Figures.ts'
-import type { Limits, Outcome, Progress as SearchProgress } from '../../tla/Tla.ts'
-import { explore as exploreMachine } from '../../tla/Tla.ts'
+import {
+  explore as exploreMachine,
+  type Limits,
+  type Outcome,
+  type Progress as SearchProgress,
+} from '../../tla/Tla.ts'
 import type { ExitCode } from '../ExitCode.ts'
 import { FOUND, HOLDS, UNDECIDED, UNUSABLE } from '../ExitCode.ts'
 import type { Io } from '../io/Io.ts'

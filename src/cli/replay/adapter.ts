@@ -11,7 +11,7 @@ import { raftSpecification } from '../../check/raftSpecification.ts'
 import { drivenToJson, showDriven, type EndedRun } from '../../report/Adapter.ts'
 import { plural } from '../../report/Figures.ts'
 import { serverIds } from '../../sim/Config.ts'
-import type { Machine } from '../../tla/compile/Machine.ts'
+import type { Machine } from '../../tla/Tla.ts'
 import {
   initText,
   inputText,

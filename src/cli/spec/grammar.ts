@@ -1,7 +1,6 @@
 import { readFile } from 'node:fs/promises'
 import { fileURLToPath } from 'node:url'
-import { loadGrammar } from '../../tla/syntax/Grammar.ts'
-import type { Grammar } from '../../tla/syntax/Grammar.ts'
+import { type Grammar, loadGrammar } from '../../tla/Tla.ts'
 
 const load = async (): Promise<Grammar> => {
   const [runtime, tlaplus] = await Promise.all([

@@ -1,8 +1,7 @@
 /** The steps of Raft within a run of a model that has more variables, as `MCTiming` has its clock. */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { left, right } from 'fp-ts/lib/Either.js'
-import { compilerOf, createInstances } from '../../tla/compile/Compile.ts'
-import { sameState } from '../../tla/compile/Machine.ts'
+import { compilerOf, createInstances, sameState } from '../../tla/Embedding.ts'
 import type { Label, Machine, State, Value } from '../../tla/Tla.ts'
 import { serverVariables } from '../../mapping/Projection.ts'
 

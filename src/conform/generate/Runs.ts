@@ -1,5 +1,6 @@
 /** Runs of the specification worth keeping: random ones, and the shortest to each goal. */
-import { sameState, type Label, type Machine, type State } from '../../tla/compile/Machine.ts'
+import { sameState } from '../../tla/Embedding.ts'
+import type { Label, Machine, State } from '../../tla/Tla.ts'
 import type { SpecRun, SpecStep } from './SpecRun.ts'
 
 const withinBounds = (machine: Machine): ((state: State) => boolean) => {

@@ -3,10 +3,8 @@
  * each variable's value as JSON, a function of the servers as an object, a model value as its name,
  * Nil as null, and the network as a list of messages with their numbers of copies.
  */
-import type { Label, State } from '../../tla/compile/Machine.ts'
-import type { Specification } from '../../tla/names/Ir.ts'
-import { items } from '../../tla/values/Sequence.ts'
-import type { Value } from '../../tla/values/Value.ts'
+import { items } from '../../tla/Embedding.ts'
+import type { Label, Specification, State, Value } from '../../tla/Tla.ts'
 
 export type Json =
   string | number | boolean | null | readonly Json[] | { readonly [key: string]: Json }

@@ -4,7 +4,7 @@
  */
 import type { ActionName } from '../../raft/Actions.ts'
 import { optionsNamed } from '../../raft/Server.ts'
-import type { Machine } from '../../tla/compile/Machine.ts'
+import type { Machine } from '../../tla/Tla.ts'
 import { draw, seeded } from '../../sim/Random.ts'
 import { writeItf } from '../../trace/itf.ts'
 import { ACTIONS } from '../../trace/RaftTrace.ts'

@@ -12,7 +12,7 @@ import type { Effect } from '../../raft/Effect.ts'
 import { lastTerm } from '../../raft/Log.ts'
 import type { Message } from '../../raft/Message.ts'
 import { constantsOf, type Constants, type Server, type ServerId } from '../../raft/Server.ts'
-import type { SequenceValue } from '../../tla/values/Value.ts'
+import type { SequenceValue } from '../../tla/Embedding.ts'
 import type { ObservedMessage } from '../../trace/Observed.ts'
 import {
   namesOf,

@@ -9,9 +9,13 @@ import { type Effect, logChangeOf } from '../../raft/Effect.ts'
 import type { Message } from '../../raft/Message.ts'
 import type { Constants, Server } from '../../raft/Server.ts'
 import { configurationOf } from '../../raft/ServerConfiguration.ts'
-import { createInterner } from '../../tla/values/Interner.ts'
-import { prefix } from '../../tla/values/Sequence.ts'
-import type { FunctionValue, SequenceValue, Value } from '../../tla/values/Value.ts'
+import {
+  createInterner,
+  type FunctionValue,
+  prefix,
+  type SequenceValue,
+} from '../../tla/Embedding.ts'
+import type { Value } from '../../tla/Tla.ts'
 import { namesInTraces } from '../../mapping/Atoms.ts'
 import type { Observable } from '../../check/observed/Observation.ts'
 import { viewOfValues } from '../../check/observed/ServerView.ts'

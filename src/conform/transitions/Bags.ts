@@ -2,9 +2,9 @@
  * The contents of the network that occur in a model, and what a step does to them. This is the
  * network as TypeScript sees it, a multiset of messages, computed without the specification.
  */
-import { makeValueIds } from '../../tla/explore/ValueIds.ts'
+import { makeValueIds } from '../../tla/Embedding.ts'
+import type { Value } from '../../tla/Tla.ts'
 import type { Message } from '../../raft/Message.ts'
-import type { Value } from '../../tla/values/Value.ts'
 import type { Network, Projection } from '../../mapping/Projection.ts'
 import { numberOf, mappingOf } from '../../mapping/readValue.ts'
 import { sameStructure } from '../../mapping/sameStructure.ts'

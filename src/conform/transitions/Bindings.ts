@@ -1,6 +1,6 @@
 /** The instances of a model, numbered: each action of the correspondence with its parameters bound. */
 import type { Arguments } from '../../raft/Actions.ts'
-import type { Value } from '../../tla/values/Value.ts'
+import type { Value } from '../../tla/Tla.ts'
 import type { Atoms, Names } from '../../mapping/Atoms.ts'
 import {
   type BoundAction,

@@ -2,7 +2,7 @@
  * One instance at one state, on both sides: the same enabledness, the same next state, the same
  * messages. The innermost loop of `conform`.
  */
-import { TlaError } from '../../tla/syntax/Diagnostic.ts'
+import { TlaError } from '../../tla/Embedding.ts'
 import type { Message } from '../../raft/Message.ts'
 import { boundNames } from '../../mapping/Correspondence.ts'
 import { environments } from '../../mapping/Environment.ts'

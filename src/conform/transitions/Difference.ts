@@ -1,7 +1,6 @@
 /** A finding as a person reads it: the shortest run that leads to it, and both sides beside each other. */
 import type { Arguments } from '../../raft/Actions.ts'
-import type { StateTable } from '../../tla/explore/StateTable.ts'
-import { show } from '../../tla/values/Show.ts'
+import { show, type StateTable } from '../../tla/Embedding.ts'
 import { type BoundAction, parametersOf } from '../../mapping/Correspondence.ts'
 import { runSpec, sameRow, type Sides } from './Comparison.ts'
 import type { Finding } from './Finding.ts'

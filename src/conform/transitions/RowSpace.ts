@@ -1,7 +1,6 @@
 /** The rows of ids in which `conform` keeps states: one cell per variable of the specification. */
-import type { Specification } from '../../tla/names/Ir.ts'
-import type { ValueIds } from '../../tla/explore/ValueIds.ts'
-import type { Value } from '../../tla/values/Value.ts'
+import type { ValueIds } from '../../tla/Embedding.ts'
+import type { Specification, Value } from '../../tla/Tla.ts'
 
 /** The ids of the values of one variable. */
 export type CellIds = Pick<ValueIds, 'idOf' | 'valueOf'>

@@ -3,11 +3,10 @@
  * one server's state alone, so it is remembered under these numbers, and rows of the whole cluster
  * are taken apart and put together by tables.
  */
-import type { Value } from '../../tla/values/Value.ts'
+import { type Interner, makeValueIds, type ValueIds } from '../../tla/Embedding.ts'
+import type { Value } from '../../tla/Tla.ts'
 import type { Server } from '../../raft/Server.ts'
 import { contentOf } from '../../raft/Log.ts'
-import type { Interner } from '../../tla/values/Interner.ts'
-import { makeValueIds, type ValueIds } from '../../tla/explore/ValueIds.ts'
 import type { Atoms } from '../../mapping/Atoms.ts'
 import {
   partOf,

@@ -2,8 +2,7 @@
  * The specification as `conform` asks it: one action with its parameters bound, at one state. Two
  * implementations, which answer the same: the compiled machine, and the memo layer over it.
  */
-import type { Machine } from '../../tla/compile/Machine.ts'
-import type { Value } from '../../tla/values/Value.ts'
+import type { Machine, Value } from '../../tla/Tla.ts'
 import type { Bounds } from './Bounds.ts'
 import type { RowSpace } from './RowSpace.ts'
 

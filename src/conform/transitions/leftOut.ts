@@ -1,5 +1,5 @@
 /** What a model leaves out, and the specification with it put back. */
-import type { Config } from '../../tla/syntax/Config.ts'
+import type { Config } from '../../tla/Embedding.ts'
 import { boundNames } from '../../mapping/Correspondence.ts'
 
 const names: ReadonlySet<string> = new Set(boundNames)

@@ -1,8 +1,11 @@
-import type { Machine } from '../../tla/compile/Machine.ts'
-import type { MemoInstance } from '../../tla/memo/Actions.ts'
-import { createFormulas } from '../../tla/memo/Formulas.ts'
-import { createMemo, type Memo } from '../../tla/memo/Memo.ts'
-import { writeSuccessor } from '../../tla/memo/Successors.ts'
+import {
+  createFormulas,
+  createMemo,
+  type Memo,
+  type MemoInstance,
+  writeSuccessor,
+} from '../../tla/Embedding.ts'
+import type { Machine } from '../../tla/Tla.ts'
 import type { Bounds } from './Bounds.ts'
 import { type CellIds, makeRowSpace } from './RowSpace.ts'
 import type { SpecRunner } from './SpecRunner.ts'

@@ -1,6 +1,5 @@
-import type { Action, Machine, State } from '../../tla/compile/Machine.ts'
-import { makeValueIds } from '../../tla/explore/ValueIds.ts'
-import type { Value } from '../../tla/values/Value.ts'
+import { makeValueIds } from '../../tla/Embedding.ts'
+import type { Action, Machine, State, Value } from '../../tla/Tla.ts'
 import type { Bounds } from './Bounds.ts'
 import { makeRowSpace, type RowSpace } from './RowSpace.ts'
 import type { SpecRunner } from './SpecRunner.ts'

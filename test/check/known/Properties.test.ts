@@ -2,8 +2,8 @@ import test from 'ava'
 import { createProperties, type Change } from '../../../src/check/known/Properties.ts'
 import { textOf } from '../../../src/check/observed/Records.ts'
 import type { ServerView } from '../../../src/check/observed/ServerView.ts'
-import { createInterner } from '../../../src/tla/values/Interner.ts'
-import type { SequenceValue, Value } from '../../../src/tla/values/Value.ts'
+import { createInterner, type SequenceValue } from '../../../src/tla/Embedding.ts'
+import type { Value } from '../../../src/tla/Tla.ts'
 
 const interner = createInterner()
 const follower = interner.string('Follower')

@@ -9,7 +9,7 @@ import {
 } from '../../../src/check/observed/Observation.ts'
 import { viewOfValues } from '../../../src/check/observed/ServerView.ts'
 import { createVocabulary, isComplete } from '../../../src/check/observed/Vocabulary.ts'
-import { createInterner } from '../../../src/tla/values/Interner.ts'
+import { createInterner } from '../../../src/tla/Embedding.ts'
 import type {
   ObservedEntry,
   ObservedMessage,

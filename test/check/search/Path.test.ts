@@ -1,7 +1,7 @@
 import test from 'ava'
 import { createRaftMachine } from '../../../src/check/RaftMachine.ts'
 import { attempt, createScene, huntFor, pointAt } from '../../../src/check/search/Scene.ts'
-import type { FunctionValue } from '../../../src/tla/values/Value.ts'
+import type { FunctionValue } from '../../../src/tla/Embedding.ts'
 import type { TraceHeader } from '../../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../../src/check/raftSpecification.ts'
 

@@ -1,9 +1,8 @@
 import test from 'ava'
 import fc from 'fast-check'
 import { createLinks } from '../../../src/check/sent/Links.ts'
-import { createInterner } from '../../../src/tla/values/Interner.ts'
+import { createInterner, type FunctionValue } from '../../../src/tla/Embedding.ts'
 import type { Place } from '../../../src/trace/RaftTrace.ts'
-import type { FunctionValue } from '../../../src/tla/values/Value.ts'
 
 const interner = createInterner()
 

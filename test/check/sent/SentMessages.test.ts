@@ -2,8 +2,12 @@ import test from 'ava'
 import fc from 'fast-check'
 import { createSentMessages } from '../../../src/check/sent/SentMessages.ts'
 import { createVocabulary } from '../../../src/check/observed/Vocabulary.ts'
-import { createInterner } from '../../../src/tla/values/Interner.ts'
-import type { FunctionValue, SequenceValue, Value } from '../../../src/tla/values/Value.ts'
+import {
+  createInterner,
+  type FunctionValue,
+  type SequenceValue,
+} from '../../../src/tla/Embedding.ts'
+import type { Value } from '../../../src/tla/Tla.ts'
 import type { ObservedMessage } from '../../../src/trace/Observed.ts'
 
 const ids = ['s1', 's2', 's3']

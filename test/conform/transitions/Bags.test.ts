@@ -1,8 +1,7 @@
 import test from 'ava'
 import { makeBags, NO_CHANGE } from '../../../src/conform/transitions/Bags.ts'
 import type { Message } from '../../../src/raft/Message.ts'
-import { makeValueIds } from '../../../src/tla/explore/ValueIds.ts'
-import { show } from '../../../src/tla/values/Show.ts'
+import { makeValueIds, show } from '../../../src/tla/Embedding.ts'
 import { projected } from '../../mapping/aModel.ts'
 
 const vote = (source: string): Message => ({

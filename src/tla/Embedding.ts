@@ -1,0 +1,53 @@
+/**
+ * The model checker's second entry point, for code in this repository that embeds the model checker:
+ * code that builds values, evaluates single actions or explains why an action is disabled. `Tla.ts`
+ * is the public entry point. Code outside `src/tla` may import only these two modules.
+ *
+ * Unlike `Tla.ts`, this module does not load the tree-sitter runtime, so `check` runs without it.
+ */
+
+// Values.
+export { createInterner, type Interner } from './values/Interner.ts'
+export type { Json } from './values/Json.ts'
+export { renewing } from './values/Renew.ts'
+export { at, commonLength, items, prefix } from './values/Sequence.ts'
+export { show } from './values/Show.ts'
+export type { FunctionValue, SequenceValue, SetValue } from './values/Value.ts'
+
+// Parsing and name resolution.
+export type { Builtin, Definition, Expr, Level } from './names/Ir.ts'
+export { modulesOf } from './names/Modules.ts'
+export { standardModules } from './names/Standard.ts'
+export { loadSpecification } from './names/load.ts'
+export { type Config, parseConfig } from './syntax/Config.ts'
+export type { CstNode } from './syntax/Cst.ts'
+export { TlaError } from './syntax/Diagnostic.ts'
+export { moduleText } from './syntax/Source.ts'
+export { showSpan } from './syntax/Span.ts'
+export { attempt } from './syntax/attempt.ts'
+export { parseModule } from './syntax/parse.ts'
+
+// Compiling and evaluating single actions.
+export { compilerOf, createInstances, createMachine } from './compile/Compile.ts'
+export { definitionOf } from './compile/Compiler.ts'
+export { sameState } from './compile/Machine.ts'
+export type { MemoInstance } from './memo/Actions.ts'
+export { createFormulas } from './memo/Formulas.ts'
+export { createMemo, type Memo } from './memo/Memo.ts'
+export { writeSuccessor } from './memo/Successors.ts'
+
+// Storing states.
+export { labelOf } from './explore/Counterexample.ts'
+export { neverOccurring } from './explore/Outcome.ts'
+export { makeStateTable, type StateTable } from './explore/StateTable.ts'
+export { rowHash } from './explore/Stepper.ts'
+export { makeValueIds, type ValueIds } from './explore/ValueIds.ts'
+
+// Explaining why an action is disabled.
+export { type TriedConjunct, tryConjuncts } from './explain/Conjuncts.ts'
+export { explainDisabled, type FalseConjunct } from './explain/Explain.ts'
+export { sourceText } from './explain/SourceText.ts'
+
+// Validating a trace against any specification.
+export { beginning, type Departure, follow } from './follow/Follow.ts'
+export { type Line, lineReader } from './follow/Line.ts'
