@@ -52,7 +52,7 @@ interface Disk {
   /** In a crash what was applied is lost, and these begin anew. */
   readonly commitIndex: Index
   readonly lastApplied: Index
-  readonly machine: Machine
+  readonly machine: AppliedState
 }
 
 /** A value: `step` makes another of it, and never changes one. */
@@ -148,7 +148,7 @@ type Effect =
       readonly _tag: 'Apply'
       readonly index: Index
       readonly entry: Entry
-      readonly answer: Answer | null
+      readonly answer: ClientResponse | null
     }
 
 /** The log keeps its entries up to index `keep` and continues with `append`. */
@@ -387,7 +387,7 @@ const accept = (s: Server, m: AppendEntriesRequest): Server => {
   const { keep, append } = following(m)
   const lastNew = m.prevLogIndex + m.entries.length
   return {
-    ...(hasAll(s.log, keep, append) ? s : withLog(s, appendAll(cut(s.log, keep), append))),
+    ...(hasAll(s.log, keep, append) ? s : withLog(s, appendAll(truncate(s.log, keep), append))),
     // Not the last index of the log: what lies behind the request may differ from the leader's.
     commitIndex: Math.max(s.commitIndex, Math.min(m.leaderCommit, lastNew)),
   }
@@ -505,17 +505,17 @@ export const ApplyEntry: Rule<NoParameters> = (constants, s) => {
 }
 
 /** What a client is answered when its entry has been applied. */
-type Answer =
+type ClientResponse =
   /** The command was executed, now or before; this is what the state machine said to it. */
-  { readonly _tag: 'Executed'; readonly response: Plain }
+  { readonly _tag: 'Executed'; readonly response: Json }
 
 /** The machine behind an entry, and what the client of the entry is answered, if it has one. */
 interface Applied {
-  readonly machine: Machine
-  readonly answer: Answer | null
+  readonly machine: AppliedState
+  readonly answer: ClientResponse | null
 }
 
-const applied = (constants: Constants, machine: Machine, entry: Entry): Applied => {
+const applied = (constants: Constants, machine: AppliedState, entry: Entry): Applied => {
   if (entry.value === null) return { machine, answer: null }
   const { state, response } = constants.machine.apply(machine.state, entry.value)
   return { machine: { ...machine, state }, answer: { _tag: 'Executed', response } }
@@ -527,7 +527,7 @@ const applied = (constants: Constants, machine: Machine, entry: Entry): Applied 
  */
 
 /** What can be written down: the state of a machine, for one. */
-type Plain = null | boolean | number | string | readonly Plain[] | { readonly [key: string]: Plain }
+type Json = null | boolean | number | string | readonly Json[] | { readonly [key: string]: Json }
 
 /**
  * Pure in all that it does: from the same state the same command leads to the same state and
@@ -536,20 +536,20 @@ type Plain = null | boolean | number | string | readonly Plain[] | { readonly [k
  */
 interface StateMachine {
   /** The state before the first command. */
-  readonly initial: Plain
+  readonly initial: Json
   /** The state after a command, and what the client is answered. */
   readonly apply: (
-    state: Plain,
+    state: Json,
     command: Command,
-  ) => { readonly state: Plain; readonly response: Plain }
+  ) => { readonly state: Json; readonly response: Json }
 }
 
 /** A server's copy of the state machine, as volatile as `lastApplied`. */
-interface Machine {
-  readonly state: Plain
+interface AppliedState {
+  readonly state: Json
 }
 
-const initialMachine = ({ machine }: Pick<Constants, 'machine'>): Machine => ({
+const initialMachine = ({ machine }: Pick<Constants, 'machine'>): AppliedState => ({
   state: machine.initial,
 })
 
@@ -662,7 +662,7 @@ const appendAll = (log: Log, entries: readonly Entry[]): Log => entries.reduce(a
  * The log up to index `keep`, in O(log n); the whole log where it is not longer, and its start where
  * nothing up to there is left.
  */
-const cut = (log: Log, keep: Index): Log => {
+const truncate = (log: Log, keep: Index): Log => {
   let node = log
   while (node.entry !== null && node.length > keep)
     node = node.jump.length >= keep ? node.jump : node.previous
@@ -671,7 +671,7 @@ const cut = (log: Log, keep: Index): Log => {
 
 /** The entry at an index that the log still has, in O(log n). */
 const entryAt = (log: Log, index: Index): Entry => {
-  const upTo = cut(log, index)
+  const upTo = truncate(log, index)
   return upTo.entry !== null && upTo.length === index
     ? upTo.entry
     : brokenInvariant(`the log, whose last index is ${log.length}, has no entry at ${index}`)
@@ -683,7 +683,7 @@ const lastTerm = (log: Log): Term => (log.entry === null ? log.term : log.entry.
 /** The term of the entry at an index from the last discarded one on; 0 before the first of all. */
 const termAt = (log: Log, index: Index): Term => {
   if (index === 0) return 0
-  const upTo = cut(log, index)
+  const upTo = truncate(log, index)
   return upTo.length === index
     ? lastTerm(upTo)
     : brokenInvariant(`the log, whose last index is ${log.length}, knows no term at ${index}`)
@@ -692,7 +692,7 @@ const termAt = (log: Log, index: Index): Term => {
 /** The entries that the log has from one index to another, both included, in O(to - from + log n). */
 const slice = (log: Log, from: Index, to: Index): readonly Entry[] => {
   const mutableBackwards: Entry[] = []
-  let node = cut(log, to)
+  let node = truncate(log, to)
   while (node.entry !== null && node.length >= from) {
     mutableBackwards.push(node.entry)
     node = node.previous

@@ -1,6 +1,6 @@
 /** What clients may ask over HTTP; docs/Hosting.md lists it. Every answer is a line of JSON. */
 import type { IncomingMessage, RequestListener } from 'node:http'
-import { configurationOf, type Event, type Plain, toEntries } from 'raft-conformance'
+import { configurationOf, type Event, type Json, toEntries } from 'raft-conformance'
 import type { Config } from './Config.ts'
 import type { Result } from './host/Clients.ts'
 import { ask, type Host } from './host/Host.ts'
@@ -85,7 +85,7 @@ const responseOf = (result: Exclude<Result, { _tag: 'Refused' }>, url: URL): Res
     case 'Read':
       return [200, valueIn(result.state, keyOf(url))]
     case 'Executed':
-      return [200, (result.response as readonly Plain[])[0]]
+      return [200, (result.response as readonly Json[])[0]]
     case 'Registered':
       return [200, result.clientId]
     case 'Done':

@@ -3,7 +3,7 @@
  * what it changes; the keys are spread over buckets to keep that small.
  */
 import { crc32 } from 'node:zlib'
-import type { Plain, StateMachine } from 'raft-conformance'
+import type { Json, StateMachine } from 'raft-conformance'
 
 /** As JSON it is a command. */
 export type Change = readonly [verb: 'set' | 'append' | 'delete', key: string, value: string]
@@ -15,7 +15,7 @@ const BUCKETS = 512
 const placeOf = (key: string): number => crc32(key) % BUCKETS
 
 /** null where the key holds nothing. */
-export const valueIn = (state: Plain, key: string): string | null =>
+export const valueIn = (state: Json, key: string): string | null =>
   (state as Buckets)[placeOf(key)]?.find(([name]) => name === key)?.[1] ?? null
 
 /** An entry has a change on each line, and is answered by what each key held before. */

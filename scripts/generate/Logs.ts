@@ -1,11 +1,11 @@
 /** Draws the logs of a cluster at some moments, as the paper does in its Figures 6 to 8. */
 import { type Log, isConfigurationEntry, toEntries } from '../../src/raft/Log.ts'
-import type { Stage } from '../../src/sim/scenario/Stage.ts'
+import type { Cluster } from '../../src/sim/scenario/Stage.ts'
 import { type Box, boxesAt, svgOf, textAt, widthOf } from './Svg.ts'
 
 export interface Panel {
   readonly title: string
-  readonly stage: Stage
+  readonly stage: Cluster
 }
 
 const BOX = 24

@@ -4,7 +4,7 @@ import { type ActionName, actions, type Label } from '../../src/raft/Actions.ts'
 import { termAt } from '../../src/raft/Log.ts'
 import type { Message } from '../../src/raft/Message.ts'
 import type { Server } from '../../src/raft/Server.ts'
-import { type Dice, diceOf } from '../../src/sim/Dice.ts'
+import { type Rng, diceOf } from '../../src/sim/Dice.ts'
 import { ACTIONS, isSend } from '../../src/trace/RaftTrace.ts'
 import { agrees, stateShown } from './Shown.ts'
 import { core, type Place, placeAfter, type Setting, type Situation, stepOf } from './Step.ts'
@@ -65,7 +65,7 @@ const weightOf = (action: ActionName, leads: boolean): number => {
 const isLeader = ({ role }: Server): boolean => role._tag === 'Leader'
 
 /** Chooses the inputs of one walk that are no messages. */
-const askerOf = (setting: Setting, dice: Dice) => {
+const askerOf = (setting: Setting, dice: Rng) => {
   // Each walk does without some of the actions, and gets further with the others.
   const asked = askable(setting).filter(
     (action) =>
@@ -122,7 +122,7 @@ const isFork = (writer: Server, all: readonly Server[]): boolean =>
  */
 function* walk(
   setting: Setting,
-  dice: Dice,
+  dice: Rng,
   forks: World[],
 ): Generator<readonly [Place, World['sent']]> {
   const { servers } = setting.constants

@@ -8,7 +8,7 @@ import type { Envelope, Input } from '../trace/Adapter.ts'
 import type { ObservedMessage } from '../trace/Observed.ts'
 import { namesOf, sendsTo, type TraceLine } from '../trace/RaftTrace.ts'
 import { receivedBy } from '../check/search/Received.ts'
-import { isAskedFor, isHeartbeat, receiving, type Schedule, type Stage } from './Stage.ts'
+import { isAskedFor, isHeartbeat, receiving, type Schedule, type ScheduleView } from './Stage.ts'
 
 /** What a line comes to: an input, nothing that need be asked for, or what cannot be done here. */
 type Choice = Input | 'byItself' | 'leftOut'
@@ -29,7 +29,7 @@ const agrees = (of: ObservedMessage, { message }: Envelope): boolean => {
 }
 
 /** The message that the trace means: the same, if it was ever sent, or else the next of its kind. */
-const meant = ({ network }: Stage, of: ObservedMessage): Envelope | undefined => {
+const meant = ({ network }: ScheduleView, of: ObservedMessage): Envelope | undefined => {
   const underWay = network.underWay().filter((envelope) => isOnLink(of, envelope))
   return (
     underWay.find((envelope) => agrees(of, envelope)) ??
@@ -38,7 +38,7 @@ const meant = ({ network }: Stage, of: ObservedMessage): Envelope | undefined =>
   )
 }
 
-const receive = (stage: Stage, of: ObservedMessage): Choice => {
+const receive = (stage: ScheduleView, of: ObservedMessage): Choice => {
   const envelope = meant(stage, of)
   const input = envelope && receiving(stage, envelope)
   if (envelope === undefined || input === undefined) return 'leftOut'
@@ -47,7 +47,7 @@ const receive = (stage: Stage, of: ObservedMessage): Choice => {
 }
 
 /** Sends again only if what the implementation sent by itself has arrived. */
-const heartbeat = (stage: Stage, line: TraceLine, action: ActionName): Choice => {
+const heartbeat = (stage: ScheduleView, line: TraceLine, action: ActionName): Choice => {
   const { server } = line
   const dest = sendsTo(line) ?? line.sent?.[0]?.dest
   const type = `${action}Request`
@@ -63,7 +63,7 @@ const heartbeat = (stage: Stage, line: TraceLine, action: ActionName): Choice =>
   return isUnderWay ? 'byItself' : { server, action }
 }
 
-const choose = (stage: Stage, line: TraceLine): Choice => {
+const choose = (stage: ScheduleView, line: TraceLine): Choice => {
   const observed = receivedBy(line)
   if (observed !== undefined) return receive(stage, observed)
   const action = namesOf(line).find((name) => isAskedFor(stage, name))

@@ -5,7 +5,7 @@
  */
 import type { ActionName } from '../raft/Actions.ts'
 import type { ServerId } from '../raft/Server.ts'
-import type { Machine } from '../tla/Tla.ts'
+import type { CompiledSpec } from '../tla/Tla.ts'
 import type { Input, Loss, Refusal, Taken } from '../trace/Adapter.ts'
 import type { ObservedState } from '../trace/Observed.ts'
 import type { TraceHeader, TraceLine } from '../trace/RaftTrace.ts'
@@ -13,7 +13,7 @@ import { createChecker, type CheckReport, type Verdict } from '../check/Checker.
 import { goingOn, type Differences } from '../check/differences/GoingOn.ts'
 import type { Wanted } from '../check/search/Enabled.ts'
 import { defaultLimits, type CheckLimits } from '../check/known/Memory.ts'
-import { createNetwork, type Schedule, type Stage } from './Stage.ts'
+import { createNetwork, type Schedule, type ScheduleView } from './Stage.ts'
 
 /** What ends a run before its schedule does. */
 export type Ending =
@@ -59,7 +59,7 @@ const endingOf = (verdict?: Verdict): Ending | undefined =>
 
 /** @param does what the implementation does by itself */
 export const createRun = (
-  machine: Machine,
+  machine: CompiledSpec,
   header: TraceHeader,
   does: readonly ActionName[],
   schedule: Schedule,
@@ -71,7 +71,7 @@ export const createRun = (
   const shown = new Map<ServerId, ObservedState>()
   const lines: TraceLine[] = []
   const count = { refused: 0, lost: 0 }
-  const stage: Stage = {
+  const stage: ScheduleView = {
     servers: header.servers,
     does: new Set(does),
     network,

@@ -30,7 +30,7 @@ export const createNetwork = (): Network => {
   }
 }
 
-export interface Stage {
+export interface ScheduleView {
   readonly servers: readonly ServerId[]
   /** What the implementation does by itself. */
   readonly does: ReadonlySet<ActionName>
@@ -42,7 +42,7 @@ export interface Stage {
 /** Chooses the inputs of a run, one at a time. */
 export interface Schedule {
   /** undefined: the run is over. */
-  readonly next: (stage: Stage) => Input | undefined
+  readonly next: (stage: ScheduleView) => Input | undefined
   /** What it would have asked for, had the specification enabled it here. */
   readonly leftOut: () => number
 }
@@ -53,15 +53,15 @@ export interface Schedule {
  */
 const heartbeats: ReadonlySet<ActionName> = new Set(['AppendEntries', 'InstallSnapshot'])
 
-export const isHeartbeat = ({ does }: Stage, action: ActionName): boolean =>
+export const isHeartbeat = ({ does }: ScheduleView, action: ActionName): boolean =>
   does.has(action) && heartbeats.has(action)
 
 /** Whether an action is ever asked for. */
-export const isAskedFor = (stage: Stage, action: ActionName): boolean =>
+export const isAskedFor = (stage: ScheduleView, action: ActionName): boolean =>
   !stage.does.has(action) || isHeartbeat(stage, action)
 
 /** How a message can be received now: its term may have to be taken first, as a step of its own. */
-export const receiving = (stage: Stage, received: Envelope): Input | undefined => {
+export const receiving = (stage: ScheduleView, received: Envelope): Input | undefined => {
   const { message } = received
   if (!('type' in message)) return undefined
   const names: readonly ActionName[] = ['UpdateTerm', `Handle${message.type}`]

@@ -1,10 +1,10 @@
 /** A random walk of the specification, at the grain of the implementation that takes it. */
 import { type ActionName, actions } from '../raft/Actions.ts'
 import type { ServerId } from '../raft/Server.ts'
-import { diceOf, type Dice } from '../sim/Dice.ts'
+import { diceOf, type Rng } from '../sim/Dice.ts'
 import type { Input } from '../trace/Adapter.ts'
 import { ACTIONS, type ObservedArguments } from '../trace/RaftTrace.ts'
-import { isAskedFor, isHeartbeat, receiving, type Schedule, type Stage } from './Stage.ts'
+import { isAskedFor, isHeartbeat, receiving, type Schedule, type ScheduleView } from './Stage.ts'
 
 /** Of five steps, so many receive a message while there is one: an input makes about as many. */
 const receivesOfFive = 4
@@ -25,8 +25,8 @@ const inputs = ACTIONS.filter((action) => !actions[action].parameters.includes('
 const mostSent = 2
 
 interface Walk {
-  readonly stage: Stage
-  readonly dice: Dice
+  readonly stage: ScheduleView
+  readonly dice: Rng
   /** Its messages are lost, and those to it: only so do logs grow apart. */
   readonly cutOff: ServerId | undefined
   /** How many inputs were chosen so far: no log can be longer. */

@@ -7,7 +7,7 @@
  */
 import type { ActionName } from '../raft/Actions.ts'
 import type { ServerId } from '../raft/Server.ts'
-import type { Machine } from '../tla/Tla.ts'
+import type { CompiledSpec } from '../tla/Tla.ts'
 import { namesOf, type Place, type TraceHeader, type TraceLine } from '../trace/RaftTrace.ts'
 import { accept, takeShown } from './known/Accept.ts'
 import { begin } from './known/BeforeFirstLine.ts'
@@ -39,21 +39,21 @@ import {
   wholeAfter,
   wholeAt,
   type CheckLimits,
-  type Memory,
+  type CheckerState,
   type MovesOfNextIndex,
   type Saved,
 } from './known/Memory.ts'
 import { learnOfLeader, mayBeOfOtherLog } from './known/OpenTerms.ts'
 import { kindOf } from './differences/Kinds.ts'
-import { land } from './differences/Landing.ts'
+import { resynchronize } from './differences/Landing.ts'
 import { heldAgainst, type Held } from './differences/Promises.ts'
 import { bySpare, followSpare, keepSpare } from './differences/Spare.ts'
-import { doubts, type Doubt } from './reasons/Doubts.ts'
-import { triedBefore, type Attempt, type Point } from './search/Path.ts'
+import { doubts, type InconclusiveReason } from './reasons/Doubts.ts'
+import { triedBefore, type Attempt, type SearchNode } from './search/Path.ts'
 import { isFree, type Change, type Violation } from './known/Properties.ts'
 import type { Leadership } from './Leadership.ts'
 import type { Explained } from './Recent.ts'
-import { standingsOf, type Standing } from './known/Standing.ts'
+import { standingsOf, type ElectionView } from './known/Standing.ts'
 import { otherNextIndex } from './search/Scene.ts'
 import { readinessOf, type Readiness } from './search/Readiness.ts'
 import { searchLostLines, untold } from './search/LostLines.ts'
@@ -114,7 +114,7 @@ export interface Checker {
   readonly leftUndone: (server: ServerId, asking: Asking) => readonly ActionName[]
   readonly report: () => CheckReport
   /** The ways in which the last line was explained that was. */
-  readonly explained: () => readonly Point[]
+  readonly explained: () => readonly SearchNode[]
   /** What was tried in vain to explain the last line, if that diverges. */
   readonly refused: () => readonly Attempt[]
   /** What is known of a server now: of several states that fit, the first. */
@@ -122,7 +122,7 @@ export interface Checker {
   /** The same of each state that fits. */
   readonly views: (server: ServerId) => readonly ServerView[]
   /** What elections depend on: of several states that fit, each. */
-  readonly standings: (server: ServerId) => readonly Standing[]
+  readonly standings: (server: ServerId) => readonly ElectionView[]
   /** Where each server has a log of its own: whether a line can be checked before others go on. */
   readonly readiness: (line: TraceLine) => Readiness
   /** What the line would be explained by now; nothing is taken for known. */
@@ -147,7 +147,12 @@ export interface Outlook {
 }
 
 /** @param detail what the doubt is about, where that depends on the line */
-const undecided = ({ limits }: Memory, at: Place, doubt: Doubt, detail = ''): Verdict => ({
+const undecided = (
+  { limits }: CheckerState,
+  at: Place,
+  doubt: InconclusiveReason,
+  detail = '',
+): Verdict => ({
   ...{ verdict: 'undecided', ...at },
   limit: doubts[doubt].limit(limits, detail),
   remedy: doubts[doubt].remedy,
@@ -155,11 +160,11 @@ const undecided = ({ limits }: Memory, at: Place, doubt: Doubt, detail = ''): Ve
 
 /** A server before and after a line; undefined where nobody knows any more what a snapshot covers. */
 const changeOf = (
-  memory: Memory,
+  memory: CheckerState,
   at: Place,
   after: ServerView,
   restarted: boolean,
-  point?: Point,
+  point?: SearchNode,
 ): Change | undefined => {
   const i = memory.scene.vocabulary.server(at.server)
   const { view, log } = recordedOf(memory, i)
@@ -170,9 +175,9 @@ const changeOf = (
 
 /** Figure 3 speaks of what is certain: of a server of which one state is left. */
 const judge = (
-  memory: Memory,
+  memory: CheckerState,
   at: Place,
-  points: readonly Point[],
+  points: readonly SearchNode[],
   line: TraceLine,
 ): Violation | undefined => {
   const [only, another] = points
@@ -195,7 +200,7 @@ const judge = (
 
 /** @param views what the server may have been before; none where the header itself diverges */
 const diverges = (
-  memory: Memory,
+  memory: CheckerState,
   at: Place,
   views: readonly ServerView[],
   reasons: readonly Reason[],
@@ -222,13 +227,13 @@ const diverges = (
 }
 
 /** What is known of a server now: of several states that fit, the first. */
-const viewNow = (memory: Memory, server: ServerId): ServerView => {
+const viewNow = (memory: CheckerState, server: ServerId): ServerView => {
   const { viewOf, vocabulary } = memory.scene
   return viewOf(statesOf(memory, server)[0] ?? [], vocabulary.server(server))
 }
 
 /** The verdict on a line that nothing explains. */
-const unexplained = (memory: Memory, at: Place, line: TraceLine, found: Found): Verdict => {
+const unexplained = (memory: CheckerState, at: Place, line: TraceLine, found: Found): Verdict => {
   const { scene, machine, properties } = memory
   const views = viewsOf(memory, line.server)
   const observed = overlay(viewNow(memory, line.server), line.state ?? {}, scene.vocabulary)
@@ -239,12 +244,12 @@ const unexplained = (memory: Memory, at: Place, line: TraceLine, found: Found): 
 }
 
 /** Takes what a line tells of steps before it, which their own lines have left open. */
-const learnFrom = (memory: Memory, line: TraceLine): void => {
+const learnFrom = (memory: CheckerState, line: TraceLine): void => {
   learnCommands(memory, line)
   learnOfLeader(memory, line)
 }
 
-const searched = (memory: Memory, line: TraceLine): Found => {
+const searched = (memory: CheckerState, line: TraceLine): Found => {
   const { scene, limits, foundAhead } = memory
   const ahead = foundAhead.get(line)
   if (ahead !== undefined) return ahead
@@ -254,7 +259,7 @@ const searched = (memory: Memory, line: TraceLine): Found => {
 }
 
 /** What is wrong with the start that the header tells, as a verdict on the header. */
-const beginTrace = (memory: Memory): Verdict | undefined => {
+const beginTrace = (memory: CheckerState): Verdict | undefined => {
   const wrong = begin(memory)
   if (wrong === undefined) return undefined
   const { at } = wrong
@@ -270,7 +275,11 @@ const beginTrace = (memory: Memory): Verdict | undefined => {
 }
 
 /** What leaves the line in doubt, whether or not it was explained. */
-const doubtOf = (memory: Memory, line: TraceLine, found: Found): Doubt | undefined => {
+const doubtOf = (
+  memory: CheckerState,
+  line: TraceLine,
+  found: Found,
+): InconclusiveReason | undefined => {
   const { scene, limits, unknownCommands } = memory
   if (found.limitReached) return 'manyInstances'
   if (found.points.length > limits.states) return 'manyStates'
@@ -281,7 +290,7 @@ const doubtOf = (memory: Memory, line: TraceLine, found: Found): Doubt | undefin
   return mayBeOfOtherLog(memory, line) ? 'entryOfLeader' : undefined
 }
 
-const noteMove = (memory: Memory, at: Place): void => {
+const noteMove = (memory: CheckerState, at: Place): void => {
   const { lines, first } = memory.movesOfNextIndex ?? {
     lines: 0,
     first: { ...at, event: memory.events },
@@ -289,7 +298,7 @@ const noteMove = (memory: Memory, at: Place): void => {
   memory.movesOfNextIndex = { lines: lines + 1, first }
 }
 
-const checkLine = (memory: Memory, line: TraceLine, number: number): Verdict | undefined => {
+const checkLine = (memory: CheckerState, line: TraceLine, number: number): Verdict | undefined => {
   memory.events++
   memory.refused = []
   learnFrom(memory, line)
@@ -319,7 +328,7 @@ const checkLine = (memory: Memory, line: TraceLine, number: number): Verdict | u
 }
 
 /** The ways to explain a line by a leader that sends from elsewhere; from then on leaders may. */
-const fromElsewhere = (memory: Memory, line: TraceLine): Found | undefined => {
+const fromElsewhere = (memory: CheckerState, line: TraceLine): Found | undefined => {
   const { scene, limits } = memory
   if (scene.isNextIndexFree) return undefined
   scene.isNextIndexFree = true
@@ -331,7 +340,12 @@ const fromElsewhere = (memory: Memory, line: TraceLine): Found | undefined => {
 }
 
 /** Takes a line that no step of the paper explains for what it shows. */
-const goOn = (memory: Memory, line: TraceLine, number: number, difference: Divergence): WentOn => {
+const goOn = (
+  memory: CheckerState,
+  line: TraceLine,
+  number: number,
+  difference: Divergence,
+): WentOn => {
   const { properties, showsLog } = memory
   const at: Place = { server: line.server, line: number }
   const elsewhere = fromElsewhere(memory, line)
@@ -342,7 +356,11 @@ const goOn = (memory: Memory, line: TraceLine, number: number, difference: Diver
     return { kind: otherNextIndex, kept: [], ...(broken && { broken }) }
   }
   const kind = kindOf(memory, line, difference)
-  const { point, spare, sent, isLogShown } = land(memory, statesOf(memory, line.server), line)
+  const { point, spare, sent, isLogShown } = resynchronize(
+    memory,
+    statesOf(memory, line.server),
+    line,
+  )
   const { server, view, state } = point
   keepSpare(memory, line, spare, [point])
   memory.wentOn = true
@@ -361,12 +379,12 @@ const goOn = (memory: Memory, line: TraceLine, number: number, difference: Diver
 }
 
 /** How often each property was evaluated; digests tell of State Machine Safety, too. */
-const evaluations = ({ properties, digests }: Memory): Readonly<Record<string, number>> => {
+const evaluations = ({ properties, digests }: CheckerState): Readonly<Record<string, number>> => {
   const all = properties.evaluations()
   return { ...all, StateMachineSafety: (all['StateMachineSafety'] ?? 0) + digests.compared() }
 }
 
-const outlook = (memory: Memory, line: TraceLine): Outlook => {
+const outlook = (memory: CheckerState, line: TraceLine): Outlook => {
   learnFrom(memory, line)
   const found = searched(memory, line)
   memory.foundAhead.set(line, found)
@@ -380,7 +398,7 @@ const outlook = (memory: Memory, line: TraceLine): Outlook => {
 }
 
 export const createChecker = (
-  machine: Machine,
+  machine: CompiledSpec,
   header: TraceHeader,
   limits: CheckLimits = defaultLimits,
 ): Checker => {

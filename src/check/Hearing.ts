@@ -33,7 +33,7 @@ interface Missing {
   readonly lastLine: number
 }
 
-export interface Hearing {
+export interface Reachability {
   readonly take: (line: TraceLine, number: number) => void
   readonly isCut: (from: ServerId, to: ServerId) => boolean
   /** Nothing that was sent to it since its last line has come. */
@@ -50,7 +50,7 @@ const receivers = (line: TraceLine): readonly (ServerId | undefined)[] | undefin
   return line.sent?.map(({ dest }) => dest) ?? (to === undefined ? undefined : [to])
 }
 
-export const createHearing = (servers: readonly ServerId[]): Hearing => {
+export const createHearing = (servers: readonly ServerId[]): Reachability => {
   const lastLines = new Map<ServerId, number>()
   const timeouts = new Map<ServerId, number>()
   const missing = new Map<string, Missing>()

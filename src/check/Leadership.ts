@@ -8,8 +8,8 @@ import { isQuorum } from '../raft/Quorum.ts'
 import type { ServerId, Term } from '../raft/Server.ts'
 import { namesOf, type TraceHeader, type TraceLine } from '../trace/RaftTrace.ts'
 import type { Checker } from './Checker.ts'
-import type { Standing } from './known/Standing.ts'
-import { createHearing, type Hearing } from './Hearing.ts'
+import type { ElectionView } from './known/Standing.ts'
+import { createHearing, type Reachability } from './Hearing.ts'
 import { isUpToDate } from './observed/Records.ts'
 import { inTurn, savedMaps } from './Restore.ts'
 
@@ -32,7 +32,7 @@ export interface Heard {
 }
 
 /** One server; what is absent differs between the states that fit, or never happened. */
-export interface Stand extends Partial<Standing> {
+export interface Stand extends Partial<ElectionView> {
   readonly server: ServerId
   /** It has done nothing since its last line, and nothing that was sent to it has come. */
   readonly isDown: boolean
@@ -66,27 +66,27 @@ const answerOf = (cases: readonly boolean[]): Answer =>
   cases.every(Boolean) ? 'yes' : cases.some(Boolean) ? 'unknown' : 'no'
 
 /** What holds in all of the states. */
-const common = (standings: readonly Standing[]): Partial<Standing> => {
+const common = (standings: readonly ElectionView[]): Partial<ElectionView> => {
   const [first, ...others] = standings
   return Object.fromEntries(
     Object.entries(first ?? {}).filter(([name, value]) =>
       others.every(
-        (other) => JSON.stringify(other[name as keyof Standing]) === JSON.stringify(value),
+        (other) => JSON.stringify(other[name as keyof ElectionView]) === JSON.stringify(value),
       ),
     ),
   )
 }
 
 /** Those of several states that elections cannot tell apart, once. */
-const distinct = (standings: readonly Standing[]): readonly Standing[] => [
+const distinct = (standings: readonly ElectionView[]): readonly ElectionView[] => [
   ...new Map(standings.map((one) => [JSON.stringify(one), one])).values(),
 ]
 
 /** The cluster as it is known behind the last line. */
 interface Cluster {
   readonly servers: readonly ServerId[]
-  readonly standings: ReadonlyMap<ServerId, readonly Standing[]>
-  readonly hearing: Hearing
+  readonly standings: ReadonlyMap<ServerId, readonly ElectionView[]>
+  readonly hearing: Reachability
   /** Whether who hears from a leader votes for nobody. */
   readonly isLoyal: boolean
 }

@@ -1,6 +1,6 @@
 /** The specification, set up for the cluster that a trace's header describes. */
 import { createMachine } from '../tla/Embedding.ts'
-import type { ConfigValue, Machine, Specification } from '../tla/Tla.ts'
+import type { ConfigValue, CompiledSpec, Specification } from '../tla/Tla.ts'
 import { defaultMaxSessions } from '../raft/Server.ts'
 import type { TraceHeader } from '../trace/RaftTrace.ts'
 
@@ -64,12 +64,12 @@ const withHeader = (specification: Specification, header: Setting): Specificatio
   }
 }
 
-export const createRaftMachine = (specification: Specification, header: Setting): Machine =>
+export const createRaftMachine = (specification: Specification, header: Setting): CompiledSpec =>
   createMachine(withHeader(specification, header))
 
 /** The same, compiled once for all traces of one cluster under one set of options. */
-export const raftMachines = (specification: Specification): ((header: Setting) => Machine) => {
-  const machines = new Map<string, Machine>()
+export const raftMachines = (specification: Specification): ((header: Setting) => CompiledSpec) => {
+  const machines = new Map<string, CompiledSpec>()
   return (header) => {
     const { servers, initialVoters, maxSessions, options } = header
     const key = JSON.stringify([

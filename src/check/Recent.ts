@@ -14,7 +14,7 @@ import {
   type TriedConjunct,
   tryConjuncts,
 } from '../tla/Embedding.ts'
-import type { Machine, Value } from '../tla/Tla.ts'
+import type { CompiledSpec, Value } from '../tla/Tla.ts'
 import type { ObservedMessage } from '../trace/Observed.ts'
 import { isSend, namesOf, type TraceHeader, type TraceLine } from '../trace/RaftTrace.ts'
 import { namesInTraces } from '../mapping/Atoms.ts'
@@ -24,7 +24,7 @@ import type { Checker } from './Checker.ts'
 import { showView } from './reasons/Divergence.ts'
 import { determined } from './observed/ImpliedFields.ts'
 import { matchesMessage, showValue } from './observed/Observation.ts'
-import { type Attempt, wayTo, type Point } from './search/Path.ts'
+import { type Attempt, wayTo, type SearchNode } from './search/Path.ts'
 import { receivedBy } from './search/Received.ts'
 import { field, textOf } from './observed/Records.ts'
 import { lastIncluded, lastIndex, type ServerView } from './observed/ServerView.ts'
@@ -108,7 +108,7 @@ interface Kept {
   readonly before: readonly ServerView[]
   readonly after: readonly ServerView[]
   /** The ways to explain the line; none: no action fits. */
-  readonly points: readonly Point[]
+  readonly points: readonly SearchNode[]
   readonly tried: readonly Attempt[]
 }
 
@@ -120,7 +120,7 @@ const mostLogged = 2_000
 const UNKNOWN = '?'
 
 /** From values of a machine to what the core has. */
-const createReading = ({ interner }: Machine, options: Options) => {
+const createReading = ({ interner }: CompiledSpec, options: Options) => {
   const names = namesInTraces(interner)
   const command = { ...names.command, gamma: (value: Value) => textOf(value) ?? UNKNOWN }
   const kinds = kindProjection({ ...names, command }, interner)
@@ -275,7 +275,7 @@ interface Moment {
 }
 
 const show = (
-  machine: Machine,
+  machine: CompiledSpec,
   { servers, options = [] }: TraceHeader,
   { kept, now }: Moment,
 ): Explained => {
@@ -316,7 +316,7 @@ const firstOfEach = (tried: readonly Attempt[]): readonly Attempt[] => {
  */
 export const withRecent = (
   checker: Checker,
-  machine: Machine,
+  machine: CompiledSpec,
   header: TraceHeader,
   most: number,
 ): Checker & { readonly recent: (diverges: boolean) => Explained } => {

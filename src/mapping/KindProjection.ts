@@ -12,7 +12,7 @@ import {
 } from '../raft/Log.ts'
 import type { Message } from '../raft/Message.ts'
 import type { IncomingSnapshot, PerPeer, Snapshot } from '../raft/Server.ts'
-import type { Machine, Plain, Session, SnapshotPiece } from '../raft/StateMachine.ts'
+import type { AppliedState, Json, Session, SnapshotChunk } from '../raft/StateMachine.ts'
 import type { Interner } from '../tla/Embedding.ts'
 import type { Value } from '../tla/Tla.ts'
 import {
@@ -62,7 +62,7 @@ const entryProjection = (
 }
 
 /** The specification's state machine is a register that holds a command. */
-const stateProjection = ({ nil, command }: Names): Bijection<Plain> => {
+const stateProjection = ({ nil, command }: Names): Bijection<Json> => {
   const held = orNil(nil, command)
   return {
     alpha: (state) => {
@@ -76,7 +76,7 @@ const stateProjection = ({ nil, command }: Names): Bijection<Plain> => {
 
 /** A function from each client's id to its session; in the core a list, by when it was used. */
 const sessionProjection = (
-  response: Bijection<Plain>,
+  response: Bijection<Json>,
   interner: Interner,
 ): Bijection<readonly Session[]> => {
   const session = recordOf<Omit<Session, 'clientId'>>(interner, {
@@ -113,10 +113,10 @@ const snapshotProjection = (
 ) => {
   const state = stateProjection(names)
   const sessions = sessionProjection(state, interner)
-  const machine = recordOf<Machine>(interner, { state, sessions })
-  const ofState = recordOf<Pick<Machine, 'state'>>(interner, { state })
-  const ofSessions = recordOf<Pick<Machine, 'sessions'>>(interner, { sessions })
-  const data = sequenceOf<SnapshotPiece>(interner, {
+  const machine = recordOf<AppliedState>(interner, { state, sessions })
+  const ofState = recordOf<Pick<AppliedState, 'state'>>(interner, { state })
+  const ofSessions = recordOf<Pick<AppliedState, 'sessions'>>(interner, { sessions })
+  const data = sequenceOf<SnapshotChunk>(interner, {
     alpha: (piece) => ('state' in piece ? ofState.alpha(piece) : ofSessions.alpha(piece)),
     gamma: (value) => (ofState.is(value) ? ofState : ofSessions).gamma(value),
   })

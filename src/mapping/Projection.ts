@@ -66,7 +66,7 @@ export const serverNames = Object.fromEntries(serverVariables.map((name) => [nam
 /** What is on its way: each message once, with the number of its copies. */
 export type Network = readonly { readonly message: Message; readonly copies: number }[]
 
-export interface Cluster {
+export interface ClusterState {
   readonly servers: Readonly<Record<ServerId, Server>>
   readonly network: Network
 }
@@ -81,8 +81,8 @@ export interface Projection {
   readonly gammaServer: (id: ServerId, values: ServerValues) => Server
   readonly alphaNetwork: (network: Network) => Value
   readonly gammaNetwork: (value: Value) => Network
-  readonly alpha: (cluster: Cluster) => State
-  readonly gamma: (state: State) => Cluster
+  readonly alpha: (cluster: ClusterState) => State
+  readonly gamma: (state: State) => ClusterState
 }
 
 /** What a role holds; `valueOf` gives the value of a variable. */

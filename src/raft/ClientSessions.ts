@@ -15,12 +15,12 @@ import {
 } from './Log.ts'
 import { type NoParameters, type Rule, type Step } from './Rule.ts'
 import type { Command, Constants, Index, Server } from './Server.ts'
-import type { Machine, Plain, Session } from './StateMachine.ts'
+import type { AppliedState, Json, Session } from './StateMachine.ts'
 
 /** What a client is answered when its entry has been applied. */
-export type Answer =
+export type ClientResponse =
   /** The command was executed, now or before; this is what the state machine said to it. */
-  | { readonly _tag: 'Executed'; readonly response: Plain }
+  | { readonly _tag: 'Executed'; readonly response: Json }
   /** The session is open, with this id (8). */
   | { readonly _tag: 'Registered'; readonly clientId: Index }
   /**
@@ -61,8 +61,8 @@ export const SessionRequest: Rule<Request> = (constants, s, { c, n, v }) =>
 
 /** The machine behind an entry, and what the client of the entry is answered, if it has one. */
 export interface Applied {
-  readonly machine: Machine
-  readonly answer: Answer | null
+  readonly machine: AppliedState
+  readonly answer: ClientResponse | null
 }
 
 /**
@@ -80,7 +80,7 @@ const withLatest = (
 
 const afterRegistration = (
   constants: Constants,
-  { state, sessions }: Machine,
+  { state, sessions }: AppliedState,
   index: Index,
 ): Applied => {
   const session: Session = { clientId: index, sequenceNum: 0, response: null, lastIndex: index }
@@ -96,7 +96,7 @@ const afterRegistration = (
  */
 const afterSessionRequest = (
   constants: Constants,
-  machine: Machine,
+  machine: AppliedState,
   { clientId, sequenceNum, value }: SessionRequestEntry,
   lastIndex: Index,
 ): Applied => {
@@ -122,7 +122,7 @@ const afterSessionRequest = (
 /** What an entry makes of the machine; a no-op and a configuration leave it as it is. */
 export const applied = (
   constants: Constants,
-  machine: Machine,
+  machine: AppliedState,
   entry: Entry,
   index: Index,
 ): Applied => {

@@ -5,7 +5,7 @@
  */
 import { none } from 'fp-ts/lib/Option.js'
 import { type Effect, persist, resetElectionTimer, send } from './Effect.ts'
-import { type Log, logBehind, termAt } from './Log.ts'
+import { type Log, discardThrough, termAt } from './Log.ts'
 import { heardFrom, isOtherMember } from './LogReplication.ts'
 import type { InstallSnapshotRequest } from './Message.ts'
 import { type NoParameters, type Received, type Rule, taken } from './Rule.ts'
@@ -25,7 +25,7 @@ import { dataOf, machineOf } from './StateMachine.ts'
 /** The server behind a new snapshot. */
 const behind = (s: Server, snapshot: Snapshot): Server => {
   const left = (log: Log): Log =>
-    logBehind(log, snapshot.lastIncludedIndex, snapshot.lastIncludedTerm)
+    discardThrough(log, snapshot.lastIncludedIndex, snapshot.lastIncludedTerm)
   return { ...s, snapshot, log: left(s.log), stored: s.stored.map(left) }
 }
 

@@ -3,7 +3,7 @@
  * knows after a crash.
  */
 import type { DiskChange, Effect, LogChange } from './Effect.ts'
-import { appendAll, cut, emptyLog, type Log, logBehind } from './Log.ts'
+import { appendAll, truncate, emptyLog, type Log, discardThrough } from './Log.ts'
 import {
   type Constants,
   type Disk,
@@ -44,11 +44,12 @@ export const diskOf = (constants: Constants, s: Server): Disk => ({
       }),
 })
 
-const changed = (log: Log, { keep, append }: LogChange): Log => appendAll(cut(log, keep), append)
+const changed = (log: Log, { keep, append }: LogChange): Log =>
+  appendAll(truncate(log, keep), append)
 
 const logAfter = (log: Log, change: DiskChange): Log => {
   if (change.snapshot !== undefined)
-    return logBehind(log, change.snapshot.lastIncludedIndex, change.snapshot.lastIncludedTerm)
+    return discardThrough(log, change.snapshot.lastIncludedIndex, change.snapshot.lastIncludedTerm)
   return change.log === undefined ? log : changed(log, change.log)
 }
 

@@ -1,8 +1,8 @@
 /** What a rule asks of the world around it, in the order in which it is to be done. */
-import type { Answer } from './ClientSessions.ts'
+import type { ClientResponse } from './ClientSessions.ts'
 import type { Entry } from './Log.ts'
 import type { Message } from './Message.ts'
-import type { Machine } from './StateMachine.ts'
+import type { AppliedState } from './StateMachine.ts'
 import type { Index, ServerId, Snapshot, Term } from './Server.ts'
 
 /** What a host is to do, in the order of the list that it stands in. */
@@ -36,7 +36,7 @@ export type Effect =
       readonly _tag: 'Apply'
       readonly index: Index
       readonly entry: Entry
-      readonly answer: Answer | null
+      readonly answer: ClientResponse | null
     }
 
 /** The log keeps its entries up to index `keep` and continues with `append`. */
@@ -57,7 +57,7 @@ export interface DiskChange {
   /** With `ConfigurationAppliedLate` alone. */
   readonly lastApplied?: Index
   /** With `ConfigurationAppliedLate` alone. */
-  readonly machine?: Machine
+  readonly machine?: AppliedState
 }
 
 export const persist = (change: DiskChange): Effect => ({ _tag: 'Persist', change })

@@ -6,7 +6,7 @@ import { none, type Option } from 'fp-ts/lib/Option.js'
 import { appendEntry } from './AsynchronousStorage.ts'
 import { isVoter, withServer } from './Configuration.ts'
 import { persist, resetElectionTimer, send } from './Effect.ts'
-import { cut, latestConfigurationIndex, type Log, lastTerm } from './Log.ts'
+import { truncate, latestConfigurationIndex, type Log, lastTerm } from './Log.ts'
 import type { PreVoteRequest, RequestVoteRequest } from './Message.ts'
 import { isQuorum } from './Quorum.ts'
 import { type NoParameters, type Received, type Rule, type Step, taken } from './Rule.ts'
@@ -22,7 +22,7 @@ import { isDisregarded, termComesFirst } from './Terms.ts'
 export const mayCampaign = (constants: Constants, s: Server): boolean => {
   if (
     constants.options.ConfigurationAppliedLate &&
-    latestConfigurationIndex(cut(s.log, s.commitIndex)) > s.lastApplied
+    latestConfigurationIndex(truncate(s.log, s.commitIndex)) > s.lastApplied
   )
     return false
   return (

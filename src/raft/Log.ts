@@ -101,7 +101,7 @@ export const appendAll = (log: Log, entries: readonly Entry[]): Log => entries.r
  * The log up to index `keep`, in O(log n); the whole log where it is not longer, and its start where
  * nothing up to there is left.
  */
-export const cut = (log: Log, keep: Index): Log => {
+export const truncate = (log: Log, keep: Index): Log => {
   let node = log
   while (node.entry !== null && node.length > keep)
     node = node.jump.length >= keep ? node.jump : node.previous
@@ -110,7 +110,7 @@ export const cut = (log: Log, keep: Index): Log => {
 
 /** The entry at an index that the log still has, in O(log n). */
 export const entryAt = (log: Log, index: Index): Entry => {
-  const upTo = cut(log, index)
+  const upTo = truncate(log, index)
   return upTo.entry !== null && upTo.length === index
     ? upTo.entry
     : brokenInvariant(`the log, whose last index is ${log.length}, has no entry at ${index}`)
@@ -122,7 +122,7 @@ export const lastTerm = (log: Log): Term => (log.entry === null ? log.term : log
 /** The term of the entry at an index from the last discarded one on; 0 before the first of all. */
 export const termAt = (log: Log, index: Index): Term => {
   if (index === 0) return 0
-  const upTo = cut(log, index)
+  const upTo = truncate(log, index)
   return upTo.length === index
     ? lastTerm(upTo)
     : brokenInvariant(`the log, whose last index is ${log.length}, knows no term at ${index}`)
@@ -131,7 +131,7 @@ export const termAt = (log: Log, index: Index): Term => {
 /** The entries that the log has from one index to another, both included, in O(to - from + log n). */
 export const slice = (log: Log, from: Index, to: Index): readonly Entry[] => {
   const mutableBackwards: Entry[] = []
-  let node = cut(log, to)
+  let node = truncate(log, to)
   while (node.entry !== null && node.length >= from) {
     mutableBackwards.push(node.entry)
     node = node.previous
@@ -147,7 +147,7 @@ const discardUpTo = (log: Log, index: Index): Log =>
  * The log behind a snapshot (Figure 13): where it has the last entry that the snapshot covers, of
  * the same index and term, what follows it is kept; otherwise nothing is.
  */
-export const logBehind = (log: Log, lastIncludedIndex: Index, lastIncludedTerm: Term): Log =>
+export const discardThrough = (log: Log, lastIncludedIndex: Index, lastIncludedTerm: Term): Log =>
   lastIncludedIndex <= log.length && termAt(log, lastIncludedIndex) === lastIncludedTerm
     ? discardUpTo(log, lastIncludedIndex)
     : startAfter(lastIncludedIndex, lastIncludedTerm)
@@ -159,7 +159,7 @@ export const toEntries = (log: Log): readonly Entry[] => slice(log, 1, log.lengt
 
 /** What a log says, whatever its shape: where it starts, and its entries. */
 export const contentOf = (log: Log) => {
-  const start = cut(log, 0)
+  const start = truncate(log, 0)
   return { index: start.length, term: lastTerm(start), entries: toEntries(log) }
 }
 
@@ -168,8 +168,8 @@ export const contentOf = (log: Log) => {
  * same term at an index they are the same up to it (Log Matching).
  */
 export const sharedIndex = (a: Log, b: Log): Index => {
-  let left = cut(a, b.length)
-  let right = cut(b, a.length)
+  let left = truncate(a, b.length)
+  let right = truncate(b, a.length)
   while (left.entry !== null && right.entry !== null && left.entry.term !== right.entry.term) {
     const further = lastTerm(left.jump) !== lastTerm(right.jump)
     left = further ? left.jump : left.previous

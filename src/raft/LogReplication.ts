@@ -8,7 +8,7 @@ import { membersOf, withServer } from './Configuration.ts'
 import { type Effect, persist, resetElectionTimer, send } from './Effect.ts'
 import {
   appendAll,
-  cut,
+  truncate,
   type Entry,
   firstIndexOfTerm,
   type Log,
@@ -131,7 +131,7 @@ const accept = (constants: Constants, s: Server, m: AppendEntriesRequest): Serve
   return {
     ...(hasAll(s.log, keep, append)
       ? s
-      : withLog(constants, s, appendAll(cut(s.log, keep), append))),
+      : withLog(constants, s, appendAll(truncate(s.log, keep), append))),
     // Not the last index of the log: what lies behind the request may differ from the leader's.
     commitIndex: Math.max(s.commitIndex, Math.min(m.leaderCommit, lastNew)),
   }

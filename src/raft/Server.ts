@@ -9,9 +9,9 @@ import { contradictionIn } from './Combination.ts'
 import type { Log } from './Log.ts'
 import {
   initialMachine,
-  type Machine,
+  type AppliedState,
   register,
-  type SnapshotPiece,
+  type SnapshotChunk,
   type StateMachine,
 } from './StateMachine.ts'
 
@@ -81,7 +81,7 @@ export interface Snapshot {
   /** The latest among what it covers; the initial one if there is none. */
   readonly configuration: Configuration
   /** After the last entry that it covers. */
-  readonly machine: Machine
+  readonly machine: AppliedState
 }
 
 /** Where nothing has been discarded. */
@@ -111,11 +111,11 @@ export interface Disk {
    */
   readonly commitIndex: Index
   readonly lastApplied: Index
-  readonly machine: Machine
+  readonly machine: AppliedState
 }
 
 /** A snapshot as it is sent (7): in pieces, each small enough for a message. */
-export type SnapshotData = readonly SnapshotPiece[]
+export type SnapshotData = readonly SnapshotChunk[]
 
 /** The part of a leader's snapshot that has arrived, in order, and is not complete (7). */
 export interface IncomingSnapshot {

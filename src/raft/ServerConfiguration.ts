@@ -3,12 +3,12 @@
  * server whose log is cut falls back to the one before.
  */
 import type { Configuration } from './Configuration.ts'
-import { cut, latestConfiguration } from './Log.ts'
+import { truncate, latestConfiguration } from './Log.ts'
 import type { Constants, Index, Server } from './Server.ts'
 
 /** The latest configuration in the server's log up to an index, or the one before the log. */
 export const configurationUpTo = ({ log, snapshot }: Server, index: Index): Configuration =>
-  latestConfiguration(cut(log, index), snapshot.configuration)
+  latestConfiguration(truncate(log, index), snapshot.configuration)
 
 /** Who votes and who learns, as far as a server knows (6). */
 export const configurationOf = (constants: Constants, s: Server): Configuration =>

@@ -5,8 +5,8 @@
 import type { Command, Constants, Index, SnapshotData } from './Server.ts'
 
 /** What can be written down: the state of a machine, for one. */
-export type Plain =
-  null | boolean | number | string | readonly Plain[] | { readonly [key: string]: Plain }
+export type Json =
+  null | boolean | number | string | readonly Json[] | { readonly [key: string]: Json }
 
 /**
  * Pure in all that it does: from the same state the same command leads to the same state and
@@ -15,16 +15,16 @@ export type Plain =
  */
 export interface StateMachine {
   /** The state before the first command. */
-  readonly initial: Plain
+  readonly initial: Json
   /** The state after a command, and what the client is answered. */
   readonly apply: (
-    state: Plain,
+    state: Json,
     command: Command,
-  ) => { readonly state: Plain; readonly response: Plain }
+  ) => { readonly state: Json; readonly response: Json }
   /** The state in pieces, each small enough for a message (7); at least one. */
-  readonly snapshot: (state: Plain) => readonly Plain[]
+  readonly snapshot: (state: Json) => readonly Json[]
   /** The state that `snapshot` made these pieces of. */
-  readonly restore: (pieces: readonly Plain[]) => Plain
+  readonly restore: (pieces: readonly Json[]) => Json
 }
 
 /** A register: a command replaces its state, and is answered by the state before it. */
@@ -42,33 +42,33 @@ export interface Session {
   /** Of its last request that was executed; 0 before the first. */
   readonly sequenceNum: number
   /** What that was answered; null before the first. */
-  readonly response: Plain
+  readonly response: Json
   /** The index of the last entry that used the session. */
   readonly lastIndex: Index
 }
 
 /** A server's copy of the state machine, as volatile as `lastApplied`. */
-export interface Machine {
-  readonly state: Plain
+export interface AppliedState {
+  readonly state: Json
   /** The least recently used one first, so that `lastIndex` ascends. */
   readonly sessions: readonly Session[]
 }
 
-export const initialMachine = ({ machine }: Pick<Constants, 'machine'>): Machine => ({
+export const initialMachine = ({ machine }: Pick<Constants, 'machine'>): AppliedState => ({
   state: machine.initial,
   sessions: [],
 })
 
 /** A piece of a snapshot: the sessions come first, then those of the machine. */
-export type SnapshotPiece = { readonly sessions: readonly Session[] } | { readonly state: Plain }
+export type SnapshotChunk = { readonly sessions: readonly Session[] } | { readonly state: Json }
 
-export const dataOf = (constants: Constants, { state, sessions }: Machine): SnapshotData => [
+export const dataOf = (constants: Constants, { state, sessions }: AppliedState): SnapshotData => [
   { sessions },
   ...constants.machine.snapshot(state).map((piece) => ({ state: piece })),
 ]
 
 /** The machine that a whole snapshot restores. */
-export const machineOf = (constants: Constants, data: SnapshotData): Machine => ({
+export const machineOf = (constants: Constants, data: SnapshotData): AppliedState => ({
   state: constants.machine.restore(
     data.flatMap((piece) => ('state' in piece ? [piece.state] : [])),
   ),

@@ -1,6 +1,6 @@
 /** What a person, or a program, sees of the replay of one trace on the core. */
 import { match } from 'ts-pattern'
-import type { Mismatch, ReplayReport } from '../conform/replay/Replay.ts'
+import type { ReplayMismatch, ReplayReport } from '../conform/replay/Replay.ts'
 import { showCoverage } from './Check.ts'
 import { showDifference } from './Divergence.ts'
 import { plural } from './Figures.ts'
@@ -8,7 +8,7 @@ import { plural } from './Figures.ts'
 /** A line on which the core does otherwise than the trace says. */
 export interface LineMismatch {
   readonly line: number
-  readonly mismatch: Mismatch
+  readonly mismatch: ReplayMismatch
 }
 
 export interface ReplayedTrace {
@@ -18,7 +18,7 @@ export interface ReplayedTrace {
   readonly tornLine?: number
 }
 
-const showMismatch = (mismatch: Mismatch): readonly string[] =>
+const showMismatch = (mismatch: ReplayMismatch): readonly string[] =>
   match(mismatch)
     .with({ _tag: 'NotEnabled' }, ({ label }) => [
       '  The rule is not enabled in the core:',

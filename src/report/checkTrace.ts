@@ -5,7 +5,7 @@ import { createChecker, placeOf, type Verdict } from '../check/Checker.ts'
 import { goingOn } from '../check/differences/GoingOn.ts'
 import { raftMachines } from '../check/RaftMachine.ts'
 import { raftSpecification } from '../check/raftSpecification.ts'
-import type { Machine } from '../tla/Tla.ts'
+import type { CompiledSpec } from '../tla/Tla.ts'
 import type { OptionName, TraceHeader } from '../trace/RaftTrace.ts'
 import { createShownOptions } from '../trace/ShownOptions.ts'
 import type { TraceProblem } from '../trace/lines.ts'
@@ -36,7 +36,7 @@ async function* onlyPiece(text: string): AsyncIterable<Uint8Array> {
   yield await Promise.resolve(new TextEncoder().encode(text))
 }
 
-let machines: Promise<(header: TraceHeader) => Machine> | undefined
+let machines: Promise<(header: TraceHeader) => CompiledSpec> | undefined
 
 /** The options that the lines of a trace show. */
 const shownIn = async (trace: string): Promise<readonly OptionName[]> => {

@@ -9,7 +9,7 @@ import { mayChange } from '../raft/Membership.ts'
 import type { Constants, Server, ServerId } from '../raft/Server.ts'
 import { configurationOf } from '../raft/ServerConfiguration.ts'
 import type { Progress } from './CatchUp.ts'
-import type { Dice } from './Dice.ts'
+import type { Rng } from './Dice.ts'
 
 /** No server is in both. */
 export interface Goal {
@@ -22,7 +22,7 @@ export interface Goal {
 /** Of six servers, on average, four vote, one learns and one is out. */
 const ODDS = ['voter', 'voter', 'voter', 'voter', 'learner', 'out'] as const
 
-export const randomGoal = ({ servers }: Constants, dice: Dice): Goal => {
+export const randomGoal = ({ servers }: Constants, dice: Rng): Goal => {
   const parts = servers.map((id) => ({ id, part: dice.oneOf(ODDS) }))
   const having = (wanted: 'voter' | 'learner'): readonly ServerId[] =>
     parts.filter(({ part }) => part === wanted).map(({ id }) => id)

@@ -5,7 +5,7 @@ export interface Due<A> {
   readonly what: A
 }
 
-export interface Agenda<A> {
+export interface EventQueue<A> {
   readonly add: (time: number, what: A) => void
   /** Takes the earliest away; undefined when nothing is to come. */
   readonly next: () => Due<A> | undefined
@@ -47,7 +47,7 @@ const siftDown = <A>(heap: Entry<A>[], item: Entry<A>): void => {
 }
 
 /** A binary heap; it lives inside one run. */
-export const agenda = <A>(): Agenda<A> => {
+export const agenda = <A>(): EventQueue<A> => {
   const heap: Entry<A>[] = []
   let order = 0
   return {

@@ -3,7 +3,7 @@
  * request after another to the server that it believes to lead, is sent on to another one, and asks
  * again elsewhere when no answer comes, with the same number. What they saw is their history.
  */
-import type { Plain } from '../raft/StateMachine.ts'
+import type { Json } from '../raft/StateMachine.ts'
 import type { Index, ServerId } from '../raft/Server.ts'
 import type { ClientRequest, Reply } from './Desk.ts'
 import { MILLISECOND } from './Dice.ts'
@@ -123,7 +123,7 @@ const note = (world: World, client: Client, outcome: Outcome): void => {
   if (operation !== null) world.record(operation)
 }
 
-const textOf = (response: Plain): string | null => (typeof response === 'string' ? response : null)
+const textOf = (response: Json): string | null => (typeof response === 'string' ? response : null)
 
 const timeOut = (world: World, client: Client): void => {
   const { open } = client

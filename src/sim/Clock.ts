@@ -10,7 +10,7 @@ import { configurationOf } from '../raft/ServerConfiguration.ts'
 import type { Outcome } from '../raft/step.ts'
 import { roundsAfter } from './CatchUp.ts'
 import { MILLISECOND } from './Dice.ts'
-import type { Node, Timer, World } from './World.ts'
+import type { SimulatedServer, Timer, World } from './World.ts'
 
 /** In microseconds: no follower stands for election sooner (5.2). */
 export const minimumElectionTimeout = ({ config }: World): number =>
@@ -20,22 +20,22 @@ export const minimumElectionTimeout = ({ config }: World): number =>
 const maximumElectionTimeout = ({ config }: World): number =>
   config.electionTimeout.most * MILLISECOND
 
-const leads = ({ server }: Node, term: Term): boolean =>
+const leads = ({ server }: SimulatedServer, term: Term): boolean =>
   server.role._tag === 'Leader' && server.currentTerm === term
 
-const hearsFromLeader = ({ server: { role } }: Node): boolean =>
+const hearsFromLeader = ({ server: { role } }: SimulatedServer): boolean =>
   role._tag === 'Follower' && role.heardFromLeader
 
-const restartElectionTimer = (world: World, node: Node): void => {
+const restartElectionTimer = (world: World, node: SimulatedServer): void => {
   node.electionDeadline = world.now + world.dice.within(world.config.electionTimeout)
 }
 
 /** It is looked at when it was to fire; if it was restarted meanwhile, it is set again. */
-const setElectionTimer = (world: World, { id, life, electionDeadline }: Node): void => {
+const setElectionTimer = (world: World, { id, life, electionDeadline }: SimulatedServer): void => {
   world.agenda.add(electionDeadline, { _tag: 'ElectionTimer', id, life })
 }
 
-const setLeaderContactTimer = (world: World, node: Node): void => {
+const setLeaderContactTimer = (world: World, node: SimulatedServer): void => {
   const { id, life, leaderContactDeadline } = node
   node.awaitsLeader = true
   world.agenda.add(leaderContactDeadline, { _tag: 'LeaderContactTimer', id, life })
@@ -43,19 +43,19 @@ const setLeaderContactTimer = (world: World, node: Node): void => {
 
 const setLeaderTimer = (
   world: World,
-  { id, life, server }: Node,
+  { id, life, server }: SimulatedServer,
   _tag: 'HeartbeatTimer' | 'QuorumContactTimer' | 'TransferTimer' | 'LeaseTimer',
   time: number,
 ): void => {
   world.agenda.add(time, { _tag, id, life, term: server.currentTerm })
 }
 
-const setHeartbeatTimer = (world: World, node: Node): void => {
+const setHeartbeatTimer = (world: World, node: SimulatedServer): void => {
   setLeaderTimer(world, node, 'HeartbeatTimer', world.now + world.config.heartbeat * MILLISECOND)
 }
 
 /** A server begins to run; with leases, as if it had just heard from a leader. */
-export const startTimers = (world: World, node: Node): void => {
+export const startTimers = (world: World, node: SimulatedServer): void => {
   node.awaitsLeader = false
   if (hearsFromLeader(node)) {
     node.leaderContactDeadline = world.now + minimumElectionTimeout(world)
@@ -65,7 +65,7 @@ export const startTimers = (world: World, node: Node): void => {
   setElectionTimer(world, node)
 }
 
-const beginLeading = (world: World, node: Node): void => {
+const beginLeading = (world: World, node: SimulatedServer): void => {
   setHeartbeatTimer(world, node)
   for (const peer of peersOf(world.constants, node.id)) node.answers.set(peer, world.now)
   if (world.constants.options.CheckQuorum)
@@ -73,14 +73,14 @@ const beginLeading = (world: World, node: Node): void => {
 }
 
 /** Whoever is new in the configuration has until now had nothing to answer. */
-const awaitNewMembers = (world: World, node: Node, before: Server): void => {
+const awaitNewMembers = (world: World, node: SimulatedServer, before: Server): void => {
   if (before.log === node.server.log) return
   const known = membersOf(configurationOf(world.constants, before))
   for (const id of membersOf(configurationOf(world.constants, node.server)))
     if (!known.includes(id)) node.answers.set(id, world.now)
 }
 
-const noteAnswer = (world: World, node: Node, event: Event): void => {
+const noteAnswer = (world: World, node: SimulatedServer, event: Event): void => {
   if (event._tag !== 'Receive') return
   const { message } = event
   const { type } = message
@@ -91,7 +91,7 @@ const noteAnswer = (world: World, node: Node, event: Event): void => {
 /** Sets and restarts what a step asks for, at a server that has not crashed in it. */
 export const keepTime = (
   world: World,
-  node: Node,
+  node: SimulatedServer,
   event: Event,
   before: Server,
   { labels, effects }: Outcome,
@@ -120,7 +120,7 @@ export const keepTime = (
 }
 
 /** When a timer is to fire as things stand; null: what it was set for is over. */
-const deadlineOf = (world: World, node: Node, timer: Timer): number | null => {
+const deadlineOf = (world: World, node: SimulatedServer, timer: Timer): number | null => {
   if ('term' in timer && !leads(node, timer.term)) return null
   switch (timer._tag) {
     case 'ElectionTimer':
@@ -151,13 +151,13 @@ const EVENTS = {
 } as const satisfies Record<Timer['_tag'], Event>
 
 /** What a server is told when a timer goes off; null: nothing, since it was restarted or is void. */
-export const timeoutOf = (world: World, node: Node, timer: Timer): Event | null => {
+export const timeoutOf = (world: World, node: SimulatedServer, timer: Timer): Event | null => {
   const deadline = deadlineOf(world, node, timer)
   return deadline !== null && deadline <= world.now ? EVENTS[timer._tag] : null
 }
 
 /** A timer that was looked at is set again where it still has a purpose. */
-export const setAgain = (world: World, node: Node, timer: Timer): void => {
+export const setAgain = (world: World, node: SimulatedServer, timer: Timer): void => {
   const deadline = deadlineOf(world, node, timer)
   switch (timer._tag) {
     case 'ElectionTimer':
@@ -181,6 +181,6 @@ export const setAgain = (world: World, node: Node, timer: Timer): void => {
 }
 
 /** An election timeout has elapsed, whatever came of it: the next one begins. */
-export const afterTimeout = (world: World, node: Node, timer: Timer): void => {
+export const afterTimeout = (world: World, node: SimulatedServer, timer: Timer): void => {
   if (timer._tag === 'ElectionTimer') restartElectionTimer(world, node)
 }

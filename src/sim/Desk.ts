@@ -3,7 +3,7 @@
  * neither: they say when an entry is applied and when reads may be answered, and the layer around
  * them knows for whom. All of it is lost in a crash.
  */
-import type { Answer } from '../raft/ClientSessions.ts'
+import type { ClientResponse } from '../raft/ClientSessions.ts'
 import type { Effect } from '../raft/Effect.ts'
 import type { Event } from '../raft/Event.ts'
 import type { Constants, Index, Server, ServerId, Term } from '../raft/Server.ts'
@@ -31,7 +31,7 @@ export interface ClientRequest {
 
 /** What a server tells a client. */
 export type Reply =
-  | Answer
+  | ClientResponse
   /** The server does not lead; it knows who does, or nobody. */
   | { readonly _tag: 'NotLeader'; readonly leader: ServerId | null }
 
@@ -43,7 +43,7 @@ interface Waiting {
 }
 
 /** It lives inside one life of its server. */
-export interface Desk {
+export interface PendingRequests {
   /** Who waits for which entry of the log. */
   readonly entries: Map<Index, Waiting>
   /** Who waits for the present round of reads. */
@@ -54,11 +54,18 @@ export interface Desk {
   leader: { readonly term: Term; readonly id: ServerId } | null
 }
 
-export const emptyDesk = (): Desk => ({ entries: new Map(), reads: [], next: [], leader: null })
+export const emptyDesk = (): PendingRequests => ({
+  entries: new Map(),
+  reads: [],
+  next: [],
+  leader: null,
+})
 
 /** Who leads, as far as the server knows: forgotten in a new term, and when it stands for election. */
-export const leaderKnown = ({ leader }: Desk, { role, currentTerm }: Server): ServerId | null =>
-  role._tag === 'Follower' && leader?.term === currentTerm ? leader.id : null
+export const leaderKnown = (
+  { leader }: PendingRequests,
+  { role, currentTerm }: Server,
+): ServerId | null => (role._tag === 'Follower' && leader?.term === currentTerm ? leader.id : null)
 
 const isLeading = ({ role }: Server): boolean => role._tag === 'Leader'
 
@@ -83,7 +90,7 @@ const eventOf = ({ asks }: ClientRequest): Event => {
  * @returns what to tell the server; null: nothing, at least for now
  */
 export const admit = (
-  desk: Desk,
+  desk: PendingRequests,
   server: Server,
   request: ClientRequest,
   reply: Replies,
@@ -103,7 +110,7 @@ export const admit = (
 
 /** The leader did not take it: it is handing over, or has not yet committed an entry of its term. */
 export const refuse = (
-  desk: Desk,
+  desk: PendingRequests,
   server: Server,
   request: ClientRequest,
   reply: Replies,
@@ -115,7 +122,7 @@ export const refuse = (
 }
 
 /** The reads that came during a round are to begin the next one. */
-export const beginNext = (desk: Desk, { role }: Server): Event | null => {
+export const beginNext = (desk: PendingRequests, { role }: Server): Event | null => {
   if (role._tag !== 'Leader' || role.readIndex !== 0 || desk.next.length === 0) return null
   desk.reads = [...desk.reads, ...desk.next]
   desk.next = []
@@ -134,7 +141,7 @@ const readFrom = ({ machine }: Constants, server: Server, { request }: Waiting):
 /** Tells clients what a step of their server has brought them. */
 export const deliver = (
   constants: Constants,
-  desk: Desk,
+  desk: PendingRequests,
   server: Server,
   { event, effects }: { readonly event: Event; readonly effects: readonly Effect[] },
   reply: Replies,

@@ -1,8 +1,8 @@
 /** The random choices of a run, all from one seed. What is mutable here lives inside one run. */
 import type { Span } from './Config.ts'
-import { chance, draw, type Rng, seeded } from './Random.ts'
+import { chance, draw, type RngState, seeded } from './Random.ts'
 
-export interface Dice {
+export interface Rng {
   readonly happens: (probability: number) => boolean
   /** A whole number from 0 to bound - 1; 1 <= bound <= 2^32. */
   readonly below: (bound: number) => number
@@ -15,9 +15,9 @@ export interface Dice {
 /** A millisecond in the microseconds that a run counts in. */
 export const MILLISECOND = 1000
 
-export const diceOf = (seed: number): Dice => {
-  let rng: Rng = seeded(seed)
-  const take = <A>([value, next]: readonly [A, Rng]): A => {
+export const diceOf = (seed: number): Rng => {
+  let rng: RngState = seeded(seed)
+  const take = <A>([value, next]: readonly [A, RngState]): A => {
     rng = next
     return value
   }

@@ -10,7 +10,7 @@
  * A value may have spaces in it, a key may not. To append twice is not the same as once, so a request
  * that takes effect twice shows.
  */
-import type { Plain, StateMachine } from '../raft/StateMachine.ts'
+import type { Json, StateMachine } from '../raft/StateMachine.ts'
 
 /** What each key holds; never written to. */
 export type Store = Readonly<Record<string, string>>
@@ -49,14 +49,14 @@ const executed = (store: Store, { verb, key, value }: Command): Store => {
   }
 }
 
-const isStore = (state: Plain): state is Store =>
+const isStore = (state: Json): state is Store =>
   typeof state === 'object' &&
   state !== null &&
   !Array.isArray(state) &&
   Object.values(state).every((value) => typeof value === 'string')
 
 /** @throws Error for what is no state of a store */
-const storeOf = (state: Plain): Store => {
+const storeOf = (state: Json): Store => {
   if (isStore(state)) return state
   throw new Error('the state of a key-value store is an object of texts by key')
 }

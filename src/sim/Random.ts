@@ -4,7 +4,7 @@
  */
 
 /** Never all zero. */
-export type Rng = readonly [number, number, number, number]
+export type RngState = readonly [number, number, number, number]
 
 const rotateLeft = (x: number, k: number): number => ((x << k) | (x >>> (32 - k))) >>> 0
 
@@ -19,23 +19,23 @@ const mixed = (seed: number, k: number): number => {
 }
 
 /** @param seed a whole number from 0 to 2^53 - 1 */
-export const seeded = (seed: number): Rng => {
+export const seeded = (seed: number): RngState => {
   const low = seed >>> 0
   const high = Math.floor(seed / 2 ** 32)
   return [mixed(low, 1), (mixed(low, 2) ^ mixed(high, 3)) >>> 0, mixed(low, 4), mixed(high, 5) | 1]
 }
 
 /** A whole number from 0 to 2^32 - 1. */
-export const draw32 = ([a, b, c, d]: Rng): readonly [number, Rng] => {
+export const draw32 = ([a, b, c, d]: RngState): readonly [number, RngState] => {
   const value = Math.imul(rotateLeft(Math.imul(b, 5) >>> 0, 7), 9) >>> 0
   const c1 = c ^ a
   const d1 = d ^ b
-  const next: Rng = [(a ^ d1) >>> 0, (b ^ c1) >>> 0, (c1 ^ (b << 9)) >>> 0, rotateLeft(d1, 11)]
+  const next: RngState = [(a ^ d1) >>> 0, (b ^ c1) >>> 0, (c1 ^ (b << 9)) >>> 0, rotateLeft(d1, 11)]
   return [value, next]
 }
 
 /** A whole number from 0 to bound - 1, each as likely as any other; 1 <= bound <= 2^32. */
-export const draw = (rng: Rng, bound: number): readonly [number, Rng] => {
+export const draw = (rng: RngState, bound: number): readonly [number, RngState] => {
   // The numbers above the last multiple of the bound would make the small ones more likely.
   const fair = 2 ** 32 - (2 ** 32 % bound)
   let at = draw32(rng)
@@ -44,7 +44,7 @@ export const draw = (rng: Rng, bound: number): readonly [number, Rng] => {
 }
 
 /** true with the given probability, in steps of 2^-32. */
-export const chance = (rng: Rng, probability: number): readonly [boolean, Rng] => {
+export const chance = (rng: RngState, probability: number): readonly [boolean, RngState] => {
   const [n, next] = draw32(rng)
   return [n < probability * 2 ** 32, next]
 }

@@ -34,7 +34,14 @@ import { MILLISECOND } from './Dice.ts'
 import { countStep, type Tally } from './Tally.ts'
 import type { Operation } from './History.ts'
 import { acknowledge, beginWrites, endWrite, keepRequest } from './Writes.ts'
-import { type Happening, newWorld, type Node, nodeOf, type Timer, type World } from './World.ts'
+import {
+  type Happening,
+  newWorld,
+  type SimulatedServer,
+  nodeOf,
+  type Timer,
+  type World,
+} from './World.ts'
 
 /** A step of one server, as it was taken and as it is logged. */
 export interface SimulatedStep {
@@ -66,7 +73,7 @@ const sendAll = (world: World, messages: readonly Message[], writing: number): v
   }
 }
 
-const goDown = (world: World, node: Node): void => {
+const goDown = (world: World, node: SimulatedServer): void => {
   node.up = false
   node.unacknowledged = null
   node.desk = emptyDesk()
@@ -77,12 +84,12 @@ const goDown = (world: World, node: Node): void => {
 }
 
 /** From the disk; by the rule, so that a wrong one shows. */
-const restarted = ({ constants, rules }: World, { id, server, disk }: Node): Server => {
+const restarted = ({ constants, rules }: World, { id, server, disk }: SimulatedServer): Server => {
   const result = runRule(constants, { ...server, ...disk }, { action: 'Restart', i: id }, rules)
   return isNone(result) ? recover(constants, id, disk) : result.value.server
 }
 
-const startAgain = (world: World, node: Node): SimulatedStep => {
+const startAgain = (world: World, node: SimulatedServer): SimulatedStep => {
   const before = node.server
   node.disk = crashed(node.disk)
   node.server = restarted(world, node)
@@ -94,7 +101,7 @@ const startAgain = (world: World, node: Node): SimulatedStep => {
 }
 
 /** The step that a server takes, cut off somewhere if it crashes in it. */
-const stepOrCrash = (world: World, node: Node, whole: Outcome): Interrupted => {
+const stepOrCrash = (world: World, node: SimulatedServer, whole: Outcome): Interrupted => {
   const { config, constants, dice, rules } = world
   if (!dice.happens(config.crash))
     return {
@@ -109,7 +116,7 @@ const stepOrCrash = (world: World, node: Node, whole: Outcome): Interrupted => {
 }
 
 /** One event at one server; null where nothing came of it that anyone could see. */
-const act = (world: World, node: Node, event: Event): SimulatedStep | null => {
+const act = (world: World, node: SimulatedServer, event: Event): SimulatedStep | null => {
   const { config, constants, rules, tally } = world
   const before = node.server
   const whole = step(constants, before, event, config.policy, rules)
@@ -139,7 +146,7 @@ const arrive = (world: World, message: Message): SimulatedStep | null => {
 }
 
 /** Asked anew after each step, since a step may end in a crash. */
-const isUp = ({ up }: Node): boolean => up
+const isUp = ({ up }: SimulatedServer): boolean => up
 
 const timer = (world: World, rings: Timer): SimulatedStep | null => {
   const node = nodeOf(world, rings.id)
@@ -163,7 +170,7 @@ const setRate = (
 }
 
 /** Whom others believe to lead; there may be two, of which one only believes so itself. */
-const someLeader = ({ nodes, dice }: World): Node | undefined =>
+const someLeader = ({ nodes, dice }: World): SimulatedServer | undefined =>
   dice.oneOf(nodes.filter(({ up, server }) => up && server.role._tag === 'Leader'))
 
 const clientRequest = (world: World): SimulatedStep | null => {
@@ -194,7 +201,7 @@ const serve = (world: World, id: ServerId, request: ClientRequest): SimulatedSte
 }
 
 /** The reads that came during a round begin the next one together. */
-const readOn = (world: World, node: Node): SimulatedStep | null => {
+const readOn = (world: World, node: SimulatedServer): SimulatedStep | null => {
   const event = isUp(node) ? beginNext(node.desk, node.server) : null
   return event === null ? null : act(world, node, event)
 }
@@ -211,7 +218,7 @@ const transfer = (world: World): SimulatedStep | null => {
 }
 
 /** The next thing that leads to the members that are wanted, if it can be done now. */
-const administer = (world: World, node: Node): SimulatedStep | null => {
+const administer = (world: World, node: SimulatedServer): SimulatedStep | null => {
   const { goal, constants } = world
   if (goal === null || !isUp(node) || node.server.role._tag !== 'Leader') return null
   const limit = minimumElectionTimeout(world)
@@ -226,7 +233,7 @@ const administer = (world: World, node: Node): SimulatedStep | null => {
 }
 
 /** Each server by itself, when it has applied enough since it did so last (7). */
-const compact = (world: World, node: Node): SimulatedStep | null => {
+const compact = (world: World, node: SimulatedServer): SimulatedStep | null => {
   const { lastApplied, snapshot } = node.server
   const isDue = lastApplied - snapshot.lastIncludedIndex >= world.config.snapshotEvery
   return world.constants.options.Compaction && isUp(node) && isDue
@@ -234,10 +241,10 @@ const compact = (world: World, node: Node): SimulatedStep | null => {
     : null
 }
 
-const endOfWrite = (world: World, node: Node, life: number): SimulatedStep | null =>
+const endOfWrite = (world: World, node: SimulatedServer, life: number): SimulatedStep | null =>
   isUp(node) && node.life === life ? act(world, node, endWrite(node)) : null
 
-const answerAgain = (world: World, node: Node): SimulatedStep | null => {
+const answerAgain = (world: World, node: SimulatedServer): SimulatedStep | null => {
   const event = isUp(node) ? acknowledge(node) : null
   return event === null ? null : act(world, node, event)
 }

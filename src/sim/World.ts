@@ -5,12 +5,12 @@ import type { AppendEntriesRequest, Message } from '../raft/Message.ts'
 import type { Rules } from '../raft/Actions.ts'
 import type { Constants, Disk, Server, ServerId, Term } from '../raft/Server.ts'
 import type { Goal } from './Administration.ts'
-import { type Agenda, agenda } from './Agenda.ts'
+import { type EventQueue, agenda } from './Agenda.ts'
 import type { Rounds } from './CatchUp.ts'
 import { type Client, type ClientHappening, newClients } from './Clients.ts'
 import { type Config, constantsOf } from './Config.ts'
-import { type ClientRequest, type Desk, emptyDesk } from './Desk.ts'
-import { type Dice, diceOf } from './Dice.ts'
+import { type ClientRequest, type PendingRequests, emptyDesk } from './Desk.ts'
+import { type Rng, diceOf } from './Dice.ts'
 import type { Operation } from './History.ts'
 import { emptyTally, type Keeping } from './Tally.ts'
 
@@ -45,7 +45,7 @@ export type Happening =
   | { readonly _tag: 'Heal' }
 
 /** One machine: what is on its disk, and the server that runs on it unless it is down. */
-export interface Node {
+export interface SimulatedServer {
   readonly id: ServerId
   server: Server
   disk: Disk
@@ -65,7 +65,7 @@ export interface Node {
   /** When the last write is done that it has begun. */
   lastWrite: number
   unacknowledged: AppendEntriesRequest | null
-  desk: Desk
+  desk: PendingRequests
   /** Of its leadership. */
   rounds: Rounds
   /** Which side of a partition it is on. */
@@ -76,10 +76,10 @@ export interface World {
   readonly config: Config
   readonly constants: Constants
   readonly rules: Rules
-  readonly nodes: readonly Node[]
-  readonly byId: ReadonlyMap<ServerId, Node>
-  readonly agenda: Agenda<Happening>
-  readonly dice: Dice
+  readonly nodes: readonly SimulatedServer[]
+  readonly byId: ReadonlyMap<ServerId, SimulatedServer>
+  readonly agenda: EventQueue<Happening>
+  readonly dice: Rng
   readonly tally: Keeping
   readonly clients: readonly Client[]
   /** Takes note of what a client saw. */
@@ -91,7 +91,7 @@ export interface World {
   goal: Goal | null
 }
 
-const newNode = (constants: Constants, id: ServerId): Node => ({
+const newNode = (constants: Constants, id: ServerId): SimulatedServer => ({
   id,
   server: initialServer(constants, id),
   disk: emptyDisk(constants),
@@ -130,5 +130,5 @@ export const newWorld = (config: Config, rules: Rules, record: World['record']):
   }
 }
 
-export const nodeOf = (world: World, id: ServerId): Node =>
+export const nodeOf = (world: World, id: ServerId): SimulatedServer =>
   world.byId.get(id) ?? brokenInvariant(`no server ${id}`)

@@ -7,10 +7,14 @@ import { written } from '../raft/Disk.ts'
 import type { Effect } from '../raft/Effect.ts'
 import type { Event } from '../raft/Event.ts'
 import type { AppendEntriesRequest } from '../raft/Message.ts'
-import type { Node, World } from './World.ts'
+import type { SimulatedServer, World } from './World.ts'
 
 /** The writes that a step begins; none is done before those that began earlier. */
-export const beginWrites = (world: World, node: Node, effects: readonly Effect[]): void => {
+export const beginWrites = (
+  world: World,
+  node: SimulatedServer,
+  effects: readonly Effect[],
+): void => {
   const { id, life } = node
   for (const { _tag } of effects) {
     if (_tag !== 'Write') continue
@@ -21,7 +25,7 @@ export const beginWrites = (world: World, node: Node, effects: readonly Effect[]
 }
 
 /** The oldest write reaches the disk; what the server is told. */
-export const endWrite = (node: Node): Event => {
+export const endWrite = (node: SimulatedServer): Event => {
   node.disk = written(node.disk)
   return { _tag: 'WriteCompleted' }
 }
@@ -30,7 +34,11 @@ const lastNewOf = ({ prevLogIndex, entries }: AppendEntriesRequest): number =>
   prevLogIndex + entries.length
 
 /** A follower keeps the last request that it accepted and could not acknowledge to its end. */
-export const keepRequest = (node: Node, event: Event, effects: readonly Effect[]): void => {
+export const keepRequest = (
+  node: SimulatedServer,
+  event: Event,
+  effects: readonly Effect[],
+): void => {
   if (event._tag !== 'Receive' || event.message.type !== 'AppendEntriesRequest') return
   const { message } = event
   const isOpen = effects.some(
@@ -47,7 +55,7 @@ export const keepRequest = (node: Node, event: Event, effects: readonly Effect[]
  * When all of that request is on disk, the follower looks at it once more, as if it had come twice:
  * so its leader need not wait for the answer to the next one.
  */
-export const acknowledge = ({ unacknowledged, server }: Node): Event | null =>
+export const acknowledge = ({ unacknowledged, server }: SimulatedServer): Event | null =>
   unacknowledged !== null && lastNewOf(unacknowledged) <= durableIndex(server)
     ? { _tag: 'Receive', message: unacknowledged }
     : null

@@ -8,7 +8,7 @@
 
 // Values.
 export { createInterner, type Interner } from './values/Interner.ts'
-export type { Json } from './values/Json.ts'
+export type { JsonInput } from './values/Json.ts'
 export { renewing } from './values/Renew.ts'
 export { at, commonLength, items, prefix } from './values/Sequence.ts'
 export { show } from './values/Show.ts'

@@ -4,7 +4,7 @@
  */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { createMachine } from './compile/Compile.ts'
-import type { Machine } from './compile/Machine.ts'
+import type { CompiledSpec } from './compile/Machine.ts'
 import { usesRegisters } from './compile/Standard.ts'
 import type { Exploration } from './explore/Explore.ts'
 import { exploreMachine } from './explore/Explore.ts'
@@ -36,7 +36,7 @@ export type {
   ActionCount,
 } from './explore/Outcome.ts'
 export type { Limits, Progress, Simulation } from './explore/Search.ts'
-export type { Machine, State, Label, Emit, Instance, Action } from './compile/Machine.ts'
+export type { CompiledSpec, State, Label, Emit, Instance, Action } from './compile/Machine.ts'
 export type { Specification, ConfigValue } from './names/Ir.ts'
 export type { Value } from './values/Value.ts'
 export { show } from './values/Show.ts'
@@ -53,7 +53,7 @@ export interface ExploreOptions {
 }
 
 /** Reads, resolves and compiles a specification as its configuration sets it up. */
-export const compile = (text: SpecificationText): Either<Diagnostic, Machine> =>
+export const compile = (text: SpecificationText): Either<Diagnostic, CompiledSpec> =>
   attempt(() => {
     const machine = createMachine(loadSpecification(text))
     // What cannot be compiled is refused here, not in the middle of a run.
@@ -62,7 +62,7 @@ export const compile = (text: SpecificationText): Either<Diagnostic, Machine> =>
   })
 
 /** Whether all that the search evaluates depends on states alone. */
-const isPure = ({ specification: s }: Machine): boolean => {
+const isPure = ({ specification: s }: CompiledSpec): boolean => {
   const named = [
     s.invariants,
     s.initialPredicates,
@@ -73,7 +73,7 @@ const isPure = ({ specification: s }: Machine): boolean => {
   return ![s.next, s.view ?? [], named.flat().map(({ expr }) => expr)].flat().some(usesRegisters)
 }
 
-const stepperOf = (machine: Machine, memo: boolean): Stepper<Value> =>
+const stepperOf = (machine: CompiledSpec, memo: boolean): Stepper<Value> =>
   memo && isPure(machine) ? makeMemoStepper(createMemo(machine)) : makePlainStepper(machine)
 
 /**
@@ -81,7 +81,7 @@ const stepperOf = (machine: Machine, memo: boolean): Stepper<Value> =>
  * specification cannot be explored at all; what fails during the exploration is an ending.
  */
 export const explore = (
-  machine: Machine,
+  machine: CompiledSpec,
   options: ExploreOptions = {},
 ): Either<Diagnostic, Exploration> =>
   attempt(() => exploreMachine(machine, stepperOf(machine, options.memo ?? true), options))

@@ -30,7 +30,7 @@ import {
   type TraceLine,
   VERSION,
 } from './RaftTrace.ts'
-import type { Plain, Session, SnapshotPiece } from '../raft/StateMachine.ts'
+import type { Json, Session, SnapshotChunk } from '../raft/StateMachine.ts'
 import { forEachKind, type Variables, variables } from './Variables.ts'
 
 const kinds = Object.entries(variables)
@@ -123,13 +123,13 @@ export const changes = (
 export const sentIn = (effects: readonly Effect[]): readonly Message[] =>
   effects.flatMap((effect) => (effect._tag === 'Send' ? [effect.message] : []))
 
-const isCommand = (state: Plain): state is Command | null =>
+const isCommand = (state: Json): state is Command | null =>
   state === null || typeof state === 'string'
 
 const shownSession = ({ response, ...session }: Session): readonly Required<ObservedSession>[] =>
   isCommand(response) ? [{ ...session, response }] : []
 
-const shownPiece = (piece: SnapshotPiece): ObservedPiece | null => {
+const shownPiece = (piece: SnapshotChunk): ObservedPiece | null => {
   if ('state' in piece) return isCommand(piece.state) ? { state: piece.state } : null
   const sessions = piece.sessions.flatMap(shownSession)
   return sessions.length === piece.sessions.length ? { sessions } : null

@@ -9,7 +9,7 @@ import { headerOf, simulate } from '../../src/sim/Simulation.ts'
 import type { Specification } from '../../src/tla/Tla.ts'
 import { stateOf } from '../../src/trace/observe.ts'
 import { TraceLine, type TraceHeader } from '../../src/trace/RaftTrace.ts'
-import { corruptions, type Choose, type Json } from './corruptions.ts'
+import { corruptions, type Choose, type JsonRecord } from './corruptions.ts'
 import { randomRun, type RandomRun } from './randomRun.ts'
 
 export interface Trace {
@@ -112,7 +112,7 @@ export interface CorruptedTrace extends Trace {
   readonly seed: number
 }
 
-const decode = (lines: readonly Json[]): readonly TraceLine[] | undefined => {
+const decode = (lines: readonly JsonRecord[]): readonly TraceLine[] | undefined => {
   const decoded = lines.map((line) => TraceLine.decode(line))
   const right = decoded.flatMap((each) => (each._tag === 'Right' ? [each.right] : []))
   return right.length === lines.length ? right : undefined
@@ -127,7 +127,7 @@ const whole: Logged = (trace) => trace
 const withCorruption = ({ header, lines }: Trace, seed: number): CorruptedTrace | undefined => {
   const corruption = corruptions[seed % corruptions.length]
   const changed = corruption?.apply(
-    lines.map((line): Json => ({ ...line })),
+    lines.map((line): JsonRecord => ({ ...line })),
     choosing(seed),
   )
   const decoded = changed === undefined ? undefined : decode(changed)

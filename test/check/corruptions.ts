@@ -9,12 +9,15 @@ import { allMessageFields } from '../../src/trace/Variables.ts'
 /** A number from 0 to bound - 1. */
 export type Choose = (bound: number) => number
 /** A line of a trace, not decoded. */
-export type Json = Readonly<Record<string, unknown>>
+export type JsonRecord = Readonly<Record<string, unknown>>
 
 export interface Corruption {
   readonly kind: string
   /** undefined if there is nothing of the kind in the trace. */
-  readonly apply: (lines: readonly Json[], choose: Choose) => readonly Json[] | undefined
+  readonly apply: (
+    lines: readonly JsonRecord[],
+    choose: Choose,
+  ) => readonly JsonRecord[] | undefined
 }
 
 const pick = <A>(from: readonly A[], choose: Choose): A | undefined => from[choose(from.length)]
@@ -75,8 +78,8 @@ const otherServers = (value: unknown, choose: Choose): unknown => {
 
 /** Replaces one of the lines for which `change` has something else. */
 const changeOne =
-  (change: (line: Json, choose: Choose) => Json | undefined) =>
-  (lines: readonly Json[], choose: Choose): readonly Json[] | undefined => {
+  (change: (line: JsonRecord, choose: Choose) => JsonRecord | undefined) =>
+  (lines: readonly JsonRecord[], choose: Choose): readonly JsonRecord[] | undefined => {
     const at = pick(
       [...lines.keys()].filter((k) => change(lines[k] ?? {}, () => 0) !== undefined),
       choose,
@@ -112,7 +115,7 @@ const inSent = (field: string): Corruption => ({
   }),
 })
 
-const listOf = (line: Json, key: string): readonly unknown[] => {
+const listOf = (line: JsonRecord, key: string): readonly unknown[] => {
   const given = line[key]
   return Array.isArray(given) ? given : []
 }

@@ -51,7 +51,7 @@ test('every test that the page names exists', (t) => {
 
 test('every test of a point is on the page', (t) => {
   const titles = testSources.flatMap((source) =>
-    [...source.matchAll(/(['"])(points? \d.*?)\1/g)].map(([, , title = '']) => title),
+    [...source.matchAll(/(['"])(bugs? \d.*?)\1/g)].map(([, , title = '']) => title),
   )
   t.true(titles.length > 30)
   t.deepEqual(

@@ -1,6 +1,6 @@
 import test from 'ava'
 import fc from 'fast-check'
-import type { Cluster } from '../../src/mapping/Projection.ts'
+import type { ClusterState } from '../../src/mapping/Projection.ts'
 import { serverVariables } from '../../src/mapping/Projection.ts'
 import { mappingOf } from '../../src/mapping/readValue.ts'
 import { initialServer } from '../../src/raft/Disk.ts'
@@ -19,7 +19,7 @@ const canonical = (value: unknown): string =>
   )
 
 /** A network has no order, and the shape of a log is its own affair. */
-const comparable = ({ servers, network }: Cluster) => ({
+const comparable = ({ servers, network }: ClusterState) => ({
   servers: Object.values(servers).map((s) => ({ ...s, log: toEntries(s.log) })),
   network: network.map(canonical).toSorted(),
 })

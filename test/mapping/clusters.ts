@@ -1,10 +1,10 @@
 /** Arbitrary clusters of three servers, reachable or not: the projection must not care. */
 import fc from 'fast-check'
-import type { Cluster } from '../../src/mapping/Projection.ts'
+import type { ClusterState } from '../../src/mapping/Projection.ts'
 import { appendAll, type Entry, startAfter } from '../../src/raft/Log.ts'
 import type { Message } from '../../src/raft/Message.ts'
 import type { IncomingSnapshot, Role, Server, ServerId, Snapshot } from '../../src/raft/Server.ts'
-import type { Machine, Session, SnapshotPiece } from '../../src/raft/StateMachine.ts'
+import type { AppliedState, Session, SnapshotChunk } from '../../src/raft/StateMachine.ts'
 import {
   forEachKind,
   type Kind,
@@ -36,8 +36,8 @@ const session: fc.Arbitrary<Session> = plain({
 const sessions = fc
   .uniqueArray(session, { maxLength: 3, selector: ({ clientId }) => clientId })
   .map((drawn) => drawn.map((one, k) => ({ ...one, lastIndex: one.lastIndex + 6 * k })))
-const machine: fc.Arbitrary<Machine> = plain({ state, sessions })
-const piece: fc.Arbitrary<SnapshotPiece> = fc.oneof(plain({ sessions }), plain({ state }))
+const machine: fc.Arbitrary<AppliedState> = plain({ state, sessions })
+const piece: fc.Arbitrary<SnapshotChunk> = fc.oneof(plain({ sessions }), plain({ state }))
 const data = fc.array(piece, { maxLength: 2 })
 
 const entry: fc.Arbitrary<Entry> = fc.oneof(
@@ -123,7 +123,7 @@ export const message: fc.Arbitrary<Message> = fc.oneof(
 
 const copies = plain({ message, copies: fc.integer({ min: 1, max: 3 }) })
 
-export const cluster: fc.Arbitrary<Cluster> = plain({
+export const cluster: fc.Arbitrary<ClusterState> = plain({
   servers: plain({ s1: server('s1'), s2: server('s2'), s3: server('s3') }),
   network: fc.uniqueArray(copies, {
     maxLength: 4,

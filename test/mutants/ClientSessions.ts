@@ -17,7 +17,7 @@ import {
 } from '../../src/raft/Log.ts'
 import { type NoParameters, type Rule, taken } from '../../src/raft/Rule.ts'
 import type { Constants, Index, Server, ServerId } from '../../src/raft/Server.ts'
-import type { Machine, Session } from '../../src/raft/StateMachine.ts'
+import type { AppliedState, Session } from '../../src/raft/StateMachine.ts'
 import { fromBug, other } from './define.ts'
 import type { Mutant } from './Mutant.ts'
 import { altered, withEffects } from './patch.ts'
@@ -54,11 +54,11 @@ const requestsBy = (
       : applied(constants, s.machine, entry, index),
   )
 
-const sessionOf = ({ sessions }: Machine, clientId: Index): Session | undefined =>
+const sessionOf = ({ sessions }: AppliedState, clientId: Index): Session | undefined =>
   sessions.find((session) => session.clientId === clientId)
 
 /** The machine as if its client had asked for nothing yet. */
-const forgetting = (machine: Machine, id: Index): Machine => ({
+const forgetting = (machine: AppliedState, id: Index): AppliedState => ({
   ...machine,
   sessions: machine.sessions.map((session) =>
     session.clientId === id ? { ...session, sequenceNum: 0 } : session,
@@ -76,7 +76,7 @@ const opened = (id: Index): Session => ({
 const keepsTheOldest = (
   constants: Constants,
   id: ServerId,
-  before: Machine,
+  before: AppliedState,
   after: Applied,
 ): Applied =>
   id !== 's1' && before.sessions.length >= constants.maxSessions

@@ -1,6 +1,6 @@
 /** Dissertation, 6.4.1, done wrong: leases. */
 import { HandleRequestVoteRequest } from '../../src/raft/LeaderElection.ts'
-import { cut } from '../../src/raft/Log.ts'
+import { truncate } from '../../src/raft/Log.ts'
 import { TimeoutNow } from '../../src/raft/LeadershipTransfer.ts'
 import { ServeLeaseRead } from '../../src/raft/LeaseRead.ts'
 import { BeginReadRound } from '../../src/raft/ReadIndex.ts'
@@ -76,7 +76,7 @@ export const leaseMutants: readonly Mutant[] = [
     replaces: {
       ServeLeaseRead: mistaken(
         ServeLeaseRead,
-        (s) => ({ ...s, log: cut(s.log, s.commitIndex) }),
+        (s) => ({ ...s, log: truncate(s.log, s.commitIndex) }),
         ({ log }) => ({ log }),
       ),
     },

@@ -1,5 +1,5 @@
 /** Section 5.3, the leader's requests and what followers make of them, done wrong. */
-import { appendAll, cut, lastTerm, slice, toEntries } from '../../src/raft/Log.ts'
+import { appendAll, truncate, lastTerm, slice, toEntries } from '../../src/raft/Log.ts'
 import {
   AppendEntries,
   ClientRequest,
@@ -98,7 +98,7 @@ const logs: readonly Mutant[] = [
     section: '5.3',
     replaces: {
       HandleAppendEntriesRequest: accepting((step, before, m) =>
-        withEntries(step, toEntries(appendAll(cut(before.log, m.prevLogIndex), m.entries))),
+        withEntries(step, toEntries(appendAll(truncate(before.log, m.prevLogIndex), m.entries))),
       ),
     },
   }),

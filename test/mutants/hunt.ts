@@ -10,14 +10,14 @@ import { type Options, optionsNamed } from '../../src/raft/Server.ts'
 import { plural } from '../../src/report/Figures.ts'
 import { type Config, defaultConfig } from '../../src/sim/Config.ts'
 import { headerOf, simulate } from '../../src/sim/Simulation.ts'
-import type { Machine } from '../../src/tla/Tla.ts'
+import type { CompiledSpec } from '../../src/tla/Tla.ts'
 import type { TraceHeader, TraceLine } from '../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../src/check/raftSpecification.ts'
 import type { Fate } from './kill.ts'
 import type { Wanted } from './Mutant.ts'
 
 /** The specification for the cluster of a header: compiled once for all with the same constants. */
-type MachineFor = (header: TraceHeader) => Machine
+type MachineFor = (header: TraceHeader) => CompiledSpec
 
 export const makeMachines = async (): Promise<MachineFor> => raftMachines(await raftSpecification())
 

@@ -4,7 +4,7 @@
  */
 import { InstallSnapshot } from '../../src/raft/Compaction.ts'
 import { HandleRequestVoteRequest, RequestVote } from '../../src/raft/LeaderElection.ts'
-import { cut, type Entry, toEntries } from '../../src/raft/Log.ts'
+import { truncate, type Entry, toEntries } from '../../src/raft/Log.ts'
 import { AppendEntries, HandleAppendEntriesRequest } from '../../src/raft/LogReplication.ts'
 import type { AppendEntriesRequest } from '../../src/raft/Message.ts'
 import { RequestPreVote } from '../../src/raft/PreVote.ts'
@@ -28,7 +28,7 @@ const storing = (
 const byWhatIsCommitted = <A>(rule: Rule<A>): Rule<A> =>
   mistaken(
     rule,
-    (s) => ({ ...s, log: cut(s.log, s.commitIndex) }),
+    (s) => ({ ...s, log: truncate(s.log, s.commitIndex) }),
     ({ log }) => ({ log }),
   )
 

@@ -74,7 +74,7 @@ test('where storage is synchronous there is no write to complete', (t) => {
   t.is(run(CompleteWrite, aFollower({ log: entries(1) }), {}), null)
 })
 
-test('point 22: a follower acknowledges new entries up to what is written of its log', (t) => {
+test('bug 22: a follower acknowledges new entries up to what is written of its log', (t) => {
   const log = entries(1, 1)
   const known = log.slice(0, 1)
   const s = aFollower({ currentTerm: 1, log: known, stored: [known] })
@@ -89,7 +89,7 @@ test('point 22: a follower acknowledges new entries up to what is written of its
   })
 })
 
-test('point 22: a heartbeat or a repeated request acknowledges no more', (t) => {
+test('bug 22: a heartbeat or a repeated request acknowledges no more', (t) => {
   const log = entries(1, 1)
   const s = aFollower({ currentTerm: 1, log, stored: [log.slice(0, 1), log] })
   t.is(acknowledged(s, { prevLogIndex: 2, prevLogTerm: 1 }), 1)
@@ -97,7 +97,7 @@ test('point 22: a heartbeat or a repeated request acknowledges no more', (t) => 
   t.is(acknowledged({ ...s, stored: [log] }, { entries: log }), 2)
 })
 
-test('point 23: a leader counts itself for an entry when it has written it', (t) => {
+test('bug 23: a leader counts itself for an entry when it has written it', (t) => {
   const log = entries(1)
   const s = aLeader({ s2: 2, s3: 1 }, { s2: 1, s3: 0 }, { currentTerm: 1, log, stored: [[], log] })
   t.is(run(AdvanceCommitIndex, s, { N: 1 }, writing), null)
@@ -105,13 +105,13 @@ test('point 23: a leader counts itself for an entry when it has written it', (t)
   t.is(run(AdvanceCommitIndex, done, { N: 1 }, writing)?.server.commitIndex, 1)
 })
 
-test('point 23: a majority that has written an entry commits it without the leader', (t) => {
+test('bug 23: a majority that has written an entry commits it without the leader', (t) => {
   const log = entries(1)
   const s = aLeader({ s2: 2, s3: 2 }, { s2: 1, s3: 1 }, { currentTerm: 1, log, stored: [[], log] })
   t.is(run(AdvanceCommitIndex, s, { N: 1 }, writing)?.server.commitIndex, 1)
 })
 
-test('point 24: the write of an entry says nothing of the one that has taken its place', (t) => {
+test('bug 24: the write of an entry says nothing of the one that has taken its place', (t) => {
   const log = entries(2)
   const s = aFollower({ currentTerm: 2, log, stored: [entries(1), log] })
   t.is(acknowledged(s, { term: 2, entries: log }), 0)
@@ -119,7 +119,7 @@ test('point 24: the write of an entry says nothing of the one that has taken its
 })
 
 // etcd: the same entry once more, while the one that had replaced it is still to be written
-test('point 24: nor does it count as written while another is to be written over it', (t) => {
+test('bug 24: nor does it count as written while another is to be written over it', (t) => {
   const log = entries(1)
   const s = aFollower({ currentTerm: 3, log, stored: [log, entries(2), log] })
   t.is(acknowledged(s, { term: 3, entries: log }), 0)

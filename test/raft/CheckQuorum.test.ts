@@ -40,7 +40,7 @@ test('who has not heard from a leader has no contact to lose', (t) => {
 })
 
 // Dissertation, 6.2
-test('point 11: a leader that no quorum answers steps down in its term and keeps its vote', (t) => {
+test('bug 11: a leader that no quorum answers steps down in its term and keeps its vote', (t) => {
   const kept = { currentTerm: 3, votedFor: 's1', log: entries(1, 3), commitIndex: 1 }
   const s = aLeader({ s2: 2, s3: 2 }, { s2: 1, s3: 0 }, kept)
   const handingOver = {

@@ -10,7 +10,7 @@ import {
 import { ApplyEntry } from '../../src/raft/Commitment.ts'
 import type { Entry } from '../../src/raft/Log.ts'
 import { type Constants, constantsOf } from '../../src/raft/Server.ts'
-import { initialMachine, type Machine, type Session } from '../../src/raft/StateMachine.ts'
+import { initialMachine, type AppliedState, type Session } from '../../src/raft/StateMachine.ts'
 import { aCandidate, aFollower, aLeader, change, leading, run, three } from './examples.ts'
 import { stable } from '../../src/raft/Configuration.ts'
 
@@ -100,7 +100,7 @@ test('a request is executed, and its number and its response are remembered', (t
 })
 
 // Dissertation, 6.3
-test('bug 39: a request that is in the log twice is executed once, and answered twice alike', (t) => {
+test('a request that is in the log twice is executed once, and answered twice alike', (t) => {
   const once = [registration, request(1, 1, 'append k a')]
   const twice = [...once, { ...request(1, 1, 'append k a'), term: 2 }]
   t.deepEqual(lastOf(twice)?.answer, lastOf(once)?.answer)
@@ -121,7 +121,7 @@ test('a request before the last one of its session is not executed, and nobody w
   })
 })
 
-test('point 45: a request of an unknown session is an error, and changes nothing', (t) => {
+test('bug 45: a request of an unknown session is an error, and changes nothing', (t) => {
   const [, before] = history([registration, request(1, 1, 'set k v')])
   const log = [registration, request(1, 1, 'set k v'), request(2, 1, 'set k w')]
   t.deepEqual(lastOf(log), { machine: before?.machine, answer: { _tag: 'UnknownSession' } })
@@ -130,7 +130,7 @@ test('point 45: a request of an unknown session is an error, and changes nothing
 const idsAfter = (log: readonly Entry[], constants?: Constants): readonly number[] =>
   (lastOf(log, constants)?.machine.sessions ?? []).map(({ clientId }) => clientId)
 
-test('point 45: of too many sessions the one expires that was least recently used', (t) => {
+test('bug 45: of too many sessions the one expires that was least recently used', (t) => {
   t.deepEqual(idsAfter([registration, registration, registration]), [2, 3])
   t.deepEqual(idsAfter([registration, registration, request(1, 1, 'get k'), registration]), [1, 4])
   t.deepEqual(idsAfter([registration, registration], storing(1)), [2])
@@ -190,7 +190,7 @@ const anyEntry: fc.Arbitrary<Entry> = fc.oneof(
 )
 const logs = fc.array(anyEntry, { minLength: 1, maxLength: 25 })
 
-const written = ({ state }: Machine): readonly string[] =>
+const written = ({ state }: AppliedState): readonly string[] =>
   JSON.stringify(state).match(/\(\d+[.]\d+\)/g) ?? []
 
 testProp('no request of a session takes effect twice, however it is repeated', [logs], (t, log) => {

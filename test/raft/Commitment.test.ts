@@ -30,13 +30,13 @@ test('an entry on the leader alone is not', (t) => {
 })
 
 // 5.4.2, and Figure 8
-test('point 17: an entry of an earlier term is not committed by counting', (t) => {
+test('bug 17: an entry of an earlier term is not committed by counting', (t) => {
   const s = aLeader({ s2: 3, s3: 1 }, { s2: 2, s3: 0 }, { currentTerm: 4, log: entries(1, 2) })
   t.is(run(AdvanceCommitIndex, s, { N: 2 }), null)
 })
 
 // 5.4.2: what is committed takes all before it along
-test('point 18: an entry of the current term behind older ones is committed, and they with it', (t) => {
+test('bug 18: an entry of the current term behind older ones is committed, and they with it', (t) => {
   const s = aLeader({ s2: 4, s3: 1 }, { s2: 3, s3: 0 }, { currentTerm: 4, log: entries(1, 2, 4) })
   t.deepEqual(run(AdvanceCommitIndex, s, { N: 3 }), {
     server: { ...s, commitIndex: 3 },
@@ -101,19 +101,19 @@ const commits = (
 }
 
 // Section 6
-test('point 36: a joint configuration commits by both majorities, itself too', (t) => {
+test('bug 36: a joint configuration commits by both majorities, itself too', (t) => {
   const configuration = joint(['s1', 's2'], ['s1', 's3'])
   t.false(commits(configuration, { s2: 1, s3: 0 }))
   t.false(commits(configuration, { s2: 0, s3: 1 }))
   t.true(commits(configuration, { s2: 1, s3: 1 }))
 })
 
-test('point 38: a leader outside the configuration does not count itself', (t) => {
+test('bug 38: a leader outside the configuration does not count itself', (t) => {
   t.false(commits(stable(['s2', 's3']), { s2: 1, s3: 0 }))
   t.true(commits(stable(['s2', 's3']), { s2: 1, s3: 1 }))
 })
 
-test('point 41: a learner does not count', (t) => {
+test('bug 41: a learner does not count', (t) => {
   t.false(commits(withLearners(stable(['s1', 's2']), 's3'), { s2: 0, s3: 1 }))
   t.true(commits(withLearners(stable(['s1', 's2']), 's3'), { s2: 1, s3: 0 }))
 })

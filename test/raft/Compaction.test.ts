@@ -9,7 +9,7 @@ import {
 import { stable } from '../../src/raft/Configuration.ts'
 import type { InstallSnapshotRequest, InstallSnapshotResponse } from '../../src/raft/Message.ts'
 import type { Constants, Snapshot } from '../../src/raft/Server.ts'
-import type { Machine, SnapshotPiece } from '../../src/raft/StateMachine.ts'
+import type { AppliedState, SnapshotChunk } from '../../src/raft/StateMachine.ts'
 import {
   aCandidate,
   aFollower,
@@ -24,7 +24,7 @@ import {
 
 const compacting: Constants = three({ Compaction: true })
 
-const holding = (state: string | null): Machine => ({ state, sessions: [] })
+const holding = (state: string | null): AppliedState => ({ state, sessions: [] })
 
 /** A snapshot up to an index, of a cluster of three. */
 const upTo = (
@@ -41,8 +41,8 @@ const upTo = (
 
 const persisted = (snapshot: Snapshot) => ({ _tag: 'Persist', change: { snapshot } }) as const
 
-const sessionsPiece: SnapshotPiece = { sessions: [] }
-const statePiece: SnapshotPiece = { state: 'x' }
+const sessionsPiece: SnapshotChunk = { sessions: [] }
+const statePiece: SnapshotChunk = { state: 'x' }
 
 // 7: the snapshot takes the place of all that is applied, and of nothing else
 test('a server that has applied entries replaces them by a snapshot of its state machine', (t) => {
@@ -68,7 +68,7 @@ test('nothing is compacted twice, before it is applied, or without the option', 
   t.is(run(TakeSnapshot, compacted, {}, compacting), null)
 })
 
-test('point 30: the snapshot has the latest configuration that it covers, not a later one', (t) => {
+test('bug 30: the snapshot has the latest configuration that it covers, not a later one', (t) => {
   const [covered, later] = [stable(['s1', 's2']), stable(['s1'])]
   const s = aFollower({
     log: [change(1, covered), ...entries(1), change(1, later)],
@@ -134,7 +134,7 @@ const sent = (message: InstallSnapshotRequest | InstallSnapshotResponse) =>
   ({ _tag: 'Send', message }) as const
 
 // Figure 13: offset, data[] and done
-test('point 32: a leader sends the pieces of its snapshot in order, from where it stands', (t) => {
+test('bug 32: a leader sends the pieces of its snapshot in order, from where it stands', (t) => {
   const to = { source: 's1', dest: 's3' }
   const first = sender({ s2: 0, s3: 0 })
   t.deepEqual(run(InstallSnapshot, first, { j: 's3', n: 1 }, compacting), {
@@ -181,14 +181,14 @@ const answer = (fields: Partial<InstallSnapshotResponse>) =>
 const received = (s: PlainServer, m: InstallSnapshotRequest) =>
   run(HandleInstallSnapshotRequest, s, { m }, compacting)
 
-const arrived = (data: readonly SnapshotPiece[], fields: Partial<PlainServer> = {}) =>
+const arrived = (data: readonly SnapshotChunk[], fields: Partial<PlainServer> = {}) =>
   aFollower({
     currentTerm: 2,
     incoming: { lastIncludedIndex: 2, lastIncludedTerm: 1, data },
     ...fields,
   })
 
-test('point 32: the first chunk is kept, and restarts the election timer', (t) => {
+test('bug 32: the first chunk is kept, and restarts the election timer', (t) => {
   const s = aFollower({ currentTerm: 2 })
   t.deepEqual(received(s, part()), {
     server: arrived([sessionsPiece]),
@@ -210,7 +210,7 @@ test('the last chunk puts the snapshot in the place of what it covers', (t) => {
   })
 })
 
-test('point 32: a chunk that does not come next changes nothing but the election timer', (t) => {
+test('bug 32: a chunk that does not come next changes nothing but the election timer', (t) => {
   const s = arrived([sessionsPiece])
   t.deepEqual(received(aFollower({ currentTerm: 2 }), lastPart()), {
     server: aFollower({ currentTerm: 2 }),
@@ -234,20 +234,20 @@ test('chunks of two snapshots are never mixed: the first of another one begins a
   t.deepEqual(received(s, lastPart({ lastIncludedTerm: 2 }))?.server, s)
 })
 
-test('point 27: a snapshot of what the log begins with keeps what follows', (t) => {
+test('bug 27: a snapshot of what the log begins with keeps what follows', (t) => {
   const log = entries(1, 1, 2)
   const after = received(arrived([sessionsPiece], { log }), lastPart())
   t.deepEqual(after?.server.log, log.slice(2))
   t.is(after?.server.commitIndex, 2)
 })
 
-test('point 26: where the log has another term at the last index covered, nothing of it is kept', (t) => {
+test('bug 26: where the log has another term at the last index covered, nothing of it is kept', (t) => {
   const after = received(arrived([sessionsPiece], { log: entries(1, 2, 2) }), lastPart())
   t.deepEqual(after?.server.log, [])
   t.deepEqual(after?.server.snapshot, upTo(2, 1))
 })
 
-test('point 30: an uncommitted configuration that the snapshot covers is gone by no longer', (t) => {
+test('bug 30: an uncommitted configuration that the snapshot covers is gone by no longer', (t) => {
   const s = arrived([sessionsPiece], { log: [change(2, stable(['s1']))] })
   const configuration = stable(['s1', 's2'])
   const after = received(s, lastPart({ configuration }))
@@ -255,7 +255,7 @@ test('point 30: an uncommitted configuration that the snapshot covers is gone by
   t.deepEqual(after?.server.snapshot?.configuration, configuration)
 })
 
-test('point 28: a snapshot of what is known to be committed changes nothing', (t) => {
+test('bug 28: a snapshot of what is known to be committed changes nothing', (t) => {
   const s = aFollower({ currentTerm: 2, log: entries(1, 1, 2), commitIndex: 2, lastApplied: 1 })
   for (const m of [part(), lastPart(), part({ lastIncludedIndex: 1 })])
     t.deepEqual(received(s, m), {
@@ -269,7 +269,7 @@ test('a part from a leader of an earlier term is refused, with the term', (t) =>
   t.deepEqual(received(s, part()), { server: s, effects: [answer({ term: 3 })] })
 })
 
-test('point 28: a part from a later term is not handled before that term is taken', (t) => {
+test('bug 28: a part from a later term is not handled before that term is taken', (t) => {
   t.is(received(aFollower({ currentTerm: 1 }), part()), null)
 })
 

@@ -112,7 +112,7 @@ test('a snapshot on disk takes the place of what it covers, and of what was appl
   )
 })
 
-test('point 26: a snapshot on disk that ends in another term leaves nothing of the log', (t) => {
+test('bug 26: a snapshot on disk that ends in another term leaves nothing of the log', (t) => {
   const snapshot = {
     lastIncludedIndex: 2,
     lastIncludedTerm: 3,

@@ -69,7 +69,7 @@ test('without JointConsensus no change begins so', (t) => {
   t.is(run(ChangeConfiguration, s, { newVoters: ['s1'] }, single), null)
 })
 
-test('point 41: with CatchUp each server that joins must have completed a round', (t) => {
+test('bug 41: with CatchUp each server that joins must have completed a round', (t) => {
   const asked = (learners: readonly string[], end: number, match: number) => {
     const log = [change(1, withLearners(stable(['s1', 's2']), ...learners)), ...entries(1)]
     const s = aLeaderWith(log, 1, {
@@ -84,12 +84,12 @@ test('point 41: with CatchUp each server that joins must have completed a round'
   t.false(asked(['s4'], 2, 2), 'it is no learner')
 })
 
-test('point 41: who votes already need not catch up', (t) => {
+test('bug 41: who votes already need not catch up', (t) => {
   t.not(run(ChangeConfiguration, aLeaderWith([], 0), { newVoters: ['s1'] }, catchingUp), null)
 })
 
 // Section 6: from C-old,new to C-new.
-test('point 36: once it is committed, the joint configuration is followed by the new one', (t) => {
+test('bug 36: once it is committed, the joint configuration is followed by the new one', (t) => {
   const s = aLeaderWith([change(3, withLearners(joint(['s1', 's2'], ['s2', 's3']), 's4'))], 1)
   t.deepEqual(
     run(AppendNewConfiguration, s, {}, constants),
@@ -98,7 +98,7 @@ test('point 36: once it is committed, the joint configuration is followed by the
   t.is(run(AppendNewConfiguration, { ...s, commitIndex: 0 }, {}, constants), null)
 })
 
-test('point 36: so is one that an earlier leader left behind, by whoever leads, once', (t) => {
+test('bug 36: so is one that an earlier leader left behind, by whoever leads, once', (t) => {
   const s = aLeaderWith([change(1, joint(['s1', 's2'], ['s2', 's3'])), ...entries(3)], 2)
   const after = withConfiguration(s, stable(['s2', 's3']))
   t.deepEqual(run(AppendNewConfiguration, s, {}, constants), after)

@@ -43,7 +43,7 @@ test('a follower whose election timer fires votes for itself in the next term', 
 })
 
 // Figure 2, candidates, last rule
-test('point 2: a candidate whose timer fires starts a new election, without its old votes', (t) => {
+test('bug 2: a candidate whose timer fires starts a new election, without its old votes', (t) => {
   const s = aCandidate(['s1', 's2'], { currentTerm: 4 })
   t.deepEqual(run(Timeout, s, {}), {
     server: aCandidate(['s1'], { currentTerm: 5 }),
@@ -83,7 +83,7 @@ test('nobody but a candidate asks for a vote, and no candidate asks itself or a 
 })
 
 // Figure 2, RequestVote, rule 2
-test('point 8: a vote is on disk before the answer leaves', (t) => {
+test('bug 8: a vote is on disk before the answer leaves', (t) => {
   const s = aFollower({ currentTerm: 2, log: entries(1) })
   const m = voteRequest({ term: 2, lastLogIndex: 1, lastLogTerm: 1 })
   t.deepEqual(run(HandleRequestVoteRequest, s, { m }), {
@@ -92,7 +92,7 @@ test('point 8: a vote is on disk before the answer leaves', (t) => {
   })
 })
 
-test('point 25: a repeated request is granted again, and nothing new is written', (t) => {
+test('bug 25: a repeated request is granted again, and nothing new is written', (t) => {
   const s = aFollower({ currentTerm: 2, votedFor: 's2' })
   t.deepEqual(run(HandleRequestVoteRequest, s, { m: voteRequest({ term: 2 }) }), {
     server: s,
@@ -119,19 +119,19 @@ test('a candidate of an old term is refused and told the new one', (t) => {
 })
 
 // 5.4.1: the later last term, then the longer log
-test('point 4: a longer log with an earlier last term is not up to date', (t) => {
+test('bug 4: a longer log with an earlier last term is not up to date', (t) => {
   const s = aFollower({ currentTerm: 4, log: entries(1, 3) })
   const m = voteRequest({ term: 4, lastLogIndex: 9, lastLogTerm: 2 })
   t.deepEqual(run(HandleRequestVoteRequest, s, { m }), { server: s, effects: [answer(4, false)] })
 })
 
-test('point 4: a shorter log with a later last term is up to date', (t) => {
+test('bug 4: a shorter log with a later last term is up to date', (t) => {
   const s = aFollower({ currentTerm: 4, log: entries(1, 2) })
   const m = voteRequest({ term: 4, lastLogIndex: 1, lastLogTerm: 3 })
   t.deepEqual(run(HandleRequestVoteRequest, s, { m })?.server, { ...s, votedFor: 's2' })
 })
 
-test('point 4: with the same last term the longer log is up to date, and so is an equal one', (t) => {
+test('bug 4: with the same last term the longer log is up to date, and so is an equal one', (t) => {
   const s = aFollower({ currentTerm: 4, log: entries(1, 1) })
   const vote = (lastLogIndex: number) =>
     run(HandleRequestVoteRequest, s, { m: voteRequest({ term: 4, lastLogIndex, lastLogTerm: 1 }) })
@@ -139,7 +139,7 @@ test('point 4: with the same last term the longer log is up to date, and so is a
   t.deepEqual([vote(1), vote(2), vote(3)], [null, 's2', 's2'])
 })
 
-test('point 1: only a vote that is granted restarts the election timer', (t) => {
+test('bug 1: only a vote that is granted restarts the election timer', (t) => {
   const effects = (term: number) =>
     run(HandleRequestVoteRequest, aFollower({ currentTerm: 2 }), {
       m: voteRequest({ term }),
@@ -148,7 +148,7 @@ test('point 1: only a vote that is granted restarts the election timer', (t) => 
   t.deepEqual(effects(1), ['Send'])
 })
 
-test('point 3: a request of a higher term waits until the term is adopted', (t) => {
+test('bug 3: a request of a higher term waits until the term is adopted', (t) => {
   const s = aFollower({ currentTerm: 1, votedFor: 's3' })
   t.is(run(HandleRequestVoteRequest, s, { m: voteRequest({ term: 2 }) }), null)
   t.is(run(HandleRequestVoteResponse, s, { m: voteResponse({ term: 2 }) }), null)
@@ -168,12 +168,12 @@ test('a vote of the current term is counted, and the votes stay sorted', (t) => 
   })
 })
 
-test('point 6: a server that grants twice counts once', (t) => {
+test('bug 6: a server that grants twice counts once', (t) => {
   const s = aCandidate(['s1', 's2'], { currentTerm: 1 })
   t.deepEqual(run(HandleRequestVoteResponse, s, { m: voteResponse() }), { server: s, effects: [] })
 })
 
-test('point 5: a vote of an earlier term does not count', (t) => {
+test('bug 5: a vote of an earlier term does not count', (t) => {
   const s = aCandidate(['s1'], { currentTerm: 2 })
   t.deepEqual(run(HandleRequestVoteResponse, s, { m: voteResponse({ term: 1 }) }), {
     server: s,
@@ -246,7 +246,7 @@ test('a server that never had a vote does not stand for election', (t) => {
 })
 
 // Dissertation, 4.2.2
-test('point 38: a removed server may stand until the configuration without it is committed', (t) => {
+test('bug 38: a removed server may stand until the configuration without it is committed', (t) => {
   const removed = aFollower({ currentTerm: 1, log: [without] })
   t.not(run(Timeout, removed, {}), null)
   t.is(run(Timeout, { ...removed, commitIndex: 1 }, {}), null)
@@ -276,7 +276,7 @@ test('a candidate asks the voters of its configuration, old and new, and no lear
   t.deepEqual(['s1', 's2', 's3'].map(asks), [false, true, false])
 })
 
-test('point 39: a request that is disregarded is not answered, and changes nothing', (t) => {
+test('bug 39: a request that is disregarded is not answered, and changes nothing', (t) => {
   const constants = three({ CheckQuorum: true })
   const s = aHearingFollower({ currentTerm: 1, votedFor: 's3' })
   const leader = aLeader({ s2: 1, s3: 1 }, { s2: 0, s3: 0 }, { currentTerm: 1 })
@@ -288,7 +288,7 @@ test('point 39: a request that is disregarded is not answered, and changes nothi
   })
 })
 
-test('point 39: a request of no higher term is answered as ever', (t) => {
+test('bug 39: a request of no higher term is answered as ever', (t) => {
   const s = aHearingFollower({ currentTerm: 2, votedFor: 's3' })
   t.deepEqual(
     run(HandleRequestVoteRequest, s, { m: voteRequest({ term: 2 }) }, three({ CheckQuorum: true })),
@@ -297,7 +297,7 @@ test('point 39: a request of no higher term is answered as ever', (t) => {
 })
 
 // Dissertation, 4.1
-test('point 37: a vote is given without regard to configurations, by a learner too', (t) => {
+test('bug 37: a vote is given without regard to configurations, by a learner too', (t) => {
   const learner = change(1, withLearners(stable(['s3']), 's1'))
   const s = aFollower({ currentTerm: 2, log: [learner] })
   const m = voteRequest({ term: 2, lastLogIndex: 1, lastLogTerm: 1 })
@@ -305,7 +305,7 @@ test('point 37: a vote is given without regard to configurations, by a learner t
 })
 
 // Section 6
-test('point 36: in a joint configuration a leader needs both majorities', (t) => {
+test('bug 36: in a joint configuration a leader needs both majorities', (t) => {
   const log = [change(1, joint(['s1', 's2'], ['s2', 's3']))]
   const wins = (...votesGranted: readonly string[]) =>
     run(BecomeLeader, aCandidate(votesGranted, { currentTerm: 2, log }), {}) !== null
@@ -314,7 +314,7 @@ test('point 36: in a joint configuration a leader needs both majorities', (t) =>
   t.true(wins('s1', 's2', 's3'))
 })
 
-test('point 34: the votes that count are those of the latest configuration in the log', (t) => {
+test('bug 34: the votes that count are those of the latest configuration in the log', (t) => {
   const log = [change(1, stable(['s2', 's3']))]
   const wins = (...votesGranted: readonly string[]) =>
     run(BecomeLeader, aCandidate(votesGranted, { currentTerm: 2, log }), {}) !== null

@@ -58,7 +58,7 @@ test('only a leader hands over, and only with LeadershipTransfer', (t) => {
   t.is(run(TransferLeadership, aLeaderOf(), { j: 's2' }, three()), null)
 })
 
-test('point 40: meanwhile it takes no commands, and after an abort it does', (t) => {
+test('bug 40: meanwhile it takes no commands, and after an abort it does', (t) => {
   const s = aLeaderOf({ transferTarget: 's2' })
   t.is(run(ClientRequest, s, { v: 'x' }, constants), null)
   const aborted = run(AbortTransfer, s, {}, constants)
@@ -82,7 +82,7 @@ test('the target is told once its log is the leader’s', (t) => {
   t.is(run(TimeoutNow, aFollower(), {}, constants), null)
 })
 
-test('point 40: the target begins its election at once, without PreVote, though it hears from the leader', (t) => {
+test('bug 40: the target begins its election at once, without PreVote, though it hears from the leader', (t) => {
   const s = aHearingFollower({ currentTerm: 2, votedFor: 's2', log: entries(1, 2) })
   t.deepEqual(run(HandleTimeoutNowRequest, s, { m: timeoutNow({ term: 2 }) }, constants), {
     server: aSuccessor(['s1'], { currentTerm: 3, log: entries(1, 2) }),
@@ -93,7 +93,7 @@ test('point 40: the target begins its election at once, without PreVote, though 
   })
 })
 
-test('point 40: who asks for votes because its leader told it to says so', (t) => {
+test('bug 40: who asks for votes because its leader told it to says so', (t) => {
   const request = (leadershipTransfer: boolean) => [
     {
       _tag: 'Send' as const,
@@ -113,7 +113,7 @@ test('whoever campaigns already begins again', (t) => {
   t.deepEqual(told(aCandidate(['s1', 's3'], { currentTerm: 2 })), after)
 })
 
-test('point 44: one that comes late has no effect, nor has one for a leader or for no voter', (t) => {
+test('bug 44: one that comes late has no effect, nor has one for a leader or for no voter', (t) => {
   const removed = aFollower({ currentTerm: 1, log: [change(1, stable(['s2']))], commitIndex: 1 })
   const leader = aLeaderOf({}, { currentTerm: 1 })
   ;[aFollower({ currentTerm: 2 }), leader, removed].forEach((s) => {
@@ -124,7 +124,7 @@ test('point 44: one that comes late has no effect, nor has one for a leader or f
   })
 })
 
-test('point 3: one of a higher term waits until the term is taken', (t) => {
+test('bug 3: one of a higher term waits until the term is taken', (t) => {
   const s = aFollower({ currentTerm: 1 })
   t.is(run(HandleTimeoutNowRequest, s, { m: timeoutNow({ term: 2 }) }, constants), null)
   t.is(run(HandleTimeoutNowRequest, s, { m: voteRequest() }, constants), null)

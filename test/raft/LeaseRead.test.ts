@@ -78,7 +78,7 @@ test('it is not without a quorum, nor when the window is closed, nor behind what
   })
 })
 
-test('point 44: with TimeoutNow the leader gives up leases for the rest of its term', (t) => {
+test('bug 44: with TimeoutNow the leader gives up leases for the rest of its term', (t) => {
   const handingOver = { transferTarget: 's2', matchIndex: { s2: 2, s3: 0 } } as const
   const told = run(TimeoutNow, reading({ ...lease, ...handingOver }), {}, withTransfer)
   t.deepEqual(told?.server, reading({ ...lease, ...handingOver, leaseWindow: 'GivenUp' }))

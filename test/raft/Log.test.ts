@@ -5,7 +5,7 @@ import {
   append,
   appendAll,
   contentOf,
-  cut,
+  truncate,
   emptyLog,
   type Entry,
   entryAt,
@@ -17,7 +17,7 @@ import {
   latestConfiguration,
   latestConfigurationIndex,
   type Log,
-  logBehind,
+  discardThrough,
   sameEntry,
   sameLog,
   sharedIndex,
@@ -83,7 +83,7 @@ testProp('each entry of a log is found at its index, from 1 on', [someEntries], 
 })
 
 testProp('a cut keeps the first entries', [someEntries, anIndex], (t, list, keep) => {
-  t.deepEqual(toEntries(cut(deepFreeze(fromEntries(list)), keep)), list.slice(0, keep))
+  t.deepEqual(toEntries(truncate(deepFreeze(fromEntries(list)), keep)), list.slice(0, keep))
 })
 
 testProp(
@@ -98,9 +98,9 @@ testProp(
   'equal entries make equal logs, however they came together',
   [someEntries, someEntries, anIndex],
   (t, list, others, keep) => {
-    const detour = appendAll(cut(appendAll(fromEntries(list), others), list.length), [])
+    const detour = appendAll(truncate(appendAll(fromEntries(list), others), list.length), [])
     t.deepEqual(shape(detour), shape(fromEntries(list)))
-    const again = appendAll(cut(detour, keep), list.slice(keep))
+    const again = appendAll(truncate(detour, keep), list.slice(keep))
     t.deepEqual(shape(again), shape(fromEntries(list)))
     t.true(sameLog(again, fromEntries(list)))
   },
@@ -121,7 +121,7 @@ testProp(
   (t, list, keep, count) => {
     const log = deepFreeze(fromEntries(list))
     const later = Array.from({ length: count }, () => ({ term: 6, value: 'x' }))
-    const other = deepFreeze(appendAll(cut(log, keep), later))
+    const other = deepFreeze(appendAll(truncate(log, keep), later))
     const shared = Math.min(keep, list.length)
     t.is(sharedIndex(log, other), shared)
     t.is(sharedIndex(other, log), shared)
@@ -131,10 +131,10 @@ testProp(
 const initial = stable(['s9'])
 
 testProp(
-  'point 34: the latest configuration of a log is known after any growth and any cut',
+  'bug 34: the latest configuration of a log is known after any growth and any cut',
   [someEntries, someEntries, anIndex],
   (t, list, others, keep) => {
-    const log = appendAll(cut(deepFreeze(fromEntries(list)), keep), others)
+    const log = appendAll(truncate(deepFreeze(fromEntries(list)), keep), others)
     const held = toEntries(log)
     const index = held.findLastIndex(isConfigurationEntry)
     const entry = held[index]
@@ -234,7 +234,7 @@ const aCompactedLog = fc
     return {
       all: list,
       count,
-      log: logBehind(fromEntries(list), count, list[count - 1]?.term ?? 0),
+      log: discardThrough(fromEntries(list), count, list[count - 1]?.term ?? 0),
     }
   })
 
@@ -274,14 +274,14 @@ testProp(
   [someEntries, aTerm],
   (t, list, term) => {
     const beyond = list.length + 1
-    t.deepEqual(contentOf(logBehind(fromEntries(list), beyond, term)), {
+    t.deepEqual(contentOf(discardThrough(fromEntries(list), beyond, term)), {
       index: beyond,
       term,
       entries: [],
     })
     const last = list.at(-1)
     if (last !== undefined && last.term !== term)
-      t.deepEqual(contentOf(logBehind(fromEntries(list), list.length, term)), {
+      t.deepEqual(contentOf(discardThrough(fromEntries(list), list.length, term)), {
         index: list.length,
         term,
         entries: [],

@@ -37,7 +37,7 @@ const compacted = aFollower({
 const receivedBy = (s: PlainServer, fields: Partial<AppendEntriesRequest>) =>
   run(HandleAppendEntriesRequest, s, { m: appendRequest({ term: 2, ...fields }) })
 
-test('point 29: an old request from the start does not append again what a snapshot covers', (t) => {
+test('bug 29: an old request from the start does not append again what a snapshot covers', (t) => {
   const known = entries(1, 1, 2)
   t.deepEqual(receivedBy(compacted, { entries: known }), {
     server: compacted,

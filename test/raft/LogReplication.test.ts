@@ -48,7 +48,7 @@ test('only a leader takes a command', (t) => {
 })
 
 // 5.3: a request names the entry that its own entries are to follow
-test('point 47: a leader sends exactly n entries from nextIndex on', (t) => {
+test('bug 47: a leader sends exactly n entries from nextIndex on', (t) => {
   const s = aLeader(
     { s2: 2, s3: 1 },
     { s2: 1, s3: 0 },
@@ -73,7 +73,7 @@ test('point 47: a leader sends exactly n entries from nextIndex on', (t) => {
   })
 })
 
-test('point 14: a heartbeat is a request without entries, with the same consistency check', (t) => {
+test('bug 14: a heartbeat is a request without entries, with the same consistency check', (t) => {
   const s = aLeader({ s2: 3, s3: 1 }, { s2: 0, s3: 0 }, { currentTerm: 2, log: entries(1, 2) })
   t.deepEqual(run(AppendEntries, s, { j: 's2', n: 0 })?.effects, [
     {
@@ -105,7 +105,7 @@ test('a leader sends no more than it has, to peers only; others send nothing', (
 })
 
 // Figure 2, AppendEntries, rule 1: what comes of an earlier term is refused
-test('point 1: a leader of an old term is refused and does not restart the election timer', (t) => {
+test('bug 1: a leader of an old term is refused and does not restart the election timer', (t) => {
   const s = aFollower({ currentTerm: 2, log: entries(1) })
   const m = appendRequest({ term: 1, entries: entries(1) })
   const effects = [appendAnswer({ term: 2, ...refusal })]
@@ -131,7 +131,7 @@ test('new entries are appended and on disk before the answer leaves', (t) => {
 })
 
 // Figure 2, AppendEntries, rule 3: where the terms differ, the rest of the log goes
-test('point 15: a conflict removes the entry and all that follow it', (t) => {
+test('bug 15: a conflict removes the entry and all that follow it', (t) => {
   const s = aFollower({ currentTerm: 3, log: entries(1, 2, 2) })
   const added = entries(1, 3).slice(1)
   const m = appendRequest({ term: 3, prevLogIndex: 1, prevLogTerm: 1, entries: added })
@@ -145,7 +145,7 @@ test('point 15: a conflict removes the entry and all that follow it', (t) => {
   })
 })
 
-test('point 15: an old request never shortens a log that has grown since', (t) => {
+test('bug 15: an old request never shortens a log that has grown since', (t) => {
   const s = aFollower({ currentTerm: 1, log: entries(1, 1, 1) })
   const m = appendRequest({ entries: entries(1) })
   t.deepEqual(run(HandleAppendEntriesRequest, s, { m }), {
@@ -155,13 +155,13 @@ test('point 15: an old request never shortens a log that has grown since', (t) =
 })
 
 // Figure 2, AppendEntries, rule 5: the leader's commit index counts as far as the request reaches
-test('point 16: no entry behind the last new one is committed, whatever the leader has', (t) => {
+test('bug 16: no entry behind the last new one is committed, whatever the leader has', (t) => {
   const s = aFollower({ currentTerm: 2, log: entries(1, 1, 1) })
   const m = appendRequest({ term: 2, prevLogIndex: 1, prevLogTerm: 1, leaderCommit: 3 })
   t.deepEqual(run(HandleAppendEntriesRequest, s, { m })?.server, { ...s, commitIndex: 1 })
 })
 
-test('point 16: commitIndex is at most leaderCommit and never lower than it was', (t) => {
+test('bug 16: commitIndex is at most leaderCommit and never lower than it was', (t) => {
   const s = aFollower({ currentTerm: 1, log: entries(1, 1, 1), commitIndex: 2 })
   const after = (leaderCommit: number) =>
     run(HandleAppendEntriesRequest, s, {
@@ -187,7 +187,7 @@ test('with ConfigurationAppliedLate what is committed is on disk, with the entri
 })
 
 // Figure 2, candidates: the leader of the term is followed
-test('point 7: a candidate that steps down inside its term keeps its vote', (t) => {
+test('bug 7: a candidate that steps down inside its term keeps its vote', (t) => {
   const s = aCandidate(['s1'], { currentTerm: 1 })
   t.deepEqual(run(HandleAppendEntriesRequest, s, { m: appendRequest() }), {
     server: aFollower({ currentTerm: 1, votedFor: 's1' }),
@@ -195,7 +195,7 @@ test('point 7: a candidate that steps down inside its term keeps its vote', (t) 
   })
 })
 
-test('point 7: so does one whose log the new leader does not match', (t) => {
+test('bug 7: so does one whose log the new leader does not match', (t) => {
   const s = aCandidate(['s1'], { currentTerm: 1 })
   const m = appendRequest({ prevLogIndex: 1, prevLogTerm: 1 })
   t.deepEqual(run(HandleAppendEntriesRequest, s, { m }), {
@@ -239,7 +239,7 @@ test('with ConflictHint a refusal behind the end of the log names the end', (t) 
 })
 
 // Figure 2, leaders: what an accepted request tells of the follower
-test('point 19: matchIndex is what the request covered', (t) => {
+test('bug 19: matchIndex is what the request covered', (t) => {
   const s = aLeader({ s2: 1, s3: 1 }, { s2: 0, s3: 0 }, { currentTerm: 1, log: entries(1, 1, 1) })
   t.deepEqual(run(HandleAppendEntriesResponse, s, { m: appendResponse({ matchIndex: 2 }) }), {
     server: {
@@ -250,7 +250,7 @@ test('point 19: matchIndex is what the request covered', (t) => {
   })
 })
 
-test('point 19: an old answer does not take matchIndex or nextIndex back', (t) => {
+test('bug 19: an old answer does not take matchIndex or nextIndex back', (t) => {
   const s = aLeader({ s2: 4, s3: 1 }, { s2: 3, s3: 0 }, { currentTerm: 1, log: entries(1, 1, 1) })
   const m = appendResponse({ matchIndex: 1 })
   t.deepEqual(run(HandleAppendEntriesResponse, s, { m }), { server: s, effects: [] })
@@ -268,7 +268,7 @@ test('after a refusal the leader goes back by one', (t) => {
   })
 })
 
-test('point 20: an old refusal does not take nextIndex down to matchIndex', (t) => {
+test('bug 20: an old refusal does not take nextIndex down to matchIndex', (t) => {
   const s = aLeader({ s2: 3, s3: 1 }, { s2: 2, s3: 0 }, { currentTerm: 1, log: entries(1, 1) })
   const from = (source: string) =>
     run(HandleAppendEntriesResponse, s, { m: appendResponse({ ...refusal, source }) })?.server
@@ -290,7 +290,7 @@ test('with a hint the leader goes on behind its own last entry of the conflictin
   t.is(next(4, 4), 5, 'but always back by one at least')
 })
 
-test('point 21: a refusal of an earlier term leaves nextIndex alone', (t) => {
+test('bug 21: a refusal of an earlier term leaves nextIndex alone', (t) => {
   const s = aLeader({ s2: 3, s3: 1 }, { s2: 0, s3: 0 }, { currentTerm: 2, log: entries(1, 2) })
   t.deepEqual(run(HandleAppendEntriesResponse, s, { m: appendResponse({ ...refusal, term: 1 }) }), {
     server: s,
@@ -306,7 +306,7 @@ test('an answer to one who leads no more changes nothing', (t) => {
   })
 })
 
-test('point 3: a message of a higher term waits until the term is adopted', (t) => {
+test('bug 3: a message of a higher term waits until the term is adopted', (t) => {
   const s = aFollower({ currentTerm: 1 })
   t.is(run(HandleAppendEntriesRequest, s, { m: appendRequest({ term: 2 }) }), null)
   t.is(run(HandleAppendEntriesResponse, s, { m: appendResponse({ term: 2 }) }), null)
@@ -340,7 +340,7 @@ test('a leader sends to the members of its configuration, learners too, and to n
   t.deepEqual(sent(joint(['s1', 's2'], ['s1', 's3'])), ['s2', 's3'])
 })
 
-test('point 10: with PreVote or CheckQuorum a server knows that it heard from its leader', (t) => {
+test('bug 10: with PreVote or CheckQuorum a server knows that it heard from its leader', (t) => {
   const m = appendRequest()
   const heard = (s: PlainServer, options: Partial<Options>) =>
     run(HandleAppendEntriesRequest, s, { m }, three(options))?.server
@@ -357,7 +357,7 @@ test('point 10: with PreVote or CheckQuorum a server knows that it heard from it
   })
 })
 
-test('point 10: so it does when the logs do not match, and not from a leader of an earlier term', (t) => {
+test('bug 10: so it does when the logs do not match, and not from a leader of an earlier term', (t) => {
   const options = three({ PreVote: true })
   const s = aFollower({ currentTerm: 1 })
   const mismatch = appendRequest({ prevLogIndex: 1, prevLogTerm: 1 })
@@ -386,7 +386,7 @@ test('an answer leaves the rounds of learners and a transfer as they are', (t) =
   )
 })
 
-test('point 41: what a server that is no member any more acknowledges is remembered all the same', (t) => {
+test('bug 41: what a server that is no member any more acknowledges is remembered all the same', (t) => {
   const log = [change(1, stable(['s1', 's3']))]
   const s = aLeader({ s2: 1, s3: 1 }, { s2: 0, s3: 0 }, { currentTerm: 1, log })
   t.deepEqual(

@@ -43,7 +43,7 @@ const aSettledLeader = (
 }
 
 // Dissertation, 4.2.1
-test('point 41: a new server begins as a learner, and without a round', (t) => {
+test('bug 41: a new server begins as a learner, and without a round', (t) => {
   const before = aSettledLeader([], {}, { roundEnd: { s2: 0, s3: 4 } })
   t.deepEqual(
     run(AddLearner, before, { j: 's3' }, byJoint),
@@ -74,7 +74,7 @@ test('nothing changes but under a leader that votes and does not hand over, with
   refuses(aSettledLeader(), constantsOf(servers, { initialVoters }))
 })
 
-test('point 35: nothing changes while a change is under way', (t) => {
+test('bug 35: nothing changes while a change is under way', (t) => {
   const pending = aSettledLeader([learning], { commitIndex: 0 })
   const between = aSettledLeader([joint(['s1', 's2'], ['s1', 's3'])])
   t.is(run(RemoveLearner, pending, { j: 's3' }, byJoint), null)
@@ -82,7 +82,7 @@ test('point 35: nothing changes while a change is under way', (t) => {
 })
 
 // The mailing list raft-dev, 2015; dissertation, 4.1
-test('point 33: by single servers nothing changes before an entry of the leader’s term is committed', (t) => {
+test('bug 33: by single servers nothing changes before an entry of the leader’s term is committed', (t) => {
   const nothing = aSettledLeader([], { commitIndex: 0 })
   const old = { ...aSettledLeader([], { commitIndex: 1 }), log: [...entries(1, 2)] }
   t.is(run(AddLearner, nothing, { j: 's3' }, bySingle), null)
@@ -100,7 +100,7 @@ test('with ConfigurationAppliedLate nothing changes before the last change is ap
 const withRound = (end: number, match: number) =>
   aSettledLeader([learning], {}, { roundEnd: { s2: 0, s3: end }, matchIndex: { s2: 1, s3: match } })
 
-test('point 41: a round ends with what the log holds when it begins, and the next one follows it', (t) => {
+test('bug 41: a round ends with what the log holds when it begins, and the next one follows it', (t) => {
   t.deepEqual(run(StartRound, withRound(0, 0), { j: 's3' }, byJoint), {
     server: withRound(2, 0),
     effects: [],
@@ -118,7 +118,7 @@ test('a leader brings learners up, with CatchUp; it is no learner of its own', (
 })
 
 // Section 6; dissertation, 4.2.2
-test('point 38: a leader without a vote leads until the configuration without it is committed', (t) => {
+test('bug 38: a leader without a vote leads until the configuration without it is committed', (t) => {
   const s = aSettledLeader([stable(['s2'])])
   t.deepEqual(run(StepDown, s, {}, byJoint), {
     server: aFollower({ currentTerm: 2, votedFor: 's1', log: s.log, commitIndex: 2 }),

@@ -36,7 +36,7 @@ const answer = (term: number, voteGranted: boolean) =>
   }) as const
 
 // Dissertation, 9.6
-test('point 9: a follower whose timer fires asks first: neither its term nor its vote changes', (t) => {
+test('bug 9: a follower whose timer fires asks first: neither its term nor its vote changes', (t) => {
   const s = aFollower({ currentTerm: 1, votedFor: 's2', log: entries(1) })
   t.deepEqual(run(BecomePreCandidate, s, {}, constants), {
     server: aPreCandidate(['s1'], { currentTerm: 1, votedFor: 's2', log: entries(1) }),
@@ -64,7 +64,7 @@ test('who leads, hears from a leader or is no voter does not ask, and without Pr
   t.is(run(BecomePreCandidate, aFollower(), {}, three()), null)
 })
 
-test('point 9: the request names the term that the election would begin', (t) => {
+test('bug 9: the request names the term that the election would begin', (t) => {
   const s = aPreCandidate(['s1'], { currentTerm: 3, log: entries(1, 2) })
   t.deepEqual(run(RequestPreVote, s, { j: 's3' }, constants), {
     server: s,
@@ -94,7 +94,7 @@ test('nobody but a pre-candidate asks for a pre-vote, and it asks other voters o
 const asked = (s: PlainServer, fields: Parameters<typeof preVoteRequest>[0], c = constants) =>
   run(HandlePreVoteRequest, s, { m: preVoteRequest(fields) }, c)
 
-test('points 1 and 9: a grant carries the requested term; nothing is recorded, and the timer runs on', (t) => {
+test('bugs 1 and 9: a grant carries the requested term; nothing is recorded, and the timer runs on', (t) => {
   const s = aFollower({ currentTerm: 1, votedFor: 's3', log: entries(1) })
   const m = { term: 2, lastLogIndex: 1, lastLogTerm: 1 }
   t.deepEqual(asked(s, m), { server: s, effects: [answer(2, true)] })
@@ -114,12 +114,12 @@ test('in its own term a server would vote for whom it voted, or for anyone if fo
   t.deepEqual(granted('s3'), [answer(2, false)])
 })
 
-test('point 12: one who asks for an earlier term is answered, with the term that it lacks', (t) => {
+test('bug 12: one who asks for an earlier term is answered, with the term that it lacks', (t) => {
   t.deepEqual(asked(aFollower({ currentTerm: 3 }), { term: 2 })?.effects, [answer(3, false)])
 })
 
 // Section 5.4.1
-test('point 4: a log that is not up to date is refused, with the term of the server', (t) => {
+test('bug 4: a log that is not up to date is refused, with the term of the server', (t) => {
   const s = aFollower({ currentTerm: 2, log: entries(1, 2) })
   const refused = { server: s, effects: [answer(2, false)] }
   t.deepEqual(asked(s, { term: 3, lastLogIndex: 9, lastLogTerm: 1 }), refused)
@@ -127,7 +127,7 @@ test('point 4: a log that is not up to date is refused, with the term of the ser
   t.deepEqual(asked(s, { term: 3, lastLogIndex: 2, lastLogTerm: 2 })?.effects, [answer(3, true)])
 })
 
-test('point 10: who hears from a leader, or leads, refuses', (t) => {
+test('bug 10: who hears from a leader, or leads, refuses', (t) => {
   const leader = aLeader({ s2: 1, s3: 1 }, { s2: 0, s3: 0 }, { currentTerm: 1 })
   t.deepEqual(asked(aHearingFollower({ currentTerm: 1 }), { term: 2 })?.effects, [answer(1, false)])
   t.deepEqual(asked(leader, { term: 2 }), { server: leader, effects: [answer(1, false)] })
@@ -139,7 +139,7 @@ test('those who campaign themselves grant like any other, so that nobody blocks 
   t.deepEqual(asked(aCandidate(['s1'], { currentTerm: 1 }), { term: 2 })?.effects, granted)
 })
 
-test('point 37: a request is answered whoever asks, member or not', (t) => {
+test('bug 37: a request is answered whoever asks, member or not', (t) => {
   const s = aFollower({ currentTerm: 1, log: [change(1, stable(['s1', 's3']))] })
   const m = { term: 2, lastLogIndex: 1, lastLogTerm: 1 }
   t.deepEqual(asked(s, m)?.effects, [answer(2, true)])
@@ -168,7 +168,7 @@ test('a grant of another term, a refusal, or a grant for one who no longer asks 
   t.deepEqual(told(candidate, { term: 3 }), { server: candidate, effects: [] })
 })
 
-test('point 3: a refusal of a higher term waits until the term is taken', (t) => {
+test('bug 3: a refusal of a higher term waits until the term is taken', (t) => {
   const s = aPreCandidate(['s1'], { currentTerm: 1 })
   const m = preVoteResponse({ term: 2, voteGranted: false })
   t.is(run(HandlePreVoteResponse, s, { m }, constants), null)
@@ -189,7 +189,7 @@ test('without a quorum, or for another role, no election begins', (t) => {
   t.is(run(BecomeCandidate, aCandidate(['s1', 's2']), {}, constants), null)
 })
 
-test('point 36: in a joint configuration a pre-vote needs both majorities', (t) => {
+test('bug 36: in a joint configuration a pre-vote needs both majorities', (t) => {
   const log = [change(1, joint(['s1', 's2'], ['s2', 's3']))]
   const begins = (...votesGranted: readonly string[]) =>
     run(BecomeCandidate, aPreCandidate(votesGranted, { log }), {}, constants) !== null

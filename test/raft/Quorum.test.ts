@@ -40,7 +40,7 @@ test('nobody is no quorum', (t) => {
 })
 
 // Section 6: agreement takes a majority of the old voters and a majority of the new ones.
-test('point 36: a majority of all who vote is no quorum of a joint configuration', (t) => {
+test('bug 36: a majority of all who vote is no quorum of a joint configuration', (t) => {
   const configuration = joint(['s1', 's2', 's3'], ['s3', 's4', 's5'])
   t.false(isQuorum(configuration, ['s1', 's2', 's3']))
   t.false(isQuorum(configuration, ['s3', 's4', 's5']))
@@ -68,7 +68,7 @@ testProp(
 )
 
 testProp(
-  'point 33: any quorums of two configurations that differ by one voter share a server',
+  'bug 33: any quorums of two configurations that differ by one voter share a server',
   [fc.subarray(everybody, { minLength: 2 }), fc.nat()],
   (t, more, k) => {
     const less = more.filter((_, index) => index !== k % more.length)

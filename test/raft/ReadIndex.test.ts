@@ -44,7 +44,7 @@ test('a round begins with what is committed, and nobody has confirmed it yet', (
   })
 })
 
-test('point 42: no round begins before an entry of the leader’s own term is committed', (t) => {
+test('bug 42: no round begins before an entry of the leader’s own term is committed', (t) => {
   t.is(run(BeginReadRound, reading({}, { commitIndex: 1 }), {}, constants), null)
   t.is(run(BeginReadRound, reading({}, { commitIndex: 0, lastApplied: 0 }), {}, constants), null)
 })
@@ -112,7 +112,7 @@ test('every AppendEntries carries the round, and its answer too, also if the log
   t.like(answer(7), { message: { success: false, readRound: 4 } })
 })
 
-test('point 43: the answer to a request of an earlier term confirms no round', (t) => {
+test('bug 43: the answer to a request of an earlier term confirms no round', (t) => {
   const follower = aFollower({ currentTerm: 3, log: entries(1) })
   const m = appendRequest({ term: 2, readRound: 4 })
   t.like(run(HandleAppendEntriesRequest, follower, { m }, constants)?.effects.at(-1), {
@@ -120,7 +120,7 @@ test('point 43: the answer to a request of an earlier term confirms no round', (
   })
 })
 
-test('point 43: an answer confirms the round that it names, once for each server', (t) => {
+test('bug 43: an answer confirms the round that it names, once for each server', (t) => {
   const acksAfter = (fields: Parameters<typeof appendResponse>[0], readAcks: readonly string[]) => {
     const before = reading({ readRound: 2, readIndex: 2, readAcks })
     const m = appendResponse({ source: 's3', term: 2, ...fields })

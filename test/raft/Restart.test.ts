@@ -14,7 +14,7 @@ import {
 } from './examples.ts'
 
 // Figure 2, state: what is on stable storage, and what is not
-test('point 46: a restarted leader keeps term, vote and log, and begins to apply again', (t) => {
+test('bug 46: a restarted leader keeps term, vote and log, and begins to apply again', (t) => {
   const durable = { currentTerm: 2, votedFor: 's1', log: entries(1, 2) }
   const s = aLeader(
     { s2: 3, s3: 1 },
@@ -32,7 +32,7 @@ test('a restarted candidate keeps the vote for itself but not the votes of other
   })
 })
 
-test('point 13: a restarted server has heard from no leader, and asks nobody', (t) => {
+test('bug 13: a restarted server has heard from no leader, and asks nobody', (t) => {
   const kept = { currentTerm: 2, votedFor: 's2', log: entries(1) }
   t.deepEqual(run(Restart, aHearingFollower(kept), {})?.server, aFollower(kept))
   t.deepEqual(run(Restart, aPreCandidate(['s1', 's2'], kept), {})?.server, aFollower(kept))

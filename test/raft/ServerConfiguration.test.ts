@@ -30,12 +30,12 @@ test('a server begins with the initial voters', (t) => {
 })
 
 // Section 6: a server goes by the latest configuration in its log, committed or not.
-test('point 34: the latest configuration in the log counts, whether it is committed or not', (t) => {
+test('bug 34: the latest configuration in the log counts, whether it is committed or not', (t) => {
   t.deepEqual(of(aFollower({ currentTerm: 1, log })), second)
   t.deepEqual(of(aFollower({ currentTerm: 1, log, commitIndex: 2 })), second)
 })
 
-test('point 34: a server whose log is cut falls back, over as many configurations as are cut', (t) => {
+test('bug 34: a server whose log is cut falls back, over as many configurations as are cut', (t) => {
   const s = aFollower({ currentTerm: 2, log })
   const after = (prevLogIndex: number) => {
     const m = appendRequest({

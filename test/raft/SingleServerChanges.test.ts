@@ -65,19 +65,19 @@ test('no voter is added twice, none removed that is none, and never the last one
   t.is(run(RemoveServer, aLeaderWith(stable(['s1'])), { j: 's1' }, constants), null)
 })
 
-test('point 35: no change begins while another one is not committed', (t) => {
+test('bug 35: no change begins while another one is not committed', (t) => {
   const s = { ...aLeaderWith(stable(['s1', 's2', 's3'])), commitIndex: 1 }
   t.is(run(AddServer, s, { j: 's4' }, constants), null)
   t.is(run(RemoveServer, s, { j: 's3' }, constants), null)
 })
 
-test('point 33: no change begins before an entry of the leader’s own term is committed', (t) => {
+test('bug 33: no change begins before an entry of the leader’s own term is committed', (t) => {
   const s = { ...aLeaderWith(null), currentTerm: 2 }
   t.is(run(AddServer, s, { j: 's3' }, constants), null)
   t.is(run(RemoveServer, s, { j: 's2' }, constants), null)
 })
 
-test('point 41: with CatchUp a server is added that completed a round as a learner', (t) => {
+test('bug 41: with CatchUp a server is added that completed a round as a learner', (t) => {
   const learning = withLearners(stable(['s1', 's2']), 's3')
   const asked = (s: PlainServer) => run(AddServer, s, { j: 's3' }, catchingUp) !== null
   t.true(asked(aLeaderWith(learning, 2, 2)))

@@ -81,7 +81,7 @@ const snapshotAt = (lastIncludedIndex: number): Snapshot =>
   lastIncludedIndex === older.lastIncludedIndex ? older : newer
 
 testProp(
-  'point 32: whatever chunks arrive, a snapshot is installed whole or not at all',
+  'bug 32: whatever chunks arrive, a snapshot is installed whole or not at all',
   [someChunks],
   (t, chunks) => {
     let s = receiver
@@ -107,7 +107,7 @@ testProp(
 )
 
 testProp(
-  'point 25: whatever has arrived before, a sender that goes by the answers gets its snapshot through',
+  'bug 25: whatever has arrived before, a sender that goes by the answers gets its snapshot through',
   [someChunks, fc.integer({ min: 1, max: 5 })],
   (t, chunks, n) => {
     let s = chunks.reduce((before, m) => received(before, m).server, receiver)

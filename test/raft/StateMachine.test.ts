@@ -4,7 +4,7 @@ import { constantsOf } from '../../src/raft/Server.ts'
 import {
   dataOf,
   initialMachine,
-  type Machine,
+  type AppliedState,
   machineOf,
   register,
 } from '../../src/raft/StateMachine.ts'
@@ -28,8 +28,8 @@ test('a register holds the last command, and answers with the one before', (t) =
 })
 
 // 7
-test('point 31: a snapshot is sent as the sessions and the pieces of the state', (t) => {
-  const machine: Machine = { state: { k: 'v', l: 'w' }, sessions: [session] }
+test('bug 31: a snapshot is sent as the sessions and the pieces of the state', (t) => {
+  const machine: AppliedState = { state: { k: 'v', l: 'w' }, sessions: [session] }
   const data = [{ sessions: [session] }, { state: { k: 'v' } }, { state: { l: 'w' } }]
   t.deepEqual(dataOf(inPieces, machine), data)
   t.deepEqual(machineOf(inPieces, data), machine)

@@ -8,7 +8,7 @@ import { isNone } from 'fp-ts/lib/Option.js'
 import { applied } from '../../src/raft/ClientSessions.ts'
 import { diskAfter, diskOf } from '../../src/raft/Disk.ts'
 import { type Label, runRule } from '../../src/raft/Actions.ts'
-import { contentOf, type Log, logBehind, slice, termAt } from '../../src/raft/Log.ts'
+import { contentOf, type Log, discardThrough, slice, termAt } from '../../src/raft/Log.ts'
 import type { Step } from '../../src/raft/Rule.ts'
 import {
   type Constants,
@@ -37,7 +37,7 @@ const compactedAt = (constants: Constants, s: Server, index: Index): Server => {
   const lastIncludedTerm = termAt(s.log, index)
   const configuration = configurationUpTo(s, index)
   const snapshot = { lastIncludedIndex: index, lastIncludedTerm, configuration, machine }
-  return { ...s, snapshot, log: logBehind(s.log, index, lastIncludedTerm) }
+  return { ...s, snapshot, log: discardThrough(s.log, index, lastIncludedTerm) }
 }
 
 /** What a move took, one label after the other, from where, and what came of it. */

@@ -86,7 +86,7 @@ const matchIndexOf = (s: Server) => (s.role._tag === 'Leader' ? s.role.matchInde
 const nextIndexOf = (s: Server) => (s.role._tag === 'Leader' ? s.role.nextIndex : {})
 
 testProp(
-  'points 16 and 19: commitIndex never goes back but at a restart, matchIndex never in a leadership',
+  'bugs 16 and 19: commitIndex never goes back but at a restart, matchIndex never in a leadership',
   [anyRun],
   (t, { cluster, moves }) => {
     play(cluster, moves).forEach((moved) => {
@@ -102,7 +102,7 @@ testProp(
   },
 )
 
-testProp('point 20: nextIndex is always above matchIndex', [anyRun], (t, { cluster, moves }) => {
+testProp('bug 20: nextIndex is always above matchIndex', [anyRun], (t, { cluster, moves }) => {
   play(cluster, moves).forEach(({ after }) => {
     Object.entries(nextIndexOf(after)).forEach(([j, next]) => {
       t.true(next > (matchIndexOf(after)[j] ?? next))
@@ -112,7 +112,7 @@ testProp('point 20: nextIndex is always above matchIndex', [anyRun], (t, { clust
 })
 
 testProp(
-  'point 8: after every step the disk holds exactly what is durable of the server',
+  'bug 8: after every step the disk holds exactly what is durable of the server',
   [anyRun],
   (t, { cluster, moves }) => {
     play(cluster, moves).forEach(({ after, world }) => {
@@ -126,7 +126,7 @@ testProp(
 )
 
 testProp(
-  'points 25 and 33 to 36: through loss, repetition, delay, restarts and changes of membership, one leader a term and one entry an index',
+  'bugs 25 and 33 to 36: through loss, repetition, delay, restarts and changes of membership, one leader a term and one entry an index',
   [anyRun],
   (t, { cluster, moves }) => {
     const leaders = new Map<number, string>()
@@ -156,7 +156,7 @@ const repeatable = ({ labels }: Moved): Label | undefined =>
   )
 
 testProp(
-  'point 25: a message that comes twice in a row takes no second effect, but for a refusal and a TimeoutNow',
+  'bug 25: a message that comes twice in a row takes no second effect, but for a refusal and a TimeoutNow',
   [anyRun],
   (t, { cluster, moves }) => {
     play(cluster, moves).forEach((moved) => {

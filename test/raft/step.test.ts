@@ -43,7 +43,7 @@ test('an election timeout starts an election, on disk before the peers are asked
   })
 })
 
-test('point 3: a higher term is adopted before its message is handled', (t) => {
+test('bug 3: a higher term is adopted before its message is handled', (t) => {
   const m = voteRequest({ term: 2 })
   t.deepEqual(on(aFollower({ currentTerm: 1, votedFor: 's3' }), receive(m)), {
     server: aFollower({ currentTerm: 2, votedFor: 's2' }),
@@ -201,14 +201,14 @@ test('a response that leaves nothing to send, or is of an earlier term, is not a
   ])
 })
 
-test('point 18: the search for the commit index goes beyond entries of earlier terms', (t) => {
+test('bug 18: the search for the commit index goes beyond entries of earlier terms', (t) => {
   const log = entries(1, 2, 4, 4)
   const s = aLeader({ s2: 5, s3: 1 }, { s2: 1, s3: 0 }, { currentTerm: 4, log })
   const m = appendResponse({ term: 4, matchIndex: 3 })
   t.is(on(s, receive(m)).server.commitIndex, 3)
 })
 
-test('point 17: a majority that has only entries of earlier terms commits none', (t) => {
+test('bug 17: a majority that has only entries of earlier terms commits none', (t) => {
   const log = entries(1, 2, 4)
   const s = aLeader({ s2: 3, s3: 1 }, { s2: 0, s3: 0 }, { currentTerm: 4, log })
   const m = appendResponse({ term: 4, matchIndex: 2 })
@@ -294,7 +294,7 @@ test('a pre-candidate that would win asks for votes at once, one that would not 
   t.deepEqual(actions(on(s, receive(refusal), constants)), ['HandlePreVoteResponse'])
 })
 
-test('point 9: asked for a pre-vote of a later term, a server answers in its own', (t) => {
+test('bug 9: asked for a pre-vote of a later term, a server answers in its own', (t) => {
   const m = preVoteRequest({ term: 5 })
   t.deepEqual(on(aFollower({ currentTerm: 1 }), receive(m)), {
     server: aFollower({ currentTerm: 1 }),
@@ -303,7 +303,7 @@ test('point 9: asked for a pre-vote of a later term, a server answers in its own
   })
 })
 
-test('point 39: a request that is disregarded is handled, without a trace', (t) => {
+test('bug 39: a request that is disregarded is handled, without a trace', (t) => {
   const s = aHearingFollower({ currentTerm: 1 })
   const m = voteRequest({ term: 2 })
   t.deepEqual(on(s, receive(m), three({ CheckQuorum: true })), {
@@ -369,7 +369,7 @@ test('a transfer that takes too long is given up', (t) => {
   })
 })
 
-test('point 40: whoever is told to take over asks for votes at once, even if it is a candidate', (t) => {
+test('bug 40: whoever is told to take over asks for votes at once, even if it is a candidate', (t) => {
   const after = aSuccessor(['s1'], { currentTerm: 2 })
   const told = (s: PlainServer) => on(s, receive(timeoutNow()), transfers)
   t.deepEqual(told(aFollower({ currentTerm: 1 })).server, after)

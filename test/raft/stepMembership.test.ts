@@ -10,7 +10,7 @@ const changing = (options: Partial<Constants['options']>): Constants => ({
   options: { ...three(options).options },
 })
 
-test('point 36: when C-old,new is committed, C-new follows in the same step, and goes to its members', (t) => {
+test('bug 36: when C-old,new is committed, C-new follows in the same step, and goes to its members', (t) => {
   const log = [change(1, joint(['s1', 's2'], ['s1', 's3']))]
   const s = aLeader({ s2: 2, s3: 1 }, { s2: 1, s3: 0 }, { currentTerm: 1, log })
   const m = appendResponse({ source: 's3', matchIndex: 1 })
@@ -25,7 +25,7 @@ test('point 36: when C-old,new is committed, C-new follows in the same step, and
   t.deepEqual(outcome.server.log, [...log, change(1, stable(['s1', 's3']))])
 })
 
-test('point 38: a leader without a vote steps down in the step that commits the configuration', (t) => {
+test('bug 38: a leader without a vote steps down in the step that commits the configuration', (t) => {
   const log = [change(1, stable(['s2', 's3']))]
   const s = aLeader({ s2: 2, s3: 1 }, { s2: 1, s3: 0 }, { currentTerm: 1, log })
   const m = appendResponse({ source: 's3', matchIndex: 1 })

@@ -1,17 +1,17 @@
 import test from 'ava'
 import { fc, testProp } from '@fast-check/ava'
 import { keyValueStore, keyValueStoreInPieces } from '../../src/sim/KeyValueStore.ts'
-import { register, type Plain, type StateMachine } from '../../src/raft/StateMachine.ts'
+import { register, type Json, type StateMachine } from '../../src/raft/StateMachine.ts'
 
 /** The state after commands, and the answer to the last one. */
 const after = (machine: StateMachine, commands: readonly string[]) =>
-  commands.reduce<{ readonly state: Plain; readonly response: Plain }>(
+  commands.reduce<{ readonly state: Json; readonly response: Json }>(
     ({ state }, command) => machine.apply(state, command),
     { state: machine.initial, response: null },
   )
 
-const answer = (...commands: readonly string[]): Plain => after(keyValueStore, commands).response
-const state = (...commands: readonly string[]): Plain => after(keyValueStore, commands).state
+const answer = (...commands: readonly string[]): Json => after(keyValueStore, commands).response
+const state = (...commands: readonly string[]): Json => after(keyValueStore, commands).state
 
 test('a key holds what was last put there, and each command is answered with what it held before', (t) => {
   t.is(answer('get k'), null)

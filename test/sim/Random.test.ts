@@ -1,8 +1,8 @@
 import { fc, testProp } from '@fast-check/ava'
 import test from 'ava'
-import { chance, draw, draw32, type Rng, seeded } from '../../src/sim/Random.ts'
+import { chance, draw, draw32, type RngState, seeded } from '../../src/sim/Random.ts'
 
-const take = (count: number, from: Rng): readonly number[] => {
+const take = (count: number, from: RngState): readonly number[] => {
   const numbers: number[] = []
   let rng = from
   for (let k = 0; k < count; k += 1) {

@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url'
 import { readGrammar } from '../../src/cli/spec/grammar.ts'
 import { actionsLeftOut, withoutReplacedActions } from '../../src/conform/transitions/leftOut.ts'
 import { type Config, createMachine, loadSpecification, parseConfig } from '../../src/tla/Embedding.ts'
-import type { Grammar, Machine } from '../../src/tla/Tla.ts'
+import type { Grammar, CompiledSpec } from '../../src/tla/Tla.ts'
 
 const spec = fileURLToPath(new URL('../../../spec/', import.meta.url))
 const models = join(spec, 'models')
@@ -36,7 +36,7 @@ const compiled = async (
   config: string,
   edit: Edit,
   adjust: (config: Config) => Config,
-): Promise<Machine> => {
+): Promise<CompiledSpec> => {
   const read = (name: string) => {
     const file = `${name}.tla`
     const text = textOf(file)
@@ -81,7 +81,7 @@ export const baseModels = (): readonly { readonly name: string; readonly distinc
 }
 
 export interface LoadedModel {
-  readonly machine: Machine
+  readonly machine: CompiledSpec
   readonly leavesOut: readonly string[]
 }
 
@@ -92,15 +92,15 @@ export const loadModel = async (config: string, edit = asWritten): Promise<Loade
 })
 
 /** A model as it is explored. @param config the text of a configuration for MCRaft.tla */
-export const loadExploredModel = (config: string): Promise<Machine> =>
+export const loadExploredModel = (config: string): Promise<CompiledSpec> =>
   compiled('MCRaft', config, asWritten, (unchanged) => unchanged)
 
 /** A model in which properties are checked. @param config the text of one for MCSafety.tla */
-export const loadSafetyModel = (config: string, edit = asWritten): Promise<Machine> =>
+export const loadSafetyModel = (config: string, edit = asWritten): Promise<CompiledSpec> =>
   compiled('MCSafety', config, edit, (unchanged) => unchanged)
 
 /** A model of the promises, or of our Raft that keeps them. @param config the text of its configuration */
 export const loadPromisesModel = (
   root: 'MCPromises' | 'MCKept',
   config: string,
-): Promise<Machine> => compiled(root, config, asWritten, (unchanged) => unchanged)
+): Promise<CompiledSpec> => compiled(root, config, asWritten, (unchanged) => unchanged)

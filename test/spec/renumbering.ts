@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs'
 import { loadMachine } from '../../src/cli/spec/SpecFiles.ts'
 import { makeValueIds } from '../../src/tla/Embedding.ts'
-import type { Machine, State } from '../../src/tla/Tla.ts'
+import type { CompiledSpec, State } from '../../src/tla/Tla.ts'
 import { specIo } from '../cli/specIo.ts'
 
 export const LIVENESS = 'spec/models/liveness'
@@ -11,7 +11,7 @@ export const LIVENESS = 'spec/models/liveness'
 export const withRisingTerms = async (
   model: string,
   edit = (text: string) => text,
-): Promise<Machine> => {
+): Promise<CompiledSpec> => {
   const [config, spec] = [`${LIVENESS}/${model}.cfg`, `${LIVENESS}/MCTiming.tla`]
   const { io } = specIo({
     [config]: `${readFileSync(config, 'utf8')}CONSTANT MustRenumber = FALSE`,
@@ -28,7 +28,7 @@ export const withRisingTerms = async (
  *
  * @returns in how many of the first `most` pairs the terms differed; undefined if anything else did
  */
-export const comparedWithRenumbered = (machine: Machine, most: number): number | undefined => {
+export const comparedWithRenumbered = (machine: CompiledSpec, most: number): number | undefined => {
   const names = machine.specification.variables.map(({ name }) => name)
   const { idOf } = makeValueIds()
   const keyOf = (state: State): string => state.map(idOf).join()

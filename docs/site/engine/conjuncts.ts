@@ -5,17 +5,17 @@ import { raftSpecification } from '../../../src/check/raftSpecification.ts'
 import { showValue } from '../../../src/check/observed/Observation.ts'
 import { alphaArguments } from '../../../src/conform/transitions/Bindings.ts'
 import type { BoundAction } from '../../../src/mapping/Correspondence.ts'
-import { projectionOf, type Cluster, type State } from '../../../src/mapping/Projection.ts'
+import { projectionOf, type ClusterState, type State } from '../../../src/mapping/Projection.ts'
 import type { Constants } from '../../../src/raft/Server.ts'
 import { type TriedConjunct, tryConjuncts } from '../../../src/tla/Embedding.ts'
-import type { Machine, Span } from '../../../src/tla/Tla.ts'
+import type { CompiledSpec, Span } from '../../../src/tla/Tla.ts'
 import { OPTIONS } from '../../../src/trace/RaftTrace.ts'
 
 /** A cluster of the core, and an action with its arguments: `{ action: 'BecomeLeader', i: 's1' }`. */
 export interface Attempt {
   /** All but the state machine, which is no data. */
   readonly constants: Omit<Constants, 'machine'>
-  readonly cluster: Cluster
+  readonly cluster: ClusterState
   readonly action: BoundAction
 }
 
@@ -53,13 +53,13 @@ export const shownConjunct = ({ holds, because, ...tried }: TriedConjunct): Conj
   because: because.map(shownOf),
 })
 
-const machineFor = async ({ constants }: Attempt): Promise<Machine> => {
+const machineFor = async ({ constants }: Attempt): Promise<CompiledSpec> => {
   machines ??= raftSpecification(wholeRaft).then(raftMachines)
   const options = OPTIONS.filter((name) => constants.options[name])
   return (await machines)({ ...constants, options })
 }
 
-let machines: Promise<(setting: Setting) => Machine> | undefined
+let machines: Promise<(setting: Setting) => CompiledSpec> | undefined
 
 /**
  * Tries each conjunct of an action, in the order of the specification.

@@ -3,7 +3,7 @@ import type { Message } from '../../../src/raft/Message.ts'
 import type { Options, ServerId } from '../../../src/raft/Server.ts'
 import { leaderOf } from './Look.ts'
 import { parseCommand } from '../../../src/sim/scenario/Command.ts'
-import { select, type Stage } from '../../../src/sim/scenario/Stage.ts'
+import { select, type Cluster } from '../../../src/sim/scenario/Stage.ts'
 import { configurationOf } from '../../../src/raft/ServerConfiguration.ts'
 import { follow, lastOf, type Run } from '../../../src/sim/scenario/Run.ts'
 
@@ -80,7 +80,7 @@ export const choicesOfServer = (run: Run, id: ServerId): readonly Choice[] => {
 }
 
 /** How a scenario names this message; undefined: it cannot, as long as others like it are around it. */
-const nameOf = (stage: Stage, message: Message): string | undefined => {
+const nameOf = (stage: Cluster, message: Message): string | undefined => {
   const way = `${message.source} ${message.dest}`
   return ['first', 'last']
     .flatMap((which) => [`${which} ${way}`, `${which} ${way} ${message.type}`])

@@ -25,7 +25,7 @@ import {
   type Run,
 } from '../../../src/sim/scenario/Run.ts'
 import { showMessage } from '../../../src/sim/scenario/show.ts'
-import type { Stage } from '../../../src/sim/scenario/Stage.ts'
+import type { Cluster } from '../../../src/sim/scenario/Stage.ts'
 import { sentIn } from '../../../src/trace/observe.ts'
 
 /** The first line of a file. */
@@ -64,11 +64,11 @@ interface Found extends Moment {
 
 export const isFound = (moment: Moment): moment is Found => 'action' in moment
 
-export const boundIn = ({ onTheWay }: Stage, { m, wrong: _, ...rest }: Written): BoundAction =>
+export const boundIn = ({ onTheWay }: Cluster, { m, wrong: _, ...rest }: Written): BoundAction =>
   (m === undefined ? rest : { ...rest, m: onTheWay[m] }) as BoundAction
 
 /** Whose action it is, and what Raft makes of it; null: it is not enabled. */
-export const inRaft = ({ constants, machines }: Stage, action: Label) => {
+export const inRaft = ({ constants, machines }: Cluster, action: Label) => {
   const machine = machines['m' in action ? action.m.dest : action.i]
   if (machine === undefined) throw new Error(`${action.action} is of no server of the cluster`)
   return { machine, step: toNullable(runRule(constants, machine.server, action)) }
@@ -102,7 +102,7 @@ const contrast = ({ differs, sent }: Wrong, right: readonly string[] | null): re
   ]
 }
 
-const byServer = (stage: Stage, action: Label, wrong: Wrong | undefined) => {
+const byServer = (stage: Cluster, action: Label, wrong: Wrong | undefined) => {
   const { constants } = stage
   const { machine, step: right } = inRaft(stage, action)
   const step = wrong ? stepOf(wrong) : right
@@ -125,13 +125,13 @@ const byServer = (stage: Stage, action: Label, wrong: Wrong | undefined) => {
 }
 
 /** What one line of a file does. */
-export const take = (before: Stage, written: Written) => {
+export const take = (before: Cluster, written: Written) => {
   const action = boundIn(before, written)
   const { machines, sent, told } = hasRule(action)
     ? byServer(before, action, written.wrong)
     : { machines: {}, sent: consumes(action.action) ? [] : [action.m], told: [] }
   const left = before.onTheWay.filter((_, k) => k !== written.m || !consumes(action.action))
-  const stage: Stage = {
+  const stage: Cluster = {
     ...before,
     machines: { ...before.machines, ...machines },
     onTheWay: [...left, ...sent],

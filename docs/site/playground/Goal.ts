@@ -5,7 +5,7 @@ import { latestIsCommitted } from '../../../src/raft/Membership.ts'
 import type { Server, ServerId } from '../../../src/raft/Server.ts'
 import { configurationOf } from '../../../src/raft/ServerConfiguration.ts'
 import type { Moment, Run } from '../../../src/sim/scenario/Run.ts'
-import type { Stage } from '../../../src/sim/scenario/Stage.ts'
+import type { Cluster } from '../../../src/sim/scenario/Stage.ts'
 import { leaderOf } from './Look.ts'
 
 export interface Goal {
@@ -17,7 +17,7 @@ export interface Goal {
   readonly reached: (moment: Moment, before: readonly Moment[]) => string | null
 }
 
-const upIn = ({ machines }: Stage): readonly Server[] =>
+const upIn = ({ machines }: Cluster): readonly Server[] =>
   Object.values(machines).flatMap(({ server, up }) => (up ? [server] : []))
 
 const serverIn = ({ stage }: Moment, id: ServerId): Server | undefined => stage.machines[id]?.server

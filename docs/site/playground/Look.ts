@@ -11,7 +11,7 @@ import type { Message } from '../../../src/raft/Message.ts'
 import type { Role, Server, ServerId, Term } from '../../../src/raft/Server.ts'
 import { configurationOf } from '../../../src/raft/ServerConfiguration.ts'
 import type { Past } from '../../../src/sim/Figure3.ts'
-import type { Stage } from '../../../src/sim/scenario/Stage.ts'
+import type { Cluster } from '../../../src/sim/scenario/Stage.ts'
 
 /** As many terms as there are colours; then they begin anew. */
 const COLOURS = 6
@@ -62,7 +62,7 @@ export const showRole = (role: RoleName, votes: number | string): string =>
     ? `${votes} ${votes === 1 ? 'vote' : 'votes'}`
     : role.toLowerCase()
 
-export const roleOf = (stage: Stage, id: ServerId): string => {
+export const roleOf = (stage: Cluster, id: ServerId): string => {
   const machine = stage.machines[id]
   if (machine?.up !== true) return showRole('Down', 0)
   const { role } = machine.server
@@ -70,7 +70,7 @@ export const roleOf = (stage: Stage, id: ServerId): string => {
 }
 
 /** Who leads the latest term that has a leader who is up. */
-export const leaderOf = ({ machines }: Stage): Server | undefined =>
+export const leaderOf = ({ machines }: Cluster): Server | undefined =>
   Object.values(machines)
     .flatMap(({ server, up }) => (up && server.role._tag === 'Leader' ? [server] : []))
     .toSorted((a, b) => b.currentTerm - a.currentTerm)[0]
@@ -82,7 +82,7 @@ interface Majority {
   readonly having: readonly ServerId[]
 }
 
-export const majoritiesIn = (stage: Stage): readonly Majority[] => {
+export const majoritiesIn = (stage: Cluster): readonly Majority[] => {
   const leader = leaderOf(stage)
   if (leader === undefined) return []
   const { voters, newVoters } = configurationOf(stage.constants, leader)

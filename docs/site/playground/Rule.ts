@@ -7,7 +7,7 @@ import { type Constants, peersOf, type Server, type ServerId } from '../../../sr
 import { defaultPolicy, opening, step } from '../../../src/raft/step.ts'
 import { parseCommand } from '../../../src/sim/scenario/Command.ts'
 import type { Moment } from '../../../src/sim/scenario/Run.ts'
-import { opened, rulesOf, select, type Stage } from '../../../src/sim/scenario/Stage.ts'
+import { opened, rulesOf, select, type Cluster } from '../../../src/sim/scenario/Stage.ts'
 import { isFound } from './Counterexample.ts'
 
 interface Copies {
@@ -25,7 +25,7 @@ export interface Tried {
   }
 }
 
-const networkOf = ({ onTheWay }: Stage): readonly Copies[] =>
+const networkOf = ({ onTheWay }: Cluster): readonly Copies[] =>
   [...new Set(onTheWay)].map((message) => ({
     message,
     copies: onTheWay.filter((other) => other === message).length,
@@ -36,7 +36,7 @@ interface Happening {
   readonly event: Event
 }
 
-const happeningOf = (stage: Stage, text: string): Happening | undefined => {
+const happeningOf = (stage: Cluster, text: string): Happening | undefined => {
   const parsed = parseCommand(text)
   if (parsed._tag === 'Left') return undefined
   const command = parsed.right
@@ -60,7 +60,7 @@ const wanted = (constants: Constants, { id, event }: Happening): readonly Label[
   })
 }
 
-const triedOn = (stage: Stage, action: Label, changed?: Server): Tried => {
+const triedOn = (stage: Cluster, action: Label, changed?: Server): Tried => {
   const { machine: _, ...constants } = stage.constants
   const servers = Object.fromEntries(
     Object.entries(stage.machines).map(([id, one]) => [
@@ -71,7 +71,7 @@ const triedOn = (stage: Stage, action: Label, changed?: Server): Tried => {
   return { action, constants, cluster: { servers, network: networkOf(stage) } }
 }
 
-const tried = (stage: Stage, command: string): readonly Tried[] => {
+const tried = (stage: Cluster, command: string): readonly Tried[] => {
   const { constants, machines } = stage
   const rules = rulesOf(stage)
   const happening = happeningOf(stage, command)
@@ -91,7 +91,7 @@ const tried = (stage: Stage, command: string): readonly Tried[] => {
  * The actions that a command led to; where it led to none, those that it would have had to. None where a
  * wrong rule has led a server to where the core refuses to go on.
  */
-export const triedBy = (stage: Stage, command: string): readonly Tried[] => {
+export const triedBy = (stage: Cluster, command: string): readonly Tried[] => {
   try {
     return tried(stage, command)
   } catch {

@@ -3,7 +3,7 @@ import { randomInt } from 'node:crypto'
 import { request } from 'node:http'
 import { setTimeout } from 'node:timers/promises'
 import type { Status } from '../Api.ts'
-import { type Cluster, LOOPBACK } from './Cluster.ts'
+import { type StoreCluster, LOOPBACK } from './Cluster.ts'
 
 export type Question = readonly [method: string, path: string, body?: string]
 
@@ -38,8 +38,11 @@ export const askAt = (port: number, question: Question, timeout = 10_000): Promi
   })
 
 /** Asks any one of the servers. */
-export const ask = ({ ports }: Cluster, question: Question, timeout?: number): Promise<Reply> =>
-  askAt([...ports.values()][randomInt(ports.size)] ?? 0, question, timeout)
+export const ask = (
+  { ports }: StoreCluster,
+  question: Question,
+  timeout?: number,
+): Promise<Reply> => askAt([...ports.values()][randomInt(ports.size)] ?? 0, question, timeout)
 
 /** Tries ten times a second until there is something. @throws Error after so many seconds in vain */
 export const until = async <A>(
@@ -57,7 +60,11 @@ export const until = async <A>(
 }
 
 /** Asks until the answer is certain: for what may be done twice. */
-export const insist = (cluster: Cluster, question: Question, seconds?: number): Promise<Reply> => {
+export const insist = (
+  cluster: StoreCluster,
+  question: Question,
+  seconds?: number,
+): Promise<Reply> => {
   const attempt = () => ask(cluster, question).then((reply) => reply.status < 500 && reply)
   return until(`an answer to ${question.join(' ')}`, attempt, seconds)
 }
@@ -65,7 +72,7 @@ export const insist = (cluster: Cluster, question: Question, seconds?: number): 
 /** null for a server that does not answer. */
 export type Statuses = readonly (readonly [id: string, status: Status | null])[]
 
-export const statusesOf = ({ ports }: Cluster): Promise<Statuses> =>
+export const statusesOf = ({ ports }: StoreCluster): Promise<Statuses> =>
   Promise.all(
     [...ports].map(async ([id, port]) => {
       const { status, body } = await askAt(port, ['GET', '/status'])
@@ -74,7 +81,9 @@ export const statusesOf = ({ ports }: Cluster): Promise<Statuses> =>
   )
 
 /** Of those that think they lead, the one with the latest term. */
-export const leaderOf = async (cluster: Cluster): Promise<(Status & { id: string }) | undefined> =>
+export const leaderOf = async (
+  cluster: StoreCluster,
+): Promise<(Status & { id: string }) | undefined> =>
   (await statusesOf(cluster))
     .flatMap(([id, status]) => (status?.role === 'Leader' ? [{ id, ...status }] : []))
     .toSorted((a, b) => b.term - a.term)[0]

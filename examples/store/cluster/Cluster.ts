@@ -49,7 +49,7 @@ export interface Plan {
   readonly hear?: (id: string, line: string) => void
 }
 
-export interface Cluster {
+export interface StoreCluster {
   readonly ids: readonly string[]
   /** Where each listens for clients. */
   readonly ports: ReadonlyMap<string, number>
@@ -62,7 +62,7 @@ export interface Cluster {
 }
 
 /** None runs yet. */
-export const clusterOf = (plan: Plan): Cluster => {
+export const clusterOf = (plan: Plan): StoreCluster => {
   const { folder, servers, program: [program, ...args] = ['build/examples/store/main.js'] } = plan
   const ids = Object.keys(servers)
   const running = new Map<string, ChildProcess>()

@@ -9,7 +9,7 @@ import type { Live } from '../../../docs/site/live/Live.ts'
 import type { Face } from '../../../docs/site/playground/Picture.ts'
 import type { Entry } from '../../../src/raft/Log.ts'
 import { statusesOf } from './Client.ts'
-import { type Cluster, LOOPBACK } from './Cluster.ts'
+import { type StoreCluster, LOOPBACK } from './Cluster.ts'
 import type { Follower } from './Follower.ts'
 
 const HTML = `<!doctype html><html lang="en"><title>A live cluster</title>
@@ -46,7 +46,7 @@ const faceOf = ({ role, term, commitIndex, lastIndex, lastEntries }: Status): Fa
 
 export const servePage = async (
   port: number,
-  cluster: Cluster,
+  cluster: StoreCluster,
   follower: Follower,
 ): Promise<Server> => {
   const { outputFiles } = await build({

@@ -1,6 +1,6 @@
 /** What can be typed at the prompt of `npm run demo -- cluster`. */
 import { ask, askAt, leaderOf, type Question, statusesOf, until } from './Client.ts'
-import type { Cluster } from './Cluster.ts'
+import type { StoreCluster } from './Cluster.ts'
 import type { Follower } from './Follower.ts'
 
 export const HELP = `get KEY | set KEY VALUE | append KEY VALUE | delete KEY
@@ -12,7 +12,7 @@ const METHODS = new Map(
 )
 
 /** Asks again while that has no effect, for as long as a few elections take. */
-const answerTo = (cluster: Cluster, question: Question): Promise<string> => {
+const answerTo = (cluster: StoreCluster, question: Question): Promise<string> => {
   let tries = 0
   return until('an answer', async () => {
     const { status, body } = await ask(cluster, question)
@@ -21,7 +21,7 @@ const answerTo = (cluster: Cluster, question: Question): Promise<string> => {
 }
 
 /** The leader hands over before its turn, and each voter has caught up before the next goes down. */
-const rollingRestart = async (cluster: Cluster): Promise<string> => {
+const rollingRestart = async (cluster: StoreCluster): Promise<string> => {
   const ids = cluster.ids.filter((id) => cluster.running.has(id))
   for (const id of ids) {
     const { commitIndex, configuration } = await until(`a leader other than ${id}`, async () => {
@@ -42,7 +42,7 @@ const rollingRestart = async (cluster: Cluster): Promise<string> => {
   return `restarted ${ids.join(' ')}`
 }
 
-const overview = async (cluster: Cluster, follower: Follower): Promise<string> => {
+const overview = async (cluster: StoreCluster, follower: Follower): Promise<string> => {
   const lines = (await statusesOf(cluster)).map(([id, s]) =>
     s === null
       ? `${id}  down`
@@ -52,7 +52,11 @@ const overview = async (cluster: Cluster, follower: Follower): Promise<string> =
 }
 
 /** @returns what to answer */
-export const obey = async (cluster: Cluster, follower: Follower, line: string): Promise<string> => {
+export const obey = async (
+  cluster: StoreCluster,
+  follower: Follower,
+  line: string,
+): Promise<string> => {
   const [verb = '', ...words] = line.trim().split(/\s+/)
   const [key, ...value] = words
   const method = METHODS.get(verb)

@@ -1,17 +1,17 @@
 /** What is done to a cluster. The seed decides what, to whom and for how long; not what it meets there. */
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
-import type { Dice } from '../../../src/sim/Dice.ts'
+import type { Rng } from '../../../src/sim/Dice.ts'
 import { ask, leaderOf, type Question } from '../cluster/Client.ts'
-import type { Cluster } from '../cluster/Cluster.ts'
+import type { StoreCluster } from '../cluster/Cluster.ts'
 import { cutPower, type DiskFault } from './Disk.ts'
 import type { Link } from './Links.ts'
 
 export interface Nemesis {
-  readonly cluster: Cluster
+  readonly cluster: StoreCluster
   readonly folder: string
   readonly links: readonly Link[]
-  readonly dice: Dice
+  readonly dice: Rng
   /** The servers' minimum election timeout, in milliseconds. */
   readonly timeout: number
   readonly count: (what: string, more?: number) => void
@@ -20,7 +20,7 @@ export interface Nemesis {
 /** @param victims one or two servers */
 type Fault = (nemesis: Nemesis, victims: readonly string[]) => Promise<void> | void
 
-const shuffled = <A>(dice: Dice, items: readonly A[]): A[] => {
+const shuffled = <A>(dice: Rng, items: readonly A[]): A[] => {
   const left = [...items]
   return items.flatMap(() => left.splice(dice.below(left.length), 1))
 }

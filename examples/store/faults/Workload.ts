@@ -3,10 +3,10 @@
  * does, and nothing is overwritten: so every acknowledged write can be looked for ever after.
  */
 import { setTimeout } from 'node:timers/promises'
-import { type Dice, diceOf } from '../../../src/sim/Dice.ts'
+import { type Rng, diceOf } from '../../../src/sim/Dice.ts'
 import type { Command, Operation } from '../../../src/sim/History.ts'
 import { ask, insist, type Question, type Reply } from '../cluster/Client.ts'
-import type { Cluster } from '../cluster/Cluster.ts'
+import type { StoreCluster } from '../cluster/Cluster.ts'
 
 /** Every other one has a session. */
 const CLIENTS = 6
@@ -15,7 +15,7 @@ const OPERATIONS_PER_KEY = 40
 const TIMEOUT_MS = 3000
 
 export interface Workload {
-  readonly cluster: Cluster
+  readonly cluster: StoreCluster
   /** In the order in which they were asked for; those under way are in it, without an answer. */
   readonly history: Operation[]
   inDoubt: number
@@ -59,7 +59,7 @@ const persevere = async (
 const runClient = async (
   work: Workload,
   client: number,
-  dice: Dice,
+  dice: Rng,
   pause: number,
 ): Promise<void> => {
   const hasSession = client % 2 === 0

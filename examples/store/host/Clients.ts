@@ -1,12 +1,21 @@
 /** Who waits for an answer. Commands go into the log in batches, and reads share rounds. */
-import type { Answer, Command, Event, Index, Outcome, Plain, Server, Term } from 'raft-conformance'
+import type {
+  ClientResponse,
+  Command,
+  Event,
+  Index,
+  Outcome,
+  Json,
+  Server,
+  Term,
+} from 'raft-conformance'
 
 export type Result =
-  | Answer
+  | ClientResponse
   /** What was asked for is committed, or, if it needs no entry, begun. */
   | { readonly _tag: 'Done' }
   /** The state of the machine at some time between the question and the answer. */
-  | { readonly _tag: 'Read'; readonly state: Plain }
+  | { readonly _tag: 'Read'; readonly state: Json }
   /** It has no effect, and may be asked again. */
   | { readonly _tag: 'Refused' }
   /** The leadership ended first: it may take effect, or not. */
@@ -56,7 +65,7 @@ const proposeBatch = (clients: Clients): void => {
     clients.batchesUnderWay--
     for (const [k, { reply }] of batch.entries())
       if (result._tag !== 'Executed') reply(result)
-      else reply({ ...result, response: (result.response as readonly Plain[]).slice(k, k + 1) })
+      else reply({ ...result, response: (result.response as readonly Json[]).slice(k, k + 1) })
   })
 }
 

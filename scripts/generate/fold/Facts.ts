@@ -3,11 +3,11 @@
  * that can be one thing alone says nothing, and a reader need not know of it.
  */
 import { isLiteral } from './Laws.ts'
-import { childIn, type Node } from './Tree.ts'
+import { childIn, type SyntaxNode } from './Tree.ts'
 
 export interface Definition {
   readonly parameters: readonly string[]
-  readonly body: Node
+  readonly body: SyntaxNode
 }
 
 export interface Specification {
@@ -23,19 +23,19 @@ export interface Specification {
  * `DOMAIN value`, where a record that depends on the state has that field. Each by its words; null is a
  * value that depends on the state.
  */
-export type Facts = Map<string, Map<string, Node | null>>
+export type Facts = Map<string, Map<string, SyntaxNode | null>>
 
 /** How much is known. */
 export const sizeOf = (facts: Facts): number =>
   [...facts.values()].reduce((sum, values) => sum + values.size, 0)
 
-export const learn = (facts: Facts, name: string, value: Node | null): void => {
-  const values = facts.get(name) ?? new Map<string, Node | null>()
+export const learn = (facts: Facts, name: string, value: SyntaxNode | null): void => {
+  const values = facts.get(name) ?? new Map<string, SyntaxNode | null>()
   facts.set(name, values.set(value?.words ?? '', value))
 }
 
 /** What something always is; undefined if it may be one thing or another. */
-export const constantOf = (facts: Facts, name: string | undefined): Node | undefined => {
+export const constantOf = (facts: Facts, name: string | undefined): SyntaxNode | undefined => {
   const [value, ...others] = facts.get(name ?? '')?.values() ?? []
   return others.length === 0 ? (value ?? undefined) : undefined
 }
@@ -49,7 +49,7 @@ export const canBe = (facts: Facts, name: string, literal: string): boolean => {
 /** Whether an expression has the same value in every state, but for these parameters. */
 export const isFixed = (
   specification: Specification,
-  node: Node,
+  node: SyntaxNode,
   parameters: readonly string[] = [],
 ): boolean => {
   const { children, words, type } = node
@@ -64,7 +64,7 @@ export const isFixed = (
 }
 
 /** What a value is, in each case. */
-const casesOf = (value: Node): readonly Node[] =>
+const casesOf = (value: SyntaxNode): readonly SyntaxNode[] =>
   value.type === 'if_then_else'
     ? ['then', 'else'].flatMap((branch) => casesOf(childIn(value, branch)))
     : [value]
@@ -74,7 +74,7 @@ export const learnValue = (
   specification: Specification,
   facts: Facts,
   name: string,
-  value: Node,
+  value: SyntaxNode,
   parameters: readonly string[] = [],
 ): void => {
   for (const one of casesOf(value))
@@ -87,7 +87,7 @@ export const learnAssigned = (
   specification: Specification,
   facts: Facts,
   name: string,
-  assigned: Node,
+  assigned: SyntaxNode,
 ): void => {
   for (const value of casesOf(assigned).filter(({ words }) => words !== name)) {
     const isOfOneServer = /^\[ \w+ EXCEPT ! \[ i \] = /.test(value.words)

@@ -21,7 +21,7 @@ import {
   childIn,
   inPlaceOf,
   mentions,
-  type Node,
+  type SyntaxNode,
   replacedIn,
   token,
   truth,
@@ -38,27 +38,27 @@ interface Scope {
   readonly facts: Facts
   readonly done: Map<string, Folded>
   /** Parameters and names of LET that are known here. */
-  readonly names: ReadonlyMap<string, Node>
+  readonly names: ReadonlyMap<string, SyntaxNode>
 }
 
 /** Definitions, and names of LET, that folding has brought down to so many tokens need no name. */
 const SHORT = 9
 const SHORT_IN_LET = 4
 
-const lengthOf = ({ words }: Node): number => words.split(' ').length
+const lengthOf = ({ words }: SyntaxNode): number => words.split(' ').length
 
 /** The variable of `x` and of `x'`, or ''. */
-const variableIn = (node: Node | undefined): string =>
+const variableIn = (node: SyntaxNode | undefined): string =>
   /^(\w+)(?: ')?$/.exec(node?.words ?? '')?.[1] ?? ''
 
 /** What is read of a record or of the state, `r.f` or `x[i]`, by the name that facts have it under. */
-const readIn = (node: Node, { variables }: Specification): string | undefined => {
+const readIn = (node: SyntaxNode, { variables }: Specification): string | undefined => {
   if (node.type === 'record_value') return `.${node.children.at(-1)?.words ?? ''}`
   const name = node.type === 'function_evaluation' ? variableIn(node.children[0]) : ''
   return variables.has(name) ? name : undefined
 }
 
-const foldChildren = (node: Node, scope: Scope): Node =>
+const foldChildren = (node: SyntaxNode, scope: Scope): SyntaxNode =>
   withChildren(
     node,
     node.children.map((child) => fold(child, scope)),
@@ -89,7 +89,7 @@ const define = (name: string, scope: Scope): Folded | undefined => {
   return folded
 }
 
-const foldName = (node: Node, scope: Scope): Node => {
+const foldName = (node: SyntaxNode, scope: Scope): SyntaxNode => {
   const { given, definitions } = scope.specification
   const known = scope.names.get(node.words)
   const constant = given.get(node.words)
@@ -100,7 +100,7 @@ const foldName = (node: Node, scope: Scope): Node => {
   return folded?.isShort === true ? inPlaceOf(node, folded.body) : node
 }
 
-const foldCall = (node: Node, scope: Scope): Node => {
+const foldCall = (node: SyntaxNode, scope: Scope): SyntaxNode => {
   const { specification, facts } = scope
   const operator = childIn(node, 'name')
   const call = withChildren(
@@ -127,7 +127,7 @@ const foldCall = (node: Node, scope: Scope): Node => {
   )
 }
 
-const foldLet = (node: Node, scope: Scope): Node => {
+const foldLet = (node: SyntaxNode, scope: Scope): SyntaxNode => {
   const names = new Map(scope.names)
   const inside = { ...scope, names }
   const units = node.children.filter(({ field }) => field === 'definitions')
@@ -142,7 +142,7 @@ const foldLet = (node: Node, scope: Scope): Node => {
   })
   const expression = fold(childIn(node, 'expression'), inside)
   // Each may be used by those behind it.
-  const used = kept.reduceRight<readonly Node[]>((behind, unit) => {
+  const used = kept.reduceRight<readonly SyntaxNode[]>((behind, unit) => {
     const { words } = childIn(unit, 'name')
     return [...behind, expression].some((one) => mentions(one, words)) ? [unit, ...behind] : behind
   }, [])
@@ -158,7 +158,7 @@ const foldLet = (node: Node, scope: Scope): Node => {
   return withChildren(node, children)
 }
 
-const foldIf = (node: Node, scope: Scope): Node => {
+const foldIf = (node: SyntaxNode, scope: Scope): SyntaxNode => {
   const { words } = fold(childIn(node, 'if'), scope)
   if (words === 'TRUE') return inPlaceOf(node, fold(childIn(node, 'then'), scope))
   if (words === 'FALSE') return inPlaceOf(node, fold(childIn(node, 'else'), scope))
@@ -166,9 +166,9 @@ const foldIf = (node: Node, scope: Scope): Node => {
 }
 
 /** In the order in which they are evaluated: behind a conjunct that is false nothing is reached. */
-const foldJunction = (node: Node, scope: Scope): Node => {
+const foldJunction = (node: SyntaxNode, scope: Scope): SyntaxNode => {
   const end = node.type === 'conj_list' ? 'FALSE' : 'TRUE'
-  const items: Node[] = []
+  const items: SyntaxNode[] = []
   for (const item of node.children) {
     const folded = foldChildren(item, scope)
     const expression = folded.children.at(-1)
@@ -179,7 +179,12 @@ const foldJunction = (node: Node, scope: Scope): Node => {
 }
 
 /** A variable that never changes needs no assignment; nor does one that stays as it is. */
-const foldAssignment = (node: Node, name: string, value: Node, scope: Scope): Node | undefined => {
+const foldAssignment = (
+  node: SyntaxNode,
+  name: string,
+  value: SyntaxNode,
+  scope: Scope,
+): SyntaxNode | undefined => {
   const { specification, facts } = scope
   learnAssigned(specification, facts, name, value)
   if (constantOf(facts, name) !== undefined) return truth(node, true)
@@ -189,11 +194,11 @@ const foldAssignment = (node: Node, name: string, value: Node, scope: Scope): No
 }
 
 /** What is asked of a variable or a field, by what it can be. */
-const foldQuestion = (node: Node, name: string, scope: Scope): Node | undefined => {
+const foldQuestion = (node: SyntaxNode, name: string, scope: Scope): SyntaxNode | undefined => {
   const { facts } = scope
   const [left, symbol, right] = node.children
   if (left === undefined || symbol === undefined || right === undefined) return undefined
-  const cannotBe = (one: Node | undefined): boolean =>
+  const cannotBe = (one: SyntaxNode | undefined): boolean =>
     one !== undefined && isLiteral(one.words) && !canBe(facts, name, one.words)
   // What never changes was held to its type where it does.
   if (/^(in|subseteq)$/.test(symbol.type) && constantOf(facts, name) !== undefined)
@@ -207,7 +212,7 @@ const foldQuestion = (node: Node, name: string, scope: Scope): Node | undefined 
   )
 }
 
-const foldInfix = (node: Node, scope: Scope): Node => {
+const foldInfix = (node: SyntaxNode, scope: Scope): SyntaxNode => {
   const { specification, facts } = scope
   const [left, symbol, right] = node.children
   if (left === undefined || symbol === undefined || right === undefined) return node
@@ -234,7 +239,7 @@ const foldInfix = (node: Node, scope: Scope): Node => {
 }
 
 /** Of a record, or a set of records, what is always the same is left out. */
-const foldRecord = (node: Node, scope: Scope): Node => {
+const foldRecord = (node: SyntaxNode, scope: Scope): SyntaxNode => {
   const { specification, facts } = scope
   const folded = foldChildren(node, scope)
   const dependsOnState = !isFixed(specification, folded)
@@ -252,27 +257,27 @@ const foldRecord = (node: Node, scope: Scope): Node => {
 }
 
 /** Variables that never change are left out of a list of variables. */
-const foldTuple = (node: Node, scope: Scope): Node => {
+const foldTuple = (node: SyntaxNode, scope: Scope): SyntaxNode => {
   const { specification, facts } = scope
-  const isConstant = ({ words }: Node): boolean =>
+  const isConstant = ({ words }: SyntaxNode): boolean =>
     specification.variables.has(words) && constantOf(facts, words) !== undefined
   return simplified(without(foldChildren(node, scope), (item) => item.some(isConstant)))
 }
 
 /** A field of a record that has a name: `NoSnapshot.configuration`. */
-const fieldOf = ({ type, children }: Node, scope: Scope): Node | undefined => {
+const fieldOf = ({ type, children }: SyntaxNode, scope: Scope): SyntaxNode | undefined => {
   const record = type === 'record_value' ? define(children[0]?.words ?? '', scope)?.body : undefined
   const at = record?.children.findIndex(({ words }) => words === children.at(-1)?.words) ?? -1
   return record?.type === 'record_literal' && at > 0 ? record.children[at + 2] : undefined
 }
 
-const foldOthers = (node: Node, scope: Scope): Node => {
+const foldOthers = (node: SyntaxNode, scope: Scope): SyntaxNode => {
   const field = node.children.at(-1)
   if (node.type === 'except_update_record_field') {
     learn(scope.facts, `.${field?.words ?? ''}`, null)
     return node
   }
-  const isField = (child: Node): boolean => node.type === 'record_value' && child === field
+  const isField = (child: SyntaxNode): boolean => node.type === 'record_value' && child === field
   const children = node.children.map((child) => (isField(child) ? child : fold(child, scope)))
   const folded = withChildren(node, children)
   if (folded.words.startsWith('UNCHANGED') && constantOf(scope.facts, field?.words) !== undefined)
@@ -282,7 +287,7 @@ const foldOthers = (node: Node, scope: Scope): Node => {
   return constant === undefined ? simplified(folded) : inPlaceOf(node, constant)
 }
 
-const kinds: Readonly<Record<string, (node: Node, scope: Scope) => Node>> = {
+const kinds: Readonly<Record<string, (node: SyntaxNode, scope: Scope) => SyntaxNode>> = {
   identifier_ref: foldName,
   bound_op: foldCall,
   let_in: foldLet,
@@ -295,7 +300,7 @@ const kinds: Readonly<Record<string, (node: Node, scope: Scope) => Node>> = {
   tuple_literal: foldTuple,
 }
 
-const fold = (node: Node, scope: Scope): Node =>
+const fold = (node: SyntaxNode, scope: Scope): SyntaxNode =>
   node.children.length === 0 && node.type !== 'identifier_ref'
     ? node
     : (kinds[node.type] ?? foldOthers)(node, scope)
@@ -318,7 +323,7 @@ export const foldAll = (
       specification,
       facts,
       done: new Map<string, Folded>(),
-      names: new Map<string, Node>(),
+      names: new Map<string, SyntaxNode>(),
     }
     names.forEach((name) => define(name, scope))
     return (name) => define(name, scope)

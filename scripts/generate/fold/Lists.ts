@@ -1,9 +1,9 @@
 /** Lists in brackets, whose items have commas between them. */
-import { inPlaceOf, type Node, token, withChildren } from './Tree.ts'
+import { inPlaceOf, type SyntaxNode, token, withChildren } from './Tree.ts'
 
 /** The items of a list, without the commas. */
-const itemsOf = (inside: readonly Node[]): readonly (readonly Node[])[] =>
-  inside.reduce<readonly (readonly Node[])[]>(
+const itemsOf = (inside: readonly SyntaxNode[]): readonly (readonly SyntaxNode[])[] =>
+  inside.reduce<readonly (readonly SyntaxNode[])[]>(
     (items, node) =>
       node.words === ','
         ? [...items, []]
@@ -13,9 +13,9 @@ const itemsOf = (inside: readonly Node[]): readonly (readonly Node[])[] =>
 
 /** Without some items of the list that a node has; the first that is left stands where the first was. */
 export const without = (
-  node: Node,
-  isLeftOut: (item: readonly Node[], at: number) => boolean,
-): Node => {
+  node: SyntaxNode,
+  isLeftOut: (item: readonly SyntaxNode[], at: number) => boolean,
+): SyntaxNode => {
   const { children } = node
   const open = children.findIndex(({ words }) => /^(?:\(|\[|\{|<<)$/.test(words))
   const close = children.findIndex(({ words }, k) => k > open && /^(?:\)|\]|\}|>>)$/.test(words))
@@ -36,11 +36,11 @@ export const without = (
 }
 
 /** What a list in brackets holds, where each item is one node. */
-export const argumentsOf = (list: readonly Node[]): readonly Node[] =>
+export const argumentsOf = (list: readonly SyntaxNode[]): readonly SyntaxNode[] =>
   list.filter(({ named }) => named)
 
 /** The list with one more item at its end. */
-export const joined = (list: Node, item: Node): Node => {
+export const joined = (list: SyntaxNode, item: SyntaxNode): SyntaxNode => {
   const inLine = { startsLine: false, spaces: 1 }
   const comma = { ...token(item, ','), ...inLine, spaces: 0, named: false }
   const close = list.children.slice(-1)

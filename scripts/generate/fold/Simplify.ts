@@ -1,10 +1,18 @@
 /** What an expression of TLA+ is whose parts are known. */
 import { lawOf } from './Laws.ts'
 import { argumentsOf, joined, without } from './Lists.ts'
-import { childIn, inPlaceOf, type Node, replacedIn, token, truth, withChildren } from './Tree.ts'
+import {
+  childIn,
+  inPlaceOf,
+  type SyntaxNode,
+  replacedIn,
+  token,
+  truth,
+  withChildren,
+} from './Tree.ts'
 
 /** The simpler node, if there is one. */
-type Rule = (node: Node) => Node | undefined
+type Rule = (node: SyntaxNode) => SyntaxNode | undefined
 
 const infix: Rule = (node) => {
   const [left, symbol, right] = node.children
@@ -17,20 +25,20 @@ const infix: Rule = (node) => {
     : undefined
 }
 
-const expressionIn = (item: Node): Node | undefined => item.children.at(-1)
+const expressionIn = (item: SyntaxNode): SyntaxNode | undefined => item.children.at(-1)
 
-const unchangedIn = (item: Node): Node | undefined => {
+const unchangedIn = (item: SyntaxNode): SyntaxNode | undefined => {
   const expression = expressionIn(item)
   return expression?.children[0]?.words === 'UNCHANGED' ? expression.children[1] : undefined
 }
 
 /** A variable that does not change is named with others, if they come next. */
-const unchangedTogether = (items: readonly Node[]): readonly Node[] =>
+const unchangedTogether = (items: readonly SyntaxNode[]): readonly SyntaxNode[] =>
   items.flatMap((item, at) => {
     const [before, next] = [items[at - 1], items[at + 1]]
     const [variable, list] = [before && unchangedIn(before), unchangedIn(item)]
-    const isVariable = (node: Node | undefined): boolean => node?.type === 'identifier_ref'
-    const isList = (node: Node | undefined): boolean => node?.type === 'tuple_literal'
+    const isVariable = (node: SyntaxNode | undefined): boolean => node?.type === 'identifier_ref'
+    const isList = (node: SyntaxNode | undefined): boolean => node?.type === 'tuple_literal'
     if (isVariable(list) && isList(next && unchangedIn(next))) return []
     return variable !== undefined && list !== undefined && isVariable(variable) && isList(list)
       ? [replacedIn(item, list, joined(list, variable))]
@@ -125,7 +133,7 @@ const rules: Readonly<Record<string, Rule>> = {
 }
 
 /** The node, or a simpler one in its place. */
-export const simplified = (node: Node): Node => {
+export const simplified = (node: SyntaxNode): SyntaxNode => {
   const simpler = rules[node.type]?.(node)
   return simpler === undefined ? node : simplified(inPlaceOf(node, simpler))
 }

@@ -12,7 +12,7 @@ interface Place {
   readonly spaces: number
 }
 
-export interface Node extends Place {
+export interface SyntaxNode extends Place {
   /** The grammar's name of it. */
   readonly type: string
   readonly named: boolean
@@ -21,7 +21,7 @@ export interface Node extends Place {
   readonly words: string
   /** In the source, from 1: what its own lines are indented from. */
   readonly column: number
-  readonly children: readonly Node[]
+  readonly children: readonly SyntaxNode[]
 }
 
 interface Position {
@@ -29,11 +29,11 @@ interface Position {
   readonly column: number
 }
 
-export const wordsOf = (children: readonly Node[]): string =>
+export const wordsOf = (children: readonly SyntaxNode[]): string =>
   children.map(({ words }) => words).join(' ')
 
 /** Of a node and, with it, where its last token ends. */
-const nodeOf = (cst: CstNode, behind: Position): readonly [Node, Position] => {
+const nodeOf = (cst: CstNode, behind: Position): readonly [SyntaxNode, Position] => {
   const { type, named, field, text, span } = cst
   const { line, column } = span
   const startsLine = line > behind.line
@@ -56,7 +56,7 @@ const nodeOf = (cst: CstNode, behind: Position): readonly [Node, Position] => {
 
 /** A definition or declaration, and the line that it begins on. */
 export interface Unit {
-  readonly node: Node
+  readonly node: SyntaxNode
   readonly line: number
 }
 
@@ -72,7 +72,10 @@ export const readUnits = (grammar: Grammar, file: string, text: string): readonl
 }
 
 /** Another node in the place of one. */
-export const inPlaceOf = ({ field, startsLine, at, spaces }: Node, node: Node): Node => ({
+export const inPlaceOf = (
+  { field, startsLine, at, spaces }: SyntaxNode,
+  node: SyntaxNode,
+): SyntaxNode => ({
   ...node,
   field,
   startsLine,
@@ -80,14 +83,14 @@ export const inPlaceOf = ({ field, startsLine, at, spaces }: Node, node: Node): 
   spaces,
 })
 
-export const withChildren = (node: Node, children: readonly Node[]): Node => ({
+export const withChildren = (node: SyntaxNode, children: readonly SyntaxNode[]): SyntaxNode => ({
   ...node,
   words: wordsOf(children),
   children,
 })
 
 /** With another node in the place of one that is somewhere in it. */
-export const replacedIn = (node: Node, old: Node, by: Node): Node =>
+export const replacedIn = (node: SyntaxNode, old: SyntaxNode, by: SyntaxNode): SyntaxNode =>
   node === old
     ? by
     : node.children.length === 0
@@ -98,7 +101,7 @@ export const replacedIn = (node: Node, old: Node, by: Node): Node =>
         )
 
 /** A token in the place of a node. */
-export const token = (place: Node, words: string): Node => ({
+export const token = (place: SyntaxNode, words: string): SyntaxNode => ({
   ...place,
   type: 'token',
   named: true,
@@ -106,16 +109,17 @@ export const token = (place: Node, words: string): Node => ({
   children: [],
 })
 
-export const truth = (place: Node, value: boolean): Node => token(place, value ? 'TRUE' : 'FALSE')
+export const truth = (place: SyntaxNode, value: boolean): SyntaxNode =>
+  token(place, value ? 'TRUE' : 'FALSE')
 
 /** The child that the grammar guarantees. */
-export const childIn = (node: Node, field: string): Node => {
+export const childIn = (node: SyntaxNode, field: string): SyntaxNode => {
   const child = node.children.find((one) => one.named && one.field === field)
   if (child === undefined) throw new Error(`${node.type} without ${field}: ${node.words}`)
   return child
 }
 
-export const mentions = (node: Node, name: string): boolean =>
+export const mentions = (node: SyntaxNode, name: string): boolean =>
   node.children.length === 0
     ? node.type.startsWith('identifier') && node.words === name
     : node.children.some((child) => mentions(child, name))
@@ -123,7 +127,7 @@ export const mentions = (node: Node, name: string): boolean =>
 /** What a column of the source has become. */
 type Moved = (column: number) => number
 
-const show = (node: Node, column: number, around: Moved): string => {
+const show = (node: SyntaxNode, column: number, around: Moved): string => {
   if (node.children.length === 0) return node.words
   // Lines that hang to the left of a node belong to what is around it.
   const moved: Moved = (from) => (from >= node.column ? from - node.column + column : around(from))
@@ -146,4 +150,4 @@ const show = (node: Node, column: number, around: Moved): string => {
 }
 
 /** A definition, from the first column on. */
-export const showUnit = (unit: Node): string => show(unit, 1, (column) => column)
+export const showUnit = (unit: SyntaxNode): string => show(unit, 1, (column) => column)

@@ -4,7 +4,7 @@ import { serverIds } from '../../sim/Config.ts'
 import type { Ability, ClusterAsked, Ready, Refusal } from '../../trace/Adapter.ts'
 import type { OptionName } from '../../trace/RaftTrace.ts'
 import { createNetwork } from '../Stage.ts'
-import { type Cluster, giveUp, sure, UNTRIED } from './Cluster.ts'
+import { type GalleryCluster, giveUp, sure, UNTRIED } from './Cluster.ts'
 
 export interface Bug {
   readonly name: string
@@ -26,13 +26,13 @@ export interface Bug {
   /** Bugs, earlier in the gallery, that have this symptom too. */
   readonly hiddenBy?: readonly string[]
   /** Whether the symptom shows. With `needs: 'crash'` it is run for each place of the crash. */
-  readonly shows: (c: Cluster, crash: number) => Promise<boolean>
+  readonly shows: (c: GalleryCluster, crash: number) => Promise<boolean>
 }
 
 /** An implementation behind its adapter. */
 export interface Subject {
   readonly begin: (cluster: ClusterAsked) => Promise<Ready | Refusal>
-  readonly ask: Cluster['ask']
+  readonly ask: GalleryCluster['ask']
 }
 
 export type Finding = Pick<Bug, 'name' | 'section' | 'seenIn' | 'symptom'> & Verdict
@@ -54,7 +54,7 @@ const decisions = (options: readonly OptionName[]): readonly ActionName[] => [
   ...(options.includes('ReadIndex') ? (['ServeRead'] as const) : []),
 ]
 
-const clusterFor = async (bug: Bug, { begin, ask }: Subject): Promise<Cluster> => {
+const clusterFor = async (bug: Bug, { begin, ask }: Subject): Promise<GalleryCluster> => {
   const { under = [[]], unless, needs } = bug
   const servers = serverIds(bug.servers ?? 3)
   const voters = servers.slice(0, bug.voters)
@@ -92,7 +92,7 @@ const clusterFor = async (bug: Bug, { begin, ask }: Subject): Promise<Cluster> =
   return giveUp(refusal)
 }
 
-const isReordered = ({ inputs, network }: Cluster): boolean => {
+const isReordered = ({ inputs, network }: GalleryCluster): boolean => {
   const latest = new Map<string, number>()
   return inputs.some(({ received }) => {
     const at = network.everSent().findIndex((one) => one === received)

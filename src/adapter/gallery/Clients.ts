@@ -3,7 +3,7 @@ import type { Envelope } from '../../trace/Adapter.ts'
 import type { Bug } from './Bug.ts'
 import {
   act,
-  type Cluster,
+  type GalleryCluster,
   committed,
   deliver,
   executed,
@@ -31,14 +31,14 @@ import { toldOfMore } from './Replication.ts'
 const under = [['ReadIndex']] as const
 
 /** s1 begins a round of reads. Gives the answer of s2, which would confirm it. */
-const confirmation = async (c: Cluster): Promise<Envelope> => {
+const confirmation = async (c: GalleryCluster): Promise<Envelope> => {
   await settled(c)
   await act(c, 's1', 'BeginReadRound')
   return until(c, ['s1', 's2'], 'answer', isSuccess)
 }
 
 /** Whether s1 serves a new read for an old answer. */
-const servesBy = async (c: Cluster, old: Envelope): Promise<boolean> => {
+const servesBy = async (c: GalleryCluster, old: Envelope): Promise<boolean> => {
   await act(c, 's1', 'BeginReadRound')
   sure(shown(c, 's1', 'readIndex') > 0, 'the read does not wait for a round')
   await deliver(c, old)

@@ -12,7 +12,7 @@ import type { Network } from '../Stage.ts'
 
 export type Answer = Taken | Refusal | Loss
 
-export interface Cluster extends Pick<Ready, 'does' | 'can'> {
+export interface GalleryCluster extends Pick<Ready, 'does' | 'can'> {
   readonly voters: readonly ServerId[]
   readonly options: readonly OptionName[]
   readonly ask: (input: Input) => Promise<Answer>
@@ -40,45 +40,46 @@ export const sure = (holds: boolean, otherwise: string): void => {
 const given = <A>(value: A | undefined, what: string): A =>
   value === undefined ? giveUp(`the adapter does not show ${what}`) : value
 
-export const stateOf = (c: Cluster, s: ServerId): ObservedState => c.latest.get(s)?.state ?? {}
+export const stateOf = (c: GalleryCluster, s: ServerId): ObservedState =>
+  c.latest.get(s)?.state ?? {}
 
-export const shown = <K extends keyof ObservedState>(c: Cluster, s: ServerId, name: K) =>
+export const shown = <K extends keyof ObservedState>(c: GalleryCluster, s: ServerId, name: K) =>
   given(stateOf(c, s)[name], name) as Required<ObservedState>[K]
 
 export const field = <K extends keyof UntypedMessage>({ message }: Envelope, name: K) =>
   given<unknown>(message[name], `${name} of messages`) as Required<UntypedMessage>[K]
 
-export const term = (c: Cluster, s: ServerId): Term => shown(c, s, 'currentTerm')
-export const committed = (c: Cluster, s: ServerId): Index => shown(c, s, 'commitIndex')
-export const leads = (c: Cluster, s: ServerId): boolean => stateOf(c, s).role === 'Leader'
+export const term = (c: GalleryCluster, s: ServerId): Term => shown(c, s, 'currentTerm')
+export const committed = (c: GalleryCluster, s: ServerId): Index => shown(c, s, 'commitIndex')
+export const leads = (c: GalleryCluster, s: ServerId): boolean => stateOf(c, s).role === 'Leader'
 
-export const matched = (c: Cluster, leader: ServerId, peer: ServerId): Index =>
+export const matched = (c: GalleryCluster, leader: ServerId, peer: ServerId): Index =>
   given(shown(c, leader, 'matchIndex')[peer], 'matchIndex')
 
-export const covered = (c: Cluster, s: ServerId): Index =>
+export const covered = (c: GalleryCluster, s: ServerId): Index =>
   stateOf(c, s).snapshot?.lastIncludedIndex ?? 0
 
-export const executed = (c: Cluster, s: ServerId): string | null =>
+export const executed = (c: GalleryCluster, s: ServerId): string | null =>
   given(c.latest.get(s)?.executed, 'what was executed')
 
 /** The end of a log, as far as it is shown. */
-export const tail = (c: Cluster, s: ServerId) =>
+export const tail = (c: GalleryCluster, s: ServerId) =>
   stateOf(c, s).log ?? stateOf(c, s).logTail?.entries ?? []
 
-export const last = (c: Cluster, s: ServerId): Index => {
+export const last = (c: GalleryCluster, s: ServerId): Index => {
   if (!c.latest.has(s)) return 0
   const { lastLogIndex, logLength, log, logTail } = stateOf(c, s)
   const start = log ? covered(c, s) : logTail && logTail.from - 1
   return lastLogIndex ?? logLength ?? given(start, 'where the log ends') + tail(c, s).length
 }
 
-export const lastTerm = (c: Cluster, s: ServerId): Term => {
+export const lastTerm = (c: GalleryCluster, s: ServerId): Term => {
   const { lastLogTerm, snapshot } = stateOf(c, s)
   const end = last(c, s) === covered(c, s) ? snapshot?.lastIncludedTerm : tail(c, s).at(-1)?.term
   return given(lastLogTerm ?? end, 'the term of the last entry')
 }
 
-export const configuration = (c: Cluster, s: ServerId): ObservedConfiguration => {
+export const configuration = (c: GalleryCluster, s: ServerId): ObservedConfiguration => {
   const state = stateOf(c, s)
   const inLog = tail(c, s).findLast((entry) => entry.configuration)?.configuration
   const before = state.log && state.snapshot?.configuration
@@ -92,14 +93,14 @@ export const isOf = (type: MessageType, { message }: Envelope): boolean =>
 const mostInputs = 1000
 
 /** What a server has left to do, of the things that only take time. */
-const choreOf = (c: Cluster, s: ServerId): ActionName | undefined => {
+const choreOf = (c: GalleryCluster, s: ServerId): ActionName | undefined => {
   const { durableIndex, commitIndex = 0, lastApplied = commitIndex } = stateOf(c, s)
   if (durableIndex !== undefined && durableIndex < last(c, s)) return 'CompleteWrite'
   return lastApplied < commitIndex ? 'ApplyEntry' : undefined
 }
 
 /** One input. What the server sends is under way from then on. */
-export const give = async (c: Cluster, input: Input): Promise<Answer> => {
+export const give = async (c: GalleryCluster, input: Input): Promise<Answer> => {
   const { server } = input
   sure(c.inputs.push(input) <= mostInputs, `the run does not end within ${mostInputs} inputs`)
   const answer = await c.ask(input)
@@ -113,18 +114,22 @@ export const give = async (c: Cluster, input: Input): Promise<Answer> => {
 }
 
 /** An input that the run cannot do without. Gives what was sent. */
-export const demand = async (c: Cluster, input: Input): Promise<readonly Envelope[]> => {
+export const demand = async (c: GalleryCluster, input: Input): Promise<readonly Envelope[]> => {
   const answer = await give(c, input)
   if ('sent' in answer) return answer.sent
   const why = 'lost' in answer ? answer.lost : answer.refused
   return giveUp(`${input.server} does not take ${input.action}: ${why}`)
 }
 
-export const act = (c: Cluster, server: ServerId, action: ActionName, args?: ObservedArguments) =>
-  demand(c, { server, action, ...(args && { args }) })
+export const act = (
+  c: GalleryCluster,
+  server: ServerId,
+  action: ActionName,
+  args?: ObservedArguments,
+) => demand(c, { server, action, ...(args && { args }) })
 
 /** The input by which a message arrives, which is then no longer under way. */
-export const arrival = (c: Cluster, received: Envelope): Input => {
+export const arrival = (c: GalleryCluster, received: Envelope): Input => {
   const { message } = received
   c.network.take(received)
   const type = given('type' in message ? message.type : undefined, 'the type of messages')
@@ -132,17 +137,20 @@ export const arrival = (c: Cluster, received: Envelope): Input => {
 }
 
 /** A message that its receiver may ignore. Gives what it sends. */
-export const deliver = async (c: Cluster, received: Envelope): Promise<readonly Envelope[]> => {
+export const deliver = async (
+  c: GalleryCluster,
+  received: Envelope,
+): Promise<readonly Envelope[]> => {
   const answer = await give(c, arrival(c, received))
   return 'sent' in answer ? answer.sent : []
 }
 
 /** A message that its receiver has to handle. Gives what it sends. */
-export const handle = (c: Cluster, received: Envelope) => demand(c, arrival(c, received))
+export const handle = (c: GalleryCluster, received: Envelope) => demand(c, arrival(c, received))
 
 /** Takes out of the network what is under way, or that of it which is wanted. */
 export const withhold = (
-  c: Cluster,
+  c: GalleryCluster,
   isWanted: (one: Envelope) => boolean = () => true,
 ): readonly Envelope[] => {
   const wanted = c.network.underWay().filter(isWanted)

@@ -4,7 +4,7 @@ import type { Bug } from './Bug.ts'
 import {
   act,
   arrival,
-  type Cluster,
+  type GalleryCluster,
   deliver,
   demand,
   field,
@@ -46,7 +46,7 @@ import {
 } from './Moves.ts'
 
 /** s1 and s3 are candidates of one term, and s2 has voted for s1. Gives that vote. */
-export const rivals = async (c: Cluster): Promise<Envelope> => {
+export const rivals = async (c: GalleryCluster): Promise<Envelope> => {
   await stand(c, 's1', 's2')
   await stand(c, 's3', 's2')
   sure(term(c, 's1') === term(c, 's3'), 's1 and s3 do not stand in the same term')
@@ -54,14 +54,14 @@ export const rivals = async (c: Cluster): Promise<Envelope> => {
 }
 
 /** s1 hands over to s2. Gives its word to take over. */
-export const handedOver = async (c: Cluster): Promise<Envelope> => {
+export const handedOver = async (c: GalleryCluster): Promise<Envelope> => {
   await act(c, 's1', 'TransferLeadership', { j: 's2' })
   if (!c.does.includes('TimeoutNow')) await act(c, 's1', 'TimeoutNow')
   return until(c, ['s1', 's2'], 'TimeoutNowRequest', (one) => isOf('TimeoutNowRequest', one))
 }
 
 /** s2 is elected by s3. Gives a request to s3 that s1 sent before. */
-const deposed = async (c: Cluster): Promise<Envelope> => {
+const deposed = async (c: GalleryCluster): Promise<Envelope> => {
   await settled(c)
   const request = await carrying(c, 's1', 's3', await propose(c, 's1'))
   await elect(c, 's2', 's3')
@@ -69,7 +69,7 @@ const deposed = async (c: Cluster): Promise<Envelope> => {
 }
 
 /** s1 begins to hand over to s2, which lacks an entry. */
-const handingOver = async (c: Cluster): Promise<void> => {
+const handingOver = async (c: GalleryCluster): Promise<void> => {
   await settled(c)
   await spread(c, 's1', 's3')
   await act(c, 's1', 'TransferLeadership', { j: 's2' })

@@ -6,7 +6,7 @@ import type { Bug } from './Bug.ts'
 import {
   act,
   arrival,
-  type Cluster,
+  type GalleryCluster,
   committed,
   configuration,
   deliver,
@@ -50,7 +50,7 @@ type Change = 'AddServer' | 'RemoveServer'
 
 /** Whether the leader takes the change of one of the first voters, in the way that the cluster has. */
 const takes = async (
-  c: Cluster,
+  c: GalleryCluster,
   server: ServerId,
   action: Change,
   j: ServerId,
@@ -65,7 +65,7 @@ const takes = async (
 }
 
 /** s1 begins a change. Gives the last index of its log. */
-export const change = async (c: Cluster, action: Change, j: ServerId): Promise<Index> => {
+export const change = async (c: GalleryCluster, action: Change, j: ServerId): Promise<Index> => {
   sure(await takes(c, 's1', action, j), 's1 does not take the change')
   return last(c, 's1')
 }
@@ -76,7 +76,7 @@ export const votes = ({ voters }: ObservedConfiguration, s: ServerId): boolean =
   (voters ?? giveUp('the adapter does not show the voters')).includes(s)
 
 /** s1 has appended the configuration without itself, which nobody else has. */
-const leaving = async (c: Cluster): Promise<void> => {
+const leaving = async (c: GalleryCluster): Promise<void> => {
   await settled(c)
   const index = await change(c, 'RemoveServer', 's1')
   if (c.options.includes('JointConsensus'))
@@ -85,13 +85,13 @@ const leaving = async (c: Cluster): Promise<void> => {
 }
 
 /** s1 has begun a change, and s2 has its entry, which is not committed. */
-const begun = async (c: Cluster, action: Change, j: ServerId): Promise<void> => {
+const begun = async (c: GalleryCluster, action: Change, j: ServerId): Promise<void> => {
   await settled(c)
   await acknowledging(c, 's1', 's2', await change(c, action, j))
 }
 
 /** Whether a server wins an election with the vote of one other. */
-const winsBy = async (c: Cluster, s: ServerId, voter: ServerId): Promise<boolean> => {
+const winsBy = async (c: GalleryCluster, s: ServerId, voter: ServerId): Promise<boolean> => {
   await stand(c, s, voter, ...c.voters.filter((other) => other !== s && other !== voter))
   await handle(c, await vote(c, s, voter))
   return leads(c, s)

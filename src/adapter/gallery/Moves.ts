@@ -8,7 +8,7 @@ import type { Envelope, Input } from '../../trace/Adapter.ts'
 import type { MessageType } from '../../trace/Variables.ts'
 import {
   act,
-  type Cluster,
+  type GalleryCluster,
   committed,
   covered,
   deliver,
@@ -36,14 +36,19 @@ export const previous = (request: Envelope): Index => field(request, 'prevLogInd
 const endOf = (request: Envelope): Index => previous(request) + field(request, 'entries').length
 
 /** The latest message of a type from one server to another, which is then withheld. */
-export const sentBy = (c: Cluster, source: ServerId, type: MessageType, dest: ServerId): Envelope =>
+export const sentBy = (
+  c: GalleryCluster,
+  source: ServerId,
+  type: MessageType,
+  dest: ServerId,
+): Envelope =>
   withhold(
     c,
     (one) => isOf(type, one) && one.message.source === source && one.message.dest === dest,
   ).at(-1) ?? giveUp(`${source} sends no ${type} to ${dest}`)
 
 /** The server no longer leads, nor hears from a leader, where that would keep it out of an election. */
-export const lapse = async (c: Cluster, server: ServerId): Promise<void> => {
+export const lapse = async (c: GalleryCluster, server: ServerId): Promise<void> => {
   const checksQuorum = c.options.includes('CheckQuorum')
   if (!checksQuorum && !c.options.includes('PreVote')) return
   if (leads(c, server)) await act(c, server, checksQuorum ? 'QuorumContactLapsed' : 'Restart')
@@ -58,7 +63,7 @@ export const lapse = async (c: Cluster, server: ServerId): Promise<void> => {
 }
 
 /** The election timer fires. Gives whether the server heeds it. */
-export const timeOut = async (c: Cluster, server: ServerId): Promise<boolean> => {
+export const timeOut = async (c: GalleryCluster, server: ServerId): Promise<boolean> => {
   if (!c.does.includes('LeaderContactLapsed')) await lapse(c, server)
   await give(c, {
     server,
@@ -70,7 +75,7 @@ export const timeOut = async (c: Cluster, server: ServerId): Promise<boolean> =>
 }
 
 /** What a candidate or pre-candidate asks of a voter. */
-export const ballot = async (c: Cluster, s: ServerId, j: ServerId): Promise<Envelope> => {
+export const ballot = async (c: GalleryCluster, s: ServerId, j: ServerId): Promise<Envelope> => {
   const isTrial = shown(c, s, 'role') === 'PreCandidate'
   const action: ActionName = isTrial ? 'RequestPreVote' : 'RequestVote'
   if (!c.does.includes(action)) await act(c, s, action, { j })
@@ -78,18 +83,22 @@ export const ballot = async (c: Cluster, s: ServerId, j: ServerId): Promise<Enve
 }
 
 /** The voter's answers. */
-export const poll = async (c: Cluster, request: Envelope): Promise<readonly Envelope[]> => {
+export const poll = async (c: GalleryCluster, request: Envelope): Promise<readonly Envelope[]> => {
   await lapse(c, request.message.dest)
   return deliver(c, request)
 }
 
 /** A vote that the run needs, on its way back. */
-export const vote = async (c: Cluster, s: ServerId, voter: ServerId): Promise<Envelope> =>
+export const vote = async (c: GalleryCluster, s: ServerId, voter: ServerId): Promise<Envelope> =>
   (await poll(c, await ballot(c, s, voter))).find(isGrant) ??
   giveUp(`${voter} does not vote for ${s}`)
 
 /** Asks one voter after the other, until the role of who asks changes. */
-export const canvass = async (c: Cluster, s: ServerId, ...voters: ServerId[]): Promise<void> => {
+export const canvass = async (
+  c: GalleryCluster,
+  s: ServerId,
+  ...voters: ServerId[]
+): Promise<void> => {
   const role = shown(c, s, 'role')
   for (const voter of voters) {
     if (shown(c, s, 'role') !== role) return
@@ -98,7 +107,11 @@ export const canvass = async (c: Cluster, s: ServerId, ...voters: ServerId[]): P
 }
 
 /** The server begins an election, with the pre-votes of the helpers if it needs any. */
-export const stand = async (c: Cluster, s: ServerId, ...helpers: ServerId[]): Promise<void> => {
+export const stand = async (
+  c: GalleryCluster,
+  s: ServerId,
+  ...helpers: ServerId[]
+): Promise<void> => {
   for (let k = 0; k < patience; k++) {
     await timeOut(c, s)
     if (shown(c, s, 'role') === 'PreCandidate') await canvass(c, s, ...helpers)
@@ -108,7 +121,11 @@ export const stand = async (c: Cluster, s: ServerId, ...helpers: ServerId[]): Pr
 }
 
 /** What is under way is lost, and the server is elected by these voters. */
-export const elect = async (c: Cluster, s: ServerId, ...voters: ServerId[]): Promise<void> => {
+export const elect = async (
+  c: GalleryCluster,
+  s: ServerId,
+  ...voters: ServerId[]
+): Promise<void> => {
   for (let k = 0; k < patience; k++) {
     withhold(c)
     await stand(c, s, ...voters)
@@ -119,28 +136,28 @@ export const elect = async (c: Cluster, s: ServerId, ...voters: ServerId[]): Pro
 }
 
 /** A command that no other input of the run has. */
-export const command = (c: Cluster, server: ServerId): Input => ({
+export const command = (c: GalleryCluster, server: ServerId): Input => ({
   server,
   action: 'ClientRequest',
   args: { v: `v${c.inputs.length}` },
 })
 
 /** Whether an input makes the log longer. */
-export const appends = async (c: Cluster, input: Input): Promise<boolean> => {
+export const appends = async (c: GalleryCluster, input: Input): Promise<boolean> => {
   const before = last(c, input.server)
   await give(c, input)
   return last(c, input.server) > before
 }
 
 /** The leader takes so many commands. Gives the index of the last. */
-export const propose = async (c: Cluster, leader: ServerId, count = 1): Promise<Index> => {
+export const propose = async (c: GalleryCluster, leader: ServerId, count = 1): Promise<Index> => {
   for (let k = 0; k < count; k++)
     sure(leads(c, leader) && (await appends(c, command(c, leader))), `${leader} takes no command`)
   return last(c, leader)
 }
 
 /** It is time for the leader to send to a peer. What it sends to others on that occasion is lost. */
-export const beat = async (c: Cluster, server: ServerId, j: ServerId): Promise<void> => {
+export const beat = async (c: GalleryCluster, server: ServerId, j: ServerId): Promise<void> => {
   sure(leads(c, server), `${server} no longer leads`)
   if (c.does.includes('AppendEntries')) {
     const sent = await act(c, server, 'AppendEntries')
@@ -154,7 +171,7 @@ export const beat = async (c: Cluster, server: ServerId, j: ServerId): Promise<v
 
 /** Two servers get what they send each other, in order, up to a message that is wanted. */
 const talk = async (
-  c: Cluster,
+  c: GalleryCluster,
   pair: readonly unknown[],
   isWanted?: (one: Envelope) => boolean,
 ): Promise<Envelope | undefined> => {
@@ -171,7 +188,7 @@ const talk = async (
 
 /** A leader and a peer talk until the wanted message is sent, which is withheld. */
 export const until = async (
-  c: Cluster,
+  c: GalleryCluster,
   [leader, peer]: readonly [ServerId, ServerId],
   what: string,
   isWanted: (one: Envelope) => boolean,
@@ -185,7 +202,7 @@ export const until = async (
 }
 
 /** The request that brings an entry to a peer. */
-export const carrying = (c: Cluster, leader: ServerId, peer: ServerId, index: Index) =>
+export const carrying = (c: GalleryCluster, leader: ServerId, peer: ServerId, index: Index) =>
   until(
     c,
     [leader, peer],
@@ -194,7 +211,7 @@ export const carrying = (c: Cluster, leader: ServerId, peer: ServerId, index: In
   )
 
 /** The peer gets an entry. Gives its acknowledgement, which the leader does not get. */
-export const acknowledging = (c: Cluster, leader: ServerId, peer: ServerId, index: Index) =>
+export const acknowledging = (c: GalleryCluster, leader: ServerId, peer: ServerId, index: Index) =>
   until(
     c,
     [leader, peer],
@@ -203,7 +220,7 @@ export const acknowledging = (c: Cluster, leader: ServerId, peer: ServerId, inde
   )
 
 /** The request as a leader with a smaller batch would have sent it: no entry behind an index. */
-export const shortened = (c: Cluster, request: Envelope, index: Index): Envelope => {
+export const shortened = (c: GalleryCluster, request: Envelope, index: Index): Envelope => {
   if (endOf(request) <= index) return request
   sure(
     request.note === undefined || c.can?.includes('shorten') === true,
@@ -215,7 +232,7 @@ export const shortened = (c: Cluster, request: Envelope, index: Index): Envelope
 
 /** The leader talks with these peers until nothing changes. Gives whether they have its log then. */
 export const catchUp = async (
-  c: Cluster,
+  c: GalleryCluster,
   leader: ServerId,
   ...peers: ServerId[]
 ): Promise<boolean> => {
@@ -236,7 +253,7 @@ export const catchUp = async (
 
 /** These peers get the leader's log and its commitIndex. What is under way to others is lost. */
 export const replicate = async (
-  c: Cluster,
+  c: GalleryCluster,
   leader: ServerId,
   ...peers: ServerId[]
 ): Promise<void> => {
@@ -249,7 +266,7 @@ export const replicate = async (
 
 /** The leader takes a command and replicates it to these peers. Gives its index. */
 export const spread = async (
-  c: Cluster,
+  c: GalleryCluster,
   leader: ServerId,
   ...peers: ServerId[]
 ): Promise<Index> => {
@@ -259,7 +276,7 @@ export const spread = async (
 }
 
 /** s1 leads, and all voters have its log, which is committed. Gives its last index. */
-export const settled = async (c: Cluster): Promise<Index> => {
+export const settled = async (c: GalleryCluster): Promise<Index> => {
   await elect(c, 's1', ...c.voters.slice(1))
   const index = await spread(c, 's1', ...c.voters.slice(1))
   sure((stateOf(c, 's1').commitIndex ?? index) >= index, 's1 does not commit what all have')
@@ -270,7 +287,7 @@ export const settled = async (c: Cluster): Promise<Index> => {
  * s1 is cut off with three entries of its own, and s2 has committed fewer in their place. Gives the
  * last index that they share.
  */
-export const diverged = async (c: Cluster): Promise<Index> => {
+export const diverged = async (c: GalleryCluster): Promise<Index> => {
   const shared = await settled(c)
   await propose(c, 's1', 3)
   await elect(c, 's2', 's3')
@@ -279,7 +296,7 @@ export const diverged = async (c: Cluster): Promise<Index> => {
 }
 
 /** s1 leads on, while s3 has become a candidate. Gives its request to s2, which is delayed. */
-export const challenged = async (c: Cluster): Promise<Envelope> => {
+export const challenged = async (c: GalleryCluster): Promise<Envelope> => {
   await settled(c)
   await stand(c, 's3', 's2')
   const request = await ballot(c, 's3', 's2')
@@ -288,7 +305,7 @@ export const challenged = async (c: Cluster): Promise<Envelope> => {
 }
 
 /** s1 loses its office to s3 and wins it back, of which s2 hears nothing. */
-export const reelected = async (c: Cluster): Promise<void> => {
+export const reelected = async (c: GalleryCluster): Promise<void> => {
   await replicate(c, 's1', 's3')
   await elect(c, 's3', 's1')
   await replicate(c, 's3', 's1')
@@ -296,7 +313,7 @@ export const reelected = async (c: Cluster): Promise<void> => {
 }
 
 /** s1 has committed an entry with s2, which is elected before it learns that. Gives its index. */
-export const succeeded = async (c: Cluster): Promise<Index> => {
+export const succeeded = async (c: GalleryCluster): Promise<Index> => {
   await settled(c)
   const index = await propose(c, 's1')
   await handle(c, await acknowledging(c, 's1', 's2', index))
@@ -305,7 +322,7 @@ export const succeeded = async (c: Cluster): Promise<Index> => {
 }
 
 /** Whether s1 commits its last entry as soon as this peer has acknowledged it. */
-export const commitsWith = async (c: Cluster, peer: ServerId): Promise<boolean> => {
+export const commitsWith = async (c: GalleryCluster, peer: ServerId): Promise<boolean> => {
   const index = last(c, 's1')
   await handle(c, await acknowledging(c, 's1', peer, index))
   return committed(c, 's1') >= index

@@ -3,7 +3,7 @@ import type { Index, ServerId } from '../../raft/Server.ts'
 import type { Envelope } from '../../trace/Adapter.ts'
 import type { Bug } from './Bug.ts'
 import {
-  type Cluster,
+  type GalleryCluster,
   committed,
   deliver,
   field,
@@ -39,7 +39,11 @@ import {
 } from './Moves.ts'
 
 /** The peer gets a request that ends at an index, though more is committed. Gives its answers. */
-export const toldOfMore = async (c: Cluster, pair: readonly [ServerId, ServerId], index: Index) => {
+export const toldOfMore = async (
+  c: GalleryCluster,
+  pair: readonly [ServerId, ServerId],
+  index: Index,
+) => {
   const request = await until(
     c,
     pair,
@@ -50,7 +54,7 @@ export const toldOfMore = async (c: Cluster, pair: readonly [ServerId, ServerId]
 }
 
 /** s2 has been elected with an entry that s3 lacks. Gives a request that begins behind that entry. */
-const tooFarAhead = async (c: Cluster): Promise<Envelope> => {
+const tooFarAhead = async (c: GalleryCluster): Promise<Envelope> => {
   await spread(c, 's1', 's2')
   await elect(c, 's2', 's3')
   return until(
@@ -61,15 +65,15 @@ const tooFarAhead = async (c: Cluster): Promise<Envelope> => {
   )
 }
 
-const refusalOf = async (c: Cluster, request: Envelope): Promise<Envelope> =>
+const refusalOf = async (c: GalleryCluster, request: Envelope): Promise<Envelope> =>
   (await handle(c, request)).find(({ message }) => message.success === false) ??
   giveUp('s3 sends no refusal')
 
-const sendsWhatIsMatched = (c: Cluster, leader: ServerId): boolean =>
+const sendsWhatIsMatched = (c: GalleryCluster, leader: ServerId): boolean =>
   (shown(c, leader, 'nextIndex')['s3'] ?? Infinity) <= matched(c, leader, 's3')
 
 /** s1 leads again, with an entry of its term before that nobody else has. Gives its index. */
-const inherited = async (c: Cluster): Promise<Index> => {
+const inherited = async (c: GalleryCluster): Promise<Index> => {
   await settled(c)
   const index = await propose(c, 's1')
   await stand(c, 's3', 's2')

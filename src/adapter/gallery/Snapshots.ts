@@ -4,7 +4,7 @@ import type { Envelope } from '../../trace/Adapter.ts'
 import type { Bug } from './Bug.ts'
 import {
   act,
-  type Cluster,
+  type GalleryCluster,
   committed,
   configuration,
   covered,
@@ -46,7 +46,7 @@ const withChanges = [
 ] as const
 
 /** The server takes a snapshot of all that it has committed. Gives its last index. */
-const compact = async (c: Cluster, s: ServerId): Promise<Index> => {
+const compact = async (c: GalleryCluster, s: ServerId): Promise<Index> => {
   await act(c, s, 'TakeSnapshot')
   sure(covered(c, s) === committed(c, s), `the snapshot of ${s} does not end at its commitIndex`)
   withhold(c)
@@ -54,14 +54,14 @@ const compact = async (c: Cluster, s: ServerId): Promise<Index> => {
 }
 
 /** s1 commits and discards an entry that s3 lacks. Gives its index. */
-const outrun = async (c: Cluster): Promise<Index> => {
+const outrun = async (c: GalleryCluster): Promise<Index> => {
   await spread(c, 's1', 's2')
   return compact(c, 's1')
 }
 
 const isChunk = (one: Envelope): boolean => isOf('InstallSnapshotRequest', one)
 
-const firstChunk = (c: Cluster, leader: ServerId, peer: ServerId) =>
+const firstChunk = (c: GalleryCluster, leader: ServerId, peer: ServerId) =>
   until(
     c,
     [leader, peer],
@@ -69,15 +69,15 @@ const firstChunk = (c: Cluster, leader: ServerId, peer: ServerId) =>
     (one) => isChunk(one) && one.message.done === false,
   )
 
-const lastChunk = (c: Cluster, leader: ServerId, peer: ServerId) =>
+const lastChunk = (c: GalleryCluster, leader: ServerId, peer: ServerId) =>
   until(c, [leader, peer], 'snapshot', (one) => isChunk(one) && one.message.done !== false)
 
 /** The peer gets the whole snapshot. Gives its answers to the last chunk. */
-const install = async (c: Cluster, leader: ServerId, peer: ServerId) =>
+const install = async (c: GalleryCluster, leader: ServerId, peer: ServerId) =>
   handle(c, await lastChunk(c, leader, peer))
 
 /** Whether s1 still has entries of its own after a snapshot that ends among them. */
-const keepsConflict = async (c: Cluster): Promise<boolean> => {
+const keepsConflict = async (c: GalleryCluster): Promise<boolean> => {
   await diverged(c)
   await compact(c, 's2')
   await install(c, 's2', 's1')
@@ -85,7 +85,7 @@ const keepsConflict = async (c: Cluster): Promise<boolean> => {
 }
 
 /** Late requests bring s3 more than the snapshot that it is being sent. Gives the last chunk of that. */
-const overtaken = async (c: Cluster): Promise<Envelope> => {
+const overtaken = async (c: GalleryCluster): Promise<Envelope> => {
   await settled(c)
   const answer = await acknowledging(c, 's1', 's2', await propose(c, 's1'))
   const index = await propose(c, 's1')

@@ -4,7 +4,7 @@ import type { Bug } from './Bug.ts'
 import {
   act,
   arrival,
-  type Cluster,
+  type GalleryCluster,
   demand,
   executed,
   field,
@@ -30,11 +30,11 @@ import {
 } from './Moves.ts'
 
 /** Whether s2, which had voted for s1, has half of a later term and vote. */
-const isTorn = (c: Cluster): boolean =>
+const isTorn = (c: GalleryCluster): boolean =>
   (shown(c, 's2', 'votedFor') === 's1') !== (term(c, 's2') === term(c, 's1'))
 
 /** Whether a server whose disk is slow acknowledges the last entry of a request all the same. */
-const acknowledgesUnwritten = async (c: Cluster, request: Envelope): Promise<boolean> => {
+const acknowledgesUnwritten = async (c: GalleryCluster, request: Envelope): Promise<boolean> => {
   const { dest } = request.message
   c.slow.add(dest)
   const answers = await handle(c, request)
@@ -44,7 +44,7 @@ const acknowledgesUnwritten = async (c: Cluster, request: Envelope): Promise<boo
 }
 
 /** The request that brings a new entry to s2. */
-const news = async (c: Cluster): Promise<Envelope> => {
+const news = async (c: GalleryCluster): Promise<Envelope> => {
   await settled(c)
   return carrying(c, 's1', 's2', await propose(c, 's1'))
 }

@@ -1,6 +1,6 @@
 /** Names for the ways in which lines differ from the paper, in the specification's words. */
 import type { TraceLine } from '../../trace/RaftTrace.ts'
-import { statesOf, type Memory } from '../known/Memory.ts'
+import { statesOf, type CheckerState } from '../known/Memory.ts'
 import type { Difference } from '../observed/Observation.ts'
 import { textOf } from '../observed/Records.ts'
 import type { Divergence, Reason } from '../reasons/Divergence.ts'
@@ -58,7 +58,7 @@ export const tellingReason = (reasons: readonly Reason[]): Reason | undefined =>
 }
 
 /** Whether a quorum has granted a server pre-votes, if those count that it asked for to begin its term. */
-const hasEarlierPreVotes = (memory: Memory, dest: string, currentTerm: number): boolean => {
+const hasEarlierPreVotes = (memory: CheckerState, dest: string, currentTerm: number): boolean => {
   const { sent, vocabulary, configurations, inFlightUnknown } = memory.scene
   const server = vocabulary.server(dest)
   const hasGranted = (source = ''): boolean =>
@@ -79,7 +79,7 @@ const hasEarlierPreVotes = (memory: Memory, dest: string, currentTerm: number): 
  * has another name, so that it is not accepted with them.
  */
 const narrower = (
-  memory: Memory,
+  memory: CheckerState,
   reason: Reason,
   { before }: Divergence,
   { server, message }: TraceLine,
@@ -112,7 +112,7 @@ const narrower = (
  * The way in which a line differs: an action and what does not let it be taken, or the variable that is
  * another behind it; or a message and its field, or `sent` where only one of the two sends one.
  */
-export const kindOf = (memory: Memory, line: TraceLine, divergence: Divergence): string => {
+export const kindOf = (memory: CheckerState, line: TraceLine, divergence: Divergence): string => {
   const reason = tellingReason(divergence.reasons)
   return reason === undefined
     ? (divergence.property?.property ?? 'Server')

@@ -3,7 +3,7 @@
  * as behind the step of the paper that comes nearest. So the lines that follow are judged by themselves.
  */
 import { type FunctionValue, items, prefix, type SequenceValue } from '../../tla/Embedding.ts'
-import type { Machine, State, Value } from '../../tla/Tla.ts'
+import type { CompiledSpec, State, Value } from '../../tla/Tla.ts'
 import type { ServerId } from '../../raft/Server.ts'
 import type {
   ObservedConfiguration,
@@ -13,18 +13,18 @@ import type {
   ObservedState,
 } from '../../trace/Observed.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
-import { wholeAfter, wholeAt, type Memory } from '../known/Memory.ts'
+import { wholeAfter, wholeAt, type CheckerState } from '../known/Memory.ts'
 import { matchesState, stateDifferences, type Observable } from '../observed/Observation.ts'
 import { field, fieldOf, termAt, textOf } from '../observed/Records.ts'
 import { lastIncluded, lastIndex, type ServerView } from '../observed/ServerView.ts'
 import { isCompleteEntry } from '../observed/Vocabulary.ts'
-import type { Point } from '../search/Path.ts'
+import type { SearchNode } from '../search/Path.ts'
 import { nearestSent, receivedBy } from '../search/Received.ts'
-import { huntFor, pointAt, type Scene } from '../search/Scene.ts'
+import { huntFor, pointAt, type CheckContext } from '../search/Scene.ts'
 import { search } from '../search/Search.ts'
 
-export interface Landing {
-  readonly point: Point
+export interface ResyncedState {
+  readonly point: SearchNode
   /** The state in which nothing has changed but what the line shows. */
   readonly spare: State
   /** What the line says that the server sent, as far as it is known whole. */
@@ -35,14 +35,14 @@ export interface Landing {
 
 /** A message as it was observed, and where nothing was, as the one most like it. */
 const messageOf = (
-  { vocabulary }: Scene,
+  { vocabulary }: CheckContext,
   observed: ObservedMessage,
   like: FunctionValue | undefined,
 ): FunctionValue | undefined =>
   vocabulary.whole(observed) ?? (like && vocabulary.messageLike(like, observed))
 
 /** Takes what the line received for sent, if nobody is known to have sent it. */
-const takeForSent = ({ scene, said }: Memory, line: TraceLine): void => {
+const takeForSent = ({ scene, said }: CheckerState, line: TraceLine): void => {
   const observed = receivedBy(line)
   if (observed?.dest !== line.server) return
   // Where the line shows it whole, nothing needs to be looked for.
@@ -65,11 +65,11 @@ const relaxed = (line: TraceLine): readonly TraceLine[] => {
 
 /** Where the paper leads with as much of the line as it allows; where the server was, if with none. */
 const nearestPoint = (
-  { scene, limits }: Memory,
+  { scene, limits }: CheckerState,
   states: readonly State[],
   line: TraceLine,
-): Point => {
-  const differences = (point: Point): number => {
+): SearchNode => {
+  const differences = (point: SearchNode): number => {
     const of: Observable = { view: point.view, configuration: () => scene.configurations.of(point) }
     return stateDifferences(of, line.state ?? {}).length
   }
@@ -83,7 +83,12 @@ const nearestPoint = (
   return pointAt(huntFor(scene, line, 0), states[0] ?? [])
 }
 
-const entryOf = ({ vocabulary }: Scene, entry: ObservedEntry, index: number, known?: Value) => {
+const entryOf = (
+  { vocabulary }: CheckContext,
+  entry: ObservedEntry,
+  index: number,
+  known?: Value,
+) => {
   if (isCompleteEntry(entry)) return vocabulary.observedEntry(entry)
   const term = entry.term ?? 0
   return known !== undefined && field(known as FunctionValue, 'term') === term
@@ -99,7 +104,7 @@ const hasTerm = (log: SequenceValue, index: number, term: number | undefined): b
  * this term there have the same (Log Matching).
  */
 const knownUpTo = (
-  { recorded, properties }: Memory,
+  { recorded, properties }: CheckerState,
   index: number,
   term?: number,
 ): SequenceValue | undefined => {
@@ -113,7 +118,7 @@ const MOST_MADE = 1_000
 
 /** The log with entries that a leader has made up to an index, whatever is in them. */
 const withOwnEntries = (
-  { machine, scene: { vocabulary }, guessedTerms }: Memory,
+  { machine, scene: { vocabulary }, guessedTerms }: CheckerState,
   log: SequenceValue,
   index: number,
   term: number,
@@ -130,7 +135,7 @@ const withOwnEntries = (
 
 /** The whole log with what was shown of it in its place. */
 const wholeLogShown = (
-  memory: Memory,
+  memory: CheckerState,
   whole: SequenceValue,
   covered: number,
   shown: ObservedState,
@@ -157,7 +162,7 @@ const wholeLogShown = (
 }
 
 const withFields = (
-  { interner }: Machine,
+  { interner }: CompiledSpec,
   record: FunctionValue,
   fields: Readonly<Record<string, Value | undefined>>,
 ): Value =>
@@ -168,7 +173,7 @@ const withFields = (
 
 /** A record with the field `configuration`, in which the lists that were shown are as they were shown. */
 const withConfiguration = (
-  { machine, scene }: Memory,
+  { machine, scene }: CheckerState,
   record: FunctionValue,
   shown: ObservedConfiguration = {},
 ): Value => {
@@ -181,7 +186,7 @@ const withConfiguration = (
 
 /** The log with the configuration that the server goes by, if its last entry has just made one. */
 const withLastConfiguration = (
-  memory: Memory,
+  memory: CheckerState,
   log: SequenceValue,
   { commitIndex }: ServerView,
   { configuration }: ObservedState,
@@ -214,7 +219,7 @@ const coveredBy = (
 }
 
 const snapshotShown = (
-  memory: Memory,
+  memory: CheckerState,
   view: ServerView,
   { index, term }: Covered,
   { configuration }: ObservedSnapshot,
@@ -241,7 +246,7 @@ const roleShown = (view: ServerView, { role, currentTerm = 0 }: ObservedState) =
  * if it had the role before.
  */
 const inRole = (
-  { scene, initial }: Memory,
+  { scene, initial }: CheckerState,
   i: Value,
   { view, before }: Nearest,
   shown: ObservedState,
@@ -262,7 +267,7 @@ const inRole = (
 }
 
 /** All that the line shows, and of the rest what can be together with it. */
-const valuesShown = (memory: Memory, i: Value, nearest: Nearest, shown: ObservedState) => {
+const valuesShown = (memory: CheckerState, i: Value, nearest: Nearest, shown: ObservedState) => {
   const { view } = nearest
   const { scene, machine } = memory
   const { interner } = machine
@@ -306,7 +311,12 @@ const valuesShown = (memory: Memory, i: Value, nearest: Nearest, shown: Observed
   }
 }
 
-const withOnlyShown = (memory: Memory, i: Value, state: State, shown: ObservedState): State => {
+const withOnlyShown = (
+  memory: CheckerState,
+  i: Value,
+  state: State,
+  shown: ObservedState,
+): State => {
   const { viewOf, put, vocabulary, options } = memory.scene
   const view = viewOf(state, i)
   const values = valuesShown(memory, i, { before: view, view }, shown)
@@ -326,7 +336,10 @@ const withOnlyShown = (memory: Memory, i: Value, state: State, shown: ObservedSt
 }
 
 /** A leader sends of its log: entries that it is not known to have show the end of that. */
-const withSentEntries = ({ view }: Point, { state = {}, sent = [] }: TraceLine): ObservedState => {
+const withSentEntries = (
+  { view }: SearchNode,
+  { state = {}, sent = [] }: TraceLine,
+): ObservedState => {
   const { log, logTail, lastLogIndex, logLength } = state
   if ((log ?? logTail ?? lastLogIndex ?? logLength) !== undefined) return state
   for (const message of sent) {
@@ -347,7 +360,11 @@ const isOfKind = (message: FunctionValue, observed: ObservedMessage): boolean =>
 /**
  * @param states those that the server may have been in before the line
  */
-export const land = (memory: Memory, states: readonly State[], line: TraceLine): Landing => {
+export const resynchronize = (
+  memory: CheckerState,
+  states: readonly State[],
+  line: TraceLine,
+): ResyncedState => {
   const { scene } = memory
   takeForSent(memory, line)
   const nearest = nearestPoint(memory, states, line)

@@ -9,7 +9,7 @@ import {
   type SequenceValue,
 } from '../../tla/Embedding.ts'
 import type { Value } from '../../tla/Tla.ts'
-import type { Memory } from '../known/Memory.ts'
+import type { CheckerState } from '../known/Memory.ts'
 import type { Violation } from '../known/Properties.ts'
 import { endOf, field, fieldOf, isUpToDate, termAt, textOf, type End } from '../observed/Records.ts'
 import { isMembershipFixed } from '../search/Scene.ts'
@@ -36,7 +36,7 @@ interface Vote {
 }
 
 /** The votes that the server gives in the step, or says that it has given. */
-const votesGiven = (memory: Memory, step: Step): readonly Vote[] => {
+const votesGiven = (memory: CheckerState, step: Step): readonly Vote[] => {
   const { before, after } = step
   const { nil } = memory.scene.vocabulary
   const isNew = after.votedFor !== before.votedFor || after.currentTerm !== before.currentTerm
@@ -109,7 +109,7 @@ const asksTruly: Keeps = ({ showsLog }, step) => {
 }
 
 /** The term that the server begins to lead; who sends entries leads, whatever role it shows. */
-const termLed = ({ properties }: Memory, step: Step): number | undefined => {
+const termLed = ({ properties }: CheckerState, step: Step): number | undefined => {
   const { at, after } = step
   if (leads(after)) return goesOnLeading(step) ? undefined : after.currentTerm
   return messages(step, 'AppendEntriesRequest')
@@ -148,7 +148,7 @@ const madeByLeader: Keeps = (_, step) => {
 
 /** The log that the leader of a term had last, as far as that is known. */
 const logOfLeader = (
-  { scene, properties, recorded }: Memory,
+  { scene, properties, recorded }: CheckerState,
   term: number,
 ): SequenceValue | undefined => {
   const id = properties.leaderOf(term)
@@ -240,7 +240,7 @@ const commitsMore = (step: Step): boolean =>
   goesOnLeading(step) && lastCommitted(step) > step.before.commitIndex
 
 /** Whether these servers, with that of the step, are enough to commit: `Commits` of the specification. */
-const commit = ({ scene }: Memory, step: Step, peers: readonly Value[]): boolean => {
+const commit = ({ scene }: CheckerState, step: Step, peers: readonly Value[]): boolean => {
   const { configurations, options, vocabulary } = scene
   const servers = [...peers, step.server]
   const others = vocabulary.servers.filter((j) => !servers.includes(j))
@@ -250,11 +250,11 @@ const commit = ({ scene }: Memory, step: Step, peers: readonly Value[]): boolean
 }
 
 /** Whether a quorum has acknowledged the log that the server leads its term with. */
-const isAcknowledged = (memory: Memory, step: Step, index: number): boolean =>
+const isAcknowledged = (memory: CheckerState, step: Step, index: number): boolean =>
   commit(memory, step, memory.said.acknowledging(step.after.currentTerm, index))
 
 /** The same, or by its configuration before the line: within one it may commit, and then change that. */
-const wasAcknowledged = (memory: Memory, step: Step, index: number): boolean => {
+const wasAcknowledged = (memory: CheckerState, step: Step, index: number): boolean => {
   if (isAcknowledged(memory, step, index)) return true
   const state = memory.scene.put(step.state, step.server, step.before)
   return index <= step.logs.before.length && isAcknowledged(memory, { ...step, state }, index)
@@ -283,7 +283,12 @@ const commitsOwnTerm: Keeps = (memory, step) => {
 }
 
 /** Whether a leader can have committed a log up to an index, though no line says so. */
-const mayBeCommitted = (memory: Memory, step: Step, log: SequenceValue, index: number): boolean =>
+const mayBeCommitted = (
+  memory: CheckerState,
+  step: Step,
+  log: SequenceValue,
+  index: number,
+): boolean =>
   memory.properties.terms().some((term) => {
     const ofLeader = logOfLeader(memory, term)
     if (ofLeader === undefined || commonLength(log, ofLeader) < index) return false
@@ -292,7 +297,7 @@ const mayBeCommitted = (memory: Memory, step: Step, log: SequenceValue, index: n
   })
 
 /** Whether each server is known to be in one state. */
-const areAllKnown = ({ states, scene }: Memory): boolean =>
+const areAllKnown = ({ states, scene }: CheckerState): boolean =>
   !scene.inFlightUnknown && [...states.values()].every(({ length }) => length === 1)
 
 const knowsCommitted: Keeps = (memory, step) => {
@@ -340,7 +345,7 @@ export interface Held {
   readonly broken?: Violation
 }
 
-export const heldAgainst = (memory: Memory, step: Step): Held => {
+export const heldAgainst = (memory: CheckerState, step: Step): Held => {
   const kept: PromiseName[] = []
   for (const promise of promiseNames) {
     const judgement = promises[promise](memory, step)

@@ -7,7 +7,7 @@ import {
   type SetValue,
 } from '../../tla/Embedding.ts'
 import type { Value } from '../../tla/Tla.ts'
-import type { Memory } from '../known/Memory.ts'
+import type { CheckerState } from '../known/Memory.ts'
 import { endOf, field } from '../observed/Records.ts'
 import { goesOnLeading, names, type Keeps, type Step } from './Step.ts'
 
@@ -19,7 +19,7 @@ interface ChangeOfMembers {
   readonly made: Value
 }
 
-const changesMade = ({ machine }: Memory, step: Step): readonly ChangeOfMembers[] => {
+const changesMade = ({ machine }: CheckerState, step: Step): readonly ChangeOfMembers[] => {
   const { server, state, logs } = step
   if (!goesOnLeading(step) || logs.before === logs.after) return []
   const changes: ChangeOfMembers[] = []
@@ -36,7 +36,9 @@ const changesMade = ({ machine }: Memory, step: Step): readonly ChangeOfMembers[
 
 /** Whether no change that the step makes is wrong. */
 const eachChange =
-  (wrong: (memory: Memory, step: Step, change: ChangeOfMembers) => string | undefined): Keeps =>
+  (
+    wrong: (memory: CheckerState, step: Step, change: ChangeOfMembers) => string | undefined,
+  ): Keeps =>
   (memory, step) => {
     const changes = changesMade(memory, step)
     for (const change of changes) {
@@ -63,7 +65,11 @@ function* splits(servers: readonly Value[]): Iterable<readonly [Value[], Value[]
 /** The sets of voters are enumerated, of so many at most. */
 const MOST_VOTERS = 12
 
-const quorums = ({ machine, scene }: Memory, { state }: Step, { old, made }: ChangeOfMembers) => {
+const quorums = (
+  { machine, scene }: CheckerState,
+  { state }: Step,
+  { old, made }: ChangeOfMembers,
+) => {
   const { interner } = machine
   const isQuorum = (servers: readonly Value[], configuration: Value): boolean =>
     machine.evaluate('IsQuorum', [interner.set(servers), configuration], state) === true

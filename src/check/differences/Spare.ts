@@ -7,12 +7,15 @@
 import { sameState } from '../../tla/Embedding.ts'
 import type { State } from '../../tla/Tla.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
-import { wholeAfter, type Memory } from '../known/Memory.ts'
-import type { Point } from '../search/Path.ts'
+import { wholeAfter, type CheckerState } from '../known/Memory.ts'
+import type { SearchNode } from '../search/Path.ts'
 import { search, type Found } from '../search/Search.ts'
 
 /** The ways to explain a line from the spare of its server, if there are any. */
-export const bySpare = ({ scene, spares, limits }: Memory, line: TraceLine): Found | undefined => {
+export const bySpare = (
+  { scene, spares, limits }: CheckerState,
+  line: TraceLine,
+): Found | undefined => {
   const spare = spares.get(line.server)
   const found = spare && search(scene, [spare], line, limits.perLine)
   return found?.points.length === 0 ? undefined : found
@@ -20,10 +23,10 @@ export const bySpare = ({ scene, spares, limits }: Memory, line: TraceLine): Fou
 
 /** Keeps a state as the spare of the line's server, unless the line has led to it anyway. */
 export const keepSpare = (
-  { spares }: Memory,
+  { spares }: CheckerState,
   { server }: TraceLine,
   spare: State | undefined,
-  reached: readonly Point[],
+  reached: readonly SearchNode[],
 ): void => {
   if (spare === undefined || reached.some(({ state }) => sameState(state, spare)))
     spares.delete(server)
@@ -31,7 +34,11 @@ export const keepSpare = (
 }
 
 /** Takes the spare through a line that is explained in these ways. */
-export const followSpare = (memory: Memory, line: TraceLine, reached: readonly Point[]): void => {
+export const followSpare = (
+  memory: CheckerState,
+  line: TraceLine,
+  reached: readonly SearchNode[],
+): void => {
   const spare = memory.spares.get(line.server)
   const [first] = reached
   if (spare === undefined || first === undefined) return

@@ -2,7 +2,7 @@
 import type { FunctionValue } from '../../tla/Embedding.ts'
 import type { State, Value } from '../../tla/Tla.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
-import type { Memory } from '../known/Memory.ts'
+import type { CheckerState } from '../known/Memory.ts'
 import type { Change, Judgement } from '../known/Properties.ts'
 import { textOf } from '../observed/Records.ts'
 
@@ -16,7 +16,7 @@ export interface Step extends Change {
   readonly sent: readonly FunctionValue[]
 }
 
-export type Keeps = (memory: Memory, step: Step) => Judgement
+export type Keeps = (memory: CheckerState, step: Step) => Judgement
 
 export const leads = ({ role }: Step['after']): boolean => textOf(role) === 'Leader'
 

@@ -6,18 +6,18 @@ import type { TraceLine } from '../../trace/RaftTrace.ts'
 import { endOf, field, fieldOf } from '../observed/Records.ts'
 import { durableIndex, lastIncluded, type ServerView } from '../observed/ServerView.ts'
 import { leads } from '../search/Moves.ts'
-import type { Point } from '../search/Path.ts'
+import type { SearchNode } from '../search/Path.ts'
 import { huntFor } from '../search/Scene.ts'
 import type { Found } from '../search/Search.ts'
 import { mayHaveSent, withOtherCommit } from '../search/UnloggedSends.ts'
 import { noteUnknown } from './BeforeFirstLine.ts'
-import { isBehindLostLines, statesOf, wholeAt, wholeLogOf, type Memory } from './Memory.ts'
+import { isBehindLostLines, statesOf, wholeAt, wholeLogOf, type CheckerState } from './Memory.ts'
 import { noteOpenTerm } from './OpenTerms.ts'
-import type { Certainty, Said } from './Said.ts'
+import type { Certainty, VoteAndAckHistory } from './Said.ts'
 
 /** Takes what the line received. What it grants or acknowledges was said, whoever logged that. */
 const takeReceived = (
-  memory: Memory,
+  memory: CheckerState,
   { message, server }: TraceLine,
   number: number,
   { received, unchecked }: Found,
@@ -33,7 +33,11 @@ const takeReceived = (
 }
 
 /** Takes the vote that a line shows, where it is certain in which term. */
-const takeVote = ({ said }: Memory, { state }: TraceLine, points: readonly Point[]): void => {
+const takeVote = (
+  { said }: CheckerState,
+  { state }: TraceLine,
+  points: readonly SearchNode[],
+): void => {
   const first = points[0]
   if (first === undefined || (state?.votedFor ?? null) === null) return
   const { server, view } = first
@@ -46,7 +50,7 @@ const takeVote = ({ said }: Memory, { state }: TraceLine, points: readonly Point
  * entry of this term, the leader knows that all of it is as its own.
  */
 const takeSaid = (
-  said: Said,
+  said: VoteAndAckHistory,
   view: ServerView,
   message: FunctionValue,
   certainty: Certainty,
@@ -58,7 +62,7 @@ const takeSaid = (
 
 /** Takes what a line that differs shows that its server has sent. */
 export const takeShown = (
-  { scene, said }: Memory,
+  { scene, said }: CheckerState,
   number: number,
   view: ServerView,
   sent: readonly FunctionValue[],
@@ -72,10 +76,10 @@ export const takeShown = (
 
 /** Takes what the server sent, or may have sent; false if not all of that can be told within the limit. */
 const takeSent = (
-  memory: Memory,
+  memory: CheckerState,
   line: TraceLine,
   number: number,
-  points: readonly Point[],
+  points: readonly SearchNode[],
 ): boolean => {
   const { scene, limits, said } = memory
   const { links, sent, vocabulary } = scene
@@ -108,7 +112,7 @@ const takeSent = (
 }
 
 /** Logs that begin with their first entry are whole as they are. */
-const keepWholeLogs = (memory: Memory, i: Value, points: readonly Point[]): void => {
+const keepWholeLogs = (memory: CheckerState, i: Value, points: readonly SearchNode[]): void => {
   const { wholeLogs } = memory
   const compacted = points.filter(({ view }) => lastIncluded(view) > 0)
   if (compacted.length === 0 && !wholeLogs.has(i)) return
@@ -120,7 +124,11 @@ const keepWholeLogs = (memory: Memory, i: Value, points: readonly Point[]): void
 }
 
 /** Notes the term that a line shows its server in; what is sent for a pre-vote has the next. */
-const noteShownTerm = ({ shownTerms }: Memory, i: Value, { state, sent = [] }: TraceLine): void => {
+const noteShownTerm = (
+  { shownTerms }: CheckerState,
+  i: Value,
+  { state, sent = [] }: TraceLine,
+): void => {
   const known = shownTerms.get(i) ?? 0
   const latest = sent.reduce(
     (term, message) =>
@@ -141,9 +149,9 @@ const hasCommandLast = ({ log }: ServerView): boolean =>
  * they were the ones.
  */
 const taken = (
-  { alsoTaken }: Memory,
+  { alsoTaken }: CheckerState,
   i: Value,
-  points: readonly Point[],
+  points: readonly SearchNode[],
 ): readonly ActionName[] => {
   const before = alsoTaken.get(i)
   if (before === undefined && points.length === 1) return points[0]?.actions ?? []
@@ -161,7 +169,12 @@ const taken = (
 }
 
 /** Takes a line for explained; false if not all that it may have sent can be told within the limit. */
-export const accept = (memory: Memory, line: TraceLine, number: number, found: Found): boolean => {
+export const accept = (
+  memory: CheckerState,
+  line: TraceLine,
+  number: number,
+  found: Found,
+): boolean => {
   const { points } = found
   const i = memory.scene.vocabulary.server(line.server)
   if (memory.foundAhead.size > 0) memory.foundAhead.clear()

@@ -12,10 +12,10 @@ import {
   type Difference,
   type Observable,
 } from '../observed/Observation.ts'
-import type { Memory } from './Memory.ts'
+import type { CheckerState } from './Memory.ts'
 import type { Violation } from './Properties.ts'
 import { field } from '../observed/Records.ts'
-import type { Scene } from '../search/Scene.ts'
+import type { CheckContext } from '../search/Scene.ts'
 import { lastIncluded, type ServerView } from '../observed/ServerView.ts'
 import { wholeStarts } from './InitialStates.ts'
 import type { Whole } from './WholeLogs.ts'
@@ -29,7 +29,7 @@ export type FalseStart = { readonly at: Place } & (
 )
 
 /** Any entry without its command may be one that a client asked for, or hold nothing. */
-export const noteUnknown = ({ scene, unknownCommands }: Memory, view: ServerView): void => {
+export const noteUnknown = ({ scene, unknownCommands }: CheckerState, view: ServerView): void => {
   items(view.log).forEach((entry, k) => {
     const command = field(entry as FunctionValue, 'value')
     if (command !== undefined && scene.vocabulary.isUnknownCommand(command))
@@ -37,13 +37,17 @@ export const noteUnknown = ({ scene, unknownCommands }: Memory, view: ServerView
   })
 }
 
-const observable = ({ viewOf, configurations }: Scene, i: Value, state: State): Observable => ({
+const observable = (
+  { viewOf, configurations }: CheckContext,
+  i: Value,
+  state: State,
+): Observable => ({
   view: viewOf(state, i),
   configuration: () => configurations.of({ server: i, state }),
 })
 
 /** Takes what is certain of a server into the records; returns the property that it breaks. */
-const takeIn = (memory: Memory, at: Place, i: Value, whole: Whole): Violation | undefined => {
+const takeIn = (memory: CheckerState, at: Place, i: Value, whole: Whole): Violation | undefined => {
   const { scene, initial, recorded, properties } = memory
   const { view: after, log } = whole
   recorded.set(i, whole)
@@ -57,7 +61,7 @@ const takeIn = (memory: Memory, at: Place, i: Value, whole: Whole): Violation | 
 }
 
 /** What the header says of the start, taken into the memory. */
-export const begin = (memory: Memory): FalseStart | undefined => {
+export const begin = (memory: CheckerState): FalseStart | undefined => {
   const { scene, states, started, limits } = memory
   const { interner } = scene.vocabulary
   const views = Array.from(states, ([i, [state = []]]) => [i, scene.viewOf(state, i)] as const)

@@ -10,14 +10,14 @@ import {
   prefix,
   type SequenceValue,
 } from '../../tla/Embedding.ts'
-import type { Machine, State, Value } from '../../tla/Tla.ts'
+import type { CompiledSpec, State, Value } from '../../tla/Tla.ts'
 import { startOf, type ServerStart } from '../../trace/initial.ts'
 import type { ObservedEntry } from '../../trace/Observed.ts'
 import type { TraceHeader } from '../../trace/RaftTrace.ts'
 import { fieldOf, termAt } from '../observed/Records.ts'
 import { includedTerm, lastIncluded, type ServerView } from '../observed/ServerView.ts'
 import { isCompleteEntry, type Vocabulary } from '../observed/Vocabulary.ts'
-import type { Scene } from '../search/Scene.ts'
+import type { CheckContext } from '../search/Scene.ts'
 
 /** One server at the start. */
 export interface StartedServer {
@@ -29,8 +29,8 @@ export interface StartedServer {
 }
 
 interface Setting {
-  readonly machine: Machine
-  readonly scene: Scene
+  readonly machine: CompiledSpec
+  readonly scene: CheckContext
   /** More states of a server than this are not made: so many leave the trace undecided. */
   readonly most: number
   /** The entry of a term at an index, as far as any server's log at the start tells it. */
@@ -79,7 +79,7 @@ const snapshotAt = (
 
 /** For whom it can have voted in its term: the one that was told, if that is one of them. */
 const votes = (
-  { vocabulary }: Scene,
+  { vocabulary }: CheckContext,
   i: Value,
   { currentTerm, role, told }: ServerStart,
 ): readonly Value[] => {
@@ -158,8 +158,8 @@ const statesOf = (
  * @param most states of one server that are allowed; of more, no more than show it are made
  */
 export const startedServers = (
-  machine: Machine,
-  scene: Scene,
+  machine: CompiledSpec,
+  scene: CheckContext,
   header: TraceHeader,
   most: number,
 ): readonly StartedServer[] => {

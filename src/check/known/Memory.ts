@@ -1,17 +1,17 @@
 /** All that a check remembers of a trace, and what of it can be let go or gone back to. */
 import { items, type SequenceValue } from '../../tla/Embedding.ts'
-import type { Machine, State, Value } from '../../tla/Tla.ts'
+import type { CompiledSpec, State, Value } from '../../tla/Tla.ts'
 import type { ActionName } from '../../raft/Actions.ts'
 import type { ServerId } from '../../raft/Server.ts'
 import { namesOf, type Place, type TraceHeader, type TraceLine } from '../../trace/RaftTrace.ts'
 import { createCoverage, type Coverage } from '../observed/Coverage.ts'
-import type { Attempt, Point } from '../search/Path.ts'
+import type { Attempt, SearchNode } from '../search/Path.ts'
 import type { Found } from '../search/Search.ts'
 import { createDigests, type Digests } from './Digests.ts'
 import { createProperties, type Properties } from './Properties.ts'
 import { inTurn, savedMaps, savedSet, type Restore } from '../Restore.ts'
-import { createSaid, type Said } from './Said.ts'
-import { createScene, type Scene } from '../search/Scene.ts'
+import { createSaid, type VoteAndAckHistory } from './Said.ts'
+import { createScene, type CheckContext } from '../search/Scene.ts'
 import { startedServers, type StartedServer } from './InitialStates.ts'
 import { lastIncluded, type ServerView } from '../observed/ServerView.ts'
 import {
@@ -40,14 +40,14 @@ export interface MovesOfNextIndex {
 }
 
 /** All that a check remembers of a trace. */
-export interface Memory {
-  readonly machine: Machine
+export interface CheckerState {
+  readonly machine: CompiledSpec
   /** Steps before a Restart may be missing. */
   readonly mayLoseTail: boolean
   /** The servers that the header lets start in another than the initial state. */
   readonly started: readonly StartedServer[]
   readonly limits: CheckLimits
-  readonly scene: Scene
+  readonly scene: CheckContext
   readonly initial: readonly State[]
   /** By server, the states that fit what was observed of it. */
   readonly states: Map<Value, readonly State[]>
@@ -68,7 +68,7 @@ export interface Memory {
   readonly guessedTerms: Set<number>
   readonly properties: Properties
   readonly digests: Digests
-  readonly said: Said
+  readonly said: VoteAndAckHistory
   /** By server, the latest term that a line has shown it in. */
   readonly shownTerms: Map<Value, number>
   /** Every line has shown for certain what its server said: to receive it tells nothing more. */
@@ -85,7 +85,7 @@ export interface Memory {
   /** What was found for lines looked at ahead, which holds until another line is taken. */
   readonly foundAhead: Map<TraceLine, Found>
   /** The ways in which the last line was explained. */
-  explained: readonly Point[]
+  explained: readonly SearchNode[]
   /** What was tried in vain for the last line, if that diverges. */
   refused: readonly Attempt[]
   events: number
@@ -102,7 +102,10 @@ const logsAreWhole = ({ options = [], initial = {} }: TraceHeader): boolean =>
   Object.values(initial).every(({ snapshot }) => (snapshot?.lastIncludedIndex ?? 0) === 0)
 
 /** What was said before the trace: a leader knows what its peers have acknowledged. */
-const saidBefore = ({ vocabulary }: Scene, started: readonly StartedServer[]): Said => {
+const saidBefore = (
+  { vocabulary }: CheckContext,
+  started: readonly StartedServer[],
+): VoteAndAckHistory => {
   const said = createSaid()
   for (const { start } of started)
     for (const [peer, index] of Object.entries(start.told.matchIndex ?? {}))
@@ -111,10 +114,10 @@ const saidBefore = ({ vocabulary }: Scene, started: readonly StartedServer[]): S
 }
 
 export const createMemory = (
-  machine: Machine,
+  machine: CompiledSpec,
   header: TraceHeader,
   limits: CheckLimits,
-): Memory => {
+): CheckerState => {
   const { interner } = machine
   const scene = createScene(machine, header)
   const { vocabulary } = scene
@@ -161,16 +164,20 @@ export const createMemory = (
   }
 }
 
-export const recordedOf = ({ recorded, scene, initial, machine }: Memory, i: Value): Whole =>
+export const recordedOf = ({ recorded, scene, initial, machine }: CheckerState, i: Value): Whole =>
   recorded.get(i) ?? { view: scene.viewOf(initial[0] ?? [], i), log: machine.interner.empty }
 
-export const wholeAfter = (memory: Memory, i: Value, view: ServerView): SequenceValue | undefined =>
+export const wholeAfter = (
+  memory: CheckerState,
+  i: Value,
+  view: ServerView,
+): SequenceValue | undefined =>
   wholeLog(memory.machine.interner, recordedOf(memory, i), view, memory.properties.committed())
 
 /** The log of a server at a point of its path, with what its snapshot covers; undefined as above. */
 export const wholeAt = (
-  memory: Memory,
-  { server, start, view }: Point,
+  memory: CheckerState,
+  { server, start, view }: SearchNode,
 ): SequenceValue | undefined => {
   if (lastIncluded(view) === 0) return view.log
   const { scene, machine, wholeLogs, properties } = memory
@@ -183,19 +190,21 @@ export const wholeAt = (
 }
 
 /** The whole log of a server at a point; something stands for what nobody tells any more. */
-export const wholeLogOf = (memory: Memory, point: Point): SequenceValue =>
+export const wholeLogOf = (memory: CheckerState, point: SearchNode): SequenceValue =>
   wholeAt(memory, point) ?? memory.behindForgotten(point.view)
 
-export const statesOf = ({ scene, states, initial }: Memory, server: ServerId): readonly State[] =>
-  states.get(scene.vocabulary.server(server)) ?? initial
+export const statesOf = (
+  { scene, states, initial }: CheckerState,
+  server: ServerId,
+): readonly State[] => states.get(scene.vocabulary.server(server)) ?? initial
 
 /** What is known of a server now: one view for each state that fits. */
-export const viewsOf = (memory: Memory, server: ServerId): readonly ServerView[] => {
+export const viewsOf = (memory: CheckerState, server: ServerId): readonly ServerView[] => {
   const { viewOf, vocabulary } = memory.scene
   return statesOf(memory, server).map((state) => viewOf(state, vocabulary.server(server)))
 }
 
-const valuesHeldBy = (memory: Memory): readonly Value[] => {
+const valuesHeldBy = (memory: CheckerState): readonly Value[] => {
   const { initial, states, wholeLogs, recorded, scene, unknownCommands, properties } = memory
   return [
     ...initial.flat(),
@@ -213,7 +222,7 @@ const valuesHeldBy = (memory: Memory): readonly Value[] => {
 }
 
 /** Drops the values that nothing here refers to; nothing else refers to any. */
-export const sweep = (memory: Memory): void => {
+export const sweep = (memory: CheckerState): void => {
   const { machine, limits, heldBySaved } = memory
   const { interner } = machine
   if (interner.size() < memory.sweepAbove) return
@@ -222,7 +231,7 @@ export const sweep = (memory: Memory): void => {
 }
 
 /** Puts the commands that were learnt into every log in which they were unknown. */
-const takeIn = (memory: Memory, learnt: readonly Learnt[]): void => {
+const takeIn = (memory: CheckerState, learnt: readonly Learnt[]): void => {
   const { machine, states, wholeLogs, recorded, scene, properties } = memory
   const { interner } = machine
   const rewrite = rewriting(interner, learnt)
@@ -255,10 +264,10 @@ const takeIn = (memory: Memory, learnt: readonly Learnt[]): void => {
 }
 
 /** Whether steps may be missing before a line, since its server stopped without writing them. */
-export const isBehindLostLines = ({ mayLoseTail }: Memory, line: TraceLine): boolean =>
+export const isBehindLostLines = ({ mayLoseTail }: CheckerState, line: TraceLine): boolean =>
   mayLoseTail && namesOf(line).includes('Restart')
 
-export const learnCommands = (memory: Memory, line: TraceLine): void => {
+export const learnCommands = (memory: CheckerState, line: TraceLine): void => {
   const learnt = memory.unknownCommands.learn(line)
   if (learnt.length === 0) return
   takeIn(memory, learnt)
@@ -272,7 +281,7 @@ export interface Saved {
   readonly release: () => void
 }
 
-export const save = (memory: Memory): Saved => {
+export const save = (memory: CheckerState): Saved => {
   const {
     scene,
     states,

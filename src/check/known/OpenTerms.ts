@@ -9,12 +9,12 @@ import { endsWith } from '../observed/Observation.ts'
 import { lastIndex } from '../observed/ServerView.ts'
 import { isCompleteEntry } from '../observed/Vocabulary.ts'
 import { leads } from '../search/Moves.ts'
-import type { Point } from '../search/Path.ts'
+import type { SearchNode } from '../search/Path.ts'
 import { huntFor, pointAt } from '../search/Scene.ts'
-import { statesOf, wholeLogOf, type Memory } from './Memory.ts'
+import { statesOf, wholeLogOf, type CheckerState } from './Memory.ts'
 
 /** Notes whether the server leads, and which of several logs it has is not known. */
-export const noteOpenTerm = (memory: Memory, points: readonly Point[]): void => {
+export const noteOpenTerm = (memory: CheckerState, points: readonly SearchNode[]): void => {
   const { openTerms } = memory
   if (points.length === 1 && openTerms.size === 0) return
   const leading = points.filter(leads)
@@ -37,7 +37,7 @@ export const noteOpenTerm = (memory: Memory, points: readonly Point[]): void => 
  * @param states those that the server may have been in before the line
  */
 export const mayBeOfOtherLog = (
-  memory: Memory,
+  memory: CheckerState,
   { message, server, state }: TraceLine,
   states = statesOf(memory, server),
 ): boolean => {
@@ -52,7 +52,7 @@ export const mayBeOfOtherLog = (
  * Takes what a line shows of the entries that it received for true of their leader, who only appends: states in
  * which it has others there are dropped, and a log that has them is the one kept.
  */
-export const learnOfLeader = (memory: Memory, { message }: TraceLine): void => {
+export const learnOfLeader = (memory: CheckerState, { message }: TraceLine): void => {
   const { scene, openTerms, states, foundAhead } = memory
   if (openTerms.size === 0 || message === undefined || !('prevLogIndex' in message)) return
   const { source, term = 0, prevLogIndex = 0, entries = [] } = message

@@ -16,7 +16,7 @@ export interface Vote {
   readonly certainty: Certainty
 }
 
-export interface Said {
+export interface VoteAndAckHistory {
   /** Takes a message that a server sent, or may have sent. */
   readonly note: (message: FunctionValue, certainty: Certainty) => void
   /** Takes a vote that a server shows, or may have given. */
@@ -40,7 +40,7 @@ interface Acknowledged {
   readonly possible: number
 }
 
-export const createSaid = (): Said => {
+export const createSaid = (): VoteAndAckHistory => {
   const votes = new Map<number, readonly Vote[]>()
   /** By server and term. */
   const acknowledged = new Map<Value, Map<number, Acknowledged>>()

@@ -6,9 +6,9 @@ import type { Value } from '../../tla/Tla.ts'
 import type { RoleName } from '../../trace/Variables.ts'
 import { endOf, field, type End, textOf } from '../observed/Records.ts'
 import { includedTerm, lastIndex } from '../observed/ServerView.ts'
-import { type Memory, statesOf } from './Memory.ts'
+import { type CheckerState, statesOf } from './Memory.ts'
 
-export interface Standing {
+export interface ElectionView {
   readonly role: RoleName
   readonly currentTerm: Term
   readonly votedFor: ServerId | null
@@ -26,7 +26,7 @@ const serversIn = (configuration: Value, name: keyof Configuration): readonly Se
 }
 
 /** One for each state that fits what was observed of the server. */
-export const standingsOf = (memory: Memory, id: ServerId): readonly Standing[] => {
+export const standingsOf = (memory: CheckerState, id: ServerId): readonly ElectionView[] => {
   const { viewOf, vocabulary, configurations } = memory.scene
   const server = vocabulary.server(id)
   return statesOf(memory, id).map((state) => {

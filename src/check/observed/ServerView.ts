@@ -10,7 +10,7 @@ import {
   type SequenceValue,
   type SetValue,
 } from '../../tla/Embedding.ts'
-import type { Machine, Specification, State, Value } from '../../tla/Tla.ts'
+import type { CompiledSpec, Specification, State, Value } from '../../tla/Tla.ts'
 import type { Variables } from '../../trace/Variables.ts'
 import { fieldOf } from './Records.ts'
 
@@ -76,7 +76,7 @@ export const createView = ({ variables }: Specification): ViewOf => {
 /** The state with other values of some of a server's variables. */
 export type Put = (state: State, server: Value, values: Partial<ServerValues>) => State
 
-export const createPut = ({ interner, specification }: Machine): Put => {
+export const createPut = ({ interner, specification }: CompiledSpec): Put => {
   const positions = new Map(specification.variables.map(({ name }, position) => [name, position]))
   return (state, server, values) => {
     const changed = state.slice()

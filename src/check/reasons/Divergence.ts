@@ -6,7 +6,7 @@ import {
   prefix,
   type SequenceValue,
 } from '../../tla/Embedding.ts'
-import type { Machine, Span, State, Value } from '../../tla/Tla.ts'
+import type { CompiledSpec, Span, State, Value } from '../../tla/Tla.ts'
 import type { ObservedMessage, ObservedState } from '../../trace/Observed.ts'
 import { namesOf, type Place, type TraceLine } from '../../trace/RaftTrace.ts'
 import {
@@ -16,7 +16,7 @@ import {
   type Difference,
 } from '../observed/Observation.ts'
 import type { Overtaken } from '../sent/Links.ts'
-import type { Obstacle } from '../search/Path.ts'
+import type { Mismatch } from '../search/Path.ts'
 import type { Violation } from '../known/Properties.ts'
 import { field, fieldOf, textOf } from '../observed/Records.ts'
 import { serverVariables } from '../../mapping/Projection.ts'
@@ -149,7 +149,7 @@ interface Asked {
 
 /** The conjunct on the branch that got furthest, then those of the other branches. */
 const conjunctsOf = (
-  machine: Machine,
+  machine: CompiledSpec,
   { action, args, state }: Asked,
 ): readonly FalseConjunct[] => {
   const disabled = explainDisabled(machine, action, args, state)
@@ -173,8 +173,8 @@ const grants: Partial<Record<ActionName, readonly [field: string, condition: str
 
 /** Why an action refuses what the line grants. */
 const refusal = (
-  machine: Machine,
-  { action, args, state, message }: Extract<Obstacle, { readonly _tag: 'SendsOther' }>,
+  machine: CompiledSpec,
+  { action, args, state, message }: Extract<Mismatch, { readonly _tag: 'SendsOther' }>,
   differences: readonly Difference[],
 ): readonly FalseConjunct[] => {
   const [granted = '', condition = ''] = grants[action] ?? []
@@ -186,7 +186,7 @@ const refusal = (
   return conjunctsOf(machine, { action: condition, args: asked, state })
 }
 
-const reasonOf = (machine: Machine, obstacle: Obstacle, line: TraceLine): Reason => {
+const reasonOf = (machine: CompiledSpec, obstacle: Mismatch, line: TraceLine): Reason => {
   switch (obstacle._tag) {
     case 'NotEnabled':
       return {
@@ -237,8 +237,8 @@ const distance = (reason: Reason): number =>
  * otherwise the nearest first.
  */
 export const reasonsFor = (
-  machine: Machine,
-  obstacles: readonly Obstacle[],
+  machine: CompiledSpec,
+  obstacles: readonly Mismatch[],
   line: TraceLine,
 ): readonly Reason[] => {
   const reasons = new Map<string, Reason>()

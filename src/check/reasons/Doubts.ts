@@ -56,4 +56,4 @@ export const doubts = {
   },
 } as const satisfies Readonly<Record<string, Reached>>
 
-export type Doubt = keyof typeof doubts
+export type InconclusiveReason = keyof typeof doubts

@@ -7,7 +7,7 @@ import type { TraceLine } from '../../trace/RaftTrace.ts'
 import type { FunctionValue } from '../../tla/Embedding.ts'
 import { field, fieldOf, textOf } from '../observed/Records.ts'
 import { lastIndex, type ServerView } from '../observed/ServerView.ts'
-import type { Scene } from './Scene.ts'
+import type { CheckContext } from './Scene.ts'
 
 /** The matchIndex of the sender that an answer has to exceed for its receiver to learn from it. */
 const knownTo = (view: ServerView, source: string, term: number): number => {
@@ -39,7 +39,7 @@ const mostIndexes = 100
  * something new, and one that does not. Undefined where more is missing, or they are not found so.
  */
 export const answersLike = (
-  { sent, vocabulary }: Scene,
+  { sent, vocabulary }: CheckContext,
   observed: ObservedMessage,
   views: readonly ServerView[],
 ): readonly FunctionValue[] | undefined => {
@@ -61,7 +61,11 @@ export const answersLike = (
  * Whether an answer acknowledges more than its leader has. Where a line leaves open both how long the log is and
  * which answer came, such a one belongs to another of the logs, unless its sender differs from the paper.
  */
-export const exceedsLog = ({ sent }: Scene, message: FunctionValue, view: ServerView): boolean =>
+export const exceedsLog = (
+  { sent }: CheckContext,
+  message: FunctionValue,
+  view: ServerView,
+): boolean =>
   textOf(view.role) === 'Leader' &&
   fieldOf(message, 'term') === view.currentTerm &&
   ((field(message, 'matchIndex') ?? 0) as number) > lastIndex(view) &&

@@ -8,9 +8,9 @@ import type { TraceLine } from '../../trace/RaftTrace.ts'
 import { named } from './Inputs.ts'
 import { chain, commitAnything } from './Moves.ts'
 import { matchesState } from '../observed/Observation.ts'
-import type { Point } from './Path.ts'
+import type { SearchNode } from './Path.ts'
 import { candidates, handlerOf, typeOf } from './Received.ts'
-import { attempt, huntFor, pointAt, receive, type Hunt, type Scene } from './Scene.ts'
+import { attempt, huntFor, pointAt, receive, type LineSearch, type CheckContext } from './Scene.ts'
 import { closure, contacts } from './InternalActions.ts'
 
 /** In all states that fit what was observed of the server, in some of them, or in none. */
@@ -23,12 +23,12 @@ export type Wanted = Pick<TraceLine, 'server' | 'args' | 'message'> & {
 
 /** A later term is taken first, unless the message is disregarded, term and all. */
 const receives = (
-  hunt: Hunt,
-  point: Point,
+  hunt: LineSearch,
+  point: SearchNode,
   m: FunctionValue,
   name: ActionName,
   { does }: Asking,
-): readonly Point[] => {
+): readonly SearchNode[] => {
   const taken = receive(hunt, point, 'UpdateTerm', m)
   if (name === 'UpdateTerm') return taken
   const begins = does.has('UpdateTerm') && taken.length > 0 ? taken : [point]
@@ -51,18 +51,22 @@ export interface Asking {
 }
 
 /** An election timeout is longer than contact lasts: who counts that by itself has lost it. */
-const withoutContact = (hunt: Hunt, point: Point, { does }: Asking): readonly Point[] =>
+const withoutContact = (
+  hunt: LineSearch,
+  point: SearchNode,
+  { does }: Asking,
+): readonly SearchNode[] =>
   does.has('LeaderContactLapsed') ? contacts(hunt, point, undefined) : [point]
 
 /** Whether the point itself can take the input; `sometimes`: if it has applied more than is known. */
 const canTake = (
-  hunt: Hunt,
-  start: Point,
+  hunt: LineSearch,
+  start: SearchNode,
   { action }: Wanted,
   m: FunctionValue | undefined,
   asking: Asking,
 ): Enabledness => {
-  const byName = (point: Point) => named(hunt, point, action, m).length > 0
+  const byName = (point: SearchNode) => named(hunt, point, action, m).length > 0
   if (m !== undefined)
     return receives(hunt, start, m, action, asking).length > 0 ? 'always' : 'never'
   if (!restsOnApplied.has(action))
@@ -75,7 +79,7 @@ const canTake = (
  * @param states those that fit what was observed of the server so far
  */
 export const enabledness = (
-  scene: Scene,
+  scene: CheckContext,
   states: readonly State[],
   wanted: Wanted,
   asking: Asking,
@@ -110,7 +114,7 @@ const tellingOf: Partial<Record<ActionName, readonly (keyof ObservedState)[]>> =
   ServeRead: ['readIndex'],
 }
 
-const takes = (hunt: Hunt, point: Point, name: ActionName): readonly Point[] =>
+const takes = (hunt: LineSearch, point: SearchNode, name: ActionName): readonly SearchNode[] =>
   name === 'AdvanceCommitIndex' ? commitAnything(hunt, point) : attempt(hunt, point, name)
 
 /**
@@ -118,7 +122,7 @@ const takes = (hunt: Hunt, point: Point, name: ActionName): readonly Point[] =>
  * showed that it has not.
  */
 export const leftUndone = (
-  scene: Scene,
+  scene: CheckContext,
   states: readonly State[],
   server: ServerId,
   { shown, does }: Asking,

@@ -15,8 +15,8 @@ import {
   takeSnapshot,
   type Move,
 } from './Moves.ts'
-import type { Point } from './Path.ts'
-import { attempt, receive, type Hunt } from './Scene.ts'
+import type { SearchNode } from './Path.ts'
+import { attempt, receive, type LineSearch } from './Scene.ts'
 import { lastIncluded, lastIndex } from '../observed/ServerView.ts'
 import type { Vocabulary } from '../observed/Vocabulary.ts'
 import { commandsShown, requestsShown, type SessionRequestShown } from '../observed/Commands.ts'
@@ -26,7 +26,10 @@ import { commandsShown, requestsShown, type SessionRequestShown } from '../obser
  * after it, or by the entries that the leader sent on. What is shown without an index may be that of
  * an earlier entry, so the command may be an unknown one all the same.
  */
-const commandsOf = ({ scene, line, shownBy }: Hunt, { view }: Point): readonly Value[] => {
+const commandsOf = (
+  { scene, line, shownBy }: LineSearch,
+  { view }: SearchNode,
+): readonly Value[] => {
   const { command, unknownCommand } = scene.vocabulary
   if (line.args?.v !== undefined) return [command(line.args.v)]
   const index = lastIndex(view) + 1
@@ -43,7 +46,7 @@ const oneRequest: Move = (hunt, point) =>
   chain(commandsOf(hunt, point), (v) => attempt(hunt, point, 'ClientRequest', v))
 
 /** Where the log ends after the line, if that shows it. */
-const shownEnd = ({ line }: Hunt, { view }: Point): number | undefined => {
+const shownEnd = ({ line }: LineSearch, { view }: SearchNode): number | undefined => {
   const { lastLogIndex, logLength, logTail, log } = line.state ?? {}
   if (logTail !== undefined) return logTail.from - 1 + logTail.entries.length
   return lastLogIndex ?? logLength ?? (log && lastIncluded(view) + log.length)
@@ -63,7 +66,7 @@ const clientRequest: Move = (hunt, point) => {
  * What was asked for in a session, as far as the line tells: by its arguments, or by an entry that it
  * shows, which then has to be shown whole.
  */
-const requestsOf = ({ line, shownBy }: Hunt): readonly SessionRequestShown[] => {
+const requestsOf = ({ line, shownBy }: LineSearch): readonly SessionRequestShown[] => {
   const { c, n, v } = line.args ?? {}
   if (c !== undefined && n !== undefined && v !== undefined)
     return [{ clientId: c, sequenceNum: n, value: v }]
@@ -86,7 +89,11 @@ const sessionRequest: Move = (hunt, point) =>
   )
 
 /** With the server that the arguments give, or with each. */
-const withServer = (hunt: Hunt, point: Point, name: ActionName): readonly Point[] => {
+const withServer = (
+  hunt: LineSearch,
+  point: SearchNode,
+  name: ActionName,
+): readonly SearchNode[] => {
   const { scene, line } = hunt
   const { vocabulary } = scene
   const j = line.args?.j
@@ -105,7 +112,7 @@ const changeConfiguration: Move = (hunt, point) => {
   const { scene, line, effort } = hunt
   const { vocabulary } = scene
   const told = line.args?.newVoters
-  const reached: Point[] = []
+  const reached: SearchNode[] = []
   for (const voters of told === undefined ? serverSets(vocabulary) : [vocabulary.serverSet(told)]) {
     if (effort.left <= 0) break
     reached.push(...attempt(hunt, point, 'ChangeConfiguration', voters))
@@ -115,10 +122,10 @@ const changeConfiguration: Move = (hunt, point) => {
 
 /** Reads are answered from what is applied, which nobody may have logged yet. */
 const serve = (
-  hunt: Hunt,
-  point: Point,
+  hunt: LineSearch,
+  point: SearchNode,
   name: 'ServeRead' | 'ServeLeaseRead',
-): readonly Point[] => {
+): readonly SearchNode[] => {
   const { lastApplied, readIndex, commitIndex } = point.view
   const needed = name === 'ServeRead' ? readIndex : commitIndex
   const points = lastApplied < needed ? applyEntries(hunt, point) : [point]
@@ -127,11 +134,11 @@ const serve = (
 
 /** One action that the line names. `m` is the message received, for an action that handles one. */
 export const named = (
-  hunt: Hunt,
-  point: Point,
+  hunt: LineSearch,
+  point: SearchNode,
   name: ActionName,
   m: FunctionValue | undefined,
-): readonly Point[] => {
+): readonly SearchNode[] => {
   if (isSend(name)) return sendsBy(hunt, point, name)
   switch (name) {
     case 'TakeSnapshot':
@@ -180,7 +187,7 @@ const ofALeader = ACTIONS.filter(
 )
 
 /** What is asked of a leader may wait until it has committed what it can, which no line need say. */
-const asked = (hunt: Hunt, point: Point, name: ActionName): readonly Point[] => {
+const asked = (hunt: LineSearch, point: SearchNode, name: ActionName): readonly SearchNode[] => {
   const reached = named(hunt, point, name, undefined)
   if (reached.length > 0) return reached
   const [committed] = commitAnything(hunt, point)
@@ -199,7 +206,7 @@ const inputsUnder = (options: Options): readonly ActionName[] => {
 }
 
 /** A restart, the costliest input to try, makes a follower, whose log is no longer than one that it wrote. */
-const showsNoRestart = (hunt: Hunt, point: Point): boolean =>
+const showsNoRestart = (hunt: LineSearch, point: SearchNode): boolean =>
   hunt.line.state?.role === 'Leader' ||
   (point.view.stored.length < 2 && (shownEnd(hunt, point) ?? 0) > lastIndex(point.view))
 

@@ -15,18 +15,18 @@ import {
   leads,
   preCampaigns,
 } from './Moves.ts'
-import type { Point } from './Path.ts'
-import { attempt, type Hunt } from './Scene.ts'
+import type { SearchNode } from './Path.ts'
+import { attempt, type LineSearch } from './Scene.ts'
 import { typeOf } from './Received.ts'
 import { fieldOf, textOf } from '../observed/Records.ts'
 
 type Message = FunctionValue | undefined
 
 /** Reads that wait until more is applied. */
-const readsWait = ({ view }: Point): boolean => view.lastApplied < view.readIndex
+const readsWait = ({ view }: SearchNode): boolean => view.lastApplied < view.readIndex
 
 /** The server with none, one and more of its writes done, up to all that are under way. */
-const completions = (hunt: Hunt, start: Point): readonly Point[] => {
+const completions = (hunt: LineSearch, start: SearchNode): readonly SearchNode[] => {
   const reached = [start]
   for (const point of reached) reached.push(...completeOne(hunt, point))
   return reached
@@ -35,7 +35,7 @@ const completions = (hunt: Hunt, start: Point): readonly Point[] => {
 /** All writes that are left are listed anew with each that is done: of more, all together fill the memory. */
 const MOST_WRITES = 2_000
 
-const completeOne = (hunt: Hunt, point: Point): readonly Point[] => {
+const completeOne = (hunt: LineSearch, point: SearchNode): readonly SearchNode[] => {
   const { length } = point.view.stored
   if (length > MOST_WRITES) hunt.effort.left = 0
   return length > 1 ? attempt(hunt, point, 'CompleteWrite') : []
@@ -48,7 +48,7 @@ const byItself: Readonly<Partial<Record<string, readonly ActionName[]>>> = {
   Leader: ['AppendNewConfiguration', 'StepDown', 'ServeRead'],
 }
 
-const internalActions = (hunt: Hunt, point: Point): readonly Point[] => [
+const internalActions = (hunt: LineSearch, point: SearchNode): readonly SearchNode[] => [
   ...(leads(point) ? commitAnything(hunt, point) : []),
   ...(byItself[textOf(point.view.role) ?? ''] ?? [])
     .filter((name) => isPossible(name, hunt.scene.options))
@@ -59,7 +59,7 @@ const internalActions = (hunt: Hunt, point: Point): readonly Point[] => [
 ]
 
 /** Every point that internal actions lead to. Applying can wait, unless it or a read counts on it. */
-export const closure = (hunt: Hunt, start: Point): readonly Point[] => {
+export const closure = (hunt: LineSearch, start: SearchNode): readonly SearchNode[] => {
   const { obstacles } = hunt.effort
   const before = obstacles.length
   const reached = [start]
@@ -80,7 +80,7 @@ const isOfNoTerm = (m: FunctionValue): boolean => {
 }
 
 /** The message is of a later term, which its receiver takes unless it disregards it. */
-export const isNewer = (m: FunctionValue, { view }: Pick<Point, 'view'>): boolean =>
+export const isNewer = (m: FunctionValue, { view }: Pick<SearchNode, 'view'>): boolean =>
   (fieldOf(m, 'term') as number) > view.currentTerm && !isOfNoTerm(m)
 
 const endings: ReadonlySet<string> = new Set([
@@ -91,7 +91,7 @@ const endings: ReadonlySet<string> = new Set([
 ])
 
 /** Whether what the line does ends a role, so that what was left undone stays so. */
-const endsRole = (hunt: Hunt, point: Point, m: Message): boolean => {
+const endsRole = (hunt: LineSearch, point: SearchNode, m: Message): boolean => {
   if (!leads(point) && !campaigns(point)) return false
   return m === undefined
     ? namesOf(hunt.line).some((name) => endings.has(name))
@@ -99,13 +99,13 @@ const endsRole = (hunt: Hunt, point: Point, m: Message): boolean => {
 }
 
 /** Whether what the server has left to do by itself decides what it sends and how it answers. */
-const isUnsettled = ({ scene }: Hunt, point: Point): boolean =>
+const isUnsettled = ({ scene }: LineSearch, point: SearchNode): boolean =>
   scene.options.ConfigurationAppliedLate ||
   preCampaigns(point) ||
   (scene.options.JointConsensus && leads(point) && scene.configurations.isJointIn(point))
 
 /** Whether what is written when the line begins shows after it, or in an answer that is not shown whole. */
-const dependsOnWrites = ({ line }: Hunt, m: Message): boolean => {
+const dependsOnWrites = ({ line }: LineSearch, m: Message): boolean => {
   const { sent } = line
   const isHidden = sent === undefined || sent.some((one) => !('matchIndex' in one))
   if (m !== undefined) return typeOf(m) === 'AppendEntriesRequest' && isHidden
@@ -114,7 +114,11 @@ const dependsOnWrites = ({ line }: Hunt, m: Message): boolean => {
 }
 
 /** The line's server before its input, where what happens by itself cannot wait. */
-export const beforeInput = (hunt: Hunt, point: Point, m: Message): readonly Point[] => {
+export const beforeInput = (
+  hunt: LineSearch,
+  point: SearchNode,
+  m: Message,
+): readonly SearchNode[] => {
   if (isUnsettled(hunt, point) || endsRole(hunt, point, m)) return closure(hunt, point)
   return dependsOnWrites(hunt, m) ? completions(hunt, point) : [point]
 }
@@ -123,14 +127,14 @@ export const beforeInput = (hunt: Hunt, point: Point, m: Message): readonly Poin
  * The line's server at its end. Where its sends were not observed, what it may have sent depends on
  * how far it went by itself.
  */
-export const afterSends = (hunt: Hunt, point: Point): readonly Point[] => {
+export const afterSends = (hunt: LineSearch, point: SearchNode): readonly SearchNode[] => {
   const { sent, actions } = hunt.line
   if (sent !== undefined || actions !== undefined) return [point]
   return campaigns(point) || isUnsettled(hunt, point) ? closure(hunt, point) : [point]
 }
 
 /** Whether the line can tell that the contact with the leader has lapsed before it. */
-const dependsOnContact = ({ line }: Hunt, m: Message): boolean => {
+const dependsOnContact = ({ line }: LineSearch, m: Message): boolean => {
   if (line.state?.heardFromLeader === false) return true
   if (m !== undefined) return ['RequestVoteRequest', 'PreVoteRequest'].includes(typeOf(m))
   const names = namesOf(line)
@@ -141,7 +145,7 @@ const dependsOnContact = ({ line }: Hunt, m: Message): boolean => {
  * The line's server before it, and also without contact, where that makes a difference: an election
  * timeout is seldom logged apart from the election.
  */
-export const contacts = (hunt: Hunt, point: Point, m: Message): readonly Point[] =>
+export const contacts = (hunt: LineSearch, point: SearchNode, m: Message): readonly SearchNode[] =>
   point.view.heardFromLeader === true && dependsOnContact(hunt, m)
     ? [point, ...attempt(hunt, point, 'LeaderContactLapsed')]
     : [point]

@@ -9,16 +9,16 @@ import type { State, Value } from '../../tla/Tla.ts'
 import type { ObservedState } from '../../trace/Observed.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
 import { leads } from './Moves.ts'
-import type { Point } from './Path.ts'
+import type { SearchNode } from './Path.ts'
 import { typeOf } from './Received.ts'
 import { fieldOf, textOf } from '../observed/Records.ts'
-import type { Scene } from './Scene.ts'
+import type { CheckContext } from './Scene.ts'
 import { search, type Found } from './Search.ts'
 import { lastIncluded, lastIndex, type ServerView } from '../observed/ServerView.ts'
 import { isNewer } from './InternalActions.ts'
 
 /** What a Restart line must tell, so that it does not matter which steps were lost. */
-export const untold = ({ options }: Scene, state: ObservedState = {}) => {
+export const untold = ({ options }: CheckContext, state: ObservedState = {}) => {
   const { log, logTail, logLength, lastLogIndex, lastLogTerm } = state
   const appliedCounts = options.ConfigurationAppliedLate
   const endsKnown =
@@ -51,7 +51,7 @@ export const lastTold = ({
     : logTail.from - 1 + logTail.entries.length)
 
 /** Whether a server may still come to what was told: terms and snapshots only go on, votes stay. */
-const mayLeadTo = (point: Point, told: ObservedState): boolean => {
+const mayLeadTo = (point: SearchNode, told: ObservedState): boolean => {
   const { view } = point
   const { currentTerm = 0, votedFor } = told
   if (view.currentTerm !== currentTerm) return view.currentTerm < currentTerm
@@ -74,7 +74,7 @@ const bringsMore = (view: ServerView, m: FunctionValue): boolean => {
  * disk as well where a snapshot may have been taken of it, or what is applied counts; and a leader
  * changes the membership behind what it has committed.
  */
-const matters = ({ options }: Scene, view: ServerView, m: FunctionValue): boolean => {
+const matters = ({ options }: CheckContext, view: ServerView, m: FunctionValue): boolean => {
   if (isNewer(m, { view })) return true
   if ((fieldOf(m, 'term') as number) < view.currentTerm) return false
   const type = typeOf(m)
@@ -85,7 +85,7 @@ const matters = ({ options }: Scene, view: ServerView, m: FunctionValue): boolea
 
 /** Every state that one step more leads to, and what is left of the effort. */
 const oneStepMore = (
-  scene: Scene,
+  scene: CheckContext,
   i: Value,
   state: State,
   restart: TraceLine,
@@ -108,7 +108,7 @@ const oneStepMore = (
  * @param limit action instances and messages that may be tried
  */
 export const searchLostLines = (
-  scene: Scene,
+  scene: CheckContext,
   states: readonly State[],
   restart: TraceLine,
   limit: number,

@@ -13,13 +13,13 @@ import {
 import { mappingOf } from '../../mapping/readValue.ts'
 import { changeToApply } from './MembershipChanges.ts'
 import { beforeEntries, beforeSnapshot } from './NextIndex.ts'
-import type { Point } from './Path.ts'
-import { attempt, type Hunt } from './Scene.ts'
+import type { SearchNode } from './Path.ts'
+import { attempt, type LineSearch } from './Scene.ts'
 import { textOf } from '../observed/Records.ts'
 import { lastIncluded, lastIndex, durableIndex } from '../observed/ServerView.ts'
 import type { MessageType } from '../../trace/Variables.ts'
 
-export type Move = (hunt: Hunt, point: Point) => readonly Point[]
+export type Move = (hunt: LineSearch, point: SearchNode) => readonly SearchNode[]
 
 /** `flatMap`, in a fraction of its time; a list of one element, as most are, costs no copy. */
 export const chain = <A, B>(from: readonly A[], next: (item: A) => readonly B[]): readonly B[] => {
@@ -29,15 +29,15 @@ export const chain = <A, B>(from: readonly A[], next: (item: A) => readonly B[])
   return all
 }
 
-export const leads = ({ view }: Point): boolean => textOf(view.role) === 'Leader'
-export const campaigns = ({ view }: Point): boolean => textOf(view.role) === 'Candidate'
-export const preCampaigns = ({ view }: Point): boolean => textOf(view.role) === 'PreCandidate'
+export const leads = ({ view }: SearchNode): boolean => textOf(view.role) === 'Leader'
+export const campaigns = ({ view }: SearchNode): boolean => textOf(view.role) === 'Candidate'
+export const preCampaigns = ({ view }: SearchNode): boolean => textOf(view.role) === 'PreCandidate'
 
-const commit = (hunt: Hunt, point: Point, N: number): readonly Point[] =>
+const commit = (hunt: LineSearch, point: SearchNode, N: number): readonly SearchNode[] =>
   attempt(hunt, point, 'AdvanceCommitIndex', N)
 
 /** Whether the line can have no Restart, the only action after which commitIndex may be lower. */
-const onlyRises = ({ line }: Hunt): boolean => {
+const onlyRises = ({ line }: LineSearch): boolean => {
   const names = namesOf(line)
   return names.length > 0 && !names.includes('Restart')
 }
@@ -48,7 +48,11 @@ const onlyRises = ({ line }: Hunt): boolean => {
  *
  * @param most an index that commitIndex does not pass
  */
-export const commitAll = (hunt: Hunt, point: Point, most: number): readonly Point[] => {
+export const commitAll = (
+  hunt: LineSearch,
+  point: SearchNode,
+  most: number,
+): readonly SearchNode[] => {
   const { commitIndex, matchIndex } = point.view
   if (most <= commitIndex) return []
   const held = [durableIndex(point.view), ...mappingOf(matchIndex).images.map(Number)]
@@ -76,7 +80,7 @@ export const commitAnything: Move = (hunt, point) => {
 }
 
 /** Whether the line lists an action twice, so that what it gives is not of each of them. */
-const isNamedAgain = ({ line: { actions = [] } }: Hunt, name: ActionName): boolean =>
+const isNamedAgain = ({ line: { actions = [] } }: LineSearch, name: ActionName): boolean =>
   actions.indexOf(name) < actions.lastIndexOf(name)
 
 /** Commits up to the index that the line gives, or up to each that is possible. */
@@ -112,11 +116,11 @@ export const applyEntries: Move = (hunt, start) => {
  * From one or more entries applied on, all up to `goal`; with sessions one by one, since what each
  * makes of them counts.
  */
-const applyUpTo = (hunt: Hunt, first: Point, goal: number): readonly Point[] => {
+const applyUpTo = (hunt: LineSearch, first: SearchNode, goal: number): readonly SearchNode[] => {
   if (goal <= first.view.lastApplied) return [first]
   if (!hunt.scene.options.ClientSessions)
     return attempt(hunt, hunt.scene.assign(first, 'lastApplied', goal - 1), 'ApplyEntry')
-  let reached: readonly Point[] = [first]
+  let reached: readonly SearchNode[] = [first]
   for (let index = first.view.lastApplied; index < goal; index++)
     reached = chain(reached, (point) => attempt(hunt, point, 'ApplyEntry'))
   return reached
@@ -126,7 +130,7 @@ const applyUpTo = (hunt: Hunt, first: Point, goal: number): readonly Point[] => 
  * The indexes that a snapshot taken here may end with: the one observed, or any that may be applied; a
  * leader may have committed more than it was seen to.
  */
-const snapshotEnds = ({ line }: Hunt, point: Point): readonly number[] => {
+const snapshotEnds = ({ line }: LineSearch, point: SearchNode): readonly number[] => {
   const { view } = point
   const told = line.state?.snapshot?.lastIncludedIndex
   if (told !== undefined) return [told]
@@ -174,20 +178,24 @@ const typeIn = (message: ObservedMessage): MessageType | undefined =>
   'type' in message ? message.type : undefined
 
 /** The observed send that an action may explain: the first of its type; anything if none was observed. */
-const target = ({ unexplained }: Point, type: MessageType): ObservedMessage | undefined =>
+const target = ({ unexplained }: SearchNode, type: MessageType): ObservedMessage | undefined =>
   unexplained === undefined
     ? { type }
     : unexplained.find((m) => typeIn(m) === undefined || typeIn(m) === type)
 
 /** Where the arguments say, or else where the observed send goes. */
-const destinations = ({ scene, line, i }: Hunt, { dest }: ObservedMessage) => {
+const destinations = ({ scene, line, i }: LineSearch, { dest }: ObservedMessage) => {
   const { vocabulary } = scene
   const to = sendsTo(line) ?? dest
   return to === undefined ? vocabulary.peersOf(i) : [vocabulary.server(to)]
 }
 
 /** How many entries an AppendEntries may carry; without an observed send it does not matter. */
-const counts = ({ line }: Hunt, point: Point, to: ObservedMessage): readonly number[] => {
+const counts = (
+  { line }: LineSearch,
+  point: SearchNode,
+  to: ObservedMessage,
+): readonly number[] => {
   const told = sendCount(line) ?? to.entries?.length
   if (told !== undefined) return [told]
   return point.unexplained === undefined
@@ -198,18 +206,18 @@ const counts = ({ line }: Hunt, point: Point, to: ObservedMessage): readonly num
 /** How many pieces the specification's snapshots have: its sessions, and its state machine. */
 export const allPieces = [1, 2]
 
-const pieces = ({ line }: Hunt, to: ObservedMessage): readonly number[] => {
+const pieces = ({ line }: LineSearch, to: ObservedMessage): readonly number[] => {
   const told = sendCount(line) ?? to.data?.length
   return told === undefined ? allPieces : [told]
 }
 
 /** What an action can send of which so much was observed. */
 const sendsLike = (
-  hunt: Hunt,
-  point: Point,
+  hunt: LineSearch,
+  point: SearchNode,
   name: SendName,
   to: ObservedMessage | undefined,
-): readonly Point[] => {
+): readonly SearchNode[] => {
   if (to === undefined) return []
   if (name === 'TimeoutNow') return attempt(hunt, point, name)
   return chain(destinations(hunt, to), (j) => {
@@ -229,17 +237,20 @@ const sendsLike = (
 }
 
 /** What an action can send of the observed sends that are left. */
-export const sendsBy = (hunt: Hunt, point: Point, name: SendName): readonly Point[] =>
-  sendsLike(hunt, point, name, target(point, sentBy[name]))
+export const sendsBy = (
+  hunt: LineSearch,
+  point: SearchNode,
+  name: SendName,
+): readonly SearchNode[] => sendsLike(hunt, point, name, target(point, sentBy[name]))
 
 const senders = ACTIONS.filter(isSend)
 
 /** What can be sent of a type of message, or of any type where that was not observed. */
 export const sendsOf = (
-  hunt: Hunt,
-  point: Point,
+  hunt: LineSearch,
+  point: SearchNode,
   type: MessageType | undefined,
-): readonly Point[] =>
+): readonly SearchNode[] =>
   chain(senders, (name) =>
     type === undefined || sentBy[name] === type ? sendsBy(hunt, point, name) : [],
   )
@@ -248,7 +259,11 @@ export const sendsOf = (
  * The send that a line names, of which it must show one. Where it shows none, what the action would
  * have sent is tried all the same, for the sake of the explanation.
  */
-export const namedSend = (hunt: Hunt, point: Point, name: SendName): readonly Point[] => {
+export const namedSend = (
+  hunt: LineSearch,
+  point: SearchNode,
+  name: SendName,
+): readonly SearchNode[] => {
   const [peer = hunt.i] = hunt.scene.vocabulary.peersOf(hunt.i)
   const least = { dest: textOf(peer) ?? '', entries: [], data: [{}] }
   return sendsLike(hunt, point, name, target(point, sentBy[name]) ?? least)

@@ -5,8 +5,8 @@
 import type { FunctionValue } from '../../tla/Embedding.ts'
 import type { Value } from '../../tla/Tla.ts'
 import type { ObservedMessage } from '../../trace/Observed.ts'
-import type { Point } from './Path.ts'
-import type { Hunt } from './Scene.ts'
+import type { SearchNode } from './Path.ts'
+import type { LineSearch } from './Scene.ts'
 import { fieldOf, textOf } from '../observed/Records.ts'
 import { lastIncluded, lastIndex } from '../observed/ServerView.ts'
 
@@ -15,7 +15,12 @@ export const indexOf = (ofPeers: Value, j: Value): number =>
   fieldOf(ofPeers as FunctionValue, textOf(j) ?? '') as number
 
 /** The point with another nextIndex for a peer; none where that may not be. */
-const moved = ({ scene }: Hunt, point: Point, j: Value, N: number): readonly Point[] => {
+const moved = (
+  { scene }: LineSearch,
+  point: SearchNode,
+  j: Value,
+  N: number,
+): readonly SearchNode[] => {
   const { view } = point
   if (N === indexOf(view.nextIndex, j)) return [point]
   if (N <= indexOf(view.matchIndex, j) || N > lastIndex(view) + 1) return []
@@ -26,11 +31,11 @@ const moved = ({ scene }: Hunt, point: Point, j: Value, N: number): readonly Poi
 }
 
 /** Only of its peers does a leader have one. */
-const isFree = ({ scene, i }: Hunt, { view }: Point, j?: Value): boolean =>
+const isFree = ({ scene, i }: LineSearch, { view }: SearchNode, j?: Value): boolean =>
   scene.isNextIndexFree && textOf(view.role) === 'Leader' && j !== i
 
 /** The leader with each nextIndex for a peer that it may have. */
-const anyNextIndex = (hunt: Hunt, point: Point, j: Value): readonly Point[] => {
+const anyNextIndex = (hunt: LineSearch, point: SearchNode, j: Value): readonly SearchNode[] => {
   if (!isFree(hunt, point, j)) return [point]
   const first = indexOf(point.view.matchIndex, j) + 1
   const all = Array.from({ length: lastIndex(point.view) + 2 - first }, (_, k) => first + k)
@@ -38,7 +43,11 @@ const anyNextIndex = (hunt: Hunt, point: Point, j: Value): readonly Point[] => {
 }
 
 /** The leader with the lowest nextIndex for a peer from which it can send entries. */
-export const lowestNextIndex = (hunt: Hunt, point: Point, j: Value): readonly Point[] => {
+export const lowestNextIndex = (
+  hunt: LineSearch,
+  point: SearchNode,
+  j: Value,
+): readonly SearchNode[] => {
   if (!isFree(hunt, point, j)) return [point]
   const { view } = point
   return moved(hunt, point, j, Math.max(indexOf(view.matchIndex, j), lastIncluded(view)) + 1)
@@ -46,11 +55,11 @@ export const lowestNextIndex = (hunt: Hunt, point: Point, j: Value): readonly Po
 
 /** The leader where it can send a peer an AppendEntries of which this was observed. */
 export const beforeEntries = (
-  hunt: Hunt,
-  point: Point,
+  hunt: LineSearch,
+  point: SearchNode,
   j: Value,
   to: ObservedMessage,
-): readonly Point[] => {
+): readonly SearchNode[] => {
   if (!isFree(hunt, point, j)) return [point]
   const before = 'prevLogIndex' in to ? to.prevLogIndex : undefined
   if (before !== undefined) {
@@ -63,7 +72,11 @@ export const beforeEntries = (
 }
 
 /** The leader where it can send a peer its snapshot. */
-export const beforeSnapshot = (hunt: Hunt, point: Point, j: Value): readonly Point[] => {
+export const beforeSnapshot = (
+  hunt: LineSearch,
+  point: SearchNode,
+  j: Value,
+): readonly SearchNode[] => {
   const covered = lastIncluded(point.view)
   return isFree(hunt, point, j) && covered > 0 && indexOf(point.view.nextIndex, j) > covered
     ? moved(hunt, point, j, covered)
@@ -72,10 +85,10 @@ export const beforeSnapshot = (hunt: Hunt, point: Point, j: Value): readonly Poi
 
 /** The leader as a line shows it, as far as it may be so: the peers, each with its nextIndex. */
 export const withNextIndex = (
-  hunt: Hunt,
-  start: Point,
+  hunt: LineSearch,
+  start: SearchNode,
   shown: readonly (readonly [Value, number])[],
-): Point =>
+): SearchNode =>
   isFree(hunt, start)
     ? shown.reduce((point, [j, N]) => moved(hunt, point, j, N)[0] ?? point, start)
     : start

@@ -5,7 +5,7 @@
  */
 import type { ActionName } from '../../raft/Actions.ts'
 import { type FunctionValue, sameState, type SetValue, TlaError } from '../../tla/Embedding.ts'
-import type { Action, Machine, State, Value } from '../../tla/Tla.ts'
+import type { Action, CompiledSpec, State, Value } from '../../tla/Tla.ts'
 import type { ObservedMessage } from '../../trace/Observed.ts'
 import type { Overtaken } from '../sent/Links.ts'
 import { matchesMessage, type Difference, type Observable } from '../observed/Observation.ts'
@@ -24,7 +24,7 @@ export interface Taken extends Attempt {
   readonly before: Taken | undefined
 }
 
-export interface Point {
+export interface SearchNode {
   /** Whose path it is. */
   readonly server: Value
   /** Where it began. */
@@ -45,7 +45,7 @@ export interface Point {
 }
 
 /** Why a path ended before it explained its line. */
-export type Obstacle =
+export type Mismatch =
   /** The line names an action that the options of the trace do not allow. */
   | { readonly _tag: 'NotAllowed'; readonly action: ActionName }
   | ({ readonly _tag: 'NotEnabled' } & Attempt)
@@ -86,22 +86,22 @@ export type Obstacle =
     }
 
 /** The actions that led to a point, in their order. */
-export const wayTo = ({ last }: Pick<Point, 'last'>): readonly Attempt[] => {
+export const wayTo = ({ last }: Pick<SearchNode, 'last'>): readonly Attempt[] => {
   const way: Attempt[] = []
   for (let one = last; one !== undefined; one = one.before) way.push(one)
   return way.reverse()
 }
 
 /** What was tried before a path ended. */
-export const triedBefore = (obstacle: Obstacle): readonly Attempt[] => {
+export const triedBefore = (obstacle: Mismatch): readonly Attempt[] => {
   if (obstacle._tag === 'OtherState') return wayTo(obstacle)
   return 'state' in obstacle ? [obstacle] : []
 }
 
 /** The evaluations that a line may still cost, and what stood in the way so far. */
-export interface Effort {
+export interface Budget {
   left: number
-  readonly obstacles: Obstacle[]
+  readonly obstacles: Mismatch[]
 }
 
 /**
@@ -109,11 +109,11 @@ export interface Effort {
  * sends what was not observed.
  */
 export type Take = (
-  point: Point,
+  point: SearchNode,
   name: ActionName,
   args: readonly Value[],
-  effort: Effort,
-) => readonly Point[]
+  effort: Budget,
+) => readonly SearchNode[]
 
 /** `observed` without the first element that fits the message; undefined if none does. */
 const without = (
@@ -137,7 +137,7 @@ const successor = (action: Action, args: readonly Value[], state: State): State 
   }
 }
 
-export const createTake = (machine: Machine, viewOf: ViewOf): Take => {
+export const createTake = (machine: CompiledSpec, viewOf: ViewOf): Take => {
   const { emptySet } = machine.interner
   const compiled = new Map<ActionName, Action>()
   const messages = machine.specification.variables.findIndex(({ name }) => name === 'messages')
@@ -201,13 +201,13 @@ export const createTake = (machine: Machine, viewOf: ViewOf): Take => {
 
 /** The point with another value of a variable of its server, where no action needs to be evaluated. */
 export type Assign = (
-  point: Point,
+  point: SearchNode,
   variable: Extract<ServerVariable, 'lastApplied' | 'stored' | 'nextIndex'>,
   value: Value,
-) => Point
+) => SearchNode
 
 /** Rows of entries are applied with it, so it takes no more than it must. */
-export const createAssign = ({ interner, specification }: Machine, viewOf: ViewOf): Assign => {
+export const createAssign = ({ interner, specification }: CompiledSpec, viewOf: ViewOf): Assign => {
   const positionOf = (variable: string): number =>
     specification.variables.findIndex(({ name }) => name === variable)
   const positions = {

@@ -4,7 +4,7 @@ import type { TraceLine } from '../../trace/RaftTrace.ts'
 import { matchesMessage } from '../observed/Observation.ts'
 import { mayHideMessage, receivedBy } from './Received.ts'
 import { acknowledgedIn } from './Answers.ts'
-import type { Scene } from './Scene.ts'
+import type { CheckContext } from './Scene.ts'
 import type { ServerView } from '../observed/ServerView.ts'
 import { isComplete } from '../observed/Vocabulary.ts'
 
@@ -18,7 +18,7 @@ export type Readiness =
 
 /** @param views the states that the line's server may be in */
 export const readinessOf = (
-  scene: Scene,
+  scene: CheckContext,
   line: TraceLine,
   views: () => readonly ServerView[],
 ): Readiness => {

@@ -6,11 +6,11 @@ import type { ObservedMessage } from '../../trace/Observed.ts'
 import { namesOf, type TraceLine } from '../../trace/RaftTrace.ts'
 import { determined } from '../observed/ImpliedFields.ts'
 import { matchesMessage, messageDifferences, type Difference } from '../observed/Observation.ts'
-import type { Obstacle } from './Path.ts'
+import type { Mismatch } from './Path.ts'
 import { fieldOf, textOf } from '../observed/Records.ts'
 import type { ServerView } from '../observed/ServerView.ts'
 import { acknowledgedBefore, acknowledgedIn, answersLike } from './Answers.ts'
-import type { Hunt, Scene } from './Scene.ts'
+import type { LineSearch, CheckContext } from './Scene.ts'
 import type { SentMessages } from '../sent/SentMessages.ts'
 import { type MessageType, messageTypes } from '../../trace/Variables.ts'
 
@@ -32,7 +32,7 @@ export interface Received {
  * that what that message held is unknown.
  */
 export const mayBeFromBefore = (
-  { inFlightUnknown, vocabulary }: Scene,
+  { inFlightUnknown, vocabulary }: CheckContext,
   line: TraceLine,
 ): boolean => {
   const observed = receivedBy(line)
@@ -47,7 +47,7 @@ export const mayBeFromBefore = (
  * of it had arrived before, no header tells.
  */
 export const mayContinueSnapshot = (
-  { inFlightUnknown, vocabulary, sent }: Scene,
+  { inFlightUnknown, vocabulary, sent }: CheckContext,
   line: TraceLine,
 ): boolean => {
   const observed = receivedBy(line)
@@ -72,7 +72,7 @@ export const receivedBy = (line: TraceLine): ObservedMessage | undefined => {
 }
 
 /** Whether the line may have received a message of which it says nothing at all. */
-export const mayHideMessage = ({ showMessages }: Scene, line: TraceLine): boolean =>
+export const mayHideMessage = ({ showMessages }: CheckContext, line: TraceLine): boolean =>
   line.message === undefined && namesOf(line).length === 0 && !showMessages.has(line.server)
 
 export const typeOf = (message: FunctionValue): MessageType =>
@@ -85,7 +85,7 @@ const canHandle = (line: TraceLine, type: MessageType): boolean => {
 }
 
 /** Why no message at all can be what the line received. */
-const misfit = (line: TraceLine, observed: ObservedMessage): Obstacle | undefined => {
+const misfit = (line: TraceLine, observed: ObservedMessage): Mismatch | undefined => {
   if (observed.dest !== line.server) return { _tag: 'NotAddressed', message: observed }
   return 'type' in observed && !canHandle(line, observed.type)
     ? { _tag: 'NotHandled', actions: namesOf(line), message: observed }
@@ -103,7 +103,7 @@ interface Nearest {
 
 /** Of what the same server sent, of its type, the message that differs least, and the latest. */
 export const nearestSent = (
-  { vocabulary, sent }: Scene,
+  { vocabulary, sent }: CheckContext,
   observed: ObservedMessage,
 ): Nearest | undefined => {
   const { type, source, dest } = { type: undefined, ...observed }
@@ -121,7 +121,7 @@ export const nearestSent = (
   return nearest
 }
 
-const neverSent = (scene: Scene, message: ObservedMessage): Obstacle => ({
+const neverSent = (scene: CheckContext, message: ObservedMessage): Mismatch => ({
   _tag: 'NeverSent',
   message,
   nearest: () => nearestSent(scene, message)?.differences,
@@ -143,7 +143,7 @@ const snapshotParts = (
 
 /** An AppendEntries of which the line shows all but what its entries hold. */
 const requestWithIndexes = (
-  { vocabulary, sent }: Scene,
+  { vocabulary, sent }: CheckContext,
   observed: ObservedMessage,
 ): FunctionValue | undefined => {
   const { entries } = observed
@@ -156,7 +156,7 @@ const requestWithIndexes = (
  * where it may be any of the messages that fit.
  */
 const lookedUp = (
-  { scene, line }: Hunt,
+  { scene, line }: LineSearch,
   observed: ObservedMessage,
   views: readonly ServerView[],
 ): readonly Received[] | undefined => {
@@ -179,7 +179,7 @@ const lookedUp = (
 
 /** The messages that the line shows, in whatever order they were sent. */
 const fitting = (
-  hunt: Hunt,
+  hunt: LineSearch,
   observed: ObservedMessage,
   views: readonly ServerView[],
 ): readonly Received[] => {
@@ -222,7 +222,7 @@ const fitting = (
  * @param views the states that its server may be in: of answers that are all the same in them, one is left
  */
 export const candidates = (
-  hunt: Hunt,
+  hunt: LineSearch,
   observed: ObservedMessage,
   views: readonly ServerView[],
 ): readonly Received[] => {

@@ -1,7 +1,7 @@
 /** What every line of a trace is explained in, and a line whose explanation is looked for. */
 import type { ActionName } from '../../raft/Actions.ts'
 import { optionsNamed, type Options } from '../../raft/Server.ts'
-import type { Machine, State, Value } from '../../tla/Tla.ts'
+import type { CompiledSpec, State, Value } from '../../tla/Tla.ts'
 import type { TraceHeader, TraceLine } from '../../trace/RaftTrace.ts'
 import {
   createPut,
@@ -20,8 +20,8 @@ import {
   createAssign,
   createTake,
   type Assign,
-  type Effort,
-  type Point,
+  type Budget,
+  type SearchNode,
   type Take,
 } from './Path.ts'
 
@@ -40,7 +40,7 @@ interface Heartbeat {
   readonly before: Value
 }
 
-export interface Scene {
+export interface CheckContext {
   readonly options: Options
   /** Leaders send from any index behind matchIndex, whatever was answered: accepted, or seen before. */
   isNextIndexFree: boolean
@@ -66,7 +66,7 @@ export interface Scene {
   readonly showMessages: Set<string>
 }
 
-export const createScene = (machine: Machine, header: TraceHeader): Scene => {
+export const createScene = (machine: CompiledSpec, header: TraceHeader): CheckContext => {
   const { interner, specification } = machine
   const options = optionsNamed(header.options ?? [])
   const vocabulary = createVocabulary(interner, header.servers, options)
@@ -93,18 +93,23 @@ export const createScene = (machine: Machine, header: TraceHeader): Scene => {
   }
 }
 
-export interface Hunt {
-  readonly scene: Scene
+export interface LineSearch {
+  readonly scene: CheckContext
   readonly line: TraceLine
   /** The line that shows which commands the step took: this one, or a later one of the server. */
   readonly shownBy: TraceLine
   /** The server of the line. */
   readonly i: Value
-  readonly effort: Effort
+  readonly effort: Budget
 }
 
 /** @param limit action instances and messages that may be tried */
-export const huntFor = (scene: Scene, line: TraceLine, limit: number, shownBy = line): Hunt => ({
+export const huntFor = (
+  scene: CheckContext,
+  line: TraceLine,
+  limit: number,
+  shownBy = line,
+): LineSearch => ({
   scene,
   line,
   shownBy,
@@ -113,7 +118,7 @@ export const huntFor = (scene: Scene, line: TraceLine, limit: number, shownBy = 
 })
 
 /** Where a path begins that explains the line. */
-export const pointAt = ({ scene, i, line }: Hunt, state: State): Point => ({
+export const pointAt = ({ scene, i, line }: LineSearch, state: State): SearchNode => ({
   server: i,
   start: state,
   state,
@@ -127,16 +132,16 @@ export const pointAt = ({ scene, i, line }: Hunt, state: State): Point => ({
 
 /** One instance of an action of the line's server: no point, or one. */
 export const attempt = (
-  { scene, i, effort }: Hunt,
-  point: Point,
+  { scene, i, effort }: LineSearch,
+  point: SearchNode,
   name: ActionName,
   ...args: readonly Value[]
-): readonly Point[] => scene.take(point, name, [i, ...args], effort)
+): readonly SearchNode[] => scene.take(point, name, [i, ...args], effort)
 
 /** The same of an action that takes a message in. */
 export const receive = (
-  { scene, effort }: Hunt,
-  point: Point,
+  { scene, effort }: LineSearch,
+  point: SearchNode,
   name: ActionName,
   m: Value,
-): readonly Point[] => scene.take(point, name, [m], effort)
+): readonly SearchNode[] => scene.take(point, name, [m], effort)

@@ -29,19 +29,19 @@ import {
 } from './Moves.ts'
 import { withNextIndex } from './NextIndex.ts'
 import { matchesState } from '../observed/Observation.ts'
-import type { Obstacle, Point } from './Path.ts'
+import type { Mismatch, SearchNode } from './Path.ts'
 import { candidates, handlerOf, mayHideMessage, receivedBy, typeOf } from './Received.ts'
-import { attempt, huntFor, pointAt, receive, type Hunt, type Scene } from './Scene.ts'
+import { attempt, huntFor, pointAt, receive, type LineSearch, type CheckContext } from './Scene.ts'
 import type { MessageType } from '../../trace/Variables.ts'
 import { afterSends, beforeInput, closure, contacts, isNewer } from './InternalActions.ts'
 
 export interface Found {
   /** The ways to explain the line, one for each state that they lead to. */
-  readonly points: readonly Point[]
+  readonly points: readonly SearchNode[]
   /** The message that was received is not known to have been sent. */
   readonly unchecked: boolean
   /** What stood in the way of the paths that were tried. */
-  readonly obstacles: readonly Obstacle[]
+  readonly obstacles: readonly Mismatch[]
   readonly limitReached: boolean
   /** How many action instances could still have been tried. */
   readonly left: number
@@ -63,11 +63,11 @@ export const nothingFound: Found = {
 
 type Message = FunctionValue | undefined
 
-const sendsAny = ({ unexplained = [] }: Point, type: MessageType): boolean =>
+const sendsAny = ({ unexplained = [] }: SearchNode, type: MessageType): boolean =>
   unexplained.some((m) => 'type' in m && m.type === type)
 
 /** A candidate leads where the line says so, or sends what only a leader sends. */
-const becomesLeader = (hunt: Hunt, point: Point): Point => {
+const becomesLeader = (hunt: LineSearch, point: SearchNode): SearchNode => {
   if (!campaigns(point)) return point
   const role = hunt.line.state?.role
   const wanted =
@@ -77,7 +77,7 @@ const becomesLeader = (hunt: Hunt, point: Point): Point => {
 }
 
 /** The same of a pre-candidate that begins its election. */
-const becomes = (hunt: Hunt, point: Point): Point => {
+const becomes = (hunt: LineSearch, point: SearchNode): SearchNode => {
   const wanted =
     preCampaigns(point) &&
     (hunt.line.state?.role === 'Candidate' || sendsAny(point, 'RequestVoteRequest'))
@@ -86,7 +86,7 @@ const becomes = (hunt: Hunt, point: Point): Point => {
 }
 
 /** A leader commits where commitIndex, lastApplied or a message that it sends says so. */
-const commits = (hunt: Hunt, point: Point): readonly Point[] => {
+const commits = (hunt: LineSearch, point: SearchNode): readonly SearchNode[] => {
   if (!leads(point)) return [point]
   const { commitIndex, lastApplied = 0 } = hunt.line.state ?? {}
   const told = (point.unexplained ?? []).map((m) =>
@@ -101,14 +101,14 @@ const commits = (hunt: Hunt, point: Point): readonly Point[] => {
   return advanceCommitIndex(hunt, point).filter(({ view }) => view.commitIndex >= lastApplied)
 }
 
-const applies = (hunt: Hunt, point: Point): Point => {
+const applies = (hunt: LineSearch, point: SearchNode): SearchNode => {
   const goal = hunt.line.state?.lastApplied ?? 0
   const [applied] = goal > point.view.lastApplied ? applyEntries(hunt, point) : []
   return applied ?? point
 }
 
 /** Reads are answered where the line shows that none waits. */
-const serves = (hunt: Hunt, point: Point): Point => {
+const serves = (hunt: LineSearch, point: SearchNode): SearchNode => {
   const [served] =
     hunt.line.state?.readIndex === 0 && point.view.readIndex > 0
       ? named(hunt, point, 'ServeRead', undefined)
@@ -117,15 +117,19 @@ const serves = (hunt: Hunt, point: Point): Point => {
 }
 
 /** Takes the internal actions that an observation asks for. */
-const settle = (hunt: Hunt, point: Point): readonly Point[] =>
+const settle = (hunt: LineSearch, point: SearchNode): readonly SearchNode[] =>
   commits(hunt, becomes(hunt, point)).map((committed) => serves(hunt, applies(hunt, committed)))
 
-const sendsMore = (hunt: Hunt, { actions, unexplained = [] }: Point): void => {
+const sendsMore = (hunt: LineSearch, { actions, unexplained = [] }: SearchNode): void => {
   hunt.effort.obstacles.push({ _tag: 'SendsMore', actions, observed: unexplained })
 }
 
 /** One action more, which explains the next observed send. */
-const sendsNext = (hunt: Hunt, point: Point, next: ObservedMessage): readonly Point[] => {
+const sendsNext = (
+  hunt: LineSearch,
+  point: SearchNode,
+  next: ObservedMessage,
+): readonly SearchNode[] => {
   const type = 'type' in next ? next.type : undefined
   const before = hunt.effort.obstacles.length
   const reached = sendsOf(hunt, point, type)
@@ -138,11 +142,11 @@ const sendsNext = (hunt: Hunt, point: Point, next: ObservedMessage): readonly Po
  * may have more of them than calls fit on the stack.
  */
 const sends = (
-  hunt: Hunt,
-  start: Point,
-  before: (point: Point) => readonly Point[] = (point) => [point],
-): readonly Point[] => {
-  const done: Point[] = []
+  hunt: LineSearch,
+  start: SearchNode,
+  before: (point: SearchNode) => readonly SearchNode[] = (point) => [point],
+): readonly SearchNode[] => {
+  const done: SearchNode[] = []
   const open = [start]
   for (let point = open.pop(); point !== undefined; point = open.pop()) {
     const [next] = point.unexplained ?? []
@@ -155,12 +159,12 @@ const sends = (
 }
 
 /** Whether the sends of the line tell that the leader went on by itself between them. */
-const committedBetweenSends = ({ line }: Hunt): boolean =>
+const committedBetweenSends = ({ line }: LineSearch): boolean =>
   new Set((line.sent ?? []).flatMap((m) => ('leaderCommit' in m ? (m.leaderCommit ?? []) : [])))
     .size > 1
 
 /** A step that sends, goes on by itself, and sends again: what it does behind the input comes in any order. */
-const sendsInTurns = (hunt: Hunt, start: Point): readonly Point[] => {
+const sendsInTurns = (hunt: LineSearch, start: SearchNode): readonly SearchNode[] => {
   const { obstacles } = hunt.effort
   const met = obstacles.length
   const sent = sends(hunt, start, (point) => closure(hunt, point))
@@ -170,7 +174,7 @@ const sendsInTurns = (hunt: Hunt, start: Point): readonly Point[] => {
 }
 
 /** The point with the nextIndex that the line shows, where a leader may have moved it there. */
-const asObserved = (hunt: Hunt, point: Point): Point => {
+const asObserved = (hunt: LineSearch, point: SearchNode): SearchNode => {
   if (!hunt.scene.isNextIndexFree) return point
   const shown = Object.entries(hunt.line.state?.nextIndex ?? {})
   return withNextIndex(
@@ -181,7 +185,7 @@ const asObserved = (hunt: Hunt, point: Point): Point => {
 }
 
 /** Whether the path explains the whole of the line. */
-const fits = (hunt: Hunt, point: Point): boolean => {
+const fits = (hunt: LineSearch, point: SearchNode): boolean => {
   if ((point.unexplained ?? []).length > 0) {
     sendsMore(hunt, point)
     return false
@@ -194,7 +198,12 @@ const fits = (hunt: Hunt, point: Point): boolean => {
 }
 
 /** One or more of an action in a row: a list of actions names it once. */
-const repeated = (hunt: Hunt, start: Point, name: ActionName, m: Message): readonly Point[] => {
+const repeated = (
+  hunt: LineSearch,
+  start: SearchNode,
+  name: ActionName,
+  m: Message,
+): readonly SearchNode[] => {
   if (name === 'ApplyEntry') return applyInARow(hunt, start)
   const reached = [...named(hunt, start, name, m)]
   if (isSend(name) && start.unexplained !== undefined)
@@ -203,7 +212,7 @@ const repeated = (hunt: Hunt, start: Point, name: ActionName, m: Message): reado
 }
 
 /** What was applied before a line that shows it, but does not list it. */
-const appliedBefore = (hunt: Hunt, start: Point): Point => {
+const appliedBefore = (hunt: LineSearch, start: SearchNode): SearchNode => {
   const { actions = [], state } = hunt.line
   const isBefore = !actions.includes('ApplyEntry')
   return isBefore && (state?.lastApplied ?? 0) <= start.view.commitIndex
@@ -212,15 +221,16 @@ const appliedBefore = (hunt: Hunt, start: Point): Point => {
 }
 
 /** The actions that the line lists. */
-const exactly = (hunt: Hunt, start: Point, m: Message): readonly Point[] =>
-  (hunt.line.actions ?? []).reduce<readonly Point[]>(
+const exactly = (hunt: LineSearch, start: SearchNode, m: Message): readonly SearchNode[] =>
+  (hunt.line.actions ?? []).reduce<readonly SearchNode[]>(
     (points, name) => chain(points, (point) => repeated(hunt, point, name, m)),
     [appliedBefore(hunt, start)],
   )
 
 /** The term of the message is taken first, unless it is none that the receiver heeds. */
-const handled = (hunt: Hunt, point: Point, m: FunctionValue): readonly Point[] => {
-  const handle = (at: Point): readonly Point[] => receive(hunt, at, handlerOf(typeOf(m)), m)
+const handled = (hunt: LineSearch, point: SearchNode, m: FunctionValue): readonly SearchNode[] => {
+  const handle = (at: SearchNode): readonly SearchNode[] =>
+    receive(hunt, at, handlerOf(typeOf(m)), m)
   const isNamed = hunt.line.action === 'UpdateTerm'
   if (!isNamed && !isNewer(m, point)) return handle(point)
   const taken = receive(hunt, point, 'UpdateTerm', m)
@@ -231,14 +241,19 @@ const handled = (hunt: Hunt, point: Point, m: FunctionValue): readonly Point[] =
 }
 
 /** The line's input, if it has one; without a name for it, all that nothing observed excludes. */
-const input = (hunt: Hunt, point: Point, m: Message): readonly Point[] => {
+const input = (hunt: LineSearch, point: SearchNode, m: Message): readonly SearchNode[] => {
   if (m !== undefined) return handled(hunt, point, m)
   const { action } = hunt.line
   if (action === undefined) return anyInput(hunt, point)
   return isSend(action) ? namedSend(hunt, point, action) : named(hunt, point, action, m)
 }
 
-const freely = (hunt: Hunt, start: Point, m: Message, all: boolean): readonly Point[] => {
+const freely = (
+  hunt: LineSearch,
+  start: SearchNode,
+  m: Message,
+  all: boolean,
+): readonly SearchNode[] => {
   const begun = input(hunt, start, m)
   const reached = all ? chain(begun, (point) => closure(hunt, point)) : begun
   const settled = chain(reached, (point) => settle(hunt, point))
@@ -249,7 +264,12 @@ const freely = (hunt: Hunt, start: Point, m: Message, all: boolean): readonly Po
 }
 
 /** @param all tries every internal action, not only those that an observation asks for */
-const paths = (hunt: Hunt, start: Point, m: Message, all: boolean): readonly Point[] => {
+const paths = (
+  hunt: LineSearch,
+  start: SearchNode,
+  m: Message,
+  all: boolean,
+): readonly SearchNode[] => {
   const begins = contacts(hunt, start, m)
   const starts = chain(begins, (point) =>
     all ? closure(hunt, point) : beforeInput(hunt, point, m),
@@ -273,16 +293,16 @@ const endsWithAll = (stored: SequenceValue, last: SequenceValue): boolean => {
  * Of two points that differ at most in what may still happen unseen: whether all that can follow the other can follow the
  * point, whose contact may lapse later, and whose writes may be done later.
  */
-const covers = ({ view }: Point, other: Point): boolean =>
+const covers = ({ view }: SearchNode, other: SearchNode): boolean =>
   (view.heardFromLeader === true || other.view.heardFromLeader === false) &&
   endsWithAll(view.stored, other.view.stored)
 
-const also = (point: Point, other: Point): Point =>
+const also = (point: SearchNode, other: SearchNode): SearchNode =>
   other.sent.length === 0 ? point : { ...point, sent: [...point.sent, ...other.sent] }
 
 /** Of points that differ at most in that, those that no other covers. */
-const uncovered = (alike: readonly Point[]): readonly Point[] => {
-  const kept: Point[] = []
+const uncovered = (alike: readonly SearchNode[]): readonly SearchNode[] => {
+  const kept: SearchNode[] = []
   for (const point of alike) {
     const at = kept.findIndex((known) => covers(known, point) || covers(point, known))
     const known = at < 0 ? undefined : kept[at]
@@ -293,17 +313,17 @@ const uncovered = (alike: readonly Point[]): readonly Point[] => {
 }
 
 /** One point for each state; what any of the ways to it sent was sent. */
-const distinct = (scene: Scene, points: readonly Point[]): readonly Point[] =>
+const distinct = (scene: CheckContext, points: readonly SearchNode[]): readonly SearchNode[] =>
   points.length < 2 ? points : chain(scene.alikeForGood(points), uncovered)
 
 /**
  * Whether a state may be the true one though nothing observed leads from it to the line, and something does
  * from another: no observation asks for a write to be done.
  */
-const mayBeBehind = ({ view }: Point): boolean => view.stored.length > 1
+const mayBeBehind = ({ view }: SearchNode): boolean => view.stored.length > 1
 
 /** A line that does not say what it did can have handled any message, if it may hide one. */
-const hidden = (scene: Scene, line: TraceLine, limit: number): readonly Message[] =>
+const hidden = (scene: CheckContext, line: TraceLine, limit: number): readonly Message[] =>
   mayHideMessage(scene, line)
     ? candidates(huntFor(scene, line, limit), { dest: line.server }, []).map(
         ({ message }) => message,
@@ -320,7 +340,7 @@ export interface Unlogged {
 
 /** Every way in which `line` continues one of the states that its server may be in. */
 export const search = (
-  scene: Scene,
+  scene: CheckContext,
   states: readonly State[],
   line: TraceLine,
   limit: number,
@@ -337,7 +357,7 @@ export const search = (
       ? [undefined, ...(unlogged?.messages ?? hidden(scene, line, limit))]
       : found.map(({ message }) => message)
   const isGuessed = starts.length > 1 && found.length > 1
-  const failed: (readonly [Point, Message])[] = []
+  const failed: (readonly [SearchNode, Message])[] = []
   const direct = chain(starts, (start) =>
     chain(messages, (m) => {
       const isOfOtherLog = isGuessed && m !== undefined && exceedsLog(scene, m, start.view)
@@ -349,7 +369,7 @@ export const search = (
   )
   const strange =
     direct.length > 0 ? undefined : namesOf(line).find((name) => !isPossible(name, scene.options))
-  const obstacles: readonly Obstacle[] =
+  const obstacles: readonly Mismatch[] =
     strange === undefined
       ? [...effort.obstacles]
       : [{ _tag: 'NotAllowed', action: strange }, ...effort.obstacles]

@@ -4,9 +4,9 @@ import { type FunctionValue, prefix, type SequenceValue } from '../../tla/Embedd
 import type { Value } from '../../tla/Tla.ts'
 import { allPieces, campaigns, chain, commitAll, leads, preCampaigns } from './Moves.ts'
 import { beforeSnapshot, indexOf, lowestNextIndex } from './NextIndex.ts'
-import type { Point } from './Path.ts'
+import type { SearchNode } from './Path.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
-import { attempt, huntFor, type Hunt, type Scene } from './Scene.ts'
+import { attempt, huntFor, type LineSearch, type CheckContext } from './Scene.ts'
 import { matchesMessage } from '../observed/Observation.ts'
 import { fieldOf, textOf } from '../observed/Records.ts'
 import { lastIndex } from '../observed/ServerView.ts'
@@ -15,7 +15,7 @@ import { lastIndex } from '../observed/ServerView.ts'
  * A leader that has committed all that it can, with all of its writes done, which a line may leave
  * unsaid: the only other leaderCommit that it may have sent.
  */
-const furtherCommitted = (hunt: Hunt, reached: Point): readonly Point[] => {
+const furtherCommitted = (hunt: LineSearch, reached: SearchNode): readonly SearchNode[] => {
   const { assign, vocabulary, needsPeers } = hunt.scene
   const { stored, matchIndex } = reached.view
   const written = () => vocabulary.interner.sequence([stored.last])
@@ -33,9 +33,9 @@ const noMessages: readonly FunctionValue[] = []
  * have had.
  */
 export const withOtherCommit = (
-  scene: Scene,
+  scene: CheckContext,
   line: TraceLine,
-  point: Point,
+  point: SearchNode,
   limit: number,
 ): readonly FunctionValue[] => {
   if (!leads(point) || line.state?.commitIndex !== undefined) return noMessages
@@ -56,7 +56,12 @@ export const withOtherCommit = (
 const MOST_HEARTBEATS = 32
 
 /** Takes the heartbeat that a leader can send to a peer. Most of its states have the same one. */
-const allowHeartbeat = (hunt: Hunt, point: Point, j: Value, log: SequenceValue): void => {
+const allowHeartbeat = (
+  hunt: LineSearch,
+  point: SearchNode,
+  j: Value,
+  log: SequenceValue,
+): void => {
   const { sent, heartbeats, isNextIndexFree } = hunt.scene
   const { server: i, view } = point
   const before = prefix(log, Math.max(0, indexOf(view.nextIndex, j) - 1))
@@ -78,19 +83,19 @@ const allowHeartbeat = (hunt: Hunt, point: Point, j: Value, log: SequenceValue):
 
 /** Takes what the server may have sent where its line, which shows no sends, led to. */
 export const mayHaveSent = (
-  hunt: Hunt,
-  reached: readonly Point[],
-  logOf: (point: Point) => SequenceValue,
+  hunt: LineSearch,
+  reached: readonly SearchNode[],
+  logOf: (point: SearchNode) => SequenceValue,
 ): void => {
   const { scene, line, i } = hunt
   const { sent, vocabulary, options } = scene
   const further = line.state?.commitIndex === undefined ? furtherCommitted : () => []
   const points = chain(reached, (one) => {
     if (textOf(one.view.role) === 'Follower') return []
-    const point: Point = one.sent.length === 0 ? one : { ...one, sent: [] }
+    const point: SearchNode = one.sent.length === 0 ? one : { ...one, sent: [] }
     return leads(point) ? [point, ...further(hunt, point)] : [point]
   })
-  const sentAt = (at: Point, name: ActionName, ...args: readonly Value[]) =>
+  const sentAt = (at: SearchNode, name: ActionName, ...args: readonly Value[]) =>
     chain(attempt(hunt, at, name, ...args), (next) => next.sent)
   for (const point of points) {
     const log = logOf(point)

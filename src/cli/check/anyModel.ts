@@ -8,12 +8,12 @@ import {
   attempt,
   beginning,
   follow,
-  type Json,
+  type JsonInput,
   type Line,
   lineReader,
   show,
 } from '../../tla/Embedding.ts'
-import type { Machine, State } from '../../tla/Tla.ts'
+import type { CompiledSpec, State } from '../../tla/Tla.ts'
 import { parseJson } from '../../trace/Json.ts'
 import { linesOf } from '../../trace/lines.ts'
 import { LONGEST_LINE } from '../../trace/read.ts'
@@ -29,8 +29,8 @@ export interface ModelOptions {
 }
 
 interface Model {
-  readonly machine: Machine
-  readonly read: (json: Json) => Line
+  readonly machine: CompiledSpec
+  readonly read: (json: JsonInput) => Line
   readonly initial: readonly State[]
 }
 
@@ -68,7 +68,7 @@ const followLine = ({ machine, read }: Model, states: readonly State[], text: st
   if (json._tag === 'Left') return json
   return pipe(
     attempt(() => {
-      const said = read(json.right as Json)
+      const said = read(json.right as JsonInput)
       return { said, after: follow(machine, states, said) }
     }),
     mapLeft((diagnostic) => showProblem(problemOfDiagnostic(diagnostic)).join(' ')),

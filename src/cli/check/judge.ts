@@ -11,7 +11,7 @@ import { withOrder } from '../../check/shrink/Order.ts'
 import { raftMachines } from '../../check/RaftMachine.ts'
 import { raftSpecification } from '../../check/raftSpecification.ts'
 import type { CheckedTrace } from '../../report/Check.ts'
-import type { Machine } from '../../tla/Tla.ts'
+import type { CompiledSpec } from '../../tla/Tla.ts'
 import type { TraceHeader } from '../../trace/RaftTrace.ts'
 import { lackingStart, noEvent } from '../../trace/read.ts'
 import { createShownOptions } from '../../trace/ShownOptions.ts'
@@ -46,7 +46,7 @@ export const STEPS = 200
 
 const watched = (
   checker: Checker,
-  machine: Machine,
+  machine: CompiledSpec,
   header: TraceHeader,
   { tells }: JudgeOptions,
 ): Checker => {
@@ -96,7 +96,7 @@ const completed = async (
   return message === undefined ? right(whole) : left({ file: files[0] ?? '', line: 1, message })
 }
 
-type MachineFor = (header: TraceHeader) => Machine
+type MachineFor = (header: TraceHeader) => CompiledSpec
 
 const checkerFor = (
   machineFor: MachineFor,

@@ -12,14 +12,14 @@ import {
 import { showFalseConjunct } from '../../report/FalseConjunct.ts'
 import type { Compared } from '../../report/Conformance.ts'
 import { explainDisabled, parseConfig } from '../../tla/Embedding.ts'
-import type { Machine } from '../../tla/Tla.ts'
+import type { CompiledSpec } from '../../tla/Tla.ts'
 import type { ConformTask } from './conformPool.ts'
 import type { Io } from '../io/Io.ts'
 import type { Problem } from '../Problem.ts'
 import { loadMachine } from '../spec/SpecFiles.ts'
 
 const explainWith =
-  (machine: Machine): NonNullable<ConformModel['explain']> =>
+  (machine: CompiledSpec): NonNullable<ConformModel['explain']> =>
   (action, args, state) => {
     const disabled = explainDisabled(machine, action, args, state)
     return disabled === undefined ? undefined : showFalseConjunct(disabled.conjunct)

@@ -5,7 +5,7 @@ import {
   itfOfCounterexample,
   raftTraceOfCounterexample,
 } from '../../conform/generate/Counterexample.ts'
-import type { Exploration, Machine } from '../../tla/Tla.ts'
+import type { Exploration, CompiledSpec } from '../../tla/Tla.ts'
 import { writeItf } from '../../trace/itf.ts'
 import type { Io } from '../io/Io.ts'
 import type { Problem } from '../Problem.ts'
@@ -15,7 +15,7 @@ import { isRunOfSpec } from '../traceFiles.ts'
 export const writeCounterexample = async (
   io: Io,
   file: string,
-  machine: Machine,
+  machine: CompiledSpec,
   exploration: Exploration,
 ): Promise<Either<Problem, void>> => {
   const text = isRunOfSpec(file)

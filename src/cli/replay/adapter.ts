@@ -11,7 +11,7 @@ import { raftSpecification } from '../../check/raftSpecification.ts'
 import { drivenToJson, showDriven, type EndedRun } from '../../report/Adapter.ts'
 import { plural } from '../../report/Figures.ts'
 import { serverIds } from '../../sim/Config.ts'
-import type { Machine } from '../../tla/Tla.ts'
+import type { CompiledSpec } from '../../tla/Tla.ts'
 import {
   initText,
   inputText,
@@ -182,7 +182,7 @@ const drive = async (
 /** All that the runs of one implementation have in common. */
 interface Session {
   readonly conversation: Conversation
-  readonly machineFor: (header: TraceHeader) => Machine
+  readonly machineFor: (header: TraceHeader) => CompiledSpec
   readonly options: AdapterOptions
   /** The cluster that the implementation was given last, as text. */
   last: string

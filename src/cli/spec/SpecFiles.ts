@@ -3,7 +3,7 @@ import { basename, dirname, join } from 'node:path'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { left, right } from 'fp-ts/lib/Either.js'
 import type { Config } from '../../tla/Embedding.ts'
-import { compile, type Machine, type ReadModule } from '../../tla/Tla.ts'
+import { compile, type CompiledSpec, type ReadModule } from '../../tla/Tla.ts'
 import { readGrammar } from './grammar.ts'
 import type { Io } from '../io/Io.ts'
 import type { Problem } from '../Problem.ts'
@@ -106,7 +106,7 @@ export const loadMachine = async (
   io: Io,
   files: SpecFiles,
   adjust: (config: Config) => Config = (config) => config,
-): Promise<Either<Problem, Machine>> => {
+): Promise<Either<Problem, CompiledSpec>> => {
   const config = await io.readText(files.config)
   if (config._tag === 'Left') return config
   const read = await readModules(io, files)

@@ -3,7 +3,7 @@ import type { Either } from 'fp-ts/lib/Either.js'
 import { flatMap, flatten, map, mapLeft, right } from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import { attempt, type FunctionValue, items, labelOf, show } from '../../tla/Embedding.ts'
-import type { Exploration, Loop, Machine, State, Value } from '../../tla/Tla.ts'
+import type { Exploration, Loop, CompiledSpec, State, Value } from '../../tla/Tla.ts'
 import type { ItfState, ItfTrace, ItfValue } from '../../trace/itf.ts'
 import { headerText, lineText } from '../../trace/write.ts'
 import { stepsOfRaft, type Step } from './RaftSteps.ts'
@@ -42,7 +42,7 @@ const itfValue = (value: Value): ItfValue => {
   }
 }
 
-const labelled = (machine: Machine, states: readonly State[]): readonly Step[] =>
+const labelled = (machine: CompiledSpec, states: readonly State[]): readonly Step[] =>
   states.map((state, k) => {
     const before = states[k - 1]
     return { label: before && labelOf(machine, before, state), state }
@@ -50,7 +50,7 @@ const labelled = (machine: Machine, states: readonly State[]): readonly Step[] =
 
 /** TLA+ has no types to tell. */
 const itfOf = (
-  { specification }: Machine,
+  { specification }: CompiledSpec,
   steps: readonly Step[],
   loop: number | null,
 ): ItfTrace => {
@@ -72,7 +72,7 @@ const loopOf = ({ outcome: { ending } }: Exploration): Loop | undefined =>
   ending._tag === 'Violated' && 'loop' in ending.violation ? ending.violation.loop : undefined
 
 /** The run to a violation, or its lasso, in the Informal Trace Format. */
-export const itfOfCounterexample = (machine: Machine, found: Exploration): ItfTrace =>
+export const itfOfCounterexample = (machine: CompiledSpec, found: Exploration): ItfTrace =>
   itfOf(machine, labelled(machine, found.states), loopOf(found)?.to ?? null)
 
 /** An empty function is the empty sequence; of the network it is known which of them is meant. */
@@ -83,7 +83,7 @@ const withNetwork = (state: ItfState): ItfState => {
     : state
 }
 
-const raftTraceOf = (machine: Machine, states: readonly State[]): Either<string, RunTrace> => {
+const raftTraceOf = (machine: CompiledSpec, states: readonly State[]): Either<string, RunTrace> => {
   const strings = (constant: string): readonly string[] => {
     const set = machine.specification.constants.find(({ name }) => name === constant)?.value
     return set?.kind === 'Set'
@@ -101,7 +101,7 @@ const raftTraceOf = (machine: Machine, states: readonly State[]): Either<string,
 
 /** Once round the loop; the header says where that begins. */
 const raftTraceOfLasso = (
-  machine: Machine,
+  machine: CompiledSpec,
   states: readonly State[],
   { to, step }: Loop,
 ): Either<string, RunTrace> => {
@@ -120,7 +120,7 @@ const raftTraceOfLasso = (
 
 /** The text of the same run as a raft-trace, or why it is no run of `spec/Raft.tla`. */
 export const raftTraceOfCounterexample = (
-  machine: Machine,
+  machine: CompiledSpec,
   found: Exploration,
 ): Either<string, string> => {
   const loop = loopOf(found)

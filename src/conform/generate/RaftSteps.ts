@@ -2,7 +2,7 @@
 import type { Either } from 'fp-ts/lib/Either.js'
 import { left, right } from 'fp-ts/lib/Either.js'
 import { compilerOf, createInstances, sameState } from '../../tla/Embedding.ts'
-import type { Label, Machine, State, Value } from '../../tla/Tla.ts'
+import type { Label, CompiledSpec, State, Value } from '../../tla/Tla.ts'
 import { serverVariables } from '../../mapping/Projection.ts'
 
 /** A state, and what led to it. */
@@ -27,7 +27,7 @@ const isLike = (a: Label, b: Label): boolean =>
  * @returns why not, where any other step is none of Raft
  */
 export const stepsOfRaft = (
-  machine: Machine,
+  machine: CompiledSpec,
   run: readonly Step[],
 ): Either<string, readonly Step[]> => {
   const { variables, definitions } = machine.specification

@@ -3,7 +3,14 @@ import type { Either } from 'fp-ts/lib/Either.js'
 import { left, right } from 'fp-ts/lib/Either.js'
 import type { ItfState, ItfTrace, ItfValue } from '../../trace/itf.ts'
 import { forEachKind, type Kind, variables } from '../../trace/Variables.ts'
-import { byServer, nameOf, type Json, type JsonObject, type Run, type RunState } from './SpecRun.ts'
+import {
+  byServer,
+  nameOf,
+  type SpecJson,
+  type JsonObject,
+  type Run,
+  type RunState,
+} from './SpecRun.ts'
 
 /** Nil as text: the format has no value of its own for it. */
 const NIL = 'Nil'
@@ -36,19 +43,19 @@ const varTypes: Readonly<Record<string, string>> = {
   ...others,
 }
 
-const isObject = (json: Json): json is JsonObject =>
+const isObject = (json: SpecJson): json is JsonObject =>
   typeof json === 'object' && json !== null && !Array.isArray(json)
 
-const toItf = (json: Json): ItfValue => {
+const toItf = (json: SpecJson): ItfValue => {
   if (json === null) return NIL
   if (typeof json === 'number') return BigInt(json)
   if (isObject(json)) return { _tag: 'Record', fields: fieldsToItf(json) }
   return typeof json === 'object' ? { _tag: 'Sequence', items: json.map(toItf) } : json
 }
 
-const setOrSequence = (isSet: boolean, value: Json): ItfValue =>
+const setOrSequence = (isSet: boolean, value: SpecJson): ItfValue =>
   isSet && Array.isArray(value)
-    ? { _tag: 'Set', items: value.map((item: Json) => toItf(item)) }
+    ? { _tag: 'Set', items: value.map((item: SpecJson) => toItf(item)) }
     : toItf(value)
 
 const fieldsToItf = (fields: JsonObject): Readonly<Record<string, ItfValue>> =>
@@ -64,7 +71,7 @@ const mapOf = (entries: readonly (readonly [string, ItfValue])[]): ItfValue => (
   pairs: entries,
 })
 
-const serverVariable = (name: string, value: Json): ItfValue =>
+const serverVariable = (name: string, value: SpecJson): ItfValue =>
   varTypes[name] === `Str -> ${typeOf.perPeer}` && isObject(value)
     ? mapOf(Object.entries(value).map(([peer, index]) => [peer, toItf(index)]))
     : setOrSequence(varTypes[name] === `Str -> ${typeOf.servers}`, value)
@@ -103,7 +110,7 @@ export const itfOfRun = ({ initial, steps }: Run): ItfTrace => ({
   loop: null,
 })
 
-const toJson = (value: ItfValue): Json => {
+const toJson = (value: ItfValue): SpecJson => {
   if (value === NIL) return null
   if (typeof value === 'bigint') return Number(value)
   if (typeof value !== 'object') return value

@@ -3,12 +3,12 @@ import type { Either } from 'fp-ts/lib/Either.js'
 import { left, right } from 'fp-ts/lib/Either.js'
 import { explain } from '../../trace/explain.ts'
 import { FORMAT, TraceHeader, TraceLine, VERSION } from '../../trace/RaftTrace.ts'
-import type { Json, JsonObject, Run, RunState, RunStep } from './SpecRun.ts'
+import type { SpecJson, JsonObject, Run, RunState, RunStep } from './SpecRun.ts'
 
 /** The network's own steps, which no server logs: a lost or repeated message takes no line. */
 const networkActions: ReadonlySet<string> = new Set(['DropMessage', 'DuplicateMessage'])
 
-const same = (a: Json | undefined, b: Json | undefined): boolean =>
+const same = (a: SpecJson | undefined, b: SpecJson | undefined): boolean =>
   JSON.stringify(a) === JSON.stringify(b)
 
 const copiesIn = ({ messages }: RunState, message: JsonObject): number =>
@@ -26,11 +26,11 @@ const serverOf = ({ args }: RunStep): string => {
  */
 const hidden: ReadonlySet<string> = new Set(['machine', 'incoming', 'stored'])
 
-const listOf = (json: Json | undefined): readonly Json[] =>
-  Array.isArray(json) ? (json as readonly Json[]) : []
+const listOf = (json: SpecJson | undefined): readonly SpecJson[] =>
+  Array.isArray(json) ? (json as readonly SpecJson[]) : []
 
 /** How many entries a log has in common with another, from the first one on. */
-const sharedWith = (log: readonly Json[], other: readonly Json[]): number => {
+const sharedWith = (log: readonly SpecJson[], other: readonly SpecJson[]): number => {
   const difference = log.findIndex((entry, k) => !same(entry, other[k]))
   return difference < 0 ? log.length : difference
 }
@@ -45,7 +45,7 @@ const observable = (variables: JsonObject = {}): JsonObject => {
 }
 
 /** A variable as a line shows it: of a snapshot what Raft reads. */
-const shownValue = (name: string, value: Json): Json => {
+const shownValue = (name: string, value: SpecJson): SpecJson => {
   if (name !== 'snapshot') return value
   const { machine: _, ...read } = value as JsonObject
   return read

@@ -1,20 +1,20 @@
 /** Runs of the specification worth keeping: random ones, and the shortest to each goal. */
 import { sameState } from '../../tla/Embedding.ts'
-import type { Label, Machine, State } from '../../tla/Tla.ts'
+import type { Label, CompiledSpec, State } from '../../tla/Tla.ts'
 import type { SpecRun, SpecStep } from './SpecRun.ts'
 
-const withinBounds = (machine: Machine): ((state: State) => boolean) => {
+const withinBounds = (machine: CompiledSpec): ((state: State) => boolean) => {
   const constraints = machine.specification.constraints.map(machine.predicate)
   return (state) => constraints.every((holds) => holds(state))
 }
 
-const stepsFrom = (machine: Machine, state: State): readonly SpecStep[] => {
+const stepsFrom = (machine: CompiledSpec, state: State): readonly SpecStep[] => {
   const steps: SpecStep[] = []
   machine.successors(state, (label, next) => steps.push({ label, state: next }))
   return steps
 }
 
-const initialOf = (machine: Machine): State => {
+const initialOf = (machine: CompiledSpec): State => {
   const [initial, another] = machine.initialStates()
   if (initial === undefined || another !== undefined)
     throw new Error('expected a specification with one initial state')
@@ -27,7 +27,7 @@ const initialOf = (machine: Machine): State => {
  * out the rest, and a rare one only once in `rarity` times, or the walk would never get anywhere.
  */
 export const walk = (
-  machine: Machine,
+  machine: CompiledSpec,
   length: number,
   choose: (bound: number) => number,
   rare: ReadonlySet<string>,
@@ -85,7 +85,7 @@ export type Goals = (last: Label, before: Label | undefined) => readonly string[
  * @param wanted how many goals there are, if that is known: all found, the search is over
  */
 export const shortestRuns = (
-  machine: Machine,
+  machine: CompiledSpec,
   goals: Goals,
   most: number,
   wanted: number,

@@ -6,10 +6,10 @@
 import { items } from '../../tla/Embedding.ts'
 import type { Label, Specification, State, Value } from '../../tla/Tla.ts'
 
-export type Json =
-  string | number | boolean | null | readonly Json[] | { readonly [key: string]: Json }
+export type SpecJson =
+  string | number | boolean | null | readonly SpecJson[] | { readonly [key: string]: SpecJson }
 
-export type JsonObject = { readonly [key: string]: Json }
+export type JsonObject = { readonly [key: string]: SpecJson }
 
 export interface RunState {
   /** By server, each variable of `spec/RaftState.tla` but the network. */
@@ -46,18 +46,19 @@ export interface SpecRun {
   readonly steps: readonly SpecStep[]
 }
 
-const isObject = (json: Json): json is JsonObject =>
+const isObject = (json: SpecJson): json is JsonObject =>
   typeof json === 'object' && json !== null && !Array.isArray(json)
 
-const object = (json: Json): JsonObject => {
+const object = (json: SpecJson): JsonObject => {
   if (isObject(json)) return json
   throw new Error('expected a record or a function of the servers')
 }
 
 /** A server, or an index, as the key of an object. */
-export const nameOf = (key: Json): string => (typeof key === 'string' ? key : JSON.stringify(key))
+export const nameOf = (key: SpecJson): string =>
+  typeof key === 'string' ? key : JSON.stringify(key)
 
-const toJson = (value: Value): Json => {
+const toJson = (value: Value): SpecJson => {
   if (typeof value !== 'object') return value
   switch (value.kind) {
     case 'String':

@@ -4,7 +4,7 @@
  */
 import type { ActionName } from '../../raft/Actions.ts'
 import { optionsNamed } from '../../raft/Server.ts'
-import type { Machine } from '../../tla/Tla.ts'
+import type { CompiledSpec } from '../../tla/Tla.ts'
 import { draw, seeded } from '../../sim/Random.ts'
 import { writeItf } from '../../trace/itf.ts'
 import { ACTIONS } from '../../trace/RaftTrace.ts'
@@ -137,7 +137,7 @@ const ndjson = (run: Run): string => {
   return `${[headerText(header), ...lines.map(lineText)].join('\n')}\n`
 }
 
-const walkWith = (machine: Machine, seed: number): Run => {
+const walkWith = (machine: CompiledSpec, seed: number): Run => {
   let rng = seeded(seed)
   const choose = (bound: number): number => {
     const [n, next] = draw(rng, Math.max(1, bound))
@@ -162,7 +162,7 @@ const pairs: Goals = ({ name }, before) => {
 
 /** The shortest runs, each under the module of the action that it ends in. */
 const shortest = (
-  machine: Machine,
+  machine: CompiledSpec,
   goals: Goals,
   wanted = Infinity,
 ): readonly (readonly [string, string])[] => {
@@ -174,7 +174,7 @@ const shortest = (
   })
 }
 
-const walks = (machine: Machine, options: readonly string[], first: number) =>
+const walks = (machine: CompiledSpec, options: readonly string[], first: number) =>
   Array.from({ length: walksEach }, (_, k) => first + k).flatMap((seed) => {
     const run = walkWith(machine, seed)
     const name = `walks/${[...options, `seed${String(seed)}`].join('-')}`
@@ -188,7 +188,7 @@ const walks = (machine: Machine, options: readonly string[], first: number) =>
  * @param machineFor compiles `spec/models/MCRaft.tla` under a configuration
  */
 export const goldenTraces = (
-  machineFor: (configuration: string) => Machine,
+  machineFor: (configuration: string) => CompiledSpec,
 ): ReadonlyMap<string, string> => {
   const traces = [
     ...shortest(machineFor(configuration(ofTheCore)), pairs),

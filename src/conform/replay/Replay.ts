@@ -41,7 +41,7 @@ interface Underspecified {
 }
 
 /** What the core does otherwise than the line says. */
-export type Mismatch =
+export type ReplayMismatch =
   | { readonly _tag: 'NotEnabled'; readonly label: Label }
   | { readonly _tag: 'OtherState'; readonly differences: readonly Difference[] }
   | {
@@ -60,7 +60,7 @@ interface Reached {
 
 export interface Replay {
   /** undefined if the core does what the line says; a text if the line does not say enough. */
-  readonly line: (line: TraceLine) => Either<string, Mismatch | undefined>
+  readonly line: (line: TraceLine) => Either<string, ReplayMismatch | undefined>
   readonly report: () => ReplayReport
 }
 
@@ -214,7 +214,10 @@ const run = (
   constants: Constants,
   line: TraceLine,
   server: Server,
-): Underspecified | Mismatch | { readonly server: Server; readonly effects: readonly Effect[] } => {
+):
+  | Underspecified
+  | ReplayMismatch
+  | { readonly server: Server; readonly effects: readonly Effect[] } => {
   const names = namesOf(line)
   if (names.length === 0) return lacks('action')
   const effects: Effect[] = []
@@ -245,7 +248,7 @@ export const createReplay = (header: TraceHeader, rules: Rules = {}): Replay => 
   const coverage = createCoverage(constants.options)
   let events = 0
 
-  const compareSends = (line: TraceLine, sent: readonly Message[]): Mismatch | undefined => {
+  const compareSends = (line: TraceLine, sent: readonly Message[]): ReplayMismatch | undefined => {
     if (line.sent === undefined) return undefined
     let missing: readonly ObservedMessage[] = line.sent
     const extra: string[] = []

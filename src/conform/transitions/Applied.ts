@@ -2,7 +2,7 @@
  * What is handed to the state machine (5.3). The specification speaks of lastApplied alone, so that
  * a core which counts right but applies the wrong entry would agree with it.
  */
-import type { Answer } from '../../raft/ClientSessions.ts'
+import type { ClientResponse } from '../../raft/ClientSessions.ts'
 import type { Effect } from '../../raft/Effect.ts'
 import {
   type Entry,
@@ -22,7 +22,12 @@ const isApply = (effect: Effect): effect is Apply => effect._tag === 'Apply'
  * What the client of an entry that was applied by itself is to be answered, read off the machine before and after it, on which
  * both sides agree; the machine of the specification is a register, which answers with its state.
  */
-const answerDue = (before: Server, after: Server, entry: Entry, index: Index): Answer | null => {
+const answerDue = (
+  before: Server,
+  after: Server,
+  entry: Entry,
+  index: Index,
+): ClientResponse | null => {
   if (isConfigurationEntry(entry)) return null
   if (isRegistration(entry)) return { _tag: 'Registered', clientId: index }
   if (!isSessionRequest(entry))

@@ -2,12 +2,12 @@
  * The specification as `conform` asks it: one action with its parameters bound, at one state. Two
  * implementations, which answer the same: the compiled machine, and the memo layer over it.
  */
-import type { Machine, Value } from '../../tla/Tla.ts'
+import type { CompiledSpec, Value } from '../../tla/Tla.ts'
 import type { Bounds } from './Bounds.ts'
 import type { RowSpace } from './RowSpace.ts'
 
 export interface SpecRunner {
-  readonly machine: Machine
+  readonly machine: CompiledSpec
   readonly space: RowSpace
   readonly bounds: Bounds
   /** A handle for an action with its parameters bound. @throws TlaError if there is no such action */

@@ -5,7 +5,7 @@ import {
   type MemoInstance,
   writeSuccessor,
 } from '../../tla/Embedding.ts'
-import type { Machine } from '../../tla/Tla.ts'
+import type { CompiledSpec } from '../../tla/Tla.ts'
 import type { Bounds } from './Bounds.ts'
 import { type CellIds, makeRowSpace } from './RowSpace.ts'
 import type { SpecRunner } from './SpecRunner.ts'
@@ -46,7 +46,7 @@ const memoBounds = (memo: Memo): Bounds => {
 }
 
 /** Runs bound actions by what they read, which is remembered. */
-export const memoSpecRunner = (machine: Machine): SpecRunner => {
+export const memoSpecRunner = (machine: CompiledSpec): SpecRunner => {
   const memo = createMemo(machine)
   const { specification } = machine
   const space = makeRowSpace(

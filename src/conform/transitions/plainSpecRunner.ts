@@ -1,10 +1,10 @@
 import { makeValueIds } from '../../tla/Embedding.ts'
-import type { Action, Machine, State, Value } from '../../tla/Tla.ts'
+import type { Action, CompiledSpec, State, Value } from '../../tla/Tla.ts'
 import type { Bounds } from './Bounds.ts'
 import { makeRowSpace, type RowSpace } from './RowSpace.ts'
 import type { SpecRunner } from './SpecRunner.ts'
 
-const plainBounds = (machine: Machine, space: RowSpace): Bounds => {
+const plainBounds = (machine: CompiledSpec, space: RowSpace): Bounds => {
   const { constraints, actionConstraints, invariants, actionProperties } = machine.specification
   const states = constraints.map((named) => machine.predicate(named))
   const steps = actionConstraints.map((named) => machine.actionPredicate(named))
@@ -33,7 +33,7 @@ const plainBounds = (machine: Machine, space: RowSpace): Bounds => {
 }
 
 /** Runs bound actions by evaluating them anew each time. */
-export const plainSpecRunner = (machine: Machine): SpecRunner => {
+export const plainSpecRunner = (machine: CompiledSpec): SpecRunner => {
   const { specification } = machine
   const space = makeRowSpace(specification, specification.variables.map(makeValueIds))
   const actions = new Map<string, Action>()

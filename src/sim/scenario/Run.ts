@@ -10,7 +10,7 @@ import { OPTIONS } from '../../trace/RaftTrace.ts'
 import { nothingYet, type Past, type Property, witness } from '../Figure3.ts'
 import { type Command, parseCommand } from './Command.ts'
 import { parseScript } from './Script.ts'
-import { newStage, noSuchMessage, type OneThing, perform, select, type Stage } from './Stage.ts'
+import { newStage, noSuchMessage, type OneThing, perform, select, type Cluster } from './Stage.ts'
 
 /** Where a command stands, and what its author says. */
 interface Place {
@@ -27,7 +27,7 @@ export interface Moment extends Place {
   readonly command: string
   /** What it did, in the words of the paper. */
   readonly told: readonly string[]
-  readonly stage: Stage
+  readonly stage: Cluster
   readonly past: Past
   /** What has been broken up to now. */
   readonly broken: readonly Property[]
@@ -51,7 +51,7 @@ export const upTo = ([first, ...others]: Run, at: number): Run => [first, ...oth
 const nowhere: Place = { line: 0, prose: '', quiet: false }
 
 /** A rule that is wrong can lead a server to where the core refuses to go on. */
-const performed = (stage: Stage, command: OneThing): ReturnType<typeof perform> => {
+const performed = (stage: Cluster, command: OneThing): ReturnType<typeof perform> => {
   try {
     return perform(stage, command)
   } catch (error) {
@@ -60,7 +60,7 @@ const performed = (stage: Stage, command: OneThing): ReturnType<typeof perform> 
   }
 }
 
-const changedIn = (before: Stage, after: Stage) =>
+const changedIn = (before: Cluster, after: Cluster) =>
   Object.entries(after.machines).flatMap(([id, { server }]) =>
     before.machines[id]?.server === server ? [] : [server],
   )

@@ -21,7 +21,7 @@ import { narrate } from './narrate.ts'
 import { refusal } from './refusal.ts'
 import { showLog, showMessage, showServers } from './show.ts'
 
-export interface Machine {
+export interface Node {
   readonly server: Server
   readonly disk: Disk
   readonly up: boolean
@@ -29,9 +29,9 @@ export interface Machine {
   readonly timer: number
 }
 
-export interface Stage {
+export interface Cluster {
   readonly constants: Constants
-  readonly machines: Readonly<Record<ServerId, Machine>>
+  readonly machines: Readonly<Record<ServerId, Node>>
   /** In the order in which they were sent. */
   readonly onTheWay: readonly Message[]
   /** The steps taken so far. */
@@ -41,23 +41,26 @@ export interface Stage {
 }
 
 /** What a command leads to; left: why it cannot be done. */
-export type Performed = Either<string, { readonly stage: Stage; readonly told: readonly string[] }>
+export type Performed = Either<
+  string,
+  { readonly stage: Cluster; readonly told: readonly string[] }
+>
 
-const machineOf = (stage: Stage, id: ServerId): Machine | undefined =>
+const machineOf = (stage: Cluster, id: ServerId): Node | undefined =>
   Object.hasOwn(stage.machines, id) ? stage.machines[id] : undefined
 
-const withMachine = (stage: Stage, id: ServerId, machine: Machine): Stage => ({
+const withMachine = (stage: Cluster, id: ServerId, machine: Node): Cluster => ({
   ...stage,
   machines: { ...stage.machines, [id]: machine },
 })
 
-const done = (stage: Stage, ...told: readonly string[]): Performed => right({ stage, told })
+const done = (stage: Cluster, ...told: readonly string[]): Performed => right({ stage, told })
 
-const unknown = (stage: Stage, id: ServerId): Performed =>
+const unknown = (stage: Cluster, id: ServerId): Performed =>
   left(`there is no server ${id}, only ${stage.constants.servers.join(', ')}`)
 
 /** A cluster whose disks are empty. */
-export const newStage = (constants: Constants): Stage => ({
+export const newStage = (constants: Constants): Cluster => ({
   constants,
   machines: Object.fromEntries(
     constants.servers.map((id) => [
@@ -71,7 +74,8 @@ export const newStage = (constants: Constants): Stage => ({
 })
 
 /** Those that run in the place of the core's own. */
-export const rulesOf = ({ struck }: Stage): Rules => (struck === null ? {} : lines[struck].without)
+export const rulesOf = ({ struck }: Cluster): Rules =>
+  struck === null ? {} : lines[struck].without
 
 /** How many effects on the world are done before one is sent that comes behind `sent` others. */
 const beforeSending = ({ effects }: Outcome, sent: number): number => {
@@ -115,8 +119,8 @@ interface Happening {
 
 /** A server that is up takes an event, perhaps into a crash. */
 const take = (
-  stage: Stage,
-  { server: before, disk: known, timer }: Machine,
+  stage: Cluster,
+  { server: before, disk: known, timer }: Node,
   { id, event, crash, opening }: Happening,
 ): Performed => {
   const { constants } = stage
@@ -148,7 +152,7 @@ const take = (
   )
 }
 
-const act = (stage: Stage, happening: Happening): Performed => {
+const act = (stage: Cluster, happening: Happening): Performed => {
   const machine = machineOf(stage, happening.id)
   if (machine === undefined) return unknown(stage, happening.id)
   return machine.up
@@ -161,7 +165,7 @@ const matches = (m: Message, { source, dest, type }: Selector): boolean =>
   (dest === null || m.dest === dest) &&
   (type === null || m.type === type)
 
-export const select = (stage: Stage, selector: Selector): readonly Message[] => {
+export const select = (stage: Cluster, selector: Selector): readonly Message[] => {
   const all = stage.onTheWay.filter((m) => matches(m, selector))
   if (selector.which === 'all') return all
   return all.slice(...(selector.which === 'first' ? [0, 1] : [-1]))
@@ -173,7 +177,7 @@ const without = (onTheWay: readonly Message[], m: Message): readonly Message[] =
   return at < 0 ? onTheWay : onTheWay.toSpliced(at, 1)
 }
 
-const deliver = (stage: Stage, message: Message, crash: CrashPoint | null): Performed => {
+const deliver = (stage: Cluster, message: Message, crash: CrashPoint | null): Performed => {
   const { source, dest } = message
   const taken = { ...stage, onTheWay: without(stage.onTheWay, message) }
   const opening = `${dest} receives from ${source}: ${showMessage(message)}`
@@ -182,15 +186,15 @@ const deliver = (stage: Stage, message: Message, crash: CrashPoint | null): Perf
   return act(taken, { id: dest, event: { _tag: 'Receive', message }, crash, opening })
 }
 
-export const noSuchMessage = (stage: Stage): string =>
+export const noSuchMessage = (stage: Cluster): string =>
   `no such message is on the way; there are:\n${messages(stage).join('\n')}`
 
-const messages = ({ onTheWay }: Stage): readonly string[] =>
+const messages = ({ onTheWay }: Cluster): readonly string[] =>
   onTheWay.length === 0
     ? ['nothing is on the way']
     : onTheWay.map((m) => `${m.source} -> ${m.dest}: ${showMessage(m)}`)
 
-const restart = (stage: Stage, id: ServerId): Performed => {
+const restart = (stage: Cluster, id: ServerId): Performed => {
   const machine = machineOf(stage, id)
   if (machine === undefined) return unknown(stage, id)
   const disk = crashed(machine.disk)
@@ -206,13 +210,13 @@ const restart = (stage: Stage, id: ServerId): Performed => {
 }
 
 /** One at a time: two together would not show what either is for. */
-const strike = (stage: Stage, line: LineName): Performed => {
+const strike = (stage: Cluster, line: LineName): Performed => {
   if (stage.struck !== null) return left(`${stage.struck} is struck out already`)
   const { begins, says } = lines[line]
   return done({ ...stage, struck: line }, `struck out: ${begins} ${says}`)
 }
 
-const crash = (stage: Stage, id: ServerId): Performed => {
+const crash = (stage: Cluster, id: ServerId): Performed => {
   const machine = machineOf(stage, id)
   if (machine === undefined) return unknown(stage, id)
   return done(withMachine(stage, id, { ...machine, up: false }), `${id} crashes`)
@@ -229,7 +233,7 @@ const ROLES: Readonly<Record<Role['_tag'], string>> = {
 const onDisk = (server: Server): string =>
   server.stored.length === 0 ? '' : `, on disk up to ${durableIndex(server)}`
 
-const show = (stage: Stage, ids: readonly ServerId[]): Performed => {
+const show = (stage: Cluster, ids: readonly ServerId[]): Performed => {
   const chosen = ids.length === 0 ? stage.constants.servers : ids
   const stranger = chosen.find((id) => machineOf(stage, id) === undefined)
   if (stranger !== undefined) return unknown(stage, stranger)
@@ -300,7 +304,7 @@ const lapse = (id: ServerId, isLeader: boolean): Opened =>
       }
 
 export const opened = (
-  stage: Stage,
+  stage: Cluster,
   command: Told<
     | 'Timeout'
     | 'Heartbeat'
@@ -353,7 +357,7 @@ export const opened = (
 }
 
 /** What a command does to messages on the way that it chooses. */
-const handle = (stage: Stage, command: Told<'Deliver' | 'Drop' | 'Duplicate'>): Performed => {
+const handle = (stage: Cluster, command: Told<'Deliver' | 'Drop' | 'Duplicate'>): Performed => {
   const chosen = select(stage, command.selector)
   const [first] = chosen
   if (first === undefined) return left(noSuchMessage(stage))
@@ -369,7 +373,7 @@ const handle = (stage: Stage, command: Told<'Deliver' | 'Drop' | 'Duplicate'>): 
 }
 
 /** Does one thing. */
-export const perform = (stage: Stage, command: OneThing): Performed => {
+export const perform = (stage: Cluster, command: OneThing): Performed => {
   switch (command._tag) {
     case 'Timeout':
     case 'Heartbeat':

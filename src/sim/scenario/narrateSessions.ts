@@ -1,16 +1,16 @@
 /** What a step did about the sessions of clients, in words. */
 import type { Index } from '../../raft/Server.ts'
-import type { Plain } from '../../raft/StateMachine.ts'
+import type { Json } from '../../raft/StateMachine.ts'
 import type { ToldStep } from './narrate.ts'
 import { isRegistration, isSessionRequest, type SessionRequestEntry } from '../../raft/Log.ts'
 
-const showAnswer = (response: Plain): string =>
+const showAnswer = (response: Json): string =>
   response === null ? 'nothing' : JSON.stringify(response)
 
 const told = (
   { clientId, sequenceNum, value }: SessionRequestEntry,
   last: number | undefined,
-  response: Plain,
+  response: Json,
 ): string => {
   const which = `request ${sequenceNum} of session ${clientId}`
   if (last === undefined) return `knows no session ${clientId}: it does not execute ${value}`

@@ -6,7 +6,7 @@ import { createCompiler, definitionOf, evaluator } from './Compiler.ts'
 import type { Compiler } from './Compiler.ts'
 import { value } from './Expression.ts'
 import { defaultLimits } from './Machine.ts'
-import type { Action, Emit, Instance, Limits, Machine, State } from './Machine.ts'
+import type { Action, Emit, Instance, Limits, CompiledSpec, State } from './Machine.ts'
 import type { Path } from './Path.ts'
 import { initialStates, runner } from './Runner.ts'
 import { arrowBody, createBlock } from './Scope.ts'
@@ -92,17 +92,17 @@ export const createInstances = (compiler: Compiler): readonly Instance[] =>
     }
   })
 
-const compilers = new WeakMap<Machine, Compiler>()
+const compilers = new WeakMap<CompiledSpec, Compiler>()
 
 /** The compiler behind a machine: for the layers that compile parts of its specification. */
-export const compilerOf = (machine: Machine): Compiler => {
+export const compilerOf = (machine: CompiledSpec): Compiler => {
   const compiler = compilers.get(machine)
   if (compiler === undefined) throw new Error('the machine was not made by createMachine')
   return compiler
 }
 
 /** For `TLCGet("level")`: the successors of this state come next; of none, at level 0, the initial ones. */
-export const standAt = (machine: Machine, from: State | undefined, level: number): void => {
+export const standAt = (machine: CompiledSpec, from: State | undefined, level: number): void => {
   const { registers } = compilerOf(machine).base
   registers.from = from
   registers.level = level
@@ -111,7 +111,7 @@ export const standAt = (machine: Machine, from: State | undefined, level: number
 export const createMachine = (
   specification: Specification,
   limits: Limits = defaultLimits,
-): Machine => {
+): CompiledSpec => {
   const compiler = createCompiler(specification, limits)
   const { base } = compiler
   const known: { instances?: readonly Instance[] } = {}
@@ -124,7 +124,7 @@ export const createMachine = (
   const none: State = []
   const formula = (of: string | NamedExpr): Expr =>
     typeof of === 'string' ? definitionOf(specification, of).body : of.expr
-  const machine: Machine = {
+  const machine: CompiledSpec = {
     specification,
     interner: base.interner,
     initialStates: guarded(base, initialStates(compiler)),

@@ -50,7 +50,7 @@ export interface Action {
  * A specification, ready to run. What cannot be evaluated, such as `1 + TRUE`, throws a TlaError
  * when it comes to that; `explore` makes an ending of it.
  */
-export interface Machine {
+export interface CompiledSpec {
   readonly specification: Specification
   /** Makes the values: two of one interner are equal exactly if they are `===`. */
   readonly interner: Interner

@@ -3,7 +3,7 @@
  * of it.
  */
 import { compilerOf } from '../compile/Compile.ts'
-import type { Machine, State } from '../compile/Machine.ts'
+import type { CompiledSpec, State } from '../compile/Machine.ts'
 import type { Expr } from '../names/Ir.ts'
 import type { Span } from '../syntax/Span.ts'
 import type { Value } from '../values/Value.ts'
@@ -48,7 +48,7 @@ const conjunctsIn = (
  * @throws TlaError if there is no such action
  */
 export const tryConjuncts = (
-  machine: Machine,
+  machine: CompiledSpec,
   action: string,
   args: readonly Value[],
   state: State,

@@ -3,7 +3,7 @@
  * branch that got furthest, with the values in it, and the same for every other branch.
  */
 import { compilerOf } from '../compile/Compile.ts'
-import type { Machine, State } from '../compile/Machine.ts'
+import type { CompiledSpec, State } from '../compile/Machine.ts'
 import type { Span } from '../syntax/Span.ts'
 import type { Value } from '../values/Value.ts'
 import { instanceOf, nothingYet } from '../compile/Environment.ts'
@@ -34,7 +34,7 @@ export interface Disabled {
 /** Branches beyond this number are left out of `others`. */
 const mostBranches = 200
 
-const present = (machine: Machine, failure: Failure, state: State): FalseConjunct => ({
+const present = (machine: CompiledSpec, failure: Failure, state: State): FalseConjunct => ({
   text: sourceText(machine.specification, failure.expr.span),
   span: failure.expr.span,
   values: valuesIn(machine, failure, state),
@@ -44,7 +44,7 @@ const present = (machine: Machine, failure: Failure, state: State): FalseConjunc
 
 /** Those of the branches that got further first. */
 export const presentAll = (
-  machine: Machine,
+  machine: CompiledSpec,
   failures: readonly Failure[],
   state: State,
 ): readonly FalseConjunct[] =>
@@ -64,7 +64,7 @@ const distinct = (conjuncts: readonly FalseConjunct[]): readonly FalseConjunct[]
 
 /** undefined if the instance is enabled. Throws a TlaError if there is no such action. */
 export const explainDisabled = (
-  machine: Machine,
+  machine: CompiledSpec,
   action: string,
   args: readonly Value[],
   state: State,
@@ -90,7 +90,7 @@ export interface Difference {
  * differ; undefined if the instance has no successor. Empty: it is one of them.
  */
 export const explainDifference = (
-  machine: Machine,
+  machine: CompiledSpec,
   action: string,
   args: readonly Value[],
   state: State,

@@ -1,6 +1,6 @@
 /** The values that a reader needs to see why a conjunct is false. */
 import { compilerOf } from '../compile/Compile.ts'
-import type { Machine, State } from '../compile/Machine.ts'
+import type { CompiledSpec, State } from '../compile/Machine.ts'
 import { forEachChild } from '../compile/Walk.ts'
 import type { Expr } from '../names/Ir.ts'
 import { TlaError } from '../syntax/Diagnostic.ts'
@@ -39,7 +39,7 @@ const hasValue = (value: Value | undefined): boolean => value !== undefined
 
 /** Parts that mention a name bound inside the conjunct have no single value and are left out. */
 export const valuesIn = (
-  machine: Machine,
+  machine: CompiledSpec,
   failure: Failure,
   state: State,
 ): readonly NamedValue[] => {

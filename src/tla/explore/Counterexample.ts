@@ -1,6 +1,6 @@
 /** A path of states with the action that makes each step, in TLA+ text. */
 import { standAt } from '../compile/Compile.ts'
-import { sameState, type Label, type Machine, type State } from '../compile/Machine.ts'
+import { sameState, type Label, type CompiledSpec, type State } from '../compile/Machine.ts'
 import { TlaError } from '../syntax/Diagnostic.ts'
 import { show } from '../values/Show.ts'
 import type { Value } from '../values/Value.ts'
@@ -13,7 +13,7 @@ export interface Finding {
 }
 
 /** The first instance, in the order of Next, that leads from one state to the other. */
-export const labelOf = (machine: Machine, from: State, to: State): Label | undefined => {
+export const labelOf = (machine: CompiledSpec, from: State, to: State): Label | undefined => {
   let found: Label | undefined
   try {
     machine.successors(from, (label, next) => {
@@ -35,7 +35,10 @@ const showLabel = (label: Label | undefined): StepLabel => ({
  * Describes a path, of which the first state is initial and each other one a successor of the one
  * before. The search keeps no labels; they are found again by evaluation.
  */
-export const describePath = (machine: Machine, path: readonly State[]): readonly TraceState[] => {
+export const describePath = (
+  machine: CompiledSpec,
+  path: readonly State[],
+): readonly TraceState[] => {
   const names = machine.specification.variables.map(({ name }) => name)
   return path.map((state, k) => {
     const before = path[k - 1]

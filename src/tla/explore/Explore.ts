@@ -1,6 +1,6 @@
 /** Explores a compiled specification: assumptions first, then the states, then the explanation. */
 import { compilerOf, standAt } from '../compile/Compile.ts'
-import type { Machine, State } from '../compile/Machine.ts'
+import type { CompiledSpec, State } from '../compile/Machine.ts'
 import type { Expr, NamedExpr, Specification } from '../names/Ir.ts'
 import { TlaError } from '../syntax/Diagnostic.ts'
 import { fail, failures } from '../values/Failure.ts'
@@ -31,7 +31,7 @@ const FALSE = {
 
 /** The first of some formulas without variables that is false, or cannot be evaluated. */
 const firstBroken = (
-  machine: Machine,
+  machine: CompiledSpec,
   kind: keyof typeof FALSE,
   formulas: readonly Expr[],
 ): Finding | undefined => {
@@ -71,7 +71,11 @@ const propertiesOf = (
   'initial predicate': specification.initialPredicates,
 })
 
-const endingOf = (machine: Machine, ending: SearchEnding, states: readonly State[]): Ending => {
+const endingOf = (
+  machine: CompiledSpec,
+  ending: SearchEnding,
+  states: readonly State[],
+): Ending => {
   if (ending._tag === 'Complete' || ending._tag === 'LimitReached') return ending
   const trace = describePath(machine, states)
   if (ending._tag === 'EvaluationError') {
@@ -96,7 +100,7 @@ const actionCounts = (stepper: Stepper<Value>, result: SearchResult): readonly A
 
 /** What the search has found; if nothing, what temporal properties and postconditions say. */
 const findingOf = (
-  machine: Machine,
+  machine: CompiledSpec,
   stepper: Stepper<Value>,
   result: SearchResult,
   objections: readonly Objection[],
@@ -132,7 +136,7 @@ const refuseSimulation = ({ name, expr }: NamedExpr): never => {
  * @throws a TlaError for a temporal formula that cannot be checked; what fails in a state is an ending
  */
 export const exploreMachine = (
-  machine: Machine,
+  machine: CompiledSpec,
   stepper: Stepper<Value>,
   options: Options = {},
 ): Exploration => {

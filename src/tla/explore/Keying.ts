@@ -3,7 +3,7 @@
  * SYMMETRY the key is the row of the smallest image of the state; with VIEW it is the value of the
  * view, taken in that smallest image, as TLC does.
  */
-import type { Machine } from '../compile/Machine.ts'
+import type { CompiledSpec } from '../compile/Machine.ts'
 import type { Expr } from '../names/Ir.ts'
 import { rowHash } from './Stepper.ts'
 import { createSmallestImage, symmetryGroup } from './Symmetry.ts'
@@ -32,7 +32,7 @@ const itemsOf = (view: Expr): readonly Expr[] => {
  * @param rowIds the ids of that row's cells, one per variable
  */
 export const makeKeying = (
-  machine: Machine,
+  machine: CompiledSpec,
   row: Int32Array,
   rowIds: readonly ValueIds[],
 ): Keying => {

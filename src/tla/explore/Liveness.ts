@@ -1,6 +1,6 @@
 /** Temporal properties on the graph of a complete search: is there a fair behaviour against one? */
 import { compilerOf, memoised } from '../compile/Compile.ts'
-import type { Machine, State } from '../compile/Machine.ts'
+import type { CompiledSpec, State } from '../compile/Machine.ts'
 import { usesRegisters } from '../compile/Standard.ts'
 import { unsupported } from '../compile/Unsupported.ts'
 import { and, itemsOf, not } from '../temporal/Formula.ts'
@@ -19,7 +19,7 @@ export interface Objection {
 }
 
 /** Throws a TlaError where a property, or the fairness that it may assume, cannot be compiled. */
-export const objectionsOf = (machine: Machine): readonly Objection[] => {
+export const objectionsOf = (machine: CompiledSpec): readonly Objection[] => {
   const { temporalProperties, fairness } = machine.specification
   if (temporalProperties.length === 0) return []
   const changing = [...fairness, ...temporalProperties.map(({ expr }) => expr)].find(usesRegisters)
@@ -40,7 +40,7 @@ const [UNKNOWN, HOLDS, FAILS] = [0, 1, 2]
 
 /** An atom is evaluated where it is asked about, once; most are asked about in few places. */
 const behavioursOf = (
-  { interner }: Machine,
+  { interner }: CompiledSpec,
   graph: StateGraph,
   evaluating: (state: number) => void,
 ): Behaviours => {
@@ -83,7 +83,7 @@ const shortened = ({ stutters }: StateGraph, lasso: Lasso): Lasso => {
 }
 
 /** Under a VIEW the graph goes on from a state that only looks like `from`; a run must not. */
-const successorLike = (machine: Machine, from: State, like: State): State => {
+const successorLike = (machine: CompiledSpec, from: State, like: State): State => {
   const { view } = machine.specification
   if (view === undefined) return like
   const wanted = machine.evaluate(view, [], like)
@@ -94,7 +94,12 @@ const successorLike = (machine: Machine, from: State, like: State): State => {
   return alike.find((next) => next.every((value, k) => value === like[k])) ?? alike[0] ?? like
 }
 
-const findingOf = (machine: Machine, graph: StateGraph, name: string, lasso: Lasso): Finding => {
+const findingOf = (
+  machine: CompiledSpec,
+  graph: StateGraph,
+  name: string,
+  lasso: Lasso,
+): Finding => {
   const { stem, loop } = shortened(graph, lasso)
   const run = [graph.stateAt(graph.sourceOf((lasso.stem[0] ?? lasso.loop[0]) as number))]
   for (const step of [...stem, ...loop])
@@ -115,7 +120,7 @@ const findingOf = (machine: Machine, graph: StateGraph, name: string, lasso: Las
  * @param evaluating is told each state before a formula is evaluated in it
  */
 export const checkLiveness = (
-  machine: Machine,
+  machine: CompiledSpec,
   objections: readonly Objection[],
   graph: StateGraph,
   evaluating: (state: number) => void,

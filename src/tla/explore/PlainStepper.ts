@@ -3,7 +3,7 @@
  * a row. The memo layer must count exactly what this counts.
  */
 import { standAt } from '../compile/Compile.ts'
-import type { Machine, State } from '../compile/Machine.ts'
+import type { CompiledSpec, State } from '../compile/Machine.ts'
 import type { NamedExpr } from '../names/Ir.ts'
 import type { Value } from '../values/Value.ts'
 import { makeKeying } from './Keying.ts'
@@ -50,12 +50,12 @@ const decodeWith =
     ids.map((variable, i) => variable.valueOf(rows[offset + i] ?? 0))
 
 /** Names of actions without repetition, and for each instance the index of its name. */
-const actionIndex = (machine: Machine): { names: string[]; of: number[] } => {
+const actionIndex = (machine: CompiledSpec): { names: string[]; of: number[] } => {
   const names = [...new Set(machine.instances.map(({ name }) => name))]
   return { names, of: machine.instances.map(({ name }) => names.indexOf(name)) }
 }
 
-const predicatesOf = (machine: Machine) => {
+const predicatesOf = (machine: CompiledSpec) => {
   const { invariants, initialPredicates, constraints, actionProperties, actionConstraints } =
     machine.specification
   const states = (list: readonly NamedExpr[]): Predicate[] => list.map((e) => machine.predicate(e))
@@ -71,7 +71,7 @@ const predicatesOf = (machine: Machine) => {
 }
 
 /** A stepper over a compiled specification, without any memo. */
-export const makePlainStepper = (machine: Machine): Stepper<Value> => {
+export const makePlainStepper = (machine: CompiledSpec): Stepper<Value> => {
   const width = machine.specification.variables.length
   const ids = Array.from({ length: width }, makeValueIds)
   const decode = decodeWith(ids)

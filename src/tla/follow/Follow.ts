@@ -1,5 +1,5 @@
 /** Follows a log through any specification: all states that its lines so far allow. */
-import type { Machine, State } from '../compile/Machine.ts'
+import type { CompiledSpec, State } from '../compile/Machine.ts'
 import { explainDisabled } from '../explain/Explain.ts'
 import type { FalseConjunct } from '../explain/Explain.ts'
 import { makeValueIds } from '../explore/ValueIds.ts'
@@ -34,7 +34,7 @@ const distinct = (states: readonly State[]): readonly State[] => {
 }
 
 /** Throws a TlaError if the model itself is at fault: by an ASSUME, or by its initial states. */
-export const beginning = (machine: Machine): readonly State[] => {
+export const beginning = (machine: CompiledSpec): readonly State[] => {
   const { assumptions, invariants, initialPredicates } = machine.specification
   const span = assumptions.find((assumption) => machine.evaluate(assumption, []) !== true)?.span
   if (span) throw new TlaError({ code: 'TLA401', message: 'this ASSUME is false', span })
@@ -46,7 +46,11 @@ export const beginning = (machine: Machine): readonly State[] => {
   return states.length > 0 ? states : fail('argument', 'the model has no initial state')
 }
 
-const successorsOf = (machine: Machine, from: State, { action, args }: Line): readonly State[] => {
+const successorsOf = (
+  machine: CompiledSpec,
+  from: State,
+  { action, args }: Line,
+): readonly State[] => {
   if (action === undefined) {
     const all = [from]
     machine.successors(from, (_, to) => all.push(to))
@@ -59,7 +63,7 @@ const successorsOf = (machine: Machine, from: State, { action, args }: Line): re
 }
 
 const closest = (
-  { specification }: Machine,
+  { specification }: CompiledSpec,
   steps: readonly Step[],
   { shown }: Line,
 ): Departure => ({
@@ -85,7 +89,7 @@ const MOST_EXPLAINED = 20
  * names no action of the module, or evaluation fails.
  */
 export const follow = (
-  machine: Machine,
+  machine: CompiledSpec,
   states: readonly State[],
   line: Line,
 ): readonly State[] | Departure => {

@@ -1,10 +1,10 @@
 /** A line of a log, as what it says of a step of any specification. */
-import type { Machine } from '../compile/Machine.ts'
+import type { CompiledSpec } from '../compile/Machine.ts'
 import type { ConfigValue } from '../names/Ir.ts'
 import { describe, isRecord } from '../values/Compare.ts'
 import { fail } from '../values/Failure.ts'
 import { fromJson } from '../values/Json.ts'
-import type { Json } from '../values/Json.ts'
+import type { JsonInput } from '../values/Json.ts'
 import { items } from '../values/Sequence.ts'
 import { show } from '../values/Show.ts'
 import type { FunctionValue, Value } from '../values/Value.ts'
@@ -56,7 +56,7 @@ const fieldsOf = (value: Value | undefined, what: string): ReadonlyMap<string, V
     : fail('type', `${what} is ${describe(value)}, expected a record`)
 }
 
-const lineOf = ({ specification, interner }: Machine, record: Value): Line => {
+const lineOf = ({ specification, interner }: CompiledSpec, record: Value): Line => {
   const fields = fieldsOf(record, 'the line')
   const [named, args = interner.empty] = [fields.get('action'), fields.get('args')]
   if (typeof args !== 'object' || args.kind !== 'Sequence')
@@ -87,9 +87,9 @@ const modelValuesIn = (value: ConfigValue): readonly string[] => {
  * @param mapping an operator of the root module that makes `[action, args, state]` of a line
  */
 export const lineReader = (
-  machine: Machine,
+  machine: CompiledSpec,
   mapping: string | undefined,
-): ((json: Json) => Line) => {
+): ((json: JsonInput) => Line) => {
   const { specification, interner } = machine
   if (mapping !== undefined && specification.definitions.get(mapping)?.params.length !== 1)
     fail('argument', `module ${specification.module} defines no operator ${mapping}(line)`)
@@ -97,7 +97,7 @@ export const lineReader = (
     fail('argument', `${mapping} reads variables; a mapping has only the line and the constants`)
   const models = new Set(specification.constants.flatMap(({ value }) => modelValuesIn(value)))
   /** What TLA+ has no value for, such as a time, is text: it must not keep a line from being read. */
-  const prepared = (json: Json): Json => {
+  const prepared = (json: JsonInput): JsonInput => {
     if (typeof json === 'string') return models.has(json) ? { '#model': json } : json
     if (json === null || (typeof json === 'number' && json !== (json | 0)))
       return prepared(String(json))

@@ -7,7 +7,7 @@ import { branchAt, createBranch } from './Sites.ts'
 import { plainSuccessor } from './Successors.ts'
 import type { Successor } from './Successors.ts'
 import { compileRecorded } from './Workshop.ts'
-import type { RecordedRun, Workshop } from './Workshop.ts'
+import type { RecordedRun, MemoCompiler } from './Workshop.ts'
 
 /** The successors of one instance, by row. */
 export type MemoInstance = Recorded<readonly Successor[]>
@@ -20,7 +20,7 @@ export interface MemoAction {
 }
 
 const createInstance = (
-  workshop: Workshop,
+  workshop: MemoCompiler,
   name: string,
   recorded: RecordedRun | undefined,
   args: readonly Value[],
@@ -48,7 +48,7 @@ const createInstance = (
   })
 }
 
-export const createActions = (workshop: Workshop): ((name: string) => MemoAction) => {
+export const createActions = (workshop: MemoCompiler): ((name: string) => MemoAction) => {
   const known = new Map<string, MemoAction>()
   const create = (name: string): MemoAction => {
     const { params, body } = definitionOf(workshop.machine.specification, name)

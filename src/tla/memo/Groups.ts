@@ -24,7 +24,7 @@ import { branchAt, createBranch } from './Sites.ts'
 import { plainSuccessor } from './Successors.ts'
 import type { Successor } from './Successors.ts'
 import { compileRecorded } from './Workshop.ts'
-import type { RecordedRun, Workshop } from './Workshop.ts'
+import type { RecordedRun, MemoCompiler } from './Workshop.ts'
 
 /** Calls `visit` with the successors of a row, group by group; stops where it returns true. */
 export type Group = (
@@ -52,7 +52,7 @@ const handedIn = (path: Path, names: readonly string[]): Path => {
 }
 
 const plainSuccessors =
-  (workshop: Workshop, instances: readonly Instance[]) =>
+  (workshop: MemoCompiler, instances: readonly Instance[]) =>
   (rows: Int32Array, offset: number): readonly Successor[] => {
     const state = workshop.decode(rows, offset)
     const found: Successor[] = []
@@ -64,7 +64,7 @@ const plainSuccessors =
     return found
   }
 
-const plainGroup = (workshop: Workshop, members: readonly Member[]): Group => {
+const plainGroup = (workshop: MemoCompiler, members: readonly Member[]): Group => {
   const plain = plainSuccessors(
     workshop,
     members.map(({ instance }) => instance),
@@ -73,7 +73,7 @@ const plainGroup = (workshop: Workshop, members: readonly Member[]): Group => {
 }
 
 const evaluation = (
-  workshop: Workshop,
+  workshop: MemoCompiler,
   runs: readonly RecordedRun[],
   args: readonly Value[],
   plain: (rows: Int32Array, offset: number) => readonly Successor[],
@@ -91,7 +91,7 @@ const evaluation = (
   })
 
 const compileMembers = (
-  workshop: Workshop,
+  workshop: MemoCompiler,
   members: readonly Member[],
   pathOf: (part: Part) => Path,
 ): readonly RecordedRun[] | undefined => {
@@ -101,7 +101,7 @@ const compileMembers = (
   return made.length === runs.length ? made : undefined
 }
 
-const staticGroup = (workshop: Workshop, members: readonly Member[]): Group => {
+const staticGroup = (workshop: MemoCompiler, members: readonly Member[]): Group => {
   const runs = compileMembers(workshop, members, (part) => part.path)
   if (runs === undefined) return plainGroup(workshop, members)
   const plain = plainSuccessors(
@@ -122,7 +122,7 @@ const combinations = (lists: readonly (readonly Value[])[]): readonly (readonly 
 
 /** The elements over which a loop goes, by recorded or plain code. */
 const compileDomains = (
-  workshop: Workshop,
+  workshop: MemoCompiler,
   linker: Linker,
   loop: Loop,
 ): ((state: State) => readonly (readonly Value[])[]) => {
@@ -136,7 +136,7 @@ const compileDomains = (
   return (state) => combinations(run(state, []).map((set) => base.elements(set, -1)))
 }
 
-const dynamicGroup = (workshop: Workshop, members: readonly Member[], loop: Loop): Group => {
+const dynamicGroup = (workshop: MemoCompiler, members: readonly Member[], loop: Loop): Group => {
   const names = loop.domains.map((_, k) => `q${String(k)}`)
   const runs = compileMembers(workshop, members, (part) => handedIn(part.path, names))
   if (runs === undefined) return plainGroup(workshop, members)
@@ -172,7 +172,7 @@ const dynamicGroup = (workshop: Workshop, members: readonly Member[], loop: Loop
   }
 }
 
-const plainRunner = (workshop: Workshop, next: Expr, path: Path) => {
+const plainRunner = (workshop: MemoCompiler, next: Expr, path: Path) => {
   const run = runner(workshop.compiler, next, path, [])
   return (
     state: State,
@@ -221,13 +221,13 @@ const chunks = <T>(items: readonly T[]): readonly (readonly T[])[] =>
   )
 
 /** Members that have the same loop, or none. */
-const groupOf = (workshop: Workshop, members: readonly Member[]): Group => {
+const groupOf = (workshop: MemoCompiler, members: readonly Member[]): Group => {
   const loop = members[0]?.part.loop
   if (loop === undefined) return staticGroup(workshop, members)
   return recordable(() => dynamicGroup(workshop, members, loop)) ?? plainGroup(workshop, members)
 }
 
-export const createGroups = (workshop: Workshop): readonly Group[] => {
+export const createGroups = (workshop: MemoCompiler): readonly Group[] => {
   const { machine, compiler } = workshop
   const members = splitParts(compiler).map((part, k) => ({
     part,

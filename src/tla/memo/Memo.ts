@@ -4,7 +4,7 @@
  * alone gives the same answers.
  */
 import { compilerOf } from '../compile/Compile.ts'
-import type { Machine, State } from '../compile/Machine.ts'
+import type { CompiledSpec, State } from '../compile/Machine.ts'
 import type { Expr } from '../names/Ir.ts'
 import type { Value } from '../values/Value.ts'
 import { createIds, idOf } from '../explore/ValueIds.ts'
@@ -19,10 +19,10 @@ import { createRecorder } from './Recorder.ts'
 import { recording } from './Recording.ts'
 import { createSites } from './Sites.ts'
 import { createSuccessors } from './Successors.ts'
-import type { Workshop } from './Workshop.ts'
+import type { MemoCompiler } from './Workshop.ts'
 
 export interface Memo {
-  readonly machine: Machine
+  readonly machine: CompiledSpec
   /** Cells of a row: the number of variables. */
   readonly width: number
   idOf: (variable: number, value: Value) => number
@@ -46,7 +46,7 @@ export interface MemoOptions {
 
 const mostNodes = 8_000_000
 
-export const createMemo = (machine: Machine, options: MemoOptions = {}): Memo => {
+export const createMemo = (machine: CompiledSpec, options: MemoOptions = {}): Memo => {
   const compiler = compilerOf(machine)
   const width = machine.specification.variables.length
   const ids: readonly Ids[] = Array.from({ length: width }, createIds)
@@ -54,7 +54,7 @@ export const createMemo = (machine: Machine, options: MemoOptions = {}): Memo =>
   const recorder = createRecorder(compiler.base, ids, sites)
   const decode = (rows: Int32Array, offset = 0): State =>
     ids.map((variable, k) => variable.values[rows[offset + k] as number] as Value)
-  const workshop: Workshop = {
+  const workshop: MemoCompiler = {
     machine,
     compiler,
     ids,

@@ -7,7 +7,7 @@ import type { Expr } from '../names/Ir.ts'
 import { createRecorded } from './Recorded.ts'
 import type { Recorded } from './Recorded.ts'
 import { isNotRecordable } from './Recording.ts'
-import type { Workshop } from './Workshop.ts'
+import type { MemoCompiler } from './Workshop.ts'
 
 export interface Predicates {
   state: (expr: Expr) => Recorded<boolean>
@@ -16,7 +16,7 @@ export interface Predicates {
 
 type Test = (state: State, next: State) => boolean
 
-const compileTest = (workshop: Workshop, expr: Expr): Test | undefined => {
+const compileTest = (workshop: MemoCompiler, expr: Expr): Test | undefined => {
   try {
     return workshop.linker.link((context) => {
       const place = placeOf(context, 'evaluate')
@@ -28,7 +28,7 @@ const compileTest = (workshop: Workshop, expr: Expr): Test | undefined => {
   }
 }
 
-export const createPredicates = (workshop: Workshop): Predicates => {
+export const createPredicates = (workshop: MemoCompiler): Predicates => {
   const { machine, recorder, budget, decode, ids } = workshop
   const width = ids.length
   const known = new Map<Expr, Recorded<boolean>>()

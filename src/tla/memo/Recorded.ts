@@ -13,14 +13,14 @@ export interface Recorded<L> {
 }
 
 /** Shared by all evaluations of a memo. */
-export interface Budget {
+export interface MemoBudget {
   /** Nodes that may still be made, over all tries. */
   nodes: number
 }
 
 export interface Evaluation<L> {
   readonly recorder: Recorder
-  readonly budget: Budget
+  readonly budget: MemoBudget
   /** The state in a row, and the next one in a row of two. */
   readonly decode: (rows: Int32Array, offset: number) => readonly [State, State]
   /** With recorded code; the result must depend on what is read alone. */

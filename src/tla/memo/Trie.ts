@@ -6,17 +6,17 @@
 import { fill } from './Columns.ts'
 import type { Column } from './Columns.ts'
 
-export interface Node<L> {
+export interface TrieNode<L> {
   column: Column | undefined
   /** By the column's result. */
-  children: (Node<L> | undefined)[]
+  children: (TrieNode<L> | undefined)[]
   leaf: L | undefined
 }
 
-const createNode = <L>(): Node<L> => ({ column: undefined, children: [], leaf: undefined })
+const createNode = <L>(): TrieNode<L> => ({ column: undefined, children: [], leaf: undefined })
 
 export interface Trie<L> {
-  root: Node<L>
+  root: TrieNode<L>
   nodes: number
 }
 

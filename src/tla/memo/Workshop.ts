@@ -1,21 +1,21 @@
 import type { Compiler } from '../compile/Compiler.ts'
 import type { Linker } from '../compile/Context.ts'
-import type { Label, Machine, State } from '../compile/Machine.ts'
+import type { Label, CompiledSpec, State } from '../compile/Machine.ts'
 import type { Path } from '../compile/Path.ts'
 import { compileAction } from '../compile/Runner.ts'
 import { complete } from '../compile/Target.ts'
 import type { Binder, Expr } from '../names/Ir.ts'
 import type { Value } from '../values/Value.ts'
 import type { Ids } from '../explore/ValueIds.ts'
-import type { Budget } from './Recorded.ts'
+import type { MemoBudget } from './Recorded.ts'
 import type { Recorder } from './Recorder.ts'
 import { isNotRecordable, recordingTarget } from './Recording.ts'
 import type { Sites } from './Sites.ts'
 import type { MakeSuccessor, Successor } from './Successors.ts'
 
 /** What the parts of a memo are made with. */
-export interface Workshop {
-  readonly machine: Machine
+export interface MemoCompiler {
+  readonly machine: CompiledSpec
   readonly compiler: Compiler
   readonly ids: readonly Ids[]
   readonly sites: Sites
@@ -23,7 +23,7 @@ export interface Workshop {
   readonly successor: MakeSuccessor
   /** Links recorded code. */
   readonly linker: Linker
-  readonly budget: Budget
+  readonly budget: MemoBudget
   readonly decode: (rows: Int32Array, offset?: number) => State
 }
 
@@ -34,7 +34,7 @@ type Leaf = (label: Label | undefined, next: State) => void
 
 /** undefined if the code cannot be recorded. */
 export const compileRecorded = (
-  workshop: Workshop,
+  workshop: MemoCompiler,
   expr: Expr,
   path: Path | undefined,
   params: readonly Binder[],

@@ -9,20 +9,20 @@ import { items } from './Sequence.ts'
 import { show } from './Show.ts'
 import type { FunctionValue, StringValue, Value } from './Value.ts'
 
-export type Json =
-  number | boolean | string | null | readonly Json[] | { readonly [key: string]: Json }
+export type JsonInput =
+  number | boolean | string | null | readonly JsonInput[] | { readonly [key: string]: JsonInput }
 
-const functionToJson = (fn: FunctionValue): Json => {
+const functionToJson = (fn: FunctionValue): JsonInput => {
   const images = fn.values.map(toJson)
   if (!isRecord(fn)) {
-    return { '#map': fn.domain.items.map((key, k) => [toJson(key), images[k] as Json]) }
+    return { '#map': fn.domain.items.map((key, k) => [toJson(key), images[k] as JsonInput]) }
   }
   const names = fn.domain.items.map((key) => (key as StringValue).text)
   // Defined as own properties, so that a field named __proto__ is a field like others.
-  return Object.fromEntries(names.map((name, k) => [name, images[k] as Json]))
+  return Object.fromEntries(names.map((name, k) => [name, images[k] as JsonInput]))
 }
 
-export const toJson = (value: Value): Json => {
+export const toJson = (value: Value): JsonInput => {
   if (typeof value !== 'object') return value
   switch (value.kind) {
     case 'String':
@@ -41,15 +41,15 @@ export const toJson = (value: Value): Json => {
   }
 }
 
-const integer = (value: number, json: Json): number =>
+const integer = (value: number, json: JsonInput): number =>
   Number.isSafeInteger(value) && Math.abs(value) <= 2147483648
     ? value
     : fail('range', `${JSON.stringify(json)} is not an integer of 32 bits`)
 
-const list = (json: Json | undefined, what: string): readonly Json[] =>
-  Array.isArray(json) ? (json as readonly Json[]) : fail('type', `${what} must hold an array`)
+const list = (json: JsonInput | undefined, what: string): readonly JsonInput[] =>
+  Array.isArray(json) ? (json as readonly JsonInput[]) : fail('type', `${what} must hold an array`)
 
-const mapFromJson = (json: Json | undefined, interner: Interner): Value => {
+const mapFromJson = (json: JsonInput | undefined, interner: Interner): Value => {
   const pairs = list(json, '#map').map((pair) => {
     const [key, image] = list(pair, 'an entry of #map')
     if (key === undefined || image === undefined) return fail('type', '#map must hold pairs')
@@ -66,8 +66,8 @@ const mapFromJson = (json: Json | undefined, interner: Interner): Value => {
 
 const tagged = (
   tag: string,
-  content: Json | undefined,
-  json: Json,
+  content: JsonInput | undefined,
+  json: JsonInput,
   interner: Interner,
 ): Value | undefined => {
   switch (tag) {
@@ -89,15 +89,15 @@ const tagged = (
 }
 
 /** Arrays are sequences, objects without a `#` tag are records. Throws on anything else. */
-export const fromJson = (json: Json, interner: Interner): Value => {
+export const fromJson = (json: JsonInput, interner: Interner): Value => {
   if (typeof json === 'number') return integer(json, json)
   if (typeof json === 'boolean') return json
   if (typeof json === 'string') return interner.string(json)
   if (json === null) return fail('type', 'null is no value of TLA+')
   if (Array.isArray(json)) {
-    return interner.sequence((json as readonly Json[]).map((item) => fromJson(item, interner)))
+    return interner.sequence((json as readonly JsonInput[]).map((item) => fromJson(item, interner)))
   }
-  const entries = Object.entries(json as { readonly [key: string]: Json })
+  const entries = Object.entries(json as { readonly [key: string]: JsonInput })
   const [first] = entries
   if (first !== undefined && entries.length === 1) {
     const value = tagged(first[0], first[1], json, interner)

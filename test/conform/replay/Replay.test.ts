@@ -1,7 +1,7 @@
 import { none, some } from 'fp-ts/lib/Option.js'
 import { right } from 'fp-ts/lib/Either.js'
 import test from 'ava'
-import { createReplay, type Mismatch } from '../../../src/conform/replay/Replay.ts'
+import { createReplay, type ReplayMismatch } from '../../../src/conform/replay/Replay.ts'
 import type { Rules } from '../../../src/raft/Actions.ts'
 import { simulate } from '../../../src/sim/Simulation.ts'
 import { defaultConfig } from '../../../src/sim/Config.ts'
@@ -26,7 +26,10 @@ const request = {
 const asks: TraceLine = { server: 's1', action: 'RequestVote', args: { j: 's2' }, sent: [request] }
 
 /** The first mismatch of some lines, or why one cannot be replayed. */
-const replay = (lines: readonly TraceLine[], rules: Rules = {}): Mismatch | string | undefined => {
+const replay = (
+  lines: readonly TraceLine[],
+  rules: Rules = {},
+): ReplayMismatch | string | undefined => {
   const replaying = createReplay(header, rules)
   for (const line of lines) {
     const outcome = replaying.line(line)

@@ -2,7 +2,7 @@
 import { right } from 'fp-ts/lib/Either.js'
 import test from 'ava'
 import type { ActionName } from '../../../src/raft/Actions.ts'
-import { createReplay, type Mismatch } from '../../../src/conform/replay/Replay.ts'
+import { createReplay, type ReplayMismatch } from '../../../src/conform/replay/Replay.ts'
 import type { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
 
 const alone: TraceHeader = { format: 'raft-trace', version: 1, servers: ['s1'] }
@@ -17,7 +17,10 @@ const does = (actions: readonly ActionName[], rest: Partial<TraceLine> = {}): Tr
 const leads = does(['Timeout', 'BecomeLeader'])
 
 /** What the last line comes to; those before it must be what the core does. */
-const outcome = (header: TraceHeader, ...lines: readonly TraceLine[]): Mismatch | string | null => {
+const outcome = (
+  header: TraceHeader,
+  ...lines: readonly TraceLine[]
+): ReplayMismatch | string | null => {
   const replaying = createReplay(header)
   const before = lines.slice(0, -1).map(replaying.line)
   if (before.some((each) => each._tag === 'Left' || each.right !== undefined))

@@ -1,6 +1,6 @@
 import test from 'ava'
 import { wronglyApplied } from '../../../src/conform/transitions/Applied.ts'
-import type { Answer } from '../../../src/raft/ClientSessions.ts'
+import type { ClientResponse } from '../../../src/raft/ClientSessions.ts'
 import { initialServer } from '../../../src/raft/Disk.ts'
 import { type Effect, resetElectionTimer } from '../../../src/raft/Effect.ts'
 import { entryAt, type Entry, fromEntries } from '../../../src/raft/Log.ts'
@@ -22,7 +22,7 @@ const at = (lastApplied: number): Server => ({
 })
 
 /** What a register that holds nothing yet answers to a command. */
-const answer: Answer = { _tag: 'Executed', response: null }
+const answer: ClientResponse = { _tag: 'Executed', response: null }
 
 const apply = (index: number, entry: Entry = entryAt(log, index)): Effect => ({
   _tag: 'Apply',

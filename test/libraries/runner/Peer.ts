@@ -63,7 +63,7 @@ export interface Library {
 }
 
 /** A cluster of one version of it. */
-export interface Cluster {
+export interface LibraryCluster {
   /** Also the name of its traces. */
   readonly name: string
   /** What it counts for in the tables, if it does. */
@@ -90,5 +90,5 @@ export interface Cluster {
 export interface Peer {
   readonly name: string
   /** Builds or installs what it needs. Throws with a text that says what is missing. */
-  readonly prepare: () => Promise<readonly Cluster[]>
+  readonly prepare: () => Promise<readonly LibraryCluster[]>
 }

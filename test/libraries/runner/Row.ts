@@ -1,11 +1,11 @@
 /** What the runs of one version of a library come to: its part of the tables. */
 import type { Finding } from '../../../src/adapter/gallery/Bug.ts'
-import type { Bug, Cluster, Library, Reading } from './Peer.ts'
+import type { Bug, LibraryCluster, Library, Reading } from './Peer.ts'
 import { sectionOf, type Section } from './sections.ts'
 import { explains, type Verdict } from './Verdict.ts'
 
 export interface Tried {
-  readonly cluster: Pick<Cluster, 'name' | 'bugs'>
+  readonly cluster: Pick<LibraryCluster, 'name' | 'bugs'>
   readonly verdicts: readonly Verdict[]
 }
 

@@ -10,14 +10,14 @@ import {
   issue,
   ours,
   type Bug,
-  type Cluster,
+  type LibraryCluster,
   type Library,
   type Peer,
   type Reading,
 } from './Peer.ts'
 import { BUILT, SOURCES, cargoBuilt, commandLine, must, printed, python } from './tools.ts'
 
-interface Adapted extends Pick<Cluster, 'differs' | 'bugs' | 'showsAll'> {
+interface Adapted extends Pick<LibraryCluster, 'differs' | 'bugs' | 'showsAll'> {
   readonly library: Library
   /** Gives the arguments of `env` that run the adapter. */
   readonly build: () => Promise<readonly string[]>

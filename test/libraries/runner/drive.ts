@@ -6,7 +6,12 @@ import { readFileSync } from 'node:fs'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { converse } from '../../../src/cli/io/conversation.ts'
 import { ask } from '../../../src/cli/replay/adapter.ts'
-import { createNetwork, receiving, type Schedule, type Stage } from '../../../src/adapter/Stage.ts'
+import {
+  createNetwork,
+  receiving,
+  type Schedule,
+  type ScheduleView,
+} from '../../../src/adapter/Stage.ts'
 import { actions, type ActionName } from '../../../src/raft/Actions.ts'
 import {
   initText,
@@ -62,7 +67,7 @@ export const drive = async (adapter: string, { cluster, next }: Play): Promise<s
     if ('refused' in ready) throw new Error(`${adapter}: ${ready.refused}`)
     const { options = cluster.options, implementation = { name: adapter } } = ready
     const shown = new Map<string, ObservedState>()
-    const stage: Stage = {
+    const stage: ScheduleView = {
       servers: cluster.servers,
       does: new Set(ready.does),
       network: createNetwork(),
@@ -98,7 +103,7 @@ export const drive = async (adapter: string, { cluster, next }: Play): Promise<s
 }
 
 /** What is under way from each of these servers to the next arrives, in the order in which it was sent. */
-function* arrivals(stage: Stage, path: readonly string[]): Generator<Input, undefined> {
+function* arrivals(stage: ScheduleView, path: readonly string[]): Generator<Input, undefined> {
   for (const [k, source] of path.entries())
     for (const one of [...stage.network.underWay()]) {
       const isOnLink = one.message.source === source && one.message.dest === path[k + 1]
@@ -110,7 +115,7 @@ function* arrivals(stage: Stage, path: readonly string[]): Generator<Input, unde
 }
 
 function* inputsOf(
-  stage: Stage,
+  stage: ScheduleView,
   file: string,
   lines: readonly string[],
 ): Generator<Input, undefined> {

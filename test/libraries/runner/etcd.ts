@@ -1,7 +1,7 @@
 /** etcd's Raft, which needs Go. */
 import { join } from 'node:path'
 import { compiled, withRecorder } from './go.ts'
-import { issue, type Bug, type Cluster, type Peer } from './Peer.ts'
+import { issue, type Bug, type LibraryCluster, type Peer } from './Peer.ts'
 import { recorded } from './tools.ts'
 
 const FOLDER = join('test', 'libraries', 'etcd')
@@ -17,7 +17,7 @@ const OPTIONS = [
 
 const LIBRARY = { name: 'etcd raft', language: 'Go' }
 
-const logOf = (program: string, options: readonly string[]): Cluster['log'] =>
+const logOf = (program: string, options: readonly string[]): LibraryCluster['log'] =>
   recorded((seed, steps) => [
     program,
     `-servers=${seed % 2 === 0 ? '3' : '5'}`,

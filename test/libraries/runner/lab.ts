@@ -5,7 +5,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { compiled, withRecorder } from './go.ts'
-import type { Bug, Cluster, GoTest, Peer } from './Peer.ts'
+import type { Bug, LibraryCluster, GoTest, Peer } from './Peer.ts'
 import { recorded } from './tools.ts'
 
 const LAB = join('test', 'integrations', 'recorders', 'lab')
@@ -99,7 +99,7 @@ const built = async (
   name: string,
   errors: readonly Replaced[],
   verdict?: Pick<GoTest, 'passes' | 'says'>,
-): Promise<Cluster> => {
+): Promise<LibraryCluster> => {
   const folder = await withRecorder(LAB, `lab-${name}`, '--lab')
   replaceIn(join(folder, 'raft', 'raft.go'), [...RECORDED, ...errors])
   const program = await compiled(folder, 'tests', 'raft')

@@ -11,7 +11,7 @@ import { etcd } from './etcd.ts'
 import { hashicorp, hashicorpFaults } from './hashicorp.ts'
 import { lab } from './lab.ts'
 import { laterMicroRaft, microRaft } from './microraft.ts'
-import type { Cluster, Library, Peer } from './Peer.ts'
+import type { LibraryCluster, Library, Peer } from './Peer.ts'
 import { pysyncobj } from './pysyncobj.ts'
 import { raftRs } from './raft-rs.ts'
 import { HAS_IT, rowOf, unbacked, type Row, type Tried } from './Row.ts'
@@ -47,7 +47,7 @@ interface Asked {
   readonly table: boolean
 }
 
-type Trial = Tried & { readonly cluster: Cluster }
+type Trial = Tried & { readonly cluster: LibraryCluster }
 
 /** Puts a row in the place of what was measured before, and keeps the traces of its schedules. */
 const publish = (row: Row, trials: readonly Trial[]): void => {

@@ -1,7 +1,7 @@
 /** MicroRaft, which needs Java and Maven. */
 import { delimiter, join } from 'node:path'
 import { mavenJar } from '../../../scripts/running/Maven.ts'
-import { ours, type Bug, type Cluster, type Peer } from './Peer.ts'
+import { ours, type Bug, type LibraryCluster, type Peer } from './Peer.ts'
 import { BUILT, SOURCES, must, recorded, withTrace } from './tools.ts'
 
 const DRIVER = join(SOURCES, 'microraft')
@@ -48,7 +48,11 @@ const excused = {
     'the answer is still true, unless a removed server comes back empty under its old id, and the library asks for unique ids',
 }
 
-const cluster = (version: string, command: readonly string[], bugs: readonly Bug[]): Cluster => ({
+const cluster = (
+  version: string,
+  command: readonly string[],
+  bugs: readonly Bug[],
+): LibraryCluster => ({
   name: `microraft-${version}`,
   library: { name: 'MicroRaft', version, language: 'Java', excused },
   log: recorded((seed, steps) => [

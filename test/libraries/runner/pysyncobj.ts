@@ -1,5 +1,5 @@
 /** PySyncObj, which needs Python with pip. */
-import { ours, type Bug, type Cluster, type Peer, type Reading } from './Peer.ts'
+import { ours, type Bug, type LibraryCluster, type Peer, type Reading } from './Peer.ts'
 import { commandLine, must, printed, python, recorded } from './tools.ts'
 
 /** Earlier versions are here to show that their known bugs are found. */
@@ -12,7 +12,7 @@ const cluster = async (
   bugs: readonly Bug[],
   flags: readonly string[] = [],
   what = '',
-): Promise<Cluster> => {
+): Promise<LibraryCluster> => {
   const main = await script(version, 'main.py')
   return {
     name: `pysyncobj-${version}${what}`,
@@ -103,7 +103,7 @@ const coversTooMuch = {
 }
 
 /** Processes of their own with the recorder, as users have them. */
-const processes = async (version: string): Promise<Cluster> => {
+const processes = async (version: string): Promise<LibraryCluster> => {
   const main = await script(version, 'recorded.py')
   return { name: `pysyncobj-${version}-recorded`, log: recorded((seed) => [...main, String(seed)]) }
 }

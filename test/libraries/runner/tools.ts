@@ -3,7 +3,7 @@ import { existsSync, writeFileSync } from 'node:fs'
 import { delimiter, join, resolve } from 'node:path'
 import process from 'node:process'
 import { run } from '../../../scripts/running/Process.ts'
-import { PROGRAM, type Cluster } from './Peer.ts'
+import { PROGRAM, type LibraryCluster } from './Peer.ts'
 
 export const SOURCES = join('test', 'libraries')
 export const BUILT = join('build', 'libraries')
@@ -24,13 +24,13 @@ export const answerOf = async (args: readonly string[]): Promise<unknown> => {
 
 /** A program with a recorder. @param args those of `env` that run it */
 export const recorded =
-  (args: (seed: number, steps: number) => readonly string[]): Cluster['log'] =>
+  (args: (seed: number, steps: number) => readonly string[]): LibraryCluster['log'] =>
   (folder, seed, steps) =>
     must('env', [`RAFT_TRACE=${resolve(folder)}`, ...args(seed, steps)])
 
 /** What gives the whole trace as a text. */
 export const printed =
-  (trace: (seed: number, steps: number) => Promise<string>): Cluster['log'] =>
+  (trace: (seed: number, steps: number) => Promise<string>): LibraryCluster['log'] =>
   async (folder, seed, steps) => {
     writeFileSync(join(folder, 'run.ndjson'), await trace(seed, steps))
   }

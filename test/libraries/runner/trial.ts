@@ -17,7 +17,7 @@ import process from 'node:process'
 import { say } from '../../../scripts/running/CommandLine.ts'
 import { run } from '../../../scripts/running/Process.ts'
 import { drive, playOf } from './drive.ts'
-import { PROGRAM, type Bug, type Cluster, type GoTest } from './Peer.ts'
+import { PROGRAM, type Bug, type LibraryCluster, type GoTest } from './Peer.ts'
 import { BUILT, SOURCES, answerOf } from './tools.ts'
 import { isShownBy, type Verdict } from './Verdict.ts'
 
@@ -28,7 +28,7 @@ const RUNS_FOR_ONE_PROCESS = 12
 /** The files of a run. */
 type Run = readonly string[]
 
-const folderOf = ({ name }: Cluster, run: number | string): string =>
+const folderOf = ({ name }: LibraryCluster, run: number | string): string =>
   join(BUILT, 'traces', name, basename(String(run)))
 
 const emptied = (folder: string): string => {
@@ -38,7 +38,7 @@ const emptied = (folder: string): string => {
 }
 
 /** @param run a seed, or a schedule */
-const log = async (cluster: Cluster, run: number | string, steps: number): Promise<Run> => {
+const log = async (cluster: LibraryCluster, run: number | string, steps: number): Promise<Run> => {
   const folder = emptied(folderOf(cluster, run))
   if (typeof run === 'number') await cluster.log(folder, run, steps)
   else
@@ -52,10 +52,10 @@ const log = async (cluster: Cluster, run: number | string, steps: number): Promi
 }
 
 /** Where the run of a schedule is left. */
-export const traceOf = (cluster: Cluster, schedule: string): string =>
+export const traceOf = (cluster: LibraryCluster, schedule: string): string =>
   join(folderOf(cluster, schedule), 'run.ndjson')
 
-const adapterOf = ({ name, adapter }: Cluster): string => {
+const adapterOf = ({ name, adapter }: LibraryCluster): string => {
   if (adapter === undefined) throw new Error(`${name} has no adapter`)
   return adapter
 }
@@ -71,7 +71,7 @@ const FIGURES: Readonly<Record<string, RegExp>> = {
 }
 
 /** Copies in which one line of the second half of the longest file says one figure too high. */
-const corrupted = (cluster: Cluster, files: Run): readonly Run[] => {
+const corrupted = (cluster: LibraryCluster, files: Run): readonly Run[] => {
   const [longest = ''] = files.toSorted((a, b) => statSync(b).size - statSync(a).size)
   const lines = readFileSync(longest, 'utf8').trimEnd().split('\n')
   return Object.entries(FIGURES).map(([field, figure]) => {
@@ -88,10 +88,13 @@ const corrupted = (cluster: Cluster, files: Run): readonly Run[] => {
   })
 }
 
-const accepting = ({ differs = [] }: Cluster): readonly string[] =>
+const accepting = ({ differs = [] }: LibraryCluster): readonly string[] =>
   differs.length === 0 ? [] : ['--accept', differs.join()]
 
-const checkAll = async (runs: readonly Run[], cluster: Cluster): Promise<readonly Verdict[]> => {
+const checkAll = async (
+  runs: readonly Run[],
+  cluster: LibraryCluster,
+): Promise<readonly Verdict[]> => {
   const length = Math.min(AT_ONCE, Math.ceil(runs.length / RUNS_FOR_ONE_PROCESS))
   const shares = Array.from({ length }, (_, n) => runs.filter((_run, k) => k % length === n).flat())
   const answers = await Promise.all(
@@ -101,14 +104,14 @@ const checkAll = async (runs: readonly Run[], cluster: Cluster): Promise<readonl
 }
 
 /** What to type to see it again; the verdict may name several files, or that of one server. */
-const againOf = (cluster: Cluster, { file }: Verdict): string =>
+const againOf = (cluster: LibraryCluster, { file }: Verdict): string =>
   ['raft-conformance check', ...accepting(cluster), join(file.replace(/ .*/, ''), '..', '*')].join(
     ' ',
   )
 
 /** Whether the very run that a bug names shows it: that is the one which a report tells others to try. */
 const isReproduced = async (
-  cluster: Cluster,
+  cluster: LibraryCluster,
   bug: Bug,
   run: number | string,
   verdicts: readonly Verdict[],
@@ -124,7 +127,7 @@ const isReproduced = async (
 
 /** What is not as expected, in words. */
 const problemsOf = async (
-  cluster: Cluster,
+  cluster: LibraryCluster,
   verdicts: readonly Verdict[],
 ): Promise<readonly string[]> => {
   const { bugs = [] } = cluster
@@ -139,7 +142,7 @@ const problemsOf = async (
   return problems
 }
 
-const summaryOf = ({ name, bugs = [] }: Cluster, verdicts: readonly Verdict[]): string => {
+const summaryOf = ({ name, bugs = [] }: LibraryCluster, verdicts: readonly Verdict[]): string => {
   const conforming = verdicts.filter(({ verdict }) => verdict === 'conforms')
   const events = conforming.reduce((sum, one) => sum + one.events, 0)
   const found = bugs.flatMap((bug) => {
@@ -157,7 +160,7 @@ export const told = (summary: string, problems: readonly string[]): boolean => {
 
 /** The first seeds, and the runs that its bugs name. */
 export const tryCluster = async (
-  cluster: Cluster,
+  cluster: LibraryCluster,
   seeds: number,
   steps: number,
 ): Promise<{ readonly passed: boolean; readonly verdicts: readonly Verdict[] }> => {
@@ -187,7 +190,7 @@ export const tryCluster = async (
 }
 
 /** Has the specification drive an implementation, in as many runs as there are seeds. */
-export const tryWalks = async (cluster: Cluster, seeds: number): Promise<boolean> => {
+export const tryWalks = async (cluster: LibraryCluster, seeds: number): Promise<boolean> => {
   const replay = [
     'replay',
     '--adapter',
@@ -205,7 +208,7 @@ export const tryWalks = async (cluster: Cluster, seeds: number): Promise<boolean
 }
 
 export const tryGoTest = async (
-  cluster: Cluster,
+  cluster: LibraryCluster,
   { args, flags, passes, says }: GoTest,
   steps: number,
 ): Promise<boolean> => {

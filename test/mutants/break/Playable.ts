@@ -25,9 +25,9 @@ import {
 import { mappingOf } from '../../../src/mapping/readValue.ts'
 import type { Label as Rule } from '../../../src/raft/Actions.ts'
 import { toEntries } from '../../../src/raft/Log.ts'
-import { newStage, type Stage } from '../../../src/sim/scenario/Stage.ts'
+import { newStage, type Cluster } from '../../../src/sim/scenario/Stage.ts'
 import { items, labelOf, type SequenceValue, show } from '../../../src/tla/Embedding.ts'
-import type { Label, Machine, Value } from '../../../src/tla/Tla.ts'
+import type { Label, CompiledSpec, Value } from '../../../src/tla/Tla.ts'
 import { sentIn } from '../../../src/trace/observe.ts'
 import { OPTIONS } from '../../../src/trace/RaftTrace.ts'
 import { exploreMutant } from '../kill.ts'
@@ -36,7 +36,7 @@ import { changes } from './ShortRun.ts'
 
 export const COUNTEREXAMPLES = 'docs/site/counterexamples'
 
-const readingOf = ({ specification, interner }: Machine) => {
+const readingOf = ({ specification, interner }: CompiledSpec) => {
   const atoms = atomsOf(specification, interner)
   return { atoms, ...projectionOf(atoms, interner) }
 }
@@ -54,7 +54,7 @@ const messagesIn = ({ messages }: State): readonly Value[] => {
   })
 }
 
-const writtenOf = ({ atoms, alphaMessage }: Reading, stage: Stage, label: Label): Written => {
+const writtenOf = ({ atoms, alphaMessage }: Reading, stage: Cluster, label: Label): Written => {
   const action = label.name as BoundName
   const read = {
     ...{ i: atoms.server.gamma, j: atoms.server.gamma, newVoters: atoms.servers.gamma },
@@ -68,7 +68,7 @@ const writtenOf = ({ atoms, alphaMessage }: Reading, stage: Stage, label: Label)
 }
 
 /** @returns undefined: the core comes to the same state */
-const wrongIn = (reading: Reading, stage: Stage, rule: Rule, next: State): Wrong | undefined => {
+const wrongIn = (reading: Reading, stage: Cluster, rule: Rule, next: State): Wrong | undefined => {
   const { atoms, alphaMessage, gammaMessage, alphaServer, gammaServer } = reading
   const { machine, step } = inRaft(stage, rule)
   const { id } = machine.server

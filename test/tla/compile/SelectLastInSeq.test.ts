@@ -4,7 +4,7 @@ import test from 'ava'
 import fc from 'fast-check'
 import { createMachine } from '../../../src/tla/compile/Compile.ts'
 import { standardModules } from '../../../src/tla/names/Standard.ts'
-import type { Machine } from '../../../src/tla/Tla.ts'
+import type { CompiledSpec } from '../../../src/tla/Tla.ts'
 import type { FunctionValue, SequenceValue, Value } from '../../../src/tla/values/Value.ts'
 import { load, parse } from '../support.ts'
 
@@ -31,7 +31,7 @@ WrongTest(s) == SelectLastInSeq(s, LAMBDA item : item)
 ====
 `
 
-const machine: Machine = createMachine(load({ M: spec, Plain: plain }, 'INIT Init NEXT Next'))
+const machine: CompiledSpec = createMachine(load({ M: spec, Plain: plain }, 'INIT Init NEXT Next'))
 const { interner } = machine
 const kinds = ['configuration', 'command', 'no-op']
 

@@ -4,7 +4,7 @@ import type { Either } from 'fp-ts/lib/Either.js'
 import { left, right } from 'fp-ts/lib/Either.js'
 import { createFreeBinders, reaches } from '../../../src/tla/compile/Walk.ts'
 import type { Bound, Expr } from '../../../src/tla/names/Ir.ts'
-import type { Machine } from '../../../src/tla/Tla.ts'
+import type { CompiledSpec } from '../../../src/tla/Tla.ts'
 import { explore } from '../../../src/tla/Tla.ts'
 import { machineFrom } from '../compile/machineOf.ts'
 import type { Choices } from './Specifications.ts'
@@ -53,11 +53,11 @@ const tests: Readonly<Record<string, (node: Expr) => boolean>> = {
 
 export const constructs = Object.keys(tests)
 
-const constructsIn = ({ specification: { next } }: Machine): readonly string[] =>
+const constructsIn = ({ specification: { next } }: CompiledSpec): readonly string[] =>
   Object.entries(tests).flatMap(([name, test]) => (reaches(next, test) ? [name] : []))
 
 /** The counts, or the length of the run to a state that breaks the invariant. */
-const exploration = (machine: Machine, memo: boolean): Counts | number => {
+const exploration = (machine: CompiledSpec, memo: boolean): Counts | number => {
   const result = explore(machine, { memo })
   if (result._tag === 'Left') throw new Error(result.left.message)
   const { ending, generated, distinct, depth } = result.right.outcome

@@ -1,6 +1,6 @@
 import test from 'ava'
 import { explore } from '../../../src/tla/Tla.ts'
-import type { Machine, State } from '../../../src/tla/Tla.ts'
+import type { CompiledSpec, State } from '../../../src/tla/Tla.ts'
 import { exploreMachine } from '../../../src/tla/explore/Explore.ts'
 import { createFormulas } from '../../../src/tla/memo/Formulas.ts'
 import { createMemo } from '../../../src/tla/memo/Memo.ts'
@@ -42,7 +42,7 @@ Alike == term["a"] = term["b"] \\/ Cardinality(DOMAIN bag) > 0 \\/ log["a"] # <<
 const behaviour = 'INIT Init\nNEXT Next\nCHECK_DEADLOCK FALSE\n'
 
 /** Every reachable state, found without the memo. */
-const reachable = (machine: Machine): readonly State[] => {
+const reachable = (machine: CompiledSpec): readonly State[] => {
   const known = new Map<string, State>()
   const add = (state: State): void => {
     const key = state.map((value) => (typeof value === 'object' ? `#${idOf(value)}` : value)).join()
@@ -56,7 +56,7 @@ const reachable = (machine: Machine): readonly State[] => {
 const idOf = (value: Value): string =>
   typeof value === 'object' && 'id' in value ? String(value.id) : ''
 
-const instances = (machine: Machine): readonly (readonly [string, readonly Value[]])[] => {
+const instances = (machine: CompiledSpec): readonly (readonly [string, readonly Value[]])[] => {
   const [a, b] = [machine.interner.string('a'), machine.interner.string('b')]
   return [
     ['Bump', [a]],

@@ -4,7 +4,7 @@ import { createInterner } from '../../../src/tla/values/Interner.ts'
 import type { Interner } from '../../../src/tla/values/Interner.ts'
 import { compare, equal } from '../../../src/tla/values/Compare.ts'
 import { fromJson, toJson } from '../../../src/tla/values/Json.ts'
-import type { Json } from '../../../src/tla/values/Json.ts'
+import type { JsonInput } from '../../../src/tla/values/Json.ts'
 import { at, items, prefix } from '../../../src/tla/values/Sequence.ts'
 import { show } from '../../../src/tla/values/Show.ts'
 import { hashOf } from '../../../src/tla/values/Hash.ts'
@@ -13,18 +13,18 @@ import type { FunctionValue, SequenceValue, Value } from '../../../src/tla/value
 const integers = fc.integer({ min: -50, max: 50 })
 
 /** Plain data in which all members of a set are comparable. */
-const json: fc.Arbitrary<Json> = fc.letrec<{ value: Json }>((tie) => ({
+const json: fc.Arbitrary<JsonInput> = fc.letrec<{ value: JsonInput }>((tie) => ({
   value: fc.oneof(
     { maxDepth: 3 },
     integers,
-    fc.array(integers, { maxLength: 5 }).map((list): Json => ({ '#set': list })),
-    fc.array(tie('value'), { maxLength: 4 }).map((list): Json => ({ '#tup': list })),
+    fc.array(integers, { maxLength: 5 }).map((list): JsonInput => ({ '#set': list })),
+    fc.array(tie('value'), { maxLength: 4 }).map((list): JsonInput => ({ '#tup': list })),
     fc
       .dictionary(fc.constantFrom('term', 'log', '__proto__', 'x y'), tie('value'))
-      .map((fields): Json => (Object.keys(fields).length === 0 ? 0 : fields)),
+      .map((fields): JsonInput => (Object.keys(fields).length === 0 ? 0 : fields)),
     fc
       .uniqueArray(integers, { maxLength: 4 })
-      .map((keys): Json => ({ '#map': keys.map((key) => [key, key * 2]) })),
+      .map((keys): JsonInput => ({ '#map': keys.map((key) => [key, key * 2]) })),
   ),
 })).value
 
@@ -49,7 +49,7 @@ test('plain data survives the way to a value and back, and equal values are iden
 
 test('a function with one image replaced is the one that is built with it, and hashes alike', (t) => {
   const [interner, other] = [createInterner(), createInterner()]
-  const built = (of: Interner, images: readonly Json[]): FunctionValue => {
+  const built = (of: Interner, images: readonly JsonInput[]): FunctionValue => {
     const domain = of.set(images.map((_, k) => of.string(`k${k}`)))
     return of.fn(
       domain,

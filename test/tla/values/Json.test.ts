@@ -2,10 +2,10 @@ import test from 'ava'
 import { TlaError } from '../../../src/tla/syntax/Diagnostic.ts'
 import { createInterner } from '../../../src/tla/values/Interner.ts'
 import { fromJson, toJson } from '../../../src/tla/values/Json.ts'
-import type { Json } from '../../../src/tla/values/Json.ts'
+import type { JsonInput } from '../../../src/tla/values/Json.ts'
 import { show } from '../../../src/tla/values/Show.ts'
 
-const forms: readonly (readonly [Json, string])[] = [
+const forms: readonly (readonly [JsonInput, string])[] = [
   [7, '7'],
   [true, 'TRUE'],
   ['a "quoted" text', '"a \\"quoted\\" text"'],
@@ -24,7 +24,7 @@ const forms: readonly (readonly [Json, string])[] = [
   ],
   [{ a: 1, __proto__of: { b: false } }, '[a |-> 1, __proto__of |-> [b |-> FALSE]]'],
   [{ '#unknown': 1 }, '("#unknown" :> 1)'],
-  [JSON.parse('{"__proto__": 1}') as Json, '[__proto__ |-> 1]'],
+  [JSON.parse('{"__proto__": 1}') as JsonInput, '[__proto__ |-> 1]'],
   [{ 'two words': 1 }, '("two words" :> 1)'],
 ]
 
@@ -43,7 +43,7 @@ test('an array is a sequence, #bigint a number', (t) => {
   t.is(fromJson({ '#bigint': '-12' }, interner), -12)
 })
 
-const refused: readonly (readonly [Json, RegExp])[] = [
+const refused: readonly (readonly [JsonInput, RegExp])[] = [
   [1.5, /1\.5 is not an integer of 32 bits/],
   [4294967296, /is not an integer of 32 bits/],
   [{ '#bigint': '99999999999' }, /is not an integer of 32 bits/],
