@@ -20,6 +20,24 @@ const LAYERS = [
 /** The subdirectories of `src/check`, lowest layer first. */
 const CHECK_LAYERS = [['observed'], ['sent'], ['search'], ['known'], ['reasons'], ['merge']]
 
+/** The modules of `src/raft` that implement §5 of the paper. */
+const BASIC_RAFT = ['Terms', 'LeaderElection', 'LogReplication', 'Commitment', 'Restart']
+
+/** The modules of `src/raft` that define the actions of optional extensions. */
+const EXTENSIONS = [
+  'AsynchronousStorage',
+  'CheckQuorum',
+  'ClientSessions',
+  'Compaction',
+  'JointConsensus',
+  'LeadershipTransfer',
+  'LeaseRead',
+  'Membership',
+  'PreVote',
+  'ReadIndex',
+  'SingleServerChanges',
+]
+
 /** Returns rules that forbid imports from a directory's own layer and from higher layers. */
 const oneWay = (parent, layers) =>
   layers.flatMap((layer, at) =>
@@ -47,6 +65,13 @@ module.exports = {
       to: { path: '^src/tla/' },
     },
     {
+      name: 'basic-raft-imports-no-options',
+      comment: 'The rules of §5 must not depend on the modules of optional extensions.',
+      severity: 'error',
+      from: { path: `^src/raft/(${BASIC_RAFT.join('|')})[.]ts$` },
+      to: { path: `^src/raft/(${EXTENSIONS.join('|')})[.]ts$`, reachable: true },
+    },
+    {
       name: 'model-checker-entry-points',
       comment: 'Import the model checker through src/tla/Tla.ts or src/tla/Embedding.ts.',
       severity: 'error',
@@ -54,29 +79,30 @@ module.exports = {
       to: { path: '^src/tla/', pathNot: '^src/tla/(Tla|Embedding)[.]ts$' },
     },
     {
-      name: 'only-the-command-line-touches-node',
-      comment: 'Below src/cli text comes in and text goes out: workers and bytes are handed in.',
+      name: 'node-built-ins-only-in-cli',
+      comment:
+        'Only src/cli may import Node built-ins. Pass I/O and workers to other code as arguments.',
       severity: 'error',
       from: { path: '^src/', pathNot: '^src/cli/' },
       to: { dependencyTypes: ['core'] },
     },
     {
-      name: 'nothing-imports-the-program',
-      comment: 'Importing bin would run it.',
+      name: 'no-import-of-bin',
+      comment: 'Importing src/cli/bin.ts would run the program.',
       severity: 'error',
       from: {},
       to: { path: '^src/cli/bin[.]ts$' },
     },
     {
-      name: 'src-stands-alone',
-      comment: 'What is shipped imports neither tests, nor scripts, nor a development dependency.',
+      name: 'no-tests-or-scripts-in-src',
+      comment: 'The published code must not import tests or scripts.',
       severity: 'error',
       from: { path: '^src/' },
       to: { path: '^(test|scripts)/' },
     },
     {
       name: 'no-development-dependency-in-src',
-      comment: 'A consumer would not have it.',
+      comment: 'Development dependencies are not installed for users of the package.',
       severity: 'error',
       from: { path: '^src/' },
       to: {
@@ -86,22 +112,23 @@ module.exports = {
     },
     {
       name: 'every-file-in-a-layer',
-      comment: 'A folder of src that no rule knows would be free to import anything.',
+      comment: 'Add each directory of src to LAYERS, or no rule will restrict its imports.',
       severity: 'error',
       from: { path: '^src/', pathNot: `^src/(${LAYERS.flat().join('|')})/` },
       to: {},
     },
     {
-      name: 'no-cycles-across-folders',
+      name: 'no-cycles-across-directories',
       comment:
-        'Expressions hold expressions, so the modules of one phase may call each other; beyond a folder, two modules that need each other are one module, or three.',
+        'Import cycles are allowed only within a directory, for example to process recursive syntax. Merge the modules or extract their shared code.',
       severity: 'error',
       from: { path: '^((?:src|test|scripts)/.+)/[^/]+$' },
       to: { circular: true, via: { pathNot: '^$1/', dependencyTypesNot: ['type-only'] } },
     },
     {
       name: 'resolvable',
-      comment: 'Every import is found, but that of a peer, which is installed when it is run.',
+      comment:
+        'Every import must resolve, except in test/libraries, which installs its packages on demand.',
       severity: 'error',
       from: { pathNot: '^test/libraries/' },
       to: { couldNotResolve: true },

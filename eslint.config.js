@@ -1,33 +1,32 @@
 /**
- * The linter's part of the rules of CONTRIBUTING.md. What concerns which module may import which
- * stands in .dependency-cruiser.cjs.
+ * Enforces the coding rules in CONTRIBUTING.md. The import rules are in .dependency-cruiser.cjs.
  */
 import functional from 'eslint-plugin-functional'
 import { configs } from 'typescript-eslint'
 
 const DEFAULT_EXPORT = {
   selector: 'ExportDefaultDeclaration',
-  message: 'No default exports: one name everywhere.',
+  message: 'Use a named export, so that the name is the same everywhere.',
 }
 
-/** Beside those of the whole tree, for src, test and scripts. */
+/** The syntax that is forbidden in all TypeScript files. */
 const restrictedSyntax = [
   DEFAULT_EXPORT,
   {
     selector: 'ExportAllDeclaration',
-    message: 'No barrels: import from the module that defines.',
+    message: 'Do not use export *. Import from the defining module.',
   },
   {
     selector: 'ClassDeclaration, ClassExpression',
-    message: 'No classes: plain records and functions.',
+    message: 'Use plain objects and functions instead of classes.',
   },
   {
     selector: 'TSAsExpression > TSAsExpression.expression',
-    message: 'No double assertion: decode, or narrow.',
+    message: 'Decode or narrow the value instead of using a double type assertion.',
   },
   {
     selector: "MemberExpression[object.name='test'][property.name=/^(skip|only|todo|failing)$/]",
-    message: 'No test is switched off.',
+    message: 'Do not commit test.skip, test.only, test.todo or test.failing.',
   },
 ]
 
@@ -35,12 +34,13 @@ const restrictedImports = {
   patterns: [
     {
       regex: String.raw`^(fp-ts|io-ts)/(?!lib/.+\.js$)`,
-      message: "Under ESM only 'fp-ts/lib/X.js' or the root works at run time.",
+      message:
+        "Import from the package root or from a path such as 'fp-ts/lib/X.js', as Node's ESM loader requires.",
     },
   ],
 }
 
-/** Globals that a browser does not have, or that make a result depend on the moment. */
+/** Node globals that are not available in a browser. */
 const restrictedGlobals = [
   'process',
   'Buffer',
@@ -50,8 +50,8 @@ const restrictedGlobals = [
   'require',
 ]
 
-const TEXT_IN_TEXT_OUT =
-  'Below src/cli text comes in and text goes out, so that it runs in a browser.'
+const NO_NODE_GLOBALS =
+  'Only src/cli may use Node globals, because the rest of src must also run in a browser.'
 
 const everywhere = {
   files: ['**/*.ts'],
@@ -76,7 +76,7 @@ const everywhere = {
       'error',
       { ignoreVoidOperator: true, ignoreArrowShorthand: true, ignoreVoidReturningFunctions: true },
     ],
-    // A member that is a function may be taken out of its record: there is no `this`.
+    // No function uses `this`, so declare members as properties, which can be destructured safely.
     '@typescript-eslint/method-signature-style': ['error', 'property'],
     '@typescript-eslint/no-meaningless-void-operator': 'off',
     'no-restricted-syntax': ['error', ...restrictedSyntax],
@@ -93,25 +93,25 @@ const everywhere = {
   },
 }
 
-/** A test tells a story, and its helper functions are seen at once all the same. */
+/** A long test reads best as one sequence of steps, so tests have no function size limits. */
 const tests = {
   files: ['test/**/*.ts'],
   rules: { 'max-lines-per-function': 'off', complexity: 'off' },
 }
 
-const belowTheCommandLine = {
+const browserCompatible = {
   files: ['src/**/*.ts'],
   ignores: ['src/cli/**'],
   rules: {
     'no-restricted-globals': [
       'error',
-      ...restrictedGlobals.map((name) => ({ name, message: TEXT_IN_TEXT_OUT })),
+      ...restrictedGlobals.map((name) => ({ name, message: NO_NODE_GLOBALS })),
     ],
   },
 }
 
-/** The one exception of the engine; see its comment. */
-const theOneClass = {
+/** TlaError is the only class. It extends Error so that the model checker can throw it. */
+const errorClass = {
   files: ['src/tla/syntax/Diagnostic.ts'],
   rules: {
     'no-restricted-syntax': [
@@ -121,15 +121,17 @@ const theOneClass = {
   },
 }
 
-/** Here specifications become JavaScript: of a text that holds nothing of the specification's own. */
+/**
+ * The model checker compiles specifications to JavaScript and loads the code with `new Function`.
+ */
 const compiler = {
   files: ['src/tla/compile/Context.ts'],
   rules: { '@typescript-eslint/no-implied-eval': 'off' },
 }
 
 /**
- * No mutation that can be seen from outside. A value that a function builds for itself is named
- * `mutable...`, so that a reader sees what the linter has to believe.
+ * The core must be purely functional. A function may mutate only a value that it created, and must
+ * give that value a name that starts with `mutable`.
  */
 const core = {
   files: ['src/raft/**/*.ts'],
@@ -149,35 +151,42 @@ const core = {
     ],
     'no-restricted-globals': [
       'error',
-      ...restrictedGlobals.map((name) => ({ name, message: TEXT_IN_TEXT_OUT })),
+      ...restrictedGlobals.map((name) => ({ name, message: NO_NODE_GLOBALS })),
       ...['Date', 'performance', 'setTimeout', 'setInterval', 'queueMicrotask', 'crypto'].map(
-        (name) => ({ name, message: 'Time and randomness are arguments of the core.' }),
+        (name) => ({
+          name,
+          message: 'The core must be deterministic. The host provides timers and randomness.',
+        }),
       ),
     ],
     'no-restricted-properties': [
       'error',
-      { object: 'Math', property: 'random', message: 'Randomness is an argument of the core.' },
+      {
+        object: 'Math',
+        property: 'random',
+        message: 'The core must be deterministic. The host provides randomness.',
+      },
     ],
     'no-restricted-syntax': [
       'error',
       ...restrictedSyntax,
       {
         selector: ':function > Identifier.params[name=/^mutable/]',
-        message: 'What a caller hands in is never changed.',
+        message: 'A core function must not mutate its arguments.',
       },
       {
         selector: 'AwaitExpression, [async=true]',
-        message: 'The core computes; it never waits.',
+        message: 'The core must be synchronous.',
       },
     ],
   },
 }
 
-/** The program that talks to people, and the scripts that do. */
-const speaking = { files: ['src/cli/**/*.ts'], rules: { 'no-console': 'off' } }
+/** The command-line interface may write to the console. */
+const commandLine = { files: ['src/cli/**/*.ts'], rules: { 'no-console': 'off' } }
 
-/** Scripts that run before anything is installed or compiled, and configuration. */
-const plain = {
+/** Configuration files, and the scripts that run before anything is installed or compiled. */
+const javascript = {
   files: ['**/*.{js,mjs,cjs}'],
   rules: {
     'no-undef': 'off',
@@ -203,10 +212,10 @@ export default [
   ...configs.strictTypeChecked.map((config) => ({ ...config, files: everywhere.files })),
   everywhere,
   tests,
-  belowTheCommandLine,
-  theOneClass,
+  browserCompatible,
+  errorClass,
   compiler,
   core,
-  speaking,
-  plain,
+  commandLine,
+  javascript,
 ]

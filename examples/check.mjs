@@ -1,4 +1,4 @@
-/** Checks from a program what a Raft has logged, as a test of your own would. */
+/** Checks a Raft trace from JavaScript, as you would in your own test suite. */
 import { checkTrace } from 'raft-conformance/check'
 
 const log = [

@@ -1,12 +1,12 @@
-/** Explores a model from a program: texts and bytes are handed in, a value comes back. */
+/** Runs the model checker from JavaScript on a specification that is given as a string. */
 import { readFile } from 'node:fs/promises'
 import { fileURLToPath } from 'node:url'
 import { compile, explore, loadGrammar } from 'raft-conformance/tla'
 
-const bytesOf = (file) => readFile(fileURLToPath(import.meta.resolve(file)))
+const readBytes = (file) => readFile(fileURLToPath(import.meta.resolve(file)))
 const grammar = await loadGrammar({
-  runtime: await bytesOf('web-tree-sitter/web-tree-sitter.wasm'),
-  tlaplus: await bytesOf('raft-conformance/tree-sitter-tlaplus.wasm'),
+  runtime: await readBytes('web-tree-sitter/web-tree-sitter.wasm'),
+  tlaplus: await readBytes('raft-conformance/tree-sitter-tlaplus.wasm'),
 })
 
 const text = `
@@ -18,15 +18,15 @@ Next == n < 3 /\\ n' = n + 1
 Small == n < 3
 ====`
 
-const machine = compile({
+const compiled = compile({
   grammar,
   root: 'Counter',
   read: (module) => (module === 'Counter' ? { file: 'Counter.tla', text } : undefined),
   config: { file: 'Counter.cfg', text: 'INIT Init NEXT Next INVARIANT Small' },
 })
-if (machine._tag === 'Left') throw new Error(machine.left.message)
+if (compiled._tag === 'Left') throw new Error(compiled.left.message)
 
-const explored = explore(machine.right)
+const explored = explore(compiled.right)
 if (explored._tag === 'Left') throw new Error(explored.left.message)
 
 const { generated, distinct, depth, ending } = explored.right.outcome

@@ -1,6 +1,7 @@
 /**
- * `npm run build -- --binary`: raft-conformance as one executable for machines without Node, in `build/binary`. It is for
- * the platform on which it is made, and holds the Node that makes it.
+ * `npm run build -- --binary`: builds raft-conformance as a single executable in `build/binary`,
+ * for machines without Node. The executable embeds the Node binary that runs this script, so it
+ * works only on the same platform.
  *
  * https://nodejs.org/docs/latest-v20.x/api/single-executable-applications.html
  */
@@ -16,18 +17,18 @@ import {
 } from 'node:fs'
 import { join } from 'node:path'
 import { build, type Metafile } from 'esbuild'
-import { licencesIn } from './build/licences.ts'
-import { say, unusable } from './running/CommandLine.ts'
+import { licensesIn } from './build/licences.ts'
+import { printLine, reportError } from './running/CommandLine.ts'
 
-const FOLDER = 'build/binary'
-const PROGRAM = `${FOLDER}/raft-conformance${process.platform === 'win32' ? '.exe' : ''}`
-const BUNDLE = `${FOLDER}/program.cjs`
-const BLOB = `${FOLDER}/program.blob`
-const LIST = `${FOLDER}/files.json`
-const SETTINGS = `${FOLDER}/settings.json`
+const DIRECTORY = 'build/binary'
+const PROGRAM = `${DIRECTORY}/raft-conformance${process.platform === 'win32' ? '.exe' : ''}`
+const BUNDLE = `${DIRECTORY}/program.cjs`
+const BLOB = `${DIRECTORY}/program.blob`
+const LIST = `${DIRECTORY}/files.json`
+const SETTINGS = `${DIRECTORY}/settings.json`
 
-/** What the program reads of its package: it takes the executable for the package's folder. */
-const OWN = [
+/** The package files that the program reads at run time. They are embedded in the executable. */
+const EMBEDDED = [
   'spec',
   'integrations/starter',
   'integrations/recorders',
@@ -35,7 +36,10 @@ const OWN = [
   'node_modules/web-tree-sitter/web-tree-sitter.wasm',
 ]
 
-/** One script without `import`, as Node wants it; what expects a disk is exchanged. */
+/**
+ * Bundles the program into one CommonJS script, as Node requires for a single executable. Replaces
+ * the modules that expect the package's files to be on disk.
+ */
 const bundle = async (): Promise<Metafile> => {
   const { metafile } = await build({
     entryPoints: ['build/scripts/binary/main.js'],
@@ -72,23 +76,23 @@ const run = (command: string, ...args: readonly string[]): void => {
   if (status !== 0) throw error ?? new Error(`${command} ${args.join(' ')} failed: ${stderr}`)
 }
 
-/** It lies where Node does, or where Debian keeps such texts. */
-const licenceOfNode = (): string => {
-  const place = join(process.execPath, '..', '..')
+/** Returns Node's license from its standard or Debian location, or else a link to the license. */
+const nodeLicense = (): string => {
+  const prefix = join(process.execPath, '..', '..')
   const file = ['LICENSE', 'share/doc/nodejs/LICENSE']
-    .map((name) => join(place, name))
+    .map((name) => join(prefix, name))
     .find((name) => existsSync(name))
-  const address = `https://github.com/nodejs/node/blob/${process.version}/LICENSE`
-  return `Node.js\n\n${file === undefined ? address : readFileSync(file, 'utf8')}`
+  const url = `https://github.com/nodejs/node/blob/${process.version}/LICENSE`
+  return `Node.js\n\n${file === undefined ? url : readFileSync(file, 'utf8')}`
 }
 
-const make = async (): Promise<void> => {
-  rmSync(FOLDER, { recursive: true, force: true })
+const buildExecutable = async (): Promise<void> => {
+  rmSync(DIRECTORY, { recursive: true, force: true })
   const metafile = await bundle()
-  const files = OWN.flatMap(filesOf)
+  const files = EMBEDDED.flatMap(filesOf)
   writeFileSync(LIST, JSON.stringify(files))
-  const own = Object.fromEntries(files.map((file) => [file, file] as const))
-  const assets = { 'files.json': LIST, ...own }
+  const embedded = Object.fromEntries(files.map((file) => [file, file] as const))
+  const assets = { 'files.json': LIST, ...embedded }
   const settings = { main: BUNDLE, output: BLOB, disableExperimentalSEAWarning: true, assets }
   writeFileSync(SETTINGS, JSON.stringify(settings))
   run(process.execPath, '--experimental-sea-config', SETTINGS)
@@ -101,20 +105,20 @@ const make = async (): Promise<void> => {
   run(process.execPath, postject, PROGRAM, 'NODE_SEA_BLOB', BLOB, ...fuse, ...mac)
   if (isMac) run('codesign', '--sign', '-', PROGRAM)
   writeFileSync(
-    `${FOLDER}/THIRD-PARTY-LICENSES`,
-    [licenceOfNode(), ...licencesIn(metafile, 'build/grammar')].join('\n\n\n'),
+    `${DIRECTORY}/THIRD-PARTY-LICENSES`,
+    [nodeLicense(), ...licensesIn(metafile, 'build/grammar')].join('\n\n\n'),
   )
-  copyFileSync('LICENSE', `${FOLDER}/LICENSE`)
+  copyFileSync('LICENSE', `${DIRECTORY}/LICENSE`)
   for (const file of [BUNDLE, BLOB, LIST, SETTINGS]) rmSync(file)
 }
 
-/** @returns the exit code */
+/** Builds the executable. Returns the exit code: 0 on success and 2 on failure. */
 export const main = async (): Promise<number> => {
   try {
-    await make()
-    say(`${PROGRAM}: ${String(Math.round(statSync(PROGRAM).size / 1e6))} MB`)
+    await buildExecutable()
+    printLine(`${PROGRAM}: ${String(Math.round(statSync(PROGRAM).size / 1e6))} MB`)
     return 0
   } catch (error) {
-    return unusable(error)
+    return reportError(error)
   }
 }

@@ -1,8 +1,8 @@
 /**
- * `npm run build`: on a clone with nothing but Node and npm, installs what is missing, and compiles
- * what is stale into build/. Nothing is done where nothing changed.
+ * `npm run build`: installs missing packages and compiles the sources into build/. Does nothing if
+ * the output is up to date.
  *
- * Only Node's own modules are imported: nothing else is there yet.
+ * This script must run in a fresh clone, so it imports only Node built-ins.
  */
 import { spawn } from 'node:child_process'
 import { createHash } from 'node:crypto'
@@ -21,37 +21,37 @@ import { fileURLToPath, pathToFileURL } from 'node:url'
 
 export const root = fileURLToPath(new URL('..', import.meta.url))
 
-const [LEAST_MAJOR, LEAST_MINOR] = [20, 19]
+const [MIN_MAJOR, MIN_MINOR] = [20, 19]
 
 const SOURCES = ['src', 'test', 'scripts', 'docs/basic', 'examples']
 const STAMP = join(root, 'build', '.stamp')
 const COMPILER_STATE = join(root, 'build', '.tsbuildinfo')
 const OUTPUTS = ['.js', '.js.map', '.d.ts']
 
-/** Standard output belongs to the job that is done after the build. */
-const say = (text) => process.stderr.write(`${text}\n`)
+/** Prints to stderr, because stdout is reserved for the task that runs after the build. */
+const log = (text) => process.stderr.write(`${text}\n`)
 
-/** Long enough to say nothing of what is quick, short enough that nobody thinks it hangs. */
-const SIGN_OF_LIFE_MS = 4_000
+/** The interval between progress messages during a long build step. */
+const PROGRESS_INTERVAL_MS = 4_000
 
-/** Runs a program to its end, and says now and then that it still does. */
-const run = (what, command, args, options = {}) => {
-  say(`${what} ...`)
-  const began = performance.now()
-  const signs = setInterval(() => {
-    say(`${what} ... ${Math.round((performance.now() - began) / 1000)} s`)
-  }, SIGN_OF_LIFE_MS)
+/** Runs a program and prints periodic progress messages. Resolves to true if it exits with 0. */
+const run = (label, command, args, options = {}) => {
+  log(`${label} ...`)
+  const startMs = performance.now()
+  const progress = setInterval(() => {
+    log(`${label} ... ${Math.round((performance.now() - startMs) / 1000)} s`)
+  }, PROGRESS_INTERVAL_MS)
   return new Promise((done, fail) => {
     const stdio = ['ignore', process.stderr, process.stderr]
     const child = spawn(command, args, { cwd: root, stdio, ...options })
     child.on('error', fail)
     child.on('close', (status) => done(status === 0))
-  }).finally(() => clearInterval(signs))
+  }).finally(() => clearInterval(progress))
 }
 
 const isNodeTooOld = () => {
   const [major, minor] = process.versions.node.split('.').map(Number)
-  return major < LEAST_MAJOR || (major === LEAST_MAJOR && minor < LEAST_MINOR)
+  return major < MIN_MAJOR || (major === MIN_MAJOR && minor < MIN_MINOR)
 }
 
 const packagesIn = (file) => {
@@ -59,10 +59,13 @@ const packagesIn = (file) => {
   return existsSync(path) ? JSON.parse(readFileSync(path, 'utf8')).packages : undefined
 }
 
-/** npm leaves beside the packages what it installed: compared by content, since a clone has no times. */
-const isInstalled = (folder) => {
-  const wanted = packagesIn(join(folder, 'package-lock.json'))
-  const present = packagesIn(join(folder, 'node_modules', '.package-lock.json'))
+/**
+ * Returns true if the installed package versions match the lockfile. Compares contents, because git
+ * does not preserve modification times.
+ */
+const isInstalled = (directory) => {
+  const wanted = packagesIn(join(directory, 'package-lock.json'))
+  const present = packagesIn(join(directory, 'node_modules', '.package-lock.json'))
   if (present === undefined) return false
   return Object.entries(wanted).every(
     ([path, { version, optional }]) =>
@@ -70,10 +73,10 @@ const isInstalled = (folder) => {
   )
 }
 
-/** npm says where it lies when it runs a script; otherwise the shell knows. */
-const install = (folder) => {
+/** Runs `npm ci`, using the npm that started this script or else the npm on the PATH. */
+const install = (directory) => {
   const npm = process.env.npm_execpath
-  const cwd = join(root, folder)
+  const cwd = join(root, directory)
   return npm?.endsWith('.js')
     ? run('installing packages', process.execPath, [npm, 'ci'], { cwd })
     : run('installing packages', 'npm', ['ci'], { cwd, shell: process.platform === 'win32' })
@@ -90,20 +93,22 @@ const filesBelow = (directory) =>
 const sources = () =>
   SOURCES.flatMap((name) => filesBelow(join(root, name))).filter((file) => file.endsWith('.ts'))
 
-/** The modules of the specification; its models are parsed when they are explored. */
+/**
+ * Returns the specification's modules. Models are omitted because the build does not parse them.
+ */
 const modules = () =>
   readdirSync(join(root, 'spec'))
     .filter((name) => name.endsWith('.tla'))
     .map((name) => join(root, 'spec', name))
 
-/** Of the site only what tests import is compiled here; no packages, nothing built. */
+/** Returns the site's source files, which are build inputs because tests import some of them. */
 const siteSources = () =>
   readdirSync(join(root, 'docs', 'site'), { withFileTypes: true })
     .filter((entry) => entry.isDirectory() && !/^(\.|build$|node_modules$)/.test(entry.name))
     .flatMap(({ name }) => filesBelow(join(root, 'docs', 'site', name)))
 
-/** Size and time of all that the build reads: as good as the content, and read in no time. */
-const stampOfInputs = () => {
+/** Returns a hash of the path, size and modification time of each build input. */
+const inputFingerprint = () => {
   const hash = createHash('sha256').update(process.version)
   const inputs = [
     ...sources(),
@@ -126,18 +131,18 @@ const outputsOf = (source) => {
 }
 
 /**
- * Removes what no source stands behind: a deleted test would still run, a deleted module would
- * still be found. Where the opposite is so, the compiler forgets what it believes it has written.
+ * Deletes outputs whose source no longer exists, so that a deleted test does not keep running. If
+ * an output is missing, also deletes the compiler's incremental state to force a full build.
  */
-const tidyOutputs = () => {
+const removeStaleOutputs = () => {
   const expected = new Set(sources().flatMap(outputsOf))
   const present = SOURCES.flatMap((name) => filesBelow(join(root, 'build', name)))
   for (const file of present) if (!expected.has(file)) rmSync(file)
-  const there = new Set(present)
-  if ([...expected].some((file) => !there.has(file))) rmSync(COMPILER_STATE, { force: true })
+  const existing = new Set(present)
+  if ([...expected].some((file) => !existing.has(file))) rmSync(COMPILER_STATE, { force: true })
 }
 
-/** The outputs are there and were made of these inputs. */
+/** Returns true if all outputs exist and were built from inputs with this fingerprint. */
 const isFresh = (stamp) =>
   existsSync(STAMP) &&
   readFileSync(STAMP, 'utf8') === stamp &&
@@ -146,9 +151,10 @@ const isFresh = (stamp) =>
     .every((file) => existsSync(file))
 
 /**
- * After the compiler comes the specification: what is compiled by then parses it. TypeScript 7 is
- * the native compiler, in a third of the time; it has no API, so what reads sources as data (the
- * linter, the reference) keeps TypeScript 6.
+ * The build steps, in order. The later steps run code that the first step compiles.
+ *
+ * The build uses the native TypeScript 7 compiler for speed. Tools that need the compiler API, such
+ * as ESLint and the API reference generator, use TypeScript 6.
  */
 const STEPS = [
   ['compiling', 'node_modules/typescript-7/bin/tsc', '-p', '.'],
@@ -156,36 +162,39 @@ const STEPS = [
   ['bundling', 'build/scripts/build/bundle.js'],
 ]
 
-/** @returns whether build/ now stands for the sources */
+/** Rebuilds if any input has changed. Returns false if a build step fails. */
 const build = async () => {
-  const stamp = stampOfInputs()
+  const stamp = inputFingerprint()
   if (isFresh(stamp)) return true
   rmSync(STAMP, { force: true })
-  tidyOutputs()
-  for (const [what, ...args] of STEPS) if (!(await run(what, process.execPath, args))) return false
+  removeStaleOutputs()
+  for (const [label, ...args] of STEPS)
+    if (!(await run(label, process.execPath, args))) return false
   mkdirSync(dirname(STAMP), { recursive: true })
   writeFileSync(STAMP, stamp)
   return true
 }
 
-const fails = (message) => {
-  say(message)
+const reportFailure = (message) => {
+  log(message)
   return false
 }
 
 /**
- * @param folders those whose packages are needed
- * @returns whether everything is installed and built; if not, why not has been said
+ * Installs packages and builds the project. Returns true on success. On failure, prints the reason
+ * and returns false.
+ *
+ * @param directories the directories whose packages must be installed
  */
-export const makeReady = async (folders = ['.']) => {
+export const makeReady = async (directories = ['.']) => {
   if (isNodeTooOld())
-    return fails(
-      `Node ${process.versions.node} is too old: ${LEAST_MAJOR}.${LEAST_MINOR} or later is needed`,
+    return reportFailure(
+      `Node ${process.versions.node} is too old. Install version ${MIN_MAJOR}.${MIN_MINOR} or later.`,
     )
-  for (const folder of folders)
-    if (!isInstalled(folder) && !(await install(folder)))
-      return fails('npm ci failed; what it says above is to be mended first')
-  return (await build()) || fails('the build failed; what it says above is to be mended first')
+  for (const directory of directories)
+    if (!isInstalled(directory) && !(await install(directory)))
+      return reportFailure('npm ci failed. Fix the errors above and try again.')
+  return (await build()) || reportFailure('The build failed. Fix the errors above and try again.')
 }
 
 const isMain =

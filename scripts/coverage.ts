@@ -6,7 +6,7 @@
 import { spawnSync } from 'node:child_process'
 import { readFileSync, readdirSync, rmSync } from 'node:fs'
 import { relative, resolve, sep } from 'node:path'
-import { say } from './running/CommandLine.ts'
+import { printLine } from './running/CommandLine.ts'
 
 const METRICS = ['lines', 'functions', 'branches'] as const
 
@@ -51,6 +51,6 @@ export const isCovered = (): boolean => {
   if (c8.status !== 0) return false
   const text = readFileSync('coverage/coverage-summary.json', 'utf8')
   const missed = shortfalls(JSON.parse(text) as Record<string, FileSummary>, readdirSync('src'))
-  missed.forEach(say)
+  missed.forEach(printLine)
   return missed.length === 0
 }

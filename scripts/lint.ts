@@ -1,36 +1,36 @@
 /**
- * What `npm run lint` does after the build: everything about the tree that can be judged without
- * running it. Each check is one line; what a failed one has to say stands below it.
+ * `npm run lint`: runs the static checks. Prints one line per check, followed by the output of the
+ * check if it fails.
  */
 import { spawnSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { inspectLock, inspectText, showFinding } from './lint/Tree.ts'
 
-type Verdict = { readonly holds: boolean; readonly output: string }
+type CheckResult = { readonly passed: boolean; readonly output: string }
 
-type Check = { readonly name: string; readonly judge: () => Verdict }
+type Check = { readonly name: string; readonly execute: () => CheckResult }
 
-/** A tool of the project, by the file that its package calls its program. */
-const tool = (program: string, ...args: readonly string[]): (() => Verdict) => {
+/** Returns a check that runs a program, given its path relative to node_modules. */
+const tool = (program: string, ...args: readonly string[]): (() => CheckResult) => {
   return () => {
     const { status, stdout, stderr, error } = spawnSync(
       process.execPath,
       [`node_modules/${program}`, ...args],
       { encoding: 'utf8', maxBuffer: 1 << 26 },
     )
-    return { holds: status === 0, output: stdout + stderr + (error?.message ?? '') }
+    return { passed: status === 0, output: stdout + stderr + (error?.message ?? '') }
   }
 }
 
-/** What is committed or about to be. */
-const filesOfTree = (): readonly string[] => {
+/** Returns all tracked files, and the untracked files that git does not ignore. */
+const repositoryFiles = (): readonly string[] => {
   const { status, stdout, stderr } = spawnSync(
     'git',
     ['ls-files', '-z', '--cached', '--others', '--exclude-standard', '--deduplicate'],
     { encoding: 'utf8' },
   )
-  if (status !== 0) throw new Error(`git cannot list the files of the tree: ${stderr}`)
+  if (status !== 0) throw new Error(`git ls-files failed: ${stderr}`)
   return stdout.split('\0').filter((name) => name !== '')
 }
 
@@ -39,14 +39,14 @@ const readIfText = (file: string): string | undefined => {
     const text = readFileSync(file, 'utf8')
     return text.includes('\0') ? undefined : text
   } catch {
-    // Deleted, and the deletion not yet committed.
+    // The file was deleted but is still in git's index.
     return undefined
   }
 }
 
-const inspectTree = (): Verdict => {
+const inspectTree = (): CheckResult => {
   const localPaths = [process.cwd(), homedir()]
-  const findings = filesOfTree().flatMap((file) => {
+  const findings = repositoryFiles().flatMap((file) => {
     const text = readIfText(file)
     if (text === undefined) return []
     return [
@@ -54,16 +54,16 @@ const inspectTree = (): Verdict => {
       ...(file.endsWith('package-lock.json') ? inspectLock(file, text) : []),
     ]
   })
-  return { holds: findings.length === 0, output: findings.map(showFinding).join('\n') }
+  return { passed: findings.length === 0, output: findings.map(showFinding).join('\n') }
 }
 
 const checks: readonly Check[] = [
-  { name: 'format (prettier)', judge: tool('prettier/bin/prettier.cjs', '--check', '.') },
-  { name: 'style (eslint)', judge: tool('eslint/bin/eslint.js', '--max-warnings', '0', '.') },
-  { name: 'types of the site (tsc)', judge: tool('typescript-7/bin/tsc', '-p', 'docs/site') },
+  { name: 'format (prettier)', execute: tool('prettier/bin/prettier.cjs', '--check', '.') },
+  { name: 'style (eslint)', execute: tool('eslint/bin/eslint.js', '--max-warnings', '0', '.') },
+  { name: 'site types (tsc)', execute: tool('typescript-7/bin/tsc', '-p', 'docs/site') },
   {
-    name: 'import directions (dependency-cruiser)',
-    judge: tool(
+    name: 'import rules (dependency-cruiser)',
+    execute: tool(
       'dependency-cruiser/bin/dependency-cruise.mjs',
       'src',
       'test',
@@ -71,22 +71,22 @@ const checks: readonly Check[] = [
       'examples/store',
     ),
   },
-  { name: 'dead code and dependencies (knip)', judge: tool('knip/bin/knip.js') },
-  { name: 'lockfile and stray words', judge: inspectTree },
+  { name: 'unused code and dependencies (knip)', execute: tool('knip/bin/knip.js') },
+  { name: 'lockfiles and forbidden text', execute: inspectTree },
 ]
 
-const run = ({ name, judge }: Check): boolean => {
-  const began = performance.now()
-  const { holds, output } = judge()
-  const seconds = ((performance.now() - began) / 1000).toFixed(1)
-  process.stdout.write(`${holds ? '✔' : '✗'} ${name} (${seconds} s)\n`)
-  if (!holds) process.stdout.write(`${output.trim().replace(/^/gm, '    ')}\n\n`)
-  return holds
+const run = ({ name, execute }: Check): boolean => {
+  const startMs = performance.now()
+  const { passed, output } = execute()
+  const seconds = ((performance.now() - startMs) / 1000).toFixed(1)
+  process.stdout.write(`${passed ? '✔' : '✗'} ${name} (${seconds} s)\n`)
+  if (!passed) process.stdout.write(`${output.trim().replace(/^/gm, '    ')}\n\n`)
+  return passed
 }
 
-/** @returns the exit code */
+/** Runs all checks. Returns the exit code: 0 if they all pass, and 1 otherwise. */
 export const main = (): number => {
-  // The build that has just succeeded is the first check: strict types, for tests and scripts too.
+  // The build has already type-checked the project, which counts as the first check.
   process.stdout.write('✔ types (tsc)\n')
   const failed = checks.filter((check) => !run(check)).length
   process.stdout.write(`${checks.length + 1 - failed} passed, ${failed} failed\n`)

@@ -1,15 +1,15 @@
 /**
- * `npm run generate -- pages [PAGE...]`: puts the present sources and the present answers into the pages.
- * The tests do the same and fail where a page would change.
+ * `npm run generate -- pages [PAGE...]`: updates the source excerpts and command output that are
+ * embedded in the Markdown pages. A test fails if any page is out of date.
  */
 import { existsSync, mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs'
 import { delimiter, join, resolve } from 'node:path'
-import { expandPage, ranCommands } from './pages/Page.ts'
-import type { Answer, Sources } from './pages/Page.ts'
+import { expandPage, runBlockCommands } from './pages/Page.ts'
+import type { ShellResult, PageSources } from './pages/Page.ts'
 import { specificationWith } from './generate/basic.ts'
 import { run } from './running/Process.ts'
 
-/** Everything a reader may open: README, CONTRIBUTING and the pages of docs. */
+/** Returns the paths of the Markdown files in the repository root and in docs, except docs/site. */
 export const pages = (): readonly string[] => [
   ...readdirSync('.').filter((name) => name.endsWith('.md')),
   ...(existsSync('docs')
@@ -22,8 +22,9 @@ export const pages = (): readonly string[] => [
 const PROGRAMS = join('build', 'bin')
 
 /**
- * In a clone the program is not on the path; a reader who installed it types its name. Not a
- * function of the shell: not every shell lets one have a hyphen in its name.
+ * Writes a `raft-conformance` wrapper script and returns a PATH that includes it, so that pages can
+ * use the installed command's name. A shell function would not be portable, because some shells do
+ * not allow hyphens in function names.
  */
 const putOnPath = (): string => {
   mkdirSync(PROGRAMS, { recursive: true })
@@ -34,72 +35,73 @@ const putOnPath = (): string => {
 
 let path: string | undefined
 
-/** Pages show what a reader sees, who is not in a step of CI; npm says else first what it runs. */
+/** Returns the environment for page commands, which disables color, CI output and npm's banner. */
 const environment = (): readonly string[] => [
-  // Written once: who starts the program while it is written anew runs nothing, without a word.
+  // Write the wrapper only once, because a concurrent command could run it while it is empty.
   ...[
     `PATH=${(path ??= putOnPath())}`,
     'NO_COLOR=1',
     'GITHUB_ACTIONS=',
     'npm_config_loglevel=silent',
   ],
-  // Coverage would slow it down.
+  // Collecting coverage would slow the commands down.
   'NODE_V8_COVERAGE=',
 ]
 
-const runCommand = async (command: string): Promise<Answer> => {
+const runCommand = async (command: string): Promise<ShellResult> => {
   const shell = ['sh', '-c', `exec 2>&1\n${command}`]
   const { status, stdout } = await run('env', [...environment(), ...shell])
   return { exit: status ?? -1, output: stdout }
 }
 
-const AT_ONCE = 2
+const CONCURRENCY = 2
 
 /**
- * The repository as it lies in the current directory, with the answers to all commands of these
- * pages: those of a page one after the other, each command once.
+ * Runs the commands in the given pages, and returns the sources that are needed to expand them.
+ * Each distinct command runs once. Pages run concurrently, and each page's commands run in order.
  */
-export const repository = async (wanted: readonly string[]): Promise<Sources> => {
-  const answers = new Map<string, Answer>()
-  const asked = new Set<string>()
-  const left = [...wanted]
+export const loadSources = async (wanted: readonly string[]): Promise<PageSources> => {
+  const results = new Map<string, ShellResult>()
+  const started = new Set<string>()
+  const queue = [...wanted]
   const work = async (): Promise<void> => {
-    for (let page = left.shift(); page !== undefined; page = left.shift())
-      for (const command of ranCommands(readFileSync(page, 'utf8'))) {
-        if (asked.has(command)) continue
-        asked.add(command)
-        answers.set(command, await runCommand(command))
+    for (let page = queue.shift(); page !== undefined; page = queue.shift())
+      for (const command of runBlockCommands(readFileSync(page, 'utf8'))) {
+        if (started.has(command)) continue
+        started.add(command)
+        results.set(command, await runCommand(command))
       }
   }
   const [option] = await Promise.all([
     specificationWith(),
-    ...Array.from({ length: AT_ONCE }, work),
+    ...Array.from({ length: CONCURRENCY }, work),
   ])
   return {
     option,
     read: (file) => (existsSync(file) ? readFileSync(file, 'utf8') : undefined),
-    run: (command) => answers.get(command) ?? { exit: -1, output: 'was not run' },
+    run: (command) => results.get(command) ?? { exit: -1, output: 'the command was not run' },
   }
 }
 
 /**
- * @param named pages to expand; none for all
- * @returns the exit code
+ * Updates the named pages, or all pages if none is named.
+ *
+ * @returns the exit code: 0 on success, 1 if a block cannot be expanded, and 2 for an unknown page
  */
 export const updatePages = async (named: readonly string[]): Promise<number> => {
   const missing = named.find((page) => !existsSync(page))
   if (missing !== undefined) {
-    process.stderr.write(`${missing}: no such page, expected a path as docs/Terms.md\n`)
+    process.stderr.write(`${missing}: no such page. Expected a path such as docs/Terms.md.\n`)
     return 2
   }
   const wanted = named.length === 0 ? pages() : named
-  const sources = await repository(wanted)
+  const sources = await loadSources(wanted)
   const problems = wanted.flatMap((page) => {
     const before = readFileSync(page, 'utf8')
     const { text, problems } = expandPage(before, sources)
     if (text !== before) {
       writeFileSync(page, text)
-      process.stdout.write(`${page}: brought up to date\n`)
+      process.stdout.write(`${page}: updated\n`)
     }
     return problems.map((problem) => `${page}:${problem}`)
   })

@@ -1,6 +1,6 @@
 /**
- * What each role does on each RPC, by running the core: a server of each role gets each message, and
- * what it did is told in the words of the scenarios.
+ * `npm run demo -- roles`: shows how each role handles each RPC. Runs the core on every combination
+ * of role and message, and describes the results with the scenario narrator.
  */
 import process from 'node:process'
 import { stable } from '../src/raft/Configuration.ts'
@@ -23,8 +23,10 @@ const servers = ['s1', 's2', 's3', 's4', 's5']
 const constants = constantsOf(servers, {
   options: ['PreVote', 'LeadershipTransfer', 'Compaction'],
 })
-/** With CheckQuorum it matters as well for votes whether a leader was heard lately. */
-const checking = constantsOf(servers, { options: ['PreVote', 'LeadershipTransfer', 'CheckQuorum'] })
+/** With CheckQuorum, recent contact with a leader also affects RequestVote requests. */
+const withCheckQuorum = constantsOf(servers, {
+  options: ['PreVote', 'LeadershipTransfer', 'CheckQuorum'],
+})
 
 const base: Server = {
   id: 's1',
@@ -69,7 +71,9 @@ const roles: Readonly<Record<string, Server>> = {
   },
 }
 
-/** Those that hear from a leader: from another, or from themselves. */
+/**
+ * Servers that believe there is a current leader: a follower in contact with it, and the leader.
+ */
 const contact: Readonly<Record<string, Server>> = {
   follower: { ...base, role: { _tag: 'Follower', heardFromLeader: true } },
   ...(roles['leader'] === undefined ? {} : { leader: roles['leader'] }),
@@ -85,7 +89,7 @@ const requestVote = {
 } as const
 const vote = { ...from, type: 'RequestVoteResponse', voteGranted: true } as const
 const preVote = { ...from, type: 'PreVoteRequest', lastLogIndex: 2, lastLogTerm: 2 } as const
-const wouldVote = { ...from, type: 'PreVoteResponse', voteGranted: true } as const
+const preVoteGranted = { ...from, type: 'PreVoteResponse', voteGranted: true } as const
 const timeoutNow = { ...from, type: 'TimeoutNowRequest' } as const
 const appendEntries = {
   ...from,
@@ -128,65 +132,99 @@ const installed = {
 type Case = readonly [title: string, message: Message]
 
 const cases: readonly Case[] = [
-  ['RequestVote of an earlier term', { ...requestVote, term: 2 }],
+  ['RequestVote request from an earlier term', { ...requestVote, term: 2 }],
   [
-    'RequestVote of its term, from a candidate whose log is up to date',
+    'RequestVote request in the current term, from a candidate with an up-to-date log',
     { ...requestVote, term: 3 },
   ],
   [
-    'RequestVote of its term, from one whose log is not',
+    'RequestVote request in the current term, from a candidate with an out-of-date log',
     { ...requestVote, term: 3, lastLogTerm: 1 },
   ],
-  ['RequestVote of a later term, with a log that is up to date', { ...requestVote, term: 4 }],
+  ['RequestVote request with a higher term and an up-to-date log', { ...requestVote, term: 4 }],
   [
-    'RequestVote of a later term, with one that is not',
+    'RequestVote request with a higher term and an out-of-date log',
     { ...requestVote, term: 4, lastLogTerm: 1 },
   ],
-  ['a vote of an earlier term', { ...vote, term: 2 }],
-  ['a vote of its term, which makes a majority', { ...vote, term: 3 }],
-  ['a refused vote of its term', { ...vote, term: 3, voteGranted: false }],
-  ['a refused vote of a later term', { ...vote, term: 4, voteGranted: false }],
-  ['AppendEntries of an earlier term', { ...appendEntries, term: 2 }],
-  ['AppendEntries of its term, behind an entry that it has', { ...appendEntries, term: 3 }],
+  ['Vote granted in an earlier term', { ...vote, term: 2 }],
+  ['Vote granted in the current term, completing a majority', { ...vote, term: 3 }],
+  ['Vote denied in the current term', { ...vote, term: 3, voteGranted: false }],
+  ['Vote denied with a higher term', { ...vote, term: 4, voteGranted: false }],
+  ['AppendEntries request from an earlier term', { ...appendEntries, term: 2 }],
   [
-    'AppendEntries of its term, behind one that it lacks',
+    'AppendEntries request in the current term that passes the consistency check',
+    { ...appendEntries, term: 3 },
+  ],
+  [
+    'AppendEntries request in the current term that fails the consistency check',
     { ...appendEntries, term: 3, prevLogIndex: 7, prevLogTerm: 3 },
   ],
-  ['AppendEntries of a later term', { ...appendEntries, term: 4 }],
-  ['accepted entries of an earlier term', { ...appended, term: 2 }],
-  ['accepted entries of its term', { ...appended, term: 3 }],
-  ['refused entries of its term', { ...appended, term: 3, success: false, matchIndex: 0 }],
-  ['refused entries of a later term', { ...appended, term: 4, success: false, matchIndex: 0 }],
-  ['InstallSnapshot of an earlier term', { ...installSnapshot, term: 2 }],
-  ['InstallSnapshot of its term, the first part of two', { ...installSnapshot, term: 3 }],
-  ['InstallSnapshot of its term, whole', { ...installSnapshot, term: 3, data, done: true }],
-  ['InstallSnapshot of a later term, whole', { ...installSnapshot, term: 4, data, done: true }],
-  ['a snapshot installed, of its term', { ...installed, term: 3 }],
-  ['PreVote for an earlier term', { ...preVote, term: 2 }],
-  ['PreVote for the next term, with a log that is up to date', { ...preVote, term: 4 }],
-  ['PreVote for the next term, with one that is not', { ...preVote, term: 4, lastLogTerm: 1 }],
-  ['a vote promised for its term, which is past', { ...wouldVote, term: 3 }],
-  ['a vote promised for the next term, which makes a majority', { ...wouldVote, term: 4 }],
-  ['no vote promised, by a server of its term', { ...wouldVote, term: 3, voteGranted: false }],
-  ['no vote promised, by a server of a later term', { ...wouldVote, term: 5, voteGranted: false }],
-  ['TimeoutNow of an earlier term', { ...timeoutNow, term: 2 }],
-  ['TimeoutNow of its term', { ...timeoutNow, term: 3 }],
+  ['AppendEntries request with a higher term', { ...appendEntries, term: 4 }],
+  ['Successful AppendEntries response from an earlier term', { ...appended, term: 2 }],
+  ['Successful AppendEntries response in the current term', { ...appended, term: 3 }],
+  [
+    'AppendEntries rejection in the current term',
+    { ...appended, term: 3, success: false, matchIndex: 0 },
+  ],
+  [
+    'AppendEntries rejection with a higher term',
+    { ...appended, term: 4, success: false, matchIndex: 0 },
+  ],
+  ['InstallSnapshot request from an earlier term', { ...installSnapshot, term: 2 }],
+  [
+    'InstallSnapshot request in the current term, carrying the first of two chunks',
+    { ...installSnapshot, term: 3 },
+  ],
+  [
+    'InstallSnapshot request in the current term, carrying the entire snapshot',
+    { ...installSnapshot, term: 3, data, done: true },
+  ],
+  [
+    'InstallSnapshot request with a higher term, carrying the entire snapshot',
+    { ...installSnapshot, term: 4, data, done: true },
+  ],
+  [
+    'InstallSnapshot response in the current term, confirming installation',
+    { ...installed, term: 3 },
+  ],
+  ['PreVote request for an earlier term', { ...preVote, term: 2 }],
+  ['PreVote request for the next term, with an up-to-date log', { ...preVote, term: 4 }],
+  [
+    'PreVote request for the next term, with an out-of-date log',
+    { ...preVote, term: 4, lastLogTerm: 1 },
+  ],
+  [
+    'Stale pre-vote, granted for the current term instead of the next term',
+    { ...preVoteGranted, term: 3 },
+  ],
+  ['Pre-vote granted for the next term, completing a majority', { ...preVoteGranted, term: 4 }],
+  [
+    'Pre-vote denied by a server in the current term',
+    { ...preVoteGranted, term: 3, voteGranted: false },
+  ],
+  [
+    'Pre-vote denied by a server with a higher term',
+    { ...preVoteGranted, term: 5, voteGranted: false },
+  ],
+  ['TimeoutNow request from an earlier term', { ...timeoutNow, term: 2 }],
+  ['TimeoutNow request in the current term', { ...timeoutNow, term: 3 }],
 ]
 
-/** What it is to hear from a leader. */
+/** Requests whose outcome depends on whether the recipient believes there is a current leader. */
 const casesInContact: readonly Case[] = [
-  ['PreVote for the next term, with a log that is up to date', { ...preVote, term: 4 }],
-  ['RequestVote of a later term, with a log that is up to date', { ...requestVote, term: 4 }],
+  ['PreVote request for the next term, with an up-to-date log', { ...preVote, term: 4 }],
+  ['RequestVote request with a higher term and an up-to-date log', { ...requestVote, term: 4 }],
   [
-    'the same from a server that its leader told to stand for election',
+    'RequestVote request with a higher term, from the target of a leadership transfer',
     { ...requestVote, term: 4, leadershipTransfer: true },
   ],
 ]
 
 const reaction = (constants: Constants, server: Server, message: Message): string => {
   const { server: after, effects, labels } = step(constants, server, { _tag: 'Receive', message })
-  if (labels.length === 0) return 'does not happen: a term has one leader (Election Safety)'
-  const told = narrate('', message, {
+  if (labels.length === 0)
+    return 'cannot happen, because each term has at most one leader (Election Safety)'
+  const descriptions = narrate('', message, {
     constants,
     before: server,
     after,
@@ -196,37 +234,43 @@ const reaction = (constants: Constants, server: Server, message: Message): strin
   })
   const timer = effects.some(({ _tag }) => _tag === 'ResetElectionTimer')
   return [
-    ...told.slice(1).map((line) => line.trim()),
-    ...(timer ? ['restarts its timer'] : []),
+    ...descriptions.slice(1).map((line) => line.trim()),
+    ...(timer ? ['resets its election timer'] : []),
   ].join('; ')
 }
 
-const tell = (
+const printCases = (
   constants: Constants,
   servers: Readonly<Record<string, Server>>,
   all: readonly Case[],
 ): void => {
   for (const [title, message] of all) {
     process.stdout.write(`\n${title}\n`)
-    const told = Object.entries(servers).map(
+    const descriptions = Object.entries(servers).map(
       ([role, server]) => [role, reaction(constants, server, message)] as const,
     )
-    for (const what of new Set(told.map(([, what]) => what))) {
-      const who = told.filter((one) => one[1] === what).map(([role]) => role)
-      const isAny = who.length === told.length && who.length > 2
-      process.stdout.write(`  ${isAny ? 'any role' : who.join(', ')}\n    ${what}\n`)
+    for (const description of new Set(descriptions.map(([, description]) => description))) {
+      const matchingRoles = descriptions
+        .filter((one) => one[1] === description)
+        .map(([role]) => role)
+      const isAny = matchingRoles.length === descriptions.length && matchingRoles.length > 2
+      process.stdout.write(
+        `  ${isAny ? 'any role' : matchingRoles.join(', ')}\n    ${description}\n`,
+      )
     }
   }
 }
 
-/** @returns the exit code */
+/** Prints the response of every role to every message, and returns exit code 0. */
 export const main = (): number => {
   process.stdout.write(
-    's1 is in term 3, its log ends with entry 2 of term 2, and it has heard from no leader lately.\n' +
-      'The cluster does PreVote and takes snapshots. s2 sends:\n',
+    's1 is in term 3, its last entry has index 2 and term 2, and it has no recent leader contact.\n' +
+      'PreVote, LeadershipTransfer and Compaction are enabled. s2 sends each message to s1.\n',
   )
-  tell(constants, roles, cases)
-  process.stdout.write('\nThe same, with CheckQuorum, where it hears from a leader, or leads:\n')
-  tell(checking, contact, casesInContact)
+  printCases(constants, roles, cases)
+  process.stdout.write(
+    '\nWith CheckQuorum, when s1 is the leader or has recently heard from the leader:\n',
+  )
+  printCases(withCheckQuorum, contact, casesInContact)
   return 0
 }

@@ -1,7 +1,10 @@
-/** `npm run site`: the pages of `docs` as a site, in `docs/site/build`; `-- dev` serves them while they are written. */
+/**
+ * `npm run site`: builds the documentation site into `docs/site/build`. `npm run site -- dev`
+ * starts a development server instead.
+ */
 import { spawnSync } from 'node:child_process'
 
-/** @returns the exit code */
+/** Runs a VitePress command and returns its exit code, or 2 if it did not exit normally. */
 export const main = ([command = 'build', ...rest]: readonly string[]): number => {
   const vitepress = [
     'docs/site/node_modules/vitepress/bin/vitepress.js',

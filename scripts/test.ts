@@ -10,7 +10,7 @@ import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { parseArgs, stripVTControlCharacters } from 'node:util'
 import { coverageEnvironment, isCovered } from './coverage.ts'
-import { say } from './running/CommandLine.ts'
+import { printLine } from './running/CommandLine.ts'
 import { main as buildSite } from './site.ts'
 
 const AVA = 'node_modules/ava/entrypoints/cli.mjs'
@@ -37,7 +37,7 @@ const runAva = async (args: readonly string[], env: NodeJS.ProcessEnv) => {
   const closed = once(child, 'close')
   let [passed, failed] = [0, 0]
   for await (const line of createInterface(child.stdout)) {
-    say(line)
+    printLine(line)
     const text = stripVTControlCharacters(line)
     if (/^ {2}[✔√] /.test(text)) passed++
     if (/^ {2}[✘×] /.test(text)) failed++
@@ -66,6 +66,6 @@ export const main = async (args: readonly string[]): Promise<number> => {
     values.coverage ? coverageEnvironment() : {},
   )
   if (values.coverage) counts[isCovered() ? 'passed' : 'failed']++
-  say(`${counts.passed} passed, ${counts.failed} failed`)
+  printLine(`${counts.passed} passed, ${counts.failed} failed`)
   return counts.failed === 0 ? 0 : 1
 }

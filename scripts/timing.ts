@@ -1,25 +1,36 @@
 /**
- * `npm run demo -- timing [TIMEOUT...]`: how long a cluster is without a leader when its leader crashes, as a
- * table and as a plot. Without timeouts it is Figure 16 of the paper, beside what the paper measured.
+ * `npm run demo -- timing [TIMEOUT...]`: simulates leader crashes and reports the downtime as a
+ * table and a plot. By default, reproduces Figure 16 of the paper alongside the published results.
  */
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { parseArgs } from 'node:util'
-import { PATIENCE } from '../src/sim/Elections.ts'
+import { MAX_ELECTION_TIMEOUTS } from '../src/sim/Elections.ts'
 import { showTable } from '../src/report/Table.ts'
 import { count } from '../src/report/Figures.ts'
-import { say, unusable, wholeNumber } from './running/CommandLine.ts'
-import { type Curve, curvesOf, DELAY, DISK, PARTS, TIMEOUTS, within } from './timing/Figure16.ts'
+import { printLine, reportError, parseIntegerOption } from './running/CommandLine.ts'
+import {
+  type Curve,
+  curvesOf,
+  DELAY_MS,
+  DISK_MS,
+  PERCENTILES,
+  TIMEOUTS,
+  percentileMs,
+} from './timing/Figure16.ts'
 import { plotOf } from './timing/Plot.ts'
 
-const USAGE = `npm run demo -- timing [TIMEOUT...] [--delay MS] [--disk MS]
+const USAGE = `Usage: npm run demo -- timing [TIMEOUT...] [--delay MS] [--disk MS]
 
-Crashes the leader of five servers a thousand times under each election timeout, as 150-300 (20 times
-where elections fail again and again), and says how long there was no leader; none: there still was none after ${PATIENCE} election timeouts. Without a
-timeout: those of Figure 16 of the paper.
+Simulate leader crashes in a five-server cluster and report the time until there is a new leader.
+Each TIMEOUT is an election timeout range in milliseconds, such as 150-300. The default is the set
+of ranges in Figure 16 of the Raft paper.
 
-  --delay MS  how long a message takes (${DELAY})
-  --disk MS   how long a server writes before it answers (${DISK})
+Each range gets 1,000 trials, or only 20 if its elections fail repeatedly. "none" means that no
+leader was elected within ${MAX_ELECTION_TIMEOUTS} election timeouts.
+
+  --delay MS  one-way message latency (default: ${DELAY_MS})
+  --disk MS   duration of a disk write (default: ${DISK_MS})
 `
 
 const PLOT = join('build', 'timing.svg')
@@ -27,44 +38,46 @@ const PLOT = join('build', 'timing.svg')
 const milliseconds = (time: number): string =>
   time === Infinity ? 'none' : count(Math.round(time))
 
-/** What the paper measured stands below. */
+/**
+ * Returns a row of simulated percentiles, followed by a row of the paper's results if available.
+ */
 const rowsOf = (curve: Curve): readonly (readonly string[])[] => [
-  [curve.timeout, ...PARTS.map((percent) => milliseconds(within(curve, percent)))],
-  ...(curve.paper === undefined ? [] : [['  the paper', ...curve.paper.map(milliseconds)]]),
+  [curve.timeout, ...PERCENTILES.map((percent) => milliseconds(percentileMs(curve, percent)))],
+  ...(curve.paper === undefined ? [] : [['  paper', ...curve.paper.map(milliseconds)]]),
 ]
 
-const headings = ['least', '10 %', '25 %', 'half', '75 %', '90 %', '99 %', 'all']
+const headings = ['min', 'p10', 'p25', 'median', 'p75', 'p90', 'p99', 'max']
 
-/** @returns the exit code */
+/** Prints the table and writes the plot. Returns the exit code: 0 on success and 2 on an error. */
 export const main = (args: readonly string[]): number => {
   try {
     const { values, positionals } = parseArgs({
       args: [...args],
       allowPositionals: true,
       options: {
-        delay: { type: 'string', default: `${DELAY}` },
-        disk: { type: 'string', default: `${DISK}` },
+        delay: { type: 'string', default: `${DELAY_MS}` },
+        disk: { type: 'string', default: `${DISK_MS}` },
         help: { type: 'boolean', default: false },
       },
     })
     if (values.help) {
-      say(USAGE)
+      printLine(USAGE)
       return 0
     }
     const timeouts = positionals.length === 0 ? TIMEOUTS : positionals
-    const delay = wholeNumber('delay', values.delay, 0)
-    const curves = curvesOf(timeouts, delay, wholeNumber('disk', values.disk, 0))
+    const delay = parseIntegerOption('delay', values.delay, 0)
+    const curves = curvesOf(timeouts, delay, parseIntegerOption('disk', values.disk, 0))
     const columns = ['timeout', ...headings].map((heading, k) => ({
       heading,
       align: k === 0 ? ('left' as const) : ('right' as const),
     }))
-    say('Milliseconds without a leader, of so many of the crashes:')
-    say(showTable(columns, curves.flatMap(rowsOf)).join('\n'))
+    printLine('Time without a leader after a crash, in milliseconds:')
+    printLine(showTable(columns, curves.flatMap(rowsOf)).join('\n'))
     mkdirSync(dirname(PLOT), { recursive: true })
     writeFileSync(PLOT, plotOf(curves))
-    say(`drawn in ${PLOT}`)
+    printLine(`Plot written to ${PLOT}`)
     return 0
   } catch (error) {
-    return unusable(error)
+    return reportError(error)
   }
 }

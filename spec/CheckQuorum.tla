@@ -1,18 +1,22 @@
 ----------------------------- MODULE CheckQuorum -----------------------------
-(* Dissertation, 6.2 and 4.2.3: a leader that no quorum answers steps down, so *)
-(* that its clients look elsewhere, and a server that hears from a leader does *)
-(* not help another one to an election (IsDisregarded in Terms).               *)
+(* CheckQuorum (dissertation §6.2, §4.2.3). A leader that stops getting        *)
+(* responses from a quorum steps down, so that its clients can look for a new  *)
+(* leader. A server that is in contact with a leader disregards RequestVote    *)
+(* requests (see IsDisregarded in the Terms module).                           *)
 (*                                                                             *)
-(* There is no clock in the specification: contact may lapse at any time,      *)
-(* sooner or later than it would by any clock, so what is safe here is safe    *)
-(* whatever the timeouts are. Leases alone need more (LeaseMayRestOn).         *)
+(* The specification has no clock, so either contact can time out at any       *)
+(* moment. Safety therefore does not depend on the length of the timeouts.     *)
+(* Only leases need a timing assumption, which LeaseMayDependOn states.        *)
 EXTENDS Terms
 
-\* A lease that rests on the answer of j, or would if the answer came now. It is counted
-\* from before the leader asked, the contact of j from when it answered: by clocks that
-\* run at nearly the same speed the lease runs out first (D 6.4.1). This is a matter of
-\* the whole cluster, which j does not see: it is the environment that heeds it.
-LeaseMayRestOn(j) ==
+\* TRUE if a leader's unexpired lease depends on a response from server j, or would once a
+\* response that is in flight arrives.
+\*
+\* This operator models the bound on clock drift (dissertation §6.4.1). A lease is timed
+\* from before the leader sends its request, and the contact timeout of j from when j
+\* receives that request, so the lease expires first. Server j cannot evaluate this
+\* condition, which is an assumption about the environment.
+LeaseMayDependOn(j) ==
   \E i \in Server :
     /\ leaseWindow[i] = "Open"
     /\ \/ j \in readAcks[i]
@@ -23,19 +27,20 @@ LeaseMayRestOn(j) ==
             /\ m.term = currentTerm[i]
             /\ m.readRound = readRound[i]
 
-\* The minimum election timeout passed without a word from the leader.
+\* The minimum election timeout has passed since server i last heard from a leader.
 LeaderContactLapsed(i) ==
   /\ heardFromLeader[i]
-  /\ ~LeaseMayRestOn(i)
+  /\ ~LeaseMayDependOn(i)
   /\ heardFromLeader' = [heardFromLeader EXCEPT ![i] = FALSE]
   /\ UNCHANGED <<messages, persistentVars, snapshotVars, role, commitVars, candidateVars,
                  leaderVars>>
 
-\* An election timeout passed without answers from a quorum.
+\* Leader i steps down because an election timeout has passed without responses from a
+\* quorum. A leader that forms a quorum by itself never times out.
 QuorumContactLapsed(i) ==
   /\ CheckQuorum
   /\ role[i] = "Leader"
   /\ ~IsQuorum({i}, ConfigurationOf(i))
-  /\ ForgetRole(i, FALSE)
+  /\ BecomeFollower(i, FALSE)
   /\ UNCHANGED <<messages, persistentVars, snapshotVars, commitVars>>
 =============================================================================

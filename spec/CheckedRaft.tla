@@ -1,16 +1,22 @@
 ---------------------------- MODULE CheckedRaft ----------------------------
-(* Raft as `check` runs it, one action at a time: `messages` is the set of what *)
-(* the action sends. What was sent before, and so can be received, now, again   *)
-(* or never, is remembered outside, since it only grows. The configuration      *)
-(* replaces NoMessages, WithMessage and WithoutMessage by the operators below,  *)
-(* and LeaseMayRestOn: what every clock and leader knows at one time is no part *)
-(* of a trace, which has no common order; and Execute: what the state machine   *)
-(* of a system makes of its commands is its own affair.                         *)
+(* The variant of Raft that `raft-conformance check` evaluates, one action at  *)
+(* a time. The checker overrides five definitions with the operators below.    *)
+(*                                                                             *)
+(* NoMessages, WithMessage and WithoutMessage: messages holds only the set of  *)
+(* messages that the current action sends. The checker itself tracks earlier   *)
+(* messages, each of which can be received any number of times.                *)
+(*                                                                             *)
+(* LeaseMayDependOn: this timing assumption refers to several servers at the   *)
+(* same instant. A trace has no global order, so the assumption is not         *)
+(* checked.                                                                    *)
+(*                                                                             *)
+(* Execute: the state machine belongs to the system under test, so the checker *)
+(* does not model its state or its responses.                                  *)
 EXTENDS Raft
 
-NothingSent            == {}
-SentAlso(m, sent)      == sent \cup {m}
-StillThere(m, sent)    == sent
-NotKnownHere(j)        == FALSE
-NotExecuted(state, command) == [state |-> Nil, response |-> Nil]
+NothingSent                   == {}
+AddSent(m, sent)              == sent \cup {m}
+KeepSent(m, sent)             == sent
+NoLeaseAssumption(j)          == FALSE
+SkipExecution(state, command) == [state |-> Nil, response |-> Nil]
 =============================================================================

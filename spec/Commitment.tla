@@ -1,14 +1,18 @@
 ----------------------------- MODULE Commitment -----------------------------
-(* Sections 5.3 and 5.4.2: an entry of the leader's own term that is on a      *)
-(* majority is committed, and with it every entry before it; each server       *)
-(* applies committed entries in order.                                         *)
-EXTENDS Terms, ClientSessions
+(* Committing and applying entries (§5.3, §5.4.2). A leader commits an entry   *)
+(* from its own term once a majority of the servers store it, which also       *)
+(* commits all earlier entries. Every server applies committed entries to its  *)
+(* state machine in log order.                                                 *)
+EXTENDS Terms, StateMachine
 
-\* How much of the log of leader i is known to be on stable storage at j.
+\* The highest index of its log that leader i knows to be durable on server j.
 ReplicatedTo(i, j) == IF j = i THEN DurableIndex(i) ELSE matchIndex[i][j]
 
-\* Internal. Only an entry of the current term is committed by counting replicas
-\* (Figure 8 shows why). The leader counts itself where it is a voter (6).
+\* Leader i commits its log through index N. The entry at N must be from the current term,
+\* because an entry from an earlier term can be overwritten even after it reaches a
+\* majority (§5.4.2, Figure 8). This is an internal action.
+\*
+\* A leader that is being removed from the configuration does not count itself (§6).
 AdvanceCommitIndex(i, N) ==
   /\ role[i] = "Leader"
   /\ N > commitIndex[i]
@@ -18,7 +22,8 @@ AdvanceCommitIndex(i, N) ==
   /\ commitIndex' = [commitIndex EXCEPT ![i] = N]
   /\ UNCHANGED <<messages, persistentVars, snapshotVars, lastApplied, machine, roleVars>>
 
-\* Internal. One entry at a time, so that each is applied once and in order.
+\* Server i applies its next committed entry to its state machine. This is an internal
+\* action.
 ApplyEntry(i) ==
   /\ lastApplied[i] < commitIndex[i]
   /\ LET index == lastApplied[i] + 1

@@ -1,12 +1,13 @@
 ------------------------------ MODULE Compaction ------------------------------
-(* Section 7, and chapter 5 of the dissertation: each server by itself replaces *)
-(* the entries that it has applied by a snapshot of its state machine. A leader *)
-(* that has discarded what a follower lacks sends its snapshot instead, in     *)
-(* chunks.                                                                     *)
-EXTENDS LogReplication, StateMachine
+(* Log compaction (§7, dissertation chapter 5). Each server independently      *)
+(* replaces its applied entries with a snapshot of its state machine. If a     *)
+(* follower needs an entry that the leader has discarded, the leader sends its *)
+(* snapshot instead, in chunks.                                                *)
+EXTENDS LogReplication, StateMachine, AsynchronousStorage
 
-\* The configuration is the latest among what the snapshot covers. Whoever is being sent
-\* the snapshot before is sent the new one, from its beginning.
+\* Server i takes a snapshot at lastApplied and discards the entries that it covers. The
+\* snapshot includes the configuration as of that index. On a leader, any snapshot
+\* transfer in progress restarts with the first chunk of the new snapshot.
 TakeSnapshot(i) ==
   LET last == lastApplied[i] IN
   /\ Compaction
@@ -17,13 +18,13 @@ TakeSnapshot(i) ==
         configuration     |-> LatestConfiguration(i, last),
         machine           |-> machine[i]]]
   /\ log' = [log EXCEPT ![i] = EntriesOf(i, last + 1, LastIndex(i))]
-  /\ CoverStored(i, last, TermAt(i, last))
+  /\ CompactStored(i, last, TermAt(i, last))
   /\ snapshotOffset' = [snapshotOffset EXCEPT ![i] = NoOffsets(i)]
   /\ UNCHANGED <<messages, currentTerm, votedFor, incoming, commitVars, role, heardFromLeader,
                  candidateVars, nextIndex, matchIndex, roundEnd, transferTarget, readVars>>
 
-\* The leader sends the next n pieces of its snapshot to one that lacks an entry which the
-\* snapshot covers.
+\* Leader i sends the next n chunks of its snapshot to server j, because the entry at
+\* nextIndex[i][j] has been compacted (Figure 13).
 InstallSnapshot(i, j, n) ==
   LET data   == DataOf(snapshot[i].machine)
       offset == snapshotOffset[i][j]
@@ -46,30 +47,36 @@ InstallSnapshot(i, j, n) ==
            done              |-> offset + n = Len(data)])
   /\ UNCHANGED serverVars
 
-\* What has arrived of this snapshot, and of no other: the index and the term of the last
-\* entry tell them apart.
-ArrivedOf(m, i) ==
+\* The chunks that server i has already received of the snapshot in request m. A snapshot
+\* is identified by its last index and term, so chunks of different snapshots never mix.
+ReceivedChunks(m, i) ==
   IF /\ incoming[i].lastIncludedIndex = m.lastIncludedIndex
      /\ incoming[i].lastIncludedTerm = m.lastIncludedTerm
   THEN incoming[i].data ELSE <<>>
 
-\* An entry of the same index and term as the last one covered is the same entry, with the
-\* same ones before it, so what follows it is kept; else nothing of the log is (Figure 13).
-LogBehind(m, i) ==
+\* The log of server i after it installs the snapshot in request m. If the log contains
+\* the snapshot's last entry, the entries after it are kept. Otherwise, the entire log is
+\* discarded (Figure 13, steps 6 and 7).
+LogAfterSnapshot(m, i) ==
   IF /\ m.lastIncludedIndex <= LastIndex(i)
      /\ TermAt(i, m.lastIncludedIndex) = m.lastIncludedTerm
   THEN EntriesOf(i, m.lastIncludedIndex + 1, LastIndex(i)) ELSE <<>>
 
-\* A chunk counts only behind those before it; the first one of another snapshot begins
-\* anew. The answer says how much has arrived, so chunks may be lost, repeated and
-\* reordered. A snapshot that covers only what is known to be committed changes nothing.
+\* The recipient of InstallSnapshot request m handles it and replies (Figure 13). It
+\* accepts chunks only in order, and installs the snapshot when the last chunk arrives.
+\* The first chunk of a different snapshot replaces any partially received snapshot. The
+\* response reports the next offset that the recipient expects, so chunks can safely be
+\* lost, duplicated or reordered.
+\*
+\* A snapshot that ends at or before commitIndex is acknowledged but not installed,
+\* because the recipient already has everything that it covers.
 HandleInstallSnapshotRequest(m) ==
   LET i        == m.dest
       current  == m.term = currentTerm[i]
       isNew    == m.lastIncludedIndex > commitIndex[i]
-      arrived  == ArrivedOf(m, i)
-      fits     == current /\ isNew /\ m.offset = Len(arrived)
-      data     == arrived \o m.data
+      received == ReceivedChunks(m, i)
+      fits     == current /\ isNew /\ m.offset = Len(received)
+      data     == received \o m.data
       complete == fits /\ m.done
   IN
   /\ m.type = "InstallSnapshotRequest"
@@ -77,7 +84,7 @@ HandleInstallSnapshotRequest(m) ==
   /\ current => role[i] # "Leader"
   /\ IF current THEN HearFromLeader(i) ELSE UNCHANGED roleVars
   /\ incoming' = [incoming EXCEPT ![i] =
-       IF complete THEN NoSnapshotComing
+       IF complete THEN NoIncomingSnapshot
        ELSE IF fits THEN [lastIncludedIndex |-> m.lastIncludedIndex,
                           lastIncludedTerm  |-> m.lastIncludedTerm,
                           data              |-> data]
@@ -88,8 +95,8 @@ HandleInstallSnapshotRequest(m) ==
                          configuration     |-> m.configuration,
                          machine           |-> MachineOf(data)]
        ELSE @]
-  /\ log'         = [log         EXCEPT ![i] = IF complete THEN LogBehind(m, i) ELSE @]
-  /\ IF complete THEN CoverStored(i, m.lastIncludedIndex, m.lastIncludedTerm)
+  /\ log'         = [log         EXCEPT ![i] = IF complete THEN LogAfterSnapshot(m, i) ELSE @]
+  /\ IF complete THEN CompactStored(i, m.lastIncludedIndex, m.lastIncludedTerm)
                  ELSE UNCHANGED stored
   /\ commitIndex' = [commitIndex EXCEPT ![i] = IF complete THEN m.lastIncludedIndex ELSE @]
   /\ lastApplied' = [lastApplied EXCEPT ![i] = IF complete THEN m.lastIncludedIndex ELSE @]
@@ -100,13 +107,14 @@ HandleInstallSnapshotRequest(m) ==
             term              |-> currentTerm[i],
             lastIncludedIndex |-> m.lastIncludedIndex,
             offset            |-> IF ~current \/ ~isNew \/ complete THEN 0
-                                  ELSE Len(IF fits THEN data ELSE arrived),
+                                  ELSE Len(IF fits THEN data ELSE received),
             done              |-> current /\ (complete \/ ~isNew)],
            m)
   /\ UNCHANGED <<currentTerm, votedFor>>
 
-\* Where the snapshot is installed, the leader goes on behind it: with what it has now,
-\* which may be a later snapshot.
+\* A leader handles InstallSnapshot response m. If the transfer is done, the leader
+\* advances matchIndex and nextIndex past that snapshot. Otherwise, it continues from the
+\* reported offset, unless the response refers to a snapshot that it has since replaced.
 HandleInstallSnapshotResponse(m) ==
   LET i         == m.dest
       j         == m.source

@@ -1,41 +1,48 @@
 ---------------------------- MODULE Configuration ----------------------------
-(* What a majority decides stands: any two majorities share a server.          *)
+(* Majorities. Electing a leader and committing an entry both require a        *)
+(* majority of the servers. Raft's safety depends on the fact that any two     *)
+(* majorities have a server in common.                                         *)
 (*                                                                             *)
-(* Section 6, and chapter 4 of the dissertation: which servers vote. A         *)
-(* configuration travels as an entry of the log, and a server goes by the      *)
-(* latest one that its log holds, whether or not it is committed; so a server  *)
-(* whose log is cut falls back to the one before.                              *)
+(* A configuration defines the cluster's membership (§6, dissertation chapter  *)
+(* 4). Configurations are replicated as log entries. A server uses the latest  *)
+(* configuration in its log, whether or not it is committed. If that entry is  *)
+(* truncated, the server falls back to the previous configuration.             *)
 (*                                                                             *)
-(* In a joint configuration, C-old,new of the paper, `newVoters` is not empty, *)
-(* and what is decided needs a majority of the old voters and one of the new.  *)
-(* Its learners are sent the log and count for nothing.                        *)
+(* A joint configuration (C-old,new in the paper) has a nonempty newVoters and *)
+(* requires separate majorities of voters and newVoters. Members in the        *)
+(* learners set receive log entries but do not count toward any majority.      *)
 EXTENDS Log
 
 IsJoint(configuration) == configuration.newVoters # {}
 Voters(configuration)  == configuration.voters \cup configuration.newVoters
 Members(configuration) == Voters(configuration) \cup configuration.learners
 
+\* TRUE if servers contains more than half of the voting servers.
 IsMajority(servers, voters) ==
   Cardinality(servers \cap voters) * 2 > Cardinality(voters)
 
-\* Any two quorums of a configuration share a server.
+\* TRUE if servers contains a majority of the voters and, in a joint configuration, also a
+\* majority of the new voters. Any two quorums of one configuration intersect.
 IsQuorum(servers, configuration) ==
   /\ IsMajority(servers, configuration.voters)
   /\ IsJoint(configuration) => IsMajority(servers, configuration.newVoters)
 
 IsConfigurationEntry(entry) == "configuration" \in DOMAIN entry
 
-\* The index of the latest configuration that the log has up to k; 0 if it has none, and
-\* the snapshot's counts.
+\* The index of the latest configuration entry at or before index k in the log of server
+\* i, or 0 if there is none.
 LatestConfigurationIndex(i, k) ==
   LET found == SelectLastInSeq(EntriesUpTo(i, k), IsConfigurationEntry)
   IN  IF found = 0 THEN 0 ELSE LastIncluded(i) + found
 
+\* The configuration of server i as of index k. If the log has no configuration entry at
+\* or before k, this is the snapshot's configuration.
 LatestConfiguration(i, k) ==
   LET index == LatestConfigurationIndex(i, k)
   IN  IF index = 0 THEN snapshot[i].configuration ELSE EntryAt(i, index).configuration
 
-\* The configuration that a server goes by.
+\* The effective configuration of server i: the latest one in its log or, with
+\* ConfigurationAppliedLate, the latest one that it has applied.
 ConfigurationOf(i) ==
   LatestConfiguration(i, IF ConfigurationAppliedLate THEN lastApplied[i] ELSE LastIndex(i))
 =============================================================================

@@ -1,9 +1,13 @@
 --------------------------- MODULE JointConsensus ---------------------------
-(* Section 6: from C-old to C-old,new, in which both majorities must agree,    *)
-(* and, when that is committed, to C-new. At no time can C-old and C-new       *)
-(* decide each by itself.                                                      *)
+(* Membership changes by joint consensus (§6). The cluster first moves from    *)
+(* C-old to the joint configuration C-old,new, which requires separate         *)
+(* majorities of the old and new voters. Once C-old,new is committed, the      *)
+(* cluster moves to C-new. There is no point at which C-old and C-new can make *)
+(* decisions independently.                                                    *)
 EXTENDS Membership
 
+\* Leader i starts a membership change by appending C-old,new. Learners that are in
+\* newVoters become voters.
 ChangeConfiguration(i, newVoters) ==
   LET configuration == ConfigurationOf(i) IN
   /\ JointConsensus
@@ -15,8 +19,8 @@ ChangeConfiguration(i, newVoters) ==
                              learners  |-> configuration.learners \ newVoters])
   /\ UNCHANGED roundEnd
 
-\* Internal. The joint configuration may be of an earlier leader: whoever leads when it
-\* is committed completes the change.
+\* Leader i appends C-new once C-old,new is committed. It completes the change even if an
+\* earlier leader started it. This is an internal action.
 AppendNewConfiguration(i) ==
   LET joint == ConfigurationOf(i) IN
   /\ role[i] = "Leader"

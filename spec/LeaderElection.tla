@@ -1,18 +1,23 @@
 --------------------------- MODULE LeaderElection ---------------------------
-(* Sections 5.2 and 5.4.1: a follower that hears from no leader starts an      *)
-(* election; a candidate that gathers the votes of a majority leads its term.  *)
+(* Leader election (§5.2, §5.4.1). A follower that does not hear from a leader *)
+(* within its election timeout becomes a candidate in a new term. A candidate  *)
+(* that receives votes from a majority becomes the leader of that term.        *)
 EXTENDS Terms
 
-\* Who may stand for election: a voter; and, since it may still be needed until the
-\* configuration without it is committed, a server that was one (D 4.2.2). Whoever
-\* goes by what is applied must first apply what is committed.
+\* TRUE if server i may start an election: it is a voter in its effective configuration or
+\* in its latest committed configuration. A server that is being removed may still be
+\* needed as leader until its removal is committed (dissertation §4.2.2).
+\*
+\* With ConfigurationAppliedLate, the server must first apply every configuration that it
+\* knows to be committed.
 MayCampaign(i) ==
   /\ i \in Voters(ConfigurationOf(i))
            \cup Voters(LatestConfiguration(i, commitIndex[i]))
   /\ ConfigurationAppliedLate =>
        LatestConfigurationIndex(i, commitIndex[i]) <= lastApplied[i]
 
-\* To begin an election, a server increments its term and votes for itself.
+\* Server i increments its term, becomes a candidate, and votes for itself (§5.2). With
+\* LeadershipTransfer, toldByLeader is TRUE if the leader asked for this election.
 BeginElection(i, toldByLeader) ==
   /\ currentTerm'        = [currentTerm        EXCEPT ![i] = @ + 1]
   /\ votedFor'           = [votedFor           EXCEPT ![i] = i]
@@ -22,7 +27,9 @@ BeginElection(i, toldByLeader) ==
   /\ leadershipTransfer' = [leadershipTransfer EXCEPT ![i] = toldByLeader]
   /\ UNCHANGED <<logVars, snapshotVars, commitVars, leaderVars>>
 
-\* A candidate whose election timed out begins another one.
+\* The election timer of follower or candidate i expires, and i starts an election. The
+\* specification has no clock, so a timeout can occur at any moment. With PreVote,
+\* BecomePreCandidate replaces this action.
 Timeout(i) ==
   /\ ~PreVote
   /\ role[i] \in {"Follower", "Candidate"}
@@ -31,7 +38,8 @@ Timeout(i) ==
   /\ BeginElection(i, FALSE)
   /\ UNCHANGED messages
 
-\* A candidate asks for a vote, and asks again as often as it likes.
+\* Candidate i asks server j for its vote. The action stays enabled, and taking it again
+\* models a retry.
 RequestVote(i, j) ==
   /\ role[i] = "Candidate"
   /\ j \in Voters(ConfigurationOf(i)) \ {i}
@@ -44,23 +52,26 @@ RequestVote(i, j) ==
            leadershipTransfer |-> leadershipTransfer[i]])
   /\ UNCHANGED serverVars
 
-\* Of two logs, the one with the later last term is more up to date; with the
-\* same last term, the longer one is (5.4.1).
+\* TRUE if the log of the candidate that sent m is at least as up-to-date as the log of
+\* server i (the election restriction, §5.4.1). The log with the higher last term is more
+\* up-to-date. If the last terms are equal, the longer log is more up-to-date.
 UpToDate(m, i) ==
   \/ m.lastLogTerm > LastTerm(i)
   \/ /\ m.lastLogTerm = LastTerm(i)
      /\ m.lastLogIndex >= LastIndex(i)
 
-\* One vote per term, first come first served, to a candidate whose log is at
-\* least as up to date. Whether it is a member of the receiver's configuration does
-\* not matter (D 4.1).
+\* TRUE if server i grants its vote in response to request m. A server votes for at most
+\* one candidate per term, on a first-come-first-served basis (§5.2). The candidate does
+\* not have to be in the server's configuration (dissertation §4.1).
 GrantsVote(m, i) ==
   /\ ~IsDisregarded(m)
   /\ m.term = currentTerm[i]
   /\ UpToDate(m, i)
   /\ votedFor[i] \in {Nil, m.source}
 
-\* One that IsDisregarded is not answered.
+\* The recipient of RequestVote request m grants or denies its vote, and replies (Figure
+\* 2). If m has a higher term, UpdateTerm must adopt that term first. With CheckQuorum, a
+\* disregarded request is discarded without a reply.
 HandleRequestVoteRequest(m) ==
   LET i     == m.dest
       grant == GrantsVote(m, i)
@@ -77,7 +88,8 @@ HandleRequestVoteRequest(m) ==
                 m)
   /\ UNCHANGED <<currentTerm, logVars, snapshotVars, commitVars, roleVars>>
 
-\* A vote counts in the term that it was given in, once for each server.
+\* A candidate records a vote that was granted in its current term. Any other response is
+\* discarded. Because votesGranted is a set, a duplicated response counts only once.
 HandleRequestVoteResponse(m) ==
   LET i == m.dest
       counts == /\ role[i] = "Candidate"
@@ -91,8 +103,11 @@ HandleRequestVoteResponse(m) ==
   /\ UNCHANGED <<persistentVars, snapshotVars, role, heardFromLeader, commitVars,
                  leadershipTransfer, leaderVars>>
 
-\* Internal. A leader initialises nextIndex to the index just after the last
-\* entry that it had when elected. So its no-op is the first entry that it sends (8).
+\* Candidate i has votes from a majority and becomes leader (§5.2). It sets each nextIndex
+\* to the index just after its last entry (§5.3). This is an internal action.
+\*
+\* With LeaderNoOp, it also appends a no-op entry, which is the first entry that it sends
+\* (§8).
 BecomeLeader(i) ==
   LET noOp == [term |-> currentTerm[i], value |-> Nil]
   IN

@@ -1,10 +1,12 @@
 ------------------------- MODULE LeadershipTransfer -------------------------
-(* Dissertation, 3.10: a leader hands over to a server of its choice. It takes *)
-(* no new entries, brings the log of the target up to date and tells it to     *)
-(* begin an election at once, without waiting for a timeout, without PreVote,  *)
-(* and heeded by those who hear from the leader.                               *)
+(* Leadership transfer (dissertation §3.10). The leader stops accepting new    *)
+(* entries, brings the target's log up to date, and sends it a TimeoutNow      *)
+(* request. The target starts an election immediately, skipping PreVote. Other *)
+(* servers consider its RequestVote requests even if they are still in contact *)
+(* with the leader.                                                            *)
 EXTENDS LeaderElection
 
+\* Leader i starts transferring leadership to voter j.
 TransferLeadership(i, j) ==
   /\ LeadershipTransfer
   /\ role[i] = "Leader"
@@ -14,7 +16,8 @@ TransferLeadership(i, j) ==
   /\ UNCHANGED <<messages, persistentVars, snapshotVars, role, heardFromLeader, commitVars,
                  candidateVars, nextIndex, matchIndex, snapshotOffset, roundEnd, readVars>>
 
-\* The target did not take over in time: the leader goes on leading.
+\* Leader i abandons a transfer that did not complete in time, and accepts new entries
+\* again.
 AbortTransfer(i) ==
   /\ role[i] = "Leader"
   /\ transferTarget[i] # Nil
@@ -22,8 +25,11 @@ AbortTransfer(i) ==
   /\ UNCHANGED <<messages, persistentVars, snapshotVars, role, heardFromLeader, commitVars,
                  candidateVars, nextIndex, matchIndex, snapshotOffset, roundEnd, readVars>>
 
-\* Those who hear from the leader heed the election that it calls for, however late its
-\* word arrives: it has no lease any more in this term (D 6.4.1).
+\* Leader i tells the target, whose log is now up to date, to start an election.
+\*
+\* With LeaseRead, the leader gives up leases for the rest of its term. The request can be
+\* delayed indefinitely, and the election that it triggers bypasses the leader stickiness
+\* that leases depend on (dissertation §6.4.1).
 TimeoutNow(i) ==
   /\ role[i] = "Leader"
   /\ transferTarget[i] # Nil
@@ -37,15 +43,16 @@ TimeoutNow(i) ==
                  candidateVars, nextIndex, matchIndex, snapshotOffset, roundEnd,
                  transferTarget, readRound, readIndex, readAcks>>
 
-\* One that comes late, after its term, has no effect.
+\* The recipient of TimeoutNow request m starts an election. It ignores the request if m
+\* has an earlier term, or if the recipient is the leader or may not campaign.
 HandleTimeoutNowRequest(m) ==
   LET i == m.dest
-      obeys == /\ m.term = currentTerm[i]
-               /\ role[i] # "Leader"
-               /\ MayCampaign(i)
+      campaigns == /\ m.term = currentTerm[i]
+                   /\ role[i] # "Leader"
+                   /\ MayCampaign(i)
   IN
   /\ m.type = "TimeoutNowRequest"
   /\ m.term <= currentTerm[i]
-  /\ IF obeys THEN BeginElection(i, TRUE) ELSE UNCHANGED serverVars
+  /\ IF campaigns THEN BeginElection(i, TRUE) ELSE UNCHANGED serverVars
   /\ Discard(m)
 =============================================================================

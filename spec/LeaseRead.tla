@@ -1,11 +1,15 @@
 ----------------------------- MODULE LeaseRead -----------------------------
-(* Dissertation, 6.4.1: for an election timeout from the time at which a round *)
-(* began, nobody of the quorum that confirmed it helps another server to an    *)
-(* election, so the leader answers reads without asking anybody. That rests on *)
-(* the clocks: LeaseMayRestOn (CheckQuorum) says on what of them.              *)
+(* Lease-based reads (dissertation §6.4.1). A server that confirms a read      *)
+(* round does not vote for another candidate for the minimum election timeout. *)
+(* Once a quorum has confirmed a round, no new leader can be elected for that  *)
+(* long, measured from the start of the round. During this lease, the leader   *)
+(* serves reads without contacting other servers.                              *)
+(*                                                                             *)
+(* Leases are safe only if clock drift is bounded. LeaseMayDependOn in the     *)
+(* CheckQuorum module states this assumption.                                  *)
 EXTENDS ReadIndex, CheckQuorum
 
-\* The time is up of a lease that rests on the present round.
+\* The lease from the current read round of leader i expires.
 LeaseLapsed(i) ==
   /\ leaseWindow[i] = "Open"
   /\ leaseWindow' = [leaseWindow EXCEPT ![i] = "Closed"]
@@ -13,10 +17,13 @@ LeaseLapsed(i) ==
                  candidateVars, nextIndex, matchIndex, snapshotOffset, roundEnd,
                  transferTarget, readRound, readIndex, readAcks>>
 
+\* TRUE if a quorum has confirmed the current read round of leader i, and the lease from
+\* that round has not expired.
 HoldsLease(i) == leaseWindow[i] = "Open" /\ IsConfirmed(i)
 
-\* A read that comes during a lease is answered when it comes. The round could begin only
-\* with an entry of the leader's own term committed, so all that is committed is known.
+\* Leader i serves a read immediately under its lease. Its commitIndex is up to date,
+\* because a read round can begin only after the leader has committed an entry from its
+\* own term.
 ServeLeaseRead(i) ==
   /\ HoldsLease(i)
   /\ lastApplied[i] = commitIndex[i]

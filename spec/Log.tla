@@ -1,19 +1,21 @@
 --------------------------------- MODULE Log ---------------------------------
-(* Section 5.3: the log of a server. A snapshot may have taken the place of its *)
-(* first entries (7): indexes count from the first entry that there ever was,  *)
-(* and only this module knows where in log[i] an index is.                     *)
+(* Operators for reading a server's log (§5.3). Log indexes start at 1.        *)
+(*                                                                             *)
+(* With Compaction, a snapshot replaces a prefix of the log (§7). Entries keep *)
+(* their original indexes, so the entry with index k is at position k -        *)
+(* LastIncluded(i) of log[i].                                                  *)
 EXTENDS RaftState, SequencesExt
 
-\* The last index that the snapshot covers, or 0.
+\* The last index that the snapshot of server i covers, or 0 if it has no snapshot.
 LastIncluded(i) == snapshot[i].lastIncludedIndex
 
 LastIndex(i) == LastIncluded(i) + Len(log[i])
 
-\* The entry at an index behind the snapshot.
+\* The entry at index k, where LastIncluded(i) < k <= LastIndex(i).
 EntryAt(i, k) == log[i][k - LastIncluded(i)]
 
-\* The term of the entry at k; 0 before the first entry of all. The log still has that entry,
-\* or the snapshot ends with it.
+\* The term of the entry at index k in the log of server i, or 0 if k is 0. With
+\* Compaction, k must be 0 or at least LastIncluded(i).
 TermAt(i, k) ==
   IF k = 0 THEN 0
   ELSE IF k = LastIncluded(i) THEN snapshot[i].lastIncludedTerm
@@ -21,12 +23,13 @@ TermAt(i, k) ==
 
 LastTerm(i) == TermAt(i, LastIndex(i))
 
-\* The entries from one index to another, both included.
+\* The entries of server i with indexes in from..to.
 EntriesOf(i, from, to) == SubSeq(log[i], from - LastIncluded(i), to - LastIncluded(i))
 
-\* The entries that the log has up to an index.
+\* The entries in the log of server i up to and including index k.
 EntriesUpTo(i, k) == SubSeq(log[i], 1, k - LastIncluded(i))
 
-\* The indexes whose terms are known.
+\* The indexes whose terms server i knows: those of its log entries, and the last index
+\* that its snapshot covers.
 KnownIndexes(i) == Max(1, LastIncluded(i))..LastIndex(i)
 =============================================================================

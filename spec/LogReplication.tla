@@ -1,11 +1,12 @@
 --------------------------- MODULE LogReplication ---------------------------
-(* Section 5.3: the leader appends the client's command to its log and         *)
-(* replicates it with AppendEntries; a follower accepts entries only after     *)
-(* one that it shares with the leader.                                         *)
+(* Log replication (§5.3). The leader appends client commands to its log and   *)
+(* sends them to its followers in AppendEntries requests. A follower accepts   *)
+(* new entries only if its log matches the leader's at the preceding index.    *)
+(* This consistency check maintains the Log Matching Property.                 *)
 EXTENDS Terms
 
-\* A leader that is handing over takes no new commands, or its target might never
-\* catch up (D 3.10).
+\* Leader i appends client command v to its log. During a leadership transfer, it accepts
+\* no commands, so that the target can catch up (dissertation §3.10).
 ClientRequest(i, v) ==
   /\ role[i] = "Leader"
   /\ transferTarget[i] = Nil
@@ -13,8 +14,10 @@ ClientRequest(i, v) ==
   /\ WriteLog(i)
   /\ UNCHANGED <<messages, currentTerm, votedFor, snapshotVars, commitVars, roleVars>>
 
-\* The leader sends n entries from nextIndex on; none makes it a heartbeat, which
-\* carries the same consistency check. What the snapshot covers it cannot send (7).
+\* Leader i sends server j an AppendEntries request with n entries, starting at
+\* nextIndex[i][j]. If n is 0, the request is a heartbeat, which goes through the same
+\* consistency check. With Compaction, a leader that has discarded the entry at
+\* nextIndex[i][j] must use InstallSnapshot instead (§7).
 AppendEntries(i, j, n) ==
   /\ role[i] = "Leader"
   /\ j \in Members(ConfigurationOf(i)) \ {i}
@@ -32,36 +35,42 @@ AppendEntries(i, j, n) ==
               readRound    |-> readRound[i]])
   /\ UNCHANGED serverVars
 
-\* The log has the entry that the new ones are to follow. What the snapshot covers is
-\* committed, so the leader has the same there.
+\* TRUE if request m passes the consistency check on server i: prevLogIndex is 0, or the
+\* log has an entry at prevLogIndex with term prevLogTerm (§5.3). The check also passes
+\* below the snapshot's last index, because a snapshot contains only committed entries,
+\* which the leader has too.
 LogMatches(m, i) ==
   \/ m.prevLogIndex < LastIncluded(i)
   \/ /\ m.prevLogIndex <= LastIndex(i)
      /\ TermAt(i, m.prevLogIndex) = m.prevLogTerm
 
-\* How many entries of the request the snapshot covers.
+\* The number of indexes after prevLogIndex that the snapshot of server i covers.
 Covered(m, i) == Max(LastIncluded(i) - m.prevLogIndex, 0)
 
-\* The entries that it does not cover.
+\* The entries of request m that the snapshot of server i does not cover.
 Uncovered(m, i) == SubSeq(m.entries, Covered(m, i) + 1, Len(m.entries))
 
-\* Every entry of the request is in the log already: a repeated or delayed request, which
-\* must not shorten a log that has grown since. Those that the snapshot covers are known.
+\* TRUE if server i already has every entry of request m, as it does when m is a heartbeat
+\* or a duplicate. Entries that the snapshot covers count as present.
 HasAll(m, i) ==
   \A k \in (Covered(m, i) + 1)..Len(m.entries) :
     /\ m.prevLogIndex + k <= LastIndex(i)
     /\ TermAt(i, m.prevLogIndex + k) = m.entries[k].term
 
-\* The log after an accepted request: only a conflict removes what follows.
+\* The log of server i after it accepts request m (Figure 2, AppendEntries steps 3 and 4).
+\* If the server already has all of the entries, its log is unchanged. Truncating it would
+\* let a delayed request delete later entries that the server has already acknowledged.
 LogAfter(m, i) ==
   IF HasAll(m, i) THEN log[i]
   ELSE EntriesUpTo(i, m.prevLogIndex) \o Uncovered(m, i)
 
-\* Where a refused request conflicts: the term of the entry at prevLogIndex and
-\* the first index known of that term; behind the end of the log there is no term.
+\* The first half of the hint in a rejection (§5.3): the term of the follower's entry at
+\* prevLogIndex, or 0 if its log is too short.
 ConflictTerm(m, i) ==
   IF m.prevLogIndex > LastIndex(i) THEN 0 ELSE TermAt(i, m.prevLogIndex)
 
+\* The second half of the hint: the follower's first known index in ConflictTerm, or its
+\* last index + 1 if its log is too short.
 ConflictIndex(m, i) ==
   IF m.prevLogIndex > LastIndex(i)
   THEN LastIndex(i) + 1
@@ -69,17 +78,23 @@ ConflictIndex(m, i) ==
          /\ TermAt(i, k) = ConflictTerm(m, i)
          /\ \A l \in KnownIndexes(i) : l < k => TermAt(i, l) # ConflictTerm(m, i)
 
-\* Whoever hears from the leader of its term follows it.
+\* Server i hears from the leader of its current term, and becomes or remains a follower
+\* (§5.2).
 HearFromLeader(i) ==
   /\ role'               = [role               EXCEPT ![i] = "Follower"]
-  /\ heardFromLeader'    = [heardFromLeader    EXCEPT ![i] = HeardFromLeaderCounts]
+  /\ heardFromLeader'    = [heardFromLeader    EXCEPT ![i] = TracksLeaderContact]
   /\ votesGranted'       = [votesGranted       EXCEPT ![i] = NoVotes]
   /\ leadershipTransfer' = [leadershipTransfer EXCEPT ![i] = FALSE]
   /\ UNCHANGED leaderVars
 
-\* The whole of the receiver's rules in Figure 2. There is no leader of its own
-\* term that a leader could hear from (Election Safety). Each readRound is one of a term, so
-\* the answer to a request of an earlier term confirms none.
+\* The recipient of AppendEntries request m handles it and replies (Figure 2). It rejects
+\* a request that has an earlier term or fails the consistency check. Otherwise, it stores
+\* the entries and advances commitIndex, but not past lastNew, because later entries may
+\* differ from the leader's. A leader never receives a request from its own term (Election
+\* Safety).
+\*
+\* The response echoes readRound only for a request from the current term, because round
+\* numbers restart in each term.
 HandleAppendEntriesRequest(m) ==
   LET i        == m.dest
       current  == m.term = currentTerm[i]
@@ -107,8 +122,9 @@ HandleAppendEntriesRequest(m) ==
            m)
   /\ UNCHANGED <<currentTerm, votedFor, snapshotVars, lastApplied, machine>>
 
-\* Where to go on after a refusal. With a hint: behind the leader's last entry of
-\* the conflicting term, or, if it has none, at the follower's first one.
+\* The nextIndex that leader i tries after rejection m, normally next - 1 (§5.3). With a
+\* hint, it is the index after the leader's last entry from conflictTerm, or conflictIndex
+\* if the leader has no entry from that term. The result is at most next - 1.
 BackOff(m, i, next) ==
   LET shared == {k \in KnownIndexes(i) : TermAt(i, k) = m.conflictTerm}
       last   == CHOOSE k \in shared : \A l \in shared : l <= k
@@ -116,18 +132,22 @@ BackOff(m, i, next) ==
   IF m.conflictIndex = 0 THEN next - 1
   ELSE Min(next - 1, IF shared = {} THEN m.conflictIndex ELSE last + 1)
 
-\* Who answers in the leader's term takes it for its leader, whether the logs match or not
-\* (D 6.4); an answer to an earlier round says nothing of the present one.
+\* TRUE if response m belongs to the current read round of leader i. A rejection counts
+\* too, because it still shows that the sender was in the leader's term after the round
+\* began (dissertation §6.4).
 Confirms(m, i) == m.readRound > 0 /\ m.readRound = readRound[i]
 
-\* matchIndex never goes back within one leadership, and nextIndex stays above
-\* it, however old the response is.
+\* A leader handles AppendEntries response m (Figure 2). On success, it advances the
+\* sender's matchIndex and nextIndex. On rejection, it lowers nextIndex to retry from an
+\* earlier entry. Responses can be delayed or duplicated, so matchIndex never decreases
+\* and nextIndex always stays above matchIndex. The response is ignored if it has an
+\* earlier term or the recipient is not the leader.
 HandleAppendEntriesResponse(m) ==
-  LET i       == m.dest
-      j       == m.source
-      counts  == role[i] = "Leader" /\ m.term = currentTerm[i]
-      success == counts /\ m.success
-      refused == counts /\ ~m.success
+  LET i        == m.dest
+      j        == m.source
+      counts   == role[i] = "Leader" /\ m.term = currentTerm[i]
+      success  == counts /\ m.success
+      rejected == counts /\ ~m.success
   IN
   /\ m.type = "AppendEntriesResponse"
   /\ m.term <= currentTerm[i]
@@ -136,7 +156,7 @@ HandleAppendEntriesResponse(m) ==
                    ELSE matchIndex
   /\ nextIndex'  = IF success
                    THEN [nextIndex EXCEPT ![i][j] = Max(@, m.matchIndex + 1)]
-                   ELSE IF refused
+                   ELSE IF rejected
                    THEN [nextIndex EXCEPT ![i][j] =
                            Max(BackOff(m, i, @), matchIndex[i][j] + 1)]
                    ELSE nextIndex

@@ -1,22 +1,27 @@
 ----------------------------- MODULE Membership -----------------------------
-(* Section 6 and dissertation 4: what both ways to change the membership have  *)
-(* in common. One change at a time; new servers first learn the log, in        *)
-(* rounds, before they count (D 4.2.1).                                        *)
+(* The parts of membership changes that joint consensus and single-server      *)
+(* changes share (§6, dissertation chapter 4). Only one change can be in       *)
+(* progress at a time. A new server can first join as a learner (a non-voting  *)
+(* member) and catch up with the leader's log in rounds (dissertation §4.2.1). *)
 EXTENDS Terms
 
-\* A server that goes by what is applied waits until the change is applied.
+\* TRUE if server i knows that the latest configuration in its log is committed. With
+\* ConfigurationAppliedLate, it must also have applied that configuration.
 LatestIsCommitted(i) ==
   LatestConfigurationIndex(i, LastIndex(i)) <=
     IF ConfigurationAppliedLate THEN lastApplied[i] ELSE commitIndex[i]
 
-\* No change is under way.
+\* TRUE if the log of server i shows no membership change in progress.
 IsSettled(i) ==
   /\ LatestIsCommitted(i)
   /\ ~IsJoint(LatestConfiguration(i, LastIndex(i)))
 
-\* By single servers a change begins only when an entry of the leader's own term is
-\* committed: two leaders could otherwise build on configurations whose quorums do
-\* not meet (the bug of 2015).
+\* TRUE if server i is a leader that may start a membership change.
+\*
+\* With SingleServerChanges, the leader must first commit an entry from its own term.
+\* Otherwise, leaders of different terms could make competing changes whose quorums do not
+\* intersect. The dissertation omits this condition, which Ongaro added on the raft-dev
+\* mailing list in 2015.
 MayChange(i) ==
   /\ JointConsensus \/ SingleServerChanges
   /\ role[i] = "Leader"
@@ -26,6 +31,7 @@ MayChange(i) ==
   /\ SingleServerChanges =>
        commitIndex[i] > 0 /\ TermAt(i, commitIndex[i]) = currentTerm[i]
 
+\* Leader i appends a configuration entry to its log.
 AppendConfiguration(i, configuration) ==
   /\ log' = [log EXCEPT ![i] =
        Append(@, [term |-> currentTerm[i], configuration |-> configuration])]
@@ -34,7 +40,8 @@ AppendConfiguration(i, configuration) ==
                  heardFromLeader, candidateVars, nextIndex, matchIndex, snapshotOffset,
                  transferTarget, readVars>>
 
-\* A learner begins without a round.
+\* Leader i adds server j as a learner. It clears roundEnd, so that a catch-up round from
+\* an earlier membership of j does not count.
 AddLearner(i, j) ==
   LET configuration == ConfigurationOf(i) IN
   /\ MayChange(i)
@@ -42,6 +49,7 @@ AddLearner(i, j) ==
   /\ AppendConfiguration(i, [configuration EXCEPT !.learners = @ \cup {j}])
   /\ roundEnd' = [roundEnd EXCEPT ![i][j] = 0]
 
+\* Leader i removes learner j from the cluster.
 RemoveLearner(i, j) ==
   LET configuration == ConfigurationOf(i) IN
   /\ MayChange(i)
@@ -49,9 +57,9 @@ RemoveLearner(i, j) ==
   /\ AppendConfiguration(i, [configuration EXCEPT !.learners = @ \ {j}])
   /\ UNCHANGED roundEnd
 
-\* A round replicates what the leader's log holds when the round begins; the next one
-\* begins when that is done. How many there are, and how long the last may take, is
-\* for the layer that holds the clock.
+\* Leader i starts a catch-up round for learner j, once any previous round is complete.
+\* The round ends when j has every entry that is now in the leader's log. The host, which
+\* has the clock, decides how many rounds to run and how long the last one may take.
 StartRound(i, j) ==
   /\ CatchUp
   /\ role[i] = "Leader"
@@ -61,18 +69,20 @@ StartRound(i, j) ==
   /\ UNCHANGED <<messages, persistentVars, snapshotVars, commitVars, role, heardFromLeader,
                  candidateVars, nextIndex, matchIndex, snapshotOffset, transferTarget, readVars>>
 
-\* The server may become a voter: it has completed a round.
+\* TRUE if leader i may make server j a voter. With CatchUp, j must be a learner that has
+\* completed its latest round.
 HasCaughtUp(i, j) ==
   CatchUp => /\ j \in ConfigurationOf(i).learners
              /\ roundEnd[i][j] > 0
              /\ matchIndex[i][j] >= roundEnd[i][j]
 
-\* Internal. A leader that is not in the configuration manages the cluster until that is
-\* committed, without counting itself, and no longer.
+\* Leader i steps down once a configuration in which it is not a voter is committed. Until
+\* then, it manages the cluster without counting itself toward majorities (§6). This is an
+\* internal action.
 StepDown(i) ==
   /\ role[i] = "Leader"
   /\ IsSettled(i)
   /\ i \notin Voters(ConfigurationOf(i))
-  /\ ForgetRole(i, FALSE)
+  /\ BecomeFollower(i, FALSE)
   /\ UNCHANGED <<messages, persistentVars, snapshotVars, commitVars>>
 =============================================================================

@@ -1,11 +1,13 @@
 ------------------------------ MODULE PreVote ------------------------------
-(* Dissertation, 9.6: before a server begins an election it asks the others    *)
-(* whether they would vote for it. It changes no term and binds nobody, so a   *)
-(* server that cannot win, for its log or because the others hear from a       *)
-(* leader, disturbs no one.                                                    *)
+(* PreVote (dissertation §9.6). Before a server starts an election, it asks    *)
+(* the other voters whether they would vote for it. This phase does not        *)
+(* increment any term or record any vote. A server that cannot win, because    *)
+(* its log is out of date or the others are in contact with a leader,          *)
+(* therefore does not disrupt the cluster.                                     *)
 EXTENDS LeaderElection
 
-\* The election timeout elapsed; of a candidate or pre-candidate, once more.
+\* The election timer of server i expires, and i starts a pre-vote. A candidate or
+\* pre-candidate that times out starts over in the same way.
 BecomePreCandidate(i) ==
   /\ PreVote
   /\ role[i] # "Leader"
@@ -16,7 +18,8 @@ BecomePreCandidate(i) ==
   /\ leadershipTransfer' = [leadershipTransfer EXCEPT ![i] = FALSE]
   /\ UNCHANGED <<messages, persistentVars, snapshotVars, heardFromLeader, commitVars, leaderVars>>
 
-\* The request names the term that the election would begin.
+\* Pre-candidate i asks server j for a pre-vote. The request carries the term that i would
+\* use in its election.
 RequestPreVote(i, j) ==
   /\ role[i] = "PreCandidate"
   /\ j \in Voters(ConfigurationOf(i)) \ {i}
@@ -28,15 +31,17 @@ RequestPreVote(i, j) ==
            lastLogTerm  |-> LastTerm(i)])
   /\ UNCHANGED serverVars
 
-\* Would this server grant its vote?
+\* TRUE if server i would vote for the sender of m in the proposed term, and is not in
+\* contact with a leader.
 GrantsPreVote(m, i) ==
   /\ \/ m.term > currentTerm[i]
      \/ m.term = currentTerm[i] /\ votedFor[i] \in {Nil, m.source}
   /\ UpToDate(m, i)
   /\ ~HearsFromLeader(i)
 
-\* The answer carries the term that was asked for if it would, and its own if not, which
-\* the pre-candidate may have to take.
+\* The recipient of PreVote request m replies without changing its own state. A granted
+\* response carries the proposed term. A denial carries the recipient's current term, so
+\* that a pre-candidate with a stale term can adopt it.
 HandlePreVoteRequest(m) ==
   LET i     == m.dest
       grant == GrantsPreVote(m, i)
@@ -50,6 +55,8 @@ HandlePreVoteRequest(m) ==
            m)
   /\ UNCHANGED serverVars
 
+\* A pre-candidate records a pre-vote that was granted for its next term. Any other
+\* response is discarded.
 HandlePreVoteResponse(m) ==
   LET i == m.dest
       counts == /\ role[i] = "PreCandidate"
@@ -63,7 +70,8 @@ HandlePreVoteResponse(m) ==
   /\ UNCHANGED <<persistentVars, snapshotVars, role, heardFromLeader, commitVars,
                  leadershipTransfer, leaderVars>>
 
-\* Internal. The election itself, now that it can be won.
+\* Pre-candidate i has pre-votes from a quorum and starts the real election. This is an
+\* internal action.
 BecomeCandidate(i) ==
   /\ role[i] = "PreCandidate"
   /\ IsQuorum(votesGranted[i], ConfigurationOf(i))

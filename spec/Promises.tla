@@ -1,84 +1,101 @@
 ------------------------------ MODULE Promises ------------------------------
-(* What every safe Raft owes, whatever else it does. Each promise says what a  *)
-(* step may do to server i, or to the term that i leads; what none of them     *)
-(* forbids is free.                                                            *)
+(* Safety rules for Raft implementations. Each rule restricts how one step may *)
+(* change the state of server i, or the history of a term that i leads. Any    *)
+(* step that satisfies all of the rules is allowed, whether or not it is an    *)
+(* action of the Raft module.                                                  *)
 (*                                                                             *)
-(* There are no messages and no roles. What a server has said stays said (its  *)
-(* votes, its acknowledgements, the log that it has led with), and may reach   *)
-(* anyone at any time, or never. A restart is a step like any other, and no    *)
-(* excuse. What a snapshot covers is still the beginning of a log.             *)
+(* The rules are intended as sufficient conditions for the safety properties   *)
+(* of Figure 3. This claim has been checked only in the bounded models in      *)
+(* spec/models/promises. An algorithm that violates a rule may still be safe   *)
+(* for other reasons.                                                          *)
+(*                                                                             *)
+(* There are no messages and no roles. Instead, history variables record every *)
+(* vote, acknowledgment and leader's log, any of which may reach any server at *)
+(* any time, or never. The rules apply to a restart as to any other step. A    *)
+(* server's log includes the entries that its snapshot covers.                 *)
 EXTENDS Naturals, FiniteSets, Sequences
 
 CONSTANTS
   Server,                   \* the set of server ids
   Term,                     \* the set of terms, 1..n
-  Nil,                      \* no vote
-  InitialConfiguration,     \* [voters, newVoters], the latter empty unless it is joint
-  ConfigurationAppliedLate  \* whether servers go by a configuration only once it is committed:
-                            \* all of them, or none
+  Nil,                      \* a placeholder for "no vote"
+  InitialConfiguration,     \* [voters, newVoters], where newVoters is empty unless it is joint
+  ConfigurationAppliedLate  \* TRUE if all servers wait for a configuration to be committed
+                            \* before they use it, FALSE if none do
 
 VARIABLES
   currentTerm,   \* currentTerm[i]: the latest term that server i has seen
-  log,           \* log[i]: its entries, [term, ...], with [configuration] in those that change it
-  commitIndex,   \* commitIndex[i]: how many of them it takes for committed, and so may apply, and
-                 \* cover by a snapshot
-  votes,         \* votes[t][i]: its vote in term t, [candidate, end], with the end of the log that
-                 \* the candidate asked with; or Nil. A candidate votes for itself first
-  leaders,       \* the set of pairs <<term, server>>: the server has led that term
-  leaderLog,     \* leaderLog[t]: the log of the leader of term t, as long as it has been there
-  acknowledged,  \* acknowledged[t][i]: how much of that server i has acknowledged in term t
-  leaderCommit   \* leaderCommit[t]: how much of it the leader has committed by counting
+  log,           \* log[i]: the entries of server i. Each has a term field, and a configuration
+                 \* entry also has a configuration field
+  commitIndex,   \* commitIndex[i]: the highest index that server i treats as committed, and may
+                 \* therefore apply or include in a snapshot
+  votes,         \* votes[t][i]: the vote of server i in term t, or Nil. A vote is [candidate,
+                 \* end], where end is the <<lastLogTerm, lastLogIndex>> of the candidate's
+                 \* request. A candidate votes for itself before it receives any other vote
+  leaders,       \* the set of pairs <<term, server>> for every leader ever elected
+  leaderLog,     \* leaderLog[t]: the longest log that the leader of term t has had in that term
+  acknowledged,  \* acknowledged[t][i]: the highest index of leaderLog[t] that server i has
+                 \* acknowledged in term t
+  leaderCommit   \* leaderCommit[t]: the highest index that the leader of term t has committed by
+                 \* counting replicas
 
 promisesVars == <<currentTerm, log, commitIndex, votes, leaders, leaderLog, acknowledged,
                   leaderCommit>>
 
-Min(a, b)  == IF a < b THEN a ELSE b
-Largest(S) == CHOOSE n \in S : \A m \in S : m <= n
+Min(a, b) == IF a < b THEN a ELSE b
+SetMax(S) == CHOOSE n \in S : \A m \in S : m <= n
 
-\* How many entries two logs share, from the first one on.
-Shared(a, b) ==
+\* The length of the longest common prefix of logs a and b.
+CommonPrefixLength(a, b) ==
   LET n == Min(Len(a), Len(b))
   IN  IF SubSeq(a, 1, n) = SubSeq(b, 1, n) THEN n
       ELSE Cardinality({k \in 1..n : SubSeq(a, 1, k) = SubSeq(b, 1, k)})
 
-IsBeginningOf(a, b) == Shared(a, b) = Len(a)
+IsPrefix(a, b) == CommonPrefixLength(a, b) = Len(a)
 
-\* The term and the index of the last entry.
-EndOf(a) == IF a = <<>> THEN <<0, 0>> ELSE <<a[Len(a)].term, Len(a)>>
+\* The pair <<term, index>> of the last entry in log a, or <<0, 0>> if a is empty.
+LastTermAndIndex(a) == IF a = <<>> THEN <<0, 0>> ELSE <<a[Len(a)].term, Len(a)>>
 
+\* TRUE if a log whose last term and index are end is at least as up-to-date as a log
+\* whose last term and index are other (§5.4.1).
 UpToDate(end, other) == end[1] > other[1] \/ (end[1] = other[1] /\ end[2] >= other[2])
 
-\* How much of a log is committed, by the leader of any term.
-Committed(a) == Largest({0} \cup {Min(leaderCommit[t], Shared(a, leaderLog[t])) : t \in Term})
+\* The length of the longest prefix of log a that the leader of some term has committed.
+CommittedLength(a) ==
+  SetMax({0} \cup {Min(leaderCommit[t], CommonPrefixLength(a, leaderLog[t])) : t \in Term})
 
 -----------------------------------------------------------------------------
-(* Elections *)
+(* Leader election (§5.1, §5.2, §5.4.1)                                        *)
 
-\* The term of a server may jump, but never falls.
+\* A server's term never decreases. It may increase by any amount.
 TermNeverFalls(i) == currentTerm'[i] >= currentTerm[i]
 
-\* The terms in which server i votes now.
-VotesIn(i) == {t \in Term : votes'[t][i] # votes[t][i]}
+\* The terms in which server i casts a vote in this step.
+VoteTerms(i) == {t \in Term : votes'[t][i] # votes[t][i]}
 
-\* A vote stays the only one that the server gives in that term.
-OneVote(i) == \A t \in VotesIn(i) : votes[t][i] = Nil
+\* A server votes at most once per term.
+OneVote(i) == \A t \in VoteTerms(i) : votes[t][i] = Nil
 
-\* Who votes in a term has that term, or a later one, from then on.
-VoteBinds(i) == \A t \in VotesIn(i) : currentTerm'[i] >= t
+\* After a server votes in term t, its current term is at least t.
+VoteBinds(i) == \A t \in VoteTerms(i) : currentTerm'[i] >= t
 
-\* It votes only for a log that is at least as up to date as its own.
-VoteForUpToDate(i) == \A t \in VotesIn(i) : UpToDate(votes'[t][i].end, EndOf(log[i]))
+\* A server votes only for a candidate whose log is at least as up-to-date as its own (the
+\* election restriction).
+VoteForUpToDate(i) ==
+  \A t \in VoteTerms(i) : UpToDate(votes'[t][i].end, LastTermAndIndex(log[i]))
 
-\* Server i leads term t from now on.
-BeginsToLead(i, t) == <<t, i>> \in leaders' \ leaders
+\* TRUE if server i becomes the leader of term t in this step.
+BecomesLeader(i, t) == <<t, i>> \in leaders' \ leaders
 
-\* A candidate tells the true end of its log, and leads with that log.
+\* A candidate requests votes with the actual last term and index of its log. Its log has
+\* the same last term and index when it becomes leader.
 AsksTruly(i) ==
-  /\ \A t \in VotesIn(i) : votes'[t][i].candidate = i => votes'[t][i].end = EndOf(log[i])
-  /\ \A t \in Term : BeginsToLead(i, t) => votes[t][i].end = EndOf(log[i])
+  /\ \A t \in VoteTerms(i) :
+       votes'[t][i].candidate = i => votes'[t][i].end = LastTermAndIndex(log[i])
+  /\ \A t \in Term : BecomesLeader(i, t) => votes[t][i].end = LastTermAndIndex(log[i])
 
 -----------------------------------------------------------------------------
-(* Who votes: majorities of the voters, and of the new ones in a joint configuration *)
+(* Configurations and quorums (§6)                                             *)
 
 IsConfigurationEntry(entry) == "configuration" \in DOMAIN entry
 
@@ -90,107 +107,125 @@ IsQuorum(servers, configuration) ==
   /\ IsMajority(servers, configuration.voters)
   /\ IsJoint(configuration) => IsMajority(servers, configuration.newVoters)
 
-\* Where a log has its latest configuration among its first n entries; 0 is the initial one.
-LatestConfigurationIndex(a, n) == Largest({0} \cup {k \in 1..n : IsConfigurationEntry(a[k])})
+\* The index of the latest configuration entry among the first n entries of log a, or 0 if
+\* there is none.
+LatestConfigurationIndex(a, n) == SetMax({0} \cup {k \in 1..n : IsConfigurationEntry(a[k])})
 
 ConfigurationAt(a, k) == IF k = 0 THEN InitialConfiguration ELSE a[k].configuration
 
-\* The configurations that a server with this log may go by: the latest. If they are applied late,
-\* the latest if it is committed, or else the one before.
+\* The configurations that a server with log a may use. Normally, this is only the latest
+\* one. With ConfigurationAppliedLate, the server may use the previous configuration, and
+\* may use the latest one only if it is committed.
 ConfigurationsOf(a) ==
   LET latest == LatestConfigurationIndex(a, Len(a))
       before == LatestConfigurationIndex(a, latest - 1)
   IN  {ConfigurationAt(a, k) :
          k \in IF ~ConfigurationAppliedLate \/ latest = 0 THEN {latest}
-               ELSE {before} \cup (IF latest <= Committed(a) THEN {latest} ELSE {})}
+               ELSE {before} \cup (IF latest <= CommittedLength(a) THEN {latest} ELSE {})}
 
-\* A term is led by the votes that a quorum gave in it.
+\* A server becomes the leader of a term only if a quorum voted for it in that term.
 LedByVotes(i) ==
-  \A t \in Term : BeginsToLead(i, t) =>
+  \A t \in Term : BecomesLeader(i, t) =>
     LET voters == {j \in Server : votes[t][j] # Nil /\ votes[t][j].candidate = i}
     IN  \E configuration \in ConfigurationsOf(log[i]) : IsQuorum(voters, configuration)
 
 -----------------------------------------------------------------------------
-(* Logs *)
+(* Log replication (§5.3)                                                      *)
 
-\* The terms that i leads and makes entries in, and what it has led them with before.
-MakesIn(i) == {t \in Term : <<t, i>> \in leaders' /\ leaderLog'[t] # leaderLog[t]}
+\* The terms that server i leads and whose leaderLog changes in this step.
+AppendTerms(i) == {t \in Term : <<t, i>> \in leaders' /\ leaderLog'[t] # leaderLog[t]}
 
-LedWith(i, t) == IF <<t, i>> \in leaders THEN leaderLog[t] ELSE log[i]
+\* The log of server i as the leader of term t before this step. If i is only now becoming
+\* leader, this is its current log.
+PriorLog(i, t) == IF <<t, i>> \in leaders THEN leaderLog[t] ELSE log[i]
 
-\* A leader makes entries of its term, behind all that it has led with: each index once.
+\* A leader only appends to its log, and every entry that it appends has the leader's
+\* term. It therefore creates at most one entry per index in that term.
 MadeByLeader(i) ==
-  \A t \in MakesIn(i) :
-    /\ IsBeginningOf(LedWith(i, t), leaderLog'[t])
-    /\ \A k \in (Len(LedWith(i, t)) + 1)..Len(leaderLog'[t]) : leaderLog'[t][k].term = t
+  \A t \in AppendTerms(i) :
+    /\ IsPrefix(PriorLog(i, t), leaderLog'[t])
+    /\ \A k \in (Len(PriorLog(i, t)) + 1)..Len(leaderLog'[t]) : leaderLog'[t][k].term = t
 
-\* Nobody else makes any: a log is always the beginning of some leader's log.
-FromALeader(i) == log'[i] # log[i] => \E t \in Term : IsBeginningOf(log'[i], leaderLog'[t])
+\* Only leaders create entries: a server's new log must be a prefix of some leader's log.
+FromALeader(i) == log'[i] # log[i] => \E t \in Term : IsPrefix(log'[i], leaderLog'[t])
 
-\* A server keeps what it has acknowledged, but for what the leader of its term does not have.
+\* A server keeps every entry that it has acknowledged, unless the leader of its current
+\* term lacks one of them. In that case, it keeps all entries that match that leader's
+\* log.
 KeepsAcknowledged(i) ==
   log'[i] # log[i] =>
-    LET kept == Shared(log[i], log'[i])
-    IN  \/ \A t \in Term : kept >= Min(acknowledged[t][i], Shared(log[i], leaderLog[t]))
-        \/ \E l \in leaders : l[1] = currentTerm'[i] /\ kept >= Shared(log[i], leaderLog[l[1]])
+    LET kept == CommonPrefixLength(log[i], log'[i])
+    IN  \/ \A t \in Term :
+             kept >= Min(acknowledged[t][i], CommonPrefixLength(log[i], leaderLog[t]))
+        \/ \E l \in leaders :
+             l[1] = currentTerm'[i] /\ kept >= CommonPrefixLength(log[i], leaderLog[l[1]])
 
-\* It acknowledges in its own term only, and only what it has as the leader has it.
+\* A server acknowledges entries only in its current term, and only as far as its log
+\* matches the log of that term's leader.
 AcknowledgesWhatItHas(i) ==
   \A t \in Term : acknowledged'[t][i] # acknowledged[t][i] =>
     /\ currentTerm'[i] = t
-    /\ acknowledged'[t][i] <= Shared(log'[i], leaderLog'[t])
+    /\ acknowledged'[t][i] <= CommonPrefixLength(log'[i], leaderLog'[t])
 
 -----------------------------------------------------------------------------
-(* Commitment *)
+(* Commitment (§5.3, §5.4.2)                                                   *)
 
-\* The terms that i has led and commits entries in.
-CommitsIn(i) == {t \in Term : <<t, i>> \in leaders /\ leaderCommit'[t] # leaderCommit[t]}
+\* The terms that server i has led and whose leaderCommit changes in this step.
+CommitTerms(i) == {t \in Term : <<t, i>> \in leaders /\ leaderCommit'[t] # leaderCommit[t]}
 
-\* A model in which no entry has a configuration may say so.
+\* A model without configuration entries may override this definition with TRUE.
 MembershipIsFixed == FALSE
 
-\* Then it is enough that nobody is elected without one of the servers: half of an even number will do.
-Commits(servers, configuration) ==
+\* TRUE if acknowledgments from servers are enough to commit an entry. With fixed
+\* membership, the set only has to intersect every election quorum, so exactly half of an
+\* even number of servers is enough.
+IsCommitQuorum(servers, configuration) ==
   IF MembershipIsFixed THEN ~IsQuorum(Server \ servers, configuration)
   ELSE IsQuorum(servers, configuration)
 
-\* A leader commits what a quorum has acknowledged in its term,
+\* A leader commits only entries that a quorum has acknowledged in the leader's term.
 CommitsByQuorum(i) ==
-  \A t \in CommitsIn(i) : \E configuration \in ConfigurationsOf(leaderLog[t]) :
-    Commits({j \in Server : acknowledged[t][j] >= leaderCommit'[t]}, configuration)
+  \A t \in CommitTerms(i) : \E configuration \in ConfigurationsOf(leaderLog[t]) :
+    IsCommitQuorum({j \in Server : acknowledged[t][j] >= leaderCommit'[t]}, configuration)
 
-\* up to an entry of that term.
-CommitsOwnTerm(i) == \A t \in CommitsIn(i) : leaderLog[t][leaderCommit'[t]].term = t
+\* The last entry that a leader commits by counting replicas is from the leader's own term
+\* (Figure 8).
+CommitsOwnTerm(i) == \A t \in CommitTerms(i) : leaderLog[t][leaderCommit'[t]].term = t
 
-\* What any server takes for committed a leader has committed. Less is allowed at any time.
+\* A server's commitIndex covers only entries that some leader has committed. It may lag
+\* behind, and may decrease at any time.
 KnowsCommitted(i) ==
-  commitIndex'[i] # commitIndex[i] \/ log'[i] # log[i] => (commitIndex[i] <= Committed(log[i]))'
+  commitIndex'[i] # commitIndex[i] \/ log'[i] # log[i] =>
+    (commitIndex[i] <= CommittedLength(log[i]))'
 
 -----------------------------------------------------------------------------
-(* Changes of the membership *)
+(* Membership changes (§6, dissertation chapter 4)                             *)
 
-\* The configurations that i makes in term t, each as [old, new], with the index of the old one.
-ChangesIn(i, t) ==
-  LET made == {k \in (Len(LedWith(i, t)) + 1)..Len(leaderLog'[t]) :
-                 IsConfigurationEntry(leaderLog'[t][k])}
+\* The membership changes that server i appends in this step as the leader of term t. Each
+\* is a record of the old configuration, its index, and the new configuration.
+NewChanges(i, t) ==
+  LET appended == {k \in (Len(PriorLog(i, t)) + 1)..Len(leaderLog'[t]) :
+                     IsConfigurationEntry(leaderLog'[t][k])}
       before(k) == LatestConfigurationIndex(leaderLog'[t], k - 1)
   IN  {[old |-> ConfigurationAt(leaderLog'[t], before(k)), oldIndex |-> before(k),
-        new |-> leaderLog'[t][k].configuration] : k \in made}
+        new |-> leaderLog'[t][k].configuration] : k \in appended}
 
-\* A leader makes a configuration only when the one before it is committed,
+\* A leader appends a configuration only after the previous one is committed.
 OneChangeAtATime(i) ==
-  \A t \in MakesIn(i) : \A change \in ChangesIn(i, t) :
-    change.oldIndex <= Committed(LedWith(i, t))
+  \A t \in AppendTerms(i) : \A change \in NewChanges(i, t) :
+    change.oldIndex <= CommittedLength(PriorLog(i, t))
 
-\* whose quorums all meet those of the new one;
+\* Every quorum of a new configuration intersects every quorum of the previous one.
 QuorumsMeet(i) ==
-  \A t \in MakesIn(i) : \A change \in ChangesIn(i, t) : \A quorum \in SUBSET Server :
+  \A t \in AppendTerms(i) : \A change \in NewChanges(i, t) : \A quorum \in SUBSET Server :
     IsQuorum(quorum, change.old) => ~IsQuorum(Server \ quorum, change.new)
 
-\* and when it has committed an entry of its own term, unless each new quorum is an old one too.
-\* A joint configuration is completed, by whoever leads then, and nothing else follows it.
+\* A leader commits an entry from its own term before it appends a configuration, unless
+\* every quorum of the new configuration is also a quorum of the old one. After a joint
+\* configuration, the only allowed change is to its new voters, and any leader may make
+\* that change without committing an entry first.
 OwnTermFirst(i) ==
-  \A t \in MakesIn(i) : \A change \in ChangesIn(i, t) :
+  \A t \in AppendTerms(i) : \A change \in NewChanges(i, t) :
     IF IsJoint(change.old)
     THEN change.new.voters = change.old.newVoters /\ ~IsJoint(change.new)
     ELSE \/ leaderCommit[t] > 0
@@ -198,14 +233,17 @@ OwnTermFirst(i) ==
               IsQuorum(quorum, change.new) => IsQuorum(quorum, change.old)
 
 -----------------------------------------------------------------------------
-(* Reads. They change nothing, so these two speak of the moment when a read began, *)
-(* which the leader of term t answers with all that it had committed then.         *)
+(* Read-only queries (§8, dissertation §6.4). A read changes no variable, so   *)
+(* these two rules are state predicates. They must hold at the start of any    *)
+(* read that the leader of term t serves, and the result must reflect every    *)
+(* entry that the leader had committed by then.                                *)
 
-\* A quorum had voted in no later term. (The leader learns that from answers, or from clocks.)
+\* TRUE if a quorum has not voted in any term after t. A leader learns this from heartbeat
+\* responses (ReadIndex) or from an unexpired lease.
 ReadsByQuorum(t) ==
   \E configuration \in ConfigurationsOf(leaderLog[t]) :
     IsQuorum({i \in Server : \A u \in Term : u > t => votes[u][i] = Nil}, configuration)
 
-\* It had committed an entry of its own term.
+\* TRUE if the leader of term t has committed an entry from its own term.
 ReadsOwnTerm(t) == leaderCommit[t] > 0
 =============================================================================

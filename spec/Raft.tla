@@ -1,10 +1,16 @@
 -------------------------------- MODULE Raft --------------------------------
-(* The Raft consensus algorithm: "In Search of an Understandable Consensus     *)
-(* Algorithm (Extended Version)", Ongaro and Ousterhout 2014. What real        *)
-(* systems add to it is of Ongaro's dissertation, D. Each action is a disjunct *)
-(* of Next, and each of a server has a rule of the same name in src/raft.      *)
+(* The Raft consensus algorithm, as described in "In Search of an              *)
+(* Understandable Consensus Algorithm (Extended Version)" by Ongaro and        *)
+(* Ousterhout (2014). A citation such as §5.2 or Figure 2 refers to that       *)
+(* paper. Most optional extensions come from Ongaro's dissertation,            *)
+(* "Consensus: Bridging Theory and Practice" (2014), and are cited as          *)
+(* "dissertation §6.4".                                                        *)
+(*                                                                             *)
+(* Each disjunct of Next is one action. Every action that a server takes has a *)
+(* TypeScript function of the same name in src/raft.                           *)
 EXTENDS PreVote, LeaseRead, LeadershipTransfer, LogReplication, Commitment,
-        Compaction, JointConsensus, SingleServerChanges, Restart
+        Compaction, JointConsensus, SingleServerChanges, ClientSessions,
+        AsynchronousStorage, Restart
 
 Next ==
   \/ \E i \in Server : Timeout(i)
@@ -55,8 +61,8 @@ Next ==
 
 Spec == Init /\ [][Next]_vars
 
-\* The actions that a server takes by itself within a step, to a fixed point, in the
-\* order in which it tries them.
+\* The actions that a server takes on its own, without an outside event. The step function
+\* in src/raft tries them in the order listed here until none is enabled.
 InternalActions ==
   {"UpdateTerm", "BecomeCandidate", "BecomeLeader", "AdvanceCommitIndex",
    "AppendNewConfiguration", "StepDown", "ApplyEntry", "ServeRead"}

@@ -1,22 +1,24 @@
 ------------------------------ MODULE RaftState ------------------------------
-(* The state of a Raft cluster: Figure 2 of the extended Raft paper, box       *)
-(* "State", one variable per row, each a function of the server.               *)
+(* The state of a Raft cluster (Figure 2, "State"). Every variable except      *)
+(* messages is a function from a server to that server's value.                *)
 (*                                                                             *)
-(* A variable that belongs to a role has a fixed value outside that role       *)
-(* (NoVotes, FirstNextIndex, NoMatchIndex), so that a state says nothing that  *)
-(* the server itself does not know.                                            *)
+(* A variable that belongs to one role has a fixed value in all other roles    *)
+(* (NoVotes, FirstNextIndex, NoMatchIndex). The state therefore contains no    *)
+(* leftover values that a real server would have discarded.                    *)
 EXTENDS Naturals, FiniteSets, Sequences, TLC
 
 CONSTANTS
-  Server,         \* the set of server ids. Some may join later (6)
-  InitialVoters,  \* the servers that the cluster starts with
-  Value,          \* the set of commands that clients may send
-  VoterSets,      \* the sets of servers that clients may ask for as the new voters
-  ClientId,       \* the set of ids that the requests of a session may bear
-  SequenceNum,    \* the set of numbers that they may bear
-  MaxSessions,    \* how many sessions a server keeps
-  Nil,            \* no vote, and no value. Also the command of a no-op entry (8)
-  Options         \* what the paper leaves free, by name: a subset of KnownOptions
+  Server,         \* the set of server ids. With membership changes (§6), it includes servers that
+                  \* join later
+  InitialVoters,  \* the voters in the initial configuration
+  Value,          \* the set of commands that clients can submit
+  VoterSets,      \* the sets of voters that ChangeConfiguration can propose
+  ClientId,       \* the client ids that a session request can carry
+  SequenceNum,    \* the sequence numbers that a session request can carry
+  MaxSessions,    \* the maximum number of sessions that a server keeps
+  Nil,            \* a placeholder for "no server" or "no value". It is also the command of a no-op
+                  \* entry (§8)
+  Options         \* the names of the enabled extensions, a subset of KnownOptions
 
 KnownOptions ==
   {"ConflictHint", "LeaderNoOp", "PreVote", "CheckQuorum", "LeadershipTransfer",
@@ -28,88 +30,92 @@ ASSUME InitialVoters \subseteq Server /\ InitialVoters # {}
 ASSUME \A voters \in VoterSets : voters \subseteq Server /\ voters # {}
 ASSUME ClientId \subseteq Nat /\ SequenceNum \subseteq Nat
 ASSUME MaxSessions \in Nat /\ MaxSessions > 0
-\* There is one way to change the membership of a cluster.
+\* A cluster uses at most one membership change protocol.
 ASSUME ~({"JointConsensus", "SingleServerChanges"} \subseteq Options)
-\* A lease rests on servers that help no one to an election while they hear from a leader.
+\* A lease starts with a read round and depends on the leader stickiness of CheckQuorum.
 ASSUME "LeaseRead" \in Options => {"ReadIndex", "CheckQuorum"} \subseteq Options
-\* What is applied late is as durable as the log that it was applied from.
+\* ConfigurationAppliedLate persists applied state, so the log must be durable first.
 ASSUME ~({"AsynchronousStorage", "ConfigurationAppliedLate"} \subseteq Options)
 
-\* A follower that refuses AppendEntries says where its log conflicts (5.3).
+\* A follower that rejects AppendEntries reports where its log conflicts, so that the
+\* leader can skip back a whole term at a time (§5.3).
 ConflictHint == "ConflictHint" \in Options
-\* A leader begins its term by appending an entry without a command (8).
+\* A new leader appends a no-op entry at the start of its term (§8).
 LeaderNoOp == "LeaderNoOp" \in Options
-\* A server asks whether it could win before it begins an election (D 9.6).
+\* A server checks that it could win an election before it starts one (dissertation §9.6).
 PreVote == "PreVote" \in Options
-\* A leader that no quorum answers steps down (D 6.2), and a server that hears from a
-\* leader disregards who asks for its vote (6, D 4.2.3).
+\* A leader steps down if a quorum stops responding (dissertation §6.2). A server that is
+\* in contact with a leader disregards RequestVote requests (§6, dissertation §4.2.3).
 CheckQuorum == "CheckQuorum" \in Options
-\* A leader can hand over to a server of its choice (D 3.10).
+\* A leader can transfer leadership to another voter (dissertation §3.10).
 LeadershipTransfer == "LeadershipTransfer" \in Options
-\* The membership changes through a joint configuration (6).
+\* Membership changes go through a joint configuration (§6).
 JointConsensus == "JointConsensus" \in Options
-\* The membership changes by one voter at a time (D 4.1).
+\* Membership changes add or remove one voter at a time (dissertation §4.1).
 SingleServerChanges == "SingleServerChanges" \in Options
-\* A server becomes a voter only after it has caught up (D 4.2.1).
+\* A new server must catch up as a learner before it becomes a voter (dissertation
+\* §4.2.1).
 CatchUp == "CatchUp" \in Options
-\* A server replaces the entries that it has applied by a snapshot (7).
+\* A server can replace its applied entries with a snapshot (§7).
 Compaction == "Compaction" \in Options
-\* A request that a client sends more than once takes effect once (8, D 6.3).
+\* A request that a client retries is executed at most once (§8, dissertation §6.3).
 ClientSessions == "ClientSessions" \in Options
-\* A leader answers a read when a quorum confirms that it still leads (8, D 6.4).
+\* A leader serves read-only queries without appending to its log, once a quorum has
+\* confirmed its leadership (§8, dissertation §6.4).
 ReadIndex == "ReadIndex" \in Options
-\* For a while after that, it answers reads at once (8, D 6.4.1).
+\* A leader that holds a lease serves read-only queries without contacting other servers
+\* (§8, dissertation §6.4.1).
 LeaseRead == "LeaseRead" \in Options
-\* A server goes on while its log is being written (D 10.2.1).
+\* A server keeps running while its log writes are in progress (dissertation §10.2.1).
 AsynchronousStorage == "AsynchronousStorage" \in Options
-\* A server goes by the latest configuration that it has applied, not by the latest in
-\* its log; what is committed and applied is durable, and the configuration with it. The
-\* paper has it otherwise; etcd does so.
+\* A configuration takes effect when it is applied, as in etcd, rather than when it is
+\* appended, as in the paper. With this option, commitIndex, lastApplied and the state
+\* machine survive a restart.
 ConfigurationAppliedLate == "ConfigurationAppliedLate" \in Options
 
 VARIABLES
-  messages,      \* the network: a bag of messages, as a function from message to count
+  messages,      \* the messages in flight, as a bag: a function from message to number of copies
 
   \* Persistent state on all servers, updated on stable storage before responding to RPCs
   currentTerm,   \* latest term that the server has seen
   votedFor,      \* candidate that received its vote in the current term, or Nil
-  log,           \* sequence of entries: [term, value]. Without those that the snapshot covers.
-                 \* Also [term, configuration], [term, registration] or, of a session's request,
-                 \* [term, value, clientId, sequenceNum]
-  stored,        \* with AsynchronousStorage, the log as it is on stable storage, and as each
-                 \* write that is under way will leave it, the oldest first; otherwise <<>>
-  snapshot,      \* what has taken the place of the entries before: [lastIncludedIndex,
+  log,           \* sequence of log entries, each a record [term, value]. Some options add [term,
+                 \* configuration], [term, registration] and [term, value, clientId, sequenceNum].
+                 \* Entries that the snapshot covers are omitted
+  stored,        \* with AsynchronousStorage, a sequence of logs: the log on stable storage, then
+                 \* the result of each write in progress, oldest first. Otherwise <<>>
+  snapshot,      \* the snapshot that replaces the compacted prefix of the log: [lastIncludedIndex,
                  \* lastIncludedTerm, configuration, machine]
 
   \* Volatile state on all servers
   role,          \* "Follower", "Candidate" or "Leader". With PreVote also "PreCandidate"
   commitIndex,   \* index of the highest log entry known to be committed
   lastApplied,   \* index of the highest log entry applied to the state machine
-  machine,       \* the state machine. Its sessions lead from each client's id to [sequenceNum,
-                 \* response, lastIndex], that of the last request that was applied, and the
-                 \* index at which the session was last used
-  incoming,      \* the part of a leader's snapshot that has arrived, or NoSnapshotComing
+  machine,       \* the state machine. Its sessions field maps each client id to [sequenceNum,
+                 \* response, lastIndex]: the latest executed request, its response, and the index
+                 \* of the last entry that used the session
+  incoming,      \* the partially received snapshot, or NoIncomingSnapshot
 
   \* Volatile state on followers
-  heardFromLeader,     \* whether it heard from a leader within the minimum election timeout
+  heardFromLeader,     \* TRUE if it heard from a leader within the minimum election timeout
 
   \* Volatile state on candidates
-  votesGranted,        \* the servers that granted their vote in the current term. With PreVote
-                       \* also those that would grant it in the next one
-  leadershipTransfer,  \* whether the candidate is one because a leader told it to
+  votesGranted,        \* servers that voted for the candidate in the current term. With PreVote, a
+                       \* pre-candidate keeps its pre-votes here
+  leadershipTransfer,  \* TRUE if a TimeoutNow request started this election
 
-  \* Volatile state on leaders, most of it a function of the other servers
-  nextIndex,           \* index of the next log entry to send to that server
-  matchIndex,          \* index of the highest log entry known to be replicated there
-  snapshotOffset,      \* how much of the leader's snapshot has arrived there
-  roundEnd,            \* index of the last entry of its round of catching up, or 0
-  transferTarget,      \* the server that is to take over, or Nil
-  readRound,           \* how many rounds of confirming that it leads it has begun
-  readIndex,           \* its commitIndex when the present one began, while reads wait
-                       \* for that round; otherwise 0
-  readAcks,            \* the servers that have confirmed the present one
-  leaseWindow          \* "Open" from the beginning of a round until a lease that rests on
-                       \* it would run out, then "Closed"; "GivenUp" for the rest of the term
+  \* Volatile state on leaders, reinitialized after each election
+  nextIndex,           \* for each peer, index of the next log entry to send
+  matchIndex,          \* for each peer, index of the highest log entry known to be replicated
+  snapshotOffset,      \* for each peer, number of snapshot chunks that it has received
+  roundEnd,            \* for each peer, last index of its latest catch-up round, or 0
+  transferTarget,      \* target of the leadership transfer in progress, or Nil
+  readRound,           \* number of read rounds started in this term
+  readIndex,           \* commitIndex at the start of the current read round, or 0 if no reads are
+                       \* waiting
+  readAcks,            \* peers that have confirmed the current read round
+  leaseWindow          \* "Open" from the start of a read round until its lease would expire, then
+                       \* "Closed". "GivenUp" for the rest of the term after TimeoutNow
 
 logVars        == <<log, stored>>
 persistentVars == <<currentTerm, votedFor, logVars>>
@@ -124,25 +130,25 @@ vars           == <<messages, serverVars>>
 
 Peers(i) == Server \ {i}
 
-\* The network before anything was sent.
+\* The empty bag of messages.
 NoMessages == <<>>
 
 InitialConfiguration == [voters |-> InitialVoters, newVoters |-> {}, learners |-> {}]
 
-\* The state machine before anything was applied.
+\* The state machine before any entry is applied.
 InitialMachine == [state |-> Nil, sessions |-> <<>>]
 
-\* Where nothing has been discarded.
+\* The snapshot of a server that has never compacted its log.
 NoSnapshot ==
   [lastIncludedIndex |-> 0,
    lastIncludedTerm  |-> 0,
    configuration     |-> InitialConfiguration,
    machine           |-> InitialMachine]
 
-\* No part of a snapshot has arrived.
-NoSnapshotComing == [lastIncludedIndex |-> 0, lastIncludedTerm |-> 0, data |-> <<>>]
+\* The value of incoming when a server has no partially received snapshot.
+NoIncomingSnapshot == [lastIncludedIndex |-> 0, lastIncludedTerm |-> 0, data |-> <<>>]
 
-\* The fixed values of role variables outside their role.
+\* The values of the candidate and leader variables on a server in any other role.
 NoVotes           == {}
 FirstNextIndex(i) == [j \in Peers(i) |-> 1]
 NoMatchIndex(i)   == [j \in Peers(i) |-> 0]
@@ -161,7 +167,7 @@ Init ==
   /\ stored             = [i \in Server |-> IF AsynchronousStorage THEN <<(<<>>)>> ELSE <<>>]
   /\ snapshot           = [i \in Server |-> NoSnapshot]
   /\ machine            = [i \in Server |-> InitialMachine]
-  /\ incoming           = [i \in Server |-> NoSnapshotComing]
+  /\ incoming           = [i \in Server |-> NoIncomingSnapshot]
   /\ role               = [i \in Server |-> "Follower"]
   /\ commitIndex        = [i \in Server |-> 0]
   /\ lastApplied        = [i \in Server |-> 0]

@@ -1,14 +1,16 @@
 ----------------------------- MODULE ReadIndex -----------------------------
-(* Section 8 and dissertation, 6.4: a read that appends nothing to the log.    *)
-(* Before it answers, a leader makes sure that nobody has led a later term     *)
-(* when the read began, and so committed what it does not know: a quorum       *)
-(* answers a request that it sent afterwards. Any AppendEntries is such a      *)
-(* request; it and its answer carry the number of the round.                   *)
+(* Linearizable read-only queries that do not append to the log (§8,           *)
+(* dissertation §6.4). A leader may have been replaced without knowing it, so  *)
+(* before it serves a read, it must hear from a quorum in response to requests *)
+(* sent after the read arrived. One such exchange is called a read round.      *)
+(* Every AppendEntries request carries the current round number, and the       *)
+(* response echoes it.                                                         *)
 EXTENDS Terms
 
-\* What earlier leaders have committed is known to be so only with an entry of the
-\* leader's own term (D 6.4, step 1; 5.4.2). Reads that still wait for the round before
-\* wait for this one instead.
+\* Leader i starts a read round and records its commitIndex as the read index. It must
+\* already have committed an entry from its own term, because until then its commitIndex
+\* may lag behind entries that earlier leaders committed (dissertation §6.4, step 1).
+\* Reads that were waiting for the previous round now wait for this one.
 BeginReadRound(i) ==
   /\ ReadIndex
   /\ role[i] = "Leader"
@@ -21,10 +23,11 @@ BeginReadRound(i) ==
                  candidateVars, nextIndex, matchIndex, snapshotOffset, roundEnd,
                  transferTarget>>
 
-\* A quorum has taken i for its leader since the present round began.
+\* TRUE if a quorum has acknowledged i as leader since its current read round began.
 IsConfirmed(i) == IsQuorum({i} \cup readAcks[i], ConfigurationOf(i))
 
-\* Internal. All reads that wait are answered from the state machine.
+\* Leader i serves all waiting reads from its state machine, once the round is confirmed
+\* and it has applied its log through the read index. This is an internal action.
 ServeRead(i) ==
   /\ role[i] = "Leader"
   /\ readIndex[i] > 0

@@ -1,19 +1,24 @@
 ------------------------------- MODULE Restart -------------------------------
-(* Section 5.5 and Figure 2: a server that crashes and restarts knows what is  *)
-(* on stable storage and nothing else. It resumes as a follower.               *)
+(* Crash recovery (§5.5, Figure 2). A server that crashes loses its volatile   *)
+(* state, keeps its persistent state, and restarts as a follower.              *)
 EXTENDS Terms
 
-\* What is committed has to be learnt again, and is applied again to a new state machine. What
-\* a snapshot covers is known. With ConfigurationAppliedLate, all three are durable: a server
-\* could forget that it has yet to apply a configuration.
+\* Server i crashes and restarts in a single step. It keeps currentTerm, votedFor and its
+\* log. It must learn again which entries are committed, and apply them again to rebuild
+\* its state machine.
+\*
+\* With Compaction, it starts from its snapshot. With ConfigurationAppliedLate, commitVars
+\* are durable, so that a restart cannot revert the server to an older configuration. With
+\* LeaseRead, the server assumes that it has just heard from a leader, whose lease may
+\* depend on it.
 Restart(i) ==
-  /\ ForgetRole(i, LeaseRead)
+  /\ BecomeFollower(i, LeaseRead)
   /\ IF ConfigurationAppliedLate
      THEN UNCHANGED commitVars
      ELSE /\ commitIndex' = [commitIndex EXCEPT ![i] = LastIncluded(i)]
           /\ lastApplied' = [lastApplied EXCEPT ![i] = LastIncluded(i)]
           /\ machine'     = [machine     EXCEPT ![i] = snapshot[i].machine]
-  /\ incoming' = [incoming EXCEPT ![i] = NoSnapshotComing]
+  /\ incoming' = [incoming EXCEPT ![i] = NoIncomingSnapshot]
   /\ RecoverLog(i)
   /\ UNCHANGED <<messages, currentTerm, votedFor, snapshot>>
 =============================================================================

@@ -1,20 +1,19 @@
 ------------------------------- MODULE Safety -------------------------------
-(* Figure 3 of the paper: the five properties that hold at all times, under    *)
-(* the paper's names and with the paper's meaning.                             *)
+(* The five safety properties of Figure 3, under the paper's names, and some   *)
+(* supporting invariants.                                                      *)
 (*                                                                             *)
-(* Three of them speak of the past (a leader that has crashed since, an entry  *)
-(* that was once committed), so two records are kept as history: who led each  *)
-(* term, and each committed entry with the term in which it was committed.     *)
-(* Both only grow. For reads (8) there is a third: how much was committed when  *)
-(* the reads began that a leader has yet to answer.                            *)
+(* Three of the properties refer to the past, such as a leader that has since  *)
+(* crashed. They use two history variables, leaders and committed, which only  *)
+(* grow and do not affect any action. A third history variable, readsNeed, is  *)
+(* used to check read-only queries (§8).                                       *)
 EXTENDS Raft
 
 VARIABLES
-  leaders,    \* the set of pairs <<term, server>>: the server has led that term
-  committed,  \* a sequence: at each index that any server has ever held committed,
-              \* the entry, and the term in which it was first seen so
-  readsNeed   \* for each server, what was committed when the round began for which its
-              \* reads wait; 0 if none do
+  leaders,    \* the set of pairs <<term, server>> for every leader ever elected
+  committed,  \* the sequence of all entries ever committed. Each element is [entry, committedIn],
+              \* where committedIn is the term in which the entry was first committed
+  readsNeed   \* for each server, Len(committed) at the start of its current read round, or 0 if no
+              \* reads are waiting
 
 safetyVars == <<leaders, committed, readsNeed>>
 
@@ -24,13 +23,16 @@ SafetyInit ==
   /\ committed = <<>>
   /\ readsNeed = [i \in Server |-> 0]
 
+\* The records to append to committed for the entries that server i is the first to commit
+\* in this step.
 CommittedBy(i) ==
   LET offset == snapshot'[i].lastIncludedIndex
       last   == Min(commitIndex'[i], offset + Len(log'[i]))
       new    == SubSeq(log'[i], Len(committed) + 1 - offset, last - offset)
   IN  [k \in 1..Len(new) |-> [entry |-> new[k], committedIn |-> currentTerm'[i]]]
 
-\* A step changes one server, so at most one is ahead of the record.
+\* Updates the history variables. A step changes only one server, so at most one server
+\* can have committed more entries than the history contains.
 Record ==
   LET lastIndex(i) == snapshot'[i].lastIncludedIndex + Len(log'[i])
       ahead == {i \in Server : Min(commitIndex'[i], lastIndex(i)) > Len(committed)}
@@ -46,12 +48,12 @@ SafetyNext == Next /\ Record
 SafetySpec == SafetyInit /\ [][SafetyNext]_<<vars, safetyVars>>
 
 -----------------------------------------------------------------------------
-\* No term has two leaders.
+\* At most one leader can be elected in a given term (§5.2).
 ElectionSafety ==
   \A a, b \in leaders : a[1] = b[1] => a[2] = b[2]
 
-\* As long as a server leads, its log changes only by growing. A snapshot also takes
-\* something from its beginning.
+\* A leader never overwrites or deletes entries in its log, and only appends new entries
+\* (§5.3). With Compaction, it may also discard the prefix that its snapshot covers.
 LeaderAppendOnly ==
   [][\A i \in Server :
        /\ role[i] = "Leader" /\ role'[i] = "Leader"
@@ -61,28 +63,32 @@ LeaderAppendOnly ==
           IN  /\ Len(log'[i]) >= Len(kept)
               /\ SubSeq(log'[i], 1, Len(kept)) = kept]_<<vars, safetyVars>>
 
-\* Two logs that have the same term at an index have the same entries up to it.
+\* If two logs contain an entry with the same index and term, then the logs are identical
+\* in all entries up through that index (§5.3). With Compaction, only the entries that
+\* both servers still have are compared.
 LogMatching ==
   \A i, j \in Server :
     LET first == Max(LastIncluded(i), LastIncluded(j)) + 1 IN
     \A k \in first..Min(LastIndex(i), LastIndex(j)) :
       TermAt(i, k) = TermAt(j, k) => EntriesOf(i, first, k) = EntriesOf(j, first, k)
 
-\* What was committed in a term, every leader of a later term has.
+\* If an entry is committed in a given term, then it is present in the logs of the leaders
+\* of all higher terms (§5.4).
 LeaderCompleteness ==
   \A i \in Server : \A k \in (LastIncluded(i) + 1)..Len(committed) :
     role[i] = "Leader" /\ committed[k].committedIn < currentTerm[i]
       => k <= LastIndex(i) /\ EntryAt(i, k) = committed[k].entry
 
-\* The state machine that has applied the first n of the entries that are committed.
+\* The state machine that results from applying the first n committed entries in order.
 Replicated(n) ==
   LET after[k \in 0..n] ==
         IF k = 0 THEN InitialMachine ELSE Applied(after[k - 1], committed[k].entry, k)
   IN  after[n]
 
-\* What one server applies at an index, no other server ever applies otherwise; and it has
-\* applied all that it counts as applied, each entry once and in order. A snapshot applies
-\* what it covers.
+\* No two servers ever apply different entries at the same index (§5.4.3). This version is
+\* stronger than the paper's: each state machine must equal the result of applying the
+\* committed entries through lastApplied, once each and in order. The same must hold for
+\* the state machine in each snapshot.
 StateMachineSafety ==
   \A i \in Server :
     /\ \A k \in (LastIncluded(i) + 1)..Min(lastApplied[i], LastIndex(i)) :
@@ -93,8 +99,8 @@ StateMachineSafety ==
 
 IsCommittedConfiguration(record) == IsConfigurationEntry(record.entry)
 
-\* A snapshot ends with an entry that was committed, and has the configuration that the
-\* entries which it covers say (7).
+\* A snapshot covers only committed entries, and records the correct term and
+\* configuration for its last index (§7).
 SnapshotSafety ==
   \A i \in Server : LastIncluded(i) > 0 =>
     LET covered == SubSeq(committed, 1, LastIncluded(i))
@@ -105,27 +111,29 @@ SnapshotSafety ==
     /\ snapshot[i].configuration =
          IF latest = 0 THEN InitialConfiguration ELSE covered[latest].entry.configuration
 
-\* No crash takes the entry of this index and term from server i.
-Keeps(i, k, term) ==
+\* TRUE if the entry with index k and the given term would survive a crash of server i.
+SurvivesCrash(i, k, term) ==
   \/ k <= LastIncluded(i)
   \/ /\ k - LastIncluded(i) <= Len(OnStableStorage(i))
      /\ OnStableStorage(i)[k - LastIncluded(i)].term = term
 
-\* What is committed is on the stable storage of a majority (where the members stay the same).
+\* Every committed entry is on stable storage on a majority of the servers. This invariant
+\* applies only to models without membership changes.
 CommittedIsStored ==
   \A k \in 1..Len(committed) :
-    IsQuorum({i \in Server : Keeps(i, k, committed[k].entry.term)}, InitialConfiguration)
+    IsQuorum({i \in Server : SurvivesCrash(i, k, committed[k].entry.term)}, InitialConfiguration)
 
-\* What a leader takes for replicated is on the follower's stable storage, and stays there as
-\* long as it follows.
+\* If a leader's matchIndex says that a follower has an entry, then the entry is on that
+\* follower's stable storage for as long as the follower stays in the leader's term.
 ReplicatedIsStored ==
   \A i, j \in Server :
     role[i] = "Leader" /\ i # j /\ currentTerm[j] = currentTerm[i]
       => \/ matchIndex[i][j] <= LastIncluded(i)
-         \/ Keeps(j, matchIndex[i][j], TermAt(i, matchIndex[i][j]))
+         \/ SurvivesCrash(j, matchIndex[i][j], TermAt(i, matchIndex[i][j]))
 
-\* A request of a session has an effect once (8, D 6.3): not where it is in the log again,
-\* nor where a later one of the session was before it.
+\* A session request is executed at most once (§8, dissertation §6.3). It must not change
+\* the state if the same session already has an earlier entry with an equal or higher
+\* sequence number.
 AppliedOnce ==
   \A k \in 1..Len(committed) :
     LET entry == committed[k].entry IN
@@ -138,7 +146,7 @@ AppliedOnce ==
     => Replicated(k).state = Replicated(k - 1).state
 
 -----------------------------------------------------------------------------
-\* Not in Figure 3, but what it rests on.
+\* Further properties, which are not in Figure 3.
 
 Entry ==
   [term : Nat, value : Value] \cup
@@ -149,15 +157,17 @@ Entry ==
          [term : Nat, configuration :
             [voters : SUBSET Server, newVoters : SUBSET Server, learners : SUBSET Server]]
 
+\* The types of the main variables, and the invariants that each server's own state
+\* satisfies.
 TypeOK ==
   /\ currentTerm \in [Server -> Nat]
   /\ votedFor \in [Server -> Server \cup {Nil}]
   /\ \A i \in Server :
        /\ role[i] \in {"Follower", "PreCandidate", "Candidate", "Leader"}
        /\ log[i] \in Seq(Entry)
-       \* Terms never decrease along a log, nor from a snapshot to what follows it.
+       \* Terms never decrease along a log, starting from the snapshot's last entry.
        /\ \A k \in KnownIndexes(i) : k < LastIndex(i) => TermAt(i, k) <= TermAt(i, k + 1)
-       \* The last write under way leaves the log as it is.
+       \* Once all writes complete, stable storage equals the in-memory log.
        /\ IF AsynchronousStorage THEN Len(stored[i]) > 0 /\ stored[i][Len(stored[i])] = log[i]
                                  ELSE stored[i] = <<>>
        /\ 0 <= lastApplied[i]
@@ -189,29 +199,32 @@ TypeOK ==
                                 /\ readAcks[i] = NoAcks
                                 /\ leaseWindow[i] = "Closed"
 
-\* A read is no older than what was committed, by any server, when it began: all reads
-\* that wait for a round began before it.
+\* No stale reads: a read reflects every entry that any server had committed when its
+\* round began. A read arrives before its round begins, so it also reflects every entry
+\* committed before it arrived.
 ReadsAreCurrent ==
   [][\A i \in Server : ServeRead(i) => lastApplied[i] >= readsNeed[i]]_<<vars, safetyVars>>
 
-\* While a leader holds a lease, nobody leads a later term.
+\* While a leader holds a lease, no leader has been elected in a higher term.
 LeaseIsExclusive ==
   \A i \in Server : HoldsLease(i) => \A l \in leaders : l[1] <= currentTerm[i]
 
-\* So a read that it answers at once is of all that any server holds committed. (It
-\* changes nothing, so this cannot be said of the step.)
+\* A leader that holds a lease knows about every committed entry, so its reads are not
+\* stale. This is a state invariant because ServeLeaseRead is a stuttering step, which an
+\* action property cannot constrain.
 LeaseReadsAreCurrent ==
   \A i \in Server : HoldsLease(i) => commitIndex[i] = Len(committed)
 
-\* A leader sends from behind what it knows to be replicated.
+\* A leader's nextIndex for a server is always greater than its matchIndex for that
+\* server.
 NextIndexAboveMatchIndex ==
   \A i \in Server : \A j \in Peers(i) : nextIndex[i][j] > matchIndex[i][j]
 
-\* What is committed stays committed; only a restart forgets how far that was.
+\* A server's commitIndex never decreases, except when the server restarts.
 CommitIndexMonotonic ==
   [][\A i \in Server : commitIndex'[i] >= commitIndex[i] \/ Restart(i)]_<<vars, safetyVars>>
 
-\* Within one leadership, what is replicated stays replicated.
+\* A leader's matchIndex values never decrease during its term.
 MatchIndexMonotonic ==
   [][\A i \in Server : \A j \in Peers(i) :
        /\ role[i] = "Leader" /\ role'[i] = "Leader"

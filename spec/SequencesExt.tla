@@ -1,11 +1,12 @@
 ---------------------------- MODULE SequencesExt ----------------------------
-(* What these modules use of the community module of the same name, for a TLC  *)
-(* that comes without it. The embedded engine has the operator built in, and   *)
-(* faster: the checker does not read this file.                                *)
+(* The one operator that this specification needs from the SequencesExt        *)
+(* community module, for TLC installations that lack the community modules.    *)
+(* The built-in model checker has a faster native version and does not read    *)
+(* this file.                                                                  *)
 LOCAL INSTANCE Naturals
 LOCAL INSTANCE Sequences
 
-\* The last index of s at which Test holds; 0 if it holds at none.
+\* The largest index of s whose element satisfies Test, or 0 if there is none.
 SelectLastInSeq(s, Test(_)) ==
   LET found == {index \in 1..Len(s) : Test(s[index])}
   IN  IF found = {} THEN 0

@@ -1,9 +1,10 @@
 ------------------------- MODULE SingleServerChanges -------------------------
-(* Dissertation, 4.1: one voter is added or removed at a time, so that every   *)
-(* majority of the old configuration shares a server with every majority of    *)
-(* the new one, and no joint configuration is needed.                          *)
+(* Single-server membership changes (dissertation §4.1). Each change adds or   *)
+(* removes one voter. Every majority of the old configuration then intersects  *)
+(* every majority of the new one, so no joint configuration is needed.         *)
 EXTENDS Membership
 
+\* Leader i adds server j as a voter, promoting it if it is a learner.
 AddServer(i, j) ==
   LET configuration == ConfigurationOf(i) IN
   /\ SingleServerChanges
@@ -14,6 +15,7 @@ AddServer(i, j) ==
                                                   !.learners = @ \ {j}])
   /\ UNCHANGED roundEnd
 
+\* Leader i removes voter j, which may be i itself. The last voter cannot be removed.
 RemoveServer(i, j) ==
   LET configuration == ConfigurationOf(i) IN
   /\ SingleServerChanges

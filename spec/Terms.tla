@@ -1,11 +1,12 @@
 -------------------------------- MODULE Terms --------------------------------
-(* Section 5.1: terms are a logical clock. Whoever learns of a later term      *)
-(* takes it, and is a follower from then on, whatever it was before.           *)
-EXTENDS Network, Configuration, AsynchronousStorage
+(* Terms (§5.1). Terms act as a logical clock that lets servers detect stale   *)
+(* leaders and candidates. Every message carries a term. A server that sees a  *)
+(* higher term than its own adopts that term and becomes a follower.           *)
+EXTENDS Network, Configuration, Storage
 
-\* What a server forgets when it returns to follower, whatever the reason. With LeaseRead it
-\* may have to remember that it heard from a leader.
-ForgetRole(i, hears) ==
+\* Makes server i a follower and resets its candidate and leader state. Sets
+\* heardFromLeader[i] to hears, which can be TRUE only with LeaseRead.
+BecomeFollower(i, hears) ==
   /\ role'               = [role               EXCEPT ![i] = "Follower"]
   /\ heardFromLeader'    = [heardFromLeader    EXCEPT ![i] = hears]
   /\ votesGranted'       = [votesGranted       EXCEPT ![i] = NoVotes]
@@ -20,16 +21,23 @@ ForgetRole(i, hears) ==
   /\ readAcks'           = [readAcks           EXCEPT ![i] = NoAcks]
   /\ leaseWindow'        = [leaseWindow        EXCEPT ![i] = "Closed"]
 
-\* Without either option nothing depends on when a server last heard from a leader.
-HeardFromLeaderCounts == PreVote \/ CheckQuorum
+\* TRUE if servers track leader contact in heardFromLeader. Only PreVote and CheckQuorum
+\* need this information.
+TracksLeaderContact == PreVote \/ CheckQuorum
 
-\* A leader hears from itself.
+\* TRUE if server i believes that there is a current leader: either i is the leader, or its
+\* contact with a leader has not yet timed out.
 HearsFromLeader(i) == role[i] = "Leader" \/ heardFromLeader[i]
 
-\* Who hears from a leader takes no part in an election, nor its term, so that a
-\* server which was removed, or cut off, does not disturb those that work (6,
-\* D 4.2.3); unless the leader itself has called for that election. With leases that holds
-\* for any term: the receiver may have learnt of the candidate's before it is asked.
+\* TRUE if the recipient must disregard RequestVote request m, neither adopting its term nor
+\* replying (§6, dissertation §4.2.3). With CheckQuorum, a server that believes there is a
+\* current leader disregards requests with a higher term. This rule, also known as leader
+\* stickiness, keeps a removed or partitioned server from deposing a healthy leader with
+\* its requests. A leadership transfer is exempt because the leader asked for the election.
+\*
+\* With LeaseRead, the rule applies whatever the request's term. The recipient may already
+\* have adopted the candidate's term from another message, and its vote could elect a new
+\* leader while the old leader's lease is still valid.
 IsDisregarded(m) ==
   /\ CheckQuorum
   /\ m.type = "RequestVoteRequest"
@@ -37,25 +45,31 @@ IsDisregarded(m) ==
   /\ HearsFromLeader(m.dest)
   /\ ~m.leadershipTransfer
 
-\* The term of such a message is one that the pre-candidate would begin (D 9.6).
+\* TRUE if m is a PreVote request or a response that grants one. These messages carry the
+\* term that the pre-candidate would use in its election. The pre-candidate has not started
+\* that term, so the recipient must not adopt it (dissertation §9.6).
 IsOfNoTerm(m) ==
   \/ m.type = "PreVoteRequest"
   \/ m.type = "PreVoteResponse" /\ m.voteGranted
 
-\* Whoever gets a message of a later term takes the term before it handles the message.
+\* TRUE if the recipient must adopt m's higher term before it handles m (§5.1).
 TermComesFirst(m) ==
   /\ m.term > currentTerm[m.dest]
   /\ ~IsDisregarded(m)
   /\ ~IsOfNoTerm(m)
 
-\* Internal. The message stays in the network: its handler comes next. With LeaseRead, a term
-\* that comes with the answer of a mere candidate says nothing against the leader that was
-\* heard.
+\* The recipient of m adopts m's higher term, clears its vote, and becomes a follower
+\* (Figure 2, "All Servers"). The message stays in the network so that its handler can
+\* process it in the new term. This is an internal action: the server takes it on its own.
+\*
+\* With LeaseRead, heardFromLeader is preserved. The higher term may come from a candidate
+\* that has not won, and the leader's lease may still depend on this server withholding its
+\* vote (dissertation §6.4.1).
 UpdateTerm(m) ==
   LET i == m.dest IN
   /\ TermComesFirst(m)
   /\ currentTerm' = [currentTerm EXCEPT ![i] = m.term]
   /\ votedFor'    = [votedFor    EXCEPT ![i] = Nil]
-  /\ ForgetRole(i, LeaseRead /\ heardFromLeader[i])
+  /\ BecomeFollower(i, LeaseRead /\ heardFromLeader[i])
   /\ UNCHANGED <<messages, logVars, snapshotVars, commitVars>>
 =============================================================================

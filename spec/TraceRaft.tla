@@ -1,81 +1,98 @@
 ------------------------------ MODULE TraceRaft ------------------------------
-(* TLC as a judge of traces in the format raft-trace: is what a system logged  *)
-(* a behaviour of Raft? A line of a trace stands for several actions of one    *)
-(* server; each is a step here, and the line ends with a step of its own that  *)
-(* compares what was observed with what the specification has. What a line     *)
-(* does not say is free. All traces of a run are judged at once, and TLC       *)
-(* prints <<"accepted", trace, line>> for each line that some behaviour        *)
-(* explains; the first line that is never printed is where a trace diverges.   *)
+(* Trace validation with TLC: decides whether a trace in the raft-trace format *)
+(* is a behavior of Raft. It serves as an oracle for `raft-conformance check`. *)
 (*                                                                             *)
-(* TraceData is written for each run. It gives Traces: a sequence of traces,   *)
-(* each with its lines, and whether its links are ordered. (As a constant that *)
-(* a .cfg replaces, TLC would evaluate all of it at each use.) A line is a     *)
-(* record of the fields that were observed, and of what follows from the rest  *)
-(* of the trace: the commands and requests that clients may have sent; the     *)
-(* message received, if it may be older than the trace; and what a restart     *)
-(* found, if lines before it may be lost.                                      *)
+(* A trace line stands for one or more actions of one server. Each action is a *)
+(* separate step here. A final step, EndLine, compares the logged state with   *)
+(* the state of the specification. Unlogged fields may have any value. One TLC *)
+(* run checks a batch of traces, and prints <<"accepted", trace, line>> for    *)
+(* each line that some behavior matches. The first line that is never printed  *)
+(* is the first one that does not conform.                                     *)
 (*                                                                             *)
-(* TraceData also gives the actions by their names, as far as their parameters *)
-(* are a server, two servers or a message: in ServerActions are the names of   *)
-(* the first kind, and ServerAction("Timeout", i) is Timeout(i); PeerActions   *)
-(* and MessageActions are like that. The .cfg replaces NoMessages, WithMessage *)
-(* and WithoutMessage by the operators below.                                  *)
+(* The TraceData module is generated for each run. It defines Traces, a        *)
+(* sequence of records [lines, ordered]. (If Traces were a constant that the   *)
+(* .cfg file overrides, TLC would evaluate all of it on every use.) Each line  *)
+(* is a record of its logged fields and these derived fields:                  *)
+(*                                                                             *)
+(* - commands, requests: the commands and session requests that clients may    *)
+(*   have submitted.                                                           *)
+(* - older: the received message, if it may predate the trace.                 *)
+(* - found: the term and log recovered in a restart, if earlier lines may have *)
+(*   been lost.                                                                *)
+(*                                                                             *)
+(* TraceData also dispatches actions by name. ServerActions is the set of      *)
+(* names of the actions whose only parameter is a server, and                  *)
+(* ServerAction("Timeout", i) is Timeout(i). PeerActions and MessageActions do *)
+(* the same for actions that take two servers or a message.                    *)
+(*                                                                             *)
+(* The .cfg file overrides NoMessages, WithMessage, WithoutMessage and         *)
+(* LeaseMayDependOn with operators from this module.                           *)
 EXTENDS Raft, TraceData
 
 VARIABLES
-  trace,        \* which trace this behaviour explains
-  line,         \* the number of the line that it explains now
-  done,         \* how many of the line's named actions it has taken, or a stage (see below)
-  received,     \* the message that the line receives, or Nil
-  unexplained,  \* the indexes of the line's observed sends that no action has explained yet
-  owed          \* the sends that a line without observed sends may have made:
-                \* <<action, dest, number of entries>>
+  trace,      \* the index in Traces of the trace that this behavior follows
+  line,       \* the index of the current line
+  done,       \* the number of listed actions taken so far, or the stage of the line (see Before)
+  received,   \* the message that the line receives, or Nil
+  unmatched,  \* the indexes of the line's logged sends that no action has matched yet
+  pending     \* for a line that does not log its sends, the possible sends still to be made,
+              \* each as <<action, dest, number of entries or chunks>>
 
-traceVars == <<trace, line, done, received, unexplained, owed>>
+traceVars == <<trace, line, done, received, unmatched, pending>>
 
 -----------------------------------------------------------------------------
-(* What a line says.                                                           *)
+(* The fields of the current line.                                             *)
 
 Lines == Traces[trace].lines
 Line  == Lines[line]
 i     == Line.server
 
-Says(field)     == field \in DOMAIN Line
-SaysArg(name)   == Says("args") /\ name \in DOMAIN Line.args
-Argument(name, otherwise) == IF SaysArg(name) THEN Line.args[name] ELSE otherwise
+HasField(field)         == field \in DOMAIN Line
+HasArg(name)            == HasField("args") /\ name \in DOMAIN Line.args
+Argument(name, default) == IF HasArg(name) THEN Line.args[name] ELSE default
 
-\* Either the line lists its actions, or it names one at most and the others follow.
-Lists == Says("actions")
-Names == IF Lists THEN Line.actions ELSE IF Says("action") THEN <<Line.action>> ELSE <<>>
-NamesAny(actions) == \E k \in 1..Len(Names) : Names[k] \in actions
+\* A line either lists all of its actions, or names at most one and leaves the others to
+\* be inferred.
+ListsActions == HasField("actions")
 
-Sends    == {"RequestVote", "RequestPreVote", "AppendEntries", "InstallSnapshot", "TimeoutNow"}
-Handlers == MessageActions \ {"UpdateTerm"}
-\* What is asked of a leader and concerns one server, its argument j.
-Concerns == PeerActions \ Sends
-Inputs   == (ServerActions \ (InternalActions \cup Sends \cup {"LeaderContactLapsed"}))
-            \cup Concerns \cup {"ClientRequest", "SessionRequest", "ChangeConfiguration"}
+Named ==
+  IF ListsActions THEN Line.actions ELSE IF HasField("action") THEN <<Line.action>> ELSE <<>>
 
-\* To whom the line sends, as far as its arguments tell: j is what a request concerns, if
-\* the line names one.
+NamesAnyOf(actions) == \E k \in 1..Len(Named) : Named[k] \in actions
+
+SendActions == {"RequestVote", "RequestPreVote", "AppendEntries", "InstallSnapshot", "TimeoutNow"}
+Handlers    == MessageActions \ {"UpdateTerm"}
+
+\* The requests to a leader whose argument j is a target server, such as AddServer.
+TargetedInputs == PeerActions \ SendActions
+
+Inputs ==
+  (ServerActions \ (InternalActions \cup SendActions \cup {"LeaderContactLapsed"}))
+    \cup TargetedInputs \cup {"ClientRequest", "SessionRequest", "ChangeConfiguration"}
+
+\* The servers to which the line may send. The argument j restricts the destination,
+\* unless it is the target of an action in TargetedInputs.
 Destinations ==
-  IF SaysArg("j") /\ ~NamesAny(Concerns) THEN Peers(i) \cap {Line.args.j} ELSE Peers(i)
+  IF HasArg("j") /\ ~NamesAnyOf(TargetedInputs) THEN Peers(i) \cap {Line.args.j} ELSE Peers(i)
 
-Handles  == NamesAny(Handlers \cup {"UpdateTerm"})
-Receives == Says("message") \/ Handles
+Handles  == NamesAnyOf(Handlers \cup {"UpdateTerm"})
+Receives == HasField("message") \/ Handles
 
-\* The stages of a line that does not list its actions.
+\* The values of done for a line that does not list its actions: before its input, after
+\* its input, and once it has started to send.
 Before  == 0
 After   == 1
 Sending == 2
 
-\* A logger that crashes with its server loses what it has not written.
-MayLackSteps == Says("found") /\ done = Before
+\* TRUE if lines may be missing before the current one. A logger that crashes with its
+\* server loses the lines that it has not yet written.
+MayFollowLostLines == HasField("found") /\ done = Before
 
 -----------------------------------------------------------------------------
-(* The network: every message that was ever sent, and the last one by itself.  *)
-(* Where links keep their order it counts in which line a message was sent, as *)
-(* which of its messages, and what has arrived.                                *)
+(* The network. The messages variable holds every message ever sent, and       *)
+(* separately the last one that the current line sent. With ordered links, it  *)
+(* also records the line and position of each send, and which sends have       *)
+(* arrived.                                                                    *)
 
 Ordered == Traces[trace].ordered
 
@@ -84,51 +101,56 @@ Sent(m, at, nth) ==
 
 NothingSent == [sent |-> {}, arrived |-> {}, last |-> Nil, count |-> 0]
 
-\* A line is written before its messages are sent: those of a lost line were never sent.
-SentAlso(m, network) ==
-  IF MayLackSteps THEN network
+\* Records that m was sent. A line is written before its messages are sent, so the
+\* messages of a lost line were never sent.
+AddSent(m, network) ==
+  IF MayFollowLostLines THEN network
   ELSE [network EXCEPT !.sent  = @ \cup {Sent(m, line, network.count)},
                        !.last  = m,
                        !.count = @ + 1]
 
-StillThere(m, network)   == network
+KeepSent(m, network) == network
 
-\* What clocks and leases say of each other is no part of a trace.
-NotKnownHere(j)          == FALSE
+\* A trace has no clocks, so the timing assumption for leases is not checked.
+NoLeaseAssumption(j) == FALSE
 
-ForgetLast(network)      == [network EXCEPT !.last = Nil, !.count = 0]
+ForgetLast(network) == [network EXCEPT !.last = Nil, !.count = 0]
 
 SameLink(one, other) ==
   one.message.source = other.message.source /\ one.message.dest = other.message.dest
 
-\* A server that did not tell what it sent, in a line from k on, may have sent anything again.
-TellsSince(server, k) ==
+\* TRUE if server logs its sends in each of its lines from line k through the current one.
+\* Otherwise, it may have sent any message again without logging it.
+LogsSendsSince(server, k) ==
   \A l \in Max(k, 1)..line : Lines[l].server = server => "sent" \in DOMAIN Lines[l]
 
-\* Nothing arrives twice, nor behind what a later line sent. What one line sends has no order.
-IsTooLate(send) ==
+\* TRUE if send can no longer arrive on an ordered link, because it has already arrived or
+\* a message from a later line has. Messages from the same line may arrive in any order.
+IsOutOfOrder(send) ==
   \E other \in messages.arrived :
     /\ SameLink(send, other)
     /\ other = send \/ other.line > send.line
-    /\ TellsSince(send.message.source, other.line)
+    /\ LogsSendsSince(send.message.source, other.line)
 
-\* Of equal messages the first that still can arrives: that leaves most to those behind it.
+\* TRUE if send is the earliest copy of its message that can still arrive. Choosing that
+\* copy rules out the fewest later deliveries.
 IsFirst(send) ==
   ~\E other \in messages.sent :
      /\ other.message = send.message
      /\ \/ other.line < send.line
         \/ other.line = send.line /\ other.nth < send.nth
-     /\ ~IsTooLate(other)
+     /\ ~IsOutOfOrder(other)
 
 Arrive(send) ==
   IF ~Ordered THEN UNCHANGED messages
-  ELSE /\ ~IsTooLate(send)
+  ELSE /\ ~IsOutOfOrder(send)
        /\ IsFirst(send)
        /\ messages' = [messages EXCEPT !.arrived =
             {send} \cup {other \in @ : SameLink(send, other) => other.line = send.line}]
 
 -----------------------------------------------------------------------------
-(* What is given must hold exactly; what is absent was not observed.           *)
+(* Matching logged values. A logged field must match exactly, and an absent    *)
+(* field matches any value.                                                    *)
 
 MatchesFields(record, observed) ==
   \A f \in DOMAIN observed : f \in DOMAIN record /\ record[f] = observed[f]
@@ -143,7 +165,8 @@ MatchesEntries(entries, observed) ==
   /\ Len(entries) = Len(observed)
   /\ \A k \in 1..Len(observed) : MatchesEntry(entries[k], observed[k])
 
-\* What is in the pieces of a snapshot is the state machine's affair.
+\* The contents of snapshot chunks depend on the state machine, so only their number is
+\* compared.
 MatchesMessage(m, observed) ==
   \A f \in DOMAIN observed :
     /\ f \in DOMAIN m
@@ -157,7 +180,8 @@ MatchesSnapshot(observed) ==
     IF f = "configuration" THEN MatchesFields(snapshot[i].configuration, observed.configuration)
                            ELSE snapshot[i][f] = observed[f]
 
-\* The entries from an index to the end of the log, so also its length.
+\* A logged tail runs from an index to the end of the log, so it also fixes the last
+\* index.
 MatchesTail(observed) ==
   /\ LastIndex(i) = observed.from - 1 + Len(observed.entries)
   /\ observed.from > LastIncluded(i)
@@ -196,16 +220,18 @@ MatchesField(f, observed) ==
 MatchesState(observed) == \A f \in DOMAIN observed : MatchesField(f, observed[f])
 
 -----------------------------------------------------------------------------
-(* A server that does not start in the initial state has a line for that,      *)
-(* before its first one: its action is Start, its state what the header says.  *)
-(* What that leaves out is whatever fits the rest; what is applied is applied  *)
-(* behind the action, as ever.                                                 *)
+(* Initial states. If a server does not start in the initial state, TraceData  *)
+(* inserts a Start line before its first line, with the state from the trace   *)
+(* header. Fields that the header omits get a default or any consistent value. *)
+(* Entries after the snapshot are applied by ordinary ApplyEntry steps after   *)
+(* Start.                                                                      *)
 
-Told(field, otherwise)   == IF field \in DOMAIN Line.state THEN Line.state[field] ELSE otherwise
-Put(variable, field)     == [variable EXCEPT ![i] = Told(field, @)]
-PutEach(function, field) == [function EXCEPT ![i] = Told(field, <<>>) @@ @]
+Logged(field, default)       == IF field \in DOMAIN Line.state THEN Line.state[field] ELSE default
+SetLogged(variable, field)   == [variable EXCEPT ![i] = Logged(field, @)]
+MergeLogged(function, field) == [function EXCEPT ![i] = Logged(field, <<>>) @@ @]
 
-\* Of what is not written yet, each entry is a write under way.
+\* The initial value of stored for a log whose first `written` entries are durable. Each
+\* later entry is a separate write in progress.
 Writes(entries, written) ==
   [k \in 1..(Len(entries) - written + 1) |-> SubSeq(entries, 1, written + k - 1)]
 
@@ -213,52 +239,55 @@ Start ==
   LET entries == Line.state.log
       covered == Line.state.snapshot.lastIncludedIndex
       last    == covered + Len(entries)
-      follows == Told("role", "Follower") = "Follower"
+      follows == Logged("role", "Follower") = "Follower"
   IN
-  /\ currentTerm' = Put(currentTerm, "currentTerm")
-  /\ role'        = Put(role, "role")
+  /\ currentTerm' = SetLogged(currentTerm, "currentTerm")
+  /\ role'        = SetLogged(role, "role")
   /\ \E vote \in Server \cup {Nil} :
        /\ currentTerm'[i] = 0 => vote = Nil
        /\ role'[i] \in {"Candidate", "Leader"} => vote = i
        /\ votedFor' = [votedFor EXCEPT ![i] = vote]
-  /\ log'         = Put(log, "log")
+  /\ log'         = SetLogged(log, "log")
   /\ stored'      = IF ~AsynchronousStorage THEN stored
-                    ELSE LET written == Told("durableIndex", last) - covered
+                    ELSE LET written == Logged("durableIndex", last) - covered
                          IN  [stored EXCEPT ![i] = Writes(entries, written)]
-  /\ snapshot'    = PutEach(snapshot, "snapshot")
+  /\ snapshot'    = MergeLogged(snapshot, "snapshot")
   /\ \E index \in covered..last : commitIndex' = [commitIndex EXCEPT ![i] = index]
   /\ lastApplied' = [lastApplied EXCEPT ![i] = covered]
   /\ heardFromLeader' =
-       [heardFromLeader EXCEPT ![i] = follows /\ Told("heardFromLeader", HeardFromLeaderCounts)]
-  /\ votesGranted'    = Put(votesGranted, "votesGranted")
+       [heardFromLeader EXCEPT ![i] = follows /\ Logged("heardFromLeader", TracksLeaderContact)]
+  /\ votesGranted'    = SetLogged(votesGranted, "votesGranted")
   /\ \E transfer \in {FALSE, LeadershipTransfer /\ role'[i] = "Candidate"} :
        leadershipTransfer' = [leadershipTransfer EXCEPT ![i] = transfer]
-  /\ nextIndex'       = PutEach(nextIndex, "nextIndex")
-  /\ matchIndex'      = PutEach(matchIndex, "matchIndex")
-  /\ snapshotOffset'  = PutEach(snapshotOffset, "snapshotOffset")
-  /\ roundEnd'        = PutEach(roundEnd, "roundEnd")
-  /\ transferTarget'  = Put(transferTarget, "transferTarget")
-  /\ readRound'       = Put(readRound, "readRound")
-  /\ readIndex'       = Put(readIndex, "readIndex")
-  /\ readAcks'        = Put(readAcks, "readAcks")
-  /\ leaseWindow'     = Put(leaseWindow, "leaseWindow")
+  /\ nextIndex'       = MergeLogged(nextIndex, "nextIndex")
+  /\ matchIndex'      = MergeLogged(matchIndex, "matchIndex")
+  /\ snapshotOffset'  = MergeLogged(snapshotOffset, "snapshotOffset")
+  /\ roundEnd'        = MergeLogged(roundEnd, "roundEnd")
+  /\ transferTarget'  = SetLogged(transferTarget, "transferTarget")
+  /\ readRound'       = SetLogged(readRound, "readRound")
+  /\ readIndex'       = SetLogged(readIndex, "readIndex")
+  /\ readAcks'        = SetLogged(readAcks, "readAcks")
+  /\ leaseWindow'     = SetLogged(leaseWindow, "leaseWindow")
   /\ UNCHANGED <<messages, machine, incoming>>
 
 -----------------------------------------------------------------------------
 (* The actions of a line.                                                      *)
 
-\* Where sends were not observed it does not matter which of them is taken: all may have
-\* been made (Owe).
-SaysCount == SaysArg("n") /\ ~NamesAny({"SessionRequest"})
+HasCountArg == HasArg("n") /\ ~NamesAnyOf({"SessionRequest"})
 
-Counts == IF SaysCount THEN {Line.args.n} ELSE IF Says("sent") THEN 0..Len(log[i]) ELSE {0}
+\* The numbers of entries that an AppendEntries request may carry. If the line does not
+\* log its sends, one choice is enough, because SendUnlogged later makes every possible
+\* send.
+EntryCounts ==
+  IF HasCountArg THEN {Line.args.n} ELSE IF HasField("sent") THEN 0..Len(log[i]) ELSE {0}
 
-Pieces == IF SaysCount THEN {Line.args.n} ELSE 1..Len(DataOf(snapshot[i].machine))
+ChunkCounts == IF HasCountArg THEN {Line.args.n} ELSE 1..Len(DataOf(snapshot[i].machine))
 
 TakeSend(action) ==
-  \/ action \in Sends /\ \E j \in Destinations : PeerAction(action, i, j)
-  \/ action = "AppendEntries" /\ \E j \in Destinations, n \in Counts : AppendEntries(i, j, n)
-  \/ action = "InstallSnapshot" /\ \E j \in Destinations, n \in Pieces : InstallSnapshot(i, j, n)
+  \/ action \in SendActions /\ \E j \in Destinations : PeerAction(action, i, j)
+  \/ action = "AppendEntries" /\ \E j \in Destinations, n \in EntryCounts : AppendEntries(i, j, n)
+  \/ /\ action = "InstallSnapshot"
+     /\ \E j \in Destinations, n \in ChunkCounts : InstallSnapshot(i, j, n)
 
 Take(action) ==
   \/ action = "Start" /\ Start
@@ -267,128 +296,136 @@ Take(action) ==
   \/ /\ action = "SessionRequest"
      /\ \E request \in Line.requests : SessionRequest(i, request[1], request[2], request[3])
   \/ /\ action = "ChangeConfiguration"
-     /\ \E newVoters \in IF SaysArg("newVoters") THEN {Line.args.newVoters}
-                                                  ELSE (SUBSET Server) \ {{}} :
+     /\ \E newVoters \in IF HasArg("newVoters") THEN {Line.args.newVoters}
+                                                ELSE (SUBSET Server) \ {{}} :
           ChangeConfiguration(i, newVoters)
-  \/ /\ action \in Concerns
+  \/ /\ action \in TargetedInputs
      /\ \E j \in Server : j = Argument("j", j) /\ PeerAction(action, i, j)
   \/ /\ action = "AdvanceCommitIndex"
      /\ \E N \in 1..LastIndex(i) : N = Argument("N", N) /\ AdvanceCommitIndex(i, N)
   \/ TakeSend(action)
   \/ received # Nil /\ MessageAction(action, received)
 
-\* What the action sends is one of the sends that the line has left.
-Explains ==
-  IF messages'.count = messages.count \/ ~Says("sent")
-  THEN unexplained' = unexplained
-  ELSE \E k \in unexplained :
+\* If the line logs its sends, a message that the action sends must match one that is
+\* still unmatched.
+MatchSend ==
+  IF messages'.count = messages.count \/ ~HasField("sent")
+  THEN unmatched' = unmatched
+  ELSE \E k \in unmatched :
          /\ MatchesMessage(messages'.last, Line.sent[k])
-         /\ unexplained' = unexplained \ {k}
+         /\ unmatched' = unmatched \ {k}
 
 Step(action, doneAfter) ==
   /\ Take(action)
-  /\ Explains
+  /\ MatchSend
   /\ done' = doneAfter
-  /\ UNCHANGED <<trace, line, received, owed>>
+  /\ UNCHANGED <<trace, line, received, pending>>
 
-\* Binds the message that the line receives: any that was sent and fits. In a trace
-\* that was cut out of a run, also one from before it, if it was observed in full.
+\* Chooses the message that the line receives from all sent messages that match its logged
+\* fields. In a trace that starts in the middle of a run, a fully logged message may also
+\* predate the trace.
 Receive ==
   /\ done = Before
   /\ received = Nil
-  /\ Handles \/ Names = <<>>
+  /\ Handles \/ Named = <<>>
   /\ \E send \in messages.sent
-                 \cup (IF Says("older") THEN {Sent(Line.older, 0, line)} ELSE {}) :
+                 \cup (IF HasField("older") THEN {Sent(Line.older, 0, line)} ELSE {}) :
        /\ send.message.dest = i
-       /\ Says("message") => MatchesMessage(send.message, Line.message)
+       /\ HasField("message") => MatchesMessage(send.message, Line.message)
        /\ Arrive(send)
        /\ received' = send.message
-  /\ UNCHANGED <<serverVars, trace, line, done, unexplained, owed>>
+  /\ UNCHANGED <<serverVars, trace, line, done, unmatched, pending>>
 
-\* What a server does by itself need not be logged: it may come before what the line
-\* names, and behind the input of a line that does not list its actions. Nor need it be
-\* logged that contact with the leader lapsed before the line, nor that a write was done.
-Unseen ==
-  /\ owed = {}
-  /\ \/ /\ done = Before \/ (~Lists /\ done = After)
+\* A step that does not have to be logged. An internal action may occur before the line's
+\* actions, or after the input of a line that does not list its actions.
+\* LeaderContactLapsed and CompleteWrite may occur before the line's actions.
+UnloggedStep ==
+  /\ pending = {}
+  /\ \/ /\ done = Before \/ (~ListsActions /\ done = After)
         /\ \E action \in InternalActions \ {"UpdateTerm"} : Step(action, done)
      \/ /\ done = Before
         /\ Step("LeaderContactLapsed", done) \/ Step("CompleteWrite", done)
 
-\* Whether a restarted server may have found entry k of the log, as it is now, on its disk.
-MayBeFound(k) ==
+\* TRUE if entry k of the current log is consistent with the log that the server recovered
+\* in its restart.
+MayBeRecovered(k) ==
   LET n == k - Line.found.from + 1
   IN  n <= Len(Line.found.entries) /\ (n > 0 => MatchesEntry(EntryAt(i, k), Line.found.entries[n]))
 
-\* Steps whose lines were lost led to what the server then found. Reads leave nothing there, and
-\* entries of a leader that are not found need not have been appended.
-Lost ==
-  /\ MayLackSteps
+\* A step whose line was lost in a crash. Two restrictions keep the search small. Read
+\* rounds are skipped, because they leave no persistent state, and a leader appends only
+\* entries that are consistent with the recovered log.
+LostStep ==
+  /\ MayFollowLostLines
   /\ currentTerm[i] <= Line.found.term
   /\ \/ \E action \in (Inputs \cup InternalActions) \ {"UpdateTerm", "BeginReadRound"} :
           Take(action)
      \/ \E send \in messages.sent, action \in Handlers \cup {"UpdateTerm"} :
           send.message.dest = i /\ MessageAction(action, send.message)
   /\ UNCHANGED traceVars
-  /\ role[i] = "Leader" /\ LastIndex(i)' > LastIndex(i) => MayBeFound(LastIndex(i))'
+  /\ role[i] = "Leader" /\ LastIndex(i)' > LastIndex(i) => MayBeRecovered(LastIndex(i))'
 
-\* Where the log ends after the line, if that shows it; otherwise 0.
-ShownEnd ==
-  LET Shows(field) == Says("state") /\ field \in DOMAIN Line.state IN
-  CASE Shows("logTail")      -> Line.state.logTail.from - 1 + Len(Line.state.logTail.entries)
-    [] Shows("lastLogIndex") -> Line.state.lastLogIndex
-    [] Shows("logLength")    -> Line.state.logLength
-    [] Shows("log")          -> LastIncluded(i) + Len(Line.state.log)
-    [] OTHER                 -> 0
+\* The last log index after the line, or 0 if the line does not log it.
+LoggedLastIndex ==
+  LET HasState(field) == HasField("state") /\ field \in DOMAIN Line.state IN
+  CASE HasState("logTail")      -> Line.state.logTail.from - 1 + Len(Line.state.logTail.entries)
+    [] HasState("lastLogIndex") -> Line.state.lastLogIndex
+    [] HasState("logLength")    -> Line.state.logLength
+    [] HasState("log")          -> LastIncluded(i) + Len(Line.state.log)
+    [] OTHER                    -> 0
 
-\* A leader may take several requests in one line, as many as its log shows: these come first.
+\* A leader may append several client commands in one line, as many as its logged last
+\* index implies. This action appends one of the commands before the last.
 EarlierRequest ==
-  /\ IF Lists THEN done < Len(Names) /\ Names[done + 1] = "ClientRequest"
-              ELSE done = Before /\ Names \in {<<>>, <<"ClientRequest">>}
+  /\ IF ListsActions THEN done < Len(Named) /\ Named[done + 1] = "ClientRequest"
+                     ELSE done = Before /\ Named \in {<<>>, <<"ClientRequest">>}
   /\ received = Nil
-  /\ ~SaysArg("v")
-  /\ LastIndex(i) + 1 < ShownEnd
+  /\ ~HasArg("v")
+  /\ LastIndex(i) + 1 < LoggedLastIndex
   /\ Step("ClientRequest", done)
 
-\* A listed action stands for one or more of it in a row.
-Listed ==
-  /\ Lists
-  /\ \/ /\ done < Len(Names)
-        /\ Step(Names[done + 1], done + 1)
+\* A step of a line that lists its actions. A listed send, AdvanceCommitIndex or
+\* ApplyEntry may occur several times in a row.
+ListedStep ==
+  /\ ListsActions
+  /\ \/ /\ done < Len(Named)
+        /\ Step(Named[done + 1], done + 1)
      \/ /\ done > 0
-        /\ Names[done] \in Sends \cup {"AdvanceCommitIndex", "ApplyEntry"}
-        /\ Step(Names[done], done)
+        /\ Named[done] \in SendActions \cup {"AdvanceCommitIndex", "ApplyEntry"}
+        /\ Step(Named[done], done)
 
-\* The input of a line that does not list its actions; a handler takes the term first.
-FreeInput ==
+\* The input of a line that does not list its actions. UpdateTerm may precede the handler
+\* of a received message.
+InferredInput ==
   /\ done = Before
   /\ \/ /\ received # Nil
-        /\ \/ Step("UpdateTerm", IF Names = <<"UpdateTerm">> THEN After ELSE Before)
-           \/ /\ Names # <<"UpdateTerm">>
-              /\ \E action \in Handlers : Names \in {<<>>, <<action>>} /\ Step(action, After)
+        /\ \/ Step("UpdateTerm", IF Named = <<"UpdateTerm">> THEN After ELSE Before)
+           \/ /\ Named # <<"UpdateTerm">>
+              /\ \E action \in Handlers : Named \in {<<>>, <<action>>} /\ Step(action, After)
      \/ /\ ~Receives
         /\ received = Nil
-        /\ \/ /\ Names # <<>>
-              /\ Step(Names[1], IF Names[1] \in Sends THEN Sending ELSE After)
-           \/ /\ Names = <<>>
+        /\ \/ /\ Named # <<>>
+              /\ Step(Named[1], IF Named[1] \in SendActions THEN Sending ELSE After)
+           \/ /\ Named = <<>>
               /\ \/ \E action \in Inputs : Step(action, After)
-                 \/ done' = After /\ UNCHANGED <<vars, trace, line, received, unexplained, owed>>
+                 \/ done' = After /\ UNCHANGED <<vars, trace, line, received, unmatched, pending>>
 
-FreeSend ==
+InferredSend ==
   /\ done \in {After, Sending}
-  /\ Says("sent")
-  /\ \E action \in Sends : Step(action, Sending)
+  /\ HasField("sent")
+  /\ \E action \in SendActions : Step(action, Sending)
 
-Free == ~Lists /\ (FreeInput \/ FreeSend)
+InferredStep == ~ListsActions /\ (InferredInput \/ InferredSend)
 
 -----------------------------------------------------------------------------
 (* The end of a line.                                                          *)
 
 AllDone ==
-  /\ IF Lists THEN done = Len(Names) ELSE done # Before
+  /\ IF ListsActions THEN done = Len(Named) ELSE done # Before
   /\ Receives => received # Nil
 
-\* What a leader may send: <<action, dest, number of entries>>.
+\* Every request that leader i could send, as <<action, dest, number of entries or
+\* chunks>>.
 SendsOfLeader ==
   {send \in {"AppendEntries"} \X (Members(ConfigurationOf(i)) \ {i}) \X (0..Len(log[i])) :
      nextIndex[i][send[2]] - 1 + send[3] <= LastIndex(i)}
@@ -401,46 +438,47 @@ SendsOfLeader ==
   {send \in {"TimeoutNow"} \X (Peers(i) \cap {transferTarget[i]}) \X {0} :
      matchIndex[i][send[2]] = LastIndex(i)}
 
-\* What the server may have sent if the line does not tell: everything that its role
-\* allows. Only more can be received thereby, so all of it is taken as sent.
-Unobserved ==
+\* If the line does not log its sends, every request that the server's role allows. All of
+\* them are treated as sent, because extra messages can only allow more behaviors.
+UnloggedSends ==
   LET voters == Voters(ConfigurationOf(i)) \ {i} IN
-  IF Says("sent") THEN {}
+  IF HasField("sent") THEN {}
   ELSE CASE role[i] = "Follower"     -> {}
          [] role[i] = "PreCandidate" -> {"RequestPreVote"} \X voters \X {0}
          [] role[i] = "Candidate"    -> {"RequestVote"} \X voters \X {0}
          [] role[i] = "Leader"       -> SendsOfLeader
 
-SendsOf(observed) == IF "sent" \in DOMAIN observed THEN DOMAIN observed.sent ELSE {}
+SendIndexes(observed) == IF "sent" \in DOMAIN observed THEN DOMAIN observed.sent ELSE {}
 
-NextLine(allOwed) ==
-  /\ line' = IF allOwed = {} THEN line + 1 ELSE line
-  /\ owed' = allOwed
-  /\ done' = IF allOwed = {} THEN Before ELSE done
+NextLine(remaining) ==
+  /\ line' = IF remaining = {} THEN line + 1 ELSE line
+  /\ pending' = remaining
+  /\ done' = IF remaining = {} THEN Before ELSE done
   /\ received' = Nil
-  /\ unexplained' = IF allOwed = {} /\ line < Len(Lines) THEN SendsOf(Lines[line + 1]) ELSE {}
+  /\ unmatched' = IF remaining = {} /\ line < Len(Lines)
+                  THEN SendIndexes(Lines[line + 1]) ELSE {}
 
 EndLine ==
-  /\ owed = {}
+  /\ pending = {}
   /\ AllDone
-  /\ unexplained = {}
-  /\ Says("state") => MatchesState(Line.state)
-  /\ IF NamesAny({"Start"}) THEN TRUE ELSE PrintT(<<"accepted", trace, line>>)
-  /\ NextLine(Unobserved)
+  /\ unmatched = {}
+  /\ HasField("state") => MatchesState(Line.state)
+  /\ IF NamesAnyOf({"Start"}) THEN TRUE ELSE PrintT(<<"accepted", trace, line>>)
+  /\ NextLine(UnloggedSends)
   /\ messages' = ForgetLast(messages)
   /\ UNCHANGED <<serverVars, trace>>
 
-\* One of the sends that a line may have made, in a fixed order.
-Owe ==
-  /\ owed # {}
-  /\ LET send == CHOOSE any \in owed : TRUE
+\* Makes one of the pending unlogged sends. A fixed order avoids needless interleavings.
+SendUnlogged ==
+  /\ pending # {}
+  /\ LET send == CHOOSE any \in pending : TRUE
      IN
      /\ \/ send[1] = "RequestVote" /\ RequestVote(i, send[2])
         \/ send[1] = "RequestPreVote" /\ RequestPreVote(i, send[2])
         \/ send[1] = "AppendEntries" /\ AppendEntries(i, send[2], send[3])
         \/ send[1] = "InstallSnapshot" /\ InstallSnapshot(i, send[2], send[3])
         \/ send[1] = "TimeoutNow" /\ TimeoutNow(i)
-     /\ NextLine(owed \ {send})
+     /\ NextLine(pending \ {send})
   /\ UNCHANGED trace
 
 -----------------------------------------------------------------------------
@@ -451,14 +489,15 @@ TraceInit ==
   /\ line = 1
   /\ done = Before
   /\ received = Nil
-  /\ unexplained = SendsOf(Lines[1])
-  /\ owed = {}
+  /\ unmatched = SendIndexes(Lines[1])
+  /\ pending = {}
 
 TraceNext ==
   /\ line <= Len(Lines)
-  /\ \/ owed = {} /\ (Receive \/ Unseen \/ Lost \/ EarlierRequest \/ Listed \/ Free)
+  /\ \/ /\ pending = {}
+        /\ Receive \/ UnloggedStep \/ LostStep \/ EarlierRequest \/ ListedStep \/ InferredStep
      \/ EndLine
-     \/ Owe
+     \/ SendUnlogged
 
 TraceSpec == TraceInit /\ [][TraceNext]_<<vars, traceVars>>
 =============================================================================

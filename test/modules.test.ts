@@ -4,7 +4,7 @@ import test from 'ava'
 
 const sources = new URL('../src/', import.meta.url)
 
-/** The one module that does something when it is imported. */
+/** The entry point, which runs the program when it is imported. */
 const PROGRAM = 'cli/bin.js'
 
 const modules = readdirSync(fileURLToPath(sources), { recursive: true, encoding: 'utf8' })
@@ -12,8 +12,8 @@ const modules = readdirSync(fileURLToPath(sources), { recursive: true, encoding:
   .filter((name) => name.endsWith('.js') && name !== PROGRAM)
   .sort()
 
-/** Also what makes coverage honest: a module that no other test imports counts as not covered. */
-test('every module can be imported on its own', async (t) => {
+/** This test also makes modules that no other test imports appear in the coverage report. */
+test('every module in src can be imported', async (t) => {
   t.true(modules.length > 0)
   for (const name of modules) await t.notThrowsAsync(import(new URL(name, sources).href), name)
 })

@@ -1,15 +1,16 @@
 /**
- * One name everywhere: the actions of Next, as our own parser reads them, are the rules of the core
- * and the network's actions, in files of the same name, with the same parameters, tested, and told of
- * in a page.
+ * Checks naming conventions across the repository. Each action of Next must have the same name,
+ * module and parameters in the specification, the core, the tests and the documentation. Exported
+ * type names must be unique.
  */
-import { readFileSync } from 'node:fs'
+import { execFileSync } from 'node:child_process'
+import { existsSync, readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import test from 'ava'
 import { type BoundName, boundNames, kindOf, parametersOf } from '../src/mapping/Correspondence.ts'
 import { eventsIn } from '../src/conform/transitions/StepReplay.ts'
-import { internalActions, opening } from '../src/raft/step.ts'
-import type { Definition, Expr } from '../src/tla/Embedding.ts'
+import { internalActions, eventActions } from '../src/raft/step.ts'
+import type { OperatorDefinition, Expr } from '../src/tla/Embedding.ts'
 import type { Specification } from '../src/tla/Tla.ts'
 import { ACTIONS, isSend } from '../src/trace/RaftTrace.ts'
 import { configText, loadModel } from './spec/loadModel.ts'
@@ -17,20 +18,20 @@ import { configText, loadModel } from './spec/loadModel.ts'
 const specification = async (): Promise<Specification> =>
   (await loadModel(configText('Restart'))).machine.specification
 
-const definitionOf = ({ definitions }: Specification, name: string): Definition => {
+const definitionOf = ({ definitions }: Specification, name: string): OperatorDefinition => {
   const found = definitions.get(name)
-  if (found === undefined) throw new Error(`Raft.tla defines no ${name}`)
+  if (found === undefined) throw new Error(`Raft.tla does not define ${name}`)
   return found
 }
 
-/** The action that a disjunct of Next takes: below its quantifiers there is nothing else. */
-const actionOf = (disjunct: Expr): Definition => {
+/** Returns the action that a disjunct of Next applies inside its existential quantifiers. */
+const actionOf = (disjunct: Expr): OperatorDefinition => {
   if (disjunct.kind === 'Exists') return actionOf(disjunct.body)
   if (disjunct.kind === 'Apply') return disjunct.definition
-  throw new Error(`a disjunct of Next is no action but ${disjunct.kind}`)
+  throw new Error(`expected each disjunct of Next to apply an action, but found ${disjunct.kind}`)
 }
 
-const actionsOfNext = async (): Promise<readonly Definition[]> => {
+const actionsOfNext = async (): Promise<readonly OperatorDefinition[]> => {
   const { body } = definitionOf(await specification(), 'Next')
   return (body.kind === 'Or' ? body.items : [body]).map(actionOf)
 }
@@ -38,7 +39,7 @@ const actionsOfNext = async (): Promise<readonly Definition[]> => {
 const root = fileURLToPath(new URL('../../', import.meta.url))
 const textOf = (path: string): string => readFileSync(`${root}${path}`, 'utf8')
 
-test('the actions of Next are those of the table and the network’s, in this order', async (t) => {
+test('Next lists the core’s actions and the network’s actions in the order of the action table', async (t) => {
   const actions = await actionsOfNext()
   t.deepEqual(
     actions.map(({ name }) => name),
@@ -50,7 +51,7 @@ test('the actions of Next are those of the table and the network’s, in this or
   )
 })
 
-test('each action has the parameters that the table says', async (t) => {
+test('each action has the same parameters in the specification and the action table', async (t) => {
   for (const { name, params } of await actionsOfNext()) {
     t.deepEqual(
       params.map((param) => param.name),
@@ -60,7 +61,7 @@ test('each action has the parameters that the table says', async (t) => {
   }
 })
 
-test('the internal actions of the specification are those of step', async (t) => {
+test('the specification and the step function have the same internal actions', async (t) => {
   const { body } = definitionOf(await specification(), 'InternalActions')
   const named =
     body.kind === 'SetEnum'
@@ -69,36 +70,53 @@ test('the internal actions of the specification are those of step', async (t) =>
   t.deepEqual(named.toSorted(), [...internalActions].toSorted())
 })
 
-test('step begins with each action that something from outside asks for', (t) => {
+test('every externally triggered action except Restart has an event that starts it', (t) => {
   const sessions = { clientIds: [1], sequenceNums: [1] }
   const domains = { servers: ['s1'], commands: ['x'], voterSets: [['s1']], ...sessions, maxLog: 1 }
-  const begun = eventsIn(domains).flatMap((event) => opening('s1', event))
-  const asked = ACTIONS.filter(
+  const started = eventsIn(domains).flatMap((event) => eventActions('s1', event))
+  const external = ACTIONS.filter(
     (name) => kindOf(name) === 'rule' && !isSend(name) && !parametersOf(name).includes('m'),
   )
   t.deepEqual(
-    asked.filter((name) => !begun.some(({ action }) => action === name)),
-    // A restart is no step.
+    external.filter((name) => !started.some(({ action }) => action === name)),
+    // The host restarts a server without calling step.
     ['Restart'],
   )
 })
 
-test('each rule stands in the file that is named as the module of its action', async (t) => {
+test('each rule is defined in the file named after its action’s TLA+ module', async (t) => {
   const withRules = (await actionsOfNext()).filter(({ module }) => module !== 'Network')
   for (const { name, module } of withRules) {
     t.regex(textOf(`src/raft/${module}.ts`), new RegExp(`export const ${name}: Rule<`), name)
   }
 })
 
-test('each rule has tests in the file of its module', async (t) => {
+test('each rule appears in the test file for its module', async (t) => {
   const withRules = (await actionsOfNext()).filter(({ module }) => module !== 'Network')
   for (const { name, module } of withRules) {
     t.regex(textOf(`test/raft/${module}.test.ts`), new RegExp(`\\b${name}\\b`), name)
   }
 })
 
-test('each action has a heading in the page of its module', async (t) => {
+test('each action has a heading on the page for its module', async (t) => {
   for (const { name, module } of await actionsOfNext()) {
     t.regex(textOf(`docs/${module}.md`), new RegExp(`^#+ .*\\b${name}\\b`, 'm'), name)
   }
+})
+
+test('no two exported types have the same name', (t) => {
+  // docs/basic is generated from src/raft and repeats its names.
+  const args = ['ls-files', '-z', '--', '*.ts', ':!docs/basic']
+  const files = execFileSync('git', args, { cwd: root, encoding: 'utf8' })
+    .split('\0')
+    .filter((file) => file !== '' && existsSync(`${root}${file}`))
+  const filesByType = new Map<string, ReadonlySet<string>>()
+  for (const file of files)
+    for (const [, name = ''] of textOf(file).matchAll(/^export (?:type|interface|class) (\w+)/gm))
+      filesByType.set(name, new Set([...(filesByType.get(name) ?? []), file]))
+  t.deepEqual(filesByType.get('Server'), new Set(['src/raft/Server.ts']))
+  t.deepEqual(
+    [...filesByType].filter(([, declaredIn]) => declaredIn.size > 1),
+    [],
+  )
 })

@@ -1,3 +1,3 @@
-/** A guard against what hangs, and no measure: no test may fail because the machine is busy. */
-export const PATIENCE_S = 1200
-export const PATIENCE_MS = 1000 * PATIENCE_S
+/** A limit that only catches hangs. It is generous so that no test fails on a busy machine. */
+export const TEST_TIMEOUT_S = 1200
+export const TEST_TIMEOUT_MS = 1000 * TEST_TIMEOUT_S

@@ -1,4 +1,4 @@
-# What takes too long for each push: `.ci/run` does a part of most of it.
+# Checks that are too slow to run on every push. `.ci/run` runs shorter versions of most of them.
 name: nightly
 on:
   schedule:

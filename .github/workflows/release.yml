@@ -1,5 +1,5 @@
-# Publishes what a release is made of: the package, with the proof of where it was built, and an executable for each
-# platform, for machines without Node. npm must know this workflow as the package's trusted publisher.
+# Publishes the npm package with provenance, and attaches a standalone executable for each platform
+# to the release. This workflow must be registered with npm as the package's trusted publisher.
 name: release
 on:
   release:
@@ -20,10 +20,10 @@ jobs:
       - uses: actions/setup-node@v4
         with:
           node-version: 24
-      - name: The tag names the version of the package
+      - name: Check that the tag matches the package version
         run: test "$GITHUB_REF_NAME" = "v$(node -p 'require("./package.json").version')"
       - run: npm install --global npm@11
-      # The proof holds only if the package names the repository that builds it.
+      # Provenance requires package.json to name the repository that builds the package.
       - run: npm pkg set "repository=github:$GITHUB_REPOSITORY"
       - run: npm publish --provenance --access public
 

@@ -1,4 +1,5 @@
-# Publishes the pages as a site. In the settings of the repository, "Pages" must have "GitHub Actions" as its source.
+# Publishes the documentation to GitHub Pages. In the repository settings, the Pages source must be
+# set to "GitHub Actions".
 name: site
 on:
   push:
@@ -10,7 +11,7 @@ permissions:
   pages: write
   id-token: write
 
-# Of several pushes the last one is published.
+# A new push cancels any deployment in progress.
 concurrency:
   group: site
   cancel-in-progress: true

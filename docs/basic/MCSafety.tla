@@ -1,13 +1,16 @@
 ------------------------------ MODULE MCSafety -------------------------------
-(* What is left of spec where no option is on. Written by `npm run generate`.  *)
+(* Generated from spec/ with all options disabled by `npm run generate`. Do    *)
+(* not edit.                                                                   *)
 (*                                                                             *)
-(* The properties of Figure 3, bounded for model checking: one model for each  *)
-(* property, in which the mutants of the specification break it by name. Every *)
-(* model checks every property.                                                *)
+(* Bounded models for checking the safety properties of Figure 3. Every model  *)
+(* checks all five properties. Each property also has a model named after it,  *)
+(* which is large enough for mutants of the specification to violate that      *)
+(* property.                                                                   *)
 EXTENDS MCRaft, Safety
 
-\* Links that keep the order of messages, as TCP does: only the first message of each can be
-\* received. It is in the domain; its value are those that wait behind it.
+\* Replacements for WithMessage and WithoutMessage that model FIFO links, such as TCP
+\* connections. The domain of links holds the first message on each link, which is the
+\* only one that can be received. Its value is the sequence of messages queued after it.
 InOrder(m, links) ==
   LET first == {other \in DOMAIN links : other.source = m.source /\ other.dest = m.dest}
   IN IF first = {} THEN links @@ (m :> <<>>)
@@ -17,7 +20,9 @@ WithoutFirst(m, links) ==
   LET others == [other \in DOMAIN links \ {m} |-> links[other]]
   IN IF links[m] = <<>> THEN others ELSE others @@ (Head(links[m]) :> Tail(links[m]))
 
-\* s1 leads by the vote of s3 and sends its log to s2; then s3 leads with s2.
+\* The state constraint for FIFO links. MaxMessages bounds the number of nonempty links,
+\* and MaxCopies bounds the number of messages on each link. s1 leads term 1 with the vote
+\* of s3 and replicates its log to s2. Then s3 leads term 2 with the vote of s2.
 BoundedLinks ==
   /\ \A i \in Server : currentTerm[i] <= MaxTerm /\ Len(log[i]) <= MaxLog
   /\ \A i \in Server : role[i] # "Follower" => i \in Campaigners(currentTerm[i])

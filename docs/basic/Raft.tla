@@ -1,26 +1,27 @@
 -------------------------------- MODULE Raft ---------------------------------
-(* What is left of spec where no option is on. Written by `npm run generate`.  *)
+(* Generated from spec/ with all options disabled by `npm run generate`. Do    *)
+(* not edit.                                                                   *)
 (*                                                                             *)
-(* The state of a Raft cluster: Figure 2 of the extended Raft paper, box       *)
-(* "State", one variable per row, each a function of the server.               *)
+(* The state of a Raft cluster (Figure 2, "State"). Every variable except      *)
+(* messages is a function from a server to that server's value.                *)
 (*                                                                             *)
-(* A variable that belongs to a role has a fixed value outside that role       *)
-(* (NoVotes, FirstNextIndex, NoMatchIndex), so that a state says nothing that  *)
-(* the server itself does not know.                                            *)
+(* A variable that belongs to one role has a fixed value in all other roles    *)
+(* (NoVotes, FirstNextIndex, NoMatchIndex). The state therefore contains no    *)
+(* leftover values that a real server would have discarded.                    *)
 EXTENDS Naturals, FiniteSets, Sequences, TLC
 
 CONSTANTS
   Server,  \* the set of server ids
-  Value,   \* the set of commands that clients may send
-  Nil      \* no vote, and no value
+  Value,   \* the set of commands that clients can submit
+  Nil      \* a placeholder for "no server" or "no value"
 
 VARIABLES
-  messages,  \* the network: a bag of messages, as a function from message to count
+  messages,  \* the messages in flight, as a bag: a function from message to number of copies
 
   \* Persistent state on all servers, updated on stable storage before responding to RPCs
   currentTerm,  \* latest term that the server has seen
   votedFor,     \* candidate that received its vote in the current term, or Nil
-  log,          \* sequence of entries: [term, value]
+  log,          \* sequence of log entries, each a record [term, value]
 
   \* Volatile state on all servers
   role,         \* "Follower", "Candidate" or "Leader"
@@ -29,11 +30,11 @@ VARIABLES
   machine,      \* the state machine
 
   \* Volatile state on candidates
-  votesGranted,  \* the servers that granted their vote in the current term
+  votesGranted,  \* servers that voted for the candidate in the current term
 
-  \* Volatile state on leaders, most of it a function of the other servers
-  nextIndex,   \* index of the next log entry to send to that server
-  matchIndex   \* index of the highest log entry known to be replicated there
+  \* Volatile state on leaders, reinitialized after each election
+  nextIndex,   \* for each peer, index of the next log entry to send
+  matchIndex   \* for each peer, index of the highest log entry known to be replicated
 
 persistentVars == <<currentTerm, votedFor, log>>
 commitVars     == <<commitIndex, lastApplied, machine>>
@@ -44,13 +45,13 @@ vars           == <<messages, serverVars>>
 
 Peers(i) == Server \ {i}
 
-\* The network before anything was sent.
+\* The empty bag of messages.
 NoMessages == <<>>
 
-\* The state machine before anything was applied.
+\* The state machine before any entry is applied.
 InitialMachine == [state |-> Nil]
 
-\* The fixed values of role variables outside their role.
+\* The values of the candidate and leader variables on a server in any other role.
 NoVotes           == {}
 FirstNextIndex(i) == [j \in Peers(i) |-> 1]
 NoMatchIndex(i)   == [j \in Peers(i) |-> 0]
@@ -72,34 +73,41 @@ Init ==
   /\ matchIndex   = [i \in Server |-> NoMatchIndex(i)]
 
 ------------------------------------------------------------------------------
-(* Section 5.3: the log of a server.                                           *)
+(* Operators for reading a server's log (§5.3). Log indexes start at 1.        *)
 
-\* The term of the entry at k; 0 before the first entry of all.
+\* The term of the entry at index k in the log of server i, or 0 if k is 0.
 TermAt(i, k) == IF k = 0 THEN 0 ELSE log[i][k].term
 
 LastTerm(i) == TermAt(i, Len(log[i]))
 
-\* The entries from one index to another, both included.
+\* The entries of server i with indexes in from..to.
 EntriesOf(i, from, to) == SubSeq(log[i], from, to)
 
-\* The entries that the log has up to an index.
+\* The entries in the log of server i up to and including index k.
 EntriesUpTo(i, k) == SubSeq(log[i], 1, k)
 
 ------------------------------------------------------------------------------
-(* What a majority decides stands: any two majorities share a server.          *)
+(* Majorities. Electing a leader and committing an entry both require a        *)
+(* majority of the servers. Raft's safety depends on the fact that any two     *)
+(* majorities have a server in common.                                         *)
 
+\* TRUE if servers contains more than half of the voting servers.
 IsMajority(servers) ==
   Cardinality(servers \cap Server) * 2 > Cardinality(Server)
 
 ------------------------------------------------------------------------------
-(* The network: it may lose, duplicate, reorder and delay messages without     *)
-(* bound (section 5.5: RPCs are retried and idempotent). Reordering and delay  *)
-(* need no action, since any message of the bag may be received next.          *)
+(* An asynchronous network that can drop, duplicate, reorder and delay         *)
+(* messages, but does not corrupt them. Raft tolerates these faults because    *)
+(* its RPCs are idempotent and are retried (§5.5). Reordering and delay need   *)
+(* no action of their own, because any message in the bag can be received      *)
+(* next.                                                                       *)
 
+\* The bag with one more copy of m.
 WithMessage(m, bag) ==
   IF m \in DOMAIN bag THEN [bag EXCEPT ![m] = @ + 1] ELSE bag @@ (m :> 1)
 
-\* A message whose last copy goes leaves the domain: what is in it can be received.
+\* The bag with one copy of m removed. Removing the last copy also removes m from the
+\* domain, so DOMAIN messages is exactly the set of messages that can be received.
 WithoutMessage(m, bag) ==
   IF bag[m] = 1 THEN [other \in DOMAIN bag \ {m} |-> bag[other]]
                 ELSE [bag EXCEPT ![m] = @ - 1]
@@ -117,33 +125,37 @@ DuplicateMessage(m) ==
   /\ UNCHANGED serverVars
 
 ------------------------------------------------------------------------------
-(* Section 5.1: terms are a logical clock. Whoever learns of a later term      *)
-(* takes it, and is a follower from then on, whatever it was before.           *)
+(* Terms (§5.1). Terms act as a logical clock that lets servers detect stale   *)
+(* leaders and candidates. Every message carries a term. A server that sees a  *)
+(* higher term than its own adopts that term and becomes a follower.           *)
 
-\* What a server forgets when it returns to follower, whatever the reason.
-ForgetRole(i) ==
+\* Makes server i a follower and resets its candidate and leader state.
+BecomeFollower(i) ==
   /\ role'         = [role         EXCEPT ![i] = "Follower"]
   /\ votesGranted' = [votesGranted EXCEPT ![i] = NoVotes]
   /\ nextIndex'    = [nextIndex    EXCEPT ![i] = FirstNextIndex(i)]
   /\ matchIndex'   = [matchIndex   EXCEPT ![i] = NoMatchIndex(i)]
 
-\* Whoever gets a message of a later term takes the term before it handles the message.
+\* TRUE if the recipient must adopt m's higher term before it handles m (§5.1).
 TermComesFirst(m) == m.term > currentTerm[m.dest]
 
-\* Internal. The message stays in the network: its handler comes next.
+\* The recipient of m adopts m's higher term, clears its vote, and becomes a follower
+\* (Figure 2, "All Servers"). The message stays in the network so that its handler can
+\* process it in the new term. This is an internal action: the server takes it on its own.
 UpdateTerm(m) ==
   LET i == m.dest IN
   /\ TermComesFirst(m)
   /\ currentTerm' = [currentTerm EXCEPT ![i] = m.term]
   /\ votedFor'    = [votedFor    EXCEPT ![i] = Nil]
-  /\ ForgetRole(i)
+  /\ BecomeFollower(i)
   /\ UNCHANGED <<messages, log, commitVars>>
 
 ------------------------------------------------------------------------------
-(* Sections 5.2 and 5.4.1: a follower that hears from no leader starts an      *)
-(* election; a candidate that gathers the votes of a majority leads its term.  *)
+(* Leader election (§5.2, §5.4.1). A follower that does not hear from a leader *)
+(* within its election timeout becomes a candidate in a new term. A candidate  *)
+(* that receives votes from a majority becomes the leader of that term.        *)
 
-\* To begin an election, a server increments its term and votes for itself.
+\* Server i increments its term, becomes a candidate, and votes for itself (§5.2).
 BeginElection(i) ==
   /\ currentTerm'  = [currentTerm  EXCEPT ![i] = @ + 1]
   /\ votedFor'     = [votedFor     EXCEPT ![i] = i]
@@ -151,13 +163,15 @@ BeginElection(i) ==
   /\ votesGranted' = [votesGranted EXCEPT ![i] = {i}]
   /\ UNCHANGED <<log, commitVars, leaderVars>>
 
-\* A candidate whose election timed out begins another one.
+\* The election timer of follower or candidate i expires, and i starts an election. The
+\* specification has no clock, so a timeout can occur at any moment.
 Timeout(i) ==
   /\ role[i] \in {"Follower", "Candidate"}
   /\ BeginElection(i)
   /\ UNCHANGED messages
 
-\* A candidate asks for a vote, and asks again as often as it likes.
+\* Candidate i asks server j for its vote. The action stays enabled, and taking it again
+\* models a retry.
 RequestVote(i, j) ==
   /\ role[i] = "Candidate"
   /\ j \in Server \ {i}
@@ -169,20 +183,23 @@ RequestVote(i, j) ==
            lastLogTerm  |-> LastTerm(i)])
   /\ UNCHANGED serverVars
 
-\* Of two logs, the one with the later last term is more up to date; with the
-\* same last term, the longer one is (5.4.1).
+\* TRUE if the log of the candidate that sent m is at least as up-to-date as the log of
+\* server i (the election restriction, §5.4.1). The log with the higher last term is more
+\* up-to-date. If the last terms are equal, the longer log is more up-to-date.
 UpToDate(m, i) ==
   \/ m.lastLogTerm > LastTerm(i)
   \/ /\ m.lastLogTerm = LastTerm(i)
      /\ m.lastLogIndex >= Len(log[i])
 
-\* One vote per term, first come first served, to a candidate whose log is at least as up
-\* to date.
+\* TRUE if server i grants its vote in response to request m. A server votes for at most
+\* one candidate per term, on a first-come-first-served basis (§5.2).
 GrantsVote(m, i) ==
   /\ m.term = currentTerm[i]
   /\ UpToDate(m, i)
   /\ votedFor[i] \in {Nil, m.source}
 
+\* The recipient of RequestVote request m grants or denies its vote, and replies (Figure
+\* 2). If m has a higher term, UpdateTerm must adopt that term first.
 HandleRequestVoteRequest(m) ==
   LET i     == m.dest
       grant == GrantsVote(m, i)
@@ -198,7 +215,8 @@ HandleRequestVoteRequest(m) ==
            m)
   /\ UNCHANGED <<currentTerm, log, commitVars, roleVars>>
 
-\* A vote counts in the term that it was given in, once for each server.
+\* A candidate records a vote that was granted in its current term. Any other response is
+\* discarded. Because votesGranted is a set, a duplicated response counts only once.
 HandleRequestVoteResponse(m) ==
   LET i == m.dest
       counts == /\ role[i] = "Candidate"
@@ -211,8 +229,8 @@ HandleRequestVoteResponse(m) ==
   /\ Discard(m)
   /\ UNCHANGED <<persistentVars, role, commitVars, leaderVars>>
 
-\* Internal. A leader initialises nextIndex to the index just after the last entry that it
-\* had when elected.
+\* Candidate i has votes from a majority and becomes leader (§5.2). It sets each nextIndex
+\* to the index just after its last entry (§5.3). This is an internal action.
 BecomeLeader(i) ==
   /\ role[i] = "Candidate"
   /\ IsMajority(votesGranted[i])
@@ -223,17 +241,20 @@ BecomeLeader(i) ==
   /\ UNCHANGED <<messages, currentTerm, votedFor, commitVars, log>>
 
 ------------------------------------------------------------------------------
-(* Section 5.3: the leader appends the client's command to its log and         *)
-(* replicates it with AppendEntries; a follower accepts entries only after one *)
-(* that it shares with the leader.                                             *)
+(* Log replication (§5.3). The leader appends client commands to its log and   *)
+(* sends them to its followers in AppendEntries requests. A follower accepts   *)
+(* new entries only if its log matches the leader's at the preceding index.    *)
+(* This consistency check maintains the Log Matching Property.                 *)
 
+\* Leader i appends client command v to its log.
 ClientRequest(i, v) ==
   /\ role[i] = "Leader"
   /\ log' = [log EXCEPT ![i] = Append(@, [term |-> currentTerm[i], value |-> v])]
   /\ UNCHANGED <<messages, currentTerm, votedFor, commitVars, roleVars>>
 
-\* The leader sends n entries from nextIndex on; none makes it a heartbeat, which carries
-\* the same consistency check.
+\* Leader i sends server j an AppendEntries request with n entries, starting at
+\* nextIndex[i][j]. If n is 0, the request is a heartbeat, which goes through the same
+\* consistency check.
 AppendEntries(i, j, n) ==
   /\ role[i] = "Leader"
   /\ j \in Server \ {i}
@@ -249,31 +270,38 @@ AppendEntries(i, j, n) ==
               leaderCommit |-> commitIndex[i]])
   /\ UNCHANGED serverVars
 
-\* The log has the entry that the new ones are to follow.
+\* TRUE if request m passes the consistency check on server i: prevLogIndex is 0, or the
+\* log has an entry at prevLogIndex with term prevLogTerm (§5.3).
 LogMatches(m, i) ==
   /\ m.prevLogIndex <= Len(log[i])
   /\ TermAt(i, m.prevLogIndex) = m.prevLogTerm
 
-\* Every entry of the request is in the log already: a repeated or delayed request, which
-\* must not shorten a log that has grown since.
+\* TRUE if server i already has every entry of request m, as it does when m is a heartbeat
+\* or a duplicate.
 HasAll(m, i) ==
   \A k \in 1..Len(m.entries) :
     /\ m.prevLogIndex + k <= Len(log[i])
     /\ TermAt(i, m.prevLogIndex + k) = m.entries[k].term
 
-\* The log after an accepted request: only a conflict removes what follows.
+\* The log of server i after it accepts request m (Figure 2, AppendEntries steps 3 and 4).
+\* If the server already has all of the entries, its log is unchanged. Truncating it would
+\* let a delayed request delete later entries that the server has already acknowledged.
 LogAfter(m, i) ==
   IF HasAll(m, i) THEN log[i]
   ELSE EntriesUpTo(i, m.prevLogIndex) \o m.entries
 
-\* Whoever hears from the leader of its term follows it.
+\* Server i hears from the leader of its current term, and becomes or remains a follower
+\* (§5.2).
 HearFromLeader(i) ==
   /\ role'         = [role         EXCEPT ![i] = "Follower"]
   /\ votesGranted' = [votesGranted EXCEPT ![i] = NoVotes]
   /\ UNCHANGED leaderVars
 
-\* The whole of the receiver's rules in Figure 2. There is no leader of its own term that
-\* a leader could hear from (Election Safety).
+\* The recipient of AppendEntries request m handles it and replies (Figure 2). It rejects
+\* a request that has an earlier term or fails the consistency check. Otherwise, it stores
+\* the entries and advances commitIndex, but not past lastNew, because later entries may
+\* differ from the leader's. A leader never receives a request from its own term (Election
+\* Safety).
 HandleAppendEntriesRequest(m) ==
   LET i       == m.dest
       current == m.term = currentTerm[i]
@@ -296,14 +324,17 @@ HandleAppendEntriesRequest(m) ==
            m)
   /\ UNCHANGED <<currentTerm, votedFor, lastApplied, machine>>
 
-\* matchIndex never goes back within one leadership, and nextIndex stays above
-\* it, however old the response is.
+\* A leader handles AppendEntries response m (Figure 2). On success, it advances the
+\* sender's matchIndex and nextIndex. On rejection, it lowers nextIndex to retry from an
+\* earlier entry. Responses can be delayed or duplicated, so matchIndex never decreases
+\* and nextIndex always stays above matchIndex. The response is ignored if it has an
+\* earlier term or the recipient is not the leader.
 HandleAppendEntriesResponse(m) ==
-  LET i       == m.dest
-      j       == m.source
-      counts  == role[i] = "Leader" /\ m.term = currentTerm[i]
-      success == counts /\ m.success
-      refused == counts /\ ~m.success
+  LET i        == m.dest
+      j        == m.source
+      counts   == role[i] = "Leader" /\ m.term = currentTerm[i]
+      success  == counts /\ m.success
+      rejected == counts /\ ~m.success
   IN
   /\ m.type = "AppendEntriesResponse"
   /\ m.term <= currentTerm[i]
@@ -312,7 +343,7 @@ HandleAppendEntriesResponse(m) ==
                    ELSE matchIndex
   /\ nextIndex'  = IF success
                    THEN [nextIndex EXCEPT ![i][j] = Max(@, m.matchIndex + 1)]
-                   ELSE IF refused
+                   ELSE IF rejected
                    THEN [nextIndex EXCEPT ![i][j] =
                            Max(@ - 1, matchIndex[i][j] + 1)]
                    ELSE nextIndex
@@ -320,28 +351,33 @@ HandleAppendEntriesResponse(m) ==
   /\ UNCHANGED <<persistentVars, role, commitVars, votesGranted>>
 
 ------------------------------------------------------------------------------
-(* Section 2: the state machine that every server replicates. Its commands are *)
-(* opaque to Raft, which needs no more of it than that it is deterministic.    *)
-(* The one here is a register: a command replaces its state, and is answered   *)
-(* by the state before it; so each answer tells what was applied last, and a   *)
-(* model may put any other machine in its place.                               *)
+(* The replicated state machine (§2). Raft treats commands as opaque and       *)
+(* requires only that executing them is deterministic.                         *)
+(*                                                                             *)
+(* This specification uses a register: a command replaces the state and        *)
+(* returns the previous state. Each response therefore reveals which command   *)
+(* was applied before it. A model can override Execute to use a different      *)
+(* state machine.                                                              *)
 
+\* The new state and the client's response after executing command in state.
 Execute(state, command) == [state |-> command, response |-> state]
 
-\* The machine after an entry.
+\* The state machine that results from applying one log entry.
 Applied(before, entry) ==
   [before EXCEPT !.state = Execute(@, entry.value).state]
 
 ------------------------------------------------------------------------------
-(* Sections 5.3 and 5.4.2: an entry of the leader's own term that is on a      *)
-(* majority is committed, and with it every entry before it; each server       *)
-(* applies committed entries in order.                                         *)
+(* Committing and applying entries (§5.3, §5.4.2). A leader commits an entry   *)
+(* from its own term once a majority of the servers store it, which also       *)
+(* commits all earlier entries. Every server applies committed entries to its  *)
+(* state machine in log order.                                                 *)
 
-\* How much of the log of leader i is known to be on stable storage at j.
+\* The highest index of its log that leader i knows to be durable on server j.
 ReplicatedTo(i, j) == IF j = i THEN Len(log[i]) ELSE matchIndex[i][j]
 
-\* Internal. Only an entry of the current term is committed by counting replicas (Figure 8
-\* shows why).
+\* Leader i commits its log through index N. The entry at N must be from the current term,
+\* because an entry from an earlier term can be overwritten even after it reaches a
+\* majority (§5.4.2, Figure 8). This is an internal action.
 AdvanceCommitIndex(i, N) ==
   /\ role[i] = "Leader"
   /\ N > commitIndex[i]
@@ -351,7 +387,8 @@ AdvanceCommitIndex(i, N) ==
   /\ commitIndex' = [commitIndex EXCEPT ![i] = N]
   /\ UNCHANGED <<messages, persistentVars, lastApplied, machine, roleVars>>
 
-\* Internal. One entry at a time, so that each is applied once and in order.
+\* Server i applies its next committed entry to its state machine. This is an internal
+\* action.
 ApplyEntry(i) ==
   /\ lastApplied[i] < commitIndex[i]
   /\ LET index == lastApplied[i] + 1
@@ -361,22 +398,27 @@ ApplyEntry(i) ==
   /\ UNCHANGED <<messages, persistentVars, commitIndex, roleVars>>
 
 ------------------------------------------------------------------------------
-(* Section 5.5 and Figure 2: a server that crashes and restarts knows what is  *)
-(* on stable storage and nothing else. It resumes as a follower.               *)
+(* Crash recovery (§5.5, Figure 2). A server that crashes loses its volatile   *)
+(* state, keeps its persistent state, and restarts as a follower.              *)
 
-\* What is committed has to be learnt again, and is applied again to a new state machine.
+\* Server i crashes and restarts in a single step. It keeps currentTerm, votedFor and its
+\* log. It must learn again which entries are committed, and apply them again to rebuild
+\* its state machine.
 Restart(i) ==
-  /\ ForgetRole(i)
+  /\ BecomeFollower(i)
   /\ commitIndex' = [commitIndex EXCEPT ![i] = 0]
   /\ lastApplied' = [lastApplied EXCEPT ![i] = 0]
   /\ machine'     = [machine     EXCEPT ![i] = InitialMachine]
   /\ UNCHANGED <<messages, currentTerm, votedFor, log>>
 
 ------------------------------------------------------------------------------
-(* The Raft consensus algorithm: "In Search of an Understandable Consensus     *)
-(* Algorithm (Extended Version)", Ongaro and Ousterhout 2014. Each action is a *)
-(* disjunct of Next, and each of a server has a rule of the same name in       *)
-(* src/raft.                                                                   *)
+(* The Raft consensus algorithm, as described in "In Search of an              *)
+(* Understandable Consensus Algorithm (Extended Version)" by Ongaro and        *)
+(* Ousterhout (2014). A citation such as §5.2 or Figure 2 refers to that       *)
+(* paper.                                                                      *)
+(*                                                                             *)
+(* Each disjunct of Next is one action. Every action that a server takes has a *)
+(* TypeScript function of the same name in src/raft.                           *)
 
 Next ==
   \/ \E i \in Server : Timeout(i)

@@ -1,61 +1,63 @@
 /**
- * Plain Raft: the core as it is without any option, beside Raft.tla. It is made of src/raft by
- * `npm run generate`, and not to be changed here.
+ * Basic Raft: the core with all options disabled, corresponding to Raft.tla in this directory.
+ * Generated from src/raft by `npm run generate`. Do not edit.
  */
 import { type Option, some, none } from 'fp-ts/lib/Option.js'
 
 /**
- * The state of one server: Figure 2 of the extended Raft paper, box "State". Each field has a
- * variable of the same name in `spec/RaftState.tla`; there is nothing else in it: no timer, no
- * clock, no knowledge that the specification does not have.
+ * The state of one server (Figure 2, "State"). Apart from `id`, each field corresponds to the
+ * variable of the same name in `spec/RaftState.tla`. Timers and other state that the specification
+ * lacks belong to the host.
  */
 
-/** Any text that no other server of the cluster has. */
+/** A string that uniquely identifies a server in its cluster. */
 type ServerId = string
-/** The logical clock (5.1), from 1; 0 stands for "before the first". */
+/** A term number (§5.1). The first election is for term 1, and servers start in term 0. */
 type Term = number
-/** A place in the log (5.3), from 1; 0 stands for "before the first". */
+/** A log index (§5.3). The first entry has index 1, and 0 means "no entry". */
 type Index = number
-/** What a client asks of the state machine, opaque to Raft. */
+/** A client's command for the state machine. Raft does not interpret it. */
 type Command = string
 
-/** One value for each other server of the cluster, by its id. */
+/** A map from the id of every other server in the cluster to a value. */
 type PerPeer<A> = Readonly<Record<ServerId, A>>
 
-/** What a server is in its term (5.1), and what it knows only as that. */
+/** A server's role (§5.1), together with the volatile state that exists only in that role. */
 type Role =
-  /** What every server is at first. */
+  /** The role in which every server starts. */
   | { readonly _tag: 'Follower' }
-  /** votesGranted is sorted and holds no server twice. */
+  /**
+   * A server that is collecting votes (§5.2). The list of votes is sorted and has no duplicates.
+   */
   | {
       readonly _tag: 'Candidate'
       readonly votesGranted: readonly ServerId[]
     }
   | Leader
 
-/** Figure 2, "Volatile state on leaders". */
+/** The leader role and its state (Figure 2, "Volatile state on leaders"). */
 interface Leader {
   readonly _tag: 'Leader'
-  /** The entry to be sent next. */
+  /** For each peer, the index of the next entry to send. */
   readonly nextIndex: PerPeer<Index>
-  /** The last entry that is known to be on disk there. */
+  /** For each peer, the index of the highest entry known to be replicated there. */
   readonly matchIndex: PerPeer<Index>
 }
 
-/** What survives a crash (Figure 2, "Persistent state on all servers"). */
+/** The state with which a server restarts after a crash (Figure 2, "Persistent state"). */
 interface Disk {
   readonly currentTerm: Term
-  /** In the current term. */
+  /** The candidate that received this server's vote in the current term, or null. */
   readonly votedFor: ServerId | null
-  /** All entries (5.3). */
+  /** The log entries (§5.3). */
   readonly log: Log
-  /** In a crash what was applied is lost, and these begin anew. */
+  /** A restart resets commitIndex, lastApplied and machine, which are volatile. */
   readonly commitIndex: Index
   readonly lastApplied: Index
   readonly machine: AppliedState
 }
 
-/** A value: `step` makes another of it, and never changes one. */
+/** The complete state of a server. It is immutable: each rule returns a new value. */
 interface Server extends Disk {
   readonly id: ServerId
   readonly role: Role
@@ -63,101 +65,111 @@ interface Server extends Disk {
 
 const follower: Role = { _tag: 'Follower' }
 
-/** What the specification calls CONSTANTS: the same for every server of a cluster. */
+/** The settings that all servers of a cluster share: the specification's CONSTANTS. */
 interface Constants {
-  /** All servers, sorted. */
+  /** The ids of all servers, sorted. */
   readonly servers: readonly ServerId[]
-  /** What every server replicates. */
+  /** The state machine that the servers replicate. */
   readonly machine: StateMachine
 }
 
-/** Every other server, sorted. */
+/** Returns the ids of all servers except `id`, sorted. */
 const peersOf = (constants: Constants, id: ServerId): readonly ServerId[] =>
   constants.servers.filter((other) => other !== id)
 
-/** The same value for each peer. */
+/** Returns a map from every peer of `id` to `value`. */
 const forEachPeer = <A,>(constants: Constants, id: ServerId, value: A): PerPeer<A> =>
   Object.fromEntries(peersOf(constants, id).map((peer) => [peer, value]))
 
+/** Returns the value for `peer`. Throws if `peer` is not in the map. */
 const ofPeer = <A,>(perPeer: PerPeer<A>, peer: ServerId): A =>
-  perPeer[peer] ?? brokenInvariant(`${peer} is no peer`)
+  perPeer[peer] ?? invariantViolated(`${peer} is not a peer`)
 
-/** The messages of Figure 2. Field names are the paper's, and those of the specification. */
+/**
+ * The messages that servers exchange (Figure 2). Each RPC is a request message and a response
+ * message, with the same field names as in the specification.
+ */
 
-/** What every message says of itself. */
+/** The fields that every message has. */
 interface Envelope {
   readonly source: ServerId
   readonly dest: ServerId
   readonly term: Term
 }
 
-/** A candidate asks for a vote (5.2). */
+/** A candidate's request for a vote (§5.2). */
 interface RequestVoteRequest extends Envelope {
   readonly type: 'RequestVoteRequest'
   readonly lastLogIndex: Index
   readonly lastLogTerm: Term
 }
 
-/** The answer to it. */
+/** A server's decision to grant or deny its vote (§5.2). */
 interface RequestVoteResponse extends Envelope {
   readonly type: 'RequestVoteResponse'
   readonly voteGranted: boolean
 }
 
-/** A leader replicates its log, and is heard (5.3). */
+/** A leader's request to replicate log entries (§5.3). It also serves as a heartbeat (§5.2). */
 interface AppendEntriesRequest extends Envelope {
   readonly type: 'AppendEntriesRequest'
-  /** Of the entry before `entries`, which the receiver must have. */
+  /** The index of the entry just before `entries`. The recipient must have that entry. */
   readonly prevLogIndex: Index
   readonly prevLogTerm: Term
-  /** Empty in a heartbeat. */
+  /** The entries to store. Empty in a heartbeat. */
   readonly entries: readonly Entry[]
   readonly leaderCommit: Index
 }
 
-/** Whether the receiver had that entry, and so has taken the others. */
+/** Reports whether the follower accepted an AppendEntries request (§5.3). */
 interface AppendEntriesResponse extends Envelope {
   readonly type: 'AppendEntriesResponse'
   readonly success: boolean
-  /** Index of the last entry that the request covered; 0 in a refusal. */
+  /**
+   * On success, the index through which the follower's log is known to match the leader's, and 0 on
+   * rejection.
+   */
   readonly matchIndex: Index
 }
 
-/** What servers send each other: plain JSON, told apart by `type`. */
+/** Any message between servers. Messages are plain JSON values, distinguished by `type`. */
 type Message =
   RequestVoteRequest | RequestVoteResponse | AppendEntriesRequest | AppendEntriesResponse
 
-/** What a rule asks of the world around it, in the order in which it is to be done. */
+/** The rules perform no I/O. Instead, they return a list of effects for the host to perform. */
 
-/** What a host is to do, in the order of the list that it stands in. */
+/**
+ * An instruction to the host. The host must perform effects in the order in which they are listed.
+ */
 type Effect =
   /**
-   * Put this on stable storage, whole or not at all, before anything behind it is done (Figure 2,
-   * 5.5). Those of one step may be written together.
+   * Write the change to stable storage atomically, before performing any later effect (Figure 2,
+   * §5.5). The Persist effects of one step may be combined into a single write.
    */
   | { readonly _tag: 'Persist'; readonly change: DiskChange }
-  /** It may be lost, repeated, late or overtaken, but arrives as it is or not at all (5.1, 5.5). */
+  /** Send the message. It may be lost, duplicated, delayed or reordered, but not corrupted. */
   | { readonly _tag: 'Send'; readonly message: Message }
-  /** Begin a new election timeout, of a new random length (5.2). */
+  /** Restart the election timer with a new random timeout (§5.2). */
   | { readonly _tag: 'ResetElectionTimer' }
   /**
-   * A committed entry has been applied to the state machine (5.3): whoever waits for the entry of
-   * this index and term gets the answer; null: the entry is nobody's.
+   * A committed entry has been applied to the state machine (§5.3). Send `reply` to the client, if
+   * any, that is waiting for the entry with this index and term. The reply is null if the entry did
+   * not come from a client.
    */
   | {
       readonly _tag: 'Apply'
       readonly index: Index
       readonly entry: Entry
-      readonly answer: ClientResponse | null
+      readonly reply: ClientResponse | null
     }
 
-/** The log keeps its entries up to index `keep` and continues with `append`. */
+/** A log update: keep the entries through index `keep`, delete the rest, and then add `append`. */
 interface LogChange {
   readonly keep: Index
   readonly append: readonly Entry[]
 }
 
-/** What changes on disk; what is absent stays. It is plain JSON. */
+/** An atomic update to the disk, serializable as JSON. Absent fields keep their values. */
 interface DiskChange {
   readonly currentTerm?: Term
   readonly votedFor?: ServerId | null
@@ -171,49 +183,57 @@ const send = (message: Message): Effect => ({ _tag: 'Send', message })
 const resetElectionTimer: Effect = { _tag: 'ResetElectionTimer' }
 
 /**
- * A rule is a reducer with the name of an action of the specification. It sees the constants, one
- * server and the action's other parameters, under their names, and nothing else.
+ * A rule is a pure function that implements the specification's action of the same name. It depends
+ * only on the cluster's constants, the state of one server, and the action's parameters.
  */
 
+/** The result of taking an action. */
 interface Step {
   readonly server: Server
-  /** At most one Persist, and it comes first. */
+  /** The effects for the host to perform. At most one is a Persist, which comes first. */
   readonly effects: readonly Effect[]
 }
 
-/** none: the rule is not enabled in this state, with this argument. */
+/** Returns the server's next state and effects, or `none` if the action is not enabled. */
 type Rule<A> = (constants: Constants, server: Server, argument: A) => Option<Step>
 
-/** The server is the action's only parameter. */
+/** The argument of an action whose only parameter is the server itself. */
 type NoParameters = object
 
-/** A message whose dest is the server and whose source is one of its peers. */
+/** The argument of a message handler: a message addressed to this server by one of its peers. */
 interface Received {
   readonly m: Message
 }
 
+/** Returns the result of an enabled action. */
 const taken = (server: Server, effects: readonly Effect[]): Option<Step> =>
   some({ server, effects })
 
-/** A set of servers: sorted, each once. */
+/** Returns the ids sorted and without duplicates, so that equal sets are equal arrays. */
 const serverSet = (servers: readonly ServerId[]): readonly ServerId[] =>
   [...new Set(servers)].toSorted()
 
 const withServer = (servers: readonly ServerId[], id: ServerId): readonly ServerId[] =>
   serverSet([...servers, id])
 
+/** Returns true if `servers` contains more than half of the voting servers. */
 const isMajority = (servers: readonly ServerId[], voters: readonly ServerId[]): boolean =>
   voters.filter((id) => servers.includes(id)).length * 2 > voters.length
 
 /**
- * Section 5.1: terms are a logical clock. Whoever learns of a later term takes it, and is a follower
- * from then on, whatever it was before.
+ * Terms (§5.1). Terms act as a logical clock that lets servers detect stale leaders and candidates.
+ * Every message carries a term. A server that sees a higher term than its own adopts that term and
+ * becomes a follower.
  */
 
-/** Whoever gets a message of a later term takes the term before it handles the message. */
+/** Returns true if the server must adopt the higher term of `m` before it handles `m` (§5.1). */
 const termComesFirst = (s: Server, m: Message): boolean => m.term > s.currentTerm
 
-/** Internal. The vote of the old term goes with it; the handler of the message comes next. */
+/**
+ * Adopts the higher term of `m`, clears the vote, and makes the server a follower (Figure 2, "All
+ * Servers"). The handler for `m` runs afterward, in the new term. Returns `none` if there is no
+ * term to adopt. This is an internal action, one that a server takes on its own.
+ */
 export const UpdateTerm: Rule<Received> = (_constants, s, { m }) => {
   if (!termComesFirst(s, m)) return none
   const changes = { currentTerm: m.term, votedFor: null }
@@ -221,24 +241,34 @@ export const UpdateTerm: Rule<Received> = (_constants, s, { m }) => {
 }
 
 /**
- * Sections 5.2 and 5.4.1: a follower that hears from no leader starts an election; a candidate that
- * gathers the votes of a majority leads its term.
+ * Leader election (§5.2, §5.4.1). A follower that does not hear from a leader within its election
+ * timeout becomes a candidate in a new term. A candidate that receives votes from a majority
+ * becomes the leader of that term.
  */
 
-/** To begin an election, a server increments its term and votes for itself. */
+/**
+ * Starts an election: the server increments its term, becomes a candidate, and votes for itself
+ * (§5.2). The new term and the vote are persisted in a single write.
+ */
 const beginElection = (s: Server): Option<Step> => {
   const changes = { currentTerm: s.currentTerm + 1, votedFor: s.id }
   const role: Role = { _tag: 'Candidate', votesGranted: [s.id] }
   return taken({ ...s, ...changes, role }, [persist(changes), resetElectionTimer])
 }
 
-/** A candidate whose election timed out begins another one. */
+/**
+ * Starts an election because the election timer has expired (§5.2). Returns `none` if the server is
+ * the leader.
+ */
 export const Timeout: Rule<NoParameters> = (_constants, s) => {
   if (s.role._tag !== 'Follower' && s.role._tag !== 'Candidate') return none
   return beginElection(s)
 }
 
-/** A candidate asks for a vote, and asks again as often as it likes. */
+/**
+ * Sends server `j` a RequestVote request. The candidate's state does not change, so it can retry at
+ * any time. Returns `none` unless the server is a candidate and `j` is another voter.
+ */
 export const RequestVote: Rule<{ readonly j: ServerId }> = (_constants, s, { j }) => {
   if (s.role._tag !== 'Candidate') return none
   if (j === s.id) return none
@@ -255,15 +285,19 @@ export const RequestVote: Rule<{ readonly j: ServerId }> = (_constants, s, { j }
 }
 
 /**
- * Of two logs, the one with the later last term is more up to date; with the same last term, the
- * longer one is (5.4.1).
+ * Returns true if the candidate's log is at least as up-to-date as `log` (the election restriction,
+ * §5.4.1). The log with the higher last term is more up-to-date. If the last terms are equal, the
+ * longer log is more up-to-date.
  */
 const upToDate = (m: RequestVoteRequest, log: Log): boolean =>
   m.lastLogTerm > lastTerm(log) || (m.lastLogTerm === lastTerm(log) && m.lastLogIndex >= log.length)
 
 /**
- * One vote per term, first come first served, to a candidate whose log is at least as up to date.
- * The vote is on disk before the answer leaves.
+ * Handles a RequestVote request (Figure 2, §5.2). The server grants its vote if the request is for
+ * the current term, the candidate's log is at least as up-to-date as its own, and it has not voted
+ * for a different candidate in this term. It persists the vote before it replies, and resets its
+ * election timer only if it grants the vote. Returns `none` for other message types and for a
+ * higher term, which UpdateTerm must adopt first.
  */
 export const HandleRequestVoteRequest: Rule<Received> = (_constants, s, { m }) => {
   if (m.type !== 'RequestVoteRequest') return none
@@ -288,7 +322,12 @@ export const HandleRequestVoteRequest: Rule<Received> = (_constants, s, { m }) =
   ])
 }
 
-/** A vote counts in the term that it was given in, once for each server. */
+/**
+ * Handles a RequestVote response. A candidate records a vote that was granted in its current term,
+ * counting each server once. Any other response is ignored.
+ *
+ * Returns `none` for other message types and for a higher term, which UpdateTerm must adopt first.
+ */
 export const HandleRequestVoteResponse: Rule<Received> = (_constants, s, { m }) => {
   if (m.type !== 'RequestVoteResponse') return none
   if (m.term > s.currentTerm) return none
@@ -298,8 +337,9 @@ export const HandleRequestVoteResponse: Rule<Received> = (_constants, s, { m }) 
 }
 
 /**
- * Internal. A leader initialises nextIndex to the index just after the last entry that it had when
- * elected.
+ * Makes the candidate leader, and sets each nextIndex to the index just after its last entry (§5.2,
+ * §5.3). Returns `none` unless the server is a candidate with votes from a majority. This is an
+ * internal action.
  */
 export const BecomeLeader: Rule<NoParameters> = (constants, s) => {
   if (s.role._tag !== 'Candidate') return none
@@ -316,19 +356,27 @@ export const BecomeLeader: Rule<NoParameters> = (constants, s) => {
 }
 
 /**
- * Section 5.3: the leader appends the client's command to its log and replicates it with
- * AppendEntries; a follower accepts entries only after one that it shares with the leader.
+ * Log replication (§5.3). The leader appends client commands to its log and sends them to its
+ * followers in AppendEntries requests. A follower accepts new entries only if its log matches the
+ * leader's at the preceding index. This consistency check maintains the Log Matching Property.
+ *
+ * Each rule returns the server's next state and effects, or `none` if the action is not enabled.
  */
 
-/** The leader appends the command; it does not answer the client before the entry is applied. */
+/**
+ * Appends command `v` to the leader's log. Returns `none` if the server is not the leader. The
+ * client gets its response later, once the entry is committed and applied (§5.3).
+ */
 export const ClientRequest: Rule<{ readonly v: Command }> = (_constants, s, { v }) => {
   if (s.role._tag !== 'Leader') return none
   return appendEntry(s, { term: s.currentTerm, value: v })
 }
 
 /**
- * The leader sends n entries from nextIndex on; none makes it a heartbeat, which carries the same
- * consistency check.
+ * Sends server `j` an AppendEntries request with `n` entries, starting at nextIndex[j] (§5.3). If
+ * `n` is 0, the request is a heartbeat, which goes through the same consistency check. Returns
+ * `none` if the server is not the leader, `j` is not another member, or the log has fewer than `n`
+ * entries to send.
  */
 export const AppendEntries: Rule<{ readonly j: ServerId; readonly n: number }> = (
   _constants,
@@ -353,22 +401,26 @@ export const AppendEntries: Rule<{ readonly j: ServerId; readonly n: number }> =
   ])
 }
 
-/** The log has the entry that the new ones are to follow. */
+/**
+ * Performs the consistency check (§5.3). Returns true if the log has an entry at prevLogIndex with
+ * term prevLogTerm, or if prevLogIndex is 0.
+ */
 const logMatches = (m: AppendEntriesRequest, { log }: Server): boolean =>
   m.prevLogIndex <= log.length && termAt(log, m.prevLogIndex) === m.prevLogTerm
 
-/** The entries of the request, and the index that they follow. */
-const following = (m: AppendEntriesRequest) => ({ keep: m.prevLogIndex, append: m.entries })
+/** Converts a request into a log change: keep the log through index `keep`, then add `append`. */
+const requestedChange = (m: AppendEntriesRequest) => ({ keep: m.prevLogIndex, append: m.entries })
 
 /**
- * Every entry is in the log already: a repeated or delayed request, which must not shorten a log that
- * has grown since.
+ * Returns true if the log already contains every entry of `append`, starting at index `keep + 1`.
+ * Comparing terms is enough, because entries with the same index and term are identical (§5.3).
  */
 const hasAll = (log: Log, keep: Index, append: readonly Entry[]): boolean => {
-  const known = slice(log, keep + 1, keep + append.length)
-  return append.every((entry, k) => known[k]?.term === entry.term)
+  const existing = slice(log, keep + 1, keep + append.length)
+  return append.every((entry, k) => existing[k]?.term === entry.term)
 }
 
+/** Returns the effect that sends the response to `m`, carrying the server's current term. */
 const respond = (
   s: Server,
   m: AppendEntriesRequest,
@@ -382,46 +434,64 @@ const respond = (
     ...result,
   })
 
-/** An accepted request: only a conflict removes what follows, and commitIndex never goes back. */
-const accept = (s: Server, m: AppendEntriesRequest): Server => {
-  const { keep, append } = following(m)
+/**
+ * Returns the server's state after a request that passed the consistency check (Figure 2,
+ * AppendEntries steps 3 to 5).
+ *
+ * If the log already contains all of the request's entries, it is left unchanged. Truncating it
+ * would let a delayed request delete later entries that the follower has already acknowledged.
+ * Otherwise, the request's entries replace everything after prevLogIndex.
+ */
+const acceptRequest = (s: Server, m: AppendEntriesRequest): Server => {
+  const { keep, append } = requestedChange(m)
   const lastNew = m.prevLogIndex + m.entries.length
   return {
     ...(hasAll(s.log, keep, append) ? s : withLog(s, appendAll(truncate(s.log, keep), append))),
-    // Not the last index of the log: what lies behind the request may differ from the leader's.
+    // Entries after lastNew have not been checked against the leader's log, so commit no further.
+    // Math.max keeps a delayed request or a new leader from lowering commitIndex.
     commitIndex: Math.max(s.commitIndex, Math.min(m.leaderCommit, lastNew)),
   }
 }
 
-/** What an accepted request leaves on disk. */
-const newOnDisk = (before: Server, { log }: Server, m: AppendEntriesRequest): readonly Effect[] => {
-  const change = log === before.log ? null : following(m)
+/**
+ * Returns the storage write for an accepted request, or no effects if there is nothing to write.
+ */
+const storageEffects = (
+  before: Server,
+  { log }: Server,
+  m: AppendEntriesRequest,
+): readonly Effect[] => {
+  const change = log === before.log ? null : requestedChange(m)
   return change === null ? [] : [writeLog(change)]
 }
 
-/** Whoever hears from the leader of its term follows it. */
+/** Returns the follower role that a server assumes when it hears from the current leader (§5.2). */
 const heardFrom = (): Role => ({
   _tag: 'Follower',
 })
 
 /**
- * The whole of the receiver's rules in Figure 2. There is no leader of its own term that a leader
- * could hear from (Election Safety). Any leader of the current term restarts the election timer,
- * whether the logs match or not.
+ * Handles an AppendEntries request (Figure 2, §5.3). A request from an earlier term is rejected and
+ * changes nothing. A request from the current term comes from the leader, so the server becomes a
+ * follower and resets its election timer, even if the logs do not match (§5.2). If the consistency
+ * check passes, the server stores the entries and replies with success. Otherwise, it rejects the
+ * request. Returns `none` for other message types and for a higher term, which UpdateTerm must
+ * adopt first. Also returns `none` if the server is itself the leader of the request's term, a case
+ * that Election Safety rules out.
  */
 export const HandleAppendEntriesRequest: Rule<Received> = (_constants, s, { m }) => {
   if (m.type !== 'AppendEntriesRequest') return none
   if (m.term > s.currentTerm) return none
   if (m.term < s.currentTerm) return taken(s, [respond(s, m, { success: false, matchIndex: 0 })])
   if (s.role._tag === 'Leader') return none
-  const heard: Server = { ...s, role: heardFrom() }
+  const follower: Server = { ...s, role: heardFrom() }
   if (!logMatches(m, s)) {
-    return taken(heard, [resetElectionTimer, respond(s, m, { success: false, matchIndex: 0 })])
+    return taken(follower, [resetElectionTimer, respond(s, m, { success: false, matchIndex: 0 })])
   }
-  const after = accept(heard, m)
+  const after = acceptRequest(follower, m)
   const lastNew = m.prevLogIndex + m.entries.length
   return taken(after, [
-    ...newOnDisk(s, after, m),
+    ...storageEffects(s, after, m),
     resetElectionTimer,
     respond(s, m, {
       success: true,
@@ -431,8 +501,13 @@ export const HandleAppendEntriesRequest: Rule<Received> = (_constants, s, { m })
 }
 
 /**
- * matchIndex never goes back within one leadership, and nextIndex stays above it, however old the
- * response is.
+ * Handles an AppendEntries response (Figure 2, §5.3). On success, the leader advances the sender's
+ * matchIndex and nextIndex. On rejection, it lowers nextIndex to retry from an earlier entry.
+ * Responses can be delayed or duplicated, so matchIndex never decreases and nextIndex always stays
+ * above matchIndex.
+ *
+ * Ignores the response if it is from an earlier term or the server is not the leader. Returns
+ * `none` for other message types and for a higher term, which UpdateTerm must adopt first.
  */
 export const HandleAppendEntriesResponse: Rule<Received> = (_constants, s, { m }) => {
   if (m.type !== 'AppendEntriesResponse') return none
@@ -456,16 +531,21 @@ export const HandleAppendEntriesResponse: Rule<Received> = (_constants, s, { m }
   )
 }
 
-/** The server with another log, the write of which begins. */
+/**
+ * Writing the log to stable storage. By default, a log change is a Persist effect, which the host
+ * completes before it sends any later message.
+ */
+
+/** Returns the server with its log replaced. */
 const withLog = (s: Server, log: Log): Server => ({
   ...s,
   log,
 })
 
-/** What writes a change of the log: before anything else is done, or in its own time. */
+/** Returns the effect that writes a log change to stable storage. */
 const writeLog = (change: LogChange): Effect => persist({ log: change })
 
-/** The server with one more entry in its log. */
+/** Appends `entry` to the server's log and returns the effect that writes it. */
 const appendEntry = (s: Server, entry: Entry): Option<Step> =>
   some({
     server: withLog(s, append(s.log, entry)),
@@ -473,13 +553,16 @@ const appendEntry = (s: Server, entry: Entry): Option<Step> =>
   })
 
 /**
- * Sections 5.3 and 5.4.2: an entry of the leader's own term that is on a majority is committed, and
- * with it every entry before it; each server applies committed entries in order.
+ * Committing and applying entries (§5.3, §5.4.2). A leader commits an entry from its own term once
+ * a majority of the servers store it, which also commits all earlier entries. Every server applies
+ * committed entries to its state machine in log order.
  */
 
 /**
- * Internal. Only an entry of the current term is committed by counting replicas (Figure 8 shows
- * why).
+ * Commits the leader's log through index `N`. Returns `none` unless the server is the leader, `N`
+ * is above commitIndex, and a majority of the servers store the entry at `N`. This is an internal
+ * action. The entry must also be from the current term, because an entry from an earlier term can
+ * be overwritten even after it reaches a majority (§5.4.2, Figure 8).
  */
 export const AdvanceCommitIndex: Rule<{ readonly N: Index }> = (constants, s, { N }) => {
   if (s.role._tag !== 'Leader') return none
@@ -494,79 +577,85 @@ export const AdvanceCommitIndex: Rule<{ readonly N: Index }> = (constants, s, { 
   return taken({ ...s, ...change }, [])
 }
 
-/** Internal. One entry at a time, so that each is applied once and in order. */
+/**
+ * Applies the next committed entry to the state machine and emits an Apply effect. Returns `none`
+ * if every committed entry has been applied. This is an internal action.
+ */
 export const ApplyEntry: Rule<NoParameters> = (constants, s) => {
   if (s.lastApplied >= s.commitIndex) return none
   const index = s.lastApplied + 1
   const entry = entryAt(s.log, index)
-  const { machine, answer } = applied(constants, s.machine, entry)
+  const { machine, reply } = applied(constants, s.machine, entry)
   const change = { lastApplied: index, machine }
-  return taken({ ...s, ...change }, [{ _tag: 'Apply', index, entry, answer }])
-}
-
-/** What a client is answered when its entry has been applied. */
-type ClientResponse =
-  /** The command was executed, now or before; this is what the state machine said to it. */
-  { readonly _tag: 'Executed'; readonly response: Json }
-
-/** The machine behind an entry, and what the client of the entry is answered, if it has one. */
-interface Applied {
-  readonly machine: AppliedState
-  readonly answer: ClientResponse | null
-}
-
-const applied = (constants: Constants, machine: AppliedState, entry: Entry): Applied => {
-  if (entry.value === null) return { machine, answer: null }
-  const { state, response } = constants.machine.apply(machine.state, entry.value)
-  return { machine: { ...machine, state }, answer: { _tag: 'Executed', response } }
+  return taken({ ...s, ...change }, [{ _tag: 'Apply', index, entry, reply }])
 }
 
 /**
- * The state machine that every server replicates (2). Raft needs no more of it than that it is
- * deterministic: its commands and its state are opaque, and it is one of the cluster's constants.
+ * The replicated state machine (§2). Raft treats its commands and state as opaque, and requires
+ * only that it is deterministic.
  */
 
-/** What can be written down: the state of a machine, for one. */
+/** A JSON value. */
 type Json = null | boolean | number | string | readonly Json[] | { readonly [key: string]: Json }
 
 /**
- * Pure in all that it does: from the same state the same command leads to the same state and
- * response, on every server and at any time. A command that makes no sense needs an answer too: to
- * throw is to stop every server that applies it.
+ * An application's state machine. Its functions must be pure, so that the same state and command
+ * produce the same result on every server. Report an invalid command in the response instead of
+ * throwing, because an exception would crash every server that applies the command.
  */
 interface StateMachine {
-  /** The state before the first command. */
+  /** The state before any command is applied. */
   readonly initial: Json
-  /** The state after a command, and what the client is answered. */
+  /** Executes a command. Returns the new state and the response for the client. */
   readonly apply: (
     state: Json,
     command: Command,
   ) => { readonly state: Json; readonly response: Json }
 }
 
-/** A server's copy of the state machine, as volatile as `lastApplied`. */
+/** The result of applying a server's log through `lastApplied`. */
 interface AppliedState {
   readonly state: Json
 }
 
+/** Returns the state machine before any entry is applied. */
 const initialMachine = ({ machine }: Pick<Constants, 'machine'>): AppliedState => ({
   state: machine.initial,
 })
 
+/** The reply to a client whose entry has been applied. */
+type ClientResponse =
+  /** The state machine executed the command and returned `response`. */
+  { readonly _tag: 'Executed'; readonly response: Json }
+
+/** The state after applying an entry, and the reply to the entry's client, if it has one. */
+interface ApplyResult {
+  readonly machine: AppliedState
+  readonly reply: ClientResponse | null
+}
+
+/** Applies one entry to the state machine. Returns the new state and the client's reply. */
+const applied = (constants: Constants, machine: AppliedState, entry: Entry): ApplyResult => {
+  if (entry.value === null) return { machine, reply: null }
+  const { state, response } = constants.machine.apply(machine.state, entry.value)
+  return { machine: { ...machine, state }, reply: { _tag: 'Executed', response } }
+}
+
 /**
- * Section 5.5 and Figure 2: a server that crashes and restarts knows what is on stable storage and
- * nothing else. It resumes as a follower.
+ * Crash recovery (§5.5, Figure 2). A server that crashes loses its volatile state, keeps its
+ * persistent state, and restarts as a follower.
  */
 
+/** Crashes and restarts the server in a single step. This action is always enabled. */
 export const Restart: Rule<NoParameters> = (constants, s) =>
   taken(recover(s.id, diskOf(constants, s)), [])
 
 /**
- * Stable storage (Figure 2, 5.5): what a server's Persist effects leave behind, and all that it
- * knows after a crash.
+ * A model of stable storage (Figure 2, §5.5). A disk holds the result of a server's Persist
+ * effects, and is the only state that survives a crash.
  */
 
-/** A disk that nothing has been written to. */
+/** Returns the disk of a server that has never run. */
 const emptyDisk = (constants: Constants): Disk => ({
   currentTerm: 0,
   votedFor: null,
@@ -576,7 +665,7 @@ const emptyDisk = (constants: Constants): Disk => ({
   machine: initialMachine(constants),
 })
 
-/** What a server's Persist effects have left on its disk. */
+/** Returns the disk that results from performing all of the server's effects so far. */
 const diskOf = (constants: Constants, s: Server): Disk => ({
   currentTerm: s.currentTerm,
   votedFor: s.votedFor,
@@ -587,8 +676,8 @@ const diskOf = (constants: Constants, s: Server): Disk => ({
 })
 
 /**
- * The only way in which a server starts, for the first time or after a crash: from its disk, as a
- * follower that knows nothing more (5.5).
+ * Returns the state in which a server starts, both for the first time and after a crash: a follower
+ * that knows only the contents of its disk (§5.5).
  */
 const recover = (id: ServerId, disk: Disk): Server => ({
   id,
@@ -596,34 +685,35 @@ const recover = (id: ServerId, disk: Disk): Server => ({
   role: follower,
 })
 
-/** The server as `Init` of the specification has it. */
+/** Returns a server's initial state, as defined by `Init` in the specification. */
 export const initialServer = (constants: Constants, id: ServerId): Server =>
   recover(id, emptyDisk(constants))
 
 /**
- * The log of a server (5.3): a sequence of entries, in which `length` is the index of the last one.
- * It is persistent: append shares the whole log that it started from and takes constant time; an
- * entry is found, or the log cut, in O(log n), so that a long run stays linear. The shape is the
- * random-access stack of Myers (1983): beside the log before its last entry, each node holds a
- * `jump` to a shorter one, at distances that a skew binary number system gives. Where it leads
- * depends alone on how many entries there are, so equal entries always make equal logs.
+ * A server's log (§5.3). Indexes start at 1, and `length` is the index of the last entry. A port of
+ * this code can use a plain array. Nothing in Raft depends on the linked structure in this file,
+ * which exists only so that immutable logs can share their entries instead of copying them on every
+ * step. The structure is Myers's applicative random-access stack (1983). Each node points to the
+ * previous node and has a `jump` pointer to an earlier one, at distances given by the skew binary
+ * number system. Appending takes O(1) time, and lookup and truncation take O(log n). Jump distances
+ * depend only on the number of entries, so logs with equal contents are structurally equal.
  */
 
-/** A client's command (5.3). */
+/** An entry that holds a client's command (§5.3). */
 interface CommandEntry {
   readonly term: Term
-  /** What it asks. */
+  /** The command, or null if the entry has none. */
   readonly value: Command | null
 }
 
-/** What a log holds at each index. */
+/** A log entry. */
 type Entry = CommandEntry
 
-/** Before the first entry. */
+/** A log with no entries. */
 interface Start {
   readonly length: Index
   readonly entry: null
-  /** 0 if there never was an entry. */
+  /** The term at index `length`, which is 0 for a log that never had an entry. */
   readonly term: Term
 }
 
@@ -635,9 +725,10 @@ interface NonEmpty {
   readonly jump: Log
 }
 
-/** Opaque but for its `length`, the index of its last entry. */
+/** An immutable log. Code outside this file should read only `length`, the last index. */
 type Log = Start | NonEmpty
 
+/** Returns a log with no entries that continues after the given index and term. */
 const startAfter = (lastIncludedIndex: Index, lastIncludedTerm: Term): Log => ({
   length: lastIncludedIndex,
   entry: null,
@@ -648,7 +739,7 @@ const emptyLog: Log = startAfter(0, 0)
 
 const jumpOf = (log: Log): Log => (log.entry === null ? log : log.jump)
 
-/** O(1). */
+/** Returns the log with `entry` added at the end. Takes O(1) time. */
 const append = (log: Log, entry: Entry): Log => {
   const once = jumpOf(log)
   const twice = jumpOf(once)
@@ -659,8 +750,8 @@ const append = (log: Log, entry: Entry): Log => {
 const appendAll = (log: Log, entries: readonly Entry[]): Log => entries.reduce(append, log)
 
 /**
- * The log up to index `keep`, in O(log n); the whole log where it is not longer, and its start where
- * nothing up to there is left.
+ * Returns the log without the entries after index `keep`, or the same log if it has no such
+ * entries. Takes O(log n) time.
  */
 const truncate = (log: Log, keep: Index): Log => {
   let node = log
@@ -669,27 +760,33 @@ const truncate = (log: Log, keep: Index): Log => {
   return node
 }
 
-/** The entry at an index that the log still has, in O(log n). */
+/** Returns the entry at `index` in O(log n) time. Throws if the log has no entry there. */
 const entryAt = (log: Log, index: Index): Entry => {
   const upTo = truncate(log, index)
   return upTo.entry !== null && upTo.length === index
     ? upTo.entry
-    : brokenInvariant(`the log, whose last index is ${log.length}, has no entry at ${index}`)
+    : invariantViolated(`the log has no entry at index ${index} (last index: ${log.length})`)
 }
 
-/** 0 for the empty log. */
+/** Returns the term at the log's last index, or 0 if the log never had an entry. */
 const lastTerm = (log: Log): Term => (log.entry === null ? log.term : log.entry.term)
 
-/** The term of the entry at an index from the last discarded one on; 0 before the first of all. */
+/**
+ * Returns the term of the entry at `index`, or 0 for index 0. Throws if `index` is past the end of
+ * the log.
+ */
 const termAt = (log: Log, index: Index): Term => {
   if (index === 0) return 0
   const upTo = truncate(log, index)
   return upTo.length === index
     ? lastTerm(upTo)
-    : brokenInvariant(`the log, whose last index is ${log.length}, knows no term at ${index}`)
+    : invariantViolated(`the log has no term for index ${index} (last index: ${log.length})`)
 }
 
-/** The entries that the log has from one index to another, both included, in O(to - from + log n). */
+/**
+ * Returns the entries from index `from` through index `to`, skipping any indexes that the log does
+ * not contain. Takes O(to - from + log n) time.
+ */
 const slice = (log: Log, from: Index, to: Index): readonly Entry[] => {
   const mutableBackwards: Entry[] = []
   let node = truncate(log, to)
@@ -701,9 +798,9 @@ const slice = (log: Log, from: Index, to: Index): readonly Entry[] => {
 }
 
 /**
- * A state that no run of the rules reaches: a defect of this program, never of its input, so it is
- * not a value to handle but an end.
+ * Throws an error for a state that correct code cannot reach. Such a state is a bug in this program
+ * rather than bad input, so callers are not expected to handle the error.
  */
-const brokenInvariant = (what: string): never => {
-  throw new Error(`broken invariant: ${what}`)
+const invariantViolated = (message: string): never => {
+  throw new Error(`invariant violated: ${message}`)
 }

@@ -1,19 +1,19 @@
 ------------------------------- MODULE Safety --------------------------------
-(* What is left of spec where no option is on. Written by `npm run generate`.  *)
+(* Generated from spec/ with all options disabled by `npm run generate`. Do    *)
+(* not edit.                                                                   *)
 (*                                                                             *)
-(* Figure 3 of the paper: the five properties that hold at all times, under    *)
-(* the paper's names and with the paper's meaning.                             *)
+(* The five safety properties of Figure 3, under the paper's names, and some   *)
+(* supporting invariants.                                                      *)
 (*                                                                             *)
-(* Three of them speak of the past (a leader that has crashed since, an entry  *)
-(* that was once committed), so two records are kept as history: who led each  *)
-(* term, and each committed entry with the term in which it was committed.     *)
-(* Both only grow.                                                             *)
+(* Three of the properties refer to the past, such as a leader that has since  *)
+(* crashed. They use two history variables, leaders and committed, which only  *)
+(* grow and do not affect any action.                                          *)
 EXTENDS Raft
 
 VARIABLES
-  leaders,    \* the set of pairs <<term, server>>: the server has led that term
-  committed   \* a sequence: at each index that any server has ever held committed, the entry, and
-              \* the term in which it was first seen so
+  leaders,    \* the set of pairs <<term, server>> for every leader ever elected
+  committed   \* the sequence of all entries ever committed. Each element is [entry, committedIn],
+              \* where committedIn is the term in which the entry was first committed
 
 safetyVars == <<leaders, committed>>
 
@@ -22,12 +22,15 @@ SafetyInit ==
   /\ leaders   = {}
   /\ committed = <<>>
 
+\* The records to append to committed for the entries that server i is the first to commit
+\* in this step.
 CommittedBy(i) ==
   LET last == Min(commitIndex'[i], Len(log'[i]))
       new  == SubSeq(log'[i], Len(committed) + 1, last)
   IN  [k \in 1..Len(new) |-> [entry |-> new[k], committedIn |-> currentTerm'[i]]]
 
-\* A step changes one server, so at most one is ahead of the record.
+\* Updates the history variables. A step changes only one server, so at most one server
+\* can have committed more entries than the history contains.
 Record ==
   LET lastIndex(i) == Len(log'[i])
       ahead == {i \in Server : Min(commitIndex'[i], lastIndex(i)) > Len(committed)}
@@ -39,11 +42,12 @@ Record ==
 SafetyNext == Next /\ Record
 SafetySpec == SafetyInit /\ [][SafetyNext]_<<vars, safetyVars>>
 
-\* No term has two leaders.
+\* At most one leader can be elected in a given term (§5.2).
 ElectionSafety ==
   \A a, b \in leaders : a[1] = b[1] => a[2] = b[2]
 
-\* As long as a server leads, its log changes only by growing.
+\* A leader never overwrites or deletes entries in its log, and only appends new entries
+\* (§5.3).
 LeaderAppendOnly ==
   [][\A i \in Server :
        /\ role[i] = "Leader" /\ role'[i] = "Leader"
@@ -51,26 +55,29 @@ LeaderAppendOnly ==
        => /\ Len(log'[i]) >= Len(log[i])
           /\ SubSeq(log'[i], 1, Len(log[i])) = log[i]]_<<vars, safetyVars>>
 
-\* Two logs that have the same term at an index have the same entries up to it.
+\* If two logs contain an entry with the same index and term, then the logs are identical
+\* in all entries up through that index (§5.3).
 LogMatching ==
   \A i, j \in Server :
     \A k \in 1..Min(Len(log[i]), Len(log[j])) :
       TermAt(i, k) = TermAt(j, k) => EntriesOf(i, 1, k) = EntriesOf(j, 1, k)
 
-\* What was committed in a term, every leader of a later term has.
+\* If an entry is committed in a given term, then it is present in the logs of the leaders
+\* of all higher terms (§5.4).
 LeaderCompleteness ==
   \A i \in Server : \A k \in 1..Len(committed) :
     role[i] = "Leader" /\ committed[k].committedIn < currentTerm[i]
       => k <= Len(log[i]) /\ log[i][k] = committed[k].entry
 
-\* The state machine that has applied the first n of the entries that are committed.
+\* The state machine that results from applying the first n committed entries in order.
 Replicated(n) ==
   LET after[k \in 0..n] ==
         IF k = 0 THEN InitialMachine ELSE Applied(after[k - 1], committed[k].entry)
   IN  after[n]
 
-\* What one server applies at an index, no other server ever applies otherwise; and it has
-\* applied all that it counts as applied, each entry once and in order.
+\* No two servers ever apply different entries at the same index (§5.4.3). This version is
+\* stronger than the paper's: each state machine must equal the result of applying the
+\* committed entries through lastApplied, once each and in order.
 StateMachineSafety ==
   \A i \in Server :
     /\ \A k \in 1..Min(lastApplied[i], Len(log[i])) :
@@ -78,6 +85,8 @@ StateMachineSafety ==
     /\ lastApplied[i] <= Len(committed)
     /\ machine[i] = Replicated(lastApplied[i])
 
+\* The types of the main variables, and the invariants that each server's own state
+\* satisfies.
 TypeOK ==
   /\ currentTerm \in [Server -> Nat]
   /\ votedFor \in [Server -> Server \cup {Nil}]
@@ -94,15 +103,16 @@ TypeOK ==
        /\ role[i] # "Leader" => /\ nextIndex[i] = FirstNextIndex(i)
                                 /\ matchIndex[i] = NoMatchIndex(i)
 
-\* A leader sends from behind what it knows to be replicated.
+\* A leader's nextIndex for a server is always greater than its matchIndex for that
+\* server.
 NextIndexAboveMatchIndex ==
   \A i \in Server : \A j \in Peers(i) : nextIndex[i][j] > matchIndex[i][j]
 
-\* What is committed stays committed; only a restart forgets how far that was.
+\* A server's commitIndex never decreases, except when the server restarts.
 CommitIndexMonotonic ==
   [][\A i \in Server : commitIndex'[i] >= commitIndex[i] \/ Restart(i)]_<<vars, safetyVars>>
 
-\* Within one leadership, what is replicated stays replicated.
+\* A leader's matchIndex values never decrease during its term.
 MatchIndexMonotonic ==
   [][\A i \in Server : \A j \in Peers(i) :
        /\ role[i] = "Leader" /\ role'[i] = "Leader"

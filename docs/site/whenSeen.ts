@@ -1,4 +1,4 @@
-/** What moves in a page is loaded when somebody scrolls there. */
+/** Defers loading an interactive component until the reader scrolls to it. */
 import { useData } from 'vitepress'
 import {
   type Component,
@@ -10,22 +10,22 @@ import {
   shallowRef,
 } from 'vue'
 
-/** @param load gets the name of the page */
-export const whenSeen = (load: (name: string) => Promise<Component>): Component =>
+/** Returns a placeholder that renders `load(pageName)` once it enters the viewport. */
+export const whenVisible = (load: (name: string) => Promise<Component>): Component =>
   defineComponent(() => {
     const { page } = useData()
     const name = page.value.relativePath.replace(/\.md$/, '')
     const view = defineAsyncComponent(() => load(name))
-    const place = shallowRef<HTMLElement>()
-    const isSeen = shallowRef(false)
+    const placeholder = shallowRef<HTMLElement>()
+    const isVisible = shallowRef(false)
     const observer = new IntersectionObserver((entries) => {
-      isSeen.value ||= entries.some(({ isIntersecting }) => isIntersecting)
+      isVisible.value ||= entries.some(({ isIntersecting }) => isIntersecting)
     })
     onMounted(() => {
-      if (place.value) observer.observe(place.value)
+      if (placeholder.value) observer.observe(placeholder.value)
     })
     onBeforeUnmount(() => {
       observer.disconnect()
     })
-    return () => h('div', { ref: place }, isSeen.value ? h(view) : [])
+    return () => h('div', { ref: placeholder }, isVisible.value ? h(view) : [])
   })

@@ -1,18 +1,21 @@
 /**
- * A small Raft in JavaScript (elections, replication, restarts), and the adapter by which
- * `raft-conformance replay --adapter "node examples/adapters/raft.mjs"` drives it.
+ * A small Raft implementation (leader election, log replication, and restarts) with an adapter for
+ * the protocol in docs/Adapters.md. Test it with:
  *
- * Other than in raft.py, each peer has a sender of its own, as in systems with a thread for each. So a
- * step sends nothing but answers, and RequestVote and AppendEntries are events like others: see DOES.
- * What is said and heard is described in docs/Adapters.md. RAFT_BUG=NAME puts a bug in; see BUGS.
+ *   raft-conformance replay --adapter "node examples/adapters/raft.mjs"
+ *
+ * Unlike raft.py, this example models a system that has one sender thread per peer. Handling an
+ * input sends at most a response, and RequestVote and AppendEntries are separate events.
+ *
+ * Set RAFT_BUG to a name from BUGS to inject that bug.
  */
 import process from 'node:process'
 import { createInterface } from 'node:readline'
 
 const BUGS = {
-  VoteNotOnDisk: 'a server that restarts may vote again in the same term',
-  LongestLogWins: 'votes go by the length of the log, whatever its last term',
-  MatchesWholeLog: 'a follower says that all of its log matches, not what was checked',
+  VoteNotOnDisk: 'a server forgets its vote when it restarts, so it can vote twice in one term',
+  LongestLogWins: 'a voter compares only log lengths and ignores the term of the last entry',
+  MatchesWholeLog: 'a follower acknowledges entries beyond those in the request',
 }
 const BUG = process.env.RAFT_BUG ?? ''
 if (BUG !== '' && !Object.hasOwn(BUGS, BUG)) {
@@ -20,7 +23,7 @@ if (BUG !== '' && !Object.hasOwn(BUGS, BUG)) {
   process.exit(2)
 }
 
-const each = (names, value) => Object.fromEntries(names.map((name) => [name, value]))
+const fillWith = (names, value) => Object.fromEntries(names.map((name) => [name, value]))
 
 const newServer = (name, names, noOp) => {
   const peers = names.filter((other) => other !== name)
@@ -31,8 +34,8 @@ const follower = (s) => ({
   ...s,
   role: 'Follower',
   votesGranted: [],
-  nextIndex: each(s.peers, 1),
-  matchIndex: each(s.peers, 0),
+  nextIndex: fillWith(s.peers, 1),
+  matchIndex: fillWith(s.peers, 0),
 })
 
 const termAt = ({ log }, index) => (index === 0 ? 0 : log[index - 1].term)
@@ -45,7 +48,7 @@ const message = (s, type, dest, fields) => ({
   ...fields,
 })
 
-/** Section 5.2. */
+/** Starts an election for the next term (§5.2). */
 const timeout = (s) =>
   leadIfElected({
     ...follower(s),
@@ -57,24 +60,24 @@ const timeout = (s) =>
 
 const leadIfElected = (s) => {
   if (s.role !== 'Candidate' || !isMajority(s, s.votesGranted.length)) return s
-  const nextIndex = each(s.peers, s.log.length + 1)
+  const nextIndex = fillWith(s.peers, s.log.length + 1)
   return append({ ...follower(s), role: 'Leader', nextIndex }, s.noOp ? [null] : [])
 }
 
 const append = (s, values) =>
   commit({ ...s, log: [...s.log, ...values.map((value) => ({ term: s.currentTerm, value }))] })
 
-/** Section 5.4.2: the last entry of its own term that a majority holds. */
+/** Commits the leader's last entry from its current term that is stored on a majority (§5.4.2). */
 const commit = (s) => {
   if (s.role !== 'Leader') return s
-  const holders = (index) => Object.values(s.matchIndex).filter((match) => match >= index).length
+  const replicas = (index) => Object.values(s.matchIndex).filter((match) => match >= index).length
   for (let index = s.log.length; index > s.commitIndex; index--)
-    if (termAt(s, index) === s.currentTerm && isMajority(s, 1 + holders(index)))
+    if (termAt(s, index) === s.currentTerm && isMajority(s, 1 + replicas(index)))
       return { ...s, commitIndex: index, lastApplied: index }
   return s
 }
 
-/** Each handler gives the server after it, and its answer, if there is one. */
+/** Message handlers. Each returns the server's new state, followed by its response, if any. */
 const handlers = {
   RequestVoteRequest: (s, m) => {
     const last = termAt(s, s.log.length)
@@ -82,8 +85,8 @@ const handlers = {
       m.lastLogTerm === last || BUG === 'LongestLogWins'
         ? m.lastLogIndex >= s.log.length
         : m.lastLogTerm > last
-    const isFree = s.votedFor === null || s.votedFor === m.source
-    const voteGranted = m.term === s.currentTerm && upToDate && isFree
+    const canVote = s.votedFor === null || s.votedFor === m.source
+    const voteGranted = m.term === s.currentTerm && upToDate && canVote
     const after = voteGranted ? { ...s, votedFor: m.source } : s
     return [after, message(after, 'RequestVoteResponse', m.source, { voteGranted })]
   },
@@ -92,38 +95,38 @@ const handlers = {
     return [leadIfElected({ ...s, votesGranted: [...new Set([...s.votesGranted, m.source])] })]
   },
   AppendEntriesRequest: (s, m) => {
-    const answer = (after, success, matchIndex) => [
+    const respond = (after, success, matchIndex) => [
       after,
       message(after, 'AppendEntriesResponse', m.source, { success, matchIndex }),
     ]
-    if (m.term < s.currentTerm) return answer(s, false, 0)
-    const known = follower(s)
+    if (m.term < s.currentTerm) return respond(s, false, 0)
+    const asFollower = follower(s)
     if (m.prevLogIndex > s.log.length || termAt(s, m.prevLogIndex) !== m.prevLogTerm)
-      return answer(known, false, 0)
+      return respond(asFollower, false, 0)
     const lastNew = m.prevLogIndex + m.entries.length
     const conflicts = m.entries.some(({ term }, k) => s.log[m.prevLogIndex + k]?.term !== term)
     const log = conflicts ? [...s.log.slice(0, m.prevLogIndex), ...m.entries] : s.log
     const commitIndex = Math.max(s.commitIndex, Math.min(m.leaderCommit, lastNew))
     const matchIndex = BUG === 'MatchesWholeLog' ? log.length : lastNew
-    return answer({ ...known, log, commitIndex, lastApplied: commitIndex }, true, matchIndex)
+    return respond({ ...asFollower, log, commitIndex, lastApplied: commitIndex }, true, matchIndex)
   },
   AppendEntriesResponse: (s, m) => {
     if (s.role !== 'Leader' || m.term < s.currentTerm) return [s]
     const [next, match] = [s.nextIndex[m.source], s.matchIndex[m.source]]
     const matchIndex = { ...s.matchIndex, [m.source]: Math.max(match, m.matchIndex) }
-    const to = m.success ? Math.max(next, m.matchIndex + 1) : Math.max(next - 1, match + 1)
-    return [commit({ ...s, matchIndex, nextIndex: { ...s.nextIndex, [m.source]: to } })]
+    const nextIndex = m.success ? Math.max(next, m.matchIndex + 1) : Math.max(next - 1, match + 1)
+    return [commit({ ...s, matchIndex, nextIndex: { ...s.nextIndex, [m.source]: nextIndex } })]
   },
 }
 
-/** Section 5.1: a later term comes first. */
+/** Handles a message, first adopting the message's term if it is higher (§5.1). */
 const receive = (s, m) => {
-  const isLater = m.term > s.currentTerm
-  const current = isLater ? { ...follower(s), currentTerm: m.term, votedFor: null } : s
+  const hasHigherTerm = m.term > s.currentTerm
+  const current = hasHigherTerm ? { ...follower(s), currentTerm: m.term, votedFor: null } : s
   return handlers[m.type](current, m)
 }
 
-// What the senders of a server do, when it is their turn.
+// Requests. The sender for peer j builds one when its RequestVote or AppendEntries event arrives.
 
 const requestVote = (s, j) =>
   message(s, 'RequestVoteRequest', j, {
@@ -146,12 +149,12 @@ const restart = (s) => {
   return follower({ ...s, ...volatile, votedFor })
 }
 
-// The adapter: from here on nothing is Raft.
+// The adapter. The rest of this file connects the implementation to `raft-conformance replay`.
 
 const DOES = ['UpdateTerm', 'BecomeLeader', 'AdvanceCommitIndex', 'ApplyEntry']
 
-/** The server after an event, and what it sent; undefined for an event that is not known. */
-const take = (s, { action, args, message: received }) => {
+/** Returns the server's new state and any sent message, or undefined for an unknown event. */
+const handleEvent = (s, { action, args, message: received }) => {
   if (received !== undefined) return receive(s, received)
   switch (action) {
     case 'Timeout':
@@ -170,13 +173,13 @@ const take = (s, { action, args, message: received }) => {
 }
 
 const cluster = new Map()
-let asked = { servers: [], options: [] }
+let settings = { servers: [], options: [] }
 
-const begin = () => {
-  const strange = asked.options.find((name) => name !== 'LeaderNoOp')
-  if (strange !== undefined) return { refused: `${strange} is not implemented` }
-  const noOp = asked.options.includes('LeaderNoOp')
-  for (const name of asked.servers) cluster.set(name, newServer(name, asked.servers, noOp))
+const initialize = () => {
+  const unsupported = settings.options.find((name) => name !== 'LeaderNoOp')
+  if (unsupported !== undefined) return { refused: `${unsupported} is not implemented` }
+  const noOp = settings.options.includes('LeaderNoOp')
+  for (const name of settings.servers) cluster.set(name, newServer(name, settings.servers, noOp))
   return { ready: true, implementation: { name: 'raft.mjs' }, does: DOES }
 }
 
@@ -192,15 +195,15 @@ const stateOf = (s) => ({
   matchIndex: s.matchIndex,
 })
 
-const answer = ({ init, event }) => {
-  asked = init ?? asked
-  if (event === undefined) return begin()
-  const taken = take(cluster.get(event.server), event)
-  if (taken === undefined) return { refused: `${event.action} is not implemented` }
-  const [after, ...sent] = taken
+const respond = ({ init, event }) => {
+  settings = init ?? settings
+  if (event === undefined) return initialize()
+  const result = handleEvent(cluster.get(event.server), event)
+  if (result === undefined) return { refused: `${event.action} is not implemented` }
+  const [after, ...sent] = result
   cluster.set(event.server, after)
   return { state: stateOf(after), sent }
 }
 
 for await (const line of createInterface({ input: process.stdin }))
-  process.stdout.write(`${JSON.stringify(answer(JSON.parse(line)))}\n`)
+  process.stdout.write(`${JSON.stringify(respond(JSON.parse(line)))}\n`)

@@ -1,9 +1,11 @@
 #!/usr/bin/env python3
-"""A small Raft (elections, replication, restarts), and the adapter by which
-`raft-conformance replay --adapter "python3 examples/adapters/raft.py"` drives it.
+"""A small Raft implementation (leader election, log replication, and restarts) with an adapter for
+the protocol in docs/Adapters.md. Test it with:
 
-The names are those of the paper's Figure 2. What the adapter says and hears is described in
-docs/Adapters.md. RAFT_BUG=NAME puts a bug in, to see it found; the names stand in BUGS.
+    raft-conformance replay --adapter "python3 examples/adapters/raft.py"
+
+Variable names follow Figure 2 of the Raft paper. Set RAFT_BUG to a name from BUGS to inject that
+bug and see how it is reported.
 """
 
 import json
@@ -11,9 +13,9 @@ import os
 import sys
 
 BUGS = {
-    "VotesTwice": "a server forgets whom it voted for",
-    "CommitsOldTerm": "a leader counts the replicas of entries of earlier terms (Figure 8)",
-    "CutsLog": "a follower drops what follows the entries of a late AppendEntries",
+    "VotesTwice": "a server votes for several candidates in one term",
+    "CommitsOldTerm": "a leader commits entries from earlier terms by counting replicas (Figure 8)",
+    "CutsLog": "a delayed AppendEntries request truncates later entries in a follower's log",
 }
 BUG = os.environ.get("RAFT_BUG", "")
 if BUG and BUG not in BUGS:
@@ -25,7 +27,7 @@ class Server:
         self.name = name
         self.peers = [other for other in servers if other != name]
         self.majority = len(servers) // 2 + 1
-        # Persistent state: what a restart leaves.
+        # Persistent state, which survives a restart.
         self.current_term = 0
         self.voted_for = None
         self.log = []
@@ -45,7 +47,7 @@ class Server:
     def term_at(self, index):
         return self.log[index - 1]["term"] if index > 0 else 0
 
-    # Inputs. Each returns the messages that it sends.
+    # Input handlers. Each returns the list of messages to send.
 
     def timeout(self):
         self.become_follower()
@@ -76,7 +78,7 @@ class Server:
         }
         return handlers[m["type"]](m)
 
-    # Section 5.2: elections.
+    # Leader election (§5.2).
 
     def request_vote(self, peer):
         last = len(self.log)
@@ -85,10 +87,10 @@ class Server:
         )
 
     def handle_vote_request(self, m):
-        mine = (self.term_at(len(self.log)), len(self.log))
-        up_to_date = (m["lastLogTerm"], m["lastLogIndex"]) >= mine
-        free = self.voted_for in (None, m["source"]) or BUG == "VotesTwice"
-        grant = m["term"] == self.current_term and up_to_date and free
+        local = (self.term_at(len(self.log)), len(self.log))
+        up_to_date = (m["lastLogTerm"], m["lastLogIndex"]) >= local
+        can_vote = self.voted_for in (None, m["source"]) or BUG == "VotesTwice"
+        grant = m["term"] == self.current_term and up_to_date and can_vote
         if grant:
             self.voted_for = m["source"]
         return [self.message("RequestVoteResponse", m["source"], voteGranted=grant)]
@@ -107,7 +109,7 @@ class Server:
         self.next_index = {peer: len(self.log) + 1 for peer in self.peers}
         return self.heartbeat()
 
-    # Section 5.3: replication.
+    # Log replication (§5.3).
 
     def append_entries(self, peer):
         previous = self.next_index[peer] - 1
@@ -125,12 +127,12 @@ class Server:
         current = m["term"] == self.current_term
         if current:
             self.become_follower()
-        known = previous <= len(self.log) and self.term_at(previous) == m["prevLogTerm"]
-        success = current and known
+        log_matches = previous <= len(self.log) and self.term_at(previous) == m["prevLogTerm"]
+        success = current and log_matches
         last_new = previous + len(entries)
         if success:
-            mine = [entry["term"] for entry in self.log[previous:last_new]]
-            if mine != [entry["term"] for entry in entries] or BUG == "CutsLog":
+            local = [entry["term"] for entry in self.log[previous:last_new]]
+            if local != [entry["term"] for entry in entries] or BUG == "CutsLog":
                 self.log = self.log[:previous] + entries
             self.commit_index = max(self.commit_index, min(m["leaderCommit"], last_new))
             self.last_applied = self.commit_index
@@ -155,12 +157,12 @@ class Server:
         self.next_index[peer] = max(self.next_index[peer] - 1, self.match_index[peer] + 1)
         return [self.append_entries(peer)]
 
-    # Section 5.4.2: only entries of the leader's own term are committed by counting.
+    # A leader commits by counting replicas only for entries from its current term (§5.4.2).
     def advance_commit_index(self):
         for index in range(len(self.log), self.commit_index, -1):
-            holders = 1 + sum(match >= index for match in self.match_index.values())
+            replicas = 1 + sum(match >= index for match in self.match_index.values())
             own_term = self.term_at(index) == self.current_term or BUG == "CommitsOldTerm"
-            if holders >= self.majority and own_term:
+            if replicas >= self.majority and own_term:
                 self.commit_index = self.last_applied = index
                 return
 
@@ -169,13 +171,13 @@ class Server:
         return {"type": kind, "source": self.name, "dest": dest, "term": term, **fields}
 
 
-# The adapter: from here on nothing is Raft.
+# The adapter. The rest of this file connects the implementation to `raft-conformance replay`.
 
 DOES = ["UpdateTerm", "BecomeLeader", "AdvanceCommitIndex", "ApplyEntry", "RequestVote", "AppendEntries"]
 
 
-def take(server, event):
-    """One input, by its name in the specification; None for one that is not known."""
+def handle_event(server, event):
+    """Runs an event on a server. Returns the sent messages, or None if the event is unsupported."""
     action = event["action"]
     if "message" in event:
         return server.receive(event["message"])
@@ -210,18 +212,18 @@ def main():
         request = json.loads(line)
         if "event" in request:
             server = cluster[request["event"]["server"]]
-            sent = take(server, request["event"])
-            answer = {"state": state_of(server), "sent": sent}
+            sent = handle_event(server, request["event"])
+            response = {"state": state_of(server), "sent": sent}
             if sent is None:
-                answer = {"refused": f"{request['event']['action']} is not implemented"}
+                response = {"refused": f"{request['event']['action']} is not implemented"}
         else:
             init = request.get("init", {"servers": names, "options": []})
             names = init["servers"]
             cluster = {name: Server(name, names) for name in names}
-            answer = {"ready": True, "implementation": {"name": "raft.py"}, "does": DOES}
+            response = {"ready": True, "implementation": {"name": "raft.py"}, "does": DOES}
             if init["options"]:
-                answer = {"refused": f"no options are implemented, not {init['options'][0]}"}
-        print(json.dumps(answer), flush=True)
+                response = {"refused": f"{init['options'][0]} is not implemented"}
+        print(json.dumps(response), flush=True)
 
 
 if __name__ == "__main__":

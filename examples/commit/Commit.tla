@@ -1,13 +1,13 @@
 ---------------------------- MODULE Commit ----------------------------
-(* Two-phase commit: a transaction takes effect at all stores or none. *)
+(* Two-phase commit: a transaction commits at every store or at none. *)
 CONSTANT Store
 VARIABLES status, decision
 
 Init == status = [s \in Store |-> "open"] /\ decision = "none"
 
-Vote(s, answer) ==
+Vote(s, vote) ==
   /\ status[s] = "open"
-  /\ status' = [status EXCEPT ![s] = answer]
+  /\ status' = [status EXCEPT ![s] = vote]
   /\ UNCHANGED decision
 
 Decide(outcome) ==
@@ -26,9 +26,9 @@ Next == \/ \E s \in Store : Vote(s, "ready") \/ Vote(s, "abort") \/ Finish(s)
 
 Atomic == ~\E s, t \in Store : status[s] = "commit" /\ status[t] = "abort"
 
-\* What a line of the toy says.
+\* Maps a line that toy.mjs logs to an action of this specification.
 Step(line) ==
-  CASE line.event = "voted"    -> [action |-> "Vote", args |-> <<line.store, line.answer>>]
+  CASE line.event = "voted"    -> [action |-> "Vote", args |-> <<line.store, line.vote>>]
     [] line.event = "decided"  -> [action |-> "Decide", args |-> <<line.outcome>>]
     [] line.event = "finished" -> [action |-> "Finish", args |-> <<line.store>>,
                                    state |-> [status |-> [s \in {line.store} |-> line.outcome]]]

@@ -7,6 +7,6 @@ Init == hour = 12
 Next == hour' = IF hour = 12 THEN 1 ELSE hour + 1
 \* #endregion
 
-\* Untrue on purpose: the engine shows how it comes about.
+\* Deliberately false, so that the model checker finds a counterexample.
 NeverThree == hour # 3
 =============================================================================

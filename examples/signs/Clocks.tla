@@ -1,5 +1,5 @@
 ------------------------------- MODULE Clocks -------------------------------
-(* The clocks of two towers, and every sign that the pages use, with what it gives. *)
+(* Two tower clocks, and an example of each TLA+ operator used in the docs.  *)
 EXTENDS Naturals, Sequences, FiniteSets, TLC
 
 Tower == {"north", "south"}
@@ -24,7 +24,7 @@ Next ==
   \/ \E t \in Tower : Tick(t)
   \/ \E t \in Tower : Strike(t)
 
-\* Enough for a look: with more strikes it would never come to an end.
+\* A state constraint. Without this bound on strikes, the state space would be infinite.
 FewStrikes == Len(strikes) < 2
 
 StrikesStay == [][Len(strikes') >= Len(strikes)]_strikes

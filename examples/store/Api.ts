@@ -1,19 +1,23 @@
-/** What clients may ask over HTTP; docs/Hosting.md lists it. Every answer is a line of JSON. */
+/** The store's HTTP API, described in docs/Hosting.md. Every response body is one line of JSON. */
 import type { IncomingMessage, RequestListener } from 'node:http'
 import { configurationOf, type Event, type Json, toEntries } from 'raft-conformance'
 import type { Config } from './Config.ts'
-import type { Result } from './host/Clients.ts'
-import { ask, type Host } from './host/Host.ts'
+import type { RequestResult } from './host/Clients.ts'
+import { submit, type Host } from './host/Host.ts'
 import { isLoopback } from './host/Wire.ts'
-import { type Change, valueIn } from './Store.ts'
+import { type StoreWrite, getValue } from './Store.ts'
 
 type Response = readonly [status: number, body: unknown, location?: string]
 
-/** In characters. */
-const LONGEST_BODY = 1 << 14
-const VERBS: Readonly<Record<string, Change[0]>> = { PUT: 'set', POST: 'append', DELETE: 'delete' }
+/** The maximum length of a request body, in characters. */
+const MAX_BODY_LENGTH = 1 << 14
+const VERBS: Readonly<Record<string, StoreWrite[0]>> = {
+  PUT: 'set',
+  POST: 'append',
+  DELETE: 'delete',
+}
 
-const failure = (status: number, error: string): Response => [status, { error }]
+const errorResponse = (status: number, error: string): Response => [status, { error }]
 
 const statusOf = ({ constants, server }: Host) => ({
   role: server.role._tag,
@@ -24,31 +28,34 @@ const statusOf = ({ constants, server }: Host) => ({
   lastEntries: toEntries(server.log).slice(-8),
 })
 
-/** What one server believes, without asking the others. */
+/** The body of `GET /status`: one server's local view of the cluster, which may be stale. */
 export type Status = ReturnType<typeof statusOf>
 
 const keyOf = ({ pathname }: URL): string => decodeURIComponent(pathname.slice('/keys/'.length))
 
-const writeOf = (change: Change, query: URLSearchParams): Event | Response => {
-  const value = JSON.stringify(change)
+const writeEvent = (write: StoreWrite, query: URLSearchParams): Event | Response => {
+  const value = JSON.stringify(write)
   if (query.size === 0) return { _tag: 'ClientRequest', value }
   const numbers = [query.get('session'), query.get('number')]
   const [clientId = 0, sequenceNum = 0] = numbers.map(Number)
   return numbers.every((text) => /^[1-9]\d{0,8}$/.test(text ?? ''))
     ? { _tag: 'SessionRequest', clientId, sequenceNum, value }
-    : failure(400, 'expected ?session=S&number=N, both whole numbers from 1')
+    : errorResponse(400, 'expected ?session=S&number=N, where S and N are positive integers')
 }
 
-/** What the core is to be told; or the response, if it need not be. */
+/** Converts an HTTP request into a Raft event, or returns a response if Raft is not needed. */
 const route = (host: Host, method: string, url: URL, body: string): Event | Response => {
   const verb = VERBS[method]
   if (url.pathname.startsWith('/keys/') && keyOf(url) !== '') {
     if (method === 'GET') return { _tag: 'Read' }
-    if (verb !== undefined) return writeOf([verb, keyOf(url), body], url.searchParams)
+    if (verb !== undefined) return writeEvent([verb, keyOf(url), body], url.searchParams)
   }
   const { servers } = host.constants
   const ids = [...new Set(body.trim().split(/\s+/))]
-  const unknown = failure(400, `the body is to name servers among ${servers.join(' ')}`)
+  const unknownServer = errorResponse(
+    400,
+    `unknown server in the request body; the servers are ${servers.join(' ')}`,
+  )
   switch (`${method} ${url.pathname}`) {
     case 'GET /status':
       return [200, statusOf(host)]
@@ -57,33 +64,42 @@ const route = (host: Host, method: string, url: URL, body: string): Event | Resp
     case 'PUT /leader':
       return servers.includes(body.trim())
         ? { _tag: 'TransferLeadership', to: body.trim() }
-        : unknown
+        : unknownServer
     case 'PUT /voters':
       return ids.every((id) => servers.includes(id))
         ? { _tag: 'ChangeConfiguration', newVoters: ids }
-        : unknown
+        : unknownServer
     default:
-      return failure(
+      return errorResponse(
         404,
         'expected /keys/KEY, POST /sessions, PUT /leader, PUT /voters or GET /status',
       )
   }
 }
 
-const refusal = ({ server: { role }, leader = '' }: Host, config: Config, url: URL): Response => {
+/** Responds to a rejected request with a redirect to the leader if one is known, or else 503. */
+const redirectOrReject = (
+  { server: { role }, leader = '' }: Host,
+  config: Config,
+  url: URL,
+): Response => {
   if (role._tag === 'Leader')
-    return failure(503, 'the leader cannot do that now, or it is so already; see /status')
-  const place = role._tag === 'Follower' && role.heardFromLeader && config.servers[leader]
-  if (!place) return failure(503, 'no leader is known here; try again, or ask another server')
-  const name = place.host.includes(':') ? `[${place.host}]` : place.host
-  const origin = `${config.tls ? 'https' : 'http'}://${name}:${place.clientPort}`
+    return errorResponse(
+      503,
+      'the leader is not ready for this request, or it would change nothing; see /status',
+    )
+  const address = role._tag === 'Follower' && role.heardFromLeader && config.servers[leader]
+  if (!address)
+    return errorResponse(503, 'this server does not know the leader; retry, or try another server')
+  const name = address.host.includes(':') ? `[${address.host}]` : address.host
+  const origin = `${config.tls ? 'https' : 'http'}://${name}:${address.clientPort}`
   return [307, { leader }, origin + url.pathname + url.search]
 }
 
-const responseOf = (result: Exclude<Result, { _tag: 'Refused' }>, url: URL): Response => {
+const toResponse = (result: Exclude<RequestResult, { _tag: 'Rejected' }>, url: URL): Response => {
   switch (result._tag) {
     case 'Read':
-      return [200, valueIn(result.state, keyOf(url))]
+      return [200, getValue(result.state, keyOf(url))]
     case 'Executed':
       return [200, (result.response as readonly Json[])[0]]
     case 'Registered':
@@ -91,21 +107,30 @@ const responseOf = (result: Exclude<Result, { _tag: 'Refused' }>, url: URL): Res
     case 'Done':
       return [200, 'accepted']
     case 'Superseded':
-      return failure(409, 'the session has had a request with a higher number')
+      return errorResponse(409, 'this session has already executed a request with a higher number')
     case 'UnknownSession':
-      return failure(410, 'the session is unknown or has expired; POST /sessions opens one')
+      return errorResponse(
+        410,
+        'the session is unknown or has expired; open a new one with POST /sessions',
+      )
     case 'InDoubt':
-      return failure(504, 'the leadership ended; the request may take effect, or not')
+      return errorResponse(
+        504,
+        'the server lost leadership; the request may or may not take effect',
+      )
   }
 }
 
-/** Whether it was addressed to loopback: a foreign web page can make its own name lead here. */
-export const isForLoopback = ({ headers: { host = '' } }: IncomingMessage): boolean => {
+/**
+ * Returns true if the request's Host header names a loopback address. This check prevents DNS
+ * rebinding, in which a web page points its own domain name at 127.0.0.1.
+ */
+export const hasLoopbackHost = ({ headers: { host = '' } }: IncomingMessage): boolean => {
   const name = host.replace(/:\d+$|[[\]]/g, '')
   return name === 'localhost' || isLoopback(name)
 }
 
-const urlOf = ({ url = '' }: IncomingMessage): URL | undefined => {
+const parseUrl = ({ url = '' }: IncomingMessage): URL | undefined => {
   try {
     decodeURIComponent(url)
     return new URL(url, 'http://localhost')
@@ -120,23 +145,25 @@ const respond = async (
   request: IncomingMessage,
   body: string,
 ): Promise<Response> => {
-  if (request.headers.origin !== undefined || !(config.tls !== null || isForLoopback(request)))
-    return failure(403, 'requests of web pages are not taken')
-  if (body.length > LONGEST_BODY) return failure(413, `expected at most ${LONGEST_BODY} characters`)
-  const url = urlOf(request)
-  if (url === undefined) return failure(400, 'expected a path in percent-encoded UTF-8')
+  if (request.headers.origin !== undefined || !(config.tls !== null || hasLoopbackHost(request)))
+    return errorResponse(403, 'requests from web pages are not allowed')
+  if (body.length > MAX_BODY_LENGTH)
+    return errorResponse(413, `the request body must be at most ${MAX_BODY_LENGTH} characters`)
+  const url = parseUrl(request)
+  if (url === undefined) return errorResponse(400, 'the path must be percent-encoded UTF-8')
   const event = route(host, request.method ?? '', url, body)
   if (!('_tag' in event)) return event
-  const result = await ask(host, event)
-  return result._tag === 'Refused' ? refusal(host, config, url) : responseOf(result, url)
+  const result = await submit(host, event)
+  return result._tag === 'Rejected' ? redirectOrReject(host, config, url) : toResponse(result, url)
 }
 
-export const api =
+/** Returns the HTTP request handler for a running host. */
+export const createApiHandler =
   (host: Host, config: Config): RequestListener =>
   (request, response) => {
     let body = ''
-    request.setEncoding('utf8').on('data', (piece: string) => {
-      if (body.length <= LONGEST_BODY) body += piece
+    request.setEncoding('utf8').on('data', (chunk: string) => {
+      if (body.length <= MAX_BODY_LENGTH) body += chunk
     })
     request.on('end', () => {
       void respond(host, config, request, body).then(([status, json, location]) => {

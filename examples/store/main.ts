@@ -1,4 +1,4 @@
-/** `node build/examples/store/main.js CONFIG` runs one server of the store: docs/Hosting.md. */
+/** `node build/examples/store/main.js CONFIG` runs one store server. See docs/Hosting.md. */
 import { step } from 'raft-conformance'
 import { serve } from './serve.ts'
 

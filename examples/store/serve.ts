@@ -1,11 +1,11 @@
-/** One server of the store, as a process. */
+/** Assembles a store server from the Raft host, the key-value state machine, and the HTTP API. */
 import { once } from 'node:events'
 import http from 'node:http'
 import https from 'node:https'
 import { constantsOf } from 'raft-conformance'
-import { api } from './Api.ts'
+import { createApiHandler } from './Api.ts'
 import { readConfig } from './Config.ts'
-import { type Settings, start } from './host/Host.ts'
+import { type HostSettings, start } from './host/Host.ts'
 import { store } from './Store.ts'
 
 const options = [
@@ -15,33 +15,43 @@ const options = [
 ]
 
 /**
- * Prints a line when the server listens. Any error, then or later, ends the process with its
- * message and exit code 2.
+ * Starts a server and prints a line once it is listening. Any uncaught error, during or after
+ * startup, prints its message and exits with code 2.
  *
- * @param file the server's configuration
+ * @param file the path of the server's configuration file
  */
-export const serve = async (file: string | undefined, step: Settings['step']): Promise<void> => {
+export const serve = async (
+  file: string | undefined,
+  step: HostSettings['step'],
+): Promise<void> => {
   process.on('uncaughtException', ({ message }) => {
     process.stderr.write(`${message}\n`)
     process.exit(2)
   })
-  // Started by `fork`, it does not outlive its parent.
+  // If this process was started with `fork`, exit when the parent does.
   process.on('disconnect', () => process.exit())
-  if (file === undefined) throw new Error('expected a configuration file: see docs/Hosting.md')
+  if (file === undefined)
+    throw new Error('expected the path of a configuration file; see docs/Hosting.md')
   const config = readConfig(file)
   const { id, servers, voters: initialVoters, tls } = config
   const host = await start({
-    ...config,
+    id,
+    directory: config.folder,
+    electionTimeoutMs: config.electionTimeout,
+    batchIntervalMs: config.batchInterval,
+    snapshotEvery: config.snapshotEvery,
     step,
     constants: constantsOf(Object.keys(servers), { options, initialVoters, machine: store }),
     addresses: new Map(Object.entries(servers)),
     credentials: tls ?? undefined,
   })
-  const door = tls ? https.createServer({ ...tls, requestCert: true }) : http.createServer()
-  door.on('request', api(host, config)).listen(servers[id]?.clientPort, servers[id]?.host)
-  await once(door, 'listening')
-  const { torn } = host.journal
+  const httpServer = tls ? https.createServer({ ...tls, requestCert: true }) : http.createServer()
+  httpServer
+    .on('request', createApiHandler(host, config))
+    .listen(servers[id]?.clientPort, servers[id]?.host)
+  await once(httpServer, 'listening')
+  const { tornBytes } = host.journal
   process.stdout.write(
-    `${id} is up${torn > 0 ? `; a torn record of ${torn} bytes was cut off` : ''}\n`,
+    `${id} is up${tornBytes > 0 ? `; discarded a ${tornBytes}-byte torn record` : ''}\n`,
   )
 }

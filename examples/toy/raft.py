@@ -1,11 +1,11 @@
 #!/usr/bin/env python3
-"""A small Raft: three servers on a network in memory, which log what they do.
+"""A toy Raft cluster: three servers on an in-memory network that log a trace of their steps.
 
-    python3 raft.py > good.ndjson           # a Raft
-    python3 raft.py --bug > bad.ndjson      # the same without one condition of the paper
+    python3 raft.py > good.ndjson           # correct Raft
+    python3 raft.py --bug > bad.ndjson      # omits one rule from the paper
     raft-conformance check good.ndjson bad.ndjson
 
-The variables have the names of the paper's Figure 2, so each is logged as it is.
+Variables are named as in Figure 2 of the Raft paper, which the trace format also follows.
 """
 import argparse
 import json
@@ -18,7 +18,7 @@ class Server:
     def __init__(self, name, has_bug):
         self.name, self.has_bug = name, has_bug
         self.peers = [peer for peer in SERVERS if peer != name]
-        self.currentTerm, self.votedFor, self.log = 0, None, []  # on disk
+        self.currentTerm, self.votedFor, self.log = 0, None, []  # persistent state
         self.restart()
 
     def restart(self):
@@ -31,7 +31,7 @@ class Server:
     def message(self, kind, dest, **fields):
         return {"type": kind, "source": self.name, "dest": dest, "term": self.currentTerm, **fields}
 
-    # What a server can do; each returns the messages that it sends.
+    # Input handlers. Each returns the list of messages to send.
 
     def timeout(self):
         self.currentTerm += 1
@@ -55,8 +55,8 @@ class Server:
         return getattr(self, m["type"])(m, m["term"] == self.currentTerm)
 
     def RequestVoteRequest(self, m, is_current):
-        mine = (self.term_at(len(self.log)), len(self.log))
-        grant = (is_current and (m["lastLogTerm"], m["lastLogIndex"]) >= mine
+        last = (self.term_at(len(self.log)), len(self.log))
+        grant = (is_current and (m["lastLogTerm"], m["lastLogIndex"]) >= last
                  and self.votedFor in (None, m["source"]))
         if grant:
             self.votedFor = m["source"]
@@ -93,7 +93,7 @@ class Server:
             self.matchIndex[peer] = max(self.matchIndex[peer], m["matchIndex"])
             self.nextIndex[peer] = max(self.nextIndex[peer], self.matchIndex[peer] + 1)
             replicated = sorted([len(self.log), *self.matchIndex.values()])[len(SERVERS) // 2]
-            # Section 5.4.2: only an entry of its own term is committed by counting replicas.
+            # Only an entry from the current term may be committed by counting replicas (§5.4.2).
             if replicated > self.commitIndex and (
                     self.has_bug or self.term_at(replicated) == self.currentTerm):
                 self.commitIndex = replicated
@@ -101,7 +101,7 @@ class Server:
 
 
 def log(server, action, sent, **details):
-    """The one call that a Raft needs: after each step, before its messages are sent."""
+    """Writes one trace line. Call this after each step, before sending the step's messages."""
     state = {"currentTerm": server.currentTerm, "votedFor": server.votedFor, "role": server.role,
              "logLength": len(server.log), "commitIndex": server.commitIndex}
     line = {"server": server.name, "action": action, **details, "state": state, "sent": sent}
@@ -109,27 +109,27 @@ def log(server, action, sent, **details):
 
 
 def run(steps, seed, has_bug):
-    """Random steps: messages get lost and overtake each other, servers time out and crash."""
-    dice = random.Random(seed)
+    """Runs random steps with message loss, message reordering, timeouts, and crashes."""
+    rng = random.Random(seed)
     servers = {name: Server(name, has_bug) for name in SERVERS}
     network = []
     print(json.dumps({"format": "raft-trace", "version": 1, "servers": SERVERS}))
     for step in range(steps):
-        server, luck = servers[dice.choice(SERVERS)], dice.random()
-        if network and luck < 0.6:
-            m = network.pop(dice.randrange(len(network)))
-            if luck < 0.03:
-                continue  # lost
+        server, roll = servers[rng.choice(SERVERS)], rng.random()
+        if network and roll < 0.6:
+            m = network.pop(rng.randrange(len(network)))
+            if roll < 0.03:
+                continue  # the message is lost
             server, action, details = servers[m["dest"]], "Handle" + m["type"], {"message": m}
             sent = server.receive(m)
-        elif server.role == "Leader" and luck < 0.7:
+        elif server.role == "Leader" and roll < 0.7:
             action, details = "ClientRequest", {"args": {"v": f"x = {step}"}}
             sent = server.client_request(f"x = {step}")
-        elif server.role == "Leader" and luck < 0.98:
+        elif server.role == "Leader" and roll < 0.98:
             action, details, sent = "AppendEntries", {}, server.append_entries()
-        elif server.role != "Leader" and luck > 0.97:
+        elif server.role != "Leader" and roll > 0.97:
             action, details, sent = "Timeout", {}, server.timeout()
-        elif luck > 0.96:
+        elif roll > 0.96:
             action, details, sent = "Restart", {}, server.restart()
         else:
             continue
@@ -138,9 +138,9 @@ def run(steps, seed, has_bug):
 
 
 if __name__ == "__main__":
-    options = argparse.ArgumentParser(description="A small Raft that logs what its servers do.")
-    options.add_argument("--seed", type=int, default=1)
-    options.add_argument("--steps", type=int, default=1000)
-    options.add_argument("--bug", action="store_true", help="leave out a condition of the paper")
-    given = options.parse_args()
-    run(given.steps, given.seed, given.bug)
+    parser = argparse.ArgumentParser(description="Run a toy Raft cluster and print its trace.")
+    parser.add_argument("--seed", type=int, default=1)
+    parser.add_argument("--steps", type=int, default=1000)
+    parser.add_argument("--bug", action="store_true", help="omit one rule from the Raft paper")
+    args = parser.parse_args()
+    run(args.steps, args.seed, args.bug)

@@ -1,4 +1,6 @@
-/** `src/cli/bin.ts` for the executable, which has no file that another thread could run. */
+/**
+ * The executable's version of `src/cli/bin.ts`. It uses one core because it has no worker script.
+ */
 import { nodeIo } from '../../src/cli/io/nodeIo.ts'
 import { main } from '../../src/cli/program.ts'
 import { setV8Flags } from '../../src/cli/v8Flags.ts'

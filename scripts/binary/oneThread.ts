@@ -1,4 +1,4 @@
-/** Stands for `tinypool` in the executable: models are compared one after the other. */
+/** Replaces `tinypool` in the executable. Conformance checks run on the main thread. */
 import { compareInWorker } from '../../src/cli/conform/conformWorker.ts'
 
 export const Tinypool = function () {

@@ -1,26 +1,31 @@
-/** The last step of the build: the program as one script, which starts sooner (docs/adr/0023-start-up.md). */
+/**
+ * The last build step. Bundles the command-line program into one script with a V8 code cache, which
+ * reduces startup time (docs/adr/0023-start-up.md).
+ */
 import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { build, type Plugin } from 'esbuild'
-import { BUNDLE, COMPILED, loadBundle } from '../../src/cli/bundled.ts'
-import { licencesIn } from './licences.ts'
+import { BUNDLE, CODE_CACHE, loadBundle } from '../../src/cli/bundled.ts'
+import { licensesIn } from './licences.ts'
 
 const outfile = fileURLToPath(BUNDLE)
-const folder = dirname(outfile)
+const directory = dirname(outfile)
 
-/** Each module finds files from where it lies itself. */
-const ownUrls: Plugin = {
-  name: 'own URLs',
+/**
+ * Rewrites `import.meta.url` so that each module still resolves paths from its original location.
+ */
+const originalUrls: Plugin = {
+  name: 'original module URLs',
   setup: (bundler) => {
     bundler.onLoad({ filter: /build.src.cli/ }, ({ path }) => {
-      const url = `new URL(${JSON.stringify(relative(folder, path))}, bundleUrl).href`
+      const url = `new URL(${JSON.stringify(relative(directory, path))}, bundleUrl).href`
       return { contents: readFileSync(path, 'utf8').replaceAll('import.meta.url', url) }
     })
   },
 }
 
-rmSync(folder, { recursive: true, force: true })
+rmSync(directory, { recursive: true, force: true })
 const { metafile } = await build({
   stdin: {
     contents: "export { main } from './program.js'; export { nodeIo } from './io/nodeIo.js'",
@@ -33,8 +38,8 @@ const { metafile } = await build({
   format: 'cjs',
   minifyWhitespace: true,
   logLevel: 'warning',
-  plugins: [ownUrls],
-  // Of their ES modules, what is not used can be left out.
+  plugins: [originalUrls],
+  // Prefer ES module builds, because esbuild can remove their unused code.
   alias: { 'fp-ts/lib': 'fp-ts/es6' },
   mainFields: ['module', 'main'],
   external: ['#specification', 'tinypool', 'web-tree-sitter'],
@@ -47,9 +52,9 @@ const packageUrl = (name) => require('node:url').pathToFileURL(require.resolve(n
   },
   footer: { js: 'return module.exports })' },
 })
-writeFileSync(join(folder, 'THIRD-PARTY-LICENSES'), licencesIn(metafile).join('\n\n\n'))
+writeFileSync(join(directory, 'THIRD-PARTY-LICENSES'), licensesIn(metafile).join('\n\n\n'))
 
-// V8 compiles a function when it is first called. Whatever the verdict is, tests tell.
+// V8 compiles functions lazily, so check one trace to fill the code cache. The verdict is ignored.
 const { main, nodeIo, script } = loadBundle()
 const silent = {
   ...nodeIo(),
@@ -58,4 +63,4 @@ const silent = {
   stdout: () => Promise.resolve(),
 }
 await main(['check', 'traces/examples/old-term-committed.ndjson'], silent)
-writeFileSync(COMPILED, script.createCachedData())
+writeFileSync(CODE_CACHE, script.createCachedData())

@@ -3,17 +3,18 @@ import { join } from 'node:path'
 import type { Metafile } from 'esbuild'
 
 /**
- * Whose work a bundle holds, each with its licence.
+ * Returns the name and license text of each package in a bundle. Throws if a package has no license
+ * file.
  *
- * @param more folders of what goes with it
+ * @param more the directories of additional works that ship with the bundle
  */
-export const licencesIn = ({ inputs }: Metafile, ...more: readonly string[]): readonly string[] => {
+export const licensesIn = ({ inputs }: Metafile, ...more: readonly string[]): readonly string[] => {
   const packages = Object.keys(inputs).flatMap(
     (path) => /^node_modules\/(?:@[^/]+\/)?[^/]+/.exec(path) ?? [],
   )
-  return [...new Set(packages), ...more].map((folder) => {
-    const file = readdirSync(folder).find((name) => /^licen[cs]e/i.test(name))
-    if (file === undefined) throw new Error(`${folder} has no licence`)
-    return `${folder.replace(/^\w+\//, '')}\n\n${readFileSync(join(folder, file), 'utf8')}`
+  return [...new Set(packages), ...more].map((directory) => {
+    const file = readdirSync(directory).find((name) => /^licen[cs]e/i.test(name))
+    if (file === undefined) throw new Error(`${directory} has no license file`)
+    return `${directory.replace(/^\w+\//, '')}\n\n${readFileSync(join(directory, file), 'utf8')}`
   })
 }

@@ -1,7 +1,7 @@
 /**
- * What the build does after the compiler: lays the grammar of TLA+ beside the program, so that who
- * installs this package needs neither the grammar's package nor its build scripts, and parses the
- * specification once and for all, which takes a hundred times as long as reading what comes out.
+ * The build step after compilation. Copies the TLA+ grammar into build/, so that users need neither
+ * the grammar's package nor its install scripts. Also parses the specification and saves the syntax
+ * trees, because loading them is much faster than parsing on every run.
  */
 import { createHash } from 'node:crypto'
 import { copyFileSync, mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs'
@@ -17,16 +17,16 @@ const actual = createHash('sha256')
   .update(readFileSync(join(PACKAGE, WASM)))
   .digest('hex')
 if (actual !== SHA256)
-  throw new Error(`${join(PACKAGE, WASM)} has sha256 ${actual}, expected ${SHA256}`)
+  throw new Error(`${join(PACKAGE, WASM)} has SHA-256 checksum ${actual}, expected ${SHA256}`)
 mkdirSync('build/grammar', { recursive: true })
 for (const name of [WASM, 'LICENSE']) copyFileSync(join(PACKAGE, name), join('build/grammar', name))
 
-/** Half of all the text, and no trace is held to them. */
-const OF_MODELS = ['Promises.tla', 'Safety.tla', 'TraceRaft.tla']
+/** Large modules that the trace checker never loads, and that are therefore not parsed here. */
+const NOT_PREPARSED = ['Promises.tla', 'Safety.tla', 'TraceRaft.tla']
 
 const grammar = await readGrammar()
 const modules = readdirSync('spec')
-  .filter((name) => name.endsWith('.tla') && !OF_MODELS.includes(name))
+  .filter((name) => name.endsWith('.tla') && !NOT_PREPARSED.includes(name))
   .map((name) => ({ file: `spec/${name}`, text: readFileSync(join('spec', name), 'utf8') }))
   .map((source) => ({ ...source, syntax: parseModule(grammar, source) }))
 mkdirSync('build/spec', { recursive: true })

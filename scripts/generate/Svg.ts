@@ -1,14 +1,14 @@
-/** What all pictures share: the colours, which can be told apart by everybody, and shapes as SVG text. */
+/** Colors, styles and SVG shapes shared by the diagrams. */
 import type { Term } from '../../src/raft/Server.ts'
 
 /**
- * The light scheme of Paul Tol's colours for the colour-blind, made for dark text on them, so that
- * they serve on a light and on a dark page. Each comes with its term's number: nothing is said by
- * colour alone.
+ * Paul Tol's colorblind-safe "light" palette. It is designed for dark labels, so it works on both
+ * light and dark pages. Each term is also labeled with its number, so no diagram relies on color
+ * alone.
  */
-const TERMS = ['77aadd', 'ee8866', 'eedd88', '44bb99', 'ffaabb', '99ddff', 'bbcc33', 'dddddd']
+const TERM_COLORS = ['77aadd', 'ee8866', 'eedd88', '44bb99', 'ffaabb', '99ddff', 'bbcc33', 'dddddd']
 
-const ofTerm = (term: Term): string => `t${((term - 1) % TERMS.length) + 1}`
+const termClass = (term: Term): string => `t${((term - 1) % TERM_COLORS.length) + 1}`
 
 export const STYLE = `
     text { font: 12px system-ui, sans-serif; fill: #1f2328 }
@@ -28,7 +28,7 @@ export const STYLE = `
     .entry { fill: #1f2328; font-size: 11px; text-anchor: middle }
     .gone { opacity: 0.45 }
     .leads { fill: none; stroke: #1f2328; stroke-width: 1.6 }
-    ${TERMS.map((colour, k) => `.t${k + 1} { fill: #${colour} }`).join(' ')}
+    ${TERM_COLORS.map((color, k) => `.t${k + 1} { fill: #${color} }`).join(' ')}
     @media (prefers-color-scheme: dark) {
       text { fill: #e6edf3 } .paper { fill: #0d1117 } .halo { stroke: #0d1117 }
       .label { fill: #9da7b1 } .lane { stroke: #6e7681 } .event { fill: #58a6ff }
@@ -37,7 +37,7 @@ export const STYLE = `
     }
   `
 
-export const escaped = (text: string): string =>
+export const escapeXml = (text: string): string =>
   text.replace(/&/g, '&amp;').replace(/</g, '&lt;').replace(/>/g, '&gt;')
 
 export type Anchor = 'start' | 'middle' | 'end'
@@ -49,33 +49,38 @@ export const textAt = (
   kind: string,
   anchor: Anchor = 'start',
 ): string =>
-  `<text class="${kind}" text-anchor="${anchor}" x="${x}" y="${y}">${escaped(text)}</text>`
+  `<text class="${kind}" text-anchor="${anchor}" x="${x}" y="${y}">${escapeXml(text)}</text>`
 
-/** Letters are at most about so wide, the narrow ones beside the wide ones. */
-const LETTER = { note: 7, label: 5.8 } as const
+/** The estimated width of a character in each text style, in pixels. */
+const CHAR_WIDTH = { note: 7, label: 5.8 } as const
 
-export const widthOf = (text: string, kind: keyof typeof LETTER): number =>
-  Math.ceil(text.length * LETTER[kind])
+export const widthOf = (text: string, kind: keyof typeof CHAR_WIDTH): number =>
+  Math.ceil(text.length * CHAR_WIDTH[kind])
 
-/** What a picture shows of an entry. */
-export interface Box {
+/** A log entry in a diagram. */
+export interface DiagramEntry {
   readonly term: Term
-  /** It changes who votes. */
+  /** True for a configuration entry. */
   readonly membership: boolean
 }
 
-/** The entries of a log side by side, each with its term, from a corner on. */
-export const boxesAt = (x: number, y: number, size: number, boxes: readonly Box[]): string =>
+/** Returns the SVG for a row of log entries labeled by term, with its top left corner at (x, y). */
+export const boxesAt = (
+  x: number,
+  y: number,
+  size: number,
+  boxes: readonly DiagramEntry[],
+): string =>
   boxes
     .map(({ term, membership }, k) => {
-      const kind = `box ${ofTerm(term)}${membership ? ' membership' : ''}`
+      const kind = `box ${termClass(term)}${membership ? ' membership' : ''}`
       const left = x + k * size
       return `<rect class="${kind}" x="${left}" y="${y}" width="${size}" height="${size}"/>${textAt(left + size / 2, y + size / 2 + 4, String(term), 'entry', 'middle')}`
     })
     .join('')
 
 export const barAt = (x: number, y: number, width: number, height: number, term: Term): string =>
-  `<rect class="${ofTerm(term)}" x="${x}" y="${y}" width="${width}" height="${height}"/>`
+  `<rect class="${termClass(term)}" x="${x}" y="${y}" width="${width}" height="${height}"/>`
 
 export interface Frame {
   readonly left: number
@@ -83,13 +88,13 @@ export interface Frame {
   readonly height: number
 }
 
-/** An SVG file. */
+/** Returns a complete SVG document that contains `parts`. */
 export const svgOf = (title: string, frame: Frame, parts: readonly string[]): string => {
   const { left, height } = frame
   const width = frame.right - left
   return `${[
     `<svg xmlns="http://www.w3.org/2000/svg" viewBox="${left} 0 ${width} ${height}" width="${width}" role="img">`,
-    `  <title>${escaped(title)}</title>`,
+    `  <title>${escapeXml(title)}</title>`,
     `  <style>${STYLE}</style>`,
     `  <rect class="paper" x="${left}" width="${width}" height="${height}"/>`,
     ...parts.map((part) => `  ${part}`),

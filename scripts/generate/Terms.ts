@@ -1,6 +1,6 @@
-/** Draws the terms of a scenario one after another, as the paper does in its Figure 5. */
+/** Draws the terms of a scenario on a timeline, in the style of the paper's Figure 5. */
 import type { Term } from '../../src/raft/Server.ts'
-import type { Ran } from '../../src/sim/Scenario.ts'
+import type { ScenarioResult } from '../../src/sim/Scenario.ts'
 import { barAt, svgOf, textAt } from './Svg.ts'
 
 const STEP = 13
@@ -8,48 +8,48 @@ const LEFT = 12
 const TOP = 44
 const HEIGHT = 30
 
-interface Reign {
+interface TermSpan {
   readonly term: Term
-  /** Steps of the run: when its election began, when it had a leader, when the next one began. */
+  /** Trace positions of the term's first timeout, its leader's election, and the term's end. */
   readonly from: number
-  readonly ledFrom: number | undefined
+  readonly electedAt: number | undefined
   readonly to: number
   readonly leader: string | undefined
 }
 
-const reignsOf = ({ lines }: Ran): readonly Reign[] => {
+const termSpans = ({ lines }: ScenarioResult): readonly TermSpan[] => {
   const elections = lines.flatMap(({ action, actions = [], state }, at) => {
     const begins = action === 'Timeout' || actions.includes('Timeout')
     return begins && state?.currentTerm !== undefined ? [{ term: state.currentTerm, at }] : []
   })
-  const begun = elections.filter(({ term }, k) => elections[k - 1]?.term !== term)
-  return begun.map(({ term, at }, k) => {
-    const to = begun[k + 1]?.at ?? lines.length
-    const led = lines.findIndex(({ state }, n) => n >= at && n < to && state?.role === 'Leader')
-    const found = led < 0 ? undefined : led
-    return { term, from: at, ledFrom: found, to, leader: lines[found ?? -1]?.server }
+  const termStarts = elections.filter(({ term }, k) => elections[k - 1]?.term !== term)
+  return termStarts.map(({ term, at }, k) => {
+    const to = termStarts[k + 1]?.at ?? lines.length
+    const elected = lines.findIndex(({ state }, n) => n >= at && n < to && state?.role === 'Leader')
+    const found = elected < 0 ? undefined : elected
+    return { term, from: at, electedAt: found, to, leader: lines[found ?? -1]?.server }
   })
 }
 
-const drawReign = ({ term, from, ledFrom, to, leader }: Reign): string => {
+const drawTerm = ({ term, from, electedAt, to, leader }: TermSpan): string => {
   const x = (at: number): number => LEFT + at * STEP
   const end = x(to) - 4
-  const led = ledFrom === undefined ? end : x(ledFrom)
+  const elected = electedAt === undefined ? end : x(electedAt)
   const middle = (x(from) + end) / 2
   return [
     textAt(middle, TOP - 10, `term ${term}`, 'note', 'middle'),
-    `<g class="gone">${barAt(x(from), TOP, led - x(from), HEIGHT, term)}</g>`,
-    barAt(led, TOP, end - led, HEIGHT, term),
-    textAt((x(from) + led) / 2, TOP + HEIGHT + 16, 'election', 'label', 'middle'),
+    `<g class="gone">${barAt(x(from), TOP, elected - x(from), HEIGHT, term)}</g>`,
+    barAt(elected, TOP, end - elected, HEIGHT, term),
+    textAt((x(from) + elected) / 2, TOP + HEIGHT + 16, 'election', 'label', 'middle'),
     leader === undefined
       ? textAt(middle, TOP + 19, 'no leader', 'label', 'middle')
-      : textAt((led + end) / 2, TOP + 19, `${leader} leads`, 'entry'),
+      : textAt((elected + end) / 2, TOP + 19, `leader ${leader}`, 'entry'),
   ].join('\n  ')
 }
 
-/** The text of an SVG file. */
-export const drawTerms = (ran: Ran, title: string): string => {
-  const reigns = reignsOf(ran)
-  const right = LEFT + ran.lines.length * STEP + 12
-  return svgOf(title, { left: 0, right, height: TOP + HEIGHT + 30 }, reigns.map(drawReign))
+/** Returns an SVG timeline that shows the election and the leader of each term. */
+export const drawTerms = (result: ScenarioResult, title: string): string => {
+  const spans = termSpans(result)
+  const right = LEFT + result.lines.length * STEP + 12
+  return svgOf(title, { left: 0, right, height: TOP + HEIGHT + 30 }, spans.map(drawTerm))
 }

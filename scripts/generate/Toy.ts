@@ -1,21 +1,22 @@
 /**
- * A cluster of our own core with one bug in it, logged as somebody would who has never seen our
- * code: the name of what the server did, the message that it got, and a few variables after it.
+ * A three-server cluster that runs the core, optionally with an injected bug. It logs only the data
+ * that a typical third-party implementation would: the action, the received message, and a few
+ * variables.
  */
 import { type Label, type Rules, runRule } from '../../src/raft/Actions.ts'
 import { initialServer } from '../../src/raft/Disk.ts'
-import { brokenInvariant } from '../../src/raft/Invariant.ts'
+import { invariantViolated } from '../../src/raft/Invariant.ts'
 import { lastTerm } from '../../src/raft/Log.ts'
 import type { Message } from '../../src/raft/Message.ts'
 import { constantsOf, type Server, type ServerId } from '../../src/raft/Server.ts'
-import { sentIn, shown } from '../../src/trace/observe.ts'
+import { sentIn, observedMessage } from '../../src/trace/observe.ts'
 import { FORMAT, type TraceHeader, type TraceLine, VERSION } from '../../src/trace/RaftTrace.ts'
 import { headerText, lineText } from '../../src/trace/write.ts'
 
-export interface Toy {
-  /** Takes these actions at one server, one line for all of them. */
+export interface ToyCluster {
+  /** Takes the given actions on one server and logs them as a single trace line. */
   readonly act: (...labels: readonly Label[]) => void
-  /** The last message of a type that was sent from one server to another. */
+  /** Returns the latest message of a type between two servers. Throws if there is none. */
   readonly sent: (from: ServerId, to: ServerId, type: Message['type']) => Message
   readonly text: () => string
 }
@@ -29,8 +30,10 @@ const header: TraceHeader = {
   implementation: { name: 'toy' },
 }
 
-/** What the toy logs: its first action that is an input, and the variables that it has at hand. */
-const logged = (labels: readonly Label[], server: Server): TraceLine => {
+/**
+ * Returns the trace line for a step, which is named after its first action other than UpdateTerm.
+ */
+const traceLine = (labels: readonly Label[], server: Server): TraceLine => {
   const names = labels.map(({ action }) => action)
   const [message] = labels.flatMap((label) => ('m' in label ? [label.m] : []))
   const action = names.find((name) => name !== 'UpdateTerm') ?? 'UpdateTerm'
@@ -39,7 +42,7 @@ const logged = (labels: readonly Label[], server: Server): TraceLine => {
     server: server.id,
     action,
     ...(command !== undefined && { args: { v: command } }),
-    ...(message !== undefined && { message: shown(message) }),
+    ...(message !== undefined && { message: observedMessage(message) }),
     state: {
       currentTerm: server.currentTerm,
       role: server.role._tag,
@@ -52,16 +55,16 @@ const logged = (labels: readonly Label[], server: Server): TraceLine => {
 
 const serverOf = (label: Label): ServerId => ('m' in label ? label.m.dest : label.i)
 
-/** @param replaces the rules in which the bug is */
-export const newToy = (replaces: Rules): Toy => {
+/** Returns a new cluster that uses the rules in `replaces` instead of the core's own. */
+export const newToyCluster = (replaces: Rules): ToyCluster => {
   const servers = new Map(constants.servers.map((id) => [id, initialServer(constants, id)]))
   const messages: Message[] = []
   const lines: TraceLine[] = []
   const take = (label: Label): Server => {
     const id = serverOf(label)
-    const server = servers.get(id) ?? brokenInvariant(`${id} is no server`)
+    const server = servers.get(id) ?? invariantViolated(`unknown server ${id}`)
     const taken = runRule(constants, server, label, replaces)
-    if (taken._tag === 'None') return brokenInvariant(`${label.action} is not enabled at ${id}`)
+    if (taken._tag === 'None') return invariantViolated(`${label.action} is not enabled on ${id}`)
     servers.set(id, taken.value.server)
     messages.push(...sentIn(taken.value.effects))
     return taken.value.server
@@ -69,11 +72,11 @@ export const newToy = (replaces: Rules): Toy => {
   return {
     act: (...labels) => {
       const after = labels.map(take).at(-1)
-      if (after !== undefined) lines.push(logged(labels, after))
+      if (after !== undefined) lines.push(traceLine(labels, after))
     },
     sent: (from, to, type) =>
       messages.findLast((m) => m.source === from && m.dest === to && m.type === type) ??
-      brokenInvariant(`${from} has sent ${to} no ${type}`),
+      invariantViolated(`${from} has not sent any ${type} to ${to}`),
     text: () => [headerText(header), ...lines.map(lineText)].map((line) => `${line}\n`).join(''),
   }
 }

@@ -1,6 +1,7 @@
 /**
- * Plain Raft: what is left of the specification, and of the core, where no option is on. What is known
- * of the one holds for the other, under the same names.
+ * Generates docs/basic by partially evaluating the specification and the core with all options
+ * disabled. Both use the same names, so a variable that is constant in the specification is also
+ * removed from the core.
  */
 import { readFileSync, readdirSync } from 'node:fs'
 import { basename, join } from 'node:path'
@@ -8,16 +9,16 @@ import { format, resolveConfig } from 'prettier'
 import { readGrammar } from '../../src/cli/spec/grammar.ts'
 import { actions } from '../../src/raft/Actions.ts'
 import { optionsNamed } from '../../src/raft/Server.ts'
-import { foldedCore } from './fold/Core.ts'
-import { foldedSpecification, type Plain } from './fold/Specification.ts'
+import { specializeCore } from './fold/Core.ts'
+import { specializeSpec, type SpecializedSpec } from './fold/Specification.ts'
 
 const MODELS = ['spec/models/conformance', 'spec/models/safety']
 
-/** The files of the core that plain Raft may need, in the order in which they are read. */
+/** The core modules that basic Raft may need, in the order in which they appear in the output. */
 const CORE = `Server Message Effect Rule Configuration Quorum Terms LeaderElection LogReplication
-  AsynchronousStorage Commitment ClientSessions StateMachine Restart Disk Log Invariant`
+  Storage Commitment StateMachine Restart Disk Log Invariant`
 
-/** Constants of the specification, in the words of the core. */
+/** The TypeScript equivalents of TLA+ constant values. */
 const VALUES: Readonly<Record<string, string>> = {
   '0': '0',
   FALSE: 'false',
@@ -27,7 +28,7 @@ const VALUES: Readonly<Record<string, string>> = {
   NoAcks: '[]',
 }
 
-/** Where the membership never changes, every server votes. */
+/** Simplified function calls. Without membership changes, every server is a voter. */
 const CALLS = {
   isVoter: () => 'true',
   membersOf: () => 'constants.servers',
@@ -36,23 +37,23 @@ const CALLS = {
 }
 
 const HEADER = `/**
- * Plain Raft: the core as it is without any option, beside Raft.tla. It is made of src/raft by
- * \`npm run generate\`, and not to be changed here.
+ * Basic Raft: the core with all options disabled, corresponding to Raft.tla in this directory.
+ * Generated from src/raft by \`npm run generate\`. Do not edit.
  */
 `
 
 const textOf = (file: string): string => readFileSync(file, 'utf8')
 
-/** The models with an option, or those without any, by their names. */
+/** Returns the models that enable an option, keyed by name. By default, those with no options. */
 const modelsWith = (option = '{}'): ReadonlyMap<string, string> =>
   new Map(
-    MODELS.flatMap((folder) => readdirSync(folder).map((name) => join(folder, name)))
+    MODELS.flatMap((directory) => readdirSync(directory).map((name) => join(directory, name)))
       .map((file) => [basename(file, '.cfg'), textOf(file)] as const)
       .filter(([, text]) => /^ {2}Options = .*/m.exec(text)?.[0].includes(option) === true),
   )
 
-/** The files one behind the other, with what they import from elsewhere. */
-const joined = (files: readonly string[]): string => {
+/** Concatenates source files, dropping their relative imports and merging their package imports. */
+const concatenate = (files: readonly string[]): string => {
   const imports = new Map<string, ReadonlySet<string>>()
   const texts = files.map((file) =>
     textOf(file).replace(
@@ -71,51 +72,54 @@ const joined = (files: readonly string[]): string => {
   return [...statements, ...texts].join('\n')
 }
 
-const plainCore = async ({ gone, clean }: Plain): Promise<string> => {
+const basicCore = async ({ removed, filterComment }: SpecializedSpec): Promise<string> => {
   const files = CORE.split(/\s+/).map((name) => `src/raft/${name}.ts`)
-  const fields = new Map([...gone].map(([name, words]) => [name, VALUES[words]]))
+  const fields = new Map([...removed].map(([name, tokens]) => [name, VALUES[tokens]]))
   const roots = new Set([
-    ...Object.keys(actions).filter((name) => !gone.has(name)),
+    ...Object.keys(actions).filter((name) => !removed.has(name)),
     'initialServer',
   ])
-  const text = foldedCore(joined(files), roots, { fields, calls: CALLS }, clean)
+  const text = specializeCore(concatenate(files), roots, { fields, calls: CALLS }, filterComment)
   return format(`${HEADER}${text}`, {
     ...(await resolveConfig('package.json')),
     parser: 'typescript',
   })
 }
 
-/** Modules and models of the specification, and the core, by the names of their files. */
-export const plainRaft = async (): Promise<ReadonlyMap<string, string>> => {
-  const plain = foldedSpecification(await readGrammar(), textOf, modelsWith())
-  return new Map([...plain.texts, ['Raft.ts', await plainCore(plain)]])
+/** Returns the modules, models and core of basic Raft, keyed by file name. */
+export const basicRaft = async (): Promise<ReadonlyMap<string, string>> => {
+  const basic = specializeSpec(await readGrammar(), textOf, modelsWith())
+  return new Map([...basic.texts, ['Raft.ts', await basicCore(basic)]])
 }
 
-/** What else is on where a page shows what an option adds: it would do nothing, or little, alone. */
-const BESIDE: Readonly<Record<string, readonly string[]>> = {
+/** The options to enable alongside an option that has little or no effect by itself. */
+const COMPANION_OPTIONS: Readonly<Record<string, readonly string[]>> = {
   LeadershipTransfer: ['CheckQuorum'],
   CatchUp: ['JointConsensus'],
   LeaseRead: ['ReadIndex', 'CheckQuorum'],
   ConfigurationAppliedLate: ['JointConsensus'],
 }
 
-/** @returns the specification before an option is on, and after; undefined if there is no such option */
+/**
+ * Returns a function that gives the specification's text without and with an option. That function
+ * returns undefined for an unknown option.
+ */
 export const specificationWith = async () => {
   const grammar = await readGrammar()
   const textWith = (options: readonly string[], models: ReadonlyMap<string, string>): string => {
-    const { texts } = foldedSpecification(grammar, textOf, models, options)
+    const { texts } = specializeSpec(grammar, textOf, models, options)
     return `${texts.get('Raft.tla') ?? ''}${texts.get('Safety.tla') ?? ''}`
   }
-  const known = new Map<string, { readonly before: string; readonly after: string }>()
+  const cache = new Map<string, { readonly before: string; readonly after: string }>()
   return (option: string) => {
     if (!Object.hasOwn(optionsNamed([]), option)) return undefined
-    const beside = BESIDE[option] ?? []
+    const companions = COMPANION_OPTIONS[option] ?? []
     const models = modelsWith(`"${option}"`)
-    const texts = known.get(option) ?? {
-      before: textWith(beside, models),
-      after: textWith([...beside, option], models),
+    const texts = cache.get(option) ?? {
+      before: textWith(companions, models),
+      after: textWith([...companions, option], models),
     }
-    known.set(option, texts)
+    cache.set(option, texts)
     return texts
   }
 }

@@ -1,18 +1,23 @@
-/** The examples in traces/examples: short runs of a core with a bug, that `check` finds. */
+/** Generates traces/examples: two short traces that show a bug, and one correct counterpart. */
 import type { Message } from '../../src/raft/Message.ts'
 import type { Rules } from '../../src/raft/Actions.ts'
 import type { ServerId } from '../../src/raft/Server.ts'
 import { mutants } from '../../test/mutants/mutants.ts'
-import { newToy, type Toy } from './Toy.ts'
+import { newToyCluster, type ToyCluster } from './Toy.ts'
 
 const bugOf = (name: string): Rules => {
   const mutant = mutants.find((one) => one.name === name)
-  if (mutant === undefined) throw new Error(`test/mutants has no ${name}`)
+  if (mutant === undefined) throw new Error(`test/mutants has no mutant named ${name}`)
   return mutant.replaces
 }
 
-/** Receives a message, and takes its term first where it is a later one. */
-const receive = (toy: Toy, m: Message, newTerm: boolean, then: 'BecomeLeader' | null = null) => {
+/** Delivers a message. If `newTerm` is true, the recipient first adopts the message's term. */
+const receive = (
+  toy: ToyCluster,
+  m: Message,
+  newTerm: boolean,
+  then: 'BecomeLeader' | null = null,
+) => {
   toy.act(
     ...(newTerm ? [{ action: 'UpdateTerm', m } as const] : []),
     { action: `Handle${m.type}`, m } as const,
@@ -20,33 +25,33 @@ const receive = (toy: Toy, m: Message, newTerm: boolean, then: 'BecomeLeader' | 
   )
 }
 
-/** `i` is elected with the vote of `voter`, whose term is an earlier one. */
-const elect = (toy: Toy, i: ServerId, voter: ServerId): void => {
+/** Elects server `i` with the vote of `voter`, which must be in an earlier term. */
+const elect = (toy: ToyCluster, i: ServerId, voter: ServerId): void => {
   toy.act({ action: 'Timeout', i })
   toy.act({ action: 'RequestVote', i, j: voter })
   receive(toy, toy.sent(i, voter, 'RequestVoteRequest'), true)
   receive(toy, toy.sent(voter, i, 'RequestVoteResponse'), false, 'BecomeLeader')
 }
 
-/** The leader sends `n` entries to `j`, which answers, and the answer arrives. */
-const replicate = (toy: Toy, i: ServerId, j: ServerId, n: number): void => {
+/** Sends `n` entries from leader `i` to follower `j`, and delivers the response. */
+const replicate = (toy: ToyCluster, i: ServerId, j: ServerId, n: number): void => {
   toy.act({ action: 'AppendEntries', i, j, n })
   receive(toy, toy.sent(i, j, 'AppendEntriesRequest'), false)
   receive(toy, toy.sent(j, i, 'AppendEntriesResponse'), false)
 }
 
-/** As `elect`, but the first term that `i` tries belongs to another: nobody answers. */
-const electLater = (toy: Toy, i: ServerId, voter: ServerId): void => {
+/** Elects server `i` after an extra timeout, which skips a term that already had a leader. */
+const electLater = (toy: ToyCluster, i: ServerId, voter: ServerId): void => {
   toy.act({ action: 'Timeout', i })
   elect(toy, i, voter)
 }
 
 /**
- * Figure 8 with three servers: in term 3, s1 counts the replicas of an entry of term 1, which s2,
- * the leader of term 2, may still replace.
+ * Returns a trace of Figure 8 with three servers. In term 3, s1 commits an entry from term 1 by
+ * counting replicas. That is unsafe, because s2 has an entry from term 2 that could overwrite it.
  */
 const oldTermCommitted = (): string => {
-  const toy = newToy(bugOf('OldTermCommittedByCounting'))
+  const toy = newToyCluster(bugOf('OldTermCommittedByCounting'))
   elect(toy, 's1', 's3')
   toy.act({ action: 'ClientRequest', i: 's1', v: 'x' })
   toy.act({ action: 'Restart', i: 's1' })
@@ -60,11 +65,11 @@ const oldTermCommitted = (): string => {
 }
 
 /**
- * s2 has an entry from the term that it led, and nobody else has it. The heartbeat of a later leader
- * says that one entry is committed: s2 takes its own for it.
+ * Returns a trace in which s2 has an unreplicated entry from its own term as leader, and then
+ * receives a later leader's heartbeat with leaderCommit = 1. A faulty s2 commits its own entry.
  */
-const heartbeatOfALaterLeader = (replaces: Rules): string => {
-  const toy = newToy(replaces)
+const laterLeaderHeartbeat = (replaces: Rules): string => {
+  const toy = newToyCluster(replaces)
   elect(toy, 's2', 's3')
   toy.act({ action: 'ClientRequest', i: 's2', v: 'y' })
   toy.act({ action: 'Restart', i: 's2' })
@@ -79,7 +84,7 @@ const heartbeatOfALaterLeader = (replaces: Rules): string => {
 
 export const examples = (): ReadonlyMap<string, string> =>
   new Map([
-    ['follower-commits-too-far.ndjson', heartbeatOfALaterLeader(bugOf('CommitsWhatItHolds'))],
-    ['follower-commits-rightly.ndjson', heartbeatOfALaterLeader({})],
+    ['follower-commits-too-far.ndjson', laterLeaderHeartbeat(bugOf('CommitsWhatItHolds'))],
+    ['follower-commits-rightly.ndjson', laterLeaderHeartbeat({})],
     ['old-term-committed.ndjson', oldTermCommitted()],
   ])

@@ -1,11 +1,11 @@
-/** The golden traces, as the specification generates them today. */
+/** Generates the golden traces from the specification. */
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { readGrammar } from '../../src/cli/spec/grammar.ts'
 import { goldenTraces } from '../../src/conform/generate/golden.ts'
-import { createMachine, loadSpecification } from '../../src/tla/Embedding.ts'
+import { compileSpecification, loadSpecification } from '../../src/tla/Embedding.ts'
 
-/** Undefined: a module that the engine brings along. */
+/** Returns a module's source, or undefined for a standard module built into the model checker. */
 const readModule = (name: string) => {
   const file = join('spec', name.startsWith('MC') ? 'models' : '', `${name}.tla`)
   return existsSync(file) ? { file, text: readFileSync(file, 'utf8') } : undefined
@@ -14,7 +14,7 @@ const readModule = (name: string) => {
 export const golden = async (): Promise<ReadonlyMap<string, string>> => {
   const grammar = await readGrammar()
   return goldenTraces((text) =>
-    createMachine(
+    compileSpecification(
       loadSpecification({
         grammar,
         read: readModule,

@@ -1,21 +1,21 @@
-/** The narrated scenarios: the events are written by hand, and what the cores do is told anew. */
+/** Regenerates the narration in the scenario files. Their commands are written by hand. */
 import { readFileSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { runScenario } from '../../src/sim/Scenario.ts'
 
-const FOLDER = 'traces'
+const DIRECTORY = 'traces'
 
-/** A scenario as it runs today. @param file its path from the folder */
-export const played = (file: string) => {
-  const path = join(FOLDER, file)
-  const ran = runScenario(readFileSync(path, 'utf8'))
-  if (ran._tag === 'Left') throw new Error(`${path}:${ran.left.line}: ${ran.left.message}`)
-  return ran.right
+/** Runs a scenario, given its path relative to `traces`. Throws if the scenario is invalid. */
+export const runScenarioFile = (file: string) => {
+  const path = join(DIRECTORY, file)
+  const result = runScenario(readFileSync(path, 'utf8'))
+  if (result._tag === 'Left') throw new Error(`${path}:${result.left.line}: ${result.left.message}`)
+  return result.right
 }
 
 export const scenarios = (): ReadonlyMap<string, string> =>
   new Map(
-    readdirSync(FOLDER, { recursive: true, encoding: 'utf8' })
+    readdirSync(DIRECTORY, { recursive: true, encoding: 'utf8' })
       .filter((name) => name.endsWith('.scenario'))
-      .map((name) => [name, played(name).text]),
+      .map((name) => [name, runScenarioFile(name).text]),
   )

@@ -1,29 +1,29 @@
 /**
- * What no compiler and no linter sees: words and traces that have no place in the tree, and a
- * lockfile that another version of npm would refuse.
+ * Checks that the standard tools do not cover: text that must not be committed, such as local
+ * paths, and lockfile entries that are not portable.
  */
 
-/** A line that should not be there. */
-export type Finding = { readonly file: string; readonly line: number; readonly what: string }
+/** A problem on a 1-based line of a file. */
+export type Finding = { readonly file: string; readonly line: number; readonly message: string }
 
-/** One kind of finding; `elsewhere` are files that may hold it. */
-type Pattern = { readonly what: string; readonly pattern: RegExp; readonly files?: RegExp }
+/** A forbidden pattern. If `files` is set, the pattern applies only to matching paths. */
+type Pattern = { readonly message: string; readonly pattern: RegExp; readonly files?: RegExp }
 
-/** Written in two halves, so that this file does not find itself. */
+/** Joins the halves of a forbidden word, which is split so that this file passes its own check. */
 const word = (...halves: readonly string[]): string => halves.join('')
 
 const SOURCE = /\.(ts|tsx|js|mjs|cjs|tla|cfg)$/
 
 const PATTERNS: readonly Pattern[] = [
   {
-    what: 'work left undone is an issue, not a comment',
+    message: 'unfinished work is marked in a comment; open an issue instead',
     pattern: new RegExp(
       String.raw`\b(${word('TO', 'DO')}|${word('FIX', 'ME')}|${word('X', 'XX')})\b`,
     ),
     files: SOURCE,
   },
   {
-    what: 'a rule of the compiler, the linter or the coverage is switched off',
+    message: 'a comment disables a compiler, lint, formatting or coverage check; remove it',
     pattern: new RegExp(
       [
         word('@ts-', '(ignore|expect-error|nocheck)'),
@@ -36,30 +36,30 @@ const PATTERNS: readonly Pattern[] = [
     files: /\.(ts|tsx|js|mjs|cjs)$/,
   },
   {
-    what: 'a path of somebody’s machine',
+    message: 'a path refers to a user’s home directory; use a relative path',
     pattern: /\/(?:home|Users)\/(?!runner\b)\w+\/|[A-Z]:\\Users\\/,
   },
   {
-    what: 'the address of a package registry; .npmrc or the environment says which is used',
+    message: 'a package registry URL is hard-coded; set the registry in .npmrc or the environment',
     pattern: /https?:\/\/(?:[\w-]+\.)*(?:registry|proxy|repo1?|nexus|artifactory)\.[\w.-]+/,
   },
 ]
 
 const escapeRegExp = (text: string): string => text.replace(/[.*+?^${}()|[\]\\]/g, String.raw`\$&`)
 
-/** The places of this clone and of its owner, which nothing in the tree may name. */
+/** Returns patterns that match the given absolute paths, such as the path of this clone. */
 const localPatterns = (localPaths: readonly string[]): readonly Pattern[] =>
   localPaths
     .filter((path) => path.length > 1)
     .map((path) => ({
-      what: 'a path of this machine',
+      message: 'a path is specific to this machine; use a relative path',
       pattern: new RegExp(String.raw`(?<![\w/.-])${escapeRegExp(path)}(?![\w-])`),
     }))
 
 /**
- * What should not be in a text file of the tree.
+ * Returns a finding for each forbidden pattern on each line of a file.
  *
- * @param localPaths absolute paths of this machine, without a slash at the end
+ * @param localPaths this machine's absolute paths to forbid, without trailing slashes
  */
 export const inspectText = (
   file: string,
@@ -74,21 +74,26 @@ export const inspectText = (
     .flatMap((content, at) =>
       patterns
         .filter(({ pattern }) => pattern.test(content))
-        .map(({ what }) => ({ file, line: at + 1, what })),
+        .map(({ message }) => ({ file, line: at + 1, message })),
     )
 }
 
-/** Entries that npm 10's `npm ci` refuses, or that bind the lockfile to one registry. */
+/** Returns a finding for each lockfile entry that breaks `npm ci` in npm 10 or names a registry. */
 export const inspectLock = (file: string, text: string): readonly Finding[] =>
   text.split('\n').flatMap((content, at) => {
     const line = at + 1
     if (/"extraneous": true/.test(content))
-      return [{ file, line, what: 'npm ci fails on it: run npm install once more' }]
+      return [{ file, line, message: 'an extraneous package breaks npm ci; run npm install again' }]
     if (/"resolved":\s*"https?:/.test(content))
       return [
-        { file, line, what: 'names a registry: run npm install with the .npmrc of the project' },
+        {
+          file,
+          line,
+          message: 'the lockfile names a registry; run npm install with the project’s .npmrc',
+        },
       ]
     return []
   })
 
-export const showFinding = ({ file, line, what }: Finding): string => `${file}:${line}: ${what}`
+export const showFinding = ({ file, line, message }: Finding): string =>
+  `${file}:${line}: ${message}`

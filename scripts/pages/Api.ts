@@ -1,19 +1,19 @@
 /**
- * The reference of a module that names what the package offers: each name with the comment above its
- * declaration, as text, and the declaration in the words of the source.
+ * Generates the Markdown API reference for an entry module. Each export is listed with its doc
+ * comment and its declaration.
  */
 import { posix } from 'node:path'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { isLeft, left, right } from 'fp-ts/lib/Either.js'
 import type { SourceFile, Statement } from 'typescript'
 import ts from 'typescript'
-import { namesOf, parsed, statementOf } from './Region.ts'
+import { namesOf, parseTypeScript, statementOf } from './Region.ts'
 
 type Read = (file: string) => string | undefined
 
-interface Offered {
+interface ExportedName {
   readonly name: string
-  /** The module that declares it. */
+  /** The module that declares the name. */
   readonly file: string
 }
 
@@ -21,10 +21,10 @@ const isExported = (statement: Statement): boolean =>
   ts.canHaveModifiers(statement) &&
   ts.getModifiers(statement)?.some(({ kind }) => kind === ts.SyntaxKind.ExportKeyword) === true
 
-/** What it declares itself comes before what it passes on. */
-const offeredBy = (file: string, source: SourceFile): readonly Offered[] => {
+/** Returns a module's own exports, followed by its re-exports. */
+const exportsOf = (file: string, source: SourceFile): readonly ExportedName[] => {
   const own = source.statements.filter(isExported).flatMap(namesOf)
-  const passedOn = source.statements.flatMap((statement): readonly Offered[] => {
+  const reexported = source.statements.flatMap((statement): readonly ExportedName[] => {
     if (!ts.isExportDeclaration(statement)) return []
     const { exportClause, moduleSpecifier } = statement
     if (exportClause === undefined || !ts.isNamedExports(exportClause)) return []
@@ -34,10 +34,10 @@ const offeredBy = (file: string, source: SourceFile): readonly Offered[] => {
         : file
     return exportClause.elements.map(({ name }) => ({ name: name.text, file: from }))
   })
-  return [...own.map((name) => ({ name, file })), ...passedOn]
+  return [...own.map((name) => ({ name, file })), ...reexported]
 }
 
-/** The comment that ends a text, without its marks; of its tags each is an item of a list. */
+/** Converts the doc comment at the end of `text` to Markdown, with each tag as a list item. */
 const commentIn = (text: string): string | undefined =>
   /\/\*\*((?:(?!\*\/)[^])*)\*\/\s*$/
     .exec(text)?.[1]
@@ -46,7 +46,7 @@ const commentIn = (text: string): string | undefined =>
     .replace(/^@(returns|throws) /gm, '- $1 ')
     .trim()
 
-/** Of a function what it takes and returns, of anything else the whole. */
+/** Returns the signature of an arrow function, or the full text of any other declaration. */
 const declarationIn = (source: SourceFile, statement: Statement): string => {
   const [declared] = ts.isVariableStatement(statement) ? statement.declarationList.declarations : []
   const value = declared?.initializer
@@ -62,28 +62,31 @@ interface Entry {
   readonly isType: boolean
 }
 
-const entryOf = ({ name, file }: Offered, read: Read): Either<string, Entry> => {
-  const source = parsed(read(file) ?? '')
+const entryOf = ({ name, file }: ExportedName, read: Read): Either<string, Entry> => {
+  const source = parseTypeScript(read(file) ?? '')
   const statement = statementOf(source, name)
-  if (statement === undefined) return left(`${file} declares no ${name}`)
+  if (statement === undefined) return left(`${file} does not declare ${name}`)
   const comment = commentIn(source.text.slice(statement.getFullStart(), statement.getStart()))
-  if (comment === undefined) return left(`${file}: ${name} has no comment, expected what it is`)
+  if (comment === undefined)
+    return left(`${file}: ${name} is a public export but has no doc comment`)
   const declaration = `\`\`\`ts\n${declarationIn(source, statement)}\n\`\`\``
   const isType = !ts.isVariableStatement(statement)
   return right({ text: `### ${name}\n\n${comment}\n\n${declaration}`, isType })
 }
 
 /**
- * @param file the module, by its path from the root
- * @returns what its own comment says, then what can be called, then the types; or what is missing
+ * Returns a module's API reference: its header comment, then its values, then its types. Returns an
+ * error message if the file, a declaration or a doc comment is missing.
+ *
+ * @param file the module's path, relative to the repository root
  */
 export const apiOf = (file: string, read: Read): Either<string, string> => {
   const text = read(file)
   if (text === undefined) return left(`${file}: no such file`)
   const [first = ''] = /^\/\*\*[^]*?\*\//.exec(text) ?? []
   const entries: Entry[] = []
-  for (const offered of offeredBy(file, parsed(text))) {
-    const entry = entryOf(offered, read)
+  for (const exported of exportsOf(file, parseTypeScript(text))) {
+    const entry = entryOf(exported, read)
     if (isLeft(entry)) return entry
     entries.push(entry.right)
   }

@@ -1,6 +1,6 @@
 /**
- * A page holds what it shows of the sources and what commands answer, so that it reads on a code
- * host as well as on the site; a test expands it anew and fails on a difference.
+ * Expands the generated blocks in a Markdown page. The results are stored in the page, so that it
+ * reads the same on GitHub as on the site. Each block is delimited by HTML comments:
  *
  *   <!-- region spec/LeaderElection.tla Timeout BecomeLeader -->   ...   <!-- /region -->
  *   <!-- adds PreVote: TermComesFirst BecomePreCandidate -->       ...   <!-- /adds -->
@@ -9,31 +9,34 @@
  *   <!-- run exit=1: raft-conformance check broken.ndjson -->      ...   <!-- /run -->
  *   <!-- run unseen: grep commits traces/x.scenario -->            ...   <!-- /run -->
  *
- * What an option adds to the specification is a difference where there was a definition before.
- * Of what is run unseen a page shows the output alone: it is there to be read, not to be typed.
+ * `region` quotes source code, `adds` shows how an option changes the specification, and `api`
+ * inserts an API reference. `run` shows a command and its output, and `run unseen` shows only the
+ * output.
  */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { getOrElse, isLeft, left, right } from 'fp-ts/lib/Either.js'
 import { apiOf } from './Api.ts'
-import { difference } from './Difference.ts'
+import { diffLines } from './Difference.ts'
 import { extractRegion } from './Region.ts'
 
-export type Answer = { readonly exit: number; readonly output: string }
+export type ShellResult = { readonly exit: number; readonly output: string }
 
-export type WithOption = { readonly before: string; readonly after: string }
+export type OptionDiff = { readonly before: string; readonly after: string }
 
-export type Sources = {
-  /** The text of a file of the repository, by its path from the root; undefined if there is none. */
+export type PageSources = {
+  /**
+   * Returns a file's text, given its path from the repository root, or undefined if it is missing.
+   */
   readonly read: (file: string) => string | undefined
-  /** The specification before an option is on, and after; undefined if there is no such option. */
-  readonly option: (name: string) => WithOption | undefined
-  /** Runs a command as a reader would, at the root. */
-  readonly run: (command: string) => Answer
+  /** Returns the specification without and with an option, or undefined for an unknown option. */
+  readonly option: (name: string) => OptionDiff | undefined
+  /** Returns the result of running a shell command in the repository root. */
+  readonly run: (command: string) => ShellResult
 }
 
-export type Expanded = {
+export type ExpandedPage = {
   readonly text: string
-  /** Why blocks could not be expanded, each with the line of its mark. */
+  /** An error message for each block that could not be expanded, prefixed with its line number. */
   readonly problems: readonly string[]
 }
 
@@ -86,7 +89,7 @@ const blockOf = (line: string): Block | undefined => {
   return undefined
 }
 
-/** A fence longer than any in the text. */
+/** Returns a code block whose fence is longer than any run of backticks in the text. */
 const fenced = (language: string, text: string): string => {
   const longest = Math.max(2, ...(text.match(/`+/g) ?? []).map((ticks) => ticks.length))
   const fence = '`'.repeat(longest + 1)
@@ -96,7 +99,7 @@ const fenced = (language: string, text: string): string => {
 const regionText = (
   file: string,
   names: readonly string[],
-  sources: Sources,
+  sources: PageSources,
 ): Either<string, string> => {
   const text = sources.read(file)
   if (text === undefined) return left(`${file}: no such file`)
@@ -109,22 +112,22 @@ const regionText = (
   return right(fenced(LANGUAGES[file.replace(/.*\./, '')] ?? '', parts.join('\n\n')))
 }
 
-/** New definitions as they are, and what has changed in others. */
+/** Returns code blocks with an option's new definitions in full and its changed ones as diffs. */
 const addsText = (
   option: string,
   names: readonly string[],
-  sources: Sources,
+  sources: PageSources,
 ): Either<string, string> => {
   const texts = sources.option(option)
-  if (texts === undefined) return left(`${option} is no option`)
+  if (texts === undefined) return left(`unknown option ${option}`)
   const blocks: { readonly language: string; readonly text: string }[] = []
   for (const name of names) {
     const [before, after] = [texts.before, texts.after].map((text) =>
       getOrElse(() => '')(extractRegion('Raft.tla', text, name)),
     )
-    const text = before === '' ? after : difference(before ?? '', after ?? '')
+    const text = before === '' ? after : diffLines(before ?? '', after ?? '')
     if (text === undefined || !/^[^ ]/m.test(text))
-      return left(`${option} adds nothing to ${name}, expected a definition that differs with it`)
+      return left(`option ${option} does not add or change the definition ${name}`)
     const language = before === '' ? 'tla' : 'diff'
     const last = blocks.at(-1)
     if (last?.language !== language) blocks.push({ language, text })
@@ -135,16 +138,16 @@ const addsText = (
 
 const runText = (
   { command, exit, unseen }: Extract<Block, { readonly _tag: 'Run' }>,
-  sources: Sources,
+  sources: PageSources,
 ): Either<string, string> => {
-  const answer = sources.run(command)
-  if (answer.exit !== exit)
-    return left(`"${command}" ended with ${answer.exit}, expected ${exit}:\n${answer.output}`)
-  const output = answer.output.trimEnd()
+  const result = sources.run(command)
+  if (result.exit !== exit)
+    return left(`"${command}" exited with code ${result.exit}, expected ${exit}:\n${result.output}`)
+  const output = result.output.trimEnd()
   return right(unseen ? fenced('text', output) : fenced('console', `$ ${command}\n${output}`))
 }
 
-/** Figures of one run on one machine: they may differ without the page being wrong. */
+/** Masks times, memory sizes and rates, which vary from run to run. */
 const withoutMeasurements = (text: string): string =>
   text
     .replace(/(?:\d[\d,.]*\s?(?:ms|s|min|h)\b ?)+/g, '# time')
@@ -153,13 +156,13 @@ const withoutMeasurements = (text: string): string =>
     .replace(/\d[\d,.]*(?=\s?(?:[\w ]+)?\/s\b)/g, '#')
     .replace(/[ \t]+/g, ' ')
 
-/** What stood there stays if only measurements differ: otherwise every run would change the page. */
+/** Keeps the existing output if only measurements differ, so that reruns do not change the page. */
 const keepIfSame = (block: Block, before: string, after: string): string =>
   block._tag === 'Run' && withoutMeasurements(before) === withoutMeasurements(after)
     ? before
     : after
 
-const expandBlock = (block: Block, sources: Sources): Either<string, string> => {
+const expandBlock = (block: Block, sources: PageSources): Either<string, string> => {
   switch (block._tag) {
     case 'Region':
       return regionText(block.file, block.names, sources)
@@ -172,8 +175,8 @@ const expandBlock = (block: Block, sources: Sources): Either<string, string> => 
   }
 }
 
-/** Expands every block of a page; what is outside of blocks stays as it is. */
-export const expandPage = (page: string, sources: Sources): Expanded => {
+/** Returns the page with every block expanded. A block that fails keeps its existing content. */
+export const expandPage = (page: string, sources: PageSources): ExpandedPage => {
   const lines = page.split('\n')
   const out: string[] = []
   const problems: string[] = []
@@ -185,7 +188,7 @@ export const expandPage = (page: string, sources: Sources): Expanded => {
     const end = lines.indexOf(CLOSE[block._tag], at)
     const nextOpen = lines.findIndex((other, n) => n > at && blockOf(other) !== undefined)
     if (end < 0 || (nextOpen >= 0 && nextOpen < end)) {
-      problems.push(`${at + 1}: no "${CLOSE[block._tag]}" after this mark`)
+      problems.push(`${at + 1}: the block has no closing "${CLOSE[block._tag]}"`)
       continue
     }
     const before = lines.slice(at + 1, end).join('\n')
@@ -197,7 +200,7 @@ export const expandPage = (page: string, sources: Sources): Expanded => {
   return { text: out.join('\n'), problems }
 }
 
-/** What a page shows of the sources, by file and name. */
+/** Returns the file and name of each definition that a page shows in a `region` or `adds` block. */
 export const shownRegions = (page: string): readonly { file: string; name: string }[] =>
   page.split('\n').flatMap((line) => {
     const block = blockOf(line)
@@ -205,14 +208,16 @@ export const shownRegions = (page: string): readonly { file: string; name: strin
     return block?._tag === 'Region' ? block.names.map((name) => ({ file: block.file, name })) : []
   })
 
-/** The commands whose answers a page holds. */
-export const ranCommands = (page: string): readonly string[] =>
+/** Returns the commands of a page's `run` blocks. */
+export const runBlockCommands = (page: string): readonly string[] =>
   page.split('\n').flatMap((line) => {
     const block = blockOf(line)
     return block?._tag === 'Run' ? [block.command] : []
   })
 
-/** Commands in `sh` blocks, and after `$` in `console` blocks: what a reader may type. */
+/**
+ * Returns the commands that a reader might type: lines of shell blocks and `$` lines of consoles.
+ */
 const typedCommands = (page: string): readonly string[] =>
   [...page.matchAll(/^```(sh|bash|shell|console)\n([^]*?)^```$/gm)].flatMap(
     ([, language, body = '']) =>
@@ -228,12 +233,14 @@ const typedCommands = (page: string): readonly string[] =>
         .filter((line) => line !== '' && !line.startsWith('#')),
   )
 
-/** What a reader may type below a heading (`## Commands`), up to the next one, in order. */
+/**
+ * Returns the commands between a heading, such as `## Commands`, and the next heading, in order.
+ */
 export const commandsBelow = (page: string, heading: string): readonly string[] =>
   typedCommands(page.split(/^(?=##)/m).find((part) => part.startsWith(`${heading}\n`)) ?? '')
 
-/** Commands that a reader may type and that no `run` mark runs. */
+/** Returns the commands that a page shows but that none of its `run` blocks executes. */
 export const commandsNotRun = (page: string): readonly string[] => {
-  const ran = new Set(ranCommands(page))
+  const ran = new Set(runBlockCommands(page))
   return [...new Set(typedCommands(page))].filter((command) => !ran.has(command))
 }

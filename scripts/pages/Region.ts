@@ -8,17 +8,17 @@ const END = /^\s*(?:\\\*|\/\/|#)\s*#endregion\b/
 
 const indentationOf = (line: string): number => line.length - line.trimStart().length
 
-/** Without the indentation that all lines share, and without blank lines at both ends. */
+/** Joins lines after removing their common indentation and any leading or trailing blank lines. */
 const tidy = (lines: readonly string[]): string => {
   const shared = Math.min(...lines.filter((line) => line.trim() !== '').map(indentationOf))
   const text = lines.map((line) => line.slice(shared).trimEnd()).join('\n')
   return text.replace(/^\n+|\n+$/g, '')
 }
 
-/** What stands between `#region name` and its `#endregion`; marks of other regions are left out. */
+/** Returns the text between `#region name` and its `#endregion`, without nested region markers. */
 const markedRegion = (lines: readonly string[], name: string): Either<string, string> => {
   const start = lines.findIndex((line) => REGION.exec(line)?.[1] === name)
-  if (start < 0) return left(`no "#region ${name}", and no definition of that name`)
+  if (start < 0) return left(`no definition or "#region" is named ${name}`)
   let depth = 1
   const inside: string[] = []
   for (const line of lines.slice(start + 1)) {
@@ -36,8 +36,8 @@ const isDefinitionOf = (name: string) => {
 }
 
 /**
- * A definition of TLA+ begins in the first column and goes on as long as lines are indented: that
- * is how all modules of `spec` are laid out.
+ * Returns a TLA+ definition, or undefined if it is not found. Assumes the layout used in `spec`,
+ * where a definition starts in column 1 and its remaining lines are indented.
  */
 const tlaDefinition = (lines: readonly string[], name: string): string | undefined => {
   const pattern = isDefinitionOf(name)
@@ -47,7 +47,7 @@ const tlaDefinition = (lines: readonly string[], name: string): string | undefin
   return tidy(lines.slice(start, length < 0 ? undefined : start + 1 + length))
 }
 
-/** The names that a top-level statement declares. */
+/** Returns the names that a top-level statement declares. */
 export const namesOf = (statement: Statement): readonly string[] => {
   if (ts.isVariableStatement(statement))
     return statement.declarationList.declarations.map(({ name }) => name.getText())
@@ -60,22 +60,23 @@ export const namesOf = (statement: Statement): readonly string[] => {
   return []
 }
 
-export const parsed = (text: string): SourceFile =>
+export const parseTypeScript = (text: string): SourceFile =>
   ts.createSourceFile('page.ts', text, ts.ScriptTarget.ES2023, true)
 
 export const statementOf = (source: SourceFile, name: string): Statement | undefined =>
   source.statements.find((statement) => namesOf(statement).includes(name))
 
-/** A top-level declaration, without the comment above it: the page says why in its own words. */
+/**
+ * Returns a top-level declaration without its doc comment, since the page has its own explanation.
+ */
 const tsDeclaration = (text: string, name: string): string | undefined =>
-  statementOf(parsed(text), name)?.getText()
+  statementOf(parseTypeScript(text), name)?.getText()
 
 /**
- * The part of a source file that a page shows.
+ * Returns an excerpt of a source file, or an error message if the name is not found.
  *
- * @param file its path, for the language
- * @param name of a region between marks, or else of a definition
- * @returns the text, or why there is none
+ * @param file the file's path, whose extension determines the language
+ * @param name the name of a marked region, or else of a top-level definition
  */
 export const extractRegion = (file: string, text: string, name: string): Either<string, string> => {
   const lines = text.split('\n')

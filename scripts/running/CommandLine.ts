@@ -1,34 +1,37 @@
-/** What the scripts share that have a command line of their own. */
+/** Output and argument helpers for the command-line scripts. */
 import { constants } from 'node:os'
 import process from 'node:process'
 
-export const say = (text: string): void => {
+export const printLine = (text: string): void => {
   process.stdout.write(`${text}\n`)
 }
 
-/** Says why nothing could be run. @returns the exit code for that */
-export const unusable = (error: unknown): number => {
+/** Prints an error's message to stderr and returns exit code 2. */
+export const reportError = (error: unknown): number => {
   process.stderr.write(`${error instanceof Error ? error.message : String(error)}\n`)
   return 2
 }
 
-/** Has a signal end the process by `exit`, whose listeners end its children. */
-export const exitAtSignals = (): void => {
+/**
+ * Makes termination signals call `process.exit`, so that exit listeners can kill child processes.
+ */
+export const exitOnSignals = (): void => {
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
     process.once(signal, () => process.exit(128 + constants.signals[signal]))
 }
 
-/** The value of an option that is a whole number. Throws with a text that names the option. */
-export const wholeNumber = (name: string, text: string, least: number): number => {
+/** Parses the value of option `--name`. Throws unless it is an integer of at least `min`. */
+export const parseIntegerOption = (name: string, text: string, min: number): number => {
   const value = Number(text)
-  if (Number.isSafeInteger(value) && value >= least) return value
-  throw new Error(`--${name} ${text}: expected a whole number from ${String(least)} on`)
+  if (Number.isSafeInteger(value) && value >= min) return value
+  throw new Error(`--${name} ${text}: expected an integer of at least ${String(min)}`)
 }
 
-/** A row of a table in Markdown, as soon as it is known. */
-export const sayRow = (...cells: readonly string[]): void => say(`| ${cells.join(' | ')} |`)
+/** Prints one row of a Markdown table. */
+export const printTableRow = (...cells: readonly string[]): void =>
+  printLine(`| ${cells.join(' | ')} |`)
 
-export const sayHead = (...names: readonly string[]): void => {
-  sayRow(...names)
-  say(`|${'---|'.repeat(names.length)}`)
+export const printTableHeader = (...names: readonly string[]): void => {
+  printTableRow(...names)
+  printLine(`|${'---|'.repeat(names.length)}`)
 }

@@ -1,4 +1,4 @@
-/** Child processes: our own program, and those of others that judge it or are judged. */
+/** Helpers for running child processes and using temporary directories. */
 import { spawn } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -7,35 +7,38 @@ import process from 'node:process'
 
 const TIME_LIMIT_MS = 30 * 60_000
 
-/** Children that a signal to the script must not leave behind. */
+/** The running child processes, which are killed when this process exits. */
 const running = new Set<ReturnType<typeof spawn>>()
 process.on('exit', () => {
   for (const child of running) child.kill('SIGKILL')
 })
 
-export interface Ended {
-  /** null after a signal. */
+export interface ProcessResult {
+  /** The exit code, or null if a signal ended the process. */
   readonly status: number | null
-  /** Standard output and standard error. */
+  /** The interleaved output of stdout and stderr. */
   readonly output: string
   readonly stdout: string
 }
 
-/** Runs a program to its end, or to the limit of time. Fails only where there is no such program. */
-export const run = (command: string, args: readonly string[], input = ''): Promise<Ended> =>
+/**
+ * Runs a program with `input` on stdin, and terminates it after 30 minutes. Resolves with its
+ * result for any exit code, and rejects if the program cannot be started.
+ */
+export const run = (command: string, args: readonly string[], input = ''): Promise<ProcessResult> =>
   new Promise((done, fail) => {
     const child = spawn(command, args, { stdio: 'pipe', timeout: TIME_LIMIT_MS })
-    // A program that does not read all of it has its reason, which its exit code tells.
+    // Ignore EPIPE from a program that exits without reading all of its input.
     child.stdin.on('error', () => undefined)
     child.stdin.end(input)
     running.add(child)
     const all: string[] = []
     const stdout: string[] = []
-    child.stdout.setEncoding('utf8').on('data', (piece: string) => {
-      all.push(piece)
-      stdout.push(piece)
+    child.stdout.setEncoding('utf8').on('data', (chunk: string) => {
+      all.push(chunk)
+      stdout.push(chunk)
     })
-    child.stderr.setEncoding('utf8').on('data', (piece: string) => all.push(piece))
+    child.stderr.setEncoding('utf8').on('data', (chunk: string) => all.push(chunk))
     child.on('error', fail)
     child.on('close', (status) => {
       running.delete(child)
@@ -43,12 +46,14 @@ export const run = (command: string, args: readonly string[], input = ''): Promi
     })
   })
 
-/** Does something with a folder of its own, which is removed afterwards. */
-export const inTemporaryFolder = async <A>(use: (folder: string) => Promise<A>): Promise<A> => {
-  const folder = mkdtempSync(join(tmpdir(), 'raft-conformance-'))
+/** Calls `use` with a new temporary directory, and deletes the directory afterward. */
+export const withTemporaryDirectory = async <A>(
+  use: (directory: string) => Promise<A>,
+): Promise<A> => {
+  const directory = mkdtempSync(join(tmpdir(), 'raft-conformance-'))
   try {
-    return await use(folder)
+    return await use(directory)
   } finally {
-    rmSync(folder, { recursive: true, force: true })
+    rmSync(directory, { recursive: true, force: true })
   }
 }

@@ -1,18 +1,20 @@
 /**
- * Links of the pages as the site needs them: those that lead out of `docs` go to the code host, but a scenario
- * or a counterexample is played.
+ * Rewrites Markdown links for the site. Links to scenarios and counterexamples open the playground,
+ * and other links to files that are not pages go to GitHub.
  */
 import { dirname, join, normalize } from 'node:path'
 
-/** Where the sources of this very site can be read; GitHub says so to what it runs. */
-export const sourcesAt = (environment: NodeJS.ProcessEnv): string | undefined => {
+/** Returns the GitHub URL of the commit being built, or undefined outside GitHub Actions. */
+export const repositoryUrl = (environment: NodeJS.ProcessEnv): string | undefined => {
   const { GITHUB_SERVER_URL: host, GITHUB_REPOSITORY: name, GITHUB_SHA: commit } = environment
   return host && name && commit ? `${host}/${name}/blob/${commit}` : undefined
 }
 
 /**
- * @param page the path in `docs` of the page that links
- * @returns the address on the code host, if there is one; that on the site if it stays within the pages
+ * Returns a link's target on the site. Returns undefined for a link to a source file if `sources`,
+ * the repository URL, is undefined.
+ *
+ * @param page the path of the page that contains the link, relative to `docs`
  */
 export const hrefOf = (
   sources: string | undefined,
@@ -29,7 +31,7 @@ export const hrefOf = (
   return sources && `${sources}/${path}`
 }
 
-/** As a code host makes it of a heading, so that one link does for both. */
+/** Returns a heading's anchor by GitHub's rules, so that links work both there and on the site. */
 export const anchorOf = (heading: string): string =>
   heading
     .toLowerCase()

@@ -1,4 +1,4 @@
-/** Plain Raft as the site shows it: the specification on the left, the core on the right. */
+/** Lays out basic Raft for the site, with the TLA+ specification next to the TypeScript code. */
 import { rights } from 'fp-ts/lib/ReadonlyArray.js'
 import { ACTIONS } from '../../src/trace/RaftTrace.ts'
 import { extractRegion } from '../pages/Region.ts'
@@ -14,7 +14,10 @@ const pair = (heading: string, tla: string, ts: string): string =>
     '</div>',
   ].join('\n\n')
 
-/** @returns Markdown: each action beside its rule, in the order of the specification, and then both files */
+/**
+ * Returns Markdown that pairs each TLA+ action with its TypeScript rule, in the order of the
+ * specification, followed by both complete files.
+ */
 export const sideBySide = (tla: string, ts: string): string => {
   const place = (name: string): number => tla.indexOf(`\n${name}(`)
   const pairs = ACTIONS.toSorted((a, b) => place(a) - place(b)).flatMap((name) => {
@@ -24,5 +27,5 @@ export const sideBySide = (tla: string, ts: string): string => {
     ])
     return action === undefined || rule === undefined ? [] : [pair(name, action, rule)]
   })
-  return [...pairs, pair('Both files, whole', tla, ts)].join('\n\n')
+  return [...pairs, pair('Complete files', tla, ts)].join('\n\n')
 }

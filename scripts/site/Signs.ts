@@ -1,69 +1,69 @@
-/** TLA+ as the site shows it: coloured, and each sign says what it means. */
+/** A TLA+ syntax highlighter that annotates each symbol with its meaning. */
 
-/** In the words of a first reader; longer signs stand before those that they begin with. */
+/** Tooltips for readers who are new to TLA+. A symbol must be listed before any of its prefixes. */
 const MEANINGS = {
   '<<>>': 'the empty sequence',
-  '<=>': 'is true exactly if … is',
-  '|->': 'has the value: a field of a record, or an argument of a function',
+  '<=>': 'if and only if',
+  '|->': 'maps to: gives the value of a record field or of a function at an argument',
   '/\\': 'and',
   '\\/': 'or',
   '==': 'is defined as',
-  '=>': 'implies: if what stands before is true, so is what follows',
+  '=>': 'implies: if the left side is true, so is the right side',
   '<=': 'is at most',
   '>=': 'is at least',
-  '->': 'in a set of functions: from … to …; in CASE: then',
-  '<<': 'a sequence begins',
-  '>>': 'the sequence ends',
-  '..': 'the whole numbers from … to …',
-  ':>': 'the function with only this argument, and this value',
-  '@@': 'two functions as one; where both have a value, that of the first',
-  '[]': 'always; in CASE: or',
-  ']_': 'or a step that leaves these as they are',
+  '->': '[S -> T] is the set of functions from S to T; in CASE, “then”',
+  '<<': 'starts a sequence',
+  '>>': 'ends a sequence',
+  '..': 'a..b is the set of integers from a to b, inclusive',
+  ':>': 'k :> v is the function that maps only k to v',
+  '@@': 'merges two functions, preferring the left one where both are defined',
+  '[]': 'always; in CASE, separates the branches',
+  ']_': '[A]_v is an A step or a step that leaves v unchanged',
   '{}': 'the empty set',
-  "'": 'after the step',
+  "'": 'the value in the next state',
   '~': 'not',
   '#': 'is not equal to',
-  '!': 'of the function or record that is being changed',
-  '@': 'the value that was here before',
+  '!': 'in EXCEPT, the function or record being updated',
+  '@': 'in EXCEPT, the old value of the element being updated',
   '\\A': 'for all',
-  '\\E': 'there is',
-  '\\in': 'is an element of, or: from',
+  '\\E': 'there exists',
+  '\\in': 'is an element of, or ranges over',
   '\\notin': 'is not an element of',
   '\\subseteq': 'is a subset of',
-  '\\cup': 'the elements of both sets together',
-  '\\cap': 'the elements that both sets have',
-  '\\o': 'one sequence behind the other',
-  '\\X': 'the pairs of an element of … and one of …',
-  '\\': 'without the elements of',
-  CASE: 'the value behind the first condition that is true',
-  CHOOSE: 'one that satisfies what follows, always the same',
-  DOMAIN: 'the arguments for which the function has a value',
-  EXCEPT: 'the same function or record, but for the values that follow',
-  IN: 'where these names are used',
-  LET: 'names for what follows IN',
-  OTHER: 'if none of the conditions is true',
-  SUBSET: 'all subsets of',
-  UNCHANGED: 'the step leaves these variables as they are',
-  UNION: 'the elements of all these sets together',
+  '\\cup': 'set union',
+  '\\cap': 'set intersection',
+  '\\o': 'sequence concatenation',
+  '\\X': 'Cartesian product: the set of all pairs',
+  '\\': 'set difference: the left set without the elements of the right set',
+  CASE: 'the value of a branch whose condition is true',
+  CHOOSE: 'an arbitrary but fixed value that satisfies the condition',
+  DOMAIN: 'the set of arguments for which a function is defined',
+  EXCEPT: 'a copy of the function or record with the following changes',
+  IN: 'starts the expression that uses the LET definitions',
+  LET: 'introduces local definitions for the expression after IN',
+  OTHER: 'the default branch, used if no condition is true',
+  SUBSET: 'the set of all subsets of',
+  UNCHANGED: 'these variables keep their values in the next state',
+  UNION: 'the union of a set of sets',
 } as const satisfies Readonly<Record<string, string>>
 
-const isSign = (text: string): text is keyof typeof MEANINGS => Object.hasOwn(MEANINGS, text)
+const isSymbol = (text: string): text is keyof typeof MEANINGS => Object.hasOwn(MEANINGS, text)
 
 const escapeRegExp = (text: string): string => text.replace(/[\\|^$.*+?()[\]{}/]/g, '\\$&')
 
-const isWord = (sign: string): boolean => /\w$/.test(sign)
+const isWord = (symbol: string): boolean => /\w$/.test(symbol)
 
-const anyOf = (signs: readonly string[]): string => signs.map(escapeRegExp).join('|')
+const anyOf = (symbols: readonly string[]): string => symbols.map(escapeRegExp).join('|')
 
 const WORDS = anyOf(Object.keys(MEANINGS).filter(isWord))
-const MARKS = anyOf(Object.keys(MEANINGS).filter((sign) => !isWord(sign)))
+const PUNCTUATION = anyOf(Object.keys(MEANINGS).filter((symbol) => !isWord(symbol)))
 
-/** Each kind of token by the name of its group. */
+/** Matches one token. The name of the matching group is the token's kind. */
 const TOKENS = new RegExp(
   [
     String.raw`(?<comment>\\\*.*|\(\*[^]*?\*\))`,
     String.raw`(?<string>"[^"\n]*")`,
-    String.raw`(?<sign>(?:${WORDS})\b|${MARKS})`,
+    String.raw`(?<symbol>(?:${WORDS})\b|${PUNCTUATION})`,
     String.raw`(?<keyword>(?:ASSUME|CONSTANTS?|ELSE|EXTENDS|FALSE|IF|INSTANCE|LOCAL|MODULE|RECURSIVE|THEN|THEOREM|TRUE|VARIABLES?)\b)`,
     String.raw`(?<plain>\w+|[^])`,
   ].join('|'),
@@ -73,11 +73,11 @@ const TOKENS = new RegExp(
 const escapeHtml = (text: string): string =>
   text.replace(/&/g, '&amp;').replace(/</g, '&lt;').replace(/>/g, '&gt;').replace(/"/g, '&quot;')
 
-const show = (text: string, kind: string, isFirstSign: boolean): string => {
+const show = (text: string, kind: string, isFirstSymbol: boolean): string => {
   const html = escapeHtml(text)
   if (kind === 'plain') return html
-  const help = isSign(text)
-    ? ` tabindex="${isFirstSign ? 0 : -1}" data-means="${escapeHtml(MEANINGS[text])}"`
+  const help = isSymbol(text)
+    ? ` tabindex="${isFirstSymbol ? 0 : -1}" data-meaning="${escapeHtml(MEANINGS[text])}"`
     : ''
   return `<span class="tla-${kind}"${help}>${html}</span>`
 }
@@ -87,27 +87,29 @@ const highlighted = (code: string): string => {
     text,
     kind: Object.keys(groups).find((name) => groups[name] !== undefined) ?? 'plain',
   }))
-  const first = tokens.findIndex(({ kind }) => kind === 'sign')
+  const first = tokens.findIndex(({ kind }) => kind === 'symbol')
   return tokens.map(({ text, kind }, at) => show(text, kind, at === first)).join('')
 }
 
 const block = (html: string): string => `<pre class="tla" v-pre><code>${html}</code></pre>`
 
 /**
- * @param code of a block in TLA+
- * @returns the same text as HTML. Tab leads to its first sign, and a script from there to the others
+ * Returns TLA+ source as a highlighted HTML block. Only the first symbol is a Tab stop, and the
+ * site's script moves focus to the other symbols with the arrow keys.
  */
 export const highlightTla = (code: string): string => block(highlighted(code))
 
-/** As VitePress has them, which puts the mark back in front of the line. */
-const CHANGES: Readonly<Record<string, string>> = { '+': 'diff add', '-': 'diff remove' }
+/** VitePress's classes for diff lines. Its style sheet draws the leading `+` or `-`. */
+const DIFF_CLASSES: Readonly<Record<string, string>> = { '+': 'diff add', '-': 'diff remove' }
 
-/** @param code in TLA+, with a mark before each line: what is added, what goes, what stays */
-export const highlightDifference = (code: string): string => {
+/**
+ * Returns a TLA+ diff as a highlighted HTML block. Each line must start with `+`, `-`, or a space.
+ */
+export const highlightDiff = (code: string): string => {
   const lines = code.split('\n')
   const shown = highlighted(lines.map((line) => line.slice(1)).join('\n')).split('\n')
   const marked = shown.map((html, at) => {
-    const change = CHANGES[lines[at]?.charAt(0) ?? '']
+    const change = DIFF_CLASSES[lines[at]?.charAt(0) ?? '']
     return change === undefined ? html : `<span class="${change}">${html}</span>`
   })
   return block(marked.join('\n'))

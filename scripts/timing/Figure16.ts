@@ -1,13 +1,13 @@
-/** Figure 16 of the paper: its election timeouts, what it measured, and what our simulator does. */
-import { type Times, timeWithoutLeader } from '../../src/sim/Elections.ts'
+/** Simulates the experiment in Figure 16 of the paper: the time to replace a crashed leader. */
+import { type ElectionTiming, timeWithoutLeaderMs } from '../../src/sim/Elections.ts'
 
-/** Parts of all crashes, in percent: the columns of `published`. */
-export const PARTS = [0, 10, 25, 50, 75, 90, 99, 100] as const
+/** The percentiles to report, which are also the columns of `published`. */
+export const PERCENTILES = [0, 10, 25, 50, 75, 90, 99, 100] as const
 
 /**
- * Within how many milliseconds so many percent of the crashes were over, by election timeout: read from the
- * curves in Diego Ongaro's dissertation (https://github.com/ongardie/dissertation, CC BY 4.0), where the
- * figure comes from.
+ * The published downtime percentiles in milliseconds, keyed by election timeout range. They were
+ * read from the curves in Diego Ongaro's dissertation (https://github.com/ongardie/dissertation, CC
+ * BY 4.0), which contains the same figure.
  */
 const published: Readonly<Record<string, readonly number[]>> = {
   '150-150': [9865, 19969, 28492, 41104, 60664, 84933, 527964, 527964],
@@ -22,61 +22,67 @@ const published: Readonly<Record<string, readonly number[]>> = {
   '12-24': [15, 20, 24, 30, 42, 53, 87, 152],
 }
 
-/** Together the 15 ms from a candidate's timeout until it is heard as a leader: three messages and a write. */
-export const DELAY = 3
-export const DISK = 6
+/**
+ * The default message latency and write duration. An election takes three messages and one write
+ * until the new leader is heard from, which adds up to the paper's broadcast time of 15 ms.
+ */
+export const DELAY_MS = 3
+export const DISK_MS = 6
 
-/** Of the crashes under one election timeout, how long each left the cluster without a leader, sorted. */
+/** The downtime of every trial for one election timeout range, in milliseconds and sorted. */
 export interface Curve {
   readonly timeout: string
-  readonly times: readonly number[]
-  /** What the paper measured, where it measured the same: see `published`. */
+  readonly timesMs: readonly number[]
+  /** The paper's percentiles, if it measured the same settings. */
   readonly paper?: readonly number[]
 }
 
-const CRASHES = 1000
-/** Where elections fail again and again a crash takes long, and these show it. */
-const FEW = 20
+const TRIALS = 1000
+/** Trials are slow when elections fail repeatedly, so such a range gets only this many. */
+const MIN_TRIALS = 20
 
-const curveOf = (times: Times): Curve => {
-  const { least, most } = times.electionTimeout
+const curveOf = (timing: ElectionTiming): Curve => {
+  const { least, most } = timing.electionTimeout
   const measure = (from: number, count: number): readonly number[] =>
-    Array.from({ length: count }, (_, k) => timeWithoutLeader(times, from + k))
-  const first = measure(1, FEW)
-  const isHard = first.filter((time) => time > 10 * most).length > FEW / 2
-  const all = isHard ? first : [...first, ...measure(FEW + 1, CRASHES - FEW)]
-  return { timeout: `${least}-${most}`, times: all.toSorted((a, b) => a - b) }
+    Array.from({ length: count }, (_, k) => timeWithoutLeaderMs(timing, from + k))
+  const first = measure(1, MIN_TRIALS)
+  const isSlow = first.filter((time) => time > 10 * most).length > MIN_TRIALS / 2
+  const all = isSlow ? first : [...first, ...measure(MIN_TRIALS + 1, TRIALS - MIN_TRIALS)]
+  return { timeout: `${least}-${most}`, timesMs: all.toSorted((a, b) => a - b) }
 }
 
-/** Within which time so many percent of the crashes were over. */
-export const within = ({ times }: Curve, percent: number): number =>
-  times[Math.min(times.length - 1, Math.floor((times.length * percent) / 100))] ?? Infinity
+/** Returns a percentile of the downtime in milliseconds, or Infinity if no leader was elected. */
+export const percentileMs = ({ timesMs }: Curve, percent: number): number =>
+  timesMs[Math.min(timesMs.length - 1, Math.floor((timesMs.length * percent) / 100))] ?? Infinity
 
 /**
- * @param timeouts as `150-300`; throws for what is none
- * @param delay of a message, in milliseconds
- * @param disk how long a write takes, in milliseconds
+ * Simulates leader crashes and returns one curve per election timeout range. Throws if a range is
+ * invalid.
+ *
+ * @param timeouts ranges in milliseconds, such as `150-300`
+ * @param delayMs the one-way message latency
+ * @param diskMs the duration of a disk write
  */
 export const curvesOf = (
   timeouts: readonly string[],
-  delay: number,
-  disk: number,
+  delayMs: number,
+  diskMs: number,
 ): readonly Curve[] =>
   timeouts.map((timeout) => {
     const [, least, most = least] = /^(\d+)(?:-(\d+))?$/.exec(timeout) ?? []
     const electionTimeout = { least: Number(least), most: Number(most) }
     if (!(electionTimeout.least > 0 && electionTimeout.least <= electionTimeout.most))
-      throw new Error(`${timeout}: expected an election timeout in milliseconds, as 150-300`)
+      throw new Error(`${timeout}: expected an election timeout in milliseconds, such as 150-300`)
     const curve = curveOf({
       electionTimeout,
-      delay: { least: delay, most: delay },
-      disk: { least: disk, most: disk },
+      delay: { least: delayMs, most: delayMs },
+      disk: { least: diskMs, most: diskMs },
     })
-    const paper = delay === DELAY && disk === DISK ? published[curve.timeout] : undefined
+    const paper = delayMs === DELAY_MS && diskMs === DISK_MS ? published[curve.timeout] : undefined
     return { ...curve, ...(paper && { paper }) }
   })
 
 export const TIMEOUTS: readonly string[] = Object.keys(published)
 
-/** The figure as our simulator gives it. */
-export const figure16 = (): readonly Curve[] => curvesOf(TIMEOUTS, DELAY, DISK)
+/** Returns the simulated curves for all of the ranges in Figure 16. */
+export const figure16 = (): readonly Curve[] => curvesOf(TIMEOUTS, DELAY_MS, DISK_MS)

@@ -1,14 +1,15 @@
 /**
- * The conditions of the specification, each with a way to get it wrong. A vector covers one if its step
- * then ends otherwise: so a conjunct is not merely the only false one, it is also seen to matter.
+ * Mutates each condition in the specification. A vector covers a condition if the mutation changes
+ * the vector's outcome, which shows that the condition affects the result.
  *
- * All these faults are put into one specification, with a variable that says which is switched on. The
- * options become a variable too, so that it is compiled once for all of them.
+ * All mutations are compiled into one specification, in which the variable `fault` selects the
+ * active mutation. This technique is known as mutant schemata. `Options` also becomes a variable,
+ * so that one compilation serves every set of options.
  */
 import type { ActionName } from '../../src/raft/Actions.ts'
 import {
   type Builtin,
-  type Definition,
+  type OperatorDefinition,
   definitionOf,
   type Expr,
   type Level,
@@ -18,17 +19,18 @@ import type { Specification } from '../../src/tla/Tla.ts'
 import { isObject } from '../../src/trace/Codec.ts'
 import { ACTIONS } from '../../src/trace/RaftTrace.ts'
 
-export interface Fault {
-  /** The value of the variable `fault` that switches it on, from 1. */
+/** A mutation of one condition in the specification. */
+export interface ConditionMutation {
+  /** The value of the variable `fault` that activates this mutation. Numbering starts at 1. */
   readonly number: number
   readonly kind: 'conjunct' | 'disjunct' | 'boundary'
-  /** The definition that it is in. */
+  /** The name of the definition that contains the condition. */
   readonly within: string
-  /** What is so where the fault shows: "`N > commitIndex[i]` is false". */
+  /** The case that exposes the mutation, such as "`N > commitIndex[i]` is false". */
   readonly claim: string
 }
 
-type Variant = readonly [kind: Fault['kind'], claim: string, wrong: Expr]
+type Variant = readonly [kind: ConditionMutation['kind'], claim: string, mutated: Expr]
 
 const builtin = ({ span }: Expr, operator: Builtin, ...args: Expr[]): Expr => ({
   kind: 'Builtin',
@@ -40,52 +42,52 @@ const builtin = ({ span }: Expr, operator: Builtin, ...args: Expr[]): Expr => ({
 
 const number = ({ span }: Expr, value: number): Expr => ({ kind: 'Number', value, span, level: 0 })
 
-/** TLA+ has no types: that an equation is of numbers is told by its names. */
-const OF_NUMBERS = /term|index|offset|round|included|applied/i
+/** TLA+ is untyped, so an equality is assumed to be numeric if it contains one of these words. */
+const NUMERIC_NAMES = /term|index|offset|round|included|applied/i
 
-/** A comparison that is off by one, either way; and a minimum or maximum that is always the same side. */
+/** Returns the off-by-one mutations of a comparison, or Min or Max replaced by each argument. */
 const boundaries = (expr: Expr, quote: (of: Expr) => string): readonly Variant[] => {
   const [a, b] = 'args' in expr ? (expr.args as readonly Expr[]) : []
   if (a === undefined || b === undefined) return []
   if (expr.kind === 'Apply' && ['Min', 'Max'].includes(expr.definition.name))
     return [
-      ['boundary', `${quote(expr)} is the first of the two`, b],
-      ['boundary', `${quote(expr)} is the second of the two`, a],
+      ['boundary', `${quote(expr)} returns its first argument`, b],
+      ['boundary', `${quote(expr)} returns its second argument`, a],
     ]
   if (expr.kind !== 'Builtin' || expr.level > 1) return []
-  const more = (of: Expr) => builtin(expr, '+', of, number(expr, 1))
-  const left = builtin(expr, expr.operator, more(a), b)
-  const right = builtin(expr, expr.operator, a, more(b))
+  const plusOne = (of: Expr) => builtin(expr, '+', of, number(expr, 1))
+  const left = builtin(expr, expr.operator, plusOne(a), b)
+  const right = builtin(expr, expr.operator, a, plusOne(b))
   const also = (other: Expr): Expr => ({ ...expr, kind: 'Or', items: [expr, other] })
-  if (expr.operator === '=' && OF_NUMBERS.test(quote(expr)))
+  if (expr.operator === '=' && NUMERIC_NAMES.test(quote(expr)))
     return [
-      ['boundary', `${quote(expr)} fails by one too few`, also(left)],
-      ['boundary', `${quote(expr)} fails by one too many`, also(right)],
+      ['boundary', `${quote(expr)} fails because the left side is 1 too low`, also(left)],
+      ['boundary', `${quote(expr)} fails because the left side is 1 too high`, also(right)],
     ]
   if (!['<', '<=', '>', '>='].includes(expr.operator)) return []
-  const [stricter, laxer] = expr.operator.startsWith('<') ? [left, right] : [right, left]
+  const [stricter, looser] = expr.operator.startsWith('<') ? [left, right] : [right, left]
   return [
-    ['boundary', `${quote(expr)} only just holds`, stricter],
-    ['boundary', `${quote(expr)} only just fails`, laxer],
+    ['boundary', `${quote(expr)} holds at the boundary`, stricter],
+    ['boundary', `${quote(expr)} fails at the boundary`, looser],
   ]
 }
 
-/** A conjunct or disjunct that is left out. What gives a variable its next value is no condition. */
+/** Returns the mutation that drops a conjunct or disjunct, unless it refers to the next state. */
 const omissions = (
   expr: Expr,
   parent: unknown,
   quote: (of: Expr) => string,
 ): readonly Variant[] => {
   if (expr.level > 1 || (parent !== 'And' && parent !== 'Or')) return []
-  const wrong: Expr = { kind: 'Boolean', value: parent === 'And', span: expr.span, level: 0 }
+  const mutated: Expr = { kind: 'Boolean', value: parent === 'And', span: expr.span, level: 0 }
   return [
     parent === 'And'
-      ? ['conjunct', `${quote(expr)} is false`, wrong]
-      : ['disjunct', `${quote(expr)} is true`, wrong],
+      ? ['conjunct', `${quote(expr)} is false`, mutated]
+      : ['disjunct', `${quote(expr)} is true`, mutated],
   ]
 }
 
-/** `x \in {a, b}` is a disjunction too. */
+/** Treats `x \in {a, b}` as a disjunction, and returns the mutations that drop one element. */
 const members = (expr: Expr, quote: (of: Expr) => string): readonly Variant[] => {
   const [x, set] = expr.kind === 'Builtin' && expr.operator === '\\in' ? (expr.args as Expr[]) : []
   if (x === undefined || set?.kind !== 'SetEnum') return []
@@ -96,22 +98,25 @@ const members = (expr: Expr, quote: (of: Expr) => string): readonly Variant[] =>
   ])
 }
 
-/** Bags, and the insides of Min and Max, are no rules of Raft. */
-const PLUMBING = ['Network', 'RaftState']
+/** Modules that are not mutated, because they define helpers such as bags, Min and Max. */
+const HELPER_MODULES = ['Network', 'RaftState']
 
-/** What is known by its identity, and has no expression in it. */
-const KEPT = ['span', 'binder', 'binders', 'params', 'at', 'self']
+/**
+ * Keys whose values are not copied, because they are compared by identity and have no expressions.
+ */
+const SHARED_KEYS = ['span', 'binder', 'binders', 'params', 'at', 'self']
 
-const ofState = (level: Level): Level => (level === 0 ? 1 : level)
+const atLeastStateLevel = (level: Level): Level => (level === 0 ? 1 : level)
 
-interface Faulty {
-  /** With two more variables: `fault` and `Options`. */
+interface MutatedSpec {
+  /** The specification with all mutations, and with the added variables `fault` and `Options`. */
   readonly specification: Specification
-  /** Those in an action, and in all that it uses. */
-  readonly faultsOf: ReadonlyMap<ActionName, ReadonlySet<Fault>>
+  /** The mutations in each action, including those in the definitions that the action uses. */
+  readonly faultsOf: ReadonlyMap<ActionName, ReadonlySet<ConditionMutation>>
 }
 
-export const withFaults = (given: Specification): Faulty => {
+/** Returns a copy of the specification with every mutation, each guarded by a test of `fault`. */
+export const withMutations = (given: Specification): MutatedSpec => {
   const quote = ({ span }: Expr) => `\`${sourceText(given, span).replace(/ +/g, ' ')}\``
   const added = ({ span }: Expr, k: number): Expr => ({
     kind: 'Variable',
@@ -119,15 +124,18 @@ export const withFaults = (given: Specification): Faulty => {
     span,
     level: 1,
   })
-  const copies = new Map<Definition, { copy: Definition; faults: Set<Fault> }>()
+  const copies = new Map<
+    OperatorDefinition,
+    { copy: OperatorDefinition; faults: Set<ConditionMutation> }
+  >()
   let count = 0
 
-  const define = (definition: Definition) => {
-    const faults = new Set<Fault>()
+  const define = (definition: OperatorDefinition) => {
+    const faults = new Set<ConditionMutation>()
     const known = copies.get(definition) ?? {
       copy: {
         ...definition,
-        level: ofState(definition.level),
+        level: atLeastStateLevel(definition.level),
         body: rewrite(definition.body, definition, faults) as Expr,
       },
       faults,
@@ -138,8 +146,8 @@ export const withFaults = (given: Specification): Faulty => {
 
   const rewrite = (
     node: unknown,
-    within: Definition,
-    found: Set<Fault>,
+    within: OperatorDefinition,
+    found: Set<ConditionMutation>,
     parent?: unknown,
   ): unknown => {
     if (Array.isArray(node)) return node.map((item) => rewrite(item, within, found, parent))
@@ -152,15 +160,18 @@ export const withFaults = (given: Specification): Faulty => {
     const parts: unknown = Object.fromEntries(
       Object.entries(node).map(([key, part]) => [
         key,
-        KEPT.includes(key) ? part : rewrite(part, within, found, node['kind']),
+        SHARED_KEYS.includes(key) ? part : rewrite(part, within, found, node['kind']),
       ]),
     )
     if (!('level' in node)) return parts
-    const plain = parts as Expr
-    if (plain.kind === 'Constant')
-      return given.constants[plain.index]?.name === 'Options' ? added(plain, 1) : plain
-    const expr = { ...plain, level: 'value' in plain ? 0 : ofState(plain.level) }
-    if (PLUMBING.includes(within.module)) return expr
+    const rewritten = parts as Expr
+    if (rewritten.kind === 'Constant')
+      return given.constants[rewritten.index]?.name === 'Options' ? added(rewritten, 1) : rewritten
+    const expr = {
+      ...rewritten,
+      level: 'value' in rewritten ? 0 : atLeastStateLevel(rewritten.level),
+    }
+    if (HELPER_MODULES.includes(within.module)) return expr
     return [
       ...omissions(expr, parent, quote),
       ...members(expr, quote),
@@ -173,7 +184,7 @@ export const withFaults = (given: Specification): Faulty => {
   }
 
   const definitions = new Map(given.definitions)
-  const faultsOf = new Map<ActionName, ReadonlySet<Fault>>()
+  const faultsOf = new Map<ActionName, ReadonlySet<ConditionMutation>>()
   for (const action of ACTIONS) {
     const { copy, faults } = define(definitionOf(given, action))
     const at = { span: copy.span, level: 2 } as const
@@ -186,4 +197,5 @@ export const withFaults = (given: Specification): Faulty => {
   return { specification: { ...given, definitions, variables }, faultsOf }
 }
 
-const isDefinition = (node: unknown): node is Definition => isObject(node) && 'recursive' in node
+const isDefinition = (node: unknown): node is OperatorDefinition =>
+  isObject(node) && 'recursive' in node

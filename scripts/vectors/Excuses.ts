@@ -1,9 +1,11 @@
-/** Why a goal has no vector. An excuse for which a vector is found all the same fails the generation. */
-import type { Goal } from './Goals.ts'
+/**
+ * The goals that no vector covers, with reasons. Generation fails if a vector covers one of them.
+ */
+import type { CoverageGoal } from './Goals.ts'
 
-/** Each reason, with the names of the goals that it holds for. */
-const excuses: Readonly<Record<string, readonly RegExp[]>> = {
-  'An input comes only under the options that have it.': [
+/** Maps each reason to patterns that match the names of the exempt goals. */
+const exemptions: Readonly<Record<string, readonly RegExp[]>> = {
+  'An input is generated only when the options that it requires are enabled.': [
     /^Timeout: `~PreVote`/,
     /IsNoOp: `LeaderNoOp`/,
     /^(?!UpdateTerm)\w+: `(PreVote|CheckQuorum|LeadershipTransfer|ClientSessions|Compaction|ReadIndex|CatchUp|JointConsensus|SingleServerChanges)` is false/,
@@ -11,75 +13,82 @@ const excuses: Readonly<Record<string, readonly RegExp[]>> = {
     /^ChangeConfiguration, MayChange: .*commitIndex/,
     /^(Add|Remove)Server, IsSettled: `~IsJoint/,
   ],
-  'A message goes to the handler of its type.': [
+  'A message is passed only to the handler for its type.': [
     /^Handle[\w, ]+: `m.type = /,
     /^HandleRequestVoteRequest, .*IsOfNoTerm/,
     /^HandlePreVoteResponse, .*IsDisregarded/,
   ],
-  'A later term is taken before the handler runs: the vectors of UpdateTerm show that.': [
-    /`m.term <= currentTerm\[i\]` (is false|only just fails)/,
-    /^(?!HandlePreVote)Handle.*`m.term = currentTerm\[i\]` fails by one too many/,
-    /^Handle\w+: `~TermComesFirst/,
-    /^HandlePreVoteResponse, counts: `m.voteGranted`/,
-    /^HandleRequestVoteRequest, IsDisregarded: `CheckQuorum/,
-    /^HandlePreVoteResponse, IsOfNoTerm/,
-  ],
-  'It is an assumption about the clocks of other servers, which one server cannot see.': [
-    /LeaseMayRestOn/,
-  ],
+  'The server adopts a higher term before the handler runs. The UpdateTerm vectors cover this case.':
+    [
+      /`m.term <= currentTerm\[i\]` (is false|fails at the boundary)/,
+      /^(?!HandlePreVote)Handle.*`m.term = currentTerm\[i\]` fails .* too high/,
+      /^Handle\w+: `~TermComesFirst/,
+      /^HandlePreVoteResponse, counts: `m.voteGranted`/,
+      /^HandleRequestVoteRequest, IsDisregarded: `CheckQuorum/,
+      /^HandlePreVoteResponse, IsOfNoTerm/,
+    ],
+  'The condition is an assumption about other servers’ clocks, which a single server cannot check.':
+    [/LeaseMayDependOn/],
   'A follower has no votes, and a pre-candidate with a quorum becomes a candidate first.': [
     /^BecomeLeader: `role/,
   ],
-  'Next offers no N behind the log.': [/`N <= LastIndex\(i\)` (is false|only just fails)/],
-  'A term has one leader.': [/`current => role\[i\] # "Leader"`/, /obeys: `role\[i\] # "Leader"`/],
-  'In another role a second conjunct is false too, of a variable that only this role has.': [
+  'Next never chooses an N past the end of the log.': [
+    /`N <= LastIndex\(i\)` (is false|fails at the boundary)/,
+  ],
+  'The case requires two leaders in one term, which Election Safety rules out.': [
+    /`current => role\[i\] # "Leader"`/,
+    /campaigns: `role\[i\] # "Leader"`/,
+  ],
+  'In any other role, a second conjunct on a leader-only variable is also false.': [
     /^(AbortTransfer|TimeoutNow|ServeRead): `role\[i\] = "Leader"`/,
   ],
-  'No entry is of a later term than its server, and no index lies outside its bounds.': [
-    /`TermAt\(.*\) = currentTerm\[i\]` fails by one too many/,
-    /^(TimeoutNow|InstallSnapshot|ServeLeaseRead): .* fails by one too many/,
-    /`[\w.]+ = 0` fails by one too few/,
-  ],
-  'The neighbouring condition or branch gives the same result there.': [
-    /^UpToDate: `m.lastLogTerm = LastTerm\(i\)` fails by one too many/,
-    /GrantsPreVote: `m.term = currentTerm\[i\]` fails by one too many/,
-    /(HasAll: `m.prevLogIndex \+ k <= .*|^Behind: `n <= .*) only just holds/,
-    /refused: `~m.success`/,
+  'No entry has a higher term than the server that stores it, and indexes stay within their bounds.':
+    [
+      /`TermAt\(.*\) = currentTerm\[i\]` fails .* too high/,
+      /^(TimeoutNow|InstallSnapshot|ServeLeaseRead): .* fails .* too high/,
+      /`[\w.]+ = 0` fails .* too low/,
+    ],
+  'An adjacent condition or branch gives the same result in this case.': [
+    /^UpToDate: `m.lastLogTerm = LastTerm\(i\)` fails .* too high/,
+    /GrantsPreVote: `m.term = currentTerm\[i\]` fails .* too high/,
+    /(HasAll: `m.prevLogIndex \+ k <= .*|^DiscardThrough: `n <= .*) holds at the boundary/,
+    /rejected: `~m.success`/,
     /continues: `~m.done`/,
     /^UpdateTerm, IsDisregarded: `m.term > /,
-    /LogBehind: `m.lastIncludedIndex <= LastIndex\(i\)` only just holds/,
-    /LogMatches: `m.prevLogIndex < LastIncluded\(i\)` only just fails/,
+    /LogAfterSnapshot: `m.lastIncludedIndex <= LastIndex\(i\)` holds at the boundary/,
+    /LogMatches: `m.prevLogIndex < LastIncluded\(i\)` fails at the boundary/,
   ],
-  'It is inside a CHOOSE, which picks the same value without it.': [
-    /`least <= n` only just fails/,
-    /ConflictIndex: (`l < k` only just holds|`\\A l|`TermAt.* one too many)/,
+  'The condition is inside a CHOOSE that picks the same value either way.': [
+    /`least <= n` fails at the boundary/,
+    /ConflictIndex: (`l < k` holds at the boundary|`\\A l|`TermAt.* too high)/,
   ],
-  'Snapshots are of committed entries: the same last index means the same last term.': [
-    /ArrivedOf: `incoming\[i\].lastIncludedTerm/,
+  'Snapshots contain only committed entries, so equal last indexes imply equal last terms.': [
+    /ReceivedChunks: `incoming\[i\].lastIncludedTerm/,
   ],
-  'No answer is to a request that has not been sent yet.': [
-    /^Handle\w+Response, .*`(m.term = currentTerm\[i\] \+ 1|m.readRound = readRound\[i\]|m.lastIncludedIndex = LastIncluded\(i\))` fails by one too many/,
+  'The case requires a response to a request that has not been sent yet.': [
+    /^Handle\w+Response, .*`(m.term = currentTerm\[i\] \+ 1|m.readRound = readRound\[i\]|m.lastIncludedIndex = LastIncluded\(i\))` fails .* too high/,
   ],
-  'Nobody asks for the term of an entry inside a snapshot.': [
-    /^TermAt: `k = LastIncluded\(i\)` fails by one too few/,
+  'No action reads the term of an entry before the snapshot’s last index.': [
+    /^TermAt: `k = LastIncluded\(i\)` fails .* too low/,
   ],
-  'A leader appends C-new as soon as C-old,new is committed, unless it is handing over, which is a second false conjunct.':
+  'A leader appends C-new as soon as C-old,new is committed, except during a leadership transfer, which makes a second conjunct false.':
     [/^(\w+Learner|ChangeConfiguration), IsSettled: `~IsJoint/],
-  'The leader of a joint configuration is one of its voters.': [/^StepDown, IsSettled: `~IsJoint/],
-  'Entry 0 has term 0, which is no leader’s, so the next conjunct is false too.': [
-    /`commitIndex\[i\] > 0` (is false|only just fails)/,
+  'The leader of a joint configuration is always one of its voters.': [
+    /^StepDown, IsSettled: `~IsJoint/,
   ],
-  'A leader without a vote steps down as soon as no change is under way.': [
+  'Index 0 has term 0, in which there is no leader, so the next conjunct is also false.': [
+    /`commitIndex\[i\] > 0` (is false|fails at the boundary)/,
+  ],
+  'A leader that is not a voter steps down as soon as no membership change is in progress.': [
     /MayChange: `i \\in Voters/,
   ],
-  'It takes a crash between two writes of one step: the bug gallery has that.': [
-    /^TermAndVoteApart/,
-    /^CrashInCompaction/,
-  ],
-  'What a client is answered is not part of the specification.': [/^RepetitionAnsweredAnew$/],
+  'The bug requires a crash between two writes of the same step. The bug gallery covers this case.':
+    [/^TermAndVoteApart/, /^CrashInCompaction/],
+  'Responses to clients are not part of the specification.': [/^RepetitionAnsweredAnew$/],
 }
 
-export const excuseFor = ({ name }: Goal): string | undefined =>
-  Object.entries(excuses).find(([, patterns]) =>
+/** Returns the reason why a goal needs no vector, or undefined if the goal is not exempt. */
+export const exemptionFor = ({ name }: CoverageGoal): string | undefined =>
+  Object.entries(exemptions).find(([, patterns]) =>
     patterns.some((pattern) => pattern.test(name)),
   )?.[0]

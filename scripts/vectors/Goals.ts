@@ -1,72 +1,75 @@
-/** What the vectors are chosen for, and whether a situation shows it. */
+/** Defines the coverage goals for test vectors, and determines which goals a test case covers. */
 import type { ActionName, Rules } from '../../src/raft/Actions.ts'
 import type { Options } from '../../src/raft/Server.ts'
 import { ACTIONS, OPTIONS } from '../../src/trace/RaftTrace.ts'
 import { mutants } from '../../test/mutants/mutants.ts'
-import { slips } from '../../test/mutants/slips.ts'
-import { wrongCores } from '../../test/mutants/gallery.ts'
+import { vectorMutants } from '../../test/mutants/slips.ts'
+import { faultyCores } from '../../test/mutants/gallery.ts'
 import { gallery } from '../../src/adapter/gallery/Gallery.ts'
-import type { Fault } from './Conditions.ts'
-import { agrees, type Outcome, outcomeExpected, outcomeShown } from './Shown.ts'
-import { faultsOf, isFeltAt, specificationWith } from './Specification.ts'
-import { type Actor, coreWith, type Situation, stepOf, type Stepped } from './Step.ts'
+import type { ConditionMutation } from './Conditions.ts'
+import { agrees, type VectorOutcome, expectedOutcome, serializeOutcome } from './Shown.ts'
+import { faultsOf, mutationAffects, specificationWith } from './Specification.ts'
+import { type ActionExecutor, coreWith, type VectorCase, stepOf, type VectorStep } from './Step.ts'
 
-/** A wrong Raft that some vector is to catch. */
-export interface Goal {
-  readonly kind: Fault['kind'] | 'mutant'
-  /** As the table of coverage has it. */
+/** A faulty variant of Raft that at least one vector should detect. */
+export interface CoverageGoal {
+  readonly kind: ConditionMutation['kind'] | 'mutant'
+  /** The goal's name in coverage.md. */
   readonly name: string
-  /** The end of the sentence `why` of a vector that is chosen for it. */
-  readonly because: string
-  /** Those that are wrong. */
+  /** The second sentence of `why` in a vector that is chosen for this goal. */
+  readonly purpose: string
+  /** The actions that contain the fault. */
   readonly actions: readonly ActionName[]
-  readonly actor: Actor
+  readonly executor: ActionExecutor
   readonly section?: string
-  readonly fault?: Fault
-  /** Without these it is not tried. */
+  readonly fault?: ConditionMutation
+  /** The options that must be enabled for the goal to apply. */
   readonly options?: readonly (keyof Options)[]
 }
 
-const ofFault = (fault: Fault, actions: readonly ActionName[]): Goal => {
+const conditionGoal = (fault: ConditionMutation, actions: readonly ActionName[]): CoverageGoal => {
   const { kind, within, claim, number } = fault
   const place = [...new Set([...(actions.length === 1 ? actions : []), within])].join(', ')
   return {
     kind,
     name: `${place}: ${claim}`,
-    because: `; it tests the case that ${claim} (${place})`,
+    purpose: `Tests the case in which ${claim} (${place}).`,
     actions,
-    actor: specificationWith(number, actions),
+    executor: specificationWith(number, actions),
     fault,
   }
 }
 
-/** A conjunct, and the edge of a majority, count in each action that has them; the rest once. */
+/**
+ * The goals for the specification's conditions. A conjunct or a condition in IsMajority is a
+ * separate goal for each action that uses it. Every other condition is a single goal.
+ */
 const conditions = ACTIONS.flatMap((action) =>
   [...(faultsOf.get(action) ?? [])].flatMap((fault) => {
     if (fault.kind === 'conjunct' || fault.within === 'IsMajority')
-      return [ofFault(fault, [action])]
+      return [conditionGoal(fault, [action])]
     const users = ACTIONS.filter((other) => faultsOf.get(other)?.has(fault))
-    return users[0] === action ? [ofFault(fault, users)] : []
+    return users[0] === action ? [conditionGoal(fault, users)] : []
   }),
 )
 
-const ofRules = (
+const mutantGoal = (
   name: string,
   mistake: string,
   rules: Rules,
   options: readonly (keyof Options)[],
-): Goal => ({
+): CoverageGoal => ({
   kind: 'mutant',
   name,
-  because: `; the mistake to avoid: ${mistake}`,
+  purpose: `Detects this bug: ${mistake}.`,
   actions: ACTIONS.filter((action) => action in rules),
-  actor: coreWith(rules),
+  executor: coreWith(rules),
   options,
 })
 
-const ofMutants = [...mutants, ...slips].map(
-  ({ name, section, describe, replaces, options }): Goal => ({
-    ...ofRules(
+const mutantGoals = [...mutants, ...vectorMutants].map(
+  ({ name, section, describe, replaces, options }): CoverageGoal => ({
+    ...mutantGoal(
       name,
       describe,
       replaces,
@@ -76,39 +79,40 @@ const ofMutants = [...mutants, ...slips].map(
   }),
 )
 
-/** Each bug of the gallery, with the wrong rules that have it. */
-export const knownBugs = gallery.map(({ name: bug, symptom, under = [[]] }) => ({
+/** Each bug in the gallery, with its option sets and the goals that reproduce it. */
+export const knownBugs = gallery.map(({ name: bug, symptom, optionSets: under = [[]] }) => ({
   bug,
   under,
-  goals: wrongCores
+  goals: faultyCores
     .filter((one) => one.bug === bug)
     .flatMap(({ name, core: { rules } }) =>
       rules
         ? [
-            ofMutants.find((goal) => goal.name === name) ??
-              ofRules(name, symptom, rules, under[0] ?? []),
+            mutantGoals.find((goal) => goal.name === name) ??
+              mutantGoal(name, symptom, rules, under[0] ?? []),
           ]
         : [],
     ),
 }))
 
-export const goals: readonly Goal[] = [
-  ...new Set([...conditions, ...ofMutants, ...knownBugs.flatMap((one) => one.goals)]),
+export const goals: readonly CoverageGoal[] = [
+  ...new Set([...conditions, ...mutantGoals, ...knownBugs.flatMap((one) => one.goals)]),
 ]
 
 /**
- * Conditions without which an action would change nothing, or only variables of another role or option,
- * which no vector shows. For these it is enough that the action itself turns on them.
+ * Conditions whose removal does not change any vector's outcome, because the action then changes
+ * nothing or changes only variables of another role or option. Such a goal counts as covered if the
+ * condition affects the action itself.
  */
-const UNSEEN = [
+const UNOBSERVABLE = [
   /^(Handle\w+, counts|TransferLeadership|BeginReadRound|StartRound): `role/,
   /^(LeaderContactLapsed: `heard|AbortTransfer: `transferTarget|LeaseLapsed)/,
   /^HandleRequestVoteRequest, TermComesFirst: `~IsDis|^HandlePreVoteResponse, TermComesFirst: `m.term/,
   /WriteLog: `AsynchronousStorage`|^BeginReadRound: `LeaseRead`|hint: `ConflictHint`/,
 ]
 
-/** A wrong Raft that breaks down is caught too. */
-const orBreaks = (differs: () => boolean): boolean => {
+/** Returns the result of `differs`, or true if it throws, since an error also exposes a fault. */
+const trueIfThrows = (differs: () => boolean): boolean => {
   try {
     return differs()
   } catch {
@@ -116,35 +120,37 @@ const orBreaks = (differs: () => boolean): boolean => {
   }
 }
 
-/** Those of the goals whose wrong Raft fails the vector of a situation, whose right step is given. */
-export const shownBy = (
-  { setting, before, input }: Situation,
-  right: Stepped,
-  among: readonly Goal[],
-): readonly Goal[] => {
-  const probes: ((fault: Fault) => boolean)[] = []
-  let expected: Outcome | undefined
-  return among.filter(({ name, actions, actor, fault, options = [] }) => {
+/** Returns the goals in `among` that a test case covers, given the correct step for that case. */
+export const goalsCoveredBy = (
+  { setting, before, input }: VectorCase,
+  correct: VectorStep,
+  among: readonly CoverageGoal[],
+): readonly CoverageGoal[] => {
+  const probes: ((fault: ConditionMutation) => boolean)[] = []
+  let expected: VectorOutcome | undefined
+  return among.filter(({ name, actions, executor, fault, options = [] }) => {
     const isReached =
       options.every((option) => setting.constants.options[option]) &&
-      right.attempts.some((attempt, k) => {
+      correct.attempts.some((attempt, k) => {
         if (!actions.includes(attempt.label.action)) return false
         if (fault === undefined) return true
-        const isFelt = (probes[k] ??= isFeltAt(setting, attempt))
-        return orBreaks(() => isFelt(fault))
+        const affects = (probes[k] ??= mutationAffects(setting, attempt))
+        return trueIfThrows(() => affects(fault))
       })
     if (!isReached) return false
-    if (UNSEEN.some((pattern) => pattern.test(name))) return true
-    expected ??= outcomeExpected(setting, before, right)
-    return orBreaks(
-      () => !agrees(expected, outcomeShown(setting, stepOf(actor, setting, before, input))),
+    if (UNOBSERVABLE.some((pattern) => pattern.test(name))) return true
+    expected ??= expectedOutcome(setting, before, correct)
+    return trueIfThrows(
+      () => !agrees(expected, serializeOutcome(setting, stepOf(executor, setting, before, input))),
     )
   })
 }
 
-/** The actions that follow each other in a step, and from the end of the run into it. */
-export const pairsIn = ({ previous }: Situation, { actions }: Stepped): readonly string[] =>
+/**
+ * Returns the pairs of consecutive actions in a step, including the last action before the step.
+ */
+export const pairsIn = ({ previous }: VectorCase, { actions }: VectorStep): readonly string[] =>
   actions.flatMap((action, k) => {
     const first = actions[k - 1] ?? previous
-    return first === undefined ? [] : [`${action} right after ${first}`]
+    return first === undefined ? [] : [`${action} immediately after ${first}`]
   })

@@ -1,4 +1,6 @@
-/** The JSON Schema of a file of vectors. States, messages and arguments are those of the trace format. */
+/**
+ * The JSON Schema of a vector file. It reuses the trace format's states, messages and arguments.
+ */
 import { type ClosedForm, flag, type Form, name, text } from '../../src/trace/Codec.ts'
 import { Natural, ObservedMessage, ObservedState, ServerId } from '../../src/trace/Observed.ts'
 import { ACTIONS, TraceLine } from '../../src/trace/RaftTrace.ts'
@@ -7,13 +9,13 @@ import { variables } from '../../src/trace/Variables.ts'
 import { VECTOR_OPTIONS } from './Step.ts'
 import type { Vector } from './Vector.ts'
 
-/** The form of a field, or of the items of a list that it is. */
+/** Returns the form at a path of keys. For a list, any key selects the form of its items. */
 const partOf = (form: Form, ...[key, ...rest]: string[]): Form => {
   if (key === undefined) return form
   if (form._tag === 'List') return partOf(form.of, ...rest)
   const { fields } = (form._tag === 'Cases' ? form.otherwise : form) as ClosedForm
   const field = new Map(fields).get(key)
-  if (field === undefined) throw new Error(`the trace format has no ${key}`)
+  if (field === undefined) throw new Error(`the trace format has no field named ${key}`)
   return partOf(field.form, ...rest)
 }
 
@@ -29,9 +31,9 @@ const record = (title: string, required: Forms, optional: Forms = {}): Form => (
   ]),
 })
 
-const listOf = (of: Form): Form => ({ _tag: 'List', of, least: 0, most: Infinity, unique: false })
+const listOf = (of: Form): Form => ({ _tag: 'List', of, min: 0, max: Infinity, unique: false })
 
-const [words, index, message] = [text('text', 1).form, Natural.form, ObservedMessage.form]
+const [prose, index, message] = [text('text', 1).form, Natural.form, ObservedMessage.form]
 const log = partOf(ObservedState.form, 'log')
 const data = partOf(message, 'data')
 const machine = record('a machine', {
@@ -67,11 +69,11 @@ const input = record(
 const options = listOf(name(VECTOR_OPTIONS).form)
 
 const fields: Record<Exclude<keyof Vector, 'free'>, Form> = {
-  id: words,
-  why: words,
-  section: words,
+  id: prose,
+  why: prose,
+  section: prose,
   level: name(['must', 'may']).form,
-  bugs: listOf(words),
+  bugs: listOf(prose),
   options,
   unless: options,
   servers: listOf(ServerId.form),
@@ -96,5 +98,5 @@ const fields: Record<Exclude<keyof Vector, 'free'>, Form> = {
 
 export const schema = schemaDocument(
   'Raft test vectors, v1',
-  listOf(record('a vector', fields, { free: words })),
+  listOf(record('a vector', fields, { free: prose })),
 )

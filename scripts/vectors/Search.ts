@@ -1,32 +1,32 @@
-/** Chooses vectors: for each goal the simplest situation that shows it, under the fewest options. */
+/** Searches for a small test case that covers each goal, preferring cases with fewer options. */
 import { isDeepStrictEqual } from 'node:util'
 import { isPossible } from '../../src/mapping/Correspondence.ts'
-import { contradictionIn } from '../../src/raft/Combination.ts'
+import { findOptionConflict } from '../../src/raft/Combination.ts'
 import { serverIds } from '../../src/sim/Config.ts'
-import { type Goal, pairsIn, shownBy } from './Goals.ts'
+import { type CoverageGoal, pairsIn, goalsCoveredBy } from './Goals.ts'
 import {
-  LEASES,
-  rightStep,
+  LEASE_OPTIONS,
+  correctStep,
   type Setting,
   settingOf,
-  type Situation,
-  SLOW,
-  type Stepped,
+  type VectorCase,
+  SLOW_APPLY,
+  type VectorStep,
   type VectorOption,
 } from './Step.ts'
-import { shortRun, situationsIn } from './Walks.ts'
-import { freeIn, happening, sectionOf } from './Words.ts'
+import { minimizeRun, candidateCases } from './Walks.ts'
+import { openChoiceIn, describeStep, sectionOf } from './Words.ts'
 
-/** All of a vector that is chosen; the rest follows from the specification. */
-export interface Chosen extends Situation {
+/** A selected test case. The vector's remaining fields are computed from the specification. */
+export interface SelectedCase extends VectorCase {
   readonly id: string
   readonly why: string
 }
 
 type Options = readonly VectorOption[]
 
-/** The options that have actions of their own. */
-const parts: readonly Options[] = [
+/** The option sets that add actions to basic Raft. */
+const features: readonly Options[] = [
   ['PreVote'],
   ['CheckQuorum'],
   ['LeadershipTransfer'],
@@ -36,7 +36,7 @@ const parts: readonly Options[] = [
   ['ClientSessions'],
   ['ReadIndex'],
   ['AsynchronousStorage'],
-  LEASES,
+  LEASE_OPTIONS,
   ['JointConsensus', 'CatchUp'],
   ['SingleServerChanges', 'CatchUp'],
 ]
@@ -45,9 +45,9 @@ const variations: readonly Options[] = [
   ['ConflictHint'],
   ['LeaderNoOp'],
   ['LeaderNoOp', 'Compaction'],
-  ['Compaction', SLOW],
-  ['ReadIndex', SLOW],
-  [...LEASES, SLOW],
+  ['Compaction', SLOW_APPLY],
+  ['ReadIndex', SLOW_APPLY],
+  [...LEASE_OPTIONS, SLOW_APPLY],
   ['Compaction', 'ConflictHint'],
   ['ConfigurationAppliedLate'],
   ['JointConsensus', 'ConfigurationAppliedLate'],
@@ -55,38 +55,46 @@ const variations: readonly Options[] = [
   ...([[], ['PreVote'], ['LeadershipTransfer']] as const).map((more): Options => [
     'JointConsensus',
     'ConfigurationAppliedLate',
-    SLOW,
+    SLOW_APPLY,
     ...more,
   ]),
 ]
 
-const twos = parts
-  .flatMap((one, k) => parts.slice(0, k).map((other) => [...other, ...one]))
-  .filter((options) => contradictionIn(options) === undefined)
+const featurePairs = features
+  .flatMap((one, k) => features.slice(0, k).map((other) => [...other, ...one]))
+  .filter((options) => findOptionConflict(options) === undefined)
 
-/** Three servers, or a single voter; where the membership changes, one server has yet to join. */
-const clusterOf = (options: Options, size: 'usual' | 'least'): Setting => {
+/**
+ * Returns a cluster of three servers, or with a single voter. If the options allow membership
+ * changes, one server starts outside the configuration.
+ */
+const clusterOf = (options: Options, size: 'usual' | 'minimal'): Setting => {
   const joining =
     options.includes('JointConsensus') || options.includes('SingleServerChanges') ? 1 : 0
-  const voters = size === 'least' ? 1 : 3 - joining
+  const voters = size === 'minimal' ? 1 : 3 - joining
   return settingOf(options, serverIds(voters + joining), serverIds(voters))
 }
 
-type Ground = readonly [setting: Setting, walks: number]
+type SearchPlan = readonly [setting: Setting, walks: number]
 
-/** Those of the first round. Plain Raft comes first and gets the most: everybody can use its vectors. */
-const grounds: readonly Ground[] = [
+/**
+ * The settings and walk counts of the first round. Basic Raft comes first and gets the most walks,
+ * because its vectors apply to every implementation.
+ */
+const initialPlans: readonly SearchPlan[] = [
   [clusterOf([], 'usual'), 40],
   [settingOf([], serverIds(4)), 4],
-  [clusterOf([], 'least'), 2],
-  ...parts.map((options): Ground => [clusterOf(options, 'usual'), 10]),
-  ...[...variations, ...twos]
+  [clusterOf([], 'minimal'), 2],
+  ...features.map((options): SearchPlan => [clusterOf(options, 'usual'), 10]),
+  ...[...variations, ...featurePairs]
     .sort((a, b) => a.length - b.length)
-    .map((options): Ground => [clusterOf(options, 'usual'), 3]),
+    .map((options): SearchPlan => [clusterOf(options, 'usual'), 3]),
 ]
 
-/** To save time, a condition with one of these words is looked for only under that option. */
-const words: readonly (readonly [RegExp, VectorOption])[] = [
+/**
+ * To save time, a goal whose name matches a pattern is searched for only with the paired option.
+ */
+const requiredOptions: readonly (readonly [RegExp, VectorOption])[] = [
   [/Joint|LatestConf.*`index|^(?!HandleTimeoutNow).*MayCampaign/, 'JointConsensus'],
   [/Included|Covered|IsNoOp/, 'Compaction'],
   [/[cC]onflict(?!Hint)|KnownIndexes|last:|BackOff:/, 'ConflictHint'],
@@ -97,112 +105,123 @@ const words: readonly (readonly [RegExp, VectorOption])[] = [
   [/(?!.*`CheckQuorum`)Disregarded/, 'CheckQuorum'],
   [/IsOfNoTerm/, 'PreVote'],
   [/transferTarget|leadershipTransfer/, 'LeadershipTransfer'],
-  [/Durable|\bBehind|Len\(a\)/, 'AsynchronousStorage'],
+  [/Durable|DiscardThrough|Len\(a\)/, 'AsynchronousStorage'],
   [/@ = "Closed"/, 'LeadershipTransfer'],
   [/MayChange: .*commitIndex/, 'SingleServerChanges'],
   [/TimeoutNow.*MayCampaign/, 'ConfigurationAppliedLate'],
   [/CaughtUp/, 'CatchUp'],
   [
-    /MayCampaign: .*lastApplied|Serve.*lastApplied.*(false|fails)|LeaseReadBehind|CoversWhatIs|StandsBeforeApp|CommittedForgotten|LogBehind.*too many/,
-    SLOW,
+    /MayCampaign: .*lastApplied|Serve.*lastApplied.*(false|fails)|LeaseReadBehind|CoversWhatIs|StandsBeforeApp|CommittedForgotten|LogAfterSnapshot.*too high/,
+    SLOW_APPLY,
   ],
 ]
 
-const isFit = ({ options, constants }: Setting, goal: Goal): boolean =>
+const isSuitable = ({ options, constants }: Setting, goal: CoverageGoal): boolean =>
   goal.actions.some((action) => isPossible(action, constants.options)) &&
   (goal.options ?? []).every((option) => options.includes(option)) &&
-  words.every(
-    ([word, option]) =>
+  requiredOptions.every(
+    ([pattern, option]) =>
       options.includes(option) ||
-      !word.test(goal.name) ||
-      (goal.kind === 'mutant' && option !== SLOW),
+      !pattern.test(goal.name) ||
+      (goal.kind === 'mutant' && option !== SLOW_APPLY),
   )
 
-const settings = grounds
+const settings = initialPlans
   .map(([setting]) => setting)
   .sort((a, b) => a.options.length - b.options.length)
 
-/** The fewest options that are fit for a goal. */
-const homeOf = (goal: Goal): Setting | undefined => settings.find((setting) => isFit(setting, goal))
+/** Returns the setting with the fewest options that suits a goal, or undefined if there is none. */
+const minimalSetting = (goal: CoverageGoal): Setting | undefined =>
+  settings.find((setting) => isSuitable(setting, goal))
 
-/** Where it is known which options a goal needs, its vector is to need no more. */
-const isSoughtIn = (setting: Setting, goal: Goal): boolean =>
-  isFit(setting, goal) &&
+/**
+ * Returns true if the search should try a goal in a setting. Mutants and log comparisons are tried
+ * only with the minimum number of options, so that their vectors apply more widely.
+ */
+const shouldSearchIn = (setting: Setting, goal: CoverageGoal): boolean =>
+  isSuitable(setting, goal) &&
   (!(goal.kind === 'mutant' || /UpToDate|HasAll|LogMatches/.test(goal.name)) ||
-    setting.options.length === homeOf(goal)?.options.length)
+    setting.options.length === minimalSetting(goal)?.options.length)
 
-/** Those of later rounds: the homes of the goals that are left. */
-const groundsFor = (open: readonly Goal[]): readonly Ground[] => {
-  const homes = open.map(homeOf)
+/** Returns the settings and walk counts of a later round, which targets the uncovered goals. */
+const plansFor = (uncovered: readonly CoverageGoal[]): readonly SearchPlan[] => {
+  const minimalSettings = uncovered.map(minimalSetting)
   return settings
-    .filter((setting) => homes.includes(setting))
-    .flatMap((setting): Ground[] => [
+    .filter((setting) => minimalSettings.includes(setting))
+    .flatMap((setting): SearchPlan[] => [
       [setting, 25],
-      [clusterOf(setting.options, 'least'), 8],
+      [clusterOf(setting.options, 'minimal'), 8],
     ])
 }
 
-/** After so many times over the grounds, what is not found is given up. */
+/** The number of rounds after which the search stops. */
 const ROUNDS = 100
 
-/** Those with steps that must be so come first. */
-const withSteps = (situations: readonly Situation[]) => {
-  const all = situations.map((situation) => [situation, rightStep(situation)] as const)
-  const free = new Set(all.filter(([situation, step]) => freeIn(situation, step)))
+/** Pairs each test case with its correct step, and puts cases of level `must` first. */
+const withSteps = (testCases: readonly VectorCase[]) => {
+  const all = testCases.map((testCase) => [testCase, correctStep(testCase)] as const)
+  const free = new Set(all.filter(([testCase, step]) => openChoiceIn(testCase, step)))
   return [...all.filter((one) => !free.has(one)), ...free]
 }
 
 /**
- * Adds vectors for the goals, and for the pairs of actions that are met on the way.
+ * Returns the kept cases, followed by new cases for the wanted goals and for any new action pairs
+ * that the search encounters.
  *
- * @param kept stay as they are, with their ids
+ * @param kept the existing cases, which keep their IDs
  */
-export const search = (kept: readonly Chosen[], wanted: readonly Goal[]): readonly Chosen[] => {
+export const search = (
+  kept: readonly SelectedCase[],
+  wanted: readonly CoverageGoal[],
+): readonly SelectedCase[] => {
   const chosen = [...kept]
-  const open = new Set(wanted)
-  const pairs = new Set(kept.flatMap((one) => pairsIn(one, rightStep(one))))
-  const forPairs = new Map<string, Situation>()
-  const add = (situation: Situation, because: string, goal?: Goal): void => {
-    const step = rightStep(situation)
-    const section = `${sectionOf(situation, goal)}/`
+  const uncovered = new Set(wanted)
+  const pairs = new Set(kept.flatMap((one) => pairsIn(one, correctStep(one))))
+  const forPairs = new Map<string, VectorCase>()
+  const add = (testCase: VectorCase, purpose: string, goal?: CoverageGoal): void => {
+    const step = correctStep(testCase)
+    const section = `${sectionOf(testCase, goal)}/`
     const id = `${section}${chosen.filter((one) => one.id.startsWith(section)).length + 1}`
     chosen.push({
-      ...situation,
-      run: shortRun(situation),
+      ...testCase,
+      run: minimizeRun(testCase),
       id,
-      why: `${happening(situation, step)}${because}.`,
+      why: `${describeStep(testCase, step)}. ${purpose}`,
     })
-    pairsIn(situation, step).forEach((pair) => pairs.add(pair))
+    pairsIn(testCase, step).forEach((pair) => pairs.add(pair))
   }
-  const lookAt = (situation: Situation, step: Stepped, sought: readonly Goal[]): void => {
-    const changes = !isDeepStrictEqual(step.server, situation.before)
-    // Under options, pairs of which nothing comes are many, and tell little.
-    if (changes || situation.setting.options.length === 0)
-      for (const pair of pairsIn(situation, step))
-        if (!forPairs.has(pair)) forPairs.set(pair, situation)
-    // Where nothing changes, what the server does by itself was looked at when it got there.
-    const tried = changes ? step.attempts : step.attempts.slice(0, 'm' in situation.input ? 2 : 1)
-    const shown = shownBy(
-      situation,
+  const examine = (
+    testCase: VectorCase,
+    step: VectorStep,
+    targets: readonly CoverageGoal[],
+  ): void => {
+    const changes = !isDeepStrictEqual(step.server, testCase.before)
+    // With options, skip pairs that leave the state unchanged. They are numerous and add little.
+    if (changes || testCase.setting.options.length === 0)
+      for (const pair of pairsIn(testCase, step))
+        if (!forPairs.has(pair)) forPairs.set(pair, testCase)
+    // If the state is unchanged, its internal actions were already examined when it was reached.
+    const tried = changes ? step.attempts : step.attempts.slice(0, 'm' in testCase.input ? 2 : 1)
+    const covered = goalsCoveredBy(
+      testCase,
       { ...step, attempts: tried },
-      sought.filter((goal) => open.has(goal)),
+      targets.filter((goal) => uncovered.has(goal)),
     )
-    // A mutant has the plainest words for `why`.
+    // Prefer a mutant, because its description makes the clearest `why`.
     const goal =
-      shown.find(({ kind }) => kind === 'mutant') ??
-      shown.findLast(({ kind }) => kind === 'conjunct') ??
-      shown[0]
-    if (goal !== undefined) add(situation, goal.because, goal)
-    shown.forEach((one) => open.delete(one))
+      covered.find(({ kind }) => kind === 'mutant') ??
+      covered.findLast(({ kind }) => kind === 'conjunct') ??
+      covered[0]
+    if (goal !== undefined) add(testCase, goal.purpose, goal)
+    covered.forEach((one) => uncovered.delete(one))
   }
   for (let round = 1; round <= ROUNDS; round++) {
-    for (const [setting, walks] of round === 1 ? grounds : groundsFor([...open])) {
-      const sought = [...open].filter((goal) => isSoughtIn(setting, goal))
-      const situations = situationsIn(setting, round, walks)
-      for (const [situation, step] of withSteps(situations)) lookAt(situation, step, sought)
+    for (const [setting, walks] of round === 1 ? initialPlans : plansFor([...uncovered])) {
+      const targets = [...uncovered].filter((goal) => shouldSearchIn(setting, goal))
+      const testCases = candidateCases(setting, round, walks)
+      for (const [testCase, step] of withSteps(testCases)) examine(testCase, step, targets)
     }
   }
-  for (const [pair, situation] of forPairs)
-    if (!pairs.has(pair)) add(situation, `; it tests ${pair}`)
+  for (const [pair, testCase] of forPairs) if (!pairs.has(pair)) add(testCase, `Tests ${pair}.`)
   return chosen
 }

@@ -1,19 +1,27 @@
-/** States, inputs and outcomes as a vector has them: without what belongs to another role or option. */
+/**
+ * Converts states, inputs and outcomes to their JSON form in a vector. Fields that belong to
+ * another role or to a disabled option are omitted.
+ */
 import { difference } from '../../integrations/runners/typescript/difference.ts'
 import type { ActionName, Label } from '../../src/raft/Actions.ts'
 import { diskOf } from '../../src/raft/Disk.ts'
 import { toEntries } from '../../src/raft/Log.ts'
 import type { Message } from '../../src/raft/Message.ts'
 import type { Disk, Server } from '../../src/raft/Server.ts'
-import { allMessageFields, type Kind, messageFields, variables } from '../../src/trace/Variables.ts'
-import type { Done, Setting, VectorOption } from './Step.ts'
+import {
+  allMessageFields,
+  type ValueKind,
+  messageFields,
+  variables,
+} from '../../src/trace/Variables.ts'
+import type { ActionResult, Setting, VectorOption } from './Step.ts'
 
 export type Fields = Readonly<Record<string, unknown>>
 
-/** The fields that are there only with one of these options. */
+/** Each of these fields is included only if at least one of its options is enabled. */
 const optional: Readonly<Record<string, readonly VectorOption[]>> = {
   ...Object.fromEntries(
-    Object.entries<Kind<unknown>>({ ...variables, ...allMessageFields }).flatMap(
+    Object.entries<ValueKind<unknown>>({ ...variables, ...allMessageFields }).flatMap(
       ([name, { option }]) => (option ? [[name, [option]]] : []),
     ),
   ),
@@ -24,14 +32,14 @@ const optional: Readonly<Record<string, readonly VectorOption[]>> = {
   stored: ['AsynchronousStorage'],
 }
 
-const under = ({ options }: Setting, fields: Fields): Fields => {
+const enabledFields = ({ options }: Setting, fields: Fields): Fields => {
   const kept: Record<string, unknown> = {}
   for (const name in fields)
     if (optional[name]?.some((one) => options.includes(one)) ?? true) kept[name] = fields[name]
   return kept
 }
 
-const diskShown = ({
+const serializeDisk = ({
   currentTerm,
   votedFor,
   log,
@@ -49,73 +57,81 @@ const diskShown = ({
   machine,
 })
 
-export const stateShown = (setting: Setting, server: Server): Fields => {
+export const serializeState = (setting: Setting, server: Server): Fields => {
   const { _tag: role, ...ofRole } = server.role
   const { incoming, stored } = server
-  return under(setting, {
+  return enabledFields(setting, {
     role,
-    ...diskShown(server),
+    ...serializeDisk(server),
     ...ofRole,
     incoming,
     stored: stored.map(toEntries),
   })
 }
 
-const messageShown = (setting: Setting, { type, source, dest, term, ...rest }: Message): Fields =>
-  under(setting, { type, source, dest, term, ...rest })
+const serializeMessage = (
+  setting: Setting,
+  { type, source, dest, term, ...rest }: Message,
+): Fields => enabledFields(setting, { type, source, dest, term, ...rest })
 
-export interface Input {
+export interface VectorInput {
   readonly action: ActionName
   readonly args?: Fields
   readonly message?: Fields
 }
 
-export const inputShown = (setting: Setting, label: Label): Input => {
-  if ('m' in label) return { action: label.action, message: messageShown(setting, label.m) }
+export const serializeInput = (setting: Setting, label: Label): VectorInput => {
+  if ('m' in label) return { action: label.action, message: serializeMessage(setting, label.m) }
   const { action, i: _i, ...args } = label
   return { action, ...(Object.keys(args).length > 0 && { args }) }
 }
 
-/** The inverse of `inputShown`. */
-export const labelOf = (i: string, { action, args, message }: Input): Label => {
+/** Converts a serialized input to an action label for server `i`. Inverts `serializeInput`. */
+export const labelOf = (i: string, { action, args, message }: VectorInput): Label => {
   if (message === undefined) return { action, i, ...args } as Label
-  const absent = Object.entries<Kind<unknown>>(messageFields[message['type'] as Message['type']])
+  const absent = Object.entries<ValueKind<unknown>>(
+    messageFields[message['type'] as Message['type']],
+  )
     .filter(([name]) => !(name in message))
-    .map(([name, { nothing }]) => [name, nothing()] as const)
+    .map(([name, { defaultValue }]) => [name, defaultValue()] as const)
   const m: unknown = { ...message, ...Object.fromEntries(absent) }
   return { action, m } as Label
 }
 
-/** Whether a runner would take the second for the first. */
+/** Returns true if a vector runner would accept `got` as matching `expected`. */
 export const agrees = (expected: unknown, got: unknown): boolean =>
   difference(expected, got, []) === undefined
 
-export interface Outcome {
+export interface VectorOutcome {
   readonly after: Fields
   readonly sent: readonly Fields[]
   readonly durable: Fields
-  readonly applied: Done['applied']
-  readonly served?: Done['served']
+  readonly applied: ActionResult['applied']
+  readonly served?: ActionResult['served']
 }
 
-/** All that is seen of a step. */
-export const outcomeShown = (setting: Setting, done: Done): Outcome => ({
-  after: stateShown(setting, done.server),
-  sent: done.sent.map((message) => messageShown(setting, message)),
-  durable: under(setting, diskShown(done.disk)),
+/** Returns the full observable outcome of a step. */
+export const serializeOutcome = (setting: Setting, done: ActionResult): VectorOutcome => ({
+  after: serializeState(setting, done.server),
+  sent: done.sent.map((message) => serializeMessage(setting, message)),
+  durable: enabledFields(setting, serializeDisk(done.disk)),
   applied: done.applied.map(({ index, entry }) => ({ index, entry })),
   ...(setting.constants.options.ReadIndex && { served: done.served }),
 })
 
-/** What a vector expects of a step: of the disk, only what changes. */
-export const outcomeExpected = (setting: Setting, before: Server, done: Done): Outcome => {
-  const outcome = outcomeShown(setting, done)
-  const was: Fields = diskShown(diskOf(setting.constants, before))
-  const follows = setting.constants.options.ConfigurationAppliedLate
+/** Returns a vector's expected outcome, whose `durable` lists only the fields that changed. */
+export const expectedOutcome = (
+  setting: Setting,
+  before: Server,
+  done: ActionResult,
+): VectorOutcome => {
+  const outcome = serializeOutcome(setting, done)
+  const was: Fields = serializeDisk(diskOf(setting.constants, before))
+  const volatile = setting.constants.options.ConfigurationAppliedLate
     ? []
     : ['commitIndex', 'lastApplied', 'machine']
   const changed = Object.entries(outcome.durable).filter(
-    ([name, is]) => !follows.includes(name) && !agrees(is, was[name]),
+    ([name, is]) => !volatile.includes(name) && !agrees(is, was[name]),
   )
   return { ...outcome, durable: Object.fromEntries(changed) }
 }

@@ -1,6 +1,6 @@
-/** The actions of the specification at one server, right or with a fault. */
+/** Runs the specification's actions on a single server, with or without a mutation. */
 import { atomsOf, namesInTraces } from '../../src/mapping/Atoms.ts'
-import { createRaftMachine, wholeRaft } from '../../src/check/RaftMachine.ts'
+import { compileRaftSpec, fullRaft } from '../../src/check/RaftMachine.ts'
 import { raftSpecification } from '../../src/check/raftSpecification.ts'
 import { alphaArguments } from '../../src/conform/transitions/Bindings.ts'
 import {
@@ -8,7 +8,7 @@ import {
   projectionOf,
   serverNames,
   serverValues,
-  type State,
+  type SpecVariables,
 } from '../../src/mapping/Projection.ts'
 import type { ActionName } from '../../src/raft/Actions.ts'
 import { diskOf } from '../../src/raft/Disk.ts'
@@ -16,10 +16,10 @@ import { entryAt } from '../../src/raft/Log.ts'
 import type { Constants, Server } from '../../src/raft/Server.ts'
 import type { Value } from '../../src/tla/Tla.ts'
 import { variablesOf } from '../../src/trace/observe.ts'
-import { type Fault, withFaults } from './Conditions.ts'
-import type { Actor, Attempt, Setting } from './Step.ts'
+import { type ConditionMutation, withMutations } from './Conditions.ts'
+import type { ActionExecutor, StepAttempt, Setting } from './Step.ts'
 
-const faulty = withFaults(await raftSpecification(wholeRaft))
+const faulty = withMutations(await raftSpecification(fullRaft))
 const names = faulty.specification.variables.map(({ name }) => name)
 const [MESSAGES, FAULT, OPTIONS] = ['messages', 'fault', 'Options'].map((name) =>
   names.indexOf(name),
@@ -27,7 +27,7 @@ const [MESSAGES, FAULT, OPTIONS] = ['messages', 'fault', 'Options'].map((name) =
 
 export const { faultsOf } = faulty
 
-const remembered = <K extends object, V>(make: (key: K) => V): ((key: K) => V) => {
+const memoize = <K extends object, V>(make: (key: K) => V): ((key: K) => V) => {
   const known = new WeakMap<K, V>()
   return (key) => {
     const value = known.get(key) ?? make(key)
@@ -36,37 +36,37 @@ const remembered = <K extends object, V>(make: (key: K) => V): ((key: K) => V) =
   }
 }
 
-const engineOf = ({ servers, initialVoters, maxSessions }: Constants) => {
-  const machine = createRaftMachine(faulty.specification, { servers, initialVoters, maxSessions })
+const compileFor = ({ servers, initialVoters, maxSessions }: Constants) => {
+  const machine = compileRaftSpec(faulty.specification, { servers, initialVoters, maxSessions })
   const { interner } = machine
   const atoms = { ...atomsOf(machine.specification, interner), ...namesInTraces(interner) }
   const projection = projectionOf(atoms, interner)
-  /** An action looks at its own server alone, so the others are given the same state. */
-  const stateOf = remembered((server: Server): readonly Value[] => {
-    const own: Partial<State> = projection.alphaServer(server)
+  /** An action depends only on its own server's state, so all servers get a copy of that state. */
+  const stateOf = memoize((server: Server): readonly Value[] => {
+    const own: Partial<SpecVariables> = projection.alphaServer(server)
     return names.map((name) =>
       interner.fn(
         atoms.serverSet,
-        servers.map(() => own[name as keyof State] ?? 0),
+        servers.map(() => own[name as keyof SpecVariables] ?? 0),
       ),
     )
   })
   return { machine, atoms, projection, stateOf }
 }
 
-const engines = new Map<string, ReturnType<typeof engineOf>>()
+const models = new Map<string, ReturnType<typeof compileFor>>()
 
-const engineFor = remembered(({ constants, options }: Setting) => {
+const modelFor = memoize(({ constants, options }: Setting) => {
   const key = JSON.stringify([constants.servers, constants.initialVoters])
-  const engine = engines.get(key) ?? engineOf(constants)
-  engines.set(key, engine)
-  const { set, string } = engine.machine.interner
-  return { ...engine, options: set(options.map(string)) }
+  const model = models.get(key) ?? compileFor(constants)
+  models.set(key, model)
+  const { set, string } = model.machine.interner
+  return { ...model, options: set(options.map(string)) }
 })
 
-/** The next state, if any, by the number of a fault; 0: without one. */
-const nextBy = (setting: Setting, { server, label }: Attempt) => {
-  const { machine, atoms, projection, stateOf, options } = engineFor(setting)
+/** Returns a function from a mutation's number (0 for none) to the action's next state, if any. */
+const nextBy = (setting: Setting, { server, label }: StepAttempt) => {
+  const { machine, atoms, projection, stateOf, options } = modelFor(setting)
   const state = [...stateOf(server)]
   state[MESSAGES] = projection.alphaNetwork('m' in label ? [{ message: label.m, copies: 1 }] : [])
   state[OPTIONS] = options
@@ -79,31 +79,36 @@ const nextBy = (setting: Setting, { server, label }: Attempt) => {
 }
 
 /**
- * Whether a fault changes what comes of one action: far quicker to tell than whether it changes a step.
+ * Returns a predicate that is true if a mutation changes the result of one action. This is much
+ * cheaper than running an entire step, so it serves as a filter.
  *
- * @throws TlaError where the fault leads to what has no value, such as an entry behind the log
+ * The predicate throws a TlaError if the mutation causes an evaluation error, such as reading past
+ * the end of the log.
  */
-export const isFeltAt = (setting: Setting, attempt: Attempt): ((fault: Fault) => boolean) => {
+export const mutationAffects = (
+  setting: Setting,
+  attempt: StepAttempt,
+): ((fault: ConditionMutation) => boolean) => {
   const next = nextBy(setting, attempt)
-  const right = next(0)
+  const correct = next(0)
   return ({ number }) => {
-    const wrong = next(number)
-    return right && wrong
-      ? right.some((value, k) => k !== FAULT && value !== wrong[k])
-      : right !== wrong
+    const mutated = next(number)
+    return correct && mutated
+      ? correct.some((value, k) => k !== FAULT && value !== mutated[k])
+      : correct !== mutated
   }
 }
 
-/** The specification, with a fault in these of its actions. */
+/** Returns an executor that runs the specification with mutation `fault` in the given actions. */
 export const specificationWith =
-  (fault: number, actions: readonly ActionName[]): Actor =>
+  (fault: number, actions: readonly ActionName[]): ActionExecutor =>
   (setting, from, label) => {
     const { action } = label
     const next = nextBy(setting, { server: from.server, label })(
       actions.includes(action) ? fault : 0,
     )
     if (next === undefined) return undefined
-    const { atoms, projection } = engineFor(setting)
+    const { atoms, projection } = modelFor(setting)
     const { id } = from.server
     const own = (name: string) =>
       partOf(next[names.indexOf(name)] as Value, atoms.serverIds.indexOf(id))

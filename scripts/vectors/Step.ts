@@ -1,11 +1,12 @@
 /**
- * The step of a vector: an input, and then all that the server does by itself but to send requests.
- * Whose actions it takes is left open: the specification's, the core's, or wrong ones.
+ * Executes the step that a vector tests: one input, followed by all enabled internal actions. The
+ * server does not send requests unless the input asks for one. The actions can come from the
+ * specification, the core, or a faulty variant of either.
  */
 import { isNone } from 'fp-ts/lib/Option.js'
 import { isPossible } from '../../src/mapping/Correspondence.ts'
 import { type ActionName, type Label, type Rules, runRule } from '../../src/raft/Actions.ts'
-import { crashed, diskAfter, diskOf, initialServer, written } from '../../src/raft/Disk.ts'
+import { afterCrash, diskAfter, diskOf, initialServer, afterWrite } from '../../src/raft/Disk.ts'
 import type { Entry } from '../../src/raft/Log.ts'
 import type { Message } from '../../src/raft/Message.ts'
 import { type Constants, constantsOf, type Disk, type Server } from '../../src/raft/Server.ts'
@@ -13,24 +14,27 @@ import { internalActions } from '../../src/raft/step.ts'
 import { sentIn } from '../../src/trace/observe.ts'
 import { isSend, OPTIONS } from '../../src/trace/RaftTrace.ts'
 
-/** An option of the vectors alone: ApplyEntry is an input, so that a server can be behind with it. */
-export const SLOW = 'SlowStateMachine'
+/**
+ * An option specific to vectors. It makes ApplyEntry an input, so lastApplied can lag commitIndex.
+ */
+export const SLOW_APPLY = 'SlowStateMachine'
 
-export const VECTOR_OPTIONS = [...OPTIONS, SLOW] as const
+export const VECTOR_OPTIONS = [...OPTIONS, SLOW_APPLY] as const
 
 export type VectorOption = (typeof VECTOR_OPTIONS)[number]
 
-/** LeaseRead, with what it needs. */
-export const LEASES: readonly VectorOption[] = ['CheckQuorum', 'ReadIndex', 'LeaseRead']
+/** LeaseRead and the options that it requires. */
+export const LEASE_OPTIONS: readonly VectorOption[] = ['CheckQuorum', 'ReadIndex', 'LeaseRead']
 
+/** The options and cluster under which a vector runs. */
 export interface Setting {
   readonly options: readonly VectorOption[]
   readonly constants: Constants
-  /** What a server does by itself behind an input, in the order in which it tries. */
+  /** The actions that a server takes automatically after an input, in priority order. */
   readonly internal: readonly ActionName[]
 }
 
-/** Few, so that one expires in a short run. */
+/** The session limit is low so that a session can expire in a short run. */
 const maxSessions = 2
 
 export const settingOf = (
@@ -39,11 +43,11 @@ export const settingOf = (
   initialVoters = servers,
 ): Setting => {
   const constants = constantsOf(servers, {
-    options: named.filter((name) => name !== SLOW),
+    options: named.filter((name) => name !== SLOW_APPLY),
     initialVoters,
     maxSessions,
   })
-  const others = named.includes(SLOW) ? ['UpdateTerm', 'ApplyEntry'] : ['UpdateTerm']
+  const others = named.includes(SLOW_APPLY) ? ['UpdateTerm', 'ApplyEntry'] : ['UpdateTerm']
   return {
     options: VECTOR_OPTIONS.filter((name) => named.includes(name)),
     constants,
@@ -53,32 +57,37 @@ export const settingOf = (
   }
 }
 
-/** What comes of one action, or of several. */
-export interface Done {
+/** The result of one or more actions. */
+export interface ActionResult {
   readonly server: Server
-  /** Without what an action writes only after it has sent. */
+  /** The persistent state, excluding any writes that an action makes after sending a message. */
   readonly disk: Disk
   readonly sent: readonly Message[]
   readonly applied: readonly { readonly index: number; readonly entry: Entry }[]
-  /** The rounds whose reads were answered. */
+  /** The read rounds that were served. */
   readonly served: readonly number[]
 }
 
-/** Takes one action; undefined: it is not enabled. */
-export type Actor = (setting: Setting, from: Done, label: Label) => Done | undefined
+/** Takes one action and returns the result, or undefined if the action is not enabled. */
+export type ActionExecutor = (
+  setting: Setting,
+  from: ActionResult,
+  label: Label,
+) => ActionResult | undefined
 
+/** Returns an executor that runs the core, with `rules` replacing the rules of the same names. */
 export const coreWith =
-  (rules: Rules): Actor =>
+  (rules: Rules): ActionExecutor =>
   ({ constants }, from, label) => {
     const result = runRule(constants, from.server, label, rules)
     if (isNone(result)) return undefined
     const { server, effects } = result.value
-    const known = label.action === 'Restart' ? crashed(from.disk) : from.disk
+    const known = label.action === 'Restart' ? afterCrash(from.disk) : from.disk
     const send = effects.findIndex(({ _tag }) => _tag === 'Send')
     return {
       server,
       disk: diskAfter(
-        label.action === 'CompleteWrite' ? written(known) : known,
+        label.action === 'CompleteWrite' ? afterWrite(known) : known,
         send < 0 ? effects : effects.slice(0, send),
       ),
       sent: sentIn(effects),
@@ -89,29 +98,35 @@ export const coreWith =
 
 export const core = coreWith({})
 
-/** An action that was tried, enabled or not. */
-export interface Attempt {
+/** An action that was tried, whether or not it was enabled, and the state in which it was tried. */
+export interface StepAttempt {
   readonly server: Server
   readonly label: Label
 }
 
-export interface Stepped extends Done {
-  /** None: the input is refused. */
+export interface VectorStep extends ActionResult {
+  /** The actions that were taken. Empty if the input was not enabled. */
   readonly actions: readonly ActionName[]
-  readonly attempts: readonly Attempt[]
+  readonly attempts: readonly StepAttempt[]
 }
 
-/** Of AdvanceCommitIndex the greatest first. */
+/** Returns the instances of an internal action. For AdvanceCommitIndex, the highest N is first. */
 const instancesAt = ({ id: i, log }: Server, action: ActionName): readonly Label[] =>
   action === 'AdvanceCommitIndex'
     ? Array.from({ length: log.length }, (_, k) => ({ action, i, N: log.length - k }))
     : [{ action, i } as Label]
 
-/** Wrong actions may never come to rest. */
-const mostActions = 30
+/** Limits the length of a step, because a faulty action may stay enabled forever. */
+const maxActions = 30
 
-export const stepOf = (actor: Actor, setting: Setting, before: Server, input: Label): Stepped => {
-  let done: Done = {
+/** Runs an input and the internal actions that follow it. A message first triggers UpdateTerm. */
+export const stepOf = (
+  executor: ActionExecutor,
+  setting: Setting,
+  before: Server,
+  input: Label,
+): VectorStep => {
+  let done: ActionResult = {
     server: before,
     disk: diskOf(setting.constants, before),
     sent: [],
@@ -119,10 +134,10 @@ export const stepOf = (actor: Actor, setting: Setting, before: Server, input: La
     served: [],
   }
   const actions: ActionName[] = []
-  const attempts: Attempt[] = []
+  const attempts: StepAttempt[] = []
   const attempt = (label: Label): boolean => {
     attempts.push({ server: done.server, label })
-    const next = actor(setting, done, label)
+    const next = executor(setting, done, label)
     if (next === undefined) return false
     actions.push(label.action)
     done = {
@@ -135,41 +150,43 @@ export const stepOf = (actor: Actor, setting: Setting, before: Server, input: La
     return true
   }
   if ('m' in input) attempt({ action: 'UpdateTerm', m: input.m })
-  // A send enables nothing.
-  let goesOn = attempt(input) && !isSend(input.action)
-  while (goesOn && actions.length < mostActions)
-    goesOn = setting.internal.some((action) => instancesAt(done.server, action).some(attempt))
+  // Sending a request cannot enable an internal action.
+  let continues = attempt(input) && !isSend(input.action)
+  while (continues && actions.length < maxActions)
+    continues = setting.internal.some((action) => instancesAt(done.server, action).some(attempt))
   return Object.assign(done, { actions, attempts })
 }
 
-/** A server, and how it came to be so. */
-export interface Place {
+/** A server state, with the sequence of inputs that reaches it from the initial state. */
+export interface ReachableState {
   readonly setting: Setting
   readonly run: readonly Label[]
   readonly before: Server
-  /** The last action of the run. */
+  /** The last action of the run, or undefined if there is none. */
   readonly previous: ActionName | undefined
 }
 
-/** What a vector asks. */
-export interface Situation extends Place {
+/** A reachable state and the input to test in that state. */
+export interface VectorCase extends ReachableState {
   readonly input: Label
 }
 
-/** By the core, which is far quicker than the specification. */
-export const rightStep = ({ setting, before, input }: Situation): Stepped =>
+/**
+ * Returns the correct step for a test case. Uses the core, which is faster than the specification.
+ */
+export const correctStep = ({ setting, before, input }: VectorCase): VectorStep =>
   stepOf(core, setting, before, input)
 
-/** Where a server is after these inputs, from the start. */
-export const placeAfter = (
-  actor: Actor,
+/** Returns the state that server `id` reaches from its initial state after the inputs in `run`. */
+export const stateAfter = (
+  executor: ActionExecutor,
   setting: Setting,
   id: string,
   run: readonly Label[],
-): Place =>
-  run.reduce<Place>(
+): ReachableState =>
+  run.reduce<ReachableState>(
     (place, input) => {
-      const { server, actions } = stepOf(actor, setting, place.before, input)
+      const { server, actions } = stepOf(executor, setting, place.before, input)
       return { ...place, before: server, previous: actions.at(-1) }
     },
     { setting, run, before: initialServer(setting.constants, id), previous: undefined },

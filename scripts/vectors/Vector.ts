@@ -1,33 +1,33 @@
-/** A vector as it stands in its file: docs/Vectors.md. */
-import { contradictionIn } from '../../src/raft/Combination.ts'
+/** Builds and serializes test vectors. See docs/Vectors.md for the format. */
+import { findOptionConflict } from '../../src/raft/Combination.ts'
 import type { Server } from '../../src/raft/Server.ts'
-import { knownBugs, shownBy } from './Goals.ts'
-import type { Chosen } from './Search.ts'
+import { knownBugs, goalsCoveredBy } from './Goals.ts'
+import type { SelectedCase } from './Search.ts'
 import {
   agrees,
   type Fields,
-  type Input,
-  inputShown,
+  type VectorInput,
+  serializeInput,
   labelOf,
-  type Outcome,
-  outcomeExpected,
-  outcomeShown,
-  stateShown,
+  type VectorOutcome,
+  expectedOutcome,
+  serializeOutcome,
+  serializeState,
 } from './Shown.ts'
 import { specification } from './Specification.ts'
 import {
   core,
-  LEASES,
-  placeAfter,
+  LEASE_OPTIONS,
+  stateAfter,
   type Setting,
   settingOf,
-  type Situation,
-  SLOW,
+  type VectorCase,
+  SLOW_APPLY,
   stepOf,
   VECTOR_OPTIONS,
   type VectorOption,
 } from './Step.ts'
-import { freeIn } from './Words.ts'
+import { openChoiceIn } from './Words.ts'
 
 export interface Vector {
   readonly id: string
@@ -42,56 +42,63 @@ export interface Vector {
   readonly initialVoters: readonly string[]
   readonly server: string
   readonly before: Fields
-  readonly input: Input
+  readonly input: VectorInput
   readonly refused: boolean
-  readonly expect: Outcome
-  readonly run: readonly Input[]
+  readonly expect: VectorOutcome
+  readonly run: readonly VectorInput[]
   readonly runUnless: readonly VectorOption[]
 }
 
-/** The options with which something no longer holds, each added by itself. */
-const spoiling = (
+/**
+ * Returns the options that conflict with the setting or make `holds` false, each added separately.
+ */
+const incompatibleOptions = (
   { options, constants }: Setting,
   holds: (wider: Setting) => boolean,
 ): readonly VectorOption[] =>
   VECTOR_OPTIONS.filter((option) => {
     if (options.includes(option)) return false
-    const wider = [...options, ...(option === 'LeaseRead' ? LEASES : [option])]
+    const wider = [...options, ...(option === 'LeaseRead' ? LEASE_OPTIONS : [option])]
     try {
       return (
-        contradictionIn(wider) !== undefined ||
+        findOptionConflict(wider) !== undefined ||
         !holds(settingOf(wider, constants.servers, constants.initialVoters))
       )
     } catch {
-      // A run that has gone another way brings messages that cannot be.
+      // The option made the run take a different path, on which a recorded message is impossible.
       return true
     }
   })
 
-/** What the core does in a situation under more options, whose variables are as at the start: all is written. */
-export const outcomeUnder = (wider: Setting, { before, input }: Situation): Outcome => {
+/**
+ * Returns the core's outcome for a test case with additional options enabled. The variables of
+ * those options have their initial values, and the entire log is durable.
+ */
+export const outcomeUnder = (wider: Setting, { before, input }: VectorCase): VectorOutcome => {
   const isNew = wider.constants.options.AsynchronousStorage && before.stored.length === 0
   const server: Server = isNew ? { ...before, stored: [before.log] } : before
-  return outcomeShown(wider, stepOf(core, wider, server, input))
+  return serializeOutcome(wider, stepOf(core, wider, server, input))
 }
 
-/** The state and the outcome are computed by the specification, from the start. */
-export const vectorOf = (chosen: Chosen): Vector => {
+/** Returns the vector for a test case. Its state and outcome are computed by the specification. */
+export const vectorOf = (chosen: SelectedCase): Vector => {
   const { id, why, setting, run, input } = chosen
   const { options, constants } = setting
-  const { before } = placeAfter(specification, setting, chosen.before.id, run)
+  const { before } = stateAfter(specification, setting, chosen.before.id, run)
   const step = stepOf(specification, setting, before, input)
-  const state = stateShown(setting, before)
-  const expect = outcomeExpected(setting, before, step)
-  const free = freeIn(chosen, step)
-  // A wrong rule is written for the options of its bug, and may be wrong in more ways under others.
+  const state = serializeState(setting, before)
+  const expect = expectedOutcome(setting, before, step)
+  const free = openChoiceIn(chosen, step)
+  // List a bug only under its own option sets, since its rules may have unrelated faults under
+  // others.
   const own = options
-    .filter((option) => option !== SLOW)
+    .filter((option) => option !== SLOW_APPLY)
     .toSorted()
     .join()
   const bugs = knownBugs.filter(
     ({ under, goals }) =>
-      under.some((set) => set.toSorted().join() === own) && shownBy(chosen, step, goals).length > 0,
+      under.some((set) => set.toSorted().join() === own) &&
+      goalsCoveredBy(chosen, step, goals).length > 0,
   )
   return {
     id,
@@ -100,27 +107,29 @@ export const vectorOf = (chosen: Chosen): Vector => {
     ...(free === undefined ? { level: 'must' } : { level: 'may', free }),
     bugs: bugs.map(({ bug }) => bug),
     options,
-    unless: spoiling(setting, (wider) => agrees(expect, outcomeUnder(wider, chosen))),
+    unless: incompatibleOptions(setting, (wider) => agrees(expect, outcomeUnder(wider, chosen))),
     servers: constants.servers,
     initialVoters: constants.initialVoters,
     server: before.id,
     before: state,
-    input: inputShown(setting, input),
+    input: serializeInput(setting, input),
     refused: step.actions.length === 0,
     expect,
-    run: run.map((label) => inputShown(setting, label)),
-    runUnless: spoiling(setting, (wider) => {
-      const place = placeAfter(core, wider, before.id, run)
+    run: run.map((label) => serializeInput(setting, label)),
+    runUnless: incompatibleOptions(setting, (wider) => {
+      const place = stateAfter(core, wider, before.id, run)
       return (
-        agrees(state, stateShown(wider, place.before)) &&
+        agrees(state, serializeState(wider, place.before)) &&
         agrees(expect, outcomeUnder(wider, { ...place, input }))
       )
     }),
   }
 }
 
-/** What was chosen of a vector; the server is where the core gets by its run. */
-export const chosenOf = ({
+/**
+ * Converts a vector back to a test case, replaying its run on the core to reconstruct the state.
+ */
+export const caseOf = ({
   id,
   why,
   options,
@@ -129,8 +138,8 @@ export const chosenOf = ({
   server,
   run,
   input,
-}: Vector): Chosen => ({
-  ...placeAfter(
+}: Vector): SelectedCase => ({
+  ...stateAfter(
     core,
     settingOf(options, servers, initialVoters),
     server,
@@ -141,7 +150,9 @@ export const chosenOf = ({
   why,
 })
 
-/** JSON with a line for each field, each part of the outcome, and each input of the run. */
+/**
+ * Returns the vectors as JSON, with one line per field, per outcome field and per input of a run.
+ */
 export const textOf = (vectors: readonly Vector[]): string => {
   const spread = (value: object, depth: number): string => {
     const isList = Array.isArray(value)

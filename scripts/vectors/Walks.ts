@@ -1,20 +1,32 @@
-/** Where vectors are looked for: what servers meet in seeded walks of small clusters, so all of it can happen. */
+/**
+ * Finds candidate test cases with seeded random walks of small clusters, which guarantees that
+ * every case is reachable.
+ */
 import { instancesOf, isPossible } from '../../src/mapping/Correspondence.ts'
 import { type ActionName, actions, type Label } from '../../src/raft/Actions.ts'
 import { termAt } from '../../src/raft/Log.ts'
 import type { Message } from '../../src/raft/Message.ts'
 import type { Server } from '../../src/raft/Server.ts'
-import { type Rng, diceOf } from '../../src/sim/Dice.ts'
+import { type Rng, newRng } from '../../src/sim/Dice.ts'
 import { ACTIONS, isSend } from '../../src/trace/RaftTrace.ts'
-import { agrees, stateShown } from './Shown.ts'
-import { core, type Place, placeAfter, type Setting, type Situation, stepOf } from './Step.ts'
+import { agrees, serializeState } from './Shown.ts'
+import {
+  core,
+  type ReachableState,
+  stateAfter,
+  type Setting,
+  type VectorCase,
+  stepOf,
+} from './Step.ts'
 
 const STEPS = 150
-const MOST_TERMS = 5
-const MOST_ENTRIES = 6
+const MAX_TERMS = 5
+const MAX_ENTRIES = 6
 
-/** What clocks, clients and administrators can ask for. */
-const askable = ({ constants, internal }: Setting): readonly ActionName[] =>
+/**
+ * Returns the actions that are inputs other than messages, such as timeouts and client requests.
+ */
+const externalActions = ({ constants, internal }: Setting): readonly ActionName[] =>
   ACTIONS.filter(
     (action) =>
       isPossible(action, constants.options) &&
@@ -24,7 +36,10 @@ const askable = ({ constants, internal }: Setting): readonly ActionName[] =>
 
 const instances = new Map<string, readonly Label[]>()
 
-/** A command is named for the place that it would get: b3 is the second entry, of term 3. */
+/**
+ * Returns the instances of an action on a server. A command's name encodes its index and term, so
+ * `b3` is the second entry of the log and has term 3.
+ */
 const inputsOf = (
   { constants: { servers } }: Setting,
   { id, log, currentTerm }: Server,
@@ -52,168 +67,178 @@ const receiving = (m: Message): Label => ({ action: `Handle${m.type}`, m })
 const isTimeout = (action: ActionName): boolean =>
   action === 'Timeout' || action === 'BecomePreCandidate'
 
-/** How readily a server takes an action: crashes must leave time for something to be committed. */
-const weightOf = (action: ActionName, leads: boolean): number => {
+/** Returns an action's relative weight. Crashes are rare, so that entries have time to commit. */
+const weightOf = (action: ActionName, forLeader: boolean): number => {
   if (action === 'Restart' || action === 'QuorumContactLapsed') return 1
   if (action === 'CompleteWrite' || action === 'ApplyEntry') return 20
   if (action === 'TakeSnapshot') return 8
-  const isOfElections = isTimeout(action) || /Vote|LeaderContact/.test(action)
-  if (isOfElections === leads) return 0
-  return isSend(action) ? 100 : leads ? 8 : 30
+  const isElectionAction = isTimeout(action) || /Vote|LeaderContact/.test(action)
+  if (isElectionAction === forLeader) return 0
+  return isSend(action) ? 100 : forLeader ? 8 : 30
 }
 
 const isLeader = ({ role }: Server): boolean => role._tag === 'Leader'
 
-/** Chooses the inputs of one walk that are no messages. */
-const askerOf = (setting: Setting, dice: Rng) => {
-  // Each walk does without some of the actions, and gets further with the others.
-  const asked = askable(setting).filter(
+/** Returns a function that randomly chooses the next input, other than a message, for one walk. */
+const inputChooser = (setting: Setting, rng: Rng) => {
+  // Swarm testing: each walk omits some actions, so that it explores the others more deeply.
+  const inputActions = externalActions(setting).filter(
     (action) =>
       isSend(action) ||
       isTimeout(action) ||
       /LeaderContact|Apply|Snapshot/.test(action) ||
-      dice.happens(0.8),
+      rng.happens(0.8),
   )
-  const [ofLeaders, ofOthers] = [true, false].map((leads) =>
-    asked.flatMap((action) => Array<ActionName>(weightOf(action, leads)).fill(action)),
+  const [leaderActions, otherActions] = [true, false].map((forLeader) =>
+    inputActions.flatMap((action) => Array<ActionName>(weightOf(action, forLeader)).fill(action)),
   )
-  return (states: readonly Server[], cutOff?: string): Label | undefined => {
-    const leader = dice.oneOf(states.filter(isLeader).filter(({ id }) => id !== cutOff))
-    const server = leader && dice.happens(0.85) ? leader : dice.oneOf(states)
-    const action = dice.oneOf((server?.role._tag === 'Leader' ? ofLeaders : ofOthers) ?? [])
+  return (states: readonly Server[], partitioned?: string): Label | undefined => {
+    const leader = rng.oneOf(states.filter(isLeader).filter(({ id }) => id !== partitioned))
+    const server = leader && rng.happens(0.85) ? leader : rng.oneOf(states)
+    const action = rng.oneOf((server?.role._tag === 'Leader' ? leaderActions : otherActions) ?? [])
     if (server === undefined || action === undefined) return undefined
-    // Terms are few: they are not spent where nothing would come of it.
+    // Terms are limited, so usually skip unnecessary timeouts, and sends from a partitioned server.
     const isIdle = isSend(action)
-      ? server.id === cutOff
+      ? server.id === partitioned
       : isTimeout(action) &&
-        (server.id === cutOff ||
+        (server.id === partitioned ||
           leader !== undefined ||
-          states.some(({ id, role }) => id !== cutOff && role._tag !== 'Follower'))
-    return isIdle && dice.happens(0.9) ? undefined : dice.oneOf(inputsOf(setting, server, action))
+          states.some(({ id, role }) => id !== partitioned && role._tag !== 'Follower'))
+    return isIdle && rng.happens(0.9) ? undefined : rng.oneOf(inputsOf(setting, server, action))
   }
 }
 
-interface World {
-  /** Who has just written. If it is cut off, the older entry wins, as in Figure 8. */
+interface ClusterFork {
+  /**
+   * The server whose log just changed. Partitioning it lets the older entry win, as in Figure 8.
+   */
   readonly writer: string
-  readonly places: ReadonlyMap<string, Place>
-  /** By their text. */
+  readonly reached: ReadonlyMap<string, ReachableState>
+  /** Every message sent so far, keyed by its JSON text. */
   readonly sent: ReadonlyMap<string, Message>
 }
 
-/** Whether two logs differ where the shorter one ends. */
+/** Returns true if two logs have different terms at the last index of the shorter log. */
 const conflicts = (a: Server, b: Server): boolean => {
   const index = Math.min(a.log.length, b.log.length)
   const isKnown = [a, b].every(({ snapshot }) => index >= snapshot.lastIncludedIndex)
   return isKnown && termAt(a.log, index) !== termAt(b.log, index)
 }
 
-/** Whether a server can take so many more entries and terms. */
+/**
+ * Returns true if a server would stay within the limits after `more` additional entries and terms.
+ */
 const hasRoom = ({ log, currentTerm }: Server, more: number): boolean =>
-  log.length + more <= MOST_ENTRIES && currentTerm + more <= MOST_TERMS
+  log.length + more <= MAX_ENTRIES && currentTerm + more <= MAX_TERMS
 
 const isFork = (writer: Server, all: readonly Server[]): boolean =>
   hasRoom(writer, 2) && all.some((other) => conflicts(writer, other))
 
 /**
- * Yields each state of a server as it is left, with all that was sent until then.
+ * Performs one random walk. Yields each server state that the walk visits, together with the
+ * messages sent while or before the server was in that state.
  *
- * @param forks where logs were in conflict, which is rare: half of the walks go on from there
+ * @param forks saved cluster states with conflicting logs. Such states are rare, so half of the
+ *   walks resume from one.
  */
 function* walk(
   setting: Setting,
-  dice: Rng,
-  forks: World[],
-): Generator<readonly [Place, World['sent']]> {
+  rng: Rng,
+  forks: ClusterFork[],
+): Generator<readonly [ReachableState, ClusterFork['sent']]> {
   const { servers } = setting.constants
-  const ask = askerOf(setting, dice)
-  const fork = dice.happens(0.5) ? dice.oneOf(forks) : undefined
-  const places = new Map(
-    fork?.places ?? servers.map((id) => [id, placeAfter(core, setting, id, [])]),
+  const chooseInput = inputChooser(setting, rng)
+  const fork = rng.happens(0.5) ? rng.oneOf(forks) : undefined
+  const reached = new Map(
+    fork?.reached ?? servers.map((id) => [id, stateAfter(core, setting, id, [])]),
   )
   const sent = new Map(fork?.sent)
-  const underWay: Message[] = []
-  const period = 10 + dice.below(30)
-  const states = () => [...places.values()].map(({ before }) => before)
-  let cutOff = fork && dice.oneOf([fork.writer, fork.writer, ...servers])
+  const inFlight: Message[] = []
+  const period = 10 + rng.below(30)
+  const states = () => [...reached.values()].map(({ before }) => before)
+  let partitioned = fork && rng.oneOf([fork.writer, fork.writer, ...servers])
   const choose = (): Label | undefined => {
-    const m = dice.happens(0.02) ? dice.oneOf([...sent.values()]) : underWay.shift()
+    const m = rng.happens(0.02) ? rng.oneOf([...sent.values()]) : inFlight.shift()
     if (m)
-      return m.source === cutOff || m.dest === cutOff || dice.happens(0.1)
+      return m.source === partitioned || m.dest === partitioned || rng.happens(0.1)
         ? undefined
         : receiving(m)
-    return ask(states(), cutOff)
+    return chooseInput(states(), partitioned)
   }
   for (let steps = 0, tries = 0; steps < STEPS && tries < 10 * STEPS; tries++) {
     const input = choose()
-    const place = input && places.get('m' in input ? input.m.dest : input.i)
-    if (input === undefined || place === undefined) continue
-    const { server, actions: taken, sent: news } = stepOf(core, setting, place.before, input)
+    const state = input && reached.get('m' in input ? input.m.dest : input.i)
+    if (input === undefined || state === undefined) continue
+    const { server, actions: taken, sent: newMessages } = stepOf(core, setting, state.before, input)
     if (taken.length === 0 || !hasRoom(server, 0)) continue
     if (++steps % period === 0)
-      cutOff = dice.oneOf([
+      partitioned = rng.oneOf([
         undefined,
         ...servers,
         ...states()
           .filter(isLeader)
           .map(({ id }) => id),
       ])
-    for (const m of news) sent.set(JSON.stringify(m), m)
-    underWay.push(...news)
-    if (agrees(server, place.before)) continue
-    yield [place, sent]
-    places.set(server.id, {
+    for (const m of newMessages) sent.set(JSON.stringify(m), m)
+    inFlight.push(...newMessages)
+    if (agrees(server, state.before)) continue
+    yield [state, sent]
+    reached.set(server.id, {
       setting,
-      run: [...place.run, input],
+      run: [...state.run, input],
       before: server,
       previous: taken.at(-1),
     })
-    if (server.log !== place.before.log && isFork(server, states()))
-      forks.push({ writer: server.id, places: new Map(places), sent: new Map(sent) })
+    if (server.log !== state.before.log && isFork(server, states()))
+      forks.push({ writer: server.id, reached: new Map(reached), sent: new Map(sent) })
   }
-  for (const place of places.values()) yield [place, sent]
+  for (const state of reached.values()) yield [state, sent]
 }
 
 const textOf = (setting: Setting, server: Server): string =>
-  JSON.stringify(stateShown(setting, server))
+  JSON.stringify(serializeState(setting, server))
 
-/** The run without the inputs that it can do without. */
-export const shortRun = (place: Place): readonly Label[] => {
-  const { setting, before, previous, run } = place
+/**
+ * Minimizes a run by greedily removing inputs that affect neither its final state nor last action.
+ */
+export const minimizeRun = (state: ReachableState): readonly Label[] => {
+  const { setting, before, previous, run } = state
   for (const k of [...run.keys()].reverse()) {
-    const other = placeAfter(core, setting, before.id, run.toSpliced(k, 1))
+    const other = stateAfter(core, setting, before.id, run.toSpliced(k, 1))
     if (other.previous === previous && textOf(setting, other.before) === textOf(setting, before))
-      return shortRun(other)
+      return minimizeRun(other)
   }
   return run
 }
 
-const sizeOf = ({ run, before }: Place): number =>
+const sizeOf = ({ run, before }: ReachableState): number =>
   run.length + 2 * before.log.length + before.currentTerm
 
-/** Each state of so many walks with each input that could come there, the simplest first. */
-export const situationsIn = (
+/**
+ * Runs the walks and returns every visited state with each possible input, simplest cases first.
+ */
+export const candidateCases = (
   setting: Setting,
   seed: number,
   walks: number,
-): readonly Situation[] => {
-  const dice = diceOf(seed)
-  const forks: World[] = []
-  const met = new Map<string, { place: Place; readonly inbox: Map<string, Message> }>()
+): readonly VectorCase[] => {
+  const rng = newRng(seed)
+  const forks: ClusterFork[] = []
+  const visited = new Map<string, { state: ReachableState; readonly inbox: Map<string, Message> }>()
   for (let k = 0; k < walks; k++)
-    for (const [place, sent] of walk(setting, dice, forks)) {
-      const key = [place.before.id, place.previous, textOf(setting, place.before)].join()
-      const known = met.get(key) ?? { place, inbox: new Map<string, Message>() }
-      met.set(key, known)
-      if (place.run.length < known.place.run.length) known.place = place
-      for (const [text, m] of sent) if (m.dest === place.before.id) known.inbox.set(text, m)
+    for (const [state, sent] of walk(setting, rng, forks)) {
+      const key = [state.before.id, state.previous, textOf(setting, state.before)].join()
+      const known = visited.get(key) ?? { state, inbox: new Map<string, Message>() }
+      visited.set(key, known)
+      if (state.run.length < known.state.run.length) known.state = state
+      for (const [text, m] of sent) if (m.dest === state.before.id) known.inbox.set(text, m)
     }
-  const asked = askable(setting)
-  return [...met.values()]
-    .sort((a, b) => sizeOf(a.place) - sizeOf(b.place))
-    .flatMap(({ place: { run, before, previous }, inbox }) =>
+  const inputActions = externalActions(setting)
+  return [...visited.values()]
+    .sort((a, b) => sizeOf(a.state) - sizeOf(b.state))
+    .flatMap(({ state: { run, before, previous }, inbox }) =>
       [
-        ...asked.flatMap((action) => inputsOf(setting, before, action)),
+        ...inputActions.flatMap((action) => inputsOf(setting, before, action)),
         ...[...inbox]
           .sort(([a, m], [b, n]) => a.length - b.length || m.term - n.term)
           .map(([, m]) => receiving(m)),

@@ -1,62 +1,67 @@
 ------------------------------ MODULE MCSafety ------------------------------
-(* The properties of Figure 3, bounded for model checking: one model for each  *)
-(* property, in which the mutants of the specification break it by name.       *)
-(* Every model checks every property.                                          *)
+(* Bounded models for checking the safety properties of Figure 3. Every model  *)
+(* checks all five properties. Each property also has a model named after it,  *)
+(* which is large enough for mutants of the specification to violate that      *)
+(* property.                                                                   *)
 EXTENDS MCRaft, Safety
 
-\* The history behind the bug of 2015: s1 leads terms 1 and 3 and adds s5, s2 leads
-\* term 2 and removes s1. Who exchanges messages in a term, and what its leader makes
-\* of the voters; no heartbeats.
-InTouch(term) == CASE term = 1 -> {"s1", "s2", "s3"}
-                   [] term = 2 -> {"s1", "s2", "s3", "s4"}
-                   [] OTHER    -> {"s1", "s4", "s5"}
+\* The servers that exchange messages in each term of the scenario below.
+Participants(term) == CASE term = 1 -> {"s1", "s2", "s3"}
+                        [] term = 2 -> {"s1", "s2", "s3", "s4"}
+                        [] OTHER    -> {"s1", "s4", "s5"}
 
-MakesOfVoters(term) == IF term = 2 THEN {{"s2", "s3", "s4"}, {"s2", "s3", "s4", "s5"}}
-                                   ELSE {Server}
+\* The sets of voters that the leader of each term may propose in the scenario below.
+AllowedVoterSets(term) == IF term = 2 THEN {{"s2", "s3", "s4"}, {"s2", "s3", "s4", "s5"}}
+                                      ELSE {Server}
 
+\* The scenario of the bug in single-server changes that Ongaro reported on raft-dev in
+\* 2015. s1 leads terms 1 and 3 and adds s5, while s2 leads term 2 and removes s1. There
+\* are no heartbeats.
 TwoLeadersOneChangeEach ==
   /\ \A m \in DOMAIN messages :
-       /\ {m.source, m.dest} \subseteq InTouch(m.term)
+       /\ {m.source, m.dest} \subseteq Participants(m.term)
        /\ m.type = "AppendEntriesRequest" => m.entries # <<>>
   /\ \A i \in Server : \A k \in 1..Len(log[i]) :
        IsConfigurationEntry(log[i][k])
-         => log[i][k].configuration.voters \in MakesOfVoters(log[i][k].term)
+         => log[i][k].configuration.voters \in AllowedVoterSets(log[i][k].term)
 
-\* Figure 10: s3 leads three servers and makes five of them; then s1 and s2 on one side,
-\* s3, s4 and s5 on the other do not hear of each other. No heartbeats.
+\* s3 leads term 1, and s2 and s5 may campaign in later terms.
 ThirdThenSecondOrFifth(term) == IF term = 1 THEN {"s3"} ELSE {"s2", "s5"}
 
-ServersOfFigure10(term) ==
+PartitionsInFigure10(term) ==
   {{"s1", "s2"}, {"s3", "s4", "s5"}} \cup IF term = 1 THEN {{"s2", "s3"}} ELSE {}
 
+\* The scenario of Figure 10. s3 grows the cluster from three servers to five. After
+\* term 1, s1 and s2 are partitioned from s3, s4 and s5. There are no heartbeats.
 AsInFigure10 ==
   \A m \in DOMAIN messages :
-    /\ \E side \in ServersOfFigure10(m.term) : {m.source, m.dest} \subseteq side
+    /\ \E side \in PartitionsInFigure10(m.term) : {m.source, m.dest} \subseteq side
     /\ m.type = "AppendEntriesRequest" => m.entries # <<>>
 
-\* The same where what is applied counts: s1 and s4 apply nothing, and nobody crashes in
-\* a term in which it stands for election.
+\* Further limits on the Figure 10 scenario for ConfigurationAppliedLate. s1 and s4 apply
+\* no entries, and no server crashes or steps down within a term in which it campaigned.
 AppliedLateInFigure10 ==
   /\ AsInFigure10
   /\ \A i \in {"s1", "s4"} : lastApplied[i] = 0
   /\ \A i \in Server : votedFor[i] = i => role[i] # "Follower"
 
-\* A leader sends entries, or asks who confirms its round of reads: no idle heartbeats.
+\* A leader sends an empty AppendEntries request only after it has started a read round.
 NoIdleHeartbeats ==
   \A m \in DOMAIN messages :
     m.type = "AppendEntriesRequest" => m.entries # <<>> \/ m.readRound > 0
 
-\* Only who answers reads applies what is committed.
+\* Only leaders apply entries, because only they serve reads.
 OnlyLeadersApply == \A i \in Server : lastApplied[i] > 0 => role[i] = "Leader"
 
-\* s1 leads two terms by the votes of s3, which then deposes it by that of s2. So what s3
-\* answered in an earlier round, or in an earlier term, can come late.
+\* s1 leads terms 1 and 2, and s3 leads term 3.
 ThirdAfterFirst(term) == IF term < 3 THEN {"s1"} ELSE {"s3"}
 
-OnlyTheFirstLeaderCrashes ==
+OnlyFirstLeaderCrashes ==
   \A i \in Server : Restart(i) => role[i] = "Leader" /\ currentTerm[i] = 1
 
-AnswersComeLate ==
+\* s1 leads two terms with the vote of s3, and then s3 deposes it with the vote of s2. A
+\* response from s3 can reach s1 in a later read round or a later term.
+DelayedResponses ==
   /\ NoIdleHeartbeats
   /\ \A i \in Server :
        /\ readRound[i] > 0 => i = "s1"
@@ -65,29 +70,31 @@ AnswersComeLate ==
   /\ \A m \in DOMAIN messages :
        {m.source, m.dest} = IF m.term < 3 THEN {"s1", "s3"} ELSE {"s2", "s3"}
 
-\* Only those crash on whose answers a lease rests.
-OnlyWhoConfirmedCrashes ==
+\* A server crashes only after it has confirmed a leader's current read round, so that a
+\* lease may depend on it.
+CrashesOnlyAfterReadAck ==
   \A i \in Server :
     Restart(i) => LeaderContactLapsed(i) \/ \E l \in Server : i \in readAcks[l]
 
-\* The first leader hands over to the second, or to nobody.
-HandsOverToTheSecond == \A i \in Server : transferTarget[i] \in {Nil, "s2"}
+TransfersOnlyToS2 == \A i \in Server : transferTarget[i] \in {Nil, "s2"}
 
-\* s1 leads the first term, s2 the second, with a lease that rests on s1. Then s3, which
-\* stands for election, gets what s1 sent it in the first term, and s1 its answer.
-AnswerTellsOfTerm ==
+\* s1 leads term 1, and s2 leads term 2 with a lease that depends on s1. Then s3, a
+\* candidate in term 3, receives a delayed AppendEntries request from term 1. Its
+\* rejection makes s1 adopt term 3 while the lease is still valid.
+TermArrivesInResponse ==
   \A m \in DOMAIN messages :
     LET both == {m.source, m.dest} IN
     CASE m.term = 3 -> both = {"s1", "s3"}
-      [] m.type \in {"RequestVoteRequest", "RequestVoteResponse"} -> both = InVotesOf(m.term)
+      [] m.type \in {"RequestVoteRequest", "RequestVoteResponse"} -> both = VotingPair(m.term)
       [] m.term = 1 -> both = {"s1", "s3"} /\ m.type = "AppendEntriesRequest"
       [] OTHER -> "s2" \in both
 
-\* So that it goes on behind its snapshot.
-OnlyWhoHasASnapshotCrashes == \A i \in Server : Restart(i) => i = "s1" /\ LastIncluded(i) > 0
+\* Only s1 crashes, and only once it has a snapshot to recover from.
+CrashesOnlyAfterSnapshot == \A i \in Server : Restart(i) => i = "s1" /\ LastIncluded(i) > 0
 
-\* Links that keep the order of messages, as TCP does: only the first message of each can be
-\* received. It is in the domain; its value are those that wait behind it.
+\* Replacements for WithMessage and WithoutMessage that model FIFO links, such as TCP
+\* connections. The domain of links holds the first message on each link, which is the
+\* only one that can be received. Its value is the sequence of messages queued after it.
 InOrder(m, links) ==
   LET first == {other \in DOMAIN links : other.source = m.source /\ other.dest = m.dest}
   IN IF first = {} THEN links @@ (m :> <<>>)
@@ -97,7 +104,9 @@ WithoutFirst(m, links) ==
   LET others == [other \in DOMAIN links \ {m} |-> links[other]]
   IN IF links[m] = <<>> THEN others ELSE others @@ (Head(links[m]) :> Tail(links[m]))
 
-\* s1 leads by the vote of s3 and sends its log to s2; then s3 leads with s2.
+\* The state constraint for FIFO links. MaxMessages bounds the number of nonempty links,
+\* and MaxCopies bounds the number of messages on each link. s1 leads term 1 with the vote
+\* of s3 and replicates its log to s2. Then s3 leads term 2 with the vote of s2.
 BoundedLinks ==
   /\ \A i \in Server : currentTerm[i] <= MaxTerm /\ LastIndex(i) <= MaxLog
   /\ \A i \in Server : role[i] # "Follower" => i \in Campaigners(currentTerm[i])

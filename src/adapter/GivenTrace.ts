@@ -1,58 +1,81 @@
 /**
- * The inputs of a given trace, for an implementation that takes several actions of it in one step.
- * What it does by itself is not asked for; what the specification does not enable where the run has
- * come to is left out, and counted.
+ * A schedule that replays the inputs of a recorded trace. One step of the implementation may cover
+ * several actions of the trace, so actions that the implementation takes automatically are not
+ * requested. Inputs that the specification does not enable in the current state are skipped and
+ * counted.
  */
 import type { ActionName } from '../raft/Actions.ts'
-import type { Envelope, Input } from '../trace/Adapter.ts'
+import type { AdapterEnvelope, AdapterInput } from '../trace/Adapter.ts'
 import type { ObservedMessage } from '../trace/Observed.ts'
 import { namesOf, sendsTo, type TraceLine } from '../trace/RaftTrace.ts'
 import { receivedBy } from '../check/search/Received.ts'
-import { isAskedFor, isHeartbeat, receiving, type Schedule, type ScheduleView } from './Stage.ts'
+import {
+  isRequestable,
+  isHeartbeat,
+  inputToReceive,
+  type Schedule,
+  type ScheduleView,
+} from './Stage.ts'
 
-/** What a line comes to: an input, nothing that need be asked for, or what cannot be done here. */
-type Choice = Input | 'byItself' | 'leftOut'
+/**
+ * The result of translating a trace line: an input to request, 'byItself' if the implementation
+ * takes the action automatically, or 'leftOut' if the line cannot be replayed.
+ */
+type Translation = AdapterInput | 'byItself' | 'leftOut'
 
-const isOnLink = (of: ObservedMessage, { message }: Envelope): boolean =>
-  'type' in of &&
+const hasSameTypeAndLink = (recorded: ObservedMessage, { message }: AdapterEnvelope): boolean =>
+  'type' in recorded &&
   'type' in message &&
-  of.type === message.type &&
-  of.source === message.source &&
-  of.dest === message.dest
+  recorded.type === message.type &&
+  recorded.source === message.source &&
+  recorded.dest === message.dest
 
-/** Whether what the trace shows of a message is so in the other. */
-const agrees = (of: ObservedMessage, { message }: Envelope): boolean => {
+/**
+ * Returns true if the recorded message and the sent message agree on every field that both have.
+ */
+const hasSameFields = (recorded: ObservedMessage, { message }: AdapterEnvelope): boolean => {
   const sent = new Map<string, unknown>(Object.entries(message))
-  return Object.entries(of).every(
+  return Object.entries(recorded).every(
     ([key, value]) => !sent.has(key) || JSON.stringify(value) === JSON.stringify(sent.get(key)),
   )
 }
 
-/** The message that the trace means: the same, if it was ever sent, or else the next of its kind. */
-const meant = ({ network }: ScheduleView, of: ObservedMessage): Envelope | undefined => {
-  const underWay = network.underWay().filter((envelope) => isOnLink(of, envelope))
+/**
+ * Returns the sent message that best matches a recorded one. Prefers an equal message in flight,
+ * then an equal message that was already delivered or lost, then the oldest message in flight with
+ * the same type, sender, and recipient.
+ */
+const findSentMessage = (
+  { network }: ScheduleView,
+  recorded: ObservedMessage,
+): AdapterEnvelope | undefined => {
+  const inFlight = network.inFlight().filter((envelope) => hasSameTypeAndLink(recorded, envelope))
   return (
-    underWay.find((envelope) => agrees(of, envelope)) ??
-    network.everSent().findLast((envelope) => isOnLink(of, envelope) && agrees(of, envelope)) ??
-    underWay[0]
+    inFlight.find((envelope) => hasSameFields(recorded, envelope)) ??
+    network
+      .history()
+      .findLast(
+        (envelope) => hasSameTypeAndLink(recorded, envelope) && hasSameFields(recorded, envelope),
+      ) ??
+    inFlight[0]
   )
 }
 
-const receive = (stage: ScheduleView, of: ObservedMessage): Choice => {
-  const envelope = meant(stage, of)
-  const input = envelope && receiving(stage, envelope)
+const receive = (view: ScheduleView, recorded: ObservedMessage): Translation => {
+  const envelope = findSentMessage(view, recorded)
+  const input = envelope && inputToReceive(view, envelope)
   if (envelope === undefined || input === undefined) return 'leftOut'
-  if (input.action !== 'UpdateTerm') stage.network.take(envelope)
+  if (input.action !== 'UpdateTerm') view.network.remove(envelope)
   return input
 }
 
-/** Sends again only if what the implementation sent by itself has arrived. */
-const heartbeat = (stage: ScheduleView, line: TraceLine, action: ActionName): Choice => {
+/** Requests a heartbeat, unless a matching request from the server is still in flight. */
+const heartbeat = (view: ScheduleView, line: TraceLine, action: ActionName): Translation => {
   const { server } = line
   const dest = sendsTo(line) ?? line.sent?.[0]?.dest
   const type = `${action}Request`
-  const isUnderWay = stage.network
-    .underWay()
+  const isInFlight = view.network
+    .inFlight()
     .some(
       ({ message }) =>
         'type' in message &&
@@ -60,40 +83,41 @@ const heartbeat = (stage: ScheduleView, line: TraceLine, action: ActionName): Ch
         message.source === server &&
         (dest === undefined || message.dest === dest),
     )
-  return isUnderWay ? 'byItself' : { server, action }
+  return isInFlight ? 'byItself' : { server, action }
 }
 
-const choose = (stage: ScheduleView, line: TraceLine): Choice => {
+const translateLine = (view: ScheduleView, line: TraceLine): Translation => {
   const observed = receivedBy(line)
-  if (observed !== undefined) return receive(stage, observed)
-  const action = namesOf(line).find((name) => isAskedFor(stage, name))
+  if (observed !== undefined) return receive(view, observed)
+  const action = namesOf(line).find((name) => isRequestable(view, name))
   if (action === undefined) return namesOf(line).length === 0 ? 'leftOut' : 'byItself'
-  if (isHeartbeat(stage, action)) return heartbeat(stage, line, action)
+  if (isHeartbeat(view, action)) return heartbeat(view, line, action)
   const { server, args } = line
   return { server, action, ...(args && { args }) }
 }
 
-/** Whether the line before took the term of the message that this one handles. */
-const isSameReceive = (line: TraceLine, before: TraceLine | undefined): boolean =>
+/** Returns true if the previous line is the UpdateTerm step for the message that `line` handles. */
+const followsItsUpdateTerm = (line: TraceLine, before: TraceLine | undefined): boolean =>
   before !== undefined &&
   namesOf(before).join() === 'UpdateTerm' &&
   before.server === line.server &&
   JSON.stringify(before.message) === JSON.stringify(line.message)
 
-export const givenTrace = (lines: readonly TraceLine[]): Schedule => {
+/** Returns a schedule that replays the inputs in `lines`, in order. */
+export const recordedSchedule = (lines: readonly TraceLine[]): Schedule => {
   let at = 0
   let leftOut = 0
   return {
-    next: (stage) => {
+    next: (view) => {
       while (at < lines.length) {
         const line = lines[at] as TraceLine
         const before = lines[at - 1]
         at++
-        // To take a term and to handle its message are one step of most implementations.
-        if (stage.does.has('UpdateTerm') && isSameReceive(line, before)) continue
-        const choice = choose(stage, line)
+        // If UpdateTerm is automatic, the previous input has already delivered this message.
+        if (view.does.has('UpdateTerm') && followsItsUpdateTerm(line, before)) continue
+        const choice = translateLine(view, line)
         if (choice === 'byItself') continue
-        if (choice !== 'leftOut' && stage.can(choice)) return choice
+        if (choice !== 'leftOut' && view.isEnabled(choice)) return choice
         leftOut++
       }
       return undefined

@@ -1,99 +1,116 @@
 /**
- * One run of an implementation that does what it is asked for. The specification goes along: it says
- * what can be asked for next, and whether what came of it is what comes of it there. An answer is a
- * line of a raft-trace, and is judged as `check` judges one.
+ * Drives an implementation through its adapter for one run. The specification determines which
+ * inputs may be requested next. Each reply becomes a trace line and is validated in the same way as
+ * by `raft-conformance check`.
  */
 import type { ActionName } from '../raft/Actions.ts'
 import type { ServerId } from '../raft/Server.ts'
 import type { CompiledSpec } from '../tla/Tla.ts'
-import type { Input, Loss, Refusal, Taken } from '../trace/Adapter.ts'
+import type {
+  AdapterInput,
+  LostResponse,
+  RejectedResponse,
+  StepResponse,
+} from '../trace/Adapter.ts'
 import type { ObservedState } from '../trace/Observed.ts'
 import type { TraceHeader, TraceLine } from '../trace/RaftTrace.ts'
-import { createChecker, type CheckReport, type Verdict } from '../check/Checker.ts'
-import { goingOn, type Differences } from '../check/differences/GoingOn.ts'
-import type { Wanted } from '../check/search/Enabled.ts'
+import { createChecker, type CheckReport } from '../check/Checker.ts'
+import type { Verdict } from '../check/Verdict.ts'
+import { tolerating, type DeviationSummary } from '../check/differences/GoingOn.ts'
+import type { ProposedInput } from '../check/search/Enabled.ts'
 import { defaultLimits, type CheckLimits } from '../check/known/Memory.ts'
 import { createNetwork, type Schedule, type ScheduleView } from './Stage.ts'
 
-/** What ends a run before its schedule does. */
-export type Ending =
+/** The reason why a run stopped before the end of its schedule. */
+export type RunFailure =
   | Exclude<Verdict, { readonly verdict: 'conforms' }>
-  /** The implementation refused what the specification enables. */
-  | { readonly verdict: 'refused'; readonly input: Input; readonly why: string }
-  /** It did not do what it says that it does by itself. */
+  /** The implementation rejected an input that the specification enables. */
+  | { readonly verdict: 'refused'; readonly input: AdapterInput; readonly why: string }
+  /** The implementation did not take an enabled action that it declared as automatic. */
   | { readonly verdict: 'undone'; readonly server: ServerId; readonly action: ActionName }
 
 export interface RunReport {
-  /** Inputs that the implementation took. */
+  /** The number of inputs that the implementation accepted. */
   readonly driven: number
-  /** Inputs that it refused, where the specification may not enable them either. */
+  /** The number of rejected inputs that the specification might not have enabled either. */
   readonly refused: number
-  /** Messages that it ignored. */
+  /** The number of messages that the implementation ignored. */
   readonly lost: number
-  /** Inputs of the schedule that the specification did not enable where the run had come to. */
+  /** The number of scheduled inputs that were skipped because they were not enabled. */
   readonly leftOut: number
   readonly check: CheckReport
-  readonly differences: Differences
+  readonly differences: DeviationSummary
 }
 
-export interface Run {
-  /** undefined: the run is over. */
-  readonly next: () => Input | undefined
-  /** undefined while the check goes on. */
-  readonly answer: (input: Input, answer: Taken | Refusal | Loss) => Ending | undefined
-  /** Behind the last input; undefined if the implementation conforms. */
-  readonly end: () => Ending | undefined
+export interface AdapterRun {
+  /** Returns the next input to request, or undefined if the schedule is finished. */
+  readonly next: () => AdapterInput | undefined
+  /** Checks the reply to an input. Returns the reason to stop, or undefined to continue. */
+  readonly checkReply: (
+    input: AdapterInput,
+    reply: StepResponse | RejectedResponse | LostResponse,
+  ) => RunFailure | undefined
+  /** Finishes the check after the last input. Returns undefined if the run conforms. */
+  readonly end: () => RunFailure | undefined
   readonly report: () => RunReport
-  /** The run as the implementation would have logged it. */
+  /** Returns the trace of the run so far, without its header. */
   readonly lines: () => readonly TraceLine[]
 }
 
-/** An input as a line names it. */
-const lineOf = ({ received, ...rest }: Input): Wanted => ({
+/** Converts an input to the corresponding fields of a trace line. */
+const lineOf = ({ received, ...rest }: AdapterInput): ProposedInput => ({
   ...rest,
   ...(received && { message: received.message }),
 })
 
-const endingOf = (verdict?: Verdict): Ending | undefined =>
+const failureOf = (verdict?: Verdict): RunFailure | undefined =>
   verdict?.verdict === 'conforms' ? undefined : verdict
 
-/** @param does what the implementation does by itself */
+/**
+ * Creates a run that takes its inputs from `schedule` and checks the replies against the
+ * specification.
+ *
+ * @param does The actions that the implementation takes automatically.
+ */
 export const createRun = (
-  machine: CompiledSpec,
+  spec: CompiledSpec,
   header: TraceHeader,
   does: readonly ActionName[],
   schedule: Schedule,
   limits: CheckLimits = defaultLimits,
-): Run => {
-  const checker = goingOn(createChecker(machine, header, limits), header.accept)
+): AdapterRun => {
+  const checker = tolerating(createChecker(spec, header, limits), header.accept)
   const network = createNetwork()
-  /** By server, what it showed of itself last. */
-  const shown = new Map<ServerId, ObservedState>()
+  /** The state that each server reported most recently. */
+  const reportedStates = new Map<ServerId, ObservedState>()
   const lines: TraceLine[] = []
   const count = { refused: 0, lost: 0 }
-  const stage: ScheduleView = {
+  const view: ScheduleView = {
     servers: header.servers,
     does: new Set(does),
     network,
-    can: (input) => enabled(input) !== 'never',
+    isEnabled: (input) => enabled(input) !== 'never',
   }
-  const enabled = (input: Input) =>
+  const enabled = (input: AdapterInput) =>
     checker.enables(lineOf(input), {
-      shown: shown.get(input.server) ?? {},
-      does: stage.does,
+      reportedState: reportedStates.get(input.server) ?? {},
+      automaticActions: view.does,
     })
-  const refusal = (input: Input, why: string): Ending | undefined => {
+  const onRejected = (input: AdapterInput, why: string): RunFailure | undefined => {
     if (enabled(input) === 'always') return { verdict: 'refused', input, why }
     count.refused++
     return undefined
   }
-  /** Any message may be lost, but nothing else that is asked for. */
-  const loss = (input: Input, why: string): Ending | undefined => {
-    if (input.received === undefined) return refusal(input, why)
+  /**
+   * Accepts an ignored message, because the network may lose any message. Any other ignored input
+   * counts as rejected.
+   */
+  const onIgnored = (input: AdapterInput, why: string): RunFailure | undefined => {
+    if (input.received === undefined) return onRejected(input, why)
     count.lost++
     return undefined
   }
-  const step = (input: Input, { state, sent }: Taken): Ending | undefined => {
+  const step = (input: AdapterInput, { state, sent }: StepResponse): RunFailure | undefined => {
     const { server } = input
     const envelopes = sent.map(({ message, ...note }) => ({
       message: { source: server, ...message },
@@ -101,28 +118,31 @@ export const createRun = (
     }))
     const line = { ...lineOf(input), state, sent: envelopes.map(({ message }) => message) }
     lines.push(line)
-    // The header is line 1.
-    const ending = endingOf(checker.line(line, lines.length + 1))
-    if (ending !== undefined) return ending
-    shown.set(server, state)
+    // Trace line numbers start at 2, after the header.
+    const failure = failureOf(checker.line(line, lines.length + 1))
+    if (failure !== undefined) return failure
+    reportedStates.set(server, state)
     network.send(envelopes)
-    const [action] = checker.leftUndone(server, { shown: state, does: stage.does })
+    const [action] = checker.pendingActions(server, {
+      reportedState: state,
+      automaticActions: view.does,
+    })
     return action && { verdict: 'undone', server, action }
   }
   return {
-    next: () => schedule.next(stage),
-    answer: (input, answer) => {
-      if ('lost' in answer) return loss(input, answer.lost)
-      return 'refused' in answer ? refusal(input, answer.refused) : step(input, answer)
+    next: () => schedule.next(view),
+    checkReply: (input, reply) => {
+      if ('lost' in reply) return onIgnored(input, reply.lost)
+      return 'refused' in reply ? onRejected(input, reply.refused) : step(input, reply)
     },
-    end: () => endingOf(checker.end()),
+    end: () => failureOf(checker.end()),
     report: () => ({
       driven: lines.length,
       refused: count.refused,
       lost: count.lost,
       leftOut: schedule.leftOut(),
       check: checker.report(),
-      differences: checker.differences(),
+      differences: checker.deviations(),
     }),
     lines: () => lines,
   }

@@ -1,72 +1,79 @@
-/** What a schedule sees of a run: the messages under way, and what can be asked for next. */
+/** Schedules choose the inputs of an adapter run. This module defines their view of the run. */
 import type { ActionName } from '../raft/Actions.ts'
 import type { ServerId } from '../raft/Server.ts'
-import type { Envelope, Input } from '../trace/Adapter.ts'
+import type { AdapterEnvelope, AdapterInput } from '../trace/Adapter.ts'
 
-/** Only what the implementation really sent is ever in it. */
-export interface Network {
-  readonly send: (messages: readonly Envelope[]) => void
-  readonly underWay: () => readonly Envelope[]
-  /** Also what was received or lost since, which may come again. */
-  readonly everSent: () => readonly Envelope[]
-  /** Takes a message out: it was received, or it is lost. */
-  readonly take: (envelope: Envelope) => void
+/** A simulated network. It contains only messages that the implementation actually sent. */
+export interface AdapterNetwork {
+  readonly send: (messages: readonly AdapterEnvelope[]) => void
+  readonly inFlight: () => readonly AdapterEnvelope[]
+  /** Returns every message in the order sent, including delivered and lost ones. */
+  readonly history: () => readonly AdapterEnvelope[]
+  /** Removes a message that was delivered or lost. Does nothing if the message is not in flight. */
+  readonly remove: (envelope: AdapterEnvelope) => void
 }
 
-export const createNetwork = (): Network => {
-  const sent: Envelope[] = []
-  const underWay: Envelope[] = []
+export const createNetwork = (): AdapterNetwork => {
+  const sent: AdapterEnvelope[] = []
+  const inFlight: AdapterEnvelope[] = []
   return {
     send: (messages) => {
       sent.push(...messages)
-      underWay.push(...messages)
+      inFlight.push(...messages)
     },
-    underWay: () => underWay,
-    everSent: () => sent,
-    take: (envelope) => {
-      const at = underWay.indexOf(envelope)
-      if (at >= 0) underWay.splice(at, 1)
+    inFlight: () => inFlight,
+    history: () => sent,
+    remove: (envelope) => {
+      const at = inFlight.indexOf(envelope)
+      if (at >= 0) inFlight.splice(at, 1)
     },
   }
 }
 
 export interface ScheduleView {
   readonly servers: readonly ServerId[]
-  /** What the implementation does by itself. */
+  /** The actions that the implementation takes automatically, without being asked. */
   readonly does: ReadonlySet<ActionName>
-  readonly network: Network
-  /** Whether the specification enables an input, as far as is known. */
-  readonly can: (input: Input) => boolean
+  readonly network: AdapterNetwork
+  /** Returns false if the specification is known not to enable the input in the current state. */
+  readonly isEnabled: (input: AdapterInput) => boolean
 }
 
 /** Chooses the inputs of a run, one at a time. */
 export interface Schedule {
-  /** undefined: the run is over. */
-  readonly next: (stage: ScheduleView) => Input | undefined
-  /** What it would have asked for, had the specification enabled it here. */
+  /** Returns the next input, or undefined if the schedule is finished. */
+  readonly next: (view: ScheduleView) => AdapterInput | undefined
+  /** Returns the number of inputs that were skipped because they were not enabled. */
   readonly leftOut: () => number
 }
 
 /**
- * Sends that are asked for even of an implementation that does them by itself, without saying to
- * whom: the time has come to send again, which is a heartbeat.
+ * Actions that are requested even if the implementation takes them automatically. Such a request
+ * names no recipient and stands for the expiry of the heartbeat timer.
  */
-const heartbeats: ReadonlySet<ActionName> = new Set(['AppendEntries', 'InstallSnapshot'])
+const HEARTBEAT_ACTIONS: ReadonlySet<ActionName> = new Set(['AppendEntries', 'InstallSnapshot'])
 
+/** Returns true if requesting the action only tells the server that a heartbeat is due. */
 export const isHeartbeat = ({ does }: ScheduleView, action: ActionName): boolean =>
-  does.has(action) && heartbeats.has(action)
+  does.has(action) && HEARTBEAT_ACTIONS.has(action)
 
-/** Whether an action is ever asked for. */
-export const isAskedFor = (stage: ScheduleView, action: ActionName): boolean =>
-  !stage.does.has(action) || isHeartbeat(stage, action)
+/** Returns true if a schedule may request the action: it is not automatic, or it is a heartbeat. */
+export const isRequestable = (view: ScheduleView, action: ActionName): boolean =>
+  !view.does.has(action) || isHeartbeat(view, action)
 
-/** How a message can be received now: its term may have to be taken first, as a step of its own. */
-export const receiving = (stage: ScheduleView, received: Envelope): Input | undefined => {
+/**
+ * Returns the input that receives a message, or undefined if none is enabled. The input is
+ * UpdateTerm if the recipient must first adopt the message's term in a separate step.
+ */
+export const inputToReceive = (
+  view: ScheduleView,
+  received: AdapterEnvelope,
+): AdapterInput | undefined => {
   const { message } = received
   if (!('type' in message)) return undefined
   const names: readonly ActionName[] = ['UpdateTerm', `Handle${message.type}`]
   return names
-    .filter((action) => isAskedFor(stage, action))
-    .map((action): Input => ({ server: message.dest, action, received }))
-    .find(stage.can)
+    .filter((action) => isRequestable(view, action))
+    .map((action): AdapterInput => ({ server: message.dest, action, received }))
+    .find(view.isEnabled)
 }

@@ -1,14 +1,14 @@
-/** What several runs of an implementation come to together. */
+/** Aggregates the reports of several adapter runs. */
 import type { CoverageReport } from '../check/observed/Coverage.ts'
-import type { Differences, KindOfDifference } from '../check/differences/GoingOn.ts'
+import type { DeviationSummary, DeviationGroup } from '../check/differences/GoingOn.ts'
 import type { RunReport } from './Run.ts'
 
-export interface Total extends Omit<RunReport, 'check'> {
+export interface RunTotals extends Omit<RunReport, 'check'> {
   readonly runs: number
-  /** Runs in which nothing could be asked for. */
+  /** The number of runs in which the implementation accepted no input. */
   readonly idle: number
   readonly coverage: CoverageReport
-  /** How often each property of Figure 3 was evaluated. */
+  /** The number of times that each property of Figure 3 was evaluated. */
   readonly properties: Readonly<Record<string, number>>
 }
 
@@ -16,30 +16,31 @@ type Counts = Readonly<Record<string, number>>
 
 const sum = (numbers: readonly number[]): number => numbers.reduce((a, b) => a + b, 0)
 
-const sumOf = (all: readonly Counts[]): Counts => {
+const sumCounts = (all: readonly Counts[]): Counts => {
   const total: Record<string, number> = {}
   for (const counts of all)
     for (const [name, n] of Object.entries(counts)) total[name] = (total[name] ?? 0) + n
   return total
 }
 
-/** What some runs lack and no run has. */
-const missing = (lists: readonly (readonly string[])[], counts: Counts): readonly string[] =>
+/** Returns the names that appear in one of `lists` and have no count in any run. */
+const neverCounted = (lists: readonly (readonly string[])[], counts: Counts): readonly string[] =>
   [...new Set(lists.flat())].filter((name) => counts[name] === undefined)
 
-const differencesOf = (all: readonly Differences[]): Differences => {
-  const kinds = new Map<string, KindOfDifference>()
+const differencesOf = (all: readonly DeviationSummary[]): DeviationSummary => {
+  const kinds = new Map<string, DeviationGroup>()
   for (const one of all.flatMap((differences) => differences.kinds)) {
     const { lines = 0, first = one.first } = kinds.get(one.kind) ?? {}
     kinds.set(one.kind, { ...one, first, lines: lines + one.lines })
   }
-  return { kinds: [...kinds.values()], promises: sumOf(all.map(({ promises }) => promises)) }
+  return { kinds: [...kinds.values()], promises: sumCounts(all.map(({ promises }) => promises)) }
 }
 
-export const totalOf = (reports: readonly RunReport[]): Total => {
+/** Returns the sums of the counts, coverage, and deviations in `reports`. */
+export const sumReports = (reports: readonly RunReport[]): RunTotals => {
   const coverages = reports.map(({ check }) => check.coverage)
-  const fields = sumOf(coverages.map((coverage) => coverage.fields))
-  const actions = sumOf(coverages.map((coverage) => coverage.actions))
+  const fields = sumCounts(coverages.map((coverage) => coverage.fields))
+  const actions = sumCounts(coverages.map((coverage) => coverage.actions))
   return {
     runs: reports.length,
     idle: reports.filter(({ driven }) => driven === 0).length,
@@ -50,16 +51,16 @@ export const totalOf = (reports: readonly RunReport[]): Total => {
     coverage: {
       fields,
       actions,
-      fieldsNeverObserved: missing(
+      fieldsNeverObserved: neverCounted(
         coverages.map(({ fieldsNeverObserved }) => fieldsNeverObserved),
         fields,
       ),
-      actionsNeverTaken: missing(
+      actionsNeverTaken: neverCounted(
         coverages.map(({ actionsNeverTaken }) => actionsNeverTaken),
         actions,
       ),
     },
-    properties: sumOf(reports.map(({ check }) => check.properties)),
+    properties: sumCounts(reports.map(({ check }) => check.properties)),
     differences: differencesOf(reports.map(({ differences }) => differences)),
   }
 }

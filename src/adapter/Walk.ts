@@ -1,132 +1,163 @@
-/** A random walk of the specification, at the grain of the implementation that takes it. */
+/** A schedule that takes a random walk through the inputs that the specification enables. */
 import { type ActionName, actions } from '../raft/Actions.ts'
 import type { ServerId } from '../raft/Server.ts'
-import { diceOf, type Rng } from '../sim/Dice.ts'
-import type { Input } from '../trace/Adapter.ts'
+import { newRng, type Rng } from '../sim/Dice.ts'
+import type { AdapterInput } from '../trace/Adapter.ts'
 import { ACTIONS, type ObservedArguments } from '../trace/RaftTrace.ts'
-import { isAskedFor, isHeartbeat, receiving, type Schedule, type ScheduleView } from './Stage.ts'
+import {
+  isRequestable,
+  isHeartbeat,
+  inputToReceive,
+  type Schedule,
+  type ScheduleView,
+} from './Stage.ts'
 
-/** Of five steps, so many receive a message while there is one: an input makes about as many. */
-const receivesOfFive = 4
-/** What keeps a cluster from getting anywhere is chosen about once in so many inputs. */
-const rarity = 4
-const rare: ReadonlySet<ActionName> = new Set<ActionName>([
+/**
+ * Out of every five steps, this many deliver a message if one is in flight. The ratio roughly
+ * matches the number of messages that each of the other inputs produces.
+ */
+const DELIVERIES_PER_FIVE_STEPS = 4
+/**
+ * Disruptive actions, such as timeouts and restarts, are eligible for one input in this many, and
+ * whenever no other action is enabled. Otherwise, the cluster would rarely make progress.
+ */
+const DISRUPTION_INTERVAL = 4
+const DISRUPTIVE_ACTIONS: ReadonlySet<ActionName> = new Set<ActionName>([
   ...(['Timeout', 'BecomePreCandidate', 'Restart', 'TimeoutNow'] as const),
   ...(['LeaderContactLapsed', 'QuorumContactLapsed', 'AbortTransfer'] as const),
 ])
-const loss = 0.1
-const duplication = 0.1
-/** A server is cut off for about so many steps, and then for as long none is. */
-const cutOffSteps = 30
+const LOSS_RATE = 0.1
+const DUPLICATION_RATE = 0.1
+/** The mean length of a partition, and of the interval between two partitions, in steps. */
+const PARTITION_STEPS = 30
 
-const inputs = ACTIONS.filter((action) => !actions[action].parameters.includes('m'))
+const LOCAL_ACTIONS = ACTIONS.filter((action) => !actions[action].parameters.includes('m'))
 
-/** How many entries, or pieces of a snapshot, are asked for at most. */
-const mostSent = 2
+/** The maximum number of entries or snapshot chunks to request in one message. */
+const MAX_BATCH_SIZE = 2
 
 interface Walk {
-  readonly stage: ScheduleView
-  readonly dice: Rng
-  /** Its messages are lost, and those to it: only so do logs grow apart. */
-  readonly cutOff: ServerId | undefined
-  /** How many inputs were chosen so far: no log can be longer. */
-  readonly chosen: number
+  readonly view: ScheduleView
+  readonly rng: Rng
+  /** The server whose incoming and outgoing messages are dropped. Partitions make logs diverge. */
+  readonly partitioned: ServerId | undefined
+  /** The number of inputs so far that were not messages. It bounds the log indexes to try. */
+  readonly inputCount: number
 }
 
 const upTo = (most: number): readonly number[] => Array.from({ length: most }, (_, k) => k + 1)
 
-/** The parameters that an action may have at a server; the specification says which of them can be. */
+/** Returns candidate arguments for an action. The caller discards those that are not enabled. */
 const argumentsOf = (
-  { stage, dice, chosen }: Walk,
+  { view, rng, inputCount }: Walk,
   action: ActionName,
 ): readonly (ObservedArguments | undefined)[] => {
-  if (isHeartbeat(stage, action)) return [undefined]
-  const v = `v${chosen}`
+  if (isHeartbeat(view, action)) return [undefined]
+  const v = `v${inputCount}`
   switch (action) {
     case 'ClientRequest':
       return [{ v }]
     case 'SessionRequest':
-      return upTo(chosen).map((c) => ({ c, n: 1 + dice.below(3), v }))
+      return upTo(inputCount).map((c) => ({ c, n: 1 + rng.below(3), v }))
     case 'AdvanceCommitIndex':
-      return upTo(chosen).map((N) => ({ N }))
+      return upTo(inputCount).map((N) => ({ N }))
     case 'ChangeConfiguration': {
-      const newVoters = stage.servers.filter(() => dice.happens(0.5))
+      const newVoters = view.servers.filter(() => rng.happens(0.5))
       return newVoters.length === 0 ? [] : [{ newVoters }]
     }
     case 'AppendEntries':
     case 'InstallSnapshot':
-      return stage.servers.flatMap((j) => [0, ...upTo(mostSent)].map((n) => ({ j, n })))
+      return view.servers.flatMap((j) => [0, ...upTo(MAX_BATCH_SIZE)].map((n) => ({ j, n })))
     default:
       return actions[action].parameters.includes('j')
-        ? stage.servers.map((j) => ({ j }))
+        ? view.servers.map((j) => ({ j }))
         : [undefined]
   }
 }
 
-/** What a clock, a client or an administrator may ask of a server, the action being given. */
-const instance = (walk: Walk, action: ActionName): Input | undefined => {
-  const { stage, dice } = walk
-  // Mostly nobody has anything to commit: not each index need be tried to find that.
+/** Returns a random enabled instance of the action, or undefined if there is none. */
+const randomInstance = (walk: Walk, action: ActionName): AdapterInput | undefined => {
+  const { view, rng } = walk
+  // Most servers have nothing to commit, so rule them out before trying every index.
   const servers =
     action === 'AdvanceCommitIndex'
-      ? stage.servers.filter((server) => stage.can({ server, action }))
-      : stage.servers
+      ? view.servers.filter((server) => view.isEnabled({ server, action }))
+      : view.servers
   const possible = servers.flatMap((server) =>
-    argumentsOf(walk, action).map((args): Input => ({ server, action, ...(args && { args }) })),
+    argumentsOf(walk, action).map((args): AdapterInput => ({
+      server,
+      action,
+      ...(args && { args }),
+    })),
   )
   while (possible.length > 0) {
-    const [one] = possible.splice(dice.below(possible.length), 1)
-    if (one !== undefined && stage.can(one)) return one
+    const [one] = possible.splice(rng.below(possible.length), 1)
+    if (one !== undefined && view.isEnabled(one)) return one
   }
   return undefined
 }
 
-/** The action is chosen first, or those with many instances would crowd out the rest. */
-const input = (walk: Walk): Input | undefined => {
-  const { stage, dice } = walk
-  const asked = inputs.filter((action) => isAskedFor(stage, action))
-  const usual = dice.below(rarity) === 0 ? [] : asked.filter((action) => !rare.has(action))
-  for (const actions of [[...usual], [...asked]])
+/**
+ * Returns a random enabled input other than a message, or undefined if there is none. Picks the
+ * action before its arguments, so that actions with many instances do not dominate.
+ */
+const input = (walk: Walk): AdapterInput | undefined => {
+  const { view, rng } = walk
+  const requestable = LOCAL_ACTIONS.filter((action) => isRequestable(view, action))
+  const preferred =
+    rng.below(DISRUPTION_INTERVAL) === 0
+      ? []
+      : requestable.filter((action) => !DISRUPTIVE_ACTIONS.has(action))
+  for (const actions of [[...preferred], [...requestable]])
     while (actions.length > 0) {
-      const [action] = actions.splice(dice.below(actions.length), 1)
-      const found = action && instance(walk, action)
+      const [action] = actions.splice(rng.below(actions.length), 1)
+      const found = action && randomInstance(walk, action)
       if (found !== undefined) return found
     }
   return undefined
 }
 
-/** A message under way, any of them, so that they are reordered; some are lost, some come again. */
-const message = ({ stage, dice, cutOff }: Walk): Input | undefined => {
-  const { network } = stage
+/**
+ * Returns an input that delivers a random in-flight message, or undefined if none can be delivered.
+ * Messages are reordered, dropped, and duplicated along the way.
+ */
+const message = ({ view, rng, partitioned }: Walk): AdapterInput | undefined => {
+  const { network } = view
   for (;;) {
-    const envelope = dice.oneOf(network.underWay())
+    const envelope = rng.oneOf(network.inFlight())
     if (envelope === undefined) return undefined
     const { source, dest } = envelope.message
-    const isLost = dice.happens(loss) || (cutOff !== undefined && [source, dest].includes(cutOff))
-    const received = isLost ? undefined : receiving(stage, envelope)
-    // Where its term is taken in a step of its own, the message is still to be handled.
-    if (received?.action !== 'UpdateTerm' && !dice.happens(duplication)) network.take(envelope)
+    const isLost =
+      rng.happens(LOSS_RATE) || (partitioned !== undefined && [source, dest].includes(partitioned))
+    const received = isLost ? undefined : inputToReceive(view, envelope)
+    // After a separate UpdateTerm step, the message stays in flight until it is handled.
+    if (received?.action !== 'UpdateTerm' && !rng.happens(DUPLICATION_RATE))
+      network.remove(envelope)
     if (received !== undefined) return received
   }
 }
 
-/** @param seed the same seed gives the same walk, as long as the implementation does the same */
+/**
+ * Returns a random schedule of at most `steps` inputs. The same seed produces the same schedule if
+ * the implementation is deterministic.
+ */
 export const randomWalk = (seed: number, steps: number): Schedule => {
-  const dice = diceOf(seed)
+  const rng = newRng(seed)
   let taken = 0
-  let chosen = 0
-  let cutOff: ServerId | undefined
+  let inputCount = 0
+  let partitioned: ServerId | undefined
   return {
-    next: (stage) => {
+    next: (view) => {
       if (taken >= steps) return undefined
       taken++
-      if (dice.below(cutOffSteps) === 0)
-        cutOff = cutOff === undefined ? dice.oneOf(stage.servers) : undefined
-      const walk = { stage, dice, cutOff }
-      const received = dice.below(5) < receivesOfFive ? message({ ...walk, chosen }) : undefined
+      if (rng.below(PARTITION_STEPS) === 0)
+        partitioned = partitioned === undefined ? rng.oneOf(view.servers) : undefined
+      const walk = { view, rng, partitioned }
+      const received =
+        rng.below(5) < DELIVERIES_PER_FIVE_STEPS ? message({ ...walk, inputCount }) : undefined
       if (received !== undefined) return received
-      chosen++
-      return input({ ...walk, chosen })
+      inputCount++
+      return input({ ...walk, inputCount })
     },
     leftOut: () => 0,
   }

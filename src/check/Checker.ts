@@ -1,34 +1,33 @@
 /**
- * Checks that what an implementation logged is a behaviour of the specification: line by line, in
- * memory that does not grow with the trace, but for the logs and a few bytes for each message.
+ * Trace validation: checks that a trace is a behavior of the TLA+ specification.
  *
- * A server's share of a state depends on the server and the messages that it receives alone, so the
- * states that fit what was observed are kept for each server apart.
+ * The specification is a nondeterministic automaton, and a trace line shows only part of a step, so
+ * the checker runs a subset construction. For each server, it keeps the set of states that fit the
+ * lines so far. For each line, it searches from those states for action sequences that fit the line
+ * (`search/`). Their end states become the new set, and the line diverges if that set is empty.
+ *
+ * The sets can be kept separately because a server's step depends only on its own state and the
+ * message it receives. If each server writes its own trace file, the files are merged by
+ * backtracking (`merge/`). The checker does not retain past lines.
  */
 import type { ActionName } from '../raft/Actions.ts'
 import type { ServerId } from '../raft/Server.ts'
 import type { CompiledSpec } from '../tla/Tla.ts'
-import { namesOf, type Place, type TraceHeader, type TraceLine } from '../trace/RaftTrace.ts'
-import { accept, takeShown } from './known/Accept.ts'
-import { begin } from './known/BeforeFirstLine.ts'
+import { namesOf, type LineLocation, type TraceHeader, type TraceLine } from '../trace/RaftTrace.ts'
+import { acceptLine, recordLoggedSends } from './known/Accept.ts'
 import type { CoverageReport } from './observed/Coverage.ts'
-import {
-  overlay,
-  reasonsFor,
-  showView,
-  type Divergence,
-  type Reason,
-} from './reasons/Divergence.ts'
+import { overlay, reasonsFor, type Divergence, type Reason } from './reasons/Divergence.ts'
 import {
   enabledness,
-  leftUndone,
-  type Asking,
+  pendingInternalActions,
+  type InputContext,
   type Enabledness,
-  type Wanted,
+  type ProposedInput,
 } from './search/Enabled.ts'
 import {
-  createMemory,
-  isBehindLostLines,
+  createCheckerState,
+  currentView,
+  mayFollowLostLines,
   defaultLimits,
   learnCommands,
   recordedOf,
@@ -36,411 +35,386 @@ import {
   statesOf,
   sweep,
   viewsOf,
-  wholeAfter,
-  wholeAt,
+  transitionOf,
   type CheckLimits,
   type CheckerState,
-  type MovesOfNextIndex,
-  type Saved,
+  type NextIndexDeviations,
+  type CheckerCheckpoint,
 } from './known/Memory.ts'
-import { learnOfLeader, mayBeOfOtherLog } from './known/OpenTerms.ts'
+import { narrowLeaderStates, mayDependOnGuessedLog } from './known/OpenTerms.ts'
 import { kindOf } from './differences/Kinds.ts'
 import { resynchronize } from './differences/Landing.ts'
-import { heldAgainst, type Held } from './differences/Promises.ts'
-import { bySpare, followSpare, keepSpare } from './differences/Spare.ts'
-import { doubts, type InconclusiveReason } from './reasons/Doubts.ts'
-import { triedBefore, type Attempt, type SearchNode } from './search/Path.ts'
-import { isFree, type Change, type Violation } from './known/Properties.ts'
+import { checkSafetyRules, type SafetyRuleResults } from './differences/Promises.ts'
+import { searchFromFallback, advanceFallbackState, setFallbackState } from './differences/Spare.ts'
+import type { InconclusiveReason } from './reasons/Doubts.ts'
+import { attemptsOf, type ActionAttempt, type SearchNode } from './search/Path.ts'
+import { isAuxiliary, type PropertyViolation } from './known/Properties.ts'
 import type { Leadership } from './Leadership.ts'
-import type { Explained } from './Recent.ts'
-import { standingsOf, type ElectionView } from './known/Standing.ts'
-import { otherNextIndex } from './search/Scene.ts'
+import type { ExplainedHistory } from './Recent.ts'
+import { electionViewsOf, type ElectionView } from './known/Standing.ts'
+import { nextIndexDeviation } from './search/Scene.ts'
 import { readinessOf, type Readiness } from './search/Readiness.ts'
-import { searchLostLines, untold } from './search/LostLines.ts'
-import { mayBeFromBefore, mayContinueSnapshot } from './search/Received.ts'
-import { nothingFound, search, type Found } from './search/Search.ts'
+import { searchLostLines, missingRestartField } from './search/LostLines.ts'
+import { mayReceivePreTraceMessage, mayContinueSnapshot } from './search/Received.ts'
+import { emptySearchResult, searchLine, type LineSearchResult } from './search/Search.ts'
 import type { ServerView } from './observed/ServerView.ts'
+import { checkHeader, diverges, inconclusive, type Verdict } from './Verdict.ts'
 
-export type Verdict =
-  | { readonly verdict: 'conforms' }
-  | { readonly verdict: 'diverges'; readonly divergence: Divergence }
-  /** A limit was reached: never to be taken for conforming. */
-  | (Place & {
-      readonly verdict: 'undecided'
-      readonly limit: string
-      /** What to do for a verdict. */
-      readonly remedy?: string
-      /** Of several ways to explain the trace that were tried, the one that came furthest. */
-      readonly nearest?: Divergence
-    })
-
-/** The line that a verdict speaks of, if it speaks of one. */
-export const placeOf = (verdict: Verdict): Place | undefined => {
-  if (verdict.verdict === 'conforms') return undefined
-  return verdict.verdict === 'diverges' ? verdict.divergence : verdict
-}
-
+/** Statistics about the lines checked so far. */
 export interface CheckReport {
   readonly events: number
   readonly coverage: CoverageReport
-  /** How often each property of Figure 3 was evaluated. */
+  /** The number of times that each property in `propertyNames` was evaluated. */
   readonly properties: Readonly<Record<string, number>>
-  /** Received messages that were accepted without a known send. */
+  /** The number of received messages that were assumed to have been sent before the trace began. */
   readonly unchecked: number
-  /** Receives held against the order of an ordered network, and those that could not be. */
+  /** On an ordered network, the number of receives whose order was and was not checked. */
   readonly order?: { readonly compared: number; readonly notCompared: number }
-  /** Steps of leaders that may send from elsewhere than nextIndex, and do. */
-  readonly movesOfNextIndex?: MovesOfNextIndex
-  /** Most states that fit what was observed of one server. */
+  /** Lines on which a leader sent from an index other than nextIndex, once that was tolerated. */
+  readonly movesOfNextIndex?: NextIndexDeviations
+  /** The largest number of possible states that any server had at one time. */
   readonly mostStates: number
   readonly messages: { readonly count: number; readonly bytes: number }
 }
 
-/** What a line that differs from the paper was held against. */
-export interface WentOn extends Held {
+/** The name of a line's deviation and the results of checking the safety rules on that line. */
+export interface DeviationOutcome extends SafetyRuleResults {
   readonly kind: string
 }
 
+/** A stateful checker for one trace. Lines must be passed in an order consistent with causality. */
 export interface Checker {
-  /** Takes the next line, with its number in its file; undefined while the trace conforms. */
+  /** Checks the next line, given its line number. Returns undefined if the line conforms. */
   readonly line: (line: TraceLine, number: number) => Verdict | undefined
-  /** Goes on behind a line that diverges, from what it shows. */
-  readonly goOn: (line: TraceLine, number: number, difference: Divergence) => WentOn
-  /** The name of the way in which a line diverges. */
-  readonly kindOf: (line: TraceLine, difference: Divergence) => string
-  /** Whether a server can take an input next. */
-  readonly enables: (wanted: Wanted, asking: Asking) => Enabledness
-  /** What a server does by itself, could have done, and shows that it has not. */
-  readonly leftUndone: (server: ServerId, asking: Asking) => readonly ActionName[]
+  /** Resynchronizes with the state logged on a divergent line, so that checking can continue. */
+  readonly applyDeviation: (
+    line: TraceLine,
+    number: number,
+    divergence: Divergence,
+  ) => DeviationOutcome
+  /** Returns the name of a divergent line's deviation, such as `Restart.commitIndex`. */
+  readonly kindOf: (line: TraceLine, divergence: Divergence) => string
+  /** Returns whether an input is enabled in all, some, or none of its server's possible states. */
+  readonly enables: (input: ProposedInput, inputContext: InputContext) => Enabledness
+  /** Returns the internal actions that are enabled but that the server has visibly not taken. */
+  readonly pendingActions: (server: ServerId, inputContext: InputContext) => readonly ActionName[]
   readonly report: () => CheckReport
-  /** The ways in which the last line was explained that was. */
-  readonly explained: () => readonly SearchNode[]
-  /** What was tried in vain to explain the last line, if that diverges. */
-  readonly refused: () => readonly Attempt[]
-  /** What is known of a server now: of several states that fit, the first. */
+  /** Returns the search results for the last matched line, one per possible state. */
+  readonly lastMatches: () => readonly SearchNode[]
+  /** Returns the actions that were tried for the last line, if no action sequence matched it. */
+  readonly failedAttempts: () => readonly ActionAttempt[]
+  /** Returns a server's variables in the first of its possible states. */
   readonly view: (server: ServerId) => ServerView
-  /** The same of each state that fits. */
+  /** Returns a server's variables in each of its possible states. */
   readonly views: (server: ServerId) => readonly ServerView[]
-  /** What elections depend on: of several states that fit, each. */
-  readonly standings: (server: ServerId) => readonly ElectionView[]
-  /** Where each server has a log of its own: whether a line can be checked before others go on. */
+  /** Returns a server's election-related variables in each of its possible states. */
+  readonly electionViews: (server: ServerId) => readonly ElectionView[]
+  /** Returns whether a line can be checked now or depends on unread lines from other servers. */
   readonly readiness: (line: TraceLine) => Readiness
-  /** What the line would be explained by now; nothing is taken for known. */
-  readonly outlook: (line: TraceLine) => Outlook
-  /** The last steps, where they are kept: see `withRecent`. */
-  readonly recent?: (diverges: boolean) => Explained
-  /** Who leads, where that is asked: see `watchingLeadership`. */
+  /** Searches for action sequences that match a line, without advancing past the line. */
+  readonly lookAhead: (line: TraceLine) => Lookahead
+  /** Returns the most recent steps. Provided by `withRecentHistory`. */
+  readonly recent?: (diverges: boolean) => ExplainedHistory
+  /** Returns the current leader and election analysis. Provided by `withLeadership`. */
   readonly leadership?: () => Leadership
-  /** Remembers what is known now. */
-  readonly save: () => Saved
+  /** Takes a checkpoint for backtracking. */
+  readonly save: () => CheckerCheckpoint
 }
 
-export interface Outlook {
-  /** Whether there is an explanation, or may be one beyond a limit. */
+/** The result of searching for a line without advancing past it. */
+export interface Lookahead {
+  /** True if an action sequence matches the line, or if the search stopped at its limit. */
   readonly explained: boolean
-  /** How many of the messages sent so far can be the one received. */
+  /** The number of messages sent so far that could be the message that the line received. */
   readonly messages: number
-  /** The message received would be taken for one from before the trace. */
+  /** True if the received message would be treated as sent before the trace began. */
   readonly unchecked: boolean
-  /** Why there is no explanation, if there is none. */
+  /** Returns the reasons why the attempted action sequences did not match the line. */
   readonly reasons: () => readonly Reason[]
 }
 
-/** @param detail what the doubt is about, where that depends on the line */
-const undecided = (
-  { limits }: CheckerState,
-  at: Place,
-  doubt: InconclusiveReason,
-  detail = '',
-): Verdict => ({
-  ...{ verdict: 'undecided', ...at },
-  limit: doubts[doubt].limit(limits, detail),
-  remedy: doubts[doubt].remedy,
-})
-
-/** A server before and after a line; undefined where nobody knows any more what a snapshot covers. */
-const changeOf = (
-  memory: CheckerState,
-  at: Place,
-  after: ServerView,
-  restarted: boolean,
-  point?: SearchNode,
-): Change | undefined => {
-  const i = memory.scene.vocabulary.server(at.server)
-  const { view, log } = recordedOf(memory, i)
-  const whole = wholeAfter(memory, i, after) ?? (point && wholeAt(memory, point))
-  if (whole === undefined) return undefined
-  return { at, before: view, after, logs: { before: log ?? whole, after: whole }, restarted }
-}
-
-/** Figure 3 speaks of what is certain: of a server of which one state is left. */
-const judge = (
-  memory: CheckerState,
-  at: Place,
-  points: readonly SearchNode[],
+/**
+ * Checks the properties on a matched line and returns the first violation, if any. Skips the check
+ * if several states fit the line, because a violation in only one of them would be uncertain.
+ */
+const checkProperties = (
+  checkerState: CheckerState,
+  at: LineLocation,
+  nodes: readonly SearchNode[],
   line: TraceLine,
-): Violation | undefined => {
-  const [only, another] = points
+): PropertyViolation | undefined => {
+  const [only, another] = nodes
   if (only === undefined || another !== undefined) return undefined
   const { server, view, state, sent } = only
-  const change = changeOf(memory, at, view, memory.mayHaveRestarted.has(server), only)
+  const transition = transitionOf(
+    checkerState,
+    at,
+    view,
+    checkerState.mayHaveRestarted.has(server),
+    only,
+  )
   const violation =
-    change &&
-    (memory.properties.violated(change) ??
-      // The steps of the paper keep every promise, as long as all steps are.
-      (memory.wentOn
-        ? heldAgainst(memory, { ...change, server, state, line, sent }).broken
+    transition &&
+    (checkerState.properties.violated(transition) ??
+      // The specification's actions satisfy the safety rules, unless an earlier line deviated.
+      (checkerState.hasResynchronized
+        ? checkSafetyRules(checkerState, { ...transition, server, state, line, sent }).violation
         : undefined))
-  if (violation !== undefined && !isFree(violation)) return violation
-  if (change !== undefined) memory.properties.record(change)
-  memory.recorded.set(server, { view, log: change?.logs.after })
-  memory.mayHaveRestarted.delete(server)
+  if (violation !== undefined && !isAuxiliary(violation)) return violation
+  if (transition !== undefined) checkerState.properties.record(transition)
+  checkerState.recorded.set(server, { view, log: transition?.logs.after })
+  checkerState.mayHaveRestarted.delete(server)
   return violation
 }
 
-/** @param views what the server may have been before; none where the header itself diverges */
-const diverges = (
-  memory: CheckerState,
-  at: Place,
-  views: readonly ServerView[],
-  reasons: readonly Reason[],
-  property?: Violation,
-): Verdict => {
-  const { scene, initial, events } = memory
-  const before = views.slice(0, 1).flatMap(showView)
-  const atStart = new Map(
-    showView(scene.viewOf(initial[0] ?? [], scene.vocabulary.server(at.server))),
-  )
-  const asAtStart = before.filter(([name, value]) => atStart.get(name) === value)
-  return {
-    verdict: 'diverges',
-    divergence: {
-      ...at,
-      event: events,
-      before,
-      fitting: views.length,
-      asAtStart: asAtStart.map(([name]) => name),
-      reasons,
-      ...(property && { property }),
-    },
-  }
-}
-
-/** What is known of a server now: of several states that fit, the first. */
-const viewNow = (memory: CheckerState, server: ServerId): ServerView => {
-  const { viewOf, vocabulary } = memory.scene
-  return viewOf(statesOf(memory, server)[0] ?? [], vocabulary.server(server))
-}
-
-/** The verdict on a line that nothing explains. */
-const unexplained = (memory: CheckerState, at: Place, line: TraceLine, found: Found): Verdict => {
-  const { scene, machine, properties } = memory
-  const views = viewsOf(memory, line.server)
-  const observed = overlay(viewNow(memory, line.server), line.state ?? {}, scene.vocabulary)
-  const change = changeOf(memory, at, observed, namesOf(line).includes('Restart'))
-  const reasons = reasonsFor(machine, found.obstacles, line)
-  memory.refused = found.obstacles.flatMap(triedBefore)
-  return diverges(memory, at, views, reasons, change && properties.violated(change))
-}
-
-/** Takes what a line tells of steps before it, which their own lines have left open. */
-const learnFrom = (memory: CheckerState, line: TraceLine): void => {
-  learnCommands(memory, line)
-  learnOfLeader(memory, line)
-}
-
-const searched = (memory: CheckerState, line: TraceLine): Found => {
-  const { scene, limits, foundAhead } = memory
-  const ahead = foundAhead.get(line)
-  if (ahead !== undefined) return ahead
-  const through = isBehindLostLines(memory, line) ? searchLostLines : search
-  const found = through(scene, statesOf(memory, line.server), line, limits.perLine)
-  return found.points.length > 0 || found.limitReached ? found : (bySpare(memory, line) ?? found)
-}
-
-/** What is wrong with the start that the header tells, as a verdict on the header. */
-const beginTrace = (memory: CheckerState): Verdict | undefined => {
-  const wrong = begin(memory)
-  if (wrong === undefined) return undefined
-  const { at } = wrong
-  if (wrong._tag === 'TooManyStates') return undecided(memory, at, 'manyStarts', at.server)
-  return wrong._tag === 'Breaks'
-    ? diverges(memory, at, [], [], wrong.property)
-    : diverges(
-        memory,
-        at,
-        [],
-        [{ _tag: 'OtherState', actions: [], differences: wrong.differences }],
-      )
-}
-
-/** What leaves the line in doubt, whether or not it was explained. */
-const doubtOf = (
-  memory: CheckerState,
+/** Builds the verdict for a line that no action sequence matches. */
+const unmatchedLine = (
+  checkerState: CheckerState,
+  at: LineLocation,
   line: TraceLine,
-  found: Found,
+  found: LineSearchResult,
+): Verdict => {
+  const { context, spec, properties } = checkerState
+  const views = viewsOf(checkerState, line.server)
+  const observed = overlay(
+    currentView(checkerState, line.server),
+    line.state ?? {},
+    context.vocabulary,
+  )
+  const transition = transitionOf(checkerState, at, observed, namesOf(line).includes('Restart'))
+  const reasons = reasonsFor(spec, found.mismatches, line)
+  checkerState.failedAttempts = found.mismatches.flatMap(attemptsOf)
+  return diverges(checkerState, at, views, reasons, transition && properties.violated(transition))
+}
+
+/** Uses the entries that a line shows to fill in details that earlier lines omitted. */
+const learnFrom = (checkerState: CheckerState, line: TraceLine): void => {
+  learnCommands(checkerState, line)
+  narrowLeaderStates(checkerState, line)
+}
+
+/** Searches for a line from its server's possible states, and then from its fallback state. */
+const searchFor = (checkerState: CheckerState, line: TraceLine): LineSearchResult => {
+  const { context, limits, lookaheadCache } = checkerState
+  const cached = lookaheadCache.get(line)
+  if (cached !== undefined) return cached
+  const searchFrom = mayFollowLostLines(checkerState, line) ? searchLostLines : searchLine
+  const found = searchFrom(context, statesOf(checkerState, line.server), line, limits.perLine)
+  return found.nodes.length > 0 || found.limitReached
+    ? found
+    : (searchFromFallback(checkerState, line) ?? found)
+}
+
+/** Returns the reason why a line's search result is inconclusive, or undefined if it is not. */
+const inconclusiveReasonOf = (
+  checkerState: CheckerState,
+  line: TraceLine,
+  found: LineSearchResult,
 ): InconclusiveReason | undefined => {
-  const { scene, limits, unknownCommands } = memory
-  if (found.limitReached) return 'manyInstances'
-  if (found.points.length > limits.states) return 'manyStates'
-  if (found.points.length > 0) return undefined
-  if (unknownCommands.isUnsure(line)) return 'commandWithoutPlace'
-  if (mayBeFromBefore(scene, line)) return 'messageFromBefore'
-  if (mayContinueSnapshot(scene, line)) return 'snapshotFromBefore'
-  return mayBeOfOtherLog(memory, line) ? 'entryOfLeader' : undefined
+  const { context, limits, unknownCommands } = checkerState
+  if (found.limitReached) return 'tooManyInstances'
+  if (found.nodes.length > limits.states) return 'tooManyStates'
+  if (found.nodes.length > 0) return undefined
+  if (unknownCommands.isAmbiguous(line)) return 'commandWithoutIndex'
+  if (mayReceivePreTraceMessage(context, line)) return 'preTraceMessage'
+  if (mayContinueSnapshot(context, line)) return 'preTraceSnapshot'
+  return mayDependOnGuessedLog(checkerState, line) ? 'guessedEntry' : undefined
 }
 
-const noteMove = (memory: CheckerState, at: Place): void => {
-  const { lines, first } = memory.movesOfNextIndex ?? {
+const recordNextIndexDeviation = (checkerState: CheckerState, at: LineLocation): void => {
+  const { lines, first } = checkerState.movesOfNextIndex ?? {
     lines: 0,
-    first: { ...at, event: memory.events },
+    first: { ...at, event: checkerState.events },
   }
-  memory.movesOfNextIndex = { lines: lines + 1, first }
+  checkerState.movesOfNextIndex = { lines: lines + 1, first }
 }
 
-const checkLine = (memory: CheckerState, line: TraceLine, number: number): Verdict | undefined => {
-  memory.events++
-  memory.refused = []
-  learnFrom(memory, line)
-  const at: Place = { server: line.server, line: number }
-  const lacks = isBehindLostLines(memory, line) ? untold(memory.scene, line.state) : undefined
-  if (lacks !== undefined) return undecided(memory, at, 'lostSteps', lacks)
-  const found = searched(memory, line)
-  const doubt = doubtOf(memory, line, found)
-  if (doubt !== undefined) return undecided(memory, at, doubt)
-  if (found.points.length === 0) return unexplained(memory, at, line, found)
-  followSpare(memory, line, found.points)
-  const [wasOpen, before] = [memory.openTerms.size > 0, statesOf(memory, line.server)]
-  if (!accept(memory, line, number, found)) return undecided(memory, at, 'manySends')
-  const violation = judge(memory, at, found.points, line)
+/** Checks one line and advances past it if it matches. Returns undefined if the line conforms. */
+const checkLine = (
+  checkerState: CheckerState,
+  line: TraceLine,
+  number: number,
+): Verdict | undefined => {
+  checkerState.events++
+  checkerState.failedAttempts = []
+  learnFrom(checkerState, line)
+  const at: LineLocation = { server: line.server, line: number }
+  const missingField = mayFollowLostLines(checkerState, line)
+    ? missingRestartField(checkerState.context, line.state)
+    : undefined
+  if (missingField !== undefined) return inconclusive(checkerState, at, 'lostSteps', missingField)
+  const found = searchFor(checkerState, line)
+  const reason = inconclusiveReasonOf(checkerState, line, found)
+  if (reason !== undefined) return inconclusive(checkerState, at, reason)
+  if (found.nodes.length === 0) return unmatchedLine(checkerState, at, line, found)
+  advanceFallbackState(checkerState, line, found.nodes)
+  const [wasAmbiguous, before] = [
+    checkerState.ambiguousTerms.size > 0,
+    statesOf(checkerState, line.server),
+  ]
+  if (!acceptLine(checkerState, line, number, found))
+    return inconclusive(checkerState, at, 'tooManySends')
+  const violation = checkProperties(checkerState, at, found.nodes, line)
   if (violation !== undefined) {
-    const { view } = recordedOf(memory, memory.scene.vocabulary.server(line.server))
-    return wasOpen || mayBeOfOtherLog(memory, line, before)
-      ? undecided(memory, at, 'logOfLeader')
-      : diverges(memory, at, [view], [], violation)
+    const { view } = recordedOf(checkerState, checkerState.context.vocabulary.server(line.server))
+    return wasAmbiguous || mayDependOnGuessedLog(checkerState, line, before)
+      ? inconclusive(checkerState, at, 'guessedLog')
+      : diverges(checkerState, at, [view], [], violation)
   }
-  const contradiction = memory.digests.violated(at, line)
+  const contradiction = checkerState.digests.violated(at, line)
   if (contradiction !== undefined)
-    return diverges(memory, at, viewsOf(memory, line.server), [], contradiction)
-  if (found.points.every(({ movesNextIndex }) => movesNextIndex)) noteMove(memory, at)
-  sweep(memory)
+    return diverges(checkerState, at, viewsOf(checkerState, line.server), [], contradiction)
+  if (found.nodes.every(({ movesNextIndex }) => movesNextIndex))
+    recordNextIndexDeviation(checkerState, at)
+  sweep(checkerState)
   return undefined
 }
 
-/** The ways to explain a line by a leader that sends from elsewhere; from then on leaders may. */
-const fromElsewhere = (memory: CheckerState, line: TraceLine): Found | undefined => {
-  const { scene, limits } = memory
-  if (scene.isNextIndexFree) return undefined
-  scene.isNextIndexFree = true
-  memory.allSent.clear()
-  scene.heartbeats.length = 0
-  const found = search(scene, statesOf(memory, line.server), line, limits.perLine)
-  scene.isNextIndexFree = found.points.length > 0 && found.points.length <= limits.states
-  return scene.isNextIndexFree ? found : undefined
+/**
+ * Retries a line while allowing leaders to send from any index above matchIndex. If the line then
+ * matches, returns the result and keeps allowing such sends. Otherwise, returns undefined.
+ */
+const retryWithFreeNextIndex = (
+  checkerState: CheckerState,
+  line: TraceLine,
+): LineSearchResult | undefined => {
+  const { context, limits } = checkerState
+  if (context.isNextIndexFree) return undefined
+  context.isNextIndexFree = true
+  checkerState.unloggedSendsRecorded.clear()
+  context.heartbeats.length = 0
+  const found = searchLine(context, statesOf(checkerState, line.server), line, limits.perLine)
+  context.isNextIndexFree = found.nodes.length > 0 && found.nodes.length <= limits.states
+  return context.isNextIndexFree ? found : undefined
 }
 
-/** Takes a line that no step of the paper explains for what it shows. */
-const goOn = (
-  memory: CheckerState,
+/** Resynchronizes with a line that matches no action, then checks the safety rules on that line. */
+const applyDeviation = (
+  checkerState: CheckerState,
   line: TraceLine,
   number: number,
-  difference: Divergence,
-): WentOn => {
-  const { properties, showsLog } = memory
-  const at: Place = { server: line.server, line: number }
-  const elsewhere = fromElsewhere(memory, line)
-  if (elsewhere !== undefined) {
-    followSpare(memory, line, elsewhere.points)
-    accept(memory, line, number, elsewhere)
-    const broken = judge(memory, at, elsewhere.points, line)
-    return { kind: otherNextIndex, kept: [], ...(broken && { broken }) }
+  divergence: Divergence,
+): DeviationOutcome => {
+  const { properties, logEndKnown } = checkerState
+  const at: LineLocation = { server: line.server, line: number }
+  const relaxed = retryWithFreeNextIndex(checkerState, line)
+  if (relaxed !== undefined) {
+    advanceFallbackState(checkerState, line, relaxed.nodes)
+    acceptLine(checkerState, line, number, relaxed)
+    const violation = checkProperties(checkerState, at, relaxed.nodes, line)
+    return { kind: nextIndexDeviation, satisfied: [], ...(violation && { violation }) }
   }
-  const kind = kindOf(memory, line, difference)
-  const { point, spare, sent, isLogShown } = resynchronize(
-    memory,
-    statesOf(memory, line.server),
+  const kind = kindOf(checkerState, line, divergence)
+  const { node, fallbackState, sent, isLogEndKnown } = resynchronize(
+    checkerState,
+    statesOf(checkerState, line.server),
     line,
   )
-  const { server, view, state } = point
-  keepSpare(memory, line, spare, [point])
-  memory.wentOn = true
-  const change = changeOf(memory, at, view, namesOf(line).includes('Restart'), point)
-  if (isLogShown) showsLog.add(server)
-  else if (change?.logs.before !== change?.logs.after) showsLog.delete(server)
-  const figure3 = (change && properties.violated(change)) ?? memory.digests.violated(at, line)
-  const held = change && heldAgainst(memory, { ...change, server, state, line, sent })
-  takeShown(memory, number, view, sent)
-  const reached = line.sent === undefined ? point : { ...point, sent: [] }
-  accept(memory, line, number, { ...nothingFound, points: [reached] })
-  if (change !== undefined) properties.record(change)
-  memory.recorded.set(server, { view, log: change?.logs.after })
-  const broken = figure3 && !isFree(figure3) ? figure3 : held?.broken
-  return { kind, kept: held?.kept ?? [], ...(broken && { broken }) }
+  const { server, view, state } = node
+  setFallbackState(checkerState, line, fallbackState, [node])
+  checkerState.hasResynchronized = true
+  const transition = transitionOf(checkerState, at, view, namesOf(line).includes('Restart'), node)
+  if (isLogEndKnown) logEndKnown.add(server)
+  else if (transition?.logs.before !== transition?.logs.after) logEndKnown.delete(server)
+  const propertyViolation =
+    (transition && properties.violated(transition)) ?? checkerState.digests.violated(at, line)
+  const results =
+    transition && checkSafetyRules(checkerState, { ...transition, server, state, line, sent })
+  recordLoggedSends(checkerState, number, view, sent)
+  const reached = line.sent === undefined ? node : { ...node, sent: [] }
+  acceptLine(checkerState, line, number, { ...emptySearchResult, nodes: [reached] })
+  if (transition !== undefined) properties.record(transition)
+  checkerState.recorded.set(server, { view, log: transition?.logs.after })
+  const violation =
+    propertyViolation && !isAuxiliary(propertyViolation) ? propertyViolation : results?.violation
+  return { kind, satisfied: results?.satisfied ?? [], ...(violation && { violation }) }
 }
 
-/** How often each property was evaluated; digests tell of State Machine Safety, too. */
+/** Returns the evaluation count per property. Digest comparisons count as State Machine Safety. */
 const evaluations = ({ properties, digests }: CheckerState): Readonly<Record<string, number>> => {
   const all = properties.evaluations()
   return { ...all, StateMachineSafety: (all['StateMachineSafety'] ?? 0) + digests.compared() }
 }
 
-const outlook = (memory: CheckerState, line: TraceLine): Outlook => {
-  learnFrom(memory, line)
-  const found = searched(memory, line)
-  memory.foundAhead.set(line, found)
-  const { points, limitReached, messages, unchecked, obstacles } = found
+const lookAhead = (checkerState: CheckerState, line: TraceLine): Lookahead => {
+  learnFrom(checkerState, line)
+  const found = searchFor(checkerState, line)
+  checkerState.lookaheadCache.set(line, found)
+  const { nodes, limitReached, messages, unchecked, mismatches } = found
   return {
-    explained: points.length > 0 || limitReached,
+    explained: nodes.length > 0 || limitReached,
     messages,
     unchecked,
-    reasons: () => reasonsFor(memory.machine, obstacles, line),
+    reasons: () => reasonsFor(checkerState.spec, mismatches, line),
   }
 }
 
+/**
+ * Creates a checker for one trace. `spec` must be compiled for the same header. If the header is
+ * invalid, every call to `line` returns the verdict for the header.
+ */
 export const createChecker = (
-  machine: CompiledSpec,
+  spec: CompiledSpec,
   header: TraceHeader,
   limits: CheckLimits = defaultLimits,
 ): Checker => {
-  const memory = createMemory(machine, header, limits)
-  const { coverage, scene } = memory
-  const falseStart = beginTrace(memory)
+  const checkerState = createCheckerState(spec, header, limits)
+  const { coverage, context } = checkerState
+  const headerVerdict = checkHeader(checkerState)
   return {
-    line: (line, number) => falseStart ?? checkLine(memory, line, number),
+    line: (line, number) => headerVerdict ?? checkLine(checkerState, line, number),
     readiness: (line) => {
-      // Whatever was sent, the line has the verdict on the header.
-      if (falseStart !== undefined) return 'Ready'
-      learnFrom(memory, line)
-      if (!isBehindLostLines(memory, line))
-        return readinessOf(scene, line, () => viewsOf(memory, line.server))
-      // If steps were lost, they may have received what others have yet to send.
-      const { points } = search(scene, statesOf(memory, line.server), line, limits.perLine)
-      return points.length > 0 ? 'Ready' : 'Open'
+      // If the header is invalid, every line gets the header's verdict, so no line needs to wait.
+      if (headerVerdict !== undefined) return 'Ready'
+      learnFrom(checkerState, line)
+      if (!mayFollowLostLines(checkerState, line))
+        return readinessOf(context, line, () => viewsOf(checkerState, line.server))
+      // Steps lost in a crash may have received messages from lines that are still unread.
+      const { nodes } = searchLine(
+        context,
+        statesOf(checkerState, line.server),
+        line,
+        limits.perLine,
+      )
+      return nodes.length > 0 ? 'Ready' : 'Open'
     },
-    goOn: (line, number, difference) => goOn(memory, line, number, difference),
-    kindOf: (line, difference) => kindOf(memory, line, difference),
-    outlook: (line) => outlook(memory, line),
-    save: () => save(memory),
-    enables: (wanted, asking) =>
-      enabledness(scene, statesOf(memory, wanted.server), wanted, asking, limits.perLine),
-    leftUndone: (server, asking) =>
-      leftUndone(scene, statesOf(memory, server), server, asking, limits.perLine),
-    explained: () => memory.explained,
-    refused: () => memory.refused,
-    view: (server) => viewNow(memory, server),
-    views: (server) => viewsOf(memory, server),
-    standings: (server) => standingsOf(memory, server),
+    applyDeviation: (line, number, divergence) =>
+      applyDeviation(checkerState, line, number, divergence),
+    kindOf: (line, divergence) => kindOf(checkerState, line, divergence),
+    lookAhead: (line) => lookAhead(checkerState, line),
+    save: () => save(checkerState),
+    enables: (input, inputContext) =>
+      enabledness(
+        context,
+        statesOf(checkerState, input.server),
+        input,
+        inputContext,
+        limits.perLine,
+      ),
+    pendingActions: (server, inputContext) =>
+      pendingInternalActions(
+        context,
+        statesOf(checkerState, server),
+        server,
+        inputContext,
+        limits.perLine,
+      ),
+    lastMatches: () => checkerState.lastMatches,
+    failedAttempts: () => checkerState.failedAttempts,
+    view: (server) => currentView(checkerState, server),
+    views: (server) => viewsOf(checkerState, server),
+    electionViews: (server) => electionViewsOf(checkerState, server),
     report: () => ({
-      events: memory.events,
+      events: checkerState.events,
       coverage: coverage.report(),
-      properties: evaluations(memory),
-      unchecked: memory.unchecked,
-      ...(scene.links === undefined ? {} : { order: scene.links.counts() }),
-      ...(memory.movesOfNextIndex && { movesOfNextIndex: memory.movesOfNextIndex }),
-      mostStates: memory.mostStates,
+      properties: evaluations(checkerState),
+      unchecked: checkerState.unchecked,
+      ...(context.links === undefined ? {} : { order: context.links.counts() }),
+      ...(checkerState.movesOfNextIndex && { movesOfNextIndex: checkerState.movesOfNextIndex }),
+      mostStates: checkerState.mostStates,
       messages: {
-        count: scene.sent.size(),
-        bytes: scene.sent.bytes() + (scene.links?.bytes() ?? 0),
+        count: context.sent.size(),
+        bytes: context.sent.bytes() + (context.links?.bytes() ?? 0),
       },
     }),
   }

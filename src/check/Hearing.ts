@@ -1,96 +1,110 @@
 /**
- * Which servers hear each other, as far as the lines of a trace tell. A trace has no clock, but the timers of
- * the servers go off in it: between two heartbeats, or two elections, a message has time to come.
+ * Estimates which servers are down or partitioned from the messages that a trace shows as sent but
+ * not received. A trace has no clock, so heartbeat and election timeouts serve as a measure of
+ * time.
  */
 import type { ActionName } from '../raft/Actions.ts'
 import type { ServerId } from '../raft/Server.ts'
 import { namesOf, sendsTo, type TraceLine } from '../trace/RaftTrace.ts'
-import { inTurn, savedMaps, type Restore } from './Restore.ts'
+import { restoreAll, saveMaps, type Restore } from './Restore.ts'
 
-/** Any message may be lost; of more in a row, each behind another timeout, one would have come. */
-const MOST_LOST = 3
+/**
+ * A link counts as partitioned once it loses more than this many messages in a row. Only messages
+ * separated by a timeout are counted, because a burst may simply still be in flight.
+ */
+const MAX_LOST_MESSAGES = 3
 
-/** Who runs and hears nothing stands for election; until then a leader may send so many heartbeats. */
-const HEARTBEATS = 6
+/**
+ * The assumed election timeout, in heartbeat intervals. A server that is up but receives nothing
+ * for this long starts an election, which appears in the trace.
+ */
+const ELECTION_TIMEOUT_HEARTBEATS = 6
 
-/** What a line begins with where a timer has gone off, and how long that takes, in heartbeats. */
-const timers: Partial<Record<ActionName, number>> = {
-  Timeout: HEARTBEATS,
-  BecomePreCandidate: HEARTBEATS,
-  RequestVote: HEARTBEATS,
-  RequestPreVote: HEARTBEATS,
+/** The actions that a timer can trigger, each with the timer's duration in heartbeat intervals. */
+const timerHeartbeats: Partial<Record<ActionName, number>> = {
+  Timeout: ELECTION_TIMEOUT_HEARTBEATS,
+  BecomePreCandidate: ELECTION_TIMEOUT_HEARTBEATS,
+  RequestVote: ELECTION_TIMEOUT_HEARTBEATS,
+  RequestPreVote: ELECTION_TIMEOUT_HEARTBEATS,
   AppendEntries: 1,
 }
 
-/** What was sent on a link since something last came. */
-interface Missing {
-  /** How many messages, each behind another timeout. */
+/** The messages sent on a link since the last message was received on that link. */
+interface Undelivered {
+  /** The number of messages, counting at most one between two consecutive timeouts. */
   readonly count: number
-  /** Timeouts of both ends when the last of these was sent. */
+  /** The combined timeout count of sender and recipient when the last counted message was sent. */
   readonly timeouts: number
-  /** Since the last line of the server that they were sent to: how long, in heartbeats, and which line. */
-  readonly idle: number
+  /** Heartbeat intervals that have passed since the recipient's latest trace line, `lastLine`. */
+  readonly idleHeartbeats: number
   readonly lastLine: number
 }
 
 export interface Reachability {
-  readonly take: (line: TraceLine, number: number) => void
-  readonly isCut: (from: ServerId, to: ServerId) => boolean
-  /** Nothing that was sent to it since its last line has come. */
+  /** Updates the estimate with the next trace line. */
+  readonly observe: (line: TraceLine, number: number) => void
+  /** Returns true if the link has lost too many consecutive messages in this direction. */
+  readonly isPartitioned: (from: ServerId, to: ServerId) => boolean
+  /** Returns true if a server has logged nothing for several election timeouts despite messages. */
   readonly isDown: (server: ServerId) => boolean
   readonly lastLine: (server: ServerId) => number | undefined
-  /** Whether its lines say what it sent. */
-  readonly tellsSends: (server: ServerId) => boolean
+  /** Returns true if any of the server's trace lines shows the messages that it sent. */
+  readonly logsSends: (server: ServerId) => boolean
   readonly save: () => Restore
 }
 
-/** To whom a line says that it sent; undefined: it does not say. */
+/** Returns the recipients of a line's messages, or undefined if the line does not log its sends. */
 const receivers = (line: TraceLine): readonly (ServerId | undefined)[] | undefined => {
   const to = sendsTo(line)
   return line.sent?.map(({ dest }) => dest) ?? (to === undefined ? undefined : [to])
 }
 
-export const createHearing = (servers: readonly ServerId[]): Reachability => {
+export const createReachability = (servers: readonly ServerId[]): Reachability => {
   const lastLines = new Map<ServerId, number>()
   const timeouts = new Map<ServerId, number>()
-  const missing = new Map<string, Missing>()
-  const telling = new Set<ServerId>()
+  const undelivered = new Map<string, Undelivered>()
+  const loggingSends = new Set<ServerId>()
   const link = (from: ServerId, to: ServerId): string => JSON.stringify([from, to])
-  const isCut = (from: ServerId, to: ServerId): boolean =>
-    (missing.get(link(from, to))?.count ?? 0) > MOST_LOST
+  const isPartitioned = (from: ServerId, to: ServerId): boolean =>
+    (undelivered.get(link(from, to))?.count ?? 0) > MAX_LOST_MESSAGES
   const lastLineOf = (server: ServerId): number => lastLines.get(server) ?? 0
-  const send = (from: ServerId, to: ServerId, time: number): void => {
+  const send = (from: ServerId, to: ServerId, heartbeats: number): void => {
     const now = (timeouts.get(from) ?? 0) + (timeouts.get(to) ?? 0)
-    const before = missing.get(link(from, to))
+    const before = undelivered.get(link(from, to))
     if (before?.timeouts === now) return
     const lastLine = lastLineOf(to)
-    const idle = before?.lastLine === lastLine ? before.idle + time : time
+    const idleHeartbeats =
+      before?.lastLine === lastLine ? before.idleHeartbeats + heartbeats : heartbeats
     const count = (before?.count ?? 0) + 1
-    missing.set(link(from, to), { count, timeouts: now, idle, lastLine })
+    undelivered.set(link(from, to), { count, timeouts: now, idleHeartbeats, lastLine })
   }
   return {
-    take: (line, number) => {
+    observe: (line, number) => {
       const { server, message } = line
       lastLines.set(server, number)
-      if (message?.source !== undefined) missing.delete(link(message.source, server))
-      // What came while it was down says nothing of the link.
+      if (message?.source !== undefined) undelivered.delete(link(message.source, server))
+      // Messages lost while the server was down are not evidence of a partition.
       if (namesOf(line).includes('Restart'))
-        for (const from of servers) missing.delete(link(from, server))
+        for (const from of servers) undelivered.delete(link(from, server))
       const [first] = namesOf(line)
-      const time = message === undefined && first !== undefined ? timers[first] : undefined
-      if (time !== undefined) timeouts.set(server, (timeouts.get(server) ?? 0) + 1)
+      const heartbeats =
+        message === undefined && first !== undefined ? timerHeartbeats[first] : undefined
+      if (heartbeats !== undefined) timeouts.set(server, (timeouts.get(server) ?? 0) + 1)
       const to = receivers(line)
-      if (to !== undefined) telling.add(server)
-      for (const dest of to ?? []) if (dest !== undefined) send(server, dest, time ?? 1)
+      if (to !== undefined) loggingSends.add(server)
+      for (const dest of to ?? []) if (dest !== undefined) send(server, dest, heartbeats ?? 1)
     },
-    isCut,
+    isPartitioned,
     isDown: (server) =>
       servers.some((from) => {
-        const sent = missing.get(link(from, server))
-        return sent?.lastLine === lastLineOf(server) && sent.idle > MOST_LOST * HEARTBEATS
+        const sent = undelivered.get(link(from, server))
+        return (
+          sent?.lastLine === lastLineOf(server) &&
+          sent.idleHeartbeats > MAX_LOST_MESSAGES * ELECTION_TIMEOUT_HEARTBEATS
+        )
       }),
     lastLine: (server) => lastLines.get(server),
-    tellsSends: (server) => telling.has(server),
-    save: () => inTurn(savedMaps(lastLines, timeouts), savedMaps(missing)),
+    logsSends: (server) => loggingSends.has(server),
+    save: () => restoreAll(saveMaps(lastLines, timeouts), saveMaps(undelivered)),
   }
 }

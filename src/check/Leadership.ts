@@ -1,7 +1,7 @@
 /**
- * Who leads, and if nobody does, who could win an election and who would refuse whom: from what a check
- * knows of each server, and from the messages that came or did not. What the trace leaves open is told as
- * unknown.
+ * The analysis for the `leader` command. Determines which server is leader and, if there is no
+ * leader, which servers could win the next election. It uses each server's possible states and the
+ * estimated reachability between servers, and reports `unknown` when the trace is ambiguous.
  */
 import { type Configuration, isVoter } from '../raft/Configuration.ts'
 import { isQuorum } from '../raft/Quorum.ts'
@@ -9,65 +9,72 @@ import type { ServerId, Term } from '../raft/Server.ts'
 import { namesOf, type TraceHeader, type TraceLine } from '../trace/RaftTrace.ts'
 import type { Checker } from './Checker.ts'
 import type { ElectionView } from './known/Standing.ts'
-import { createHearing, type Reachability } from './Hearing.ts'
+import { createReachability, type Reachability } from './Hearing.ts'
 import { isUpToDate } from './observed/Records.ts'
-import { inTurn, savedMaps } from './Restore.ts'
+import { restoreAll, saveMaps } from './Restore.ts'
 
-export type Answer = 'yes' | 'no' | 'unknown'
+export type Prediction = 'yes' | 'no' | 'unknown'
 
-/** Why a server would not vote for another. */
-export type Refusal = 'NotReached' | 'LogGoesFurther' | 'HearsFromLeader'
+/** The reason why a server would not grant its vote to a candidate. */
+export type VoteDenialReason = 'NotReached' | 'LogGoesFurther' | 'HearsFromLeader'
 
-/** Whether a server would vote for another in the next term. */
-export interface Vote {
+/** A prediction of whether `server` would vote for a given candidate in the next term. */
+export interface PredictedVote {
   readonly server: ServerId
-  readonly answer: Answer
-  readonly why?: Refusal
+  readonly answer: Prediction
+  readonly why?: VoteDenialReason
 }
 
-export interface Heard {
+export interface LeaderContact {
   readonly from: ServerId
   readonly term: Term
   readonly line: number
 }
 
-/** One server; what is absent differs between the states that fit, or never happened. */
-export interface Stand extends Partial<ElectionView> {
+/**
+ * One server's election status. An `ElectionView` field is omitted if it differs between the
+ * server's possible states.
+ */
+export interface ElectionStatus extends Partial<ElectionView> {
   readonly server: ServerId
-  /** It has done nothing since its last line, and nothing that was sent to it has come. */
+  /** True if the server appears to be down: it has stayed silent while others sent it messages. */
   readonly isDown: boolean
-  /** Its last line. */
+  /** The number of the server's latest trace line, if it has any. */
   readonly lastLine?: number
-  /** The last message of a leader that it accepted. */
-  readonly heard?: Heard
-  /** Whether it and the leader hear each other. */
+  /**
+   * The last AppendEntries or InstallSnapshot request that it received in its then-current term.
+   */
+  readonly heard?: LeaderContact
+  /** True if the server and the leader can reach each other. Absent if there is no leader. */
   readonly hearsLeader?: boolean
-  readonly votes: readonly Vote[]
-  readonly couldWin: Answer
+  readonly votes: readonly PredictedVote[]
+  readonly couldWin: Prediction
 }
 
+/** The cluster's leadership after a trace line. */
 export interface Leadership {
-  /** The last line that was read. */
+  /** The number of the last trace line that was read. */
   readonly line: number
-  /** Who leads the latest term that has a leader; absent if nobody does. */
+  /** The leader that a quorum still follows. If there are several, the one in the highest term. */
   readonly leader?: { readonly server: ServerId; readonly term: Term | undefined }
-  /** Whether somebody leads. */
-  readonly isLed: Answer
-  /** Whether who hears from a leader votes for nobody. */
+  /** Whether the cluster has a leader. */
+  readonly isLed: Prediction
+  /** True if servers that hear from a leader refuse to elect another (PreVote or CheckQuorum). */
   readonly isLoyal: boolean
-  /** Whether too few voters are up for any election. */
+  /** True if the servers that are up do not form a quorum of any server's configuration. */
   readonly isMajorityDown: boolean
-  readonly servers: readonly Stand[]
-  /** Servers whose lines never say what they sent: whom they reach is not known. */
+  readonly servers: readonly ElectionStatus[]
+  /** Servers that never log their sends, so that their outgoing links cannot be assessed. */
   readonly silentAboutSends: readonly ServerId[]
 }
 
-const answerOf = (cases: readonly boolean[]): Answer =>
+/** Returns `yes` if all cases are true, `no` if all are false, and `unknown` otherwise. */
+const combine = (cases: readonly boolean[]): Prediction =>
   cases.every(Boolean) ? 'yes' : cases.some(Boolean) ? 'unknown' : 'no'
 
-/** What holds in all of the states. */
-const common = (standings: readonly ElectionView[]): Partial<ElectionView> => {
-  const [first, ...others] = standings
+/** Returns the fields that have the same value in all of a server's possible states. */
+const commonFields = (electionViews: readonly ElectionView[]): Partial<ElectionView> => {
+  const [first, ...others] = electionViews
   return Object.fromEntries(
     Object.entries(first ?? {}).filter(([name, value]) =>
       others.every(
@@ -77,82 +84,100 @@ const common = (standings: readonly ElectionView[]): Partial<ElectionView> => {
   )
 }
 
-/** Those of several states that elections cannot tell apart, once. */
-const distinct = (standings: readonly ElectionView[]): readonly ElectionView[] => [
-  ...new Map(standings.map((one) => [JSON.stringify(one), one])).values(),
+/**
+ * Removes duplicates, which come from states that differ only in variables unrelated to elections.
+ */
+const distinct = (electionViews: readonly ElectionView[]): readonly ElectionView[] => [
+  ...new Map(electionViews.map((one) => [JSON.stringify(one), one])).values(),
 ]
 
-/** The cluster as it is known behind the last line. */
-interface Cluster {
+/** The known state of the cluster after the last trace line. */
+interface ClusterKnowledge {
   readonly servers: readonly ServerId[]
-  readonly standings: ReadonlyMap<ServerId, readonly ElectionView[]>
-  readonly hearing: Reachability
-  /** Whether who hears from a leader votes for nobody. */
+  readonly electionViews: ReadonlyMap<ServerId, readonly ElectionView[]>
+  readonly reachability: Reachability
+  /** True if servers that hear from a leader refuse to elect another (PreVote or CheckQuorum). */
   readonly isLoyal: boolean
 }
 
-/** Whether two servers hear each other. */
-const areLinked = ({ hearing }: Cluster, a: ServerId, b: ServerId): boolean =>
-  !hearing.isDown(a) && !hearing.isDown(b) && !hearing.isCut(a, b) && !hearing.isCut(b, a)
+/** Returns true if both servers are up and can reach each other in both directions. */
+const canCommunicate = ({ reachability }: ClusterKnowledge, a: ServerId, b: ServerId): boolean =>
+  !reachability.isDown(a) &&
+  !reachability.isDown(b) &&
+  !reachability.isPartitioned(a, b) &&
+  !reachability.isPartitioned(b, a)
 
-const standingsIn = ({ standings }: Cluster, id: ServerId) => standings.get(id) ?? []
+const viewsIn = ({ electionViews }: ClusterKnowledge, id: ServerId) => electionViews.get(id) ?? []
 
-const voteOf = (cluster: Cluster, candidate: ServerId, server: ServerId): Vote => {
-  const [own, others] = [standingsIn(cluster, candidate), standingsIn(cluster, server)]
+/** Predicts whether `server` would vote for `candidate` in a new term (§5.4.1). */
+const predictVote = (
+  cluster: ClusterKnowledge,
+  candidate: ServerId,
+  server: ServerId,
+): PredictedVote => {
+  const [own, others] = [viewsIn(cluster, candidate), viewsIn(cluster, server)]
   const { isLoyal } = cluster
-  if (!areLinked(cluster, candidate, server)) return { server, answer: 'no', why: 'NotReached' }
+  if (!canCommunicate(cluster, candidate, server))
+    return { server, answer: 'no', why: 'NotReached' }
   const accepts = own.flatMap(({ end }) => others.map((other) => isUpToDate(end, other.end)))
   const hears = others.map(({ role, heardFromLeader }) => role === 'Leader' || heardFromLeader)
-  if (answerOf(accepts) === 'no') return { server, answer: 'no', why: 'LogGoesFurther' }
-  if (isLoyal && answerOf(hears) === 'yes') return { server, answer: 'no', why: 'HearsFromLeader' }
-  const isCertain = answerOf(accepts) === 'yes' && (!isLoyal || answerOf(hears) === 'no')
+  if (combine(accepts) === 'no') return { server, answer: 'no', why: 'LogGoesFurther' }
+  if (isLoyal && combine(hears) === 'yes') return { server, answer: 'no', why: 'HearsFromLeader' }
+  const isCertain = combine(accepts) === 'yes' && (!isLoyal || combine(hears) === 'no')
   return { server, answer: isCertain ? 'yes' : 'unknown' }
 }
 
-/** Whether those who say yes are a quorum, with or without those of whom it is not known. */
-const decided = (
+/**
+ * Returns whether `server` is a voter with a quorum of votes, including its own. The result is
+ * `unknown` if it depends on an unknown vote or on which of the configurations is in effect.
+ */
+const hasQuorum = (
   configurations: readonly Configuration[],
   server: ServerId,
-  votes: readonly Vote[],
-): Answer => {
-  const having = (...answers: readonly Answer[]) =>
+  votes: readonly PredictedVote[],
+): Prediction => {
+  const serversVoting = (...answers: readonly Prediction[]) =>
     votes.filter(({ answer }) => answers.includes(answer)).map((vote) => vote.server)
   const isEnough = (voters: readonly ServerId[]) =>
-    answerOf(
-      configurations.map((one) => isVoter(one, server) && isQuorum(one, [server, ...voters])),
-    )
-  if (isEnough(having('yes')) === 'yes') return 'yes'
-  return isEnough(having('yes', 'unknown')) === 'no' ? 'no' : 'unknown'
+    combine(configurations.map((one) => isVoter(one, server) && isQuorum(one, [server, ...voters])))
+  if (isEnough(serversVoting('yes')) === 'yes') return 'yes'
+  return isEnough(serversVoting('yes', 'unknown')) === 'no' ? 'no' : 'unknown'
 }
 
-const configurationsOf = (cluster: Cluster, id: ServerId): readonly Configuration[] =>
-  standingsIn(cluster, id).map(({ configuration }) => configuration)
+const configurationsOf = (cluster: ClusterKnowledge, id: ServerId): readonly Configuration[] =>
+  viewsIn(cluster, id).map(({ configuration }) => configuration)
 
-/** Who hears from a leader does not even stand, where that counts. */
-const electionOf = (cluster: Cluster, server: ServerId): Pick<Stand, 'votes' | 'couldWin'> => {
-  const hears = answerOf(standingsIn(cluster, server).map((one) => one.heardFromLeader))
+/** Predicts an election by `server`. A server that hears from a leader does not campaign at all. */
+const predictElection = (
+  cluster: ClusterKnowledge,
+  server: ServerId,
+): Pick<ElectionStatus, 'votes' | 'couldWin'> => {
+  const hears = combine(viewsIn(cluster, server).map((one) => one.heardFromLeader))
   const votes = cluster.servers
     .filter((id) => id !== server && configurationsOf(cluster, server).some((c) => isVoter(c, id)))
-    .map((id) => voteOf(cluster, server, id))
-  const couldWin = decided(configurationsOf(cluster, server), server, votes)
+    .map((id) => predictVote(cluster, server, id))
+  const couldWin = hasQuorum(configurationsOf(cluster, server), server, votes)
   return { votes, couldWin: hears === 'yes' ? 'no' : couldWin }
 }
 
-/** Whether a server leads: in its role, of a term that is not over for a quorum, which it reaches. */
-const leads = (cluster: Cluster, server: ServerId): Answer => {
-  const own = standingsIn(cluster, server)
-  const isLeader = answerOf(own.map(({ role }) => role === 'Leader'))
+/**
+ * Returns whether `server` is an effective leader: it has the Leader role and can reach a quorum of
+ * servers that have not moved to a higher term.
+ */
+const isEffectiveLeader = (cluster: ClusterKnowledge, server: ServerId): Prediction => {
+  const own = viewsIn(cluster, server)
+  const isLeader = combine(own.map(({ role }) => role === 'Leader'))
   const followers = cluster.servers
     .filter((id) => id !== server)
-    .map((id): Vote => {
-      const follows = answerOf(
-        standingsIn(cluster, id).flatMap((follower) =>
+    .map((id): PredictedVote => {
+      const follows = combine(
+        viewsIn(cluster, id).flatMap((follower) =>
           own.map(({ currentTerm }) => follower.currentTerm <= currentTerm),
         ),
       )
-      return { server: id, answer: areLinked(cluster, server, id) ? follows : 'no' }
+      return { server: id, answer: canCommunicate(cluster, server, id) ? follows : 'no' }
     })
-  const isFollowed = decided(configurationsOf(cluster, server), server, followers)
+  const isFollowed = hasQuorum(configurationsOf(cluster, server), server, followers)
   return isLeader === 'no' || isFollowed === 'no'
     ? 'no'
     : isLeader === 'yes' && isFollowed === 'yes'
@@ -160,24 +185,27 @@ const leads = (cluster: Cluster, server: ServerId): Answer => {
       : 'unknown'
 }
 
-const leaderOf = (cluster: Cluster): Pick<Leadership, 'leader' | 'isLed'> => {
-  const answers = cluster.servers.map((server) => ({ server, answer: leads(cluster, server) }))
+const leaderOf = (cluster: ClusterKnowledge): Pick<Leadership, 'leader' | 'isLed'> => {
+  const answers = cluster.servers.map((server) => ({
+    server,
+    answer: isEffectiveLeader(cluster, server),
+  }))
   const [leader] = answers
     .filter(({ answer }) => answer === 'yes')
-    .map(({ server }) => ({ server, term: common(standingsIn(cluster, server)).currentTerm }))
+    .map(({ server }) => ({ server, term: commonFields(viewsIn(cluster, server)).currentTerm }))
     .toSorted((a, b) => (b.term ?? 0) - (a.term ?? 0))
   if (leader !== undefined) return { leader, isLed: 'yes' }
   return { isLed: answers.some(({ answer }) => answer === 'unknown') ? 'unknown' : 'no' }
 }
 
 const leadershipOf = (
-  cluster: Cluster,
-  heard: ReadonlyMap<ServerId, Heard>,
+  cluster: ClusterKnowledge,
+  heard: ReadonlyMap<ServerId, LeaderContact>,
   line: number,
 ): Leadership => {
-  const { servers, hearing, isLoyal } = cluster
+  const { servers, reachability, isLoyal } = cluster
   const { leader, isLed } = leaderOf(cluster)
-  const up = servers.filter((id) => !hearing.isDown(id))
+  const up = servers.filter((id) => !reachability.isDown(id))
   return {
     line,
     ...(leader !== undefined && { leader }),
@@ -187,39 +215,43 @@ const leadershipOf = (
       .flatMap((id) => configurationsOf(cluster, id))
       .every((configuration) => !isQuorum(configuration, up)),
     servers: servers.map((server) => {
-      const [lastLine, from] = [hearing.lastLine(server), heard.get(server)]
+      const [lastLine, from] = [reachability.lastLine(server), heard.get(server)]
       return {
         server,
-        isDown: hearing.isDown(server),
-        ...common(standingsIn(cluster, server)),
+        isDown: reachability.isDown(server),
+        ...commonFields(viewsIn(cluster, server)),
         ...(lastLine !== undefined && { lastLine }),
         ...(from !== undefined && { heard: from }),
-        ...(leader !== undefined && { hearsLeader: areLinked(cluster, leader.server, server) }),
-        ...electionOf(cluster, server),
+        ...(leader !== undefined && {
+          hearsLeader: canCommunicate(cluster, leader.server, server),
+        }),
+        ...predictElection(cluster, server),
       }
     }),
-    silentAboutSends: servers.filter((id) => hearing.lastLine(id) && !hearing.tellsSends(id)),
+    silentAboutSends: servers.filter(
+      (id) => reachability.lastLine(id) && !reachability.logsSends(id),
+    ),
   }
 }
 
-const fromLeader = ['HandleAppendEntriesRequest', 'HandleInstallSnapshotRequest']
+const leaderRequestHandlers = ['HandleAppendEntriesRequest', 'HandleInstallSnapshotRequest']
 
 const isFromLeader = (line: TraceLine): boolean =>
-  namesOf(line).some((name) => fromLeader.includes(name)) ||
+  namesOf(line).some((name) => leaderRequestHandlers.includes(name)) ||
   (line.message !== undefined &&
     'type' in line.message &&
-    fromLeader.includes(`Handle${line.message.type}`))
+    leaderRequestHandlers.includes(`Handle${line.message.type}`))
 
-/** A checker that can say at any time who leads. */
-export const watchingLeadership = (
+/** Wraps a checker so that it can report the cluster's leadership after any line. */
+export const withLeadership = (
   checker: Checker,
   { servers, options = [] }: TraceHeader,
 ): Checker & { readonly leadership: () => Leadership } => {
-  const hearing = createHearing(servers)
-  const heard = new Map<ServerId, Heard>()
+  const reachability = createReachability(servers)
+  const heard = new Map<ServerId, LeaderContact>()
   let last = 1
-  /** An earlier leader is heard by nobody who knows of a later term. */
-  const noteHeard = (line: TraceLine, number: number): void => {
+  /** Records contact with a leader, ignoring requests that are not from the recipient's term. */
+  const recordLeaderContact = (line: TraceLine, number: number): void => {
     const { source, term } = line.message ?? {}
     if (
       source !== undefined &&
@@ -232,24 +264,24 @@ export const watchingLeadership = (
     ...checker,
     line: (line, number) => {
       const verdict = checker.line(line, number)
-      hearing.take(line, number)
-      noteHeard(line, number)
+      reachability.observe(line, number)
+      recordLeaderContact(line, number)
       last = number
       return verdict
     },
-    goOn: (line, number, difference) => {
-      const behind = checker.goOn(line, number, difference)
-      noteHeard(line, number)
-      return behind
+    applyDeviation: (line, number, divergence) => {
+      const outcome = checker.applyDeviation(line, number, divergence)
+      recordLeaderContact(line, number)
+      return outcome
     },
     save: () => {
       const saved = checker.save()
-      return { ...saved, restore: inTurn(hearing.save(), savedMaps(heard), saved.restore) }
+      return { ...saved, restore: restoreAll(reachability.save(), saveMaps(heard), saved.restore) }
     },
     leadership: () => {
-      const standings = new Map(servers.map((id) => [id, distinct(checker.standings(id))]))
+      const electionViews = new Map(servers.map((id) => [id, distinct(checker.electionViews(id))]))
       const isLoyal = options.includes('PreVote') || options.includes('CheckQuorum')
-      return leadershipOf({ servers, standings, hearing, isLoyal }, heard, last)
+      return leadershipOf({ servers, electionViews, reachability, isLoyal }, heard, last)
     },
   }
 }

@@ -1,17 +1,17 @@
-/** The specification, set up for the cluster that a trace's header describes. */
-import { createMachine } from '../tla/Embedding.ts'
+/** Compiles the Raft specification for the cluster that a trace header describes. */
+import { compileSpecification } from '../tla/Embedding.ts'
 import type { ConfigValue, CompiledSpec, Specification } from '../tla/Tla.ts'
 import { defaultMaxSessions } from '../raft/Server.ts'
 import type { TraceHeader } from '../trace/RaftTrace.ts'
 
-/** A root module, and the configuration that `withHeader` completes. */
+/** A root TLA+ module and a TLC configuration whose constants `withHeader` fills in. */
 export interface RaftModel {
   readonly root: string
   readonly configuration: string
 }
 
-/** The cluster as a whole, network and clocks included. */
-export const wholeRaft: RaftModel = {
+/** The unmodified specification of the full cluster, including the network and leases. */
+export const fullRaft: RaftModel = {
   root: 'Raft',
   configuration: `SPECIFICATION Spec
 CONSTANTS
@@ -27,28 +27,37 @@ CONSTANTS
 `,
 }
 
-/** What traces are held to: what is known of one server at a time. */
+/**
+ * The model used for trace validation. It checks one server's action at a time, so it overrides the
+ * operators for the network, leases, and the state machine (see `spec/CheckedRaft.tla`).
+ */
 export const checkedRaft: RaftModel = {
   root: 'CheckedRaft',
-  configuration: `${wholeRaft.configuration}
+  configuration: `${fullRaft.configuration}
   NoMessages <- NothingSent
-  WithMessage <- SentAlso
-  WithoutMessage <- StillThere
-  LeaseMayRestOn <- NotKnownHere
-  Execute <- NotExecuted
+  WithMessage <- AddSent
+  WithoutMessage <- KeepSent
+  LeaseMayDependOn <- NoLeaseAssumption
+  Execute <- SkipExecution
 `,
 }
 
-const strings = (texts: readonly string[]): ConfigValue => ({
+const strings = (values: readonly string[]): ConfigValue => ({
   kind: 'Set',
-  items: texts.map((value) => ({ kind: 'String', value })),
+  items: values.map((value) => ({ kind: 'String', value })),
 })
 
-/** What of a trace's header the specification is set up with. */
-export type Setting = Pick<TraceHeader, 'servers' | 'initialVoters' | 'maxSessions' | 'options'>
+/** The trace header fields that determine the specification's constants. */
+export type ClusterSettings = Pick<
+  TraceHeader,
+  'servers' | 'initialVoters' | 'maxSessions' | 'options'
+>
 
-/** Server ids are strings, so that whatever a trace calls its servers needs no quoting. */
-const withHeader = (specification: Specification, header: Setting): Specification => {
+/**
+ * Sets the specification's constants from a trace header. Server IDs become TLA+ strings instead of
+ * model values, so a trace can use any name for a server.
+ */
+const withHeader = (specification: Specification, header: ClusterSettings): Specification => {
   const given = new Map<string, ConfigValue>([
     ['Server', strings(header.servers)],
     ['InitialVoters', strings(header.initialVoters ?? header.servers)],
@@ -64,12 +73,19 @@ const withHeader = (specification: Specification, header: Setting): Specificatio
   }
 }
 
-export const createRaftMachine = (specification: Specification, header: Setting): CompiledSpec =>
-  createMachine(withHeader(specification, header))
+/** Compiles the specification with the header's servers, initial voters, and options. */
+export const compileRaftSpec = (
+  specification: Specification,
+  header: ClusterSettings,
+): CompiledSpec => compileSpecification(withHeader(specification, header))
 
-/** The same, compiled once for all traces of one cluster under one set of options. */
-export const raftMachines = (specification: Specification): ((header: Setting) => CompiledSpec) => {
-  const machines = new Map<string, CompiledSpec>()
+/**
+ * Returns a function that compiles the specification for a header and caches it by its settings.
+ */
+export const createSpecCache = (
+  specification: Specification,
+): ((header: ClusterSettings) => CompiledSpec) => {
+  const cache = new Map<string, CompiledSpec>()
   return (header) => {
     const { servers, initialVoters, maxSessions, options } = header
     const key = JSON.stringify([
@@ -78,8 +94,8 @@ export const raftMachines = (specification: Specification): ((header: Setting) =
       maxSessions ?? defaultMaxSessions,
       options ?? [],
     ])
-    const machine = machines.get(key) ?? createRaftMachine(specification, header)
-    machines.set(key, machine)
-    return machine
+    const spec = cache.get(key) ?? compileRaftSpec(specification, header)
+    cache.set(key, spec)
+    return spec
   }
 }

@@ -1,6 +1,6 @@
 /**
- * The last steps of a trace as the checker understood them, for who wants to see the run around a
- * divergence. The checker itself keeps no lines; this keeps a bounded number, and only if asked to.
+ * Records the checker's interpretation of the most recent trace lines, so that the HTML report and
+ * the website can draw the steps that lead up to a divergence. Recording is optional and bounded.
  */
 import { actions, type ActionName } from '../raft/Actions.ts'
 import type { Entry } from '../raft/Log.ts'
@@ -10,7 +10,7 @@ import {
   commonLength,
   type FunctionValue,
   items,
-  renewing,
+  createReinterner,
   type TriedConjunct,
   tryConjuncts,
 } from '../tla/Embedding.ts'
@@ -22,105 +22,104 @@ import { kindProjection, messageProjection } from '../mapping/KindProjection.ts'
 import { serverVariables, type ServerVariable } from '../mapping/Projection.ts'
 import type { Checker } from './Checker.ts'
 import { showView } from './reasons/Divergence.ts'
-import { determined } from './observed/ImpliedFields.ts'
+import { withImpliedFields } from './observed/ImpliedFields.ts'
 import { matchesMessage, showValue } from './observed/Observation.ts'
-import { type Attempt, wayTo, type SearchNode } from './search/Path.ts'
+import { type ActionAttempt, pathTo, type SearchNode } from './search/Path.ts'
 import { receivedBy } from './search/Received.ts'
 import { field, textOf } from './observed/Records.ts'
 import { lastIncluded, lastIndex, type ServerView } from './observed/ServerView.ts'
 import { isComplete } from './observed/Vocabulary.ts'
 
-/** What is known of a server at some moment: of several states that fit, the first. */
-export interface ShownServer {
+/** A server's state for display. Fields show its first possible state unless noted otherwise. */
+export interface ServerSummary {
   readonly variables: Readonly<Record<string, string>>
   readonly currentTerm: Term
   readonly role: string
-  /** How many votes a candidate has. */
+  /** The size of votesGranted. */
   readonly votes: number
-  /** In each of the states at least that. */
+  /** The lowest commitIndex among the server's possible states. */
   readonly commitIndex: number
-  /** The last entries of the longest log that it may have, and how many there are before them. */
+  /**
+   * The last entries of the server's longest possible log. `entriesBefore` entries precede them.
+   */
   readonly lastEntries: readonly Entry[]
   readonly entriesBefore: number
-  /** The index up to which it has this log for certain. */
+  /** The index through which all of the server's possible logs agree. */
   readonly sureUpTo: number
-  /** The variables that have another value in another state that fits. */
+  /** The variables whose values differ between the server's possible states. */
   readonly unsure: readonly ServerVariable[]
 }
 
-/** An action, and the values of its parameters; null for a message. */
+/** An action and its arguments by parameter name. A message or missing argument is null. */
 export interface TriedAction {
   readonly action: ActionName
   readonly given: Readonly<Record<string, string | null>>
 }
 
 export interface RecentStep {
-  /** Line of the file, from 1. */
+  /** The 1-based line number in the trace file. */
   readonly line: number
   readonly server: string
-  /** What the server did: by the line's own words, or as the checker explained it. */
+  /** The actions that matched the line, or the actions that the line names if none matched. */
   readonly actions: readonly ActionName[]
-  /** The actions that were tried: those that explain the line, or in vain. */
+  /** The matching actions with their arguments, or the failed attempts if none matched. */
   readonly tried: readonly TriedAction[]
-  /** The line as it was logged, in JSON. */
+  /** The trace line as JSON, truncated to `MAX_LINE_CHARS` characters. */
   readonly logged: string
-  readonly before: ShownServer
-  /** Absent where no action fits the line. */
-  readonly after?: ShownServer
-  /** How many states fit what was observed up to here; the first is shown. */
+  readonly before: ServerSummary
+  /** Absent if no action sequence matches the line. */
+  readonly after?: ServerSummary
+  /** The number of states that the server may be in after the line. */
   readonly states: number
 }
 
-/** Steps are numbered from 0; a message has at least one end among them. */
+/** A message sent or received in the recorded steps. `sentAt` and `receivedAt` index `steps`. */
 export interface RecentMessage {
   readonly type: string
   readonly from: string
   readonly to: string
-  /** Absent where not all of it is known. */
+  /** Absent if some of the message's fields are unknown. */
   readonly message?: Message
-  /** Absent where it was sent before these steps. */
+  /** Absent if none of the recorded steps is known to have sent the message. */
   readonly sentAt?: number
-  /** Absent where it was not received up to the last of these steps. */
+  /** Absent if none of the recorded steps received the message. */
   readonly receivedAt?: number
 }
 
-export interface Recent {
+export interface RecentHistory {
   readonly servers: readonly string[]
   readonly steps: readonly RecentStep[]
   readonly messages: readonly RecentMessage[]
-  /** The servers as they are after the last step that was explained. */
-  readonly now: Readonly<Record<string, ShownServer>>
+  /** Each server's state after the last matched line. */
+  readonly now: Readonly<Record<string, ServerSummary>>
 }
 
-/** The same, with what each action needs, conjunct by conjunct. */
-export interface Explained extends Recent {
-  /**
-   * @param step by its number
-   * @param tried which of the actions that were tried
-   */
+/** The recent history, plus a way to evaluate the conjuncts of each action that was tried. */
+export interface ExplainedHistory extends RecentHistory {
+  /** Returns the conjuncts of the action `steps[step].tried[tried]` and whether each one holds. */
   readonly conjuncts: (step: number, tried: number) => readonly TriedConjunct[]
 }
 
-interface Kept {
+interface RecordedStep {
   readonly line: TraceLine
   readonly number: number
-  /** Of each state that fits. */
+  /** The server's variables in each of its possible states, before and after the line. */
   readonly before: readonly ServerView[]
   readonly after: readonly ServerView[]
-  /** The ways to explain the line; none: no action fits. */
-  readonly points: readonly SearchNode[]
-  readonly tried: readonly Attempt[]
+  /** The search results that match the line. Empty if the line matches no action sequence. */
+  readonly nodes: readonly SearchNode[]
+  readonly tried: readonly ActionAttempt[]
 }
 
-/** Most entries of a log that are shown, and most characters of a line. */
-const mostEntries = 8
-const mostLogged = 2_000
+/** Display limits for a server's log and for a trace line. */
+const MAX_LOG_ENTRIES = 8
+const MAX_LINE_CHARS = 2_000
 
-/** Stands for a command that no line has shown. */
+/** The placeholder displayed for a command that no trace line has shown. */
 const UNKNOWN = '?'
 
-/** From values of a machine to what the core has. */
-const createReading = ({ interner }: CompiledSpec, options: Options) => {
+/** Creates the decoders from TLA+ values to the core's entries and messages. */
+const createDecoders = ({ interner }: CompiledSpec, options: Options) => {
   const names = namesInTraces(interner)
   const command = { ...names.command, gamma: (value: Value) => textOf(value) ?? UNKNOWN }
   const kinds = kindProjection({ ...names, command }, interner)
@@ -131,13 +130,13 @@ const createReading = ({ interner }: CompiledSpec, options: Options) => {
   }
 }
 
-type Reading = ReturnType<typeof createReading>
+type Decoders = ReturnType<typeof createDecoders>
 
-/** @param views of each state that fits; there is one */
-const showServer = ({ entry }: Reading, views: readonly ServerView[]): ShownServer => {
+/** Summarizes a server's possible states for display. `views` must not be empty. */
+const summarizeServer = ({ entry }: Decoders, views: readonly ServerView[]): ServerSummary => {
   const longest = views.reduce((one, other) => (lastIndex(other) > lastIndex(one) ? other : one))
   const covered = lastIncluded(longest)
-  const first = Math.max(0, longest.log.length - mostEntries)
+  const first = Math.max(0, longest.log.length - MAX_LOG_ENTRIES)
   const same = views.map((view) =>
     lastIncluded(view) === covered ? commonLength(longest.log, view.log) : 0,
   )
@@ -157,10 +156,10 @@ const showServer = ({ entry }: Reading, views: readonly ServerView[]): ShownServ
 
 const logged = (line: TraceLine): string => {
   const text = JSON.stringify(line)
-  return text.length > mostLogged ? `${text.slice(0, mostLogged)} ...` : text
+  return text.length > MAX_LINE_CHARS ? `${text.slice(0, MAX_LINE_CHARS)} ...` : text
 }
 
-const showAttempt = ({ action, args }: Attempt): TriedAction => ({
+const showAttempt = ({ action, args }: ActionAttempt): TriedAction => ({
   action,
   given: Object.fromEntries(
     actions[action].parameters.map((name, k) => {
@@ -172,71 +171,74 @@ const showAttempt = ({ action, args }: Attempt): TriedAction => ({
 })
 
 const showStep = (
-  reading: Reading,
-  { line, number, before, after, points, tried }: Kept,
+  decoders: Decoders,
+  { line, number, before, after, nodes, tried }: RecordedStep,
 ): RecentStep => ({
   line: number,
   server: line.server,
-  actions: points[0]?.actions ?? namesOf(line),
+  actions: nodes[0]?.actions ?? namesOf(line),
   tried: tried.map(showAttempt),
   logged: logged(line),
-  before: showServer(reading, before),
-  ...(points.length === 0 ? {} : { after: showServer(reading, after) }),
-  states: points.length,
+  before: summarizeServer(decoders, before),
+  ...(nodes.length === 0 ? {} : { after: summarizeServer(decoders, after) }),
+  states: nodes.length,
 })
 
-const isSameKind = (sent: FunctionValue, { type, dest, term }: Partial<FullMessage>): boolean =>
+const hasSameEnvelope = (sent: FunctionValue, { type, dest, term }: Partial<Envelope>): boolean =>
   textOf(field(sent, 'type')) === type &&
   textOf(field(sent, 'dest')) === dest &&
   (term === undefined || field(sent, 'term') === term)
 
-interface FullMessage {
+interface Envelope {
   readonly type: string
   readonly dest: string
   readonly term: number
 }
 
 /**
- * Where a message was sent: at the last step that sent it, or, where a line does not say which
- * entries it sent, at the last that sent one of its kind.
+ * Returns the index of the latest step before `receivedAt` that sent `message`, or undefined. A
+ * line may omit the entries that it sent, so the fallback is a match on type, recipient, and term.
  */
-const sendOf = (
-  kept: readonly Kept[],
+const findSendStep = (
+  recorded: readonly RecordedStep[],
   receivedAt: number,
   message: ObservedMessage,
 ): number | undefined => {
   const sends = (holds: (sent: FunctionValue) => boolean): number =>
-    kept.findLastIndex(
-      ({ line, points }, at) =>
-        at < receivedAt && line.server === message.source && (points[0]?.sent ?? []).some(holds),
+    recorded.findLastIndex(
+      ({ line, nodes }, at) =>
+        at < receivedAt && line.server === message.source && (nodes[0]?.sent ?? []).some(holds),
     )
   const exact = sends((sent) => matchesMessage(sent, message))
-  const at = exact < 0 ? sends((sent) => isSameKind(sent, message)) : exact
+  const at = exact < 0 ? sends((sent) => hasSameEnvelope(sent, message)) : exact
   return at < 0 ? undefined : at
 }
 
-/** The message that a way took in. */
-const takenIn = (way: readonly Attempt[]): Value | undefined =>
-  way.find(({ action }) => actions[action].parameters[0] === 'm')?.args[0]
+/** Returns the message that an action sequence received, if any. */
+const receivedOnPath = (path: readonly ActionAttempt[]): Value | undefined =>
+  path.find(({ action }) => actions[action].parameters[0] === 'm')?.args[0]
 
-/** What a line received, where that is known in full. */
-const wholeMessage = (
-  { message, options }: Reading,
-  { points }: Kept,
+/** Returns the message that a line received, or undefined if it is incomplete or ambiguous. */
+const completeMessage = (
+  { message, options }: Decoders,
+  { nodes }: RecordedStep,
   observed: ObservedMessage,
 ): Message | undefined => {
-  const [taken, another] = new Set(points.map((point) => takenIn(wayTo(point))))
-  if (taken !== undefined) return another === undefined ? message(taken) : undefined
-  const known = determined(options, observed)
+  const [received, another] = new Set(nodes.map((node) => receivedOnPath(pathTo(node))))
+  if (received !== undefined) return another === undefined ? message(received) : undefined
+  const known = withImpliedFields(options, observed)
   return isComplete(known) ? (known as Message) : undefined
 }
 
-const receivedMessages = (reading: Reading, kept: readonly Kept[]): readonly RecentMessage[] =>
-  kept.flatMap((step, receivedAt) => {
+const receivedMessages = (
+  decoders: Decoders,
+  recorded: readonly RecordedStep[],
+): readonly RecentMessage[] =>
+  recorded.flatMap((step, receivedAt) => {
     const observed = receivedBy(step.line)
     if (observed?.source === undefined) return []
-    const message = wholeMessage(reading, step, observed)
-    const sentAt = sendOf(kept, receivedAt, observed)
+    const message = completeMessage(decoders, step, observed)
+    const sentAt = findSendStep(recorded, receivedAt, observed)
     return [
       {
         type: 'type' in observed ? observed.type : 'message',
@@ -249,122 +251,122 @@ const receivedMessages = (reading: Reading, kept: readonly Kept[]): readonly Rec
     ]
   })
 
-/** Only of lines that say what they sent: of others nobody knows. */
-const messagesUnderWay = (
-  reading: Reading,
-  kept: readonly Kept[],
+/** Returns the messages that were logged as sent but that no recorded step received. */
+const inFlightMessages = (
+  decoders: Decoders,
+  recorded: readonly RecordedStep[],
   received: readonly RecentMessage[],
 ): readonly RecentMessage[] =>
-  kept.flatMap(({ line, points }, sentAt) =>
-    (line.sent === undefined ? [] : (points[0]?.sent ?? [])).flatMap((sent) => {
+  recorded.flatMap(({ line, nodes }, sentAt) =>
+    (line.sent === undefined ? [] : (nodes[0]?.sent ?? [])).flatMap((sent) => {
       const type = textOf(field(sent, 'type')) ?? ''
       const to = textOf(field(sent, 'dest')) ?? ''
       const arrived = received.some(
         (one) => one.sentAt === sentAt && one.type === type && one.to === to,
       )
-      const message = reading.message(sent)
+      const message = decoders.message(sent)
       return arrived ? [] : [{ type, from: line.server, to, message, sentAt }]
     }),
   )
 
-/** What is remembered at some moment. */
-interface Moment {
+/** The recorded steps and every server's possible states at one point in the trace. */
+interface HistorySnapshot {
   readonly event: number
-  readonly kept: readonly Kept[]
+  readonly recorded: readonly RecordedStep[]
   readonly now: readonly (readonly [server: ServerId, views: readonly ServerView[]])[]
 }
 
-const show = (
-  machine: CompiledSpec,
+const buildHistory = (
+  spec: CompiledSpec,
   { servers, options = [] }: TraceHeader,
-  { kept, now }: Moment,
-): Explained => {
-  const reading = createReading(machine, optionsNamed(options))
-  const received = receivedMessages(reading, kept)
+  { recorded, now }: HistorySnapshot,
+): ExplainedHistory => {
+  const decoders = createDecoders(spec, optionsNamed(options))
+  const received = receivedMessages(decoders, recorded)
   return {
     servers,
-    steps: kept.map((step) => showStep(reading, step)),
-    messages: [...received, ...messagesUnderWay(reading, kept, received)],
-    now: Object.fromEntries(now.map(([id, views]) => [id, showServer(reading, views)])),
+    steps: recorded.map((step) => showStep(decoders, step)),
+    messages: [...received, ...inFlightMessages(decoders, recorded, received)],
+    now: Object.fromEntries(now.map(([id, views]) => [id, summarizeServer(decoders, views)])),
     conjuncts: (step, tried) => {
-      const attempt = kept[step]?.tried[tried]
-      if (attempt === undefined) throw new Error(`nothing was tried as ${tried} of step ${step}`)
+      const attempt = recorded[step]?.tried[tried]
+      if (attempt === undefined)
+        throw new Error(`step ${step} has no attempted action at index ${tried}`)
       const { action, args, state } = attempt
-      const renew = renewing(machine.interner)
-      return tryConjuncts(machine, action, args.map(renew), state.map(renew))
+      const renew = createReinterner(spec.interner)
+      return tryConjuncts(spec, action, args.map(renew), state.map(renew))
     },
   }
 }
 
-/** Whether it is known what an action sent, and to whom: otherwise the check took what would do. */
-const isTold = ({ sent, args = {} }: TraceLine, { action }: Attempt): boolean =>
+/** Returns false for a send whose arguments the checker guessed because the line omits them. */
+const hasKnownArguments = ({ sent, args = {} }: TraceLine, { action }: ActionAttempt): boolean =>
   !isSend(action) ||
   sent !== undefined ||
   actions[action].parameters.every((name) => name === 'i' || name in args)
 
-/** Whoever sends to many does the same to each. */
-const firstOfEach = (tried: readonly Attempt[]): readonly Attempt[] => {
+/** Keeps only the first attempt of each action, because a broadcast repeats one action per peer. */
+const firstPerAction = (tried: readonly ActionAttempt[]): readonly ActionAttempt[] => {
   const names = tried.map(({ action }) => action)
   return tried.filter(({ action }, k) => names.indexOf(action) === k)
 }
 
 /**
- * A checker that remembers its last steps. Its `recent` shows those up to the divergence, if the trace
- * diverges: of several ways to merge logs, that of the one that got furthest.
- *
- * @param most how many steps
+ * Wraps a checker so that it records its last `maxSteps` steps. `recent(false)` returns the latest
+ * steps, and `recent(true)` returns the steps that lead up to the divergence. If merging per-server
+ * trace files produced several divergences, it uses the one that came latest in the trace.
  */
-export const withRecent = (
+export const withRecentHistory = (
   checker: Checker,
-  machine: CompiledSpec,
+  spec: CompiledSpec,
   header: TraceHeader,
-  most: number,
-): Checker & { readonly recent: (diverges: boolean) => Explained } => {
+  maxSteps: number,
+): Checker & { readonly recent: (diverges: boolean) => ExplainedHistory } => {
   const { servers, accept = [] } = header
-  let kept: readonly Kept[] = []
-  let divergence: Moment | undefined
-  /** The last line that differs from the paper, of those behind which the check went on. */
-  let latest: Moment | undefined
-  let wentOn = false
-  const moment = (event: number): Moment => ({
+  let recorded: readonly RecordedStep[] = []
+  let divergence: HistorySnapshot | undefined
+  /** The history at the latest divergence that followed an unaccepted deviation. */
+  let latest: HistorySnapshot | undefined
+  let hasDeviated = false
+  const capture = (event: number): HistorySnapshot => ({
     event,
-    kept,
+    recorded,
     now: servers.map((id) => [id, checker.views(id)]),
   })
   const line: Checker['line'] = (given, number) => {
     const before = checker.views(given.server)
-    const last = checker.explained()
+    const last = checker.lastMatches()
     const verdict = checker.line(given, number)
-    const explained = checker.explained()
-    const points = explained === last ? [] : explained
+    const lastMatches = checker.lastMatches()
+    const nodes = lastMatches === last ? [] : lastMatches
     const after = checker.views(given.server)
-    const [first] = points
-    const attempts = first === undefined ? checker.refused() : wayTo(first)
-    const tried = firstOfEach(attempts.filter((one) => isTold(given, one)))
-    kept = [...kept, { line: given, number, before, after, points, tried }].slice(-most)
+    const [first] = nodes
+    const attempts = first === undefined ? checker.failedAttempts() : pathTo(first)
+    const tried = firstPerAction(attempts.filter((one) => hasKnownArguments(given, one)))
+    recorded = [...recorded, { line: given, number, before, after, nodes, tried }].slice(-maxSteps)
     if (verdict?.verdict !== 'diverges') return verdict
     const { event } = verdict.divergence
-    if (wentOn) latest = moment(event)
-    else if (event > (divergence?.event ?? -1)) divergence = moment(event)
+    if (hasDeviated) latest = capture(event)
+    else if (event > (divergence?.event ?? -1)) divergence = capture(event)
     return verdict
   }
-  const goOn: Checker['goOn'] = (given, number, difference) => {
-    const behind = checker.goOn(given, number, difference)
-    if (behind.broken !== undefined) divergence = latest ?? divergence
-    else if (!wentOn && accept.includes(behind.kind)) divergence = undefined
-    else wentOn = true
-    return behind
+  const applyDeviation: Checker['applyDeviation'] = (given, number, deviation) => {
+    const outcome = checker.applyDeviation(given, number, deviation)
+    if (outcome.violation !== undefined) divergence = latest ?? divergence
+    else if (!hasDeviated && accept.includes(outcome.kind)) divergence = undefined
+    else hasDeviated = true
+    return outcome
   }
   const save: Checker['save'] = () => {
-    const then = kept
+    const savedSteps = recorded
     const saved = checker.save()
     const restore = (): void => {
       saved.restore()
-      kept = then
+      recorded = savedSteps
     }
     return { ...saved, restore }
   }
-  const recent = (diverges: boolean): Explained =>
-    show(machine, header, diverges && divergence !== undefined ? divergence : moment(0))
-  return { ...checker, line, goOn, save, recent }
+  const recent = (diverges: boolean): ExplainedHistory =>
+    buildHistory(spec, header, diverges && divergence !== undefined ? divergence : capture(0))
+  return { ...checker, line, applyDeviation, save, recent }
 }

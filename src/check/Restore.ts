@@ -1,9 +1,12 @@
-/** Going back: what a check has learnt is taken back where a line was explained in the wrong way. */
+/** Helpers for saving mutable state and restoring it when the checker backtracks. */
 
-/** Puts back what was there; to be called once, and the latest first. */
+/**
+ * Restores saved state. It can be called repeatedly, but calling it invalidates all later saves.
+ */
 export type Restore = () => void
 
-export const savedMaps = <K, V>(...maps: readonly Map<K, V>[]): Restore => {
+/** Returns a function that restores the current contents of the maps. Values are not copied. */
+export const saveMaps = <K, V>(...maps: readonly Map<K, V>[]): Restore => {
   const copies = maps.map((map) => new Map(map))
   return () => {
     maps.forEach((map, k) => {
@@ -13,7 +16,8 @@ export const savedMaps = <K, V>(...maps: readonly Map<K, V>[]): Restore => {
   }
 }
 
-export const savedSet = <A>(set: Set<A>): Restore => {
+/** Returns a function that restores the current contents of the set. */
+export const saveSet = <A>(set: Set<A>): Restore => {
   const copy = [...set]
   return () => {
     set.clear()
@@ -21,7 +25,8 @@ export const savedSet = <A>(set: Set<A>): Restore => {
   }
 }
 
-export const inTurn =
+/** Returns a function that calls the given restore functions in order. */
+export const restoreAll =
   (...restores: readonly Restore[]): Restore =>
   () => {
     for (const restore of restores) restore()

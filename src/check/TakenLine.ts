@@ -1,23 +1,23 @@
-/** What a check takes one line for, for who wants to know of a line that conforms. */
+/** Records how the checker interpreted one trace line, for `check --explain`. */
 import type { ActionName } from '../raft/Actions.ts'
 import type { TraceLine } from '../trace/RaftTrace.ts'
 import type { Checker } from './Checker.ts'
 import { showView, type Divergence, type Reason } from './reasons/Divergence.ts'
 
-export interface TakenLine {
+export interface LineExplanation {
   readonly line: number
   readonly server: string
-  /** What the server did, as far as the line tells; nothing where it does not do so by the paper. */
+  /** The first action sequence that matches the line. Empty if the line deviates. */
   readonly actions: readonly ActionName[]
-  /** How many states it may be in behind the line. */
+  /** The number of states that the server may be in after the line. */
   readonly states: number
-  /** The kind of its difference from the paper, if it has one. */
+  /** The name of the deviation, if the line deviates from the specification. */
   readonly kind?: string
-  /** Why it is no step of the paper, if it is none. */
+  /** The reasons why no action sequence matches the line. Empty if the line conforms. */
   readonly reasons: readonly Reason[]
-  /** What of the line was compared: `state.<field>`, `message.<field>`, `sent.<field>`. */
+  /** The fields that were compared, as `state.<field>`, `message.<field>`, or `sent.<field>`. */
   readonly compared: readonly string[]
-  /** The variables that the line changed, as TLA+ writes them. */
+  /** The variables that the line changed, with their values in TLA+ syntax. */
   readonly changed: readonly (readonly [variable: string, before: string, after: string])[]
 }
 
@@ -27,29 +27,32 @@ const comparedIn = ({ state = {}, message = {}, sent = [] }: TraceLine): readonl
   ...new Set(sent.flatMap((one) => Object.keys(one).map((name) => `sent.${name}`))),
 ]
 
-type Shown = ReturnType<typeof showView>
+type RenderedView = ReturnType<typeof showView>
 
-/** A checker that remembers what it took the line of this number for. */
-export const explaining = (
+/**
+ * Wraps a checker so that it records its interpretation of line `number`. `explanation` returns
+ * undefined until that line has been matched or tolerated as a deviation.
+ */
+export const withLineExplanation = (
   checker: Checker,
   number: number,
-): Checker & { readonly taken: () => TakenLine | undefined } => {
-  let taken: TakenLine | undefined
-  const take = (
+): Checker & { readonly explanation: () => LineExplanation | undefined } => {
+  let explanation: LineExplanation | undefined
+  const record = (
     line: TraceLine,
     actions: readonly ActionName[],
-    before: Shown,
-    difference?: Pick<Divergence, 'reasons'> & { readonly kind: string },
+    before: RenderedView,
+    divergence?: Pick<Divergence, 'reasons'> & { readonly kind: string },
   ) => {
     const after = new Map(showView(checker.view(line.server)))
-    taken = {
-      ...{ line: number, server: line.server, actions, states: checker.explained().length },
-      ...(difference && { kind: difference.kind }),
-      reasons: difference?.reasons ?? [],
+    explanation = {
+      ...{ line: number, server: line.server, actions, states: checker.lastMatches().length },
+      ...(divergence && { kind: divergence.kind }),
+      reasons: divergence?.reasons ?? [],
       compared: comparedIn(line),
-      changed: before.flatMap(([name, was]) => {
-        const is = after.get(name) ?? was
-        return is === was ? [] : [[name, was, is] as const]
+      changed: before.flatMap(([name, oldValue]) => {
+        const newValue = after.get(name) ?? oldValue
+        return newValue === oldValue ? [] : [[name, oldValue, newValue] as const]
       }),
     }
   }
@@ -59,15 +62,15 @@ export const explaining = (
       if (at !== number) return checker.line(line, at)
       const before = showView(checker.view(line.server))
       const verdict = checker.line(line, at)
-      if (verdict === undefined) take(line, checker.explained()[0]?.actions ?? [], before)
+      if (verdict === undefined) record(line, checker.lastMatches()[0]?.actions ?? [], before)
       return verdict
     },
-    goOn: (line, at, difference) => {
+    applyDeviation: (line, at, divergence) => {
       const before = showView(checker.view(line.server))
-      const behind = checker.goOn(line, at, difference)
-      if (at === number) take(line, [], before, { ...difference, kind: behind.kind })
-      return behind
+      const outcome = checker.applyDeviation(line, at, divergence)
+      if (at === number) record(line, [], before, { ...divergence, kind: outcome.kind })
+      return outcome
     },
-    taken: () => taken,
+    explanation: () => explanation,
   }
 }

@@ -6,7 +6,8 @@ const load = async ({ root, configuration }: RaftModel): Promise<Specification> 
   const { default: parsed } = await import('#specification', { with: { type: 'json' } })
   const modules = new Map((parsed as readonly ModuleText[]).map((module) => [module.file, module]))
   return loadSpecification({
-    // What is there for a TLC that lacks it would win over the engine's own, which is faster.
+    // Skip the copies of standard modules that `spec/` ships for TLC. They would override the model
+    // checker's faster built-in versions.
     read: (name) => (standardModules.has(name) ? undefined : modules.get(`spec/${name}.tla`)),
     root,
     config: { file: `${root}.cfg`, text: configuration },
@@ -16,10 +17,8 @@ const load = async ({ root, configuration }: RaftModel): Promise<Specification> 
 const loaded = new Map<RaftModel, Promise<Specification>>()
 
 /**
- * The specification that traces are held to, as the build has parsed it (`scripts/build`). Its
- * constants are still to be given by a trace's header.
- *
- * @param model another one than `check` has
+ * Returns the Raft specification, loaded once per model from the syntax trees that `scripts/build`
+ * generates. Use `compileRaftSpec` to set its constants from a trace header.
  */
 export const raftSpecification = (model: RaftModel = checkedRaft): Promise<Specification> => {
   const known = loaded.get(model) ?? load(model)

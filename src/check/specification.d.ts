@@ -1,4 +1,4 @@
-/** What the build makes of `spec` after all else is compiled; package.json says where it lies. */
+/** The parsed modules of `spec/`, generated after compilation and mapped in package.json. */
 declare module '#specification' {
   const modules: unknown
   export { modules as default }

@@ -1,14 +1,17 @@
 /**
- * How a command ended. The same four codes for every command, so that a CI step can tell a
- * divergence (1) from a typing error (2), and neither is ever taken for an unfinished search (3).
+ * The exit code of a command. All commands except `tlc` use the same four codes, so a CI job can
+ * distinguish a failed check (1) from invalid input (2) and from an inconclusive result (3).
  */
 export type ExitCode = 0 | 1 | 2 | 3
 
-/** Everything asked for was done, and what was checked holds. */
-export const HOLDS: ExitCode = 0
-/** Something was found: a divergence, a violated property, a difference. */
-export const FOUND: ExitCode = 1
-/** The input cannot be used: a missing file, broken text, an unknown option. */
-export const UNUSABLE: ExitCode = 2
-/** Undecided: a limit was reached. Never reported as holding. */
-export const UNDECIDED: ExitCode = 3
+/** The command completed, and every check passed. */
+export const EXIT_OK: ExitCode = 0
+/** A check failed, for example because a trace does not conform or a property is violated. */
+export const EXIT_FAILED: ExitCode = 1
+/**
+ * The input is invalid, such as a missing file or an unknown option. Internal errors also use this
+ * code.
+ */
+export const EXIT_INVALID_INPUT: ExitCode = 2
+/** The command could not reach a verdict, usually because it hit a resource limit. */
+export const EXIT_INCONCLUSIVE: ExitCode = 3

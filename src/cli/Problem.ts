@@ -1,36 +1,39 @@
 import type { Diagnostic } from '../tla/Tla.ts'
 
-/** What is wrong with the input: never with the program. Shown as one message, exit code 2. */
+/** An error in the user's input, as opposed to a bug in this program. It results in exit code 2. */
 export type Problem = {
-  /** As the user wrote it; absent where no file is concerned. */
+  /** The path as the user wrote it. Absent if the error does not concern a file. */
   readonly file?: string
-  /** From 1. */
+  /** The 1-based line number. */
   readonly line?: number
-  /** From 1. */
+  /** The 1-based column number. */
   readonly column?: number
-  /** Stable and documented, where there is one: `TLA102`. */
+  /** A stable, documented error code, such as `TLA102`. */
   readonly code?: string
-  /** What is wrong, what was expected, what to do. */
+  /** Describes the error, the expected input, and how to fix it. */
   readonly message: string
-  /** What another program has said of it, line by line. */
+  /** Additional lines, such as the output of another program. */
   readonly details?: readonly string[]
 }
 
-/** A problem of the TLA+ engine in the form of all others. */
+/** Converts a diagnostic from the model checker into a `Problem`. */
 export const problemOfDiagnostic = ({ span, ...problem }: Diagnostic): Problem =>
   span === undefined
     ? problem
     : { file: span.file, line: span.line, column: span.column, ...problem }
 
-const place = (problem: Problem): string =>
+const formatLocation = (problem: Problem): string =>
   [problem.file, problem.line, problem.column].filter((part) => part !== undefined).join(':')
 
-/** `file:line:column: what, expected, what to do`: the form that editors make clickable. */
+/**
+ * Formats a problem as `file:line:column: message [code]`, which editors turn into a link. The
+ * details follow on indented lines.
+ */
 export const showProblem = (problem: Problem): readonly string[] => {
-  const where = place(problem)
+  const location = formatLocation(problem)
   const code = problem.code === undefined ? '' : ` [${problem.code}]`
   return [
-    `${where === '' ? '' : `${where}: `}${problem.message}${code}`,
+    `${location === '' ? '' : `${location}: `}${problem.message}${code}`,
     ...(problem.details ?? []).map((line) => `  ${line}`),
   ]
 }

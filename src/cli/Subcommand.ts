@@ -1,113 +1,118 @@
 import { Command, InvalidArgumentError, Option } from 'commander'
 import type { ExitCode } from './ExitCode.ts'
-import { UNUSABLE } from './ExitCode.ts'
+import { EXIT_INVALID_INPUT } from './ExitCode.ts'
 import type { Io } from './io/Io.ts'
 import { showProblem } from './Problem.ts'
 import type { Problem } from './Problem.ts'
 
 /**
- * A subcommand: its name, arguments, options and help, and an action that ends in
- * `finish(await run(options, io))`. `run` is exported beside it for the tests. The code is an
- * `ExitCode`, but for the command that stands in for TLC.
+ * Creates a subcommand with its arguments, options, and help. The subcommand's action must pass its
+ * exit code to `finish`. The code is an `ExitCode`, except that `tlc` uses TLC's exit codes.
  */
 export type Subcommand = (io: Io, finish: (code: number) => void) => Command
 
-/** Options that every subcommand has; see `subcommand`. */
+/** The options that `subcommand` adds to every command. */
 export type CommonOptions = { readonly json: boolean; readonly debug: boolean }
 
-/** What the four exit codes mean for one command, for its help. */
-export type ExitMeanings = {
-  readonly holds: string
-  readonly found: string
-  readonly unusable?: string
-  readonly undecided: string
+/**
+ * The meaning of each exit code, for a command's help. Omit the codes that cannot occur. Code 2 can
+ * always occur and has a default description.
+ */
+export type ExitCodeHelp = {
+  readonly ok: string
+  readonly failed?: string
+  readonly invalidInput?: string
+  readonly inconclusive?: string
 }
 
-/** How a command is presented; `examples` are whole command lines with a remark each. */
-export type Presentation = {
+/** The help text of a command. Each example is a complete command line with an explanation. */
+export type CommandHelp = {
   readonly name: string
   readonly summary: string
   readonly description: string
-  readonly exits: ExitMeanings
+  readonly exits: ExitCodeHelp
   readonly examples: readonly (readonly [command: string, remark: string])[]
 }
 
-const afterHelp = ({ exits, examples }: Presentation): string =>
+const helpFooter = ({ exits, examples }: CommandHelp): string =>
   [
     '',
     'Exit codes:',
-    `  0  ${exits.holds}`,
-    `  1  ${exits.found}`,
-    `  2  ${exits.unusable ?? 'the input cannot be used; one message says where and why'}`,
-    `  3  ${exits.undecided}`,
+    ...[exits.ok, exits.failed, exits.invalidInput ?? 'invalid input', exits.inconclusive].flatMap(
+      (meaning, code) => (meaning === undefined ? [] : [`  ${code}  ${meaning}`]),
+    ),
     '',
     'Examples:',
-    ...examples.flatMap(([command, remark]) => [`  $ ${command}`, `      ${remark}`]),
+    ...examples.flatMap(([command, explanation]) => [`  $ ${command}`, `      ${explanation}`]),
   ].join('\n')
 
-/** Source lines are joined, so that the terminal's width decides; a blank line stays. */
-const unwrapped = (text: string): string => text.replace(/(?<!\n)\n(?!\n)/g, ' ')
+/** Joins the lines of each paragraph, so that the help wraps to the width of the terminal. */
+const unwrap = (text: string): string => text.replace(/(?<!\n)\n(?!\n)/g, ' ')
 
-/** A command with the options that all have, and a help text that says how it can end. */
-export const subcommand = (presentation: Presentation): Command =>
-  new Command(presentation.name)
-    .summary(presentation.summary)
-    .description(unwrapped(presentation.description))
-    .addOption(new Option('--json', 'one JSON document on standard output').default(false))
-    .addOption(
-      new Option('--debug', 'show the stack of an internal error, to report it').default(false),
-    )
-    .addHelpText('after', afterHelp(presentation))
+/** Returns a command with the common options and a help text that lists exit codes and examples. */
+export const subcommand = (help: CommandHelp): Command =>
+  new Command(help.name)
+    .summary(help.summary)
+    .description(unwrap(help.description))
+    .addOption(new Option('--json', 'print the result as JSON').default(false))
+    .addOption(new Option('--debug', 'print the stack trace of an internal error').default(false))
+    .addHelpText('after', helpFooter(help))
 
-/** For `argParser`: a whole number within bounds, written in decimal digits. */
+/** Returns an option parser that accepts a decimal integer from `min` to `max`, inclusive. */
 export const integer =
-  (least: number, most: number = Number.MAX_SAFE_INTEGER) =>
+  (min: number, max: number = Number.MAX_SAFE_INTEGER) =>
   (text: string): number => {
     const value = /^-?\d+$/.test(text) ? Number(text) : Number.NaN
-    if (Number.isNaN(value) || value < least || value > most)
+    if (Number.isNaN(value) || value < min || value > max)
       throw new InvalidArgumentError(
-        most === Number.MAX_SAFE_INTEGER
-          ? `Expected a whole number, at least ${least}.`
-          : `Expected a whole number from ${least} to ${most}.`,
+        max === Number.MAX_SAFE_INTEGER
+          ? `Expected an integer of at least ${min}.`
+          : `Expected an integer from ${min} to ${max}.`,
       )
     return value
   }
 
-/** For `argParser`: a probability, 0 to 1. */
+/** Parses an option value as a probability from 0 to 1, or throws `InvalidArgumentError`. */
 export const probability = (text: string): number => {
   const value = /^(\d+\.?\d*|\.\d+)$/.test(text) ? Number(text) : Number.NaN
   if (!(value >= 0 && value <= 1)) throw new InvalidArgumentError('Expected a number from 0 to 1.')
   return value
 }
 
-const MOST_OFTEN = 1000
-const LEAST_OFTEN = 0.001
+const MAX_RATE = 1000
+const MIN_RATE = 0.001
 
-/** For `argParser`: how often in a second something is to happen, on average; 0: never. */
+/**
+ * Parses an option value as an average number of events per second, where 0 means never. Throws
+ * `InvalidArgumentError` if the value is out of range.
+ */
 export const rate = (text: string): number => {
   const value = /^(\d+\.?\d*|\.\d+)$/.test(text) ? Number(text) : Number.NaN
-  if (value !== 0 && !(value >= LEAST_OFTEN && value <= MOST_OFTEN))
-    throw new InvalidArgumentError(`Expected 0, or a number from ${LEAST_OFTEN} to ${MOST_OFTEN}.`)
+  if (value !== 0 && !(value >= MIN_RATE && value <= MAX_RATE))
+    throw new InvalidArgumentError(`Expected 0, or a number from ${MIN_RATE} to ${MAX_RATE}.`)
   return value
 }
 
-/** For `argParser` of options that may be repeated. */
+/** Collects the values of an option that may be given more than once. */
 export const repeated = (value: string, previous: readonly string[] | undefined): string[] => [
   ...(previous ?? []),
   value,
 ]
 
-/** Prints one JSON document, as `--json` promises. */
+/** Prints one JSON document to standard output. */
 export const printJson = (io: Io, document: unknown): Promise<void> =>
   io.stdout(JSON.stringify(document, null, 2).split('\n'))
 
-/** Reports input that cannot be used; `return refuse(io, options, problem)` ends a `run`. */
-export const refuse = async (
+/**
+ * Prints a problem to standard error and returns exit code 2. With `--json`, also prints the
+ * problem to standard output as a JSON document.
+ */
+export const reportProblem = async (
   io: Io,
   options: { readonly json: boolean },
   problem: Problem,
 ): Promise<ExitCode> => {
   io.stderr(showProblem(problem))
   if (options.json) await printJson(io, { verdict: 'unusable', problem })
-  return UNUSABLE
+  return EXIT_INVALID_INPUT
 }

@@ -1,11 +1,14 @@
 #!/usr/bin/env node
-/** The program. Nothing imports this module: importing it would run it. */
+/** The entry point of the command-line tool. Importing this module runs the program. */
 import { loadBundle, type Program } from './bundled.ts'
 import { setV8Flags } from './v8Flags.ts'
 
 const args = process.argv.slice(2)
 
-/** Stacks and coverage speak of modules, and the threads of `conform` load them. */
+/**
+ * True if the unbundled modules must be loaded. Stack traces and coverage reports should refer to
+ * the original modules, and the worker threads of `conform` import them.
+ */
 const needsModules =
   args.includes('--debug') || Boolean(process.env['NODE_V8_COVERAGE']) || args[0] === 'conform'
 

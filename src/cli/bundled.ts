@@ -1,6 +1,7 @@
 /**
- * The program as the build has bundled it (`scripts/build/bundle.ts`): one script, and what V8 has compiled of it.
- * To find, parse and compile some hundred modules takes longer than to check a short trace.
+ * Loads the single-file bundle and the V8 code cache that `scripts/build/bundle.ts` produces. The
+ * bundle shortens startup, because loading hundreds of separate modules takes longer than checking
+ * a short trace.
  */
 import { existsSync, readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
@@ -15,14 +16,20 @@ export interface Program {
 
 export const BUNDLE = new URL('../../bundle/program.js', import.meta.url)
 
-/** Any other Node does without it. */
-export const COMPILED = new URL(`${process.version}-${process.platform}-${process.arch}.v8`, BUNDLE)
+/** The V8 code cache. Other Node.js versions and platforms find no file and run without a cache. */
+export const CODE_CACHE = new URL(
+  `${process.version}-${process.platform}-${process.arch}.v8`,
+  BUNDLE,
+)
 
-/** @returns the program, and its script, which tells what has been compiled so far */
+/**
+ * Evaluates the bundle and returns its exports. Also returns the compiled script, from which the
+ * build creates the code cache.
+ */
 export const loadBundle = (): Program & { readonly script: Script } => {
   const script = new Script(readFileSync(BUNDLE, 'utf8'), {
     filename: BUNDLE.href,
-    cachedData: existsSync(COMPILED) ? readFileSync(COMPILED) : undefined,
+    cachedData: existsSync(CODE_CACHE) ? readFileSync(CODE_CACHE) : undefined,
   })
   const link = script.runInThisContext() as (require: NodeJS.Require, url: URL) => Program
   return { ...link(createRequire(BUNDLE), BUNDLE), script }

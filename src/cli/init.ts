@@ -1,25 +1,40 @@
-/** `init`: what a repository with a Raft of its own needs to be checked from today on. */
+/** The `init` command, which sets up trace checking in the repository of a Raft implementation. */
 import { join } from 'node:path'
 import { Option } from 'commander'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { right } from 'fp-ts/lib/Either.js'
 import type { ExitCode } from './ExitCode.ts'
-import { HOLDS } from './ExitCode.ts'
+import { EXIT_OK } from './ExitCode.ts'
 import { runInitLab } from './initLab.ts'
 import type { Io } from './io/Io.ts'
 import type { Problem } from './Problem.ts'
-import { recorders, type Recorder } from './recorders.ts'
-import { printJson, refuse, subcommand, type CommonOptions, type Subcommand } from './Subcommand.ts'
+import { recorders, type RecorderFiles } from './recorders.ts'
+import {
+  printJson,
+  reportProblem,
+  subcommand,
+  type CommonOptions,
+  type Subcommand,
+} from './Subcommand.ts'
 
 const SAMPLE = 'raft-traces/sample.ndjson'
 
-/** The files of `integrations/starter/` in this package, which lie there as they come to lie in the repository. */
+/**
+ * The starter files and their descriptions. Each file has the same relative path in
+ * `integrations/starter/` and in the user's repository.
+ */
 const starterFiles = [
-  [SAMPLE, 'an election and a committed command, as servers log them'],
-  ['.github/workflows/raft-conformance.yml', 'checks raft-traces/ on GitHub, with every push'],
+  [SAMPLE, 'a sample trace of an election and a committed command'],
+  [
+    '.github/workflows/raft-conformance.yml',
+    'a GitHub Actions workflow that checks raft-traces/ on every push',
+  ],
 ] as const
 
-/** Copies files from a folder of this package, all or none. Gives where they are now. */
+/**
+ * Copies `files` from the package directory `from` into the directory `to`, and returns their new
+ * paths. If any file cannot be copied, writes nothing and returns a `Problem`.
+ */
 const copy = async (
   io: Io,
   from: string,
@@ -36,76 +51,85 @@ const copy = async (
   return created._tag === 'Left' ? created : right([...texts.keys()])
 }
 
-/** The single executable holds no pages. */
-const placeOf = async (io: Io, page: string): Promise<string> => {
-  const here = join(io.packageRoot, 'docs', page)
-  return (await io.isFile(here)) ? here : `docs/${page} of raft-conformance`
+/**
+ * Returns the path of a documentation page. The standalone executable does not include the
+ * documentation, so in that case the result refers to the repository.
+ */
+const docsPath = async (io: Io, page: string): Promise<string> => {
+  const localPath = join(io.packageRoot, 'docs', page)
+  return (await io.isFile(localPath))
+    ? localPath
+    : `docs/${page} in the raft-conformance repository`
 }
 
 const runInitRecorder = async (
-  { language, files, page }: Recorder,
-  folder: string,
+  { language, files, page }: RecorderFiles,
+  directory: string,
   options: CommonOptions,
   io: Io,
 ): Promise<ExitCode> => {
-  const wrote = await copy(io, join('integrations', 'recorders', language), files, folder)
-  if (wrote._tag === 'Left') return refuse(io, options, wrote.left)
-  const place = await placeOf(io, page)
+  const copied = await copy(io, join('integrations', 'recorders', language), files, directory)
+  if (copied._tag === 'Left') return reportProblem(io, options, copied.left)
+  const pagePath = await docsPath(io, page)
   const next = `${io.program} check traces/run1/*.ndjson`
-  if (options.json) await printJson(io, { wrote: wrote.right, page: place, next })
+  if (options.json) await printJson(io, { wrote: copied.right, page: pagePath, next })
   else
     await io.stdout([
-      ...wrote.right.map((file) => `wrote ${file}`),
-      `The lines to add to your program: ${place}`,
-      'Then run it with RAFT_TRACE=traces/run1 in its environment, and check the run:',
+      ...copied.right.map((file) => `wrote ${file}`),
+      `Add the recorder to your program as described in: ${pagePath}`,
+      'Then run the program with RAFT_TRACE=traces/run1 in its environment, and check the trace:',
       `  ${next}`,
     ])
-  return HOLDS
+  return EXIT_OK
 }
 
+/** Copies the starter files into `directory`, prints the next steps, and returns the exit code. */
 export const runInit = async (
-  folder: string,
+  directory: string,
   options: CommonOptions,
   io: Io,
 ): Promise<ExitCode> => {
   const files = starterFiles.map(([file]) => file)
-  const wrote = await copy(io, join('integrations', 'starter'), files, folder)
-  if (wrote._tag === 'Left') return refuse(io, options, wrote.left)
-  const next = `${io.program} check ${join(folder, SAMPLE)}`
-  if (options.json) await printJson(io, { wrote: wrote.right, next })
+  const copied = await copy(io, join('integrations', 'starter'), files, directory)
+  if (copied._tag === 'Left') return reportProblem(io, options, copied.left)
+  const next = `${io.program} check ${join(directory, SAMPLE)}`
+  if (options.json) await printJson(io, { wrote: copied.right, next })
   else
     await io.stdout([
-      ...starterFiles.map(([file, what]) => `wrote ${join(folder, file)}: ${what}`),
-      'Next, a first check, which passes:',
+      ...starterFiles.map(
+        ([file, description]) => `wrote ${join(directory, file)}: ${description}`,
+      ),
+      'Check the sample trace, which should pass:',
       `  ${next}`,
-      `Then log what your own servers do: ${await placeOf(io, 'TraceFormat.md')}`,
+      `Then make your own servers write traces, as described in: ${await docsPath(io, 'TraceFormat.md')}`,
     ])
-  return HOLDS
+  return EXIT_OK
 }
 
-const presentation = {
+const help = {
   name: 'init',
-  summary: 'begin to check a Raft of your own',
-  description: `Writes a sample trace and a workflow for GitHub Actions into the folder of a
-repository, and says how to go on. A file that exists is never overwritten.
+  summary: 'set up trace checking for your Raft implementation',
+  description: `Write a sample trace and a GitHub Actions workflow into your repository, and print the
+next steps. The command fails if one of these files already exists.
 
-With --recorder it copies a recorder into the folder instead: source files that write the
-traces of a library, or of a Raft of your own in that language.
+With --recorder, copy a recorder into the directory instead. A recorder is source code that
+writes traces, either for a specific Raft library or for any implementation in one language.
 
-With --lab it puts a recorder into a lab of distributed systems, MIT's 6.5840 or one with
-the same network, changes four names in its labrpc.go, and says which two lines of the
-Raft to change.`,
+With --lab, install a recorder in the MIT 6.5840 labs, or in other labs that use the labrpc
+package. This renames four functions in labrpc.go and prints the two lines that you need to
+change in raft.go.`,
   exits: {
-    holds: 'the files are written',
-    found: 'does not occur',
-    unusable: 'a file exists already, is no lab, or cannot be written; none was',
-    undecided: 'does not occur',
+    ok: 'the files were written',
+    invalidInput: 'nothing was written: a file exists or is unwritable, or no lab was found',
   },
   examples: [
-    ['raft-conformance init', 'in the folder of the repository'],
-    ['raft-conformance init ../my-raft', 'in another'],
-    ['raft-conformance init --recorder raft-rs src', 'to record the crate raft'],
-    ['raft-conformance init --lab ~/6.5840', 'to record the Raft of a lab'],
+    ['raft-conformance init', 'set up the repository in the current directory'],
+    ['raft-conformance init ../my-raft', 'set up another repository'],
+    [
+      'raft-conformance init --recorder raft-rs src',
+      'copy the recorder for the raft-rs library into src',
+    ],
+    ['raft-conformance init --lab ~/6.5840', 'install the recorder in the MIT 6.5840 labs'],
   ],
 } as const
 
@@ -115,20 +139,20 @@ interface InitOptions extends CommonOptions {
 }
 
 export const initCommand: Subcommand = (io, finish) =>
-  subcommand(presentation)
+  subcommand(help)
     .argument(
-      '[folder]',
-      'the top folder of your repository; for a recorder, that of your sources',
+      '[directory]',
+      'root of your repository, or your source directory with --recorder',
       '.',
     )
-    .option('--lab', 'the folder is a lab: record its Raft', false)
+    .option('--lab', 'install the recorder for the MIT 6.5840 labs', false)
     .addOption(
       new Option('--recorder <name>', 'copy the recorder for a library or a language')
         .choices(Object.keys(recorders))
         .conflicts('lab'),
     )
-    .action(async (folder: string, options: InitOptions) => {
+    .action(async (directory: string, options: InitOptions) => {
       const { lab, recorder } = options
-      if (recorder === undefined) finish(await (lab ? runInitLab : runInit)(folder, options, io))
-      else finish(await runInitRecorder(recorders[recorder], folder, options, io))
+      if (recorder === undefined) finish(await (lab ? runInitLab : runInit)(directory, options, io))
+      else finish(await runInitRecorder(recorders[recorder], directory, options, io))
     })

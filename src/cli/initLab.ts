@@ -1,47 +1,59 @@
-/** `init --lab`: what a lab of MIT's 6.5840, or of a course with the same network, needs to record its Raft. */
+/**
+ * Implements `init --lab`, which installs a trace recorder in the MIT 6.5840 labs or in other labs
+ * that use the labrpc package.
+ */
 import { join } from 'node:path'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { left, right } from 'fp-ts/lib/Either.js'
 import type { ExitCode } from './ExitCode.ts'
-import { HOLDS } from './ExitCode.ts'
+import { EXIT_OK } from './ExitCode.ts'
 import type { Io } from './io/Io.ts'
 import type { Problem } from './Problem.ts'
-import { printJson, refuse, type CommonOptions } from './Subcommand.ts'
+import { printJson, reportProblem, type CommonOptions } from './Subcommand.ts'
 
-/** What the recorder does besides, under the same name; the network's own then begins with a small letter. */
-const RECORDED = [
+/**
+ * The labrpc functions that the recorder wraps. Each wrapper takes over the exported name, so the
+ * original function is renamed to start with a lowercase letter.
+ */
+const WRAPPED_FUNCTIONS = [
   'func MakeNetwork(',
   'func MakeService(',
   'func (e *ClientEnd) Call(',
   'func (rn *Network) DeleteServer(',
 ] as const
 
-const inSmall = (declaration: string): string =>
+const unexported = (declaration: string): string =>
   declaration.replace(/\w+\($/, (name) => name.charAt(0).toLowerCase() + name.slice(1))
 
-/** The network as the recorder needs it, whether or not it is so already. */
-const withRecorder = (file: string, network: string): Either<Problem, string> => {
-  const unknown = RECORDED.find(
-    (declaration) => !network.includes(declaration) && !network.includes(inSmall(declaration)),
+/**
+ * Returns the source of labrpc.go with the wrapped functions renamed. A source that is already
+ * patched is returned unchanged. Returns a `Problem` if one of the functions is missing.
+ */
+const patchLabrpc = (file: string, network: string): Either<Problem, string> => {
+  const notFound = WRAPPED_FUNCTIONS.find(
+    (declaration) => !network.includes(declaration) && !network.includes(unexported(declaration)),
   )
-  return unknown === undefined
+  return notFound === undefined
     ? right(
-        RECORDED.reduce(
-          (text, declaration) => text.replace(declaration, inSmall(declaration)),
+        WRAPPED_FUNCTIONS.reduce(
+          (text, declaration) => text.replace(declaration, unexported(declaration)),
           network,
         ),
       )
     : left({
         file,
-        message: `has no "${unknown}...", expected the network of MIT's labs, and nothing was written; to log from another one, see docs/TraceFormat.md`,
+        message: `cannot find "${notFound}...", expected the labrpc package from the MIT labs; nothing was written. To record traces with a different RPC package, see docs/TraceFormat.md`,
       })
 }
 
-/** A file of `integrations/recorders/go`, where it comes to lie, and what it says otherwise there. */
-type Copy = readonly [from: string, to: string, adapted: (text: string) => string]
+/** A file to copy from `integrations/recorders/go`, with its destination and a text transform. */
+type Copy = readonly [from: string, to: string, transform: (text: string) => string]
 
-/** The test that tells the verdict imports the network as the Raft does; without a Raft there is none. */
-const copiesFor = (network: string, tests: string, raft: string): readonly Copy[] => {
+/**
+ * Returns the files to copy. The Go test that reports the verdict needs labrpc's import path, which
+ * comes from `raftSource`. If `raftSource` does not import labrpc, the test is omitted.
+ */
+const copiesFor = (network: string, tests: string, raftSource: string): readonly Copy[] => {
   const recorder: readonly Copy[] = [
     ['lab/raft_trace.go', join(network, 'raft_trace.go'), (text) => text],
     [
@@ -50,7 +62,7 @@ const copiesFor = (network: string, tests: string, raft: string): readonly Copy[
       (text) => text.replace('package rafttrace', 'package labrpc'),
     ],
   ]
-  const imported = /"[^"\n]*\blabrpc"/.exec(raft)?.[0]
+  const imported = /"[^"\n]*\blabrpc"/.exec(raftSource)?.[0]
   return imported === undefined
     ? recorder
     : [
@@ -63,7 +75,10 @@ const copiesFor = (network: string, tests: string, raft: string): readonly Copy[
       ]
 }
 
-/** Writes all that is missing, or nothing: no file compiles without the others. */
+/**
+ * Patches labrpc.go, creates the recorder files that do not exist yet, and returns the paths
+ * written. On failure, restores labrpc.go, because a partial installation would not compile.
+ */
 const install = async (
   io: Io,
   file: string,
@@ -71,45 +86,45 @@ const install = async (
 ): Promise<Either<Problem, readonly string[]>> => {
   const network = await io.readText(file)
   if (network._tag === 'Left') return network
-  const changed = withRecorder(file, network.right)
+  const changed = patchLabrpc(file, network.right)
   if (changed._tag === 'Left') return changed
   const missing = new Map<string, string>()
-  for (const [from, to, adapted] of copies) {
+  for (const [from, to, transform] of copies) {
     const text = await io.readText(join(io.packageRoot, 'integrations', 'recorders', 'go', from))
     if (text._tag === 'Left') return text
-    if (!(await io.isFile(to))) missing.set(to, adapted(text.right))
+    if (!(await io.isFile(to))) missing.set(to, transform(text.right))
   }
-  const isOld = changed.right !== network.right
-  const written = isOld ? await io.writeText(file, changed.right) : right(undefined)
+  const needsPatch = changed.right !== network.right
+  const written = needsPatch ? await io.writeText(file, changed.right) : right(undefined)
   if (written._tag === 'Left') return written
   const created = await io.createFiles(missing)
   if (created._tag === 'Left') {
     await io.writeText(file, network.right)
     return created
   }
-  return right([...missing.keys(), ...(isOld ? [file] : [])])
+  return right([...missing.keys(), ...(needsPatch ? [file] : [])])
 }
 
-/** The lines of the Raft that are left to its author: where they are, and what to write. */
-const linesToChange = (file: string, raft: string): readonly string[] => {
-  const lines = raft.split('\n')
-  const after = (start: RegExp, wanted: RegExp): string => {
+/** Returns the edits that the student still has to make in raft.go, as `file:line: instruction`. */
+const linesToChange = (file: string, raftSource: string): readonly string[] => {
+  const lines = raftSource.split('\n')
+  const locate = (start: RegExp, target: RegExp): string => {
     const from = lines.findIndex((line) => start.test(line))
-    const at = lines.findIndex((line, k) => k > from && wanted.test(line))
+    const at = lines.findIndex((line, k) => k > from && target.test(line))
     return from < 0 || at < 0 ? file : `${file}:${at + 1}`
   }
   const restored = /^\s+rf\.readPersist\(/
-  const made = lines.some((line) => restored.test(line)) ? restored : /^func Make\(/
+  const anchor = lines.some((line) => restored.test(line)) ? restored : /^func Make\(/
   return [
-    ...(raft.includes('labrpc.Mutex')
+    ...(raftSource.includes('labrpc.Mutex')
       ? []
       : [
-          `${after(/^type Raft struct/, /\bsync\.(RW)?Mutex/)}: mu labrpc.Mutex, in place of sync.Mutex`,
+          `${locate(/^type Raft struct/, /\bsync\.(RW)?Mutex/)}: declare mu as labrpc.Mutex instead of sync.Mutex`,
         ]),
-    ...(raft.includes('.Record(rf)')
+    ...(raftSource.includes('.Record(rf)')
       ? []
       : [
-          `${after(made, /^\s+go /)}: rf.mu.Record(rf), before Make starts its goroutines, with the state read from the persister`,
+          `${locate(anchor, /^\s+go /)}: call rf.mu.Record(rf) in Make, after reading the persisted state and before starting any goroutines`,
         ]),
   ]
 }
@@ -119,31 +134,36 @@ const firstFile = async (io: Io, files: readonly string[]): Promise<string | und
   return undefined
 }
 
+/**
+ * Installs the recorder in the labs under `directory`, prints the remaining manual steps, and
+ * returns the exit code.
+ */
 export const runInitLab = async (
-  folder: string,
+  directory: string,
   options: CommonOptions,
   io: Io,
 ): Promise<ExitCode> => {
-  const sources = [join(folder, 'src'), folder]
+  const sources = [join(directory, 'src'), directory]
   const network = await firstFile(
     io,
     sources.map((source) => join(source, 'labrpc', 'labrpc.go')),
   )
   if (network === undefined)
-    return refuse(io, options, {
-      file: folder,
-      message: 'has neither src/labrpc/labrpc.go nor labrpc/labrpc.go; name the folder of the labs',
+    return reportProblem(io, options, {
+      file: directory,
+      message:
+        'cannot find src/labrpc/labrpc.go or labrpc/labrpc.go; specify the root directory of the labs',
     })
-  const raft = await firstFile(
+  const raftPath = await firstFile(
     io,
     ['raft1', 'raft'].map((name) => join(network, '..', '..', name, 'raft.go')),
   )
-  const text = raft === undefined ? right('') : await io.readText(raft)
-  if (text._tag === 'Left') return refuse(io, options, text.left)
-  const change = linesToChange(raft ?? 'raft.go', text.right)
-  const tests = raft === undefined ? join(network, '..', '..', 'raft') : join(raft, '..')
+  const text = raftPath === undefined ? right('') : await io.readText(raftPath)
+  if (text._tag === 'Left') return reportProblem(io, options, text.left)
+  const change = linesToChange(raftPath ?? 'raft.go', text.right)
+  const tests = raftPath === undefined ? join(network, '..', '..', 'raft') : join(raftPath, '..')
   const wrote = await install(io, network, copiesFor(join(network, '..'), tests, text.right))
-  if (wrote._tag === 'Left') return refuse(io, options, wrote.left)
+  if (wrote._tag === 'Left') return reportProblem(io, options, wrote.left)
   const next = [
     `(cd ${tests} && RAFT_TRACE=traces go test -run '[^D]$')`,
     `${io.program} check ${join(tests, 'traces')}/*/*.ndjson`,
@@ -152,10 +172,10 @@ export const runInitLab = async (
   else
     await io.stdout([
       ...wrote.right.map((file) => `wrote ${file}`),
-      ...(change.length === 0 ? [] : ['Now change these lines of the Raft:']),
+      ...(change.length === 0 ? [] : ['Make these changes in your Raft implementation:']),
       ...change.map((line) => `  ${line}`),
-      'Then run the tests, the last of which tells the verdict; check tells it again:',
+      'Then run the tests. The last test reports the verdict, and you can also run check yourself:',
       ...next.map((line) => `  ${line}`),
     ])
-  return HOLDS
+  return EXIT_OK
 }

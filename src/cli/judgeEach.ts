@@ -1,57 +1,72 @@
-/** How `check` and `replay` present what became of several traces. */
+/**
+ * Runs a command on several trace files and reports the results, for `check`, `leader`, and
+ * `replay`.
+ */
 import type { Either } from 'fp-ts/lib/Either.js'
-import { FOUND, HOLDS, UNDECIDED, UNUSABLE, type ExitCode } from './ExitCode.ts'
+import {
+  EXIT_FAILED,
+  EXIT_OK,
+  EXIT_INCONCLUSIVE,
+  EXIT_INVALID_INPUT,
+  type ExitCode,
+} from './ExitCode.ts'
 import type { Io } from './io/Io.ts'
 import { showProblem, type Problem } from './Problem.ts'
 import { printJson } from './Subcommand.ts'
 
-/** What matters most of several: an unusable file, a divergence, an undecided trace. */
-const worst = (codes: readonly ExitCode[]): ExitCode =>
-  [UNUSABLE, FOUND, UNDECIDED].find((code) => codes.includes(code)) ?? HOLDS
+/**
+ * Returns the most severe exit code. The order is invalid input, failure, inconclusive, success.
+ */
+const mostSevere = (codes: readonly ExitCode[]): ExitCode =>
+  [EXIT_INVALID_INPUT, EXIT_FAILED, EXIT_INCONCLUSIVE].find((code) => codes.includes(code)) ??
+  EXIT_OK
 
-/** What became of one file. */
-export interface Result<A> {
+/** The outcome for one trace file. */
+export interface TraceFileResult<A> {
   readonly file: string
-  readonly judged: Either<Problem, A>
+  readonly outcome: Either<Problem, A>
 }
 
-/** How a command presents what became of one trace. */
-export interface Judged<A> {
-  readonly judge: (file: string) => Promise<Either<Problem, A>>
-  readonly exit: (judged: A) => ExitCode
-  readonly show: (judged: A) => readonly string[]
-  readonly toJson: (judged: A) => unknown
-  /** Writes what else was asked for, of all traces together; tells what could not be written. */
-  readonly report?: (results: readonly Result<A>[]) => Promise<readonly Problem[]>
+/** Defines how a command processes one trace and reports the outcome. */
+export interface TraceHandler<A> {
+  readonly run: (file: string) => Promise<Either<Problem, A>>
+  readonly exit: (outcome: A) => ExitCode
+  readonly show: (outcome: A) => readonly string[]
+  readonly toJson: (outcome: A) => unknown
+  /** Writes any reports that cover all traces. Returns a `Problem` for each write that failed. */
+  readonly report?: (results: readonly TraceFileResult<A>[]) => Promise<readonly Problem[]>
 }
 
-/** Judges several traces, a verdict for each; a file that cannot be read does not hide the others. */
-export const judgeEach = async <A>(
+/**
+ * Processes each file in order, prints its outcome, and returns the most severe exit code. An
+ * invalid file does not stop the remaining files. With `json`, prints one array of all outcomes.
+ */
+export const processTraces = async <A>(
   io: Io,
   files: readonly string[],
   json: boolean,
-  { judge, exit, show, toJson, report }: Judged<A>,
+  { run, exit, show, toJson, report }: TraceHandler<A>,
 ): Promise<ExitCode> => {
-  const results: Result<A>[] = []
+  const results: TraceFileResult<A>[] = []
   const codes: ExitCode[] = []
   const documents: unknown[] = []
   for (const file of files) {
-    const judged = await judge(file)
-    results.push({ file, judged })
-    if (judged._tag === 'Left') {
-      io.stderr(showProblem(judged.left))
-      codes.push(UNUSABLE)
-      documents.push({ file, verdict: 'unusable', problem: judged.left })
+    const outcome = await run(file)
+    results.push({ file, outcome })
+    if (outcome._tag === 'Left') {
+      io.stderr(showProblem(outcome.left))
+      codes.push(EXIT_INVALID_INPUT)
+      documents.push({ file, verdict: 'unusable', problem: outcome.left })
     } else {
-      codes.push(exit(judged.right))
-      documents.push(toJson(judged.right))
-      if (!json) await io.stdout(show(judged.right))
+      codes.push(exit(outcome.right))
+      documents.push(toJson(outcome.right))
+      if (!json) await io.stdout(show(outcome.right))
     }
   }
   if (json) await printJson(io, documents)
   for (const problem of (await report?.(results)) ?? []) {
     io.stderr(showProblem(problem))
-    codes.push(UNUSABLE)
+    codes.push(EXIT_INVALID_INPUT)
   }
-  return worst(codes)
+  return mostSevere(codes)
 }

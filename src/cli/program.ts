@@ -1,7 +1,7 @@
 import { Command, CommanderError, Help } from 'commander'
 import type { Option } from 'commander'
 import type { ExitCode } from './ExitCode.ts'
-import { HOLDS, UNUSABLE } from './ExitCode.ts'
+import { EXIT_OK, EXIT_INVALID_INPUT } from './ExitCode.ts'
 import type { Io } from './io/Io.ts'
 import { problemOfDiagnostic, showProblem } from './Problem.ts'
 import type { Subcommand } from './Subcommand.ts'
@@ -9,39 +9,44 @@ import { problemOfSystemError, systemErrorCode } from './io/systemError.ts'
 import { TlaError } from '../tla/Embedding.ts'
 import { version } from './version.ts'
 
-/** In the order of the help. Each is loaded when it is needed: that is a good part of a short run. */
+/**
+ * The subcommands, in the order in which the help lists them. They are imported lazily, because
+ * loading modules accounts for much of the time of a short run.
+ */
 const subcommands: ReadonlyMap<string, () => Promise<Subcommand>> = new Map([
-  ['conform', async () => (await import('./conform/conform.ts')).conformCommand],
   ['check', async () => (await import('./check/check.ts')).checkCommand],
   ['leader', async () => (await import('./leader/leader.ts')).leaderCommand],
+  ['init', async () => (await import('./init.ts')).initCommand],
   ['replay', async () => (await import('./replay/replay.ts')).replayCommand],
   ['simulate', async () => (await import('./simulate/simulate.ts')).simulateCommand],
   ['explore', async () => (await import('./explore/explore.ts')).exploreCommand],
   ['tlc', async () => (await import('./explore/likeTlc.ts')).tlcCommand],
-  ['init', async () => (await import('./init.ts')).initCommand],
+  ['conform', async () => (await import('./conform/conform.ts')).conformCommand],
 ])
 
-/** The one that is named first, or all of them, for the help and to guess what was meant. */
+/**
+ * Loads the subcommand named by the first argument. If there is no such subcommand, loads all of
+ * them in order to print the help or suggest a correction.
+ */
 const load = async ([name = '']: readonly string[]): Promise<readonly Subcommand[]> => {
   const named = subcommands.get(name)
   return named === undefined
-    ? Promise.all([...subcommands.values()].map((one) => one()))
+    ? Promise.all([...subcommands.values()].map((loadCommand) => loadCommand()))
     : [await named()]
 }
 
-const DESCRIPTION = `Raft as a purely functional core beside a TLA+ specification,
-held together in both directions by machine.`
+const DESCRIPTION = 'Check Raft implementations against a TLA+ specification.'
 
 const EXIT_CODES = `
-Exit codes, the same for every command but tlc:
-  0  all was done and holds
-  1  found: a divergence, a violated property, a difference
-  2  the input cannot be used; one message says where and why
-  3  undecided: a limit was reached
+Exit codes (all commands except tlc):
+  0  success
+  1  a check failed
+  2  invalid input or internal error
+  3  inconclusive, for example because a limit was reached
 
-"raft-conformance help COMMAND" explains a command.`
+Run "raft-conformance help COMMAND" for the options and examples of a command.`
 
-/** That a switch is off unless it is given need not be said. */
+/** Returns the help text of an option without the redundant "(default: false)" of a flag. */
 const describeOption = (option: Option): string =>
   new Help().optionDescription(option).replace(/ \(default: false\)$/, '')
 
@@ -52,7 +57,7 @@ const program = (io: Io, finish: (code: number) => void, commands: readonly Subc
     .description(DESCRIPTION)
     .version(version, '-V, --version', 'print the version')
     .addHelpText('after', EXIT_CODES)
-    .showHelpAfterError('(--help shows what is possible)')
+    .showHelpAfterError('(run with --help for usage)')
     .showSuggestionAfterError()
     .configureHelp({ optionDescription: describeOption })
     .exitOverride()
@@ -74,46 +79,50 @@ const messageOf = (thrown: unknown): string =>
 const stackOf = (thrown: unknown): string =>
   thrown instanceof Error && thrown.stack !== undefined ? thrown.stack : messageOf(thrown)
 
-/** The last resort: what no command foresaw. Exit code 2, since nothing was decided. */
+/**
+ * Reports an exception that no command handled and returns exit code 2. Commander also throws after
+ * printing the help or the version, in which case the exit code is 0.
+ */
 const reportThrown = (thrown: unknown, debug: boolean, io: Io): ExitCode => {
-  if (thrown instanceof CommanderError) return thrown.exitCode === 0 ? HOLDS : UNUSABLE
+  if (thrown instanceof CommanderError) return thrown.exitCode === 0 ? EXIT_OK : EXIT_INVALID_INPUT
   if (thrown instanceof TlaError) {
     io.stderr(showProblem(problemOfDiagnostic(thrown.diagnostic)))
-    return UNUSABLE
+    return EXIT_INVALID_INPUT
   }
   if (systemErrorCode(thrown) !== undefined) {
     io.stderr(showProblem(problemOfSystemError(undefined, thrown)))
-    return UNUSABLE
+    return EXIT_INVALID_INPUT
   }
   io.stderr(
     debug
       ? ['internal error, please report it:', ...linesOf(stackOf(thrown))]
-      : [`internal error, please report it: ${messageOf(thrown)} (--debug shows the stack)`],
+      : [
+          `internal error, please report it: ${messageOf(thrown)} (run with --debug for a stack trace)`,
+        ],
   )
-  return UNUSABLE
+  return EXIT_INVALID_INPUT
 }
 
 /**
- * Runs a command line.
+ * Runs a command line and returns its exit code. Never throws.
  *
- * @param args what follows the program's name
- * @param given the commands that there are, if not those of raft-conformance
- * @returns the exit code; never throws
+ * @param args the arguments after the program name
+ * @param commands replaces the built-in subcommands, for tests
  */
 export const main = async (
   args: readonly string[],
   io: Io,
-  given?: readonly Subcommand[],
+  commands?: readonly Subcommand[],
 ): Promise<number> => {
-  const ended: { code: number } = { code: HOLDS }
+  const ended: { code: number } = { code: EXIT_OK }
   const finish = (code: number): void => {
     ended.code = code
   }
   try {
-    const root = program(io, finish, given ?? (await load(args)))
+    const root = program(io, finish, commands ?? (await load(args)))
     if (args.length === 0) {
       io.stderr(linesOf(root.helpInformation()))
-      return UNUSABLE
+      return EXIT_INVALID_INPUT
     }
     await root.parseAsync(args, { from: 'user' })
     return ended.code

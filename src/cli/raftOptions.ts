@@ -1,31 +1,36 @@
-/** Names on a command line: options of the specification, and kinds of difference from the paper. */
+/** Command-line options whose values are lists of Raft options or deviations. */
 import { InvalidArgumentError, Option } from 'commander'
-import { contradictionIn } from '../raft/Combination.ts'
+import { findOptionConflict } from '../raft/Combination.ts'
 import { OPTIONS, type OptionName } from '../trace/RaftTrace.ts'
 
-/** For `argParser`: the names in `text`, in the order of the specification. */
+/**
+ * Parses a comma-separated list of Raft options and returns them in the order of `OPTIONS`. Throws
+ * `InvalidArgumentError` if a name is unknown or the combination is invalid.
+ */
 export const raftOptions = (text: string): readonly OptionName[] => {
   const names = text.split(',').filter((name) => name !== '')
-  const unknown = names.find((name) => !OPTIONS.some((one) => one === name))
+  const unknown = names.find((name) => !OPTIONS.some((option) => option === name))
   if (unknown !== undefined)
-    throw new InvalidArgumentError(`${unknown} is none; known are ${OPTIONS.join(', ')}.`)
-  const wrong = contradictionIn(names)
-  if (wrong !== undefined) throw new InvalidArgumentError(`${wrong}.`)
+    throw new InvalidArgumentError(
+      `Unknown Raft option ${unknown}. Expected one of ${OPTIONS.join(', ')}.`,
+    )
+  const conflict = findOptionConflict(names)
+  if (conflict !== undefined) throw new InvalidArgumentError(`${conflict}.`)
   return OPTIONS.filter((name) => names.includes(name))
 }
 
 export const itfOptionsOption = (): Option =>
   new Option(
     '--itf-options <names>',
-    `options that a run of the specification in a .json file ran under: ${OPTIONS.join(',')}`,
+    `comma-separated Raft options that were enabled when a .json trace was generated: ${OPTIONS.join(', ')}`,
   )
     .argParser(raftOptions)
     .default([], 'none')
 
 export const acceptOption = (): Option =>
   new Option(
-    '--accept <kinds>',
-    'differences from the paper that are no failure, by the names under which they are reported',
+    '--accept <deviations>',
+    'comma-separated deviations from the paper to allow, named as in the report',
   )
     .argParser((text: string, before: readonly string[]) => [...before, ...text.split(',')])
     .default([], 'none')

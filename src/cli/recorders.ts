@@ -1,11 +1,11 @@
-/** The recorders that `init --recorder` copies, by the name that it is given. */
+/** The recorders that `init --recorder` can copy, keyed by the option's value. */
 
-export interface Recorder {
-  /** Its folder in `integrations/recorders/`. */
+export interface RecorderFiles {
+  /** The recorder's subdirectory of `integrations/recorders/`. */
   readonly language: string
-  /** Below that folder, as they come to lie below the user's. */
+  /** The files to copy, relative to both that subdirectory and the destination. */
   readonly files: readonly string[]
-  /** In `docs/`. */
+  /** The name of the page in `docs/` that explains how to use the recorder. */
   readonly page: string
 }
 
@@ -44,4 +44,4 @@ export const recorders = {
   python: { language: 'python', files: ['raft_trace.py'], page: 'RecorderPython.md' },
   rust: { language: 'rust', files: ['raft_trace.rs'], page: 'RecorderRust.md' },
   typescript: { language: 'typescript', files: ['raftTrace.ts'], page: 'RecorderTypeScript.md' },
-} as const satisfies Readonly<Record<string, Recorder>>
+} as const satisfies Readonly<Record<string, RecorderFiles>>

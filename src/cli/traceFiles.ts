@@ -1,9 +1,9 @@
-/** What the commands that read traces have in common: `check` and `replay`. */
+/** Opens trace files for `check`, `leader`, and `replay`. */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { bimap, flatMap, isLeft, left, mapLeft, right } from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import { runOfItf } from '../conform/generate/RunItf.ts'
-import { showRun } from '../conform/generate/RunTrace.ts'
+import { tryTraceOfRun } from '../conform/generate/RunTrace.ts'
 import { readSpecRun } from '../trace/tlc.ts'
 import type { Lines, TraceProblem } from '../trace/lines.ts'
 import type { OptionName, TraceHeader } from '../trace/RaftTrace.ts'
@@ -12,33 +12,39 @@ import type { FileIo } from './io/Io.ts'
 import type { Problem } from './Problem.ts'
 import { progress } from './progress.ts'
 import type { CommonOptions } from './Subcommand.ts'
-import { count } from '../report/Figures.ts'
+import { plural } from '../report/Figures.ts'
 
-/** What `check` and `replay` are told of the traces. */
+/** The options shared by the commands that read traces. */
 export interface TraceOptions extends CommonOptions {
   readonly itfOptions: readonly OptionName[]
 }
 
 export const tracesArgument =
-  'files, or - for standard input: a raft-trace, or the trace log of etcd ("tag":"trace" in its first line), or, if its name ends in .json, a run of the specification, in the Informal Trace Format or as TLC writes it with -dumpTrace json'
+  'trace files, or - for standard input. Each file is a raft-trace, an etcd trace log (with "tag":"trace" in its first line), or a .json file in the Informal Trace Format (ITF) or from TLC\'s -dumpTrace json'
 
-/** By its name, since the whole of such a file is one document. */
-export const isRunOfSpec = (file: string): boolean => file.endsWith('.json')
+/**
+ * Returns true if `file` ends in `.json` and is therefore read as a behavior of the specification.
+ * The name decides because such a file is a single JSON document that cannot be read line by line.
+ */
+export const isSpecBehavior = (file: string): boolean => file.endsWith('.json')
 
-/** A trace of which every problem names the file. */
+/** An open trace whose errors include the file name. */
 export interface TraceFile {
   readonly header: TraceHeader
-  /** To be read once, with `for await`. */
+  /** The trace's lines in batches. Can be iterated only once. */
   readonly batches: AsyncIterable<Lines<NumberedLine, Problem>>
 }
 
-/** The lines of a trace; on a terminal it shows how many were read. */
+/**
+ * Yields the lines of a trace in batches while showing progress. Yields a `Problem` and stops if a
+ * line is invalid or the trace has no events.
+ */
 async function* readLines(
   io: FileIo,
   file: string,
   { batches }: Pick<OpenTrace, 'batches'>,
 ): AsyncGenerator<Lines<NumberedLine, Problem>, void> {
-  const shown = progress(io)
+  const progressLine = progress(io)
   let events = 0
   try {
     for await (const batch of batches) {
@@ -47,16 +53,16 @@ async function* readLines(
         return
       }
       events += batch.right.lines.length
-      shown.update(() => `${file}: ${count(events)} events`)
+      progressLine.update(() => `${file}: ${plural(events, 'event')}`)
       yield batch
     }
     if (events === 0) yield left({ file, ...noEvent })
   } finally {
-    shown.clear()
+    progressLine.clear()
   }
 }
 
-/** A run of the specification, as the raft-trace that the servers would have logged. */
+/** Converts a behavior of the specification into the raft-trace that the servers would log. */
 const traceOfRun = (
   text: string,
   options: readonly OptionName[],
@@ -65,7 +71,7 @@ const traceOfRun = (
     readSpecRun(text),
     mapLeft(({ message }) => message),
     flatMap((trace) => runOfItf(trace, options)),
-    flatMap(showRun),
+    flatMap(tryTraceOfRun),
     bimap(
       (message) => ({ message }),
       ({ header, lines }) => ({
@@ -76,16 +82,17 @@ const traceOfRun = (
   )
 
 /**
- * Opens one trace: lines, or a run of the specification in one document of JSON.
+ * Opens a line-based trace or a `.json` behavior of the specification. Returns a `Problem` if the
+ * file cannot be read, or if its header or JSON document is invalid.
  *
- * @param itfOptions the options under which the specification ran, which that format does not tell
+ * @param itfOptions the Raft options of a `.json` behavior, which that format does not record
  */
 export const openTraceFile = async (
   io: FileIo,
   file: string,
   itfOptions: readonly OptionName[],
 ): Promise<Either<Problem, TraceFile>> => {
-  const text = isRunOfSpec(file) ? await io.readText(file) : await io.openFile(file)
+  const text = isSpecBehavior(file) ? await io.readText(file) : await io.openFile(file)
   if (isLeft(text)) return text
   const trace =
     typeof text.right === 'string'

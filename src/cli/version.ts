@@ -1,2 +1,2 @@
-/** The version of the package; a test holds it to package.json. */
+/** The package version. A test checks that it matches package.json. */
 export const version = '0.1.0'

@@ -1,6 +1,7 @@
 /**
- * The names that both sides share: server ids, commands and options. In a model of the
- * specification they are model values or strings; in the core they are strings, and Nil is null.
+ * Maps a model's atomic values (server IDs, commands, and options) between the specification and
+ * the core. They are model values or strings in the specification, and strings in the core. Nil
+ * maps to null.
  */
 import { constantsOf, type Constants, type ServerId } from '../raft/Server.ts'
 import type { Interner, SetValue } from '../tla/Embedding.ts'
@@ -8,27 +9,27 @@ import type { ConfigValue, Specification, Value } from '../tla/Tla.ts'
 import type { Bijection } from './Bijection.ts'
 import { setItemsOf, textOf } from './readValue.ts'
 
-/** What both sides call the same. */
+/** Converters for server IDs and commands, and the specification's Nil value. */
 export interface Names {
   readonly nil: Value
   readonly server: Bijection
-  /** Sets of servers; in the core each is a sorted list. */
+  /** Converts sets of servers, which the core represents as sorted lists. */
   readonly servers: Bijection<readonly ServerId[]>
   readonly command: Bijection
 }
 
 export interface Atoms extends Names {
   readonly constants: Constants
-  /** The constant `Value`: the commands that clients may send. */
+  /** The constant `Value`: the commands that clients can submit. */
   readonly commands: readonly string[]
-  /** The constant `VoterSets`: the new voters that clients may ask for, each list sorted. */
+  /** The constant `VoterSets`: the voter sets that a membership change can request, each sorted. */
   readonly voterSets: readonly (readonly ServerId[])[]
-  /** The constants `ClientId` and `SequenceNum`: what the requests of a session may bear. */
+  /** The constants `ClientId` and `SequenceNum`: the values that session requests can use. */
   readonly clientIds: readonly number[]
   readonly sequenceNums: readonly number[]
-  /** The constant `Server`, whose items are in the order of the functions over it. */
+  /** The constant `Server`. Functions over servers store their values in the order of its items. */
   readonly serverSet: SetValue
-  /** Per item of `serverSet`, its id. */
+  /** The server ID for each item of `serverSet`, in the same order. */
   readonly serverIds: readonly ServerId[]
 }
 
@@ -42,22 +43,24 @@ const namesOf = (nil: Value, server: Bijection, command: Bijection, { set }: Int
   command,
 })
 
-/** Where servers and commands are strings of the specification, as they are in a trace. */
+/** Returns the converters for traces, in which every server ID and command is a TLA+ string. */
 export const namesInTraces = (interner: Interner): Names => {
   const text: Bijection = { alpha: interner.string, gamma: textOf }
   return namesOf(interner.modelValue('Nil'), text, text, interner)
 }
 
-/** The constant of a model, or an error that says that the model must give it. */
+/** Returns the value of a constant. Throws if the model does not define it. */
 const constantOf = (specification: Specification, name: string): ConfigValue => {
   const found = specification.constants.find((constant) => constant.name === name)
   if (found === undefined) {
-    throw new Error(`${specification.module} declares no constant ${name}, which conform needs`)
+    throw new Error(
+      `${specification.module} does not declare the constant ${name}, which conform requires`,
+    )
   }
   return found.value
 }
 
-/** The value of a constant that is a number; undefined if the model has no such constant. */
+/** Returns the value of an integer constant, or undefined if it is missing or not an integer. */
 export const numberConstant = (specification: Specification, name: string): number | undefined => {
   const found = specification.constants.find((constant) => constant.name === name)
   return found?.value.kind === 'Number' ? found.value.value : undefined
@@ -71,36 +74,36 @@ const itemsOf = (specification: Specification, name: string): readonly ConfigVal
 
 const numbersIn = (specification: Specification, name: string): readonly number[] =>
   itemsOf(specification, name).map((item) => {
-    if (item.kind !== 'Number') throw new Error(`the constant ${name} must be a set of numbers`)
+    if (item.kind !== 'Number') throw new Error(`the constant ${name} must be a set of integers`)
     return item.value
   })
 
 const nameOf = (value: ConfigValue): string => {
   if (value.kind === 'ModelValue') return value.name
   if (value.kind === 'String') return value.value
-  throw new Error('servers, commands and Nil must be model values or strings')
+  throw new Error('servers, commands, and Nil must be model values or strings')
 }
 
 const valueOf = (interner: Interner, value: ConfigValue): Value =>
   value.kind === 'ModelValue' ? interner.modelValue(value.name) : interner.string(nameOf(value))
 
 const bijection = (
-  what: string,
+  noun: string,
   pairs: readonly (readonly [name: string, value: Value])[],
 ): Bijection => {
   const values = new Map(pairs)
   const names = new Map(pairs.map(([name, value]) => [value, name]))
-  if (values.size !== names.size) throw new Error(`two ${what}s of the model have one name`)
-  const refuse = (): never => {
-    throw new Error(`not a ${what} of the model`)
+  if (values.size !== names.size) throw new Error(`two ${noun}s in the model have the same name`)
+  const reject = (): never => {
+    throw new Error(`the model has no such ${noun}`)
   }
   return {
-    alpha: (name) => values.get(name) ?? refuse(),
-    gamma: (value) => names.get(value) ?? refuse(),
+    alpha: (name) => values.get(name) ?? reject(),
+    gamma: (value) => names.get(value) ?? reject(),
   }
 }
 
-/** The items of a constant that is a set of names. */
+/** Returns the names in a constant that is a set of strings or model values. */
 const namesIn = (specification: Specification, name: string): readonly string[] =>
   itemsOf(specification, name).map(nameOf)
 
@@ -111,9 +114,9 @@ const voterSetsOf = (specification: Specification): readonly (readonly ServerId[
   })
 
 /**
- * The atoms of a model.
+ * Reads the servers, commands, and options of a model from its constants.
  *
- * @throws Error where a constant that `RaftState.tla` declares has no usable value
+ * @throws Error if a constant declared in `RaftState.tla` is missing or has the wrong type
  */
 export const atomsOf = (specification: Specification, interner: Interner): Atoms => {
   const pairsOf = (name: string): readonly (readonly [string, Value])[] =>

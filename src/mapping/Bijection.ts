@@ -1,16 +1,19 @@
-/** One-to-one translations between what the core has and values of the specification, and back. */
+/** Combinators for one-to-one conversions between the core's values and TLA+ values. */
 import type { Interner } from '../tla/Embedding.ts'
 import type { Value } from '../tla/Tla.ts'
 import { booleanOf, elementsOf, mappingOf, numberOf, textOf } from './readValue.ts'
 
-/** Both ways throw an Error for what has no counterpart on the other side. */
+/**
+ * `alpha` (abstraction) converts a core value to a TLA+ value, and `gamma` (concretization)
+ * converts it back. Both throw an Error for a value that has no counterpart.
+ */
 export interface Bijection<A = string> {
   readonly alpha: (of: A) => Value
   readonly gamma: (value: Value) => A
 }
 
 export interface RecordBijection<A> extends Bijection<A> {
-  /** Whether a value is a record of these fields. */
+  /** Returns true if the value is a record with exactly this bijection's fields. */
   readonly is: (value: Value) => boolean
 }
 
@@ -45,7 +48,10 @@ const keysOf = <A extends object>(of: A): readonly (keyof A & string)[] => {
   return names
 }
 
-/** Of records with exactly these fields; their names are sorted once, not for each record. */
+/**
+ * Returns a bijection for records with exactly the given fields. The field names are sorted once
+ * here rather than on every conversion.
+ */
 export const recordOf = <A extends object>(
   interner: Interner,
   fields: Bijections<A>,

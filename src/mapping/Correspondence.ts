@@ -1,7 +1,7 @@
 /**
- * The correspondence between the specification and the core: for each action of `Next` the rule of its
- * name, in every instance. Over what parameters range is declared here, wider than where either side is
- * enabled, so that an instance that only one of the two can take is seen whichever it is.
+ * Pairs each action of the specification's `Next` with the core rule of the same name, and
+ * enumerates its instances. The parameter ranges are deliberately wider than either side's guard,
+ * so that an instance enabled on only one side is always tried.
  */
 import { type ActionName, actions, type Arguments, type Label } from '../raft/Actions.ts'
 import type { Message } from '../raft/Message.ts'
@@ -9,7 +9,7 @@ import type { Command, Index, Options, ServerId } from '../raft/Server.ts'
 import { internalActions } from '../raft/step.ts'
 import { ACTIONS } from '../trace/RaftTrace.ts'
 
-/** What the network does, of which the core knows nothing; `conform` computes it by itself. */
+/** Actions that have no rule in the core. `conform` implements them itself. */
 const networkActions = ['DropMessage', 'DuplicateMessage'] as const
 
 export interface NetworkLabel {
@@ -17,28 +17,29 @@ export interface NetworkLabel {
   readonly m: Message
 }
 
-/** An action of the specification with its parameters bound. */
+/** An action instance: an action of the specification with all of its parameters bound. */
 export type BoundAction = Label | NetworkLabel
 
 export type BoundName = BoundAction['action']
 
-/** The actions of `Next`, in its order. */
+/** The names of all actions in `Next`, in order. */
 export const boundNames: readonly BoundName[] = [...ACTIONS, ...networkActions]
 
-/** Is it an action with a rule in `src/raft`? */
+/** Returns true if the action has a rule in `src/raft`, and false for a network action. */
 export const hasRule = (label: BoundAction): label is Label => isRule(label.action)
 
 const isRule = (name: BoundName): name is ActionName => name in actions
 
 /**
- * - rule: of `src/raft`, on an event or for a send;
- * - internal: of `src/raft`, and enabled only where it changes the state, since servers take these
- *   to a fixed point;
- * - network: of the network alone.
+ * Classifies an action by its trigger:
+ * - rule: a core rule that handles an event or sends a message.
+ * - internal: a core rule that a server repeats until it is disabled. It must always change the
+ *   state.
+ * - network: an action of the network, with no rule in the core.
  */
-export type Kind = 'rule' | 'internal' | 'network'
+export type ActionKind = 'rule' | 'internal' | 'network'
 
-export const kindOf = (name: BoundName): Kind => {
+export const kindOf = (name: BoundName): ActionKind => {
   if (!isRule(name)) return 'network'
   return internalActions.some((internal) => internal === name) ? 'internal' : 'rule'
 }
@@ -46,69 +47,80 @@ export const kindOf = (name: BoundName): Kind => {
 export const parametersOf = (name: BoundName): readonly (keyof Arguments)[] =>
   isRule(name) ? actions[name].parameters : ['m']
 
-/** Whether the message that an action concerns leaves the network with it. */
+/** Returns true if the action removes its message argument from the network. */
 export const consumes = (name: BoundName): boolean =>
   parametersOf(name).includes('m') && name !== 'UpdateTerm' && name !== 'DuplicateMessage'
 
-/** Whether an action can occur in a model with these options. */
+/** Returns true if the given options allow the action. */
 export const isPossible = (name: BoundName, options: Options): boolean => {
   if (!isRule(name)) return true
-  const { under, unless } = actions[name]
-  return (under?.some((one) => options[one]) ?? true) && !(unless !== undefined && options[unless])
+  const { requires, unless } = actions[name]
+  return (
+    (requires?.some((one) => options[one]) ?? true) && !(unless !== undefined && options[unless])
+  )
 }
 
 const isLabel = (label: { readonly action: ActionName } & Partial<Arguments>): label is Label =>
   actions[label.action].parameters.every((name) => label[name] !== undefined)
 
-/** The action with those of the arguments that are its own; undefined where one is missing. */
+/**
+ * Binds an action's parameters from `given`, ignoring extra arguments. Returns undefined if an
+ * argument is missing.
+ */
 export const bind = (action: ActionName, given: Partial<Arguments>): Label | undefined => {
   let label: { readonly action: ActionName } & Partial<Arguments> = { action }
   for (const name of actions[action].parameters) label = { ...label, [name]: given[name] }
   return isLabel(label) ? label : undefined
 }
 
-/** Over what the parameters of a model range that do not depend on its state. */
+/** The ranges of the action parameters that do not depend on the state. */
 export interface Domains {
   readonly servers: readonly ServerId[]
   readonly commands: readonly Command[]
   readonly voterSets: readonly (readonly ServerId[])[]
-  /** The ids and the numbers that the requests of a session may bear. */
+  /** The client IDs and sequence numbers that session requests can use. */
   readonly clientIds: readonly Index[]
   readonly sequenceNums: readonly number[]
-  /** The longest log of a state within the model. */
+  /** The maximum log length in the model. */
   readonly maxLog: number
 }
 
 const range = (first: number, last: number): readonly number[] =>
   Array.from({ length: last - first + 1 }, (_, k) => first + k)
 
-/** The pieces of a snapshot in a model: the sessions, and the state of the machine. */
-const MOST_PIECES = 2
+/**
+ * The number of chunks in a model's snapshot: one for the sessions and one for the state machine.
+ */
+const MAX_CHUNKS = 2
 
-/** How many entries, or pieces of a snapshot, are sent; or the number of a request. */
+/**
+ * Returns the range of parameter `n`: a sequence number, or a number of entries or snapshot chunks.
+ */
 const numbersOf = (action: ActionName, { sequenceNums, maxLog }: Domains): readonly number[] => {
   if (action === 'SessionRequest') return sequenceNums
-  return range(0, (action === 'InstallSnapshot' ? MOST_PIECES : maxLog) + 1)
+  return range(0, (action === 'InstallSnapshot' ? MAX_CHUNKS : maxLog) + 1)
 }
 
-/** Over what each parameter of an action ranges; a message is no matter of the model. */
+/**
+ * Returns the range of each parameter. `m` has an empty range because messages depend on the state.
+ */
 const rangesOf = (
   action: ActionName,
   domains: Domains,
 ): { readonly [P in keyof Arguments]: readonly Arguments[P][] } => ({
   i: domains.servers,
-  // Also a server with itself: neither side may send to itself.
+  // Includes j = i, to check that neither side lets a server send to itself.
   j: domains.servers,
   c: domains.clientIds,
   n: numbersOf(action, domains),
   v: domains.commands,
-  // nextIndex may lie behind the log.
+  // Includes one index past the end of the longest log.
   N: range(1, domains.maxLog + 1),
   newVoters: domains.voterSets,
   m: [],
 })
 
-/** The instances of an action in a model, but for those that concern a message. */
+/** Returns every instance of an action in a model, or none if the action takes a message. */
 export const instancesOf = (action: ActionName, domains: Domains): readonly Label[] => {
   const ranges = rangesOf(action, domains)
   return actions[action].parameters
@@ -121,11 +133,14 @@ export const instancesOf = (action: ActionName, domains: Domains): readonly Labe
     .filter(isLabel)
 }
 
-/** The instances whose parameters do not depend on the state of the model. */
+/** Returns the instances of all actions that do not take a message. */
 export const instancesIn = (domains: Domains): readonly Label[] =>
   ACTIONS.flatMap((action) => instancesOf(action, domains))
 
-/** What can happen to a message: all handlers, also those of other types of message. */
+/**
+ * Returns every instance that takes `m` as its argument. This includes the handlers for other
+ * message types, which must be disabled on both sides.
+ */
 export const instancesWith = (m: Message): readonly BoundAction[] => [
   ...ACTIONS.flatMap((action) => bind(action, { m }) ?? []),
   ...networkActions.map((action) => ({ action, m })),

@@ -1,42 +1,50 @@
 /**
- * What the environment of a server must heed although the server cannot see it: the specification
- * says it in an action's guard, over the whole cluster, and no rule of the core can. `conform`
- * evaluates it by itself, as it does the network's actions.
+ * Guards that depend on the state of the whole cluster. The specification can state such a guard,
+ * but a core rule sees only one server. `conform` therefore evaluates these guards itself, as it
+ * does the network actions.
  */
 import type { Message } from '../raft/Message.ts'
 import type { Server, ServerId } from '../raft/Server.ts'
 import type { BoundName } from './Correspondence.ts'
 
-export interface Surroundings {
+export interface ClusterView {
   readonly servers: readonly Server[]
-  /** Every different message in the network. */
+  /** Returns the distinct messages in the network. */
   readonly messages: () => readonly Message[]
 }
 
-/** Whether the environment lets an action of server `i` happen. */
-export type Environment = (around: Surroundings, i: ServerId) => boolean
+/** Returns true if the state of the cluster allows server `i` to take the guarded action. */
+export type EnvironmentGuard = (cluster: ClusterView, i: ServerId) => boolean
 
-const answers = (m: Message, j: ServerId, leader: Server, round: number): boolean =>
+const isRoundResponse = (m: Message, j: ServerId, leader: Server, round: number): boolean =>
   m.type === 'AppendEntriesResponse' &&
   m.source === j &&
   m.dest === leader.id &&
   m.term === leader.currentTerm &&
   m.readRound === round
 
-/** As LeaseMayRestOn of `spec/CheckQuorum.tla`: the assumption about clocks. */
-const leaseMayRestOn = ({ servers, messages }: Surroundings, j: ServerId): boolean =>
+/**
+ * Returns true if an open read lease depends on a response from `j`, whether received or still in
+ * flight. Mirrors the guard in `spec/CheckQuorum.tla` that models bounded clock drift (dissertation
+ * §6.4.1).
+ */
+const leaseDependsOn = ({ servers, messages }: ClusterView, j: ServerId): boolean =>
   servers.some((leader) => {
     const { role } = leader
     if (role._tag !== 'Leader' || role.leaseWindow !== 'Open') return false
     return (
-      role.readAcks.includes(j) || messages().some((m) => answers(m, j, leader, role.readRound))
+      role.readAcks.includes(j) ||
+      messages().some((m) => isRoundResponse(m, j, leader, role.readRound))
     )
   })
 
-/** By the clocks, a server hears from its leader for as long as a lease rests on that. */
-const outlivesLeases: Environment = (around, i) => !leaseMayRestOn(around, i)
+/**
+ * With bounded clock drift, a server's leader contact cannot expire before a lease that depends on
+ * it.
+ */
+const noDependentLease: EnvironmentGuard = (cluster, i) => !leaseDependsOn(cluster, i)
 
-/** Of the actions that depend on more than their server. */
-export const environments: { readonly [A in BoundName]?: Environment } = {
-  LeaderContactLapsed: outlivesLeases,
+/** The cluster-wide guard of each action that has one. */
+export const environmentGuards: { readonly [A in BoundName]?: EnvironmentGuard } = {
+  LeaderContactLapsed: noDependentLease,
 }

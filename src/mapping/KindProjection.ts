@@ -1,4 +1,7 @@
-/** What each kind of value is in the specification; from it follow messages and the variables of a server. */
+/**
+ * Defines a bijection between core values and TLA+ values for each kind of value in
+ * `trace/Variables.ts`. The conversions for messages and server variables are built from these.
+ */
 import type { Configuration } from '../raft/Configuration.ts'
 import {
   type CommandEntry,
@@ -18,8 +21,8 @@ import type { Value } from '../tla/Tla.ts'
 import {
   allMessageFields,
   forEachKind,
-  type Kind,
-  type Kinds,
+  type ValueKind,
+  type ValueKinds,
   messageFields,
   messageTypes,
 } from '../trace/Variables.ts'
@@ -42,7 +45,7 @@ const entryProjection = (
 ): Bijection<Entry> => {
   const always: Bijection<true> = { alpha: () => true, gamma: () => true }
   const change = recordOf<ConfigurationEntry>(interner, { term: number, configuration })
-  const opening = recordOf<RegistrationEntry>(interner, { term: number, registration: always })
+  const registration = recordOf<RegistrationEntry>(interner, { term: number, registration: always })
   const ofSession = recordOf<SessionRequestEntry>(interner, {
     term: number,
     value: command,
@@ -53,28 +56,35 @@ const entryProjection = (
   return {
     alpha: (entry) => {
       if (isConfigurationEntry(entry)) return change.alpha(entry)
-      if (isRegistration(entry)) return opening.alpha(entry)
+      if (isRegistration(entry)) return registration.alpha(entry)
       return isSessionRequest(entry) ? ofSession.alpha(entry) : plain.alpha(entry)
     },
     gamma: (value) =>
-      ([change, opening, ofSession].find(({ is }) => is(value)) ?? plain).gamma(value),
+      ([change, registration, ofSession].find(({ is }) => is(value)) ?? plain).gamma(value),
   }
 }
 
-/** The specification's state machine is a register that holds a command. */
+/**
+ * Converts the state machine's state. The specification models it as a register holding a command.
+ */
 const stateProjection = ({ nil, command }: Names): Bijection<Json> => {
-  const held = orNil(nil, command)
+  const register = orNil(nil, command)
   return {
     alpha: (state) => {
       if (state !== null && typeof state !== 'string')
-        throw new Error('the specification knows a register only')
-      return held.alpha(state)
+        throw new Error(
+          'the state machine must hold a string or null, because the specification models a register',
+        )
+      return register.alpha(state)
     },
-    gamma: held.gamma,
+    gamma: register.gamma,
   }
 }
 
-/** A function from each client's id to its session; in the core a list, by when it was used. */
+/**
+ * Converts client sessions. The specification uses a function from client ID to session, and the
+ * core uses a list ordered from least to most recently used.
+ */
 const sessionProjection = (
   response: Bijection<Json>,
   interner: Interner,
@@ -103,8 +113,10 @@ const sessionProjection = (
   }
 }
 
-/** Where no part of a snapshot has arrived. */
-const noneComing: IncomingSnapshot = { lastIncludedIndex: 0, lastIncludedTerm: 0, data: [] }
+/**
+ * The specification's value for `incoming` when no snapshot is being received. The core uses null.
+ */
+const noIncomingSnapshot: IncomingSnapshot = { lastIncludedIndex: 0, lastIncludedTerm: 0, data: [] }
 
 const snapshotProjection = (
   names: Names,
@@ -117,15 +129,15 @@ const snapshotProjection = (
   const ofState = recordOf<Pick<AppliedState, 'state'>>(interner, { state })
   const ofSessions = recordOf<Pick<AppliedState, 'sessions'>>(interner, { sessions })
   const data = sequenceOf<SnapshotChunk>(interner, {
-    alpha: (piece) => ('state' in piece ? ofState.alpha(piece) : ofSessions.alpha(piece)),
+    alpha: (chunk) => ('state' in chunk ? ofState.alpha(chunk) : ofSessions.alpha(chunk)),
     gamma: (value) => (ofState.is(value) ? ofState : ofSessions).gamma(value),
   })
   const ofLog = { lastIncludedIndex: number, lastIncludedTerm: number }
-  const coming = recordOf<IncomingSnapshot>(interner, { ...ofLog, data })
+  const incomingRecord = recordOf<IncomingSnapshot>(interner, { ...ofLog, data })
   const incoming: Bijection<IncomingSnapshot | null> = {
-    alpha: (part) => coming.alpha(part ?? noneComing),
+    alpha: (part) => incomingRecord.alpha(part ?? noIncomingSnapshot),
     gamma: (value) => {
-      const part = coming.gamma(value)
+      const part = incomingRecord.gamma(value)
       return part.lastIncludedIndex === 0 ? null : part
     },
   }
@@ -137,7 +149,9 @@ const snapshotProjection = (
   }
 }
 
-/** Functions of the other servers. */
+/**
+ * Converts a per-peer variable, such as nextIndex, to and from a function over the other servers.
+ */
 const peerProjection = ({ server }: Names, interner: Interner): Bijection<PerPeer<number>> => ({
   alpha: (ofPeers) => {
     const byPeer = new Map(Object.entries(ofPeers).map(([id, n]) => [server.alpha(id), n]))
@@ -160,14 +174,18 @@ const nameProjection = (names: readonly string[], interner: Interner): Bijection
   alpha: interner.string,
   gamma: (value) => {
     const name = textOf(value)
-    if (!names.includes(name)) throw new Error(`${name} is none of ${names.join(', ')}`)
+    if (!names.includes(name))
+      throw new Error(`unknown value ${name}, expected one of ${names.join(', ')}`)
     return name
   },
 })
 
-/** For every kind, and for what is no variable or field of its own. */
+/**
+ * Returns the bijections for every kind of value, and for entries, snapshots, and state machines.
+ */
 export const kindProjection = (names: Names, interner: Interner) => {
-  // A record is shown in the order in which the names of its fields were met.
+  // Records print their fields in interning order, so intern the message fields in a readable
+  // order.
   ;['type', 'source', 'dest', 'term', ...Object.keys(allMessageFields)].forEach(interner.string)
   const { nil, server, servers } = names
   const configuration = recordOf<Configuration>(interner, {
@@ -188,7 +206,7 @@ export const kindProjection = (names: Names, interner: Interner) => {
     entries,
     data: snapshots.data,
   }
-  const ofKind = (of: Kind<unknown>) =>
+  const ofKind = (of: ValueKind<unknown>) =>
     (of.kind === 'name'
       ? nameProjection(of.names, interner)
       : byKind[of.kind]) as Bijection<unknown>
@@ -198,8 +216,9 @@ export const kindProjection = (names: Names, interner: Interner) => {
     entry,
     entries,
     ofKind,
-    /** A translation for each variable or field. */
-    forEach: <A extends object>(kinds: Kinds<A>) => forEachKind(kinds, ofKind) as Bijections<A>,
+    /** Maps a record of kinds to a record of bijections with the same keys. */
+    forEach: <A extends object>(kinds: ValueKinds<A>) =>
+      forEachKind(kinds, ofKind) as Bijections<A>,
   }
 }
 
@@ -222,7 +241,7 @@ export const messageProjection = (
   )
   const ofType = (type: string): Bijection<Message> => {
     const found = byType.get(type)
-    if (found === undefined) throw new Error(`no message has the type ${type}`)
+    if (found === undefined) throw new Error(`unknown message type ${type}`)
     return found
   }
   return {

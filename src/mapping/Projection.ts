@@ -1,9 +1,11 @@
 /**
- * alpha, from a cluster of the core to the values of the specification's variables, and gamma, its
- * inverse. Together they are a bijection, so that nothing can hide between the two sides: `conform`
- * asserts gamma(alpha(c)) = c for every c that the core computes. That alpha(gamma(s)) = s follows,
- * since every state s that it goes on from is alpha of such a c. Both work per server and per message,
- * so that a caller can remember the parts.
+ * The refinement mapping between the core and the specification. `alpha` converts a cluster of core
+ * servers to values of the specification's variables, and `gamma` is its inverse.
+ *
+ * The mapping must be a bijection, or the core could keep state that is never compared. `conform`
+ * asserts gamma(alpha(c)) = c for every state c that the core computes. Every explored state is
+ * alpha of such a c, so alpha(gamma(s)) = s follows. Both directions work per server and per
+ * message, which lets callers memoize them.
  */
 import type { Message } from '../raft/Message.ts'
 import { appendAll, startAfter, toEntries } from '../raft/Log.ts'
@@ -11,16 +13,22 @@ import type { Constants, Role, Server, ServerId } from '../raft/Server.ts'
 import type { Interner } from '../tla/Embedding.ts'
 import type { Value } from '../tla/Tla.ts'
 import { variablesOf } from '../trace/observe.ts'
-import { type RoleName, roleVariables, type Variables, variables } from '../trace/Variables.ts'
+import { type RoleTag, roleVariables, type Variables, variables } from '../trace/Variables.ts'
 import type { Atoms } from './Atoms.ts'
 import { alphaEach, type Bijection, gammaEach, sequenceOf } from './Bijection.ts'
 import { type KindProjection, kindProjection, messageProjection } from './KindProjection.ts'
 import { mappingOf, numberOf } from './readValue.ts'
 
-/** What follows the server in the specification: what is added to the core is added here too. */
+/**
+ * One value per server variable. The keys come from the core's types, so a new field must be
+ * mapped.
+ */
 type ServerValuesOf<A> = Readonly<Record<Exclude<keyof Server, 'id'> | keyof Variables, A>>
 
-/** What `valueOf` makes of each variable's own; a literal, since it is made for every step of a check. */
+/**
+ * Maps `valueOf` over every server variable. Written as an object literal for speed, because the
+ * trace checker calls it on every step.
+ */
 export const serverValues = <A, B>(
   valueOf: (own: B) => A,
   of: ServerValuesOf<B>,
@@ -49,7 +57,7 @@ export const serverValues = <A, B>(
   leaseWindow: valueOf(of.leaseWindow),
 })
 
-/** One server's part of each of these variables. */
+/** One server's TLA+ value for each variable. */
 export type ServerValues = ServerValuesOf<Value>
 
 export type ServerVariable = keyof ServerValues
@@ -58,40 +66,42 @@ export const serverVariables = Object.keys(
   serverValues(() => 0, {} as ServerValuesOf<unknown>),
 ) as readonly ServerVariable[]
 
-/** Each variable's name, under that name. */
+/** Maps each variable name to itself, so that `serverValues` can iterate over the names. */
 export const serverNames = Object.fromEntries(serverVariables.map((name) => [name, name])) as {
   readonly [V in ServerVariable]: V
 }
 
-/** What is on its way: each message once, with the number of its copies. */
-export type Network = readonly { readonly message: Message; readonly copies: number }[]
+/** The messages in flight. Each distinct message appears once, with its number of copies. */
+export type InFlightMessages = readonly { readonly message: Message; readonly copies: number }[]
 
 export interface ClusterState {
   readonly servers: Readonly<Record<ServerId, Server>>
-  readonly network: Network
+  readonly network: InFlightMessages
 }
 
-/** One value per variable of the specification. */
-export type State = Readonly<Record<'messages' | ServerVariable, Value>>
+/** A state of the specification, as a record with one TLA+ value per variable. */
+export type SpecVariables = Readonly<Record<'messages' | ServerVariable, Value>>
 
-export interface Projection {
+export interface SpecProjection {
   readonly alphaMessage: (message: Message) => Value
   readonly gammaMessage: (value: Value) => Message
   readonly alphaServer: (server: Server) => ServerValues
   readonly gammaServer: (id: ServerId, values: ServerValues) => Server
-  readonly alphaNetwork: (network: Network) => Value
-  readonly gammaNetwork: (value: Value) => Network
-  readonly alpha: (cluster: ClusterState) => State
-  readonly gamma: (state: State) => ClusterState
+  readonly alphaNetwork: (network: InFlightMessages) => Value
+  readonly gammaNetwork: (value: Value) => InFlightMessages
+  readonly alpha: (cluster: ClusterState) => SpecVariables
+  readonly gamma: (state: SpecVariables) => ClusterState
 }
 
-/** What a role holds; `valueOf` gives the value of a variable. */
+/**
+ * Returns a function that builds the core's Role from a role name and a lookup of variable values.
+ */
 const roleProjection = ({ forEach }: KindProjection) => {
   const follower = forEach(roleVariables.Follower)
   const preCandidate = forEach(roleVariables.PreCandidate)
   const candidate = forEach(roleVariables.Candidate)
   const leader = forEach(roleVariables.Leader)
-  return (role: RoleName, valueOf: (name: keyof Variables) => Value): Role => {
+  return (role: RoleTag, valueOf: (name: keyof Variables) => Value): Role => {
     switch (role) {
       case 'Follower':
         return { _tag: role, ...gammaEach(follower, valueOf) }
@@ -105,7 +115,7 @@ const roleProjection = ({ forEach }: KindProjection) => {
   }
 }
 
-type ServerProjection = Pick<Projection, 'alphaServer' | 'gammaServer'>
+type ServerProjection = Pick<SpecProjection, 'alphaServer' | 'gammaServer'>
 
 export const serverProjection = (
   constants: Constants,
@@ -146,7 +156,7 @@ export const serverProjection = (
 }
 
 const networkProjection = (interner: Interner, { alpha, gamma }: Bijection<Message>) => ({
-  alphaNetwork: (network: Network): Value => {
+  alphaNetwork: (network: InFlightMessages): Value => {
     const copies = new Map(network.map(({ message, copies }) => [alpha(message), copies]))
     const domain = interner.set([...copies.keys()])
     return interner.fn(
@@ -154,7 +164,7 @@ const networkProjection = (interner: Interner, { alpha, gamma }: Bijection<Messa
       domain.items.map((message) => copies.get(message) as number),
     )
   },
-  gammaNetwork: (value: Value): Network => {
+  gammaNetwork: (value: Value): InFlightMessages => {
     const { domain, images } = mappingOf(value)
     return domain.map((message, k) => ({
       message: gamma(message),
@@ -163,10 +173,10 @@ const networkProjection = (interner: Interner, { alpha, gamma }: Bijection<Messa
   },
 })
 
-/** The part of one server, by its place among `atoms.serverIds`, of a variable. */
-export const partOf = (variable: Value, place: number): Value => {
-  const part = mappingOf(variable).images[place]
-  if (part === undefined) throw new Error('expected a function of the servers')
+/** Returns one server's value of a variable, given the server's index in `atoms.serverIds`. */
+export const partOf = (variable: Value, serverIndex: number): Value => {
+  const part = mappingOf(variable).images[serverIndex]
+  if (part === undefined) throw new Error('expected a function over the servers')
   return part
 }
 
@@ -175,27 +185,27 @@ const clusterProjection = (
   interner: Interner,
   { alphaServer, gammaServer }: ServerProjection,
   { alphaNetwork, gammaNetwork }: ReturnType<typeof networkProjection>,
-): Pick<Projection, 'alpha' | 'gamma'> => ({
+): Pick<SpecProjection, 'alpha' | 'gamma'> => ({
   alpha: ({ servers, network }) => {
     const parts = atoms.serverIds.map((id) => {
       const server = servers[id]
       if (server === undefined) throw new Error(`the cluster has no server ${id}`)
       return alphaServer(server)
     })
-    const whole = (name: ServerVariable): Value =>
+    const variable = (name: ServerVariable): Value =>
       interner.fn(
         atoms.serverSet,
         parts.map((values) => values[name]),
       )
-    return { messages: alphaNetwork(network), ...serverValues(whole, serverNames) }
+    return { messages: alphaNetwork(network), ...serverValues(variable, serverNames) }
   },
   gamma: (state) => ({
     servers: Object.fromEntries(
-      atoms.serverIds.map((id, place) => [
+      atoms.serverIds.map((id, serverIndex) => [
         id,
         gammaServer(
           id,
-          serverValues((whole) => partOf(whole, place), state),
+          serverValues((variable) => partOf(variable, serverIndex), state),
         ),
       ]),
     ),
@@ -204,11 +214,10 @@ const clusterProjection = (
 })
 
 /**
- * The projection between the core and a model of the specification.
- *
- * All of its functions throw an Error for what has no counterpart on the other side.
+ * Returns the mapping between the core and the given model. Its functions throw an Error for a
+ * value that has no counterpart on the other side.
  */
-export const projectionOf = (atoms: Atoms, interner: Interner): Projection => {
+export const projectionOf = (atoms: Atoms, interner: Interner): SpecProjection => {
   const kinds = kindProjection(atoms, interner)
   const messages = messageProjection(atoms, kinds, interner)
   const servers = serverProjection(atoms.constants, kinds, interner)

@@ -1,8 +1,8 @@
-/** Reading values of the specification that must have a certain shape, or an error that says which. */
+/** Typed accessors for TLA+ values. Each throws an Error if the value has a different type. */
 import type { Value } from '../tla/Tla.ts'
 
 export const numberOf = (value: Value): number => {
-  if (typeof value !== 'number') throw new Error('expected a number')
+  if (typeof value !== 'number') throw new Error('expected an integer')
   return value
 }
 
@@ -21,7 +21,7 @@ export const setItemsOf = (value: Value): readonly Value[] => {
   throw new Error('expected a set')
 }
 
-/** The elements of a sequence, in order. */
+/** Returns the elements of a sequence in order. */
 export const elementsOf = (value: Value): readonly Value[] => {
   if (typeof value !== 'object' || value.kind !== 'Sequence') throw new Error('expected a sequence')
   const elements: Value[] = []
@@ -31,13 +31,16 @@ export const elementsOf = (value: Value): readonly Value[] => {
 
 export interface Mapping {
   readonly domain: readonly Value[]
-  /** `images[k]` belongs to `domain[k]`. */
+  /** `images[k]` is the function's value at `domain[k]`. */
   readonly images: readonly Value[]
 }
 
 const emptyMapping: Mapping = { domain: [], images: [] }
 
-/** A function whose domain holds no numbers; the empty one is the empty sequence. */
+/**
+ * Returns the domain and values of a function. Accepts the empty sequence, which equals the empty
+ * function, but rejects other sequences.
+ */
 export const mappingOf = (value: Value): Mapping => {
   if (typeof value === 'object') {
     if (value.kind === 'Function') return { domain: value.domain.items, images: value.values }
@@ -46,7 +49,9 @@ export const mappingOf = (value: Value): Mapping => {
   throw new Error('expected a function')
 }
 
-/** A function whose domain holds only numbers; over 1 to n it is a sequence. */
+/**
+ * Returns the domain and values of a function over integers, including a sequence (domain 1..n).
+ */
 export const numberMappingOf = (
   value: Value,
 ): { readonly domain: readonly number[]; readonly images: readonly Value[] } => {
@@ -58,7 +63,7 @@ export const numberMappingOf = (
   return { domain: domain.map(numberOf), images }
 }
 
-/** A field that a record must have. */
+/** Returns a field of a record. Throws if the field is missing. */
 export const fieldOf = (record: Value, name: string): Value => {
   const { domain, images } = mappingOf(record)
   const value = images[domain.findIndex((key) => textOf(key) === name)]

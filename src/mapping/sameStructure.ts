@@ -1,8 +1,8 @@
 type Fields = Readonly<Record<string, unknown>>
 
 /**
- * Are two plain values the same: same fields, same elements in the same order? A field that only
- * one of them has makes them differ, also if it is undefined.
+ * Returns true if two values of plain data are deeply equal. The order of array elements matters,
+ * and the order of keys does not. A key set to undefined differs from a missing key.
  */
 export const sameStructure = (a: unknown, b: unknown): boolean => {
   if (Object.is(a, b)) return true

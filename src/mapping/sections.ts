@@ -1,4 +1,4 @@
-/** Which section of the extended Raft paper each module of the specification writes down. */
+/** The sections of the extended Raft paper that each TLA+ module formalizes. */
 const sections: ReadonlyMap<string, string> = new Map([
   ['Terms', '5.1'],
   ['LeaderElection', '5.2 and 5.4.1'],
@@ -9,9 +9,13 @@ const sections: ReadonlyMap<string, string> = new Map([
   ['Network', '5.5'],
 ])
 
-/** ` (section 5.3)` for a file of the specification, or nothing. */
+/**
+ * Returns a suffix such as ` (section 5.3 of the paper)` for the path of a TLA+ module, or an empty
+ * string if the module has no section.
+ */
 export const sectionOf = (file: string): string => {
   const module = /([^/]+)\.tla$/.exec(file)?.[1] ?? ''
   const section = sections.get(module)
-  return section === undefined ? '' : ` (section ${section} of the paper)`
+  if (section === undefined) return ''
+  return ` (${section.includes(' and ') ? 'sections' : 'section'} ${section} of the paper)`
 }

@@ -1,7 +1,7 @@
 /**
- * The table of actions: the disjuncts of `Next` in `spec/Raft.tla`, in its order, but for those of the
- * network. What else must know the actions takes them from here: the labels of `step`, the names and
- * arguments of a trace, the instances that are compared with the specification.
+ * The table of server actions: the disjuncts of `Next` in `spec/Raft.tla`, in the same order,
+ * without the two network actions. The labels that `step` returns, the action names in traces, and
+ * the conformance tests are all derived from this table.
  */
 import type { Option } from 'fp-ts/lib/Option.js'
 import { CompleteWrite } from './AsynchronousStorage.ts'
@@ -51,31 +51,31 @@ import type { Command, Constants, Index, Options, Server, ServerId } from './Ser
 import { AddServer, RemoveServer } from './SingleServerChanges.ts'
 import { UpdateTerm } from './Terms.ts'
 
-/** What the parameters of the actions stand for, by the names that the specification gives them. */
+/** The parameters that actions take, under their names in the specification. */
 export interface Arguments {
-  /** The server whose action it is. */
+  /** The server that takes the action. */
   readonly i: ServerId
-  /** To whom is sent; or whom a request concerns. */
+  /** The recipient of a message, or the subject of a membership change or leadership transfer. */
   readonly j: ServerId
-  /** The session of a client: the index of the entry that opened it. */
+  /** A client id, which is the index of the entry that opened the client's session. */
   readonly c: Index
-  /** How much is sent; of a request in a session, its number. */
+  /** The number of entries or chunks to send. In SessionRequest, the sequence number. */
   readonly n: number
   readonly v: Command
   /** The new commitIndex. */
   readonly N: Index
   readonly newVoters: readonly ServerId[]
-  /** The message received; its `dest` is the server whose action it is. */
+  /** The received message. Its `dest` is the server that takes the action. */
   readonly m: Message
 }
 
-interface Row<A> {
+interface ActionDefinition<A> {
   readonly rule: Rule<A>
-  /** In the order of the specification's. */
+  /** The action's parameters, in the same order as in the specification. */
   readonly parameters: readonly (keyof Arguments)[]
-  /** The options of which it needs one; absent: it needs none. */
-  readonly under?: readonly (keyof Options)[]
-  /** The option with which it never happens. */
+  /** The action can occur only if at least one of these options is enabled. */
+  readonly requires?: readonly (keyof Options)[]
+  /** The action cannot occur if this option is enabled. */
   readonly unless?: keyof Options
 }
 
@@ -83,93 +83,97 @@ const table = {
   Timeout: { rule: Timeout, parameters: ['i'], unless: 'PreVote' },
   RequestVote: { rule: RequestVote, parameters: ['i', 'j'] },
   BecomeLeader: { rule: BecomeLeader, parameters: ['i'] },
-  BecomePreCandidate: { rule: BecomePreCandidate, parameters: ['i'], under: ['PreVote'] },
-  RequestPreVote: { rule: RequestPreVote, parameters: ['i', 'j'], under: ['PreVote'] },
-  BecomeCandidate: { rule: BecomeCandidate, parameters: ['i'], under: ['PreVote'] },
+  BecomePreCandidate: { rule: BecomePreCandidate, parameters: ['i'], requires: ['PreVote'] },
+  RequestPreVote: { rule: RequestPreVote, parameters: ['i', 'j'], requires: ['PreVote'] },
+  BecomeCandidate: { rule: BecomeCandidate, parameters: ['i'], requires: ['PreVote'] },
   LeaderContactLapsed: {
     rule: LeaderContactLapsed,
     parameters: ['i'],
-    under: ['PreVote', 'CheckQuorum'],
+    requires: ['PreVote', 'CheckQuorum'],
   },
-  QuorumContactLapsed: { rule: QuorumContactLapsed, parameters: ['i'], under: ['CheckQuorum'] },
+  QuorumContactLapsed: { rule: QuorumContactLapsed, parameters: ['i'], requires: ['CheckQuorum'] },
   TransferLeadership: {
     rule: TransferLeadership,
     parameters: ['i', 'j'],
-    under: ['LeadershipTransfer'],
+    requires: ['LeadershipTransfer'],
   },
-  AbortTransfer: { rule: AbortTransfer, parameters: ['i'], under: ['LeadershipTransfer'] },
-  TimeoutNow: { rule: TimeoutNow, parameters: ['i'], under: ['LeadershipTransfer'] },
+  AbortTransfer: { rule: AbortTransfer, parameters: ['i'], requires: ['LeadershipTransfer'] },
+  TimeoutNow: { rule: TimeoutNow, parameters: ['i'], requires: ['LeadershipTransfer'] },
   ClientRequest: { rule: ClientRequest, parameters: ['i', 'v'] },
-  RegisterClient: { rule: RegisterClient, parameters: ['i'], under: ['ClientSessions'] },
+  RegisterClient: { rule: RegisterClient, parameters: ['i'], requires: ['ClientSessions'] },
   SessionRequest: {
     rule: SessionRequest,
     parameters: ['i', 'c', 'n', 'v'],
-    under: ['ClientSessions'],
+    requires: ['ClientSessions'],
   },
   AppendEntries: { rule: AppendEntries, parameters: ['i', 'j', 'n'] },
   AdvanceCommitIndex: { rule: AdvanceCommitIndex, parameters: ['i', 'N'] },
   ApplyEntry: { rule: ApplyEntry, parameters: ['i'] },
-  TakeSnapshot: { rule: TakeSnapshot, parameters: ['i'], under: ['Compaction'] },
-  CompleteWrite: { rule: CompleteWrite, parameters: ['i'], under: ['AsynchronousStorage'] },
-  InstallSnapshot: { rule: InstallSnapshot, parameters: ['i', 'j', 'n'], under: ['Compaction'] },
-  BeginReadRound: { rule: BeginReadRound, parameters: ['i'], under: ['ReadIndex'] },
-  ServeRead: { rule: ServeRead, parameters: ['i'], under: ['ReadIndex'] },
-  LeaseLapsed: { rule: LeaseLapsed, parameters: ['i'], under: ['LeaseRead'] },
-  ServeLeaseRead: { rule: ServeLeaseRead, parameters: ['i'], under: ['LeaseRead'] },
+  TakeSnapshot: { rule: TakeSnapshot, parameters: ['i'], requires: ['Compaction'] },
+  CompleteWrite: { rule: CompleteWrite, parameters: ['i'], requires: ['AsynchronousStorage'] },
+  InstallSnapshot: { rule: InstallSnapshot, parameters: ['i', 'j', 'n'], requires: ['Compaction'] },
+  BeginReadRound: { rule: BeginReadRound, parameters: ['i'], requires: ['ReadIndex'] },
+  ServeRead: { rule: ServeRead, parameters: ['i'], requires: ['ReadIndex'] },
+  LeaseLapsed: { rule: LeaseLapsed, parameters: ['i'], requires: ['LeaseRead'] },
+  ServeLeaseRead: { rule: ServeLeaseRead, parameters: ['i'], requires: ['LeaseRead'] },
   AddLearner: {
     rule: AddLearner,
     parameters: ['i', 'j'],
-    under: ['JointConsensus', 'SingleServerChanges'],
+    requires: ['JointConsensus', 'SingleServerChanges'],
   },
   RemoveLearner: {
     rule: RemoveLearner,
     parameters: ['i', 'j'],
-    under: ['JointConsensus', 'SingleServerChanges'],
+    requires: ['JointConsensus', 'SingleServerChanges'],
   },
-  StartRound: { rule: StartRound, parameters: ['i', 'j'], under: ['CatchUp'] },
+  StartRound: { rule: StartRound, parameters: ['i', 'j'], requires: ['CatchUp'] },
   ChangeConfiguration: {
     rule: ChangeConfiguration,
     parameters: ['i', 'newVoters'],
-    under: ['JointConsensus'],
+    requires: ['JointConsensus'],
   },
   AppendNewConfiguration: {
     rule: AppendNewConfiguration,
     parameters: ['i'],
-    under: ['JointConsensus'],
+    requires: ['JointConsensus'],
   },
-  AddServer: { rule: AddServer, parameters: ['i', 'j'], under: ['SingleServerChanges'] },
-  RemoveServer: { rule: RemoveServer, parameters: ['i', 'j'], under: ['SingleServerChanges'] },
-  StepDown: { rule: StepDown, parameters: ['i'], under: ['JointConsensus', 'SingleServerChanges'] },
+  AddServer: { rule: AddServer, parameters: ['i', 'j'], requires: ['SingleServerChanges'] },
+  RemoveServer: { rule: RemoveServer, parameters: ['i', 'j'], requires: ['SingleServerChanges'] },
+  StepDown: {
+    rule: StepDown,
+    parameters: ['i'],
+    requires: ['JointConsensus', 'SingleServerChanges'],
+  },
   Restart: { rule: Restart, parameters: ['i'] },
   UpdateTerm: { rule: UpdateTerm, parameters: ['m'] },
   HandleRequestVoteRequest: { rule: HandleRequestVoteRequest, parameters: ['m'] },
   HandleRequestVoteResponse: { rule: HandleRequestVoteResponse, parameters: ['m'] },
-  HandlePreVoteRequest: { rule: HandlePreVoteRequest, parameters: ['m'], under: ['PreVote'] },
-  HandlePreVoteResponse: { rule: HandlePreVoteResponse, parameters: ['m'], under: ['PreVote'] },
+  HandlePreVoteRequest: { rule: HandlePreVoteRequest, parameters: ['m'], requires: ['PreVote'] },
+  HandlePreVoteResponse: { rule: HandlePreVoteResponse, parameters: ['m'], requires: ['PreVote'] },
   HandleTimeoutNowRequest: {
     rule: HandleTimeoutNowRequest,
     parameters: ['m'],
-    under: ['LeadershipTransfer'],
+    requires: ['LeadershipTransfer'],
   },
   HandleAppendEntriesRequest: { rule: HandleAppendEntriesRequest, parameters: ['m'] },
   HandleAppendEntriesResponse: { rule: HandleAppendEntriesResponse, parameters: ['m'] },
   HandleInstallSnapshotRequest: {
     rule: HandleInstallSnapshotRequest,
     parameters: ['m'],
-    under: ['Compaction'],
+    requires: ['Compaction'],
   },
   HandleInstallSnapshotResponse: {
     rule: HandleInstallSnapshotResponse,
     parameters: ['m'],
-    under: ['Compaction'],
+    requires: ['Compaction'],
   },
-} as const satisfies Readonly<Record<string, Row<never>>>
+} as const satisfies Readonly<Record<string, ActionDefinition<never>>>
 
 export type ActionName = keyof typeof table
 
 /**
- * An action with its parameters bound, as `step` took it:
- * `{ action: 'AppendEntries', i: 's1', j: 's2', n: 1 }`.
+ * An action together with its arguments, such as `{ action: 'AppendEntries', i: 's1', j: 's2', n: 1
+ * }`.
  */
 export type Label<A extends ActionName = ActionName> = {
   readonly [Name in A]: { readonly action: Name } & Pick<
@@ -178,14 +182,15 @@ export type Label<A extends ActionName = ActionName> = {
   >
 }[A]
 
-export const actions: { readonly [A in ActionName]: Row<Label<A>> } = table
+/** Each action's rule, parameters and required options, by name. */
+export const actions: { readonly [A in ActionName]: ActionDefinition<Label<A>> } = table
 
-/** Rules to be run in the place of the table's, so that a wrong one can be. */
+/** Replacements for some of the rules. Mutation tests use them to inject bugs. */
 export type Rules = { readonly [A in ActionName]?: Rule<Label<A>> }
 
 /**
- * Runs the rule that a label names with the label's parameters. The server is the one that takes
- * the action: `i`, or the destination of `m`. none: not enabled.
+ * Runs the action in `label` on `server`, which must be the label's `i` or the recipient of its
+ * `m`. Returns the next state and effects, or `none` if the action is not enabled.
  */
 export const runRule = <A extends ActionName>(
   constants: Constants,

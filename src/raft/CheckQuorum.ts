@@ -1,7 +1,8 @@
 /**
- * Dissertation, 6.2 and 4.2.3: a leader that no quorum answers steps down, so that its clients look
- * elsewhere, and a server that hears from a leader does not help another one to an election
- * (`isDisregarded` in Terms). The rules know no clock: the layer that holds it says when.
+ * CheckQuorum (dissertation §6.2, §4.2.3). A leader that stops getting responses from a quorum
+ * steps down, so that its clients can look for a new leader. A server that is in contact with a
+ * leader disregards RequestVote requests (see `isDisregarded` in Terms.ts). The rules have no
+ * clock, so the host decides when each timeout occurs.
  */
 import { none } from 'fp-ts/lib/Option.js'
 import { isQuorum } from './Quorum.ts'
@@ -9,13 +10,20 @@ import { type NoParameters, type Rule, taken } from './Rule.ts'
 import { type Constants, follower, type Server, type ServerId } from './Server.ts'
 import { configurationOf } from './ServerConfiguration.ts'
 
-/** The minimum election timeout passed without a word from the leader. */
+/**
+ * Records that the minimum election timeout has passed since the follower last heard from a leader.
+ * Returns `none` unless the server is a follower with `heardFromLeader` set.
+ */
 export const LeaderContactLapsed: Rule<NoParameters> = (_constants, s) => {
   if (s.role._tag !== 'Follower' || !s.role.heardFromLeader) return none
   return taken({ ...s, role: follower }, [])
 }
 
-/** An election timeout passed without answers from a quorum. */
+/**
+ * Makes the leader step down because an election timeout has passed without responses from a
+ * quorum. Returns `none` if CheckQuorum is off, the server is not the leader, or it forms a quorum
+ * by itself.
+ */
 export const QuorumContactLapsed: Rule<NoParameters> = (constants, s) => {
   if (!constants.options.CheckQuorum || s.role._tag !== 'Leader') return none
   if (isQuorum(configurationOf(constants, s), [s.id])) return none
@@ -23,24 +31,24 @@ export const QuorumContactLapsed: Rule<NoParameters> = (constants, s) => {
 }
 
 /**
- * Since when a quorum has answered a leader, for a host that has `CheckQuorum`. The leader's own
- * vote, where it has one, needs no answer.
+ * Returns the latest time since which a quorum has responded to the leader, or -Infinity if no
+ * quorum has responded. A leader that is a voter counts as responding at `now`. The host delivers
+ * QuorumContactTimeout once an election timeout has passed since the returned time.
  *
- * @param answers when each of the others last answered, or, later than that, began to have something
- *   to answer: with the leadership, or with its membership
- * @param now as those times, in any unit
- * @returns -Infinity where no quorum ever has
+ * @param respondedAt for each peer, the time of its last response, but no earlier than the start of
+ *   this leadership or of the peer's membership
+ * @param now the current time, in the same unit as `respondedAt`
  */
 export const quorumContact = (
   constants: Constants,
   leader: Server,
-  answers: ReadonlyMap<ServerId, number>,
+  respondedAt: ReadonlyMap<ServerId, number>,
   now: number,
 ): number => {
   const configuration = configurationOf(constants, leader)
-  const times = [now, ...[...answers.values()].toSorted((a, b) => b - a)]
+  const times = [now, ...[...respondedAt.values()].toSorted((a, b) => b - a)]
   const since = times.find((time) => {
-    const heard = [...answers].filter(([, answered]) => answered >= time).map(([id]) => id)
+    const heard = [...respondedAt].filter(([, at]) => at >= time).map(([id]) => id)
     return isQuorum(configuration, [leader.id, ...heard])
   })
   return since ?? Number.NEGATIVE_INFINITY

@@ -1,17 +1,19 @@
-/** Options that do not go together: the same for a host, a trace and a command line. */
+/**
+ * Validates combinations of options, whether they come from a host, a trace or the command line.
+ */
 
 /**
- * What is wrong with naming all of these, and what to do; undefined if nothing is. The specification
- * assumes the same (`spec/RaftState.tla`).
+ * Returns an error message if the named options cannot be used together, or undefined if they can.
+ * The same constraints appear as assumptions in `spec/RaftState.tla`.
  */
-export const contradictionIn = (names: readonly string[]): string | undefined => {
+export const findOptionConflict = (names: readonly string[]): string | undefined => {
   const all = (...wanted: readonly string[]): boolean =>
     wanted.every((name) => names.includes(name))
   if (all('JointConsensus', 'SingleServerChanges'))
-    return 'there is one way to change the membership: JointConsensus or SingleServerChanges; leave out the other'
+    return 'JointConsensus and SingleServerChanges are mutually exclusive; remove one of them'
   if (all('LeaseRead') && !all('ReadIndex', 'CheckQuorum'))
-    return 'LeaseRead needs ReadIndex and CheckQuorum; name them too'
+    return 'LeaseRead requires ReadIndex and CheckQuorum; enable both'
   return all('AsynchronousStorage', 'ConfigurationAppliedLate')
-    ? 'with ConfigurationAppliedLate what is applied is durable, so its log must be; leave out AsynchronousStorage'
+    ? 'ConfigurationAppliedLate requires synchronous log writes; remove AsynchronousStorage'
     : undefined
 }

@@ -1,20 +1,26 @@
 /**
- * Sections 5.3 and 5.4.2: an entry of the leader's own term that is on a majority is committed, and
- * with it every entry before it; each server applies committed entries in order.
+ * Committing and applying entries (§5.3, §5.4.2). A leader commits an entry from its own term once
+ * a majority of the servers store it, which also commits all earlier entries. Every server applies
+ * committed entries to its state machine in log order.
  */
 import { none } from 'fp-ts/lib/Option.js'
-import { durableIndex } from './AsynchronousStorage.ts'
-import { applied } from './ClientSessions.ts'
 import { persist } from './Effect.ts'
 import { entryAt, termAt } from './Log.ts'
 import { isQuorum } from './Quorum.ts'
 import { type NoParameters, type Rule, taken } from './Rule.ts'
 import { type Index, ofPeer, peersOf } from './Server.ts'
 import { configurationOf } from './ServerConfiguration.ts'
+import { applied } from './StateMachine.ts'
+import { durableIndex } from './Storage.ts'
 
 /**
- * Internal. Only an entry of the current term is committed by counting replicas (Figure 8 shows
- * why). The leader counts itself where it is a voter (6).
+ * Commits the leader's log through index `N`. Returns `none` unless the server is the leader, `N`
+ * is above commitIndex, and a majority of the servers store the entry at `N`. This is an internal
+ * action.
+ *
+ * The entry must also be from the current term, because an entry from an earlier term can be
+ * overwritten even after it reaches a majority (§5.4.2, Figure 8). A leader that is being removed
+ * from the configuration does not count itself (§6).
  */
 export const AdvanceCommitIndex: Rule<{ readonly N: Index }> = (constants, s, { N }) => {
   if (s.role._tag !== 'Leader') return none
@@ -32,15 +38,18 @@ export const AdvanceCommitIndex: Rule<{ readonly N: Index }> = (constants, s, { 
   )
 }
 
-/** Internal. One entry at a time, so that each is applied once and in order. */
+/**
+ * Applies the next committed entry to the state machine and emits an Apply effect. Returns `none`
+ * if every committed entry has been applied. This is an internal action.
+ */
 export const ApplyEntry: Rule<NoParameters> = (constants, s) => {
   if (s.lastApplied >= s.commitIndex) return none
   const index = s.lastApplied + 1
   const entry = entryAt(s.log, index)
-  const { machine, answer } = applied(constants, s.machine, entry, index)
+  const { machine, reply } = applied(constants, s.machine, entry, index)
   const change = { lastApplied: index, machine }
   return taken({ ...s, ...change }, [
     ...(constants.options.ConfigurationAppliedLate ? [persist(change)] : []),
-    { _tag: 'Apply', index, entry, answer },
+    { _tag: 'Apply', index, entry, reply },
   ])
 }

@@ -1,7 +1,7 @@
 /**
- * Section 7, and chapter 5 of the dissertation: each server by itself replaces the entries that it
- * has applied by a snapshot of its state machine. A leader that has discarded what a follower lacks
- * sends its snapshot instead, in chunks.
+ * Log compaction (§7, dissertation chapter 5). Each server independently replaces its applied
+ * entries with a snapshot of its state machine. If a follower needs an entry that the leader has
+ * discarded, the leader sends its snapshot instead, in chunks.
  */
 import { none } from 'fp-ts/lib/Option.js'
 import { type Effect, persist, resetElectionTimer, send } from './Effect.ts'
@@ -22,16 +22,19 @@ import {
 import { configurationUpTo } from './ServerConfiguration.ts'
 import { dataOf, machineOf } from './StateMachine.ts'
 
-/** The server behind a new snapshot. */
-const behind = (s: Server, snapshot: Snapshot): Server => {
-  const left = (log: Log): Log =>
+/** Stores the snapshot and discards the entries it covers, including from writes in progress. */
+const withSnapshot = (s: Server, snapshot: Snapshot): Server => {
+  const compact = (log: Log): Log =>
     discardThrough(log, snapshot.lastIncludedIndex, snapshot.lastIncludedTerm)
-  return { ...s, snapshot, log: left(s.log), stored: s.stored.map(left) }
+  return { ...s, snapshot, log: compact(s.log), stored: s.stored.map(compact) }
 }
 
 /**
- * The configuration is the latest among what the snapshot covers. Whoever is being sent the snapshot
- * before is sent the new one, from its beginning.
+ * Takes a snapshot at lastApplied and discards the entries that it covers. The snapshot includes
+ * the configuration as of that index. On a leader, any snapshot transfer in progress restarts with
+ * the first chunk of the new snapshot.
+ *
+ * Returns `none` if Compaction is off or nothing has been applied since the last snapshot.
  */
 export const TakeSnapshot: Rule<NoParameters> = (constants, s) => {
   if (!constants.options.Compaction) return none
@@ -43,7 +46,7 @@ export const TakeSnapshot: Rule<NoParameters> = (constants, s) => {
     configuration: configurationUpTo(s, last),
     machine: s.machine,
   }
-  const after = behind(s, snapshot)
+  const after = withSnapshot(s, snapshot)
   const role =
     s.role._tag === 'Leader'
       ? { ...s.role, snapshotOffset: forEachPeer(constants, s.id, 0) }
@@ -52,8 +55,9 @@ export const TakeSnapshot: Rule<NoParameters> = (constants, s) => {
 }
 
 /**
- * The leader sends the next n pieces of its snapshot to one that lacks an entry which the snapshot
- * covers.
+ * Sends server `j` the next `n` chunks of the leader's snapshot (Figure 13). Returns `none` if the
+ * server is not the leader, `j` is not another member, the entry at nextIndex[j] has not been
+ * compacted, or `n` is not between 1 and the number of remaining chunks.
  */
 export const InstallSnapshot: Rule<{ readonly j: ServerId; readonly n: number }> = (
   constants,
@@ -84,10 +88,13 @@ export const InstallSnapshot: Rule<{ readonly j: ServerId; readonly n: number }>
 }
 
 /**
- * What has arrived of this snapshot, and of no other: the index and the term of the last entry tell
- * them apart.
+ * Returns the chunks already received of the snapshot in `m`. A snapshot is identified by its last
+ * index and term, so chunks of different snapshots never mix.
  */
-const arrivedOf = (m: InstallSnapshotRequest, incoming: IncomingSnapshot | null): SnapshotData =>
+const receivedChunks = (
+  m: InstallSnapshotRequest,
+  incoming: IncomingSnapshot | null,
+): SnapshotData =>
   incoming !== null &&
   incoming.lastIncludedIndex === m.lastIncludedIndex &&
   incoming.lastIncludedTerm === m.lastIncludedTerm
@@ -105,8 +112,11 @@ const respond = (s: Server, m: InstallSnapshotRequest, offset: number, done: boo
     done,
   })
 
-/** The snapshot in the place of what it covers; what is known is that all of it is applied. */
-const installed = (
+/**
+ * Installs a fully received snapshot and resets the state machine to its contents. Every entry that
+ * the snapshot covers now counts as committed and applied (Figure 13, steps 5 to 8).
+ */
+const restoreSnapshot = (
   constants: Constants,
   s: Server,
   { lastIncludedIndex, lastIncludedTerm, configuration }: InstallSnapshotRequest,
@@ -114,7 +124,7 @@ const installed = (
 ): Server => {
   const machine = machineOf(constants, data)
   return {
-    ...behind(s, { lastIncludedIndex, lastIncludedTerm, configuration, machine }),
+    ...withSnapshot(s, { lastIncludedIndex, lastIncludedTerm, configuration, machine }),
     commitIndex: lastIncludedIndex,
     lastApplied: lastIncludedIndex,
     machine,
@@ -123,28 +133,35 @@ const installed = (
 }
 
 /**
- * A chunk counts only behind those before it; the first one of another snapshot begins anew. The
- * answer says how much has arrived, so chunks may be lost, repeated and reordered. A snapshot that
- * covers only what is known to be committed changes nothing. Each chunk restarts the election timer.
+ * Handles an InstallSnapshot request (Figure 13). A request from an earlier term is rejected. A
+ * request from the current term makes the server a follower and resets its election timer.
+ *
+ * The server accepts chunks only in order, and installs the snapshot when the last chunk arrives.
+ * The first chunk of a different snapshot replaces any partially received snapshot. The response
+ * reports the next expected offset, so chunks can safely be lost, duplicated or reordered. A
+ * snapshot that ends at or before commitIndex is acknowledged but not installed.
+ *
+ * Returns `none` for other message types, for a higher term, and if the server is itself the leader
+ * of the request's term.
  */
 export const HandleInstallSnapshotRequest: Rule<Received> = (constants, s, { m }) => {
   if (m.type !== 'InstallSnapshotRequest') return none
   if (m.term > s.currentTerm) return none
   if (m.term < s.currentTerm) return taken(s, [respond(s, m, 0, false)])
   if (s.role._tag === 'Leader') return none
-  const heard: Server = { ...s, role: heardFrom(constants) }
+  const follower: Server = { ...s, role: heardFrom(constants) }
   if (m.lastIncludedIndex <= s.commitIndex)
-    return taken(heard, [resetElectionTimer, respond(s, m, 0, true)])
-  const arrived = arrivedOf(m, s.incoming)
-  if (m.offset !== arrived.length)
-    return taken(heard, [resetElectionTimer, respond(s, m, arrived.length, false)])
-  const data = [...arrived, ...m.data]
+    return taken(follower, [resetElectionTimer, respond(s, m, 0, true)])
+  const received = receivedChunks(m, s.incoming)
+  if (m.offset !== received.length)
+    return taken(follower, [resetElectionTimer, respond(s, m, received.length, false)])
+  const data = [...received, ...m.data]
   if (!m.done) {
     const { lastIncludedIndex, lastIncludedTerm } = m
     const incoming = { lastIncludedIndex, lastIncludedTerm, data }
-    return taken({ ...heard, incoming }, [resetElectionTimer, respond(s, m, data.length, false)])
+    return taken({ ...follower, incoming }, [resetElectionTimer, respond(s, m, data.length, false)])
   }
-  const after = installed(constants, heard, m, data)
+  const after = restoreSnapshot(constants, follower, m, data)
   return taken(after, [
     persist({ snapshot: after.snapshot }),
     resetElectionTimer,
@@ -153,8 +170,12 @@ export const HandleInstallSnapshotRequest: Rule<Received> = (constants, s, { m }
 }
 
 /**
- * Where the snapshot is installed, the leader goes on behind it: with what it has now, which may be
- * a later snapshot.
+ * Handles an InstallSnapshot response. If the transfer is done, the leader advances matchIndex and
+ * nextIndex past that snapshot. Otherwise, it continues from the reported offset, unless the
+ * response refers to a snapshot that it has since replaced.
+ *
+ * Ignores the response if it is from an earlier term or the server is not the leader. Returns
+ * `none` for other message types and for a higher term.
  */
 export const HandleInstallSnapshotResponse: Rule<Received> = (_constants, s, { m }) => {
   if (m.type !== 'InstallSnapshotResponse') return none

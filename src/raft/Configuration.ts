@@ -1,19 +1,20 @@
 /**
- * Section 6, and chapter 4 of the dissertation: which servers vote. In a joint configuration, the
- * paper's C-old,new, what is decided needs a majority of the old voters and one of the new.
+ * Cluster configurations (§6, dissertation chapter 4). A configuration lists the servers that vote
+ * and the servers that only replicate the log. A joint configuration (C-old,new in the paper)
+ * requires separate majorities of the old and new voters.
  */
 import type { ServerId } from './Server.ts'
 
-/** Each list is sorted and holds no server twice. */
+/** The membership of a cluster. Each list is sorted and has no duplicates. */
 export interface Configuration {
   readonly voters: readonly ServerId[]
-  /** Empty unless the configuration is joint. */
+  /** The voters of C-new in a joint configuration. Empty otherwise. */
   readonly newVoters: readonly ServerId[]
-  /** They are sent the log and count for nothing. */
+  /** Non-voting members, which receive log entries but do not count toward any majority. */
   readonly learners: readonly ServerId[]
 }
 
-/** A set of servers: sorted, each once. */
+/** Returns the ids sorted and without duplicates, so that equal sets are equal arrays. */
 export const serverSet = (servers: readonly ServerId[]): readonly ServerId[] =>
   [...new Set(servers)].toSorted()
 
@@ -25,7 +26,7 @@ export const withoutServers = (
   others: readonly ServerId[],
 ): readonly ServerId[] => servers.filter((id) => !others.includes(id))
 
-/** A configuration in which nothing changes. */
+/** Returns the configuration with these voters, no learners and no change in progress. */
 export const stable = (voters: readonly ServerId[]): Configuration => ({
   voters: serverSet(voters),
   newVoters: [],
@@ -34,10 +35,11 @@ export const stable = (voters: readonly ServerId[]): Configuration => ({
 
 export const isJoint = ({ newVoters }: Configuration): boolean => newVoters.length > 0
 
+/** Returns all servers that vote, including the new voters of a joint configuration. */
 export const votersOf = ({ voters, newVoters }: Configuration): readonly ServerId[] =>
   serverSet([...voters, ...newVoters])
 
-/** Whoever is sent the log. */
+/** Returns all servers that receive the log: old voters, new voters and learners. */
 export const membersOf = (configuration: Configuration): readonly ServerId[] =>
   serverSet([...votersOf(configuration), ...configuration.learners])
 

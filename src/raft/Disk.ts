@@ -1,6 +1,6 @@
 /**
- * Stable storage (Figure 2, 5.5): what a server's Persist effects leave behind, and all that it
- * knows after a crash.
+ * A model of stable storage (Figure 2, §5.5). A disk holds the result of a server's Persist
+ * effects, and is the only state that survives a crash.
  */
 import type { DiskChange, Effect, LogChange } from './Effect.ts'
 import { appendAll, truncate, emptyLog, type Log, discardThrough } from './Log.ts'
@@ -8,14 +8,14 @@ import {
   type Constants,
   type Disk,
   follower,
-  hearingFollower,
+  followerWithLeaderContact,
   noSnapshot,
   type Server,
   type ServerId,
 } from './Server.ts'
 import { initialMachine } from './StateMachine.ts'
 
-/** A disk that nothing has been written to. */
+/** Returns the disk of a server that has never run. */
 export const emptyDisk = (constants: Constants): Disk => ({
   currentTerm: 0,
   votedFor: null,
@@ -27,7 +27,7 @@ export const emptyDisk = (constants: Constants): Disk => ({
   machine: initialMachine(constants),
 })
 
-/** What a server's Persist effects have left on its disk. */
+/** Returns the disk that results from performing all of the server's effects so far. */
 export const diskOf = (constants: Constants, s: Server): Disk => ({
   currentTerm: s.currentTerm,
   votedFor: s.votedFor,
@@ -44,19 +44,22 @@ export const diskOf = (constants: Constants, s: Server): Disk => ({
       }),
 })
 
-const changed = (log: Log, { keep, append }: LogChange): Log =>
+const applyLogChange = (log: Log, { keep, append }: LogChange): Log =>
   appendAll(truncate(log, keep), append)
 
 const logAfter = (log: Log, change: DiskChange): Log => {
   if (change.snapshot !== undefined)
     return discardThrough(log, change.snapshot.lastIncludedIndex, change.snapshot.lastIncludedTerm)
-  return change.log === undefined ? log : changed(log, change.log)
+  return change.log === undefined ? log : applyLogChange(log, change.log)
 }
 
 /**
- * The disk after one Persist, which is written whole or not at all. So a file of changes, in their
- * order, is a disk; a Write's is `{ log: change }`. What a snapshot covers is applied, and so
- * committed.
+ * Returns the disk after one atomic change. A host can therefore append each change to a file, and
+ * rebuild the disk by replaying the file with this function. Record a Write effect as `{ log:
+ * change }`.
+ *
+ * A snapshot also raises commitIndex and lastApplied to its last index, because it covers only
+ * entries that were committed and applied.
  */
 export const applyChange = (disk: Disk, change: DiskChange): Disk => {
   const snapshot = change.snapshot ?? disk.snapshot
@@ -73,42 +76,44 @@ export const applyChange = (disk: Disk, change: DiskChange): Disk => {
   }
 }
 
-/** The disk to which one more write is under way. */
-const writing = (disk: Disk, change: LogChange): Disk => ({
+/** Returns the disk with one more log write in progress. */
+const startWrite = (disk: Disk, change: LogChange): Disk => ({
   ...disk,
-  stored: [...disk.stored, changed(disk.stored.at(-1) ?? disk.log, change)],
+  stored: [...disk.stored, applyLogChange(disk.stored.at(-1) ?? disk.log, change)],
 })
 
-/** The disk when the oldest write that is under way has reached it. */
-export const written = (disk: Disk): Disk => {
+/** Returns the disk after its oldest write in progress completes, or unchanged if there is none. */
+export const afterWrite = (disk: Disk): Disk => {
   const [, ...stored] = disk.stored
   const [log] = stored
   return log === undefined ? disk : { ...disk, log, stored }
 }
 
-/** The disk behind a crash, which loses the writes that are under way. */
-export const crashed = (disk: Disk): Disk => ({ ...disk, stored: disk.stored.slice(0, 1) })
+/** Returns the disk after a crash, which loses all writes in progress. */
+export const afterCrash = (disk: Disk): Disk => ({ ...disk, stored: disk.stored.slice(0, 1) })
 
-/** The disk after the effects that concern it among `effects`, in their order. */
+/**
+ * Returns the disk after performing the Persist effects and starting the Write effects, in order.
+ */
 export const diskAfter = (disk: Disk, effects: readonly Effect[]): Disk =>
   effects.reduce((before, effect) => {
     if (effect._tag === 'Persist') return applyChange(before, effect.change)
-    return effect._tag === 'Write' ? writing(before, effect.change) : before
+    return effect._tag === 'Write' ? startWrite(before, effect.change) : before
   }, disk)
 
 /**
- * The only way in which a server starts, for the first time or after a crash: from its disk, as a
- * follower that knows nothing more (5.5). With LeaseRead it may have heard from a leader whose lease
- * rests on that, so it takes it that it has.
+ * Returns the state in which a server starts, both for the first time and after a crash: a follower
+ * that knows only the contents of its disk (§5.5). With LeaseRead, it assumes that it has just
+ * heard from a leader, because a lease may depend on a response that it sent before the crash.
  */
 export const recover = (constants: Constants, id: ServerId, disk: Disk): Server => ({
   id,
   ...disk,
   stored: constants.options.AsynchronousStorage ? [disk.log] : [],
   incoming: null,
-  role: constants.options.LeaseRead ? hearingFollower : follower,
+  role: constants.options.LeaseRead ? followerWithLeaderContact : follower,
 })
 
-/** The server as `Init` of the specification has it. */
+/** Returns a server's initial state, as defined by `Init` in the specification. */
 export const initialServer = (constants: Constants, id: ServerId): Server =>
   recover(constants, id, emptyDisk(constants))

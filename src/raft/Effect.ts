@@ -1,68 +1,71 @@
-/** What a rule asks of the world around it, in the order in which it is to be done. */
-import type { ClientResponse } from './ClientSessions.ts'
+/** The rules perform no I/O. Instead, they return a list of effects for the host to perform. */
 import type { Entry } from './Log.ts'
 import type { Message } from './Message.ts'
-import type { AppliedState } from './StateMachine.ts'
+import type { AppliedState, ClientResponse } from './StateMachine.ts'
 import type { Index, ServerId, Snapshot, Term } from './Server.ts'
 
-/** What a host is to do, in the order of the list that it stands in. */
+/**
+ * An instruction to the host. The host must perform effects in the order in which they are listed.
+ */
 export type Effect =
   /**
-   * Put this on stable storage, whole or not at all, before anything behind it is done (Figure 2,
-   * 5.5). Those of one step may be written together.
+   * Write the change to stable storage atomically, before performing any later effect (Figure 2,
+   * §5.5). The Persist effects of one step may be combined into a single write.
    */
   | { readonly _tag: 'Persist'; readonly change: DiskChange }
   /**
-   * Begin to write a change of the log, behind the writes that have begun before; when it is on
-   * stable storage the server is to be told so, by WriteCompleted (dissertation, 10.2.1).
+   * Start an asynchronous log write, ordered after all earlier writes (dissertation §10.2.1).
+   * Deliver a WriteCompleted event once the write is durable.
    */
   | { readonly _tag: 'Write'; readonly change: LogChange }
-  /** It may be lost, repeated, late or overtaken, but arrives as it is or not at all (5.1, 5.5). */
+  /** Send the message. It may be lost, duplicated, delayed or reordered, but not corrupted. */
   | { readonly _tag: 'Send'; readonly message: Message }
-  /** Begin a new election timeout, of a new random length (5.2). */
+  /** Restart the election timer with a new random timeout (§5.2). */
   | { readonly _tag: 'ResetElectionTimer' }
-  /** Begin the time of a lease anew, from now (dissertation, 6.4.1). */
+  /** Restart the lease timer (dissertation §6.4.1). Deliver LeaseTimeout when it expires. */
   | { readonly _tag: 'ResetLeaseTimer' }
   /**
-   * Answer the reads that wait for a round, or, during a lease, the one that has just come, from the
-   * state machine as it is: all entries up to `index`, at least, are applied (dissertation, 6.4).
+   * Serve reads from the current state machine, which has applied at least the entries through
+   * `index` (dissertation §6.4). The effect covers the reads waiting for `round` or, under a lease,
+   * the read that just arrived.
    */
   | { readonly _tag: 'AnswerRead'; readonly round: number; readonly index: Index }
   /**
-   * A committed entry has been applied to the state machine (5.3): whoever waits for the entry of
-   * this index and term gets the answer; null: the entry is nobody's.
+   * A committed entry has been applied to the state machine (§5.3). Send `reply` to the client, if
+   * any, that is waiting for the entry with this index and term. The reply is null if the entry did
+   * not come from a client.
    */
   | {
       readonly _tag: 'Apply'
       readonly index: Index
       readonly entry: Entry
-      readonly answer: ClientResponse | null
+      readonly reply: ClientResponse | null
     }
 
-/** The log keeps its entries up to index `keep` and continues with `append`. */
+/** A log update: keep the entries through index `keep`, delete the rest, and then add `append`. */
 export interface LogChange {
   readonly keep: Index
   readonly append: readonly Entry[]
 }
 
-/** What changes on disk; what is absent stays. It is plain JSON. */
+/** An atomic update to the disk, serializable as JSON. Absent fields keep their values. */
 export interface DiskChange {
   readonly currentTerm?: Term
   readonly votedFor?: ServerId | null
   readonly log?: LogChange
-  /** The log goes on behind it (7). */
+  /** A new snapshot, which replaces the log entries that it covers (§7). */
   readonly snapshot?: Snapshot
-  /** With `ConfigurationAppliedLate` alone. */
+  /** Present only with `ConfigurationAppliedLate`. */
   readonly commitIndex?: Index
-  /** With `ConfigurationAppliedLate` alone. */
+  /** Present only with `ConfigurationAppliedLate`. */
   readonly lastApplied?: Index
-  /** With `ConfigurationAppliedLate` alone. */
+  /** Present only with `ConfigurationAppliedLate`. */
   readonly machine?: AppliedState
 }
 
 export const persist = (change: DiskChange): Effect => ({ _tag: 'Persist', change })
 
-/** What an effect writes of the log, at once or in its own time. */
+/** Returns the log change in a Persist or Write effect, or undefined if the effect has none. */
 export const logChangeOf = (effect: Effect): LogChange | undefined => {
   if (effect._tag === 'Write') return effect.change
   return effect._tag === 'Persist' ? effect.change.log : undefined

@@ -1,42 +1,45 @@
-/** What happens to a server from outside: the input of `step`. */
+/** Events: the timeouts, messages and requests that a host passes to `step`. */
 import type { Message } from './Message.ts'
 import type { Command, Index, ServerId } from './Server.ts'
 
-/** What a server can be told. An event that names an option has no effect without it. */
+/** An input to a server. An event that belongs to an option is ignored if that option is off. */
 export type Event =
-  /** The election timer fires: nothing has restarted it for a randomised timeout (5.2). */
+  /** The randomized election timeout has passed since the election timer was last reset (§5.2). */
   | { readonly _tag: 'ElectionTimeout' }
   /**
-   * With `PreVote` or `CheckQuorum`: the minimum election timeout elapsed since a leader's request
-   * last restarted the election timer (dissertation, 4.2.3).
+   * With `PreVote` or `CheckQuorum`: the minimum election timeout has passed since a request from a
+   * leader last reset the election timer (dissertation §4.2.3).
    */
   | { readonly _tag: 'LeaderContactTimeout' }
   /**
-   * With `CheckQuorum`, at a leader: an election timeout elapsed since `quorumContact` (dissertation,
-   * 6.2).
+   * With `CheckQuorum`, on a leader: an election timeout has passed since the time that
+   * `quorumContact` returns (dissertation §6.2).
    */
   | { readonly _tag: 'QuorumContactTimeout' }
-  /** An election timeout elapsed since the leader began to hand over (dissertation, 3.10). */
+  /**
+   * With `LeadershipTransfer`: an election timeout has passed since the transfer started
+   * (dissertation §3.10).
+   */
   | { readonly _tag: 'TransferTimeout' }
-  /** It is time for a leader to be heard; nobody else takes notice (5.2). */
+  /** The heartbeat interval has passed (§5.2). Servers other than the leader ignore this event. */
   | { readonly _tag: 'HeartbeatTimeout' }
-  /** With `Compaction`: the log has grown large enough (7). */
+  /** With `Compaction`: the host has decided that the log is large enough to compact (§7). */
   | { readonly _tag: 'TakeSnapshot' }
   /**
-   * With `LeaseRead`: the time of a lease passed since ResetLeaseTimer. It is the minimum election
-   * timeout, less what the clocks may drift meanwhile (dissertation, 6.4.1).
+   * With `LeaseRead`: the lease duration has passed since ResetLeaseTimer. The duration is the
+   * minimum election timeout minus an allowance for clock drift (dissertation §6.4.1).
    */
   | { readonly _tag: 'LeaseTimeout' }
   /**
-   * With `AsynchronousStorage`: the oldest Write that is under way is on stable storage
-   * (dissertation, 10.2.1).
+   * With `AsynchronousStorage`: the oldest Write in progress has reached stable storage
+   * (dissertation §10.2.1).
    */
   | { readonly _tag: 'WriteCompleted' }
-  /** A client's command; a leader takes it as the entry at `log.length + 1` (5.3). */
+  /** A client submits a command. A leader appends it at index `log.length + 1` (§5.3). */
   | { readonly _tag: 'ClientRequest'; readonly value: Command }
   /**
-   * With `ClientSessions`: a client opens a session, or sends a request of one (8; dissertation,
-   * 6.3).
+   * With `ClientSessions`: a client opens a session, or submits a command within its session (§8,
+   * dissertation §6.3).
    */
   | { readonly _tag: 'RegisterClient' }
   | {
@@ -46,13 +49,14 @@ export type Event =
       readonly value: Command
     }
   /**
-   * With `ReadIndex`: clients ask what the state machine holds. The reads that come while others wait
-   * for a round had better come together when that is over: each round begins the confirming anew.
+   * With `ReadIndex`: one or more clients want to read the state machine. Unless the leader holds a
+   * lease, each Read starts a new round and discards the confirmations collected so far. The host
+   * should therefore queue reads that arrive during a round, and submit them as one Read afterward.
    */
   | { readonly _tag: 'Read' }
-  /** A message has arrived. */
+  /** A message has arrived from another server. */
   | { readonly _tag: 'Receive'; readonly message: Message }
-  /** With the options for it, what an administrator asks of the leader. */
+  /** Administrative requests to the leader. Each requires the corresponding option. */
   | { readonly _tag: 'TransferLeadership'; readonly to: ServerId }
   | { readonly _tag: 'ChangeConfiguration'; readonly newVoters: readonly ServerId[] }
   | {

@@ -1,7 +1,7 @@
 /**
- * A state that no run of the rules reaches: a defect of this program, never of its input, so it is
- * not a value to handle but an end.
+ * Throws an error for a state that correct code cannot reach. Such a state is a bug in this program
+ * rather than bad input, so callers are not expected to handle the error.
  */
-export const brokenInvariant = (what: string): never => {
-  throw new Error(`broken invariant: ${what}`)
+export const invariantViolated = (message: string): never => {
+  throw new Error(`invariant violated: ${message}`)
 }

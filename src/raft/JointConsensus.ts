@@ -1,6 +1,8 @@
 /**
- * Section 6: from C-old to C-old,new, in which both majorities must agree, and, when that is
- * committed, to C-new. At no time can C-old and C-new decide each by itself.
+ * Membership changes by joint consensus (§6). The cluster first moves from C-old to the joint
+ * configuration C-old,new, which requires separate majorities of the old and new voters. Once
+ * C-old,new is committed, the cluster moves to C-new. There is no point at which C-old and C-new
+ * can make decisions independently.
  */
 import { none } from 'fp-ts/lib/Option.js'
 import { isJoint, sameServers, serverSet, withoutServers } from './Configuration.ts'
@@ -9,6 +11,11 @@ import { type NoParameters, type Rule } from './Rule.ts'
 import type { ServerId } from './Server.ts'
 import { configurationOf } from './ServerConfiguration.ts'
 
+/**
+ * Starts a membership change by appending C-old,new. Learners that are in `newVoters` become
+ * voters. Returns `none` if JointConsensus is off, the server may not start a change, the voters
+ * would stay the same, or a joining server has not caught up.
+ */
 export const ChangeConfiguration: Rule<{ readonly newVoters: readonly ServerId[] }> = (
   constants,
   s,
@@ -31,8 +38,9 @@ export const ChangeConfiguration: Rule<{ readonly newVoters: readonly ServerId[]
 }
 
 /**
- * Internal. The joint configuration may be of an earlier leader: whoever leads when it is committed
- * completes the change.
+ * Appends C-new once C-old,new is committed, even if an earlier leader started the change. This is
+ * an internal action. Returns `none` if the server is not the leader, is transferring leadership,
+ * or has no committed joint configuration.
  */
 export const AppendNewConfiguration: Rule<NoParameters> = (constants, s) => {
   if (s.role._tag !== 'Leader' || s.role.transferTarget !== null) return none

@@ -1,9 +1,9 @@
 /**
- * Sections 5.2 and 5.4.1: a follower that hears from no leader starts an election; a candidate that
- * gathers the votes of a majority leads its term.
+ * Leader election (§5.2, §5.4.1). A follower that does not hear from a leader within its election
+ * timeout becomes a candidate in a new term. A candidate that receives votes from a majority
+ * becomes the leader of that term.
  */
 import { none, type Option } from 'fp-ts/lib/Option.js'
-import { appendEntry } from './AsynchronousStorage.ts'
 import { isVoter, withServer } from './Configuration.ts'
 import { persist, resetElectionTimer, send } from './Effect.ts'
 import { truncate, latestConfigurationIndex, type Log, lastTerm } from './Log.ts'
@@ -12,12 +12,16 @@ import { isQuorum } from './Quorum.ts'
 import { type NoParameters, type Received, type Rule, type Step, taken } from './Rule.ts'
 import { type Constants, forEachPeer, type Role, type Server, type ServerId } from './Server.ts'
 import { configurationOf, configurationUpTo } from './ServerConfiguration.ts'
+import { appendEntry } from './Storage.ts'
 import { isDisregarded, termComesFirst } from './Terms.ts'
 
 /**
- * Who may stand for election: a voter; and, since it may still be needed until the configuration
- * without it is committed, a server that was one (dissertation, 4.2.2). Whoever goes by what is
- * applied must first apply what is committed.
+ * Returns true if the server may start an election: it is a voter in its effective configuration or
+ * in its latest committed configuration. A server that is being removed may still be needed as
+ * leader until its removal is committed (dissertation §4.2.2).
+ *
+ * With ConfigurationAppliedLate, the server must first apply every configuration that it knows to
+ * be committed.
  */
 export const mayCampaign = (constants: Constants, s: Server): boolean => {
   if (
@@ -31,14 +35,21 @@ export const mayCampaign = (constants: Constants, s: Server): boolean => {
   )
 }
 
-/** To begin an election, a server increments its term and votes for itself. */
+/**
+ * Starts an election: the server increments its term, becomes a candidate, and votes for itself
+ * (§5.2). The new term and the vote are persisted in a single write.
+ */
 export const beginElection = (s: Server, leadershipTransfer: boolean): Option<Step> => {
   const changes = { currentTerm: s.currentTerm + 1, votedFor: s.id }
   const role: Role = { _tag: 'Candidate', votesGranted: [s.id], leadershipTransfer }
   return taken({ ...s, ...changes, role }, [persist(changes), resetElectionTimer])
 }
 
-/** A candidate whose election timed out begins another one. */
+/**
+ * Starts an election because the election timer has expired (§5.2). Returns `none` if the server is
+ * the leader. Also returns `none` with PreVote, which uses BecomePreCandidate instead, and if the
+ * server is in contact with a leader or may not campaign.
+ */
 export const Timeout: Rule<NoParameters> = (constants, s) => {
   if (constants.options.PreVote) return none
   if (s.role._tag !== 'Follower' && s.role._tag !== 'Candidate') return none
@@ -47,11 +58,14 @@ export const Timeout: Rule<NoParameters> = (constants, s) => {
   return beginElection(s, false)
 }
 
-/** Another server whose vote counts. */
+/** Returns true if `j` is a voter in the configuration of `s`, other than `s` itself. */
 export const isOtherVoter = (constants: Constants, s: Server, j: ServerId): boolean =>
   j !== s.id && isVoter(configurationOf(constants, s), j)
 
-/** A candidate asks for a vote, and asks again as often as it likes. */
+/**
+ * Sends server `j` a RequestVote request. The candidate's state does not change, so it can retry at
+ * any time. Returns `none` unless the server is a candidate and `j` is another voter.
+ */
 export const RequestVote: Rule<{ readonly j: ServerId }> = (constants, s, { j }) => {
   if (s.role._tag !== 'Candidate') return none
   if (!isOtherVoter(constants, s, j)) return none
@@ -69,16 +83,23 @@ export const RequestVote: Rule<{ readonly j: ServerId }> = (constants, s, { j })
 }
 
 /**
- * Of two logs, the one with the later last term is more up to date; with the same last term, the
- * longer one is (5.4.1).
+ * Returns true if the candidate's log is at least as up-to-date as `log` (the election restriction,
+ * §5.4.1). The log with the higher last term is more up-to-date. If the last terms are equal, the
+ * longer log is more up-to-date.
  */
 export const upToDate = (m: RequestVoteRequest | PreVoteRequest, log: Log): boolean =>
   m.lastLogTerm > lastTerm(log) || (m.lastLogTerm === lastTerm(log) && m.lastLogIndex >= log.length)
 
 /**
- * One vote per term, first come first served, to a candidate whose log is at least as up to date.
- * Whether it is a member of the receiver's configuration does not matter (dissertation, 4.1). The
- * vote is on disk before the answer leaves. A request that isDisregarded is not answered.
+ * Handles a RequestVote request (Figure 2, §5.2). The server grants its vote if the request is for
+ * the current term, the candidate's log is at least as up-to-date as its own, and it has not voted
+ * for a different candidate in this term. It persists the vote before it replies, and resets its
+ * election timer only if it grants the vote.
+ *
+ * The candidate does not have to be in the server's configuration (dissertation §4.1). With
+ * CheckQuorum, a disregarded request gets no reply.
+ *
+ * Returns `none` for other message types and for a higher term, which UpdateTerm must adopt first.
  */
 export const HandleRequestVoteRequest: Rule<Received> = (constants, s, { m }) => {
   if (m.type !== 'RequestVoteRequest') return none
@@ -104,7 +125,12 @@ export const HandleRequestVoteRequest: Rule<Received> = (constants, s, { m }) =>
   ])
 }
 
-/** A vote counts in the term that it was given in, once for each server. */
+/**
+ * Handles a RequestVote response. A candidate records a vote that was granted in its current term,
+ * counting each server once. Any other response is ignored.
+ *
+ * Returns `none` for other message types and for a higher term, which UpdateTerm must adopt first.
+ */
 export const HandleRequestVoteResponse: Rule<Received> = (_constants, s, { m }) => {
   if (m.type !== 'RequestVoteResponse') return none
   if (m.term > s.currentTerm) return none
@@ -114,8 +140,11 @@ export const HandleRequestVoteResponse: Rule<Received> = (_constants, s, { m }) 
 }
 
 /**
- * Internal. A leader initialises nextIndex to the index just after the last entry that it had when
- * elected. So its no-op is the first entry that it sends (8).
+ * Makes the candidate leader, and sets each nextIndex to the index just after its last entry (§5.2,
+ * §5.3). Returns `none` unless the server is a candidate with votes from a majority. This is an
+ * internal action.
+ *
+ * With LeaderNoOp, the leader also appends a no-op entry, which is the first entry it sends (§8).
  */
 export const BecomeLeader: Rule<NoParameters> = (constants, s) => {
   if (s.role._tag !== 'Candidate') return none

@@ -1,23 +1,27 @@
 /**
- * Dissertation, 6.4.1: for an election timeout from the time at which a round began, nobody of the
- * quorum that confirmed it helps another server to an election, so the leader answers reads without
- * asking anybody. That rests on the clocks, of which the rules know nothing: the layer that holds
- * them times the lease from ResetLeaseTimer, well within the minimum election timeout.
+ * Lease-based reads (dissertation §6.4.1). A server that confirms a read round does not vote for
+ * another candidate for the minimum election timeout. Once a quorum has confirmed a round, no new
+ * leader can be elected for that long, measured from the start of the round. During this lease, the
+ * leader serves reads without contacting other servers.
+ *
+ * Leases are safe only if clock drift is bounded. The host must time each lease from
+ * ResetLeaseTimer and end it safely before the minimum election timeout.
  */
 import { none } from 'fp-ts/lib/Option.js'
 import { answerRead } from './Effect.ts'
 import { isConfirmed } from './ReadIndex.ts'
 import { type NoParameters, type Rule, taken } from './Rule.ts'
 
-/** The time is up of a lease that rests on the present round. */
+/** Ends the lease from the current read round. Returns `none` if the lease window is not open. */
 export const LeaseLapsed: Rule<NoParameters> = (_constants, s) => {
   if (s.role._tag !== 'Leader' || s.role.leaseWindow !== 'Open') return none
   return taken({ ...s, role: { ...s.role, leaseWindow: 'Closed' } }, [])
 }
 
 /**
- * A read that comes during a lease is answered when it comes. The round could begin only with an
- * entry of the leader's own term committed, so all that is committed is known.
+ * Serves a read immediately. Returns `none` unless the server is a leader that holds a lease and
+ * has applied every committed entry. Its commitIndex is up to date, because a read round can begin
+ * only after the leader has committed an entry from its own term.
  */
 export const ServeLeaseRead: Rule<NoParameters> = (constants, s) => {
   if (s.role._tag !== 'Leader' || s.role.leaseWindow !== 'Open') return none

@@ -1,38 +1,41 @@
 /**
- * The log of a server (5.3): a sequence of entries, in which `length` is the index of the last one. A
- * snapshot may have taken the place of the first ones (7): indexes count from the first entry that
- * there ever was, and only this file knows which entries are still there.
+ * A server's log (§5.3). Indexes start at 1, and `length` is the index of the last entry. With
+ * Compaction, a snapshot replaces a prefix of the log, and the remaining entries keep their indexes
+ * (§7).
  *
- * It is persistent: append shares the whole log that it started from and takes constant time; an
- * entry is found, or the log cut, in O(log n), so that a long run stays linear. The shape is the
- * random-access stack of Myers (1983): beside the log before its last entry, each node holds a
- * `jump` to a shorter one, at distances that a skew binary number system gives. Where it leads
- * depends alone on how many entries there are, so equal entries always make equal logs.
+ * A port of this code can use a plain array. Nothing in Raft depends on the linked structure in
+ * this file, which exists only so that immutable logs can share their entries instead of copying
+ * them on every step.
+ *
+ * The structure is Myers's applicative random-access stack (1983). Each node points to the previous
+ * node and has a `jump` pointer to an earlier one, at distances given by the skew binary number
+ * system. Appending takes O(1) time, and lookup and truncation take O(log n). Jump distances depend
+ * only on the number of entries, so logs with equal contents are structurally equal.
  */
 import { type Configuration, sameConfiguration } from './Configuration.ts'
-import { brokenInvariant } from './Invariant.ts'
+import { invariantViolated } from './Invariant.ts'
 import type { Command, Index, Term } from './Server.ts'
 
-/** A client's command (5.3). */
+/** An entry that holds a client's command (§5.3). */
 export interface CommandEntry {
   readonly term: Term
-  /** What it asks. There is none in a no-op, the entry with which a leader may begin its term (8). */
+  /** The command, or null if the entry has none. Only LeaderNoOp creates such entries (§8). */
   readonly value: Command | null
 }
 
-/** A change of membership (6). */
+/** An entry that changes the cluster's membership (§6). */
 export interface ConfigurationEntry {
   readonly term: Term
   readonly configuration: Configuration
 }
 
-/** A client opens a session, whose id is the index of this entry (8; dissertation, 6.3). */
+/** An entry that opens a client session, whose id is the entry's index (dissertation §6.3). */
 export interface RegistrationEntry {
   readonly term: Term
   readonly registration: true
 }
 
-/** A request of a session (8), which takes effect once however often it is in the log. */
+/** A command within a client session, executed at most once even if it is logged twice (§8). */
 export interface SessionRequestEntry {
   readonly term: Term
   readonly value: Command
@@ -40,7 +43,7 @@ export interface SessionRequestEntry {
   readonly sequenceNum: number
 }
 
-/** What a log holds at each index. */
+/** A log entry. */
 export type Entry = CommandEntry | SessionRequestEntry | ConfigurationEntry | RegistrationEntry
 
 export const isConfigurationEntry = (entry: Entry): entry is ConfigurationEntry =>
@@ -50,11 +53,11 @@ export const isRegistration = (entry: Entry): entry is RegistrationEntry => 'reg
 
 export const isSessionRequest = (entry: Entry): entry is SessionRequestEntry => 'clientId' in entry
 
-/** Before the first entry. With a snapshot, the entries up to `length` have been discarded. */
+/** A log with no entries. With a snapshot, `length` is the last index that it covers. */
 interface Start {
   readonly length: Index
   readonly entry: null
-  /** 0 if there never was an entry. Otherwise that of the last one which the snapshot covers. */
+  /** The term at index `length`, which is 0 for a log that never had an entry. */
   readonly term: Term
 }
 
@@ -64,14 +67,17 @@ interface NonEmpty {
   readonly entry: Entry
   readonly previous: Log
   readonly jump: Log
-  /** The log up to its latest configuration entry, or its start; null for this log itself. */
+  /**
+   * The prefix that ends with the latest configuration entry, or the start of the log if there is
+   * no such entry. Null if this node's own entry is a configuration.
+   */
   readonly upToConfiguration: Log | null
 }
 
-/** Opaque but for its `length`, the index of its last entry. */
+/** An immutable log. Code outside this file should read only `length`, the last index. */
 export type Log = Start | NonEmpty
 
-/** The log behind a snapshot that covers everything up to an index, whose entry is of this term. */
+/** Returns a log with no entries that continues after the given index and term. */
 export const startAfter = (lastIncludedIndex: Index, lastIncludedTerm: Term): Log => ({
   length: lastIncludedIndex,
   entry: null,
@@ -80,13 +86,13 @@ export const startAfter = (lastIncludedIndex: Index, lastIncludedTerm: Term): Lo
 
 export const emptyLog: Log = startAfter(0, 0)
 
-/** The log up to its latest configuration entry, or its start. */
+/** Returns the prefix that ends with the latest configuration entry, or else the log's start. */
 const configurationPart = (log: Log): Log =>
   log.entry === null ? log : (log.upToConfiguration ?? log)
 
 const jumpOf = (log: Log): Log => (log.entry === null ? log : log.jump)
 
-/** O(1). */
+/** Returns the log with `entry` added at the end. Takes O(1) time. */
 export const append = (log: Log, entry: Entry): Log => {
   const once = jumpOf(log)
   const twice = jumpOf(once)
@@ -98,8 +104,8 @@ export const append = (log: Log, entry: Entry): Log => {
 export const appendAll = (log: Log, entries: readonly Entry[]): Log => entries.reduce(append, log)
 
 /**
- * The log up to index `keep`, in O(log n); the whole log where it is not longer, and its start where
- * nothing up to there is left.
+ * Returns the log without the entries after index `keep`, or the same log if it has no such
+ * entries. Takes O(log n) time.
  */
 export const truncate = (log: Log, keep: Index): Log => {
   let node = log
@@ -108,27 +114,33 @@ export const truncate = (log: Log, keep: Index): Log => {
   return node
 }
 
-/** The entry at an index that the log still has, in O(log n). */
+/** Returns the entry at `index` in O(log n) time. Throws if the log has no entry there. */
 export const entryAt = (log: Log, index: Index): Entry => {
   const upTo = truncate(log, index)
   return upTo.entry !== null && upTo.length === index
     ? upTo.entry
-    : brokenInvariant(`the log, whose last index is ${log.length}, has no entry at ${index}`)
+    : invariantViolated(`the log has no entry at index ${index} (last index: ${log.length})`)
 }
 
-/** 0 for the empty log. */
+/** Returns the term at the log's last index, or 0 if the log never had an entry. */
 export const lastTerm = (log: Log): Term => (log.entry === null ? log.term : log.entry.term)
 
-/** The term of the entry at an index from the last discarded one on; 0 before the first of all. */
+/**
+ * Returns the term of the entry at `index`, or 0 for index 0. Throws if `index` is past the end of
+ * the log. With Compaction, also throws if `index` is below the snapshot's last index.
+ */
 export const termAt = (log: Log, index: Index): Term => {
   if (index === 0) return 0
   const upTo = truncate(log, index)
   return upTo.length === index
     ? lastTerm(upTo)
-    : brokenInvariant(`the log, whose last index is ${log.length}, knows no term at ${index}`)
+    : invariantViolated(`the log has no term for index ${index} (last index: ${log.length})`)
 }
 
-/** The entries that the log has from one index to another, both included, in O(to - from + log n). */
+/**
+ * Returns the entries from index `from` through index `to`, skipping any indexes that the log does
+ * not contain. Takes O(to - from + log n) time.
+ */
 export const slice = (log: Log, from: Index, to: Index): readonly Entry[] => {
   const mutableBackwards: Entry[] = []
   let node = truncate(log, to)
@@ -139,13 +151,14 @@ export const slice = (log: Log, from: Index, to: Index): readonly Entry[] => {
   return mutableBackwards.reverse()
 }
 
-/** The log without its entries up to an index, which it forgets: O(length - index). */
+/** Returns a copy of the log without its entries through `index`, in O(length - index) time. */
 const discardUpTo = (log: Log, index: Index): Log =>
   appendAll(startAfter(index, termAt(log, index)), slice(log, index + 1, log.length))
 
 /**
- * The log behind a snapshot (Figure 13): where it has the last entry that the snapshot covers, of
- * the same index and term, what follows it is kept; otherwise nothing is.
+ * Returns the log that remains after a snapshot with the given last index and term. If the log
+ * contains that entry, the entries after it are kept. Otherwise, the entire log is discarded
+ * (Figure 13, steps 6 and 7).
  */
 export const discardThrough = (log: Log, lastIncludedIndex: Index, lastIncludedTerm: Term): Log =>
   lastIncludedIndex <= log.length && termAt(log, lastIncludedIndex) === lastIncludedTerm
@@ -154,20 +167,20 @@ export const discardThrough = (log: Log, lastIncludedIndex: Index, lastIncludedT
 
 export const fromEntries = (entries: readonly Entry[]): Log => appendAll(emptyLog, entries)
 
-/** All that are still there. */
+/** Returns all entries that have not been compacted, in log order. */
 export const toEntries = (log: Log): readonly Entry[] => slice(log, 1, log.length)
 
-/** What a log says, whatever its shape: where it starts, and its entries. */
+/** Returns the log as plain data: the index and term that it starts after, and its entries. */
 export const contentOf = (log: Log) => {
   const start = truncate(log, 0)
   return { index: start.length, term: lastTerm(start), entries: toEntries(log) }
 }
 
 /**
- * The last index up to which two logs that start alike are the same, in O(log n): where they have the
- * same term at an index they are the same up to it (Log Matching).
+ * Returns the highest index through which two logs agree, in O(log n) time. The logs must start at
+ * the same index. Comparing terms is enough because of the Log Matching Property (§5.3).
  */
-export const sharedIndex = (a: Log, b: Log): Index => {
+export const commonPrefixLength = (a: Log, b: Log): Index => {
   let left = truncate(a, b.length)
   let right = truncate(b, a.length)
   while (left.entry !== null && right.entry !== null && left.entry.term !== right.entry.term) {
@@ -179,8 +192,8 @@ export const sharedIndex = (a: Log, b: Log): Index => {
 }
 
 /**
- * The log up to its last entry of at most this term, in O(log n): terms never decrease along a log,
- * since a leader appends only entries of its own term to a log of earlier ones.
+ * Returns the prefix whose entries have terms of at most `term`. The search takes O(log n) time
+ * because terms never decrease along a log.
  */
 const upToTerm = (log: Log, term: Term): Log => {
   let node = log
@@ -189,25 +202,25 @@ const upToTerm = (log: Log, term: Term): Log => {
   return node
 }
 
-/** The last index that is known to be of a term, or 0 where there is none. */
+/** Returns the highest index that is known to have `term`, or 0 if there is none. */
 export const lastIndexOfTerm = (log: Log, term: Term): Index => {
   const upTo = upToTerm(log, term)
   return lastTerm(upTo) === term ? upTo.length : 0
 }
 
-/** The first index that is known to be of a term which the log has. */
+/** Returns the lowest index that is known to have `term`. The term must occur in the log. */
 export const firstIndexOfTerm = (log: Log, term: Term): Index => {
   const before = upToTerm(log, term - 1)
   return lastTerm(before) === term ? before.length : before.length + 1
 }
 
-/** The index of the latest configuration in the log, or 0; in constant time. */
+/** Returns the index of the latest configuration entry, or 0 if there is none. Takes O(1) time. */
 export const latestConfigurationIndex = (log: Log): Index => {
   const part = configurationPart(log)
   return part.entry === null ? 0 : part.length
 }
 
-/** The latest configuration in the log, or the one before it; in constant time. */
+/** Returns the latest configuration in the log, or `before` if there is none. Takes O(1) time. */
 export const latestConfiguration = (log: Log, before: Configuration): Configuration => {
   const { entry } = configurationPart(log)
   return entry !== null && isConfigurationEntry(entry) ? entry.configuration : before
@@ -224,7 +237,7 @@ export const sameEntry = (a: Entry, b: Entry): boolean => {
     : !isSessionRequest(b)
 }
 
-/** Whether two logs start and go on alike; what they share is not looked at. */
+/** Returns true if two logs have the same start and the same entries. Skips shared nodes. */
 export const sameLog = (a: Log, b: Log): boolean => {
   if (a.length !== b.length) return false
   let left = a

@@ -1,20 +1,22 @@
 /**
- * Section 5.3: the leader appends the client's command to its log and replicates it with
- * AppendEntries; a follower accepts entries only after one that it shares with the leader.
+ * Log replication (§5.3). The leader appends client commands to its log and sends them to its
+ * followers in AppendEntries requests. A follower accepts new entries only if its log matches the
+ * leader's at the preceding index. This consistency check maintains the Log Matching Property.
+ *
+ * Each rule returns the server's next state and effects, or `none` if the action is not enabled.
  */
 import { none } from 'fp-ts/lib/Option.js'
-import { acknowledged, appendEntry, withLog, writeLog } from './AsynchronousStorage.ts'
 import { membersOf, withServer } from './Configuration.ts'
 import { type Effect, persist, resetElectionTimer, send } from './Effect.ts'
 import {
   appendAll,
-  truncate,
   type Entry,
   firstIndexOfTerm,
   type Log,
   lastIndexOfTerm,
   slice,
   termAt,
+  truncate,
 } from './Log.ts'
 import type { AppendEntriesRequest, AppendEntriesResponse } from './Message.ts'
 import { type Received, type Rule, taken } from './Rule.ts'
@@ -29,25 +31,32 @@ import {
   type ServerId,
 } from './Server.ts'
 import { configurationOf } from './ServerConfiguration.ts'
-import { heardFromLeaderCounts } from './Terms.ts'
+import { acknowledged, appendEntry, withLog, writeLog } from './Storage.ts'
+import { tracksLeaderContact } from './Terms.ts'
 
 /**
- * The leader appends the command; it does not answer the client before the entry is applied. One
- * that is handing over takes no new commands, or its target might never catch up (dissertation,
- * 3.10).
+ * Appends command `v` to the leader's log. Returns `none` if the server is not the leader. The
+ * client gets its response later, once the entry is committed and applied (§5.3).
+ *
+ * Also returns `none` during a leadership transfer, so that the target can catch up with the
+ * leader's log (dissertation §3.10).
  */
 export const ClientRequest: Rule<{ readonly v: Command }> = (constants, s, { v }) => {
   if (s.role._tag !== 'Leader' || s.role.transferTarget !== null) return none
   return appendEntry(constants, s, { term: s.currentTerm, value: v })
 }
 
-/** Another server that is sent the log. */
+/** Returns true if `j` is a voter or learner in the configuration of `s`, other than `s` itself. */
 export const isOtherMember = (constants: Constants, s: Server, j: ServerId): boolean =>
   j !== s.id && membersOf(configurationOf(constants, s)).includes(j)
 
 /**
- * The leader sends n entries from nextIndex on; none makes it a heartbeat, which carries the same
- * consistency check. What its snapshot covers it cannot send (7).
+ * Sends server `j` an AppendEntries request with `n` entries, starting at nextIndex[j] (§5.3). If
+ * `n` is 0, the request is a heartbeat, which goes through the same consistency check.
+ *
+ * Returns `none` if the server is not the leader, `j` is not another member, or the log has fewer
+ * than `n` entries to send. With Compaction, also returns `none` if the entry at nextIndex[j] has
+ * been compacted, in which case the leader must send its snapshot instead (§7).
  */
 export const AppendEntries: Rule<{ readonly j: ServerId; readonly n: number }> = (
   constants,
@@ -75,30 +84,40 @@ export const AppendEntries: Rule<{ readonly j: ServerId; readonly n: number }> =
 }
 
 /**
- * The log has the entry that the new ones are to follow. What the snapshot covers is committed, so
- * the leader has the same there.
+ * Performs the consistency check (§5.3). Returns true if the log has an entry at prevLogIndex with
+ * term prevLogTerm, or if prevLogIndex is 0.
+ *
+ * Also returns true if prevLogIndex is below the snapshot's last index. A snapshot contains only
+ * committed entries, so the current leader has the same ones (§5.4.3).
  */
 const logMatches = (m: AppendEntriesRequest, { log, snapshot }: Server): boolean =>
   m.prevLogIndex < snapshot.lastIncludedIndex ||
   (m.prevLogIndex <= log.length && termAt(log, m.prevLogIndex) === m.prevLogTerm)
 
-/** The entries of the request, and the index that they follow. Those that the snapshot covers are left out. */
-const following = (m: AppendEntriesRequest, { snapshot }: Server) => {
+/**
+ * Converts a request into a log change: keep the log through index `keep`, then add `append`. Skips
+ * any entries that the snapshot already covers (§7).
+ */
+const requestedChange = (m: AppendEntriesRequest, { snapshot }: Server) => {
   const covered = Math.max(snapshot.lastIncludedIndex - m.prevLogIndex, 0)
   return { keep: m.prevLogIndex + covered, append: m.entries.slice(covered) }
 }
 
 /**
- * Every entry is in the log already: a repeated or delayed request, which must not shorten a log that
- * has grown since.
+ * Returns true if the log already contains every entry of `append`, starting at index `keep + 1`.
+ * Comparing terms is enough, because entries with the same index and term are identical (§5.3).
  */
 const hasAll = (log: Log, keep: Index, append: readonly Entry[]): boolean => {
-  const known = slice(log, keep + 1, keep + append.length)
-  return append.every((entry, k) => known[k]?.term === entry.term)
+  const existing = slice(log, keep + 1, keep + append.length)
+  return append.every((entry, k) => existing[k]?.term === entry.term)
 }
 
-/** Where a refused request conflicts: in no term behind the end of the log, from there on. */
-const conflict = (
+/**
+ * Returns the hint that lets the leader skip a whole term after a failed consistency check (§5.3).
+ * If the log is too short, the hint is term 0 and the last index + 1. Otherwise, it is the term of
+ * the entry at prevLogIndex and the first known index of that term.
+ */
+const conflictHint = (
   m: AppendEntriesRequest,
   log: Log,
 ): Pick<AppendEntriesResponse, 'conflictTerm' | 'conflictIndex'> => {
@@ -107,8 +126,10 @@ const conflict = (
   return { conflictTerm, conflictIndex: firstIndexOfTerm(log, conflictTerm) }
 }
 
-const noConflict = { conflictTerm: 0, conflictIndex: 0 }
+/** The hint fields of a response that carries no hint. */
+const noHint = { conflictTerm: 0, conflictIndex: 0 }
 
+/** Returns the effect that sends the response to `m`, carrying the server's current term. */
 const respond = (
   s: Server,
   m: AppendEntriesRequest,
@@ -120,81 +141,102 @@ const respond = (
     dest: m.source,
     term: s.currentTerm,
     ...result,
-    // Rounds are counted in each term anew: one of an earlier term is not confirmed.
+    // Rounds restart in each term, so echoing a stale request's round could confirm the wrong one.
     readRound: m.term === s.currentTerm ? m.readRound : 0,
   })
 
-/** An accepted request: only a conflict removes what follows, and commitIndex never goes back. */
-const accept = (constants: Constants, s: Server, m: AppendEntriesRequest): Server => {
-  const { keep, append } = following(m, s)
+/**
+ * Returns the server's state after a request that passed the consistency check (Figure 2,
+ * AppendEntries steps 3 to 5).
+ *
+ * If the log already contains all of the request's entries, it is left unchanged. Truncating it
+ * would let a delayed request delete later entries that the follower has already acknowledged.
+ * Otherwise, the request's entries replace everything after prevLogIndex.
+ */
+const acceptRequest = (constants: Constants, s: Server, m: AppendEntriesRequest): Server => {
+  const { keep, append } = requestedChange(m, s)
   const lastNew = m.prevLogIndex + m.entries.length
   return {
     ...(hasAll(s.log, keep, append)
       ? s
       : withLog(constants, s, appendAll(truncate(s.log, keep), append))),
-    // Not the last index of the log: what lies behind the request may differ from the leader's.
+    // Entries after lastNew have not been checked against the leader's log, so commit no further.
+    // Math.max keeps a delayed request or a new leader from lowering commitIndex.
     commitIndex: Math.max(s.commitIndex, Math.min(m.leaderCommit, lastNew)),
   }
 }
 
 /**
- * What an accepted request leaves on disk. Where the configuration is taken from what is applied,
- * that is also how far the log is committed: a server that forgot it would not know that it has a
- * configuration to apply before it stands for election.
+ * Returns the storage write for an accepted request, or no effects if there is nothing to write.
+ *
+ * With ConfigurationAppliedLate, a new commitIndex is persisted atomically with any log change. A
+ * server must apply a committed configuration before it campaigns, and a restart must not make it
+ * forget that the configuration is committed.
  */
-const newOnDisk = (
+const storageEffects = (
   constants: Constants,
   before: Server,
   { log, commitIndex }: Server,
   m: AppendEntriesRequest,
 ): readonly Effect[] => {
-  const commits = constants.options.ConfigurationAppliedLate && commitIndex !== before.commitIndex
-  const change = log === before.log ? null : following(m, before)
-  if (commits) return [persist({ ...(change && { log: change }), commitIndex })]
+  const persistCommitIndex =
+    constants.options.ConfigurationAppliedLate && commitIndex !== before.commitIndex
+  const change = log === before.log ? null : requestedChange(m, before)
+  if (persistCommitIndex) return [persist({ ...(change && { log: change }), commitIndex })]
   return change === null ? [] : [writeLog(constants, change)]
 }
 
-/** Whoever hears from the leader of its term follows it. */
+/** Returns the follower role that a server assumes when it hears from the current leader (§5.2). */
 export const heardFrom = (constants: Constants): Role => ({
   _tag: 'Follower',
-  heardFromLeader: heardFromLeaderCounts(constants),
+  heardFromLeader: tracksLeaderContact(constants),
 })
 
 /**
- * The whole of the receiver's rules in Figure 2. There is no leader of its own term that a leader
- * could hear from (Election Safety). Any leader of the current term restarts the election timer,
- * whether the logs match or not.
+ * Handles an AppendEntries request (Figure 2, §5.3).
+ *
+ * A request from an earlier term is rejected and changes nothing. A request from the current term
+ * comes from the leader, so the server becomes a follower and resets its election timer, even if
+ * the logs do not match (§5.2). If the consistency check passes, the server stores the entries and
+ * replies with success. Otherwise, it rejects the request. With AsynchronousStorage, the response
+ * acknowledges only the entries that are already durable (dissertation §10.2.1).
+ *
+ * Returns `none` for other message types and for a higher term, which UpdateTerm must adopt first.
+ * Also returns `none` if the server is itself the leader of the request's term, a case that
+ * Election Safety rules out.
  */
 export const HandleAppendEntriesRequest: Rule<Received> = (constants, s, { m }) => {
   if (m.type !== 'AppendEntriesRequest') return none
   if (m.term > s.currentTerm) return none
   if (m.term < s.currentTerm)
-    return taken(s, [respond(s, m, { success: false, matchIndex: 0, ...noConflict })])
+    return taken(s, [respond(s, m, { success: false, matchIndex: 0, ...noHint })])
   if (s.role._tag === 'Leader') return none
-  const heard: Server = { ...s, role: heardFrom(constants) }
+  const follower: Server = { ...s, role: heardFrom(constants) }
   if (!logMatches(m, s)) {
-    const hint = constants.options.ConflictHint ? conflict(m, s.log) : noConflict
-    return taken(heard, [
+    const hint = constants.options.ConflictHint ? conflictHint(m, s.log) : noHint
+    return taken(follower, [
       resetElectionTimer,
       respond(s, m, { success: false, matchIndex: 0, ...hint }),
     ])
   }
-  const after = accept(constants, heard, m)
+  const after = acceptRequest(constants, follower, m)
   const lastNew = m.prevLogIndex + m.entries.length
   return taken(after, [
-    ...newOnDisk(constants, s, after, m),
+    ...storageEffects(constants, s, after, m),
     resetElectionTimer,
     respond(s, m, {
       success: true,
       matchIndex: acknowledged(constants, after, lastNew),
-      ...noConflict,
+      ...noHint,
     }),
   ])
 }
 
 /**
- * Where to go on after a refusal. With a hint: behind the leader's last entry of the conflicting
- * term, or, if it has none, at the follower's first one.
+ * Returns the nextIndex to try after a rejection, normally `next - 1` (§5.3).
+ *
+ * With ConflictHint, returns the index after the leader's last entry from conflictTerm, or
+ * conflictIndex if the leader has no entry from that term. The result is at most `next - 1`.
  */
 const backOff = (m: AppendEntriesResponse, log: Log, next: Index): Index => {
   if (m.conflictIndex === 0) return next - 1
@@ -203,18 +245,24 @@ const backOff = (m: AppendEntriesResponse, log: Log, next: Index): Index => {
 }
 
 /**
- * Who answers in the leader's term takes it for its leader, whether the logs match or not
- * (dissertation, 6.4); an answer to an earlier round says nothing of the present one.
+ * Returns readAcks with the sender added if the response belongs to the current read round, and
+ * unchanged otherwise. A rejection counts too, because it still shows that the sender was in the
+ * leader's term after the round began (dissertation §6.4).
  */
-const readAcksAfter = (
+const updatedReadAcks = (
   { readRound, readAcks }: Leader,
   m: AppendEntriesResponse,
 ): readonly ServerId[] =>
   m.readRound > 0 && m.readRound === readRound ? withServer(readAcks, m.source) : readAcks
 
 /**
- * matchIndex never goes back within one leadership, and nextIndex stays above it, however old the
- * response is.
+ * Handles an AppendEntries response (Figure 2, §5.3). On success, the leader advances the sender's
+ * matchIndex and nextIndex. On rejection, it lowers nextIndex to retry from an earlier entry.
+ * Responses can be delayed or duplicated, so matchIndex never decreases and nextIndex always stays
+ * above matchIndex.
+ *
+ * Ignores the response if it is from an earlier term or the server is not the leader. Returns
+ * `none` for other message types and for a higher term, which UpdateTerm must adopt first.
  */
 export const HandleAppendEntriesResponse: Rule<Received> = (_constants, s, { m }) => {
   if (m.type !== 'AppendEntriesResponse') return none
@@ -234,7 +282,7 @@ export const HandleAppendEntriesResponse: Rule<Received> = (_constants, s, { m }
         ...s.role,
         nextIndex: { ...s.role.nextIndex, [j]: nextIndex },
         matchIndex: { ...s.role.matchIndex, [j]: matchIndex },
-        readAcks: readAcksAfter(s.role, m),
+        readAcks: updatedReadAcks(s.role, m),
       },
     },
     [],

@@ -1,9 +1,10 @@
 /**
- * Section 6 and dissertation, 4: what both ways to change the membership have in common. One change
- * at a time; new servers first learn the log, in rounds, before they count (dissertation, 4.2.1).
+ * The parts of membership changes that joint consensus and single-server changes share (§6,
+ * dissertation chapter 4). Only one change can be in progress at a time. A new server can first
+ * join as a learner (a non-voting member) and catch up with the leader's log in rounds
+ * (dissertation §4.2.1).
  */
 import { none, type Option } from 'fp-ts/lib/Option.js'
-import { appendEntry } from './AsynchronousStorage.ts'
 import {
   type Configuration,
   isJoint,
@@ -23,23 +24,30 @@ import {
   type ServerId,
 } from './Server.ts'
 import { configurationOf, configurationUpTo } from './ServerConfiguration.ts'
+import { appendEntry } from './Storage.ts'
 
-/** A server that goes by what is applied waits until the change is applied. */
+/**
+ * Returns true if the server knows that the latest configuration in its log is committed. With
+ * ConfigurationAppliedLate, it must also have applied that configuration.
+ */
 export const latestIsCommitted = ({ options }: Constants, s: Server): boolean =>
   latestConfigurationIndex(s.log) <=
   (options.ConfigurationAppliedLate ? s.lastApplied : s.commitIndex)
 
-/** No change is under way. */
+/** Returns true if the server's log shows no membership change in progress. */
 const isSettled = (constants: Constants, s: Server): boolean =>
   latestIsCommitted(constants, s) && !isJoint(configurationUpTo(s, s.log.length))
 
-const entryOfItsTermIsCommitted = (s: Server): boolean =>
+const hasCommittedInCurrentTerm = (s: Server): boolean =>
   termAt(s.log, s.commitIndex) === s.currentTerm
 
 /**
- * The leader's role, if it may change the configuration. By single servers a change begins only when
- * an entry of the leader's own term is committed: two leaders could otherwise build on
- * configurations whose quorums do not meet (the bug of 2015).
+ * Returns the server's leader state if it may start a membership change, and null otherwise. The
+ * server must be the leader and a voter, with no change or leadership transfer in progress.
+ *
+ * With SingleServerChanges, the leader must first commit an entry from its own term. Otherwise,
+ * leaders of different terms could make competing changes whose quorums do not intersect. The
+ * dissertation omits this condition, which Ongaro added on the raft-dev mailing list in 2015.
  */
 export const mayChange = (constants: Constants, s: Server): Leader | null => {
   const { JointConsensus, SingleServerChanges } = constants.options
@@ -48,19 +56,23 @@ export const mayChange = (constants: Constants, s: Server): Leader | null => {
     s.role.transferTarget === null &&
     isVoter(configurationOf(constants, s), s.id) &&
     isSettled(constants, s) &&
-    (!SingleServerChanges || entryOfItsTermIsCommitted(s))
+    (!SingleServerChanges || hasCommittedInCurrentTerm(s))
     ? s.role
     : null
 }
 
-/** The leader appends a configuration, and goes by it from then on. */
+/** Appends a configuration entry to the leader's log. */
 export const appendConfiguration = (
   constants: Constants,
   s: Server,
   configuration: Configuration,
 ): Option<Step> => appendEntry(constants, s, { term: s.currentTerm, configuration })
 
-/** A learner begins without a round. */
+/**
+ * Adds server `j` as a learner. Clears roundEnd, so that a catch-up round from an earlier
+ * membership of `j` does not count. Returns `none` if the server may not start a change or `j` is
+ * already a member.
+ */
 export const AddLearner: Rule<{ readonly j: ServerId }> = (constants, s, { j }) => {
   const leader = mayChange(constants, s)
   if (leader === null) return none
@@ -71,6 +83,10 @@ export const AddLearner: Rule<{ readonly j: ServerId }> = (constants, s, { j }) 
   return appendConfiguration(constants, { ...s, role }, { ...configuration, learners })
 }
 
+/**
+ * Removes learner `j` from the cluster. Returns `none` if the server may not start a change or `j`
+ * is not a learner.
+ */
 export const RemoveLearner: Rule<{ readonly j: ServerId }> = (constants, s, { j }) => {
   if (mayChange(constants, s) === null) return none
   const configuration = configurationOf(constants, s)
@@ -79,14 +95,17 @@ export const RemoveLearner: Rule<{ readonly j: ServerId }> = (constants, s, { j 
   return appendConfiguration(constants, s, { ...configuration, learners })
 }
 
-/** A round is over when the server has all entries that it was to bring. */
+/** Returns true if server `j` has every entry of its latest catch-up round, or has had no round. */
 const hasCompletedRound = ({ matchIndex, roundEnd }: Leader, j: ServerId): boolean =>
   ofPeer(matchIndex, j) >= ofPeer(roundEnd, j)
 
 /**
- * A round replicates what the leader's log holds when the round begins; the next one begins when
- * that is done. How many there are, and how long the last may take, is for the layer that holds the
- * clock.
+ * Starts a catch-up round for learner `j`. The round ends when `j` has every entry that is now in
+ * the leader's log. The host, which has the clock, decides how many rounds to run and how long the
+ * last one may take (dissertation §4.2.1).
+ *
+ * Returns `none` if CatchUp is off, the server is not the leader, `j` is not a learner, or the
+ * previous round is still in progress.
  */
 export const StartRound: Rule<{ readonly j: ServerId }> = (constants, s, { j }) => {
   if (!constants.options.CatchUp || s.role._tag !== 'Leader' || j === s.id) return none
@@ -96,7 +115,10 @@ export const StartRound: Rule<{ readonly j: ServerId }> = (constants, s, { j }) 
   return taken({ ...s, role: { ...s.role, roundEnd } }, [])
 }
 
-/** The server may become a voter: it has completed a round. */
+/**
+ * Returns true if the leader may make server `j` a voter. With CatchUp, `j` must be a learner that
+ * has completed its latest round.
+ */
 export const hasCaughtUp = (
   { options }: Constants,
   { learners }: Configuration,
@@ -107,8 +129,9 @@ export const hasCaughtUp = (
   (learners.includes(j) && ofPeer(leader.roundEnd, j) > 0 && hasCompletedRound(leader, j))
 
 /**
- * Internal. A leader that is not in the configuration manages the cluster until that is committed,
- * without counting itself, and no longer.
+ * Makes the leader step down once a configuration in which it is not a voter is committed, and
+ * returns `none` in all other cases. Until then, the leader manages the cluster without counting
+ * itself toward majorities (§6). This is an internal action.
  */
 export const StepDown: Rule<NoParameters> = (constants, s) => {
   if (s.role._tag !== 'Leader') return none

@@ -1,103 +1,113 @@
 /**
- * The messages of Figure 2. Field names are the paper's, and those of the specification. There are
- * more for elections, of the dissertation.
+ * The messages that servers exchange (Figure 2). Each RPC is a request message and a response
+ * message, with the same field names as in the specification. The options add further messages from
+ * §7 and the dissertation.
  */
 import type { Entry } from './Log.ts'
 import type { Configuration } from './Configuration.ts'
 import type { Index, ServerId, SnapshotData, Term } from './Server.ts'
 
-/** What every message says of itself. */
+/** The fields that every message has. */
 export interface Envelope {
   readonly source: ServerId
   readonly dest: ServerId
   readonly term: Term
 }
 
-/** A candidate asks for a vote (5.2). */
+/** A candidate's request for a vote (§5.2). */
 export interface RequestVoteRequest extends Envelope {
   readonly type: 'RequestVoteRequest'
   readonly lastLogIndex: Index
   readonly lastLogTerm: Term
-  /** The sender's leader told it to begin this election (dissertation, 3.10, 4.2.3). */
+  /** True if a leader asked for this election with TimeoutNow (dissertation §3.10, §4.2.3). */
   readonly leadershipTransfer: boolean
 }
 
-/** The answer to it. */
+/** A server's decision to grant or deny its vote (§5.2). */
 export interface RequestVoteResponse extends Envelope {
   readonly type: 'RequestVoteResponse'
   readonly voteGranted: boolean
 }
 
-/** Would there be a vote (dissertation, 9.6)? Its term is the one that the election would begin. */
+/**
+ * Asks whether the recipient would vote for the sender (dissertation §9.6). Its `term` is the term
+ * that the sender would use in its election.
+ */
 export interface PreVoteRequest extends Envelope {
   readonly type: 'PreVoteRequest'
   readonly lastLogIndex: Index
   readonly lastLogTerm: Term
 }
 
-/** Its term is that of the request if there would be a vote (dissertation, 9.6), else the sender's own. */
+/**
+ * The response to a PreVote request (dissertation §9.6). Its `term` is the request's term if the
+ * pre-vote is granted, and the sender's current term otherwise.
+ */
 export interface PreVoteResponse extends Envelope {
   readonly type: 'PreVoteResponse'
   readonly voteGranted: boolean
 }
 
-/** A leader hands over: the receiver is to begin an election at once (dissertation, 3.10). */
+/** Tells the target of a leadership transfer to start an election now (dissertation §3.10). */
 export interface TimeoutNowRequest extends Envelope {
   readonly type: 'TimeoutNowRequest'
 }
 
-/** A leader replicates its log, and is heard (5.3). */
+/** A leader's request to replicate log entries (§5.3). It also serves as a heartbeat (§5.2). */
 export interface AppendEntriesRequest extends Envelope {
   readonly type: 'AppendEntriesRequest'
-  /** Of the entry before `entries`, which the receiver must have. */
+  /** The index of the entry just before `entries`. The recipient must have that entry. */
   readonly prevLogIndex: Index
   readonly prevLogTerm: Term
-  /** Empty in a heartbeat. */
+  /** The entries to store. Empty in a heartbeat. */
   readonly entries: readonly Entry[]
   readonly leaderCommit: Index
-  /** The leader's round of reads, which an answer confirms; 0 before the first. */
+  /** The leader's current read round, or 0 before the first. The response echoes it. */
   readonly readRound: number
 }
 
-/** Whether the receiver had that entry, and so has taken the others. */
+/** Reports whether the follower accepted an AppendEntries request (§5.3). */
 export interface AppendEntriesResponse extends Envelope {
   readonly type: 'AppendEntriesResponse'
   readonly success: boolean
-  /** Index of the last entry that the request covered; 0 in a refusal. */
+  /**
+   * On success, the index through which the follower's log is known to match the leader's, and 0 on
+   * rejection. With AsynchronousStorage, it includes only durable entries.
+   */
   readonly matchIndex: Index
-  /** With `ConflictHint`, in a refusal by the consistency check; otherwise 0. */
+  /** With `ConflictHint`, the hint after a failed consistency check. Otherwise, both are 0. */
   readonly conflictTerm: Term
   readonly conflictIndex: Index
-  /** That of the request, if it was of the sender's term; otherwise 0. */
+  /** The request's read round, or 0 if the request was from an earlier term. */
   readonly readRound: number
 }
 
-/** The next pieces of a snapshot (Figure 13). */
+/** One or more consecutive chunks of the leader's snapshot (§7, Figure 13). */
 export interface InstallSnapshotRequest extends Envelope {
   readonly type: 'InstallSnapshotRequest'
   readonly lastIncludedIndex: Index
   readonly lastIncludedTerm: Term
-  /** The latest among what the snapshot covers. */
+  /** The configuration as of `lastIncludedIndex`. */
   readonly configuration: Configuration
-  /** How many pieces come before these. */
+  /** The number of chunks that precede `data`. The paper counts bytes instead. */
   readonly offset: number
-  /** At least one piece. */
+  /** At least one chunk. */
   readonly data: SnapshotData
-  /** These are the last ones. */
+  /** True if `data` includes the last chunk. */
   readonly done: boolean
 }
 
-/** How much of the snapshot has arrived. */
+/** Reports the follower's progress in receiving a snapshot (§7). */
 export interface InstallSnapshotResponse extends Envelope {
   readonly type: 'InstallSnapshotResponse'
   readonly lastIncludedIndex: Index
-  /** How many pieces of this snapshot have arrived; 0 where no more are wanted. */
+  /** The number of chunks received so far, or 0 if the request was stale or `done` is true. */
   readonly offset: number
-  /** All that the snapshot covers is there. */
+  /** True if the follower has everything that the snapshot covers. */
   readonly done: boolean
 }
 
-/** What servers send each other: plain JSON, told apart by `type`. */
+/** Any message between servers. Messages are plain JSON values, distinguished by `type`. */
 export type Message =
   | RequestVoteRequest
   | RequestVoteResponse

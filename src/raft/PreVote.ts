@@ -1,7 +1,8 @@
 /**
- * Dissertation, 9.6: before a server begins an election it asks the others whether they would vote
- * for it. It changes no term and binds nobody, so a server that cannot win, for its log or because
- * the others hear from a leader, disturbs no one.
+ * PreVote (dissertation §9.6). Before a server starts an election, it asks the other voters whether
+ * they would vote for it. This phase does not increment any term or record any vote. A server that
+ * cannot win, because its log is out of date or the others are in contact with a leader, therefore
+ * does not disrupt the cluster.
  */
 import { none } from 'fp-ts/lib/Option.js'
 import { withServer } from './Configuration.ts'
@@ -14,7 +15,11 @@ import type { ServerId } from './Server.ts'
 import { configurationOf } from './ServerConfiguration.ts'
 import { hearsFromLeader, termComesFirst } from './Terms.ts'
 
-/** The election timeout elapsed; of a candidate or pre-candidate, once more. */
+/**
+ * Starts a pre-vote because the election timer has expired. A candidate or pre-candidate that times
+ * out starts over in the same way. Returns `none` if PreVote is off, or if the server is the
+ * leader, is in contact with a leader, or may not campaign.
+ */
 export const BecomePreCandidate: Rule<NoParameters> = (constants, s) => {
   if (!constants.options.PreVote) return none
   if (hearsFromLeader(s)) return none
@@ -22,7 +27,10 @@ export const BecomePreCandidate: Rule<NoParameters> = (constants, s) => {
   return taken({ ...s, role: { _tag: 'PreCandidate', votesGranted: [s.id] } }, [resetElectionTimer])
 }
 
-/** The request names the term that the election would begin. */
+/**
+ * Sends server `j` a PreVote request for the term that the pre-candidate would use in its election.
+ * Returns `none` unless the server is a pre-candidate and `j` is another voter.
+ */
 export const RequestPreVote: Rule<{ readonly j: ServerId }> = (constants, s, { j }) => {
   if (s.role._tag !== 'PreCandidate') return none
   if (!isOtherVoter(constants, s, j)) return none
@@ -39,16 +47,19 @@ export const RequestPreVote: Rule<{ readonly j: ServerId }> = (constants, s, { j
 }
 
 /**
- * Would this server grant its vote? The answer carries the term that was asked for if it would, and
- * its own if not, which the pre-candidate may have to take. Nothing is promised, so the election
- * timer runs on.
+ * Handles a PreVote request. The server grants the pre-vote if it would vote for the sender in the
+ * proposed term and is not in contact with a leader. It does not change its state or reset its
+ * election timer. Returns `none` for other message types.
+ *
+ * A granted response carries the proposed term. A denial carries the server's current term, so that
+ * a pre-candidate with a stale term can adopt it.
  */
 export const HandlePreVoteRequest: Rule<Received> = (_constants, s, { m }) => {
   if (m.type !== 'PreVoteRequest') return none
-  const isFree =
+  const canVote =
     m.term > s.currentTerm ||
     (m.term === s.currentTerm && (s.votedFor === null || s.votedFor === m.source))
-  const voteGranted = isFree && upToDate(m, s.log) && !hearsFromLeader(s)
+  const voteGranted = canVote && upToDate(m, s.log) && !hearsFromLeader(s)
   return taken(s, [
     send({
       type: 'PreVoteResponse',
@@ -60,6 +71,11 @@ export const HandlePreVoteRequest: Rule<Received> = (_constants, s, { m }) => {
   ])
 }
 
+/**
+ * Handles a PreVote response. A pre-candidate records a pre-vote that was granted for its next
+ * term. Any other response is ignored. Returns `none` for other message types and for a denial with
+ * a higher term, which UpdateTerm must adopt first.
+ */
 export const HandlePreVoteResponse: Rule<Received> = (constants, s, { m }) => {
   if (m.type !== 'PreVoteResponse') return none
   if (termComesFirst(constants, s, m)) return none
@@ -69,7 +85,10 @@ export const HandlePreVoteResponse: Rule<Received> = (constants, s, { m }) => {
   return taken({ ...s, role: { ...s.role, votesGranted } }, [])
 }
 
-/** Internal. The election itself, now that it can be won. */
+/**
+ * Starts the real election. Returns `none` unless the server is a pre-candidate with pre-votes from
+ * a quorum. This is an internal action.
+ */
 export const BecomeCandidate: Rule<NoParameters> = (constants, s) => {
   if (s.role._tag !== 'PreCandidate') return none
   if (!isQuorum(configurationOf(constants, s), s.role.votesGranted)) return none

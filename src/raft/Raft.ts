@@ -1,28 +1,29 @@
 /**
- * The core, as `raft-conformance` exports it. A server is a value, and `step` takes it from event to
- * event. It has no clock, no disk and no network: its host has, and owes it this.
+ * The public API of the Raft core. A server's state is an immutable value, and `step` computes the
+ * next state from an event. The core has no clock, disk or network. The program that runs it,
+ * called the host, provides them and must do the following:
  *
- * 1. **Start** a server with `recover`, from its disk, and begin its election timer. The first time
- *    the disk is `emptyDisk`.
- * 2. **Tell** it what happens, one event after the other, and go on with the server that `step`
- *    returns.
- * 3. **Do** the effects, in their order, and all of them before those of the next event. What
- *    `Persist` names is on stable storage before anything behind it is sent: a server that forgets
- *    its vote votes twice, and one that forgets an entry may undo what is committed.
- * 4. **Keep time.** With a minimum election timeout T, say 150 ms, an `ElectionTimeout` is due when
- *    a time between T and 2T, chosen anew each time, has passed since the start, the last
- *    `ResetElectionTimer` and the last `ElectionTimeout`. A `HeartbeatTimeout` is due several times
- *    within T; it may go to every server, since only a leader heeds it.
- * 5. **Answer** a client when its entry is applied, not before: `Apply` brings the answer. If that entry
- *    is of another term than the one in which the client was heard, another leader's has taken its
- *    place. A server that took no action for a client (`labels`) does not lead, or is handing over;
- *    whoever sent the last `AppendEntriesRequest` leads.
- * 6. **After a crash**, begin at 1. Only the disk is left: no timer, no message, no client that waits.
- *    A change that is torn at the end of the disk never was. What was applied behind the snapshot is
- *    applied again, and `Apply` comes again for it.
+ * 1. **Start the server** by calling `recover` with its disk, and start its election timer. On the
+ *   first start, use `emptyDisk`.
+ * 2. **Pass events** to `step` one at a time, and continue with the server that it returns.
+ * 3. **Perform the effects** in order, and finish them before the effects of the next event. A
+ *   `Persist` must reach stable storage before any later message is sent. A server that forgets its
+ *   vote can vote twice, and a server that forgets an entry can lose committed data.
+ * 4. **Run the timers.** Choose a minimum election timeout T, such as 150 ms. Deliver
+ *   `ElectionTimeout` when the election timer expires. Restart that timer, with a new random
+ *   duration between T and 2T, whenever it expires and on every `ResetElectionTimer`. Deliver
+ *   `HeartbeatTimeout` several times per T. Servers other than the leader ignore it.
+ * 5. **Reply to a client** only when an `Apply` effect reports its entry. If the entry at that
+ *   index has a different term than the entry appended for the client, another leader has
+ *   overwritten the client's entry. If `step` returns no `labels` for a client's request, the
+ *   server is not the leader or is transferring leadership. The sender of the most recently
+ *   accepted `AppendEntriesRequest` is the best guess for the current leader.
+ * 6. **After a crash**, go back to step 1. Timers, messages and waiting clients are lost. Discard a
+ *   partially written change at the end of the disk. The entries after the snapshot are applied
+ *   again, and each produces another `Apply` effect.
  *
- * The state machine has to do the same on every server: `StateMachine` says what that means. Some
- * options ask for more: their events and effects say what.
+ * The state machine must be deterministic (see `StateMachine`). Some options need more from the
+ * host, as described in the documentation of their events and effects.
  */
 export { step, defaultPolicy } from './step.ts'
 export { constantsOf } from './Server.ts'
@@ -32,8 +33,14 @@ export type { Event } from './Event.ts'
 export type { Label, Arguments } from './Actions.ts'
 export type { Effect, DiskChange, LogChange } from './Effect.ts'
 export { register } from './StateMachine.ts'
-export type { StateMachine, Json, AppliedState, Session, SnapshotChunk } from './StateMachine.ts'
-export type { ClientResponse } from './ClientSessions.ts'
+export type {
+  StateMachine,
+  Json,
+  AppliedState,
+  Session,
+  SnapshotChunk,
+  ClientResponse,
+} from './StateMachine.ts'
 export { configurationOf } from './ServerConfiguration.ts'
 export { toEntries } from './Log.ts'
 export { quorumContact } from './CheckQuorum.ts'

@@ -1,8 +1,8 @@
 /**
- * Section 8 and dissertation, 6.4: a read that appends nothing to the log. Before it answers, a
- * leader makes sure that nobody had led a later term when the read began, and so committed what it
- * does not know: a quorum answers a request that it sent afterwards. Any AppendEntries is such a
- * request; it and its answer carry the number of the round.
+ * Linearizable read-only queries that do not append to the log (§8, dissertation §6.4). A leader
+ * may have been replaced without knowing it, so before it serves a read, it must hear from a quorum
+ * in response to requests sent after the read arrived. One such exchange is called a read round.
+ * Every AppendEntries request carries the current round number, and the response echoes it.
  */
 import { none } from 'fp-ts/lib/Option.js'
 import { answerRead } from './Effect.ts'
@@ -13,9 +13,13 @@ import type { Constants, Leader, Server } from './Server.ts'
 import { configurationOf } from './ServerConfiguration.ts'
 
 /**
- * What earlier leaders have committed is known to be so only with an entry of the leader's own term
- * (dissertation, 6.4, step 1; 5.4.2). Reads that still wait for the round before wait for this one
- * instead.
+ * Starts a read round and records commitIndex as the read index. Reads that were waiting for the
+ * previous round now wait for this one. With LeaseRead, also starts the lease timer, unless the
+ * leader has given up leases for this term.
+ *
+ * Returns `none` if ReadIndex is off, the server is not the leader, or it has not yet committed an
+ * entry from its own term. Until it has, its commitIndex may lag behind entries that earlier
+ * leaders committed (dissertation §6.4, step 1).
  */
 export const BeginReadRound: Rule<NoParameters> = ({ options }, s) => {
   if (!options.ReadIndex) return none
@@ -32,11 +36,14 @@ export const BeginReadRound: Rule<NoParameters> = ({ options }, s) => {
   return taken({ ...s, role }, opens ? [{ _tag: 'ResetLeaseTimer' }] : [])
 }
 
-/** A quorum has taken the server for its leader since the present round began. */
+/** Returns true if a quorum has acknowledged this leader since its current read round began. */
 export const isConfirmed = (constants: Constants, s: Server, { readAcks }: Leader): boolean =>
   isQuorum(configurationOf(constants, s), [s.id, ...readAcks])
 
-/** Internal. All reads that wait are answered from the state machine. */
+/**
+ * Tells the host to serve all waiting reads. Returns `none` unless reads are waiting, the round is
+ * confirmed, and the leader has applied its log through the read index. This is an internal action.
+ */
 export const ServeRead: Rule<NoParameters> = (constants, s) => {
   if (s.role._tag !== 'Leader' || s.role.readIndex === 0) return none
   const { readRound, readIndex } = s.role

@@ -1,11 +1,11 @@
 /**
- * The state of one server: Figure 2 of the extended Raft paper, box "State". Each field has a
- * variable of the same name in `spec/RaftState.tla`; there is nothing else in it: no timer, no
- * clock, no knowledge that the specification does not have.
+ * The state of one server (Figure 2, "State"). Apart from `id`, each field corresponds to the
+ * variable of the same name in `spec/RaftState.tla`. Timers and other state that the specification
+ * lacks belong to the host.
  */
-import { brokenInvariant } from './Invariant.ts'
+import { invariantViolated } from './Invariant.ts'
 import { type Configuration, stable } from './Configuration.ts'
-import { contradictionIn } from './Combination.ts'
+import { findOptionConflict } from './Combination.ts'
 import type { Log } from './Log.ts'
 import {
   initialMachine,
@@ -15,76 +15,79 @@ import {
   type StateMachine,
 } from './StateMachine.ts'
 
-/** Any text that no other server of the cluster has. */
+/** A string that uniquely identifies a server in its cluster. */
 export type ServerId = string
-/** The logical clock (5.1), from 1; 0 stands for "before the first". */
+/** A term number (§5.1). The first election is for term 1, and servers start in term 0. */
 export type Term = number
-/** A place in the log (5.3), from 1; 0 stands for "before the first". */
+/** A log index (§5.3). The first entry has index 1, and 0 means "no entry". */
 export type Index = number
-/** What a client asks of the state machine, opaque to Raft. */
+/** A client's command for the state machine. Raft does not interpret it. */
 export type Command = string
 
-/** One value for each other server of the cluster, by its id. */
+/** A map from the id of every other server in the cluster to a value. */
 export type PerPeer<A> = Readonly<Record<ServerId, A>>
 
-/** What a server is in its term (5.1), and what it knows only as that. */
+/** A server's role (§5.1), together with the volatile state that exists only in that role. */
 export type Role =
   /**
-   * What every server is at first. Whether it heardFromLeader, within the minimum election timeout,
-   * counts with PreVote or CheckQuorum.
+   * The role in which every server starts. With PreVote or CheckQuorum, `heardFromLeader` is true
+   * if the follower has heard from a leader within the minimum election timeout.
    */
   | { readonly _tag: 'Follower'; readonly heardFromLeader: boolean }
-  /** It asks whether it could win (dissertation, 9.6). */
+  /** A server that is collecting pre-votes (dissertation §9.6). */
   | { readonly _tag: 'PreCandidate'; readonly votesGranted: readonly ServerId[] }
-  /** votesGranted is sorted and holds no server twice. */
+  /**
+   * A server that is collecting votes (§5.2). The list of votes is sorted and has no duplicates.
+   */
   | {
       readonly _tag: 'Candidate'
       readonly votesGranted: readonly ServerId[]
-      /** A leader told it to begin its election (dissertation, 3.10). */
+      /** True if a TimeoutNow request started this election (dissertation §3.10). */
       readonly leadershipTransfer: boolean
     }
   | Leader
 
-/** Figure 2, "Volatile state on leaders". The dissertation adds to it. */
+/** The leader role and its state (Figure 2, "Volatile state on leaders"). */
 export interface Leader {
   readonly _tag: 'Leader'
-  /** The entry to be sent next. */
+  /** For each peer, the index of the next entry to send. */
   readonly nextIndex: PerPeer<Index>
-  /** The last entry that is known to be on disk there. */
+  /** For each peer, the index of the highest entry known to be replicated there. */
   readonly matchIndex: PerPeer<Index>
-  /** How much of the leader's snapshot has arrived there (7). */
+  /** For each peer, the number of snapshot chunks that it has received (§7). */
   readonly snapshotOffset: PerPeer<number>
-  /** The last entry of each peer's round of catching up, or 0. */
+  /** For each peer, the last index of its latest catch-up round, or 0 (dissertation §4.2.1). */
   readonly roundEnd: PerPeer<Index>
-  /** The server that is to take over. */
+  /** The target of the leadership transfer in progress, or null (dissertation §3.10). */
   readonly transferTarget: ServerId | null
-  /** How many rounds of confirming that it leads it has begun (dissertation, 6.4). */
+  /** The number of read rounds started in this term (dissertation §6.4). */
   readonly readRound: number
-  /** Its commitIndex when the present round began, while reads wait for that; otherwise 0. */
+  /** The commitIndex at the start of the current read round, or 0 if no reads are waiting. */
   readonly readIndex: Index
-  /** Who has confirmed the present round; sorted, no server twice. */
+  /** The peers that have confirmed the current read round, sorted and without duplicates. */
   readonly readAcks: readonly ServerId[]
   readonly leaseWindow: LeaseWindow
 }
 
 /**
- * Open from the beginning of a round until a lease that rests on it would run out; given up for the
- * rest of the term with a TimeoutNowRequest (dissertation, 6.4.1).
+ * The state of the lease timer (dissertation §6.4.1). It is 'Open' from the start of a read round
+ * until that round's lease would expire, and 'Closed' afterward. Once the leader sends TimeoutNow,
+ * it is 'GivenUp' for the rest of the term.
  */
 export type LeaseWindow = 'Closed' | 'Open' | 'GivenUp'
 
-/** What has taken the place of the entries that were discarded (7). */
+/** A snapshot, which replaces a compacted prefix of the log (§7). */
 export interface Snapshot {
-  /** Both 0 where nothing has been discarded. */
+  /** The index and term of the last entry covered. Both are 0 if nothing has been compacted. */
   readonly lastIncludedIndex: Index
   readonly lastIncludedTerm: Term
-  /** The latest among what it covers; the initial one if there is none. */
+  /** The configuration as of `lastIncludedIndex`. */
   readonly configuration: Configuration
-  /** After the last entry that it covers. */
+  /** The state machine after applying the entry at `lastIncludedIndex`. */
   readonly machine: AppliedState
 }
 
-/** Where nothing has been discarded. */
+/** Returns the snapshot of a server that has never compacted its log. */
 export const noSnapshot = (constants: Constants): Snapshot => ({
   lastIncludedIndex: 0,
   lastIncludedTerm: 0,
@@ -92,39 +95,39 @@ export const noSnapshot = (constants: Constants): Snapshot => ({
   machine: initialMachine(constants),
 })
 
-/** What survives a crash (Figure 2, "Persistent state on all servers"). */
+/** The state with which a server restarts after a crash (Figure 2, "Persistent state"). */
 export interface Disk {
   readonly currentTerm: Term
-  /** In the current term. */
+  /** The candidate that received this server's vote in the current term, or null. */
   readonly votedFor: ServerId | null
-  /** All entries (5.3). It starts where the snapshot ends. */
+  /** The log entries (§5.3). With Compaction, the log starts where the snapshot ends. */
   readonly log: Log
   /**
-   * With `AsynchronousStorage`, the log as it is on stable storage, and as each write that is under
-   * way will leave it, the oldest first; otherwise nothing.
+   * With `AsynchronousStorage`, the log on stable storage, followed by the result of each write in
+   * progress, oldest first. Otherwise empty.
    */
   readonly stored: readonly Log[]
   readonly snapshot: Snapshot
   /**
-   * In a crash what was applied is lost, and these begin anew. With `Compaction` they are as in the snapshot;
-   * with `ConfigurationAppliedLate` they are durable.
+   * A restart resets commitIndex, lastApplied and machine, which are volatile. With `Compaction`,
+   * they are reset to the snapshot's values. With `ConfigurationAppliedLate`, they are persistent.
    */
   readonly commitIndex: Index
   readonly lastApplied: Index
   readonly machine: AppliedState
 }
 
-/** A snapshot as it is sent (7): in pieces, each small enough for a message. */
+/** A snapshot, or part of it, split into chunks that are small enough to send (§7). */
 export type SnapshotData = readonly SnapshotChunk[]
 
-/** The part of a leader's snapshot that has arrived, in order, and is not complete (7). */
+/** The chunks received so far of a leader's snapshot, in order (§7). */
 export interface IncomingSnapshot {
   readonly lastIncludedIndex: Index
   readonly lastIncludedTerm: Term
   readonly data: SnapshotData
 }
 
-/** A value: `step` makes another of it, and never changes one. */
+/** The complete state of a server. It is immutable: each rule returns a new value. */
 export interface Server extends Disk {
   readonly id: ServerId
   readonly incoming: IncomingSnapshot | null
@@ -132,61 +135,65 @@ export interface Server extends Disk {
 }
 
 export const follower: Role = { _tag: 'Follower', heardFromLeader: false }
-/** One that heard from a leader, or cannot know that it did not. */
-export const hearingFollower: Role = { _tag: 'Follower', heardFromLeader: true }
+/** A follower that has recently heard from a leader, or must assume that it has. */
+export const followerWithLeaderContact: Role = { _tag: 'Follower', heardFromLeader: true }
 
-/** What the specification calls CONSTANTS: the same for every server of a cluster. */
+/** The settings that all servers of a cluster share: the specification's CONSTANTS. */
 export interface Constants {
-  /** All servers, sorted. Some may join later (6). */
+  /** The ids of all servers, sorted. With membership changes (§6), some may join later. */
   readonly servers: readonly ServerId[]
-  /** The servers that the cluster starts with (6), sorted. */
+  /** The voters in the initial configuration (§6), sorted. */
   readonly initialVoters: readonly ServerId[]
-  /** What every server replicates. */
+  /** The state machine that the servers replicate. */
   readonly machine: StateMachine
-  /** How many sessions a server keeps (8); at least 1. */
+  /** The maximum number of client sessions that a server keeps (§8). Must be at least 1. */
   readonly maxSessions: number
   readonly options: Options
 }
 
-/** What the paper leaves free; each is a member of `KnownOptions` in `spec/RaftState.tla`. */
+/** The optional extensions to basic Raft, as listed in `KnownOptions` in `spec/RaftState.tla`. */
 export interface Options {
-  /** A follower that refuses AppendEntries says where its log conflicts (5.3). */
+  /** A follower that rejects AppendEntries reports where its log conflicts (§5.3). */
   readonly ConflictHint: boolean
-  /** A leader begins its term by appending an entry without a command (8). */
+  /** A new leader appends a no-op entry at the start of its term (§8). */
   readonly LeaderNoOp: boolean
-  /** A server asks whether it could win before it begins an election (dissertation, 9.6). */
+  /** A server checks that it could win an election before it starts one (dissertation §9.6). */
   readonly PreVote: boolean
   /**
-   * A leader that no quorum answers steps down (dissertation, 6.2), and a server that hears from a
-   * leader disregards who asks for its vote (6; dissertation, 4.2.3).
+   * A leader steps down if a quorum stops responding (dissertation §6.2). A server that is in
+   * contact with a leader disregards RequestVote requests (§6, dissertation §4.2.3).
    */
   readonly CheckQuorum: boolean
-  /** A leader can hand over to a server of its choice (dissertation, 3.10). */
+  /** A leader can transfer leadership to another voter (dissertation §3.10). */
   readonly LeadershipTransfer: boolean
-  /** The membership changes through a joint configuration (6). */
+  /** Membership changes go through a joint configuration (§6). */
   readonly JointConsensus: boolean
-  /** The membership changes by one voter at a time (dissertation, 4.1). */
+  /** Membership changes add or remove one voter at a time (dissertation §4.1). */
   readonly SingleServerChanges: boolean
-  /** A server becomes a voter only after it has caught up (dissertation, 4.2.1). */
+  /** A new server must catch up as a learner before it becomes a voter (dissertation §4.2.1). */
   readonly CatchUp: boolean
-  /** A server replaces the entries that it has applied by a snapshot (7). */
+  /** A server can replace its applied entries with a snapshot (§7). */
   readonly Compaction: boolean
-  /** A request that a client sends more than once takes effect once (8; dissertation, 6.3). */
+  /** A request that a client retries is executed at most once (§8, dissertation §6.3). */
   readonly ClientSessions: boolean
-  /** A leader answers a read when a quorum confirms that it still leads (8; dissertation, 6.4). */
+  /**
+   * A leader serves read-only queries without appending to its log, once a quorum has confirmed its
+   * leadership (§8, dissertation §6.4).
+   */
   readonly ReadIndex: boolean
-  /** For a while after that, it answers reads at once (8; dissertation, 6.4.1). */
+  /** A leader with a lease serves reads without contacting its peers (dissertation §6.4.1). */
   readonly LeaseRead: boolean
-  /** A server goes on while its log is being written (dissertation, 10.2.1). */
+  /** A server keeps running while its log writes are in progress (dissertation §10.2.1). */
   readonly AsynchronousStorage: boolean
   /**
-   * A server goes by the latest configuration that it has applied, not by the latest in its log;
-   * what is applied, the configuration with it, is durable. The paper has it otherwise; etcd so.
+   * A configuration takes effect when it is applied, as in etcd, rather than when it is appended,
+   * as in the paper. With this option, commitIndex, lastApplied and the state machine are
+   * persistent.
    */
   readonly ConfigurationAppliedLate: boolean
 }
 
-/** Options by their names in the specification; other names are ignored. */
+/** Returns the options with exactly the named ones enabled. Ignores unknown names. */
 export const optionsNamed = (names: readonly string[]): Options => ({
   ConflictHint: names.includes('ConflictHint'),
   LeaderNoOp: names.includes('LeaderNoOp'),
@@ -204,50 +211,50 @@ export const optionsNamed = (names: readonly string[]): Options => ({
   ConfigurationAppliedLate: names.includes('ConfigurationAppliedLate'),
 })
 
-const unknownIn = (names: readonly string[]): string | undefined => {
+const findUnknownOption = (names: readonly string[]): string | undefined => {
   const known = Object.keys(optionsNamed([]))
   const unknown = names.find((name) => !known.includes(name))
-  return unknown && `${unknown} is no option; known are ${known.join(', ')}`
+  return unknown && `unknown option ${unknown}; expected one of ${known.join(', ')}`
 }
 
-/** How many sessions a server keeps, unless it is said. */
+/** The default for `Constants.maxSessions`. */
 export const defaultMaxSessions = 64
 
 /**
- * A cluster that all of `servers` belong to from the start, unless `initialVoters` says otherwise.
- * It replicates a register, unless it is given a `machine`.
+ * Returns the constants for a cluster of `servers`. By default, all servers are initial voters, no
+ * options are enabled, and the state machine is `register`.
  *
- * @param named options by name: none, unless said
- * @throws Error for a name that is none, and for options that do not go together
+ * @throws Error if an option name is unknown or the options cannot be used together
  */
 export const constantsOf = (
   servers: readonly ServerId[],
-  named: {
+  settings: {
     readonly options?: readonly string[]
     readonly initialVoters?: readonly ServerId[]
     readonly machine?: StateMachine
     readonly maxSessions?: number
   } = {},
 ): Constants => {
-  const names = named.options ?? []
-  const wrong = unknownIn(names) ?? contradictionIn(names)
-  if (wrong !== undefined) throw new Error(wrong)
+  const names = settings.options ?? []
+  const problem = findUnknownOption(names) ?? findOptionConflict(names)
+  if (problem !== undefined) throw new Error(problem)
   return {
     servers: servers.toSorted(),
-    initialVoters: (named.initialVoters ?? servers).toSorted(),
-    machine: named.machine ?? register,
-    maxSessions: named.maxSessions ?? defaultMaxSessions,
+    initialVoters: (settings.initialVoters ?? servers).toSorted(),
+    machine: settings.machine ?? register,
+    maxSessions: settings.maxSessions ?? defaultMaxSessions,
     options: optionsNamed(names),
   }
 }
 
-/** Every other server, sorted. */
+/** Returns the ids of all servers except `id`, sorted. */
 export const peersOf = (constants: Constants, id: ServerId): readonly ServerId[] =>
   constants.servers.filter((other) => other !== id)
 
-/** The same value for each peer. */
+/** Returns a map from every peer of `id` to `value`. */
 export const forEachPeer = <A>(constants: Constants, id: ServerId, value: A): PerPeer<A> =>
   Object.fromEntries(peersOf(constants, id).map((peer) => [peer, value]))
 
+/** Returns the value for `peer`. Throws if `peer` is not in the map. */
 export const ofPeer = <A>(perPeer: PerPeer<A>, peer: ServerId): A =>
-  perPeer[peer] ?? brokenInvariant(`${peer} is no peer`)
+  perPeer[peer] ?? invariantViolated(`${peer} is not a peer`)

@@ -1,15 +1,22 @@
 /**
- * The configuration that a server goes by (6): the latest in its log, committed or not, so that a
- * server whose log is cut falls back to the one before.
+ * A server's effective configuration (§6). A server uses the latest configuration in its log,
+ * whether or not it is committed. If that entry is truncated, the server falls back to the previous
+ * configuration.
  */
 import type { Configuration } from './Configuration.ts'
 import { truncate, latestConfiguration } from './Log.ts'
 import type { Constants, Index, Server } from './Server.ts'
 
-/** The latest configuration in the server's log up to an index, or the one before the log. */
+/**
+ * Returns the latest configuration at or before `index` in the server's log, or the snapshot's
+ * configuration if there is none.
+ */
 export const configurationUpTo = ({ log, snapshot }: Server, index: Index): Configuration =>
   latestConfiguration(truncate(log, index), snapshot.configuration)
 
-/** Who votes and who learns, as far as a server knows (6). */
+/**
+ * Returns the server's effective configuration: the latest one in its log or, with
+ * ConfigurationAppliedLate, the latest one that it has applied.
+ */
 export const configurationOf = (constants: Constants, s: Server): Configuration =>
   configurationUpTo(s, constants.options.ConfigurationAppliedLate ? s.lastApplied : s.log.length)

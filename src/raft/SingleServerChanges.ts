@@ -1,7 +1,7 @@
 /**
- * Dissertation, 4.1: one voter is added or removed at a time, so that every majority of the old
- * configuration shares a server with every majority of the new one, and no joint configuration is
- * needed.
+ * Single-server membership changes (dissertation §4.1). Each change adds or removes one voter.
+ * Every majority of the old configuration then intersects every majority of the new one, so no
+ * joint configuration is needed.
  */
 import { none } from 'fp-ts/lib/Option.js'
 import { withoutServers, withServer } from './Configuration.ts'
@@ -10,6 +10,11 @@ import type { Rule } from './Rule.ts'
 import type { ServerId } from './Server.ts'
 import { configurationOf } from './ServerConfiguration.ts'
 
+/**
+ * Adds server `j` as a voter, promoting it if it is a learner. Returns `none` if
+ * SingleServerChanges is off, the server may not start a change, or `j` is already a voter or has
+ * not caught up.
+ */
 export const AddServer: Rule<{ readonly j: ServerId }> = (constants, s, { j }) => {
   if (!constants.options.SingleServerChanges) return none
   const leader = mayChange(constants, s)
@@ -25,6 +30,10 @@ export const AddServer: Rule<{ readonly j: ServerId }> = (constants, s, { j }) =
   })
 }
 
+/**
+ * Removes voter `j`, which may be the leader itself. Returns `none` if SingleServerChanges is off,
+ * the server may not start a change, or `j` is not a voter or is the only voter.
+ */
 export const RemoveServer: Rule<{ readonly j: ServerId }> = (constants, s, { j }) => {
   if (!constants.options.SingleServerChanges) return none
   if (mayChange(constants, s) === null) return none

@@ -1,33 +1,41 @@
 /**
- * The state machine that every server replicates (2). Raft needs no more of it than that it is
- * deterministic: its commands and its state are opaque, and it is one of the cluster's constants.
+ * The replicated state machine (§2). Raft treats its commands and state as opaque, and requires
+ * only that it is deterministic. With ClientSessions, the replicated state also includes a table of
+ * client sessions (dissertation §6.3).
  */
+import {
+  type Entry,
+  isConfigurationEntry,
+  isRegistration,
+  isSessionRequest,
+  type SessionRequestEntry,
+} from './Log.ts'
 import type { Command, Constants, Index, SnapshotData } from './Server.ts'
 
-/** What can be written down: the state of a machine, for one. */
+/** A JSON value. */
 export type Json =
   null | boolean | number | string | readonly Json[] | { readonly [key: string]: Json }
 
 /**
- * Pure in all that it does: from the same state the same command leads to the same state and
- * response, on every server and at any time. A command that makes no sense needs an answer too: to
- * throw is to stop every server that applies it.
+ * An application's state machine. Its functions must be pure, so that the same state and command
+ * produce the same result on every server. Report an invalid command in the response instead of
+ * throwing, because an exception would crash every server that applies the command.
  */
 export interface StateMachine {
-  /** The state before the first command. */
+  /** The state before any command is applied. */
   readonly initial: Json
-  /** The state after a command, and what the client is answered. */
+  /** Executes a command. Returns the new state and the response for the client. */
   readonly apply: (
     state: Json,
     command: Command,
   ) => { readonly state: Json; readonly response: Json }
-  /** The state in pieces, each small enough for a message (7); at least one. */
+  /** Splits the state into one or more chunks, each small enough for a message (§7). */
   readonly snapshot: (state: Json) => readonly Json[]
-  /** The state that `snapshot` made these pieces of. */
-  readonly restore: (pieces: readonly Json[]) => Json
+  /** Rebuilds the state from the chunks that `snapshot` returned. */
+  readonly restore: (chunks: readonly Json[]) => Json
 }
 
-/** A register: a command replaces its state, and is answered by the state before it. */
+/** The default state machine: each command replaces the state and returns the previous state. */
 export const register: StateMachine = {
   initial: null,
   apply: (state, command) => ({ state: command, response: state }),
@@ -35,42 +43,142 @@ export const register: StateMachine = {
   restore: ([state = null]) => state,
 }
 
-/** What a server remembers of a client (8; dissertation, 6.3). */
+/** The record that a server keeps for one client (§8, dissertation §6.3). */
 export interface Session {
   /** The index of the entry that opened the session. */
   readonly clientId: Index
-  /** Of its last request that was executed; 0 before the first. */
+  /** The sequence number of the latest executed request, or 0 if there is none. */
   readonly sequenceNum: number
-  /** What that was answered; null before the first. */
+  /** The response to that request, or null if there is none. */
   readonly response: Json
   /** The index of the last entry that used the session. */
   readonly lastIndex: Index
 }
 
-/** A server's copy of the state machine, as volatile as `lastApplied`. */
+/** The result of applying a server's log through `lastApplied`. */
 export interface AppliedState {
   readonly state: Json
-  /** The least recently used one first, so that `lastIndex` ascends. */
+  /** The open client sessions, least recently used first (ascending by `lastIndex`). */
   readonly sessions: readonly Session[]
 }
 
+/** Returns the state machine before any entry is applied. */
 export const initialMachine = ({ machine }: Pick<Constants, 'machine'>): AppliedState => ({
   state: machine.initial,
   sessions: [],
 })
 
-/** A piece of a snapshot: the sessions come first, then those of the machine. */
+/** One chunk of a snapshot. The first holds the sessions, and the rest hold the state. */
 export type SnapshotChunk = { readonly sessions: readonly Session[] } | { readonly state: Json }
 
+/** Splits a state machine into the chunks that InstallSnapshot sends (§7). */
 export const dataOf = (constants: Constants, { state, sessions }: AppliedState): SnapshotData => [
   { sessions },
-  ...constants.machine.snapshot(state).map((piece) => ({ state: piece })),
+  ...constants.machine.snapshot(state).map((chunk) => ({ state: chunk })),
 ]
 
-/** The machine that a whole snapshot restores. */
+/** Rebuilds a state machine from all chunks of a snapshot. This is the inverse of `dataOf`. */
 export const machineOf = (constants: Constants, data: SnapshotData): AppliedState => ({
   state: constants.machine.restore(
-    data.flatMap((piece) => ('state' in piece ? [piece.state] : [])),
+    data.flatMap((chunk) => ('state' in chunk ? [chunk.state] : [])),
   ),
-  sessions: data.flatMap((piece) => ('sessions' in piece ? piece.sessions : [])),
+  sessions: data.flatMap((chunk) => ('sessions' in chunk ? chunk.sessions : [])),
 })
+
+/** The reply to a client whose entry has been applied. */
+export type ClientResponse =
+  /** The state machine executed the command and returned `response`. */
+  | { readonly _tag: 'Executed'; readonly response: Json }
+  /** A session was opened with this id (§8). */
+  | { readonly _tag: 'Registered'; readonly clientId: Index }
+  /**
+   * The session has expired or never existed (§8). The command was not executed this time, but an
+   * earlier attempt may have been.
+   */
+  | { readonly _tag: 'UnknownSession' }
+  /**
+   * The session has already executed a request with a higher sequence number (§8). The command was
+   * not executed this time, and the response to any earlier attempt is no longer available.
+   */
+  | { readonly _tag: 'Superseded' }
+
+/** The state after applying an entry, and the reply to the entry's client, if it has one. */
+export interface ApplyResult {
+  readonly machine: AppliedState
+  readonly reply: ClientResponse | null
+}
+
+/**
+ * Returns the sessions with `session` added or updated as the most recently used. If that exceeds
+ * maxSessions, the least recently used session expires. Recency depends on log order rather than on
+ * time, so that every server expires the same session.
+ */
+const touchSession = (
+  { maxSessions }: Constants,
+  sessions: readonly Session[],
+  session: Session,
+): readonly Session[] => {
+  const others = sessions.filter(({ clientId }) => clientId !== session.clientId)
+  return [...others.slice(Math.max(0, others.length + 1 - maxSessions)), session]
+}
+
+/** Opens a session whose id is `index`, the index of the registration entry. */
+const afterRegistration = (
+  constants: Constants,
+  { state, sessions }: AppliedState,
+  index: Index,
+): ApplyResult => {
+  const session: Session = { clientId: index, sequenceNum: 0, response: null, lastIndex: index }
+  return {
+    machine: { state, sessions: touchSession(constants, sessions, session) },
+    reply: { _tag: 'Registered', clientId: index },
+  }
+}
+
+/**
+ * Executes a session request if its sequence number is higher than the last one executed in its
+ * session. A retry of that last request gets the saved response, and an older request gets
+ * Superseded. A request for an unknown or expired session changes nothing.
+ */
+const afterSessionRequest = (
+  constants: Constants,
+  machine: AppliedState,
+  { clientId, sequenceNum, value }: SessionRequestEntry,
+  lastIndex: Index,
+): ApplyResult => {
+  const { state, sessions } = machine
+  const known = sessions.find((session) => session.clientId === clientId)
+  if (known === undefined) return { machine, reply: { _tag: 'UnknownSession' } }
+  const used = (session: Session): readonly Session[] => touchSession(constants, sessions, session)
+  if (sequenceNum <= known.sequenceNum)
+    return {
+      machine: { state, sessions: used({ ...known, lastIndex }) },
+      reply:
+        sequenceNum === known.sequenceNum
+          ? { _tag: 'Executed', response: known.response }
+          : { _tag: 'Superseded' },
+    }
+  const { state: after, response } = constants.machine.apply(state, value)
+  return {
+    machine: { state: after, sessions: used({ clientId, sequenceNum, response, lastIndex }) },
+    reply: { _tag: 'Executed', response },
+  }
+}
+
+/**
+ * Applies one entry to the state machine. Returns the new state and the client's reply.
+ * Configuration entries and no-op entries (§8) change nothing and have a null reply.
+ */
+export const applied = (
+  constants: Constants,
+  machine: AppliedState,
+  entry: Entry,
+  index: Index,
+): ApplyResult => {
+  if (isConfigurationEntry(entry)) return { machine, reply: null }
+  if (isRegistration(entry)) return afterRegistration(constants, machine, index)
+  if (isSessionRequest(entry)) return afterSessionRequest(constants, machine, entry, index)
+  if (entry.value === null) return { machine, reply: null }
+  const { state, response } = constants.machine.apply(machine.state, entry.value)
+  return { machine: { ...machine, state }, reply: { _tag: 'Executed', response } }
+}

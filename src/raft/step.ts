@@ -1,11 +1,10 @@
 /**
- * A real server does several rules at once. `step` takes an event from outside through the rule of
- * the event, then the internal rules to their fixed point, then the sends that the policy asks for,
- * and names the actions that it took: the core writes its own trace.
+ * Combines the rules into a server. For each event, `step` runs the event's own actions, then
+ * internal actions until none is enabled, and finally the actions that send requests. It also
+ * returns the actions that it took, so every run can be checked against the specification.
  */
 import { isNone } from 'fp-ts/lib/Option.js'
 import { type Label, type Rules, runRule } from './Actions.ts'
-import { durableIndex } from './AsynchronousStorage.ts'
 import { membersOf, votersOf, withoutServers } from './Configuration.ts'
 import type { Effect } from './Effect.ts'
 import type { Event } from './Event.ts'
@@ -19,29 +18,33 @@ import {
 } from './Server.ts'
 import { configurationOf } from './ServerConfiguration.ts'
 import { dataOf } from './StateMachine.ts'
+import { durableIndex } from './Storage.ts'
 
-/** What the paper leaves to the implementation: when to send, and how much. */
+/** Limits on the size of messages, which the paper leaves to the implementation. */
 export interface Policy {
-  /** Entries in one AppendEntries, at most; at least 1. */
+  /** The maximum number of entries per AppendEntries request. Must be at least 1. */
   readonly maxEntries: number
-  /** Pieces of a snapshot in one InstallSnapshot, at most; at least 1. */
-  readonly maxPieces: number
+  /** The maximum number of chunks per InstallSnapshot request. Must be at least 1. */
+  readonly maxChunks: number
 }
 
-/** What `step` goes by unless it is told otherwise. */
-export const defaultPolicy: Policy = { maxEntries: 64, maxPieces: 1 }
+/** The policy that `step` uses if none is given. */
+export const defaultPolicy: Policy = { maxEntries: 64, maxChunks: 1 }
 
-/** What comes of an event. */
+/** The result of handling one event. */
 export interface Outcome {
-  /** The server from now on. */
+  /** The server's new state. */
   readonly server: Server
-  /** To be done in this order: each Persist before the sends behind it. */
+  /** The effects to perform, in order. Each Persist must complete before any later Send. */
   readonly effects: readonly Effect[]
-  /** The actions taken, in order; none where the event does not concern this server. */
+  /** The actions taken, in order. Empty if the server ignored the event. */
   readonly labels: readonly Label[]
 }
 
-/** As `InternalActions` of `spec/Raft.tla`: what a server does by itself, to a fixed point. */
+/**
+ * The actions that a server takes on its own, in the order in which `step` tries them. The list
+ * matches `InternalActions` in `spec/Raft.tla`.
+ */
 export const internalActions = [
   'UpdateTerm',
   'BecomeCandidate',
@@ -56,32 +59,31 @@ export const internalActions = [
 type InternalAction = (typeof internalActions)[number]
 
 /**
- * The indexes up to which a leader might commit, the greatest first. The set of servers that hold
- * the entry at N changes only at the end of the leader's log and at each matchIndex, so no other N
- * need be tried. An entry of an earlier term does not end the search, or nothing behind it would
- * ever be committed.
+ * Returns the indexes that a leader should try to commit, highest first. The set of servers that
+ * store the entry at N changes only at the leader's own durable index and at each matchIndex, so no
+ * other index can be the highest one that a quorum stores.
  */
 const commitCandidates = (s: Server): readonly Index[] =>
   s.role._tag === 'Leader'
     ? [...new Set([durableIndex(s), ...Object.values(s.role.matchIndex)])].toSorted((a, b) => b - a)
     : []
 
-/** The instances of an internal action to be tried, in order; the first that is enabled is taken. */
+/** Returns the instances of an internal action to try, in order of preference. */
 const instances = (action: InternalAction, s: Server): readonly Label[] => {
   switch (action) {
     case 'AdvanceCommitIndex':
       return commitCandidates(s).map((N) => ({ action, i: s.id, N }))
     case 'UpdateTerm':
-      // It belongs to a message, and comes before the handler of that message.
+      // UpdateTerm needs a message, so eventActions runs it just before that message's handler.
       return []
     default:
       return [{ action, i: s.id }]
   }
 }
 
-/** The rules of an event that says no more than what it is. */
-export const begins = {
-  // It is at least the minimum election timeout, after which contact has lapsed.
+/** For each event without a payload, the actions to try, in order. */
+export const actionsByEvent = {
+  // An election timeout is at least the minimum timeout, so leader contact has also expired.
   ElectionTimeout: ['LeaderContactLapsed', 'Timeout', 'BecomePreCandidate'],
   LeaderContactTimeout: ['LeaderContactLapsed'],
   QuorumContactTimeout: ['QuorumContactLapsed'],
@@ -94,8 +96,8 @@ export const begins = {
   Read: ['ServeLeaseRead', 'BeginReadRound'],
 } as const
 
-/** The rules of the event itself, in order; those that are not enabled are passed over. */
-export const opening = (i: ServerId, event: Event): readonly Label[] => {
+/** Returns the actions that `event` directly triggers on server `i`, in the order to try them. */
+export const eventActions = (i: ServerId, event: Event): readonly Label[] => {
   switch (event._tag) {
     case 'ClientRequest':
       return [{ action: 'ClientRequest', i, v: event.value }]
@@ -119,12 +121,15 @@ export const opening = (i: ServerId, event: Event): readonly Label[] => {
         { action: `Handle${event.message.type}`, m: event.message },
       ]
     default:
-      return begins[event._tag].map((action) => ({ action, i }))
+      return actionsByEvent[event._tag].map((action) => ({ action, i }))
   }
 }
 
-/** Whether an event is for this server, and of servers that are known. */
-const concerns = ({ servers }: Constants, s: Server, event: Event): boolean => {
+/**
+ * Returns false for a message that is misaddressed or not from a peer, and for a membership request
+ * that names an unknown server or no voters.
+ */
+const isValidEvent = ({ servers }: Constants, s: Server, event: Event): boolean => {
   if (event._tag === 'Receive') {
     const { source, dest } = event.message
     return dest === s.id && source !== s.id && servers.includes(source)
@@ -135,61 +140,69 @@ const concerns = ({ servers }: Constants, s: Server, event: Event): boolean => {
 }
 
 /**
- * To whom a leader sends. To all members when it is elected, at a heartbeat, when its log has grown
- * and when it begins a round of reads; to one whose response told it something new, if that one
- * still lacks entries. Were it to answer any response, each duplicate would keep a conversation of
- * its own going for as long as clients go on asking.
+ * Returns the servers to which the leader should send entries or snapshot chunks after `event`.
+ *
+ * The leader sends to all members when it is elected, on a heartbeat, when its log grows, and when
+ * it starts a read round. Otherwise, it sends only to a member that still lacks entries and whose
+ * response changed nextIndex or snapshotOffset. If it sent a request after every response, each
+ * duplicated message would start another chain of requests for as long as the log keeps growing.
  */
-const receivers = (
+const recipients = (
   constants: Constants,
   before: Server,
   s: Server,
   { nextIndex, snapshotOffset, readRound }: Leader,
   event: Event,
 ): readonly ServerId[] => {
-  const known = before.role._tag === 'Leader' ? before.role : null
+  const previous = before.role._tag === 'Leader' ? before.role : null
   const members = withoutServers(membersOf(configurationOf(constants, s)), [s.id])
   if (
-    known === null ||
+    previous === null ||
     event._tag === 'HeartbeatTimeout' ||
     s.log.length > before.log.length ||
-    readRound > known.readRound
+    readRound > previous.readRound
   )
     return members
   return members.filter(
     (j) =>
-      (ofPeer(known.nextIndex, j) !== ofPeer(nextIndex, j) ||
-        ofPeer(known.snapshotOffset, j) !== ofPeer(snapshotOffset, j)) &&
+      (ofPeer(previous.nextIndex, j) !== ofPeer(nextIndex, j) ||
+        ofPeer(previous.snapshotOffset, j) !== ofPeer(snapshotOffset, j)) &&
       ofPeer(nextIndex, j) <= s.log.length,
   )
 }
 
-/** A target is told to take over when it is chosen, and when it has come nearer; the rule waits. */
-const isToTakeOver = ({ role: known }: Server, { transferTarget, matchIndex }: Leader): boolean =>
+/**
+ * Returns true if the leader should try TimeoutNow, because the transfer has just started or the
+ * target's matchIndex has advanced. The rule itself checks that the target has caught up.
+ */
+const shouldSendTimeoutNow = (
+  { role: previous }: Server,
+  { transferTarget, matchIndex }: Leader,
+): boolean =>
   transferTarget !== null &&
   !(
-    known._tag === 'Leader' &&
-    known.transferTarget === transferTarget &&
-    ofPeer(known.matchIndex, transferTarget) === ofPeer(matchIndex, transferTarget)
+    previous._tag === 'Leader' &&
+    previous.transferTarget === transferTarget &&
+    ofPeer(previous.matchIndex, transferTarget) === ofPeer(matchIndex, transferTarget)
   )
 
-/** What a leader sends next to one of its members: entries, or, where it has discarded them, its snapshot. */
-const nextFor = (
+/** Returns the action that sends `j` its next entries, or chunks if the entries are compacted. */
+const replicationAction = (
   constants: Constants,
   s: Server,
   { nextIndex, snapshotOffset }: Leader,
   j: ServerId,
-  { maxEntries, maxPieces }: Policy,
+  { maxEntries, maxChunks }: Policy,
 ): Label => {
   const i = s.id
   const next = ofPeer(nextIndex, j)
   if (next > s.snapshot.lastIncludedIndex)
     return { action: 'AppendEntries', i, j, n: Math.min(s.log.length - next + 1, maxEntries) }
-  const pieces = dataOf(constants, s.snapshot.machine).length - ofPeer(snapshotOffset, j)
-  return { action: 'InstallSnapshot', i, j, n: Math.min(pieces, maxPieces) }
+  const chunks = dataOf(constants, s.snapshot.machine).length - ofPeer(snapshotOffset, j)
+  return { action: 'InstallSnapshot', i, j, n: Math.min(chunks, maxChunks) }
 }
 
-const leaderSends = (
+const leaderSendActions = (
   constants: Constants,
   before: Server,
   s: Server,
@@ -198,14 +211,14 @@ const leaderSends = (
   policy: Policy,
 ): readonly Label[] => {
   const i = s.id
-  const entries = receivers(constants, before, s, role, event).map((j) =>
-    nextFor(constants, s, role, j, policy),
+  const entries = recipients(constants, before, s, role, event).map((j) =>
+    replicationAction(constants, s, role, j, policy),
   )
-  return isToTakeOver(before, role) ? [...entries, { action: 'TimeoutNow', i }] : entries
+  return shouldSendTimeoutNow(before, role) ? [...entries, { action: 'TimeoutNow', i }] : entries
 }
 
-/** What a server at rest sends after an event that concerned it. */
-const sends = (
+/** Returns the actions that send requests, given the server's state before and after `event`. */
+const sendActions = (
   constants: Constants,
   before: Server,
   s: Server,
@@ -225,16 +238,19 @@ const sends = (
     case 'Candidate':
       return campaigns ? voters.map((j) => ({ action: 'RequestVote', i: s.id, j })) : []
     case 'Leader':
-      return leaderSends(constants, before, s, s.role, event, policy)
+      return leaderSendActions(constants, before, s, s.role, event, policy)
   }
 }
 
 /**
- * One event at one server. The server comes back unchanged, with neither effects nor labels, where
- * the event does not concern it: a client's request or a heartbeat's time at a follower, an election
- * timeout at a leader, a message for another server or from an unknown one.
+ * Handles one event on one server. Returns the new state, the effects for the host to perform, and
+ * the actions taken.
  *
- * @param rules to run in the place of the core's own, to see what a wrong one does
+ * If the event does not apply, returns the same server with no effects and no labels. Examples are
+ * a client request or heartbeat timeout on a follower, an election timeout on a leader, and a
+ * message that is addressed to another server or comes from an unknown one.
+ *
+ * @param rules replacements for some of the rules, used in mutation testing
  */
 export const step = (
   constants: Constants,
@@ -243,26 +259,26 @@ export const step = (
   policy: Policy = defaultPolicy,
   rules?: Rules,
 ): Outcome => {
-  let at = server
+  let current = server
   const mutableEffects: Effect[] = []
   const mutableLabels: Label[] = []
   const attempt = (label: Label): boolean => {
-    const result = runRule(constants, at, label, rules)
+    const result = runRule(constants, current, label, rules)
     if (isNone(result)) return false
-    at = result.value.server
+    current = result.value.server
     mutableEffects.push(...result.value.effects)
     mutableLabels.push(label)
     return true
   }
-  if (concerns(constants, server, event)) {
-    const labels = opening(server.id, event)
-    // A read is answered in one way or in the other.
+  if (isValidEvent(constants, server, event)) {
+    const labels = eventActions(server.id, event)
+    // Serve a read under the lease if possible, and start a read round only otherwise.
     if (event._tag === 'Read') labels.some(attempt)
     else labels.forEach(attempt)
   }
   const heartbeat = event._tag === 'HeartbeatTimeout' && server.role._tag === 'Leader'
   if (mutableLabels.length === 0 && !heartbeat) return { server, effects: [], labels: [] }
-  while (internalActions.some((action) => instances(action, at).some(attempt)));
-  sends(constants, server, at, event, policy).forEach(attempt)
-  return { server: at, effects: mutableEffects, labels: mutableLabels }
+  while (internalActions.some((action) => instances(action, current).some(attempt)));
+  sendActions(constants, server, current, event, policy).forEach(attempt)
+  return { server: current, effects: mutableEffects, labels: mutableLabels }
 }

@@ -1,96 +1,97 @@
-/** What a person, or a program, sees of an implementation that was driven through its adapter. */
+/** Formats the results of `replay --adapter` as text and as JSON. */
 import { match } from 'ts-pattern'
-import type { Ending } from '../adapter/Run.ts'
-import type { Total } from '../adapter/Total.ts'
+import type { RunFailure } from '../adapter/Run.ts'
+import type { RunTotals } from '../adapter/Total.ts'
 import type { TraceHeader } from '../trace/RaftTrace.ts'
-import { showCoverage, showDifferences, showProperties, showTerms } from './Check.ts'
+import { showCoverage, showDeviations, showProperties, showOptionsSuffix } from './Check.ts'
 import { showDivergence, showExplanation } from './Divergence.ts'
 import { count, plural } from './Figures.ts'
 
-/** A run that ended before its schedule did, with the last thing that was asked and answered. */
-export interface EndedRun {
+/** A run that failed before its schedule ended, with the adapter's last request and response. */
+export interface FailedRun {
   readonly name: string
-  readonly ending: Ending
+  readonly ending: RunFailure
   readonly asked: string
   readonly answered: string
 }
 
-export interface DrivenImplementation {
+/** The combined results of all runs of an implementation that was driven through its adapter. */
+export interface AdapterResults {
   readonly implementation?: TraceHeader['implementation']
-  /** Those that any of the runs had. */
+  /** The Raft options that were enabled in at least one run. */
   readonly options: readonly string[]
-  readonly total: Total
-  /** Runs that it did not take part in, and why. */
+  readonly total: RunTotals
+  /** The runs that the implementation declined, each with the reason that it gave. */
   readonly declined: readonly (readonly [name: string, why: string])[]
-  readonly ended?: EndedRun
+  readonly ended?: FailedRun
 }
 
-const nameOf = ({ implementation }: DrivenImplementation): string =>
+const nameOf = ({ implementation }: AdapterResults): string =>
   [implementation?.name ?? 'the implementation', implementation?.version].join(' ').trim()
 
-const showEnding = ({ name, ending }: EndedRun): readonly string[] =>
+const showFailure = ({ name, ending }: FailedRun): readonly string[] =>
   match(ending)
     .with({ verdict: 'diverges' }, ({ divergence }) => [
       `${name}: ${showDivergence(divergence)}`,
       ...showExplanation(divergence),
     ])
     .with({ verdict: 'undecided' }, ({ line, limit }) => [
-      `${name}: undecided at event ${count(line - 1)}, the limit of ${limit} was reached`,
+      `${name}: undecided at event ${count(line - 1)}: ${limit}`,
     ])
     .with({ verdict: 'refused' }, ({ input, why }) => [
-      `${name}: server ${input.server} refuses ${input.action}, which the specification enables`,
-      `  It says: ${why}`,
+      `${name}: server ${input.server} rejected ${input.action}, which the specification enables`,
+      `  Reason given: ${why}`,
     ])
     .with({ verdict: 'undone' }, ({ server, action }) => [
-      `${name}: server ${server} has not done ${action}, which it says that it does by itself`,
-      '  The specification enables it in the state that was answered.',
+      `${name}: server ${server} did not take ${action}, which the adapter declares as automatic`,
+      '  The specification enables this action in the state that the adapter reported.',
     ])
     .exhaustive()
 
-const showLast = ({ asked, answered }: EndedRun): readonly string[] => [
-  `  asked:    ${asked}`,
-  `  answered: ${answered}`,
+const showLastExchange = ({ asked, answered }: FailedRun): readonly string[] => [
+  `  last request:  ${asked}`,
+  `  last response: ${answered}`,
 ]
 
-/** What was asked for, and what not. */
-const showEvents = ({ driven, refused, lost, leftOut, idle }: Total): readonly string[] => [
-  `  ${'events'.padEnd(15)} ${count(driven)} driven, ${count(refused)} refused${lost === 0 ? '' : `, ${plural(lost, 'message')} ignored`}`,
+/** Formats the counts of accepted, rejected, ignored, and skipped inputs, and of empty runs. */
+const showEvents = ({ driven, refused, lost, leftOut, idle }: RunTotals): readonly string[] => [
+  `  ${'events'.padEnd(15)} ${count(driven)} accepted, ${count(refused)} rejected${lost === 0 ? '' : `, ${plural(lost, 'message')} ignored`}`,
   ...(leftOut === 0
     ? []
-    : [
-        `  ${'left out'.padEnd(15)} ${plural(leftOut, 'input')}, not enabled where the run had come to`,
-      ]),
+    : [`  ${'skipped'.padEnd(15)} ${plural(leftOut, 'input')} (not enabled when scheduled)`]),
   ...(idle === 0 ? [] : [`  ${'without events'.padEnd(15)} ${plural(idle, 'run')}`]),
 ]
 
-/** By reason, how many runs the implementation did not take part in. */
-const showDeclined = (declined: DrivenImplementation['declined']): readonly string[] =>
+/** Formats the number of runs that the implementation declined, with one line per reason. */
+const showDeclined = (declined: AdapterResults['declined']): readonly string[] =>
   [...new Set(declined.map(([, why]) => why))].map((reason) => {
     const runs = declined.filter(([, why]) => why === reason).length
     return `  ${'declined'.padEnd(15)} ${plural(runs, 'run')}: ${reason}`
   })
 
-const showTotal = (total: Total): readonly string[] => [
-  ...showDifferences(total.differences, (kinds) => `give --accept ${kinds.join(',')}`),
+const showTotal = (total: RunTotals): readonly string[] => [
+  ...showDeviations(total.differences, (kinds) => `pass --accept ${kinds.join(',')}`),
   ...showEvents(total),
   ...showCoverage(total.coverage),
   ...showProperties(total),
 ]
 
-export const showDriven = (driven: DrivenImplementation): readonly string[] => {
+/** Formats the verdict or first failure, followed by the totals and coverage of all runs. */
+export const showAdapterResults = (driven: AdapterResults): readonly string[] => {
   const { total, declined, ended } = driven
   return [
     ...(ended === undefined
       ? [
-          `${nameOf(driven)}: conforms, ${plural(total.driven, 'event')} in ${plural(total.runs, 'run')}${showTerms(driven)}`,
+          `${nameOf(driven)}: conforms, ${plural(total.driven, 'event')} in ${plural(total.runs, 'run')}${showOptionsSuffix(driven)}`,
         ]
-      : [...showEnding(ended), ...showLast(ended)]),
+      : [...showFailure(ended), ...showLastExchange(ended)]),
     ...showDeclined(declined),
     ...showTotal(total),
   ]
 }
 
-export const drivenToJson = ({ total, declined, ended, ...rest }: DrivenImplementation) => ({
+/** Returns the results of `replay --adapter` as a JSON document for `--json`. */
+export const adapterResultsToJson = ({ total, declined, ended, ...rest }: AdapterResults) => ({
   ...(ended === undefined
     ? { verdict: 'conforms' }
     : { run: ended.name, ...ended.ending, asked: ended.asked, answered: ended.answered }),

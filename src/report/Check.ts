@@ -1,80 +1,88 @@
-/** What a person, or a program, sees of the check of one trace. */
+/** Formats the result of checking one trace as text and as JSON. */
 import { match } from 'ts-pattern'
-import type { CheckReport, Verdict } from '../check/Checker.ts'
+import type { CheckReport } from '../check/Checker.ts'
+import type { Verdict } from '../check/Verdict.ts'
 import type { CoverageReport } from '../check/observed/Coverage.ts'
 import type { Divergence, Reason } from '../check/reasons/Divergence.ts'
-import type { Differences, KindOfDifference } from '../check/differences/GoingOn.ts'
-import type { TakenLine } from '../check/TakenLine.ts'
+import type { DeviationSummary, DeviationGroup } from '../check/differences/GoingOn.ts'
+import type { LineExplanation } from '../check/TakenLine.ts'
 import type { Leadership } from '../check/Leadership.ts'
-import type { Explained } from '../check/Recent.ts'
-import { isFree } from '../check/known/Properties.ts'
+import type { ExplainedHistory } from '../check/Recent.ts'
+import { isAuxiliary } from '../check/known/Properties.ts'
 import { showDivergence, showExplanation, showReason } from './Divergence.ts'
 import { count, plural } from './Figures.ts'
 import { showFollowUp, type FollowUp } from './FollowUp.ts'
-import { inOneSentence } from './InWords.ts'
-import { notJudged } from './NotJudged.ts'
+import { summarizeDivergence } from './InWords.ts'
+import { uncheckedAspects } from './NotJudged.ts'
 
-/** A line that stands before the one that sends what it received. */
+/** A trace line that receives a message before the line, `sentAt`, that sends it. */
 export interface OutOfOrder {
   readonly line: number
   readonly sentAt: number
 }
 
-/** One trace, its verdict and what it cost. */
+/** The result of checking one run. Every field except `recent` appears in the `--json` output. */
 export interface CheckedTrace {
   readonly file: string
   readonly options: readonly string[]
-  /** The header names no options: these are what the lines show. */
+  /** True if the header omits `options`, so that they were inferred from the trace lines. */
   readonly optionsShown?: boolean
   readonly verdict: Verdict
   readonly report: CheckReport
-  /** Where the check went on behind lines that differ from the paper. */
-  readonly differences?: Differences
-  /** The lines conform in another order. */
+  /** The deviations from the specification that the checker found and continued past. */
+  readonly differences?: DeviationSummary
+  /** Set if the trace conforms only after its lines are put in causal order. */
   readonly outOfOrder?: OutOfOrder
-  /** The last line was cut off and left out: its number. */
+  /** The number of the final line, if it was incomplete and therefore ignored. */
   readonly tornLine?: number
-  /** The server whose lines were read, if they are all of one. */
+  /** Set if all checked lines come from this one server. */
   readonly onlyServer?: string
-  /** The files of the run, where each server has its own log. */
+  /** The run's trace files, if each server wrote its own. */
   readonly logs?: readonly string[]
-  /** Of these, the last lines that were cut off and left out, as `file:line`. */
+  /** The locations, as `file:line`, of incomplete final lines in the per-server files. */
   readonly tornLogs?: readonly string[]
-  /** Of a run that diverges. */
+  /** Output files and a command that reproduce the divergence. Set only if the run diverges. */
   readonly followUp?: FollowUp
-  /** Absent where nobody looked at a clock. */
+  /** The duration of the check. Absent if it was not measured. */
   readonly seconds?: number
-  /** The last steps, where they are to be shown. */
-  readonly recent?: Explained
-  /** The line that was asked about. */
-  readonly taken?: TakenLine
-  /** Who leads, where that was asked. */
+  /** The most recent steps, collected for the HTML report and the website. */
+  readonly recent?: ExplainedHistory
+  /** The checker's interpretation of the line selected by `--explain`. */
+  readonly taken?: LineExplanation
+  /** The cluster's leadership, collected for the `leader` command. */
   readonly leadership?: Leadership
 }
 
-/** Who gives one log of several finds the first message from another server without its send. */
-const showMissingLogs = ({ onlyServer, verdict }: CheckedTrace): readonly string[] => {
+/**
+ * Suggests passing the other servers' files if a single-server trace receives a message that was
+ * never sent.
+ */
+const showMissingFilesHint = ({ onlyServer, verdict }: CheckedTrace): readonly string[] => {
   const reasons = verdict.verdict === 'diverges' ? verdict.divergence.reasons : []
   return onlyServer !== undefined && reasons.some(({ _tag }) => _tag === 'NeverSent')
-    ? [`  All lines are of ${onlyServer}: if each server writes its own log, give all of them.`]
+    ? [
+        `  This file has lines from ${onlyServer} only. If each server writes its own file, pass all of the files.`,
+      ]
     : []
 }
 
+/** Formats a titled row of names, each followed by its count. */
 export const showCounts = (title: string, counts: Readonly<Record<string, number>>): string =>
   `  ${title.padEnd(15)} ${Object.entries(counts)
     .map(([name, n]) => `${name} ${count(n)}`)
     .join(', ')}`
 
+/** Formats a titled row of names, or returns no lines if `names` is empty. */
 export const showNames = (title: string, names: readonly string[]): readonly string[] =>
   names.length === 0 ? [] : [`  ${title.padEnd(15)} ${names.join(', ')}`]
 
-/** A line for each of what the servers keep, receive and send. */
+/** Formats one line per nonempty field group (`state`, `message`, `sent`) under a shared title. */
 const showFields = (title: string, lists: readonly (readonly [string, string])[]) =>
   lists
     .filter(([, fields]) => fields !== '')
     .map(([group, fields], k) => `  ${(k === 0 ? title : '').padEnd(15)} ${group}: ${fields}`)
 
-/** What was compared, and what never was. */
+/** Formats the actions taken and fields compared, and lists those that never occurred. */
 export const showCoverage = (coverage: CoverageReport): readonly string[] => {
   const { fields, fieldsNeverObserved } = coverage
   const groups = ['state', 'message', 'sent'].map((group) => {
@@ -100,15 +108,15 @@ export const showCoverage = (coverage: CoverageReport): readonly string[] => {
   ]
 }
 
-/** Under which options the verdict holds. */
-export const showTerms = ({ options }: Pick<CheckedTrace, 'options'>): string =>
+/** Returns a suffix naming the Raft options that a verdict assumes, or '' if there are none. */
+export const showOptionsSuffix = ({ options }: Pick<CheckedTrace, 'options'>): string =>
   options.length === 0
     ? ''
     : `, with the option${options.length > 1 ? 's' : ''} ${options.join(', ')}`
 
 const isPositive = ([, n]: readonly [string, number]): boolean => n > 0
 
-/** How often each property of Figure 3 was evaluated, and which never were. */
+/** Formats how often each property was evaluated, and lists those that never were. */
 export const showProperties = ({
   properties,
 }: Pick<CheckReport, 'properties'>): readonly string[] => {
@@ -122,162 +130,196 @@ export const showProperties = ({
   ]
 }
 
-/** How often lines differ in these ways, and where they first do, if that is to be told. */
-const showKinds = (
-  kinds: readonly KindOfDifference[],
-  placeOf?: (first: Divergence) => string,
+/**
+ * Formats each deviation with its line count and, if `showLocation` is given, its first location. A
+ * deviation that is not accepted also gets a one-sentence description.
+ */
+const showDeviationGroups = (
+  kinds: readonly DeviationGroup[],
+  showLocation?: (first: Divergence) => string,
 ): readonly string[] => {
   const width = Math.max(...kinds.map(({ kind }) => kind.length))
   return kinds.flatMap(({ kind, lines, first, isAccepted }) => [
-    `      ${kind.padEnd(width)}  ${plural(lines, 'line')}${placeOf === undefined ? '' : `, first ${placeOf(first)}`}`,
-    ...(isAccepted ? [] : [`        ${inOneSentence(first)}`]),
+    `      ${kind.padEnd(width)}  ${plural(lines, 'line')}${showLocation === undefined ? '' : `, first at ${showLocation(first)}`}`,
+    ...(isAccepted ? [] : [`        ${summarizeDivergence(first)}`]),
   ])
 }
 
-/** In which ways lines differ from the paper, though they keep what every safe Raft owes. */
-export const showDifferences = (
-  { kinds, promises }: Differences,
+/**
+ * Formats the unaccepted deviations, the accepted deviations, and the safety rules that the
+ * deviating lines satisfied. Returns no lines if there are no deviations.
+ *
+ * @param advice returns the instruction for accepting the named deviations
+ */
+export const showDeviations = (
+  { kinds, promises }: DeviationSummary,
   advice: (kinds: readonly string[]) => string,
-  placeOf?: (first: Divergence) => string,
+  showLocation?: (first: Divergence) => string,
 ): readonly string[] => {
   const accepted = kinds.filter(({ isAccepted }) => isAccepted)
-  const open = kinds.filter(({ isAccepted }) => !isAccepted)
-  const kept = Object.keys(promises)
+  const unaccepted = kinds.filter(({ isAccepted }) => !isAccepted)
+  const satisfied = Object.keys(promises)
   return [
-    ...(open.length === 0
+    ...(unaccepted.length === 0
       ? []
       : [
-          kept.length === 0
-            ? '  Differences from the paper, in lines that show too little to evaluate a promise:'
-            : '  Differences from the paper that break no promise of a safe Raft:',
-          ...showKinds(open, placeOf),
-          '  Which are known to be harmless, and why: docs/Differences.md',
-          `  To accept ${open.length === 1 ? 'it' : 'them'}, ${advice(open.map(({ kind }) => kind))}`,
+          satisfied.length === 0
+            ? '  Deviations from the paper (no safety rule could be confirmed on these lines):'
+            : '  Deviations from the paper that violate no safety rule:',
+          ...showDeviationGroups(unaccepted, showLocation),
+          '  See docs/Differences.md for the deviations that are known to be harmless.',
+          `  To accept ${unaccepted.length === 1 ? 'this deviation' : 'these deviations'}, ${advice(unaccepted.map(({ kind }) => kind))}`,
         ]),
     ...(accepted.length === 0
       ? []
-      : ['  Accepted differences from the paper:', ...showKinds(accepted, placeOf)]),
-    ...(kinds.length === 0 || kept.length === 0 ? [] : showNames('promises kept', kept)),
+      : ['  Accepted deviations from the paper:', ...showDeviationGroups(accepted, showLocation)]),
+    ...(kinds.length === 0 || satisfied.length === 0
+      ? []
+      : showNames('rules satisfied', satisfied)),
   ]
 }
 
-const showOrder = ({ line, sentAt }: OutOfOrder): string =>
-  `  line ${line} received what line ${sentAt} sends: the lines were read as a log for each server`
+const showReordering = ({ line, sentAt }: OutOfOrder): string =>
+  `  Line ${line} receives a message that is not sent until line ${sentAt}, so the lines were reordered across servers.`
 
-const showOptions = ({ options, optionsShown = false }: CheckedTrace): readonly string[] =>
+const showInferredOptions = ({ options, optionsShown = false }: CheckedTrace): readonly string[] =>
   optionsShown && options.length > 0
-    ? [`  The header names no options; what the lines show is "options":${JSON.stringify(options)}`]
+    ? [
+        `  The header lists no options, so they were inferred from the trace: "options":${JSON.stringify(options)}`,
+      ]
     : []
 
+/**
+ * Formats the part of the report after the verdict: hints, deviations, coverage, and statistics.
+ */
 export const showReport = (trace: CheckedTrace): readonly string[] => {
   const { report, logs, tornLine, tornLogs = [], seconds } = trace
   const speed = report.events / Math.max(seconds ?? 0, 0.001)
   return [
-    ...showMissingLogs(trace),
-    ...showOptions(trace),
-    ...(trace.outOfOrder === undefined ? [] : [showOrder(trace.outOfOrder)]),
+    ...showMissingFilesHint(trace),
+    ...showInferredOptions(trace),
+    ...(trace.outOfOrder === undefined ? [] : [showReordering(trace.outOfOrder)]),
     ...(trace.differences === undefined
       ? []
-      : showDifferences(
+      : showDeviations(
           trace.differences,
           (kinds) => `add to the header: "accept":${JSON.stringify(kinds)}`,
-          ({ server, line }) => `line ${line}${logs === undefined ? '' : ` of ${server}`}`,
+          ({ server, line }) => `line ${line}${logs === undefined ? '' : ` of ${server}'s file`}`,
         )),
-    ...(logs === undefined ? [] : showNames('one run', logs)),
+    ...(logs === undefined ? [] : showNames('merged files', logs)),
     ...showCoverage(report.coverage),
     ...showProperties(report),
     ...(trace.verdict.verdict === 'conforms'
-      ? notJudged(trace.options, report.coverage)
+      ? uncheckedAspects(trace.options, report.coverage)
       : []
-    ).flatMap((what) => showNames('not judged', [what])),
+    ).flatMap((aspect) => showNames('not checked', [aspect])),
     ...(report.unchecked === 0
       ? []
-      : [`  ${plural(report.unchecked, 'message')} received without a known send`]),
-    ...tornLogs.map((place) => `  ${place} is cut off and was left out`),
+      : [
+          `  ${plural(report.unchecked, 'received message')} assumed to have been sent before the trace began`,
+        ]),
+    ...tornLogs.map((place) => `  ${place} is incomplete and was ignored`),
     ...(report.order === undefined
       ? []
       : [
-          `  order of links  compared ${count(report.order.compared)}, not compared ${count(report.order.notCompared)}`,
+          `  message order   ${count(report.order.compared)} checked, ${count(report.order.notCompared)} not checked`,
         ]),
-    ...(tornLine === undefined ? [] : [`  line ${tornLine} is cut off and was left out`]),
-    `  ${plural(report.messages.count, 'message')} sent, ${Math.round(report.messages.bytes / Math.max(1, report.messages.count))} bytes each${seconds === undefined ? '' : `; ${count(Math.round(speed))} lines/s`}`,
+    ...(tornLine === undefined ? [] : [`  line ${tornLine} is incomplete and was ignored`]),
+    `  ${plural(report.messages.count, 'message')} tracked, ${Math.round(report.messages.bytes / Math.max(1, report.messages.count))} bytes each${seconds === undefined ? '' : `; ${count(Math.round(speed))} lines/s`}`,
   ]
 }
 
-const showNearest = ({ file }: CheckedTrace, nearest: Divergence | undefined): readonly string[] =>
+const showFurthestAttempt = (
+  { file }: CheckedTrace,
+  nearest: Divergence | undefined,
+): readonly string[] =>
   nearest === undefined
     ? []
     : [
-        '  Of what was tried, this came furthest:',
+        '  The merge order that got furthest failed here:',
         `${file}:${nearest.line}: ${showDivergence(nearest)}`,
         ...showExplanation(nearest),
       ]
 
-/** Votes and acknowledgements of which nobody knows: what rests on them may be wrong. */
-const isUnheardAnswer = (reason: Reason): boolean =>
+/**
+ * Returns true for a response that was never sent. The safety rules trust logged votes and
+ * acknowledgments, so they prove nothing if such a response was forged.
+ */
+const isUnsentResponse = (reason: Reason): boolean =>
   reason._tag === 'NeverSent' &&
   'type' in reason.message &&
   reason.message.type.endsWith('Response')
 
 /**
- * That a trace differs, and is safe as far as its lines tell: all of them, with what is accepted, and none
- * that rests on an answer which nobody is known to have sent.
+ * Returns a headline suffix saying that no safety rule is violated, or '' if that is not
+ * established. The claim requires that the entire trace was checked, at least one safety rule was
+ * satisfied, no violation was accepted, and no server received a response that was never sent.
  */
-const showGrade = ({ differences }: CheckedTrace): string => {
+const showSafetySuffix = ({ differences }: CheckedTrace): string => {
   if (differences === undefined || differences.ended !== undefined) return ''
   const { kinds, promises } = differences
-  const isOpen = kinds.some(
+  const isUnproven = kinds.some(
     ({ first: { property, reasons } }) =>
-      (property && !isFree(property)) || reasons.some(isUnheardAnswer),
+      (property && !isAuxiliary(property)) || reasons.some(isUnsentResponse),
   )
-  return !isOpen && Object.keys(promises).length > 0 ? ', and breaks no promise' : ''
+  return !isUnproven && Object.keys(promises).length > 0 ? '; no safety rule is violated' : ''
 }
 
-/** A difference is certain, whatever the lines hold that come after the last one judged. */
-const showEnd = ({ differences }: CheckedTrace, { line }: Divergence): readonly string[] => {
+/**
+ * Notes that checking stopped at an inconclusive line after the reported deviation. The deviation
+ * is still certain, because it does not depend on later lines.
+ */
+const showEarlyStop = ({ differences }: CheckedTrace, { line }: Divergence): readonly string[] => {
   const { ended } = differences ?? {}
   return ended === undefined || ended.line === line
     ? []
-    : [`  From line ${ended.line} of ${ended.server} on it is undecided.`]
+    : [
+        `  Checking stopped at line ${ended.line} (server ${ended.server}), so the rest of the trace is undecided.`,
+      ]
 }
 
-/** Why a trace was judged so, the place and the verdict first. */
+/** Formats a trace's verdict as a `file:line: verdict` headline followed by its explanation. */
 export const showVerdict = (trace: CheckedTrace): readonly string[] =>
   match(trace.verdict)
     .with({ verdict: 'conforms' }, () => [
-      `${trace.file}: conforms, ${plural(trace.report.events, 'event')}${showTerms(trace)}`,
+      `${trace.file}: conforms, ${plural(trace.report.events, 'event')}${showOptionsSuffix(trace)}`,
     ])
     .with({ verdict: 'diverges' }, ({ divergence }) => [
-      `${trace.file}:${divergence.line}: ${showDivergence(divergence)}${showGrade(trace)}`,
-      ...showEnd(trace, divergence),
+      `${trace.file}:${divergence.line}: ${showDivergence(divergence)}${showSafetySuffix(trace)}`,
+      ...showEarlyStop(trace, divergence),
       ...showExplanation(divergence),
       ...showFollowUp(trace.followUp ?? {}),
     ])
     .with({ verdict: 'undecided' }, ({ line, limit, remedy, nearest }) => [
-      `${trace.file}:${line}: undecided, the limit of ${limit} was reached`,
-      ...(remedy === undefined ? [] : [`  For a verdict: ${remedy}.`]),
-      ...showNearest(trace, nearest),
+      `${trace.file}:${line}: undecided: ${limit}`,
+      ...(remedy === undefined ? [] : [`  To get a verdict, ${remedy}.`]),
+      ...showFurthestAttempt(trace, nearest),
     ])
     .exhaustive()
 
-const showTaken = (file: string, taken: TakenLine): readonly string[] => {
+/** Formats the checker's interpretation of one trace line, for `--explain`. */
+const showLineExplanation = (file: string, taken: LineExplanation): readonly string[] => {
   const { line, server, actions, states, kind, reasons, compared, changed } = taken
-  const by = actions.length === 0 ? 'nothing that the paper does' : actions.join(', ')
+  const by = actions.length === 0 ? 'no action of the specification' : actions.join(', ')
   return [
-    `${file}:${line}: taken for ${by}, by ${server}${kind === undefined ? '' : `; it differs in ${kind}`}`,
-    ...(states > 1 ? [`  ${plural(states, 'state')} of ${server} fit; the first is shown`] : []),
+    `${file}:${line}: matches ${by} on server ${server}${kind === undefined ? '' : `; it differs in ${kind}`}`,
+    ...(states > 1
+      ? [`  ${server} has ${plural(states, 'possible state')} after this line; the first is shown`]
+      : []),
     ...reasons.flatMap(showReason),
     ...showNames('compared', compared),
     ...changed.map(([name, before, after]) => `  ${name}: ${before} -> ${after}`),
   ]
 }
 
+/** Returns the lines of the full report that `check` prints for one run. */
 export const showCheckedTrace = (trace: CheckedTrace): readonly string[] => [
-  ...(trace.taken === undefined ? [] : showTaken(trace.file, trace.taken)),
+  ...(trace.taken === undefined ? [] : showLineExplanation(trace.file, trace.taken)),
   ...showVerdict(trace),
   ...showReport(trace),
 ]
 
+/** Returns the result for one run as a JSON document for `--json`. */
 export const checkedTraceToJson = ({
   file,
   options,

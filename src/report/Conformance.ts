@@ -1,25 +1,29 @@
-/** What a person sees of `conform`. */
+/** Formats the results of `conform`, which compares the core with the TLA+ specification. */
 import type { ActionRow, ConformResult } from '../conform/transitions/conform.ts'
-import type { Difference } from '../conform/transitions/Difference.ts'
+import type { ConformMismatch } from '../conform/transitions/Difference.ts'
 import { count, duration, plural } from './Figures.ts'
 import { type Column, showTable } from './Table.ts'
 
-/** A model that was compared, how long it took, and what speaks against it although it agrees. */
-export interface Compared {
+/**
+ * The comparison result for one model. `failures` lists problems other than a mismatch between the
+ * core and the specification, such as an unexpected state count.
+ */
+export interface ModelComparison {
   readonly result: ConformResult
   readonly seconds: number
   readonly failures: readonly string[]
 }
 
-export interface Conformance {
-  readonly models: readonly Compared[]
-  /** Actions that occur in no model: not judged where models were named. */
+export interface ConformanceReport {
+  readonly models: readonly ModelComparison[]
+  /** The actions that occurred in no model. Empty if only selected models were compared. */
   readonly never: readonly string[]
   readonly seconds: number
   readonly workers: number
 }
 
-export const holds = ({ models, never }: Conformance): boolean =>
+/** Returns true if no model has a mismatch or a failure and every action occurred. */
+export const isPassing = ({ models, never }: ConformanceReport): boolean =>
   never.length === 0 &&
   models.every(({ result, failures }) => result.difference === undefined && failures.length === 0)
 
@@ -56,12 +60,12 @@ const modelRow = (
   duration(seconds * 1000),
 ]
 
-const verdictOf = ({ result, failures }: Compared): string => {
+const verdictOf = ({ result, failures }: ModelComparison): string => {
   if (result.difference !== undefined) return 'DIFFERS'
   return failures.length > 0 ? 'FAILS' : 'agrees'
 }
 
-const modelTable = ({ models, seconds }: Conformance): readonly string[] => {
+const modelTable = ({ models, seconds }: ConformanceReport): readonly string[] => {
   const results = models.map(({ result }) => result)
   return showTable(modelColumns, [
     ...models.map((compared) =>
@@ -77,8 +81,8 @@ const occurred = (results: readonly ConformResult[], { action }: ActionRow): num
 const isPossible = (results: readonly ConformResult[], { action }: ActionRow): boolean =>
   results.some(({ actions }) => actions.some((row) => row.action === action && row.possible))
 
-/** Every action that can occur under the options of any model. */
-const actionTable = ({ models }: Conformance): readonly string[] => {
+/** Formats occurrence counts for every action that the options of at least one model allow. */
+const actionTable = ({ models }: ConformanceReport): readonly string[] => {
   const results = models.map(({ result }) => result)
   const actions = (results[0]?.actions ?? []).filter((row) => isPossible(results, row))
   return showTable(
@@ -92,15 +96,21 @@ const actionTable = ({ models }: Conformance): readonly string[] => {
   )
 }
 
-const showRun = ({ run }: Difference): readonly string[] =>
+const showCounterexample = ({ run }: ConformMismatch): readonly string[] =>
   run.flatMap(({ action, state }, k) => {
     const before = run[k - 1]?.state
     const changed = state.filter(([, value], cell) => before?.[cell]?.[1] !== value)
     return [`  ${k + 1}. ${action}`, ...changed.map(([n, v]) => `       ${n} = ${v}`)]
   })
 
-/** A difference, whole: the run that leads to it, then both sides beside each other. */
-export const showDifference = (model: string, difference: Difference): readonly string[] => {
+/**
+ * Formats a mismatch between the core and the specification: the shortest counterexample, the
+ * variables that differ, and the false conjunct if the specification disables the action.
+ */
+export const showConformMismatch = (
+  model: string,
+  difference: ConformMismatch,
+): readonly string[] => {
   const { what, action, step, depth, variables, why } = difference
   const sides = variables.flatMap(({ name, before, spec, core }) => [
     `  ${name}`,
@@ -111,59 +121,61 @@ export const showDifference = (model: string, difference: Difference): readonly 
   return [
     `${model}: ${what}`,
     ...(action === undefined ? [] : [`  at ${action}`]),
-    ...(step === undefined ? [] : [`  step(${step.event}) says ${step.labels.join(', ')}`]),
+    ...(step === undefined
+      ? []
+      : [`  step(${step.event}) reports the actions ${step.labels.join(', ')}`]),
     ...(depth === 0
       ? []
       : [
-          `The shortest run to it, ${plural(depth, 'state')}, changed variables only:`,
-          ...showRun(difference),
+          `Shortest counterexample (${plural(depth, 'state')}, showing changed variables only):`,
+          ...showCounterexample(difference),
         ]),
-    ...(sides.length === 0 ? [] : ['The two sides, where they differ:', ...sides]),
+    ...(sides.length === 0 ? [] : ['Variables that differ:', ...sides]),
     ...(why === undefined
       ? []
-      : ['Why the specification does not take it:', ...why.map((line) => `    ${line}`)]),
+      : ['The specification does not enable this action:', ...why.map((line) => `    ${line}`)]),
   ]
 }
 
-const showFailures = ({ models, never }: Conformance): readonly string[] => [
+const showFailures = ({ models, never }: ConformanceReport): readonly string[] => [
   ...models.flatMap(({ result, failures }) =>
     result.difference === undefined
       ? failures.map((failure) => `${result.model}: ${failure}`)
-      : showDifference(result.model, result.difference),
+      : showConformMismatch(result.model, result.difference),
   ),
-  ...never.map((action) => `vacuous: ${action} occurs in no model`),
+  ...never.map((action) => `vacuous: ${action} never occurs in any model`),
 ]
 
-const showSummary = (conformance: Conformance): readonly string[] => {
+const showSummary = (conformance: ConformanceReport): readonly string[] => {
   const results = conformance.models.map(({ result }) => result)
   const rules = sumOf(results, ({ transitions }) => transitions.rules)
   const applications = sumOf(results, (result) => result.applications)
   const steps = sumOf(results, (result) => result.steps.compared)
   const labels = sumOf(results, (result) => result.steps.labels)
-  const verdict = holds(conformance)
-    ? 'Specification and core agree in every transition.'
-    : 'Specification and core are NOT shown to agree.'
+  const verdict = isPassing(conformance)
+    ? 'The specification and the core agree on every transition.'
+    : 'FAILED: could not show that the specification and the core agree.'
   return [
     verdict,
-    `${plural(rules, 'transition')} by rules of src/raft compared (${plural(applications, 'distinct rule application')} executed),`,
-    `${plural(steps, 'step')} replayed in the specification (${plural(labels, 'action')}),`,
-    `in ${duration(conformance.seconds * 1000)} with ${plural(conformance.workers, 'worker')}.`,
+    `Compared ${plural(rules, 'transition')} of the rules in src/raft (${plural(applications, 'distinct rule application')}).`,
+    `Replayed ${plural(steps, 'step')} of the core in the specification (${plural(labels, 'action')}).`,
+    `Finished in ${duration(conformance.seconds * 1000)} with ${plural(conformance.workers, 'worker')}.`,
   ]
 }
 
-/** The whole report. */
-export const showConformance = (conformance: Conformance): readonly string[] => [
+/** Formats the full `conform` report: tables of models and actions, any failures, and a summary. */
+export const showConformance = (conformance: ConformanceReport): readonly string[] => [
   ...modelTable(conformance),
   '',
   ...actionTable(conformance),
   '',
-  ...(holds(conformance) ? [] : [...showFailures(conformance), '']),
+  ...(isPassing(conformance) ? [] : [...showFailures(conformance), '']),
   ...showSummary(conformance),
 ]
 
-/** The same for programs. */
-export const conformanceToJson = (conformance: Conformance) => ({
-  verdict: holds(conformance) ? 'conforms' : 'differs',
+/** Returns the `conform` report as a JSON document for `--json`. */
+export const conformanceToJson = (conformance: ConformanceReport) => ({
+  verdict: isPassing(conformance) ? 'conforms' : 'differs',
   seconds: conformance.seconds,
   workers: conformance.workers,
   never: conformance.never,

@@ -1,36 +1,47 @@
-/** Why a line is no step of the specification, as text. */
+/** Formats the explanation of why a trace line does not conform to the specification. */
 import { match } from 'ts-pattern'
-import { isFree, type Violation } from '../check/known/Properties.ts'
-import type { Difference } from '../check/observed/Observation.ts'
-import type { Divergence, FalseConjunct, Reason, Wait } from '../check/reasons/Divergence.ts'
+import { isAuxiliary, type PropertyViolation } from '../check/known/Properties.ts'
+import type { FieldDifference } from '../check/observed/Observation.ts'
+import type {
+  Divergence,
+  RenderedConjunct,
+  Reason,
+  BlockedReceive,
+} from '../check/reasons/Divergence.ts'
 import { sectionOf } from '../mapping/sections.ts'
 import { showSpan } from '../tla/Embedding.ts'
-import { isEssential } from './essential.ts'
+import { isAlwaysShown } from './essential.ts'
 import { count, plural } from './Figures.ts'
-import { inFigure2 } from './InWords.ts'
+import { showFigure2Rule } from './InWords.ts'
 
-export const showDifference = ({ field, expected, observed }: Difference): string =>
+/** Formats the expected and observed values of one field as an indented line. */
+export const showDifference = ({ field, expected, observed }: FieldDifference): string =>
   `      ${field}: expected ${expected}, observed ${observed}`
 
-const showWait = (wait: Wait): readonly string[] => {
+const showBlockedReceive = (wait: BlockedReceive): readonly string[] => {
   const { server, line, message, sentAt, senderWaitsAt, wasSent, reasons } = wait
   const later =
     sentAt === undefined
-      ? `has not sent before its line ${senderWaitsAt.line}`
-      : `sends at its line ${sentAt.line}, after its line ${senderWaitsAt.line}`
-  const sending = wasSent ? 'had sent, but that does not explain the line' : later
+      ? `has not sent as of its line ${senderWaitsAt.line}`
+      : `sends only at its line ${sentAt.line}, but it is blocked at its line ${senderWaitsAt.line}`
+  const sending = wasSent ? 'has already sent, but the line still does not match' : later
   return [
-    `      ${server} received at its line ${line} what ${senderWaitsAt.server} ${sending}:`,
+    `      Line ${line} of ${server} receives a message that ${senderWaitsAt.server} ${sending}:`,
     `        ${JSON.stringify(message)}`,
     ...reasons.flatMap(showReason).map((text) => `      ${text}`),
   ]
 }
 
-const showConjunct = ({ text, span, values, error }: FalseConjunct): readonly string[] => [
-  `      ${showSpan(span)}: ${text} is ${error ?? 'false'}${sectionOf(span.file)}`,
+/** Returns the phrase that follows a conjunct's text: "is false", or its evaluation error. */
+export const showConjunctResult = (error: string | undefined): string =>
+  error === undefined ? 'is false' : `cannot be evaluated: ${error}`
+
+const showConjunct = ({ text, span, values, error }: RenderedConjunct): readonly string[] => [
+  `      ${showSpan(span)}: ${text} ${showConjunctResult(error)}${sectionOf(span.file)}`,
   ...values.map(({ text: name, shown }) => `        ${name} = ${shown}`),
 ]
 
+/** Formats one reason why a trace line does not match, as a heading line followed by details. */
 export const showReason = (reason: Reason): readonly string[] =>
   match(reason)
     .with({ _tag: 'NotEnabled' }, ({ action, conjuncts }) => [
@@ -38,132 +49,156 @@ export const showReason = (reason: Reason): readonly string[] =>
       ...conjuncts.flatMap(showConjunct),
     ])
     .with({ _tag: 'NeverSent' }, ({ message, differences = [] }) => [
-      '  The message received was never sent:',
+      '  The received message was never sent:',
       `      ${JSON.stringify(message)}`,
       ...(differences.length === 0
         ? []
         : [
-            `  What ${message.source ?? 'a server'} could send so far differs from it:`,
+            `  The closest message that ${message.source ?? 'a server'} could have sent differs in these fields:`,
             ...differences.map(showDifference),
           ]),
     ])
     .with({ _tag: 'Circle' }, ({ waits }) => [
-      '  No server can go on, since each of these lines waits for another:',
-      ...waits.flatMap(showWait),
+      '  The files cannot be merged because these lines depend on each other in a cycle:',
+      ...waits.flatMap(showBlockedReceive),
     ])
     .with({ _tag: 'Overtaken' }, ({ message, sentAt, by }) => [
-      '  The message received was overtaken, on a link that keeps its order:',
+      '  The received message is out of order, but the header declares an ordered network:',
       `      ${JSON.stringify(message)}`,
-      `      ${by.sentAt.server} sent it ${sentAt === undefined ? 'before the trace' : `in line ${sentAt.line}`}, and in line ${by.sentAt.line} what ${by.receivedAt.server} had received by line ${by.receivedAt.line}`,
+      `      ${by.sentAt.server} sent it ${sentAt === undefined ? 'before the trace began' : `at line ${sentAt.line}`}, but by line ${by.receivedAt.line}, ${by.receivedAt.server} had already received the message sent at line ${by.sentAt.line}.`,
     ])
     .with({ _tag: 'NotAllowed' }, ({ action, under, unless }) => [
       under.length === 0
-        ? `  ${action} does not occur with the option ${unless ?? ''}, which the header names.`
-        : `  ${action} needs ${under.join(' or ')} among the options of the header.`,
+        ? `  ${action} cannot occur while the option ${unless ?? ''} is enabled.`
+        : `  ${action} requires the option ${under.join(' or ')}, which is not listed in the header.`,
     ])
     .with({ _tag: 'NotAddressed' }, ({ message }) => [
-      '  The message received is to another server:',
+      '  The received message is addressed to a different server:',
       `      ${JSON.stringify(message)}`,
     ])
     .with({ _tag: 'NotHandled' }, ({ actions, message }) => [
-      `  The line received a message, but ${actions.join(', ')} does not handle it:`,
+      `  The received message is not handled by ${actions.join(' or ')}:`,
       `      ${JSON.stringify(message)}`,
     ])
     .with({ _tag: 'SendsOther' }, ({ action, message, differences, because }) => [
-      `  ${action} sends what the line does not have:`,
+      `  The line does not match the message that ${action} sends in the specification:`,
       `      ${message}`,
       ...differences.map(showDifference),
       ...because.flatMap(showConjunct),
     ])
     .with({ _tag: 'SendsMore' }, ({ actions, observed }) => [
-      `  Nothing enabled ${actions.length === 0 ? 'here' : `after ${actions.join(', ')}`} sends:`,
+      `  The line shows messages that no enabled action sends${actions.length === 0 ? '' : ` after ${actions.join(', ')}`}:`,
       ...observed.map((message) => `      ${JSON.stringify(message)}`),
     ])
     .with({ _tag: 'OtherState' }, ({ actions, differences }) => [
-      `  ${actions.length === 0 ? 'Without any action' : `After ${actions.join(', ')}`} the state differs:`,
+      `  The logged state does not match the specification ${actions.length === 0 ? 'if no action is taken' : `after ${actions.join(', ')}`}:`,
       ...differences.map(showDifference),
     ])
     .exhaustive()
 
-/** What a line does that it should not, and where. */
+/** Returns the headline for a divergence, such as `breaks OneVote at event 4, on server s2`. */
 export const showDivergence = ({ property, event, server }: Divergence): string => {
   const differs =
     property === undefined ? 'differs from the paper' : `differs in ${property.property}`
-  const what = property === undefined || isFree(property) ? differs : `breaks ${property.property}`
-  return `${what} at ${event === 0 ? 'the start' : `event ${count(event)}`}, on server ${server}`
+  const verdict =
+    property === undefined || isAuxiliary(property) ? differs : `breaks ${property.property}`
+  return `${verdict} ${event === 0 ? 'in the initial state' : `at event ${count(event)}`}, on server ${server}`
 }
 
-export const showProperty = ({ because, earlier }: Violation): string =>
-  `  ${because}${earlier === undefined ? '' : ` (line ${earlier.line}, of ${earlier.server})`}.`
+/** Formats a violation as a sentence, citing the earlier trace line involved, if any. */
+export const showViolation = ({ because, earlier }: PropertyViolation): string =>
+  `  ${because}${earlier === undefined ? '' : ` (see line ${earlier.line}, server ${earlier.server})`}.`
 
-/** Terms that are pairs of a number and a server let a later server lead the same number. */
-const showPairs = ({ server, property }: Divergence): readonly string[] => {
+/**
+ * Suggests how to log terms for implementations whose terms are (number, server ID) pairs. In those
+ * implementations, a server with a higher ID can become leader with the same term number, which
+ * looks like a violation of Election Safety.
+ */
+const showCompositeTermHint = ({ server, property }: Divergence): readonly string[] => {
   const earlier = property?.property === 'ElectionSafety' ? property.earlier?.server : undefined
   const isLater =
     earlier !== undefined && earlier.localeCompare(server, undefined, { numeric: true }) < 0
   return isLater
     ? [
-        '  If a term of your system is a pair of a number and a server, log one number for both: the number',
-        '  times how many servers there are, plus the place of the server.',
+        "  If your implementation's terms are (number, server ID) pairs, log each term as one integer:",
+        '  number * (count of servers) + (position of the server in ID order).',
       ]
     : []
 }
 
-/** A witness is sent something in the place of each command; no line tells that from a command that is garbled. */
-const showWitness = ({ server, property, reasons }: Divergence): readonly string[] =>
+/**
+ * Suggests how to log a witness, which receives placeholders instead of commands. The checker
+ * cannot distinguish a placeholder from a corrupted command.
+ */
+const showWitnessHint = ({ server, property, reasons }: Divergence): readonly string[] =>
   property?.property === 'LogMatching' &&
-  reasons.some((one) => one._tag === 'NeverSent' && one.differences?.[0]?.field === 'entries')
+  reasons.some(
+    (reason) => reason._tag === 'NeverSent' && reason.differences?.[0]?.field === 'entries',
+  )
     ? [
-        `  If ${server} is a witness, which gets entries without their commands, log those without "value".`,
+        `  If ${server} is a witness that receives entries without their commands, omit "value" from those entries.`,
       ]
     : []
 
-/** The paper's logs begin empty; many a cluster begins with an entry that names its servers. */
-const showEmptyStart = ({
+/**
+ * Suggests declaring initial logs if a line shows entries in a log that should still be empty. Logs
+ * start empty in the paper, but many implementations bootstrap them with a configuration entry.
+ */
+const showInitialLogHint = ({
   server,
   asAtStart,
   reasons,
   property,
 }: Divergence): readonly string[] => {
-  const isUnexpected = ({ field, expected }: Difference): boolean =>
+  const isUnexpected = ({ field, expected }: FieldDifference): boolean =>
     ['lastLogIndex', 'logLength', 'prevLogIndex'].includes(field) && expected === '0'
-  const tellsOfEntries =
+  const showsEntries =
     property?.property === 'AsksTruly' ||
     reasons.some((reason) => 'differences' in reason && reason.differences.some(isUnexpected))
-  return tellsOfEntries && asAtStart.includes('log')
+  return showsEntries && asAtStart.includes('log')
     ? [
-        `  If ${server} began with an entry in its log, say so of each server in the header, as`,
+        `  If ${server} starts with an entry in its log, declare each server's initial log in the header:`,
         `      "initial":{"${server}":{"currentTerm":0,"log":[{"term":0}]}}`,
       ]
     : []
 }
 
-/** Of a message that nobody sent, nor one like it, the line may be missing. */
-const showMissingLine = ({ reasons }: Divergence): readonly string[] =>
+/** Suggests that a send was not logged if the sender never sent any similar message. */
+const showMissingSendHint = ({ reasons }: Divergence): readonly string[] =>
   reasons.some((reason) => reason._tag === 'NeverSent' && (reason.differences ?? []).length === 0)
-    ? ['  If it was: is a line of its sender missing, or written too late?']
+    ? ["  If the message was sent, the sender's trace line may be missing or logged too late."]
     : []
 
-/** What tells the state of a server from that of one which has just started for the first time. */
+/**
+ * Formats the server's state before the divergent line. Variables that still have their initial
+ * values are only counted, except for the few that are always shown.
+ */
 const showState = ({ server, before, fitting, asAtStart }: Divergence): readonly string[] => {
   if (before.length === 0) return []
-  const shown = before.filter(([name]) => isEssential(name) || !asAtStart.includes(name))
+  const shown = before.filter(([name]) => isAlwaysShown(name) || !asAtStart.includes(name))
   const others = before.length - shown.length
   return [
-    `  The state of ${server} before the line${fitting === 1 ? '' : `, one of ${count(fitting)} that fit`}:`,
+    `  State of ${server} before this line${fitting === 1 ? '' : ` (one of ${count(fitting)} possible states)`}:`,
     ...shown.map(([name, value]) => `      ${name} = ${value}`),
-    ...(others === 0 ? [] : [`      and ${plural(others, 'variable')} as at the start`]),
+    ...(others === 0
+      ? []
+      : [
+          `      (${plural(others, 'other variable at its initial value', 'other variables at their initial values')})`,
+        ]),
   ]
 }
 
-/** Why a line diverges, and from which state. */
+/**
+ * Formats the details of a divergence: the violated property or Figure 2 rule, hints about common
+ * logging mistakes, the reasons why no action matches, and the server's prior state.
+ */
 export const showExplanation = (divergence: Divergence): readonly string[] => [
-  ...(divergence.property === undefined ? [] : [showProperty(divergence.property)]),
-  ...inFigure2(divergence).map((rule) => `  ${rule}`),
-  ...showPairs(divergence),
-  ...showWitness(divergence),
-  ...showEmptyStart(divergence),
+  ...(divergence.property === undefined ? [] : [showViolation(divergence.property)]),
+  ...showFigure2Rule(divergence).map((rule) => `  ${rule}`),
+  ...showCompositeTermHint(divergence),
+  ...showWitnessHint(divergence),
+  ...showInitialLogHint(divergence),
   ...divergence.reasons.flatMap(showReason),
-  ...showMissingLine(divergence),
+  ...showMissingSendHint(divergence),
   ...showState(divergence),
 ]

@@ -1,4 +1,4 @@
-/** What a person, or a program, sees of an exploration. */
+/** Formats the results of model checking (`explore`) as text and as JSON. */
 import { match } from 'ts-pattern'
 import { neverOccurring, showSpan } from '../tla/Embedding.ts'
 import type {
@@ -6,7 +6,7 @@ import type {
   Diagnostic,
   Ending,
   Loop,
-  Outcome,
+  ExplorationOutcome,
   StepLabel,
   TraceState,
   Violation,
@@ -14,15 +14,18 @@ import type {
 import { count, duration, megabytes, plural } from './Figures.ts'
 import { showTable } from './Table.ts'
 
-/** An outcome and what it cost. */
-export type Exploration = {
-  readonly outcome: Outcome
+/** The outcome of a model checking run, with the time and memory that it took. */
+export type TimedExploration = {
+  readonly outcome: ExplorationOutcome
   readonly seconds: number
-  /** Of the process that explored, in bytes; undefined where it was not measured. */
+  /** The model checker's peak memory use in bytes, or undefined if it was not measured. */
   readonly peakMemory: number | undefined
 }
 
-/** `holds`, `violated` and `undecided` are exit codes 0, 1 and 3; `unusable` is 2. */
+/**
+ * Returns the verdict of a model checking run. The exit codes are 0 for `holds`, 1 for `violated`,
+ * 2 for `unusable`, and 3 for `undecided`.
+ */
 export const verdictOf = (ending: Ending): 'holds' | 'violated' | 'undecided' | 'unusable' =>
   match(ending)
     .with({ _tag: 'Complete' }, () => 'holds' as const)
@@ -39,7 +42,9 @@ const showStep = (step: StepLabel | undefined): string => {
   return step.args.length === 0 ? step.action : `${step.action}(${step.args.join(', ')})`
 }
 
-/** Only what changed, after the first state: a state of Raft has a dozen variables. */
+/**
+ * Returns the variables whose values differ from `before`, or all variables for the first state.
+ */
 const changedVariables = (state: TraceState, before: TraceState | undefined) =>
   state.variables.filter(([, value], i) => before?.variables[i]?.[1] !== value)
 
@@ -63,18 +68,18 @@ const showTrace = (title: string, trace: readonly TraceState[]): readonly string
     ? []
     : [
         '',
-        `${title}, ${plural(trace.length, 'state')}, changed variables only:`,
+        `${title} (${plural(trace.length, 'state')}, showing changed variables only):`,
         ...trace.flatMap(showState),
       ]
 
 const showLoop = ({ to, step }: Loop): string =>
   step === undefined
-    ? `It stays in state ${to + 1} for ever: no fairness condition makes it go on.`
-    : `Back to state ${to + 1}: ${showStep(step)}, and so on for ever.`
+    ? `The behavior stutters in state ${to + 1} forever, because no fairness condition requires another step.`
+    : `Back to state ${to + 1}: ${showStep(step)}. This loop repeats forever.`
 
-const nameViolation = (violation: Violation): string =>
+const describeViolation = (violation: Violation): string =>
   match(violation)
-    .with({ kind: 'deadlock' }, () => 'Deadlock: a state without a successor is reachable')
+    .with({ kind: 'deadlock' }, () => 'Deadlock: reached a state that has no successor')
     .with(
       { kind: 'assumption' },
       { kind: 'postcondition' },
@@ -90,33 +95,43 @@ const nameViolation = (violation: Violation): string =>
     .with({ kind: 'temporal property' }, ({ name }) =>
       name === '' ? 'A temporal property is violated' : `Temporal property ${name} is violated`,
     )
-    .with({ kind: 'initial predicate' }, ({ name }) => `Property ${name} is false initially`)
+    .with(
+      { kind: 'initial predicate' },
+      ({ name }) => `Property ${name} is false in an initial state`,
+    )
     .exhaustive()
 
-const nameEnding = (ending: Ending): string =>
+const describeEnding = (ending: Ending): string =>
   match(ending)
-    .with({ _tag: 'Complete' }, () => 'No violation: every reachable state was examined.')
-    .with({ _tag: 'Violated' }, ({ violation }) => `${nameViolation(violation)}.`)
+    .with({ _tag: 'Complete' }, () => 'No violation found. Every reachable state was checked.')
+    .with({ _tag: 'Violated' }, ({ violation }) => `${describeViolation(violation)}.`)
     .with(
       { _tag: 'EvaluationError' },
-      ({ diagnostic }) => `Cannot be evaluated: ${showDiagnostic(diagnostic)}`,
+      ({ diagnostic }) => `Evaluation failed: ${showDiagnostic(diagnostic)}`,
     )
     .with(
       { _tag: 'LimitReached' },
-      ({ limit }) => `Undecided: stopped at the limit of ${limit}; no violation so far.`,
+      ({ limit }) => `Undecided: reached the limit of ${limit} without finding a violation.`,
     )
     .exhaustive()
 
-/** What another program has said, and the run that leads there. */
-const showEvidence = ({ ending, seed }: Outcome): readonly string[] => {
+/**
+ * Formats the details of a violation or error: any additional diagnostics and the counterexample. A
+ * counterexample from random simulation is not labeled as the shortest.
+ */
+const showEvidence = ({ ending, seed }: ExplorationOutcome): readonly string[] => {
   const found = ending._tag === 'Violated' ? ending.violation : ending
   if ('loop' in found)
-    return [...showTrace('A run that never ends', found.trace), '', showLoop(found.loop)]
+    return [
+      ...showTrace('Counterexample with an infinite loop', found.trace),
+      '',
+      showLoop(found.loop),
+    ]
   const details = 'diagnostic' in found ? found.diagnostic.details : undefined
   return [
     ...(details ?? []).map((line) => `  ${line}`),
     ...('trace' in found
-      ? showTrace(seed === undefined ? 'The shortest run to it' : 'A run to it', found.trace)
+      ? showTrace(seed === undefined ? 'Shortest counterexample' : 'Counterexample', found.trace)
       : []),
   ]
 }
@@ -137,32 +152,34 @@ const showWarning = (never: readonly string[]): readonly string[] =>
     ? []
     : [
         '',
-        `WARNING: ${never.length === 1 ? 'an action' : 'actions'} of Next never occurred: ${never.join(', ')}`,
+        `WARNING: ${never.length === 1 ? 'this action' : 'these actions'} of Next never occurred: ${never.join(', ')}`,
       ]
 
-const showCosts = ({ outcome, seconds, peakMemory }: Exploration): string =>
+const showResourceUse = ({ outcome, seconds, peakMemory }: TimedExploration): string =>
   [
     duration(seconds * 1000),
     ...(peakMemory === undefined ? [] : [`peak memory ${megabytes(peakMemory)}`]),
-    outcome.engine === 'tlc' ? 'TLC' : 'built-in engine',
+    outcome.engine === 'tlc' ? 'TLC' : 'built-in model checker',
     ...(outcome.seed === undefined ? [] : [`seed ${outcome.seed}`]),
   ].join(', ')
 
-/** The whole report. */
-export const showExploration = (exploration: Exploration): readonly string[] => {
+/** Formats the full `explore` report: verdict, counterexample, per-action counts, and totals. */
+export const showExploration = (exploration: TimedExploration): readonly string[] => {
   const { outcome } = exploration
   const { generated, distinct, depth, queued, actions = [] } = outcome
-  const left = queued === 0 ? '' : `, ${count(queued)} not expanded`
+  const queuedSuffix = queued === 0 ? '' : `, ${count(queued)} still queued`
   return [
-    `${outcome.module}: ${nameEnding(outcome.ending)}`,
+    `${outcome.module}: ${describeEnding(outcome.ending)}`,
     ...(outcome.leftOut
-      ? [`NOT CHECKED, as asked: what is temporal of ${outcome.leftOut.join(', ')}.`]
+      ? [
+          `NOT CHECKED (skipped on request): the temporal formulas in ${outcome.leftOut.join(', ')}.`,
+        ]
       : []),
     ...showEvidence(outcome),
     ...showActions(actions),
     ...showWarning(neverOccurring(outcome)),
     '',
-    `${plural(generated, 'state')} generated, ${count(distinct)} distinct, depth ${depth}${left} (${showCosts(exploration)})`,
+    `${plural(generated, 'state')} generated, ${count(distinct)} distinct, depth ${depth}${queuedSuffix} (${showResourceUse(exploration)})`,
   ]
 }
 
@@ -191,8 +208,8 @@ const endingToJson = (ending: Ending) =>
     }))
     .exhaustive()
 
-/** The same as data, for `--json`. Values are TLA+ text. */
-export const explorationToJson = ({ outcome, seconds, peakMemory }: Exploration) => ({
+/** Returns the `explore` report as a JSON document for `--json`. Values are in TLA+ syntax. */
+export const explorationToJson = ({ outcome, seconds, peakMemory }: TimedExploration) => ({
   verdict: verdictOf(outcome.ending),
   module: outcome.module,
   engine: outcome.engine,

@@ -1,13 +1,15 @@
-import { type FalseConjunct, showSpan } from '../tla/Embedding.ts'
+import { type ExplainedConjunct, showSpan } from '../tla/Embedding.ts'
 
-/** Where and what, then what its parts are worth, a line each. */
+/**
+ * Formats a false conjunct: its location and source text, then one line per subexpression value.
+ */
 export const showFalseConjunct = ({
   text,
   span,
   values,
   error,
-}: FalseConjunct): readonly string[] => [
+}: ExplainedConjunct): readonly string[] => [
   `${showSpan(span)}: ${text}`,
-  error === undefined ? '  is false, with' : `  cannot be evaluated: ${error}`,
+  error === undefined ? '  is false, where' : `  cannot be evaluated: ${error}`,
   ...values.map(({ text: name, shown }) => `    ${name} = ${shown}`),
 ]

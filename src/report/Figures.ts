@@ -1,13 +1,16 @@
-/** Numbers as people read them. The same on every machine: no locale of the environment counts. */
+/** Formats numbers for reports. The output does not depend on the locale. */
 
-/** `1,234,567`. */
+/** Formats an integer with thousands separators, as in `1,234,567`. */
 export const count = (n: number): string => n.toFixed(0).replace(/\B(?=(?:\d{3})+$)/g, ',')
 
-/** `1 state`, `2 states`; for nouns that take more than an s, `plural(n, 'entry', 'entries')`. */
+/**
+ * Formats a count with its noun, as in `1 state` or `2 states`. Pass `nouns` for an irregular
+ * plural: `plural(n, 'entry', 'entries')`.
+ */
 export const plural = (n: number, noun: string, nouns = `${noun}s`): string =>
   `${count(n)} ${n === 1 ? noun : nouns}`
 
-/** `850 ms`, `12.3 s`, `2 min 05 s`. */
+/** Formats a duration, as in `850 ms`, `12.3 s`, or `2 min 05 s`. */
 export const duration = (milliseconds: number): string => {
   if (milliseconds < 999.5) return `${milliseconds.toFixed(0)} ms`
   if (milliseconds < 59_950) return `${(milliseconds / 1000).toFixed(1)} s`
@@ -15,9 +18,12 @@ export const duration = (milliseconds: number): string => {
   return `${count(Math.floor(seconds / 60))} min ${String(seconds % 60).padStart(2, '0')} s`
 }
 
-/** Bytes as `123 MB` (decimal, as disks and `ls -h --si` count). */
+/** Formats a number of bytes in decimal megabytes (1,000,000 bytes), as in `123 MB`. */
 export const megabytes = (bytes: number): string => `${count(Math.round(bytes / 1_000_000))} MB`
 
-/** `99.9 %`; never rounded up to 100. */
-export const percent = (part: number, whole: number): string =>
-  whole === 0 ? '-' : `${(Math.floor((1000 * part) / whole) / 10).toFixed(1)} %`
+/**
+ * Formats a ratio as a percentage such as `99.9%`, or returns `-` if `total` is 0. Rounds down so
+ * that only a complete ratio shows as 100.
+ */
+export const percent = (part: number, total: number): string =>
+  total === 0 ? '-' : `${(Math.floor((1000 * part) / total) / 10).toFixed(1)}%`

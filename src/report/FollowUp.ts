@@ -1,32 +1,34 @@
-/** What there is to look at after a divergence: what was written of the run, and the way back to it. */
+/** Formats the aids for reproducing a divergence: the traces written and the command to rerun. */
 import { plural } from './Figures.ts'
 
 export interface WrittenTrace {
   readonly file: string
-  /** 0: nothing was written. */
+  /** The number of events in the file, or 0 if the file was not written. */
   readonly events: number
-  /** Why nothing was written, or what limit was reached. */
+  /** The reason why the file was not written or may not be minimal. */
   readonly note?: string
 }
 
 export interface FollowUp {
-  /** The lines before the divergence. */
+  /** The trace written by `--prefix`, which contains the lines before the divergence. */
   readonly prefix?: WrittenTrace
-  /** The few lines that lead to it. */
+  /** The minimized trace written by `--cause`. */
   readonly cause?: WrittenTrace
-  /** Shows the same divergence again; absent where the run came from standard input. */
+  /**
+   * A shell command that reproduces the divergence. Absent if the trace came from standard input.
+   */
   readonly command?: string
 }
 
-const showWritten = (what: string, trace: WrittenTrace | undefined): readonly string[] => {
+const showWritten = (description: string, trace: WrittenTrace | undefined): readonly string[] => {
   if (trace === undefined) return []
   const { file, events, note } = trace
-  const written = events === 0 ? [] : [`${plural(events, 'event')} ${what}`]
+  const written = events === 0 ? [] : [`wrote ${plural(events, 'event')} ${description}`]
   return [`  ${file}: ${[...written, ...(note === undefined ? [] : [note])].join(', ')}`]
 }
 
 export const showFollowUp = ({ prefix, cause, command }: FollowUp): readonly string[] => [
-  ...showWritten('before the divergence, which conform', prefix),
-  ...showWritten('that diverge for the same reason', cause),
-  ...(command === undefined ? [] : [`  To see it again: ${command}`]),
+  ...showWritten('from before the divergence', prefix),
+  ...showWritten('to reproduce the divergence', cause),
+  ...(command === undefined ? [] : [`  To reproduce: ${command}`]),
 ]

@@ -1,18 +1,18 @@
-/** What GitHub Actions shows of a check: annotations, and a summary of the job. */
+/** Formats the results of `check` as GitHub Actions annotations and a Markdown job summary. */
 import { count, plural } from './Figures.ts'
-import type { Outcome } from './Outcome.ts'
-import { visible } from './Printed.ts'
+import type { TraceOutcome } from './Outcome.ts'
+import { sanitizeLine } from './Printed.ts'
 
-/** A page shows so much at once; the log of the step has the rest. */
-const ANNOTATION = { lines: 12, width: 300 }
-const EXPLANATION = { lines: 60, width: 500 }
-/** Of a summary, GitHub refuses whatever is over 1 MiB. */
-const MOST_EXPLAINED = 10
-const MOST_ROWS = 100
+/** Size limits for excerpts, in lines and characters per line. The step's log has the full text. */
+const ANNOTATION_LIMITS = { lines: 12, width: 300 }
+const EXPLANATION_LIMITS = { lines: 60, width: 500 }
+/** These limits keep the job summary under 1 MiB, the largest size that GitHub accepts. */
+const MAX_EXPLANATIONS = 10
+const MAX_ROWS = 100
 
-const cutOff = (text: readonly string[], { lines, width }: typeof ANNOTATION): string => {
+const truncate = (text: readonly string[], { lines, width }: typeof ANNOTATION_LIMITS): string => {
   const kept = text.slice(0, lines).map((line) => {
-    return visible(line.length > width ? `${line.slice(0, width)} ...` : line)
+    return sanitizeLine(line.length > width ? `${line.slice(0, width)} ...` : line)
   })
   return [...kept, ...(text.length > lines ? ['...'] : [])].join('\n')
 }
@@ -20,14 +20,15 @@ const cutOff = (text: readonly string[], { lines, width }: typeof ANNOTATION): s
 const escapeData = (text: string): string => text.replace(/%/g, '%25').replace(/\n/g, '%0A')
 
 const escapeProperty = (text: string): string =>
-  escapeData(visible(text)).replace(/:/g, '%3A').replace(/,/g, '%2C')
+  escapeData(sanitizeLine(text)).replace(/:/g, '%3A').replace(/,/g, '%2C')
 
 /**
- * The command by which a step annotates a run, as a line; nothing for a trace that conforms.
+ * Returns the workflow command that annotates a trace, including a trailing newline. The annotation
+ * is a warning for an inconclusive trace and an error otherwise. Returns '' if the trace conforms.
  *
- * @param path of the trace in the repository; undefined for standard input
+ * @param path the trace's path in the repository, or undefined for standard input
  */
-export const annotationOf = (outcome: Outcome, path: string | undefined): string => {
+export const annotationOf = (outcome: TraceOutcome, path: string | undefined): string => {
   const { verdict, line, text } = outcome
   if (verdict === 'conforms') return ''
   const properties = [
@@ -36,48 +37,56 @@ export const annotationOf = (outcome: Outcome, path: string | undefined): string
     `title=${escapeProperty(`raft-conformance: ${verdict}`)}`,
   ]
   const level = verdict === 'undecided' ? 'warning' : 'error'
-  return `::${level} ${properties.join(',')}::${escapeData(cutOff(text, ANNOTATION))}\n`
+  return `::${level} ${properties.join(',')}::${escapeData(truncate(text, ANNOTATION_LIMITS))}\n`
 }
 
-/** Text that Markdown shows as it is. */
-const plain = (text: string): string =>
-  visible(text).replace(/[\\`*_{}[\]<>()#!|~&$@]/g, String.raw`\$&`)
+/** Escapes a string so that Markdown renders it literally. */
+const escapeMarkdown = (text: string): string =>
+  sanitizeLine(text).replace(/[\\`*_{}[\]<>()#!|~&$@]/g, String.raw`\$&`)
 
-/** A block that nothing within can end. */
+/** Wraps text in a Markdown code fence that is longer than any run of backticks in the text. */
 const fenced = (text: string): string => {
   const longest = Math.max(2, ...(text.match(/`+/g) ?? []).map((run) => run.length))
   const fence = '`'.repeat(longest + 1)
   return `${fence}text\n${text}\n${fence}`
 }
 
-const placeOf = ({ file, line }: Outcome): string => (line === undefined ? file : `${file}:${line}`)
+const showLocation = ({ file, line }: TraceOutcome): string =>
+  line === undefined ? file : `${file}:${line}`
 
 const VERDICTS = ['diverges', 'unusable', 'undecided', 'conforms'] as const
 
-const row = (outcome: Outcome): string =>
-  `| ${plain(placeOf(outcome))} | ${plain(cutOff([outcome.headline], { lines: 1, width: 200 }))} | ${count(outcome.events)} |`
+const row = (outcome: TraceOutcome): string =>
+  `| ${escapeMarkdown(showLocation(outcome))} | ${escapeMarkdown(truncate([outcome.headline], { lines: 1, width: 200 }))} | ${count(outcome.events)} |`
 
-/** A summary in Markdown: a row for each trace, what matters most first, and the explanations. */
-export const summaryOf = (outcomes: readonly Outcome[]): string => {
-  const sorted = VERDICTS.flatMap((verdict) => outcomes.filter((one) => one.verdict === verdict))
+/**
+ * Returns a Markdown job summary: a table with one row per trace, failures first, followed by the
+ * explanations for traces that do not conform.
+ */
+export const summaryOf = (outcomes: readonly TraceOutcome[]): string => {
+  const sorted = VERDICTS.flatMap((verdict) =>
+    outcomes.filter((outcome) => outcome.verdict === verdict),
+  )
   const totals = VERDICTS.flatMap((verdict) => {
-    const n = sorted.filter((one) => one.verdict === verdict).length
+    const n = sorted.filter((outcome) => outcome.verdict === verdict).length
     return n === 0 ? [] : [`${count(n)} ${verdict}`]
   })
-  const explained = sorted.filter(({ verdict }) => verdict !== 'conforms').slice(0, MOST_EXPLAINED)
-  const left = sorted.length - MOST_ROWS
+  const explained = sorted
+    .filter(({ verdict }) => verdict !== 'conforms')
+    .slice(0, MAX_EXPLANATIONS)
+  const omitted = sorted.length - MAX_ROWS
   return [
     `### Raft traces: ${totals.join(', ')}`,
     '',
     '| trace | verdict | events |',
     '|---|---|---:|',
-    ...sorted.slice(0, MOST_ROWS).map(row),
-    ...(left > 0 ? ['', `and ${plural(left, 'trace')} more`] : []),
-    ...explained.flatMap((one) => [
+    ...sorted.slice(0, MAX_ROWS).map(row),
+    ...(omitted > 0 ? ['', `and ${plural(omitted, 'more trace')}`] : []),
+    ...explained.flatMap((outcome) => [
       '',
-      `#### ${plain(placeOf(one))}`,
+      `#### ${escapeMarkdown(showLocation(outcome))}`,
       '',
-      fenced(cutOff(one.text, EXPLANATION)),
+      fenced(truncate(outcome.text, EXPLANATION_LIMITS)),
     ]),
     '',
     '',

@@ -1,18 +1,20 @@
-/** Test reports in the XML of JUnit, which every CI system reads. */
+/** Generates test reports in the JUnit XML format, which most CI systems can display. */
 import { element, textOf, type Markup } from './Markup.ts'
 
 export interface JunitCase {
   readonly className: string
   readonly name: string
   readonly seconds?: number
-  /** `failure`: what was tested is wrong; `error`: it could not be tested. */
+  /**
+   * A `failure` means that the test found a defect. An `error` means that it reached no verdict.
+   */
   readonly problem?: {
     readonly kind: 'failure' | 'error'
     readonly type?: string
     readonly message: string
     readonly text: readonly string[]
   }
-  /** What a case says that has no problem. */
+  /** The lines to record as the test case's standard output. */
   readonly output?: readonly string[]
 }
 
@@ -35,9 +37,9 @@ const testCase = ({ className, name, seconds, ...rest }: JunitCase): Markup => {
   )
 }
 
-/** A report of one suite. */
+/** Returns a JUnit XML document that contains one test suite with the given cases. */
 export const junitOf = (suite: string, cases: readonly JunitCase[]): string => {
-  const count = (holds: (one: JunitCase) => boolean): number => cases.filter(holds).length
+  const count = (predicate: (test: JunitCase) => boolean): number => cases.filter(predicate).length
   const counts = {
     tests: cases.length,
     failures: count(({ problem }) => problem?.kind === 'failure'),
@@ -45,7 +47,7 @@ export const junitOf = (suite: string, cases: readonly JunitCase[]): string => {
     skipped: 0,
   }
   const newLine = (indentation: string): Markup => ({ markup: `\n${indentation}` })
-  const lines = cases.flatMap((one) => [newLine('    '), testCase(one)])
+  const lines = cases.flatMap((test) => [newLine('    '), testCase(test)])
   const inner = element('testsuite', { name: suite, ...counts }, ...lines, newLine('  '))
   const { markup } = element('testsuites', counts, newLine('  '), inner, newLine(''))
   return `<?xml version="1.0" encoding="UTF-8"?>\n${markup}\n`

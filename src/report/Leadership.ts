@@ -1,137 +1,152 @@
-/** Who leads and who could, in plain words. */
-import type { Leadership, Refusal, Stand } from '../check/Leadership.ts'
+/** Formats the output of the `leader` command: the current leader, or why there is none. */
+import type { Leadership, VoteDenialReason, ElectionStatus } from '../check/Leadership.ts'
 import type { ServerId } from '../raft/Server.ts'
-import type { RoleName } from '../trace/Variables.ts'
+import type { RoleTag } from '../trace/Variables.ts'
 import type { CheckedTrace } from './Check.ts'
 import { count } from './Figures.ts'
 
-const roles: Readonly<Record<RoleName, string>> = {
+const ROLE_PHRASES: Readonly<Record<RoleTag, string>> = {
   Follower: 'a follower',
   PreCandidate: 'a pre-candidate',
   Candidate: 'a candidate',
   Leader: 'a leader',
 }
 
-/** `s1`, `s1 and s2`, `s1, s2 and s3`. */
-const listed = (ids: readonly ServerId[], word = 'and'): string =>
+/** Joins server IDs into an English list, such as `s1 and s2` or `s1, s2 and s3`. */
+const joinIds = (ids: readonly ServerId[], word = 'and'): string =>
   [ids.slice(0, -1).join(', '), ids.at(-1)].filter((part) => part !== '').join(` ${word} `)
 
-const isOne = (ids: readonly ServerId[]): boolean => ids.length === 1
+const isSingular = (ids: readonly ServerId[]): boolean => ids.length === 1
 
-const place = ([term, index]: readonly [number, number]): string =>
-  index === 0 ? 'an empty one' : `entry ${count(index)} of term ${count(term)}`
+const showLogEnd = ([term, index]: readonly [number, number]): string =>
+  index === 0 ? 'empty' : `last index ${count(index)}, last term ${count(term)}`
 
-const because: Readonly<Record<Refusal, (ids: readonly ServerId[], of: Stand) => string>> = {
-  NotReached: (ids) => `${listed(ids)} ${isOne(ids) ? 'is' : 'are'} down or cut off from it`,
-  LogGoesFurther: (ids, { end }) =>
-    `${listed(ids)} would refuse, since ${isOne(ids) ? 'its log goes' : 'their logs go'} further than ${end === undefined ? 'the one it has' : place(end)}`,
-  HearsFromLeader: (ids) =>
-    `${listed(ids)} would not listen while ${isOne(ids) ? 'it hears' : 'they hear'} from a leader`,
+const DENIAL_PHRASES: Readonly<
+  Record<VoteDenialReason, (ids: readonly ServerId[], of: ElectionStatus) => string>
+> = {
+  NotReached: (ids) => `${joinIds(ids)} ${isSingular(ids) ? 'is' : 'are'} down or unreachable`,
+  LogGoesFurther: (ids, { server, end }) =>
+    `${joinIds(ids)} would deny the vote because ${isSingular(ids) ? 'its log is' : 'their logs are'} more up-to-date than ${server}'s log${end === undefined ? '' : ` (${showLogEnd(end)})`}`,
+  HearsFromLeader: (ids) => `${joinIds(ids)} would deny the vote while in contact with a leader`,
 }
 
-const refusals = (stand: Stand): readonly string[] =>
-  (Object.keys(because) as readonly Refusal[]).flatMap((why) => {
-    const ids = stand.votes.filter((vote) => vote.why === why).map(({ server }) => server)
-    return ids.length === 0 ? [] : [because[why](ids, stand)]
+const showDenials = (status: ElectionStatus): readonly string[] =>
+  (Object.keys(DENIAL_PHRASES) as readonly VoteDenialReason[]).flatMap((why) => {
+    const ids = status.votes.filter((vote) => vote.why === why).map(({ server }) => server)
+    return ids.length === 0 ? [] : [DENIAL_PHRASES[why](ids, status)]
   })
 
-const chances: Readonly<Record<Stand['couldWin'], string>> = {
+const OUTLOOK_PHRASES: Readonly<Record<ElectionStatus['couldWin'], string>> = {
   yes: 'could win the next election',
   no: 'cannot win the next election',
   unknown: 'may or may not win the next election',
 }
 
-const election = (stand: Stand): string => {
-  if (stand.heardFromLeader === true)
-    return 'It does not stand for election while it hears from a leader.'
-  const having = (answer: string) =>
-    stand.votes.filter((vote) => vote.answer === answer).map(({ server }) => server)
-  const [would, unknown] = [having('yes'), having('unknown')]
+const showElectionOutlook = (status: ElectionStatus): string => {
+  if (status.heardFromLeader === true)
+    return 'It will not start an election while in contact with a leader.'
+  const serversResponding = (answer: string) =>
+    status.votes.filter((vote) => vote.answer === answer).map(({ server }) => server)
+  const [granting, unknown] = [serversResponding('yes'), serversResponding('unknown')]
   const reasons = [
-    ...(would.length === 0 ? [] : [`${listed(would)} would vote for it`]),
-    ...refusals(stand),
+    ...(granting.length === 0 ? [] : [`${joinIds(granting)} would vote for it`]),
+    ...showDenials(status),
     ...(unknown.length === 0
       ? []
-      : [`the trace does not show whether ${listed(unknown, 'or')} would vote for it`]),
+      : [`the trace does not show whether ${joinIds(unknown, 'or')} would vote for it`]),
   ]
-  return `It ${chances[stand.couldWin]}${reasons.length === 0 ? '' : `: ${reasons.join('; ')}`}.`
+  return `It ${OUTLOOK_PHRASES[status.couldWin]}${reasons.length === 0 ? '' : `: ${reasons.join('; ')}`}.`
 }
 
-const heard = ({ heard: last }: Stand): string =>
+const showLastContact = ({ heard: last }: ElectionStatus): string =>
   last === undefined
-    ? 'no line shows that it has heard from a leader'
-    : `last heard from a leader at line ${count(last.line)}, ${last.from} in term ${count(last.term)}`
+    ? 'the trace does not show it hearing from a leader'
+    : `it last heard from a leader (${last.from}, term ${count(last.term)}) at line ${count(last.line)}`
 
-/** To whom those votes have gone that a candidate does not have. */
-const lostVotes = ({ role, currentTerm, server }: Stand, all: readonly Stand[]): string => {
-  const inTerm = all.filter((one) => one.currentTerm === currentTerm)
-  const told = inTerm.flatMap(({ server: other }) => {
-    const voters = inTerm.filter(({ votedFor }) => votedFor === other).map((one) => one.server)
-    return other === server || voters.length === 0
-      ? []
-      : [`${listed(voters)} ${isOne(voters) ? 'has' : 'have'} voted for ${other}`]
+/**
+ * Returns a sentence listing the votes that other servers received in a candidate's term, or '' if
+ * the server is not a candidate or there are no such votes.
+ */
+const showRivalVotes = (
+  { role, currentTerm, server }: ElectionStatus,
+  all: readonly ElectionStatus[],
+): string => {
+  const inTerm = all.filter((peer) => peer.currentTerm === currentTerm)
+  const tallies = inTerm.flatMap(({ server: other }) => {
+    const voters = inTerm.filter(({ votedFor }) => votedFor === other).map((peer) => peer.server)
+    return other === server || voters.length === 0 ? [] : [`${joinIds(voters)} voted for ${other}`]
   })
-  return role !== 'Candidate' || told.length === 0 ? '' : ` In this term ${told.join(', ')}.`
+  return role !== 'Candidate' || tallies.length === 0 ? '' : ` In this term, ${tallies.join('; ')}.`
 }
 
-const whatItIs = ({ role, currentTerm }: Stand): string => {
-  const what = role === undefined ? 'in a role that the trace does not tell' : roles[role]
-  const term =
-    currentTerm === undefined ? 'a term that the trace does not tell' : `term ${count(currentTerm)}`
-  return `${what} in ${term}`
+const showRoleAndTerm = ({ role, currentTerm }: ElectionStatus): string => {
+  const rolePhrase = role === undefined ? 'in an unknown role' : ROLE_PHRASES[role]
+  const term = currentTerm === undefined ? 'an unknown term' : `term ${count(currentTerm)}`
+  return `${rolePhrase} in ${term}`
 }
 
-const showDown = (stand: Stand): string =>
-  `  ${stand.server} is down or cut off: ${
-    stand.lastLine === undefined
-      ? 'no line is its own'
-      : `it has done nothing since line ${count(stand.lastLine)}, and was then ${whatItIs(stand)}`
+const showDown = (status: ElectionStatus): string =>
+  `  ${status.server} is down or partitioned: ${
+    status.lastLine === undefined
+      ? 'it has no lines in the trace'
+      : `it has logged nothing since line ${count(status.lastLine)}, when it was ${showRoleAndTerm(status)}`
   }.`
 
-const deaf = ({ hearsLeader }: Stand, { isLoyal }: Leadership): readonly string[] =>
+const showPartition = (
+  { hearsLeader }: ElectionStatus,
+  { isLoyal }: Leadership,
+): readonly string[] =>
   hearsLeader === false
     ? [
-        `     It and the leader do not hear each other; ${
+        `     It is partitioned from the leader. ${
           isLoyal
-            ? 'who hears the leader does not listen to it.'
-            : 'each time it stands for election, those who hear it go on to its term, and this leadership ends.'
+            ? 'Servers in contact with the leader will not vote for it.'
+            : 'If it starts an election, the servers that it reaches will adopt its term, which deposes the leader.'
         }`,
       ]
     : []
 
-const showStand = (stand: Stand, leadership: Leadership): readonly string[] => {
+const showStatus = (status: ElectionStatus, leadership: Leadership): readonly string[] => {
   const { servers, leader } = leadership
-  if (stand.server === leader?.server) return []
-  if (stand.isDown) return [showDown(stand)]
-  const more = stand.role === 'Leader' ? 'no majority answers it and follows it' : heard(stand)
-  const now = `  ${stand.server} is ${whatItIs(stand)}; ${more}.`
+  if (status.server === leader?.server) return []
+  if (status.isDown) return [showDown(status)]
+  const detail =
+    status.role === 'Leader'
+      ? 'the trace does not show that a majority still follows it'
+      : showLastContact(status)
+  const summary = `  ${status.server} is ${showRoleAndTerm(status)}; ${detail}.`
   return leader === undefined
-    ? [`${now}${lostVotes(stand, servers)}`, `     ${election(stand)}`]
-    : [now, ...deaf(stand, leadership)]
+    ? [`${summary}${showRivalVotes(status, servers)}`, `     ${showElectionOutlook(status)}`]
+    : [summary, ...showPartition(status, leadership)]
 }
 
 const headline = ({ leader, isLed, isMajorityDown, servers }: Leadership): string => {
   if (leader !== undefined)
-    return `${leader.server} leads ${leader.term === undefined ? 'a term that the trace does not tell' : `term ${count(leader.term)}`}`
-  if (isLed === 'unknown') return 'whether somebody leads, the trace does not tell'
-  if (isMajorityDown) return 'nobody leads, and nobody can: a majority is down or cut off'
-  const able = (answer: string) =>
+    return `${leader.server} is the leader in ${leader.term === undefined ? 'an unknown term' : `term ${count(leader.term)}`}`
+  if (isLed === 'unknown') return 'the trace does not show whether there is a leader'
+  if (isMajorityDown)
+    return 'there is no leader, and none can be elected because a majority is down or partitioned'
+  const serversWhoseChanceIs = (answer: string) =>
     servers.filter(({ couldWin }) => couldWin === answer).map(({ server }) => server)
-  if (able('yes').length > 0)
-    return `nobody leads; ${able('yes').length === servers.length ? 'any server' : listed(able('yes'), 'or')} could win the next election`
-  return able('unknown').length > 0
-    ? 'nobody leads; whether somebody could win the next election, the trace does not tell'
-    : 'nobody leads, and nobody can win an election as things stand'
+  if (serversWhoseChanceIs('yes').length > 0)
+    return `there is no leader; ${serversWhoseChanceIs('yes').length === servers.length ? 'any server' : joinIds(serversWhoseChanceIs('yes'), 'or')} could win the next election`
+  return serversWhoseChanceIs('unknown').length > 0
+    ? 'there is no leader, and the trace does not show whether any server could win the next election'
+    : 'there is no leader, and no server can currently win an election'
 }
 
-/** Whom the lines do not show to be cut off may be so all the same. */
-const silence = ({ silentAboutSends: silent }: Leadership): readonly string[] =>
+/** Warns that partitions may go undetected for servers that do not log their sent messages. */
+const showUnloggedSends = ({ silentAboutSends: silent }: Leadership): readonly string[] =>
   silent.length === 0
     ? []
     : [
-        `  Who does not hear ${listed(silent, 'or')} is not known: ${isOne(silent) ? 'its' : 'their'} lines do not say what was sent.`,
+        `  Partitions may be undetected because ${joinIds(silent)} ${isSingular(silent) ? 'does' : 'do'} not log sent messages.`,
       ]
 
+/**
+ * Formats a headline naming the leader, followed by the status of every other server. Returns no
+ * lines if the trace's leadership was not collected.
+ */
 export const showLeadership = ({
   file,
   logs,
@@ -141,18 +156,18 @@ export const showLeadership = ({
 }: CheckedTrace): readonly string[] => {
   if (leadership === undefined) return []
   return [
-    `${logs === undefined ? `${file}:${leadership.line}` : logs.join(', ')}: ${differences?.ended === undefined ? '' : 'who leads at the end is not known; here '}${headline(leadership)}`,
-    ...leadership.servers.flatMap((stand) => showStand(stand, leadership)),
-    ...silence(leadership),
+    `${logs === undefined ? `${file}:${leadership.line}` : logs.join(', ')}: ${differences?.ended === undefined ? '' : 'the leader at the end of the trace is unknown; at the last line checked, '}${headline(leadership)}`,
+    ...leadership.servers.flatMap((status) => showStatus(status, leadership)),
+    ...showUnloggedSends(leadership),
     ...(differences?.ended === undefined
       ? []
       : [
-          `  The check ended at line ${differences.ended.line} of ${differences.ended.server}; what comes after it was not read.`,
+          `  Checking stopped at line ${differences.ended.line} (server ${differences.ended.server}), so later lines were not analyzed.`,
         ]),
     ...(verdict.verdict !== 'diverges'
       ? []
       : [
-          '  Not every line up to here is a step of the paper: "raft-conformance check" says which, and why.',
+          '  The trace does not conform to the specification. Run "raft-conformance check" for details.',
         ]),
   ]
 }

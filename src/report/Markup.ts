@@ -1,8 +1,8 @@
 /**
- * Text of XML, HTML and SVG in which nothing that is shown can become markup: whatever is not made
- * here is escaped.
+ * Builds XML, HTML, and SVG. Plain strings are always escaped, so content from a trace cannot
+ * inject markup.
  */
-import { visible } from './Printed.ts'
+import { sanitizeLine } from './Printed.ts'
 
 export interface Markup {
   readonly markup: string
@@ -18,24 +18,27 @@ const ENTITIES: Readonly<Record<string, string>> = {
   "'": '&apos;',
 }
 
-/** What XML 1.0 cannot hold at all is among what is not seen. */
+/** Escapes markup characters, as well as the control characters that XML 1.0 does not allow. */
 const escape = (text: string): string =>
-  visible(text).replace(/[&<>"']/g, (character) => ENTITIES[character] ?? character)
+  sanitizeLine(text).replace(/[&<>"']/g, (character) => ENTITIES[character] ?? character)
 
-/** Several lines of text, for an element that shows them as such. */
+/** Escapes each line and joins the lines with newlines, for elements such as `<pre>`. */
 export const textOf = (lines: readonly string[]): Markup => ({
   markup: lines.map(escape).join('\n'),
 })
 
-/** Those elements of HTML that have no end. */
-const ENDLESS: ReadonlySet<string> = new Set(['meta', 'input'])
+/** The HTML void elements that the reports use. Void elements have no closing tag. */
+const VOID_ELEMENTS: ReadonlySet<string> = new Set(['meta', 'input'])
 
 const attribute = (name: string, value: Attributes[string]): string => {
   if (value === undefined || value === false) return ''
   return value === true ? ` ${name}=""` : ` ${name}="${escape(String(value))}"`
 }
 
-/** An element; attributes that are undefined or false are left out. */
+/**
+ * Builds an element, escaping attribute values and string children. Attributes that are undefined
+ * or false are omitted.
+ */
 export const element = (
   name: string,
   attributes: Attributes = {},
@@ -43,7 +46,7 @@ export const element = (
 ): Markup => {
   const written = Object.entries(attributes).map(([key, value]) => attribute(key, value))
   const open = `<${name}${written.join('')}>`
-  if (ENDLESS.has(name)) return { markup: open }
-  const inner = children.map((one) => (typeof one === 'string' ? escape(one) : one.markup))
+  if (VOID_ELEMENTS.has(name)) return { markup: open }
+  const inner = children.map((child) => (typeof child === 'string' ? escape(child) : child.markup))
   return { markup: `${open}${inner.join('')}</${name}>` }
 }

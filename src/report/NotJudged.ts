@@ -1,21 +1,26 @@
-/** What a verdict on a trace leaves open, by what the trace shows of it. */
+/** Describes the aspects of a run that a `conforms` verdict does not cover. */
 import type { CheckReport } from '../check/Checker.ts'
 
-/** What nobody has judged, with what would let it be. */
-export const notJudged = (
+/**
+ * Returns one description for each aspect of the run that the checker could not verify, based on
+ * the trace's Raft options, actions, and logged fields.
+ */
+export const uncheckedAspects = (
   options: readonly string[],
   { actions, fields }: CheckReport['coverage'],
 ): readonly string[] => {
   const { Restart = 0, ServeRead = 0, ServeLeaseRead = 0 } = actions
   return [
     ...(options.includes('LeaseRead') && fields['state.heardFromLeader'] === undefined
-      ? ['how long servers heed their leader, on which leases rest (log heardFromLeader)']
+      ? ['the leader stickiness that leases depend on (log heardFromLeader to check it)']
       : []),
     ...(ServeRead + ServeLeaseRead > 0
-      ? ['what reads returned (that takes a history of the clients: docs/Linearizability.md)']
+      ? [
+          'the values that reads returned (this requires a client history; see docs/Linearizability.md)',
+        ]
       : []),
     ...(options.includes('Compaction') && Restart > 0
-      ? ['whether a state machine has what its snapshot covers after a restart']
+      ? ['whether the state machine is restored from its snapshot after a restart']
       : []),
   ]
 }

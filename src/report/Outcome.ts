@@ -1,22 +1,25 @@
-/** What became of one trace, in the words that all reports for CI share. */
-import { placeOf, type Verdict } from '../check/Checker.ts'
+/** The summary of one checked trace that the JUnit, GitHub Actions, and HTML reports share. */
+import { placeOf, type Verdict } from '../check/Verdict.ts'
 import { showCheckedTrace, type CheckedTrace } from './Check.ts'
 import type { JunitCase } from './Junit.ts'
 
-export interface Outcome {
+export interface TraceOutcome {
   readonly file: string
-  /** Where in the file; absent where the whole is meant. */
+  /**
+   * The trace line that the verdict refers to. Absent if the verdict applies to the entire file.
+   */
   readonly line?: number
   readonly verdict: Verdict['verdict'] | 'unusable'
-  /** In one line, without the place: `breaks CommitsOwnTerm at event 24, on server s1`. */
+  /** The first line of the report without its location, such as `conforms, 6 events`. */
   readonly headline: string
-  /** All that a terminal shows. */
+  /** The full report, as printed to the terminal. */
   readonly text: readonly string[]
   readonly events: number
   readonly seconds: number
 }
 
-export const outcomeOf = (trace: CheckedTrace): Outcome => {
+/** Summarizes a checked trace by splitting its report's first line into location and headline. */
+export const outcomeOf = (trace: CheckedTrace): TraceOutcome => {
   const { file, verdict, report, seconds = 0 } = trace
   const text = showCheckedTrace(trace)
   const line = placeOf(verdict)?.line
@@ -33,8 +36,12 @@ export const outcomeOf = (trace: CheckedTrace): Outcome => {
   }
 }
 
-/** A trace that could not be judged, and why. */
-export const unusable = (file: string, line: number | undefined, message: string): Outcome => ({
+/** Returns the outcome for a trace that could not be checked because of invalid input. */
+export const unusable = (
+  file: string,
+  line: number | undefined,
+  message: string,
+): TraceOutcome => ({
   file,
   ...(line === undefined ? {} : { line }),
   verdict: 'unusable',
@@ -45,12 +52,18 @@ export const unusable = (file: string, line: number | undefined, message: string
 })
 
 /**
- * A divergence is a failure of what was tested; a trace that is undecided or unusable is an error:
- * no CI system may take either for a pass.
+ * Converts an outcome to a JUnit test case. A divergence is a failure. An inconclusive or unusable
+ * trace is an error, so that CI systems do not count it as a pass.
  */
-export const junitCaseOf = ({ file, verdict, headline, text, seconds }: Outcome): JunitCase => {
-  const about = { className: 'check', name: file, seconds }
-  if (verdict === 'conforms') return { ...about, output: text }
+export const junitCaseOf = ({
+  file,
+  verdict,
+  headline,
+  text,
+  seconds,
+}: TraceOutcome): JunitCase => {
+  const common = { className: 'check', name: file, seconds }
+  if (verdict === 'conforms') return { ...common, output: text }
   const kind = verdict === 'diverges' ? 'failure' : 'error'
-  return { ...about, problem: { kind, type: verdict, message: headline, text } }
+  return { ...common, problem: { kind, type: verdict, message: headline, text } }
 }

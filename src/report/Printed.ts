@@ -1,22 +1,29 @@
 /**
- * Text for people, in which nothing that is shown can pass for something else. It is made of lines:
- * whatever stands in one, be it from a trace, a specification or the name of a file, stays in it.
+ * Sanitizes output for terminals and CI logs. Untrusted text from a trace, a specification, or a
+ * file name must not be able to start a new line, control the terminal, or issue a CI command.
  */
 
-/** What moves a cursor, ends a line, turns the direction of writing, or is no whole character. */
-const UNSEEN = /[\p{Cc}\p{Cs}\p{Zl}\p{Zp}\p{Bidi_Control}\ufffe\uffff]/gu
+/**
+ * Matches control characters, lone surrogates, line and paragraph separators, bidirectional
+ * controls, and two noncharacters that XML forbids.
+ */
+const UNSAFE_CHARACTER = /[\p{Cc}\p{Cs}\p{Zl}\p{Zp}\p{Bidi_Control}\ufffe\uffff]/gu
 
-/** What runners of CI systems obey: `::` where a line begins, `##[` and `##vso[` anywhere. */
-const COMMAND = /(?<=^\s*):(?=:)|#(?=#\w*\[)/g
+/** Matches the start of a CI runner command: `::` at the start of a line, or `##[` or `##vso[`. */
+const CI_COMMAND = /(?<=^\s*):(?=:)|#(?=#\w*\[)/g
 
-/** As JSON may write a character too: JSON that is printed keeps its meaning. */
-const escaped = (character: string): string =>
+/**
+ * Escapes a character as `\uXXXX`. JSON uses the same syntax, so sanitized JSON keeps its value.
+ */
+const escapeCharacter = (character: string): string =>
   `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`
 
-/** One line, of which every character is seen and none is obeyed. */
-export const visible = (line: string): string =>
-  line.replace(UNSEEN, escaped).replace(COMMAND, escaped)
+/**
+ * Returns the line with control characters and CI command prefixes replaced by `\uXXXX` escapes.
+ */
+export const sanitizeLine = (line: string): string =>
+  line.replace(UNSAFE_CHARACTER, escapeCharacter).replace(CI_COMMAND, escapeCharacter)
 
-/** What a terminal, or the log of a CI system, gets to see. */
-export const printed = (lines: readonly string[]): string =>
-  lines.map((line) => `${visible(line)}\n`).join('')
+/** Sanitizes each line and returns the lines as one string, with a newline after each. */
+export const sanitizeLines = (lines: readonly string[]): string =>
+  lines.map((line) => `${sanitizeLine(line)}\n`).join('')

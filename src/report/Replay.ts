@@ -1,11 +1,11 @@
-/** What a person, or a program, sees of the replay of one trace on the core. */
+/** Formats the result of replaying a trace on the Raft core as text and as JSON. */
 import { match } from 'ts-pattern'
 import type { ReplayMismatch, ReplayReport } from '../conform/replay/Replay.ts'
 import { showCoverage } from './Check.ts'
 import { showDifference } from './Divergence.ts'
 import { plural } from './Figures.ts'
 
-/** A line on which the core does otherwise than the trace says. */
+/** A trace line at which the core's behavior differs from the logged behavior. */
 export interface LineMismatch {
   readonly line: number
   readonly mismatch: ReplayMismatch
@@ -25,17 +25,18 @@ const showMismatch = (mismatch: ReplayMismatch): readonly string[] =>
       `      ${JSON.stringify(label)}`,
     ])
     .with({ _tag: 'OtherState' }, ({ differences }) => [
-      '  The state of the core differs (expected: the core; observed: the trace):',
+      "  The core's state differs from the trace (expected is the core, observed is the trace):",
       ...differences.map(showDifference),
     ])
     .with({ _tag: 'OtherSends' }, ({ extra, missing }) => [
-      ...extra.map((message) => `  The core sends ${message}, which the trace does not have`),
+      ...extra.map((message) => `  The core sends ${message}, which the trace does not show`),
       ...missing.map(
-        (message) => `  The trace has ${JSON.stringify(message)}, which the core does not send`,
+        (message) => `  The trace shows ${JSON.stringify(message)}, which the core does not send`,
       ),
     ])
     .exhaustive()
 
+/** Formats the replay verdict, the first mismatch if there is one, and the coverage. */
 export const showReplayedTrace = ({
   file,
   mismatch,
@@ -47,9 +48,10 @@ export const showReplayedTrace = ({
     : `${file}:${mismatch.line}: the core differs`,
   ...(mismatch === undefined ? [] : showMismatch(mismatch.mismatch)),
   ...showCoverage(report.coverage),
-  ...(tornLine === undefined ? [] : [`  line ${tornLine} is cut off and was left out`]),
+  ...(tornLine === undefined ? [] : [`  line ${tornLine} is incomplete and was ignored`]),
 ]
 
+/** Returns the result of a replay as a JSON document for `--json`. */
 export const replayedTraceToJson = ({ file, mismatch, report, ...rest }: ReplayedTrace) => ({
   file,
   verdict: mismatch === undefined ? 'agrees' : 'differs',

@@ -1,9 +1,9 @@
-/** A column: its heading, and to which side its cells are moved (numbers to the right). */
+/** The heading and alignment of a column in a plain-text table. */
 export type Column = { readonly heading: string; readonly align: 'left' | 'right' }
 
 const GAP = '  '
 
-/** Lines of aligned columns under their headings. */
+/** Formats a plain-text table as a heading line followed by one aligned line per row. */
 export const showTable = (
   columns: readonly Column[],
   rows: readonly (readonly string[])[],

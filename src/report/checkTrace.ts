@@ -1,86 +1,96 @@
 /**
- * The checker for a program, say for a test of your own Raft: what `raft-conformance/check` exports.
+ * The `raft-conformance/check` module lets you check a trace from JavaScript or TypeScript, for
+ * example in the test suite of your Raft implementation.
  */
-import { createChecker, placeOf, type Verdict } from '../check/Checker.ts'
-import { goingOn } from '../check/differences/GoingOn.ts'
-import { raftMachines } from '../check/RaftMachine.ts'
+import { createChecker } from '../check/Checker.ts'
+import { placeOf, type Verdict } from '../check/Verdict.ts'
+import { tolerating } from '../check/differences/GoingOn.ts'
+import { createSpecCache } from '../check/RaftMachine.ts'
 import { raftSpecification } from '../check/raftSpecification.ts'
 import type { CompiledSpec } from '../tla/Tla.ts'
 import type { OptionName, TraceHeader } from '../trace/RaftTrace.ts'
-import { createShownOptions } from '../trace/ShownOptions.ts'
+import { createInferredOptions } from '../trace/ShownOptions.ts'
 import type { TraceProblem } from '../trace/lines.ts'
-import { lackingStart, noEvent, openTrace } from '../trace/read.ts'
+import { checkInitialStates, noEvent, openTrace } from '../trace/read.ts'
 import { showCheckedTrace, type CheckedTrace } from './Check.ts'
-import { printed, visible } from './Printed.ts'
+import { sanitizeLines, sanitizeLine } from './Printed.ts'
 
-/** What there is to say about a trace. */
-export interface Checked {
+/** The result of checking one trace. */
+export interface CheckTraceResult {
   /**
-   * `conforms`: every line is a step that the specification allows. `diverges`: one is not.
-   * `undecided`: a limit was reached. `unusable`: the text is no trace. Only the first is a pass.
+   * The verdict. Only `conforms` is a pass.
+   *
+   * - `conforms`: the specification allows every line, apart from accepted deviations.
+   * - `diverges`: a line violates a safety rule or deviates from the specification.
+   * - `undecided`: the checker reached a limit, or the trace lacks the detail that it needs.
+   * - `unusable`: the input is not a valid trace.
    */
   readonly verdict: 'conforms' | 'diverges' | 'undecided' | 'unusable'
-  /** The line that decided it, from 1; absent where that was the whole. */
+  /** The 1-based trace line that caused the verdict. Absent if no single line did. */
   readonly line?: number
-  /** For people, as `raft-conformance check` prints it: why, and what was compared. */
+  /**
+   * A human-readable report in the format that `raft-conformance check` prints. If the verdict is
+   * `unusable`, this is the error message.
+   */
   readonly explanation: string
 }
 
-const unusable = ({ line, message }: TraceProblem): Checked => ({
+const unusable = ({ line, message }: TraceProblem): CheckTraceResult => ({
   verdict: 'unusable',
   ...(line !== undefined && { line }),
-  explanation: visible(message),
+  explanation: sanitizeLine(message),
 })
 
-async function* onlyPiece(text: string): AsyncIterable<Uint8Array> {
+async function* asByteStream(text: string): AsyncIterable<Uint8Array> {
   yield await Promise.resolve(new TextEncoder().encode(text))
 }
 
-let machines: Promise<(header: TraceHeader) => CompiledSpec> | undefined
+let specCache: Promise<(header: TraceHeader) => CompiledSpec> | undefined
 
-/** The options that the lines of a trace show. */
-const shownIn = async (trace: string): Promise<readonly OptionName[]> => {
-  const shown = createShownOptions()
-  const opened = await openTrace(onlyPiece(trace))
+/** Returns the Raft options that the lines of a trace imply. */
+const inferOptions = async (trace: string): Promise<readonly OptionName[]> => {
+  const inferred = createInferredOptions()
+  const opened = await openTrace(asByteStream(trace))
   if (opened._tag === 'Right')
     for await (const batch of opened.right.batches)
-      if (batch._tag === 'Right') for (const { line } of batch.right.lines) shown.take(line)
-  return shown.names()
+      if (batch._tag === 'Right') for (const { line } of batch.right.lines) inferred.add(line)
+  return inferred.names()
 }
 
 /**
- * Is what an implementation logged a behaviour of the specification?
+ * Checks a trace of a Raft implementation against the TLA+ specification.
  *
- * @param trace one run as a raft-trace (docs/TraceFormat.md): a line of JSON for the cluster, then
- *   one for each step
- * @returns always a verdict; nothing is thrown for bad input
+ * @param trace the contents of a raft-trace file (see docs/TraceFormat.md): a JSON header line
+ *   followed by one JSON line per step
+ * @returns the verdict and its explanation. Invalid input produces the verdict `unusable` instead
+ *   of an exception.
  */
-export const checkTrace = async (trace: string): Promise<Checked> => {
-  const opened = await openTrace(onlyPiece(trace))
+export const checkTrace = async (trace: string): Promise<CheckTraceResult> => {
+  const opened = await openTrace(asByteStream(trace))
   if (opened._tag === 'Left') return unusable(opened.left)
   const { header: given, batches } = opened.right
   const optionsShown = given.options === undefined
-  const options = given.options ?? (await shownIn(trace))
+  const options = given.options ?? (await inferOptions(trace))
   const header: TraceHeader = { ...given, options }
-  const lacking = lackingStart(header)
-  if (lacking !== undefined) return unusable({ line: 1, message: lacking })
-  const machineFor = await (machines ??= raftSpecification().then(raftMachines))
-  const checker = goingOn(createChecker(machineFor(header), header), header.accept)
+  const headerError = checkInitialStates(header)
+  if (headerError !== undefined) return unusable({ line: 1, message: headerError })
+  const specFor = await (specCache ??= raftSpecification().then(createSpecCache))
+  const checker = tolerating(createChecker(specFor(header), header), header.accept)
   let torn: Pick<CheckedTrace, 'tornLine'> = {}
-  const judged = (verdict: Verdict): Checked => {
+  const toResult = (verdict: Verdict): CheckTraceResult => {
     const checked = {
       file: 'trace',
       options,
       optionsShown,
       verdict,
       report: checker.report(),
-      differences: checker.differences(),
+      differences: checker.deviations(),
     }
     const place = placeOf(verdict)
     return {
       verdict: verdict.verdict,
       ...(place !== undefined && { line: place.line }),
-      explanation: printed(showCheckedTrace({ ...checked, ...torn })),
+      explanation: sanitizeLines(showCheckedTrace({ ...checked, ...torn })),
     }
   }
   for await (const batch of batches) {
@@ -88,9 +98,9 @@ export const checkTrace = async (trace: string): Promise<Checked> => {
     const { lines, ...end } = batch.right
     for (const { line, number } of lines) {
       const verdict = checker.line(line, number)
-      if (verdict !== undefined) return judged(verdict)
+      if (verdict !== undefined) return toResult(verdict)
     }
     torn = end
   }
-  return checker.report().events === 0 ? unusable(noEvent) : judged(checker.end())
+  return checker.report().events === 0 ? unusable(noEvent) : toResult(checker.end())
 }

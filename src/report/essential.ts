@@ -1,3 +1,3 @@
-/** The variables of a server that are shown even where nothing happened to them. */
-export const isEssential = (variable: string): boolean =>
+/** Returns true for the server variables that reports show even when they have not changed. */
+export const isAlwaysShown = (variable: string): boolean =>
   ['currentTerm', 'votedFor', 'role', 'log', 'commitIndex'].includes(variable)

@@ -1,54 +1,58 @@
 /**
- * Who runs a cluster wants its members to be these or those; each leader does the next thing that
- * leads there. Between two wishes a cluster may pass through many configurations: joint ones, or one
- * for each server, and one for each learner that is to catch up.
+ * Simulates an administrator who picks a target membership and asks each leader for the next change
+ * toward it. Reaching one target can take several configurations: a joint configuration or one
+ * configuration per server, plus one for each learner that has to catch up.
  */
 import { sameServers, withoutServers } from '../raft/Configuration.ts'
 import type { Event } from '../raft/Event.ts'
 import { mayChange } from '../raft/Membership.ts'
 import type { Constants, Server, ServerId } from '../raft/Server.ts'
 import { configurationOf } from '../raft/ServerConfiguration.ts'
-import type { Progress } from './CatchUp.ts'
+import type { CatchUpProgress } from './CatchUp.ts'
 import type { Rng } from './Dice.ts'
 
-/** No server is in both. */
-export interface Goal {
-  /** Sorted, and not empty. */
+/** The membership that the administrator wants. Voters and learners are disjoint. */
+export interface TargetMembership {
+  /** Sorted and never empty. */
   readonly voters: readonly ServerId[]
-  /** Sorted: those that are to stay learners. */
+  /** The servers that should remain learners, sorted. */
   readonly learners: readonly ServerId[]
 }
 
-/** Of six servers, on average, four vote, one learns and one is out. */
-const ODDS = ['voter', 'voter', 'voter', 'voter', 'learner', 'out'] as const
+/** Makes each server a voter with probability 4/6, a learner with 1/6, and neither with 1/6. */
+const MEMBERSHIP_WEIGHTS = ['voter', 'voter', 'voter', 'voter', 'learner', 'out'] as const
 
-export const randomGoal = ({ servers }: Constants, dice: Rng): Goal => {
-  const parts = servers.map((id) => ({ id, part: dice.oneOf(ODDS) }))
-  const having = (wanted: 'voter' | 'learner'): readonly ServerId[] =>
-    parts.filter(({ part }) => part === wanted).map(({ id }) => id)
-  const voters = having('voter')
+/** Returns a random target membership with at least one voter. */
+export const randomMembership = ({ servers }: Constants, rng: Rng): TargetMembership => {
+  const assignments = servers.map((id) => ({ id, kind: rng.oneOf(MEMBERSHIP_WEIGHTS) }))
+  const serversOfKind = (wanted: 'voter' | 'learner'): readonly ServerId[] =>
+    assignments.filter(({ kind }) => kind === wanted).map(({ id }) => id)
+  const voters = serversOfKind('voter')
   return voters.length === 0
     ? { voters: servers.slice(0, 1), learners: [] }
-    : { voters, learners: having('learner') }
+    : { voters, learners: serversOfKind('learner') }
 }
 
-/** What is still wanted when a server is given up. */
-export const goalWithout = ({ voters, learners }: Goal, id: ServerId): Goal | null => {
+/** Returns the target without server `id`, or null if no voter would remain. */
+export const membershipWithout = (
+  { voters, learners }: TargetMembership,
+  id: ServerId,
+): TargetMembership | null => {
   const others = withoutServers(voters, [id])
   return others.length === 0 ? null : { voters: others, learners: withoutServers(learners, [id]) }
 }
 
 interface Plan {
-  readonly goal: Goal
+  readonly target: TargetMembership
   readonly voters: readonly ServerId[]
   readonly learners: readonly ServerId[]
-  /** Those that are to become voters. */
+  /** The servers that should become voters. */
   readonly joining: readonly ServerId[]
-  readonly progressOf: (id: ServerId) => Progress
+  readonly progressOf: (id: ServerId) => CatchUpProgress
 }
 
-const learnerChange = ({ goal, voters, learners, joining, progressOf }: Plan): Event | null => {
-  const wanted = [...goal.learners, ...joining]
+const learnerChange = ({ target, voters, learners, joining, progressOf }: Plan): Event | null => {
+  const wanted = [...target.learners, ...joining]
   const unwanted = learners.find((id) => !wanted.includes(id) || progressOf(id) === 'TooSlow')
   if (unwanted !== undefined) return { _tag: 'RemoveLearner', server: unwanted }
   const missing = wanted.find((id) => !voters.includes(id) && !learners.includes(id))
@@ -57,40 +61,41 @@ const learnerChange = ({ goal, voters, learners, joining, progressOf }: Plan): E
 
 const voterChange = (
   { options }: Constants,
-  { goal, voters, joining, progressOf }: Plan,
+  { target, voters, joining, progressOf }: Plan,
 ): Event | null => {
   const ready = joining.filter((id) => !options.CatchUp || progressOf(id) === 'CaughtUp')
   if (options.JointConsensus)
-    return ready.length < joining.length || sameServers(goal.voters, voters)
+    return ready.length < joining.length || sameServers(target.voters, voters)
       ? null
-      : { _tag: 'ChangeConfiguration', newVoters: goal.voters }
+      : { _tag: 'ChangeConfiguration', newVoters: target.voters }
   const [added] = ready
   if (added !== undefined) return { _tag: 'AddServer', server: added }
-  const [removed] = withoutServers(voters, goal.voters)
+  const [removed] = withoutServers(voters, target.voters)
   return joining.length > 0 || removed === undefined
     ? null
     : { _tag: 'RemoveServer', server: removed }
 }
 
 /**
- * What is to be asked of a leader next; null: nothing, at least for now.
+ * Returns the event that moves the leader's configuration one step closer to `target`. Returns null
+ * if the target has been reached, or if no change can start yet.
  *
- * @param progressOf how far a learner has come that is to become a voter
+ * @param progressOf returns the catch-up progress of a learner that should become a voter
  */
 export const nextChange = (
   constants: Constants,
   leader: Server,
-  goal: Goal,
-  progressOf: (id: ServerId) => Progress,
+  target: TargetMembership,
+  progressOf: (id: ServerId) => CatchUpProgress,
 ): Event | null => {
   const { voters, learners } = configurationOf(constants, leader)
-  const joining = withoutServers(goal.voters, voters)
+  const joining = withoutServers(target.voters, voters)
   const { CatchUp } = constants.options
-  const behind = joining.find((id) => learners.includes(id) && progressOf(id) === 'NextRound')
-  if (CatchUp && behind !== undefined) return { _tag: 'StartRound', server: behind }
+  const lagging = joining.find((id) => learners.includes(id) && progressOf(id) === 'NextRound')
+  if (CatchUp && lagging !== undefined) return { _tag: 'StartRound', server: lagging }
   if (mayChange(constants, leader) === null) return null
-  const plan: Plan = { goal, voters, learners, joining, progressOf }
-  // Without rounds a server can become a voter at once.
+  const plan: Plan = { target, voters, learners, joining, progressOf }
+  // Without CatchUp, a new server becomes a voter directly and need not be a learner first.
   const asLearners = CatchUp ? joining : joining.filter((id) => learners.includes(id))
   return learnerChange({ ...plan, joining: asLearners }) ?? voterChange(constants, plan)
 }

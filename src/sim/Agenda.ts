@@ -1,59 +1,59 @@
-/** What is to happen when: a priority queue by virtual time, first in, first out at equal times. */
+/** A priority queue of events, ordered by virtual time. Events with equal times are FIFO. */
 
-export interface Due<A> {
-  readonly time: number
-  readonly what: A
+export interface ScheduledEvent<A> {
+  readonly timeUs: number
+  readonly event: A
 }
 
 export interface EventQueue<A> {
-  readonly add: (time: number, what: A) => void
-  /** Takes the earliest away; undefined when nothing is to come. */
-  readonly next: () => Due<A> | undefined
+  readonly add: (timeUs: number, event: A) => void
+  /** Removes and returns the earliest event, or returns undefined if the queue is empty. */
+  readonly next: () => ScheduledEvent<A> | undefined
 }
 
-interface Entry<A> extends Due<A> {
-  readonly order: number
+interface Entry<A> extends ScheduledEvent<A> {
+  readonly sequence: number
 }
 
-const before = <A>(a: Entry<A>, b: Entry<A>): boolean =>
-  a.time < b.time || (a.time === b.time && a.order < b.order)
+const precedes = <A>(a: Entry<A>, b: Entry<A>): boolean =>
+  a.timeUs < b.timeUs || (a.timeUs === b.timeUs && a.sequence < b.sequence)
 
-/** Restores the heap from a place up to the root, after `item` was put there. */
+/** Inserts `item` at position `start` and moves it toward the root until the heap is ordered. */
 const siftUp = <A>(heap: Entry<A>[], item: Entry<A>, start: number): void => {
-  let at = start
-  while (at > 0) {
-    const parent = (at - 1) >> 1
-    const above = heap[parent]
-    if (above === undefined || before(above, item)) break
-    heap[at] = above
-    at = parent
+  let position = start
+  while (position > 0) {
+    const parent = (position - 1) >> 1
+    const parentEntry = heap[parent]
+    if (parentEntry === undefined || precedes(parentEntry, item)) break
+    heap[position] = parentEntry
+    position = parent
   }
-  heap[at] = item
+  heap[position] = item
 }
 
-/** Restores the heap from the root down, with `item` to be put somewhere below. */
+/** Replaces the root with `item` and moves the item down until the heap is ordered. */
 const siftDown = <A>(heap: Entry<A>[], item: Entry<A>): void => {
-  let at = 0
+  let position = 0
   for (;;) {
-    const left = heap[2 * at + 1]
-    const right = heap[2 * at + 2]
+    const left = heap[2 * position + 1]
+    const right = heap[2 * position + 2]
     if (left === undefined) break
-    const least = right !== undefined && before(right, left) ? right : left
-    if (before(item, least)) break
-    heap[at] = least
-    at = least === left ? 2 * at + 1 : 2 * at + 2
+    const earliest = right !== undefined && precedes(right, left) ? right : left
+    if (precedes(item, earliest)) break
+    heap[position] = earliest
+    position = earliest === left ? 2 * position + 1 : 2 * position + 2
   }
-  heap[at] = item
+  heap[position] = item
 }
 
-/** A binary heap; it lives inside one run. */
-export const agenda = <A>(): EventQueue<A> => {
+/** Returns an empty, mutable event queue backed by a binary heap. */
+export const newEventQueue = <A>(): EventQueue<A> => {
   const heap: Entry<A>[] = []
-  let order = 0
+  let sequence = 0
   return {
-    add: (time, what) => {
-      siftUp(heap, { time, what, order }, heap.length)
-      order += 1
+    add: (timeUs, event) => {
+      siftUp(heap, { timeUs, event, sequence }, heap.length)
+      sequence += 1
     },
     next: () => {
       const first = heap[0]

@@ -1,64 +1,71 @@
 /**
- * Dissertation, 4.2.1: a new server learns the log in rounds, each of which replicates what the
- * leader held when it began. Whether the server has come near enough to count is a matter of time: of
- * how long its last round took.
+ * Tracks the rounds in which a new server catches up (dissertation §4.2.1). Each round replicates
+ * the entries that the leader had when the round started. The server has caught up once a round
+ * completes quickly enough. The core has no clock, so the simulator makes that decision.
  */
 import type { Label } from '../raft/Actions.ts'
 import { type Leader, ofPeer, type Server, type ServerId } from '../raft/Server.ts'
 
-/** The latest round of a server. Times are in microseconds. */
+/** A learner's most recent catch-up round. */
 export interface Round {
-  /** From 1. */
+  /** Starts at 1. */
   readonly number: number
-  readonly begun: number
-  /** null: it is under way. */
-  readonly ended: number | null
+  readonly startedAtUs: number
+  /** Null while the round is in progress. */
+  readonly endedAtUs: number | null
 }
 
-/** Of the servers that catch up with one leader; one that has begun no round is not in it. */
+/** One leader's catch-up rounds, by learner. A learner that has not started a round is absent. */
 export type Rounds = ReadonlyMap<ServerId, Round>
 
-/** After so many rounds a server that is still too slow is given up. */
-const MOST_ROUNDS = 10
+/** The leader gives up on a learner that is still too slow after this many rounds. */
+const MAX_ROUNDS = 10
 
-export type Progress = 'NextRound' | 'UnderWay' | 'CaughtUp' | 'TooSlow'
+export type CatchUpProgress = 'NextRound' | 'InProgress' | 'CaughtUp' | 'TooSlow'
 
-/** @param limit a round that took less than this leaves little enough for the configuration to wait for */
-export const progressOf = (round: Round | undefined, limit: number): Progress => {
+/**
+ * Returns a learner's progress, given its most recent round. The learner has caught up if that
+ * round took less than `limitUs`, because it is then too close to the leader to delay commitment
+ * for long.
+ */
+export const progressOf = (round: Round | undefined, limitUs: number): CatchUpProgress => {
   if (round === undefined) return 'NextRound'
-  if (round.ended === null) return 'UnderWay'
-  if (round.ended - round.begun < limit) return 'CaughtUp'
-  return round.number < MOST_ROUNDS ? 'NextRound' : 'TooSlow'
+  if (round.endedAtUs === null) return 'InProgress'
+  if (round.endedAtUs - round.startedAtUs < limitUs) return 'CaughtUp'
+  return round.number < MAX_ROUNDS ? 'NextRound' : 'TooSlow'
 }
 
 const hasEnded = ({ matchIndex, roundEnd }: Leader, id: ServerId): boolean =>
   ofPeer(matchIndex, id) >= ofPeer(roundEnd, id)
 
-const begin = (rounds: Rounds, labels: readonly Label[], now: number): Rounds => {
+const startRounds = (rounds: Rounds, labels: readonly Label[], nowUs: number): Rounds => {
   const after = new Map(rounds)
   for (const label of labels) {
     if (label.action === 'AddLearner') after.delete(label.j)
     if (label.action === 'StartRound') {
       const number = (after.get(label.j)?.number ?? 0) + 1
-      after.set(label.j, { number, begun: now, ended: null })
+      after.set(label.j, { number, startedAtUs: nowUs, endedAtUs: null })
     }
   }
   return after
 }
 
-/** The rounds after a step of their leader; whoever does not lead has none. */
+/**
+ * Returns the catch-up rounds after a server's step. Rounds start over when the server becomes
+ * leader, and the result is empty if the server is not the leader.
+ */
 export const roundsAfter = (
   rounds: Rounds,
   { role }: Server,
   labels: readonly Label[],
-  now: number,
+  nowUs: number,
 ): Rounds => {
   if (role._tag !== 'Leader') return new Map()
   const isNew = labels.some(({ action }) => action === 'BecomeLeader')
   return new Map(
-    [...begin(isNew ? new Map() : rounds, labels, now)].map(([id, round]) => [
+    [...startRounds(isNew ? new Map() : rounds, labels, nowUs)].map(([id, round]) => [
       id,
-      round.ended === null && hasEnded(role, id) ? { ...round, ended: now } : round,
+      round.endedAtUs === null && hasEnded(role, id) ? { ...round, endedAtUs: nowUs } : round,
     ]),
   )
 }

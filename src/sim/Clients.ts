@@ -1,90 +1,105 @@
 /**
- * Clients of a replicated key-value store (8; dissertation, 6): each opens a session, sends one
- * request after another to the server that it believes to lead, is sent on to another one, and asks
- * again elsewhere when no answer comes, with the same number. What they saw is their history.
+ * Simulated clients of the replicated key-value store (§8, dissertation §6). Each client opens a
+ * session if sessions are enabled, then sends one request at a time to the server that it believes
+ * is the leader. It follows redirects, and after a timeout it retries on a random server with the
+ * same sequence number. Completed and abandoned operations are recorded in the history.
  */
 import type { Json } from '../raft/StateMachine.ts'
 import type { Index, ServerId } from '../raft/Server.ts'
-import type { ClientRequest, Reply } from './Desk.ts'
-import { MILLISECOND } from './Dice.ts'
-import type { Command, Operation } from './History.ts'
-import type { World } from './World.ts'
+import type { ClientRequest, ClientReply } from './Desk.ts'
+import { US_PER_MS } from './Dice.ts'
+import type { StoreCommand, ClientOperation } from './History.ts'
+import type { SimulatedWorld } from './World.ts'
 
-/** What happens to clients, and what they do. */
-export type ClientHappening =
-  /** It goes on with the next thing. */
+/** An event that a client handles. */
+export type ClientEvent =
+  /** The client's think time is over, so it starts its next request. */
   | { readonly _tag: 'ClientTurn'; readonly client: number }
   | { readonly _tag: 'ClientTimeout'; readonly client: number; readonly attempt: number }
-  | { readonly _tag: 'ClientReply'; readonly request: ClientRequest; readonly reply: Reply }
+  | { readonly _tag: 'ClientReply'; readonly request: ClientRequest; readonly reply: ClientReply }
 
-/** One client; it lives inside one run. */
-export interface Client {
+/** The mutable state of one client. */
+export interface SimulatedClient {
   readonly id: number
-  /** Whom it asks. */
+  /** The server that the client sends its requests to. */
   server: ServerId
   session: Index | null
-  /** Of its last request in this session. */
+  /** The sequence number of the latest request in the current session. */
   sequenceNum: number
-  /** How many things it has asked for. */
-  number: number
-  /** How often it has asked for something. */
+  /** The number of requests that the client has started, not counting retries. */
+  requestId: number
+  /** The number of times that the client has sent a request, counting retries. */
   attempt: number
-  /** What it waits for, and since when; the command is null where it opens a session. */
-  open: {
-    readonly asks: ClientRequest['asks']
-    readonly command: Command | null
+  /** The request that awaits a reply. Its command is null if the request opens a session. */
+  pending: {
+    readonly body: ClientRequest['body']
+    readonly command: StoreCommand | null
     readonly invoke: number
   } | null
 }
 
-const anyServer = ({ constants, dice }: World): ServerId =>
-  dice.oneOf(constants.servers) ?? constants.initialVoters[0] ?? ''
+const randomServer = ({ constants, rng }: SimulatedWorld): ServerId =>
+  rng.oneOf(constants.servers) ?? constants.initialVoters[0] ?? ''
 
-/** Of ten commands, on average, five read and three append, of which twice shows. */
-const ODDS = [
+/**
+ * The workload: 50% get, 30% append, 10% set, and 10% delete. Append is not idempotent, so it
+ * exposes a request that executes twice.
+ */
+const WORKLOAD = [
   ...Array.from({ length: 5 }, () => 'get' as const),
   ...Array.from({ length: 3 }, () => 'append' as const),
   'set' as const,
   'delete' as const,
 ]
 
-/** So few keys that clients get into each other's way. */
-const KEYS = 3
+/** The key space is small so that clients contend for the same keys. */
+const KEY_COUNT = 3
 
-const someCommand = ({ dice }: World, { id, number }: Client): Command => {
-  const operation = dice.oneOf(ODDS) ?? 'get'
-  const key = `k${dice.below(KEYS) + 1}`
+const randomCommand = (
+  { rng }: SimulatedWorld,
+  { id, requestId }: SimulatedClient,
+): StoreCommand => {
+  const operation = rng.oneOf(WORKLOAD) ?? 'get'
+  const key = `k${rng.below(KEY_COUNT) + 1}`
   return operation === 'get' || operation === 'delete'
     ? { operation, key }
-    : { operation, key, value: `${id}.${number};` }
+    : { operation, key, value: `${id}.${requestId};` }
 }
 
-/** Without a session, what changes something must not be asked for twice. */
-const mayRepeat = ({ asks }: NonNullable<Client['open']>): boolean =>
-  asks._tag !== 'Execute' || asks.session !== null || asks.command.operation === 'get'
+/** Returns false for a write without a session, because a retry could execute the write twice. */
+const isRetryable = ({ body }: NonNullable<SimulatedClient['pending']>): boolean =>
+  body._tag !== 'Execute' || body.session !== null || body.command.operation === 'get'
 
-const send = (world: World, client: Client, open: NonNullable<Client['open']>): void => {
-  const { agenda, config, dice } = world
+const send = (
+  world: SimulatedWorld,
+  client: SimulatedClient,
+  pending: NonNullable<SimulatedClient['pending']>,
+): void => {
+  const { queue, config, rng } = world
   client.attempt += 1
   const request = {
     client: client.id,
-    number: client.number,
+    requestId: client.requestId,
     attempt: client.attempt,
-    asks: open.asks,
+    body: pending.body,
   }
-  const copies = mayRepeat(open) && dice.happens(config.duplicate) ? 2 : 1
+  const copies = isRetryable(pending) && rng.happens(config.duplicate) ? 2 : 1
   for (let k = 0; k < copies; k += 1)
-    if (!dice.happens(config.loss))
-      agenda.add(world.now + dice.within(config.delay), {
+    if (!rng.happens(config.loss))
+      queue.add(world.nowUs + rng.durationUs(config.delay), {
         _tag: 'ClientArrival',
         request,
         dest: client.server,
       })
-  const time = world.now + config.clientTimeout * MILLISECOND
-  agenda.add(time, { _tag: 'ClientTimeout', client: client.id, attempt: client.attempt })
+  const timeUs = world.nowUs + config.clientTimeout * US_PER_MS
+  queue.add(timeUs, { _tag: 'ClientTimeout', client: client.id, attempt: client.attempt })
 }
 
-const asksFor = ({ constants }: World, client: Client, command: Command): ClientRequest['asks'] => {
+const requestBodyFor = (
+  { constants }: SimulatedWorld,
+  client: SimulatedClient,
+  command: StoreCommand,
+): ClientRequest['body'] => {
   const { ClientSessions, ReadIndex } = constants.options
   if (command.operation === 'get' && ReadIndex) return { _tag: 'Read', command }
   if (!ClientSessions || client.session === null) return { _tag: 'Execute', command, session: null }
@@ -93,58 +108,67 @@ const asksFor = ({ constants }: World, client: Client, command: Command): Client
   return { _tag: 'Execute', command, session: { clientId, sequenceNum } }
 }
 
-const begin = (world: World, client: Client): void => {
-  client.number += 1
+const startRequest = (world: SimulatedWorld, client: SimulatedClient): void => {
+  client.requestId += 1
   if (world.constants.options.ClientSessions && client.session === null)
-    client.open = { asks: { _tag: 'Register' }, command: null, invoke: world.now }
+    client.pending = { body: { _tag: 'Register' }, command: null, invoke: world.nowUs }
   else {
-    const command = someCommand(world, client)
-    client.open = { asks: asksFor(world, client, command), command, invoke: world.now }
+    const command = randomCommand(world, client)
+    client.pending = { body: requestBodyFor(world, client, command), command, invoke: world.nowUs }
   }
-  send(world, client, client.open)
+  send(world, client, client.pending)
 }
 
-const pause = (world: World, client: Client): void => {
-  client.open = null
-  const time = world.now + world.dice.within(world.config.think)
-  world.agenda.add(time, { _tag: 'ClientTurn', client: client.id })
+const scheduleNextRequest = (world: SimulatedWorld, client: SimulatedClient): void => {
+  client.pending = null
+  const timeUs = world.nowUs + world.rng.durationUs(world.config.think)
+  world.queue.add(timeUs, { _tag: 'ClientTurn', client: client.id })
 }
 
 type Outcome =
   { readonly return: number; readonly result: string | null } | { readonly return: null }
 
-const operationOf = (client: Client, outcome: Outcome): Operation | null =>
-  client.open === null || client.open.command === null
+const operationOf = (client: SimulatedClient, outcome: Outcome): ClientOperation | null =>
+  client.pending === null || client.pending.command === null
     ? null
-    : { client: client.id, invoke: client.open.invoke, ...client.open.command, ...outcome }
+    : { client: client.id, invoke: client.pending.invoke, ...client.pending.command, ...outcome }
 
-const note = (world: World, client: Client, outcome: Outcome): void => {
+const recordOutcome = (world: SimulatedWorld, client: SimulatedClient, outcome: Outcome): void => {
   const operation = operationOf(client, outcome)
   if (operation !== null) world.record(operation)
 }
 
-const textOf = (response: Json): string | null => (typeof response === 'string' ? response : null)
+const resultOf = (response: Json): string | null => (typeof response === 'string' ? response : null)
 
-const timeOut = (world: World, client: Client): void => {
-  const { open } = client
-  if (open === null) return
-  client.server = anyServer(world)
-  if (mayRepeat(open)) send(world, client, open)
+const handleTimeout = (world: SimulatedWorld, client: SimulatedClient): void => {
+  const { pending } = client
+  if (pending === null) return
+  client.server = randomServer(world)
+  if (isRetryable(pending)) send(world, client, pending)
   else {
-    note(world, client, { return: null })
-    pause(world, client)
+    recordOutcome(world, client, { return: null })
+    scheduleNextRequest(world, client)
   }
 }
 
-const redirect = (world: World, client: Client, leader: ServerId | null): void => {
-  // Where nobody leads, the time-out leaves time for an election.
-  if (leader === null || client.open === null) return
+const redirect = (
+  world: SimulatedWorld,
+  client: SimulatedClient,
+  leader: ServerId | null,
+): void => {
+  // Without a leader hint, wait for the request to time out, which leaves time for an election.
+  if (leader === null || client.pending === null) return
   client.server = leader
-  send(world, client, client.open)
+  send(world, client, client.pending)
 }
 
-const hear = (world: World, client: Client, request: ClientRequest, reply: Reply): void => {
-  if (client.open === null || request.number !== client.number) return
+const handleReply = (
+  world: SimulatedWorld,
+  client: SimulatedClient,
+  request: ClientRequest,
+  reply: ClientReply,
+): void => {
+  if (client.pending === null || request.requestId !== client.requestId) return
   switch (reply._tag) {
     case 'NotLeader':
       if (request.attempt === client.attempt) redirect(world, client, reply.leader)
@@ -152,60 +176,68 @@ const hear = (world: World, client: Client, request: ClientRequest, reply: Reply
     case 'Registered':
       client.session = reply.clientId
       client.sequenceNum = 0
-      begin(world, client)
+      startRequest(world, client)
       return
     case 'Executed':
-      note(world, client, { return: world.now, result: textOf(reply.response) })
-      pause(world, client)
+      recordOutcome(world, client, { return: world.nowUs, result: resultOf(reply.response) })
+      scheduleNextRequest(world, client)
       return
     case 'UnknownSession':
-      // It expired; whether an earlier attempt was executed before that, nobody can tell.
+      // The session expired, so the client cannot tell whether an earlier attempt was executed.
       client.session = null
-      note(world, client, { return: null })
-      pause(world, client)
+      recordOutcome(world, client, { return: null })
+      scheduleNextRequest(world, client)
       return
     case 'Superseded':
-      // It answers what was answered before: a client has one request at a time.
+      // A client has one request at a time, so this reply can only be for a completed request.
       return
   }
 }
 
-/** Something happens to a client, or it does something. */
-export const clientHappens = (world: World, what: ClientHappening): void => {
+/**
+ * Dispatches an event to its client. Ignores the timeout of an attempt that was already retried.
+ */
+export const handleClientEvent = (world: SimulatedWorld, event: ClientEvent): void => {
   const client =
-    world.clients[(what._tag === 'ClientReply' ? what.request.client : what.client) - 1]
+    world.clients[(event._tag === 'ClientReply' ? event.request.client : event.client) - 1]
   if (client === undefined) return
-  if (what._tag === 'ClientTurn') begin(world, client)
-  else if (what._tag === 'ClientReply') hear(world, client, what.request, what.reply)
-  else if (what.attempt === client.attempt) timeOut(world, client)
+  if (event._tag === 'ClientTurn') startRequest(world, client)
+  else if (event._tag === 'ClientReply') handleReply(world, client, event.request, event.reply)
+  else if (event.attempt === client.attempt) handleTimeout(world, client)
 }
 
-export const newClients = (count: number, [first = '']: readonly ServerId[]): readonly Client[] =>
+/** Returns `count` clients, numbered from 1, that start by contacting the first given server. */
+export const newClients = (
+  count: number,
+  [first = '']: readonly ServerId[],
+): readonly SimulatedClient[] =>
   Array.from({ length: count }, (_, k) => ({
     id: k + 1,
     server: first,
     session: null,
     sequenceNum: 0,
-    number: 0,
+    requestId: 0,
     attempt: 0,
-    open: null,
+    pending: null,
   }))
 
-/** Each begins for itself. */
-export const startClients = (world: World): void => {
-  for (const client of world.clients) pause(world, client)
+/** Schedules each client's first request after a random think time. */
+export const startClients = (world: SimulatedWorld): void => {
+  for (const client of world.clients) scheduleNextRequest(world, client)
 }
 
-/** What was still open when the run ended may have taken effect or not. */
-export const stopClients = (world: World): void => {
-  for (const client of world.clients) note(world, client, { return: null })
+/**
+ * Records each request that is still pending at the end of the run as having an unknown outcome.
+ */
+export const stopClients = (world: SimulatedWorld): void => {
+  for (const client of world.clients) recordOutcome(world, client, { return: null })
 }
 
-/** A server's reply is on its way or gets lost, like every message. */
-export const replyLater =
-  (world: World) =>
-  (request: ClientRequest, reply: Reply): void => {
-    const { agenda, config, dice } = world
-    if (!dice.happens(config.loss))
-      agenda.add(world.now + dice.within(config.delay), { _tag: 'ClientReply', request, reply })
+/** Returns a function that sends a reply to a client. The network may delay or drop the reply. */
+export const replySender =
+  (world: SimulatedWorld) =>
+  (request: ClientRequest, reply: ClientReply): void => {
+    const { queue, config, rng } = world
+    if (!rng.happens(config.loss))
+      queue.add(world.nowUs + rng.durationUs(config.delay), { _tag: 'ClientReply', request, reply })
   }

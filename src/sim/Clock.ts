@@ -1,6 +1,6 @@
 /**
- * The timers of the servers. The rules know no time; here is decided when a timeout elapses, in
- * virtual time, and whatever a server is told then it takes through `step`.
+ * The servers' timers. The core has no clock, so this module decides in virtual time when each
+ * timer expires. The server then handles the timeout as an event, through `step`.
  */
 import { quorumContact } from '../raft/CheckQuorum.ts'
 import { membersOf } from '../raft/Configuration.ts'
@@ -9,139 +9,151 @@ import { peersOf, type Server, type Term } from '../raft/Server.ts'
 import { configurationOf } from '../raft/ServerConfiguration.ts'
 import type { Outcome } from '../raft/step.ts'
 import { roundsAfter } from './CatchUp.ts'
-import { MILLISECOND } from './Dice.ts'
-import type { SimulatedServer, Timer, World } from './World.ts'
+import { US_PER_MS } from './Dice.ts'
+import type { SimulatedServer, Timer, SimulatedWorld } from './World.ts'
 
-/** In microseconds: no follower stands for election sooner (5.2). */
-export const minimumElectionTimeout = ({ config }: World): number =>
-  config.electionTimeout.least * MILLISECOND
+/** Returns the lower bound of the randomized election timeout (§5.2). */
+export const minElectionTimeoutUs = ({ config }: SimulatedWorld): number =>
+  config.electionTimeout.least * US_PER_MS
 
-/** In microseconds: every follower that hears from no leader has stood for election by then. */
-const maximumElectionTimeout = ({ config }: World): number =>
-  config.electionTimeout.most * MILLISECOND
+/** Returns the upper bound of the randomized election timeout (§5.2). */
+const maxElectionTimeoutUs = ({ config }: SimulatedWorld): number =>
+  config.electionTimeout.most * US_PER_MS
 
-const leads = ({ server }: SimulatedServer, term: Term): boolean =>
+const isLeaderOf = ({ server }: SimulatedServer, term: Term): boolean =>
   server.role._tag === 'Leader' && server.currentTerm === term
 
 const hearsFromLeader = ({ server: { role } }: SimulatedServer): boolean =>
   role._tag === 'Follower' && role.heardFromLeader
 
-const restartElectionTimer = (world: World, node: SimulatedServer): void => {
-  node.electionDeadline = world.now + world.dice.within(world.config.electionTimeout)
+const resetElectionTimer = (world: SimulatedWorld, node: SimulatedServer): void => {
+  node.electionDeadlineUs = world.nowUs + world.rng.durationUs(world.config.electionTimeout)
 }
 
-/** It is looked at when it was to fire; if it was restarted meanwhile, it is set again. */
-const setElectionTimer = (world: World, { id, life, electionDeadline }: SimulatedServer): void => {
-  world.agenda.add(electionDeadline, { _tag: 'ElectionTimer', id, life })
+/**
+ * Schedules a check at the current election deadline. Resetting the timer only moves the deadline,
+ * so a check that finds a later deadline schedules another check.
+ */
+const setElectionTimer = (
+  world: SimulatedWorld,
+  { id, incarnation, electionDeadlineUs }: SimulatedServer,
+): void => {
+  world.queue.add(electionDeadlineUs, { _tag: 'ElectionTimer', id, incarnation })
 }
 
-const setLeaderContactTimer = (world: World, node: SimulatedServer): void => {
-  const { id, life, leaderContactDeadline } = node
-  node.awaitsLeader = true
-  world.agenda.add(leaderContactDeadline, { _tag: 'LeaderContactTimer', id, life })
+const setLeaderContactTimer = (world: SimulatedWorld, node: SimulatedServer): void => {
+  const { id, incarnation, leaderContactDeadlineUs } = node
+  node.leaderContactCheckPending = true
+  world.queue.add(leaderContactDeadlineUs, { _tag: 'LeaderContactTimer', id, incarnation })
 }
 
 const setLeaderTimer = (
-  world: World,
-  { id, life, server }: SimulatedServer,
+  world: SimulatedWorld,
+  { id, incarnation, server }: SimulatedServer,
   _tag: 'HeartbeatTimer' | 'QuorumContactTimer' | 'TransferTimer' | 'LeaseTimer',
-  time: number,
+  timeUs: number,
 ): void => {
-  world.agenda.add(time, { _tag, id, life, term: server.currentTerm })
+  world.queue.add(timeUs, { _tag, id, incarnation, term: server.currentTerm })
 }
 
-const setHeartbeatTimer = (world: World, node: SimulatedServer): void => {
-  setLeaderTimer(world, node, 'HeartbeatTimer', world.now + world.config.heartbeat * MILLISECOND)
+const setHeartbeatTimer = (world: SimulatedWorld, node: SimulatedServer): void => {
+  setLeaderTimer(world, node, 'HeartbeatTimer', world.nowUs + world.config.heartbeat * US_PER_MS)
 }
 
-/** A server begins to run; with leases, as if it had just heard from a leader. */
-export const startTimers = (world: World, node: SimulatedServer): void => {
-  node.awaitsLeader = false
+/**
+ * Starts the timers of a server that has just started. With LeaseRead, a server starts as if it had
+ * just heard from a leader, so its leader contact timer starts too.
+ */
+export const startTimers = (world: SimulatedWorld, node: SimulatedServer): void => {
+  node.leaderContactCheckPending = false
   if (hearsFromLeader(node)) {
-    node.leaderContactDeadline = world.now + minimumElectionTimeout(world)
+    node.leaderContactDeadlineUs = world.nowUs + minElectionTimeoutUs(world)
     setLeaderContactTimer(world, node)
   }
-  restartElectionTimer(world, node)
+  resetElectionTimer(world, node)
   setElectionTimer(world, node)
 }
 
-const beginLeading = (world: World, node: SimulatedServer): void => {
+const startLeaderTimers = (world: SimulatedWorld, node: SimulatedServer): void => {
   setHeartbeatTimer(world, node)
-  for (const peer of peersOf(world.constants, node.id)) node.answers.set(peer, world.now)
+  for (const peer of peersOf(world.constants, node.id)) node.lastResponseUs.set(peer, world.nowUs)
   if (world.constants.options.CheckQuorum)
-    setLeaderTimer(world, node, 'QuorumContactTimer', world.now + maximumElectionTimeout(world))
+    setLeaderTimer(world, node, 'QuorumContactTimer', world.nowUs + maxElectionTimeoutUs(world))
 }
 
-/** Whoever is new in the configuration has until now had nothing to answer. */
-const awaitNewMembers = (world: World, node: SimulatedServer, before: Server): void => {
+/** Treats each new member as having just responded, because it has not yet been sent a request. */
+const trackNewMembers = (world: SimulatedWorld, node: SimulatedServer, before: Server): void => {
   if (before.log === node.server.log) return
   const known = membersOf(configurationOf(world.constants, before))
   for (const id of membersOf(configurationOf(world.constants, node.server)))
-    if (!known.includes(id)) node.answers.set(id, world.now)
+    if (!known.includes(id)) node.lastResponseUs.set(id, world.nowUs)
 }
 
-const noteAnswer = (world: World, node: SimulatedServer, event: Event): void => {
+const recordResponse = (world: SimulatedWorld, node: SimulatedServer, event: Event): void => {
   if (event._tag !== 'Receive') return
   const { message } = event
   const { type } = message
-  const isAnswer = type === 'AppendEntriesResponse' || type === 'InstallSnapshotResponse'
-  if (isAnswer && leads(node, message.term)) node.answers.set(message.source, world.now)
+  const isResponse = type === 'AppendEntriesResponse' || type === 'InstallSnapshotResponse'
+  if (isResponse && isLeaderOf(node, message.term))
+    node.lastResponseUs.set(message.source, world.nowUs)
 }
 
-/** Sets and restarts what a step asks for, at a server that has not crashed in it. */
-export const keepTime = (
-  world: World,
+/** Starts and resets timers as required by a step that the server completed without crashing. */
+export const updateTimers = (
+  world: SimulatedWorld,
   node: SimulatedServer,
   event: Event,
   before: Server,
   { labels, effects }: Outcome,
 ): void => {
-  const did = new Set(labels.map(({ action }) => action))
+  const actions = new Set(labels.map(({ action }) => action))
   const isReset = effects.some(({ _tag }) => _tag === 'ResetElectionTimer')
-  if (isReset) restartElectionTimer(world, node)
-  const heard = did.has('HandleAppendEntriesRequest') || did.has('HandleInstallSnapshotRequest')
-  if (isReset && heard) {
-    node.leaderContactDeadline = world.now + minimumElectionTimeout(world)
-    if (hearsFromLeader(node) && !node.awaitsLeader) setLeaderContactTimer(world, node)
+  if (isReset) resetElectionTimer(world, node)
+  const isFromLeader =
+    actions.has('HandleAppendEntriesRequest') || actions.has('HandleInstallSnapshotRequest')
+  if (isReset && isFromLeader) {
+    node.leaderContactDeadlineUs = world.nowUs + minElectionTimeoutUs(world)
+    if (hearsFromLeader(node) && !node.leaderContactCheckPending) setLeaderContactTimer(world, node)
   }
-  if (did.has('BecomeLeader')) beginLeading(world, node)
-  else awaitNewMembers(world, node, before)
-  noteAnswer(world, node, event)
-  node.rounds = roundsAfter(node.rounds, node.server, labels, world.now)
-  // All clocks run alike here, and who confirms a round counts from later than its leader.
+  if (actions.has('BecomeLeader')) startLeaderTimers(world, node)
+  else trackNewMembers(world, node, before)
+  recordResponse(world, node, event)
+  node.rounds = roundsAfter(node.rounds, node.server, labels, world.nowUs)
+  // A lease can last the whole minimum election timeout. Simulated clocks do not drift, and each
+  // follower starts its own timer after the leader has started the read round.
   if (effects.some(({ _tag }) => _tag === 'ResetLeaseTimer')) {
-    node.leaseDeadline = world.now + minimumElectionTimeout(world)
-    setLeaderTimer(world, node, 'LeaseTimer', node.leaseDeadline)
+    node.leaseDeadlineUs = world.nowUs + minElectionTimeoutUs(world)
+    setLeaderTimer(world, node, 'LeaseTimer', node.leaseDeadlineUs)
   }
-  if (did.has('TransferLeadership')) {
-    node.transferDeadline = world.now + maximumElectionTimeout(world)
-    setLeaderTimer(world, node, 'TransferTimer', node.transferDeadline)
+  if (actions.has('TransferLeadership')) {
+    node.transferDeadlineUs = world.nowUs + maxElectionTimeoutUs(world)
+    setLeaderTimer(world, node, 'TransferTimer', node.transferDeadlineUs)
   }
 }
 
-/** When a timer is to fire as things stand; null: what it was set for is over. */
-const deadlineOf = (world: World, node: SimulatedServer, timer: Timer): number | null => {
-  if ('term' in timer && !leads(node, timer.term)) return null
+/** Returns the timer's current deadline, or null if the timer no longer applies. */
+const deadlineOf = (world: SimulatedWorld, node: SimulatedServer, timer: Timer): number | null => {
+  if ('term' in timer && !isLeaderOf(node, timer.term)) return null
   switch (timer._tag) {
     case 'ElectionTimer':
-      return node.electionDeadline
+      return node.electionDeadlineUs
     case 'LeaderContactTimer':
-      return hearsFromLeader(node) ? node.leaderContactDeadline : null
+      return hearsFromLeader(node) ? node.leaderContactDeadlineUs : null
     case 'HeartbeatTimer':
-      return world.now
+      return world.nowUs
     case 'QuorumContactTimer':
       return (
-        quorumContact(world.constants, node.server, node.answers, world.now) +
-        maximumElectionTimeout(world)
+        quorumContact(world.constants, node.server, node.lastResponseUs, world.nowUs) +
+        maxElectionTimeoutUs(world)
       )
     case 'TransferTimer':
-      return node.transferDeadline
+      return node.transferDeadlineUs
     case 'LeaseTimer':
-      return node.leaseDeadline
+      return node.leaseDeadlineUs
   }
 }
 
-const EVENTS = {
+const TIMEOUT_EVENTS = {
   ElectionTimer: { _tag: 'ElectionTimeout' },
   LeaderContactTimer: { _tag: 'LeaderContactTimeout' },
   HeartbeatTimer: { _tag: 'HeartbeatTimeout' },
@@ -150,37 +162,48 @@ const EVENTS = {
   LeaseTimer: { _tag: 'LeaseTimeout' },
 } as const satisfies Record<Timer['_tag'], Event>
 
-/** What a server is told when a timer goes off; null: nothing, since it was restarted or is void. */
-export const timeoutOf = (world: World, node: SimulatedServer, timer: Timer): Event | null => {
-  const deadline = deadlineOf(world, node, timer)
-  return deadline !== null && deadline <= world.now ? EVENTS[timer._tag] : null
+/**
+ * Returns the timeout event for an expired timer, or null if the timer was reset or no longer
+ * applies.
+ */
+export const timeoutEventOf = (
+  world: SimulatedWorld,
+  node: SimulatedServer,
+  timer: Timer,
+): Event | null => {
+  const deadlineUs = deadlineOf(world, node, timer)
+  return deadlineUs !== null && deadlineUs <= world.nowUs ? TIMEOUT_EVENTS[timer._tag] : null
 }
 
-/** A timer that was looked at is set again where it still has a purpose. */
-export const setAgain = (world: World, node: SimulatedServer, timer: Timer): void => {
-  const deadline = deadlineOf(world, node, timer)
+/** Schedules the next check of a timer that has just been checked, if the timer still applies. */
+export const rescheduleTimer = (
+  world: SimulatedWorld,
+  node: SimulatedServer,
+  timer: Timer,
+): void => {
+  const deadlineUs = deadlineOf(world, node, timer)
   switch (timer._tag) {
     case 'ElectionTimer':
       setElectionTimer(world, node)
       return
     case 'LeaderContactTimer':
-      if (deadline === null) node.awaitsLeader = false
+      if (deadlineUs === null) node.leaderContactCheckPending = false
       else setLeaderContactTimer(world, node)
       return
     case 'HeartbeatTimer':
-      if (deadline !== null) setHeartbeatTimer(world, node)
+      if (deadlineUs !== null) setHeartbeatTimer(world, node)
       return
     case 'QuorumContactTimer':
-      if (deadline !== null) setLeaderTimer(world, node, 'QuorumContactTimer', deadline)
+      if (deadlineUs !== null) setLeaderTimer(world, node, 'QuorumContactTimer', deadlineUs)
       return
     case 'TransferTimer':
     case 'LeaseTimer':
-      // The next transfer, or round of reads, sets its own.
+      // These timers do not repeat. The next transfer or read round starts a new timer.
       return
   }
 }
 
-/** An election timeout has elapsed, whatever came of it: the next one begins. */
-export const afterTimeout = (world: World, node: SimulatedServer, timer: Timer): void => {
-  if (timer._tag === 'ElectionTimer') restartElectionTimer(world, node)
+/** Resets the election timer after it expires, whether or not the server started an election. */
+export const afterTimeout = (world: SimulatedWorld, node: SimulatedServer, timer: Timer): void => {
+  if (timer._tag === 'ElectionTimer') resetElectionTimer(world, node)
 }

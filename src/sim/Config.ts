@@ -1,4 +1,7 @@
-/** What a simulated run is made of. Times are in milliseconds of virtual time. */
+/**
+ * The parameters of a simulation. All durations are in milliseconds of virtual time. The field
+ * names are part of the output of `simulate --json`.
+ */
 import {
   type Constants,
   constantsOf as clusterOf,
@@ -11,73 +14,80 @@ import { register } from '../raft/StateMachine.ts'
 import { keyValueStore } from './KeyValueStore.ts'
 import type { Policy } from '../raft/step.ts'
 
-/** Both ends included. */
-export interface Span {
-  readonly least: number
-  readonly most: number
+type Milliseconds = number
+
+/** A range of durations, including both ends. */
+export interface RangeMs {
+  readonly least: Milliseconds
+  readonly most: Milliseconds
 }
 
-export interface Config {
-  /** All servers, also those that may join later. */
+export interface SimulationConfig {
+  /** The total number of servers, including those that may join later. */
   readonly servers: number
-  /** How many of them the cluster starts with, the first ones. */
+  /** The number of voters in the initial configuration, which consists of the first servers. */
   readonly voters: number
-  /** How many steps to take, each a line of the trace. */
+  /** The number of steps to simulate. Each step produces one trace line. */
   readonly steps: number
-  /** From 0 to 2^53 - 1. */
+  /** An integer from 0 to 2^53 - 1. */
   readonly seed: number
   readonly options: Options
   readonly policy: Policy
-  /** Probability that a message is lost. */
+  /** The probability that a message is dropped. */
   readonly loss: number
-  /** Probability that a message arrives twice. */
+  /** The probability that a message is duplicated. */
   readonly duplicate: number
-  /** Probability that a server crashes within a step. */
+  /** The probability that a server crashes during a step. */
   readonly crash: number
-  /** Client requests in a second, on average; 0: none. */
+  /** The average number of commands per second that are submitted directly to a leader. */
   readonly requests: number
-  /** Clients of a key-value store, which the servers then replicate. */
+  /** The number of simulated clients. With any clients, the servers replicate a key-value store. */
   readonly clients: number
-  /** How long a client waits for an answer. */
-  readonly clientTimeout: number
-  /** How long a client waits after an answer. */
-  readonly think: Span
-  /** How many sessions a server keeps. */
+  /** How long a client waits for a reply. */
+  readonly clientTimeout: Milliseconds
+  /** How long a client waits between requests. */
+  readonly think: RangeMs
+  /** The maximum number of client sessions that a server keeps. */
   readonly maxSessions: number
-  /** Entries that a server applies before it takes a snapshot, with `Compaction`. */
+  /** With Compaction, the number of entries that a server applies between snapshots. */
   readonly snapshotEvery: number
-  /** Reads that a leader is asked for in a second, on average, with `ReadIndex`; 0: none. */
+  /** With ReadIndex, the average number of reads per second that are submitted to a leader. */
   readonly reads: number
-  /** How often in a second, on average, a leader is asked to hand over; 0: never. */
+  /** The average number of leadership transfers requested per second. */
   readonly transfers: number
-  /** How often in a second, on average, the members of the cluster are to be others; 0: never. */
+  /** The average number of times per second that the administrator picks a new membership. */
   readonly changes: number
-  /** Probability that a partition begins after a step, where there is none. */
+  /** The probability that a partition starts after a step, if the network is not partitioned. */
   readonly partition: number
-  /** Pairs of servers that never hear each other, though others hear both. */
+  /** Pairs of servers whose link is permanently down. Their links to other servers still work. */
   readonly cut: readonly (readonly [ServerId, ServerId])[]
-  /** How long a message takes. Unlike delays are what reorders messages. */
-  readonly delay: Span
-  /** 5.2: chosen anew for each timeout, so that split votes are rare. */
-  readonly electionTimeout: Span
-  readonly heartbeat: number
-  /** How long a server writes to disk what must be there before it answers. */
-  readonly disk: Span
-  /** How long a write of the log takes, with `AsynchronousStorage`. */
-  readonly write: Span
-  /** How long a crashed server is down. */
-  readonly downtime: Span
-  readonly partitionTime: Span
+  /** The network delay. Each message gets its own random delay, which reorders messages. */
+  readonly delay: RangeMs
+  /** Each election timeout is drawn from this range, which makes split votes rare (§5.2). */
+  readonly electionTimeout: RangeMs
+  /** The interval between a leader's heartbeats. */
+  readonly heartbeat: Milliseconds
+  /** The latency of a synchronous disk write, which delays the responses sent in the same step. */
+  readonly disk: RangeMs
+  /** With AsynchronousStorage, the latency of a background log write. */
+  readonly write: RangeMs
+  /** How long a crashed server stays down. */
+  readonly downtime: RangeMs
+  /** How long a partition lasts. */
+  readonly partitionTime: RangeMs
 }
 
-/** broadcastTime << electionTimeout << MTBF (5.6), with the paper's 150 to 300 ms (9.3). */
-export const defaultConfig: Config = {
+/**
+ * The default parameters. They satisfy broadcastTime << electionTimeout << MTBF (§5.6) and use the
+ * recommended election timeout of 150 to 300 ms (§9.3).
+ */
+export const defaultConfig: SimulationConfig = {
   servers: 5,
   voters: 5,
   steps: 1000,
   seed: 1,
   options: optionsNamed([]),
-  policy: { maxEntries: 16, maxPieces: 1 },
+  policy: { maxEntries: 16, maxChunks: 1 },
   loss: 0.01,
   duplicate: 0.01,
   crash: 0.001,
@@ -101,13 +111,14 @@ export const defaultConfig: Config = {
   partitionTime: { least: 300, most: 2000 },
 }
 
-/** s1, s2 ...; with as many digits as the last one needs, so that their order is that of text. */
+/** Returns the IDs s1, s2, and so on, zero-padded so that they sort correctly as strings. */
 export const serverIds = (count: number): readonly ServerId[] => {
   const digits = `${count}`.length
   return Array.from({ length: count }, (_, k) => `s${`${k + 1}`.padStart(digits, '0')}`)
 }
 
-export const constantsOf = (config: Config): Constants => {
+/** Returns the core's constants for a simulation, including its state machine. */
+export const constantsOf = (config: SimulationConfig): Constants => {
   const { servers, voters, clients, maxSessions, options } = config
   const ids = serverIds(servers)
   const initialVoters = ids.slice(0, voters)

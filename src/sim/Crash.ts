@@ -1,8 +1,10 @@
 /**
- * A crash within a step, at any boundary between its effects. The rule that makes a log fit what
- * others saw is: persist, flush the line, send. So a rule whose Persist was done has happened, and
- * its sends that were not done are lost messages; a rule whose Persist was not done has not
- * happened, and the message that it was to handle is lost.
+ * Simulates a crash between any two external effects (Persist or Send) of a step.
+ *
+ * A trace is consistent with the messages that other servers received if each server persists its
+ * state, then flushes its trace line, and then sends. Accordingly, an action whose Persist
+ * completed has happened, and its unsent messages count as lost. An action whose Persist did not
+ * complete has not happened, and the message that it was handling counts as lost.
  */
 import { isNone } from 'fp-ts/lib/Option.js'
 import { applyChange } from '../raft/Disk.ts'
@@ -13,26 +15,28 @@ import type { Constants, Disk, Server } from '../raft/Server.ts'
 import type { Outcome } from '../raft/step.ts'
 import { sentIn } from '../trace/observe.ts'
 
-/** What a step leaves behind when it is cut off. */
-export interface Interrupted {
-  /** The part that happened; null: nothing did. */
-  readonly happened: Outcome | null
+/** The result of a step that a crash may have interrupted. */
+export interface InterruptedStep {
+  /** The actions that took effect before the crash, or null if none did. */
+  readonly completed: Outcome | null
   readonly disk: Disk
-  /** What really left the server. */
+  /** The messages that were sent before the crash. */
   readonly sent: readonly Message[]
 }
 
-const reachesTheWorld = ({ _tag }: Effect): boolean => _tag === 'Persist' || _tag === 'Send'
+const isExternal = ({ _tag }: Effect): boolean => _tag === 'Persist' || _tag === 'Send'
 
-/** How many boundaries a step has, before its first effect and after its last included. */
-export const boundaries = ({ effects }: Outcome): number =>
-  effects.filter(reachesTheWorld).length + 1
+/**
+ * Returns the number of points at which a step can crash: before each external effect, and after
+ * the last one.
+ */
+export const boundaries = ({ effects }: Outcome): number => effects.filter(isExternal).length + 1
 
-const persists = (effects: readonly Effect[]): number =>
+const countPersists = (effects: readonly Effect[]): number =>
   effects.filter(({ _tag }) => _tag === 'Persist').length
 
-/** The first rules of a step, up to the one with the given number of effects on the world. */
-const firstRules = (
+/** Replays a step's actions in order until they have produced at least `done` external effects. */
+const replayActions = (
   constants: Constants,
   before: Server,
   labels: readonly Label[],
@@ -43,7 +47,7 @@ const firstRules = (
   const effects: Effect[] = []
   const taken: Label[] = []
   for (const label of labels) {
-    if (effects.filter(reachesTheWorld).length >= done) break
+    if (effects.filter(isExternal).length >= done) break
     const result = runRule(constants, server, label, rules)
     if (isNone(result)) break
     server = result.value.server
@@ -54,8 +58,10 @@ const firstRules = (
 }
 
 /**
- * @param boundary the number of effects on the world that were done, less than `boundaries`
- * @param rules as `outcome` was made with
+ * Returns the result of crashing at `boundary` during the step that produced `outcome`.
+ *
+ * @param boundary the number of external effects that complete; less than `boundaries(outcome)`
+ * @param rules the rule overrides, if any, that produced `outcome`
  */
 export const interrupt = (
   constants: Constants,
@@ -64,16 +70,16 @@ export const interrupt = (
   outcome: Outcome,
   boundary: number,
   rules?: Rules,
-): Interrupted => {
-  const done = outcome.effects.filter(reachesTheWorld).slice(0, boundary)
+): InterruptedStep => {
+  const done = outcome.effects.filter(isExternal).slice(0, boundary)
   const after = done.reduce(
     (at, effect) => (effect._tag === 'Persist' ? applyChange(at, effect.change) : at),
     disk,
   )
-  if (done.length === 0) return { happened: null, disk, sent: [] }
-  const happened =
-    persists(done) === persists(outcome.effects)
+  if (done.length === 0) return { completed: null, disk, sent: [] }
+  const completed =
+    countPersists(done) === countPersists(outcome.effects)
       ? outcome
-      : firstRules(constants, before, outcome.labels, boundary, rules)
-  return { happened, disk: after, sent: sentIn(done) }
+      : replayActions(constants, before, outcome.labels, boundary, rules)
+  return { completed, disk: after, sent: sentIn(done) }
 }

@@ -1,32 +1,34 @@
-/** The random choices of a run, all from one seed. What is mutable here lives inside one run. */
-import type { Span } from './Config.ts'
+/** A stateful random number generator, which makes all of a run's random choices from one seed. */
+import type { RangeMs } from './Config.ts'
 import { chance, draw, type RngState, seeded } from './Random.ts'
 
 export interface Rng {
+  /** Returns true with the given probability. */
   readonly happens: (probability: number) => boolean
-  /** A whole number from 0 to bound - 1; 1 <= bound <= 2^32. */
+  /** Returns a uniform integer from 0 to bound - 1, where 1 <= bound <= 2^32. */
   readonly below: (bound: number) => number
-  /** A number of microseconds. */
-  readonly within: (span: Span) => number
-  /** undefined: there is nothing to choose from. */
+  /** Returns a uniform duration in microseconds, from a range that is given in milliseconds. */
+  readonly durationUs: (span: RangeMs) => number
+  /** Returns a random element, or undefined if there are no choices. */
   readonly oneOf: <A>(choices: readonly A[]) => A | undefined
 }
 
-/** A millisecond in the microseconds that a run counts in. */
-export const MILLISECOND = 1000
+/** The simulator's clock counts microseconds, whereas its configuration is in milliseconds. */
+export const US_PER_MS = 1000
 
-export const diceOf = (seed: number): Rng => {
-  let rng: RngState = seeded(seed)
-  const take = <A>([value, next]: readonly [A, RngState]): A => {
-    rng = next
+/** Returns a generator for the given seed, an integer from 0 to 2^53 - 1. */
+export const newRng = (seed: number): Rng => {
+  let state: RngState = seeded(seed)
+  const advance = <A>([value, next]: readonly [A, RngState]): A => {
+    state = next
     return value
   }
-  const below = (bound: number): number => take(draw(rng, bound))
+  const below = (bound: number): number => advance(draw(state, bound))
   return {
-    // Nothing is drawn for what is off, so that switching one fault on leaves the others as they were.
-    happens: (probability) => probability > 0 && take(chance(rng, probability)),
+    // A disabled fault draws no random number, so it has no influence on the rest of the run.
+    happens: (probability) => probability > 0 && advance(chance(state, probability)),
     below,
-    within: ({ least, most }) => least * MILLISECOND + below((most - least) * MILLISECOND + 1),
+    durationUs: ({ least, most }) => least * US_PER_MS + below((most - least) * US_PER_MS + 1),
     oneOf: (choices) => (choices.length === 0 ? undefined : choices[below(choices.length)]),
   }
 }

@@ -1,27 +1,27 @@
 /**
- * How long a cluster is without a leader when its leader has crashed: the experiment of the paper's
- * section 9.3 (Figure 16), the worst case on purpose. The last heartbeat reached all at the same time,
- * and two of the four servers that are left cannot win, since their logs are behind.
+ * Measures how long a cluster has no leader after its leader crashes, as in §9.3 and Figure 16.
+ * Like the paper's experiment, this is a worst case. The last heartbeat reaches all followers at
+ * the same time, and two of the four followers cannot win because their logs are shorter.
  */
 import { emptyDisk, recover } from '../raft/Disk.ts'
 import { fromEntries } from '../raft/Log.ts'
 import { namesOf } from '../trace/RaftTrace.ts'
 import { startTimers } from './Clock.ts'
-import { type Config, defaultConfig, type Span } from './Config.ts'
-import { MILLISECOND } from './Dice.ts'
+import { type SimulationConfig, defaultConfig, type RangeMs } from './Config.ts'
+import { US_PER_MS } from './Dice.ts'
 import { run } from './Simulation.ts'
-import { newWorld, type World } from './World.ts'
+import { newWorld, type SimulatedWorld } from './World.ts'
 
-/** In milliseconds, as in `Config`. */
-export type Times = Pick<Config, 'electionTimeout' | 'delay' | 'disk'>
+/** The timing parameters of the experiment, in milliseconds. */
+export type ElectionTiming = Pick<SimulationConfig, 'electionTimeout' | 'delay' | 'disk'>
 
-/** After so many election timeouts nobody waits any longer. */
-export const PATIENCE = 50
+/** A trial gives up after this many maximum election timeouts. */
+export const MAX_ELECTION_TIMEOUTS = 50
 
 const reliable = { loss: 0, duplicate: 0, crash: 0, requests: 0, steps: Number.MAX_SAFE_INTEGER }
 
-/** Of servers in term 1, the first of which led it. */
-const withoutLeader = (config: Config): World => {
+/** Returns a cluster in term 1 whose first server, the former leader, is down. */
+const leaderlessCluster = (config: SimulationConfig): SimulatedWorld => {
   const world = newWorld(config, {}, () => undefined)
   world.nodes.forEach((node, k) => {
     const entries = ['x', 'y'].slice(0, k < 3 ? 2 : 1).map((value) => ({ term: 1, value }))
@@ -34,18 +34,18 @@ const withoutLeader = (config: Config): World => {
 }
 
 /**
- * Crashes a leader at any moment between two heartbeats, which are half the least election timeout apart.
- *
- * @returns milliseconds from then until the next leader is heard; Infinity if there is none after `PATIENCE`
+ * Runs one trial. The leader crashes at a random time within its heartbeat interval, which is half
+ * the minimum election timeout. Returns the milliseconds from the crash until a server receives
+ * AppendEntries from a new leader, or Infinity if that takes more than MAX_ELECTION_TIMEOUTS.
  */
-export const timeWithoutLeader = (times: Times, seed: number): number => {
-  const world = withoutLeader({ ...defaultConfig, ...reliable, ...times, seed })
-  const betweenHeartbeats: Span = { least: 0, most: times.electionTimeout.least / 2 }
-  const crashedAt = world.dice.within(betweenHeartbeats)
+export const timeWithoutLeaderMs = (timing: ElectionTiming, seed: number): number => {
+  const world = leaderlessCluster({ ...defaultConfig, ...reliable, ...timing, seed })
+  const heartbeatInterval: RangeMs = { least: 0, most: timing.electionTimeout.least / 2 }
+  const crashedAtUs = world.rng.durationUs(heartbeatInterval)
   for (const { line } of run(world)) {
-    const time = (world.now - crashedAt) / MILLISECOND
-    if (time > PATIENCE * times.electionTimeout.most) break
-    if (namesOf(line).includes('HandleAppendEntriesRequest')) return time
+    const elapsedMs = (world.nowUs - crashedAtUs) / US_PER_MS
+    if (elapsedMs > MAX_ELECTION_TIMEOUTS * timing.electionTimeout.most) break
+    if (namesOf(line).includes('HandleAppendEntriesRequest')) return elapsedMs
   }
   return Number.POSITIVE_INFINITY
 }

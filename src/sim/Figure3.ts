@@ -1,11 +1,12 @@
 /**
- * The properties of Figure 3, held against a run with the two records that only grow: who led each
- * term, and what was committed at each index. Independent of the specification on purpose.
+ * Checks a run against the five safety properties of Figure 3. The check keeps two append-only
+ * records: the leader of each term, and the entry committed at each index. It deliberately does not
+ * use the TLA+ specification, so that it is an independent oracle.
  */
 import { type Entry, entryAt, isSessionRequest, type Log, sameEntry, slice } from '../raft/Log.ts'
 import type { Server, ServerId, Term } from '../raft/Server.ts'
 
-/** By the paper's names. */
+/** The safety properties, under their names in Figure 3. */
 export const PROPERTIES = [
   'Election Safety',
   'Leader Append-Only',
@@ -14,25 +15,25 @@ export const PROPERTIES = [
   'State Machine Safety',
 ] as const
 
-export type Property = (typeof PROPERTIES)[number]
+export type SafetyProperty = (typeof PROPERTIES)[number]
 
 interface Committed {
   readonly entry: Entry
   readonly committedIn: Term
 }
 
-/** What a run must not contradict from here on. */
-export interface Past {
+/** Each server's latest state, and the leaders and committed entries observed so far. */
+export interface SafetyHistory {
   readonly servers: ReadonlyMap<ServerId, Server>
   readonly leaders: ReadonlyMap<Term, ServerId>
-  /** The entry at each index, from 1. */
+  /** The committed entries in log order. Element k has log index k + 1. */
   readonly committed: readonly Committed[]
 }
 
-export const nothingYet: Past = { servers: new Map(), leaders: new Map(), committed: [] }
+export const emptyHistory: SafetyHistory = { servers: new Map(), leaders: new Map(), committed: [] }
 
-/** Whether two logs hold the same entries from one index to another. */
-const agree = (a: Log, b: Log, from: number, to: number): boolean => {
+/** Returns true if both logs have the same entries from index `from` through index `to`. */
+const entriesMatch = (a: Log, b: Log, from: number, to: number): boolean => {
   const others = slice(b, from, to)
   return slice(a, from, to).every((entry, k) => {
     const other = others[k]
@@ -40,9 +41,12 @@ const agree = (a: Log, b: Log, from: number, to: number): boolean => {
   })
 }
 
-const covered = ({ snapshot }: Server): number => snapshot.lastIncludedIndex
+const snapshotIndex = ({ snapshot }: Server): number => snapshot.lastIncludedIndex
 
-/** What a register holds after these entries; with sessions that is not told by them alone. */
+/**
+ * Returns true if the server's register holds the value that applying `entries` produces. Always
+ * returns true if the entries include session requests, which may be skipped as duplicates.
+ */
 const holdsRegisterAfter = ({ machine }: Server, entries: readonly Committed[]): boolean =>
   entries.some(({ entry }) => isSessionRequest(entry)) ||
   machine.state ===
@@ -51,7 +55,7 @@ const holdsRegisterAfter = ({ machine }: Server, entries: readonly Committed[]):
       null,
     )
 
-const electionSafety = ({ leaders }: Past, s: Server): boolean =>
+const electionSafety = ({ leaders }: SafetyHistory, s: Server): boolean =>
   s.role._tag !== 'Leader' || leaders.get(s.currentTerm) === s.id
 
 const leaderAppendOnly = (before: Server | undefined, s: Server): boolean =>
@@ -59,31 +63,35 @@ const leaderAppendOnly = (before: Server | undefined, s: Server): boolean =>
   s.role._tag !== 'Leader' ||
   before.currentTerm !== s.currentTerm ||
   before.log === s.log ||
-  (s.log.length >= before.log.length && agree(before.log, s.log, covered(s) + 1, before.log.length))
+  (s.log.length >= before.log.length &&
+    entriesMatch(before.log, s.log, snapshotIndex(s) + 1, before.log.length))
 
-/** From the last index at which the terms agree on, the logs agree; before it, since it holds. */
-const logMatching = ({ servers }: Past, s: Server): boolean =>
+/**
+ * Checks `s` against every other server. Finds the last index at which both logs have the same
+ * term, and compares all entries up to that index that neither server has compacted.
+ */
+const logMatching = ({ servers }: SafetyHistory, s: Server): boolean =>
   [...servers.values()].every((other) => {
-    const first = Math.max(covered(s), covered(other)) + 1
+    const first = Math.max(snapshotIndex(s), snapshotIndex(other)) + 1
     for (let k = Math.min(s.log.length, other.log.length); k >= first; k -= 1)
       if (entryAt(s.log, k).term === entryAt(other.log, k).term)
-        return agree(s.log, other.log, first, k)
+        return entriesMatch(s.log, other.log, first, k)
     return true
   })
 
-const has = (s: Server, { entry }: Committed, k: number): boolean =>
-  k < covered(s) || (k < s.log.length && sameEntry(entryAt(s.log, k + 1), entry))
+const hasCommittedEntry = (s: Server, { entry }: Committed, k: number): boolean =>
+  k < snapshotIndex(s) || (k < s.log.length && sameEntry(entryAt(s.log, k + 1), entry))
 
-const leaderCompleteness = ({ committed }: Past, s: Server): boolean =>
+const leaderCompleteness = ({ committed }: SafetyHistory, s: Server): boolean =>
   s.role._tag !== 'Leader' ||
-  committed.every((one, k) => one.committedIn >= s.currentTerm || has(s, one, k))
+  committed.every((item, k) => item.committedIn >= s.currentTerm || hasCommittedEntry(s, item, k))
 
-const stateMachineSafety = ({ committed }: Past, s: Server): boolean => {
+const stateMachineSafety = ({ committed }: SafetyHistory, s: Server): boolean => {
   const applied = committed.slice(0, s.lastApplied)
-  return holdsRegisterAfter(s, applied) && applied.every((one, k) => has(s, one, k))
+  return holdsRegisterAfter(s, applied) && applied.every((item, k) => hasCommittedEntry(s, item, k))
 }
 
-const withServer = ({ servers, leaders, committed }: Past, s: Server): Past => {
+const withServer = ({ servers, leaders, committed }: SafetyHistory, s: Server): SafetyHistory => {
   const { id, currentTerm: term, commitIndex, role, log } = s
   const isFirst = role._tag === 'Leader' && !leaders.has(term)
   return {
@@ -102,22 +110,27 @@ const withServer = ({ servers, leaders, committed }: Past, s: Server): Past => {
   }
 }
 
-/** What a server's latest step breaks, of those that replicate a register; from the first step on. */
-export const witness = (
-  before: Past,
+/**
+ * Records a server's state after a step. Returns the new history and the properties that the step
+ * violates. Must be called for every step of a run, and assumes that the state machine is a
+ * register.
+ */
+export const observeStep = (
+  before: SafetyHistory,
   s: Server,
-): { readonly past: Past; readonly broken: readonly Property[] } => {
-  const was = before.servers.get(s.id)
-  const past = withServer(before, s)
-  const changed = was?.log !== s.log || was.role !== s.role
-  // A later leader may be there already when an earlier one commits.
-  const concerned = past.committed === before.committed ? [s] : [...past.servers.values()]
-  const holds: Readonly<Record<Property, boolean>> = {
-    'Election Safety': electionSafety(past, s),
-    'Leader Append-Only': leaderAppendOnly(was, s),
-    'Log Matching': !changed || logMatching(past, s),
-    'Leader Completeness': concerned.every((one) => leaderCompleteness(past, one)),
-    'State Machine Safety': was?.lastApplied === s.lastApplied || stateMachineSafety(past, s),
+): { readonly history: SafetyHistory; readonly violated: readonly SafetyProperty[] } => {
+  const previous = before.servers.get(s.id)
+  const history = withServer(before, s)
+  const changed = previous?.log !== s.log || previous.role !== s.role
+  // Check all servers after a commit, because a leader with a higher term may already exist.
+  const affected = history.committed === before.committed ? [s] : [...history.servers.values()]
+  const holds: Readonly<Record<SafetyProperty, boolean>> = {
+    'Election Safety': electionSafety(history, s),
+    'Leader Append-Only': leaderAppendOnly(previous, s),
+    'Log Matching': !changed || logMatching(history, s),
+    'Leader Completeness': affected.every((item) => leaderCompleteness(history, item)),
+    'State Machine Safety':
+      previous?.lastApplied === s.lastApplied || stateMachineSafety(history, s),
   }
-  return { past, broken: PROPERTIES.filter((property) => !holds[property]) }
+  return { history, violated: PROPERTIES.filter((property) => !holds[property]) }
 }

@@ -1,33 +1,33 @@
 /**
- * What clients saw of a replicated key-value store: each operation with the time at which it was
- * asked for and the time at which the answer came. Whether that is linearisable, an outside judge
- * says; the form of a line is in docs/Linearizability.md.
+ * The history of a key-value store as its clients observed it: each operation, with its invocation
+ * and response times. An external oracle checks whether a history is linearizable. The file format
+ * is described in docs/Linearizability.md.
  */
 
-/** What a client asks of the store; the answer to each is what the key held before. */
-export interface Command {
+/** A key-value store command. Every command returns the key's previous value. */
+export interface StoreCommand {
   readonly operation: 'get' | 'set' | 'append' | 'delete'
   readonly key: string
-  /** Only `set` and `append` have one. */
+  /** Present only for `set` and `append`. */
   readonly value?: string
 }
 
-/** Times are in microseconds of virtual time. */
-export type Operation = Command & {
+/** One operation of a history. `invoke` and `return` are in microseconds of virtual time. */
+export type ClientOperation = StoreCommand & {
   readonly client: number
   readonly invoke: number
 } & (
     | { readonly return: number; readonly result: string | null }
-    /** No answer: it may have taken effect at any time since, or never. */
+    /** The outcome is unknown. The operation may take effect at any later time, or never. */
     | { readonly return: null }
   )
 
-/** As the store reads it. */
-export const commandText = ({ operation, key, value }: Command): string =>
+/** Formats a command in the syntax that the key-value store parses. */
+export const formatStoreCommand = ({ operation, key, value }: StoreCommand): string =>
   [operation, key, ...(value === undefined ? [] : [value])].join(' ')
 
-/** An operation as a line of a history, without its end. */
-export const operationText = (operation: Operation): string => {
+/** Formats an operation as one JSON line of a history file, without the trailing newline. */
+export const formatOperation = (operation: ClientOperation): string => {
   const { client, invoke, operation: name, key, value } = operation
   return JSON.stringify({
     client,

@@ -1,22 +1,22 @@
 /**
- * A state machine to replicate: a store of texts under keys. Its commands are texts of words, each
- * about one key, and the answer to any of them is what the key held before:
+ * An example state machine: a map from string keys to string values. A command is a string of
+ * space-separated words, and every command returns the key's previous value.
  *
- *     get KEY          the key keeps what it holds
- *     set KEY VALUE    it holds the value from then on
- *     append KEY VALUE the value is put behind what it holds
- *     delete KEY       it holds nothing
+ *     get KEY           leaves the key unchanged
+ *     set KEY VALUE     replaces the key's value
+ *     append KEY VALUE  appends to the key's value
+ *     delete KEY        removes the key
  *
- * A value may have spaces in it, a key may not. To append twice is not the same as once, so a request
- * that takes effect twice shows.
+ * A value may contain spaces, but a key may not. Because `append` is not idempotent, it exposes a
+ * request that executes twice.
  */
 import type { Json, StateMachine } from '../raft/StateMachine.ts'
 
-/** What each key holds; never written to. */
+/** The store's state, an immutable map from keys to values. */
 export type Store = Readonly<Record<string, string>>
 
-/** null where the key holds nothing. */
-const heldBy = (store: Store, key: string): string | null =>
+/** Returns the key's value, or null if the key is not set. */
+const valueOf = (store: Store, key: string): string | null =>
   (Object.hasOwn(store, key) ? store[key] : undefined) ?? null
 
 const without = (store: Store, key: string): Store => {
@@ -30,18 +30,18 @@ interface Command {
   readonly value: string
 }
 
-const parsed = (command: string): Command => {
+const parseCommand = (command: string): Command => {
   const [verb = '', key = '', ...words] = command.split(' ')
   return { verb, key, value: words.join(' ') }
 }
 
-/** What no command says is no command: it changes nothing, on every server alike. */
-const executed = (store: Store, { verb, key, value }: Command): Store => {
+/** Returns the store after a command. An unknown command is a no-op on every server. */
+const execute = (store: Store, { verb, key, value }: Command): Store => {
   switch (verb) {
     case 'set':
       return { ...store, [key]: value }
     case 'append':
-      return { ...store, [key]: `${heldBy(store, key) ?? ''}${value}` }
+      return { ...store, [key]: `${valueOf(store, key) ?? ''}${value}` }
     case 'delete':
       return without(store, key)
     default:
@@ -55,31 +55,33 @@ const isStore = (state: Json): state is Store =>
   !Array.isArray(state) &&
   Object.values(state).every((value) => typeof value === 'string')
 
-/** @throws Error for what is no state of a store */
+/** Narrows `state` to a Store. Throws if it is not an object with string values. */
 const storeOf = (state: Json): Store => {
   if (isStore(state)) return state
-  throw new Error('the state of a key-value store is an object of texts by key')
+  throw new Error('the state of a key-value store must be an object with string values')
 }
 
-/** Parts of a list, of `length` items or, the last one, of fewer; at least one part. */
-const parts = <A>(items: readonly A[], length: number): readonly (readonly A[])[] => {
+/** Splits a list into chunks of at most `length` items. An empty list yields one empty chunk. */
+const chunksOf = <A>(items: readonly A[], length: number): readonly (readonly A[])[] => {
   const count = Math.max(1, Math.ceil(items.length / length))
   return Array.from({ length: count }, (_, k) => items.slice(k * length, (k + 1) * length))
 }
 
-/** The store whose snapshots have pieces of at most so many keys; at least 1. */
-export const keyValueStoreInPieces = (keysPerPiece: number): StateMachine => ({
+/** Returns a key-value store whose snapshot chunks hold at most the given number of keys (>= 1). */
+export const chunkedKeyValueStore = (keysPerChunk: number): StateMachine => ({
   initial: {},
   apply: (state, command) => {
     const store = storeOf(state)
-    const asked = parsed(command)
-    return { state: executed(store, asked), response: heldBy(store, asked.key) }
+    const parsed = parseCommand(command)
+    return { state: execute(store, parsed), response: valueOf(store, parsed.key) }
   },
   snapshot: (state) =>
-    parts(Object.entries(storeOf(state)), keysPerPiece).map((pairs) => Object.fromEntries(pairs)),
-  restore: (pieces) =>
-    Object.fromEntries(pieces.flatMap((piece) => Object.entries(storeOf(piece)))),
+    chunksOf(Object.entries(storeOf(state)), keysPerChunk).map((pairs) =>
+      Object.fromEntries(pairs),
+    ),
+  restore: (chunks) =>
+    Object.fromEntries(chunks.flatMap((chunk) => Object.entries(storeOf(chunk)))),
 })
 
-/** The store whose snapshots have one piece, as those of the specification's machine have. */
-export const keyValueStore: StateMachine = keyValueStoreInPieces(Number.MAX_SAFE_INTEGER)
+/** A key-value store whose state fits in one snapshot chunk, as in the specification. */
+export const keyValueStore: StateMachine = chunkedKeyValueStore(Number.MAX_SAFE_INTEGER)

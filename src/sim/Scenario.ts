@@ -1,39 +1,38 @@
 /**
- * Runs a narrated scenario: text in, the same text with what the cores really did out, and beside
- * it the run as a raft-trace.
+ * Runs a scenario file against the Raft core. The result is the same file with its narration
+ * regenerated, and the trace of the run.
  */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { map } from 'fp-ts/lib/Either.js'
 import type { TraceHeader, TraceLine } from '../trace/RaftTrace.ts'
 import { headerWith } from '../trace/observe.ts'
-import { lastOf, play, type Run, type ScenarioProblem } from './scenario/Run.ts'
+import { lastOf, play, type ScenarioRun, type ScenarioProblem } from './scenario/Run.ts'
 import { type CommandLine, parseScript, printCommands } from './scenario/Script.ts'
 
-export interface Ran {
-  /** The scenario with what its commands print. */
+export interface ScenarioResult {
+  /** The scenario's text, with fresh narration after each block of commands. */
   readonly text: string
   readonly header: TraceHeader
   readonly lines: readonly TraceLine[]
-  readonly moments: Run
+  readonly moments: ScenarioRun
 }
 
-const toldBy = (run: Run, commands: readonly CommandLine[]): readonly string[] =>
-  run.flatMap(({ line, quiet, told }) =>
-    !quiet && commands.some((command) => command.line === line) ? told : [],
+const narrationOf = (run: ScenarioRun, commands: readonly CommandLine[]): readonly string[] =>
+  run.flatMap(({ line, quiet, narration }) =>
+    !quiet && commands.some((command) => command.line === line) ? narration : [],
   )
 
 /**
- * Plays a scenario from its beginning to its end.
- *
- * @returns left: the first command that cannot be read or done
+ * Runs a scenario to its end. Returns Left with the first command that cannot be parsed or
+ * executed.
  */
-export const runScenario = (text: string): Either<ScenarioProblem, Ran> =>
-  map((moments: Run): Ran => {
-    const printed = parseScript(text).map((part) =>
-      part._tag === 'Prose'
-        ? part.text
-        : printCommands(part.commands, toldBy(moments, part.commands)),
+export const runScenario = (text: string): Either<ScenarioProblem, ScenarioResult> =>
+  map((moments: ScenarioRun): ScenarioResult => {
+    const printed = parseScript(text).map((block) =>
+      block._tag === 'Prose'
+        ? block.text
+        : printCommands(block.commands, narrationOf(moments, block.commands)),
     )
-    const { constants, lines } = lastOf(moments).stage
+    const { constants, lines } = lastOf(moments).cluster
     return { text: `${printed.join('\n')}\n`, header: headerWith(constants), lines, moments }
   })(play(text))

@@ -1,12 +1,12 @@
 /**
- * A cluster of cores in virtual time, over a network that loses, duplicates, delays and so reorders,
- * with crashes at every boundary between the effects of a step, with servers that compact their logs,
- * and with an administrator who asks for transfers of leadership and for other members. A run is a function of its `Config`: the same
- * seed gives the same lines.
+ * A deterministic, discrete-event simulation of a Raft cluster in virtual time. The network drops,
+ * duplicates, delays, and reorders messages, and servers can crash between any two effects of a
+ * step. Servers also compact their logs, and an administrator requests leadership transfers and
+ * membership changes. The same configuration, including the seed, always produces the same trace.
  */
 import { isNone } from 'fp-ts/lib/Option.js'
 import { isVoter } from '../raft/Configuration.ts'
-import { crashed, diskAfter, recover } from '../raft/Disk.ts'
+import { afterCrash, diskAfter, recover } from '../raft/Disk.ts'
 import type { Effect } from '../raft/Effect.ts'
 import type { Event } from '../raft/Event.ts'
 import type { Message } from '../raft/Message.ts'
@@ -16,350 +16,402 @@ import { configurationOf } from '../raft/ServerConfiguration.ts'
 import { type Outcome, step } from '../raft/step.ts'
 import { headerWith, lineOf, restartLine, sentIn } from '../trace/observe.ts'
 import { type TraceHeader, type TraceLine } from '../trace/RaftTrace.ts'
-import { goalWithout, nextChange, randomGoal } from './Administration.ts'
+import { membershipWithout, nextChange, randomMembership } from './Administration.ts'
 import { progressOf } from './CatchUp.ts'
 import {
   afterTimeout,
-  keepTime,
-  minimumElectionTimeout,
-  setAgain,
+  updateTimers,
+  minElectionTimeoutUs,
+  rescheduleTimer,
   startTimers,
-  timeoutOf,
+  timeoutEventOf,
 } from './Clock.ts'
-import { clientHappens, replyLater, startClients, stopClients } from './Clients.ts'
-import { type Config, constantsOf } from './Config.ts'
-import { boundaries, interrupt, type Interrupted } from './Crash.ts'
-import { admit, beginNext, type ClientRequest, deliver, emptyDesk, refuse } from './Desk.ts'
-import { MILLISECOND } from './Dice.ts'
-import { countStep, type Tally } from './Tally.ts'
-import type { Operation } from './History.ts'
-import { acknowledge, beginWrites, endWrite, keepRequest } from './Writes.ts'
+import { handleClientEvent, replySender, startClients, stopClients } from './Clients.ts'
+import { type SimulationConfig, constantsOf } from './Config.ts'
+import { boundaries, interrupt, type InterruptedStep } from './Crash.ts'
 import {
-  type Happening,
+  admitRequest,
+  startNextReadRound,
+  type ClientRequest,
+  replyToClients,
+  noPendingRequests,
+  rejectRequest,
+} from './Desk.ts'
+import { US_PER_MS } from './Dice.ts'
+import { countStep, type SimulationStats } from './Tally.ts'
+import type { ClientOperation } from './History.ts'
+import { deferredAckEvent, scheduleWrites, completeWrite, saveUnacknowledged } from './Writes.ts'
+import {
+  type SimulationEvent,
   newWorld,
   type SimulatedServer,
   nodeOf,
   type Timer,
-  type World,
+  type SimulatedWorld,
 } from './World.ts'
 
-/** A step of one server, as it was taken and as it is logged. */
+/** One step of one server: its trace line, and the server's state after the step. */
 export interface SimulatedStep {
   readonly line: TraceLine
   readonly server: Server
 }
 
-const separated = (world: World, { source, dest }: Message): boolean =>
+const isUnreachable = (world: SimulatedWorld, { source, dest }: Message): boolean =>
   world.config.cut.some((link) => link.includes(source) && link.includes(dest)) ||
   (world.partitioned && world.byId.get(source)?.side !== world.byId.get(dest)?.side)
 
-/** How long a step writes to disk; its answers wait for that, its requests do not (dissertation, 10.2.1). */
-const writingTime = ({ config, dice }: World, effects: readonly Effect[]): number =>
+/**
+ * Returns the time that a step spends on synchronous disk writes. The step's responses wait for the
+ * disk, but its requests are sent in parallel with the write (dissertation §10.2.1).
+ */
+const diskLatencyUs = ({ config, rng }: SimulatedWorld, effects: readonly Effect[]): number =>
   config.disk.most > 0 && effects.some(({ _tag }) => _tag === 'Persist')
-    ? dice.within(config.disk)
+    ? rng.durationUs(config.disk)
     : 0
 
-/** Each copy is lost or delayed for itself, so that copies are reordered as other messages are. */
-const sendAll = (world: World, messages: readonly Message[], writing: number): void => {
-  const { config, dice, tally } = world
+/** Sends messages over the network. Each copy of a duplicate is dropped or delayed separately. */
+const sendAll = (world: SimulatedWorld, messages: readonly Message[], diskUs: number): void => {
+  const { config, rng, stats } = world
   for (const message of messages) {
-    const leaves = world.now + (message.type.endsWith('Response') ? writing : 0)
-    const twice = dice.happens(config.duplicate)
-    tally.sent += 1
-    if (twice) tally.duplicated += 1
-    for (let copies = twice ? 2 : 1; copies > 0; copies -= 1)
-      if (dice.happens(config.loss) || separated(world, message)) tally.lost += 1
-      else world.agenda.add(leaves + dice.within(config.delay), { _tag: 'Arrival', message })
+    const departureUs = world.nowUs + (message.type.endsWith('Response') ? diskUs : 0)
+    const isDuplicated = rng.happens(config.duplicate)
+    stats.sent += 1
+    if (isDuplicated) stats.duplicated += 1
+    for (let copies = isDuplicated ? 2 : 1; copies > 0; copies -= 1)
+      if (rng.happens(config.loss) || isUnreachable(world, message)) stats.lost += 1
+      else world.queue.add(departureUs + rng.durationUs(config.delay), { _tag: 'Arrival', message })
   }
 }
 
-const goDown = (world: World, node: SimulatedServer): void => {
+const crashServer = (world: SimulatedWorld, node: SimulatedServer): void => {
   node.up = false
   node.unacknowledged = null
-  node.desk = emptyDesk()
-  node.life += 1
-  world.tally.crashes += 1
-  const time = world.now + world.dice.within(world.config.downtime)
-  world.agenda.add(time, { _tag: 'Restart', id: node.id })
+  node.pending = noPendingRequests()
+  node.incarnation += 1
+  world.stats.crashes += 1
+  const timeUs = world.nowUs + world.rng.durationUs(world.config.downtime)
+  world.queue.add(timeUs, { _tag: 'Restart', id: node.id })
 }
 
-/** From the disk; by the rule, so that a wrong one shows. */
-const restarted = ({ constants, rules }: World, { id, server, disk }: SimulatedServer): Server => {
+/** Recovers a server from its disk. Uses the Restart rule so that mutants can override it. */
+const recoverServer = (
+  { constants, rules }: SimulatedWorld,
+  { id, server, disk }: SimulatedServer,
+): Server => {
   const result = runRule(constants, { ...server, ...disk }, { action: 'Restart', i: id }, rules)
   return isNone(result) ? recover(constants, id, disk) : result.value.server
 }
 
-const startAgain = (world: World, node: SimulatedServer): SimulatedStep => {
+const restartServer = (world: SimulatedWorld, node: SimulatedServer): SimulatedStep => {
   const before = node.server
-  node.disk = crashed(node.disk)
-  node.server = restarted(world, node)
+  node.disk = afterCrash(node.disk)
+  node.server = recoverServer(world, node)
   node.up = true
-  world.tally.restarts += 1
-  world.tally.steps += 1
+  world.stats.restarts += 1
+  world.stats.steps += 1
   startTimers(world, node)
   return { line: restartLine(world.constants, before, node.server), server: node.server }
 }
 
-/** The step that a server takes, cut off somewhere if it crashes in it. */
-const stepOrCrash = (world: World, node: SimulatedServer, whole: Outcome): Interrupted => {
-  const { config, constants, dice, rules } = world
-  if (!dice.happens(config.crash))
+/** Returns the part of a step that takes effect: all of it, unless the server randomly crashes. */
+const stepOrCrash = (
+  world: SimulatedWorld,
+  node: SimulatedServer,
+  outcome: Outcome,
+): InterruptedStep => {
+  const { config, constants, rng, rules } = world
+  if (!rng.happens(config.crash))
     return {
-      happened: whole,
-      disk: diskAfter(node.disk, whole.effects),
-      sent: sentIn(whole.effects),
+      completed: outcome,
+      disk: diskAfter(node.disk, outcome.effects),
+      sent: sentIn(outcome.effects),
     }
-  const boundary = dice.below(boundaries(whole))
-  const interrupted = interrupt(constants, node.server, node.disk, whole, boundary, rules)
-  goDown(world, node)
+  const boundary = rng.below(boundaries(outcome))
+  const interrupted = interrupt(constants, node.server, node.disk, outcome, boundary, rules)
+  crashServer(world, node)
   return interrupted
 }
 
-/** One event at one server; null where nothing came of it that anyone could see. */
-const act = (world: World, node: SimulatedServer, event: Event): SimulatedStep | null => {
-  const { config, constants, rules, tally } = world
+/**
+ * Has a server handle an event, and performs the effects. Returns null if no action was enabled, or
+ * if the server crashed before the step had any effect.
+ */
+const handleEvent = (
+  world: SimulatedWorld,
+  node: SimulatedServer,
+  event: Event,
+): SimulatedStep | null => {
+  const { config, constants, rules, stats } = world
   const before = node.server
-  const whole = step(constants, before, event, config.policy, rules)
-  if (whole.labels.length === 0) return null
-  const { happened, disk, sent } = stepOrCrash(world, node, whole)
+  const outcome = step(constants, before, event, config.policy, rules)
+  if (outcome.labels.length === 0) return null
+  const { completed, disk, sent } = stepOrCrash(world, node, outcome)
   node.disk = disk
-  sendAll(world, sent, writingTime(world, whole.effects))
-  if (happened === null) return null
-  const { server, effects, labels } = happened
+  sendAll(world, sent, diskLatencyUs(world, outcome.effects))
+  if (completed === null) return null
+  const { server, effects, labels } = completed
   node.server = server
-  countStep(tally, before, happened)
+  countStep(stats, before, completed)
   if (node.up) {
-    keepTime(world, node, event, before, happened)
-    beginWrites(world, node, effects)
-    keepRequest(node, event, effects)
-    deliver(constants, node.desk, server, { event, effects }, replyLater(world))
+    updateTimers(world, node, event, before, completed)
+    scheduleWrites(world, node, effects)
+    saveUnacknowledged(node, event, effects)
+    replyToClients(constants, node.pending, server, { event, effects }, replySender(world))
   }
   return { line: lineOf(constants, { before, after: server, effects, labels }), server }
 }
 
-const arrive = (world: World, message: Message): SimulatedStep | null => {
+const deliverMessage = (world: SimulatedWorld, message: Message): SimulatedStep | null => {
   const node = world.byId.get(message.dest)
-  if (node?.up === true && !separated(world, message))
-    return act(world, node, { _tag: 'Receive', message })
-  world.tally.lost += 1
+  if (node?.up === true && !isUnreachable(world, message))
+    return handleEvent(world, node, { _tag: 'Receive', message })
+  world.stats.lost += 1
   return null
 }
 
-/** Asked anew after each step, since a step may end in a crash. */
+/**
+ * Returns whether a server is running. Calling a function avoids TypeScript's narrowing of `up`,
+ * which would be stale after a step that crashes the server.
+ */
 const isUp = ({ up }: SimulatedServer): boolean => up
 
-const timer = (world: World, rings: Timer): SimulatedStep | null => {
-  const node = nodeOf(world, rings.id)
-  if (!isUp(node) || node.life !== rings.life) return null
-  const event = timeoutOf(world, node, rings)
-  const taken = event === null ? null : act(world, node, event)
-  if (event !== null) afterTimeout(world, node, rings)
-  if (isUp(node)) setAgain(world, node, rings)
+const checkTimer = (world: SimulatedWorld, timer: Timer): SimulatedStep | null => {
+  const node = nodeOf(world, timer.id)
+  if (!isUp(node) || node.incarnation !== timer.incarnation) return null
+  const event = timeoutEventOf(world, node, timer)
+  const taken = event === null ? null : handleEvent(world, node, event)
+  if (event !== null) afterTimeout(world, node, timer)
+  if (isUp(node)) rescheduleTimer(world, node, timer)
   return taken
 }
 
-/** Something that is asked for so often in a second, on average. */
-const setRate = (
-  { dice, agenda, now }: World,
+/** Schedules the next occurrence of an event that happens `rate` times per second on average. */
+const scheduleAtRate = (
+  { rng, queue, nowUs }: SimulatedWorld,
   rate: number,
   _tag: 'Request' | 'Read' | 'Transfer' | 'Change',
 ): void => {
   if (rate === 0) return
-  const mean = Math.ceil((1000 * MILLISECOND) / rate)
-  agenda.add(now + 1 + dice.below(2 * mean), { _tag })
+  const meanUs = Math.ceil((1000 * US_PER_MS) / rate)
+  queue.add(nowUs + 1 + rng.below(2 * meanUs), { _tag })
 }
 
-/** Whom others believe to lead; there may be two, of which one only believes so itself. */
-const someLeader = ({ nodes, dice }: World): SimulatedServer | undefined =>
-  dice.oneOf(nodes.filter(({ up, server }) => up && server.role._tag === 'Leader'))
+/** Returns a random running server in the leader role, which may be a deposed leader. */
+const randomLeader = ({ nodes, rng }: SimulatedWorld): SimulatedServer | undefined =>
+  rng.oneOf(nodes.filter(({ up, server }) => up && server.role._tag === 'Leader'))
 
-const clientRequest = (world: World): SimulatedStep | null => {
-  setRate(world, world.config.requests, 'Request')
-  const leader = someLeader(world)
-  const value = `v${world.tally.requests + 1}`
-  return leader === undefined ? null : act(world, leader, { _tag: 'ClientRequest', value })
+const submitCommand = (world: SimulatedWorld): SimulatedStep | null => {
+  scheduleAtRate(world, world.config.requests, 'Request')
+  const leader = randomLeader(world)
+  const value = `v${world.stats.requests + 1}`
+  return leader === undefined ? null : handleEvent(world, leader, { _tag: 'ClientRequest', value })
 }
 
-/** Those that come while others wait for a round would only begin it anew: they do not come. */
-const read = (world: World): SimulatedStep | null => {
-  setRate(world, world.config.reads, 'Read')
-  const leader = someLeader(world)
-  const waits = leader?.server.role._tag === 'Leader' && leader.server.role.readIndex > 0
-  return leader === undefined || waits ? null : act(world, leader, { _tag: 'Read' })
+/** Submits a read to a leader, unless a read round is in progress, which the read would restart. */
+const submitRead = (world: SimulatedWorld): SimulatedStep | null => {
+  scheduleAtRate(world, world.config.reads, 'Read')
+  const leader = randomLeader(world)
+  const isRoundInProgress =
+    leader?.server.role._tag === 'Leader' && leader.server.role.readIndex > 0
+  return leader === undefined || isRoundInProgress
+    ? null
+    : handleEvent(world, leader, { _tag: 'Read' })
 }
 
-/** A client's request reaches a server, which takes it or sends the client on. */
-const serve = (world: World, id: ServerId, request: ClientRequest): SimulatedStep | null => {
+/** Delivers a client's request to a server, which handles, queues, or redirects it. */
+const handleClientRequest = (
+  world: SimulatedWorld,
+  id: ServerId,
+  request: ClientRequest,
+): SimulatedStep | null => {
   const node = nodeOf(world, id)
   if (!isUp(node)) return null
-  const { server, desk } = node
-  const event = admit(desk, server, request, replyLater(world))
+  const { server, pending } = node
+  const event = admitRequest(pending, server, request, replySender(world))
   if (event === null) return null
-  const taken = act(world, node, event)
-  if (taken === null && isUp(node)) refuse(desk, server, request, replyLater(world))
+  const taken = handleEvent(world, node, event)
+  if (taken === null && isUp(node)) rejectRequest(pending, server, request, replySender(world))
   return taken
 }
 
-/** The reads that came during a round begin the next one together. */
-const readOn = (world: World, node: SimulatedServer): SimulatedStep | null => {
-  const event = isUp(node) ? beginNext(node.desk, node.server) : null
-  return event === null ? null : act(world, node, event)
+/** Starts the next read round for the reads that were queued during the previous round. */
+const startQueuedReads = (world: SimulatedWorld, node: SimulatedServer): SimulatedStep | null => {
+  const event = isUp(node) ? startNextReadRound(node.pending, node.server) : null
+  return event === null ? null : handleEvent(world, node, event)
 }
 
-const transfer = (world: World): SimulatedStep | null => {
-  setRate(world, world.config.transfers, 'Transfer')
-  const leader = someLeader(world)
+const requestTransfer = (world: SimulatedWorld): SimulatedStep | null => {
+  scheduleAtRate(world, world.config.transfers, 'Transfer')
+  const leader = randomLeader(world)
   if (leader === undefined) return null
   const configuration = configurationOf(world.constants, leader.server)
-  const to = world.dice.oneOf(
+  const to = world.rng.oneOf(
     world.constants.servers.filter((id) => id !== leader.id && isVoter(configuration, id)),
   )
-  return to === undefined ? null : act(world, leader, { _tag: 'TransferLeadership', to })
+  return to === undefined ? null : handleEvent(world, leader, { _tag: 'TransferLeadership', to })
 }
 
-/** The next thing that leads to the members that are wanted, if it can be done now. */
-const administer = (world: World, node: SimulatedServer): SimulatedStep | null => {
-  const { goal, constants } = world
-  if (goal === null || !isUp(node) || node.server.role._tag !== 'Leader') return null
-  const limit = minimumElectionTimeout(world)
-  const event = nextChange(constants, node.server, goal, (id) =>
-    progressOf(node.rounds.get(id), limit),
+/** Asks a leader for the next change toward the target membership, if a change can start now. */
+const advanceMembership = (world: SimulatedWorld, node: SimulatedServer): SimulatedStep | null => {
+  const { target, constants } = world
+  if (target === null || !isUp(node) || node.server.role._tag !== 'Leader') return null
+  const limitUs = minElectionTimeoutUs(world)
+  const event = nextChange(constants, node.server, target, (id) =>
+    progressOf(node.rounds.get(id), limitUs),
   )
   if (event === null) return null
-  const taken = act(world, node, event)
-  // A learner that was to become a voter was too slow.
-  if (taken !== null && event._tag === 'RemoveLearner') world.goal = goalWithout(goal, event.server)
+  const taken = handleEvent(world, node, event)
+  // Drop a removed learner from the target. Otherwise, a slow learner would be added again.
+  if (taken !== null && event._tag === 'RemoveLearner')
+    world.target = membershipWithout(target, event.server)
   return taken
 }
 
-/** Each server by itself, when it has applied enough since it did so last (7). */
-const compact = (world: World, node: SimulatedServer): SimulatedStep | null => {
+/** Takes a snapshot if the server has applied `snapshotEvery` entries since its last one (§7). */
+const compact = (world: SimulatedWorld, node: SimulatedServer): SimulatedStep | null => {
   const { lastApplied, snapshot } = node.server
   const isDue = lastApplied - snapshot.lastIncludedIndex >= world.config.snapshotEvery
   return world.constants.options.Compaction && isUp(node) && isDue
-    ? act(world, node, { _tag: 'TakeSnapshot' })
+    ? handleEvent(world, node, { _tag: 'TakeSnapshot' })
     : null
 }
 
-const endOfWrite = (world: World, node: SimulatedServer, life: number): SimulatedStep | null =>
-  isUp(node) && node.life === life ? act(world, node, endWrite(node)) : null
+const handleWriteCompletion = (
+  world: SimulatedWorld,
+  node: SimulatedServer,
+  incarnation: number,
+): SimulatedStep | null =>
+  isUp(node) && node.incarnation === incarnation
+    ? handleEvent(world, node, completeWrite(node))
+    : null
 
-const answerAgain = (world: World, node: SimulatedServer): SimulatedStep | null => {
-  const event = isUp(node) ? acknowledge(node) : null
-  return event === null ? null : act(world, node, event)
+const sendDeferredAck = (world: SimulatedWorld, node: SimulatedServer): SimulatedStep | null => {
+  const event = isUp(node) ? deferredAckEvent(node) : null
+  return event === null ? null : handleEvent(world, node, event)
 }
 
-const change = (world: World): SimulatedStep | null => {
-  setRate(world, world.config.changes, 'Change')
-  world.goal = randomGoal(world.constants, world.dice)
-  const leader = someLeader(world)
-  return leader === undefined ? null : administer(world, leader)
+const changeMembership = (world: SimulatedWorld): SimulatedStep | null => {
+  scheduleAtRate(world, world.config.changes, 'Change')
+  world.target = randomMembership(world.constants, world.rng)
+  const leader = randomLeader(world)
+  return leader === undefined ? null : advanceMembership(world, leader)
 }
 
-const happen = (world: World, what: Happening): SimulatedStep | null => {
-  switch (what._tag) {
+const dispatch = (world: SimulatedWorld, event: SimulationEvent): SimulatedStep | null => {
+  switch (event._tag) {
     case 'Arrival':
-      return arrive(world, what.message)
+      return deliverMessage(world, event.message)
     case 'Request':
-      return clientRequest(world)
+      return submitCommand(world)
     case 'Read':
-      return read(world)
+      return submitRead(world)
     case 'Transfer':
-      return transfer(world)
+      return requestTransfer(world)
     case 'Change':
-      return change(world)
+      return changeMembership(world)
     case 'Restart':
-      return startAgain(world, nodeOf(world, what.id))
+      return restartServer(world, nodeOf(world, event.id))
     case 'Written':
-      return endOfWrite(world, nodeOf(world, what.id), what.life)
+      return handleWriteCompletion(world, nodeOf(world, event.id), event.incarnation)
     case 'Heal':
       world.partitioned = false
       return null
     case 'ClientArrival':
-      return serve(world, what.dest, what.request)
+      return handleClientRequest(world, event.dest, event.request)
     case 'ClientTurn':
     case 'ClientTimeout':
     case 'ClientReply':
-      clientHappens(world, what)
+      handleClientEvent(world, event)
       return null
     default:
-      return timer(world, what)
+      return checkTimer(world, event)
   }
 }
 
-const partition = (world: World): void => {
-  if (world.partitioned || !world.dice.happens(world.config.partition)) return
+const partition = (world: SimulatedWorld): void => {
+  if (world.partitioned || !world.rng.happens(world.config.partition)) return
   world.partitioned = true
-  world.tally.partitions += 1
-  for (const node of world.nodes) node.side = world.dice.below(2)
-  const time = world.now + world.dice.within(world.config.partitionTime)
-  world.agenda.add(time, { _tag: 'Heal' })
+  world.stats.partitions += 1
+  for (const node of world.nodes) node.side = world.rng.below(2)
+  const timeUs = world.nowUs + world.rng.durationUs(world.config.partitionTime)
+  world.queue.add(timeUs, { _tag: 'Heal' })
 }
 
-/** So many happenings without a step: a single server that nobody asks has nothing to do. */
-const QUIET = 10_000
+/**
+ * A run ends after this many consecutive events without a step. For example, a single-server
+ * cluster without clients has nothing to do after its election.
+ */
+const MAX_IDLE_EVENTS = 10_000
 
-/** What comes of a happening: a step, and what its server's administrator does about it. */
-function* stepsOf(world: World, what: Happening): Generator<SimulatedStep, void, undefined> {
-  let taken = happen(world, what)
+/**
+ * Handles one event and yields the resulting step. Then yields the same server's follow-up steps:
+ * membership changes, snapshots, deferred acknowledgments, and read rounds.
+ */
+function* stepsOf(
+  world: SimulatedWorld,
+  event: SimulationEvent,
+): Generator<SimulatedStep, void, undefined> {
+  let taken = dispatch(world, event)
   while (taken !== null) {
     yield taken
     partition(world)
-    if (world.tally.steps >= world.config.steps) return
+    if (world.stats.steps >= world.config.steps) return
     const node = nodeOf(world, taken.server.id)
     taken =
-      administer(world, node) ??
+      advanceMembership(world, node) ??
       compact(world, node) ??
-      answerAgain(world, node) ??
-      readOn(world, node)
+      sendDeferredAck(world, node) ??
+      startQueuedReads(world, node)
   }
 }
 
-/** Runs a cluster from where it stands, until it has taken the steps asked for, or is at rest. */
-export function* run(world: World): Generator<SimulatedStep, void, undefined> {
-  const { tally, config } = world
-  for (let quiet = 0; tally.steps < config.steps && quiet < QUIET; quiet += 1) {
-    const due = world.agenda.next()
-    if (due === undefined) break
-    world.now = due.time
-    tally.time = Math.floor(due.time / MILLISECOND)
-    for (const taken of stepsOf(world, due.what)) {
-      quiet = 0
+/** Yields steps from the current state until the step limit is reached or the cluster is idle. */
+export function* run(world: SimulatedWorld): Generator<SimulatedStep, void, undefined> {
+  const { stats, config } = world
+  for (let idle = 0; stats.steps < config.steps && idle < MAX_IDLE_EVENTS; idle += 1) {
+    const scheduled = world.queue.next()
+    if (scheduled === undefined) break
+    world.nowUs = scheduled.timeUs
+    stats.time = Math.floor(scheduled.timeUs / US_PER_MS)
+    for (const taken of stepsOf(world, scheduled.event)) {
+      idle = 0
       yield taken
     }
   }
 }
 
-/** Sets the timers of a new cluster, and of those who ask something of it. */
-export const start = (world: World): void => {
+/** Starts a new cluster's timers, workload, and clients. */
+export const start = (world: SimulatedWorld): void => {
   const { config } = world
   for (const node of world.nodes) startTimers(world, node)
-  setRate(world, config.requests, 'Request')
-  if (config.options.ReadIndex) setRate(world, config.reads, 'Read')
-  setRate(world, config.transfers, 'Transfer')
-  setRate(world, config.changes, 'Change')
+  scheduleAtRate(world, config.requests, 'Request')
+  if (config.options.ReadIndex) scheduleAtRate(world, config.reads, 'Read')
+  scheduleAtRate(world, config.transfers, 'Transfer')
+  scheduleAtRate(world, config.changes, 'Change')
   startClients(world)
 }
 
 /**
- * Runs a new cluster until it has taken the steps asked for, or is at rest.
+ * Simulates a new cluster until the step limit is reached or the cluster is idle. Yields each step
+ * and returns the run's statistics.
  *
- * @param record takes note of what each client saw, in the order of the answers
+ * @param rules overrides for the core's rules, such as those of a mutant
+ * @param record called with each client operation when it completes or is abandoned
  */
 export function* simulate(
-  config: Config,
+  config: SimulationConfig,
   rules: Rules = {},
-  record: (operation: Operation) => void = () => undefined,
-): Generator<SimulatedStep, Tally, undefined> {
+  record: (operation: ClientOperation) => void = () => undefined,
+): Generator<SimulatedStep, SimulationStats, undefined> {
   const world = newWorld(config, rules, record)
   start(world)
   yield* run(world)
   stopClients(world)
-  return { ...world.tally }
+  return { ...world.stats }
 }
 
-/** The header of a run's trace. */
+/** Returns the header of the trace that `simulate` produces for this configuration. */
 export const headerOf = (
-  config: Config,
+  config: SimulationConfig,
   implementation: NonNullable<TraceHeader['implementation']>,
 ): TraceHeader => headerWith(constantsOf(config), { implementation, seed: config.seed })

@@ -1,50 +1,52 @@
-/** What a run has seen, to be told when it ends. */
+/** Statistics of a simulated run. The field names are part of the output of `simulate --json`. */
 import type { ActionName } from '../raft/Actions.ts'
 import { isConfigurationEntry, slice } from '../raft/Log.ts'
 import type { Server } from '../raft/Server.ts'
 import type { Outcome } from '../raft/step.ts'
 
-export interface Tally {
+export interface SimulationStats {
   readonly steps: number
-  /** Virtual time, in milliseconds. */
+  /** Elapsed virtual time, in milliseconds. */
   readonly time: number
-  /** The highest term. */
+  /** The highest term that any server reached. */
   readonly terms: number
-  /** Elections won. */
+  /** The number of elections won. */
   readonly leaders: number
-  /** Of these, by servers that their leader had told to stand for election. */
+  /** The number of elections won by the target of a leadership transfer. */
   readonly successors: number
-  /** Elections that were asked about first. */
+  /** The number of pre-vote rounds started. */
   readonly preVotes: number
-  /** Leaders that no quorum answered, or that are no longer members. */
+  /** The number of leaders that stepped down after losing their quorum or being removed. */
   readonly stepDowns: number
-  /** Client requests that a leader took. */
+  /** The number of client commands that leaders accepted, not counting session requests. */
   readonly requests: number
-  /** Changes of membership that a leader began. */
+  /** The number of membership changes started. */
   readonly changes: number
-  /** Configurations committed; a change through a joint one makes two. */
+  /** The number of configuration entries committed. Joint consensus commits two per change. */
   readonly configurations: number
-  /** Rounds of catching up. */
+  /** The number of catch-up rounds started. */
   readonly rounds: number
-  /** Transfers of leadership that a leader began. */
+  /** The number of leadership transfers started. */
   readonly transfers: number
-  /** Of these, given up after an election timeout. */
+  /** The number of leadership transfers aborted after an election timeout. */
   readonly aborted: number
-  /** The highest commitIndex. */
+  /** The highest commitIndex that any server reached. */
   readonly committed: number
-  /** Entries handed to a state machine, those handed again after a restart included. */
+  /** The number of entries applied on all servers, including those reapplied after a restart. */
   readonly applied: number
-  /** Rounds of reads that a leader began, and those of them that it could answer. */
+  /** The number of read rounds started. `readsServed` counts the rounds that completed. */
   readonly readRounds: number
   readonly readsServed: number
-  /** Reads answered at once, by a lease. */
+  /** The number of reads served immediately under a lease. */
   readonly leaseReads: number
-  /** Snapshots that a server took of itself. */
+  /** The number of snapshots that servers took of their own state. */
   readonly snapshots: number
-  /** Snapshots of a leader that a server installed. */
+  /** The number of snapshots installed from a leader. */
   readonly installed: number
   readonly sent: number
-  /** On the way, through a partition, or since their receiver was down. */
+  /**
+   * The number of messages dropped at random, by a partition, or because the recipient was down.
+   */
   readonly lost: number
   readonly duplicated: number
   readonly received: number
@@ -53,7 +55,7 @@ export interface Tally {
   readonly partitions: number
 }
 
-export const emptyTally: Tally = {
+export const emptyStats: SimulationStats = {
   steps: 0,
   time: 0,
   terms: 0,
@@ -83,11 +85,11 @@ export const emptyTally: Tally = {
   partitions: 0,
 }
 
-/** A tally that is being kept: it lives inside one run. */
-export type Keeping = { -readonly [K in keyof Tally]: number }
+/** The statistics of a run in progress. */
+export type MutableStats = { -readonly [K in keyof SimulationStats]: number }
 
-/** Which count an action raises. */
-const COUNTS: Partial<Record<ActionName, keyof Tally>> = {
+/** The counter that each action increments. */
+const COUNTERS: Partial<Record<ActionName, keyof SimulationStats>> = {
   BecomeLeader: 'leaders',
   BecomePreCandidate: 'preVotes',
   QuorumContactLapsed: 'stepDowns',
@@ -108,25 +110,30 @@ const COUNTS: Partial<Record<ActionName, keyof Tally>> = {
   AbortTransfer: 'aborted',
 }
 
-/** Each entry is counted when the first server knows that it is committed. */
-const countCommitted = (tally: Keeping, { log, commitIndex }: Server): void => {
-  if (commitIndex <= tally.committed) return
-  const fresh = slice(log, tally.committed + 1, commitIndex)
-  tally.configurations += fresh.filter(isConfigurationEntry).length
-  tally.committed = commitIndex
+/** Counts each configuration entry once, when the first server marks it as committed. */
+const countCommitted = (stats: MutableStats, { log, commitIndex }: Server): void => {
+  if (commitIndex <= stats.committed) return
+  const newlyCommitted = slice(log, stats.committed + 1, commitIndex)
+  stats.configurations += newlyCommitted.filter(isConfigurationEntry).length
+  stats.committed = commitIndex
 }
 
-export const countStep = (tally: Keeping, before: Server, { server, labels }: Outcome): void => {
-  tally.steps += 1
-  tally.terms = Math.max(tally.terms, server.currentTerm)
-  countCommitted(tally, server)
-  if (server.snapshot.lastIncludedIndex > before.commitIndex) tally.installed += 1
+/** Updates the statistics with one step. `before` is the server's state before the step. */
+export const countStep = (
+  stats: MutableStats,
+  before: Server,
+  { server, labels }: Outcome,
+): void => {
+  stats.steps += 1
+  stats.terms = Math.max(stats.terms, server.currentTerm)
+  countCommitted(stats, server)
+  if (server.snapshot.lastIncludedIndex > before.commitIndex) stats.installed += 1
   for (const { action } of labels) {
-    const counted = COUNTS[action]
-    if (counted !== undefined) tally[counted] += 1
-    if (action.startsWith('Handle')) tally.received += 1
+    const counter = COUNTERS[action]
+    if (counter !== undefined) stats[counter] += 1
+    if (action.startsWith('Handle')) stats.received += 1
     const { role } = before
     if (action === 'BecomeLeader' && role._tag === 'Candidate' && role.leadershipTransfer)
-      tally.successors += 1
+      stats.successors += 1
   }
 }

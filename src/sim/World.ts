@@ -1,37 +1,38 @@
-/** All that a simulated cluster consists of at one time. What is mutable here lives inside one run. */
+/** The mutable state of one simulation: servers, clients, pending events, and the virtual clock. */
 import { emptyDisk, initialServer } from '../raft/Disk.ts'
-import { brokenInvariant } from '../raft/Invariant.ts'
+import { invariantViolated } from '../raft/Invariant.ts'
 import type { AppendEntriesRequest, Message } from '../raft/Message.ts'
 import type { Rules } from '../raft/Actions.ts'
 import type { Constants, Disk, Server, ServerId, Term } from '../raft/Server.ts'
-import type { Goal } from './Administration.ts'
-import { type EventQueue, agenda } from './Agenda.ts'
+import type { TargetMembership } from './Administration.ts'
+import { type EventQueue, newEventQueue } from './Agenda.ts'
 import type { Rounds } from './CatchUp.ts'
-import { type Client, type ClientHappening, newClients } from './Clients.ts'
-import { type Config, constantsOf } from './Config.ts'
-import { type ClientRequest, type PendingRequests, emptyDesk } from './Desk.ts'
-import { type Rng, diceOf } from './Dice.ts'
-import type { Operation } from './History.ts'
-import { emptyTally, type Keeping } from './Tally.ts'
+import { type SimulatedClient, type ClientEvent, newClients } from './Clients.ts'
+import { type SimulationConfig, constantsOf } from './Config.ts'
+import { type ClientRequest, type PendingRequests, noPendingRequests } from './Desk.ts'
+import { type Rng, newRng } from './Dice.ts'
+import type { ClientOperation } from './History.ts'
+import { emptyStats, type MutableStats } from './Tally.ts'
 
-/** It is of one life of its server: what was set before a crash does not fire after it. */
+/** A scheduled timer check. A timer from before a crash has an old incarnation and is ignored. */
 export type Timer =
   | {
       readonly _tag: 'ElectionTimer' | 'LeaderContactTimer'
       readonly id: ServerId
-      readonly life: number
+      readonly incarnation: number
     }
   | {
       readonly _tag: 'HeartbeatTimer' | 'QuorumContactTimer' | 'TransferTimer' | 'LeaseTimer'
       readonly id: ServerId
-      readonly life: number
-      /** Of the leadership that it belongs to. */
+      readonly incarnation: number
+      /** The term in which the leader started the timer. */
       readonly term: Term
     }
 
-export type Happening =
+/** An event in the simulator's queue. */
+export type SimulationEvent =
   | Timer
-  | ClientHappening
+  | ClientEvent
   | {
       readonly _tag: 'ClientArrival'
       readonly request: ClientRequest
@@ -40,55 +41,56 @@ export type Happening =
   | { readonly _tag: 'Arrival'; readonly message: Message }
   | { readonly _tag: 'Request' | 'Read' | 'Transfer' | 'Change' }
   | { readonly _tag: 'Restart'; readonly id: ServerId }
-  /** A write that began in this life of the server is done. */
-  | { readonly _tag: 'Written'; readonly id: ServerId; readonly life: number }
+  /** A background log write has completed. Ignored if the server crashed after starting it. */
+  | { readonly _tag: 'Written'; readonly id: ServerId; readonly incarnation: number }
   | { readonly _tag: 'Heal' }
 
-/** One machine: what is on its disk, and the server that runs on it unless it is down. */
+/** One simulated machine: a Raft server, its disk, and the state that its host keeps. */
 export interface SimulatedServer {
   readonly id: ServerId
   server: Server
   disk: Disk
   up: boolean
-  /** How often it has crashed. */
-  life: number
-  electionDeadline: number
-  /** When it will have heard from no leader for the minimum election timeout. */
-  leaderContactDeadline: number
-  /** Whether a timer is set that looks at it. */
-  awaitsLeader: boolean
-  /** When each of the others last answered it as a leader, or was given time to. */
-  readonly answers: Map<ServerId, number>
-  transferDeadline: number
-  /** When its latest lease is over. */
-  leaseDeadline: number
-  /** When the last write is done that it has begun. */
-  lastWrite: number
+  /** The number of times that the server has crashed. */
+  incarnation: number
+  electionDeadlineUs: number
+  /** The time at which a minimum election timeout will have passed without leader contact. */
+  leaderContactDeadlineUs: number
+  /** True if a check of the leader contact deadline is scheduled. */
+  leaderContactCheckPending: boolean
+  /** On a leader, the time of each peer's latest response, initially the election or join time. */
+  readonly lastResponseUs: Map<ServerId, number>
+  transferDeadlineUs: number
+  /** The time at which the leader's latest lease expires. */
+  leaseDeadlineUs: number
+  /** The time at which the most recently started background write completes. */
+  lastWriteEndUs: number
+  /** On a follower, the accepted request whose entries are not yet acknowledged as durable. */
   unacknowledged: AppendEntriesRequest | null
-  desk: PendingRequests
-  /** Of its leadership. */
+  pending: PendingRequests
+  /** On a leader, each learner's latest catch-up round. */
   rounds: Rounds
-  /** Which side of a partition it is on. */
+  /** The side of the current partition, 0 or 1, that the server is on. */
   side: number
 }
 
-export interface World {
-  readonly config: Config
+export interface SimulatedWorld {
+  readonly config: SimulationConfig
   readonly constants: Constants
   readonly rules: Rules
   readonly nodes: readonly SimulatedServer[]
   readonly byId: ReadonlyMap<ServerId, SimulatedServer>
-  readonly agenda: EventQueue<Happening>
-  readonly dice: Rng
-  readonly tally: Keeping
-  readonly clients: readonly Client[]
-  /** Takes note of what a client saw. */
-  readonly record: (operation: Operation) => void
-  /** In microseconds. */
-  now: number
+  readonly queue: EventQueue<SimulationEvent>
+  readonly rng: Rng
+  readonly stats: MutableStats
+  readonly clients: readonly SimulatedClient[]
+  /** Adds a client operation to the history. */
+  readonly record: (operation: ClientOperation) => void
+  /** The current virtual time. */
+  nowUs: number
   partitioned: boolean
-  /** What the members are to be; null: as they are. */
-  goal: Goal | null
+  /** The membership that the administrator wants, or null if no change is wanted. */
+  target: TargetMembership | null
 }
 
 const newNode = (constants: Constants, id: ServerId): SimulatedServer => ({
@@ -96,21 +98,26 @@ const newNode = (constants: Constants, id: ServerId): SimulatedServer => ({
   server: initialServer(constants, id),
   disk: emptyDisk(constants),
   up: true,
-  life: 0,
-  electionDeadline: 0,
-  leaderContactDeadline: 0,
-  awaitsLeader: false,
-  answers: new Map(),
-  transferDeadline: 0,
-  leaseDeadline: 0,
-  lastWrite: 0,
+  incarnation: 0,
+  electionDeadlineUs: 0,
+  leaderContactDeadlineUs: 0,
+  leaderContactCheckPending: false,
+  lastResponseUs: new Map(),
+  transferDeadlineUs: 0,
+  leaseDeadlineUs: 0,
+  lastWriteEndUs: 0,
   unacknowledged: null,
-  desk: emptyDesk(),
+  pending: noPendingRequests(),
   rounds: new Map(),
   side: 0,
 })
 
-export const newWorld = (config: Config, rules: Rules, record: World['record']): World => {
+/** Returns a new cluster at time 0. No timers are running yet. */
+export const newWorld = (
+  config: SimulationConfig,
+  rules: Rules,
+  record: SimulatedWorld['record'],
+): SimulatedWorld => {
   const constants = constantsOf(config)
   const nodes = constants.servers.map((id) => newNode(constants, id))
   return {
@@ -119,16 +126,17 @@ export const newWorld = (config: Config, rules: Rules, record: World['record']):
     rules,
     nodes,
     byId: new Map(nodes.map((node) => [node.id, node])),
-    agenda: agenda(),
-    dice: diceOf(config.seed),
-    tally: { ...emptyTally },
+    queue: newEventQueue(),
+    rng: newRng(config.seed),
+    stats: { ...emptyStats },
     clients: newClients(config.clients, constants.initialVoters),
     record,
-    now: 0,
+    nowUs: 0,
     partitioned: false,
-    goal: null,
+    target: null,
   }
 }
 
-export const nodeOf = (world: World, id: ServerId): SimulatedServer =>
-  world.byId.get(id) ?? brokenInvariant(`no server ${id}`)
+/** Returns the simulated server with the given ID. Throws if there is no such server. */
+export const nodeOf = (world: SimulatedWorld, id: ServerId): SimulatedServer =>
+  world.byId.get(id) ?? invariantViolated(`unknown server ${id}`)

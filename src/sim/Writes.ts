@@ -1,61 +1,66 @@
 /**
- * With AsynchronousStorage, a disk that takes its time: writes reach it one after the other, and the
- * server is told of each when it is done. A crash loses those that are under way.
+ * Simulates the background log writes of AsynchronousStorage. Writes complete in order after a
+ * random latency, and the server is notified of each completion. A crash loses the writes that are
+ * still in progress.
  */
-import { durableIndex } from '../raft/AsynchronousStorage.ts'
-import { written } from '../raft/Disk.ts'
+import { afterWrite } from '../raft/Disk.ts'
 import type { Effect } from '../raft/Effect.ts'
 import type { Event } from '../raft/Event.ts'
 import type { AppendEntriesRequest } from '../raft/Message.ts'
-import type { SimulatedServer, World } from './World.ts'
+import { durableIndex } from '../raft/Storage.ts'
+import type { SimulatedServer, SimulatedWorld } from './World.ts'
 
-/** The writes that a step begins; none is done before those that began earlier. */
-export const beginWrites = (
-  world: World,
+/** Schedules the completion of each write that a step starts, after all earlier writes. */
+export const scheduleWrites = (
+  world: SimulatedWorld,
   node: SimulatedServer,
   effects: readonly Effect[],
 ): void => {
-  const { id, life } = node
+  const { id, incarnation } = node
   for (const { _tag } of effects) {
     if (_tag !== 'Write') continue
-    const done = world.now + world.dice.within(world.config.write)
-    node.lastWrite = Math.max(node.lastWrite, done)
-    world.agenda.add(node.lastWrite, { _tag: 'Written', id, life })
+    const doneAtUs = world.nowUs + world.rng.durationUs(world.config.write)
+    node.lastWriteEndUs = Math.max(node.lastWriteEndUs, doneAtUs)
+    world.queue.add(node.lastWriteEndUs, { _tag: 'Written', id, incarnation })
   }
 }
 
-/** The oldest write reaches the disk; what the server is told. */
-export const endWrite = (node: SimulatedServer): Event => {
-  node.disk = written(node.disk)
+/** Makes the oldest pending write durable, and returns the event that notifies the server. */
+export const completeWrite = (node: SimulatedServer): Event => {
+  node.disk = afterWrite(node.disk)
   return { _tag: 'WriteCompleted' }
 }
 
 const lastNewOf = ({ prevLogIndex, entries }: AppendEntriesRequest): number =>
   prevLogIndex + entries.length
 
-/** A follower keeps the last request that it accepted and could not acknowledge to its end. */
-export const keepRequest = (
+/**
+ * Saves the latest AppendEntries request if the follower accepted it but could not yet acknowledge
+ * all of its entries.
+ */
+export const saveUnacknowledged = (
   node: SimulatedServer,
   event: Event,
   effects: readonly Effect[],
 ): void => {
   if (event._tag !== 'Receive' || event.message.type !== 'AppendEntriesRequest') return
   const { message } = event
-  const isOpen = effects.some(
+  const isPartial = effects.some(
     (effect) =>
       effect._tag === 'Send' &&
       effect.message.type === 'AppendEntriesResponse' &&
       effect.message.success &&
       effect.message.matchIndex < lastNewOf(message),
   )
-  node.unacknowledged = isOpen ? message : null
+  node.unacknowledged = isPartial ? message : null
 }
 
 /**
- * When all of that request is on disk, the follower looks at it once more, as if it had come twice:
- * so its leader need not wait for the answer to the next one.
+ * Returns an event that redelivers the saved AppendEntries request once its entries are durable,
+ * and null otherwise. The follower then acknowledges the entries without waiting for the leader's
+ * next request. Redelivery is safe because the network could have duplicated the request anyway.
  */
-export const acknowledge = ({ unacknowledged, server }: SimulatedServer): Event | null =>
+export const deferredAckEvent = ({ unacknowledged, server }: SimulatedServer): Event | null =>
   unacknowledged !== null && lastNewOf(unacknowledged) <= durableIndex(server)
     ? { _tag: 'Receive', message: unacknowledged }
     : null

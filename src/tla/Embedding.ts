@@ -9,17 +9,17 @@
 // Values.
 export { createInterner, type Interner } from './values/Interner.ts'
 export type { JsonInput } from './values/Json.ts'
-export { renewing } from './values/Renew.ts'
+export { createReinterner } from './values/Renew.ts'
 export { at, commonLength, items, prefix } from './values/Sequence.ts'
 export { show } from './values/Show.ts'
 export type { FunctionValue, SequenceValue, SetValue } from './values/Value.ts'
 
 // Parsing and name resolution.
-export type { Builtin, Definition, Expr, Level } from './names/Ir.ts'
+export type { Builtin, OperatorDefinition, Expr, Level } from './names/Ir.ts'
 export { modulesOf } from './names/Modules.ts'
 export { standardModules } from './names/Standard.ts'
 export { loadSpecification } from './names/load.ts'
-export { type Config, parseConfig } from './syntax/Config.ts'
+export { type ModelConfig, parseConfig } from './syntax/Config.ts'
 export type { CstNode } from './syntax/Cst.ts'
 export { TlaError } from './syntax/Diagnostic.ts'
 export { moduleText } from './syntax/Source.ts'
@@ -28,7 +28,7 @@ export { attempt } from './syntax/attempt.ts'
 export { parseModule } from './syntax/parse.ts'
 
 // Compiling and evaluating single actions.
-export { compilerOf, createInstances, createMachine } from './compile/Compile.ts'
+export { compilerOf, createInstances, compileSpecification } from './compile/Compile.ts'
 export { definitionOf } from './compile/Compiler.ts'
 export { sameState } from './compile/Machine.ts'
 export type { MemoInstance } from './memo/Actions.ts'
@@ -45,9 +45,9 @@ export { makeValueIds, type ValueIds } from './explore/ValueIds.ts'
 
 // Explaining why an action is disabled.
 export { type TriedConjunct, tryConjuncts } from './explain/Conjuncts.ts'
-export { explainDisabled, type FalseConjunct } from './explain/Explain.ts'
+export { explainDisabled, type ExplainedConjunct } from './explain/Explain.ts'
 export { sourceText } from './explain/SourceText.ts'
 
 // Validating a trace against any specification.
-export { beginning, type Departure, follow } from './follow/Follow.ts'
-export { type Line, lineReader } from './follow/Line.ts'
+export { checkedInitialStates, type StepFailure, follow } from './follow/Follow.ts'
+export { type LoggedTlaStep, lineReader } from './follow/Line.ts'

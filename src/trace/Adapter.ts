@@ -1,6 +1,7 @@
 /**
- * What `replay --adapter` and an implementation say to each other: one JSON object on each line.
- * States, messages and actions are those of the trace format, so that an answer is a line of a trace.
+ * The protocol between `replay --adapter` and an implementation under test (docs/Adapters.md). Each
+ * request and response is one line of JSON. States, messages, and actions use the trace format, so
+ * that each response can be turned into a trace line.
  */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { chain, left, right } from 'fp-ts/lib/Either.js'
@@ -30,73 +31,80 @@ import {
   type TraceHeader,
 } from './RaftTrace.ts'
 
-/** The cluster that a run begins with, every server of it in the initial state. */
-export type ClusterAsked = Pick<TraceHeader, 'servers' | 'initialVoters' | 'maxSessions'> &
+/** The cluster to create at the start of a run. Every server begins in its initial state. */
+export type InitRequest = Pick<TraceHeader, 'servers' | 'initialVoters' | 'maxSessions'> &
   Required<Pick<TraceHeader, 'options'>>
 
-const ABILITIES = ['crash', 'meanwhile', 'shorten'] as const
+const CAPABILITIES = ['crash', 'meanwhile', 'shorten'] as const
 
-/** What some runs of the bug gallery need of an adapter: docs/BugGallery.md. */
-export type Ability = (typeof ABILITIES)[number]
+/** An optional adapter feature that some bug gallery scenarios require (docs/BugGallery.md). */
+export type AdapterCapability = (typeof CAPABILITIES)[number]
 
-/** What the implementation says of itself when the cluster is there. */
-export interface Ready {
+/** The adapter's response to `init`, sent once the cluster is ready. */
+export interface ReadyResponse {
   readonly ready: true
   readonly implementation?: TraceHeader['implementation']
-  /** The actions that it takes by itself within a step; all others are asked for. */
+  /**
+   * The actions that a server takes on its own within a step. All others are requested explicitly.
+   */
   readonly does: readonly ActionName[]
-  readonly can?: readonly Ability[]
-  /** What it really uses, if not what was asked for. */
+  readonly can?: readonly AdapterCapability[]
+  /** The options that the implementation uses, if they differ from the requested ones. */
   readonly options?: readonly OptionName[]
-  /** Kinds of difference from the paper that count for nothing. */
+  /** The names of deviations from the paper that should not fail the run. */
   readonly accept?: readonly string[]
 }
 
-/** The implementation does not do what was asked for. */
-export interface Refusal {
+/** The response of an implementation that rejects a request, with the reason. */
+export interface RejectedResponse {
   readonly refused: string
 }
 
-/** A message that the implementation ignores: for all that follows it may as well be lost. */
-export interface Loss {
+/** The response of a server that ignores a message, which is then treated as lost. */
+export interface LostResponse {
   readonly lost: string
 }
 
-/** A message as it was sent, to be given to its receiver as it is. */
-export interface Envelope {
+/** A sent message, to be delivered to its recipient unchanged. */
+export interface AdapterEnvelope {
   readonly message: ObservedMessage & { readonly dest: ServerId }
-  /** The sender's own, for the receiver. */
+  /** Opaque data that the sending adapter attaches for the recipient. */
   readonly note?: unknown
 }
 
-/** One input of one server. */
-export interface Input {
+/** A request for one server to take a step. */
+export interface AdapterInput {
   readonly server: ServerId
   readonly action: ActionName
   readonly args?: ObservedArguments
-  readonly received?: Envelope
-  /** The server crashes behind so many writes and sends of this step, or at its end, and restarts. */
+  readonly received?: AdapterEnvelope
+  /**
+   * If set, the server crashes and restarts after this many writes and sends, or at the end of the
+   * step if there are fewer.
+   */
   readonly crash?: number
-  /** Arrives while the server is in this step. */
-  readonly meanwhile?: Envelope
+  /** A message to deliver while the server is in the middle of this step. */
+  readonly meanwhile?: AdapterEnvelope
 }
 
-/** What came of an input: the server after its step, and exactly what it sent. */
-export interface Taken {
+/** The result of a step: the server's new state and every message that it sent. */
+export interface StepResponse {
   readonly state: ObservedState
-  readonly sent: readonly Envelope[]
-  /** The command that its state machine executed last; null: none. */
+  readonly sent: readonly AdapterEnvelope[]
+  /** The last command that the server's state machine executed, or null if there is none. */
   readonly executed?: string | null
 }
 
-export const initText = (cluster: ClusterAsked): string => JSON.stringify({ init: cluster })
+/** Serializes the request that creates a cluster. */
+export const initText = (cluster: InitRequest): string => JSON.stringify({ init: cluster })
 
 export const resetText = JSON.stringify({ reset: true })
 
-const withNote = ({ message, note }: Envelope): unknown =>
+const withNote = ({ message, note }: AdapterEnvelope): unknown =>
   note === undefined ? message : { ...message, note }
 
-export const inputText = ({ received, meanwhile, ...event }: Input): string =>
+/** Serializes the request for one server to take a step. */
+export const inputText = ({ received, meanwhile, ...event }: AdapterInput): string =>
   JSON.stringify({
     event: {
       ...event,
@@ -107,63 +115,74 @@ export const inputText = ({ received, meanwhile, ...event }: Input): string =>
 
 const Implementation = closed<{ readonly name: string; readonly version?: string }>(
   'an implementation',
-  { name: required(text('text')), version: optional(text('text')) },
+  { name: required(text('a string')), version: optional(text('a string')) },
 )
 
-const Ready = closed<Ready>('the answer to init', {
+const ReadyResponse = closed<ReadyResponse>('a ready response', {
   ready: required(constant(true)),
   implementation: optional(Implementation),
   does: required(list(name(ACTIONS), { unique: true })),
-  can: optional(list(name(ABILITIES), { unique: true })),
+  can: optional(list(name(CAPABILITIES), { unique: true })),
   options: optional(list(name(OPTIONS), { unique: true })),
-  accept: optional(list(text('a kind of difference'), { unique: true })),
+  accept: optional(list(text('the name of a deviation (a string)'), { unique: true })),
 })
 
-const Refusal = closed<Refusal>('a refusal', { refused: required(text('text')) })
-const Loss = closed<Loss>('a loss', { lost: required(text('text')) })
+const RejectedResponse = closed<RejectedResponse>('a rejected response', {
+  refused: required(text('a string')),
+})
+const LostResponse = closed<LostResponse>('a lost response', { lost: required(text('a string')) })
 
-interface TakenAsWritten extends Omit<Taken, 'sent'> {
+interface RawStepResponse extends Omit<StepResponse, 'sent'> {
   readonly sent: readonly unknown[]
 }
 
-const Taken = closed<TakenAsWritten>('the answer', {
+const StepResponse = closed<RawStepResponse>('a step response', {
   state: required(ObservedState),
   sent: required(list(anything)),
-  executed: optional(nullable(text('a command'))),
+  executed: optional(nullable(text('a command (a string)'))),
 })
 
 const has = (value: unknown, key: string): boolean => isObject(value) && Object.hasOwn(value, key)
 
-/** What the implementation answers, or why it does not. */
-const decodeAnswer = <A>(codec: Codec<A>, value: unknown): Either<string, A | Refusal> =>
+/** Decodes a response as a rejection if it has the key `refused`, and with `codec` otherwise. */
+const decodeResponse = <A>(
+  codec: Codec<A>,
+  value: unknown,
+): Either<string, A | RejectedResponse> =>
   has(value, 'refused')
-    ? decodeValue(Refusal, 'the answer', value)
-    : decodeValue(codec, 'the answer', value)
+    ? decodeValue(RejectedResponse, 'the response', value)
+    : decodeValue(codec, 'the response', value)
 
-export const readReady = (line: string): Either<string, Ready | Refusal> =>
-  chain((value) => decodeAnswer(Ready, value))(parseJson(line))
+/** Parses the response to `init`. Returns an error message if the line is malformed. */
+export const readReadyResponse = (line: string): Either<string, ReadyResponse | RejectedResponse> =>
+  chain((value) => decodeResponse(ReadyResponse, value))(parseJson(line))
 
-/** A message with what only its receiver is to see taken off it. */
-const readEnvelope = (value: unknown, at: number): Either<string, Envelope> => {
+/** Decodes `sent[at]` of a response, separating the opaque `note` from the message. */
+const readEnvelope = (value: unknown, at: number): Either<string, AdapterEnvelope> => {
   const where = `sent[${at}]`
-  if (!isObject(value)) return left(`${where} is ${show(value)}, expected a message`)
+  if (!isObject(value))
+    return left(`${where} is ${show(value)}, expected a message (a JSON object); correct the value`)
   const { note, ...rest } = value
   const decoded = decodeValue(ObservedMessage, 'the message', rest)
   if (decoded._tag === 'Left') return left(`${where}: ${decoded.left}`)
   const { dest } = decoded.right
   if (dest === undefined || !('type' in decoded.right))
-    return left(`${where} lacks type or dest, without which nobody can receive it`)
+    return left(`${where} is missing type or dest; add both so that the message can be delivered`)
   return right({ message: { ...decoded.right, dest }, ...(note !== undefined && { note }) })
 }
 
-export const readTaken = (line: string): Either<string, Taken | Refusal | Loss> => {
+/** Parses the response to a step request. Returns an error message if the line is malformed. */
+export const readStepResponse = (
+  line: string,
+): Either<string, StepResponse | RejectedResponse | LostResponse> => {
   const value = parseJson(line)
   if (value._tag === 'Left') return value
-  if (has(value.right, 'lost')) return decodeValue(Loss, 'the answer', value.right)
-  const answer = decodeAnswer(Taken, value.right)
-  if (answer._tag === 'Left' || 'refused' in answer.right) return answer as Either<string, Refusal>
-  const { sent, ...rest } = answer.right
-  const envelopes: Envelope[] = []
+  if (has(value.right, 'lost')) return decodeValue(LostResponse, 'the response', value.right)
+  const response = decodeResponse(StepResponse, value.right)
+  if (response._tag === 'Left' || 'refused' in response.right)
+    return response as Either<string, RejectedResponse>
+  const { sent, ...rest } = response.right
+  const envelopes: AdapterEnvelope[] = []
   for (const [at, value] of sent.entries()) {
     const envelope = readEnvelope(value, at)
     if (envelope._tag === 'Left') return envelope

@@ -1,24 +1,30 @@
-/** Which action has which arguments: one that no action of a line has would be compared with nothing. */
+/**
+ * Validates a trace line's arguments against its actions. An argument that belongs to none of the
+ * actions would otherwise go unchecked.
+ */
 import { type ActionName, actions } from '../raft/Actions.ts'
 import { ACTIONS, namesOf, type ObservedArguments, type TraceLine } from './RaftTrace.ts'
 
-/** What is wrong with the arguments of a line, and what to do; null if nothing is. */
-export const misplaced = (line: TraceLine): string | null => {
+/**
+ * Returns an error message if the line has an argument that none of its actions takes, an ambiguous
+ * `N`, or a digest without lastApplied. Returns null otherwise.
+ */
+export const checkArguments = (line: TraceLine): string | null => {
   if (line.digest !== undefined && line.state?.lastApplied === undefined)
-    return 'digest stands without state.lastApplied, which says of how many entries it is; give both'
+    return 'the line has a digest but no state.lastApplied; add lastApplied to show which entries the digest covers'
   const names = namesOf(line)
   for (const argument in line.args) {
     const has = (name: ActionName): boolean =>
       actions[name].parameters.includes(argument as keyof ObservedArguments)
     const given = names.filter(has)
     if (given.length === 0) {
-      const expected = `args has ${argument}, expected it only with ${ACTIONS.filter(has).join(' or ')}`
+      const expected = `args.${argument} is allowed only with ${ACTIONS.filter(has).join(' or ')}`
       return names.length === 0
-        ? `${expected}, but the line names no action; name it, or remove it`
-        : `${expected}, not with ${names.join(', ')}; remove it, or name that action`
+        ? `${expected}, but the line has no action; add the action or remove the argument`
+        : `${expected}, but the line has ${names.join(', ')}; correct the action or remove the argument`
     }
     if (argument === 'N' && given.length > 1)
-      return `args has N, but the line names ${given.join(' and ')}, and it is of one; give state.commitIndex instead`
+      return `args.N is ambiguous because the line has ${given.join(' and ')}, expected only one action that takes N; log state.commitIndex instead`
   }
   return null
 }

@@ -1,17 +1,17 @@
 /**
- * Codecs of io-ts that also say what they accept, as data. From that data alone come the JSON
- * Schema and the canonical order of keys, so neither can drift from what is decoded.
+ * io-ts codecs that also describe their accepted values as data (a `Form`). The JSON Schema and the
+ * canonical key order are derived from that description, so they cannot drift from the decoder.
  *
- * Nothing is transformed: what a codec accepts, it returns as it is. A value that is right is
- * therefore only looked at; a context for error messages is built where something is wrong.
+ * The codecs only validate and never transform a value. Valid input takes a fast path, and the
+ * context for an error message is built only after validation fails.
  */
 import * as t from 'io-ts'
 
-/** What a codec accepts. */
+/** A description of the values that a codec accepts. */
 export type Form =
-  | { readonly _tag: 'Whole'; readonly least: number; readonly most: number }
-  | { readonly _tag: 'Text'; readonly least: number }
-  | { readonly _tag: 'Flag' }
+  | { readonly _tag: 'Integer'; readonly min: number; readonly max: number }
+  | { readonly _tag: 'String'; readonly min: number }
+  | { readonly _tag: 'Boolean' }
   | { readonly _tag: 'Constant'; readonly value: string | number | true }
   | { readonly _tag: 'Name'; readonly names: readonly string[] }
   | { readonly _tag: 'Nullable'; readonly of: Form }
@@ -30,7 +30,7 @@ export interface ClosedForm {
   readonly _tag: 'Closed'
   readonly name: string
   readonly fields: readonly (readonly [key: string, field: FieldForm])[]
-  /** At most one of these keys may be given. */
+  /** Mutually exclusive keys. */
   readonly atMostOne: readonly string[]
 }
 
@@ -39,7 +39,10 @@ export interface FieldForm {
   readonly form: Form
 }
 
-/** Covariant in A, other than `t.Type`: a codec of a part can stand where any codec is wanted. */
+/**
+ * A decoder with its form. Unlike `t.Type`, it is covariant in A, so any codec can be used as a
+ * codec of `unknown`. Its `name` completes the phrase "expected ..." in error messages.
+ */
 export interface Codec<A, F extends Form = Form> extends t.Decoder<unknown, A> {
   readonly is: (value: unknown) => value is A
   readonly form: F
@@ -68,36 +71,36 @@ const fits = (part: Codec<unknown>, value: unknown): boolean => part.is(value)
 export const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null && !Array.isArray(value)
 
-/** A whole number; at most as large as JavaScript holds exactly. */
-export const whole = (least: number, most = Number.MAX_SAFE_INTEGER): Codec<number> =>
+/** Accepts integers from `min` to `max`, inclusive. */
+export const integer = (min: number, max = Number.MAX_SAFE_INTEGER): Codec<number> =>
   codec(
-    `a whole number from ${least}${most === Number.MAX_SAFE_INTEGER ? '' : ` to ${most}`}`,
-    { _tag: 'Whole', least, most },
+    `an integer from ${min} to ${max}`,
+    { _tag: 'Integer', min, max },
     (value): value is number =>
-      Number.isSafeInteger(value) && Number(value) >= least && Number(value) <= most,
+      Number.isSafeInteger(value) && Number(value) >= min && Number(value) <= max,
   )
 
-export const text = (expected: string, least = 0): Codec<string> =>
+export const text = (expected: string, min = 0): Codec<string> =>
   codec(
     expected,
-    { _tag: 'Text', least },
-    (value): value is string => typeof value === 'string' && value.length >= least,
+    { _tag: 'String', min },
+    (value): value is string => typeof value === 'string' && value.length >= min,
   )
 
 export const flag: Codec<boolean> = codec(
   'true or false',
-  { _tag: 'Flag' },
+  { _tag: 'Boolean' },
   (value): value is boolean => typeof value === 'boolean',
 )
 
 export const constant = <A extends string | number | true>(value: A): Codec<A> =>
   codec(JSON.stringify(value), { _tag: 'Constant', value }, (given): given is A => given === value)
 
-/** One of some names. */
+/** Accepts exactly the given strings. */
 export const name = <A extends string>(names: readonly A[]): Codec<A> => {
   const known: ReadonlySet<unknown> = new Set(names)
   return codec(
-    names.length === 0 ? 'nothing: none is known yet' : `one of ${names.join(', ')}`,
+    names.length === 0 ? 'no value, because none is allowed here' : `one of ${names.join(', ')}`,
     { _tag: 'Name', names },
     (value): value is A => known.has(value),
   )
@@ -110,47 +113,47 @@ export const nullable = <A>(of: Codec<A>): Codec<A | null> =>
     (value): value is A | null => value === null || of.is(value),
   )
 
-/** Explains what is wrong in one part of a value. */
-const inside = (key: string, part: Codec<unknown>, value: unknown, context: t.Context) => {
+/**
+ * Returns the validation errors for the child at `key`, with the key appended to the error path.
+ */
+const validateChild = (key: string, part: Codec<unknown>, value: unknown, context: t.Context) => {
   const found = part.validate(value, t.appendContext(context, key, part, value))
   return found._tag === 'Left' ? found : t.failures<never>([])
 }
 
 interface ListBounds {
-  readonly least: number
-  readonly most: number
-  /** For lists of text. */
+  readonly min: number
+  readonly max: number
+  /** Rejects duplicates. Items are compared by identity, so use this only for strings. */
   readonly unique: boolean
 }
 
 export const list = <A>(of: Codec<A>, bounds: Partial<ListBounds> = {}) => {
-  const { least = 0, most = Infinity, unique = false } = bounds
-  const enough = (value: readonly unknown[]): boolean =>
-    value.length >= least &&
-    value.length <= most &&
-    (!unique || new Set(value).size === value.length)
-  const kind = [
-    ...(least > 0 ? [', not empty,'] : []),
-    ...(most < Infinity ? [` of at most ${most}`] : []),
-    ...(unique ? [' without repetition'] : []),
-  ]
+  const { min = 0, max = Infinity, unique = false } = bounds
+  const withinBounds = (value: readonly unknown[]): boolean =>
+    value.length >= min && value.length <= max && (!unique || new Set(value).size === value.length)
+  const array = min > 0 ? 'a non-empty array' : 'an array'
+  const items = `${max < Infinity ? `at most ${max} ` : ''}${unique ? 'distinct ' : ''}items`
   return codec(
-    `a list${kind.join('')} of: ${of.name}`,
-    { _tag: 'List', of: of.form, least, most, unique },
+    `${array} of ${items}, each ${of.name}`,
+    { _tag: 'List', of: of.form, min, max, unique },
     (value): value is readonly A[] =>
-      Array.isArray(value) && enough(value) && value.every((item) => fits(of, item)),
+      Array.isArray(value) && withinBounds(value) && value.every((item) => fits(of, item)),
     (value, context) => {
       if (!Array.isArray(value)) return t.failure(value, context)
       const at = value.findIndex((item) => !fits(of, item))
-      return at < 0 ? t.failure(value, context) : inside(`${at}`, of, value[at], context)
+      return at < 0 ? t.failure(value, context) : validateChild(`${at}`, of, value[at], context)
     },
   )
 }
 
-/** An object whose keys are not known beforehand, as a map by server is. */
+/**
+ * Accepts objects with arbitrary keys, such as a map from server ID to index. `keys` describes a
+ * key for error messages.
+ */
 export const dictionary = <A>(keys: string, of: Codec<A>): Codec<Readonly<Record<string, A>>> =>
   codec(
-    `an object by ${keys}, of: ${of.name}`,
+    `an object that maps each ${keys} to ${of.name}`,
     { _tag: 'Dictionary', of: of.form },
     (value): value is Readonly<Record<string, A>> =>
       isObject(value) && Object.keys(value).every((key) => fits(of, value[key])),
@@ -160,12 +163,12 @@ export const dictionary = <A>(keys: string, of: Codec<A>): Codec<Readonly<Record
         : undefined
       return wrong === undefined
         ? t.failure(value, context)
-        : inside(wrong[0], of, wrong[1], context)
+        : validateChild(wrong[0], of, wrong[1], context)
     },
   )
 
-/** What is written again must not be nested deeper than the stack reaches. */
-const DEEPEST = 100
+/** Limits nesting so that serializing the value again cannot overflow the stack. */
+const MAX_DEPTH = 100
 
 const isNestedWithin = (levels: number, value: unknown): boolean =>
   typeof value !== 'object' ||
@@ -173,9 +176,9 @@ const isNestedWithin = (levels: number, value: unknown): boolean =>
   (levels > 0 && Object.values(value).every((item) => isNestedWithin(levels - 1, item)))
 
 export const anything: Codec<unknown> = codec(
-  `anything that is nested at most ${DEEPEST} levels deep`,
+  `a JSON value nested at most ${MAX_DEPTH} levels deep`,
   { _tag: 'Anything' },
-  (value): value is unknown => value !== undefined && isNestedWithin(DEEPEST, value),
+  (value): value is unknown => value !== undefined && isNestedWithin(MAX_DEPTH, value),
 )
 
 interface Field<A> {
@@ -191,12 +194,14 @@ export interface OptionalField<A> extends Field<A> {
 export const required = <A>(of: Codec<A>): RequiredField<A> => ({ optional: false, codec: of })
 export const optional = <A>(of: Codec<A>): OptionalField<A> => ({ optional: true, codec: of })
 
-/** The compiler holds the codec to the interface: every key, and optional exactly where it is. */
+/** Makes the compiler check that a codec has the same keys as `A`, with the same ones optional. */
 type Fields<A> = {
   readonly [K in keyof A]-?: Partial<Pick<A, K>> extends Pick<A, K>
     ? OptionalField<Exclude<A[K], undefined>>
     : RequiredField<A[K]>
 }
+
+const OBJECT = 'a JSON object'
 
 const explainClosed =
   (fields: ReadonlyMap<string, Field<unknown>>, atMostOne: readonly string[]): Explain =>
@@ -208,9 +213,9 @@ const explainClosed =
         return t.failure(
           item,
           context,
-          `has the unknown key ${JSON.stringify(key)}, expected only ${[...fields.keys()].join(', ')}`,
+          `has the unknown key ${JSON.stringify(key)}, expected one of ${[...fields.keys()].join(', ')}`,
         )
-      if (!fits(field.codec, item)) return inside(key, field.codec, item, context)
+      if (!fits(field.codec, item)) return validateChild(key, field.codec, item, context)
     }
     for (const [key, field] of fields)
       if (!field.optional && !Object.hasOwn(value, key))
@@ -224,8 +229,11 @@ const explainClosed =
   }
 
 /**
- * An object with these keys and no other. The combinators of io-ts keep or strip unknown keys
- * without a word, so a misspelt field would pass as one that was not observed.
+ * Accepts objects with the given fields and rejects unknown keys. The io-ts combinators silently
+ * keep or strip unknown keys, which would make a misspelled field look like an unlogged one.
+ *
+ * @param title determines the name of the object's definition in the JSON Schema
+ * @param atMostOne mutually exclusive keys
  */
 export const closed = <A extends object>(
   title: string,
@@ -238,9 +246,9 @@ export const closed = <A extends object>(
   const form: ClosedForm = {
     _tag: 'Closed',
     name: title,
-    fields: entries.map(([key, { optional: may, codec: of }]) => [
+    fields: entries.map(([key, { optional: isOptional, codec: of }]) => [
       key,
-      { optional: may, form: of.form },
+      { optional: isOptional, form: of.form },
     ]),
     atMostOne,
   }
@@ -255,15 +263,14 @@ export const closed = <A extends object>(
       atMostOne.filter((key) => Object.hasOwn(value, key)).length <= 1
     )
   }
-  return codec(title, form, is, explainClosed(byKey, atMostOne))
+  return codec(OBJECT, form, is, explainClosed(byKey, atMostOne))
 }
 
 /**
- * A closed object whose other keys depend on one of them, `by`: each case holds that key as a
- * constant, `otherwise` is for objects without it.
+ * Accepts a tagged union of closed objects. The value of key `by` selects a codec from `byName`,
+ * and `otherwise` applies to objects without that key.
  */
 export const cases = <A, B>(
-  title: string,
   by: string,
   byName: { readonly [name in string]: Codec<A, ClosedForm> },
   otherwise: Codec<B, ClosedForm>,
@@ -282,13 +289,13 @@ export const cases = <A, B>(
     otherwise: otherwise.form,
   }
   return codec(
-    title,
+    OBJECT,
     form,
     (value): value is A | B => choose(value)?.is(value) ?? false,
     (value, context) => {
       if (!isObject(value)) return t.failure(value, context)
       const chosen = choose(value)
-      if (chosen === undefined) return inside(by, tag, value[by], context)
+      if (chosen === undefined) return validateChild(by, tag, value[by], context)
       const found = chosen.validate(value, context)
       return found._tag === 'Left' ? found : t.failure(value, context)
     },

@@ -1,27 +1,31 @@
 /**
- * One line of the log that `go.etcd.io/raft/v3` writes when it is built with the tag `with_tla`: an
- * event of one server. Keys beside those named here (a level, a time) belong to whoever logs.
+ * The events that `go.etcd.io/raft/v3` logs when it is built with the `with_tla` tag. Each line
+ * holds one event of one server. Keys that the logger adds, such as a level or timestamp, are
+ * ignored.
  */
 import * as t from 'io-ts'
 import { list, text, type Codec } from './Codec.ts'
 import { Natural } from './Observed.ts'
-import { MOST_SERVERS } from './RaftTrace.ts'
+import { MAX_SERVERS } from './RaftTrace.ts'
 
-/** A codec of the trace format, with its limits, as a part of these. */
+/** Wraps a raft-trace codec as an io-ts type, so that etcd logs are subject to the same limits. */
 const asInTrace = <A>({ name, is, validate }: Codec<A>): t.Type<A> =>
   new t.Type<A>(name, is, validate, t.identity)
 
 const Index = asInTrace(Natural)
-const Servers = asInTrace(list(text('a server'), { most: MOST_SERVERS }))
+const Servers = asInTrace(list(text('a server ID (a string)'), { max: MAX_SERVERS }))
 
-/** Fields mean what they mean in the library's messages: `index` is prevLogIndex, or what matches. */
+/**
+ * A message, with etcd's field names. `index` is prevLogIndex in MsgApp, matchIndex in a successful
+ * MsgAppResp, and lastLogIndex in MsgVote.
+ */
 const EtcdMessage = t.readonly(
   t.type({
     type: t.string,
     term: Index,
     from: t.string,
     to: t.string,
-    /** How many; of a snapshot, up to which index. */
+    /** The number of entries. For a snapshot, the last index that it covers. */
     entries: Index,
     logTerm: Index,
     index: Index,
@@ -38,13 +42,15 @@ export const EtcdEvent = t.readonly(
   t.intersection([
     t.type({
       name: t.string,
-      /** Whose event it is. */
+      /** The ID of the server that logged the event. */
       nid: t.string,
       state: t.readonly(t.type({ term: Index, vote: t.string, commit: Index })),
       role: t.string,
-      /** The index of the last entry. */
+      /** The index of the last log entry. */
       log: Index,
-      /** The voters, and those of the configuration before where the two are joint. */
+      /**
+       * The incoming and outgoing voters. The second list is empty except during joint consensus.
+       */
       conf: t.readonly(t.tuple([Servers, Servers])),
     }),
     t.partial({
@@ -58,5 +64,5 @@ export const EtcdEvent = t.readonly(
 
 export type EtcdEvent = t.TypeOf<typeof EtcdEvent>
 
-/** What marks a line of this log. */
+/** Distinguishes trace events from other lines that the same logger writes. */
 export const EtcdLine = t.readonly(t.type({ tag: t.literal('trace'), event: t.unknown }))

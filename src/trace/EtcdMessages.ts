@@ -1,19 +1,21 @@
-/** What the messages in the trace log of etcd's Raft are in the words of the paper. */
+/** Translates the messages in an etcd trace log to the RPCs of the Raft paper. */
 import type { EtcdMessage } from './EtcdEvent.ts'
 import type { ObservedEntry, ObservedMessage } from './Observed.ts'
 
-/** Entries of which nothing is known but their number. */
-const unseen = (count: number): readonly ObservedEntry[] =>
+/**
+ * Returns `count` entries with no known fields. etcd logs only the number of entries in a message.
+ */
+const unknownEntries = (count: number): readonly ObservedEntry[] =>
   Array.from({ length: count }, () => ({}))
 
-/** What the sender knows beside the message. */
+/** The sender's state at the time of sending, which the logged message does not include. */
 export interface Sender {
   readonly commit: number
-  /** Up to where it knows the log of the receiver to be its own. */
+  /** The sender's matchIndex for the recipient. */
   readonly match: number
 }
 
-/** A request, as it was sent. */
+/** Translates an etcd request. For an unknown message type, returns only source, dest, and term. */
 export const requestOf = (m: EtcdMessage, sender: Sender): ObservedMessage => {
   const envelope = { source: m.from, dest: m.to, term: m.term }
   switch (m.type) {
@@ -30,11 +32,12 @@ export const requestOf = (m: EtcdMessage, sender: Sender): ObservedMessage => {
         ...envelope,
         prevLogIndex: m.index,
         prevLogTerm: m.logTerm,
-        entries: unseen(m.entries),
+        entries: unknownEntries(m.entries),
         leaderCommit: m.commit,
       }
     case 'MsgHeartbeat':
-      // It carries the smaller of the two, which is what the receiver makes of them.
+      // An etcd heartbeat has no prevLogIndex and carries min(matchIndex, commitIndex). That is
+      // equivalent to an empty AppendEntries request at matchIndex with the leader's commitIndex.
       return {
         type: 'AppendEntriesRequest',
         ...envelope,
@@ -43,13 +46,13 @@ export const requestOf = (m: EtcdMessage, sender: Sender): ObservedMessage => {
         leaderCommit: m.commit === Math.min(sender.match, sender.commit) ? sender.commit : m.commit,
       }
     case 'MsgSnap':
-      // All entries up to the last that the snapshot covers.
+      // Model a snapshot as an AppendEntries request that contains every entry the snapshot covers.
       return {
         type: 'AppendEntriesRequest',
         ...envelope,
         prevLogIndex: 0,
         prevLogTerm: 0,
-        entries: unseen(m.entries),
+        entries: unknownEntries(m.entries),
         leaderCommit: sender.commit,
       }
     default:
@@ -58,21 +61,21 @@ export const requestOf = (m: EtcdMessage, sender: Sender): ObservedMessage => {
 }
 
 /**
- * An answer, as it was sent.
+ * Translates an etcd response.
  *
- * @param asked the term of the request: one from an earlier term is answered with the own term, and
- *   the answer is not called a rejection
+ * @param requestTerm the term of the request. etcd responds to a request from an earlier term
+ *   without setting `reject`, so a different term also counts as a rejection.
  */
-export const answerOf = (m: EtcdMessage, asked: number): ObservedMessage => {
+export const responseOf = (m: EtcdMessage, requestTerm: number): ObservedMessage => {
   const envelope = { source: m.from, dest: m.to, term: m.term }
   if (m.type === 'MsgVoteResp')
     return { type: 'RequestVoteResponse', ...envelope, voteGranted: !m.reject }
-  const success = !m.reject && asked === m.term
+  const success = !m.reject && requestTerm === m.term
   return {
     type: 'AppendEntriesResponse',
     ...envelope,
     success,
-    // The answer to a heartbeat tells nothing of the log.
+    // A heartbeat response carries no matchIndex.
     ...(m.type === 'MsgAppResp' && { matchIndex: success ? m.index : 0 }),
   }
 }

@@ -1,20 +1,26 @@
-/** JSON as others have written it. */
+/** Parses untrusted JSON and rejects duplicate keys. */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { left, right } from 'fp-ts/lib/Either.js'
 import { show } from './explain.ts'
 
 const QUOTE = 0x22
 
-/** How many keys a text has at most: before the colon of each stands its quote, or a blank. */
-const mostKeys = (json: string): number => {
+/**
+ * Returns an upper bound on the number of keys in a JSON string, by counting the colons that follow
+ * a quote or whitespace.
+ */
+const maxKeyCount = (json: string): number => {
   let keys = 0
   for (let at = json.indexOf(':'); at >= 0; at = json.indexOf(':', at + 1))
     if (json.charCodeAt(at - 1) <= QUOTE) keys++
   return keys
 }
 
-/** How many keys all objects of a value have. It may be nested deeper than the stack reaches. */
-const keysOf = (value: unknown): number => {
+/**
+ * Counts the keys of all objects in a value. Iterates so that deep nesting cannot overflow the
+ * stack.
+ */
+const countKeys = (value: unknown): number => {
   let keys = 0
   const open = [value]
   while (open.length > 0) {
@@ -27,15 +33,18 @@ const keysOf = (value: unknown): number => {
   return keys
 }
 
-/** The place of the quote that closes the one at `from`. */
+/** Returns the index of the closing quote of the string that opens at `from`. */
 const endOfString = (json: string, from: number): number => {
   let at = from + 1
   for (; json[at] !== '"'; at++) if (json[at] === '\\') at++
   return at
 }
 
-/** The place of the bracket that closes a list of a text that is JSON, from a place between its items. */
-export const endOfList = (json: string, from: number): number => {
+/**
+ * Returns the index of an array's closing bracket. `json` must be valid, and `from` must be inside
+ * the array but not inside one of its items.
+ */
+export const endOfArray = (json: string, from: number): number => {
   let at = from
   for (let depth = 1; depth > 0; at++)
     if (json[at] === '[') depth++
@@ -44,7 +53,9 @@ export const endOfList = (json: string, from: number): number => {
   return at - 1
 }
 
-/** The first key that an object of a text has twice. */
+/**
+ * Returns the first key that occurs twice in one object of valid JSON, or undefined if none does.
+ */
 const repeatedKey = (json: string): unknown => {
   const objects: Set<unknown>[] = []
   let text = ''
@@ -64,7 +75,7 @@ const repeatedKey = (json: string): unknown => {
   return undefined
 }
 
-/** As JSON.parse takes it; undefined for what is none. */
+/** Returns the result of JSON.parse, or undefined if the string is not valid JSON. */
 export const jsonValue = (text: string): unknown => {
   try {
     return JSON.parse(text)
@@ -74,16 +85,17 @@ export const jsonValue = (text: string): unknown => {
 }
 
 /**
- * A value, or what is wrong with its text.
+ * Parses JSON. Returns an error message for invalid syntax or a duplicate key, for which JSON.parse
+ * would silently keep the last value. The search for duplicates is slow, so it runs only if the
+ * string may have more keys than the parsed value.
  *
- * Of two values under one key JSON.parse takes the last, and says nothing: here they are refused. They
- * are only looked for where the text may have more keys than the value, since that costs time.
+ * @param expected describes the expected input in the message for invalid syntax
  */
 export const parseJson = (text: string, expected = 'one JSON object'): Either<string, unknown> => {
   const value = jsonValue(text)
-  if (value === undefined) return left(`broken JSON: ${show(text)}, expected ${expected}`)
-  const repeated = mostKeys(text) > keysOf(value) ? repeatedKey(text) : undefined
+  if (value === undefined) return left(`invalid JSON: ${show(text)}, expected ${expected}`)
+  const repeated = maxKeyCount(text) > countKeys(value) ? repeatedKey(text) : undefined
   return repeated === undefined
     ? right(value)
-    : left(`an object has the key ${show(repeated)} twice, expected each key once`)
+    : left(`an object has the key ${show(repeated)} twice, expected unique keys`)
 }

@@ -1,6 +1,6 @@
 /**
- * What a line of a raft-trace may have observed of a server and of a message: any part of either.
- * The types and the codecs stand side by side, so that neither grows without the other.
+ * Types and codecs for the server states and messages in a raft-trace. Almost every field is
+ * optional, because an implementation may log any subset of its state.
  */
 import type { Message } from '../raft/Message.ts'
 import type { Command as ClientCommand, Index, ServerId as Id, Term } from '../raft/Server.ts'
@@ -17,14 +17,14 @@ import {
   optional,
   required,
   text,
-  whole,
+  integer,
 } from './Codec.ts'
 import {
   allMessageFields,
   type AnyFields,
   forEachKind,
-  type Kind,
-  type Kinds,
+  type ValueKind,
+  type ValueKinds,
   messageFields,
   type MessageType,
   messageTypes,
@@ -32,28 +32,28 @@ import {
   variables,
 } from './Variables.ts'
 
-/** Any part of a configuration; each list is a set. */
+/** A partially logged cluster configuration. The order of each list does not matter. */
 export interface ObservedConfiguration {
   readonly voters?: readonly Id[]
   readonly newVoters?: readonly Id[]
   readonly learners?: readonly Id[]
 }
 
-/** Any part of an entry: a log often keeps terms and no commands. */
+/** A partially logged log entry. Many implementations log the term but not the command. */
 export interface ObservedEntry {
   readonly term?: Term
-  /** Of an entry that holds a command or nothing. */
+  /** The client command, or null for a no-op entry. */
   readonly value?: ClientCommand | null
-  /** Of a session's request, beside its command. */
+  /** The client ID and sequence number, if the command was submitted within a client session. */
   readonly clientId?: Index
   readonly sequenceNum?: number
-  /** Of an entry that changes the membership. */
+  /** Present in a configuration entry. */
   readonly configuration?: ObservedConfiguration
-  /** Of an entry that opens a session. */
+  /** Present in an entry that registers a client session. */
   readonly registration?: true
 }
 
-/** Any part of what is remembered of a client. */
+/** A partially logged client session. */
 export interface ObservedSession {
   readonly clientId?: Index
   readonly sequenceNum?: number
@@ -61,54 +61,61 @@ export interface ObservedSession {
   readonly lastIndex?: Index
 }
 
-/** A piece of a snapshot as it is sent, of a register that holds a command. */
-export interface ObservedPiece {
-  /** In any order. */
+/**
+ * A chunk of a snapshot: either the client sessions or the state machine, modeled as a register.
+ */
+export interface ObservedChunk {
+  /** The client sessions, in any order. */
   readonly sessions?: readonly ObservedSession[]
   readonly state?: ClientCommand | null
 }
 
-/** Any part of what has taken the place of the entries before the log. */
+/** The partially logged metadata of a snapshot (§7). */
 export interface ObservedSnapshot {
   readonly lastIncludedIndex?: Index
   readonly lastIncludedTerm?: Term
   readonly configuration?: ObservedConfiguration
 }
 
-/** The entries from index `from` to the end of the log, so also its length. */
+/**
+ * The entries from index `from` through the end of the log. A tail also determines the log's
+ * length.
+ */
 export interface LogTail {
   readonly from: Index
   readonly entries: readonly ObservedEntry[]
 }
 
-/** Any part of the state of a server, after the step. */
+/** The partially logged state of a server after a step. */
 export interface ObservedState extends Partial<Variables> {
-  /** The whole log, of what a snapshot has left of it. */
+  /** All log entries after the snapshot. */
   readonly log?: readonly ObservedEntry[]
   readonly logTail?: LogTail
   readonly snapshot?: ObservedSnapshot
   readonly logLength?: Index
   readonly lastLogIndex?: Index
   readonly lastLogTerm?: Term
-  /** Up to where the log is on stable storage and stays there, whatever becomes of the writes under way. */
+  /**
+   * The highest log index that would survive a crash, whether or not the pending writes complete.
+   */
   readonly durableIndex?: Index
-  /** The configuration that the server goes by. */
+  /** The configuration that the server currently uses. */
   readonly configuration?: ObservedConfiguration
 }
 
-/** The fields of messages of which a part may have been observed. */
-interface Composed {
+/** Message fields with nested values, which may themselves be partially logged. */
+interface NestedFields {
   readonly entries?: readonly ObservedEntry[]
   readonly configuration?: ObservedConfiguration
-  readonly data?: readonly ObservedPiece[]
+  readonly data?: readonly ObservedChunk[]
 }
 
-/** Any part of a message whose type was not observed. */
+/** A partially logged message without a `type` field. */
 export interface UntypedMessage
   extends
-    Composed,
+    NestedFields,
     Partial<Pick<Message, 'source' | 'dest' | 'term'>>,
-    Partial<Omit<AnyFields, keyof Composed>> {}
+    Partial<Omit<AnyFields, keyof NestedFields>> {}
 
 interface TypedMessage extends UntypedMessage {
   readonly type: MessageType
@@ -116,13 +123,16 @@ interface TypedMessage extends UntypedMessage {
 
 export type ObservedMessage = TypedMessage | UntypedMessage
 
-export const ServerId = text('a server id (text that is not empty)', 1)
+export const ServerId = text('a server ID (a non-empty string)', 1)
 
-/** The integers of TLA+ tools have 32 bits; the sum of two terms or indexes has to be one, too. */
-const LARGEST = 1_000_000_000
-export const Natural = whole(0, LARGEST)
-export const Positive = whole(1, LARGEST)
-export const Command = text('a command (text)')
+/**
+ * The largest term or index in a trace. TLC's integers have 32 bits, and the sum of two values must
+ * fit.
+ */
+const MAX_INTEGER = 1_000_000_000
+export const Natural = integer(0, MAX_INTEGER)
+export const Positive = integer(1, MAX_INTEGER)
+export const Command = text('a command (a string)')
 
 const Servers = list(ServerId, { unique: true })
 
@@ -152,7 +162,7 @@ const Session = closed<ObservedSession>('a session', {
   lastIndex: optional(Natural),
 })
 
-const Piece = closed<ObservedPiece>(
+const Chunk = closed<ObservedChunk>(
   'a piece of a snapshot',
   { sessions: optional(list(Session)), state: optional(nullable(Command)) },
   ['sessions', 'state'],
@@ -164,8 +174,8 @@ const Snapshot = closed<ObservedSnapshot>('a snapshot', {
   configuration: optional(Configuration),
 })
 
-/** What a line may show of each kind. */
-const codecOf = (of: Kind<unknown>): Codec<unknown> => {
+/** Returns the codec for logged values of the given kind. */
+const codecOf = (of: ValueKind<unknown>): Codec<unknown> => {
   switch (of.kind) {
     case 'number':
       return Natural
@@ -178,17 +188,17 @@ const codecOf = (of: Kind<unknown>): Codec<unknown> => {
     case 'servers':
       return Servers
     case 'perPeer':
-      return dictionary('server', whole(of.least, LARGEST))
+      return dictionary('server', integer(of.min, MAX_INTEGER))
     case 'entries':
       return list(Entry)
     case 'configuration':
       return Configuration
     case 'data':
-      return list(Piece)
+      return list(Chunk)
   }
 }
 
-const optionalOf = <A extends object>(kinds: Kinds<A>) =>
+const optionalOf = <A extends object>(kinds: ValueKinds<A>) =>
   forEachKind(kinds, (kind) => optional(codecOf(kind))) as {
     readonly [K in keyof A]: OptionalField<A[K]>
   }
@@ -231,7 +241,6 @@ const typedMessage = (type: MessageType): Codec<TypedMessage, ClosedForm> =>
   })
 
 export const ObservedMessage: Codec<ObservedMessage> = cases<TypedMessage, UntypedMessage>(
-  'a message',
   'type',
   Object.fromEntries(messageTypes.map((type) => [type, typedMessage(type)])),
   closed<object>('a message without a type', {

@@ -1,8 +1,9 @@
 /**
- * The trace format `raft-trace`, version 1: a header, then one line for each step of a server.
+ * Version 1 of the `raft-trace` format: a header line, followed by one line per step of a server
+ * (docs/TraceFormat.md).
  *
- * Names are those of the specification: actions, variables and message fields. A line says what
- * was observed: what is absent was not, `null` is nil, and what is given must hold exactly.
+ * Actions, variables, and message fields have the same names as in the specification. An absent
+ * field is unknown, `null` means Nil, and a logged value must match exactly.
  */
 import { type ActionName, actions, type Arguments } from '../raft/Actions.ts'
 import type { Message } from '../raft/Message.ts'
@@ -18,7 +19,7 @@ import {
   optional,
   required,
   text,
-  whole,
+  integer,
 } from './Codec.ts'
 import { Command, Natural, ObservedMessage, ObservedState, Positive, ServerId } from './Observed.ts'
 
@@ -28,31 +29,32 @@ export const VERSION = 1
 export type OptionName = keyof Options
 
 /**
- * Parameters of the line's action, any of them; the others stand elsewhere in the line. Where a line
- * names several actions, `j` is whom a request among them concerns.
+ * Any subset of the action's arguments. Parameters `i` and `m` are logged as `server` and `message`
+ * instead. If a line has several actions and one of them targets a server, such as AddServer, then
+ * `j` belongs to that action.
  */
 export type ObservedArguments = Partial<Omit<Arguments, 'i' | 'm'>>
 
 export interface TraceLine {
   readonly server: Id
-  /** Which of several Raft groups, where one log has the lines of all. */
+  /** The Raft group that the line belongs to, if one file has the lines of several groups. */
   readonly group?: string
   readonly action?: ActionName
-  /** In the order in which the server took them. */
+  /** The actions of the step, in the order in which the server took them. */
   readonly actions?: readonly ActionName[]
   readonly args?: ObservedArguments
-  /** The message received. */
+  /** The message that the server received. */
   readonly message?: ObservedMessage
   readonly state?: ObservedState
-  /** Exactly the messages sent, in any order. */
+  /** Every message that the step sent, in any order. */
   readonly sent?: readonly ObservedMessage[]
-  /** Of what the state machine holds with all entries up to `state.lastApplied` applied. */
+  /** A digest of the state machine after applying all entries through `state.lastApplied`. */
   readonly digest?: string
   readonly note?: unknown
 }
 
-/** Where a line stands: whose it is, and which line of the file that it is in; the header is line 1. */
-export interface Place {
+/** The server that logged a trace line, and the line's 1-based number in its file. */
+export interface LineLocation {
   readonly server: Id
   readonly line: number
 }
@@ -60,33 +62,38 @@ export interface Place {
 export interface TraceHeader {
   readonly format: typeof FORMAT
   readonly version: typeof VERSION
-  /** All servers, also those that join later. */
+  /** The IDs of all servers, including those that join later. */
   readonly servers: readonly Id[]
-  /** The servers that the cluster starts with, if not all. */
+  /** The voters of the initial configuration. Defaults to all servers. */
   readonly initialVoters?: readonly Id[]
   readonly implementation?: { readonly name: string; readonly version?: string }
-  /** What the paper leaves free, and this system does. */
+  /** The Raft extensions and variants that the implementation uses. */
   readonly options?: readonly OptionName[]
-  /** Kinds of difference from the paper that `check` has found, and that are accepted. */
+  /** The names of deviations from the paper that `check` should accept. */
   readonly accept?: readonly string[]
-  /** How many sessions a server keeps; 64 if it is not said. */
+  /** The maximum number of client sessions per server. Defaults to 64. */
   readonly maxSessions?: number
-  /** `ordered`: what is received on a link comes in the order in which it was sent. */
+  /**
+   * `ordered` means that messages between two servers arrive in the order in which they were sent.
+   */
   readonly network?: 'unordered' | 'ordered'
   readonly seed?: number
-  /** Where the trace starts, if not in the initial state. */
+  /** The starting state of each server that does not start in Raft's initial state. */
   readonly initial?: Readonly<Record<Id, ObservedState>>
-  /** `unknown`: messages sent before the trace began may be received in it. */
+  /** `unknown` means that servers may receive messages that were sent before the trace began. */
   readonly inFlight?: 'none' | 'unknown'
-  /** Steps before a Restart may be missing. */
+  /**
+   * True if a crash can lose a server's last trace lines, so that steps before a Restart may be
+   * missing.
+   */
   readonly logMayLoseTail?: boolean
   readonly note?: unknown
 }
 
-/** Every action of the specification that a server takes; the network's are never logged. */
+/** The names of all server actions in the specification. Network actions are never logged. */
 export const ACTIONS = Object.keys(actions) as readonly ActionName[]
 
-/** The actions that send, and what. */
+/** The type of request that each sending action sends. */
 export const sentBy = {
   RequestVote: 'RequestVoteRequest',
   RequestPreVote: 'PreVoteRequest',
@@ -99,21 +106,28 @@ export type SendName = keyof typeof sentBy
 const senders: ReadonlySet<string> = new Set(Object.keys(sentBy))
 export const isSend = (name: ActionName): name is SendName => senders.has(name)
 
-/** Whether an action is asked of a leader and concerns one server, its parameter j. */
-const concernsOneServer = (name: ActionName): boolean =>
+/** Returns true if `j` is the action's target rather than a message recipient, as in AddServer. */
+const targetsServer = (name: ActionName): boolean =>
   !isSend(name) && actions[name].parameters.join() === 'i,j'
 
-/** The names that a line gives to what it did. */
+/**
+ * Returns the line's action names from `action` or `actions`, or an empty list if it has neither.
+ */
 export const namesOf = ({ action, actions }: TraceLine): readonly ActionName[] =>
   actions ?? (action === undefined ? [] : [action])
 
-/** To whom the line says that it sent. */
+/**
+ * Returns `args.j` as a message recipient, or undefined if it is absent or another action's target.
+ */
 export const sendsTo = (line: TraceLine): Id | undefined => {
   const j = line.args?.j
-  return j === undefined || namesOf(line).some(concernsOneServer) ? undefined : j
+  return j === undefined || namesOf(line).some(targetsServer) ? undefined : j
 }
 
-/** How many entries, or pieces of a snapshot, the line says that it sent. */
+/**
+ * Returns `args.n` as the number of entries or snapshot chunks sent, or undefined if it is absent
+ * or is the sequence number of a SessionRequest.
+ */
 export const sendCount = (line: TraceLine): number | undefined =>
   namesOf(line).includes('SessionRequest') ? undefined : line.args?.n
 
@@ -121,16 +135,18 @@ export const OPTIONS = Object.keys(optionsNamed([])) as readonly OptionName[]
 
 const Action = name(ACTIONS)
 
-/** What a leader keeps of each of the others grows with the square of their number. */
-export const MOST_SERVERS = 100
+/**
+ * Limits the cluster size, because per-peer state grows quadratically with the number of servers.
+ */
+export const MAX_SERVERS = 100
 
 export const TraceLine = closed<TraceLine>(
   'a line',
   {
     server: required(ServerId),
-    group: optional(text('the name of a group (text)')),
+    group: optional(text('a group name (a string)')),
     action: optional(Action),
-    actions: optional(list(Action, { least: 1 })),
+    actions: optional(list(Action, { min: 1 })),
     args: optional(
       closed<ObservedArguments>('arguments', {
         j: optional(ServerId),
@@ -138,13 +154,13 @@ export const TraceLine = closed<TraceLine>(
         v: optional(Command),
         c: optional(Natural),
         N: optional(Positive),
-        newVoters: optional(list(ServerId, { least: 1, unique: true })),
+        newVoters: optional(list(ServerId, { min: 1, unique: true })),
       }),
     ),
     message: optional(ObservedMessage),
     state: optional(ObservedState),
     sent: optional(list(ObservedMessage)),
-    digest: optional(text('a digest')),
+    digest: optional(text('a digest (a string)')),
     note: optional(anything),
   },
   ['action', 'actions'],
@@ -153,19 +169,19 @@ export const TraceLine = closed<TraceLine>(
 export const TraceHeader = closed<TraceHeader>('a header', {
   format: required(constant(FORMAT)),
   version: required(constant(VERSION)),
-  servers: required(list(ServerId, { least: 1, most: MOST_SERVERS, unique: true })),
-  initialVoters: optional(list(ServerId, { least: 1, unique: true })),
+  servers: required(list(ServerId, { min: 1, max: MAX_SERVERS, unique: true })),
+  initialVoters: optional(list(ServerId, { min: 1, unique: true })),
   implementation: optional(
     closed<{ readonly name: string; readonly version?: string }>('an implementation', {
-      name: required(text('text')),
-      version: optional(text('text')),
+      name: required(text('a string')),
+      version: optional(text('a string')),
     }),
   ),
   options: optional(list(name(OPTIONS), { unique: true })),
-  accept: optional(list(text('a kind of difference'), { unique: true })),
+  accept: optional(list(text('the name of a deviation (a string)'), { unique: true })),
   maxSessions: optional(Positive),
   network: optional(name<'unordered' | 'ordered'>(['unordered', 'ordered'])),
-  seed: optional(whole(0)),
+  seed: optional(integer(0)),
   initial: optional(dictionary('server', ObservedState)),
   inFlight: optional(name<'none' | 'unknown'>(['none', 'unknown'])),
   logMayLoseTail: optional(flag),

@@ -1,7 +1,7 @@
 /**
- * `raft-conformance/record`: what a host of our core writes for `check`. Each function gives an
- * object, which as JSON is a line of the trace: first the header, then a line for each restart and
- * for each step that took an action.
+ * The `raft-conformance/record` entry point, which lets a host of the Raft core record a trace for
+ * `check`. Each function returns an object to write as one line of JSON. Write the header first,
+ * then one line per restart and per step that took at least one action.
  */
 export { headerWith, lineOf, restartLine } from './observe.ts'
 export type { LoggedStep } from './observe.ts'

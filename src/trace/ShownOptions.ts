@@ -1,17 +1,17 @@
 /**
- * The options that a system uses, told by its lines where the header does not name any: by what its servers
- * do, send and keep.
+ * Infers the options that an implementation uses from the actions, messages, and state in its
+ * trace. Used when the header has no `options` field.
  */
 import { type ActionName, actions } from '../raft/Actions.ts'
 import type { Options } from '../raft/Server.ts'
 import type { ObservedEntry, ObservedMessage, ObservedState } from './Observed.ts'
 import { ACTIONS, namesOf, OPTIONS, type OptionName, type TraceLine } from './RaftTrace.ts'
 
-/** By action, the option without which it does not occur; none where another one would do, too. */
-const ofAction = new Map(
+/** Maps each action that only one option enables to that option. */
+const optionByAction = new Map(
   ACTIONS.flatMap((name): readonly (readonly [ActionName, OptionName])[] => {
-    const { under = [] }: { readonly under?: readonly (keyof Options)[] } = actions[name]
-    const [only, another] = under
+    const { requires = [] }: { readonly requires?: readonly (keyof Options)[] } = actions[name]
+    const [only, another] = requires
     return only === undefined || another !== undefined ? [] : [[name, only]]
   }),
 )
@@ -30,7 +30,7 @@ function* inEntries(entries: readonly ObservedEntry[]): Iterable<OptionName> {
 
 function* inMessage(message: ObservedMessage): Iterable<OptionName> {
   if (!('type' in message)) return
-  const option = ofAction.get(`Handle${message.type}`)
+  const option = optionByAction.get(`Handle${message.type}`)
   if (option !== undefined) yield option
   if ('conflictIndex' in message && (message.conflictIndex ?? 0) > 0) yield 'ConflictHint'
   yield* inEntries(message.entries ?? [])
@@ -52,7 +52,7 @@ function* inState(state: ObservedState): Iterable<OptionName> {
 
 function* inLine(line: TraceLine): Iterable<OptionName> {
   for (const name of namesOf(line)) {
-    const option = ofAction.get(name)
+    const option = optionByAction.get(name)
     if (option !== undefined) yield option
   }
   if (line.state !== undefined) yield* inState(line.state)
@@ -60,26 +60,29 @@ function* inLine(line: TraceLine): Iterable<OptionName> {
   for (const message of line.sent ?? []) yield* inMessage(message)
 }
 
-/** What goes with an option, and what it tells from its like. */
-const completed = (shown: ReadonlySet<OptionName>): readonly OptionName[] => {
-  const all = new Set(shown)
+/**
+ * Returns the inferred options in canonical order, adding prerequisites and resolving conflicts.
+ */
+const normalize = (inferred: ReadonlySet<OptionName>): readonly OptionName[] => {
+  const all = new Set(inferred)
   if (all.has('LeaseRead')) all.add('ReadIndex').add('CheckQuorum')
   if (all.has('JointConsensus')) all.delete('SingleServerChanges')
   if (all.has('AsynchronousStorage')) all.delete('ConfigurationAppliedLate')
   return OPTIONS.filter((name) => all.has(name))
 }
 
-export interface ShownOptions {
-  readonly take: (line: TraceLine) => void
+export interface InferredOptions {
+  readonly add: (line: TraceLine) => void
   readonly names: () => readonly OptionName[]
 }
 
-export const createShownOptions = (): ShownOptions => {
-  const shown = new Set<OptionName>()
+/** Returns a collector that infers options from the trace lines passed to it. */
+export const createInferredOptions = (): InferredOptions => {
+  const inferred = new Set<OptionName>()
   return {
-    take: (line) => {
-      for (const option of inLine(line)) shown.add(option)
+    add: (line) => {
+      for (const option of inLine(line)) inferred.add(option)
     },
-    names: () => completed(shown),
+    names: () => normalize(inferred),
   }
 }

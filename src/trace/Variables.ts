@@ -1,67 +1,73 @@
 /**
- * The variables of a server and the fields of messages, each with the kind of its value. A variable or a
- * field is written here once, beside its type in `src/raft`: the codecs of a trace, its schema, what is
- * logged, both directions of the projection and every comparison follow from it.
+ * Lists every server variable and message field with the kind of its value. The trace codecs, the
+ * JSON Schema, the recorder, the mapping to TLA+ values, and the comparisons are all derived from
+ * these tables.
  */
 import type { Configuration } from '../raft/Configuration.ts'
 import type { Entry } from '../raft/Log.ts'
 import type { Message } from '../raft/Message.ts'
 import type { Options, PerPeer, Role, Server, ServerId, SnapshotData } from '../raft/Server.ts'
 
-export type RoleName = Role['_tag']
+export type RoleTag = Role['_tag']
 export type MessageType = Message['type']
 
-/** What a variable or a field holds, as the core has it. */
-export type Kind<A> = {
-  /** Outside the role that a variable belongs to, and in a field without its option. */
-  readonly nothing: (peers?: readonly ServerId[]) => A
-  /** Without this option it is always that. */
+/** A run-time description of the type of a server variable or message field. */
+export type ValueKind<A> = {
+  /** Returns the value used when the server is in another role or the required option is off. */
+  readonly defaultValue: (peers?: readonly ServerId[]) => A
+  /** If this option is off, the variable or field always has its default value. */
   readonly option?: keyof Options
 } & (
   | { readonly kind: 'number' | 'flag' | 'server' | 'servers' }
   | { readonly kind: 'name'; readonly names: readonly string[] }
-  /** For each of the other servers a number, from `least` on. */
-  | { readonly kind: 'perPeer'; readonly least: number }
+  /** An integer of at least `min` for each of the other servers. */
+  | { readonly kind: 'perPeer'; readonly min: number }
   | { readonly kind: 'entries' | 'configuration' | 'data' }
 )
 
-/** One kind for each: what is added to the core does not compile before it has one. */
-export type Kinds<A> = { readonly [K in keyof A]: Kind<A[K]> }
+/**
+ * A kind for every key of `A`, so that a field added to the core fails to compile until it is
+ * listed.
+ */
+export type ValueKinds<A> = { readonly [K in keyof A]: ValueKind<A[K]> }
 
-/** What is made of each kind, under the same names. */
+/** Maps `make` over a record of kinds, keeping the keys. */
 export const forEachKind = <A extends object, B>(
-  kinds: Kinds<A>,
-  make: (kind: Kind<unknown>, name: keyof A) => B,
+  kinds: ValueKinds<A>,
+  make: (kind: ValueKind<unknown>, name: keyof A) => B,
 ): Readonly<Record<keyof A, B>> =>
   Object.fromEntries(
-    Object.entries<Kind<unknown>>(kinds).map(([name, kind]) => [name, make(kind, name as keyof A)]),
+    Object.entries<ValueKind<unknown>>(kinds).map(([name, kind]) => [
+      name,
+      make(kind, name as keyof A),
+    ]),
   ) as Readonly<Record<keyof A, B>>
 
-const number: Kind<number> = { kind: 'number', nothing: () => 0 }
-const flag: Kind<boolean> = { kind: 'flag', nothing: () => false }
-const server: Kind<ServerId | null> = { kind: 'server', nothing: () => null }
-const servers: Kind<readonly ServerId[]> = { kind: 'servers', nothing: () => [] }
-const oneOf = <A extends string>(...names: readonly [A, ...A[]]): Kind<A> => ({
+const number: ValueKind<number> = { kind: 'number', defaultValue: () => 0 }
+const flag: ValueKind<boolean> = { kind: 'flag', defaultValue: () => false }
+const server: ValueKind<ServerId | null> = { kind: 'server', defaultValue: () => null }
+const servers: ValueKind<readonly ServerId[]> = { kind: 'servers', defaultValue: () => [] }
+const oneOf = <A extends string>(...names: readonly [A, ...A[]]): ValueKind<A> => ({
   kind: 'name',
   names,
-  nothing: () => names[0],
+  defaultValue: () => names[0],
 })
-const perPeer = (least: number): Kind<PerPeer<number>> => ({
+const perPeer = (min: number): ValueKind<PerPeer<number>> => ({
   kind: 'perPeer',
-  least,
-  nothing: (peers = []) => Object.fromEntries(peers.map((peer) => [peer, least])),
+  min,
+  defaultValue: (peers = []) => Object.fromEntries(peers.map((peer) => [peer, min])),
 })
-const entries: Kind<readonly Entry[]> = { kind: 'entries', nothing: () => [] }
-const data: Kind<SnapshotData> = { kind: 'data', nothing: () => [] }
-const configuration: Kind<Configuration> = {
+const entries: ValueKind<readonly Entry[]> = { kind: 'entries', defaultValue: () => [] }
+const data: ValueKind<SnapshotData> = { kind: 'data', defaultValue: () => [] }
+const configuration: ValueKind<Configuration> = {
   kind: 'configuration',
-  nothing: () => ({ voters: [], newVoters: [], learners: [] }),
+  defaultValue: () => ({ voters: [], newVoters: [], learners: [] }),
 }
 
-export type VariablesOf<R extends RoleName> = Omit<Extract<Role, { readonly _tag: R }>, '_tag'>
+export type VariablesOf<R extends RoleTag> = Omit<Extract<Role, { readonly _tag: R }>, '_tag'>
 
-/** The variables of each role. */
-export const roleVariables: { readonly [R in RoleName]: Kinds<VariablesOf<R>> } = {
+/** The variables that exist only in a particular role. */
+export const roleVariables: { readonly [R in RoleTag]: ValueKinds<VariablesOf<R>> } = {
   Follower: { heardFromLeader: flag },
   PreCandidate: { votesGranted: servers },
   Candidate: { votesGranted: servers, leadershipTransfer: flag },
@@ -78,17 +84,20 @@ export const roleVariables: { readonly [R in RoleName]: Kinds<VariablesOf<R>> } 
   },
 }
 
-/** All that a trace shows as it is; the log and the snapshot have a form of their own. */
+/**
+ * The variables that a trace logs directly. The log and the snapshot have their own
+ * representations.
+ */
 export interface Variables
   extends
     Pick<Server, 'currentTerm' | 'votedFor' | 'commitIndex' | 'lastApplied'>,
     VariablesOf<'Follower'>,
     VariablesOf<'Candidate'>,
     VariablesOf<'Leader'> {
-  readonly role: RoleName
+  readonly role: RoleTag
 }
 
-export const variables: Kinds<Variables> = {
+export const variables: ValueKinds<Variables> = {
   currentTerm: number,
   votedFor: server,
   role: oneOf('Follower', 'PreCandidate', 'Candidate', 'Leader'),
@@ -100,7 +109,7 @@ export const variables: Kinds<Variables> = {
 }
 
 const endOfLog = { lastLogIndex: number, lastLogTerm: number }
-const readRound: Kind<number> = { ...number, option: 'ReadIndex' }
+const readRound: ValueKind<number> = { ...number, option: 'ReadIndex' }
 const installed = { lastIncludedIndex: number, offset: number, done: flag }
 
 type FieldsOf<T extends MessageType> = Omit<
@@ -108,8 +117,8 @@ type FieldsOf<T extends MessageType> = Omit<
   'type' | 'source' | 'dest' | 'term'
 >
 
-/** What each message has beside its type, source, dest and term. */
-export const messageFields: { readonly [T in MessageType]: Kinds<FieldsOf<T>> } = {
+/** The fields of each message type, other than type, source, dest, and term. */
+export const messageFields: { readonly [T in MessageType]: ValueKinds<FieldsOf<T>> } = {
   RequestVoteRequest: {
     ...endOfLog,
     leadershipTransfer: { ...flag, option: 'LeadershipTransfer' },
@@ -140,11 +149,11 @@ export const messageTypes = Object.keys(messageFields) as readonly MessageType[]
 
 type FieldName = { readonly [T in MessageType]: keyof FieldsOf<T> }[MessageType]
 
-/** Every field that some message has, but the envelope. */
+/** The fields of all message types combined, other than type, source, dest, and term. */
 export type AnyFields = {
   readonly [F in FieldName]: Extract<Message, { readonly [K in F]: unknown }>[F]
 }
 
 export const allMessageFields = Object.fromEntries(
   Object.values(messageFields).flatMap((fields) => Object.entries(fields)),
-) as Kinds<AnyFields>
+) as ValueKinds<AnyFields>

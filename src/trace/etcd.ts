@@ -1,15 +1,16 @@
 /**
- * The trace log of etcd's Raft as a raft-trace. Its events are finer than lines: a server receives,
- * takes a term, answers. They are put together to actions of the specification, each with the state
- * that the server's next event begins with.
+ * Translates the trace log of etcd-io/raft to a raft-trace. etcd's events are finer-grained than
+ * the specification's actions: receiving a request, adopting its term, and responding are separate
+ * events. This module groups them into lines, and takes each line's resulting state from a later
+ * event of the same server.
  *
- * Of a log it tells the length only, and of entries their number.
+ * etcd logs only the length of a log and the number of entries in a message, not their contents.
  */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { left, right } from 'fp-ts/lib/Either.js'
 import type { ActionName } from '../raft/Actions.ts'
 import type { EtcdEvent, EtcdMessage } from './EtcdEvent.ts'
-import { answerOf, requestOf } from './EtcdMessages.ts'
+import { responseOf, requestOf } from './EtcdMessages.ts'
 import { show } from './explain.ts'
 import type { TraceProblem } from './lines.ts'
 import type { ObservedMessage, ObservedState } from './Observed.ts'
@@ -17,7 +18,7 @@ import type { TraceHeader, TraceLine } from './RaftTrace.ts'
 import { FORMAT, VERSION } from './RaftTrace.ts'
 import type { NumberedLine } from './read.ts'
 
-/** An event and the number of its line. */
+/** An etcd event with its line number in the file. */
 export interface NumberedEvent {
   readonly number: number
   readonly event: EtcdEvent
@@ -28,7 +29,7 @@ export interface EtcdTrace {
   readonly lines: readonly NumberedLine[]
 }
 
-/** A line that waits for its state. */
+/** A trace line whose resulting state may not be known yet. */
 interface Draft {
   readonly number: number
   readonly line: TraceLine
@@ -37,29 +38,34 @@ interface Draft {
 
 interface Server {
   readonly id: string
-  /** The voters after each entry that it was founded with; undefined once it runs. */
-  founding: (readonly string[])[] | undefined
+  /**
+   * The voters after each bootstrap entry. Undefined once the server has finished bootstrapping.
+   */
+  bootstrapVoters: (readonly string[])[] | undefined
   initial?: ObservedState
   previous: EtcdEvent
-  /** Its last line. */
+  /** The server's most recent trace line. */
   draft?: Draft
-  /** What it has received and not answered. */
+  /** The request that the server has received but not yet responded to. */
   request?: NumberedEvent & { readonly message: EtcdMessage }
-  /** As a leader: up to where it knows the log of each other to be its own. */
+  /** The server's matchIndex for each peer, reconstructed from responses while it is the leader. */
   readonly match: Map<string, number>
-  /** The last term in which it heard from a leader, and in which it lost an election. */
-  followed: number
-  gaveUp: number
+  /**
+   * The last term in which the server heard from a leader, and the last in which it lost an
+   * election.
+   */
+  lastLeaderTerm: number
+  concededTerm: number
 }
 
-/** What is known of the whole cluster. */
+/** The state of the translation for the whole cluster. */
 interface Cluster {
   readonly servers: Map<string, Server>
   readonly drafts: Draft[]
-  /** Messages by what the log says of them: it says the same where they are received. */
+  /** The translated messages, keyed by fields that the sender and the recipient both log. */
   readonly messages: Map<string, ObservedMessage>
-  /** Refused votes that the paper would have given. */
-  readonly beyond: Set<string>
+  /** The keys of vote denials that the paper might not allow. They are omitted from the trace. */
+  readonly omittedDenials: Set<string>
   problem?: TraceProblem
 }
 
@@ -69,28 +75,35 @@ const ROLES = new Map([
   ['StateLeader', 'Leader'],
 ] as const)
 
-/** The role is left out where it is not one of the paper's: of a pre-candidate, or of who gave up. */
-const stateOf = ({ state, role, log, conf }: EtcdEvent, { gaveUp }: Server): ObservedState => {
+/**
+ * Returns the server state that an event logs. Omits the role of a pre-candidate, which this
+ * translation does not model. Also omits it after a lost election, when etcd reverts to follower
+ * but the paper's server remains a candidate.
+ */
+const stateOf = (
+  { state, role, log, conf }: EtcdEvent,
+  { concededTerm }: Server,
+): ObservedState => {
   const known = [...ROLES].find(([name]) => name === role)?.[1]
   const [voters, before] = conf
   return {
     currentTerm: state.term,
     votedFor: state.vote === '0' ? null : state.vote,
-    ...(known !== undefined && gaveUp !== state.term && { role: known }),
+    ...(known !== undefined && concededTerm !== state.term && { role: known }),
     commitIndex: state.commit,
     logLength: log,
-    // Who joins knows no voters before it has applied an entry that names them.
+    // A joining server knows no voters until it applies a configuration entry.
     ...(voters.length > 0 && before.length === 0 && { configuration: { voters } }),
   }
 }
 
-/** Whether two states have another value under one key. */
+/** Returns true if the two states disagree on a scalar field that both of them log. */
 const differs = (before: ObservedState, after: ObservedState): boolean =>
   (['currentTerm', 'votedFor', 'role', 'commitIndex', 'logLength'] as const).some(
     (key) => before[key] !== undefined && after[key] !== undefined && before[key] !== after[key],
   )
 
-type Step = (cluster: Cluster, server: Server, now: NumberedEvent) => void
+type EventHandler = (cluster: Cluster, server: Server, now: NumberedEvent) => void
 
 const add = (
   { drafts }: Cluster,
@@ -99,101 +112,114 @@ const add = (
   actions: readonly ActionName[],
   details: Partial<TraceLine> = {},
 ): void => {
-  // Every send is an event of its own.
+  // etcd logs every send as an event, so any other step is known to have sent nothing.
   server.draft = { number, line: { server: server.id, actions, sent: [], ...details } }
   drafts.push(server.draft)
 }
 
-/** The server is between two steps: its last line ended in this state, and nothing more is answered. */
-const settle: Step = ({ drafts }, server, { event, number }) => {
+/**
+ * Handles an event that occurs between two steps. Uses the event's state as the result of the
+ * server's previous line, and discards any request that received no response.
+ */
+const endStep: EventHandler = ({ drafts }, server, { event, number }) => {
   delete server.request
   const { draft } = server
   const state = stateOf(event, server)
   if (draft === undefined) return
   draft.state ??= state
   if (differs(draft.state, state)) {
-    // Something happened that no event tells. The specification may know what.
+    // The state changed without an event. Emit a line with no action and let the checker infer one.
     server.draft = { number, line: { server: server.id, sent: [] }, state }
     drafts.push(server.draft)
   }
 }
 
-const nameOf = (m: EtcdMessage): string =>
+const messageKey = (m: EtcdMessage): string =>
   [m.type, m.from, m.to, m.term, m.index, m.entries, m.commit, m.reject].join(' ')
 
-const sendRequest: Step = (cluster, server, now) => {
-  settle(cluster, server, now)
+const sendRequest: EventHandler = (cluster, server, now) => {
+  endStep(cluster, server, now)
   const { msg, state } = now.event
   if (msg === undefined) return
   const match = server.match.get(msg.to) ?? 0
   const sent = requestOf(msg, { commit: state.commit, match })
-  cluster.messages.set(nameOf(msg), sent)
+  cluster.messages.set(messageKey(msg), sent)
   const action = msg.type === 'MsgVote' ? 'RequestVote' : 'AppendEntries'
   add(cluster, server, now.number, [action], { sent: [sent] })
 }
 
-const receiveRequest: Step = (cluster, server, now) => {
-  settle(cluster, server, now)
+const receiveRequest: EventHandler = (cluster, server, now) => {
+  endStep(cluster, server, now)
   const { msg } = now.event
   if (msg !== undefined) server.request = { ...now, message: msg }
 }
 
-/** Request and answer are one action; a request without an answer is as good as lost. */
-const sendAnswer: Step = (cluster, server, { event }) => {
+/**
+ * Combines a response with its pending request into one line. A request that gets no response
+ * produces no line, as if the network had lost it.
+ */
+const sendResponse: EventHandler = (cluster, server, { event }) => {
   const { msg, state } = event
   const { request } = server
   if (msg === undefined || msg.from === msg.to || request === undefined) return
   delete server.request
   const { message } = request
-  const answer = answerOf(msg, message.term)
-  cluster.messages.set(nameOf(msg), answer)
+  const response = responseOf(msg, message.term)
+  cluster.messages.set(messageKey(msg), response)
   const isVote = message.type === 'MsgVote'
-  // Who knows the leader of its term refuses its vote, given or not. By the paper only who has
-  // voted does; a refusal changes nothing, so this request counts as lost too.
-  if (isVote && msg.reject && state.vote === '0' && server.followed === state.term) {
-    cluster.beyond.add(nameOf(msg))
+  // etcd denies a vote if it knows the leader of its term, even if it has not voted. The paper has
+  // no such rule. A denial changes no state, so treat the request as lost.
+  if (isVote && msg.reject && state.vote === '0' && server.lastLeaderTerm === state.term) {
+    cluster.omittedDenials.add(messageKey(msg))
     return
   }
   if (!isVote && message.term === state.term) {
-    server.followed = state.term
-    server.gaveUp = 0
+    server.lastLeaderTerm = state.term
+    server.concededTerm = 0
   }
   const handle = isVote ? 'HandleRequestVoteRequest' : 'HandleAppendEntriesRequest'
   const received =
-    cluster.messages.get(nameOf(message)) ?? requestOf(message, { commit: 0, match: 0 })
-  const takesTerm = message.term > request.event.state.term
-  add(cluster, server, request.number, takesTerm ? ['UpdateTerm', handle] : [handle], {
+    cluster.messages.get(messageKey(message)) ?? requestOf(message, { commit: 0, match: 0 })
+  const adoptsTerm = message.term > request.event.state.term
+  add(cluster, server, request.number, adoptsTerm ? ['UpdateTerm', handle] : [handle], {
     message: received,
-    sent: [answer],
+    sent: [response],
   })
 }
 
-const receiveAnswer: Step = (cluster, server, now) => {
-  settle(cluster, server, now)
+const receiveResponse: EventHandler = (cluster, server, now) => {
+  endStep(cluster, server, now)
   const { msg, state } = now.event
-  // A server that answers itself has written to its disk.
+  // A response from a server to itself only signals that a disk write has finished.
   if (msg === undefined || msg.from === msg.to) return
-  const takesTerm = msg.term > state.term
-  // The answer to a heartbeat tells a leader nothing, unless it has a later term.
-  if (cluster.beyond.has(nameOf(msg)) || (msg.type === 'MsgHeartbeatResp' && !takesTerm)) return
+  const adoptsTerm = msg.term > state.term
+  // A heartbeat response changes none of the paper's variables unless it has a higher term.
+  if (
+    cluster.omittedDenials.has(messageKey(msg)) ||
+    (msg.type === 'MsgHeartbeatResp' && !adoptsTerm)
+  )
+    return
   const isVote = msg.type === 'MsgVoteResp'
   if (msg.type === 'MsgAppResp' && !msg.reject && msg.term === state.term)
     server.match.set(msg.from, Math.max(server.match.get(msg.from) ?? 0, msg.index))
   const handle = isVote ? 'HandleRequestVoteResponse' : 'HandleAppendEntriesResponse'
-  add(cluster, server, now.number, takesTerm ? ['UpdateTerm', handle] : [handle], {
-    message: cluster.messages.get(nameOf(msg)) ?? answerOf(msg, msg.term),
+  add(cluster, server, now.number, adoptsTerm ? ['UpdateTerm', handle] : [handle], {
+    message: cluster.messages.get(messageKey(msg)) ?? responseOf(msg, msg.term),
   })
 }
 
-/** Within the handling of a message it is a part of that; of itself it is a step down. */
-const becomeFollower: Step = (cluster, server, { event, number }) => {
+/**
+ * Emits a line if a leader steps down on its own, and records when a candidate concedes. Other
+ * transitions to follower are part of handling a message or restarting.
+ */
+const becomeFollower: EventHandler = (cluster, server, { event, number }) => {
   const { previous, request } = server
   if (request !== undefined || previous.name === 'InitState') return
   if (event.state.term > previous.state.term) return
   if (previous.role === 'StateLeader') {
     const [voters] = event.conf
     add(cluster, server, number, [voters.includes(server.id) ? 'QuorumContactLapsed' : 'StepDown'])
-  } else if (previous.name === 'ReceiveRequestVoteResponse') server.gaveUp = event.state.term
+  } else if (previous.name === 'ReceiveRequestVoteResponse') server.concededTerm = event.state.term
 }
 
 const CHANGES: Readonly<Record<string, ActionName>> = {
@@ -202,35 +228,35 @@ const CHANGES: Readonly<Record<string, ActionName>> = {
   AddLearner: 'AddLearner',
 }
 
-const changeConfiguration: Step = (cluster, server, now) => {
-  settle(cluster, server, now)
+const changeConfiguration: EventHandler = (cluster, server, now) => {
+  endStep(cluster, server, now)
   const changes = now.event.prop?.cc?.changes ?? []
   const [change, ...more] = changes
   const action = CHANGES[change?.action ?? '']
   if (change === undefined || action === undefined || more.length > 0)
     cluster.problem ??= {
       line: now.number,
-      message: `the event changes ${changes.length} servers at once, expected one; such a change is not read`,
+      message: `unsupported membership change ${show(changes.map((each) => each.action))}, expected exactly one of ${Object.keys(CHANGES).join(', ')}; record a run that changes one server at a time`,
     }
   else add(cluster, server, now.number, [action], { args: { j: change.nid } })
 }
 
-const applyConfiguration: Step = (cluster, server, now) => {
+const applyConfiguration: EventHandler = (cluster, server, now) => {
   const { event, number } = now
   const voters = event.prop?.cc?.newconf ?? []
-  if (server.founding !== undefined) {
-    if (event.log > 0) server.founding.push(voters)
+  if (server.bootstrapVoters !== undefined) {
+    if (event.log > 0) server.bootstrapVoters.push(voters)
     return
   }
-  settle(cluster, server, now)
+  endStep(cluster, server, now)
   const [before] = event.conf
   if (before.length > 0 && before.join() !== voters.join())
     add(cluster, server, number, ['ApplyEntry'])
 }
 
-const STEPS: Readonly<Record<string, Step>> = {
+const HANDLERS: Readonly<Record<string, EventHandler>> = {
   InitState: (cluster, server, { number }) => {
-    if (server.founding === undefined) add(cluster, server, number, ['Restart'])
+    if (server.bootstrapVoters === undefined) add(cluster, server, number, ['Restart'])
   },
   BecomeFollower: becomeFollower,
   BecomeCandidate: (cluster, server, { number }) => {
@@ -240,18 +266,18 @@ const STEPS: Readonly<Record<string, Step>> = {
     server.match.clear()
     add(cluster, server, number, ['BecomeLeader'])
   },
-  // The first entry of a leader is the no-op that belongs to BecomeLeader.
+  // A new leader's first entry is its no-op, which is part of BecomeLeader.
   Replicate: (cluster, server, now) => {
     if (server.previous.name === 'BecomeLeader') return
-    settle(cluster, server, now)
+    endStep(cluster, server, now)
     add(cluster, server, now.number, ['ClientRequest'])
   },
-  // Told whenever the leader looks, whether there was anything to commit or not.
+  // etcd logs Commit on every attempt, even if commitIndex does not advance.
   Commit: (cluster, server, { event, number }) => {
     if (event.state.commit > server.previous.state.commit)
       add(cluster, server, number, ['AdvanceCommitIndex'], { args: { N: event.state.commit } })
   },
-  Ready: settle,
+  Ready: endStep,
   ChangeConf: changeConfiguration,
   ApplyConfChange: applyConfiguration,
   SendRequestVoteRequest: sendRequest,
@@ -260,23 +286,29 @@ const STEPS: Readonly<Record<string, Step>> = {
   ReceiveRequestVoteRequest: receiveRequest,
   ReceiveAppendEntriesRequest: receiveRequest,
   ReceiveSnapshot: receiveRequest,
-  SendRequestVoteResponse: sendAnswer,
-  SendAppendEntriesResponse: sendAnswer,
-  ReceiveRequestVoteResponse: receiveAnswer,
-  ReceiveAppendEntriesResponse: receiveAnswer,
+  SendRequestVoteResponse: sendResponse,
+  SendAppendEntriesResponse: sendResponse,
+  ReceiveRequestVoteResponse: receiveResponse,
+  ReceiveAppendEntriesResponse: receiveResponse,
 }
 
-/** What comes before a server's first step: it is founded with an entry for each voter. */
-const FOUNDING: ReadonlySet<string> = new Set(['InitState', 'BecomeFollower', 'ApplyConfChange'])
+/**
+ * The events that occur while a server bootstraps its log with one configuration entry per voter.
+ */
+const BOOTSTRAP_EVENTS: ReadonlySet<string> = new Set([
+  'InitState',
+  'BecomeFollower',
+  'ApplyConfChange',
+])
 
-const endFounding: Step = (cluster, server, { event, number }) => {
+const endBootstrap: EventHandler = (cluster, server, { event, number }) => {
   const { state, log } = event
-  const entries = (server.founding ?? []).slice(0, log)
-  server.founding = undefined
+  const entries = (server.bootstrapVoters ?? []).slice(0, log)
+  server.bootstrapVoters = undefined
   if (entries.length < log)
     cluster.problem ??= {
       line: number,
-      message: `server ${server.id} begins with ${log} entries, of which the log tells ${entries.length}; log from the start of the cluster`,
+      message: `server ${server.id} starts with last log index ${log}, expected ${entries.length} from its bootstrap events; record the trace from the creation of the cluster`,
     }
   if (state.term === 0) return
   server.initial = {
@@ -297,25 +329,26 @@ const serverOf = ({ servers }: Cluster, event: EtcdEvent): Server => {
   if (known !== undefined) return known
   const server: Server = {
     id: event.nid,
-    founding: [],
+    bootstrapVoters: [],
     previous: event,
     match: new Map(),
-    followed: 0,
-    gaveUp: 0,
+    lastLeaderTerm: 0,
+    concededTerm: 0,
   }
   servers.set(event.nid, server)
   return server
 }
 
-const take = (cluster: Cluster, now: NumberedEvent): void => {
+const handleEvent = (cluster: Cluster, now: NumberedEvent): void => {
   const { event, number } = now
   const server = serverOf(cluster, event)
-  if (server.founding !== undefined && !FOUNDING.has(event.name)) endFounding(cluster, server, now)
-  const step = STEPS[event.name]
+  if (server.bootstrapVoters !== undefined && !BOOTSTRAP_EVENTS.has(event.name))
+    endBootstrap(cluster, server, now)
+  const step = HANDLERS[event.name]
   if (step === undefined)
     cluster.problem ??= {
       line: number,
-      message: `event.name is ${show(event.name)}, expected one of ${Object.keys(STEPS).join(', ')}`,
+      message: `event.name is ${show(event.name)}, expected one of ${Object.keys(HANDLERS).join(', ')}; correct or remove the line`,
     }
   else step(cluster, server, now)
   server.previous = event
@@ -340,7 +373,8 @@ const headerOf = ({ servers, drafts }: Cluster, ids: readonly string[]): TraceHe
       'ConfigurationAppliedLate',
       ...(stepsDown ? (['CheckQuorum'] as const) : []),
     ],
-    // Its leaders send ahead of the answers, and heartbeats from before a snapshot; see docs/Differences.md.
+    // etcd leaders pipeline AppendEntries requests, and may send heartbeats whose prevLogIndex
+    // precedes their snapshot. See docs/Differences.md.
     accept: [
       'AppendEntries.nextIndex',
       'AppendEntries.prevLogIndex',
@@ -350,8 +384,8 @@ const headerOf = ({ servers, drafts }: Cluster, ids: readonly string[]): TraceHe
   }
 }
 
-/** Every server that an event names. */
-const named = ({ nid, msg, conf, prop }: EtcdEvent): readonly string[] => [
+/** Returns every server ID that an event mentions, possibly with duplicates. */
+const serversIn = ({ nid, msg, conf, prop }: EtcdEvent): readonly string[] => [
   nid,
   ...(msg === undefined ? [] : [msg.from, msg.to]),
   ...conf.flat(),
@@ -359,17 +393,21 @@ const named = ({ nid, msg, conf, prop }: EtcdEvent): readonly string[] => [
   ...(prop?.cc?.changes ?? []).map((change) => change.nid),
 ]
 
-/** @returns the trace, its lines under the numbers of the events that they begin with */
+/**
+ * Translates etcd events to a raft-trace. Each line has the line number of its first event. Returns
+ * an error for an unknown event, an unsupported membership change, or a log that starts after the
+ * cluster was created.
+ */
 export const traceOfEtcd = (events: readonly NumberedEvent[]): Either<TraceProblem, EtcdTrace> => {
   const cluster: Cluster = {
     servers: new Map(),
     drafts: [],
     messages: new Map(),
-    beyond: new Set(),
+    omittedDenials: new Set(),
   }
-  for (const now of events) take(cluster, now)
+  for (const now of events) handleEvent(cluster, now)
   if (cluster.problem !== undefined) return left(cluster.problem)
-  const ids = new Set(events.flatMap(({ event }) => named(event)))
+  const ids = new Set(events.flatMap(({ event }) => serversIn(event)))
   return right({
     header: headerOf(cluster, [...ids]),
     lines: cluster.drafts.map(({ number, line, state }) => ({

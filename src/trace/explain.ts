@@ -1,26 +1,32 @@
-/** What a codec refused, in words: where, what it is, what was expected. */
+/**
+ * Turns codec validation errors into messages that give the path, the actual value, and the
+ * expected value.
+ */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { left, right } from 'fp-ts/lib/Either.js'
 import type * as t from 'io-ts'
-import type { Codec } from './Codec.ts'
+import type { Codec, Form } from './Codec.ts'
 
-const SHOWN = 40
+const MAX_SHOWN_LENGTH = 40
 
-/** A value without what lies deeper than is shown: it may be nested deeper than the stack reaches. */
-const outside = (value: unknown, levels = SHOWN): unknown => {
+/**
+ * Replaces anything nested too deeply to be displayed, so that JSON.stringify cannot overflow the
+ * stack.
+ */
+const limitDepth = (value: unknown, levels = MAX_SHOWN_LENGTH): unknown => {
   if (typeof value !== 'object' || value === null) return value
   if (levels === 0) return null
   return Array.isArray(value)
-    ? value.map((item: unknown) => outside(item, levels - 1))
+    ? value.map((item: unknown) => limitDepth(item, levels - 1))
     : Object.fromEntries(
-        Object.entries(value).map(([key, item]) => [key, outside(item, levels - 1)]),
+        Object.entries(value).map(([key, item]) => [key, limitDepth(item, levels - 1)]),
       )
 }
 
-/** A value as JSON, cut where it is long. */
+/** Formats a value as JSON, truncated to 40 characters. Returns `missing` for undefined. */
 export const show = (value: unknown): string => {
-  const json = value === undefined ? 'missing' : JSON.stringify(outside(value))
-  return json.length > SHOWN ? `${json.slice(0, SHOWN)}...` : json
+  const json = value === undefined ? 'missing' : JSON.stringify(limitDepth(value))
+  return json.length > MAX_SHOWN_LENGTH ? `${json.slice(0, MAX_SHOWN_LENGTH)}...` : json
 }
 
 const segment = (key: string): string => {
@@ -28,15 +34,18 @@ const segment = (key: string): string => {
   return /^\w+$/.test(key) ? `.${key}` : `[${JSON.stringify(key)}]`
 }
 
-/** The way to a part of a value: `sent[0].term`; empty for the value itself. */
+/** Formats the path of an error, such as `sent[0].term`. Returns an empty string for the root. */
 const path = (context: t.Context): string =>
   context
     .map(({ key }) => (key === '' ? '' : segment(key)))
     .join('')
     .replace(/^\./, '')
 
-/** One edit away: a letter more, less or other, or two swapped. */
-const near = (a: string, b: string): boolean => {
+/**
+ * Returns true if the strings differ by one insertion, deletion, substitution, or adjacent swap
+ * (Damerau-Levenshtein distance 1).
+ */
+const isOneEditAway = (a: string, b: string): boolean => {
   const [short, long] = a.length <= b.length ? [a, b] : [b, a]
   if (long.length - short.length > 1 || a === b) return false
   let start = 0
@@ -53,42 +62,53 @@ const near = (a: string, b: string): boolean => {
 const suggestion = (wrong: unknown, expected: string): string => {
   if (typeof wrong !== 'string' || !expected.startsWith('one of ')) return ''
   const meant = (expected.match(/\w+/g) ?? []).find(
-    (known) => near(wrong, known) || wrong.toLowerCase() === known.toLowerCase(),
+    (known) => isOneEditAway(wrong, known) || wrong.toLowerCase() === known.toLowerCase(),
   )
   return meant === undefined || meant === wrong ? '' : `; did you mean ${JSON.stringify(meant)}?`
 }
 
 /**
- * The first thing that is wrong.
+ * Describes the first validation error.
  *
- * @param whole what the value is called, such as `the line`
+ * @param subject names the root value in the message, such as `the line`
  */
-export const explain = (whole: string, errors: t.Errors): string => {
+export const explain = (subject: string, errors: t.Errors): string => {
   const [first] = errors
   const last = first?.context.at(-1)
-  if (first === undefined || last === undefined) return `${whole} is not as expected`
+  if (first === undefined || last === undefined) return `${subject} is invalid`
   const at = path(first.context)
-  const where = at === '' ? whole : at
+  const where = at === '' ? subject : at
   if (first.message !== undefined) return `${where} ${first.message}`
   const expected = last.type.name
   return `${where} is ${show(first.value)}, expected ${expected}${suggestion(first.value, expected)}`
 }
 
-const advice = (message: string): string =>
-  message.includes('has the unknown key') ? '; correct it, or put it under "note" of the line' : ''
+/** Returns the next step to append to an error message, unless it already ends in a suggestion. */
+const advice = (message: string, form: Form): string => {
+  if (message.includes(' has the unknown key ')) {
+    const allowsNote = form._tag === 'Closed' && form.fields.some(([key]) => key === 'note')
+    return allowsNote
+      ? '; correct the key, or move custom data to the top-level "note" field'
+      : '; correct or remove the key'
+  }
+  if (message.includes(' is missing, ')) return '; add the field'
+  if (message.includes(' has both ')) return '; remove one of them'
+  return message.endsWith('?') ? '' : '; correct the value'
+}
 
 /**
- * A value of JSON as what it should be, or what is wrong with it and what to do.
+ * Validates a parsed JSON value. Returns the value, or a message that describes the first error and
+ * how to fix it.
  *
- * @param whole what the value is called, such as `the line`
+ * @param subject names the root value in the message, such as `the line`
  */
 export const decodeValue = <A>(
   codec: Codec<A>,
-  whole: string,
+  subject: string,
   value: unknown,
 ): Either<string, A> => {
   if (codec.is(value)) return right(value)
   const errors = codec.validate(value, [{ key: '', type: codec }])
-  const message = errors._tag === 'Left' ? explain(whole, errors.left) : `${whole} is refused`
-  return left(`${message}${advice(message)}`)
+  const message = errors._tag === 'Left' ? explain(subject, errors.left) : `${subject} is invalid`
+  return left(`${message}${advice(message, codec.form)}`)
 }

@@ -1,6 +1,7 @@
 /**
- * Where a server starts, if not in the initial state. The header may leave out what can be one of a
- * few things; what could be anything, and what the server cannot have, is refused here.
+ * Validates the starting states in the `initial` field of a trace header. A field may be omitted if
+ * the checker can enumerate its possible values. Other omissions and impossible states are
+ * rejected.
  */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { left, right } from 'fp-ts/lib/Either.js'
@@ -9,29 +10,29 @@ import { isObject } from './Codec.ts'
 import { show } from './explain.ts'
 import type { ObservedConfiguration, ObservedEntry, ObservedState } from './Observed.ts'
 import type { TraceHeader } from './RaftTrace.ts'
-import { type RoleName, roleVariables } from './Variables.ts'
+import { type RoleTag, roleVariables } from './Variables.ts'
 
-/** What is certain of a server at the start. */
+/** The known part of a server's state at the start of a trace. */
 export interface ServerStart {
   readonly currentTerm: Term
-  readonly role: RoleName
+  readonly role: RoleTag
   readonly snapshot: {
     readonly lastIncludedIndex: Index
     readonly lastIncludedTerm: Term
     readonly configuration?: ObservedConfiguration
   }
-  /** What the snapshot has left of the log, each entry with its term. */
+  /** The log entries after the snapshot. */
   readonly log: readonly (ObservedEntry & { readonly term: Term })[]
-  /** Up to where the log is written: its end, unless a server goes on meanwhile. */
+  /** The last index on stable storage. Defaults to the end of the log. */
   readonly durableIndex: Index
-  /** All that the header says of the server. */
-  readonly told: ObservedState
+  /** The server's entry in the header's `initial` field. */
+  readonly declared: ObservedState
 }
 
-type Told = readonly [header: TraceHeader, id: ServerId, state: ObservedState]
+type Declaration = readonly [header: TraceHeader, id: ServerId, state: ObservedState]
 
-/** The fields that may be anything, and were left out. */
-const missing = ([{ servers, options = [] }, id, state]: Told): readonly string[] => {
+/** Returns the names of omitted fields that the checker cannot infer. */
+const missing = ([{ servers, options = [] }, id, state]: Declaration): readonly string[] => {
   if (state.currentTerm === undefined) return ['currentTerm']
   if (options.includes('AsynchronousStorage') && state.durableIndex === undefined)
     return ['durableIndex']
@@ -39,12 +40,12 @@ const missing = ([{ servers, options = [] }, id, state]: Told): readonly string[
   if (state.role === 'Candidate' || state.role === 'PreCandidate')
     return state.votesGranted === undefined ? ['votesGranted'] : []
   if (state.role !== 'Leader') return []
-  const told: Readonly<Record<string, unknown>> = { ...state }
+  const declared: Readonly<Record<string, unknown>> = { ...state }
   const peers = servers.filter((peer) => peer !== id)
   return Object.entries(roleVariables.Leader)
     .filter(([, { option }]) => option === undefined || options.includes(option))
     .filter(([name, { kind }]) => {
-      const value = told[name]
+      const value = declared[name]
       return kind === 'perPeer'
         ? peers.some((peer) => !isObject(value) || value[peer] === undefined)
         : value === undefined
@@ -52,16 +53,20 @@ const missing = ([{ servers, options = [] }, id, state]: Told): readonly string[
     .map(([name]) => name)
 }
 
-/** Something has to stand for each entry that a snapshot covers. */
-const MOST_COVERED = 1_000_000
+/**
+ * Limits a snapshot's last index, because the checker allocates a placeholder per compacted entry.
+ */
+const MAX_SNAPSHOT_INDEX = 1_000_000
 
 const snapshotOf = ({ snapshot = {} }: ObservedState): Either<string, ServerStart['snapshot']> => {
   const { lastIncludedIndex = 0, lastIncludedTerm, configuration } = snapshot
   if (lastIncludedIndex > 0 && lastIncludedTerm === undefined)
-    return left('lacks snapshot.lastIncludedTerm, which may be any term; add it')
-  if (lastIncludedIndex > MOST_COVERED)
     return left(
-      `has a snapshot up to index ${lastIncludedIndex}, expected at most ${MOST_COVERED}; count the indexes of the trace from a later one on`,
+      'is missing snapshot.lastIncludedTerm, which cannot be inferred; add it to the header',
+    )
+  if (lastIncludedIndex > MAX_SNAPSHOT_INDEX)
+    return left(
+      `has snapshot.lastIncludedIndex ${lastIncludedIndex}, expected at most ${MAX_SNAPSHOT_INDEX}; subtract a fixed offset from every index in the trace`,
     )
   return right({
     lastIncludedIndex,
@@ -80,13 +85,13 @@ const entriesOf = (state: ObservedState, covered: Index): readonly ObservedEntry
 const hasTerm = (entry: ObservedEntry): entry is ObservedEntry & { readonly term: Term } =>
   entry.term !== undefined
 
-/** What the indexes of a server contradict, in words. */
-const contradiction = (state: ObservedState, covered: Index, last: Index): string | undefined => {
+/** Returns an error message if commitIndex, lastApplied, or durableIndex is out of range. */
+const checkIndexes = (state: ObservedState, covered: Index, last: Index): string | undefined => {
   const { commitIndex = last, lastApplied = covered, durableIndex = last } = state
-  const within = (name: string, index: Index, least: Index, most: Index) =>
-    index >= least && index <= most
+  const within = (name: string, index: Index, min: Index, max: Index) =>
+    index >= min && index <= max
       ? undefined
-      : `has ${name} ${index}, expected ${least} to ${most}; correct it`
+      : `has ${name} ${index}, expected a value from ${min} to ${max}; correct it in the header`
   return (
     within('commitIndex', commitIndex, covered, last) ??
     within('lastApplied', lastApplied, covered, commitIndex) ??
@@ -94,28 +99,34 @@ const contradiction = (state: ObservedState, covered: Index, last: Index): strin
   )
 }
 
-const start = (told: Told): Either<string, ServerStart> => {
-  const [{ options = [] }, , state] = told
-  const [lacks] = missing(told)
-  if (lacks !== undefined) return left(`lacks ${lacks}, which may be anything; add it`)
+const start = (declared: Declaration): Either<string, ServerStart> => {
+  const [{ options = [] }, , state] = declared
+  const [field] = missing(declared)
+  if (field !== undefined)
+    return left(`is missing ${field}, which cannot be inferred; add it to the header`)
   const snapshot = snapshotOf(state)
   if (snapshot._tag === 'Left') return snapshot
   const covered = snapshot.right.lastIncludedIndex
   if (covered > 0 && options.includes('ClientSessions'))
-    return left('has a snapshot, of which the format cannot tell the sessions; start without one')
+    return left(
+      'has a snapshot, which is not supported with ClientSessions because the header cannot describe its sessions; start the trace before the first snapshot',
+    )
   const log = entriesOf(state, covered)
   if (log?.every(hasTerm) !== true)
     return left(
-      `lacks its log from index ${covered + 1} on with the term of each entry; add it as "log":[{"term":...},...]`,
+      `is missing log terms, expected the term of every entry from index ${covered + 1}; add "log":[{"term":...},...]`,
     )
   const last = covered + log.length
-  const wrong = contradiction(state, covered, last)
+  const wrong = checkIndexes(state, covered, last)
   if (wrong !== undefined) return left(wrong)
   const { currentTerm = 0, role = 'Follower', durableIndex = last } = state
-  return right({ currentTerm, role, snapshot: snapshot.right, log, durableIndex, told: state })
+  return right({ currentTerm, role, snapshot: snapshot.right, log, durableIndex, declared: state })
 }
 
-/** Where a server starts; undefined if in the initial state, otherwise what the header must say. */
+/**
+ * Returns a server's starting state from the header, or undefined if the server starts in Raft's
+ * initial state. Returns an error message if the declared state is incomplete or inconsistent.
+ */
 export const startOf = (
   header: TraceHeader,
   id: ServerId,
@@ -123,5 +134,7 @@ export const startOf = (
   const state = header.initial?.[id]
   if (state === undefined) return right(undefined)
   const started = start([header, id, state])
-  return started._tag === 'Left' ? left(`initial of ${show(id)} ${started.left}`) : started
+  return started._tag === 'Left'
+    ? left(`the initial state of ${show(id)} ${started.left}`)
+    : started
 }

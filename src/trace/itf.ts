@@ -1,14 +1,15 @@
 /**
- * The Informal Trace Format of Apalache (its ADR 015), which TLA+ tools and Quint exchange, in and
- * out. Values are plain data of this module: it knows nothing of the engine.
+ * Reads and writes the Informal Trace Format (ITF), which Apalache's ADR-015 defines and Quint also
+ * uses. This module does not depend on the model checker.
  *
- * Read generously: plain numbers beside `#bigint`, an array around one trace, a variable that is
- * named twice, actions and picks in `#meta` or as Quint's `mbt::` variables, both forms of None.
- * Written strictly: integers as `#bigint`, sets and maps sorted, types always given.
+ * The reader is lenient. It accepts plain JSON integers, a single trace wrapped in an array,
+ * duplicate variable names, actions and picks in either `#meta` or Quint's `mbt::` variables, and
+ * both encodings of None. The writer is canonical: it uses `#bigint`, sorts sets and maps, and
+ * always emits `varTypes`.
  */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { left, right } from 'fp-ts/lib/Either.js'
-import { brokenInvariant } from '../raft/Invariant.ts'
+import { invariantViolated } from '../raft/Invariant.ts'
 import { isObject } from './Codec.ts'
 import { show } from './explain.ts'
 
@@ -19,28 +20,31 @@ export type ItfValue =
   | { readonly _tag: 'Sequence' | 'Tuple' | 'Set'; readonly items: readonly ItfValue[] }
   | { readonly _tag: 'Map'; readonly pairs: readonly (readonly [ItfValue, ItfValue])[] }
   | { readonly _tag: 'Record'; readonly fields: Readonly<Record<string, ItfValue>> }
-  /** What the writer could not write, such as an infinite set. */
+  /** A value that the producing tool could not serialize, such as an infinite set. */
   | { readonly _tag: 'Unserializable'; readonly text: string }
 
 export interface ItfState {
-  /** The action that led here; null where it was not told. */
+  /** The action that produced this state, or null if the trace does not record it. */
   readonly action: string | null
-  /** The values of the action's parameters, by name. */
+  /** The action's arguments, by parameter name. */
   readonly picks: Readonly<Record<string, ItfValue>>
   readonly variables: Readonly<Record<string, ItfValue>>
 }
 
 export interface ItfTrace {
-  /** In the notation of Apalache's type checker, by variable; absent in what others wrote. */
+  /** The type of each variable in Apalache's notation. Empty if the trace declares no types. */
   readonly varTypes: Readonly<Record<string, string>>
   readonly vars: readonly string[]
-  /** At least one. */
+  /** Never empty. */
   readonly states: readonly ItfState[]
-  /** The state that follows the last one, in a trace of infinite length. */
+  /** For an infinite trace, the index of the state that follows the last one. Otherwise null. */
   readonly loop: number | null
 }
 
-/** What is wrong: where in the document, what, what was expected. */
+/**
+ * An error in a trace document. The message gives the path, the actual value, and the expected
+ * value.
+ */
 export interface ItfProblem {
   readonly message: string
 }
@@ -49,14 +53,15 @@ type Read<A> = Either<ItfProblem, A>
 
 const ACTION_VARIABLE = 'mbt::actionTaken'
 const PICKS_VARIABLE = 'mbt::nondetPicks'
-const OF_THE_TOOL: readonly string[] = [ACTION_VARIABLE, PICKS_VARIABLE]
+const TOOL_VARIABLES: readonly string[] = [ACTION_VARIABLE, PICKS_VARIABLE]
 
-/** Deeper than any state of a specification; a document cannot make the reader overflow. */
-const DEEPEST = 200
+/** Limits nesting so that a malformed document cannot overflow the stack. */
+const MAX_DEPTH = 200
 
-const problem = (where: string, what: string): Read<never> => left({ message: `${where}: ${what}` })
+const problem = (where: string, description: string): Read<never> =>
+  left({ message: `${where}: ${description}` })
 
-/** Reads every item, up to the first problem. */
+/** Maps `read` over the items, stopping at the first error. */
 const every = <A, B>(items: readonly A[], read: (item: A, at: number) => Read<B>): Read<B[]> => {
   const done: B[] = []
   for (const [at, item] of items.entries()) {
@@ -70,7 +75,7 @@ const every = <A, B>(items: readonly A[], read: (item: A, at: number) => Read<B>
 const readInteger = (text: unknown, where: string): Read<bigint> =>
   typeof text === 'string' && /^-?\d+$/.test(text)
     ? right(BigInt(text))
-    : problem(where, `#bigint is ${show(text)}, expected decimal digits as text`)
+    : problem(where, `#bigint is ${show(text)}, expected a string of decimal digits`)
 
 const readItems = (
   tag: 'Sequence' | 'Tuple' | 'Set',
@@ -78,7 +83,8 @@ const readItems = (
   where: string,
   depth: number,
 ): Read<ItfValue> => {
-  if (!Array.isArray(items)) return problem(where, `${show(items)} is no list of values`)
+  if (!Array.isArray(items))
+    return problem(where, `found ${show(items)}, expected an array of values`)
   const read = every<unknown, ItfValue>(items, (item, at) =>
     readValue(item, `${where}[${at}]`, depth + 1),
   )
@@ -86,15 +92,16 @@ const readItems = (
 }
 
 const readMap = (pairs: unknown, where: string, depth: number): Read<ItfValue> => {
-  if (!Array.isArray(pairs)) return problem(where, `#map is ${show(pairs)}, expected pairs`)
+  if (!Array.isArray(pairs))
+    return problem(where, `#map is ${show(pairs)}, expected an array of [key, value] pairs`)
   const read = every<unknown, readonly [ItfValue, ItfValue]>(pairs, (pair, at) => {
-    const place = `${where}[${at}]`
-    const items = readItems('Tuple', pair, place, depth)
+    const pairPath = `${where}[${at}]`
+    const items = readItems('Tuple', pair, pairPath, depth)
     if (items._tag === 'Left') return items
     const [key, value, ...rest] =
       typeof items.right === 'object' && items.right._tag === 'Tuple' ? items.right.items : []
     return key === undefined || value === undefined || rest.length > 0
-      ? problem(place, `${show(pair)} is no pair of key and value`)
+      ? problem(pairPath, `found ${show(pair)}, expected a [key, value] pair`)
       : right([key, value])
   })
   return read._tag === 'Left' ? read : right({ _tag: 'Map', pairs: read.right })
@@ -122,7 +129,11 @@ const readObject = (
     const fields = readFields(value, where, depth)
     return fields._tag === 'Left' ? fields : right({ _tag: 'Record', fields: fields.right })
   }
-  if (others.length > 0) return problem(where, `${marker} stands beside ${others.join(', ')}`)
+  if (others.length > 0)
+    return problem(
+      where,
+      `${marker} must be the only key of its object; remove ${others.join(', ')}`,
+    )
   const content = value[marker]
   switch (marker) {
     case '#bigint':
@@ -138,29 +149,36 @@ const readObject = (
     default:
       return problem(
         where,
-        `${marker} is unknown, expected #bigint, #tup, #set, #map or #unserializable`,
+        `unknown key ${marker}, expected #bigint, #tup, #set, #map, or #unserializable`,
       )
   }
 }
 
 const readValue = (value: unknown, where: string, depth = 0): Read<ItfValue> => {
-  if (depth > DEEPEST) return problem(where, `nested deeper than ${DEEPEST} levels`)
+  if (depth > MAX_DEPTH)
+    return problem(where, `the value is nested more than ${MAX_DEPTH} levels deep`)
   if (typeof value === 'boolean' || typeof value === 'string') return right(value)
   if (typeof value === 'number')
     return Number.isSafeInteger(value)
       ? right(BigInt(value))
-      : problem(where, `${value} is no exact integer; write {"#bigint":"..."}`)
+      : problem(
+          where,
+          `found ${value}, expected an integer; write large integers as {"#bigint":"..."}`,
+        )
   if (Array.isArray(value)) return readItems('Sequence', value, where, depth)
   return isObject(value)
     ? readObject(value, where, depth)
-    : problem(where, `${show(value)} is no value, expected one of the ITF`)
+    : problem(where, `found ${show(value)}, expected a boolean, string, integer, array, or object`)
 }
 
-/** A pick that was made, of Quint's Some and None; None has a value of its own in some versions. */
-const isMade = (pick: ItfValue): boolean =>
+/**
+ * Returns false for Quint's None. Checks only the tag, because None's payload varies between
+ * versions.
+ */
+const isPresent = (pick: ItfValue): boolean =>
   !(typeof pick === 'object' && pick._tag === 'Record' && pick.fields['tag'] === 'None')
 
-const made = (pick: ItfValue): ItfValue =>
+const unwrapSome = (pick: ItfValue): ItfValue =>
   typeof pick === 'object' && pick._tag === 'Record' && pick.fields['tag'] === 'Some'
     ? (pick.fields['value'] ?? pick)
     : pick
@@ -175,8 +193,8 @@ const readPicks = (
   const given = state[PICKS_VARIABLE] ?? objectOr(state['#meta'])['picks']
   const read = readFields(objectOr(given), `${where} picks`, 0)
   if (read._tag === 'Left') return read
-  const picks = Object.entries(read.right).filter(([, pick]) => isMade(pick))
-  return right(Object.fromEntries(picks.map(([name, pick]) => [name, made(pick)])))
+  const picks = Object.entries(read.right).filter(([, pick]) => isPresent(pick))
+  return right(Object.fromEntries(picks.map(([name, pick]) => [name, unwrapSome(pick)])))
 }
 
 const readAction = (state: Readonly<Record<string, unknown>>): string | null => {
@@ -185,13 +203,23 @@ const readAction = (state: Readonly<Record<string, unknown>>): string | null => 
 }
 
 const readState = (state: unknown, vars: readonly string[], where: string): Read<ItfState> => {
-  if (!isObject(state)) return problem(where, `${show(state)} is no state, expected an object`)
+  if (!isObject(state))
+    return problem(where, `found ${show(state)}, expected a state (a JSON object)`)
   const missing = vars.find((name) => !Object.hasOwn(state, name))
-  if (missing !== undefined) return problem(where, `the variable ${missing} has no value`)
-  const ours = Object.keys(state).filter((name) => name !== '#meta' && !OF_THE_TOOL.includes(name))
+  if (missing !== undefined)
+    return problem(
+      where,
+      `the variable ${missing} has no value; add a value or remove it from vars`,
+    )
+  const ours = Object.keys(state).filter(
+    (name) => name !== '#meta' && !TOOL_VARIABLES.includes(name),
+  )
   const unknown = ours.find((name) => !vars.includes(name))
   if (unknown !== undefined)
-    return problem(where, `the variable ${unknown} is not among vars: ${vars.join(', ')}`)
+    return problem(
+      where,
+      `unknown variable ${unknown}, expected one of ${vars.join(', ')}; add it to vars`,
+    )
   const values = Object.fromEntries(ours.map((name) => [name, state[name]]))
   const variables = readFields(values, where, 0)
   if (variables._tag === 'Left') return variables
@@ -201,29 +229,35 @@ const readState = (state: unknown, vars: readonly string[], where: string): Read
 }
 
 const readVars = (vars: unknown): Read<readonly string[]> => {
-  if (!Array.isArray(vars)) return problem('vars', `${show(vars)}, expected a list of names`)
+  if (!Array.isArray(vars))
+    return problem('vars', `found ${show(vars)}, expected an array of variable names`)
   const names = every<unknown, string>(vars, (name, at) =>
-    typeof name === 'string' ? right(name) : problem(`vars[${at}]`, `${show(name)} is no name`),
+    typeof name === 'string'
+      ? right(name)
+      : problem(`vars[${at}]`, `found ${show(name)}, expected a string`),
   )
   if (names._tag === 'Left') return names
-  return right([...new Set(names.right)].filter((name) => !OF_THE_TOOL.includes(name)))
+  return right([...new Set(names.right)].filter((name) => !TOOL_VARIABLES.includes(name)))
 }
 
 const readVarTypes = (meta: unknown): Readonly<Record<string, string>> =>
   Object.fromEntries(
     Object.entries(objectOr(objectOr(meta)['varTypes'])).flatMap(([name, type]) =>
-      typeof type === 'string' && !OF_THE_TOOL.includes(name) ? [[name, type] as const] : [],
+      typeof type === 'string' && !TOOL_VARIABLES.includes(name) ? [[name, type] as const] : [],
     ),
   )
 
 const readTrace = (document: unknown): Read<ItfTrace> => {
   if (!isObject(document))
-    return problem('the document', `${show(document)}, expected an object with vars and states`)
+    return problem(
+      'the document',
+      `found ${show(document)}, expected an object with vars and states`,
+    )
   const vars = readVars(document['vars'])
   if (vars._tag === 'Left') return vars
   const states = document['states']
   if (!Array.isArray(states) || states.length === 0)
-    return problem('states', `${show(states)}, expected a list of at least one state`)
+    return problem('states', `found ${show(states)}, expected a non-empty array of states`)
   const read = every<unknown, ItfState>(states, (state, at) =>
     readState(state, vars.right, `states[${at}]`),
   )
@@ -231,7 +265,7 @@ const readTrace = (document: unknown): Read<ItfTrace> => {
   const loop = document['loop']
   const isState = typeof loop === 'number' && Object.hasOwn(states, `${loop}`)
   if (loop !== undefined && !isState)
-    return problem('loop', `${show(loop)}, expected the number of a state`)
+    return problem('loop', `found ${show(loop)}, expected the index of a state`)
   return right({
     varTypes: readVarTypes(document['#meta']),
     vars: vars.right,
@@ -240,18 +274,24 @@ const readTrace = (document: unknown): Read<ItfTrace> => {
   })
 }
 
-/** Reads one trace from a document of JSON. */
+/** Reads one ITF trace from parsed JSON. Returns the trace or the first error. */
 export const readItf = (document: unknown): Read<ItfTrace> => {
   if (!Array.isArray(document)) return readTrace(document)
   return document.length === 1
     ? readTrace(document[0])
-    : problem('the document', `a list of ${document.length} traces, expected one`)
+    : problem(
+        'the document',
+        `found ${document.length} traces, expected exactly one; put each trace in its own file`,
+      )
 }
 
 const inOrder = (texts: readonly string[]): string =>
   texts.toSorted((a, b) => (a < b ? -1 : Number(a > b))).join(',')
 
-/** A value as text; equal values give equal text, since sets, maps and records are sorted by it. */
+/**
+ * Serializes a value as canonical JSON. Sets, maps, and records are sorted, so equal values produce
+ * equal strings.
+ */
 export const itfText = (value: ItfValue): string => {
   if (typeof value === 'bigint') return `{"#bigint":"${value}"}`
   if (typeof value !== 'object') return JSON.stringify(value)
@@ -287,17 +327,17 @@ const stateText = (vars: readonly string[], state: ItfState, index: number): str
     `"${PICKS_VARIABLE}":${options}`,
     ...vars.map(
       (name) =>
-        `${JSON.stringify(name)}:${itfText(state.variables[name] ?? brokenInvariant(`${name} has no value`))}`,
+        `${JSON.stringify(name)}:${itfText(state.variables[name] ?? invariantViolated(`${name} has no value`))}`,
     ),
   ].join(',')}}`
 }
 
-/** Writes a trace, a state on each line. */
+/** Serializes a trace as an ITF document with one state per line. */
 export const writeItf = ({ varTypes, vars, states, loop }: ItfTrace): string =>
   [
     '{',
     `"#meta":${JSON.stringify({ format: 'ITF', varTypes })},`,
-    `"vars":${JSON.stringify([...OF_THE_TOOL, ...vars])},`,
+    `"vars":${JSON.stringify([...TOOL_VARIABLES, ...vars])},`,
     ...(loop === null ? [] : [`"loop":${loop},`]),
     '"states":[',
     states.map((state, at) => stateText(vars, state, at)).join(',\n'),

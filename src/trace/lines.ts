@@ -1,29 +1,33 @@
-/** Newline-delimited text in UTF-8, which comes in pieces, as lines: as many at a time as a piece completes. */
+/** Splits a stream of UTF-8 chunks into numbered lines, yielding one batch of lines per chunk. */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { isLeft, left, right } from 'fp-ts/lib/Either.js'
 import { jsonValue } from './Json.ts'
 
-/** What is wrong with a trace: what, what was expected, what to do. */
+/** An error in a trace file. The message gives the actual input, the expected input, and a fix. */
 export interface TraceProblem {
-  /** From 1; absent where the whole is concerned. */
+  /** The 1-based line number. Absent if the error concerns the whole file. */
   readonly line?: number
   readonly message: string
 }
 
-/** Some lines in their order, or why there are no more. */
+/** A batch of consecutive lines, or the error that ends the stream. */
 export type Lines<Line, Problem = TraceProblem> = Either<
   Problem,
   {
     readonly lines: readonly Line[]
-    /** The number of the last line of all, if its writer was cut off within: it is left out. */
+    /**
+     * The number of the file's last line, if that line was only partially written and was skipped.
+     */
     readonly tornLine?: number
-    /** Of a text that is still being written, there is no more just now: an empty piece said so. */
+    /**
+     * Set when the reader has caught up with a file that is still being written (an empty chunk).
+     */
     readonly pauses?: true
   }
 >
 
 export interface NumberedText {
-  /** From 1. */
+  /** The 1-based line number. */
   readonly number: number
   readonly text: string
 }
@@ -34,7 +38,9 @@ const BYTE_ORDER_MARK = /^\ufeff/
 const decoder = () => new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
 const utf8 = decoder()
 
-/** The slow way, which tells the line. */
+/**
+ * Decodes one line at a time, which is slower but locates the first line that is not valid UTF-8.
+ */
 const lineByLine = (bytes: Uint8Array): Either<string, string> => {
   const lines: string[] = []
   for (let start = 0, end = 0; start < bytes.length; start = end) {
@@ -49,11 +55,10 @@ const lineByLine = (bytes: Uint8Array): Either<string, string> => {
 }
 
 /**
- * The text that bytes are in UTF-8, without a character that their end cuts off.
- *
- * @returns left: the lines before the first that is none
+ * Decodes UTF-8, dropping an incomplete character at the end. If the bytes are invalid, returns
+ * `left` with the text that precedes the first invalid line.
  */
-export const textOfUtf8 = (bytes: Uint8Array): Either<string, string> => {
+export const decodeUtf8 = (bytes: Uint8Array): Either<string, string> => {
   try {
     return right(utf8.decode(bytes))
   } catch {
@@ -61,77 +66,82 @@ export const textOfUtf8 = (bytes: Uint8Array): Either<string, string> => {
   }
 }
 
-export const notUtf8 = 'not UTF-8, expected text in UTF-8; convert it, or mend what writes it'
+export const notUtf8 = 'invalid UTF-8; convert the file to UTF-8, or fix the program that writes it'
 
-/** Whole lines, and at the end what is left; also a line of more than so many bytes, which ends all. */
-async function* wholeLines(
-  pieces: AsyncIterable<Uint8Array>,
-  most: number,
+/**
+ * Regroups chunks so that each ends with a newline, except possibly the last. Passes empty chunks
+ * through. Stops early if an unterminated line exceeds `maxBytes`.
+ */
+async function* alignToLines(
+  chunks: AsyncIterable<Uint8Array>,
+  maxBytes: number,
 ): AsyncGenerator<Uint8Array, void> {
-  let begun: Uint8Array[] = []
+  let pending: Uint8Array[] = []
   let length = 0
-  for await (const piece of pieces) {
-    if (piece.length === 0) {
-      yield piece
+  for await (const chunk of chunks) {
+    if (chunk.length === 0) {
+      yield chunk
       continue
     }
-    const end = piece.lastIndexOf(NEWLINE) + 1
+    const end = chunk.lastIndexOf(NEWLINE) + 1
     if (end > 0) {
-      yield joined([...begun, piece.subarray(0, end)])
-      begun = []
+      yield joined([...pending, chunk.subarray(0, end)])
+      pending = []
       length = 0
     }
-    begun.push(piece.subarray(end))
-    length += piece.length - end
-    if (length > most) break
+    pending.push(chunk.subarray(end))
+    length += chunk.length - end
+    if (length > maxBytes) break
   }
-  if (length > 0) yield joined(begun)
+  if (length > 0) yield joined(pending)
 }
 
-const joined = (pieces: readonly Uint8Array[]): Uint8Array => {
-  const whole = new Uint8Array(pieces.reduce((sum, { length }) => sum + length, 0))
+const joined = (chunks: readonly Uint8Array[]): Uint8Array => {
+  const result = new Uint8Array(chunks.reduce((sum, { length }) => sum + length, 0))
   let at = 0
-  for (const piece of pieces) {
-    whole.set(piece, at)
-    at += piece.length
+  for (const chunk of chunks) {
+    result.set(chunk, at)
+    at += chunk.length
   }
-  return whole
+  return result
 }
 
-const tooLong = (line: number, longest: number): TraceProblem => ({
+const tooLong = (line: number, maxLength: number): TraceProblem => ({
   line,
-  message: `the line is longer than ${longest} characters, expected newline-delimited JSON; write one object on each line`,
+  message: `the line is longer than ${maxLength} characters, expected newline-delimited JSON; write one object per line`,
 })
 
-/** The lines of a text that are not blank, up to one that is too long. */
-const numbered = (texts: readonly string[], from: number, longest: number) => {
-  const excess = texts.findIndex((text) => text.length > longest)
+/**
+ * Numbers the non-blank lines, starting at `from`. Stops with an error at a line that is too long.
+ */
+const numbered = (texts: readonly string[], from: number, maxLength: number) => {
+  const excess = texts.findIndex((text) => text.length > maxLength)
   const lines: NumberedText[] = []
   for (let k = 0; k < (excess < 0 ? texts.length : excess); k++) {
     const text = texts[k] ?? ''
     if (/\S/.test(text)) lines.push({ number: from + k, text })
   }
-  return excess < 0 ? { lines } : { lines, problem: tooLong(from + excess, longest) }
+  return excess < 0 ? { lines } : { lines, problem: tooLong(from + excess, maxLength) }
 }
 
 /**
- * The lines of a text that are not blank. A last line without its newline is complete if it is JSON: no
- * beginning of an object is.
+ * Yields the non-blank lines of a UTF-8 stream in batches, ending at the first error. A last line
+ * without a newline counts as complete if it parses, since no proper prefix of a JSON object does.
  *
- * @param longest in UTF-16 units: a file without newlines must not fill the memory
+ * @param maxLength the maximum line length in UTF-16 code units, which bounds memory use
  */
 export async function* linesOf(
-  pieces: AsyncIterable<Uint8Array>,
-  longest: number,
+  chunks: AsyncIterable<Uint8Array>,
+  maxLength: number,
 ): AsyncGenerator<Lines<NumberedText>, void> {
   let from = 1
-  // No unit takes more than three bytes.
-  for await (const bytes of wholeLines(pieces, 3 * longest)) {
+  // A UTF-16 code unit takes at most three bytes in UTF-8.
+  for await (const bytes of alignToLines(chunks, 3 * maxLength)) {
     if (bytes.length === 0 && from > 1) yield right({ lines: [], pauses: true })
-    const decoded = textOfUtf8(bytes)
+    const decoded = decodeUtf8(bytes)
     const text = isLeft(decoded) ? decoded.left : decoded.right
     const texts = (from === 1 ? text.replace(BYTE_ORDER_MARK, '') : text).split('\n')
-    const { lines, problem } = numbered(texts, from, longest)
+    const { lines, problem } = numbered(texts, from, maxLength)
     from += texts.length - 1
     const last = lines.at(-1)
     if (problem === undefined && last?.number === from && jsonValue(last.text) === undefined)

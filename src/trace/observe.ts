@@ -1,6 +1,5 @@
-/** What our own core logs of itself: its servers and its steps in the words of the trace. */
+/** Converts the states and steps of the Raft core to raft-trace lines. */
 import { sameServers } from '../raft/Configuration.ts'
-import { durableIndex } from '../raft/AsynchronousStorage.ts'
 import { type Effect, logChangeOf } from '../raft/Effect.ts'
 import type { Label } from '../raft/Actions.ts'
 import { lastTerm, slice, toEntries } from '../raft/Log.ts'
@@ -16,7 +15,7 @@ import {
 import { isObject } from './Codec.ts'
 import type {
   ObservedMessage,
-  ObservedPiece,
+  ObservedChunk,
   ObservedSession,
   ObservedSnapshot,
   ObservedState,
@@ -31,21 +30,22 @@ import {
   VERSION,
 } from './RaftTrace.ts'
 import type { Json, Session, SnapshotChunk } from '../raft/StateMachine.ts'
+import { durableIndex } from '../raft/Storage.ts'
 import { forEachKind, type Variables, variables } from './Variables.ts'
 
 const kinds = Object.entries(variables)
 
-/** The variables that a server has in its role. */
-const held = ({ currentTerm, votedFor, commitIndex, lastApplied, role }: Server) => {
+/** Returns the variables that the server has in its current role. */
+const ownVariables = ({ currentTerm, votedFor, commitIndex, lastApplied, role }: Server) => {
   const { _tag, ...ofRole } = role
   return { currentTerm, votedFor, commitIndex, lastApplied, role: _tag, ...ofRole }
 }
 
-/** Every variable of a server: those of another role say nothing. */
+/** Returns all of a server's variables. Variables of other roles have their default values. */
 export const variablesOf = (constants: Constants, server: Server): Variables => {
   const peers = peersOf(constants, server.id)
-  const nothing = forEachKind(variables, (kind) => kind.nothing(peers)) as Variables
-  return { ...nothing, ...held(server) }
+  const defaults = forEachKind(variables, (kind) => kind.defaultValue(peers)) as Variables
+  return { ...defaults, ...ownVariables(server) }
 }
 
 const snapshotOf = ({ snapshot }: Server): Required<ObservedSnapshot> => {
@@ -53,11 +53,11 @@ const snapshotOf = ({ snapshot }: Server): Required<ObservedSnapshot> => {
   return { lastIncludedIndex, lastIncludedTerm, configuration }
 }
 
-/** How far the log is written, where a server goes on meanwhile. */
+/** Returns durableIndex with AsynchronousStorage, and an empty object otherwise. */
 const storedOf = (s: Server): Pick<ObservedState, 'durableIndex'> =>
   s.stored.length === 0 ? {} : { durableIndex: durableIndex(s) }
 
-/** All that a line can show of a server's variables. */
+/** Returns the complete state of a server in the trace format. */
 export const stateOf = (constants: Constants, server: Server) => ({
   ...variablesOf(constants, server),
   log: toEntries(server.log),
@@ -65,7 +65,10 @@ export const stateOf = (constants: Constants, server: Server) => ({
   snapshot: snapshotOf(server),
 })
 
-/** What a variable has become, if it has changed; of the peers, for those for whom it has. */
+/**
+ * Returns a variable's new value, or undefined if it is unchanged. For a per-peer variable, returns
+ * only the peers whose value changed.
+ */
 const changeOf = (was: unknown, is: unknown): unknown => {
   if (was === is || (Array.isArray(is) && String(is) === String(was))) return undefined
   if (!isObject(was) || !isObject(is)) return is
@@ -73,35 +76,42 @@ const changeOf = (was: unknown, is: unknown): unknown => {
   return changed.length === 0 ? undefined : Object.fromEntries(changed)
 }
 
-/** The variables that are not the same after a step. */
+/** Returns the variables that a step changed, with their new values. */
 const changedVariables = (
   constants: Constants,
   before: Server,
   after: Server,
 ): Partial<Variables> => {
-  const was: Readonly<Record<string, unknown>> = held(before)
-  const is: Readonly<Record<string, unknown>> = held(after)
-  const changes = kinds.flatMap(([name, { nothing }]) => {
+  const was: Readonly<Record<string, unknown>> = ownVariables(before)
+  const is: Readonly<Record<string, unknown>> = ownVariables(after)
+  const changes = kinds.flatMap(([name, { defaultValue }]) => {
     if (was[name] === is[name]) return []
-    const none = nothing(peersOf(constants, after.id))
+    const none = defaultValue(peersOf(constants, after.id))
     const change = changeOf(name in was ? was[name] : none, name in is ? is[name] : none)
     return change === undefined ? [] : [[name, change] as const]
   })
   return Object.fromEntries(changes)
 }
 
-/** Up to where the effects have left the log in place, or put a snapshot there. */
-const kept = (before: Server, { log, snapshot }: Server, effects: readonly Effect[]): Index => {
-  const least = effects.reduce(
+/**
+ * Returns the last index of the log prefix that the step left unchanged or that the snapshot
+ * covers.
+ */
+const unchangedThrough = (
+  before: Server,
+  { log, snapshot }: Server,
+  effects: readonly Effect[],
+): Index => {
+  const minKept = effects.reduce(
     (index, effect) => Math.min(index, logChangeOf(effect)?.keep ?? index),
     Math.min(before.log.length, log.length),
   )
-  return Math.max(least, snapshot.lastIncludedIndex)
+  return Math.max(minKept, snapshot.lastIncludedIndex)
 }
 
 /**
- * The variables that a step changed, and of the log the tail that it wrote, so that a line costs
- * what the step did and not what the log holds.
+ * Returns the state to log for a step: the changed variables and the rewritten tail of the log. The
+ * size of a line therefore does not grow with the length of the log.
  */
 export const changes = (
   constants: Constants,
@@ -109,7 +119,7 @@ export const changes = (
   after: Server,
   effects: readonly Effect[],
 ): ObservedState => {
-  const from = kept(before, after, effects) + 1
+  const from = unchangedThrough(before, after, effects) + 1
   return {
     ...changedVariables(constants, before, after),
     ...(before.log !== after.log && {
@@ -120,27 +130,34 @@ export const changes = (
   }
 }
 
+/** Returns the messages that the effects send, in order. */
 export const sentIn = (effects: readonly Effect[]): readonly Message[] =>
   effects.flatMap((effect) => (effect._tag === 'Send' ? [effect.message] : []))
 
 const isCommand = (state: Json): state is Command | null =>
   state === null || typeof state === 'string'
 
-const shownSession = ({ response, ...session }: Session): readonly Required<ObservedSession>[] =>
+const observedSession = ({
+  response,
+  ...session
+}: Session): readonly Required<ObservedSession>[] =>
   isCommand(response) ? [{ ...session, response }] : []
 
-const shownPiece = (piece: SnapshotChunk): ObservedPiece | null => {
-  if ('state' in piece) return isCommand(piece.state) ? { state: piece.state } : null
-  const sessions = piece.sessions.flatMap(shownSession)
-  return sessions.length === piece.sessions.length ? { sessions } : null
+const observedChunk = (chunk: SnapshotChunk): ObservedChunk | null => {
+  if ('state' in chunk) return isCommand(chunk.state) ? { state: chunk.state } : null
+  const sessions = chunk.sessions.flatMap(observedSession)
+  return sessions.length === chunk.sessions.length ? { sessions } : null
 }
 
-/** A message as a line shows it: of a snapshot's data only what the specification's machine has. */
-export const shown = (message: Message): ObservedMessage => {
+/**
+ * Converts a message to the trace format. Omits a snapshot's data unless its state and responses
+ * are strings or null, because the specification models the state machine as a register.
+ */
+export const observedMessage = (message: Message): ObservedMessage => {
   if (message.type !== 'InstallSnapshotRequest') return message
   const { data, ...rest } = message
-  const pieces = data.flatMap((piece) => shownPiece(piece) ?? [])
-  return pieces.length === data.length ? { ...rest, data: pieces } : rest
+  const chunks = data.flatMap((chunk) => observedChunk(chunk) ?? [])
+  return chunks.length === data.length ? { ...rest, data: chunks } : rest
 }
 
 const messageOf = (labels: readonly Label[]): Message | undefined =>
@@ -152,7 +169,10 @@ const argumentsOf = (label: Label): ObservedArguments => {
   return args
 }
 
-/** Of several actions only what was asked for is told: the state and the sends show the rest. */
+/**
+ * Returns the arguments to log for a step, which are those of its first action. Omits them if that
+ * action is a send followed by other actions, since `sent` identifies each send.
+ */
 const argumentsOfAll = (labels: readonly Label[]): ObservedArguments => {
   const [first, ...others] = labels
   if (first === undefined) return {}
@@ -160,8 +180,8 @@ const argumentsOfAll = (labels: readonly Label[]): ObservedArguments => {
 }
 
 /**
- * One action, or several: then in order, and of one in a row the name once, since internal actions
- * run to their fixed point, and `sent` tells the sends apart.
+ * Returns `action` for a single action and `actions` for several. Consecutive repeats are listed
+ * once, because internal actions run to a fixed point and `sent` lists the individual sends.
  */
 const actionsOf = (labels: readonly Label[]): Pick<TraceLine, 'action' | 'actions'> => {
   const [first] = labels
@@ -170,16 +190,16 @@ const actionsOf = (labels: readonly Label[]): Pick<TraceLine, 'action' | 'action
   return { actions: names.filter((name, k) => name !== names[k - 1]) }
 }
 
-/** A step of the core, as it is logged. */
+/** One step of the core, with the information needed to log it. */
 export interface LoggedStep {
   readonly before: Server
   readonly after: Server
   readonly effects: readonly Effect[]
-  /** Not empty. */
+  /** The actions that the step took. Must not be empty. */
   readonly labels: readonly Label[]
 }
 
-/** The line of a step. */
+/** Returns the trace line for a step, with its actions, changed state, and messages. */
 export const lineOf = (constants: Constants, step: LoggedStep): TraceLine => {
   const message = messageOf(step.labels)
   const args = argumentsOfAll(step.labels)
@@ -188,13 +208,16 @@ export const lineOf = (constants: Constants, step: LoggedStep): TraceLine => {
     server: step.after.id,
     ...actionsOf(step.labels),
     ...(Object.keys(args).length > 0 && { args }),
-    ...(message !== undefined && { message: shown(message) }),
+    ...(message !== undefined && { message: observedMessage(message) }),
     ...(Object.keys(state).length > 0 && { state }),
-    sent: sentIn(step.effects).map(shown),
+    sent: sentIn(step.effects).map(observedMessage),
   }
 }
 
-/** The line of a restart: what was lost, and that what is durable was not. */
+/**
+ * Returns the trace line for a restart. The line always includes currentTerm, votedFor, and the end
+ * of the log, so that `check` can verify that they survived the crash.
+ */
 export const restartLine = (constants: Constants, before: Server, after: Server): TraceLine => ({
   server: after.id,
   action: 'Restart',
@@ -211,7 +234,10 @@ export const restartLine = (constants: Constants, before: Server, after: Server)
   sent: [],
 })
 
-/** The header of a trace of our own core, in a cluster with these constants. */
+/**
+ * Returns the trace header for a cluster with the given constants. `origin` optionally adds the
+ * implementation's name and a random seed.
+ */
 export const headerWith = (
   { servers, initialVoters, maxSessions, options }: Constants,
   origin: Pick<TraceHeader, 'implementation' | 'seed'> = {},

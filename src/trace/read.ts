@@ -1,21 +1,21 @@
 /**
- * Reads a raft-trace as a stream: text comes in pieces, decoded lines go out in batches, and
- * nothing is kept, so that a trace may be longer than the memory.
+ * Reads a raft-trace as a stream, turning chunks of bytes into batches of validated lines. Lines
+ * are not accumulated, so a trace can be larger than memory.
  */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { isLeft, isRight, left, map, right } from 'fp-ts/lib/Either.js'
-import { misplaced } from './Arguments.ts'
-import type { Codec } from './Codec.ts'
-import { contradictionIn } from '../raft/Combination.ts'
+import { checkArguments } from './Arguments.ts'
+import { type Codec, isObject } from './Codec.ts'
+import { findOptionConflict } from '../raft/Combination.ts'
 import { decodeValue, show } from './explain.ts'
 import { startOf } from './initial.ts'
-import { parseJson } from './Json.ts'
+import { jsonValue, parseJson } from './Json.ts'
 import { linesOf, type Lines, type NumberedText, type TraceProblem } from './lines.ts'
 import type { ObservedMessage, ObservedState } from './Observed.ts'
 import { FORMAT, TraceHeader, TraceLine, VERSION } from './RaftTrace.ts'
 import { isEtcdLine, openEtcd } from './readEtcd.ts'
-import { sharingLogs } from './sharingLogs.ts'
-import { type Kind, variables } from './Variables.ts'
+import { withLogCache } from './sharingLogs.ts'
+import { type ValueKind, variables } from './Variables.ts'
 
 export interface NumberedLine {
   readonly number: number
@@ -24,30 +24,31 @@ export interface NumberedLine {
 
 export interface OpenTrace {
   readonly header: TraceHeader
-  /** To be read once, with `for await`; reading to the end, or breaking off, closes the text. */
+  /** Iterate once with `for await`. Finishing or leaving the loop closes the input. */
   readonly batches: AsyncIterable<Lines<NumberedLine>> | readonly Lines<NumberedLine>[]
-  /** For who does not read the batches at all. */
+  /** Closes the input. Needed only if `batches` is never iterated. */
   readonly close: () => Promise<void>
 }
 
-const kinds: Readonly<Partial<Record<string, Kind<unknown>>>> = variables
+const kinds: Readonly<Partial<Record<string, ValueKind<unknown>>>> = variables
 
-/** In UTF-16 units. */
-export const LONGEST_LINE = 1 << 24
+/** The default maximum line length, in UTF-16 code units. */
+export const MAX_LINE_LENGTH = 1 << 24
 
 const decode = <A>(
   codec: Codec<A>,
-  whole: string,
+  subject: string,
   { text, number }: NumberedText,
 ): Either<TraceProblem, A> => {
-  const value = parseJson(text, 'one JSON object on the line')
-  if (isLeft(value)) return left({ line: number, message: `${value.left}; correct or remove it` })
-  const decoded = decodeValue(codec, whole, value.right)
+  const value = parseJson(text, 'one JSON object per line')
+  if (isLeft(value))
+    return left({ line: number, message: `${value.left}; correct or remove the line` })
+  const decoded = decodeValue(codec, subject, value.right)
   return isLeft(decoded) ? left({ line: number, message: decoded.left }) : decoded
 }
 
-/** The servers that a value of a state names. */
-const namedBy = (name: string, value: unknown): readonly (string | null)[] => {
+/** Returns the server IDs that occur in the value of a state variable. */
+const serversIn = (name: string, value: unknown): readonly (string | null)[] => {
   switch (kinds[name]?.kind) {
     case 'server':
       return [value as string | null]
@@ -60,19 +61,25 @@ const namedBy = (name: string, value: unknown): readonly (string | null)[] => {
   }
 }
 
-const strangerIn = (servers: ReadonlySet<string>, state: ObservedState): string | null => {
+const unknownServerInState = (
+  servers: ReadonlySet<string>,
+  state: ObservedState,
+): string | null => {
   for (const name in state) {
     const value = state[name as keyof ObservedState]
     if (typeof value === 'number') continue
-    const unknown = namedBy(name, value).find((id) => id !== null && !servers.has(id))
+    const unknown = serversIn(name, value).find((id) => id !== null && !servers.has(id))
     if (unknown !== undefined)
-      return `state.${name} ${unknown === value ? 'is' : 'names'} ${show(unknown)}`
+      return `state.${name} ${unknown === value ? 'is' : 'contains'} ${show(unknown)}`
   }
   return null
 }
 
-/** Of what a leader keeps for each peer, many systems have one for the leader itself. It says nothing. */
-const withoutItself = (line: TraceLine): TraceLine => {
+/**
+ * Removes a server's entry for itself from per-peer variables such as matchIndex. Many
+ * implementations keep such an entry, but the specification does not.
+ */
+const withoutSelfEntries = (line: TraceLine): TraceLine => {
   const { server, state } = line
   const own = Object.keys(state ?? {}).filter(
     (name) => kinds[name]?.kind === 'perPeer' && server in (state?.[name as 'nextIndex'] ?? {}),
@@ -85,8 +92,11 @@ const withoutItself = (line: TraceLine): TraceLine => {
   return { ...line, state: { ...state, ...(Object.fromEntries(others) as ObservedState) } }
 }
 
-/** The first server that the header does not name, with where it is. */
-const stranger = (servers: ReadonlySet<string>, line: TraceLine): string | null => {
+/**
+ * Describes the first server ID in the line that is not in `servers`, or returns null if there is
+ * none.
+ */
+const unknownServerInLine = (servers: ReadonlySet<string>, line: TraceLine): string | null => {
   const unknown = (id: string | undefined): id is string => id !== undefined && !servers.has(id)
   const inMessage = (m: ObservedMessage): boolean => unknown(m.source) || unknown(m.dest)
   const which = (where: string, m: ObservedMessage): string =>
@@ -95,47 +105,66 @@ const stranger = (servers: ReadonlySet<string>, line: TraceLine): string | null 
   const { j, newVoters = [] } = line.args ?? {}
   if (unknown(j)) return `args.j is ${show(j)}`
   const voter = newVoters.find(unknown)
-  if (voter !== undefined) return `args.newVoters has ${show(voter)}`
+  if (voter !== undefined) return `args.newVoters contains ${show(voter)}`
   if (line.message !== undefined && inMessage(line.message)) return which('message', line.message)
   const sent = line.sent ?? []
   const at = sent.findIndex(inMessage)
   const wrong = sent[at]
   if (wrong !== undefined) return which(`sent[${at}]`, wrong)
-  return line.state === undefined ? null : strangerIn(servers, line.state)
+  return line.state === undefined ? null : unknownServerInState(servers, line.state)
 }
 
-/** Decodes the lines after the header, and holds their servers to those of the header. */
+/**
+ * Returns a decoder for the lines after the header, which also validates server IDs and arguments.
+ */
 const lineDecoder = (header: TraceHeader) => {
   const servers = new Set(header.servers)
-  const decodeLine = sharingLogs((numbered) => decode(TraceLine, 'the line', numbered))
+  const decodeLine = withLogCache((numbered) => decode(TraceLine, 'the line', numbered))
   return (numbered: NumberedText): Either<TraceProblem, NumberedLine> => {
     const decoded = decodeLine(numbered)
     if (decoded._tag === 'Left') return decoded
-    const unknown = stranger(servers, decoded.right)
+    const unknown = unknownServerInLine(servers, decoded.right)
     const message =
       unknown === null
-        ? misplaced(decoded.right)
-        : `${unknown}, expected a server of the header: ${header.servers.join(', ')}; add it there or correct it here`
+        ? checkArguments(decoded.right)
+        : `${unknown}, expected a server listed in the header (${header.servers.join(', ')}); correct the ID or add it to the header`
     return message === null
-      ? right({ number: numbered.number, line: withoutItself(decoded.right) })
+      ? right({ number: numbered.number, line: withoutSelfEntries(decoded.right) })
       : left({ line: numbered.number, message })
   }
 }
 
-const beginning = `a trace begins with {"format":"${FORMAT}","version":${VERSION},"servers":[...]}`
+const headerHint = `a trace must begin with a header: {"format":"${FORMAT}","version":${VERSION},"servers":[...]}`
 
-/** What the initial state of a server lacks, or has wrong, under the options of the header. */
-export const lackingStart = (header: TraceHeader): string | undefined => {
+/**
+ * Returns an error message for the first server whose state in `header.initial` is incomplete or
+ * inconsistent under the header's options. Returns undefined if all are valid.
+ */
+export const checkInitialStates = (header: TraceHeader): string | undefined => {
   const wrong = header.servers.map((id) => startOf(header, id)).find(isLeft)
   return wrong?.left
 }
 
+const EVENT_KEYS = ['server', 'action', 'actions', 'state']
+
+const looksLikeEvent = (value: unknown): boolean =>
+  isObject(value) && !('format' in value) && EVENT_KEYS.some((key) => key in value)
+
+const missingHeader = (line: number): TraceProblem => {
+  const example = JSON.stringify({ format: FORMAT, version: VERSION, servers: ['s1', 's2', 's3'] })
+  return {
+    line,
+    message: `missing header. Line ${line} looks like an event. Add this line above it, with your own server IDs: ${example}`,
+  }
+}
+
 const decodeHeader = (first: NumberedText): Either<TraceProblem, TraceHeader> => {
+  if (looksLikeEvent(jsonValue(first.text))) return left(missingHeader(first.number))
   const header = decode(TraceHeader, 'the header', first)
   if (header._tag === 'Left')
     return left({
       ...header.left,
-      message: `${header.left.message}; ${beginning}`,
+      message: `${header.left.message} (${headerHint})`,
     })
   const { servers, initial = {}, initialVoters = [] } = header.right
   const mentioned: readonly (readonly [where: string, ids: readonly string[]])[] = [
@@ -147,16 +176,19 @@ const decodeHeader = (first: NumberedText): Either<TraceProblem, TraceHeader> =>
     if (unknown !== undefined)
       return left({
         line: first.number,
-        message: `${where} has the unknown server ${show(unknown)}, expected only ${servers.join(', ')}`,
+        message: `${where} has the unknown server ${show(unknown)}, expected one of ${servers.join(', ')}; correct the ID or add it to "servers"`,
       })
   }
-  const lacking = lackingStart(header.right)
-  if (lacking !== undefined) return left({ line: first.number, message: lacking })
-  const message = contradictionIn(header.right.options ?? [])
+  const invalidStart = checkInitialStates(header.right)
+  if (invalidStart !== undefined) return left({ line: first.number, message: invalidStart })
+  const message = findOptionConflict(header.right.options ?? [])
   return message === undefined ? header : left({ line: first.number, message })
 }
 
-/** @param first the text of the header, which a process may write again when it restarts */
+/**
+ * Decodes batches of lines, ending at the first error. Skips lines equal to `first`, the header's
+ * text, because a process may write its header again after a restart.
+ */
 async function* decoded(
   header: TraceHeader,
   first: string,
@@ -183,7 +215,7 @@ async function* decoded(
   }
 }
 
-/** What was read of a text, and the rest of it. */
+/** Yields a batch that was already read, followed by the rest of the stream. */
 async function* resumed(
   first: Lines<NumberedText>,
   rest: AsyncGenerator<Lines<NumberedText>, void>,
@@ -196,13 +228,15 @@ async function* resumed(
   }
 }
 
-/** What was cut off at its first line, or tells of a start alone, is never to be taken for good. */
+/** The error for a trace without a complete event, which must not be reported as conforming. */
 export const noEvent: TraceProblem = {
-  message: 'the trace has no complete event, expected at least one; nothing could be checked',
+  message:
+    'the trace has no complete event, expected at least one; make sure that the servers log their steps and flush their output',
 }
 
 const empty = left({
-  message: 'the file is empty, expected a raft-trace: a header and at least one line',
+  message:
+    'the file is empty, expected a raft-trace; write a header line followed by one line per event',
 })
 
 const openAfter = async (
@@ -211,7 +245,11 @@ const openAfter = async (
 ): Promise<Either<TraceProblem, Omit<OpenTrace, 'close'>>> => {
   if (isLeft(batch)) return batch
   const [first, ...lines] = batch.right.lines
-  if (first === undefined) return left({ line: 1, message: `the header is cut off, ${beginning}` })
+  if (first === undefined)
+    return left({
+      line: 1,
+      message: `the first line is incomplete or invalid JSON (${headerHint})`,
+    })
   if (isEtcdLine(first.text)) return openEtcd(resumed(batch, rest))
   return map((header: TraceHeader) => ({
     header,
@@ -220,17 +258,18 @@ const openAfter = async (
 }
 
 /**
- * Reads the header of a trace, and opens the rest of it. A text whose first line is one of the trace
- * log of etcd's Raft is read as such.
+ * Reads and validates the header of a trace. Returns the header with a stream of the remaining
+ * lines, or the first error. If the first line is an etcd trace event, translates the whole input
+ * from etcd's format instead.
  *
- * @param pieces the text in UTF-8, cut anywhere
- * @param longestLine in UTF-16 units; a longer one is refused
+ * @param chunks the UTF-8 input, split at arbitrary points
+ * @param maxLineLength the maximum line length in UTF-16 code units
  */
 export const openTrace = async (
-  pieces: AsyncIterable<Uint8Array>,
-  longestLine = LONGEST_LINE,
+  chunks: AsyncIterable<Uint8Array>,
+  maxLineLength = MAX_LINE_LENGTH,
 ): Promise<Either<TraceProblem, OpenTrace>> => {
-  const texts = linesOf(pieces, longestLine)
+  const texts = linesOf(chunks, maxLineLength)
   const close = async (): Promise<void> => void (await texts.return())
   const first = await texts.next()
   const opened = await openAfter(first.value ?? empty, texts)

@@ -1,4 +1,6 @@
-/** Reads the trace log of etcd's Raft (`go.etcd.io/raft/v3`, built with the tag `with_tla`). */
+/**
+ * Reads the trace log that `go.etcd.io/raft/v3` writes when it is built with the `with_tla` tag.
+ */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { isLeft, left, right } from 'fp-ts/lib/Either.js'
 import { EtcdEvent, EtcdLine } from './EtcdEvent.ts'
@@ -6,37 +8,43 @@ import { traceOfEtcd, type NumberedEvent } from './etcd.ts'
 import { show } from './explain.ts'
 import { jsonValue, parseJson } from './Json.ts'
 import type { Lines, NumberedText, TraceProblem } from './lines.ts'
-import { MOST_SERVERS } from './RaftTrace.ts'
+import { MAX_SERVERS } from './RaftTrace.ts'
 import type { OpenTrace } from './read.ts'
 
-/** The log names its servers as it goes, so it is read whole before the first line is given out. */
-const MOST_EVENTS = 1_000_000
-/** Something stands for each entry of each message. */
-const MOST_ENTRIES = 10_000_000
+/** Bounds memory use. An etcd log has no header, so it must be read in full to find all servers. */
+const MAX_EVENTS = 1_000_000
+/** Bounds memory use. The translation allocates a placeholder for every entry of every message. */
+const MAX_ENTRIES = 10_000_000
 
-/** Whether a text is a line of this log. */
+/** Returns true if a line of text is an etcd trace event. */
 export const isEtcdLine = (text: string): boolean => EtcdLine.is(jsonValue(text))
 
 const KEYS =
-  'name, nid, state, role, log and conf, as state_trace.go of the library writes them, and no number above 1000000000'
+  'name, nid, state, role, log, and conf as written by state_trace.go in etcd-io/raft, with no integer above 1000000000'
 
-/** The event of a line; undefined for what else the same logger has written. */
+/** Parses a line of an etcd log. Returns undefined for a JSON line that is not a trace event. */
 const eventOf = ({
   number,
   text,
 }: NumberedText): Either<TraceProblem, NumberedEvent | undefined> => {
   const line = jsonValue(text)
-  // The logger writes a key as often as it is given: in lines of others that is no fault.
+  // Skip other log lines before checking for duplicate keys, which etcd's logger can produce.
   if (line !== undefined && !EtcdLine.is(line)) return right(undefined)
   const parsed = parseJson(text)
   if (isLeft(parsed)) return left({ line: number, message: parsed.left })
   const event = line?.event
   return EtcdEvent.is(event)
     ? right({ number, event })
-    : left({ line: number, message: `event is ${show(event)}, expected ${KEYS}` })
+    : left({
+        line: number,
+        message: `event is ${show(event)}, expected ${KEYS}; correct or remove the line`,
+      })
 }
 
-/** @param texts the whole text, from its first line on */
+/**
+ * Reads an entire etcd log, including its first line, and translates it to a raft-trace. Returns an
+ * error if the log is malformed, too large, or still being written.
+ */
 export const openEtcd = async (
   texts: AsyncIterable<Lines<NumberedText>>,
 ): Promise<Either<TraceProblem, Omit<OpenTrace, 'close'>>> => {
@@ -46,7 +54,10 @@ export const openEtcd = async (
   for await (const batch of texts) {
     if (isLeft(batch)) return batch
     const { lines, pauses, ...rest } = batch.right
-    if (pauses) return left({ message: 'the log of etcd is read whole; leave out --follow' })
+    if (pauses)
+      return left({
+        message: 'an etcd log must be read in full before it can be checked; run without --follow',
+      })
     end = rest
     for (const line of lines) {
       const event = eventOf(line)
@@ -54,23 +65,23 @@ export const openEtcd = async (
       if (event.right === undefined) continue
       events.push(event.right)
       entries += event.right.event.msg?.entries ?? 0
-      if (entries > MOST_ENTRIES)
+      if (entries > MAX_ENTRIES)
         return left({
           line: line.number,
-          message: `the messages up to here have more than ${MOST_ENTRIES} entries; check a first part of the log`,
+          message: `the messages up to this line contain more than ${MAX_ENTRIES} entries, the limit for an etcd log; truncate the file before this line`,
         })
     }
-    if (events.length > MOST_EVENTS)
+    if (events.length > MAX_EVENTS)
       return left({
-        message: `the log has more than ${MOST_EVENTS} events; check a first part of it`,
+        message: `the file has more than ${MAX_EVENTS} events, the limit for an etcd log; check a shorter prefix of the file`,
       })
   }
   const trace = traceOfEtcd(events)
   if (trace._tag === 'Left') return trace
   const { header, lines } = trace.right
-  if (header.servers.length > MOST_SERVERS)
+  if (header.servers.length > MAX_SERVERS)
     return left({
-      message: `the log names ${header.servers.length} servers, expected at most ${MOST_SERVERS}`,
+      message: `the log mentions ${header.servers.length} servers, expected at most ${MAX_SERVERS}; record a smaller cluster`,
     })
   return right({ header, batches: [right({ lines, ...end })] })
 }

@@ -1,4 +1,6 @@
-/** JSON Schema (draft 2020-12) from a walk over the codecs: the same verdict, for other tools. */
+/**
+ * Generates JSON Schema (draft 2020-12) from the codecs, so that other tools can validate traces.
+ */
 import type { ClosedForm, Form } from './Codec.ts'
 import { TraceHeader, TraceLine } from './RaftTrace.ts'
 
@@ -6,7 +8,7 @@ export type JsonSchema = { readonly [keyword: string]: unknown }
 
 const DRAFT = 'https://json-schema.org/draft/2020-12/schema'
 
-/** `a RequestVoteRequest` -> `RequestVoteRequest`, `the tail of a log` -> `TheTailOfALog`. */
+/** Converts a title to a `$defs` key: `a RequestVoteRequest` becomes `RequestVoteRequest`. */
 const definitionName = (title: string): string =>
   title
     .replace(/^an? /, '')
@@ -21,12 +23,12 @@ const objectSchema = (form: ClosedForm): JsonSchema => {
     properties: Object.fromEntries(form.fields.map(([key, field]) => [key, schemaOf(field.form)])),
     ...(needed.length > 0 && { required: needed }),
     additionalProperties: false,
-    ...notTogether(form.atMostOne),
+    ...mutuallyExclusive(form.atMostOne),
   }
 }
 
-/** No two of these keys. */
-const notTogether = (keys: readonly string[]): JsonSchema => {
+/** Returns a schema that rejects objects with more than one of the given keys. */
+const mutuallyExclusive = (keys: readonly string[]): JsonSchema => {
   const pairs = keys.flatMap((key, k) => keys.slice(k + 1).map((other) => [key, other]))
   const [first, ...others] = pairs.map((required): JsonSchema => ({ required }))
   if (first === undefined) return {}
@@ -41,11 +43,11 @@ type Compound = Extract<
 
 const leafSchema = (form: Leaf): JsonSchema => {
   switch (form._tag) {
-    case 'Whole':
-      return { type: 'integer', minimum: form.least, maximum: form.most }
-    case 'Text':
-      return { type: 'string', minLength: form.least }
-    case 'Flag':
+    case 'Integer':
+      return { type: 'integer', minimum: form.min, maximum: form.max }
+    case 'String':
+      return { type: 'string', minLength: form.min }
+    case 'Boolean':
       return { type: 'boolean' }
     case 'Constant':
       return { const: form.value }
@@ -56,7 +58,7 @@ const leafSchema = (form: Leaf): JsonSchema => {
   }
 }
 
-/** The schema of one form; objects are referred to by name, and defined beside it. */
+/** Returns the schema for a form. Closed objects become references into `$defs`. */
 const schemaOf = (form: Form): JsonSchema => {
   switch (form._tag) {
     case 'Nullable':
@@ -65,8 +67,8 @@ const schemaOf = (form: Form): JsonSchema => {
       return {
         type: 'array',
         items: schemaOf(form.of),
-        minItems: form.least,
-        ...(form.most < Infinity && { maxItems: form.most }),
+        minItems: form.min,
+        ...(form.max < Infinity && { maxItems: form.max }),
         uniqueItems: form.unique,
       }
     case 'Dictionary':
@@ -100,7 +102,9 @@ const closedForms = (form: Form): readonly ClosedForm[] => [
   ...partsOf(form).flatMap(closedForms),
 ]
 
-/** A whole schema document. */
+/**
+ * Returns a standalone schema document for a form, with a definition for each closed object in it.
+ */
 export const schemaDocument = (title: string, form: Form): JsonSchema => ({
   $schema: DRAFT,
   title,
@@ -110,9 +114,9 @@ export const schemaDocument = (title: string, form: Form): JsonSchema => ({
   ),
 })
 
-/** The first line of a trace. */
+/** Returns the schema for the header of a raft-trace. */
 export const headerSchema = (): JsonSchema =>
   schemaDocument('raft-trace 1: the header', TraceHeader.form)
 
-/** Every other line. */
+/** Returns the schema for the lines that follow the header. */
 export const lineSchema = (): JsonSchema => schemaDocument('raft-trace 1: a line', TraceLine.form)

@@ -1,44 +1,48 @@
 /**
- * Where each line shows the whole log, nearly all of a trace is entries that were read before. So a long log
- * that begins with the very text of an earlier one is decoded from there on, and shares its entries.
+ * Speeds up reading traces that include the full log on every line, where almost all of the input
+ * repeats earlier entries. If a log starts with the exact text of a recent log, only the new suffix
+ * is parsed and the earlier entry objects are reused.
  */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { isLeft, right } from 'fp-ts/lib/Either.js'
-import { endOfList } from './Json.ts'
+import { endOfArray } from './Json.ts'
 import type { NumberedText, TraceProblem } from './lines.ts'
 import type { ObservedEntry } from './Observed.ts'
 import type { TraceLine } from './RaftTrace.ts'
 
 type Decode = (numbered: NumberedText) => Either<TraceProblem, TraceLine>
 
-/** A log that is not empty, and what stood between its brackets. */
-interface Read {
+/** A cached non-empty log: the JSON between its brackets and the decoded entries. */
+interface CachedLog {
   readonly text: string
   readonly entries: readonly ObservedEntry[]
 }
 
-/** A shorter line is decoded faster as it is. */
-const LEAST_CHARACTERS = 1_000
-const LOGS_KEPT = 16
+/** Lines shorter than this many characters are faster to decode without the cache. */
+const MIN_LINE_LENGTH = 1_000
+const CACHE_SIZE = 16
 
-/** Only `state` has a list of that name, and what stands in a `note`, which may be anything. */
-const LOG_BEGINS = /[{,]\s*"log"\s*:\s*\[/
+/** Matches the start of a `log` array. In a valid line, only `state` and `note` can contain one. */
+const LOG_START = /[{,]\s*"log"\s*:\s*\[/
 
-/** The entries that stand behind `LOG_BEGINS` for certain. */
+/**
+ * Returns `state.log`, or no entries if `LOG_START` could have matched inside the line's `note`.
+ */
 const logOf = ({ state, note }: TraceLine): readonly ObservedEntry[] =>
   typeof note === 'object' ? [] : (state?.log ?? [])
 
-/** Decodes to the same lines, and refuses with the same words. */
-export const sharingLogs = (decode: Decode): Decode => {
-  let recent: readonly Read[] = []
+/** Wraps a line decoder with a cache of recent logs. Results and error messages are unchanged. */
+export const withLogCache = (decode: Decode): Decode => {
+  let recent: readonly CachedLog[] = []
   return (numbered) => {
     const { text, number } = numbered
-    const found = text.length < LEAST_CHARACTERS ? null : LOG_BEGINS.exec(text)
+    const found = text.length < MIN_LINE_LENGTH ? null : LOG_START.exec(text)
     if (found === null) return decode(numbered)
     const begin = found.index + found[0].length
     const known = recent.find((log) => text.slice(begin, begin + log.text.length) === log.text)
     const rest = begin + (known?.text.length ?? 0)
-    // One entry stands for all that are known, so that what follows them is as right or wrong as it was.
+    // Replace the cached prefix with one empty entry, which keeps the rest of the line equally
+    // valid.
     const short = known && { number, text: `${text.slice(0, begin)}{}${text.slice(rest)}` }
     const decoded = decode(short ?? numbered)
     if (isLeft(decoded) || logOf(decoded.right).length === 0)
@@ -46,9 +50,9 @@ export const sharingLogs = (decode: Decode): Decode => {
     const line = decoded.right
     const entries = known?.entries.concat(logOf(line).slice(1)) ?? logOf(line)
     if (entries.length !== known?.entries.length)
-      recent = [{ text: text.slice(begin, endOfList(text, rest)), entries }, ...recent].slice(
+      recent = [{ text: text.slice(begin, endOfArray(text, rest)), entries }, ...recent].slice(
         0,
-        LOGS_KEPT,
+        CACHE_SIZE,
       )
     return right({ ...line, state: { ...line.state, log: entries } })
   }

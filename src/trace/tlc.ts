@@ -1,6 +1,6 @@
 /**
- * What TLC writes with `-dumpTrace json`: states and the actions between them. JSON has neither sets
- * nor functions of records, so of the network there are only texts, which are left out.
+ * Reads the states and actions that TLC writes with `-dumpTrace json`. TLC turns the record keys of
+ * the `messages` bag into strings, so the network is treated as unknown.
  */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { left, right } from 'fp-ts/lib/Either.js'
@@ -18,7 +18,7 @@ import {
 
 type Fields = Readonly<Record<string, unknown>>
 
-/** A state with its number, which is all that orders them. */
+/** A state with its position in the run. The order of states in the file is arbitrary. */
 type Numbered = readonly [number: number, variables: Fields]
 
 const isNumbered = (value: unknown): value is Numbered =>
@@ -39,7 +39,7 @@ const stepOf = (edge: unknown): Step | undefined => {
   return typeof name === 'string' && isObject(context) ? { from, name, context, to } : undefined
 }
 
-/** Whether a document is one of TLC's, and not of the Informal Trace Format. */
+/** Returns true if a document is a TLC trace rather than one in the Informal Trace Format. */
 const isTlcTrace = (document: unknown): document is Fields =>
   isObject(document) && Array.isArray(document['state']) && Array.isArray(document['action'])
 
@@ -62,17 +62,19 @@ const stateOf = (
 
 const problem = (message: string): Either<ItfProblem, never> => left({ message })
 
-/** Reads one run. Where it ends in a circle, the step back is left out. */
+/** Reads a TLC trace. If the run ends in a cycle, omits the step back to the earlier state. */
 const readTlcTrace = (document: Fields): Either<ItfProblem, ItfTrace> => {
   const edges = document['action'] as readonly unknown[]
   const steps: Step[] = []
   for (const [k, edge] of edges.entries()) {
     const step = stepOf(edge)
     if (step === undefined)
-      return problem(`action[${k}] is ${show(edge)}, expected a state, an action and a state`)
+      return problem(
+        `action[${k}] is ${show(edge)}, expected [state, action, state]; export the trace with -dumpTrace json`,
+      )
     if (Object.keys(step.context).length === 0)
       return problem(
-        `action[${k}], ${step.name}, does not say with which parameters it was taken; use a TLC that writes "context"`,
+        `action[${k}] (${step.name}) has no arguments, expected them in "context"; use a version of TLC that writes this field`,
       )
     if (step.to[0] > step.from[0]) steps.push(step)
   }
@@ -92,9 +94,12 @@ const readTlcTrace = (document: Fields): Either<ItfProblem, ItfTrace> => {
   return right({ varTypes: {}, vars: Object.keys(first.from[1]), states, loop: null })
 }
 
-/** Reads a run of a specification, as TLC writes it or in the Informal Trace Format. */
+/**
+ * Parses a run of a specification in TLC's JSON format or the Informal Trace Format. Returns the
+ * run or the first error.
+ */
 export const readSpecRun = (text: string): Either<ItfProblem, ItfTrace> => {
-  const document = parseJson(text, 'a run of a specification')
+  const document = parseJson(text, 'a trace from TLC or in the Informal Trace Format')
   if (document._tag === 'Left') return left({ message: document.left })
   return isTlcTrace(document.right) ? readTlcTrace(document.right) : readItf(document.right)
 }

@@ -1,4 +1,6 @@
-/** Writes a raft-trace with its keys in the order of the format, so that equal traces are equal text. */
+/**
+ * Serializes raft-trace lines with a canonical key order, so that equal traces produce equal files.
+ */
 import type { ClosedForm, Form } from './Codec.ts'
 import { isObject } from './Codec.ts'
 import type { TraceHeader as Header, TraceLine as Line } from './RaftTrace.ts'
@@ -18,7 +20,7 @@ const chosenCase = (
   form.cases.find(([name]) => Object.hasOwn(value, form.by) && value[form.by] === name)?.[1] ??
   form.otherwise
 
-/** The value with the keys of its objects in the order of the format, those of maps sorted. */
+/** Recursively orders keys: fields in the order of the format, and dictionary keys sorted. */
 const inOrder = (form: Form, value: unknown): unknown => {
   if (Array.isArray(value))
     return form._tag === 'List' ? value.map((item) => inOrder(form.of, item)) : value
@@ -39,9 +41,9 @@ const inOrder = (form: Form, value: unknown): unknown => {
   }
 }
 
-/** One line of text, without its newline. */
+/** Serializes a header as one line of JSON, without a trailing newline. */
 export const headerText = (header: Header): string =>
   JSON.stringify(inOrder(TraceHeader.form, header))
 
-/** One line of text, without its newline. */
+/** Serializes a trace line as one line of JSON, without a trailing newline. */
 export const lineText = (line: Line): string => JSON.stringify(inOrder(TraceLine.form, line))

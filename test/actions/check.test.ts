@@ -1,6 +1,6 @@
 /**
- * The action for GitHub, its steps run as GitHub's runner runs them: from a file, by the shell that
- * they name, in a workspace of somebody else, with the inputs in the environment.
+ * Tests the GitHub action by running its steps as the GitHub runner does: each step is a script
+ * file, run by bash in the user's workspace, with the inputs in environment variables.
  */
 import { spawnSync } from 'node:child_process'
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -25,46 +25,51 @@ interface Action {
   }
 }
 
-const folder = fileURLToPath(new URL('../../../.github/actions/check/', import.meta.url))
-const action = parse(readFileSync(join(folder, 'action.yml'), 'utf8')) as Action
+const actionDirectory = fileURLToPath(new URL('../../../.github/actions/check/', import.meta.url))
+const action = parse(readFileSync(join(actionDirectory, 'action.yml'), 'utf8')) as Action
 
-/** The one kind of expression that the action uses. */
-const expanded = (t: ExecutionContext, text: string, inputs: Readonly<Record<string, string>>) =>
+/** Expands `${{ inputs.NAME }}`, the only kind of workflow expression that the action uses. */
+const expandInputs = (
+  t: ExecutionContext,
+  text: string,
+  inputs: Readonly<Record<string, string>>,
+) =>
   text.replace(/\$\{\{ inputs\.(\w+) \}\}/g, (_, name: string) => {
-    t.true(name in action.inputs, `the input ${name} is declared`)
+    t.true(name in action.inputs, `the action must declare the input ${name}`)
     return inputs[name] ?? action.inputs[name]?.default ?? ''
   })
 
-/** Runs the steps until one fails. */
+/** Runs the action's steps in a temporary workspace, stopping at the first step that fails. */
 const run = (t: ExecutionContext, inputs: Readonly<Record<string, string>>) => {
   const workspace = mkdtempSync(join(tmpdir(), 'raft workspace '))
   t.teardown(() => {
     rmSync(workspace, { recursive: true })
   })
   const header = '{"format":"raft-trace","version":1,"servers":["s1","s2","s3"]}'
-  mkdirSync(join(workspace, 'traces', 'of today'), { recursive: true })
-  for (const [file, does] of [
+  mkdirSync(join(workspace, 'traces', 'last night'), { recursive: true })
+  for (const [file, actionName] of [
     ['traces/good.ndjson', 'Timeout'],
-    ['traces/of today/bad.ndjson', 'BecomeLeader'],
+    ['traces/last night/bad.ndjson', 'BecomeLeader'],
   ] as const)
-    writeFileSync(join(workspace, file), `${header}\n{"server":"s1","action":"${does}"}\n`)
-  // In a clone that is ready nothing is installed; a test that did so would pull the ground away.
+    writeFileSync(join(workspace, file), `${header}\n{"server":"s1","action":"${actionName}"}\n`)
+  // Replace npm with a stub that fails. An already built clone must not reinstall its packages,
+  // which would break other running tests.
   const npm = join(workspace, 'npm.js')
   writeFileSync(npm, 'process.exitCode = 1')
   const github = {
     GITHUB_ACTIONS: 'true',
-    GITHUB_ACTION_PATH: folder.replace(/\/$/, ''),
+    GITHUB_ACTION_PATH: actionDirectory.replace(/\/$/, ''),
     GITHUB_WORKSPACE: workspace,
     GITHUB_STEP_SUMMARY: join(workspace, 'summary.md'),
   }
   const results = []
   for (const [k, { run: script, shell, env = {} }] of action.runs.steps.entries()) {
     t.is(shell, 'bash')
-    t.notRegex(script, /\$\{\{/, 'an input within a script would be run as a part of it')
+    t.notRegex(script, /\$\{\{/, 'interpolating an input into a script allows shell injection')
     const file = join(workspace, `step${k}.sh`)
     writeFileSync(file, script)
     const given = Object.fromEntries(
-      Object.entries(env).map(([name, text]) => [name, expanded(t, text, inputs)]),
+      Object.entries(env).map(([name, text]) => [name, expandInputs(t, text, inputs)]),
     )
     const { status, stdout, stderr } = spawnSync(
       'bash',
@@ -82,7 +87,7 @@ const run = (t: ExecutionContext, inputs: Readonly<Record<string, string>>) => {
   return { results, read }
 }
 
-test('a trace that conforms passes', (t) => {
+test('the GitHub action passes for a conforming trace', (t) => {
   const { results, read } = run(t, { traces: 'traces/good.ndjson' })
   t.deepEqual(
     results.map(({ status }) => status),
@@ -92,19 +97,19 @@ test('a trace that conforms passes', (t) => {
   t.regex(read('summary.md'), /^### Raft traces: 1 conforms\n/)
 })
 
-test('patterns reach into folders, names may hold blanks, and a divergence fails the step', (t) => {
+test('the GitHub action expands recursive globs, allows spaces in paths, and fails on a divergence', (t) => {
   const { results, read } = run(t, {
     traces: 'traces/**/*.ndjson\n',
     arguments: '--html=run.html\n--junit=report.xml\n',
   })
   t.is(results[1]?.status, 1)
-  t.regex(results[1]?.stderr ?? '', /^::error file=traces\/of today\/bad\.ndjson,line=2,/m)
+  t.regex(results[1]?.stderr ?? '', /^::error file=traces\/last night\/bad\.ndjson,line=2,/m)
   t.regex(read('summary.md'), /^### Raft traces: 1 diverges, 1 conforms\n/)
   t.regex(read('report.xml'), /<testsuites tests="2" failures="1"/)
   t.regex(read('run.html'), /^<!doctype html>/)
 })
 
-test('a pattern that no trace fits fails the step: nothing checked is no pass', (t) => {
+test('the GitHub action fails if a glob matches no trace', (t) => {
   const { results } = run(t, { traces: 'none/*.ndjson; touch broken' })
   t.is(results[1]?.status, 2)
   t.regex(results[1]?.stderr ?? '', /^none\/\*\.ndjson; touch broken: no such file or directory/m)

@@ -1,20 +1,21 @@
 /**
- * Our own core behind the adapter protocol: with each option, and at two grains. `step` takes an
- * input and then does all that it does by itself; `rule` takes one rule at a time.
+ * Exposes the core through the adapter protocol, with any options and at one of two granularities.
+ * With 'step', the adapter handles an input and then takes all automatic actions. With 'rule', it
+ * runs one rule per input.
  */
 import { isNone, none } from 'fp-ts/lib/Option.js'
-import type { Conversation } from '../../src/cli/io/conversation.ts'
+import type { AdapterProcess } from '../../src/cli/io/conversation.ts'
 import { eventsIn } from '../../src/conform/transitions/StepReplay.ts'
 import { bind, kindOf } from '../../src/mapping/Correspondence.ts'
 import { type ActionName, type Rules, runRule } from '../../src/raft/Actions.ts'
-import { crashed, diskAfter, emptyDisk, initialServer, written } from '../../src/raft/Disk.ts'
+import { afterCrash, diskAfter, emptyDisk, initialServer, afterWrite } from '../../src/raft/Disk.ts'
 import type { Effect } from '../../src/raft/Effect.ts'
 import type { Event } from '../../src/raft/Event.ts'
 import type { Message } from '../../src/raft/Message.ts'
 import { constantsOf, type Constants, type Disk, type Server } from '../../src/raft/Server.ts'
-import { opening, step } from '../../src/raft/step.ts'
-import type { ClusterAsked } from '../../src/trace/Adapter.ts'
-import { sentIn, shown, stateOf } from '../../src/trace/observe.ts'
+import { eventActions, step } from '../../src/raft/step.ts'
+import type { InitRequest } from '../../src/trace/Adapter.ts'
+import { sentIn, observedMessage, stateOf } from '../../src/trace/observe.ts'
 import {
   ACTIONS,
   isSend,
@@ -22,7 +23,7 @@ import {
   type OptionName,
 } from '../../src/trace/RaftTrace.ts'
 
-export interface Asked {
+export interface AdapterEvent {
   readonly server: string
   readonly action: ActionName
   readonly args?: ObservedArguments
@@ -31,60 +32,73 @@ export interface Asked {
   readonly meanwhile?: Message
 }
 
-type Taken = { readonly server: Server; readonly effects: readonly Effect[] } | undefined
+type StepResult = { readonly server: Server; readonly effects: readonly Effect[] } | undefined
 
-const doesByItself = ACTIONS.filter((name) => kindOf(name) === 'internal' || isSend(name))
+const AUTOMATIC_ACTIONS = ACTIONS.filter((name) => kindOf(name) === 'internal' || isSend(name))
 
-/** The event that makes `step` begin with an action: of several the one that does least besides. */
-const eventOf = ({ server, action, args = {}, message }: Asked): Event => {
+/** Returns the event that makes `step` take the requested action with the fewest other actions. */
+const eventOf = ({ server, action, args = {}, message }: AdapterEvent): Event => {
   if (message !== undefined) return { _tag: 'Receive', message }
   const { j = '', v = '', c = 0, n = 0, newVoters = [] } = args
   const sessions = { clientIds: [c], sequenceNums: [n] }
   return (
     eventsIn({ servers: [j], commands: [v], voterSets: [newVoters], ...sessions, maxLog: 0 })
-      .filter((event) => opening(server, event).some((label) => label.action === action))
-      .toSorted((a, b) => opening(server, a).length - opening(server, b).length)[0] ?? {
+      .filter((event) => eventActions(server, event).some((label) => label.action === action))
+      .toSorted((a, b) => eventActions(server, a).length - eventActions(server, b).length)[0] ?? {
       _tag: 'HeartbeatTimeout',
     }
   )
 }
 
-const byStep = (constants: Constants, server: Server, asked: Asked, rules: Rules): Taken => {
-  if (asked.action === 'Restart') return byRule(constants, server, asked, rules)
+const byStep = (
+  constants: Constants,
+  server: Server,
+  request: AdapterEvent,
+  rules: Rules,
+): StepResult => {
+  if (request.action === 'Restart') return byRule(constants, server, request, rules)
   const {
     server: after,
     effects,
     labels,
-  } = step(constants, server, eventOf(asked), undefined, rules)
+  } = step(constants, server, eventOf(request), undefined, rules)
   return labels.length === 0 ? undefined : { server: after, effects }
 }
 
-const byRule = (constants: Constants, server: Server, asked: Asked, rules: Rules): Taken => {
-  const { action, args, message } = asked
+const byRule = (
+  constants: Constants,
+  server: Server,
+  request: AdapterEvent,
+  rules: Rules,
+): StepResult => {
+  const { action, args, message } = request
   const label = bind(action, { i: server.id, ...args, ...(message && { m: message }) })
   const taken = label === undefined ? none : runRule(constants, server, label, rules)
   return isNone(taken) ? undefined : taken.value
 }
 
-export interface CoreAdapter {
+export interface CoreAdapterOptions {
   readonly grain: 'step' | 'rule'
   readonly rules?: Rules
-  /** The options that it has, if not those that are asked for. */
+  /** The options to use. Defaults to the options that the `init` message requests. */
   readonly options?: readonly OptionName[]
-  /** What it does not do by itself, although its grain is the step. */
+  /** Actions that the adapter takes only on request, even at 'step' granularity. */
   readonly waitsFor?: readonly ActionName[]
-  /** The rules of a step that a message has come into, by the server as it was before that. */
+  /**
+   * Returns replacement rules for a step that a `meanwhile` message interrupted, given the server's
+   * state before that message.
+   */
   readonly interrupted?: (before: Server) => Rules
-  /** Whether an answer says what was executed. */
+  /** If set, each reply includes the last executed command. */
   readonly executes?: true
-  /** What an answer says of a state. */
+  /** Transforms the state that each reply reports. */
   readonly show?: (state: ReturnType<typeof stateOf>, server: Server) => object
 }
 
-/** Answers one line, as the process of an adapter would. */
-export const coreAdapter = (given: CoreAdapter): ((line: string) => string) => {
-  const { grain, rules = {}, waitsFor = [], show = (state: object): object => state } = given
-  const does = grain === 'step' ? doesByItself.filter((name) => !waitsFor.includes(name)) : []
+/** Returns a function that maps each request line to its reply line, like an adapter process. */
+export const coreAdapter = (config: CoreAdapterOptions): ((line: string) => string) => {
+  const { grain, rules = {}, waitsFor = [], show = (state: object): object => state } = config
+  const does = grain === 'step' ? AUTOMATIC_ACTIONS.filter((name) => !waitsFor.includes(name)) : []
   const waiting: Rules = Object.fromEntries(waitsFor.map((name) => [name, () => none]))
   let constants = constantsOf([])
   const cluster = new Map<string, Server>()
@@ -98,16 +112,22 @@ export const coreAdapter = (given: CoreAdapter): ((line: string) => string) => {
       implementation,
       does,
       can: ['crash', 'meanwhile'],
-      options: given.options,
+      options: config.options,
     })
   }
   const serverOf = (id: string): Server => cluster.get(id) ?? initialServer(constants, id)
-  /** Gives the effects that came about; undefined: refused. */
-  const take = (asked: Asked, by: Rules = rules): readonly Effect[] | undefined => {
-    const { server, action, crash } = asked
+  /**
+   * Runs one input. Returns the writes and sends that took place, or undefined if it is rejected.
+   */
+  const take = (request: AdapterEvent, by: Rules = rules): readonly Effect[] | undefined => {
+    const { server, action, crash } = request
     const known = disks.get(server) ?? emptyDisk(constants)
     const disk =
-      action === 'Restart' ? crashed(known) : action === 'CompleteWrite' ? written(known) : known
+      action === 'Restart'
+        ? afterCrash(known)
+        : action === 'CompleteWrite'
+          ? afterWrite(known)
+          : known
     const { currentTerm, votedFor, log, snapshot } = disk
     const before = {
       ...serverOf(server),
@@ -115,8 +135,8 @@ export const coreAdapter = (given: CoreAdapter): ((line: string) => string) => {
     }
     const taken =
       grain === 'step' && !waitsFor.includes(action)
-        ? byStep(constants, before, asked, { ...by, ...waiting })
-        : byRule(constants, before, asked, by)
+        ? byStep(constants, before, request, { ...by, ...waiting })
+        : byRule(constants, before, request, by)
     if (taken === undefined) return undefined
     const effects = taken.effects
       .filter(({ _tag }) => ['Persist', 'Write', 'Send'].includes(_tag))
@@ -126,18 +146,18 @@ export const coreAdapter = (given: CoreAdapter): ((line: string) => string) => {
     if (crash !== undefined) take({ server, action: 'Restart' })
     return effects
   }
-  const takeBoth = (asked: Asked, message: Message): readonly Effect[] => {
-    const stale = given.interrupted?.(serverOf(asked.server))
-    const first = take({ server: asked.server, action: `Handle${message.type}`, message })
-    return [...(first ?? []), ...(take(asked, { ...rules, ...stale }) ?? [])]
+  const takeBoth = (request: AdapterEvent, message: Message): readonly Effect[] => {
+    const stale = config.interrupted?.(serverOf(request.server))
+    const first = take({ server: request.server, action: `Handle${message.type}`, message })
+    return [...(first ?? []), ...(take(request, { ...rules, ...stale }) ?? [])]
   }
   return (line) => {
     const { init, event } = JSON.parse(line) as {
-      readonly init?: ClusterAsked
-      readonly event?: Asked
+      readonly init?: InitRequest
+      readonly event?: AdapterEvent
     }
     if (init !== undefined)
-      constants = constantsOf(init.servers, { ...init, options: given.options ?? init.options })
+      constants = constantsOf(init.servers, { ...init, options: config.options ?? init.options })
     if (event === undefined) return begin()
     const effects = event.meanwhile ? takeBoth(event, event.meanwhile) : take(event)
     if (effects === undefined) return JSON.stringify({ refused: 'no rule is enabled' })
@@ -145,15 +165,15 @@ export const coreAdapter = (given: CoreAdapter): ((line: string) => string) => {
     const state = show(stateOf(constants, server), server)
     return JSON.stringify({
       state,
-      sent: sentIn(effects).map(shown),
-      ...(given.executes && { executed: server.machine.state }),
+      sent: sentIn(effects).map(observedMessage),
+      ...(config.executes && { executed: server.machine.state }),
     })
   }
 }
 
-/** A conversation with what answers at once. */
-export const conversationWith = (answer: (line: string) => string): Conversation => ({
-  ask: (line) => Promise.resolve({ _tag: 'Right', right: answer(line) }),
-  complaints: () => '',
+/** Wraps a synchronous adapter function as an `AdapterProcess`. */
+export const inMemoryAdapter = (respond: (line: string) => string): AdapterProcess => ({
+  request: (line) => Promise.resolve({ _tag: 'Right', right: respond(line) }),
+  stderrTail: () => '',
   close: () => Promise.resolve(),
 })

@@ -1,4 +1,6 @@
-/** The rules of axe-core, on one page of each kind; with `EVERY_PAGE=1`, as each night, on all. */
+/**
+ * Runs axe-core on a sample of pages, or on every page if `EVERY_PAGE=1`, as in the nightly job.
+ */
 import { readdirSync } from 'node:fs'
 import test from 'ava'
 import { openBrowser } from './browser.mjs'
@@ -17,9 +19,9 @@ const PAGES = readdirSync('docs/site/build').filter((file) => /^[A-Z].*\.html$/.
 const SAMPLE = ['DropATrace', 'Playground', 'Terms', 'PreVote', 'Timing', 'Roles', 'Recorders']
 
 for (const path of ['', ...(process.env.EVERY_PAGE ? PAGES : SAMPLE)])
-  test.serial(`everybody can read /${path}, in light and in dark`, async (t) => {
+  test.serial(`/${path} passes the accessibility checks in light and dark mode`, async (t) => {
     const { page } = await openPage(browser, `/${path}`, { colorScheme: 'light' })
-    // The playground is drawn once its script is there.
+    // The playground renders its heading only after its script has loaded.
     await page.locator('h1').first().waitFor({ state: 'attached' })
     t.deepEqual(await violations(page), [])
     await page.emulateMedia({ colorScheme: 'dark', reducedMotion: 'reduce' })

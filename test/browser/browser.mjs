@@ -1,4 +1,4 @@
-/** Finds the Chromium of this machine. */
+/** Finds and launches a locally installed Chromium. */
 import { existsSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import { chromium } from 'playwright-core'
@@ -8,22 +8,23 @@ const NAMES = ['chromium', 'chromium-browser', 'google-chrome', 'google-chrome-s
 const onPath = () =>
   (process.env.PATH ?? '')
     .split(delimiter)
-    .flatMap((folder) => NAMES.map((name) => join(folder, name)))
+    .flatMap((directory) => NAMES.map((name) => join(directory, name)))
     .find((file) => existsSync(file))
 
 const findBrowser = () => {
   const found = process.env.CHROMIUM ?? onPath()
   if (found === undefined)
     throw new Error(
-      `no browser was found: none of ${NAMES.join(', ')} is on the PATH; install Chromium (Debian: apt-get install chromium), or name its program in CHROMIUM`,
+      `no browser found on the PATH (tried ${NAMES.join(', ')}); install Chromium (Debian: apt-get install chromium) or set CHROMIUM to its executable`,
     )
   return found
 }
 
-/** @returns a browser that the caller closes; fails with what to do where there is none */
+/** Launches a browser, which the caller must close. Rejects if Chromium is not installed. */
 export const openBrowser = async () =>
   chromium.launch({
     executablePath: findBrowser(),
-    // Without its sandbox it runs as root too, as in containers; it opens only files of ours.
+    // The sandbox does not work as root, which is common in containers. Only local pages are
+    // opened.
     args: ['--no-sandbox', '--disable-background-networking'],
   })

@@ -1,36 +1,36 @@
-/** `npm run demo -- cluster` as a user meets it: the shell, and the page beside it. */
+/** An end-to-end test of the shell and the dashboard of `npm run demo -- cluster`. */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { appendFileSync, readFileSync, truncateSync } from 'node:fs'
 import { join } from 'node:path'
 import test from 'ava'
-import { until } from '../../build/examples/store/cluster/Client.js'
-import { freePorts } from '../../build/examples/store/cluster/Cluster.js'
-import { PATIENCE_MS } from '../../build/test/patience.js'
-import { folderOf } from '../../build/test/store/folder.js'
+import { waitFor } from '../../build/examples/store/cluster/Client.js'
+import { reservePorts } from '../../build/examples/store/cluster/Cluster.js'
+import { TEST_TIMEOUT_MS } from '../../build/test/patience.js'
+import { temporaryDirectory } from '../../build/test/store/folder.js'
 import { openBrowser } from './browser.mjs'
 
-test('a write outlasts a rolling restart, and the page shows servers and verdict as they change', async (t) => {
-  const [folder, port] = [folderOf(t), await freePorts()]
-  const args = ['scripts/run.mjs', 'demo', 'cluster', '--folder', folder, '--port', port]
+test('a write survives a rolling restart, and the dashboard tracks the servers and the verdict', async (t) => {
+  const [directory, port] = [temporaryDirectory(t), await reservePorts()]
+  const args = ['scripts/run.mjs', 'demo', 'cluster', '--folder', directory, '--port', port]
   const shell = spawn(process.execPath, args, { stdio: ['pipe', 'pipe', 'inherit'] })
   t.teardown(() => shell.kill())
-  let said = ''
-  shell.stdout.on('data', (text) => (said += text))
-  const prompt = () => until('the prompt', () => said.endsWith('\n> ') && said)
+  let output = ''
+  shell.stdout.on('data', (text) => (output += text))
+  const prompt = () => waitFor('the prompt', () => output.endsWith('\n> ') && output)
   const type = (line) => {
-    said = ''
+    output = ''
     shell.stdin.write(`${line}\n`)
     return prompt()
   }
-  // An election may come between any two words.
-  const insist = (line) => until(line, async () => /^(null|")/.test(await type(line)) && said)
+  // Retry until the command succeeds, because an election can interrupt any command.
+  const retry = (line) => waitFor(line, async () => /^(null|")/.test(await type(line)) && output)
   await prompt()
-  await insist('set x red')
+  await retry('set x red')
   t.regex(await type('restart'), /restarted s1 s2 s3 s4 s5/)
   await type('kill s5')
-  t.regex(await insist('get x'), /^"red"/)
-  await insist('set y 7')
+  t.regex(await retry('get x'), /^"red"/)
+  await retry('set y 7')
 
   const browser = await openBrowser()
   t.teardown(() => browser.close())
@@ -38,22 +38,22 @@ test('a write outlasts a rolling restart, and the page shows servers and verdict
     viewport: { width: 900, height: 480 },
     reducedMotion: 'reduce',
   })
-  page.setDefaultTimeout(PATIENCE_MS)
+  page.setDefaultTimeout(TEST_TIMEOUT_MS)
   await page.goto(`http://127.0.0.1:${port}`)
-  for (const seen of [
-    '.head.Leader',
-    '.head.Down',
+  for (const selector of [
+    '.node.Leader',
+    '.node.Down',
     '.box.committed',
     '.verdict.holds:has-text("conforms")',
   ])
-    await page.locator(seen).first().waitFor()
+    await page.locator(selector).first().waitFor()
   await page.screenshot({ path: 'build/Cluster.png' })
 
-  const forgets = { server: 's5', action: 'Restart', state: { currentTerm: 0 } }
-  // A restart cuts off a line that the kill may have torn; so does this.
-  const trace = join(folder, 'traces', 's5.ndjson')
+  const lostTerm = { server: 's5', action: 'Restart', state: { currentTerm: 0 } }
+  // The kill may have left a partial last line. Truncate it, as a restarting server does.
+  const trace = join(directory, 'traces', 's5.ndjson')
   truncateSync(trace, readFileSync(trace).lastIndexOf('\n') + 1)
-  appendFileSync(trace, `${JSON.stringify(forgets)}\n`)
+  appendFileSync(trace, `${JSON.stringify(lostTerm)}\n`)
   await page.locator('.verdict:not(.holds):has-text("currentTerm")').waitFor()
   shell.stdin.write('quit\n')
   t.deepEqual(await once(shell, 'close'), [1, null])

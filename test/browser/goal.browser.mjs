@@ -1,4 +1,4 @@
-/** The task in the page of a section, in Chromium. */
+/** Browser tests for the exercises and the timing demo embedded in the documentation pages. */
 import { readFileSync } from 'node:fs'
 import { gzipSync } from 'node:zlib'
 import test from 'ava'
@@ -16,19 +16,19 @@ test.after.always(() => browser?.close())
 const WIDE = { viewport: { width: 1280, height: 800 } }
 const NARROW = { viewport: { width: 390, height: 844 }, colorScheme: 'dark' }
 
-/** Whoever scrolls to the task has it. */
+/** Opens a page, scrolls to its exercise, and waits for the exercise to load. */
 const openGoal = async (name, options) => {
   const opened = await openPage(browser, `/${name}`, { reducedMotion: 'reduce', ...options })
   await opened.page.locator('#play-it').evaluate((heading) => heading.scrollIntoView())
   const goal = opened.page.locator('.goal')
-  await goal.locator('.head').first().waitFor()
+  await goal.locator('.node').first().waitFor()
   return { ...opened, goal }
 }
 
-/** Clicks a server or a message, and then what can be done to it. */
-const act = async (goal, thing, choice) => {
-  await goal.getByRole('button', { name: thing }).first().press('Enter')
-  await goal.getByRole('dialog').getByRole('button', { name: choice, exact: true }).click()
+/** Selects a server or a message, and clicks an item in its menu. */
+const act = async (goal, target, item) => {
+  await goal.getByRole('button', { name: target }).first().press('Enter')
+  await goal.getByRole('dialog').getByRole('button', { name: item, exact: true }).click()
 }
 
 const violations = async (page, part = '.goal') => {
@@ -41,59 +41,61 @@ const violations = async (page, part = '.goal') => {
 
 for (const window of [WIDE, NARROW]) {
   const { width } = window.viewport
-  test(`a crash at the wrong moment gives a term two leaders, ${width} pixels wide`, async (t) => {
-    const { page, trouble, goal } = await openGoal('Restart', window)
-    for (const [thing, choice] of [
+  test(`a crash before a vote is persisted allows two leaders in one term (${width} px wide)`, async (t) => {
+    const { page, errors, goal } = await openGoal('Restart', window)
+    for (const [target, item] of [
       ['s1, follower', 'Time out'],
-      ['s1 → s2: RequestVote', 'Deliver, and crash'],
+      ['s1 → s2: RequestVote', 'Deliver, then crash'],
       ['s2 → s1: vote granted', 'Deliver'],
       ['s2, down', 'Restart'],
       ['s3, follower', 'Time out'],
       ['s3 → s2: RequestVote', 'Deliver'],
     ])
-      await act(goal, thing, choice)
+      await act(goal, target, item)
     t.is(await goal.locator('.reached').count(), 0)
     await act(goal, 's2 → s3: vote granted', 'Deliver')
-    t.regex(await goal.locator('.reached').innerText(), /^✓ One term, two leaders/)
+    t.regex(await goal.locator('.reached').innerText(), /^✓ Two leaders in one term/)
     t.deepEqual(await violations(page), [])
-    t.is(await overflow(page), 0, 'nothing is cut off at the side')
+    t.is(await overflow(page), 0, 'the page must not overflow horizontally')
     await page.screenshot({ path: `build/Goal-${width}.png` })
-    t.deepEqual(trouble, [])
+    t.deepEqual(errors, [])
   })
 }
 
-test('whoever strikes out another line sees what it was for', async (t) => {
-  const { trouble, goal } = await openGoal('Safety')
+test('disabling a different rule in the Safety exercise shows the resulting violation', async (t) => {
+  const { errors, goal } = await openGoal('Safety')
   await goal.getByRole('combobox').selectOption('LogMatches')
-  await goal.locator('s', { hasText: 'the same term in both logs' }).waitFor()
+  await goal.locator('s', { hasText: 'the preceding entry has the same term' }).waitFor()
   await goal.getByRole('slider').press('End')
-  t.is(await goal.locator('.reached').innerText(), '✓ Broken: Log Matching.')
-  t.deepEqual(trouble, [])
+  t.is(await goal.locator('.reached').innerText(), '✓ Violated: Log Matching.')
+  t.deepEqual(errors, [])
 })
 
-test('what was played goes on in the playground', async (t) => {
-  const { page, trouble, goal } = await openGoal('Terms')
+test('the link below an exercise opens the same run in the playground', async (t) => {
+  const { page, errors, goal } = await openGoal('Terms')
   await act(goal, 's2, leader', 'Heartbeat')
   await act(goal, 's2 → s1: AppendEntries', 'Deliver')
-  t.regex(await goal.locator('.reached').innerText(), /Whoever meets a later term takes it/)
+  t.regex(await goal.locator('.reached').innerText(), /s1 saw a higher term/)
   await goal.getByRole('link').click()
-  await page.locator('.lamps').waitFor()
+  await page.locator('.properties').waitFor()
   t.regex(page.url(), /Playground(\.html)?#cluster\+s1\+s2\+s3;.*deliver\+first\+s2\+s1/)
-  t.deepEqual(trouble, [])
+  t.deepEqual(errors, [])
 })
 
 for (const window of [WIDE, NARROW]) {
   const { width } = window.viewport
-  test(`whoever drags the timeouts together has split votes, ${width} pixels wide`, async (t) => {
-    const { page, trouble } = await openPage(browser, '/Timing', window)
+  test(`election timeouts without randomization cause repeated split votes (${width} px wide)`, async (t) => {
+    const { page, errors } = await openPage(browser, '/Timing', window)
     await page.locator('#play-it').evaluate((heading) => heading.scrollIntoView())
     const result = page.locator('.timing').getByRole('status')
-    await result.filter({ hasText: /^Of 100 crashes half are over within 1\d\d ms\.$/ }).waitFor()
+    await result
+      .filter({ hasText: /^Median time without a leader over 100 crashes: 1\d\d ms\.$/ })
+      .waitFor()
     t.deepEqual(await violations(page, '.timing'), [])
     await page.screenshot({ path: `build/Timing-${width}.png` })
-    await page.getByRole('slider', { name: 'longer' }).fill('0')
-    await result.filter({ hasText: 'the votes are split again and again' }).waitFor()
-    t.deepEqual(trouble, [])
+    await page.getByRole('slider', { name: 'random addition' }).fill('0')
+    await result.filter({ hasText: 'the vote is split repeatedly' }).waitFor()
+    t.deepEqual(errors, [])
   })
 }
 
@@ -105,15 +107,15 @@ const scriptsOf = (page) =>
       .filter((path) => path.endsWith('.js')),
   )
 
-test('the script of a task comes when somebody scrolls there, and is light', async (t) => {
+test('an exercise loads less than 150 kB of script, and only after it scrolls into view', async (t) => {
   const { page } = await openPage(browser, '/Terms', { viewport: { width: 1280, height: 300 } })
   await page.locator('#play-it').waitFor()
   await page.waitForLoadState('networkidle')
   const before = await scriptsOf(page)
   t.false(before.some((path) => /GoalView/.test(path)))
   await page.locator('#play-it').evaluate((heading) => heading.scrollIntoView())
-  await page.locator('.goal .head').first().waitFor()
-  // The pages to which links in view lead are loaded as well.
+  await page.locator('.goal .node').first().waitFor()
+  // Ignore the chunks of other pages, which VitePress prefetches for visible links.
   const added = (await scriptsOf(page)).filter(
     (path) => !before.includes(path) && !/\.md\./.test(path),
   )
@@ -126,7 +128,7 @@ test('the script of a task comes when somebody scrolls there, and is light', asy
   t.true(size < 150_000, `${size} bytes`)
 })
 
-test('a page without a task loads nothing of it', async (t) => {
+test('a page without an exercise does not load the exercise script', async (t) => {
   const { page } = await openPage(browser, '/Glossary')
   await page.waitForLoadState('networkidle')
   t.false((await scriptsOf(page)).some((path) => /Goal/.test(path)))

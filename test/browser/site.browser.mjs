@@ -1,4 +1,4 @@
-/** The site in Chromium, as `npm run site` builds it. */
+/** Browser tests for the in-browser trace checker, the TLA+ tooltips, and the site search. */
 import { readFileSync } from 'node:fs'
 import test from 'ava'
 import { openBrowser } from './browser.mjs'
@@ -17,9 +17,9 @@ const TRACE = 'traces/examples/old-term-committed.ndjson'
 const WIDE = { viewport: { width: 1280, height: 900 }, colorScheme: 'light' }
 const NARROW = { viewport: { width: 390, height: 844 }, colorScheme: 'dark' }
 
-/** What is seen of each server: `s1 leader term 3 1 x`. */
+/** Returns each server's visible text, such as `s1 leader term 3 1 x`. */
 const servers = async (page) => {
-  const texts = await page.locator(':is(.head, .role, .log)').allInnerTexts()
+  const texts = await page.locator(':is(.node, .role, .log)').allInnerTexts()
   const count = texts.length / 3
   return Array.from({ length: count }, (_, k) =>
     texts
@@ -32,20 +32,20 @@ const servers = async (page) => {
 
 for (const window of [WIDE, NARROW]) {
   const { width } = window.viewport
-  test(`a trace that is chosen is checked in the page, and seen line by line, ${width} pixels wide`, async (t) => {
-    const { page, trouble } = await openPage(browser, '/DropATrace', window)
+  test(`an uploaded trace is checked in the browser and can be stepped through (${width} px wide)`, async (t) => {
+    const { page, errors } = await openPage(browser, '/DropATrace', window)
     await page.locator('input[type=file]').setInputFiles(TRACE)
-    const verdict = page.locator('.drop-a-trace h2').first()
+    const verdict = page.locator('.drop-a-trace section > h2').first()
     t.regex(await verdict.innerText(), /^old-term-committed\.ndjson:25: breaks CommitsOwnTerm/)
     const text = await page.locator('.drop-a-trace pre').first().innerText()
     t.true(text.includes('TermAt(i, N) = currentTerm[i] is false'))
     const now = ['s1 leader term 3 1 x', 's2 leader term 2 2 y', 's3 follower term 3 1 x']
     t.deepEqual(await servers(page), now)
-    t.regex(await page.locator('.story > p').innerText(), /^Line 25, s1: not explained/)
+    t.regex(await page.locator('.narration > p').innerText(), /^Line 25, s1: no action matches/)
     const failed = page.locator('.fails')
     t.regex(await failed.innerText(), /TermAt\(i, N\) = currentTerm\[i\]\s+TermAt\(i, N\): 1/)
     t.is(await page.locator('.holds').count(), 6)
-    t.is(await overflow(page), 0, 'nothing is cut off at the side')
+    t.is(await overflow(page), 0, 'the page must not overflow horizontally')
     t.deepEqual(await violations(page), [])
     t.true((await page.locator('.chart .arrow').count()) > 0)
     await page.locator('.results').screenshot({ path: `build/DropATrace-${width}.png` })
@@ -53,16 +53,16 @@ for (const window of [WIDE, NARROW]) {
     const time = page.getByRole('slider')
     await time.press('ArrowLeft')
     await time.press('ArrowLeft')
-    await page.locator('.story > p', { hasText: 'Line 23, s3' }).waitFor()
+    await page.locator('.narration > p', { hasText: 'Line 23, s3' }).waitFor()
     await page.getByRole('button', { name: 's1 → s3: AppendEntries, term 3' }).press('Enter')
     t.regex(await page.getByRole('dialog').innerText(), /entry 1 \[1:x\]/)
     await time.press('ArrowLeft')
     t.is((await servers(page)).at(-1), 's3 follower term 3')
-    t.deepEqual(trouble, [])
+    t.deepEqual(errors, [])
   })
 }
 
-test('the logs of the servers of one run are dropped together', async (t) => {
+test('per-server trace files that are dropped together are checked as one run', async (t) => {
   const { page } = await openPage(browser, '/DropATrace')
   const lines = readFileSync(TRACE, 'utf8').trim().split('\n')
   const [header = '', ...steps] = lines
@@ -75,37 +75,39 @@ test('the logs of the servers of one run are dropped together', async (t) => {
     for (const { name, text } of files) dataTransfer.items.add(new File([text], name))
     area.dispatchEvent(new DragEvent('drop', { dataTransfer, bubbles: true, cancelable: true }))
   }, logs)
-  const verdicts = page.locator('.drop-a-trace h2')
+  const verdicts = page.locator('.drop-a-trace section > h2')
   t.regex(await verdicts.innerText(), /^s1\.ndjson:\d+: breaks CommitsOwnTerm/)
   t.is(await verdicts.count(), 1)
 })
 
-test('what is no trace is refused with what was expected', async (t) => {
+test('a file that is not a trace is rejected with a description of the expected format', async (t) => {
   const { page } = await openPage(browser, '/DropATrace')
   const file = { name: 'notes.txt', mimeType: 'text/plain', buffer: Buffer.from('<b>hello</b>\n') }
   await page.locator('input[type=file]').setInputFiles(file)
-  t.regex(await page.locator('.drop-a-trace h2').innerText(), /^notes\.txt:1: .*expected/)
+  t.regex(await page.locator('.drop-a-trace section > h2').innerText(), /^notes\.txt:1: .*expected/)
 })
 
-test('a sign of TLA+ says what it means to who points at it, and to who has only keys', async (t) => {
-  const { page, trouble } = await openPage(browser, '/Terms')
-  const meaning = page.locator('.sign-tip')
-  await page.locator('.tla-sign', { hasText: 'EXCEPT' }).first().hover()
-  t.is(await meaning.innerText(), 'the same function or record, but for the values that follow')
-  await page.locator('.tla-sign').first().focus()
+test('a TLA+ symbol shows its meaning on hover and on keyboard focus', async (t) => {
+  const { page, errors } = await openPage(browser, '/Terms')
+  const meaning = page.locator('.symbol-tooltip')
+  await page.locator('.tla-symbol', { hasText: 'EXCEPT' }).first().hover()
+  t.is(await meaning.innerText(), 'a copy of the function or record with the following changes')
+  // Otherwise, closing a tooltip under the pointer would count as hovering over EXCEPT again.
+  await page.mouse.move(0, 0)
+  await page.locator('.tla-symbol').first().focus()
   t.is(await meaning.innerText(), 'is defined as')
   await page.keyboard.press('ArrowRight')
-  t.is(await meaning.innerText(), 'names for what follows IN')
+  t.is(await meaning.innerText(), 'introduces local definitions for the expression after IN')
   await page.keyboard.press('Escape')
   t.is(await meaning.innerText(), '')
-  t.deepEqual(trouble, [])
+  t.deepEqual(errors, [])
 })
 
-test('the search finds a page by its words', async (t) => {
-  const { page, trouble } = await openPage(browser, '/')
+test('the site search opens a page that contains the search term', async (t) => {
+  const { page, errors } = await openPage(browser, '/')
   await page.getByRole('button', { name: 'Search' }).click()
   await page.locator('.VPLocalSearchBox input').fill('votedFor')
   await page.locator('.VPLocalSearchBox .result').first().click()
   await page.waitForURL(/\.html|#/)
-  t.deepEqual(trouble, [])
+  t.deepEqual(errors, [])
 })

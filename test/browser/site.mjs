@@ -1,11 +1,13 @@
-/** Opens pages of the site, as `npm run site` has built it, in a browser that no other host answers. */
+/** Serves the output of `npm run site` to the browser, and blocks requests to all other hosts. */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 
 const BUILT = 'docs/site/build'
 const HOST = 'http://site.test'
 
-/** As a web server finds the file of an address. */
+/**
+ * Resolves a URL to a built file as a static web server would. Returns undefined if there is none.
+ */
 const fileOf = (url) => {
   const path = join(BUILT, decodeURIComponent(new URL(url).pathname))
   return [path, `${path}.html`, join(path, 'index.html')].find(
@@ -14,31 +16,33 @@ const fileOf = (url) => {
 }
 
 /**
- * @param options of the window: its size, light or dark
- * @returns the page, and what went wrong in it: errors, missing files, requests to others
+ * Opens a page of the site in a new browser context. Returns the page and a live list of its
+ * errors, which include uncaught exceptions, missing files, and requests to other hosts.
+ *
+ * @param options Playwright context options, such as the viewport and the color scheme
  */
 export const openPage = async (browser, path, options = {}) => {
   const context = await browser.newContext({ viewport: { width: 1280, height: 800 }, ...options })
-  const trouble = []
+  const errors = []
   await context.route('**', (route) => {
     const url = route.request().url()
     const file = url.startsWith(`${HOST}/`) ? fileOf(url) : undefined
     if (file !== undefined) return route.fulfill({ path: file })
-    trouble.push(`no answer to ${url}`)
+    errors.push(`request for a missing or external resource: ${url}`)
     return route.abort()
   })
   const page = await context.newPage()
-  // A busy machine takes its time.
+  // Allow for a heavily loaded machine.
   page.setDefaultTimeout(120_000)
-  page.on('pageerror', (error) => trouble.push(String(error)))
+  page.on('pageerror', (error) => errors.push(String(error)))
   await page.goto(`${HOST}${path}`)
-  return { page, trouble }
+  return { page, errors }
 }
 
 /**
- * What of a page not everybody can read or use, by the rules of axe-core.
+ * Returns the accessibility violations that axe-core finds on a page.
  *
- * @param rules which; all if it is not said
+ * @param rules axe-core run options; all default rules run if omitted
  */
 export const violations = async (page, rules = {}) => {
   await page.addScriptTag({ path: 'docs/site/node_modules/axe-core/axe.min.js' })
@@ -48,6 +52,6 @@ export const violations = async (page, rules = {}) => {
   }, rules)
 }
 
-/** By how many pixels a page is wider than its window. */
+/** Returns the number of pixels by which a page is wider than its viewport. */
 export const overflow = (page) =>
   page.locator('html').evaluate(({ scrollWidth, clientWidth }) => scrollWidth - clientWidth)

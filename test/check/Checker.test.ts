@@ -1,13 +1,14 @@
 import test from 'ava'
-import { createChecker, type Verdict } from '../../src/check/Checker.ts'
-import { createRaftMachine } from '../../src/check/RaftMachine.ts'
+import { createChecker } from '../../src/check/Checker.ts'
+import type { Verdict } from '../../src/check/Verdict.ts'
+import { compileRaftSpec } from '../../src/check/RaftMachine.ts'
 import { raftSpecification } from '../../src/check/raftSpecification.ts'
 import type { ObservedState } from '../../src/trace/Observed.ts'
 import type { TraceHeader, TraceLine } from '../../src/trace/RaftTrace.ts'
 
-test('commitIndex may go back over a restart, and is held to its past again from there on', async (t) => {
+test('CommitIndexMonotonic is skipped on a restart and checked again afterward', async (t) => {
   const header: TraceHeader = { format: 'raft-trace', version: 1, servers: ['s1'] }
-  const checker = createChecker(createRaftMachine(await raftSpecification(), header), header)
+  const checker = createChecker(compileRaftSpec(await raftSpecification(), header), header)
   const commits: TraceLine = {
     server: 's1',
     actions: ['Timeout', 'BecomeLeader', 'ClientRequest', 'AdvanceCommitIndex'],
@@ -25,14 +26,14 @@ const firstDivergence = async (initial: ObservedState): Promise<Verdict | undefi
     ...{ format: 'raft-trace', version: 1, servers: ['s1'] },
     initial: { s1: { role: 'Follower', currentTerm: 1, log: [{ term: 1 }], ...initial } },
   }
-  const checker = createChecker(createRaftMachine(await raftSpecification(), header), header)
+  const checker = createChecker(compileRaftSpec(await raftSpecification(), header), header)
   return checker.line({ server: 's1', state: { currentTerm: 9 } }, 2)
 }
 
-test('before the first line a server is in one of the states that fit the header, if any does', async (t) => {
+test('the initial states of a server are those that match the header', async (t) => {
   const commits = { votedFor: null, commitIndex: 1 }
   t.like(await firstDivergence(commits), { divergence: { event: 1, fitting: 1 } })
-  // Each commitIndex, with a vote and without.
+  // Two values of commitIndex times two values of votedFor.
   t.like(await firstDivergence({}), { divergence: { event: 1, fitting: 4 } })
   const contradiction = { ...commits, lastLogIndex: 4 }
   t.like(await firstDivergence(contradiction), { divergence: { event: 0, fitting: 0, before: [] } })

@@ -1,7 +1,11 @@
 import test from 'ava'
 import { createChecker } from '../../src/check/Checker.ts'
-import { createRaftMachine } from '../../src/check/RaftMachine.ts'
-import { withRecent, type Explained, type Recent } from '../../src/check/Recent.ts'
+import { compileRaftSpec } from '../../src/check/RaftMachine.ts'
+import {
+  withRecentHistory,
+  type ExplainedHistory,
+  type RecentHistory,
+} from '../../src/check/Recent.ts'
 import type { TraceHeader, TraceLine } from '../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../src/check/raftSpecification.ts'
 
@@ -9,11 +13,11 @@ const servers = ['s1', 's2', 's3']
 const header: TraceHeader = { format: 'raft-trace', version: 1, servers }
 
 const checkerOf = async (most: number) => {
-  const machine = createRaftMachine(await raftSpecification(), header)
-  return withRecent(createChecker(machine, header), machine, header, most)
+  const spec = compileRaftSpec(await raftSpecification(), header)
+  return withRecentHistory(createChecker(spec, header), spec, header, most)
 }
 
-const recentOf = async (lines: readonly TraceLine[], most = 100): Promise<Recent> => {
+const recentOf = async (lines: readonly TraceLine[], most = 100): Promise<RecentHistory> => {
   const checker = await checkerOf(most)
   const verdicts = lines.map((line, k) => checker.line(line, k + 2))
   return checker.recent(verdicts.at(-1) !== undefined)
@@ -36,7 +40,7 @@ const election: readonly TraceLine[] = [
   { server: 's1', action: 'HandleRequestVoteResponse', message: vote, state: { role: 'Leader' } },
 ]
 
-test('each step has its line, its actions, and the server before and after', async (t) => {
+test('each recorded step has its line number, its actions, and the state before and after', async (t) => {
   const { steps } = await recentOf(election)
   t.deepEqual(
     steps.map(({ line, server, actions, before, after }) => [
@@ -53,7 +57,7 @@ test('each step has its line, its actions, and the server before and after', asy
   t.is(steps[2]?.after?.variables['votedFor'], '"s1"')
 })
 
-test('a message goes from its send, logged or not, to its receipt, or is still under way', async (t) => {
+test('a message links its logged or inferred send to its receive, or is still in flight', async (t) => {
   const { messages } = await recentOf(election)
   const toOther = { ...request, dest: 's3' }
   t.deepEqual(messages, [
@@ -63,7 +67,7 @@ test('a message goes from its send, logged or not, to its receipt, or is still u
   ])
 })
 
-test('entries that a line does not say that it sent came with the last message of that kind', async (t) => {
+test('a request whose entries were not logged is linked to the last send of the same type', async (t) => {
   const entry = { term: 1, value: 'x' }
   const append = {
     ...{ type: 'AppendEntriesRequest', ...envelope, prevLogIndex: 0, prevLogTerm: 0 },
@@ -79,7 +83,7 @@ test('entries that a line does not say that it sent came with the last message o
   t.like(steps[6]?.after, { lastEntries: [entry], entriesBefore: 0, sureUpTo: 1 })
 })
 
-test('only the last steps are kept; the servers are known all the same', async (t) => {
+test('only the last steps are recorded, but the current state of every server is available', async (t) => {
   const { steps, messages, now } = await recentOf(election, 1)
   t.deepEqual(
     steps.map(({ line }) => line),
@@ -92,7 +96,7 @@ test('only the last steps are kept; the servers are known all the same', async (
   )
 })
 
-test('a line that no action explains has no state after it', async (t) => {
+test('a line that matches no action has no resulting state, and its JSON is truncated', async (t) => {
   const long = 'x'.repeat(10_000)
   const { steps } = await recentOf([{ server: 's3', action: 'BecomeLeader', note: long }])
   t.deepEqual(steps[0]?.actions, ['BecomeLeader'])
@@ -100,13 +104,13 @@ test('a line that no action explains has no state after it', async (t) => {
   t.true((steps[0]?.logged.length ?? 0) < 2_100)
 })
 
-test('where several states fit what was logged, their number is told', async (t) => {
+test('a recorded step reports the number of possible states', async (t) => {
   const { steps } = await recentOf([{ server: 's1', action: 'Timeout' }, { server: 's1' }])
   t.is(steps[0]?.states, 1)
   t.true((steps[1]?.states ?? 0) > 1)
 })
 
-test('what is taken back leaves no step', async (t) => {
+test('restoring a checkpoint discards the steps recorded after it', async (t) => {
   const checker = await checkerOf(10)
   checker.line({ server: 's1', action: 'Timeout' }, 2)
   const saved = checker.save()
@@ -118,7 +122,7 @@ test('what is taken back leaves no step', async (t) => {
   )
 })
 
-test('what diverged furthest is shown although it was taken back', async (t) => {
+test('the divergence that came latest is reported even after backtracking', async (t) => {
   const checker = await checkerOf(10)
   const saved = checker.save()
   checker.line({ server: 's1', action: 'Timeout' }, 2)
@@ -135,8 +139,8 @@ test('what diverged furthest is shown although it was taken back', async (t) => 
   t.is(checker.recent(true).now['s1']?.role, 'Candidate')
 })
 
-/** The names of what was tried at a step, each with the conjuncts that do not hold. */
-const triedAt = (recent: Explained, step: number) =>
+/** Returns each action that was tried at a step, as its name followed by its false conjuncts. */
+const triedAt = (recent: ExplainedHistory, step: number) =>
   recent.steps[step]?.tried.map(({ action }, k) => [
     action,
     ...recent
@@ -145,7 +149,7 @@ const triedAt = (recent: Explained, step: number) =>
       .map(({ text }) => text),
   ])
 
-test('each step has the actions that were tried for it, with what each needs', async (t) => {
+test('each recorded step lists the attempted actions and their conjuncts', async (t) => {
   const checker = await checkerOf(10)
   const lines = [
     ...election,
@@ -164,7 +168,7 @@ test('each step has the actions that were tried for it, with what each needs', a
   t.deepEqual(triedAt(recent, 4)?.[0]?.slice(0, 2), ['AdvanceCommitIndex', 'N <= LastIndex(i)'])
 })
 
-test('of what differs between the states that fit, nothing is said for certain', async (t) => {
+test('variables and entries that differ between possible states are marked as uncertain', async (t) => {
   const { steps } = await recentOf([
     ...election,
     { server: 's1', action: 'ClientRequest' },

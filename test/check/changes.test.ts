@@ -1,13 +1,13 @@
-/** Elections and membership along a trace: what a line says, and what happens between the lines. */
+/** Trace validation of elections and membership changes, including steps that are not logged. */
 import test from 'ava'
 import { createReplay } from '../../src/conform/replay/Replay.ts'
 import type { TraceHeader, TraceLine } from '../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../src/check/raftSpecification.ts'
-import { checking, clusters } from './corrupted.ts'
+import { createTraceChecker, clusters } from './corrupted.ts'
 import { randomRun } from './randomRun.ts'
 
-test('random runs with changes of membership conform, and the core replays them', async (t) => {
-  const check = checking(await raftSpecification())
+test('random runs with membership changes conform and replay on the core', async (t) => {
+  const check = createTraceChecker(await raftSpecification())
   const actions = new Set<string>()
   for (const [k, cluster] of [...clusters, ...clusters, ...clusters].entries()) {
     const { header, steps } = randomRun({
@@ -30,7 +30,7 @@ test('random runs with changes of membership conform, and the core replays them'
     t.true(actions.has(action), action)
 })
 
-/** The line of the file at which a trace diverges; null if it conforms. */
+/** Returns the number of the line at which a trace diverges, or null if it does not diverge. */
 const divergence = async (
   cluster: Partial<TraceHeader>,
   lines: readonly TraceLine[],
@@ -41,22 +41,22 @@ const divergence = async (
     servers: ['s1', 's2', 's3'],
     ...cluster,
   }
-  const verdict = checking(await raftSpecification())({ header, lines })
+  const verdict = createTraceChecker(await raftSpecification())({ header, lines })
   return verdict.verdict === 'diverges' ? verdict.divergence.line : null
 }
 
 const vote = { type: 'RequestVoteRequest', lastLogIndex: 0, lastLogTerm: 0 } as const
-const asks = (dest: string) =>
+const voteRequest = (dest: string) =>
   ({ ...vote, source: 's1', dest, term: 1, leadershipTransfer: false }) as const
 const heartbeat = {
   ...{ type: 'AppendEntriesRequest', source: 's1', dest: 's2', term: 1 },
   ...{ prevLogIndex: 0, prevLogTerm: 0, entries: [], leaderCommit: 0, readRound: 0 },
 } as const
 
-/** s1 leads term 1 by the vote of s3, and s2 hears from it. */
+/** s1 wins term 1 with the vote of s3 and sends a heartbeat to s2. */
 const s1Leads: readonly TraceLine[] = [
-  { server: 's1', action: 'Timeout', sent: [asks('s2'), asks('s3')] },
-  { server: 's3', action: 'HandleRequestVoteRequest', message: asks('s3') },
+  { server: 's1', action: 'Timeout', sent: [voteRequest('s2'), voteRequest('s3')] },
+  { server: 's3', action: 'HandleRequestVoteRequest', message: voteRequest('s3') },
   {
     server: 's1',
     actions: ['HandleRequestVoteResponse', 'BecomeLeader', 'AppendEntries'],
@@ -66,52 +66,58 @@ const s1Leads: readonly TraceLine[] = [
 ]
 const checkQuorum: Partial<TraceHeader> = { options: ['CheckQuorum'] }
 
-test('contact with the leader may lapse unseen before an election', async (t) => {
-  const times: TraceLine = { server: 's2', action: 'Timeout', state: { role: 'Candidate' } }
-  t.is(await divergence(checkQuorum, [...s1Leads, times]), null)
+test('leader contact may time out before an election without being logged', async (t) => {
+  const timesOut: TraceLine = { server: 's2', action: 'Timeout', state: { role: 'Candidate' } }
+  t.is(await divergence(checkQuorum, [...s1Leads, timesOut]), null)
 })
 
-test('a follower that still hears from its leader begins no election', async (t) => {
+test('a follower that still hears from its leader cannot start an election', async (t) => {
   const hears: TraceLine = { server: 's2', state: { heardFromLeader: true } }
   const campaigns: TraceLine = { server: 's2', state: { heardFromLeader: true, currentTerm: 2 } }
   t.is(await divergence(checkQuorum, [...s1Leads, hears]), null)
   t.is(await divergence(checkQuorum, [...s1Leads, hears, campaigns]), 7)
 })
 
-const s3Asks = { ...vote, source: 's3', dest: 's2', term: 2, leadershipTransfer: false } as const
-const s3Campaigns: TraceLine = { server: 's3', action: 'Timeout', sent: [s3Asks] }
-const answered: TraceLine = {
+const s3VoteRequest = {
+  ...vote,
+  source: 's3',
+  dest: 's2',
+  term: 2,
+  leadershipTransfer: false,
+} as const
+const s3Campaigns: TraceLine = { server: 's3', action: 'Timeout', sent: [s3VoteRequest] }
+const handled: TraceLine = {
   server: 's2',
   action: 'HandleRequestVoteRequest',
-  message: s3Asks,
+  message: s3VoteRequest,
   state: { currentTerm: 2 },
 }
-const disregarded: TraceLine = { ...answered, state: { currentTerm: 1 }, sent: [] }
+const disregarded: TraceLine = { ...handled, state: { currentTerm: 1 }, sent: [] }
 
-test('a request is disregarded, or heeded once the contact has lapsed unseen', async (t) => {
+test('with CheckQuorum, a vote request may be disregarded, or handled after an unlogged timeout', async (t) => {
   t.is(await divergence(checkQuorum, [...s1Leads, s3Campaigns, disregarded]), null)
-  t.is(await divergence(checkQuorum, [...s1Leads, s3Campaigns, answered]), null)
-  // Whoever disregarded it may receive it again.
-  const both = [...s1Leads, s3Campaigns, disregarded, answered]
+  t.is(await divergence(checkQuorum, [...s1Leads, s3Campaigns, handled]), null)
+  // A disregarded request can be delivered again.
+  const both = [...s1Leads, s3Campaigns, disregarded, handled]
   t.is(await divergence(checkQuorum, both), null)
 })
 
-test('without CheckQuorum no request is disregarded', async (t) => {
+test('without CheckQuorum, disregarding a vote request diverges', async (t) => {
   t.is(await divergence({}, [...s1Leads, s3Campaigns, disregarded]), 7)
 })
 
-const preVote = { ...asks('s2'), type: 'PreVoteRequest' } as const
-const { leadershipTransfer: _, ...asksBefore } = preVote
+const preVote = { ...voteRequest('s2'), type: 'PreVoteRequest' } as const
+const { leadershipTransfer: _, ...preVoteRequest } = preVote
 const grants = {
   ...{ type: 'PreVoteResponse', source: 's2', dest: 's1', term: 1, voteGranted: true },
 } as const
 
-test('a pre-candidate that would win may begin its election unseen', async (t) => {
+test('a pre-candidate with a quorum of pre-votes may become a candidate without logging it', async (t) => {
   const lines: readonly TraceLine[] = [
-    { server: 's1', action: 'BecomePreCandidate', sent: [asksBefore] },
-    { server: 's2', action: 'HandlePreVoteRequest', message: asksBefore, sent: [grants] },
+    { server: 's1', action: 'BecomePreCandidate', sent: [preVoteRequest] },
+    { server: 's2', action: 'HandlePreVoteRequest', message: preVoteRequest, sent: [grants] },
     { server: 's1', action: 'HandlePreVoteResponse', message: grants, sent: [] },
-    { server: 's1', action: 'RequestVote', sent: [asks('s3')] },
+    { server: 's1', action: 'RequestVote', sent: [voteRequest('s3')] },
   ]
   t.is(await divergence({ options: ['PreVote'] }, lines), null)
   t.is(await divergence({ options: ['PreVote'] }, lines.toSpliced(2, 1)), 4)
@@ -143,24 +149,24 @@ const s2Receives: TraceLine = {
   state: { configuration: { newVoters: ['s1', 's2'] } },
 }
 
-test('a leader completes a change unseen, once the joint configuration is committed', async (t) => {
+test('a leader may append the new configuration unlogged once the joint configuration commits', async (t) => {
   t.is(await divergence(joins, [leads, changes, s2Receives, completes]), null)
   t.is(await divergence(joins, [leads, changes, completes]), 4)
 })
 
-test('a configuration is compared as sets, and as far as it was observed', async (t) => {
+test('only the logged fields of a configuration are compared, and their order is ignored', async (t) => {
   const wrong: TraceLine = { ...changes, state: { configuration: { learners: ['s3'] } } }
   t.is(await divergence(joins, [leads, wrong]), 3)
   const skips: TraceLine = { ...changes, state: { configuration: both } }
   t.is(await divergence(joins, [leads, skips]), 3)
 })
 
-test('what a change asks for may be unobserved', async (t) => {
-  const { args: _args, ...unasked } = changes
-  t.is(await divergence(joins, [leads, unasked, s2Receives, completes]), null)
+test('the arguments of ChangeConfiguration may be omitted', async (t) => {
+  const { args: _args, ...withoutArgs } = changes
+  t.is(await divergence(joins, [leads, withoutArgs, s2Receives, completes]), null)
 })
 
-test('a leader that removes itself steps down unseen when that is committed', async (t) => {
+test('a leader that removes itself may step down unlogged once the removal commits', async (t) => {
   const single: Partial<TraceHeader> = {
     options: ['SingleServerChanges', 'LeaderNoOp'],
     servers: ['s1', 's2'],

@@ -1,9 +1,12 @@
-/** Valid traces of the simulator, corrupted, each with the verdict of `check`. */
-import { createChecker, type Verdict } from '../../src/check/Checker.ts'
-import { raftMachines } from '../../src/check/RaftMachine.ts'
+/**
+ * Generates valid traces and corrupted copies of them, and runs the checker on in-memory traces.
+ */
+import { createChecker } from '../../src/check/Checker.ts'
+import type { Verdict } from '../../src/check/Verdict.ts'
+import { createSpecCache } from '../../src/check/RaftMachine.ts'
 import type { Constants, Server } from '../../src/raft/Server.ts'
 import { configurationOf } from '../../src/raft/ServerConfiguration.ts'
-import { constantsOf, defaultConfig, type Config } from '../../src/sim/Config.ts'
+import { constantsOf, defaultConfig, type SimulationConfig } from '../../src/sim/Config.ts'
 import { draw, seeded } from '../../src/sim/Random.ts'
 import { headerOf, simulate } from '../../src/sim/Simulation.ts'
 import type { Specification } from '../../src/tla/Tla.ts'
@@ -12,7 +15,7 @@ import { TraceLine, type TraceHeader } from '../../src/trace/RaftTrace.ts'
 import { corruptions, type Choose, type JsonRecord } from './corruptions.ts'
 import { randomRun, type RandomRun } from './randomRun.ts'
 
-export interface Trace {
+export interface InMemoryTrace {
   readonly header: TraceHeader
   readonly lines: readonly TraceLine[]
 }
@@ -22,8 +25,8 @@ interface LoggedStep {
   readonly server: Server
 }
 
-/** Some lines say all that a line can say, so that every field of the format occurs. */
-const withWholeState =
+/** Adds the server's full state to every fourth line, so that every state field occurs. */
+const withFullState =
   (constants: Constants) =>
   ({ line, server }: LoggedStep, k: number): TraceLine => {
     const configuration = configurationOf(constants, server)
@@ -33,9 +36,9 @@ const withWholeState =
       : { ...line, state: { ...line.state, ...stateOf(constants, server), ...derived } }
   }
 
-/** A short run of three servers with every fault, so that every action and field occurs. */
-const simulated = (seed: number): Trace => {
-  const config: Config = {
+/** Returns a short simulated run of three servers with message loss, duplication, and crashes. */
+const simulated = (seed: number): InMemoryTrace => {
+  const config: SimulationConfig = {
     ...defaultConfig,
     servers: 3,
     steps: 60,
@@ -52,11 +55,11 @@ const simulated = (seed: number): Trace => {
   }
   return {
     header: headerOf(config, { name: 'simulator' }),
-    lines: [...simulate(config)].map(withWholeState(constantsOf(config))),
+    lines: [...simulate(config)].map(withFullState(constantsOf(config))),
   }
 }
 
-/** Every option is in one of them. */
+/** Option combinations for random runs. Together they cover every option except ClientSessions. */
 export const clusters: readonly Pick<RandomRun, 'options'>[] = [
   { options: ['PreVote', 'CheckQuorum', 'LeadershipTransfer', 'JointConsensus', 'CatchUp'] },
   { options: ['LeaderNoOp', 'CheckQuorum', 'LeadershipTransfer', 'SingleServerChanges'] },
@@ -70,8 +73,8 @@ export const clusters: readonly Pick<RandomRun, 'options'>[] = [
   { options: ['ReadIndex', 'LeaseRead', 'CheckQuorum', 'LeaderNoOp'] },
 ]
 
-/** A run of two servers and one that may join, with all that changes elections and membership. */
-const changing = (seed: number): Trace => {
+/** Returns a random run with membership changes. It starts with two voters and one spare server. */
+const membershipTrace = (seed: number): InMemoryTrace => {
   const { header, constants, steps } = randomRun({
     servers: ['s1', 's2', 's3'],
     initialVoters: ['s1', 's2'],
@@ -79,13 +82,13 @@ const changing = (seed: number): Trace => {
     steps: 100,
     seed,
   })
-  return { header, lines: steps.map(withWholeState(constants)) }
+  return { header, lines: steps.map(withFullState(constants)) }
 }
 
-export const validTrace = (seed: number): Trace =>
-  seed % 2 === 0 ? simulated(seed) : changing((seed - 1) / 2)
+export const validTrace = (seed: number): InMemoryTrace =>
+  seed % 2 === 0 ? simulated(seed) : membershipTrace((seed - 1) / 2)
 
-const choosing = (seed: number): Choose => {
+const seededChooser = (seed: number): Choose => {
   let rng = seeded(seed)
   return (bound) => {
     const [n, next] = draw(rng, Math.max(1, bound))
@@ -94,11 +97,11 @@ const choosing = (seed: number): Choose => {
   }
 }
 
-/** Checks traces; a machine is compiled once for all that have the same constants. */
-export const checking = (specification: Specification) => {
-  const machineFor = raftMachines(specification)
-  return ({ header, lines }: Trace): Verdict => {
-    const checker = createChecker(machineFor(header), header)
+/** Returns a function that checks a trace, reusing the compiled specification where possible. */
+export const createTraceChecker = (specification: Specification) => {
+  const specFor = createSpecCache(specification)
+  return ({ header, lines }: InMemoryTrace): Verdict => {
+    const checker = createChecker(specFor(header), header)
     for (const [k, line] of lines.entries()) {
       const verdict = checker.line(line, k + 2)
       if (verdict !== undefined) return verdict
@@ -107,7 +110,7 @@ export const checking = (specification: Specification) => {
   }
 }
 
-export interface CorruptedTrace extends Trace {
+export interface CorruptedTrace extends InMemoryTrace {
   readonly kind: string
   readonly seed: number
 }
@@ -118,17 +121,23 @@ const decode = (lines: readonly JsonRecord[]): readonly TraceLine[] | undefined 
   return right.length === lines.length ? right : undefined
 }
 
-/** How much of a valid trace its system logs. */
-export type Logged = (trace: Trace, seed: number) => Trace
+/** Reduces a complete trace to the fields that some implementation would log. */
+export type LoggingFilter = (trace: InMemoryTrace, seed: number) => InMemoryTrace
 
-const whole: Logged = (trace) => trace
+const logEverything: LoggingFilter = (trace) => trace
 
-/** The trace with one corruption, of which each seed has the next; undefined where it has no such part. */
-const withCorruption = ({ header, lines }: Trace, seed: number): CorruptedTrace | undefined => {
+/**
+ * Applies the corruption that `seed` selects. Returns undefined if the trace has nothing to corrupt
+ * in that way or the result cannot be decoded.
+ */
+const withCorruption = (
+  { header, lines }: InMemoryTrace,
+  seed: number,
+): CorruptedTrace | undefined => {
   const corruption = corruptions[seed % corruptions.length]
   const changed = corruption?.apply(
     lines.map((line): JsonRecord => ({ ...line })),
-    choosing(seed),
+    seededChooser(seed),
   )
   const decoded = changed === undefined ? undefined : decode(changed)
   return corruption === undefined || decoded === undefined
@@ -136,16 +145,22 @@ const withCorruption = ({ header, lines }: Trace, seed: number): CorruptedTrace 
     : { header, lines: decoded, kind: corruption.kind, seed }
 }
 
-/** The trace with one corruption, the first from that of the seed on that it has a part for. */
-export const corrupted = (trace: Trace, seed: number): CorruptedTrace =>
+/** Returns the trace with the first applicable corruption, starting at the one `seed` selects. */
+export const corrupted = (trace: InMemoryTrace, seed: number): CorruptedTrace =>
   withCorruption(trace, seed) ?? corrupted(trace, seed + 1)
 
-/** The trace of a seed with one corruption, the kinds in turn; undefined where it has no such part. */
-export const corruptedTrace = (seed: number, logged = whole): CorruptedTrace | undefined =>
+/**
+ * Returns the corrupted trace for `seed`, or undefined if its corruption does not apply.
+ * Consecutive seeds cycle through the kinds of corruption.
+ */
+export const corruptedTrace = (seed: number, logged = logEverything): CorruptedTrace | undefined =>
   withCorruption(logged(validTrace(Math.floor(seed / corruptions.length)), seed), seed)
 
-/** The first `count` corrupted traces. */
-export const corruptedTraces = (count: number, logged = whole): readonly CorruptedTrace[] => {
+/** Returns the first `count` corrupted traces, in order of seed. */
+export const corruptedTraces = (
+  count: number,
+  logged = logEverything,
+): readonly CorruptedTrace[] => {
   const found: CorruptedTrace[] = []
   for (let seed = 0; found.length < count; seed++) {
     const trace = corruptedTrace(seed, logged)

@@ -1,19 +1,19 @@
 /**
- * Ways to corrupt a valid trace, in one field or one line. Whether the corrupted trace is still a
- * behaviour of Raft is for others to judge: a message that is received twice, for one, is not wrong.
+ * Mutations that change one field or one line of a valid trace. A corrupted trace can still be a
+ * valid Raft behavior. For example, the network may deliver a message twice.
  */
 import { stateFields } from '../../src/check/observed/Observation.ts'
 import { isObject } from '../../src/trace/Codec.ts'
 import { allMessageFields } from '../../src/trace/Variables.ts'
 
-/** A number from 0 to bound - 1. */
+/** Returns a random integer from 0 to `bound - 1`. */
 export type Choose = (bound: number) => number
-/** A line of a trace, not decoded. */
+/** A trace line as raw JSON. */
 export type JsonRecord = Readonly<Record<string, unknown>>
 
 export interface Corruption {
   readonly kind: string
-  /** undefined if there is nothing of the kind in the trace. */
+  /** Returns the corrupted lines, or undefined if the corruption does not apply to this trace. */
   readonly apply: (
     lines: readonly JsonRecord[],
     choose: Choose,
@@ -22,14 +22,14 @@ export interface Corruption {
 
 const pick = <A>(from: readonly A[], choose: Choose): A | undefined => from[choose(from.length)]
 
-/** Words that stand for one another: another server, another role. */
+/** Groups of strings that can replace each other: server IDs, roles, and lease states. */
 const vocabulary: readonly (readonly string[])[] = [
   ['s1', 's2', 's3'],
   ['Follower', 'PreCandidate', 'Candidate', 'Leader'],
   ['Closed', 'Open', 'GivenUp'],
 ]
 
-/** Another value of the same type, so that the trace can still be read. */
+/** Returns a different value of the same type, so that the trace still decodes. */
 const otherScalar = (value: unknown, choose: Choose): unknown => {
   if (typeof value === 'number') return value > 1 && choose(2) === 0 ? value - 1 : value + 1
   if (typeof value === 'boolean') return !value
@@ -43,7 +43,7 @@ const otherScalar = (value: unknown, choose: Choose): unknown => {
       )
 }
 
-/** One change somewhere in a value. */
+/** Returns a JSON value with one randomly chosen part changed. */
 const other = (value: unknown, choose: Choose): unknown => {
   if (Array.isArray(value)) {
     const items: readonly unknown[] = value
@@ -64,7 +64,7 @@ const sets: ReadonlySet<string> = new Set([
 ])
 
 const otherField = (name: string, value: unknown, choose: Choose): unknown => {
-  // What is in a piece of a snapshot is the state machine's affair.
+  // The contents of a snapshot chunk are opaque to the checker, so drop a chunk instead.
   if (name === 'data') return Array.isArray(value) ? value.slice(1) : value
   return sets.has(name) ? otherServers(value, choose) : other(value, choose)
 }
@@ -76,7 +76,7 @@ const otherServers = (value: unknown, choose: Choose): unknown => {
   return given.includes(changed) ? given.filter((id) => id !== changed) : [...given, changed].sort()
 }
 
-/** Replaces one of the lines for which `change` has something else. */
+/** Returns a corruption that replaces one random line for which `change` returns a result. */
 const changeOne =
   (change: (line: JsonRecord, choose: Choose) => JsonRecord | undefined) =>
   (lines: readonly JsonRecord[], choose: Choose): readonly JsonRecord[] | undefined => {
@@ -120,7 +120,7 @@ const listOf = (line: JsonRecord, key: string): readonly unknown[] => {
   return Array.isArray(given) ? given : []
 }
 
-const lists: readonly Corruption[] = ['sent', 'actions'].flatMap((key) => [
+const listCorruptions: readonly Corruption[] = ['sent', 'actions'].flatMap((key) => [
   {
     kind: `${key}: one left out`,
     apply: changeOne((line, choose) => {
@@ -140,7 +140,7 @@ const lists: readonly Corruption[] = ['sent', 'actions'].flatMap((key) => [
   },
 ])
 
-const wholeLines: readonly Corruption[] = [
+const lineCorruptions: readonly Corruption[] = [
   {
     kind: 'a line left out',
     apply: (lines, choose) =>
@@ -185,11 +185,11 @@ const wholeLines: readonly Corruption[] = [
 
 const messageKeys = Object.keys(allMessageFields)
 
-/** Every kind that a trace of the simulator has something of. */
+/** All corruptions: one per state, message, and sent field, plus changes to lists and lines. */
 export const corruptions: readonly Corruption[] = [
   ...stateFields.map((field) => inPart('state', field)),
   ...['term', 'source', ...messageKeys].map((field) => inPart('message', field)),
   ...['term', 'dest', ...messageKeys].map(inSent),
-  ...lists,
-  ...wholeLines,
+  ...listCorruptions,
+  ...lineCorruptions,
 ]

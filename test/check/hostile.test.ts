@@ -1,16 +1,16 @@
-/** A trace comes from anybody: whatever it holds, a check of it ends, and says what it could not do. */
+/** Traces are untrusted input. On extreme traces, the checker must finish or report a limit. */
 import test from 'ava'
 import { createChecker } from '../../src/check/Checker.ts'
-import { createRaftMachine } from '../../src/check/RaftMachine.ts'
+import { compileRaftSpec } from '../../src/check/RaftMachine.ts'
 import type { ObservedState } from '../../src/trace/Observed.ts'
 import type { TraceHeader, TraceLine } from '../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../src/check/raftSpecification.ts'
 
 const header: TraceHeader = { format: 'raft-trace', version: 1, servers: ['s1', 's2', 's3'] }
 
-/** The verdict on some lines, in few words: what it shows of a long log is long. */
+/** Returns a short summary of the verdict, because a full verdict can contain a very long log. */
 const verdictOn = async (of: TraceHeader, lines: readonly TraceLine[]): Promise<string> => {
-  const checker = createChecker(createRaftMachine(await raftSpecification(), of), of)
+  const checker = createChecker(compileRaftSpec(await raftSpecification(), of), of)
   for (const [k, line] of lines.entries()) {
     const verdict = checker.line(line, k + 2)
     if (verdict === undefined) continue
@@ -29,7 +29,7 @@ const vote = {
   ...{ type: 'RequestVoteResponse', source: 's2', dest: 's1', term: 1, voteGranted: true },
 } as const
 
-/** s1 leads term 1. */
+/** Elects s1 as leader of term 1. */
 const election: readonly TraceLine[] = [
   { server: 's1', action: 'Timeout', sent: [asksForVote] },
   { server: 's2', action: 'HandleRequestVoteRequest', message: asksForVote, sent: [vote] },
@@ -42,39 +42,39 @@ const election: readonly TraceLine[] = [
 const requests = (count: number, line: Partial<TraceLine>): readonly TraceLine[] =>
   Array.from({ length: count }, () => ({ server: 's1', action: 'ClientRequest', ...line }))
 
-test('a line may send as often as instances may be tried for it', async (t) => {
+test('a line may send thousands of messages, up to the per-line limit', async (t) => {
   const sends = (count: number): readonly TraceLine[] => [
     { server: 's1', action: 'Timeout', sent: Array.from({ length: count }, () => asksForVote) },
   ]
   t.is(await verdictOn(header, sends(8_000)), 'conforms')
   t.is(
     await verdictOn(header, sends(11_000)),
-    'undecided at the last line: 10000 action instances for one line',
+    'undecided at the last line: reached the limit of 10000 action instances per line',
   )
 })
 
-test('a leader of a long log that has committed nothing costs no more than one of a short', async (t) => {
+test('a leader with a long uncommitted log stays within the per-line limit', async (t) => {
   const long = [...election, ...requests(11_000, { sent: [] }), { server: 's1' }]
   t.is(await verdictOn({ ...header, options: ['JointConsensus'] }, long), 'conforms')
 })
 
-test('writes that nobody says are done do not pile up on the stack', async (t) => {
+test('thousands of pending writes do not overflow the stack', async (t) => {
   const of: TraceHeader = { ...header, options: ['AsynchronousStorage'] }
   t.is(await verdictOn(of, [...election, ...requests(5_000, {})]), 'conforms')
   const restarts: TraceLine = { server: 's1', action: 'Restart' }
   t.is(
     await verdictOn(of, [...election, ...requests(5_000, { sent: [] }), restarts]),
-    'undecided at the last line: 10000 action instances for one line',
+    'undecided at the last line: reached the limit of 10000 action instances per line',
   )
 })
 
-test('what a leader that moves nextIndex as it likes may have sent is told in few words', async (t) => {
+test('a leader with a long log and an unconstrained nextIndex stays within the per-line limit', async (t) => {
   const of: TraceHeader = { ...header, accept: ['AppendEntries.nextIndex'] }
   const lines = [...election, ...requests(11_000, { sent: [] }), { server: 's1' }]
   t.is(await verdictOn(of, lines), 'conforms')
 })
 
-test('a snapshot from before the trace may cover many entries', async (t) => {
+test('an initial snapshot may cover hundreds of thousands of entries', async (t) => {
   const snapshot = { lastIncludedIndex: 300_000, lastIncludedTerm: 1 }
   const state: ObservedState = { currentTerm: 1, role: 'Follower', log: [], snapshot }
   const entry = { term: 1, value: 'x' }

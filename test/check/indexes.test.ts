@@ -1,14 +1,14 @@
 /**
- * Logs that are told by their length, and messages by the number of their entries: all that some
- * implementations have at hand.
+ * Traces that give only the length of each log and the number of entries in each message, which is
+ * all that some implementations can log.
  */
 import test from 'ava'
 import type { ObservedConfiguration } from '../../src/trace/Observed.ts'
 import type { TraceHeader, TraceLine } from '../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../src/check/raftSpecification.ts'
-import { checking } from './corrupted.ts'
+import { createTraceChecker } from './corrupted.ts'
 
-const check = checking(await raftSpecification())
+const check = createTraceChecker(await raftSpecification())
 
 const verdict = (given: Partial<TraceHeader>, lines: readonly TraceLine[]): string => {
   const servers = ['s1', 's2', 's3']
@@ -22,8 +22,10 @@ const voters = (...ids: readonly string[]): ObservedConfiguration => ({
   learners: [],
 })
 
-/** A server that was founded with an entry for each voter, and has applied none. */
-const founded: Partial<TraceHeader> = {
+/**
+ * A header in which s1 was bootstrapped with one configuration entry per voter, none yet applied.
+ */
+const bootstrapped: Partial<TraceHeader> = {
   options: ['SingleServerChanges', 'ConfigurationAppliedLate'],
   initial: {
     s1: {
@@ -46,19 +48,19 @@ const applies = (...ids: readonly string[]): TraceLine => ({
   state: { configuration: { voters: ids } },
 })
 
-test('a server that goes by what is applied may show each configuration on the way', (t) => {
+test('with ConfigurationAppliedLate, a server may log each configuration as it applies it', (t) => {
   t.is(
-    verdict(founded, [applies('s1'), applies('s1', 's2'), applies('s1', 's2', 's3')]),
+    verdict(bootstrapped, [applies('s1'), applies('s1', 's2'), applies('s1', 's2', 's3')]),
     'conforms',
   )
-  t.is(verdict(founded, [applies('s1', 's2'), applies('s1', 's2', 's3')]), 'conforms')
-  t.is(verdict(founded, [applies('s1', 's2'), applies('s1')]), 'diverges')
+  t.is(verdict(bootstrapped, [applies('s1', 's2'), applies('s1', 's2', 's3')]), 'conforms')
+  t.is(verdict(bootstrapped, [applies('s1', 's2'), applies('s1')]), 'diverges')
 })
 
 const envelope = { source: 's1', dest: 's2', term: 1 } as const
 const entries = (count: number) => Array.from({ length: count }, () => ({}))
 
-/** s1 leads term 1, takes `count` commands, and s2 gets them. */
+/** Returns lines in which s1 wins term 1, appends `count` commands, and replicates them to s2. */
 const replicates = (count: number): readonly TraceLine[] => {
   const asks = { type: 'RequestVoteRequest', ...envelope, lastLogIndex: 0, lastLogTerm: 0 } as const
   const votes = { ...envelope, source: 's2', dest: 's1', voteGranted: true } as const
@@ -66,7 +68,7 @@ const replicates = (count: number): readonly TraceLine[] => {
     ...{ type: 'AppendEntriesRequest', ...envelope, prevLogIndex: 0 },
     ...{ entries: entries(count), leaderCommit: 0 },
   } as const
-  const answer = {
+  const response = {
     ...envelope,
     source: 's2',
     dest: 's1',
@@ -99,18 +101,18 @@ const replicates = (count: number): readonly TraceLine[] => {
       actions: ['HandleAppendEntriesRequest'],
       message: request,
       state: { logLength: count },
-      sent: [{ type: 'AppendEntriesResponse', ...answer }],
+      sent: [{ type: 'AppendEntriesResponse', ...response }],
     },
     {
       server: 's1',
       actions: ['HandleAppendEntriesResponse'],
-      message: { type: 'AppendEntriesResponse', ...answer },
+      message: { type: 'AppendEntriesResponse', ...response },
       sent: [],
     },
   ]
 }
 
-test('a request is known by its indexes, whatever its entries hold', (t) => {
+test('a request with unlogged entry contents is matched by its indexes and entry count', (t) => {
   t.is(verdict({}, replicates(3)), 'conforms')
   const others = replicates(3).map((line) =>
     line.actions?.[0] === 'HandleAppendEntriesRequest'
@@ -120,7 +122,7 @@ test('a request is known by its indexes, whatever its entries hold', (t) => {
   t.is(verdict({}, others as readonly TraceLine[]), 'diverges')
 })
 
-test('a leader that commits many entries at once is no search', (t) => {
+test('committing many entries at once stays within the search limits', (t) => {
   const commits: TraceLine = {
     server: 's1',
     actions: ['AdvanceCommitIndex'],

@@ -1,8 +1,12 @@
-/** A limit that is reached leaves a trace undecided; what a check forgets does not change its verdict. */
+/** Reaching a limit makes a trace inconclusive, and garbage collection never changes a verdict. */
 import test from 'ava'
 import { createChecker } from '../../src/check/Checker.ts'
-import { createMemory, defaultLimits, type CheckLimits } from '../../src/check/known/Memory.ts'
-import { createRaftMachine } from '../../src/check/RaftMachine.ts'
+import {
+  createCheckerState,
+  defaultLimits,
+  type CheckLimits,
+} from '../../src/check/known/Memory.ts'
+import { compileRaftSpec } from '../../src/check/RaftMachine.ts'
 import type { TraceHeader, TraceLine } from '../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../src/check/raftSpecification.ts'
 import { validTrace } from './corrupted.ts'
@@ -10,48 +14,49 @@ import { validTrace } from './corrupted.ts'
 const header: TraceHeader = { format: 'raft-trace', version: 1, servers: ['s1', 's2', 's3'] }
 
 const checkerWith = async (limits: Partial<CheckLimits>, of: TraceHeader = header) =>
-  createChecker(createRaftMachine(await raftSpecification(), of), of, {
+  createChecker(compileRaftSpec(await raftSpecification(), of), of, {
     ...defaultLimits,
     ...limits,
   })
 
-test('more action instances than are allowed for one line leave the trace undecided', async (t) => {
+test('exceeding the per-line limit while matching a line is inconclusive', async (t) => {
   const checker = await checkerWith({ perLine: 1 })
   t.like(checker.line({ server: 's1' }, 2), {
     ...{ verdict: 'undecided', server: 's1', line: 2 },
-    limit: '1 action instances for one line',
+    limit: 'reached the limit of 1 action instance per line',
   })
 })
 
-test('so do more than are allowed of what it may have sent', async (t) => {
+test('exceeding the per-line limit while listing unlogged sends is inconclusive', async (t) => {
   const checker = await checkerWith(
     { perLine: 3 },
     { ...header, servers: ['s1', 's2', 's3', 's4'] },
   )
   t.like(checker.line({ server: 's1', action: 'Timeout' }, 2), {
     ...{ verdict: 'undecided', server: 's1', line: 2 },
-    limit: '3 action instances that one line may have sent with',
+    limit:
+      'reached the limit of 3 action instances while listing the messages that this line may have sent',
   })
 })
 
-test('more states than are allowed of one server leave the trace undecided', async (t) => {
+test('exceeding the limit on possible states per server is inconclusive', async (t) => {
   const checker = await checkerWith({ states: 1 })
   t.is(checker.line({ server: 's1', action: 'Timeout' }, 2), undefined)
   t.like(checker.line({ server: 's2' }, 3), {
     ...{ verdict: 'undecided', server: 's2', line: 3 },
-    limit: '1 states of one server',
+    limit: 'reached the limit of 1 possible state per server',
   })
 })
 
-test('of the states that a server may start in, not many more are made than are allowed', async (t) => {
+test('the state limit bounds the number of initial states that are generated', async (t) => {
   const log = Array.from({ length: 100 }, () => ({ term: 1 }))
   const initial = { s1: { currentTerm: 1, role: 'Follower', log } } as const
   const of: TraceHeader = { ...header, initial }
-  const machine = createRaftMachine(await raftSpecification(), of)
-  const { started } = createMemory(machine, of, { ...defaultLimits, states: 10 })
-  // Each commitIndex from 0 to 10, with a vote for nobody and for each server.
+  const spec = compileRaftSpec(await raftSpecification(), of)
+  const { serverStarts } = createCheckerState(spec, of, { ...defaultLimits, states: 10 })
+  // 11 values of commitIndex (0 to 10) times 4 values of votedFor (Nil or any server).
   t.deepEqual(
-    started.map(({ states }) => states.length),
+    serverStarts.map(({ states }) => states.length),
     [11 * 4],
   )
   t.like((await checkerWith({ states: 10 }, of)).line({ server: 's2' }, 2), {
@@ -60,7 +65,7 @@ test('of the states that a server may start in, not many more are made than are 
   })
 })
 
-test('a leader that may have appended one of several entries may send either; both do not conform', async (t) => {
+test('a leader with an ambiguous entry may send either version, but sending both is inconclusive', async (t) => {
   const of: TraceHeader = { ...header, options: ['ClientSessions'] }
   const checker = await checkerWith({}, of)
   const vote = { source: 's2', dest: 's1', term: 1, voteGranted: true } as const
@@ -74,7 +79,7 @@ test('a leader that may have appended one of several entries may send either; bo
       message: { type: 'RequestVoteResponse', ...vote },
       state: { role: 'Leader' },
     },
-    // A client's request, or a request for a session.
+    // The new entry could be a client command or a session registration.
     { server: 's1', state: { logLength: 1 } },
   ]
   for (const [k, line] of lines.entries()) t.is(checker.line(line, k + 2), undefined)
@@ -85,7 +90,7 @@ test('a leader that may have appended one of several entries may send either; bo
   t.like(checker.line({ server: 's3', message: other }, 7), { verdict: 'undecided', line: 7 })
 })
 
-test('dropping the values that nothing refers to changes no verdict', async (t) => {
+test('garbage collection of interned values does not change the verdict', async (t) => {
   for (const seed of [0, 1, 2]) {
     const trace = validTrace(seed)
     const checker = await checkerWith({ values: 1 }, trace.header)
@@ -99,16 +104,20 @@ const request = {
   ...{ type: 'RequestVoteRequest', source: 's1', dest: 's2', term: 1 },
   ...{ lastLogIndex: 0, lastLogTerm: 0, leadershipTransfer: false },
 } as const
-const answers: TraceLine = { server: 's2', action: 'HandleRequestVoteRequest', message: request }
+const handlesRequest: TraceLine = {
+  server: 's2',
+  action: 'HandleRequestVoteRequest',
+  message: request,
+}
 
-test('a message from before the trace is accepted where there may be such, and counted', async (t) => {
-  t.is((await checkerWith({})).line(answers, 2)?.verdict, 'diverges')
+test('a message with no known send is accepted and counted only if inFlight is unknown', async (t) => {
+  t.is((await checkerWith({})).line(handlesRequest, 2)?.verdict, 'diverges')
   const checker = await checkerWith({}, { ...header, inFlight: 'unknown' })
-  t.is(checker.line(answers, 2), undefined)
+  t.is(checker.line(handlesRequest, 2), undefined)
   t.is(checker.report().unchecked, 1)
 })
 
-test('of a server with several states the most are counted, and no property is held against it', async (t) => {
+test('a server with several possible states raises mostStates and skips the property checks', async (t) => {
   const checker = await checkerWith({})
   t.is(checker.line({ server: 's1' }, 2), undefined)
   const { mostStates, properties } = checker.report()
@@ -116,7 +125,7 @@ test('of a server with several states the most are counted, and no property is h
   t.true(Object.values(properties).every((count) => count === 0))
 })
 
-test('a message that is shown in part is found among more than instances may be tried', async (t) => {
+test('a partially logged message is found among more sent messages than the per-line limit', async (t) => {
   const checker = await checkerWith({ perLine: 100 })
   for (let term = 1; term <= 300; term++) {
     const sent = [{ ...request, term }]

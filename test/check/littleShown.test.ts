@@ -1,18 +1,18 @@
-/** Traces that conform, and show of their messages no more than the kind, the route and the term. */
+/** Valid traces with sparse logging, which leave the checker to infer most of each step. */
 import test from 'ava'
 import type { ObservedMessage } from '../../src/trace/Observed.ts'
 import type { TraceLine } from '../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../src/check/raftSpecification.ts'
 import { checkTrace } from '../../src/report/checkTrace.ts'
-import { checking, validTrace } from './corrupted.ts'
+import { createTraceChecker, validTrace } from './corrupted.ts'
 
-const littleOf = ({ message, state: _, sent: __, ...line }: TraceLine): TraceLine => {
+const envelopeOnly = ({ message, state: _, sent: __, ...line }: TraceLine): TraceLine => {
   if (message === undefined || !('type' in message)) return line
   const { type, source, dest, term } = message
   return { ...line, message: { type, source, dest, term } as ObservedMessage }
 }
 
-test('what a server has done counts once a later line shows it', async (t) => {
+test('an inferred action is counted in coverage once a later line confirms it', async (t) => {
   const vote = { type: 'RequestVoteResponse', source: 's2', dest: 's1', term: 1, voteGranted: true }
   const { explanation } = await checkTrace(
     [
@@ -28,8 +28,11 @@ test('what a server has done counts once a later line shows it', async (t) => {
   t.regex(explanation, /actions .*BecomeLeader 1,/)
 })
 
-test('a log that its leader may have had, and had not, breaks no property', async (t) => {
+test("a wrong guess about the leader's log is inconclusive instead of a violation", async (t) => {
   const { header, lines } = validTrace(15)
-  const verdict = checking(await raftSpecification())({ header, lines: lines.map(littleOf) })
+  const verdict = createTraceChecker(await raftSpecification())({
+    header,
+    lines: lines.map(envelopeOnly),
+  })
   t.is(verdict.verdict, 'undecided')
 })

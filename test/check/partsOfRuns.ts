@@ -1,15 +1,17 @@
-/** Runs of which a trace tells a part: it begins in the middle, or lacks what crashes took along. */
+/** Builds partial traces, which start in the middle of a run or lack the lines lost in crashes. */
 import { isDeepStrictEqual } from 'node:util'
 import { initialServer } from '../../src/raft/Disk.ts'
 import type { Server } from '../../src/raft/Server.ts'
 import type { ObservedState } from '../../src/trace/Observed.ts'
 import { stateOf } from '../../src/trace/observe.ts'
 import type { TraceHeader, TraceLine } from '../../src/trace/RaftTrace.ts'
-import { clusters, type Trace } from './corrupted.ts'
+import { clusters, type InMemoryTrace } from './corrupted.ts'
 import { randomRun } from './randomRun.ts'
 
-/** A run of two servers and one that may join; every option is in one of some. */
-export const changingRun = (seed: number, network?: 'ordered') =>
+/**
+ * Returns a random run that starts with two of three servers as voters. `seed` picks the options.
+ */
+export const membershipRun = (seed: number, network?: 'ordered') =>
   randomRun({
     servers: ['s1', 's2', 's3'],
     initialVoters: ['s1', 's2'],
@@ -22,53 +24,55 @@ export const changingRun = (seed: number, network?: 'ordered') =>
 type Run = ReturnType<typeof randomRun>
 
 /**
- * The run from behind its first `at` steps on.
+ * Returns the trace of a run after its first `at` steps, with the servers' states in the header.
  *
- * @param told what the header says of a server's state
+ * @param redact removes fields from each server's initial state
  */
-export const cutRun = (
+export const suffixOfRun = (
   { header, constants, steps }: Run,
   at: number,
-  told: (state: ObservedState) => ObservedState = (state) => state,
-): Trace => {
+  redact: (state: ObservedState) => ObservedState = (state) => state,
+): InMemoryTrace => {
   const servers = new Map<string, Server>(
     constants.servers.map((id) => [id, initialServer(constants, id)]),
   )
   for (const { server } of steps.slice(0, at)) servers.set(server.id, server)
   const initial = Object.fromEntries(
-    Array.from(servers, ([id, server]) => [id, told(stateOf(constants, server))]),
+    Array.from(servers, ([id, server]) => [id, redact(stateOf(constants, server))]),
   )
   const cut: TraceHeader = { ...header, initial, inFlight: 'unknown' }
   return { header: cut, lines: steps.slice(at).map(({ line }) => line) }
 }
 
-const leftOut: ReadonlySet<string> = new Set(['votedFor', 'commitIndex', 'lastApplied'])
+const omitted: ReadonlySet<string> = new Set(['votedFor', 'commitIndex', 'lastApplied'])
 
-/** Without what can be one of a few things, and without the commands of the log. */
-export const lessOf = (state: ObservedState): ObservedState => ({
-  ...Object.fromEntries(Object.entries(state).filter(([name]) => !leftOut.has(name))),
+/** Removes votedFor, commitIndex, lastApplied, and non-session commands from an initial state. */
+export const withoutOptionalFields = (state: ObservedState): ObservedState => ({
+  ...Object.fromEntries(Object.entries(state).filter(([name]) => !omitted.has(name))),
   log: (state.log ?? []).map((entry) =>
     entry.value === undefined || entry.clientId !== undefined ? entry : { term: entry.term ?? 0 },
   ),
 })
 
 /**
- * The run, in which restarted servers have lost their last lines, if nobody received what those sent;
- * and the lines that are lost.
+ * Returns a trace in which each crash loses the server's most recent lines, along with those lost
+ * lines. The loss stops at an earlier restart or at a line whose messages another server received.
  */
-export const losingRun = ({
+export const runWithLostLines = ({
   header,
   constants,
   steps,
-}: Run): Trace & { readonly lost: readonly TraceLine[] } => {
+}: Run): InMemoryTrace & { readonly lost: readonly TraceLine[] } => {
   const received = steps.flatMap(({ line }) => (line.message === undefined ? [] : [line.message]))
   const lost = new Set<TraceLine>()
   steps.forEach(({ line: restart }, at) => {
     if (restart.action !== 'Restart') return
     for (const { line } of steps.slice(0, at).reverse()) {
       if (line.server !== restart.server) continue
-      const wasHeard = (line.sent ?? []).some((m) => received.some((r) => isDeepStrictEqual(m, r)))
-      if (wasHeard || line.action === 'Restart') return
+      const wasReceived = (line.sent ?? []).some((m) =>
+        received.some((r) => isDeepStrictEqual(m, r)),
+      )
+      if (wasReceived || line.action === 'Restart') return
       lost.add(line)
     }
   })

@@ -8,7 +8,7 @@ import { loadSpecification, modulesOf } from '../../src/tla/Embedding.ts'
 
 const { root, configuration } = checkedRaft
 
-test('the syntax that the build has written gives the specification that its text gives', async (t) => {
+test('the pre-parsed specification equals the one parsed from the TLA+ sources', async (t) => {
   const fromBuild = await raftSpecification()
   const fromText = loadSpecification({
     grammar: await readGrammar(),
@@ -25,13 +25,15 @@ test('the syntax that the build has written gives the specification that its tex
   t.true(isDeepStrictEqual(fromBuild, fromText))
 })
 
-test('the operators that the engine brings along are its own, which do not search a log anew', async (t) => {
+test('SequencesExt resolves to the faster built-in module instead of the copy in spec', async (t) => {
   const { definitions } = await raftSpecification()
   t.true(definitions.has('EntriesUpTo'))
   t.false(definitions.has('SelectLastInSeq'))
 })
 
-test('a text that was never parsed needs the grammar', (t) => {
+test('loading a module that was not pre-parsed fails without a grammar', (t) => {
   const { root: of } = modulesOf(undefined, () => ({ file: 'M.tla', text: '' }))
-  t.throws(() => of('M'), { message: 'M.tla was not parsed before, and no grammar was given' })
+  t.throws(() => of('M'), {
+    message: 'cannot parse M.tla: neither a grammar nor a syntax tree was provided',
+  })
 })

@@ -1,6 +1,6 @@
 /**
- * Random runs of the core in which everything happens that changes elections and membership, one
- * event at a time. What is likely where is chosen so that short runs get far.
+ * Generates random runs of the Raft core that exercise elections and membership changes. Event
+ * probabilities are tuned so that even short runs make progress.
  */
 import type { Event } from '../../src/raft/Event.ts'
 import { diskOf, initialServer, recover } from '../../src/raft/Disk.ts'
@@ -21,7 +21,7 @@ export interface RandomRun {
   readonly servers: readonly ServerId[]
   readonly initialVoters: readonly ServerId[]
   readonly options: readonly OptionName[]
-  /** `ordered`: messages may be lost, but none is overtaken on its link, and none arrives twice. */
+  /** With `ordered`, messages can be lost but are never reordered on a link or duplicated. */
   readonly network?: 'ordered'
   readonly steps: number
   readonly seed: number
@@ -42,11 +42,11 @@ const sameLink = (a: Message, b: Message): boolean => a.source === b.source && a
 
 const pick = <A>(from: readonly A[], choose: Choose): A | undefined => from[choose(from.length)]
 
-/** What an administrator asks of a leader. */
+/** Returns a random leadership transfer or membership change request. */
 const request = (servers: readonly ServerId[], choose: Choose): Event => {
   const server = pick(servers, choose) ?? ''
   const voters = servers.filter(() => choose(2) === 0)
-  // Rounds are the most likely, since a new server needs one before it counts.
+  // Favor catch-up rounds, because with CatchUp a new server needs one before it can vote.
   if (choose(3) === 0) return { _tag: 'StartRound', server }
   const requests: readonly Event[] = [
     { _tag: 'TransferLeadership', to: server },
@@ -72,7 +72,10 @@ const eventAt = ({ role }: Server, { servers, options }: Constants, choose: Choo
   return rare < 8 ? { _tag: 'HeartbeatTimeout' } : request(servers, choose)
 }
 
-/** A trace, each line a step that changed or sent something, with its server after it. */
+/**
+ * Returns a random run's header, constants, and steps. Each step has its trace line and the
+ * server's resulting state. Events that trigger no action are skipped.
+ */
 export const randomRun = ({ steps, seed, ...cluster }: RandomRun) => {
   const constants: Constants = constantsOf(cluster.servers, cluster)
   const choose = chooser(seed)
@@ -104,7 +107,7 @@ export const randomRun = ({ steps, seed, ...cluster }: RandomRun) => {
   for (let tried = 0; taken.length < steps && tried < steps * 50; tried++) {
     const all = [...servers.values()]
     const leaders = all.filter(({ role }) => role._tag === 'Leader')
-    // A leader is left alone by the others' timeouts most of the time.
+    // While there is a leader, usually pick it, so that follower timeouts rarely disrupt it.
     const calm = leaders.length > 0 && choose(6) > 0
     const server = pick(calm ? leaders : all, choose)
     if (network.length > 0 && choose(8) > 0) receives()

@@ -1,19 +1,19 @@
-/** Reads along a trace: what a line says of them, and what happens between the lines. */
+/** Trace validation of ReadIndex and lease reads, including steps that are not logged. */
 import test from 'ava'
 import type { ActionName } from '../../src/raft/Actions.ts'
 import { createReplay } from '../../src/conform/replay/Replay.ts'
 import { optionsNamed } from '../../src/raft/Server.ts'
-import { type Config, defaultConfig } from '../../src/sim/Config.ts'
+import { type SimulationConfig, defaultConfig } from '../../src/sim/Config.ts'
 import { headerOf, simulate } from '../../src/sim/Simulation.ts'
 import { namesOf, type TraceLine } from '../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../src/check/raftSpecification.ts'
-import { checking } from './corrupted.ts'
+import { createTraceChecker } from './corrupted.ts'
 
 const byRounds = ['ReadIndex', 'LeaderNoOp']
 const byLeases = ['ReadIndex', 'LeaseRead', 'CheckQuorum', 'LeadershipTransfer', 'LeaderNoOp']
 
 const simulated = (options: readonly string[], seed: number) => {
-  const config: Config = {
+  const config: SimulationConfig = {
     ...defaultConfig,
     servers: 3,
     voters: 3,
@@ -29,7 +29,7 @@ const simulated = (options: readonly string[], seed: number) => {
   return { header: headerOf(config, { name: 'reads' }), lines }
 }
 
-/** The line without an action that its server took by itself, and without what that changed. */
+/** Returns a function that removes the named actions, readIndex, and lastApplied from a line. */
 const unlogged =
   (...names: readonly ActionName[]) =>
   (line: TraceLine): TraceLine => {
@@ -45,8 +45,8 @@ const unlogged =
   }
 
 for (const options of [byRounds, byLeases])
-  test(`simulated reads conform, and the core replays them, with ${options.join(', ')}`, async (t) => {
-    const check = checking(await raftSpecification())
+  test(`simulated reads conform and replay on the core with ${options.join(', ')}`, async (t) => {
+    const check = createTraceChecker(await raftSpecification())
     const { header, lines } = simulated(options, 7)
     t.true(lines.some((line) => namesOf(line).includes('ServeRead')))
     t.deepEqual(check({ header, lines }), { verdict: 'conforms' })
@@ -54,8 +54,8 @@ for (const options of [byRounds, byLeases])
     for (const line of lines) t.like(replay.line(line), { _tag: 'Right', right: undefined })
   })
 
-test('that reads were served, and entries applied, need not be logged', async (t) => {
-  const check = checking(await raftSpecification())
+test('ServeRead and ApplyEntry may be omitted from a trace', async (t) => {
+  const check = createTraceChecker(await raftSpecification())
   for (const options of [byRounds, byLeases]) {
     const { header, lines } = simulated(options, 8)
     t.deepEqual(check({ header, lines: lines.map(unlogged('ServeRead', 'ApplyEntry')) }), {
@@ -67,19 +67,19 @@ test('that reads were served, and entries applied, need not be logged', async (t
   }
 })
 
-test('that no read waits any more tells that it was served', async (t) => {
-  const check = checking(await raftSpecification())
+test('ServeRead is inferred when readIndex returns to 0', async (t) => {
+  const check = createTraceChecker(await raftSpecification())
   const { header, lines } = simulated(byRounds, 9)
-  const untold = lines.map((line) => {
+  const withoutActions = lines.map((line) => {
     const { actions, ...rest } = line
     return actions?.includes('ServeRead') === true ? rest : line
   })
-  t.notDeepEqual(untold, lines)
-  t.deepEqual(check({ header, lines: untold }), { verdict: 'conforms' })
+  t.notDeepEqual(withoutActions, lines)
+  t.deepEqual(check({ header, lines: withoutActions }), { verdict: 'conforms' })
 })
 
-test('reads that are served before anybody has confirmed their round diverge', async (t) => {
-  const check = checking(await raftSpecification())
+test('serving a read before a quorum confirms its round diverges', async (t) => {
+  const check = createTraceChecker(await raftSpecification())
   for (const [options, wrong] of [
     [byRounds, 'ServeRead'],
     [byLeases, 'ServeLeaseRead'],
@@ -88,7 +88,7 @@ test('reads that are served before anybody has confirmed their round diverge', a
     const at = lines.findIndex((line) => namesOf(line).includes('BeginReadRound'))
     const early: TraceLine = { server: lines[at]?.server ?? '', action: wrong, sent: [] }
     const verdict = check({ header, lines: lines.toSpliced(at + 1, 0, early) })
-    // The header is the first line of the file.
+    // Line numbers are 1-based and the header is line 1.
     t.like(verdict, { verdict: 'diverges', divergence: { line: at + 3 } })
   }
 })

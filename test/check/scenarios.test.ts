@@ -4,7 +4,7 @@ import test from 'ava'
 import { runScenario } from '../../src/sim/Scenario.ts'
 import { lastOf } from '../../src/sim/scenario/Run.ts'
 import { raftSpecification } from '../../src/check/raftSpecification.ts'
-import { checking } from './corrupted.ts'
+import { createTraceChecker } from './corrupted.ts'
 
 const traces = new URL('../../../traces/', import.meta.url)
 
@@ -13,13 +13,13 @@ const files = readdirSync(fileURLToPath(traces), { recursive: true, encoding: 'u
   .filter((name) => name.endsWith('.scenario'))
   .sort()
 
-test('what the narrated scenarios tell is a behaviour of the specification, unless a line is struck out', async (t) => {
-  const check = checking(await raftSpecification())
+test('every scenario conforms to the specification unless it disables a rule', async (t) => {
+  const check = createTraceChecker(await raftSpecification())
   t.true(files.length > 0)
   for (const file of files) {
     const ran = runScenario(readFileSync(new URL(file, traces), 'utf8'))
     if (ran._tag === 'Left') return t.fail(`${file}: ${ran.left.message}`)
-    const { struck } = lastOf(ran.right.moments).stage
-    t.is(check(ran.right).verdict, struck === null ? 'conforms' : 'diverges', file)
+    const { disabledRule } = lastOf(ran.right.moments).cluster
+    t.is(check(ran.right).verdict, disabledRule === null ? 'conforms' : 'diverges', file)
   }
 })

@@ -1,8 +1,8 @@
-/** Lines in which a server takes a snapshot and does something else as well. */
+/** Trace lines that combine TakeSnapshot with other actions. */
 import test from 'ava'
 import type { TraceHeader, TraceLine } from '../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../src/check/raftSpecification.ts'
-import { checking } from './corrupted.ts'
+import { createTraceChecker } from './corrupted.ts'
 
 const header: TraceHeader = {
   ...{ format: 'raft-trace', version: 1, servers: ['s1', 's2', 's3'] },
@@ -17,11 +17,11 @@ const request = (dest: string, leaderCommit: number) =>
     ...{ type: 'AppendEntriesRequest', ...between('s1', dest), prevLogIndex: 0, prevLogTerm: 0 },
     ...{ entries: [{ term: 1, value: 'x' }], leaderCommit },
   }) as const
-const answer = {
+const response = {
   ...{ type: 'AppendEntriesResponse', ...between('s2', 's1'), success: true, matchIndex: 1 },
 } as const
 
-test('a leader commits an entry, sends it and covers it by a snapshot in one line', async (t) => {
+test('a leader may commit, send, and compact an entry in one line', async (t) => {
   const decides = [
     ...(['HandleAppendEntriesResponse', 'AdvanceCommitIndex'] as const),
     ...(['AppendEntries', 'ApplyEntry'] as const),
@@ -32,13 +32,13 @@ test('a leader commits an entry, sends it and covers it by a snapshot in one lin
     { server: 's2', message: asked, sent: [vote] },
     { server: 's1', message: vote, sent: [], state: { role: 'Leader' } },
     { server: 's1', action: 'ClientRequest', args: { v: 'x' }, sent: [request('s2', 0)] },
-    { server: 's2', message: request('s2', 0), sent: [answer] },
+    { server: 's2', message: request('s2', 0), sent: [response] },
     {
-      ...{ server: 's1', actions: [...decides, 'TakeSnapshot'], message: answer },
+      ...{ server: 's1', actions: [...decides, 'TakeSnapshot'], message: response },
       sent: [request('s3', 1)],
       state: { commitIndex: 1, snapshot: { lastIncludedIndex: 1 } },
     },
     { server: 's3', message: request('s3', 1), state: { commitIndex: 1 } },
   ]
-  t.like(checking(await raftSpecification())({ header, lines }), { verdict: 'conforms' })
+  t.like(createTraceChecker(await raftSpecification())({ header, lines }), { verdict: 'conforms' })
 })

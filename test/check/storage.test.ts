@@ -1,16 +1,16 @@
-/** Logs that are written while their servers go on, along a trace: writes that are done are seldom logged. */
+/** Trace validation with AsynchronousStorage, where implementations rarely log completed writes. */
 import test from 'ava'
 import { createReplay } from '../../src/conform/replay/Replay.ts'
 import { optionsNamed } from '../../src/raft/Server.ts'
-import { type Config, defaultConfig } from '../../src/sim/Config.ts'
+import { type SimulationConfig, defaultConfig } from '../../src/sim/Config.ts'
 import { headerOf, simulate } from '../../src/sim/Simulation.ts'
 import type { ObservedMessage } from '../../src/trace/Observed.ts'
 import { namesOf, type TraceHeader, type TraceLine } from '../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../src/check/raftSpecification.ts'
-import { checking } from './corrupted.ts'
+import { createTraceChecker } from './corrupted.ts'
 
 const simulated = (seed: number) => {
-  const config: Config = {
+  const config: SimulationConfig = {
     ...defaultConfig,
     servers: 3,
     voters: 3,
@@ -26,14 +26,14 @@ const simulated = (seed: number) => {
 
 const isWrite = (line: TraceLine): boolean => namesOf(line).includes('CompleteWrite')
 
-/** The line without a word of the disk. */
-const withoutDisk = ({ state = {}, ...line }: TraceLine): TraceLine => {
+/** Returns the line without its durableIndex. */
+const withoutDurableIndex = ({ state = {}, ...line }: TraceLine): TraceLine => {
   const { durableIndex: _, ...seen } = state
   return { ...line, state: seen }
 }
 
-test('a simulated run conforms, and the core replays it', async (t) => {
-  const check = checking(await raftSpecification())
+test('a simulated run with asynchronous storage conforms and replays on the core', async (t) => {
+  const check = createTraceChecker(await raftSpecification())
   const { header, lines } = simulated(1)
   t.true(lines.filter(isWrite).length > 20)
   t.deepEqual(check({ header, lines }), { verdict: 'conforms' })
@@ -41,13 +41,13 @@ test('a simulated run conforms, and the core replays it', async (t) => {
   for (const line of lines) t.like(replay.line(line), { _tag: 'Right', right: undefined })
 })
 
-test('that a write is done need not be logged, nor what was answered', async (t) => {
-  const check = checking(await raftSpecification())
+test('CompleteWrite and durableIndex may be omitted from a trace', async (t) => {
+  const check = createTraceChecker(await raftSpecification())
   for (const seed of [2, 3]) {
     const { header, lines } = simulated(seed)
     const others = lines
       .filter((line) => !isWrite(line) || namesOf(line).length > 1)
-      .map(withoutDisk)
+      .map(withoutDurableIndex)
       .map(({ actions, ...line }) => {
         const named = (actions ?? []).filter((name) => name !== 'CompleteWrite')
         return named.length === 0 ? line : { ...line, actions: named }
@@ -57,8 +57,8 @@ test('that a write is done need not be logged, nor what was answered', async (t)
   }
 })
 
-test('an acknowledgement of what cannot be written yet diverges', async (t) => {
-  const check = checking(await raftSpecification())
+test('acknowledging an entry that cannot be durable yet diverges', async (t) => {
+  const check = createTraceChecker(await raftSpecification())
   const { header, lines } = simulated(1)
   const acknowledges = ({ sent = [], state }: TraceLine): boolean =>
     state?.logTail !== undefined &&
@@ -71,7 +71,7 @@ test('an acknowledgement of what cannot be written yet diverges', async (t) => {
   t.like(check({ header, lines: early }), { verdict: 'diverges', divergence: { event: at + 1 } })
 })
 
-test('a log may have been written at once or entry by entry, and what is acknowledged tells', async (t) => {
+test('acknowledging one of two entries conforms only if they could have been written separately', async (t) => {
   const asks = {
     ...{ type: 'RequestVoteRequest', source: 's1', dest: 's2', term: 1 },
     ...{ lastLogIndex: 0, lastLogTerm: 0, leadershipTransfer: false },
@@ -101,15 +101,15 @@ test('a log may have been written at once or entry by entry, and what is acknowl
     ...{ format: 'raft-trace', version: 1, servers: ['s1', 's2'] },
     options: ['AsynchronousStorage'],
   }
-  const check = checking(await raftSpecification())
+  const check = createTraceChecker(await raftSpecification())
   const verdict = (lines: readonly TraceLine[]) =>
     check({ header, lines: [...leads, ...lines, acknowledgesOne] }).verdict
   t.is(verdict([step, hasBoth]), 'conforms')
   t.is(verdict([hasBoth]), 'diverges')
 })
 
-test('a state that needs a write done is kept, though another explains the line without', async (t) => {
-  const check = checking(await raftSpecification())
+test('a state that needs an unlogged write is kept even if another state matches without one', async (t) => {
+  const check = createTraceChecker(await raftSpecification())
   const header: TraceHeader = {
     ...{ format: 'raft-trace', version: 1, servers: ['s1', 's2', 's3'] },
     options: ['AsynchronousStorage'],
@@ -129,7 +129,7 @@ test('a state that needs a write done is kept, though another explains the line 
     { server: 's1', action: 'ClientRequest', args: { v: 'x' } },
     ...['s2', 's2', 's3', 's3'].map(takes),
     hears('s3'),
-    // By both followers, or by s2 and the leader's own disk.
+    // The quorum is either s2 and s3, or s2 and the leader after its own write completes.
     { ...hears('s2'), state: { commitIndex: 1 } },
     { server: 's1', action: 'AppendEntries', state: { matchIndex: { s3: 0 } } },
   ]

@@ -1,15 +1,15 @@
 /**
- * What is absent was not observed, without exception: a run that conforms conforms also with less of it
- * logged, or is undecided, and never diverges.
+ * An omitted field means "not observed". Removing fields from a conforming trace may make it
+ * inconclusive, but must never make it diverge.
  */
 import test from 'ava'
 import { draw, seeded } from '../../src/sim/Random.ts'
-import { defaultConfig, type Config } from '../../src/sim/Config.ts'
+import { defaultConfig, type SimulationConfig } from '../../src/sim/Config.ts'
 import { headerOf, simulate } from '../../src/sim/Simulation.ts'
 import { optionsNamed } from '../../src/raft/Server.ts'
 import type { TraceLine } from '../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../src/check/raftSpecification.ts'
-import { checking, type Trace } from './corrupted.ts'
+import { createTraceChecker, type InMemoryTrace } from './corrupted.ts'
 
 const OPTIONS: readonly (readonly string[])[] = [
   [],
@@ -26,10 +26,10 @@ const OPTIONS: readonly (readonly string[])[] = [
   ['Compaction', 'SingleServerChanges', 'LeaderNoOp', 'PreVote', 'CheckQuorum'],
 ]
 
-const runOf = (seed: number): Trace => {
+const runOf = (seed: number): InMemoryTrace => {
   const names = OPTIONS[seed % OPTIONS.length] ?? []
   const changes = names.includes('JointConsensus') || names.includes('SingleServerChanges')
-  const config: Config = {
+  const config: SimulationConfig = {
     ...defaultConfig,
     ...{ servers: changes ? 5 : 3, voters: 3, changes: changes ? 3 : 0 },
     ...{ steps: 200, seed, loss: 0.05, duplicate: 0.05, crash: 0.01 },
@@ -42,10 +42,10 @@ const runOf = (seed: number): Trace => {
   }
 }
 
-/** Whether something is left out: drawn for each value alone, or once for all of its name. */
+/** Decides whether to omit a field, either per occurrence or once for all fields with that name. */
 type Drops = (name: string) => boolean
 
-const dropping = (seed: number, percent: number, wholeFields: boolean): Drops => {
+const dropping = (seed: number, percent: number, perField: boolean): Drops => {
   let rng = seeded(seed)
   const byName = new Map<string, boolean>()
   const draws = (): boolean => {
@@ -54,14 +54,14 @@ const dropping = (seed: number, percent: number, wholeFields: boolean): Drops =>
     return n < percent
   }
   return (name) => {
-    const known = wholeFields ? byName.get(name) : undefined
+    const known = perField ? byName.get(name) : undefined
     const dropped = known ?? draws()
     byName.set(name, dropped)
     return dropped
   }
 }
 
-/** Without its kind and its way a message could be any. */
+/** The fields that are never omitted, because they identify the server or the message. */
 const kept: ReadonlySet<string> = new Set(['server', 'type', 'source', 'dest'])
 
 const without = <A extends object>(given: A, drops: Drops): A =>
@@ -69,10 +69,10 @@ const without = <A extends object>(given: A, drops: Drops): A =>
 
 const thinned = (line: TraceLine, drops: Drops): TraceLine => {
   const { message, state, sent, args, ...named } = line
-  const told = without(named, drops)
+  const remaining = without(named, drops)
   return {
-    ...told,
-    ...(args && (told.action ?? told.actions) && !drops('args') && { args }),
+    ...remaining,
+    ...(args && (remaining.action ?? remaining.actions) && !drops('args') && { args }),
     ...(message && { message: without(message, drops) }),
     ...(state && !drops('state') && { state: without(state, drops) }),
     ...(sent && !drops('sent') && { sent: sent.map((one) => without(one, drops)) }),
@@ -86,16 +86,16 @@ for (const [percent, conforming] of [
   [33, 0.5],
   [50, 0.2],
 ] as const)
-  test(`with ${percent} percent left out no run diverges`, async (t) => {
-    const check = checking(await raftSpecification())
+  test(`no run diverges with ${percent} percent of its fields omitted`, async (t) => {
+    const check = createTraceChecker(await raftSpecification())
     let conforms = 0
     for (let seed = 1; seed <= RUNS; seed++)
-      for (const wholeFields of [true, false]) {
+      for (const perField of [true, false]) {
         const { header, lines } = runOf(seed)
-        const drops = dropping(seed, percent, wholeFields)
+        const drops = dropping(seed, percent, perField)
         const verdict = check({ header, lines: lines.map((line) => thinned(line, drops)) })
         if (verdict.verdict === 'conforms') conforms++
-        t.not(verdict.verdict, 'diverges', `seed ${seed}, ${wholeFields ? 'fields' : 'values'}`)
+        t.not(verdict.verdict, 'diverges', `seed ${seed}, ${perField ? 'fields' : 'values'}`)
       }
-    t.true(conforms >= conforming * 2 * RUNS, `${conforms} of ${2 * RUNS} conform`)
+    t.true(conforms >= conforming * 2 * RUNS, `only ${conforms} of ${2 * RUNS} runs conform`)
   })

@@ -1,6 +1,6 @@
 /**
- * Input that cannot be used, run as a user runs it: exit code 2, one message with file and line,
- * nothing on standard output, no stack trace.
+ * Runs the real executable on invalid input. It must exit with code 2 and print one error message,
+ * with no stack trace and nothing on standard output.
  */
 import { spawnSync } from 'node:child_process'
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
@@ -9,31 +9,31 @@ import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import type { ExecutionContext } from 'ava'
 import test from 'ava'
-import { PATIENCE_MS } from '../patience.ts'
+import { TEST_TIMEOUT_MS } from '../patience.ts'
 
 const program = fileURLToPath(new URL('../../src/cli/bin.js', import.meta.url))
 
-/** Files by name; null stands for a directory. */
+/** Maps each path to the file's contents, or to null for a directory. */
 type Files = Readonly<Record<string, string | null>>
 
 const directoryWith = (t: ExecutionContext, files: Files): string => {
-  const here = mkdtempSync(join(tmpdir(), 'raft-conformance-'))
+  const directory = mkdtempSync(join(tmpdir(), 'raft-conformance-'))
   t.teardown(() => {
-    rmSync(here, { recursive: true })
+    rmSync(directory, { recursive: true })
   })
   for (const [name, text] of Object.entries(files)) {
-    mkdirSync(dirname(join(here, name)), { recursive: true })
-    if (text === null) mkdirSync(join(here, name))
-    else writeFileSync(join(here, name), text)
+    mkdirSync(dirname(join(directory, name)), { recursive: true })
+    if (text === null) mkdirSync(join(directory, name))
+    else writeFileSync(join(directory, name), text)
   }
-  return here
+  return directory
 }
 
 const run = (t: ExecutionContext, files: Files, args: readonly string[]) =>
   spawnSync(process.execPath, [program, ...args], {
     cwd: directoryWith(t, files),
     encoding: 'utf8',
-    timeout: PATIENCE_MS,
+    timeout: TEST_TIMEOUT_MS,
   })
 
 const CFG = 'INIT Init\nNEXT Next\n'
@@ -41,51 +41,51 @@ const CFG = 'INIT Init\nNEXT Next\n'
 const specWith = (next: string): string =>
   ['---- MODULE M ----', 'VARIABLE x', 'Init == x = 0', `Next == x' = ${next}`, '===='].join('\n')
 
-type Refusal = {
+type InvalidInput = {
   readonly of: string
   readonly files: Files
   readonly args: readonly string[]
   readonly message: string
 }
 
-const refusals: readonly Refusal[] = [
+const invalidInputs: readonly InvalidInput[] = [
   {
-    of: 'a cfg that is not there',
+    of: 'a missing configuration file',
     files: {},
     args: ['explore', 'none.cfg'],
     message: 'none.cfg: no such file or directory; check the path',
   },
   {
-    of: 'a directory where a cfg is meant',
+    of: 'a directory given as the configuration file',
     files: { 'M.cfg': null },
     args: ['explore', 'M.cfg'],
-    message: 'M.cfg: is a directory, expected a file; name a file in it',
+    message: 'M.cfg: is a directory, expected a file',
   },
   {
-    of: 'an empty cfg',
+    of: 'an empty configuration file',
     files: { 'M.cfg': '', 'M.tla': specWith('0') },
     args: ['explore', 'M.cfg'],
-    message: 'M.cfg names no behaviour: it needs SPECIFICATION, or INIT and NEXT. [CFG112]',
+    message:
+      'M.cfg does not specify a behavior. Add either SPECIFICATION or both INIT and NEXT. [CFG112]',
   },
   {
     of: 'an empty specification',
     files: { 'M.cfg': CFG, 'M.tla': '' },
     args: ['explore', 'M.cfg'],
     message:
-      'M.tla:1:1: There is no module here: a module begins with a line `---- MODULE Name ----`. [TLA002]',
+      'M.tla:1:1: No module found. A module must begin with the line `---- MODULE Name ----`. [TLA002]',
   },
   {
-    of: 'a specification that is not there',
+    of: 'a missing specification',
     files: { 'M.cfg': CFG },
     args: ['explore', 'M.cfg'],
-    message: 'M.cfg: no .tla file lies beside it; name the specification with --spec FILE',
+    message: 'M.cfg: no .tla file in the same directory; specify the root module with --spec FILE',
   },
   {
     of: 'a specification with a syntax error',
     files: { 'M.cfg': CFG, 'M.tla': specWith('(1 +') },
     args: ['explore', 'M.cfg'],
-    message:
-      'M.tla:5:1: `====` is unexpected here: what stands before it is not complete. [TLA001]',
+    message: 'M.tla:5:1: Unexpected `====`. The preceding code is incomplete. [TLA001]',
   },
   {
     of: 'a specification with an undefined operator',
@@ -94,7 +94,7 @@ const refusals: readonly Refusal[] = [
     message: 'M.tla:4:14: `Foo` is not defined here. [TLA101]',
   },
   {
-    of: 'a cfg that replaces an unknown operator',
+    of: 'a configuration that overrides an unknown operator',
     files: { 'M.cfg': `${CFG}CONSTANT Bar <- Init\n`, 'M.tla': specWith('0') },
     args: ['explore', 'M.cfg'],
     message:
@@ -102,13 +102,13 @@ const refusals: readonly Refusal[] = [
   },
 ]
 
-for (const { of, files, args, message } of refusals)
-  test(`${of} is refused with one message`, (t) => {
+for (const { of, files, args, message } of invalidInputs)
+  test(`${of} is rejected with one error message`, (t) => {
     const { status, stdout, stderr } = run(t, files, args)
     t.deepEqual([status, stdout, stderr], [2, '', `${message}\n`])
   })
 
-test('names and strings that JavaScript gives a meaning are ordinary ones', (t) => {
+test('TLA+ names and strings that are special in JavaScript have no special effect', (t) => {
   const spec = [
     '---- MODULE M ----',
     'VARIABLE x',
@@ -132,9 +132,9 @@ test('names and strings that JavaScript gives a meaning are ordinary ones', (t) 
   })
 })
 
-/** Only Linux has a disk that is always full. */
+/** /dev/full, on which every write fails with ENOSPC, is not available on all systems. */
 if (existsSync('/dev/full'))
-  test('what a full disk keeps from being written is no verdict', (t) => {
+  test('a full disk causes exit code 2 instead of a verdict', (t) => {
     const trace = '{"format":"raft-trace","version":1,"servers":["a"]}\n{"server":"a"}\n'
     const command = `"${process.execPath}" "${program}"`
     for (const args of ['check a.ndjson', 'simulate --steps 1000', '--help', 'init none --json']) {
@@ -144,12 +144,15 @@ if (existsSync('/dev/full'))
       })
       t.deepEqual(
         [status, stderr],
-        [2, 'standard output: no space left on the device; make room, or write elsewhere\n'],
+        [
+          2,
+          'standard output: no space left on device; free up space or write to another location\n',
+        ],
       )
     }
   })
 
-test('a refusal under --json leaves one JSON document on standard output', (t) => {
+test('invalid input with --json prints one JSON document to standard output', (t) => {
   const { status, stdout, stderr } = run(t, {}, ['explore', 'none.cfg', '--json'])
   t.deepEqual([status, stderr], [2, 'none.cfg: no such file or directory; check the path\n'])
   t.like(JSON.parse(stdout), { problem: { file: 'none.cfg' } })

@@ -12,13 +12,13 @@ for (const [status, ...args] of [
   [1, 'explore', 'test/tla/explore/models/Jugs.cfg'],
   [0, 'help', 'conform'],
 ] as const)
-  test(`${args.join(' ')}: the bundle says what the modules say`, (t) => {
+  test(`${args.join(' ')}: the bundle and the unbundled modules print the same output`, (t) => {
     const bundled = node('build/src/cli/bin.js', ...args)
     t.like(bundled, { status, stderr: '' })
     t.deepEqual(bundled, node('build/src/cli/bin.js', ...args, '--debug'))
   })
 
-test('V8 takes what the build has compiled', (t) => {
+test('V8 accepts the code cache that the build created', (t) => {
   const program = `import { loadBundle } from './build/src/cli/bundled.js'
 process.stdout.write(String(loadBundle().script.cachedDataRejected))`
   t.is(node('--input-type=module', '--eval', program).stdout, 'false')

@@ -18,85 +18,85 @@ import { memoryIo } from './memoryIo.ts'
 
 const { createFiles, isFile, packageRoot, readText } = nodeIo()
 
-const init = async (folder: string, ...flags: readonly string[]) => {
+const init = async (directory: string, ...flags: readonly string[]) => {
   const { io, stdout, stderr } = memoryIo({}, { createFiles, isFile, packageRoot, readText })
-  const code = await main(['init', folder, ...flags], io)
+  const code = await main(['init', directory, ...flags], io)
   return { code, stdout: stdout(), stderr: stderr() }
 }
 
-const emptyFolder = (t: ExecutionContext): string => {
-  const folder = mkdtempSync(join(tmpdir(), 'raft-conformance-'))
+const emptyDirectory = (t: ExecutionContext): string => {
+  const directory = mkdtempSync(join(tmpdir(), 'raft-conformance-'))
   t.teardown(() => {
-    rmSync(folder, { recursive: true })
+    rmSync(directory, { recursive: true })
   })
-  return folder
+  return directory
 }
 
-const filesIn = (folder: string): readonly string[] =>
-  readdirSync(folder, { recursive: true, withFileTypes: true })
+const filesIn = (directory: string): readonly string[] =>
+  readdirSync(directory, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile())
-    .map((entry) => join(entry.parentPath, entry.name).slice(folder.length + 1))
+    .map((entry) => join(entry.parentPath, entry.name).slice(directory.length + 1))
     .sort()
 
-test('init writes all that lies in integrations/starter, and names it with the next command', async (t) => {
-  const folder = join(emptyFolder(t), 'new')
-  const { code, stdout, stderr } = await init(folder)
+test('init copies every starter file and prints the files and the next command', async (t) => {
+  const directory = join(emptyDirectory(t), 'new')
+  const { code, stdout, stderr } = await init(directory)
   t.deepEqual([code, stderr], [0, ''])
   const starter = join(packageRoot, 'integrations/starter')
-  t.deepEqual(filesIn(folder), filesIn(starter))
-  for (const file of filesIn(folder)) {
-    t.is(readFileSync(join(folder, file), 'utf8'), readFileSync(join(starter, file), 'utf8'))
-    t.true(stdout.includes(`wrote ${join(folder, file)}: `))
+  t.deepEqual(filesIn(directory), filesIn(starter))
+  for (const file of filesIn(directory)) {
+    t.is(readFileSync(join(directory, file), 'utf8'), readFileSync(join(starter, file), 'utf8'))
+    t.true(stdout.includes(`wrote ${join(directory, file)}: `))
   }
-  t.true(stdout.includes(`\n  npx raft-conformance check ${folder}/raft-traces/sample.ndjson\n`))
+  t.true(stdout.includes(`\n  npx raft-conformance check ${directory}/raft-traces/sample.ndjson\n`))
   t.true(existsSync(stdout.trimEnd().split(' ').at(-1) ?? ''))
 })
 
-test('init --json says the same as one document', async (t) => {
-  const folder = emptyFolder(t)
-  const { stdout } = await init(folder, '--json')
+test('init --json prints the files and the next command as JSON', async (t) => {
+  const directory = emptyDirectory(t)
+  const { stdout } = await init(directory, '--json')
   t.deepEqual(JSON.parse(stdout), {
     wrote: [
-      `${folder}/raft-traces/sample.ndjson`,
-      `${folder}/.github/workflows/raft-conformance.yml`,
+      `${directory}/raft-traces/sample.ndjson`,
+      `${directory}/.github/workflows/raft-conformance.yml`,
     ],
-    next: `npx raft-conformance check ${folder}/raft-traces/sample.ndjson`,
+    next: `npx raft-conformance check ${directory}/raft-traces/sample.ndjson`,
   })
 })
 
-test('init never overwrites a file, and writes nothing where one exists', async (t) => {
-  const folder = emptyFolder(t)
-  const mine = join(folder, '.github/workflows/raft-conformance.yml')
-  mkdirSync(join(mine, '..'), { recursive: true })
-  writeFileSync(mine, 'mine')
-  t.deepEqual(await init(folder), {
+test('init writes nothing if one of its files already exists', async (t) => {
+  const directory = emptyDirectory(t)
+  const existing = join(directory, '.github/workflows/raft-conformance.yml')
+  mkdirSync(join(existing, '..'), { recursive: true })
+  writeFileSync(existing, 'mine')
+  t.deepEqual(await init(directory), {
     code: 2,
     stdout: '',
-    stderr: `${mine}: exists already, and nothing was written; move it away, or name another folder\n`,
+    stderr: `${existing}: already exists, so nothing was written; move the file or choose another directory\n`,
   })
-  t.is(readFileSync(mine, 'utf8'), 'mine')
-  t.deepEqual(readdirSync(folder), ['.github'])
+  t.is(readFileSync(existing, 'utf8'), 'mine')
+  t.deepEqual(readdirSync(directory), ['.github'])
 })
 
-test('init refuses a folder that is a file', async (t) => {
-  const file = join(emptyFolder(t), 'plain')
+test('init rejects a destination that is a file', async (t) => {
+  const file = join(emptyDirectory(t), 'plain')
   writeFileSync(file, '')
   const { code, stderr } = await init(file)
   t.is(code, 2)
   t.is(
     stderr,
-    `${file}/raft-traces/sample.ndjson: a part of the path is a file, not a directory; check the path\n`,
+    `${file}/raft-traces/sample.ndjson: a component of the path is a file, not a directory; check the path\n`,
   )
 })
 
 for (const [name, { language, files, page }] of Object.entries(recorders))
-  test(`init --recorder ${name} copies its files, and names a page that says so`, async (t) => {
-    const folder = emptyFolder(t)
-    const { code, stdout } = await init(folder, '--recorder', name)
-    t.deepEqual([code, filesIn(folder)], [0, files.toSorted()])
+  test(`init --recorder ${name} copies the recorder and points to its documentation`, async (t) => {
+    const directory = emptyDirectory(t)
+    const { code, stdout } = await init(directory, '--recorder', name)
+    t.deepEqual([code, filesIn(directory)], [0, files.toSorted()])
     for (const file of files)
       t.deepEqual(
-        readFileSync(join(folder, file)),
+        readFileSync(join(directory, file)),
         readFileSync(join('integrations/recorders', language, file)),
       )
     t.true(stdout.includes(`: ${join(packageRoot, 'docs', page)}\n`))
@@ -104,31 +104,31 @@ for (const [name, { language, files, page }] of Object.entries(recorders))
     t.true(readFileSync('docs/Recorders.md', 'utf8').includes(`](${page})`))
   })
 
-test('init --recorder --json says the same as one document', async (t) => {
-  const folder = emptyFolder(t)
-  const { stdout } = await init(folder, '--recorder', 'raft-rs', '--json')
+test('init --recorder --json prints the files, the page, and the next command as JSON', async (t) => {
+  const directory = emptyDirectory(t)
+  const { stdout } = await init(directory, '--recorder', 'raft-rs', '--json')
   t.deepEqual(JSON.parse(stdout), {
-    wrote: [`${folder}/raft_trace.rs`, `${folder}/raft_rs_trace.rs`],
+    wrote: [`${directory}/raft_trace.rs`, `${directory}/raft_rs_trace.rs`],
     page: join(packageRoot, 'docs/RecorderRaftRs.md'),
     next: 'npx raft-conformance check traces/run1/*.ndjson',
   })
 })
 
-test('init --recorder writes nothing for an unknown name, with --lab, or where a file exists', async (t) => {
-  const folder = emptyFolder(t)
-  writeFileSync(join(folder, 'raft_rs_trace.rs'), 'mine')
-  for (const [why, ...flags] of [
+test('init --recorder writes nothing for an unknown name, with --lab, or if a file exists', async (t) => {
+  const directory = emptyDirectory(t)
+  writeFileSync(join(directory, 'raft_rs_trace.rs'), 'mine')
+  for (const [expected, ...flags] of [
     [/cobol.*raft-rs/s, 'cobol'],
     [/--lab/, 'pysyncobj', '--lab'],
-    [/exists already/, 'raft-rs'],
+    [/already exists/, 'raft-rs'],
   ] as const) {
-    const { code, stderr } = await init(folder, '--recorder', ...flags)
-    t.deepEqual([code, filesIn(folder)], [2, ['raft_rs_trace.rs']])
-    t.regex(stderr, why)
+    const { code, stderr } = await init(directory, '--recorder', ...flags)
+    t.deepEqual([code, filesIn(directory)], [2, ['raft_rs_trace.rs']])
+    t.regex(stderr, expected)
   }
 })
 
-test('init says so where the package is not whole', async (t) => {
+test('init reports a starter file that is missing from the package', async (t) => {
   const { io, stderr } = memoryIo()
   t.is(await main(['init'], io), 2)
   t.regex(stderr(), /^\/package\/integrations\/starter\/\S+: no such file or directory/)

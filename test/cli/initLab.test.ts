@@ -26,10 +26,10 @@ const initLab = async (
   return { code, stdout: stdout(), stderr: stderr(), files }
 }
 
-const placeOf = (part: string): string =>
+const locationOf = (part: string): string =>
   `mine/src/raft1/raft.go:${raft.slice(0, raft.indexOf(part)).split('\n').length}`
 
-test('init --lab puts the recorder into the network, and says which lines of the Raft to change', async (t) => {
+test('init --lab installs the recorder in labrpc and prints the lines to change in raft.go', async (t) => {
   const given = { 'mine/src/labrpc/labrpc.go': network, 'mine/src/raft1/raft.go': raft }
   const { code, stdout, stderr, files } = await initLab(given)
   t.deepEqual([code, stderr], [0, ''])
@@ -45,11 +45,15 @@ test('init --lab puts the recorder into the network, and says which lines of the
       'func (e *ClientEnd) call(method string, args interface{}, reply interface{}) bool {',
     ],
   )
-  t.true(stdout.includes(`\n  ${placeOf('sync.Mutex')}: mu labrpc.Mutex, in place of sync.Mutex\n`))
-  t.true(stdout.includes(`\n  ${placeOf('go rf.ticker()')}: rf.mu.Record(rf), before `))
+  t.true(
+    stdout.includes(
+      `\n  ${locationOf('sync.Mutex')}: declare mu as labrpc.Mutex instead of sync.Mutex\n`,
+    ),
+  )
+  t.true(stdout.includes(`\n  ${locationOf('go rf.ticker()')}: call rf.mu.Record(rf) in Make, `))
 })
 
-test('init --lab fits the general recorder and the test of the verdict to the packages of the lab', async (t) => {
+test('init --lab adapts the package name and import path of the copied files to the lab', async (t) => {
   const { files } = await initLab({
     'mine/labrpc/labrpc.go': network,
     'mine/raft/raft.go': raft.replace('"lab/labrpc"', '"6.5840/labrpc"'),
@@ -58,7 +62,7 @@ test('init --lab fits the general recorder and the test of the verdict to the pa
   t.regex(files.get('mine/raft/raft_trace_test.go') ?? '', /^\t"6.5840\/labrpc"$/m)
 })
 
-test('init --lab once more changes nothing, nor names that were added to the recorder', async (t) => {
+test('running init --lab again changes nothing and keeps edits to the recorder', async (t) => {
   const once = await initLab({ 'mine/labrpc/labrpc.go': network, 'mine/raft/raft.go': raft })
   const edited = {
     ...Object.fromEntries(once.files),
@@ -71,33 +75,33 @@ test('init --lab once more changes nothing, nor names that were added to the rec
   t.like(JSON.parse(stdout), { wrote: [], change: [] })
 })
 
-test('init --lab has the recording begin only when the state is read from the persister', async (t) => {
+test('init --lab places the Record call after readPersist', async (t) => {
   const early = 'func Make() {\n\tgo rf.replicator()\n\trf.readPersist(state)\n\tgo rf.ticker()\n}'
   const { stdout } = await initLab({ 'mine/labrpc/labrpc.go': network, 'mine/raft/raft.go': early })
-  t.true(stdout.includes('raft.go:4: rf.mu.Record(rf)'))
+  t.true(stdout.includes('raft.go:4: call rf.mu.Record(rf)'))
 })
 
-test('init --lab says what to change where there is no raft.go yet', async (t) => {
+test('init --lab prints the required changes even if raft.go does not exist', async (t) => {
   const { code, stdout } = await initLab({ 'mine/labrpc/labrpc.go': network })
   t.is(code, 0)
-  t.true(stdout.includes('\n  raft.go: mu labrpc.Mutex, in place of sync.Mutex\n'))
+  t.true(stdout.includes('\n  raft.go: declare mu as labrpc.Mutex instead of sync.Mutex\n'))
 })
 
-test('init --lab refuses a folder without labs, and a network that it does not know', async (t) => {
+test('init --lab rejects a missing or unrecognized labrpc.go', async (t) => {
   t.like(await initLab({}), {
     code: 2,
     stderr:
-      'mine: has neither src/labrpc/labrpc.go nor labrpc/labrpc.go; name the folder of the labs\n',
+      'mine: cannot find src/labrpc/labrpc.go or labrpc/labrpc.go; specify the root directory of the labs\n',
   })
   const other = { 'mine/labrpc/labrpc.go': network.replace('MakeService', 'NewService') }
   const { code, stderr, files } = await initLab(other)
   t.is(code, 2)
-  t.true(stderr.startsWith('mine/labrpc/labrpc.go: has no "func MakeService(...", expected '))
+  t.true(stderr.startsWith('mine/labrpc/labrpc.go: cannot find "func MakeService(...", expected '))
   t.is(files.get('mine/labrpc/labrpc.go'), other['mine/labrpc/labrpc.go'])
   t.is(files.size, Object.keys(packaged).length + 1)
 })
 
-test('init --lab leaves the network as it was where something cannot be written', async (t) => {
+test('init --lab leaves labrpc.go unchanged if a write fails', async (t) => {
   const full = () => Promise.resolve(left({ message: 'the disk is full' }))
   const given = { 'mine/labrpc/labrpc.go': network }
   for (const overrides of [{ createFiles: full }, { writeText: full }]) {

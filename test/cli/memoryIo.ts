@@ -1,18 +1,18 @@
 import { left, right } from 'fp-ts/lib/Either.js'
 import type { Io } from '../../src/cli/io/Io.ts'
 import type { Problem } from '../../src/cli/Problem.ts'
-import { printed } from '../../src/report/Printed.ts'
+import { sanitizeLines } from '../../src/report/Printed.ts'
 
-/** A world without a process, and what a command left in it. */
+/** An in-memory `Io`, with accessors for the output that a command has written. */
 export type MemoryIo = {
   readonly io: Io
   readonly stdout: () => string
   readonly stderr: () => string
-  /** The files by path, those written included. */
+  /** The contents of each file by path, including the files that the command wrote. */
   readonly files: ReadonlyMap<string, string>
 }
 
-async function* inPieces(text: string, size: number): AsyncIterable<Uint8Array> {
+async function* inChunks(text: string, size: number): AsyncIterable<Uint8Array> {
   const bytes = new TextEncoder().encode(text)
   for (let at = 0; at < bytes.length; at += size)
     yield await Promise.resolve(bytes.subarray(at, at + size))
@@ -24,14 +24,16 @@ const missing = (file: string): Problem => ({
 })
 
 /**
- * @param given the files that exist, by the path that the command will use
- * @param overrides for instance `{ stderrIsTerminal: true }`
+ * Returns an `Io` whose files and output streams are kept in memory.
+ *
+ * @param initialFiles the contents of each file, keyed by the exact path that the command will use
+ * @param overrides replacements for members of `Io`, such as `{ stderrIsTerminal: true }`
  */
 export const memoryIo = (
-  given: Readonly<Record<string, string>> = {},
+  initialFiles: Readonly<Record<string, string>> = {},
   overrides: Partial<Io> = {},
 ): MemoryIo => {
-  const files = new Map(Object.entries(given))
+  const files = new Map(Object.entries(initialFiles))
   const out: string[] = []
   const err: string[] = []
   const found = (path: string) => {
@@ -39,21 +41,21 @@ export const memoryIo = (
     return text === undefined ? left(missing(path)) : right(text)
   }
   const created = (path: string) => {
-    const pieces: string[] = []
+    const chunks: string[] = []
     return {
-      write: (text: string) => Promise.resolve(void pieces.push(text)),
-      commit: () => Promise.resolve(right(void files.set(path, pieces.join('')))),
+      write: (text: string) => Promise.resolve(void chunks.push(text)),
+      commit: () => Promise.resolve(right(void files.set(path, chunks.join('')))),
       discard: () => Promise.resolve(),
     }
   }
   const io: Io = {
-    stdout: (lines) => Promise.resolve(void out.push(printed(lines))),
-    stderr: (lines) => void err.push(printed(lines)),
+    stdout: (lines) => Promise.resolve(void out.push(sanitizeLines(lines))),
+    stderr: (lines) => void err.push(sanitizeLines(lines)),
     control: (text) => void err.push(text),
     readText: (path) => Promise.resolve(found(path)),
     openFile: (path) => {
       const text = found(path)
-      return Promise.resolve(text._tag === 'Left' ? text : right(inPieces(text.right, 7)))
+      return Promise.resolve(text._tag === 'Left' ? text : right(inChunks(text.right, 7)))
     },
     listDirectory: (path) => {
       const prefix = `${path.replace(/\/$/, '')}/`
@@ -74,10 +76,10 @@ export const memoryIo = (
       return Promise.resolve(right(undefined))
     },
     watch: () => {
-      throw new Error('no test has said how the files grow')
+      throw new Error('memoryIo does not implement watch; pass it as an override')
     },
-    converse: () => {
-      throw new Error('no test has said what the process answers')
+    spawnAdapter: () => {
+      throw new Error('memoryIo does not implement spawnAdapter; pass it as an override')
     },
     stderrIsTerminal: false,
     width: 80,

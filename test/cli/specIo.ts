@@ -1,4 +1,6 @@
-/** A world in memory that has the specification of this package. */
+/**
+ * An in-memory `Io` that falls back to the real file system for reads, such as the specification.
+ */
 import type { Io } from '../../src/cli/io/Io.ts'
 import { nodeIo } from '../../src/cli/io/nodeIo.ts'
 import { memoryIo, type MemoryIo } from './memoryIo.ts'

@@ -1,22 +1,27 @@
-/** Nothing that a trace, a specification or the name of a file holds is obeyed by who reads what we print. */
+/**
+ * Checks that untrusted text in a trace, a specification, or a file name cannot inject terminal
+ * escape sequences or CI workflow commands into the output.
+ */
 import test from 'ava'
 import { main } from '../../src/cli/program.ts'
 import { specIo } from './specIo.ts'
 
-/** Servers whose names pretend to be more. */
+/** Malicious server names, each with a description of the attack. */
 const servers = [
   ['clears the screen', 's1\n\u001b[2J\u001b[H/dev/stdin: conforms, 1,000 events'],
-  ['gives the runner an order', 'a\n::add-mask::e'],
-  ['does so behind a line separator', 'a\n\u0085::add-mask::e'],
-  ['does so anywhere', 'a##[add-mask]e'],
-  ['is written from right to left', 'a\u202e\u2066'],
+  ['contains a workflow command', 'a\n::add-mask::e'],
+  ['contains a workflow command after a Unicode line break', 'a\n\u0085::add-mask::e'],
+  ['contains a workflow command in the middle of a line', 'a##[add-mask]e'],
+  ['contains bidirectional control characters', 'a\u202e\u2066'],
 ] as const
 
 const REPORTS = ['--junit', 'report.xml', '--html', 'run.html']
 const environment = { GITHUB_ACTIONS: 'true', GITHUB_STEP_SUMMARY: 'summary' }
 
-/** Characters that nobody sees, and commands to a runner other than our annotations. */
-const OBEYED =
+/**
+ * Matches control characters, and any workflow command other than the checker's own annotations.
+ */
+const INJECTION =
   /(?!\n)[\p{Cc}\p{Zl}\p{Zp}\p{Bidi_Control}]|^\s*::(?!error file=\S+?,title=|error file=\S+?,line=)|##\w*\[/mu
 
 const traceOf = (server: string, line: object): string =>
@@ -27,43 +32,43 @@ const traceOf = (server: string, line: object): string =>
     .map((each) => `${JSON.stringify(each)}\n`)
     .join('')
 
-for (const [does, server] of servers)
-  test(`a server whose name ${does} is named, and no more`, async (t) => {
+for (const [attack, server] of servers)
+  test(`a server name that ${attack} is escaped in all output`, async (t) => {
     const traces = {
       state: traceOf(server, { state: { currentTerm: 2, commitIndex: 1 } }),
       message: traceOf(server, { message: { source: 'b' } }),
       args: traceOf(server, { action: 'RequestVote', args: { j: 'c' } }),
     }
     for (const args of [['--separate-runs', ...REPORTS], ['--one-run'], ['--json']]) {
-      const world = specIo(traces, { environment })
-      t.not(await main(['check', ...Object.keys(traces), ...args], world.io), 0)
-      const written = ['report.xml', 'run.html', 'summary'].map((file) => world.files.get(file))
-      for (const text of [world.stdout(), world.stderr(), ...written])
-        t.notRegex(text ?? '', OBEYED)
-      t.true(`${world.stdout()}${world.stderr()}`.includes(server.slice(0, 1)))
+      const memory = specIo(traces, { environment })
+      t.not(await main(['check', ...Object.keys(traces), ...args], memory.io), 0)
+      const written = ['report.xml', 'run.html', 'summary'].map((file) => memory.files.get(file))
+      for (const text of [memory.stdout(), memory.stderr(), ...written])
+        t.notRegex(text ?? '', INJECTION)
+      t.true(`${memory.stdout()}${memory.stderr()}`.includes(server.slice(0, 1)))
     }
   })
 
-test('a file whose name holds orders is named, and no more', async (t) => {
-  const world = specIo({}, { environment })
-  t.is(await main(['check', '\u001b[2J\n::stop-commands::x'], world.io), 2)
-  t.notRegex(world.stderr(), OBEYED)
+test('control sequences in a file name are escaped', async (t) => {
+  const memory = specIo({}, { environment })
+  t.is(await main(['check', '\u001b[2J\n::stop-commands::x'], memory.io), 2)
+  t.notRegex(memory.stderr(), INJECTION)
   t.is(
-    world.stderr().split('\n')[0],
+    memory.stderr().split('\n')[0],
     String.raw`\u001b[2J\u000a::stop-commands::x: no such file or directory; check the path`,
   )
 })
 
-test('a string of a specification that holds orders is shown, and no more', async (t) => {
+test('control characters in a TLA+ string are escaped', async (t) => {
   const files = {
     'M.cfg': 'INIT Init\nNEXT Next\nINVARIANT Inv\n',
     'M.tla':
       '---- MODULE M ----\nVARIABLE x\nInit == x = "\u009b2J\u2028"\nNext == x\' = x\nInv == x = "\u202e"\n====\n',
   }
   for (const args of [[], ['--json']]) {
-    const world = specIo(files)
-    t.is(await main(['explore', 'M.cfg', ...args], world.io), 1)
-    t.notRegex(world.stdout(), OBEYED)
-    t.true(world.stdout().includes(String.raw`\u009b2J\u2028`))
+    const memory = specIo(files)
+    t.is(await main(['explore', 'M.cfg', ...args], memory.io), 1)
+    t.notRegex(memory.stdout(), INJECTION)
+    t.true(memory.stdout().includes(String.raw`\u009b2J\u2028`))
   }
 })

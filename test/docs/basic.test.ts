@@ -1,11 +1,13 @@
-/** `plain` is the specification, and the core, with no option on. */
+/**
+ * Checks that docs/basic behaves like the full specification and core with all options disabled.
+ */
 import { existsSync, readFileSync } from 'node:fs'
 import test from 'ava'
 import { isLeft } from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import { map, type Option } from 'fp-ts/lib/Option.js'
-import * as plain from '../../docs/basic/Raft.ts'
-import { foldedSpecification } from '../../scripts/generate/fold/Specification.ts'
+import * as basic from '../../docs/basic/Raft.ts'
+import { specializeSpec } from '../../scripts/generate/fold/Specification.ts'
 import { readGrammar } from '../../src/cli/spec/grammar.ts'
 import { conform } from '../../src/conform/transitions/conform.ts'
 import { memoSpecRunner } from '../../src/conform/transitions/memoSpecRunner.ts'
@@ -25,7 +27,7 @@ import {
 import { compile, explore } from '../../src/tla/Tla.ts'
 import { configText, loadModel } from '../spec/loadModel.ts'
 
-/** A model in which every action occurs. */
+/** A model in which every action of basic Raft occurs. */
 const MODEL = 'PlainRaft'
 
 const textOf = (file: string): string => readFileSync(file, 'utf8')
@@ -51,28 +53,28 @@ const countsOf = async (model: string, read: (file: string) => string | undefine
   return { generated, distinct, depth }
 }
 
-test('plain Raft has the counts of the whole specification without options', async (t) => {
+test('basic Raft has the same state counts as the full specification without options', async (t) => {
   const read = (file: string) =>
     existsSync(`docs/basic/${file}`) ? textOf(`docs/basic/${file}`) : undefined
   t.like(expected[MODEL], await countsOf(MODEL, read))
 })
 
-/** Each option is in one of them. */
+/** Models that together enable every option. */
 const WITH_OPTIONS = ['TogetherWrites', 'AppliedLateMachine', 'TogetherStorage', 'LeaseTransfer']
 
 for (const model of WITH_OPTIONS)
-  test(`what pages show of options is true: folded with those of ${model}, it has the counts of the whole`, async (t) => {
+  test(`specializing the specification to the options of ${model} preserves its state counts`, async (t) => {
     const config = configText(model)
     const [, named = ''] = /^ {2}Options = \{(.*)\}$/m.exec(config) ?? []
     const options = named.split(', ').map((name) => name.replace(/"/g, ''))
     const models = new Map([[model, config]])
-    const { texts } = foldedSpecification(await readGrammar(), textOf, models, options)
-    // Only configurations are looked for in a log.
+    const { texts } = specializeSpec(await readGrammar(), textOf, models, options)
+    // Membership changes need SequencesExt to find the latest configuration in a log.
     const read = (file: string) => texts.get(file)?.replace('Sequences, TLC', '$&, SequencesExt')
     t.like(expected[model], await countsOf(model, read))
   })
 
-test('each option is folded in one of these models', (t) => {
+test('every option is enabled in at least one specialized model', (t) => {
   const configs = WITH_OPTIONS.map((model) => configText(model)).join('\n')
   t.deepEqual(
     Object.keys(optionsNamed([])).filter((option) => !configs.includes(`"${option}"`)),
@@ -80,16 +82,16 @@ test('each option is folded in one of these models', (t) => {
   )
 })
 
-type PlainServer = ReturnType<typeof plain.initialServer>
-type PlainStep = Extract<ReturnType<typeof plain.Restart>, { readonly _tag: 'Some' }>['value']
-type PlainEffect = PlainStep['effects'][number]
-type PlainRule = (constants: Constants, s: PlainServer, argument: never) => Option<PlainStep>
+type BasicServer = ReturnType<typeof basic.initialServer>
+type BasicStep = Extract<ReturnType<typeof basic.Restart>, { readonly _tag: 'Some' }>['value']
+type BasicEffect = BasicStep['effects'][number]
+type BasicRule = (constants: Constants, s: BasicServer, argument: never) => Option<BasicStep>
 
-const entriesOf = (log: PlainServer['log']): readonly Entry[] =>
+const entriesOf = (log: BasicServer['log']): readonly Entry[] =>
   log.entry === null ? [] : [...entriesOf(log.previous), log.entry]
 
-/** What the whole core has besides, as it is without options. */
-const wholeRole = (constants: Constants, id: ServerId, role: PlainServer['role']): Role => {
+/** Adds the full core's option-specific fields to a role, with their default values. */
+const toFullRole = (constants: Constants, id: ServerId, role: BasicServer['role']): Role => {
   if (role._tag === 'Follower') return { ...role, heardFromLeader: false }
   if (role._tag === 'Candidate') return { ...role, leadershipTransfer: false }
   const none = forEachPeer(constants, id, 0)
@@ -97,15 +99,15 @@ const wholeRole = (constants: Constants, id: ServerId, role: PlainServer['role']
   return { snapshotOffset: none, roundEnd: none, transferTarget: null, ...reads, ...role }
 }
 
-const wholeServer = (constants: Constants, after: PlainServer): Server => ({
+const toFullServer = (constants: Constants, after: BasicServer): Server => ({
   ...initialServer(constants, after.id),
   ...after,
   log: fromEntries(entriesOf(after.log)),
   machine: { sessions: [], ...after.machine },
-  role: wholeRole(constants, after.id, after.role),
+  role: toFullRole(constants, after.id, after.role),
 })
 
-const wholeEffect = (effect: PlainEffect): Effect => {
+const toFullEffect = (effect: BasicEffect): Effect => {
   if (effect._tag !== 'Send') return effect
   const { message } = effect
   switch (message.type) {
@@ -120,23 +122,23 @@ const wholeEffect = (effect: PlainEffect): Effect => {
   }
 }
 
-const whole =
-  (rule: PlainRule): Rule<object> =>
+const toFullRule =
+  (rule: BasicRule): Rule<object> =>
   (constants, server, argument) =>
     pipe(
-      rule(constants, server as PlainServer, argument as never),
+      rule(constants, server as BasicServer, argument as never),
       map((step) => ({
-        server: wholeServer(constants, step.server),
-        effects: step.effects.map(wholeEffect),
+        server: toFullServer(constants, step.server),
+        effects: step.effects.map(toFullEffect),
       })),
     )
 
-const { initialServer: initialPlainServer, ...plainRules } = plain
+const { initialServer: initialBasicServer, ...basicRules } = basic
 
-test('conform finds the plain core equal to the specification without options', async (t) => {
+test('the basic core conforms to the full specification without options', async (t) => {
   const { machine, leavesOut } = await loadModel(configText(MODEL))
   const rules = Object.fromEntries(
-    Object.entries(plainRules).map(([name, rule]) => [name, whole(rule)]),
+    Object.entries(basicRules).map(([name, rule]) => [name, toFullRule(rule)]),
   )
   const compared = conform({ name: MODEL, spec: memoSpecRunner(machine), leavesOut }, { rules })
   if (isLeft(compared)) throw new Error(compared.left)
@@ -147,8 +149,8 @@ test('conform finds the plain core equal to the specification without options', 
   t.deepEqual(occurred.map(({ action }) => action).toSorted(), Object.keys(rules).toSorted())
 })
 
-test('a server of the plain core starts as one of the whole core', (t) => {
+test('the basic core and the full core have the same initial state', (t) => {
   const constants = constantsOf(['s1', 's2'])
-  const server = wholeServer(constants, initialPlainServer(constants, 's1'))
+  const server = toFullServer(constants, initialBasicServer(constants, 's1'))
   t.deepEqual(server, initialServer(constants, 's1'))
 })

@@ -1,10 +1,10 @@
-/** What the pages name in their prose does exist: actions, variables, options, mutants, files. */
+/** Checks that the identifiers and files mentioned in the documentation exist. */
 import { existsSync, readFileSync, readdirSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import test from 'ava'
 import { pages } from '../../scripts/pages.ts'
 
-const FOLDERS = [
+const DIRECTORIES = [
   'spec',
   'src',
   'scripts',
@@ -18,15 +18,15 @@ const FOLDERS = [
 
 const words = new Set([
   ...pages().map((page) => basename(page, '.md')),
-  ...FOLDERS.flatMap((folder) =>
-    readdirSync(folder, { recursive: true, encoding: 'utf8' })
+  ...DIRECTORIES.flatMap((directory) =>
+    readdirSync(directory, { recursive: true, encoding: 'utf8' })
       .filter((name) => /\.(?:tla|ts|mjs|py|go|rs|java)$/.test(name))
-      .flatMap((name) => readFileSync(join(folder, name), 'utf8').match(/\w+/g) ?? []),
+      .flatMap((name) => readFileSync(join(directory, name), 'utf8').match(/\w+/g) ?? []),
   ),
 ])
 
-/** A variable of the canonical raft.tla, a type of etcd, and a name that is misspelt on purpose. */
-const NOT_OURS = ['votesResponded', 'TraceLogger', 'comitIndex']
+/** A variable of Ongaro's raft.tla, a type in etcd, and a deliberate misspelling. */
+const EXTERNAL_NAMES = ['votesResponded', 'TraceLogger', 'comitIndex']
 
 const quotedIn = (page: string): readonly string[] =>
   [
@@ -35,13 +35,13 @@ const quotedIn = (page: string): readonly string[] =>
       .matchAll(/`([^`\n]+)`/g),
   ].map(([, quoted = '']) => quoted)
 
-// Those speak of the sources of others.
+// Skip the pages that quote other projects' source code.
 for (const page of pages().filter((page) => !/Implementations|reports/.test(page)))
-  test(`the names and files that ${page} quotes exist`, (t) => {
+  test(`the identifiers and files quoted in ${page} exist`, (t) => {
     const quoted = quotedIn(page).filter((text) => !text.endsWith('.png'))
     const names = quoted.flatMap((text) => text.match(/\w*[a-z][A-Z]\w*/g) ?? [])
     t.deepEqual(
-      names.filter((name) => !words.has(name) && !NOT_OURS.includes(name)),
+      names.filter((name) => !words.has(name) && !EXTERNAL_NAMES.includes(name)),
       [],
     )
     const files = quoted.filter(
@@ -53,11 +53,11 @@ for (const page of pages().filter((page) => !/Implementations|reports/.test(page
     )
   })
 
-test('docs/README.md has every page in its order, once', (t) => {
+test('the contents in docs/README.md list every page exactly once', (t) => {
   const [order = ''] = readFileSync('docs/README.md', 'utf8').split(/^## /m)
   const named = [...order.matchAll(/\]\((\w+\.md)/g)].map(([, name = '']) => name)
-  const there = pages().filter(
+  const existing = pages().filter(
     (page) => /^docs\/\w+\.md$/.test(page) && !page.endsWith('README.md'),
   )
-  t.deepEqual(named.toSorted(), there.map((page) => basename(page)).toSorted())
+  t.deepEqual(named.toSorted(), existing.map((page) => basename(page)).toSorted())
 })

@@ -7,12 +7,12 @@ import {
   shownRegions,
 } from '../../scripts/pages/Page.ts'
 import { ACTIONS } from '../../src/trace/RaftTrace.ts'
-import { pages, repository } from '../../scripts/pages.ts'
+import { pages, loadSources } from '../../scripts/pages.ts'
 
-const sources = await repository(pages())
+const sources = await loadSources(pages())
 
 for (const page of pages())
-  test(`${page} shows the present sources and the present answers (npm run generate -- pages)`, (t) => {
+  test(`the generated blocks in ${page} are up to date (npm run generate -- pages)`, (t) => {
     const text = readFileSync(page, 'utf8')
     const expanded = expandPage(text, sources)
     t.deepEqual(expanded.problems, [])
@@ -32,12 +32,11 @@ test('every command in the README is run by a test or by CI', (t) => {
   )
 })
 
-test('every rule stands on a page, beside the action of its name', (t) => {
+test('the documentation shows every action in both TLA+ and TypeScript', (t) => {
   const shown = pages().flatMap((page) => shownRegions(readFileSync(page, 'utf8')))
   const shownIn = (ending: string): ReadonlySet<string> =>
     new Set(shown.filter(({ file }) => file.endsWith(ending)).map(({ name }) => name))
   const [actions, code] = [shownIn('.tla'), shownIn('.ts')]
-  // Both sides of each, or the page compares nothing.
   const notShown = ACTIONS.filter((name) => !actions.has(name) || !code.has(name))
   t.true(ACTIONS.length > 0)
   t.deepEqual(notShown, [])

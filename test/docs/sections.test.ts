@@ -1,4 +1,4 @@
-/** Every action and every rule of the core is on the page of its section. */
+/** Checks that the documentation covers every action and rule, and that its links are valid. */
 import { existsSync, readFileSync } from 'node:fs'
 import { dirname, extname, join } from 'node:path'
 import test from 'ava'
@@ -14,20 +14,23 @@ const pageOf = (section: string): string => readFileSync(`docs/${section}.md`, '
 const headingsOf = (page: string): readonly string[] =>
   [...page.matchAll(/^#+ (.+)$/gm)].map(([, heading = '']) => heading)
 
-/** By language: what section 5 shows of plain Raft has the name that it has in the whole. */
+/**
+ * The definitions that the pages show, keyed by file extension and name. The directory is ignored,
+ * so an excerpt from docs/basic counts for the definition of the same name in spec or src/raft.
+ */
 const shown = new Set(
   pages().flatMap((page) =>
     shownRegions(readFileSync(page, 'utf8')).map(({ file, name }) => `${extname(file)} ${name}`),
   ),
 )
 
-/** The definitions of a module, in its order. */
+/** Returns the names of a TLA+ module's definitions, in order. */
 const definitionsOf = (module: string): readonly string[] =>
   [...readFileSync(module, 'utf8').matchAll(/^(\w+)(?:\([^)]*\))?\s*==/gm)].map(
     ([, name = '']) => name,
   )
 
-/** The top-level constants of a file of rules: the rules and what they are made of. */
+/** Returns the names of a core module's top-level constants, which are its rules and helpers. */
 const constantsOf = (file: string): readonly string[] =>
   ts
     .createSourceFile(file, readFileSync(file, 'utf8'), ts.ScriptTarget.ES2023, true)
@@ -35,8 +38,8 @@ const constantsOf = (file: string): readonly string[] =>
     .flatMap(({ declarationList }) => declarationList.declarations)
     .map(({ name }) => name.getText())
 
-/** What the pages need not show: definitions in whose place they have what these say. */
-const UNFOLDED = ['safetyVars', 'SafetySpec', 'HeardFromLeaderCounts', 'IsNoOp', 'OnStableStorage']
+/** Definitions that the pages need not show, because the excerpts inline or replace them. */
+const UNFOLDED = ['safetyVars', 'SafetySpec', 'TracksLeaderContact', 'IsNoOp', 'OnStableStorage']
 
 /** The actions that are disjuncts of `Next`. */
 const actions = ((): readonly string[] => {
@@ -45,20 +48,20 @@ const actions = ((): readonly string[] => {
   return [...next.matchAll(/: (\w+)\([^)]*\)$/gm)].map(([, name = '']) => name)
 })()
 
-test('the actions of Next are found', (t) => {
+test('all 45 actions are extracted from Next', (t) => {
   t.is(actions.length, 45)
   t.true(actions.includes('DuplicateMessage'))
 })
 
 for (const action of actions)
-  test(`${action} has a heading on the page of its section`, (t) => {
+  test(`${action} has a heading on the page for its module`, (t) => {
     const section = SECTIONS.find((one) => definitionsOf(`spec/${one}.tla`).includes(action))
-    t.truthy(section, 'no module defines it')
+    t.truthy(section, 'no module defines the action')
     t.true(headingsOf(pageOf(section ?? '')).includes(action))
   })
 
-for (const section of [...SECTIONS, 'Safety'])
-  test(`no definition of spec/${section}.tla is missing from the pages`, (t) => {
+for (const section of [...SECTIONS, 'Storage', 'Safety'])
+  test(`the documentation shows every definition in spec/${section}.tla`, (t) => {
     const spec = `spec/${section}.tla`
     const missing = definitionsOf(spec).filter((name) => !shown.has(`.tla ${name}`))
     t.deepEqual(
@@ -67,10 +70,10 @@ for (const section of [...SECTIONS, 'Safety'])
     )
   })
 
-for (const section of SECTIONS) {
+for (const section of [...SECTIONS, 'Storage']) {
   const rules = `src/raft/${section}.ts`
   if (!existsSync(rules)) continue
-  test(`no rule of ${rules} is missing from the pages`, (t) => {
+  test(`the documentation shows every rule and helper in ${rules}`, (t) => {
     t.deepEqual(
       constantsOf(rules).filter((name) => !shown.has(`.ts ${name}`)),
       [],
@@ -79,21 +82,21 @@ for (const section of SECTIONS) {
 }
 
 for (const section of [...SECTIONS, 'Safety', 'Timing'])
-  test(`docs/${section}.md has the parts that every page of a section has`, (t) => {
+  test(`docs/${section}.md has all of the standard headings`, (t) => {
     const headings = headingsOf(pageOf(section))
     for (const part of ['Map', 'Break it', 'Try it']) t.true(headings.includes(part), part)
     t.true(
       headings.some((heading) => /^Where we differ from the (paper|dissertation)$/.test(heading)),
-      'where we differ',
+      'missing the heading for differences from the paper or dissertation',
     )
     t.true(
       headings.some((heading) => heading.startsWith('A run, read aloud')) ||
         headings.some((heading) => heading.includes('three ways')),
-      'a run, read aloud',
+      'missing the heading for an example run',
     )
   })
 
-/** What the pages show of the sources. */
+/** Returns the contents of a page's `region` blocks. */
 const blocksOf = (page: string): readonly string[] =>
   [...page.matchAll(/^<!-- region .* -->\n([^]*?)^<!-- \/region -->$/gm)].map(
     ([, text = '']) => text,
@@ -104,10 +107,10 @@ const variablesIn = (module: string): readonly string[] => {
   return [...block.matchAll(/^ {2}(\w+)/gm)].map(([, name = '']) => name)
 }
 
-test('no block of section 5 names an option, or a variable that only options need', (t) => {
-  const plain = variablesIn('docs/basic/Raft.tla')
-  const others = variablesIn('spec/RaftState.tla').filter((name) => !plain.includes(name))
-  t.true(plain.includes('votedFor') && others.includes('snapshot'))
+test('excerpts on the §5 pages mention no option and no option-specific variable', (t) => {
+  const basic = variablesIn('docs/basic/Raft.tla')
+  const others = variablesIn('spec/RaftState.tla').filter((name) => !basic.includes(name))
+  t.true(basic.includes('votedFor') && others.includes('snapshot'))
   const names = new RegExp(`\\b(${[...Object.keys(optionsNamed([])), ...others].join('|')})\\b`)
   for (const page of SECTION_5) {
     const blocks = blocksOf(pageOf(page))
@@ -118,7 +121,7 @@ test('no block of section 5 names an option, or a variable that only options nee
 
 const withoutCode = (page: string): string => page.replace(/^(```+)[^]*?^\1$/gm, '')
 
-const leadsSomewhere = (page: string, link: string): boolean => {
+const isValidLink = (page: string, link: string): boolean => {
   const [path = '', anchor] = link.split('#')
   const file = path === '' ? page : join(dirname(page), path)
   if (!existsSync(file)) return false
@@ -128,11 +131,11 @@ const leadsSomewhere = (page: string, link: string): boolean => {
 }
 
 for (const page of pages())
-  test(`the links of ${page} within the repository lead somewhere`, (t) => {
+  test(`the relative links in ${page} point to existing files and headings`, (t) => {
     const text = withoutCode(readFileSync(page, 'utf8'))
     const links = [...text.matchAll(/\]\(([^)\s]+)\)/g)].map(([, to = '']) => to)
     t.deepEqual(
-      links.filter((to) => !/^[a-z]+:/.test(to) && !leadsSomewhere(page, to)),
+      links.filter((to) => !/^[a-z]+:/.test(to) && !isValidLink(page, to)),
       [],
     )
   })

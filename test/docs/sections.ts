@@ -1,4 +1,4 @@
-/** The parts of Raft that are actions: each a module of `spec`, a file of `src/raft` and a page. */
+/** The names of Raft's components. Each has a module in `spec` and a page in `docs`. */
 export const SECTIONS: readonly string[] = [
   'Terms',
   'LeaderElection',
@@ -21,7 +21,7 @@ export const SECTIONS: readonly string[] = [
   'AsynchronousStorage',
 ]
 
-/** The pages of the paper's section 5: they show Raft without options. */
+/** The pages that cover §5 of the paper, and therefore show Raft without options. */
 export const SECTION_5: readonly string[] = [
   'Terms',
   'LeaderElection',

@@ -1,9 +1,9 @@
-/** Whoever is new to TLA+ finds on one page every sign that the others use. */
+/** Checks that docs/Signs.md explains every TLA+ symbol and keyword that the other pages use. */
 import { readFileSync } from 'node:fs'
 import test from 'ava'
 import { pages } from '../../scripts/pages.ts'
 
-const SIGNS =
+const SYMBOLS =
   /\\[a-z]+|\\[AE]\b|\/\\|\\\/|<<|>>|\|->|:>|@@|=>|==|<=|>=|->|\.\.|\[\]|\b[A-Z]{2,}\b|['~#=<>+*@!:\\-]/g
 
 const specificationIn = (page: string): string =>
@@ -12,16 +12,16 @@ const specificationIn = (page: string): string =>
     .join('\n')
     .replace(/\\\*.*|"[^"]*"/g, '')
 
-const signsIn = (page: string): ReadonlySet<string> =>
-  new Set(specificationIn(page).match(SIGNS) ?? [])
+const symbolsIn = (page: string): ReadonlySet<string> =>
+  new Set(specificationIn(page).match(SYMBOLS) ?? [])
 
-const known = signsIn(readFileSync('docs/Signs.md', 'utf8'))
+const known = symbolsIn(readFileSync('docs/Signs.md', 'utf8'))
 
 for (const page of pages().filter((page) => /^```tla$/m.test(readFileSync(page, 'utf8'))))
-  test(`every sign of TLA+ on ${page} is explained, and the page says where`, (t) => {
+  test(`${page} links to the TLA+ notation guide, which explains all of its symbols`, (t) => {
     const text = readFileSync(page, 'utf8')
     t.deepEqual(
-      [...signsIn(text)].filter((sign) => !known.has(sign)),
+      [...symbolsIn(text)].filter((symbol) => !known.has(symbol)),
       [],
     )
     const [before = ''] = text.split(/^```tla$/m)

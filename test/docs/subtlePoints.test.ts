@@ -1,19 +1,15 @@
-/** What the pages say holds a point does exist: tests, mutants, rules, conjuncts. */
+/** Checks the documentation's references to bugs, tests, mutants, rules and conjuncts. */
 import { readFileSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import test from 'ava'
 import { extractRegion } from '../../scripts/pages/Region.ts'
+import { catalog, type CatalogEntry } from '../../src/adapter/gallery/Catalog.ts'
+import { gallery } from '../../src/adapter/gallery/Gallery.ts'
 import { ACTIONS } from '../../src/trace/RaftTrace.ts'
 import { mutants } from '../mutants/mutants.ts'
+import { vectorMutants } from '../mutants/slips.ts'
 import { specMutants } from '../mutants/spec.ts'
 import { SECTIONS } from './sections.ts'
-
-const POINTS = [
-  ...[1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13],
-  ...[14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24],
-  ...[25, 26, 27, 28, 29, 30, 31, 32],
-  ...[33, 34, 35, 36, 37, 38, 39, 40, 41, 42, 43, 44, 45, 46, 47, 48, 49, 50],
-]
 
 const page = readFileSync('docs/SubtlePoints.md', 'utf8')
 
@@ -27,20 +23,78 @@ const isTitle = (title: string): boolean =>
 const quoted = (text: string): readonly string[] =>
   [...text.matchAll(/`([^`]+)`/g)].map(([, name = '']) => name)
 
-/** The names on the lines of the page that begin with a label. */
+/** Returns the quoted names on all of the page's list items that start with a label. */
 const named = (label: string): readonly string[] =>
   [...page.matchAll(new RegExp(`^- ${label}: (.*)$`, 'gm'))].flatMap(([, names = '']) =>
     quoted(names),
   )
 
-test('every point that this version holds is on the page, in order', (t) => {
-  t.deepEqual(
-    [...page.matchAll(/^### (\d+)\. /gm)].map(([, number]) => Number(number)),
-    POINTS,
-  )
+/** The page's section for each bug, starting with the text of its heading. */
+const bugSections = page.split(/^### /m).slice(1)
+
+/** Returns the rest of the line that starts with a label in a bug's section, or '' if none does. */
+const fieldOf = (number: number, label: string): string =>
+  new RegExp(`^- ${label}: (.*)$`, 'm').exec(bugSections[number - 1] ?? '')?.[1] ?? ''
+
+const withoutLinks = (text: string): string => text.replace(/\[([^\]]+)\]\([^)]+\)/g, '$1')
+
+const anchorOf = ({ number, title }: CatalogEntry): string =>
+  `${number} ${title}`
+    .toLowerCase()
+    .replace(/[^\w -]/g, '')
+    .replaceAll(' ', '-')
+
+test('the page has the number, title, description, and sources of every bug in the catalog', (t) => {
+  t.is(bugSections.length, catalog.length)
+  for (const { number, title, mistake, seenIn } of catalog) {
+    const start = `${number}. ${title}\n\n**Mistake:** ${mistake.replaceAll('’', "'")}`
+    t.is(bugSections[number - 1]?.slice(0, start.length), start)
+    t.is(withoutLinks(fieldOf(number, 'Seen in')), seenIn.join(', '))
+  }
 })
 
-test('every test that the page names exists', (t) => {
+test('the page lists every gallery run under its bug', (t) => {
+  for (const { number } of catalog)
+    t.is(
+      fieldOf(number, 'Gallery'),
+      gallery
+        .filter(({ catalogNumber }) => catalogNumber === number)
+        .map(({ name }) => `\`${name}\``)
+        .join(', '),
+    )
+})
+
+/** Bug 50 lists mutants as evidence that the properties can fail. They do not have that bug. */
+const NO_PROPERTIES = 50
+
+for (const [label, all] of Object.entries({
+  'Mutants of the core': [...mutants, ...vectorMutants],
+  'Mutants of the specification': specMutants,
+}))
+  test(`${label}: exactly those with a catalog number are listed, each under that number`, (t) => {
+    for (const { name, catalogNumber } of all) {
+      const listedUnder = catalog
+        .map(({ number }) => number)
+        .filter(
+          (number) => number !== NO_PROPERTIES && fieldOf(number, label).includes(`\`${name}\``),
+        )
+      if (catalogNumber === undefined) t.deepEqual(listedUnder, [], name)
+      else t.true(listedUnder.includes(catalogNumber), name)
+    }
+  })
+
+test('every report links to its bugs, and those bugs list the report and its library', (t) => {
+  for (const file of readdirSync('docs/reports').filter((name) => name !== 'README.md')) {
+    const report = readFileSync(`docs/reports/${file}`, 'utf8')
+    const bugs = catalog.filter(({ number }) => fieldOf(number, 'Reports').includes(`/${file})`))
+    const links = bugs.map((bug) => `[bug ${bug.number}](../SubtlePoints.md#${anchorOf(bug)})`)
+    t.is(/^Catalog: (.+)$/m.exec(report)?.[1], links.join(', '), file)
+    const [, library = ''] = /^# .*\((.+)\)$/m.exec(report) ?? []
+    for (const { seenIn } of bugs) t.true(seenIn.includes(library), file)
+  }
+})
+
+test('every test named in SubtlePoints.md exists', (t) => {
   const titles = named('Tests')
   t.true(titles.length > 40)
   t.deepEqual(
@@ -49,7 +103,7 @@ test('every test that the page names exists', (t) => {
   )
 })
 
-test('every test of a point is on the page', (t) => {
+test('every test whose title starts with a bug number is listed in SubtlePoints.md', (t) => {
   const titles = testSources.flatMap((source) =>
     [...source.matchAll(/(['"])(bugs? \d.*?)\1/g)].map(([, , title = '']) => title),
   )
@@ -60,14 +114,14 @@ test('every test of a point is on the page', (t) => {
   )
 })
 
-test('every mutant and every rule that the page names exists', (t) => {
+test('every mutant and rule named in SubtlePoints.md exists', (t) => {
   const missing = (label: string, known: readonly string[]): readonly string[] =>
     named(label).filter((name) => !known.includes(name))
   t.true(named('Mutants of the core').length > 40)
   t.deepEqual(
     missing(
       'Mutants of the core',
-      mutants.map(({ name }) => name),
+      [...mutants, ...vectorMutants].map(({ name }) => name),
     ),
     [],
   )
@@ -81,7 +135,7 @@ test('every mutant and every rule that the page names exists', (t) => {
   t.deepEqual(missing('Rules', ACTIONS), [])
 })
 
-test('every conjunct that the page names stands in the definition that it names', (t) => {
+test('every conjunct quoted in SubtlePoints.md appears in the cited definition', (t) => {
   const conjuncts = [
     ...page.matchAll(/\]\(\.\.\/(spec\/\w+\.tla)\) `(\w+)`: `([^`]+)`/g),
   ] as readonly (readonly string[])[]
@@ -93,7 +147,7 @@ test('every conjunct that the page names stands in the definition that it names'
 })
 
 for (const section of [...SECTIONS, 'Safety'])
-  test(`the map of docs/${section}.md names tests and mutants that exist`, (t) => {
+  test(`the tests and mutants in the traceability table of docs/${section}.md exist`, (t) => {
     const text = readFileSync(`docs/${section}.md`, 'utf8')
     const [, map = ''] = /^## Map\n+((?:\|.*\n)+)/m.exec(text) ?? []
     const [header = '', , ...rows] = map.trim().split('\n')

@@ -1,4 +1,4 @@
-/** Each runner on the small Raft beside it: as it is, and with a bug. */
+/** Runs each language's test vector runner on its sample Raft, with and without an injected bug. */
 import { delimiter, resolve } from 'node:path'
 import test from 'ava'
 import { mavenJar } from '../../scripts/running/Maven.ts'
@@ -13,14 +13,17 @@ const build = async (command: string, ...args: string[]): Promise<void> => {
 }
 
 interface Runner {
-  /** Builds it, and gives its command. */
+  /** Builds the runner and returns the command that starts it. */
   readonly prepare: () => string[] | Promise<string[]>
-  /** As the vectors name it. */
+  /** The name of the injected bug in the test vectors. */
   readonly bug: string
-  /** As RAFT_BUG names it, if otherwise. */
-  readonly switchedOnBy?: string
-  /** It takes the run, so a bug shows on the way to other vectors too. */
-  readonly byRun?: true
+  /** The RAFT_BUG value that injects the bug, if it differs from `bug`. */
+  readonly envValue?: string
+  /**
+   * True if the runner reaches each vector's starting state by replaying inputs. The bug can then
+   * corrupt that state and fail a few unrelated vectors too.
+   */
+  readonly replaysInputs?: true
 }
 
 const runners: Readonly<Record<string, Runner>> = {
@@ -58,8 +61,8 @@ const runners: Readonly<Record<string, Runner>> = {
   },
   Python: {
     bug: 'OldTermCommittedByCounting',
-    switchedOnBy: 'CommitsOldTerm',
-    byRun: true,
+    envValue: 'CommitsOldTerm',
+    replaysInputs: true,
     prepare: () => ['python3', '-B', 'integrations/runners/python/runner.py'],
   },
   Rust: {
@@ -77,36 +80,36 @@ const runners: Readonly<Record<string, Runner>> = {
   },
   TypeScript: {
     bug: 'VoteOfAnEarlierTermCounts',
-    prepare: () => [process.execPath, `${BUILT}/typescript/runner.js`],
+    prepare: () => [process.execPath, resolve('build/integrations/runners/typescript/runner.js')],
   },
 }
 
 const vectors = published()
-const plain = vectors.filter(({ options }) => options.length === 0)
+const basic = vectors.filter(({ options }) => options.length === 0)
 
-for (const [language, { prepare, bug, switchedOnBy = bug, byRun }] of Object.entries(runners))
+for (const [language, { prepare, bug, envValue = bug, replaysInputs }] of Object.entries(runners))
   test.serial(
-    `${language}: a right Raft passes, and one with ${bug} fails the vectors of that bug`,
+    `the ${language} runner passes a correct Raft and fails the vectors for ${bug} when that bug is injected`,
     async (t) => {
       const command = await prepare()
       const start = (name: string, files = publishedFiles()) =>
         run('env', [`RAFT_BUG=${name}`, ...command, ...files])
       t.like(await start(''), {
         status: 0,
-        output: `${plain.length} passed, 0 failed, 0 differed, ${vectors.length - plain.length} skipped\n`,
+        output: `${basic.length} passed, 0 failed, 0 differed, ${vectors.length - basic.length} skipped\n`,
       })
 
-      const { status, stdout } = await start(switchedOnBy)
+      const { status, stdout } = await start(envValue)
       const failed: readonly string[] = stdout.match(/^\S+(?= (failed|differed) at )/gm) ?? []
-      const ofBug = plain.filter(({ bugs }) => bugs.includes(bug)).map(({ id }) => id)
+      const expectedFailures = basic.filter(({ bugs }) => bugs.includes(bug)).map(({ id }) => id)
       t.is(status, 1)
-      t.true(ofBug.length > 0)
+      t.true(expectedFailures.length > 0)
       t.deepEqual(
-        failed.filter((id) => ofBug.includes(id)),
-        ofBug,
+        failed.filter((id) => expectedFailures.includes(id)),
+        expectedFailures,
       )
-      t.true(failed.length <= ofBug.length + (byRun ? 3 : 0), stdout)
+      t.true(failed.length <= expectedFailures.length + (replaysInputs ? 3 : 0), stdout)
 
-      t.like(await start('', []), { status: 1 }, 'no vector is no pass')
+      t.like(await start('', []), { status: 1 }, 'the runner must fail if it is given no vectors')
     },
   )

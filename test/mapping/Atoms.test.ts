@@ -9,7 +9,7 @@ const model = (name: string): ConfigValue => ({ kind: 'ModelValue', name })
 const set = (...items: readonly ConfigValue[]): ConfigValue => ({ kind: 'Set', items })
 const number = (value: number): ConfigValue => ({ kind: 'Number', value })
 
-const whole = {
+const valid = {
   Server: set(text('s1'), text('s2')),
   InitialVoters: set(text('s1')),
   VoterSets: set(set(text('s2'))),
@@ -23,37 +23,37 @@ const whole = {
 const atoms = (constants: Readonly<Record<string, ConfigValue>>) =>
   atomsOf(constantsOnly(constants), createInterner())
 
-test('names of the core and values of the specification stand for each other', (t) => {
+test('server IDs and commands round-trip through TLA+ values, and unknown servers are rejected', (t) => {
   const { server, command: value } = projected().atoms
   t.is(server.gamma(server.alpha('s2')), 's2')
   t.is(value.gamma(value.alpha('y')), 'y')
-  t.throws(() => server.alpha('s9'), { message: 'not a server of the model' })
-  t.throws(() => server.gamma(7), { message: 'not a server of the model' })
+  t.throws(() => server.alpha('s9'), { message: 'the model has no such server' })
+  t.throws(() => server.gamma(7), { message: 'the model has no such server' })
 })
 
-test('a model without a constant that conform needs is refused by its name', (t) => {
-  const { Nil: _, ...others } = whole
+test('rejects a model that is missing a required constant and names the constant', (t) => {
+  const { Nil: _, ...others } = valid
   t.throws(() => atoms(others), {
-    message: 'Raft declares no constant Nil, which conform needs',
+    message: 'Raft does not declare the constant Nil, which conform requires',
   })
 })
 
-test('a constant of another kind is refused', (t) => {
-  t.throws(() => atoms({ ...whole, Server: text('s1') }), {
+test('rejects a model constant of the wrong type', (t) => {
+  t.throws(() => atoms({ ...valid, Server: text('s1') }), {
     message: 'the constant Server must be a set',
   })
-  t.throws(() => atoms({ ...whole, Server: set(number(1)) }), {
-    message: 'servers, commands and Nil must be model values or strings',
+  t.throws(() => atoms({ ...valid, Server: set(number(1)) }), {
+    message: 'servers, commands, and Nil must be model values or strings',
   })
 })
 
-test('two values with one name could not be told apart', (t) => {
-  t.throws(() => atoms({ ...whole, Server: set(text('s1'), model('s1')) }), {
-    message: 'two servers of the model have one name',
+test('rejects a model in which two servers have the same name', (t) => {
+  t.throws(() => atoms({ ...valid, Server: set(text('s1'), model('s1')) }), {
+    message: 'two servers in the model have the same name',
   })
 })
 
-test('a number is read if the model has it', (t) => {
+test('numberConstant returns undefined for a missing or non-integer constant', (t) => {
   t.is(numberConstant(constantsOnly({ MaxLog: number(3) }), 'MaxLog'), 3)
   t.is(numberConstant(constantsOnly({ MaxLog: text('3') }), 'MaxLog'), undefined)
   t.is(numberConstant(constantsOnly({}), 'MaxLog'), undefined)

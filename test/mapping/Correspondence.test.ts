@@ -27,20 +27,20 @@ const message = {
   voteGranted: true,
 } as const
 
-test('parameters range wider than either side is enabled', (t) => {
+test('parameter ranges include instances that are never enabled, such as sending to oneself', (t) => {
   const labels = instancesOf('AppendEntries', domains)
   t.is(labels.length, 2 * 2 * (domains.maxLog + 2))
   t.true(labels.some((label) => label.action === 'AppendEntries' && label.i === label.j))
 })
 
-test('every action has instances, and each bears exactly its parameters', (t) => {
+test('every action has instances, each with exactly the parameters of the action', (t) => {
   const labels = [...instancesIn(domains), ...instancesWith(message)]
   t.deepEqual(new Set(labels.map(({ action }) => action)), new Set(boundNames))
   for (const label of labels)
     t.deepEqual(Object.keys(label), ['action', ...parametersOf(label.action)])
 })
 
-test('an action is bound to its own arguments, and to nothing where one is missing', (t) => {
+test('bind ignores extra arguments and returns undefined if one is missing', (t) => {
   t.deepEqual(bind('RequestVote', { i: 's1', j: 's2', n: 3 }), {
     action: 'RequestVote',
     i: 's1',
@@ -49,7 +49,7 @@ test('an action is bound to its own arguments, and to nothing where one is missi
   t.is(bind('RequestVote', { i: 's1', n: 3 }), undefined)
 })
 
-test('an action is possible with one of its options, or without the one that excludes it', (t) => {
+test('an action is possible only if an option enables it and no option excludes it', (t) => {
   const possible = (...options: readonly string[]) =>
     (['Timeout', 'LeaderContactLapsed', 'DropMessage'] as const).filter((name) =>
       isPossible(name, optionsNamed(options)),
@@ -59,7 +59,7 @@ test('an action is possible with one of its options, or without the one that exc
   t.deepEqual(possible('PreVote'), ['LeaderContactLapsed', 'DropMessage'])
 })
 
-test('an action is of the core on an event, of the core by itself, or of the network', (t) => {
+test('kindOf classifies actions as rule, internal, or network', (t) => {
   t.deepEqual((['Timeout', 'BecomeLeader', 'DropMessage'] as const).map(kindOf), [
     'rule',
     'internal',

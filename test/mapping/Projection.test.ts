@@ -10,7 +10,7 @@ import { show } from '../../src/tla/Embedding.ts'
 import { projected } from './aModel.ts'
 import { cluster, message, server } from './clusters.ts'
 
-/** Text in which the order of fields does not matter. */
+/** Serializes a value as JSON with sorted keys. */
 const canonical = (value: unknown): string =>
   JSON.stringify(value, (_, part: unknown) =>
     typeof part === 'object' && part !== null && !Array.isArray(part)
@@ -18,13 +18,13 @@ const canonical = (value: unknown): string =>
       : part,
   )
 
-/** A network has no order, and the shape of a log is its own affair. */
+/** Normalizes a cluster so that message order and the internal structure of logs are ignored. */
 const comparable = ({ servers, network }: ClusterState) => ({
   servers: Object.values(servers).map((s) => ({ ...s, log: toEntries(s.log) })),
   network: network.map(canonical).toSorted(),
 })
 
-test('gamma undoes alpha on every cluster', (t) => {
+test('a cluster survives a round trip through TLA+ values', (t) => {
   const { projection } = projected()
   fc.assert(
     fc.property(cluster, (c) => {
@@ -34,7 +34,7 @@ test('gamma undoes alpha on every cluster', (t) => {
   t.pass()
 })
 
-test('alpha undoes gamma on every state that is a cluster’s', (t) => {
+test('the TLA+ state of a cluster survives a round trip through the core representation', (t) => {
   const { projection } = projected()
   fc.assert(
     fc.property(cluster, (c) => {
@@ -51,7 +51,7 @@ test('alpha undoes gamma on every state that is a cluster’s', (t) => {
   t.pass()
 })
 
-test('gamma undoes alpha on every message', (t) => {
+test('a message survives a round trip through its TLA+ value', (t) => {
   const { projection } = projected()
   fc.assert(
     fc.property(message, (m) => {
@@ -61,7 +61,7 @@ test('gamma undoes alpha on every message', (t) => {
   t.pass()
 })
 
-test('different servers have different values', (t) => {
+test('different server states map to different TLA+ values', (t) => {
   const { projection } = projected()
   fc.assert(
     fc.property(server('s1'), server('s1'), (a, b) => {
@@ -75,7 +75,7 @@ test('different servers have different values', (t) => {
   t.pass()
 })
 
-test('a server that has just started is what Init says', (t) => {
+test('the initial server state maps to the values in Init', (t) => {
   const { projection } = projected()
   const values = projection.alphaServer(initialServer(constantsOf(['s1', 's2', 's3']), 's1'))
   t.deepEqual(
@@ -107,23 +107,23 @@ test('a server that has just started is what Init says', (t) => {
   )
 })
 
-test('an empty network is the empty bag', (t) => {
+test('an empty network maps to the empty bag', (t) => {
   const { projection, interner } = projected()
   t.is(projection.alphaNetwork([]), interner.empty)
   t.deepEqual(projection.gammaNetwork(interner.empty), [])
 })
 
-test('a value that is no message is refused', (t) => {
+test('gammaMessage rejects a record with a missing or unknown type', (t) => {
   const { projection, interner } = projected()
   const term = ['term', 1] as const
   t.throws(() => projection.gammaMessage(interner.record([term])), { message: /field type/ })
   t.throws(
     () => projection.gammaMessage(interner.record([['type', interner.string('Gossip')], term])),
-    { message: /no message has the type Gossip/ },
+    { message: /unknown message type Gossip/ },
   )
 })
 
-test('a message with one field more is refused, not cut down', (t) => {
+test('gammaMessage rejects a record with an extra field', (t) => {
   const { projection, interner } = projected()
   const alpha = projection.alphaMessage({
     type: 'RequestVoteResponse',
@@ -137,7 +137,7 @@ test('a message with one field more is refused, not cut down', (t) => {
   t.throws(() => projection.gammaMessage(wider), { message: /expected a record with the fields/ })
 })
 
-test('a name that the model does not have is refused', (t) => {
+test('alphaServer rejects a server ID that is not in the model', (t) => {
   const { projection } = projected()
   t.throws(
     () =>
@@ -146,7 +146,7 @@ test('a name that the model does not have is refused', (t) => {
         votedFor: 's9',
       }),
     {
-      message: /not a server of the model/,
+      message: /the model has no such server/,
     },
   )
 })

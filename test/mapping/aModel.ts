@@ -1,6 +1,6 @@
-/** Constants of a small model, for the tests of what needs no specification. */
+/** The constants of a small model, for tests that do not need to load a specification. */
 import { type Atoms, atomsOf } from '../../src/mapping/Atoms.ts'
-import { type Projection, projectionOf } from '../../src/mapping/Projection.ts'
+import { type SpecProjection, projectionOf } from '../../src/mapping/Projection.ts'
 import { createInterner, type Interner } from '../../src/tla/Embedding.ts'
 import type { ConfigValue, Specification } from '../../src/tla/Tla.ts'
 
@@ -47,7 +47,9 @@ export const constantsOnly = (values: Readonly<Record<string, ConfigValue>>): Sp
   sources: new Map(),
 })
 
-/** Three servers as strings and two commands as model values, so that both forms are met. */
+/**
+ * Uses strings for the three servers and model values for the two commands, to cover both forms.
+ */
 export const threeServers = constantsOnly({
   Server: strings('s1', 's2', 's3'),
   InitialVoters: strings('s1', 's2', 's3'),
@@ -64,7 +66,7 @@ export const threeServers = constantsOnly({
 export const projected = (): {
   readonly interner: Interner
   readonly atoms: Atoms
-  readonly projection: Projection
+  readonly projection: SpecProjection
 } => {
   const interner = createInterner()
   const atoms = atomsOf(threeServers, interner)

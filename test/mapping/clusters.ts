@@ -1,4 +1,6 @@
-/** Arbitrary clusters of three servers, reachable or not: the projection must not care. */
+/**
+ * Generates arbitrary three-server cluster states. The mapping must also handle unreachable states.
+ */
 import fc from 'fast-check'
 import type { ClusterState } from '../../src/mapping/Projection.ts'
 import { appendAll, type Entry, startAfter } from '../../src/raft/Log.ts'
@@ -7,14 +9,14 @@ import type { IncomingSnapshot, Role, Server, ServerId, Snapshot } from '../../s
 import type { AppliedState, Session, SnapshotChunk } from '../../src/raft/StateMachine.ts'
 import {
   forEachKind,
-  type Kind,
-  type Kinds,
+  type ValueKind,
+  type ValueKinds,
   messageFields,
   messageTypes,
   roleVariables,
 } from '../../src/trace/Variables.ts'
 
-/** Records as literals make them, with the prototype of plain objects. */
+/** Generates records with the standard object prototype, so that they equal object literals. */
 const plain = <T>(model: { [K in keyof T]: fc.Arbitrary<T[K]> }): fc.Arbitrary<T> =>
   fc.record(model, { noNullPrototype: true })
 
@@ -32,13 +34,13 @@ const session: fc.Arbitrary<Session> = plain({
   response: state,
   lastIndex: small,
 })
-/** Of different clients, and none used at the same time as another. */
+/** Generates sessions with distinct client IDs and strictly increasing lastIndex. */
 const sessions = fc
   .uniqueArray(session, { maxLength: 3, selector: ({ clientId }) => clientId })
   .map((drawn) => drawn.map((one, k) => ({ ...one, lastIndex: one.lastIndex + 6 * k })))
 const machine: fc.Arbitrary<AppliedState> = plain({ state, sessions })
-const piece: fc.Arbitrary<SnapshotChunk> = fc.oneof(plain({ sessions }), plain({ state }))
-const data = fc.array(piece, { maxLength: 2 })
+const chunk: fc.Arbitrary<SnapshotChunk> = fc.oneof(plain({ sessions }), plain({ state }))
+const data = fc.array(chunk, { maxLength: 2 })
 
 const entry: fc.Arbitrary<Entry> = fc.oneof(
   plain({ term: small, value: fc.constantFrom('x', 'y', null) }),
@@ -59,7 +61,7 @@ const entries = fc.array(entry, { maxLength: 4 })
 const ofPeers = (self: ServerId) =>
   plain(Object.fromEntries(ids.filter((other) => other !== self).map((peer) => [peer, small])))
 
-const ofKind = (of: Kind<unknown>, self: ServerId): fc.Arbitrary<unknown> =>
+const ofKind = (of: ValueKind<unknown>, self: ServerId): fc.Arbitrary<unknown> =>
   of.kind === 'name'
     ? fc.constantFrom(...of.names)
     : {
@@ -67,8 +69,8 @@ const ofKind = (of: Kind<unknown>, self: ServerId): fc.Arbitrary<unknown> =>
         ...{ perPeer: ofPeers(self), entries, configuration, data },
       }[of.kind]
 
-/** A value for each variable of a role, or for each field of a message. */
-const ofKinds = <A extends object>(kinds: Kinds<A>, self: ServerId): fc.Arbitrary<object> =>
+/** Generates a value for each variable of a role or each field of a message. */
+const ofKinds = <A extends object>(kinds: ValueKinds<A>, self: ServerId): fc.Arbitrary<object> =>
   plain<Readonly<Record<keyof A, unknown>>>(forEachKind(kinds, (kind) => ofKind(kind, self)))
 
 const role = (self: ServerId): fc.Arbitrary<Role> =>

@@ -16,7 +16,7 @@ const text = interner.string('a')
 const pair = interner.sequence([1, 2])
 const record = interner.record([['a', 1]])
 
-test('each shape is read as what it is', (t) => {
+test('each accessor returns the contents of a TLA+ value of its type', (t) => {
   t.is(numberOf(3), 3)
   t.is(booleanOf(false), false)
   t.is(textOf(text), 'a')
@@ -26,26 +26,30 @@ test('each shape is read as what it is', (t) => {
   t.is(fieldOf(record, 'a'), 1)
 })
 
-test('the empty function is the empty sequence', (t) => {
+test('mappingOf treats the empty sequence as the empty function', (t) => {
   t.deepEqual(mappingOf(interner.empty), { domain: [], images: [] })
 })
 
-const refused: readonly (readonly [string, (value: Value) => unknown, readonly Value[], string])[] =
-  [
-    ['a number', numberOf, [true, text, pair], 'expected a number'],
-    ['a truth value', booleanOf, [1, text], 'expected TRUE or FALSE'],
-    ['a string', textOf, [1, interner.modelValue('Nil'), pair], 'expected a string'],
-    ['a set', setItemsOf, [1, pair, record], 'expected a set'],
-    ['a sequence', elementsOf, [1, record, interner.emptySet], 'expected a sequence'],
-    ['a function', mappingOf, [1, pair, interner.emptySet, text], 'expected a function'],
-  ]
+const rejected: readonly (readonly [
+  string,
+  (value: Value) => unknown,
+  readonly Value[],
+  string,
+])[] = [
+  ['an integer', numberOf, [true, text, pair], 'expected an integer'],
+  ['a boolean', booleanOf, [1, text], 'expected TRUE or FALSE'],
+  ['a string', textOf, [1, interner.modelValue('Nil'), pair], 'expected a string'],
+  ['a set', setItemsOf, [1, pair, record], 'expected a set'],
+  ['a sequence', elementsOf, [1, record, interner.emptySet], 'expected a sequence'],
+  ['a function', mappingOf, [1, pair, interner.emptySet, text], 'expected a function'],
+]
 
-for (const [what, read, values, message] of refused) {
-  test(`what is not ${what} is refused`, (t) => {
+for (const [type, read, values, message] of rejected) {
+  test(`the accessor for ${type} rejects values of other types`, (t) => {
     for (const value of values) t.throws(() => read(value), { message })
   })
 }
 
-test('a record must have the field that is asked for', (t) => {
+test('fieldOf throws if the record does not have the field', (t) => {
   t.throws(() => fieldOf(record, 'b'), { message: 'expected a record with the field b' })
 })

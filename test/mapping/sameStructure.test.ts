@@ -1,7 +1,7 @@
 import test from 'ava'
 import { sameStructure } from '../../src/mapping/sameStructure.ts'
 
-test('the same fields and elements are the same, whatever their order of definition', (t) => {
+test('sameStructure compares values deeply and ignores key order', (t) => {
   t.true(sameStructure({ a: 1, b: [1, { c: null }] }, { b: [1, { c: null }], a: 1 }))
   t.true(sameStructure([], []))
   t.true(sameStructure(NaN, NaN))
@@ -24,7 +24,7 @@ const different: readonly (readonly [unknown, unknown])[] = [
 ]
 
 for (const [k, [a, b]] of different.entries()) {
-  test(`different ${String(k + 1)}: ${JSON.stringify(a)} is not ${JSON.stringify(b)}`, (t) => {
+  test(`sameStructure distinguishes ${JSON.stringify(a)} from ${JSON.stringify(b)} (${String(k + 1)})`, (t) => {
     t.false(sameStructure(a, b))
     t.false(sameStructure(b, a))
   })

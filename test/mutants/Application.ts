@@ -1,13 +1,13 @@
 /**
- * Section 5.3, "applied to its state machine in log order", done wrong. In all of these lastApplied
- * is right, which is all that the specification knows of; only the effects tell.
+ * Mutants that apply entries incorrectly (§5.3). The server's state stays correct, so only the
+ * Apply effects reveal these bugs.
  */
 import { ApplyEntry } from '../../src/raft/Commitment.ts'
 import type { Effect } from '../../src/raft/Effect.ts'
 import { entryAt } from '../../src/raft/Log.ts'
 import type { NoParameters, Rule } from '../../src/raft/Rule.ts'
 import type { Server } from '../../src/raft/Server.ts'
-import { other } from './define.ts'
+import { defineMutant } from './define.ts'
 import type { Mutant } from './Mutant.ts'
 import { withEffects } from './patch.ts'
 
@@ -15,8 +15,8 @@ type Applied = Effect & { readonly _tag: 'Apply' }
 
 const breaks = 'application' as const
 
-/** The effects with what is applied replaced; the state is right in all of these. */
-const applying = (
+/** Returns ApplyEntry with each Apply effect replaced by the result of `change`. */
+const mapApply = (
   change: (apply: Applied, before: Server) => readonly Effect[],
 ): Rule<NoParameters> =>
   withEffects(ApplyEntry, (effects, before) =>
@@ -24,34 +24,34 @@ const applying = (
   )
 
 export const applicationMutants: readonly Mutant[] = [
-  other({
+  defineMutant({
     name: 'AppliesAnotherEntry',
     section: '5.3',
-    describe: 'the first entry of the log is applied in the place of each one after it',
+    describe: 'the first log entry is applied instead of each later entry',
     breaks,
     replaces: {
-      ApplyEntry: applying((apply, { log }) => [{ ...apply, entry: entryAt(log, 1) }]),
+      ApplyEntry: mapApply((apply, { log }) => [{ ...apply, entry: entryAt(log, 1) }]),
     },
   }),
-  other({
+  defineMutant({
     name: 'AppliesAtAnotherIndex',
     section: '5.3',
-    describe: 'the state machine is told the index of the entry before: lastApplied as it was',
+    describe: 'an entry is applied with the index of the previous entry',
     breaks,
-    replaces: { ApplyEntry: applying((apply) => [{ ...apply, index: apply.index - 1 }]) },
+    replaces: { ApplyEntry: mapApply((apply) => [{ ...apply, index: apply.index - 1 }]) },
   }),
-  other({
+  defineMutant({
     name: 'AppliesNothing',
     section: '5.3',
-    describe: 'lastApplied moves on, but the entry never reaches the state machine',
+    describe: 'lastApplied advances, but the entry is never passed to the state machine',
     breaks,
-    replaces: { ApplyEntry: applying(() => []) },
+    replaces: { ApplyEntry: mapApply(() => []) },
   }),
-  other({
+  defineMutant({
     name: 'AppliesTwice',
     section: '5.3',
-    describe: 'an entry reaches the state machine twice',
+    describe: 'an entry is passed to the state machine twice',
     breaks,
-    replaces: { ApplyEntry: applying((apply) => [apply, apply]) },
+    replaces: { ApplyEntry: mapApply((apply) => [apply, apply]) },
   }),
 ]

@@ -1,97 +1,103 @@
-/** Dissertation, 10.2.1, done wrong: logs that are written while their servers go on. */
-import { CompleteWrite, durableUpTo } from '../../src/raft/AsynchronousStorage.ts'
+/** Mutants of asynchronous log writes (dissertation §10.2.1). */
+import { CompleteWrite } from '../../src/raft/AsynchronousStorage.ts'
 import { AdvanceCommitIndex } from '../../src/raft/Commitment.ts'
 import { HandleAppendEntriesRequest } from '../../src/raft/LogReplication.ts'
 import type { Message } from '../../src/raft/Message.ts'
 import { Restart } from '../../src/raft/Restart.ts'
 import type { Received, Rule } from '../../src/raft/Rule.ts'
 import type { Index, Server } from '../../src/raft/Server.ts'
-import { other } from './define.ts'
+import { durableUpTo } from '../../src/raft/Storage.ts'
+import { defineMutant } from './define.ts'
 import type { Mutant } from './Mutant.ts'
-import { altered, mistaken, sending } from './patch.ts'
+import { mapStep, withAlteredState, mapMessages } from './patch.ts'
 
 const section = 'D 10.2'
 const options = { AsynchronousStorage: true }
 
-/** A follower that takes the log for written up to another index. */
-const acknowledging = (
+/**
+ * Returns an AppendEntries handler that treats the log as durable through the index from `upTo`.
+ */
+const acknowledgeUpTo = (
   upTo: (before: Server, after: Server, last: Index) => Index,
 ): Rule<Received> =>
-  altered(HandleAppendEntriesRequest, (step, before, { m }) =>
-    sending(step, (answer): Message => {
-      if (m.type !== 'AppendEntriesRequest' || !('success' in answer) || !answer.success)
-        return answer
+  mapStep(HandleAppendEntriesRequest, (step, before, { m }) =>
+    mapMessages(step, (response): Message => {
+      if (m.type !== 'AppendEntriesRequest' || !('success' in response) || !response.success)
+        return response
       const last = m.prevLogIndex + m.entries.length
-      return { ...answer, matchIndex: Math.min(last, upTo(before, step.server, last)) }
+      return { ...response, matchIndex: Math.min(last, upTo(before, step.server, last)) }
     }),
   )
 
 export const storageMutants: readonly Mutant[] = [
-  other({
+  defineMutant({
     name: 'AcknowledgedBeforeWritten',
+    catalogNumber: 22,
     section,
     options,
-    seenIn: 'c5 263',
-    describe: 'a follower acknowledges entries whose write is under way',
-    replaces: { HandleAppendEntriesRequest: acknowledging((_before, _after, last) => last) },
+    describe: 'a follower acknowledges entries that are still being written',
+    replaces: { HandleAppendEntriesRequest: acknowledgeUpTo((_before, _after, last) => last) },
   }),
-  other({
+  defineMutant({
     name: 'RepetitionAcknowledgedBeforeWritten',
+    catalogNumber: 22,
     section,
     options,
-    seenIn: 'yugabyte 32875',
-    describe: 'a request without new entries is acknowledged while the old ones are being written',
+    describe:
+      'a follower acknowledges a request with no new entries while its log is still being written',
     replaces: {
-      HandleAppendEntriesRequest: acknowledging((before, after, last) =>
+      HandleAppendEntriesRequest: acknowledgeUpTo((before, after, last) =>
         before.log === after.log ? last : durableUpTo(before, after.log),
       ),
     },
   }),
-  other({
+  defineMutant({
     name: 'OwnCopyCountedBeforeWritten',
+    catalogNumber: 23,
     section,
     options,
-    seenIn: 'etcd 14370',
-    describe: 'a leader counts its own copy of an entry while it is being written',
+    describe: 'a leader counts its own copy of an entry that is still being written',
     replaces: {
-      AdvanceCommitIndex: mistaken(
+      AdvanceCommitIndex: withAlteredState(
         AdvanceCommitIndex,
         (s) => ({ ...s, stored: [] }),
         ({ stored }) => ({ stored }),
       ),
     },
   }),
-  other({
+  defineMutant({
     name: 'EarlierWriteCountedForNewerEntry',
+    catalogNumber: 24,
     section,
     options,
-    seenIn: 'etcd',
-    describe: 'the write of an entry that was replaced since marks the one in its place as written',
+    describe: 'the write of a replaced entry marks its replacement as durable',
     replaces: {
-      HandleAppendEntriesRequest: acknowledging(({ stored }) =>
+      HandleAppendEntriesRequest: acknowledgeUpTo(({ stored }) =>
         Math.min(...stored.map(({ length }) => length)),
       ),
     },
   }),
-  other({
+  defineMutant({
     name: 'AllWritesDoneWithTheFirst',
+    catalogNumber: 24,
     section,
     options,
-    describe: 'when the oldest write is done, all are taken to be',
+    describe: 'completing the oldest pending write marks all pending writes as complete',
     replaces: {
-      CompleteWrite: altered(CompleteWrite, (step) => ({
+      CompleteWrite: mapStep(CompleteWrite, (step) => ({
         ...step,
         server: { ...step.server, stored: step.server.stored.slice(-1) },
       })),
     },
   }),
-  other({
+  defineMutant({
     name: 'RestartWithWhatWasNotWritten',
+    catalogNumber: 22,
     section,
     options,
-    describe: 'a server restarts with entries that it had in memory only',
+    describe: 'a server restarts with entries that were never written to disk',
     replaces: {
-      Restart: altered(Restart, (step, { log }) => ({ ...step, server: { ...step.server, log } })),
+      Restart: mapStep(Restart, (step, { log }) => ({ ...step, server: { ...step.server, log } })),
     },
   }),
 ]

@@ -1,4 +1,4 @@
-/** Section 6 and dissertation, 4.1, done wrong: how one configuration follows another. */
+/** Mutants of the transitions between configurations (§6, dissertation §4.1). */
 import { isSome, none } from 'fp-ts/lib/Option.js'
 import {
   type Configuration,
@@ -17,28 +17,35 @@ import type { Rule } from '../../src/raft/Rule.ts'
 import type { Constants, Server, ServerId } from '../../src/raft/Server.ts'
 import { configurationOf, configurationUpTo } from '../../src/raft/ServerConfiguration.ts'
 import { AddServer, RemoveServer } from '../../src/raft/SingleServerChanges.ts'
-import { fromBug, other } from './define.ts'
+import { defineMutant } from './define.ts'
 import type { Mutant } from './Mutant.ts'
-import { altered, believing, mistaken, onlyIf, withEffects, withoutPersist } from './patch.ts'
+import {
+  mapStep,
+  withOptions,
+  withAlteredState,
+  onlyIf,
+  withEffects,
+  withoutPersist,
+} from './patch.ts'
 
 type OfServer = Rule<{ readonly j: ServerId }>
 type Change = (configuration: Configuration, j: ServerId) => Configuration
 
-const adding: Change = (configuration, j) => ({
+const addVoter: Change = (configuration, j) => ({
   ...configuration,
   voters: withServer(configuration.voters, j),
   learners: withoutServers(configuration.learners, [j]),
 })
 
-const removing: Change = (configuration, j) => ({
+const removeVoter: Change = (configuration, j) => ({
   ...configuration,
   voters: withoutServers(configuration.voters, [j]),
 })
 
 const isLeading = (s: Server): boolean => s.role._tag === 'Leader' && s.role.transferTarget === null
 
-/** A change by one server, at any time that `may` allows. */
-const changing =
+/** Returns a rule for a single-server change, with `may` as the condition for starting it. */
+const singleServerChange =
   (change: Change, may: (constants: Constants, s: Server) => boolean): OfServer =>
   (constants, s, { j }) => {
     if (!constants.options.SingleServerChanges) return none
@@ -50,39 +57,43 @@ const changing =
       : none
   }
 
-const bySingle = { SingleServerChanges: true }
+const singleServer = { SingleServerChanges: true }
 
 const singleServers: readonly Mutant[] = [
-  fromBug(18, {
+  defineMutant({
     name: 'ServerAddedBeforeItsTermIsCommitted',
+    catalogNumber: 33,
+    describe: 'a leader adds a server before it has committed an entry from its own term',
     section: 'D 4.1',
-    options: bySingle,
-    replaces: { AddServer: changing(adding, latestIsCommitted) },
+    options: singleServer,
+    replaces: { AddServer: singleServerChange(addVoter, latestIsCommitted) },
   }),
-  fromBug(18, {
+  defineMutant({
     name: 'ServerRemovedBeforeItsTermIsCommitted',
+    catalogNumber: 33,
     section: 'D 4.1',
-    options: bySingle,
-    describe: 'a server is removed before an entry of the leader’s term is committed',
-    replaces: { RemoveServer: changing(removing, latestIsCommitted) },
+    options: singleServer,
+    describe: 'a leader removes a server before it has committed an entry from its own term',
+    replaces: { RemoveServer: singleServerChange(removeVoter, latestIsCommitted) },
   }),
-  other({
+  defineMutant({
     name: 'ServerRemovedDuringAChange',
+    catalogNumber: 35,
     section: 'D 4.1',
-    options: bySingle,
-    describe: 'a server is removed while another change is not committed: two at a time',
+    options: singleServer,
+    describe: 'a leader removes a server while another membership change is uncommitted',
     replaces: {
-      RemoveServer: changing(
-        removing,
+      RemoveServer: singleServerChange(
+        removeVoter,
         (_constants, s) => termAt(s.log, s.commitIndex) === s.currentTerm,
       ),
     },
   }),
-  other({
+  defineMutant({
     name: 'LastVoterRemoved',
     section: 'D 4.1',
-    options: bySingle,
-    describe: 'the last voter is removed, and nothing is ever decided again',
+    options: singleServer,
+    describe: 'a leader removes the last voter, so the cluster can never commit again',
     replaces: {
       RemoveServer: (constants, s, argument) => {
         const { voters } = configurationOf(constants, s)
@@ -101,13 +112,15 @@ const singleServers: readonly Mutant[] = [
 const joint = { JointConsensus: true }
 const catchUp = { JointConsensus: true, CatchUp: true }
 
-/** The configuration before the latest in the log. */
+/** Returns the configuration that precedes the latest one in the log. */
 const configurationBefore = (s: Server): Configuration =>
   configurationUpTo(s, latestConfigurationIndex(s.log) - 1)
 
 const jointConsensus: readonly Mutant[] = [
-  fromBug(20, {
+  defineMutant({
     name: 'NewConfigurationOfItsOwnTermOnly',
+    catalogNumber: 36,
+    describe: 'a leader does not complete a membership change that an earlier leader started',
     section: '6',
     options: joint,
     replaces: {
@@ -117,8 +130,10 @@ const jointConsensus: readonly Mutant[] = [
       ),
     },
   }),
-  fromBug(21, {
+  defineMutant({
     name: 'NewConfigurationTwice',
+    catalogNumber: 36,
+    describe: 'a leader appends C-new twice',
     section: '6',
     options: joint,
     replaces: {
@@ -130,25 +145,26 @@ const jointConsensus: readonly Mutant[] = [
       },
     },
   }),
-  other({
+  defineMutant({
     name: 'NewConfigurationBeforeTheJointOneIsCommitted',
+    catalogNumber: 36,
     section: '6',
     options: joint,
-    seenIn: 'camunda 60086, 61854',
-    describe: 'C-new follows C-old,new before that is committed',
+    describe: 'a leader appends C-new before C-old,new is committed',
     replaces: {
-      AppendNewConfiguration: mistaken(
+      AppendNewConfiguration: withAlteredState(
         AppendNewConfiguration,
         (s) => ({ ...s, commitIndex: s.log.length }),
         ({ commitIndex }) => ({ commitIndex }),
       ),
     },
   }),
-  other({
+  defineMutant({
     name: 'NoJointConfiguration',
+    catalogNumber: 36,
     section: '6',
     options: joint,
-    describe: 'the cluster goes from C-old to C-new at once',
+    describe: 'the cluster switches directly from C-old to C-new',
     replaces: {
       ChangeConfiguration: (constants, s, argument) =>
         isSome(ChangeConfiguration(constants, s, argument))
@@ -156,40 +172,44 @@ const jointConsensus: readonly Mutant[] = [
           : none,
     },
   }),
-  other({
+  defineMutant({
     name: 'ChangeDuringAChange',
+    catalogNumber: 35,
     section: '6',
     options: joint,
-    describe: 'a change begins while another one is not committed',
+    describe: 'a leader starts a membership change while another is uncommitted',
     replaces: {
-      ChangeConfiguration: mistaken(
+      ChangeConfiguration: withAlteredState(
         ChangeConfiguration,
         (s) => ({ ...s, commitIndex: s.log.length }),
         ({ commitIndex }) => ({ commitIndex }),
       ),
     },
   }),
-  other({
+  defineMutant({
     name: 'VotersNeedNotCatchUp',
+    catalogNumber: 41,
     section: 'D 4.2',
     options: catchUp,
-    describe: 'servers become voters that have not completed a round of catching up',
-    replaces: { ChangeConfiguration: believing(ChangeConfiguration, { CatchUp: false }) },
+    describe: 'servers become voters without completing a catch-up round',
+    replaces: { ChangeConfiguration: withOptions(ChangeConfiguration, { CatchUp: false }) },
   }),
-  other({
+  defineMutant({
     name: 'ServerAddedBeforeItHasCaughtUp',
+    catalogNumber: 41,
     section: 'D 4.2',
     options: { SingleServerChanges: true, CatchUp: true },
-    describe: 'a server is added that has not completed a round of catching up',
-    replaces: { AddServer: believing(AddServer, { CatchUp: false }) },
+    describe: 'a leader adds a server that has not completed a catch-up round',
+    replaces: { AddServer: withOptions(AddServer, { CatchUp: false }) },
   }),
-  other({
+  defineMutant({
     name: 'RoundOverBeforeItIs',
+    catalogNumber: 41,
     section: 'D 4.2',
     options: catchUp,
-    describe: 'a server becomes a voter as soon as it has begun a round',
+    describe: 'a server becomes a voter as soon as its catch-up round starts',
     replaces: {
-      ChangeConfiguration: mistaken(
+      ChangeConfiguration: withAlteredState(
         ChangeConfiguration,
         (s) =>
           s.role._tag === 'Leader' ? { ...s, role: { ...s.role, matchIndex: s.role.roundEnd } } : s,
@@ -200,43 +220,42 @@ const jointConsensus: readonly Mutant[] = [
 ]
 
 const durable: readonly Mutant[] = [
-  other({
+  defineMutant({
     name: 'NewConfigurationNotOnDisk',
     section: '6',
     options: joint,
     breaks: 'durability',
-    describe: 'a leader goes by a configuration that it has in memory only',
+    describe: 'a leader uses C-new without persisting it',
     replaces: { AppendNewConfiguration: withEffects(AppendNewConfiguration, withoutPersist) },
   }),
-  other({
+  defineMutant({
     name: 'AppliedNotOnDisk',
     section: 'D 4.1',
     options: { ...joint, ConfigurationAppliedLate: true },
     breaks: 'durability',
-    describe:
-      'a server goes by the configuration that it has applied, which its disk does not know',
+    describe: 'a server uses an applied configuration without persisting lastApplied',
     replaces: { ApplyEntry: withEffects(ApplyEntry, withoutPersist) },
   }),
-  other({
+  defineMutant({
     name: 'AppliedForgottenAtRestart',
     section: 'D 4.1',
     options: { ...joint, ConfigurationAppliedLate: true },
-    describe: 'a server that goes by what it has applied begins to apply again after a crash',
+    describe: 'a server that uses its applied configuration resets lastApplied on restart',
     replaces: {
-      Restart: altered(Restart, ({ server, effects }) => ({
+      Restart: mapStep(Restart, ({ server, effects }) => ({
         server: { ...server, commitIndex: 0, lastApplied: 0 },
         effects,
       })),
     },
   }),
-  other({
+  defineMutant({
     name: 'CommittedForgottenAtRestart',
+    catalogNumber: 58,
     section: 'D 4.1',
     options: { ...joint, ConfigurationAppliedLate: true },
-    describe:
-      'a server that goes by what it has applied forgets in a crash that a configuration behind it is committed',
+    describe: 'on restart, a server forgets that an unapplied configuration is committed',
     replaces: {
-      Restart: altered(Restart, ({ server, effects }) => ({
+      Restart: mapStep(Restart, ({ server, effects }) => ({
         server: { ...server, commitIndex: server.lastApplied },
         effects,
       })),

@@ -1,4 +1,4 @@
-/** Dissertation, 6.2 and 4.2.3, done wrong: contact with leaders, and with quorums. */
+/** Mutants of CheckQuorum and leader stickiness (dissertation §6.2 and §4.2.3). */
 import { none } from 'fp-ts/lib/Option.js'
 import { LeaderContactLapsed, QuorumContactLapsed } from '../../src/raft/CheckQuorum.ts'
 import { persist, send } from '../../src/raft/Effect.ts'
@@ -6,50 +6,53 @@ import { HandleRequestVoteRequest } from '../../src/raft/LeaderElection.ts'
 import type { Received } from '../../src/raft/Rule.ts'
 import type { Server } from '../../src/raft/Server.ts'
 import { UpdateTerm } from '../../src/raft/Terms.ts'
-import { other } from './define.ts'
+import { defineMutant } from './define.ts'
 import type { Mutant } from './Mutant.ts'
-import { altered, believing, misled, withRole } from './patch.ts'
+import { mapStep, withOptions, mapArgument, withRole } from './patch.ts'
 
 const options = { CheckQuorum: true }
 
-/** As if no leader had called for an election. */
-const ofItsOwn = ({ m }: Received): Received => ({
+/** Clears the leadershipTransfer flag of a RequestVote request. */
+const withoutTransferFlag = ({ m }: Received): Received => ({
   m: m.type === 'RequestVoteRequest' ? { ...m, leadershipTransfer: false } : m,
 })
 
-const disregarding: readonly Mutant[] = [
-  other({
+const stickiness: readonly Mutant[] = [
+  defineMutant({
     name: 'RemovedServerDisrupts',
+    catalogNumber: 39,
     section: 'D 4.2',
-    seenIn: 'section 6',
     options,
-    describe: 'a server that hears from its leader takes the term of whoever asks for its vote',
+    describe:
+      'a server that is in contact with its leader adopts the term of a RequestVote request',
     replaces: {
-      UpdateTerm: believing(UpdateTerm, { CheckQuorum: false }),
-      HandleRequestVoteRequest: believing(HandleRequestVoteRequest, { CheckQuorum: false }),
+      UpdateTerm: withOptions(UpdateTerm, { CheckQuorum: false }),
+      HandleRequestVoteRequest: withOptions(HandleRequestVoteRequest, { CheckQuorum: false }),
     },
   }),
-  other({
+  defineMutant({
     name: 'LeaderIsDisrupted',
+    catalogNumber: 39,
     section: 'D 4.2',
     options,
-    describe: 'a leader, which hears from itself, takes the term of whoever asks for its vote',
+    describe: 'a leader adopts the term of a RequestVote request instead of disregarding it',
     replaces: {
       UpdateTerm: (constants, s, received) =>
-        (s.role._tag === 'Leader' ? believing(UpdateTerm, { CheckQuorum: false }) : UpdateTerm)(
+        (s.role._tag === 'Leader' ? withOptions(UpdateTerm, { CheckQuorum: false }) : UpdateTerm)(
           constants,
           s,
           received,
         ),
     },
   }),
-  other({
+  defineMutant({
     name: 'DisregardedRequestRefused',
+    catalogNumber: 39,
     section: 'D 4.2',
     options,
-    describe: 'a request that is to be disregarded is refused instead',
+    describe: 'a server denies a RequestVote request that it should disregard',
     replaces: {
-      HandleRequestVoteRequest: altered(HandleRequestVoteRequest, (step, s, { m }) =>
+      HandleRequestVoteRequest: mapStep(HandleRequestVoteRequest, (step, s, { m }) =>
         step.effects.length > 0
           ? step
           : {
@@ -67,23 +70,25 @@ const disregarding: readonly Mutant[] = [
       ),
     },
   }),
-  other({
+  defineMutant({
     name: 'TransferDisregarded',
+    catalogNumber: 40,
     section: 'D 4.2',
     options: { ...options, LeadershipTransfer: true },
-    describe: 'an election that the leader itself called for is disregarded like any other',
+    describe: 'a server disregards a RequestVote request that is part of a leadership transfer',
     replaces: {
-      UpdateTerm: misled(UpdateTerm, ofItsOwn),
-      HandleRequestVoteRequest: misled(HandleRequestVoteRequest, ofItsOwn),
+      UpdateTerm: mapArgument(UpdateTerm, withoutTransferFlag),
+      HandleRequestVoteRequest: mapArgument(HandleRequestVoteRequest, withoutTransferFlag),
     },
   }),
-  other({
+  defineMutant({
     name: 'NewTermKeepsItsLeader',
+    catalogNumber: 13,
     section: 'D 6.2',
     options,
-    describe: 'a server that takes a new term goes on hearing from the leader of the old one',
+    describe: 'a server that adopts a new term stays in contact with the old term’s leader',
     replaces: {
-      UpdateTerm: altered(UpdateTerm, (step, { role }) =>
+      UpdateTerm: mapStep(UpdateTerm, (step, { role }) =>
         role._tag === 'Follower' ? withRole(step, role) : step,
       ),
     },
@@ -92,40 +97,44 @@ const disregarding: readonly Mutant[] = [
 
 const withoutVote = (s: Server) => ({ server: { ...s, votedFor: null } })
 
-const lapsing: readonly Mutant[] = [
-  other({
+const timeouts: readonly Mutant[] = [
+  defineMutant({
     name: 'QuorumNeverMissed',
+    catalogNumber: 11,
     section: 'D 6.2',
     options,
-    describe: 'a leader that no quorum answers leads on, and its clients wait for ever',
+    describe: 'a leader that has lost contact with a quorum never steps down',
     replaces: { QuorumContactLapsed: () => none },
   }),
-  other({
+  defineMutant({
     name: 'LeaderNeverMissed',
+    catalogNumber: 13,
     section: 'D 6.2',
     options,
-    describe: 'a server that has once heard from a leader hears from it for ever',
+    describe: 'a follower’s contact with its leader never times out',
     replaces: { LeaderContactLapsed: () => none },
   }),
-  other({
+  defineMutant({
     name: 'VoteErasedWithoutQuorum',
+    catalogNumber: 7,
     section: 'D 6.2',
     options,
-    describe: 'a leader that steps down inside its term forgets its vote, and may give another',
+    describe: 'a leader clears votedFor when it steps down within its term',
     replaces: {
-      QuorumContactLapsed: altered(QuorumContactLapsed, ({ server }) => ({
+      QuorumContactLapsed: mapStep(QuorumContactLapsed, ({ server }) => ({
         ...withoutVote(server),
         effects: [persist({ votedFor: null })],
       })),
     },
   }),
-  other({
+  defineMutant({
     name: 'VoteErasedWithTheLeader',
+    catalogNumber: 7,
     section: 'D 6.2',
     options,
-    describe: 'a server that hears from its leader no more forgets its vote for it',
+    describe: 'a follower clears votedFor when its contact with the leader times out',
     replaces: {
-      LeaderContactLapsed: altered(LeaderContactLapsed, ({ server }) => ({
+      LeaderContactLapsed: mapStep(LeaderContactLapsed, ({ server }) => ({
         ...withoutVote(server),
         effects: [persist({ votedFor: null })],
       })),
@@ -133,4 +142,4 @@ const lapsing: readonly Mutant[] = [
   }),
 ]
 
-export const checkQuorumMutants: readonly Mutant[] = [...disregarding, ...lapsing]
+export const checkQuorumMutants: readonly Mutant[] = [...stickiness, ...timeouts]

@@ -1,9 +1,7 @@
 /**
- * Section 8, "the state machine ... executes the command" once, done wrong: what is remembered of a
- * client, for how long, and what is made of it when a request comes again.
+ * Mutants of client sessions, which give commands exactly-once semantics (§8, dissertation §6.3).
  */
 import { none } from 'fp-ts/lib/Option.js'
-import { type Applied, applied } from '../../src/raft/ClientSessions.ts'
 import { ApplyEntry } from '../../src/raft/Commitment.ts'
 import { TakeSnapshot } from '../../src/raft/Compaction.ts'
 import { persist } from '../../src/raft/Effect.ts'
@@ -17,38 +15,43 @@ import {
 } from '../../src/raft/Log.ts'
 import { type NoParameters, type Rule, taken } from '../../src/raft/Rule.ts'
 import type { Constants, Index, Server, ServerId } from '../../src/raft/Server.ts'
-import type { AppliedState, Session } from '../../src/raft/StateMachine.ts'
-import { fromBug, other } from './define.ts'
+import {
+  type ApplyResult,
+  applied,
+  type AppliedState,
+  type Session,
+} from '../../src/raft/StateMachine.ts'
+import { defineMutant } from './define.ts'
 import type { Mutant } from './Mutant.ts'
-import { altered, withEffects } from './patch.ts'
+import { mapStep, withEffects } from './patch.ts'
 
-/** ApplyEntry with another notion of what an entry makes of the machine. */
-const applyingBy =
+/** Returns an ApplyEntry rule that uses `machineAfter` to compute the result of each entry. */
+const applyEntriesWith =
   (
-    machineAfter: (constants: Constants, server: Server, entry: Entry, index: Index) => Applied,
+    machineAfter: (constants: Constants, server: Server, entry: Entry, index: Index) => ApplyResult,
   ): Rule<NoParameters> =>
   (constants, s) => {
     if (s.lastApplied >= s.commitIndex) return none
     const index = s.lastApplied + 1
     const entry = entryAt(s.log, index)
-    const { machine, answer } = machineAfter(constants, s, entry, index)
+    const { machine, reply } = machineAfter(constants, s, entry, index)
     const change = { lastApplied: index, machine }
     return taken({ ...s, ...change }, [
       ...(constants.options.ConfigurationAppliedLate ? [persist(change)] : []),
-      { _tag: 'Apply', index, entry, answer },
+      { _tag: 'Apply', index, entry, reply },
     ])
   }
 
-/** The same, wrong only for requests of sessions. */
-const requestsBy = (
+/** Like `applyEntriesWith`, but uses `machineAfter` only for session requests. */
+const applyRequestsWith = (
   machineAfter: (
     constants: Constants,
     server: Server,
     request: SessionRequestEntry,
     index: Index,
-  ) => Applied,
+  ) => ApplyResult,
 ): Rule<NoParameters> =>
-  applyingBy((constants, s, entry, index) =>
+  applyEntriesWith((constants, s, entry, index) =>
     isSessionRequest(entry)
       ? machineAfter(constants, s, entry, index)
       : applied(constants, s.machine, entry, index),
@@ -57,28 +60,31 @@ const requestsBy = (
 const sessionOf = ({ sessions }: AppliedState, clientId: Index): Session | undefined =>
   sessions.find((session) => session.clientId === clientId)
 
-/** The machine as if its client had asked for nothing yet. */
-const forgetting = (machine: AppliedState, id: Index): AppliedState => ({
+/** Returns the applied state with the sequence number of client `id` reset to 0. */
+const resetSequenceNum = (machine: AppliedState, id: Index): AppliedState => ({
   ...machine,
   sessions: machine.sessions.map((session) =>
     session.clientId === id ? { ...session, sequenceNum: 0 } : session,
   ),
 })
 
-const opened = (id: Index): Session => ({
+const newSession = (id: Index): Session => ({
   clientId: id,
   sequenceNum: 0,
   response: null,
   lastIndex: 0,
 })
 
-/** What a server makes of a registration that does not go by the log alone. */
-const keepsTheOldest = (
+/**
+ * Discards a new session if the session table is full, except on s1. The outcome therefore depends
+ * on the server and not only on the log.
+ */
+const expireNewestSession = (
   constants: Constants,
   id: ServerId,
   before: AppliedState,
-  after: Applied,
-): Applied =>
+  after: ApplyResult,
+): ApplyResult =>
   id !== 's1' && before.sessions.length >= constants.maxSessions
     ? { ...after, machine: before }
     : after
@@ -87,81 +93,87 @@ const section = 'D 6.3' as const
 const options = { ClientSessions: true, Compaction: false } as const
 
 export const sessionMutants: readonly Mutant[] = [
-  fromBug(39, {
+  defineMutant({
     name: 'NewLeaderExecutesAgain',
+    catalogNumber: 61,
+    describe: 'a command that a client retries with a new leader is executed twice',
     section,
     options,
     replaces: {
-      ApplyEntry: requestsBy((constants, { log, snapshot, machine }, entry, index) => {
+      ApplyEntry: applyRequestsWith((constants, { log, snapshot, machine }, entry, index) => {
         const known = sessionOf(machine, entry.clientId)
-        const isOfAnother =
+        const isFromOtherTerm =
           known !== undefined &&
           known.lastIndex >= snapshot.lastIncludedIndex &&
           termAt(log, known.lastIndex) !== entry.term
-        const knows = isOfAnother ? forgetting(machine, entry.clientId) : machine
-        return applied(constants, knows, entry, index)
+        const adjusted = isFromOtherTerm ? resetSequenceNum(machine, entry.clientId) : machine
+        return applied(constants, adjusted, entry, index)
       }),
     },
   }),
-  fromBug(39, {
+  defineMutant({
     name: 'ExecutesWhateverComes',
+    catalogNumber: 61,
     section,
     options,
-    describe: 'the number of a request is remembered, but not looked at',
+    describe: 'a server records each request’s sequence number but never checks it',
     replaces: {
-      ApplyEntry: requestsBy((constants, { machine }, entry, index) =>
-        applied(constants, forgetting(machine, entry.clientId), entry, index),
+      ApplyEntry: applyRequestsWith((constants, { machine }, entry, index) =>
+        applied(constants, resetSequenceNum(machine, entry.clientId), entry, index),
       ),
     },
   }),
-  other({
+  defineMutant({
     name: 'OnlyTheLastIsRepeated',
+    catalogNumber: 61,
     section,
     options: { ClientSessions: true },
-    describe:
-      'a request before the last one of its session is executed, since its number is another',
+    describe: 'a server executes a request that is older than the latest one in its session',
     replaces: {
-      ApplyEntry: requestsBy((constants, { machine }, entry, index) => {
+      ApplyEntry: applyRequestsWith((constants, { machine }, entry, index) => {
         const known = sessionOf(machine, entry.clientId)
         const isPast = known !== undefined && entry.sequenceNum < known.sequenceNum
-        const knows = isPast ? forgetting(machine, entry.clientId) : machine
-        return applied(constants, knows, entry, index)
+        const adjusted = isPast ? resetSequenceNum(machine, entry.clientId) : machine
+        return applied(constants, adjusted, entry, index)
       }),
     },
   }),
-  other({
+  defineMutant({
     name: 'UnknownSessionOpened',
+    catalogNumber: 45,
     section,
     options,
-    describe: 'a request of a session that is not known opens it, and is executed',
+    describe: 'a request for an unknown session creates the session and is executed',
     replaces: {
-      ApplyEntry: requestsBy((constants, { machine }, entry, index) => {
+      ApplyEntry: applyRequestsWith((constants, { machine }, entry, index) => {
         const known = sessionOf(machine, entry.clientId)
         const sessions =
-          known === undefined ? [...machine.sessions, opened(entry.clientId)] : machine.sessions
+          known === undefined ? [...machine.sessions, newSession(entry.clientId)] : machine.sessions
         return applied(constants, { ...machine, sessions }, entry, index)
       }),
     },
   }),
-  other({
+  defineMutant({
     name: 'ExpiryOfItsOwn',
+    catalogNumber: 45,
     section,
     options,
-    describe: 'which session expires is not the same on every server: on some, the newest',
+    describe: 'servers disagree on which session expires, because some expire the newest one',
     replaces: {
-      ApplyEntry: applyingBy((constants, { id, machine }, entry, index) => {
+      ApplyEntry: applyEntriesWith((constants, { id, machine }, entry, index) => {
         const after = applied(constants, machine, entry, index)
-        return isRegistration(entry) ? keepsTheOldest(constants, id, machine, after) : after
+        return isRegistration(entry) ? expireNewestSession(constants, id, machine, after) : after
       }),
     },
   }),
-  other({
+  defineMutant({
     name: 'RepetitionIsNoUse',
+    catalogNumber: 45,
     section,
     options,
-    describe: 'a session that is used by a request that comes again expires all the same',
+    describe: 'a duplicate request does not keep its session from expiring',
     replaces: {
-      ApplyEntry: requestsBy((constants, { machine }, entry, index) => {
+      ApplyEntry: applyRequestsWith((constants, { machine }, entry, index) => {
         const after = applied(constants, machine, entry, index)
         const known = sessionOf(machine, entry.clientId)
         return known !== undefined && entry.sequenceNum <= known.sequenceNum
@@ -170,41 +182,43 @@ export const sessionMutants: readonly Mutant[] = [
       }),
     },
   }),
-  other({
+  defineMutant({
     name: 'RepetitionAnsweredAnew',
     section,
     options,
     breaks: 'application',
-    describe: 'a request that comes again is answered from the state of now, not as the first time',
+    describe: 'a duplicate request gets the current state instead of the original response',
     replaces: {
-      ApplyEntry: requestsBy((constants, { machine }, entry, index) => {
+      ApplyEntry: applyRequestsWith((constants, { machine }, entry, index) => {
         const after = applied(constants, machine, entry, index)
         const known = sessionOf(machine, entry.clientId)
         return known?.sequenceNum === entry.sequenceNum
-          ? { ...after, answer: { _tag: 'Executed', response: machine.state } }
+          ? { ...after, reply: { _tag: 'Executed', response: machine.state } }
           : after
       }),
     },
   }),
-  other({
+  defineMutant({
     name: 'SessionsLeftOutOfTheSnapshot',
+    catalogNumber: 31,
     section,
     options: { ...options, Compaction: true },
-    describe: 'a snapshot holds the state of the machine, but not the sessions',
+    describe: 'a snapshot includes the state machine’s state but not the client sessions',
     replaces: {
-      TakeSnapshot: altered(TakeSnapshot, ({ server }) => {
+      TakeSnapshot: mapStep(TakeSnapshot, ({ server }) => {
         const { machine } = server.snapshot
         const snapshot = { ...server.snapshot, machine: { ...machine, sessions: [] } }
         return { server: { ...server, snapshot }, effects: [persist({ snapshot })] }
       }),
     },
   }),
-  other({
+  defineMutant({
     name: 'MachineNotWrittenWithLastApplied',
+    catalogNumber: 46,
     section: 'D 4.1',
     options: { ConfigurationAppliedLate: true },
     breaks: 'durability',
-    describe: 'lastApplied is durable where the state machine is not',
+    describe: 'a server persists lastApplied without the state machine',
     replaces: {
       ApplyEntry: withEffects(ApplyEntry, (effects) =>
         effects.map((effect) => {

@@ -1,4 +1,4 @@
-/** Sections 5.3 and 5.4.2, commitment and application, done wrong. */
+/** Mutants of committing and applying entries (§5.3, §5.4.2). */
 import { none } from 'fp-ts/lib/Option.js'
 import type { Arguments } from '../../src/raft/Actions.ts'
 import { AdvanceCommitIndex, ApplyEntry } from '../../src/raft/Commitment.ts'
@@ -7,14 +7,14 @@ import { isQuorum } from '../../src/raft/Quorum.ts'
 import { type Rule, taken } from '../../src/raft/Rule.ts'
 import { type Constants, type Leader, ofPeer, peersOf, type Server } from '../../src/raft/Server.ts'
 import { configurationOf } from '../../src/raft/ServerConfiguration.ts'
-import { lines } from '../../src/sim/scenario/Line.ts'
-import { fromBug, other } from './define.ts'
+import { strikableRules } from '../../src/sim/scenario/Line.ts'
+import { defineMutant } from './define.ts'
 import type { Mutant } from './Mutant.ts'
 import { isHalf, onlyIf } from './patch.ts'
 
 type Advance = Pick<Arguments, 'N'>
 
-/** The peers whose matchIndex reaches N. */
+/** Returns the other servers whose matchIndex is at least N. */
 export const replicas = (
   constants: Constants,
   s: Server,
@@ -22,7 +22,7 @@ export const replicas = (
   N: number,
 ): readonly string[] => peersOf(constants, s.id).filter((j) => ofPeer(role.matchIndex, j) >= N)
 
-/** AdvanceCommitIndex with another condition in the place of the last two. */
+/** Returns an AdvanceCommitIndex rule in which `enough` replaces the quorum and term checks. */
 export const advanceIf =
   (enough: (constants: Constants, s: Server, role: Leader, N: number) => boolean): Rule<Advance> =>
   (constants, s, { N }) =>
@@ -33,85 +33,95 @@ export const advanceIf =
       ? taken({ ...s, commitIndex: N }, [])
       : none
 
-export const ofThisTerm = (s: Server, N: number): boolean => termAt(s.log, N) === s.currentTerm
+export const isFromCurrentTerm = (s: Server, N: number): boolean =>
+  termAt(s.log, N) === s.currentTerm
 
 export const commitmentMutants: readonly Mutant[] = [
-  fromBug(3, {
+  defineMutant({
     name: 'OldTermCommittedByCounting',
+    catalogNumber: 17,
+    describe: 'a leader commits an entry from an earlier term by counting replicas (Figure 8)',
     section: '5.4.2',
-    replaces: lines.CommitsOwnTerm.without,
+    replaces: strikableRules.CommitsOwnTerm.without,
   }),
-  fromBug(4, {
+  defineMutant({
     name: 'SearchStopsAtAnOldTerm',
+    catalogNumber: 18,
+    describe:
+      'a leader’s search for a new commitIndex stops at the first entry from an earlier term',
     section: '5.4.2',
     replaces: {
       AdvanceCommitIndex: onlyIf(AdvanceCommitIndex, (s, { N }) =>
         Array.from({ length: N - s.commitIndex }, (_, k) => s.commitIndex + 1 + k).every(
-          (k) => k <= s.log.length && ofThisTerm(s, k),
+          (k) => k <= s.log.length && isFromCurrentTerm(s, k),
         ),
       ),
     },
   }),
-  other({
+  defineMutant({
     name: 'HalfCommits',
+    catalogNumber: 53,
     section: '5.3',
-    describe: 'half of the cluster, rounded down, commits: an entry on the leader alone, of three',
+    describe: 'a leader commits an entry that is on half of the servers, rounded down',
     replaces: {
       AdvanceCommitIndex: advanceIf(
         (constants, s, role, N) =>
-          ofThisTerm(s, N) && isHalf(constants, 1 + replicas(constants, s, role, N).length),
+          isFromCurrentTerm(s, N) && isHalf(constants, 1 + replicas(constants, s, role, N).length),
       ),
     },
   }),
-  other({
+  defineMutant({
     name: 'LeaderDoesNotCountItself',
     section: '5.3',
-    describe: 'only the peers’ copies count, so a cluster of three needs all',
+    describe:
+      'a leader does not count its own copy of an entry, so a cluster of three needs every server',
     replaces: {
       AdvanceCommitIndex: advanceIf(
         (constants, s, role, N) =>
-          ofThisTerm(s, N) &&
+          isFromCurrentTerm(s, N) &&
           isQuorum(configurationOf(constants, s), replicas(constants, s, role, N)),
       ),
     },
   }),
-  other({
+  defineMutant({
     name: 'NextIndexCounts',
     section: '5.3',
-    describe: 'an entry counts as replicated where it is the next one to be sent',
+    describe: 'a leader counts replicas using nextIndex instead of matchIndex',
     replaces: {
       AdvanceCommitIndex: advanceIf((constants, s, role, N) => {
         const sentNext = peersOf(constants, s.id).filter((j) => ofPeer(role.nextIndex, j) >= N)
-        return ofThisTerm(s, N) && isQuorum(configurationOf(constants, s), [s.id, ...sentNext])
+        return (
+          isFromCurrentTerm(s, N) && isQuorum(configurationOf(constants, s), [s.id, ...sentNext])
+        )
       }),
     },
   }),
-  other({
+  defineMutant({
     name: 'LastCommittedIsNotLast',
     section: '5.3',
-    describe: 'the last entry of the log is never committed: < for <=',
+    describe: 'a leader never commits the last entry in its log (< instead of <=)',
     replaces: {
       AdvanceCommitIndex: onlyIf(AdvanceCommitIndex, (s, { N }) => N < s.log.length),
     },
   }),
-  other({
+  defineMutant({
     name: 'AppliesWhatIsNotCommitted',
     section: '5.3',
-    describe: 'a server applies every entry of its log at once',
+    describe: 'a server applies entries before they are committed',
     replaces: {
       ApplyEntry: (_constants, s) => {
         const index = s.lastApplied + 1
         if (index > s.log.length) return none
         return taken({ ...s, lastApplied: index }, [
-          { _tag: 'Apply', index, entry: entryAt(s.log, index), answer: null },
+          { _tag: 'Apply', index, entry: entryAt(s.log, index), reply: null },
         ])
       },
     },
   }),
-  other({
+  defineMutant({
     name: 'AppliesOnlyTheLast',
     section: '5.3',
-    describe: 'of several entries committed together only the last one reaches the state machine',
+    describe: 'when several entries are committed together, a server applies only the last',
     replaces: {
       ApplyEntry: (constants, s, argument) =>
         ApplyEntry(

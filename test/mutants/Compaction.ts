@@ -1,4 +1,4 @@
-/** Section 7 done wrong: what a snapshot covers, how it is sent, and what it leaves of the log. */
+/** Mutants of taking, sending, and installing snapshots (§7). */
 import { isSome } from 'fp-ts/lib/Option.js'
 import {
   HandleInstallSnapshotRequest,
@@ -15,13 +15,13 @@ import { type Received, type Rule, type Step, taken } from '../../src/raft/Rule.
 import type { Leader, Server, Snapshot } from '../../src/raft/Server.ts'
 import { configurationOf } from '../../src/raft/ServerConfiguration.ts'
 import { initialMachine } from '../../src/raft/StateMachine.ts'
-import { fromBug, other } from './define.ts'
+import { defineMutant } from './define.ts'
 import type { Mutant } from './Mutant.ts'
 import {
-  altered,
-  misled,
+  mapStep,
+  mapArgument,
   persistLast,
-  sending,
+  mapMessages,
   withEffects,
   withoutPersist,
   withRole,
@@ -29,7 +29,7 @@ import {
 
 const compaction = { Compaction: true }
 
-/** A step that ends with another snapshot, on disk as well. */
+/** Returns the step with a modified snapshot, both in memory and on disk. */
 const withSnapshot = (step: Step, changes: Partial<Snapshot>): Step => {
   const snapshot = { ...step.server.snapshot, ...changes }
   return {
@@ -41,26 +41,28 @@ const withSnapshot = (step: Step, changes: Partial<Snapshot>): Step => {
 const isInstalled = ({ server }: Step, before: Server): boolean =>
   server.snapshot.lastIncludedIndex > before.commitIndex
 
-/** The handler of the last chunk of a snapshot, with another outcome. */
-const installing = (
+/**
+ * Returns an InstallSnapshot handler that applies `change` to each step that installs a snapshot.
+ */
+const mapInstall = (
   change: (step: Step, before: Server, m: InstallSnapshotRequest) => Step,
 ): Rule<Received> =>
-  altered(HandleInstallSnapshotRequest, (step, before, { m }) =>
+  mapStep(HandleInstallSnapshotRequest, (step, before, { m }) =>
     m.type === 'InstallSnapshotRequest' && isInstalled(step, before)
       ? change(step, before, m)
       : step,
   )
 
-/** The handler of a chunk, told something false of the server or of the chunk. */
-const told = (
-  tell: (m: InstallSnapshotRequest, s: Server) => Partial<InstallSnapshotRequest>,
+/** Returns an InstallSnapshot handler that overrides fields of the request before handling it. */
+const overrideRequest = (
+  override: (m: InstallSnapshotRequest, s: Server) => Partial<InstallSnapshotRequest>,
 ): Rule<Received> =>
-  misled(HandleInstallSnapshotRequest, ({ m }, s) => ({
-    m: m.type === 'InstallSnapshotRequest' ? { ...m, ...tell(m, s) } : m,
+  mapArgument(HandleInstallSnapshotRequest, ({ m }, s) => ({
+    m: m.type === 'InstallSnapshotRequest' ? { ...m, ...override(m, s) } : m,
   }))
 
-/** What is behind a snapshot, whatever the server had there. */
-const keepingWhatFollows = (step: Step, before: Server): Step => {
+/** Returns the step with the old entries after the snapshot restored, even if they conflict. */
+const keepSuffix = (step: Step, before: Server): Step => {
   const { lastIncludedIndex, lastIncludedTerm } = step.server.snapshot
   const following = toEntries(before.log).slice(
     Math.max(0, lastIncludedIndex - before.snapshot.lastIncludedIndex),
@@ -70,23 +72,27 @@ const keepingWhatFollows = (step: Step, before: Server): Step => {
 }
 
 const receivers: readonly Mutant[] = [
-  fromBug(23, {
+  defineMutant({
     name: 'StaleConfigurationKept',
+    catalogNumber: 30,
+    describe: 'a follower keeps its old configuration when it installs a snapshot',
     section: '7',
     options: { ...compaction, JointConsensus: true },
     replaces: {
       HandleInstallSnapshotRequest: (constants, s, argument) =>
-        installing((step, before) =>
+        mapInstall((step, before) =>
           withSnapshot(step, { configuration: configurationOf(constants, before) }),
         )(constants, s, argument),
     },
   }),
-  fromBug(24, {
+  defineMutant({
     name: 'ConflictingEntryKept',
+    catalogNumber: 26,
+    describe: 'a follower keeps an entry that conflicts with the snapshot’s last entry',
     section: '7',
     options: compaction,
     replaces: {
-      HandleInstallSnapshotRequest: installing((step, before, m) =>
+      HandleInstallSnapshotRequest: mapInstall((step, before, m) =>
         m.lastIncludedIndex <= before.log.length &&
         termAt(before.log, m.lastIncludedIndex) !== m.lastIncludedTerm
           ? { ...step, server: { ...step.server, log: before.log, snapshot: before.snapshot } }
@@ -94,25 +100,25 @@ const receivers: readonly Mutant[] = [
       ),
     },
   }),
-  other({
+  defineMutant({
     name: 'ConflictingSuffixKept',
+    catalogNumber: 26,
     section: '7',
-    seenIn: 'hashicorp/raft 697',
-    describe: 'what follows an entry of another term than the snapshot’s last one is kept',
+    describe: 'a follower keeps the entries after a snapshot that conflicts with its log',
     options: compaction,
     replaces: {
       HandleInstallSnapshotRequest: (constants, s, argument) =>
-        installing(keepingWhatFollows)(constants, s, argument),
+        mapInstall(keepSuffix)(constants, s, argument),
     },
   }),
-  other({
+  defineMutant({
     name: 'SuffixDropped',
+    catalogNumber: 27,
     section: '7',
-    seenIn: 'camunda 6092',
-    describe: 'a snapshot of what the log begins with drops what follows',
+    describe: 'a follower discards the entries after a snapshot that matches its log',
     options: compaction,
     replaces: {
-      HandleInstallSnapshotRequest: installing((step) => {
+      HandleInstallSnapshotRequest: mapInstall((step) => {
         const { lastIncludedIndex, lastIncludedTerm } = step.server.snapshot
         return {
           ...step,
@@ -121,13 +127,14 @@ const receivers: readonly Mutant[] = [
       }),
     },
   }),
-  fromBug(28, {
+  defineMutant({
     name: 'SnapshotLowersTheTerm',
+    catalogNumber: 28,
     section: '7',
-    describe: 'loading a snapshot sets currentTerm to the term of its last entry',
+    describe: 'installing a snapshot sets currentTerm to lastIncludedTerm',
     options: compaction,
     replaces: {
-      HandleInstallSnapshotRequest: installing((step, _before, m) => ({
+      HandleInstallSnapshotRequest: mapInstall((step, _before, m) => ({
         server: { ...step.server, currentTerm: m.lastIncludedTerm },
         effects: [
           persist({ snapshot: step.server.snapshot, currentTerm: m.lastIncludedTerm }),
@@ -136,13 +143,14 @@ const receivers: readonly Mutant[] = [
       })),
     },
   }),
-  fromBug(28, {
+  defineMutant({
     name: 'AppendsAgainFromTheStart',
+    catalogNumber: 29,
     section: '7',
-    describe: 'a request whose prevLogIndex is 0 is appended again behind the snapshot',
+    describe: 'a follower appends the entries of a request with prevLogIndex 0 after its snapshot',
     options: compaction,
     replaces: {
-      HandleAppendEntriesRequest: altered(HandleAppendEntriesRequest, (step, before, { m }) => {
+      HandleAppendEntriesRequest: mapStep(HandleAppendEntriesRequest, (step, before, { m }) => {
         const again =
           m.type === 'AppendEntriesRequest' &&
           m.term === before.currentTerm &&
@@ -160,21 +168,23 @@ const receivers: readonly Mutant[] = [
       }),
     },
   }),
-  fromBug(40, {
+  defineMutant({
     name: 'ChunksOutOfOrder',
+    catalogNumber: 32,
     section: '7',
-    describe: 'a chunk is taken wherever its offset is',
+    describe: 'a follower accepts a snapshot chunk regardless of its offset',
     options: compaction,
     replaces: {
-      HandleInstallSnapshotRequest: told((_m, { incoming }) => ({
+      HandleInstallSnapshotRequest: overrideRequest((_m, { incoming }) => ({
         offset: incoming?.data.length ?? 0,
       })),
     },
   }),
-  fromBug(40, {
+  defineMutant({
     name: 'ChunksOfTwoSnapshots',
+    catalogNumber: 32,
     section: '7',
-    describe: 'chunks are taken for parts of one snapshot whatever its last index and term are',
+    describe: 'a follower combines chunks from different snapshots',
     options: compaction,
     replaces: {
       HandleInstallSnapshotRequest: (constants, s, { m }) =>
@@ -194,11 +204,11 @@ const receivers: readonly Mutant[] = [
         ),
     },
   }),
-  other({
+  defineMutant({
     name: 'StaleSnapshotInstalled',
+    catalogNumber: 28,
     section: '7',
-    seenIn: 'the SandTable study of Raft systems',
-    describe: 'a snapshot is installed though the server knows all that it covers to be committed',
+    describe: 'a follower installs a snapshot that ends at or before its commitIndex',
     options: compaction,
     replaces: {
       HandleInstallSnapshotRequest: (constants, s, argument) => {
@@ -207,25 +217,25 @@ const receivers: readonly Mutant[] = [
       },
     },
   }),
-  other({
+  defineMutant({
     name: 'InstalledButNotApplied',
     section: '7',
-    describe: 'a server that has installed a snapshot goes on applying where it was',
+    describe: 'installing a snapshot does not update lastApplied or the state machine',
     options: compaction,
     replaces: {
-      HandleInstallSnapshotRequest: installing((step, { lastApplied, machine }) => ({
+      HandleInstallSnapshotRequest: mapInstall((step, { lastApplied, machine }) => ({
         ...step,
         server: { ...step.server, lastApplied, machine },
       })),
     },
   }),
-  other({
+  defineMutant({
     name: 'RestoreLastPieceOnly',
     section: '7',
-    describe: 'of the sessions in an installed snapshot only the last one is restored',
+    describe: 'installing a snapshot restores only the last client session',
     options: { ...compaction, ClientSessions: true },
     replaces: {
-      HandleInstallSnapshotRequest: installing((step) => {
+      HandleInstallSnapshotRequest: mapInstall((step) => {
         const { machine } = step.server
         const restored = { ...machine, sessions: machine.sessions.slice(-1) }
         const { server, effects } = withSnapshot(step, { machine: restored })
@@ -233,13 +243,13 @@ const receivers: readonly Mutant[] = [
       }),
     },
   }),
-  other({
+  defineMutant({
     name: 'InstalledButNotCommitted',
     section: '7',
-    describe: 'what an installed snapshot covers is not taken for committed',
+    describe: 'installing a snapshot does not advance commitIndex',
     options: compaction,
     replaces: {
-      HandleInstallSnapshotRequest: installing((step, { commitIndex }) => ({
+      HandleInstallSnapshotRequest: mapInstall((step, { commitIndex }) => ({
         ...step,
         server: { ...step.server, commitIndex },
       })),
@@ -250,10 +260,12 @@ const receivers: readonly Mutant[] = [
 const leaderOf = ({ role }: Server): Leader | null => (role._tag === 'Leader' ? role : null)
 
 const senders: readonly Mutant[] = [
-  fromBug(26, {
+  defineMutant({
     name: 'ProgressByEquality',
+    catalogNumber: 57,
     section: '7',
-    describe: 'a snapshot counts for a follower only if it is the one that the leader has now',
+    describe:
+      'a leader ignores a follower’s installed snapshot unless it equals the leader’s current one',
     options: compaction,
     replaces: {
       HandleInstallSnapshotResponse: (constants, s, argument) => {
@@ -267,13 +279,15 @@ const senders: readonly Mutant[] = [
       },
     },
   }),
-  fromBug(27, {
+  defineMutant({
     name: 'NoTermBeforeTheLog',
+    catalogNumber: 29,
+    describe: 'a leader sends prevLogTerm 0 when prevLogIndex is the snapshot’s last index',
     section: '7',
     options: compaction,
     replaces: {
-      AppendEntries: altered(AppendEntries, (step, { snapshot }) =>
-        sending(step, (message) =>
+      AppendEntries: mapStep(AppendEntries, (step, { snapshot }) =>
+        mapMessages(step, (message) =>
           message.type === 'AppendEntriesRequest' &&
           snapshot.lastIncludedIndex > 0 &&
           message.prevLogIndex === snapshot.lastIncludedIndex
@@ -283,13 +297,14 @@ const senders: readonly Mutant[] = [
       ),
     },
   }),
-  other({
+  defineMutant({
     name: 'SentOnInTheMiddle',
     section: '7',
-    describe: 'a leader that has taken another snapshot sends it on from where the last one stood',
+    describe:
+      'a leader sends a new snapshot starting at the offset that it had reached in the old one',
     options: compaction,
     replaces: {
-      TakeSnapshot: altered(TakeSnapshot, (step, before) => {
+      TakeSnapshot: mapStep(TakeSnapshot, (step, before) => {
         const [was, is] = [leaderOf(before), leaderOf(step.server)]
         return was === null || is === null
           ? step
@@ -297,14 +312,14 @@ const senders: readonly Mutant[] = [
       }),
     },
   }),
-  other({
+  defineMutant({
     name: 'NeverDone',
     section: '7',
-    describe: 'the last chunk does not say that it is the last',
+    describe: 'a leader never sets done on the last chunk of a snapshot',
     options: compaction,
     replaces: {
-      InstallSnapshot: altered(InstallSnapshot, (step) =>
-        sending(step, (message) =>
+      InstallSnapshot: mapStep(InstallSnapshot, (step) =>
+        mapMessages(step, (message) =>
           message.type === 'InstallSnapshotRequest' ? { ...message, done: false } : message,
         ),
       ),
@@ -312,32 +327,35 @@ const senders: readonly Mutant[] = [
   }),
 ]
 
-const takers: readonly Mutant[] = [
-  other({
+const snapshotting: readonly Mutant[] = [
+  defineMutant({
     name: 'ConfigurationNotInTheSnapshot',
+    catalogNumber: 30,
     section: '7',
-    describe: 'a snapshot has the configuration of the one before it, whatever it covers',
+    describe: 'a new snapshot copies the previous snapshot’s configuration',
     options: { ...compaction, JointConsensus: true },
     replaces: {
-      TakeSnapshot: altered(TakeSnapshot, (step, { snapshot: { configuration } }) =>
+      TakeSnapshot: mapStep(TakeSnapshot, (step, { snapshot: { configuration } }) =>
         withSnapshot(step, { configuration }),
       ),
     },
   }),
-  other({
+  defineMutant({
     name: 'CoversWhatIsCommitted',
     section: '7',
-    describe: 'a snapshot is said to cover all that is committed, though not all of it is applied',
+    describe: 'a snapshot claims to cover committed entries that have not been applied',
     options: compaction,
     replaces: {
       TakeSnapshot: (constants, s) =>
         TakeSnapshot(constants, { ...s, lastApplied: s.commitIndex }, {}),
     },
   }),
-  other({
+  defineMutant({
     name: 'LatestConfigurationCovered',
+    catalogNumber: 30,
     section: '7',
-    describe: 'a snapshot has the latest configuration of the log, although it does not cover it',
+    describe:
+      'a snapshot contains the log’s latest configuration even if it does not cover that entry',
     options: { ...compaction, JointConsensus: true },
     replaces: {
       TakeSnapshot: (constants, s) => {
@@ -351,13 +369,13 @@ const takers: readonly Mutant[] = [
       },
     },
   }),
-  other({
+  defineMutant({
     name: 'MachineNotInTheSnapshot',
     section: '7',
-    describe: 'a snapshot says how far it goes, but not what the state machine was there',
+    describe: 'a snapshot records its last index but omits the state machine’s state',
     options: compaction,
     replaces: {
-      TakeSnapshot: altered(TakeSnapshot, (step, _before, _argument, constants) =>
+      TakeSnapshot: mapStep(TakeSnapshot, (step, _before, _argument, constants) =>
         withSnapshot(step, { machine: initialMachine(constants) }),
       ),
     },
@@ -365,28 +383,28 @@ const takers: readonly Mutant[] = [
 ]
 
 const durable: readonly Mutant[] = [
-  other({
+  defineMutant({
     name: 'SnapshotNotOnDisk',
     section: '7',
-    describe: 'a server forgets the entries that its snapshot covers, and has that in memory only',
+    describe: 'a server compacts its log without persisting the snapshot',
     options: compaction,
     breaks: 'durability',
     replaces: { TakeSnapshot: withEffects(TakeSnapshot, withoutPersist) },
   }),
-  other({
+  defineMutant({
     name: 'SaidToBeInstalledBeforeItIsOnDisk',
     section: '7',
-    describe: 'a server answers that it has a snapshot before it is on disk',
+    describe: 'a follower acknowledges a snapshot before persisting it',
     options: compaction,
     breaks: 'durability',
     replaces: {
       HandleInstallSnapshotRequest: withEffects(HandleInstallSnapshotRequest, persistLast),
     },
   }),
-  other({
+  defineMutant({
     name: 'SnapshotForgottenAtRestart',
     section: '7',
-    describe: 'a server restarts without its snapshot, and with nothing in its place',
+    describe: 'a server restarts with a compacted log but no snapshot',
     options: compaction,
     replaces: {
       Restart: (constants, s) =>
@@ -404,7 +422,7 @@ const durable: readonly Mutant[] = [
 ]
 
 export const compactionMutants: readonly Mutant[] = [
-  ...takers,
+  ...snapshotting,
   ...senders,
   ...receivers,
   ...durable,

@@ -1,7 +1,7 @@
 /**
- * Figure 2, "updated on stable storage before responding to RPCs", done wrong. In all of these the
- * state and the messages are right; only the effects tell: the disk that they leave behind, the
- * order, or the number of writes.
+ * Mutants that violate Figure 2's rule that persistent state is "updated on stable storage before
+ * responding to RPCs". The server's state and messages stay correct, so only the content, order, or
+ * number of writes reveals these bugs.
  */
 import { type Effect, persist } from '../../src/raft/Effect.ts'
 import {
@@ -12,44 +12,54 @@ import {
 } from '../../src/raft/LeaderElection.ts'
 import { ClientRequest, HandleAppendEntriesRequest } from '../../src/raft/LogReplication.ts'
 import { UpdateTerm } from '../../src/raft/Terms.ts'
-import { lines } from '../../src/sim/scenario/Line.ts'
-import { fromBug, other } from './define.ts'
+import { strikableRules } from '../../src/sim/scenario/Line.ts'
+import { defineMutant } from './define.ts'
 import type { Mutant } from './Mutant.ts'
-import { altered, persistApart, persistLast, withEffects, withoutPersist } from './patch.ts'
+import { mapStep, persistSeparately, persistLast, withEffects, withoutPersist } from './patch.ts'
 
 const breaks = 'durability' as const
 
-/** The log's change as if nothing had to be cut off first. */
-const withoutCut = (effect: Effect, length: number): Effect =>
+/** Changes a log write so that it appends after index `length` instead of truncating first. */
+const withoutTruncation = (effect: Effect, length: number): Effect =>
   effect._tag === 'Persist' && effect.change.log !== undefined
     ? persist({ log: { ...effect.change.log, keep: length } })
     : effect
 
 const elections: readonly Mutant[] = [
-  fromBug(13, {
+  defineMutant({
     name: 'TermAndVoteApartAtTimeout',
+    catalogNumber: 8,
+    describe: 'a new candidate persists votedFor and currentTerm in two separate writes',
     section: '5.5',
     breaks,
     replaces: {
-      Timeout: altered(Timeout, (step) => {
+      Timeout: mapStep(Timeout, (step) => {
         const { currentTerm, votedFor } = step.server
-        return { ...step, effects: persistApart({ votedFor }, { currentTerm })(step.effects) }
+        return { ...step, effects: persistSeparately({ votedFor }, { currentTerm })(step.effects) }
       }),
     },
   }),
-  fromBug(13, {
+  defineMutant({
     name: 'TermAndVoteApartAtANewTerm',
+    catalogNumber: 8,
+    describe:
+      'a server that adopts a term persists currentTerm and votedFor in two separate writes',
     section: '5.5',
     breaks,
     replaces: {
-      UpdateTerm: altered(UpdateTerm, (step) => {
+      UpdateTerm: mapStep(UpdateTerm, (step) => {
         const { currentTerm } = step.server
-        return { ...step, effects: persistApart({ currentTerm }, { votedFor: null })(step.effects) }
+        return {
+          ...step,
+          effects: persistSeparately({ currentTerm }, { votedFor: null })(step.effects),
+        }
       }),
     },
   }),
-  fromBug(14, {
+  defineMutant({
     name: 'VotesRequestedBeforeTheOwnIsOnDisk',
+    catalogNumber: 8,
+    describe: 'a candidate requests votes before persisting its vote for itself',
     section: '5.5',
     breaks,
     replaces: {
@@ -60,70 +70,76 @@ const elections: readonly Mutant[] = [
       ]),
     },
   }),
-  fromBug(36, {
+  defineMutant({
     name: 'VoteNotOnDisk',
+    catalogNumber: 8,
+    describe: 'a server grants a vote and never persists it',
     section: '5.5',
     breaks,
     replaces: { HandleRequestVoteRequest: withEffects(HandleRequestVoteRequest, withoutPersist) },
   }),
-  other({
+  defineMutant({
     name: 'VoteOnDiskAfterTheAnswer',
+    catalogNumber: 8,
     section: '5.5',
-    seenIn: 'robustmq 2039, camunda 5356',
-    describe: 'a vote is answered first and written afterwards',
+    describe: 'a server grants a vote before persisting it',
     breaks,
-    replaces: lines.StoredFirst.without,
+    replaces: strikableRules.StoredFirst.without,
   }),
-  other({
+  defineMutant({
     name: 'TermNotOnDisk',
+    catalogNumber: 8,
     section: '5.5',
-    describe: 'a server that adopts a term does not write it down',
+    describe: 'a server adopts a higher term without persisting it',
     breaks,
     replaces: { UpdateTerm: withEffects(UpdateTerm, withoutPersist) },
   }),
 ]
 
 const logs: readonly Mutant[] = [
-  other({
+  defineMutant({
     name: 'AcknowledgedBeforeOnDisk',
+    catalogNumber: 22,
     section: '5.5',
-    seenIn: 'yugabyte 32875',
-    describe: 'a follower acknowledges entries first and writes them afterwards',
+    describe: 'a follower acknowledges entries before persisting them',
     breaks,
     replaces: { HandleAppendEntriesRequest: withEffects(HandleAppendEntriesRequest, persistLast) },
   }),
-  other({
+  defineMutant({
     name: 'EntriesNotOnDisk',
+    catalogNumber: 22,
     section: '5.5',
-    describe: 'a follower acknowledges entries that it has in memory only',
+    describe: 'a follower acknowledges entries and never persists them',
     breaks,
     replaces: {
       HandleAppendEntriesRequest: withEffects(HandleAppendEntriesRequest, withoutPersist),
     },
   }),
-  other({
+  defineMutant({
     name: 'ConflictStaysOnDisk',
+    catalogNumber: 22,
     section: '5.5',
-    describe: 'new entries are written behind those that they replace, which memory has cut off',
+    describe: 'a follower truncates conflicting entries in memory but not on disk',
     breaks,
     replaces: {
       HandleAppendEntriesRequest: withEffects(HandleAppendEntriesRequest, (effects, { log }) =>
-        effects.map((effect) => withoutCut(effect, log.length)),
+        effects.map((effect) => withoutTruncation(effect, log.length)),
       ),
     },
   }),
-  other({
+  defineMutant({
     name: 'CommandNotOnDisk',
+    catalogNumber: 23,
     section: '5.5',
-    seenIn: 'etcd 14370',
-    describe: 'a leader counts its own copy of an entry that it has in memory only',
+    describe: 'a leader counts its own copy of a command without persisting it',
     breaks,
     replaces: { ClientRequest: withEffects(ClientRequest, withoutPersist) },
   }),
-  other({
+  defineMutant({
     name: 'NoOpNotOnDisk',
+    catalogNumber: 23,
     section: '5.5',
-    describe: 'the no-op with which a leader begins its term is in memory only',
+    describe: 'a new leader does not persist its no-op entry',
     breaks,
     options: { LeaderNoOp: true },
     replaces: { BecomeLeader: withEffects(BecomeLeader, withoutPersist) },

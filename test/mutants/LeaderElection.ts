@@ -1,4 +1,4 @@
-/** Sections 5.2 and 5.4.1 done wrong. */
+/** Mutants of leader election (§5.2, §5.4.1). */
 import { none } from 'fp-ts/lib/Option.js'
 import { persist } from '../../src/raft/Effect.ts'
 import {
@@ -16,57 +16,62 @@ import {
   type Server,
   type ServerId,
 } from '../../src/raft/Server.ts'
-import { lines } from '../../src/sim/scenario/Line.ts'
-import { fromBug, other } from './define.ts'
+import { strikableRules } from '../../src/sim/scenario/Line.ts'
+import { defineMutant } from './define.ts'
 import type { Mutant } from './Mutant.ts'
-import { altered, isHalf, misled, onlyIf, withRole } from './patch.ts'
+import { mapStep, isHalf, mapArgument, onlyIf, withRole } from './patch.ts'
 
-/** The rule for a request whose candidate claims another log than it has. */
-const claiming = (
-  claim: (s: Server, m: { lastLogIndex: number; lastLogTerm: number }) => object,
+/** Returns a RequestVote handler that overrides the candidate's lastLogIndex or lastLogTerm. */
+const overrideRequest = (
+  override: (s: Server, m: { lastLogIndex: number; lastLogTerm: number }) => object,
 ): Rule<Received> =>
-  misled(HandleRequestVoteRequest, ({ m }, s) => ({
-    m: m.type === 'RequestVoteRequest' ? { ...m, ...claim(s, m) } : m,
+  mapArgument(HandleRequestVoteRequest, ({ m }, s) => ({
+    m: m.type === 'RequestVoteRequest' ? { ...m, ...override(s, m) } : m,
   }))
 
-const ballots: readonly Mutant[] = [
-  fromBug(35, {
+const voting: readonly Mutant[] = [
+  defineMutant({
     name: 'VoteWithoutLogCheck',
+    catalogNumber: 4,
+    describe: 'a server grants its vote without the up-to-date check',
     section: '5.4.1',
-    replaces: lines.UpToDate.without,
+    replaces: strikableRules.UpToDate.without,
   }),
-  other({
+  defineMutant({
     name: 'UpToDateByLengthAlone',
+    catalogNumber: 4,
     section: '5.4.1',
-    describe: 'the longer log is taken for the more up to date one, whatever its last term',
+    describe: 'the up-to-date check compares only log lengths and ignores the last term',
     replaces: {
-      HandleRequestVoteRequest: claiming((s) => ({ lastLogTerm: lastTerm(s.log) })),
+      HandleRequestVoteRequest: overrideRequest((s) => ({ lastLogTerm: lastTerm(s.log) })),
     },
   }),
-  other({
+  defineMutant({
     name: 'UpToDateByTermAlone',
+    catalogNumber: 4,
     section: '5.4.1',
-    describe: 'of two logs with the same last term the shorter one passes for up to date',
-    replaces: { HandleRequestVoteRequest: claiming(() => ({ lastLogIndex: Infinity })) },
+    describe: 'the up-to-date check compares only last terms and ignores log lengths',
+    replaces: { HandleRequestVoteRequest: overrideRequest(() => ({ lastLogIndex: Infinity })) },
   }),
-  other({
+  defineMutant({
     name: 'EqualLogRefused',
+    catalogNumber: 4,
     section: '5.4.1',
-    describe: 'a candidate whose log is as long as the voter’s is refused, so nobody may win',
+    describe: 'a server denies its vote to a candidate whose log is identical to its own',
     replaces: {
-      HandleRequestVoteRequest: claiming((_s, m) => ({ lastLogIndex: m.lastLogIndex - 1 })),
+      HandleRequestVoteRequest: overrideRequest((_s, m) => ({ lastLogIndex: m.lastLogIndex - 1 })),
     },
   }),
-  other({
+  defineMutant({
     name: 'TwoVotesInOneTerm',
+    catalogNumber: 52,
     section: '5.2',
-    seenIn: 'camunda 5356',
-    describe: 'a server votes for every up-to-date candidate of its term',
-    replaces: lines.OneVote.without,
+    describe: 'a server votes for every up-to-date candidate in a term',
+    replaces: strikableRules.OneVote.without,
   }),
 ]
 
-/** The rule, for a candidate whose votes are enough by another measure. */
+/** Returns a BecomeLeader rule in which `enough` replaces the quorum check. */
 export const electedIf =
   (
     enough: (constants: Constants, s: Server, votes: readonly ServerId[]) => boolean,
@@ -81,52 +86,56 @@ export const electedIf =
       : none
 
 const counting: readonly Mutant[] = [
-  fromBug(11, {
+  defineMutant({
     name: 'VoteOfAnEarlierTermCounts',
+    catalogNumber: 5,
+    describe: 'a candidate counts a vote from an earlier term',
     section: '5.2',
     replaces: {
-      HandleRequestVoteResponse: misled(HandleRequestVoteResponse, ({ m }, s) => ({
+      HandleRequestVoteResponse: mapArgument(HandleRequestVoteResponse, ({ m }, s) => ({
         m: m.term < s.currentTerm ? { ...m, term: s.currentTerm } : m,
       })),
     },
   }),
-  other({
+  defineMutant({
     name: 'VotesCountedByReply',
+    catalogNumber: 6,
     section: '5.2',
-    seenIn: 'xraft 27, akka-raft 45',
-    describe: 'a vote that arrives twice counts twice',
+    describe: 'a candidate counts a duplicated vote twice',
     replaces: {
-      HandleRequestVoteResponse: altered(HandleRequestVoteResponse, (step, { role }, { m }) =>
+      HandleRequestVoteResponse: mapStep(HandleRequestVoteResponse, (step, { role }, { m }) =>
         role._tag === 'Candidate' && step.server.role !== role
           ? withRole(step, { ...role, votesGranted: [...role.votesGranted, m.source].toSorted() })
           : step,
       ),
     },
   }),
-  other({
+  defineMutant({
     name: 'RefusalCounts',
     section: '5.2',
-    describe: 'every reply is counted as a vote',
+    describe: 'a candidate counts a denial as a vote',
     replaces: {
-      HandleRequestVoteResponse: misled(HandleRequestVoteResponse, ({ m }) => ({
+      HandleRequestVoteResponse: mapArgument(HandleRequestVoteResponse, ({ m }) => ({
         m: m.type === 'RequestVoteResponse' ? { ...m, voteGranted: true } : m,
       })),
     },
   }),
-  other({
+  defineMutant({
     name: 'HalfElects',
+    catalogNumber: 53,
     section: '5.2',
-    describe: 'half of the cluster, rounded down, elects a leader: two in one term',
+    describe: 'a candidate becomes leader with votes from half of the servers, rounded down',
     replaces: {
       BecomeLeader: electedIf((constants, _s, votes) => isHalf(constants, votes.length)),
     },
   }),
-  other({
+  defineMutant({
     name: 'VotesOfTheLastElectionKept',
+    catalogNumber: 2,
     section: '5.2',
-    describe: 'a candidate that begins another election keeps the votes of the one before',
+    describe: 'a candidate keeps the votes from its previous election',
     replaces: {
-      Timeout: altered(Timeout, (step, { role }) =>
+      Timeout: mapStep(Timeout, (step, { role }) =>
         role._tag === 'Candidate' ? withRole(step, role) : step,
       ),
     },
@@ -134,16 +143,19 @@ const counting: readonly Mutant[] = [
 ]
 
 const candidacy: readonly Mutant[] = [
-  other({
+  defineMutant({
     name: 'CandidateWaitsForEver',
+    catalogNumber: 2,
     section: '5.2',
-    describe: 'a candidate whose timer fires begins no other election, so a split vote stays split',
+    describe:
+      'a candidate that times out does not start a new election, so a split vote is never resolved',
     replaces: { Timeout: onlyIf(Timeout, ({ role }) => role._tag === 'Follower') },
   }),
-  other({
+  defineMutant({
     name: 'CandidateStaysInItsTerm',
+    catalogNumber: 2,
     section: '5.2',
-    describe: 'a candidate whose timer fires asks again in the same term, for votes already given',
+    describe: 'a candidate that times out campaigns again without incrementing its term',
     replaces: {
       Timeout: (constants, s, argument) =>
         s.role._tag === 'Candidate'
@@ -151,10 +163,10 @@ const candidacy: readonly Mutant[] = [
           : Timeout(constants, s, argument),
     },
   }),
-  other({
+  defineMutant({
     name: 'LeaderTimesOut',
     section: '5.2',
-    describe: 'a leader begins an election against itself',
+    describe: 'a leader times out and starts an election',
     replaces: {
       Timeout: (_constants, s) => {
         const changes = { currentTerm: s.currentTerm + 1, votedFor: s.id }
@@ -170,13 +182,12 @@ const candidacy: readonly Mutant[] = [
 ]
 
 const leadership: readonly Mutant[] = [
-  other({
+  defineMutant({
     name: 'ReplicationTakenForGranted',
     section: '5.3',
-    describe:
-      'a new leader takes its peers’ logs for equal to its own: matchIndex begins at its end',
+    describe: 'a new leader initializes matchIndex to its last log index instead of 0',
     replaces: {
-      BecomeLeader: altered(BecomeLeader, (step, s, _none, constants) =>
+      BecomeLeader: mapStep(BecomeLeader, (step, s, _none, constants) =>
         step.server.role._tag === 'Leader'
           ? withRole(step, {
               ...step.server.role,
@@ -186,13 +197,14 @@ const leadership: readonly Mutant[] = [
       ),
     },
   }),
-  other({
+  defineMutant({
     name: 'NoOpLeftBehind',
     section: '8',
     options: { LeaderNoOp: true },
-    describe: 'nextIndex begins behind the leader’s no-op, so the first request never carries it',
+    describe:
+      'a new leader initializes nextIndex past its no-op entry, so the first request omits the entry',
     replaces: {
-      BecomeLeader: altered(BecomeLeader, (step, s, _none, constants) =>
+      BecomeLeader: mapStep(BecomeLeader, (step, s, _none, constants) =>
         step.server.role._tag === 'Leader'
           ? withRole(step, {
               ...step.server.role,
@@ -205,7 +217,7 @@ const leadership: readonly Mutant[] = [
 ]
 
 export const electionMutants: readonly Mutant[] = [
-  ...ballots,
+  ...voting,
   ...counting,
   ...candidacy,
   ...leadership,

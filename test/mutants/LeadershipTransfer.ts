@@ -1,4 +1,4 @@
-/** Dissertation, 3.10, done wrong: the hand-over from a leader to a server of its choice. */
+/** Mutants of leadership transfer (dissertation §3.10). */
 import { AppendNewConfiguration, ChangeConfiguration } from '../../src/raft/JointConsensus.ts'
 import { RequestVote } from '../../src/raft/LeaderElection.ts'
 import {
@@ -11,9 +11,9 @@ import { ClientRequest } from '../../src/raft/LogReplication.ts'
 import { BecomePreCandidate } from '../../src/raft/PreVote.ts'
 import { type Rule, taken } from '../../src/raft/Rule.ts'
 import { follower, type Leader, type Server } from '../../src/raft/Server.ts'
-import { fromBug, other } from './define.ts'
+import { defineMutant } from './define.ts'
 import type { Mutant } from './Mutant.ts'
-import { altered, misled, mistaken, sending, withRole } from './patch.ts'
+import { mapStep, mapArgument, withAlteredState, mapMessages, withRole } from './patch.ts'
 
 const section = 'D 3.10'
 const options = { LeadershipTransfer: true }
@@ -21,77 +21,84 @@ const options = { LeadershipTransfer: true }
 const asLeader = (s: Server, fields: (role: Leader) => Partial<Leader>): Server =>
   s.role._tag === 'Leader' ? { ...s, role: { ...s.role, ...fields(s.role) } } : s
 
-const itsRole = ({ role }: Server) => ({ role })
+const originalRole = ({ role }: Server) => ({ role })
 
-/** The rule, of a leader that forgets for once that it hands over. */
-const notHandingOver = <A>(rule: Rule<A>): Rule<A> =>
-  mistaken(rule, (s) => asLeader(s, () => ({ transferTarget: null })), itsRole)
+/** Returns a rule that runs as if no leadership transfer were in progress. */
+const ignoringTransfer = <A>(rule: Rule<A>): Rule<A> =>
+  withAlteredState(rule, (s) => asLeader(s, () => ({ transferTarget: null })), originalRole)
 
 export const transferMutants: readonly Mutant[] = [
-  fromBug(33, {
+  defineMutant({
     name: 'AbortedTransferGoesOn',
+    catalogNumber: 40,
+    describe: 'a leader keeps rejecting commands after a leadership transfer is aborted',
     section,
     options,
     replaces: {
-      AbortTransfer: altered(AbortTransfer, (step, before) => ({ ...step, server: before })),
+      AbortTransfer: mapStep(AbortTransfer, (step, before) => ({ ...step, server: before })),
     },
   }),
-  other({
+  defineMutant({
     name: 'CommandsDuringATransfer',
+    catalogNumber: 40,
     section,
     options,
-    seenIn: 'hashicorp/raft 487, redpanda 2606',
-    describe: 'a leader that hands over takes new commands, so its target may never catch up',
-    replaces: { ClientRequest: notHandingOver(ClientRequest) },
+    describe:
+      'a leader accepts commands during a leadership transfer, so the target may never catch up',
+    replaces: { ClientRequest: ignoringTransfer(ClientRequest) },
   }),
-  other({
+  defineMutant({
     name: 'ChangeBegunDuringATransfer',
+    catalogNumber: 40,
     section,
     options: { ...options, JointConsensus: true },
-    describe: 'a leader that hands over begins a change of the membership',
-    replaces: { ChangeConfiguration: notHandingOver(ChangeConfiguration) },
+    describe: 'a leader starts a membership change during a leadership transfer',
+    replaces: { ChangeConfiguration: ignoringTransfer(ChangeConfiguration) },
   }),
-  other({
+  defineMutant({
     name: 'ChangeCompletedDuringATransfer',
+    catalogNumber: 40,
     section,
     options: { ...options, JointConsensus: true },
-    describe: 'a leader that hands over follows C-old,new by C-new',
-    replaces: { AppendNewConfiguration: notHandingOver(AppendNewConfiguration) },
+    describe: 'a leader appends C-new during a leadership transfer',
+    replaces: { AppendNewConfiguration: ignoringTransfer(AppendNewConfiguration) },
   }),
-  other({
+  defineMutant({
     name: 'ToldBeforeItHasTheLog',
+    catalogNumber: 40,
     section,
     options,
-    describe: 'the target is told to take over before it has the leader’s log',
+    describe: 'a leader sends TimeoutNow before the target has caught up',
     replaces: {
-      TimeoutNow: mistaken(
+      TimeoutNow: withAlteredState(
         TimeoutNow,
         (s) =>
           asLeader(s, ({ matchIndex }) => ({
             matchIndex: Object.fromEntries(Object.keys(matchIndex).map((j) => [j, s.log.length])),
           })),
-        itsRole,
+        originalRole,
       ),
     },
   }),
-  other({
+  defineMutant({
     name: 'LateTimeoutNowObeyed',
+    catalogNumber: 40,
     section,
     options,
-    seenIn: 'raft-rs 234',
-    describe: 'a server is told to take over by a leader of an earlier term, and does',
+    describe: 'a server obeys a TimeoutNow request from an earlier term',
     replaces: {
-      HandleTimeoutNowRequest: misled(HandleTimeoutNowRequest, ({ m }, { currentTerm }) => ({
+      HandleTimeoutNowRequest: mapArgument(HandleTimeoutNowRequest, ({ m }, { currentTerm }) => ({
         m: m.term < currentTerm ? { ...m, term: currentTerm } : m,
       })),
     },
   }),
-  other({
+  defineMutant({
     name: 'TransferAsksForPreVotes',
+    catalogNumber: 40,
     section,
     options: { ...options, PreVote: true },
-    seenIn: 'canonical/raft 203',
-    describe: 'the target asks for pre-votes, which those refuse who hear from the leader',
+    describe:
+      'the transfer target requests pre-votes, which servers in contact with the leader deny',
     replaces: {
       HandleTimeoutNowRequest: (constants, s, received) =>
         received.m.type === 'TimeoutNowRequest' &&
@@ -101,24 +108,25 @@ export const transferMutants: readonly Mutant[] = [
           : HandleTimeoutNowRequest(constants, s, received),
     },
   }),
-  other({
+  defineMutant({
     name: 'TransferNotMentioned',
+    catalogNumber: 40,
     section,
     options,
-    describe: 'the target does not say that its leader told it to, so its requests are disregarded',
+    describe: 'the transfer target does not set leadershipTransfer in its RequestVote requests',
     replaces: {
-      RequestVote: altered(RequestVote, (step) =>
-        sending(step, (m) =>
+      RequestVote: mapStep(RequestVote, (step) =>
+        mapMessages(step, (m) =>
           m.type === 'RequestVoteRequest' ? { ...m, leadershipTransfer: false } : m,
         ),
       ),
     },
   }),
-  other({
+  defineMutant({
     name: 'TransferToItself',
     section,
     options,
-    describe: 'a leader hands over to itself, and waits',
+    describe: 'a leader starts a leadership transfer to itself',
     replaces: {
       TransferLeadership: (constants, s, argument) =>
         constants.options.LeadershipTransfer &&
@@ -129,13 +137,14 @@ export const transferMutants: readonly Mutant[] = [
           : TransferLeadership(constants, s, argument),
     },
   }),
-  other({
+  defineMutant({
     name: 'TransferEndsLeadership',
+    catalogNumber: 40,
     section,
     options,
-    describe: 'a leader steps down as soon as it is asked to hand over, so nobody leads meanwhile',
+    describe: 'a leader steps down as soon as it starts a leadership transfer',
     replaces: {
-      TransferLeadership: altered(TransferLeadership, (step) => withRole(step, follower)),
+      TransferLeadership: mapStep(TransferLeadership, (step) => withRole(step, follower)),
     },
   }),
 ]

@@ -1,4 +1,4 @@
-/** Dissertation, 6.4.1, done wrong: leases. */
+/** Mutants of lease-based reads (dissertation §6.4.1). */
 import { HandleRequestVoteRequest } from '../../src/raft/LeaderElection.ts'
 import { truncate } from '../../src/raft/Log.ts'
 import { TimeoutNow } from '../../src/raft/LeadershipTransfer.ts'
@@ -7,9 +7,9 @@ import { BeginReadRound } from '../../src/raft/ReadIndex.ts'
 import { Restart } from '../../src/raft/Restart.ts'
 import { follower, type Leader, type LeaseWindow, type Server } from '../../src/raft/Server.ts'
 import { UpdateTerm } from '../../src/raft/Terms.ts'
-import { other } from './define.ts'
+import { defineMutant } from './define.ts'
 import type { Mutant } from './Mutant.ts'
-import { altered, believing, mistaken, withRole } from './patch.ts'
+import { mapStep, withOptions, withAlteredState, withRole } from './patch.ts'
 
 const section = 'D 6.4'
 const options = { ReadIndex: true, LeaseRead: true, CheckQuorum: true }
@@ -18,103 +18,113 @@ const withTransfer = { ...options, LeadershipTransfer: true }
 const asLeader = (s: Server, fields: Partial<Leader>): Server =>
   s.role._tag === 'Leader' ? { ...s, role: { ...s.role, ...fields } } : s
 
-/** The window of a leader's lease, if it has one, made another. */
+/** Sets leaseWindow to `to` if the server is a leader whose leaseWindow is `from`. */
 const withWindow = (s: Server, from: LeaseWindow, to: LeaseWindow): Server =>
   s.role._tag === 'Leader' && s.role.leaseWindow === from ? asLeader(s, { leaseWindow: to }) : s
 
-const itsRole = ({ role }: Server) => ({ role })
+const originalRole = ({ role }: Server) => ({ role })
 
 export const leaseMutants: readonly Mutant[] = [
-  other({
+  defineMutant({
     name: 'LeaseNotEndedAtTransfer',
+    catalogNumber: 44,
     section,
     options: withTransfer,
-    seenIn: 'raft-rs 234',
-    describe: 'a leader tells its target to take over, and its lease goes on',
-    replaces: { TimeoutNow: altered(TimeoutNow, (step, { role }) => withRole(step, role)) },
+    describe: 'a leader keeps its lease after sending TimeoutNow',
+    replaces: { TimeoutNow: mapStep(TimeoutNow, (step, { role }) => withRole(step, role)) },
   }),
-  other({
+  defineMutant({
     name: 'LeaseBegunAfterTransfer',
+    catalogNumber: 44,
     section,
     options: withTransfer,
-    describe: 'a leader that told another to take over begins a lease again in the same term',
+    describe: 'a leader starts a new lease in a term in which it has sent TimeoutNow',
     replaces: {
-      BeginReadRound: altered(BeginReadRound, (step) => ({
+      BeginReadRound: mapStep(BeginReadRound, (step) => ({
         ...step,
         server: withWindow(step.server, 'GivenUp', 'Open'),
       })),
     },
   }),
-  other({
+  defineMutant({
     name: 'LeaseOutlivesItsTime',
     section,
     options,
-    describe: 'reads are served by a lease whose time is up',
+    describe: 'a leader serves reads after its lease has expired',
     replaces: {
-      ServeLeaseRead: mistaken(ServeLeaseRead, (s) => withWindow(s, 'Closed', 'Open'), itsRole),
+      ServeLeaseRead: withAlteredState(
+        ServeLeaseRead,
+        (s) => withWindow(s, 'Closed', 'Open'),
+        originalRole,
+      ),
     },
   }),
-  other({
+  defineMutant({
     name: 'LeaseWithoutQuorum',
     section,
     options,
-    describe: 'a leader takes a lease before anybody has confirmed that it leads',
+    describe: 'a leader uses a lease that no quorum has confirmed',
     replaces: {
       ServeLeaseRead: (constants, s, argument) =>
-        mistaken(ServeLeaseRead, (at) => asLeader(at, { readAcks: constants.servers }), itsRole)(
-          constants,
-          s,
-          argument,
-        ),
+        withAlteredState(
+          ServeLeaseRead,
+          (at) => asLeader(at, { readAcks: constants.servers }),
+          originalRole,
+        )(constants, s, argument),
     },
   }),
-  other({
+  defineMutant({
     name: 'LeaseByOldMajority',
     section,
     options: { ...options, JointConsensus: true },
-    describe: 'a lease rests on a majority of the configuration before the one under way',
+    describe:
+      'a leader checks its lease against the committed configuration instead of the latest one',
     replaces: {
-      ServeLeaseRead: mistaken(
+      ServeLeaseRead: withAlteredState(
         ServeLeaseRead,
         (s) => ({ ...s, log: truncate(s.log, s.commitIndex) }),
         ({ log }) => ({ log }),
       ),
     },
   }),
-  other({
+  defineMutant({
     name: 'LeaseReadBehindTheCommitIndex',
     section,
     options,
-    describe: 'during a lease a read is served before all that is committed is applied',
+    describe: 'a leader serves a lease read before it has applied all committed entries',
     replaces: {
-      ServeLeaseRead: mistaken(
+      ServeLeaseRead: withAlteredState(
         ServeLeaseRead,
         (s) => ({ ...s, lastApplied: s.commitIndex }),
         ({ lastApplied }) => ({ lastApplied }),
       ),
     },
   }),
-  other({
+  defineMutant({
     name: 'RestartForgetsTheLeader',
+    catalogNumber: 44,
     section,
     options,
-    describe: 'a server that restarts votes at once, although a lease rests on what it answered',
-    replaces: { Restart: altered(Restart, (step) => withRole(step, follower)) },
+    describe: 'a restarted server can vote immediately, although a lease may still depend on it',
+    replaces: { Restart: mapStep(Restart, (step) => withRole(step, follower)) },
   }),
-  other({
+  defineMutant({
     name: 'TermForgetsTheLeader',
+    catalogNumber: 44,
     section,
     options,
-    describe: 'a server that learns of a later term forgets that it hears from a leader',
-    replaces: { UpdateTerm: altered(UpdateTerm, (step) => withRole(step, follower)) },
+    describe: 'a server forgets its recent leader contact when it adopts a higher term',
+    replaces: { UpdateTerm: mapStep(UpdateTerm, (step) => withRole(step, follower)) },
   }),
-  other({
+  defineMutant({
     name: 'CandidateOfAKnownTermHeeded',
+    catalogNumber: 44,
     section,
     options,
-    describe: 'a server that hears from a leader votes for a candidate whose term it has taken',
+    describe:
+      'a server in contact with a leader votes for a candidate whose term it has already adopted',
     replaces: {
-      HandleRequestVoteRequest: believing(HandleRequestVoteRequest, { LeaseRead: false }),
+      HandleRequestVoteRequest: withOptions(HandleRequestVoteRequest, { LeaseRead: false }),
     },
   }),
 ]

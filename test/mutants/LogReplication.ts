@@ -1,4 +1,4 @@
-/** Section 5.3, the leader's requests and what followers make of them, done wrong. */
+/** Mutants of sending and handling AppendEntries requests (§5.3). */
 import { appendAll, truncate, lastTerm, slice, toEntries } from '../../src/raft/Log.ts'
 import {
   AppendEntries,
@@ -10,71 +10,86 @@ import { type Received, type Rule, type Step, taken } from '../../src/raft/Rule.
 import type { Server } from '../../src/raft/Server.ts'
 import { persist } from '../../src/raft/Effect.ts'
 import { isSome } from 'fp-ts/lib/Option.js'
-import { lines } from '../../src/sim/scenario/Line.ts'
-import { fromBug, other } from './define.ts'
+import { strikableRules } from '../../src/sim/scenario/Line.ts'
+import { defineMutant } from './define.ts'
 import type { Mutant } from './Mutant.ts'
-import { accepts, altered, misled, onlyIf, sending, withEntries, withRole } from './patch.ts'
+import {
+  accepts,
+  mapStep,
+  mapArgument,
+  onlyIf,
+  mapMessages,
+  withEntries,
+  withRole,
+} from './patch.ts'
 
-/** The handler of requests that it accepts, with another outcome. */
-export const accepting = (
+/** Returns an AppendEntries handler that applies `change` to each step that accepts a request. */
+export const mapAccepted = (
   change: (step: Step, before: Server, m: AppendEntriesRequest) => Step,
 ): Rule<Received> =>
-  altered(HandleAppendEntriesRequest, (step, before, { m }) =>
+  mapStep(HandleAppendEntriesRequest, (step, before, { m }) =>
     m.type === 'AppendEntriesRequest' && accepts(step) ? change(step, before, m) : step,
   )
 
-/** The handler, told something false of the request or of the server. */
-const told = (
-  tell: (m: AppendEntriesRequest, s: Server) => Partial<AppendEntriesRequest>,
+/** Returns an AppendEntries handler that overrides fields of the request before handling it. */
+const overrideRequest = (
+  override: (m: AppendEntriesRequest, s: Server) => Partial<AppendEntriesRequest>,
 ): Rule<Received> =>
-  misled(HandleAppendEntriesRequest, ({ m }, s) => ({
-    m: m.type === 'AppendEntriesRequest' ? { ...m, ...tell(m, s) } : m,
+  mapArgument(HandleAppendEntriesRequest, ({ m }, s) => ({
+    m: m.type === 'AppendEntriesRequest' ? { ...m, ...override(m, s) } : m,
   }))
 
 const lastNew = (m: AppendEntriesRequest): number => m.prevLogIndex + m.entries.length
 
-const committing = (commitIndex: (s: Step, before: Server, m: AppendEntriesRequest) => number) =>
-  accepting((step, before, m) => ({
+const withCommitIndex = (
+  commitIndex: (s: Step, before: Server, m: AppendEntriesRequest) => number,
+) =>
+  mapAccepted((step, before, m) => ({
     ...step,
     server: { ...step.server, commitIndex: commitIndex(step, before, m) },
   }))
 
 const commits: readonly Mutant[] = [
-  fromBug(1, {
+  defineMutant({
     name: 'CommitsWhatItHolds',
+    catalogNumber: 16,
+    describe: 'a follower commits up to its own last index instead of the request’s last index',
     section: '5.3',
     replaces: {
-      HandleAppendEntriesRequest: committing(({ server }, { commitIndex }, m) =>
+      HandleAppendEntriesRequest: withCommitIndex(({ server }, { commitIndex }, m) =>
         Math.max(commitIndex, Math.min(m.leaderCommit, server.log.length)),
       ),
     },
   }),
-  other({
+  defineMutant({
     name: 'CommitsWhatTheLeaderHas',
+    catalogNumber: 16,
     section: '5.3',
-    seenIn: 'etcd-io/raft 515',
-    describe: 'a follower takes leaderCommit as it is, beyond the end of its own log',
+    describe: 'a follower adopts leaderCommit even if it is past the end of its log',
     replaces: {
-      HandleAppendEntriesRequest: committing((_step, { commitIndex }, m) =>
+      HandleAppendEntriesRequest: withCommitIndex((_step, { commitIndex }, m) =>
         Math.max(commitIndex, m.leaderCommit),
       ),
     },
   }),
-  fromBug(9, {
+  defineMutant({
     name: 'CommitIndexGoesBack',
+    catalogNumber: 16,
+    describe: 'a delayed request lowers commitIndex',
     section: '5.3',
     replaces: {
-      HandleAppendEntriesRequest: committing((_step, _before, m) =>
+      HandleAppendEntriesRequest: withCommitIndex((_step, _before, m) =>
         Math.min(m.leaderCommit, lastNew(m)),
       ),
     },
   }),
-  other({
+  defineMutant({
     name: 'RefusedRequestCommits',
+    catalogNumber: 16,
     section: '5.3',
-    describe: 'a follower takes leaderCommit from a request that it refuses',
+    describe: 'a follower advances commitIndex for a request that it rejects',
     replaces: {
-      HandleAppendEntriesRequest: altered(HandleAppendEntriesRequest, (step, before, { m }) =>
+      HandleAppendEntriesRequest: mapStep(HandleAppendEntriesRequest, (step, before, { m }) =>
         m.type === 'AppendEntriesRequest' && m.term === before.currentTerm && !accepts(step)
           ? {
               ...step,
@@ -93,20 +108,24 @@ const commits: readonly Mutant[] = [
 ]
 
 const logs: readonly Mutant[] = [
-  fromBug(8, {
+  defineMutant({
     name: 'CutsWhatMatches',
+    catalogNumber: 15,
+    describe: 'a follower truncates its log after a request’s entries, even if they all match',
     section: '5.3',
     replaces: {
-      HandleAppendEntriesRequest: accepting((step, before, m) =>
+      HandleAppendEntriesRequest: mapAccepted((step, before, m) =>
         withEntries(step, toEntries(appendAll(truncate(before.log, m.prevLogIndex), m.entries))),
       ),
     },
   }),
-  fromBug(37, {
+  defineMutant({
     name: 'ConflictStays',
+    catalogNumber: 15,
+    describe: 'a follower keeps entries that conflict with the request',
     section: '5.3',
     replaces: {
-      HandleAppendEntriesRequest: accepting((step, before, m) =>
+      HandleAppendEntriesRequest: mapAccepted((step, before, m) =>
         withEntries(step, [
           ...toEntries(before.log),
           ...m.entries.slice(before.log.length - m.prevLogIndex),
@@ -114,34 +133,34 @@ const logs: readonly Mutant[] = [
       ),
     },
   }),
-  other({
+  defineMutant({
     name: 'EntriesOfTheLeadersTerm',
     section: '5.3',
-    describe: 'a follower stores entries with the term of the request instead of their own',
+    describe: 'a follower stores entries with the request’s term instead of their own',
     replaces: {
-      HandleAppendEntriesRequest: told((m) => ({
+      HandleAppendEntriesRequest: overrideRequest((m) => ({
         entries: m.entries.map((entry) => ({ ...entry, term: m.term })),
       })),
     },
   }),
-  other({
+  defineMutant({
     name: 'ConsistencyUnchecked',
     section: '5.3',
-    describe: 'a follower looks at prevLogIndex alone, not at the term of the entry there',
-    replaces: lines.LogMatches.without,
+    describe: 'the consistency check ignores prevLogTerm',
+    replaces: strikableRules.LogMatches.without,
   }),
-  other({
+  defineMutant({
     name: 'HeartbeatUnchecked',
+    catalogNumber: 14,
     section: '5.3',
-    seenIn: 'the Students’ Guide to Raft',
-    describe: 'a heartbeat succeeds without the consistency check',
+    describe: 'a follower accepts a heartbeat without running the consistency check',
     replaces: {
-      HandleAppendEntriesRequest: altered(HandleAppendEntriesRequest, (step, before, { m }) =>
+      HandleAppendEntriesRequest: mapStep(HandleAppendEntriesRequest, (step, before, { m }) =>
         m.type === 'AppendEntriesRequest' && m.term === before.currentTerm && m.entries.length === 0
-          ? sending(step, (answer) =>
-              answer.type === 'AppendEntriesResponse'
-                ? { ...answer, success: true, matchIndex: m.prevLogIndex }
-                : answer,
+          ? mapMessages(step, (response) =>
+              response.type === 'AppendEntriesResponse'
+                ? { ...response, success: true, matchIndex: m.prevLogIndex }
+                : response,
             )
           : step,
       ),
@@ -149,7 +168,7 @@ const logs: readonly Mutant[] = [
   }),
 ]
 
-/** The outcome as if the request were of the server's own term. */
+/** Handles a request from an earlier term as if it were from the current term. */
 const obeyAnyTerm: Rule<Received> = (constants, s, { m }) => {
   const term = Math.max(m.term, s.currentTerm)
   const obeyed = HandleAppendEntriesRequest(constants, s, { m: { ...m, term } })
@@ -158,25 +177,29 @@ const obeyAnyTerm: Rule<Received> = (constants, s, { m }) => {
     : HandleAppendEntriesRequest(constants, s, { m })
 }
 
-const answers: readonly Mutant[] = [
-  fromBug(7, {
+const responses: readonly Mutant[] = [
+  defineMutant({
     name: 'AcknowledgesItsLastIndex',
+    catalogNumber: 19,
+    describe: 'a follower acknowledges its own last index instead of the request’s last index',
     section: '5.3',
     replaces: {
-      HandleAppendEntriesRequest: accepting((step) =>
-        sending(step, (answer) =>
-          answer.type === 'AppendEntriesResponse'
-            ? { ...answer, matchIndex: step.server.log.length }
-            : answer,
+      HandleAppendEntriesRequest: mapAccepted((step) =>
+        mapMessages(step, (response) =>
+          response.type === 'AppendEntriesResponse'
+            ? { ...response, matchIndex: step.server.log.length }
+            : response,
         ),
       ),
     },
   }),
-  fromBug(12, {
+  defineMutant({
     name: 'VoteErasedOnSteppingDown',
+    catalogNumber: 7,
+    describe: 'a candidate clears votedFor when it steps down within its term',
     section: '5.2',
     replaces: {
-      HandleAppendEntriesRequest: altered(HandleAppendEntriesRequest, (step, before) =>
+      HandleAppendEntriesRequest: mapStep(HandleAppendEntriesRequest, (step, before) =>
         before.role._tag === 'Candidate' && step.server.role._tag === 'Follower'
           ? {
               server: { ...step.server, votedFor: null },
@@ -186,35 +209,36 @@ const answers: readonly Mutant[] = [
       ),
     },
   }),
-  other({
+  defineMutant({
     name: 'OldLeaderObeyed',
     section: '5.1',
-    describe: 'a follower accepts the entries of a leader of an earlier term',
+    describe: 'a follower accepts entries from the leader of an earlier term',
     replaces: { HandleAppendEntriesRequest: obeyAnyTerm },
   }),
-  other({
+  defineMutant({
     name: 'CandidateIgnoresTheLeader',
     section: '5.2',
-    describe: 'a candidate that hears from the leader of its term remains a candidate',
+    describe: 'a candidate does not step down when it hears from the leader of its term',
     replaces: {
-      HandleAppendEntriesRequest: altered(HandleAppendEntriesRequest, (step, { role }) =>
+      HandleAppendEntriesRequest: mapStep(HandleAppendEntriesRequest, (step, { role }) =>
         role._tag === 'Candidate' ? withRole(step, role) : step,
       ),
     },
   }),
-  other({
+  defineMutant({
     name: 'ConflictAtTheLastOfItsTerm',
     section: '5.3',
     options: { ConflictHint: true },
-    describe: 'the hint of a refusal names prevLogIndex instead of the first index of that term',
+    describe:
+      'a rejection’s conflictIndex is prevLogIndex instead of the first index of conflictTerm',
     replaces: {
-      HandleAppendEntriesRequest: altered(HandleAppendEntriesRequest, (step, _before, { m }) =>
-        sending(step, (answer) =>
-          answer.type === 'AppendEntriesResponse' &&
+      HandleAppendEntriesRequest: mapStep(HandleAppendEntriesRequest, (step, _before, { m }) =>
+        mapMessages(step, (response) =>
+          response.type === 'AppendEntriesResponse' &&
           m.type === 'AppendEntriesRequest' &&
-          answer.conflictTerm > 0
-            ? { ...answer, conflictIndex: m.prevLogIndex }
-            : answer,
+          response.conflictTerm > 0
+            ? { ...response, conflictIndex: m.prevLogIndex }
+            : response,
         ),
       ),
     },
@@ -222,14 +246,14 @@ const answers: readonly Mutant[] = [
 ]
 
 const requests: readonly Mutant[] = [
-  other({
+  defineMutant({
     name: 'OneEntryTooMany',
+    catalogNumber: 47,
     section: '5.3',
-    seenIn: 'ongardie/raft.tla 8098acb',
-    describe: 'a request carries the entry behind its last one too: the end of SubSeq is included',
+    describe: 'an AppendEntries request carries one entry too many',
     replaces: {
-      AppendEntries: altered(AppendEntries, (step, s) =>
-        sending(step, (m) =>
+      AppendEntries: mapStep(AppendEntries, (step, s) =>
+        mapMessages(step, (m) =>
           m.type === 'AppendEntriesRequest'
             ? { ...m, entries: slice(s.log, m.prevLogIndex + 1, lastNew(m) + 1) }
             : m,
@@ -237,26 +261,26 @@ const requests: readonly Mutant[] = [
       ),
     },
   }),
-  other({
+  defineMutant({
     name: 'PrevLogTermOfTheLastEntry',
     section: '5.3',
-    describe:
-      'prevLogTerm is the term of the last entry of the log, not of the one at prevLogIndex',
+    describe: 'a leader sets prevLogTerm to its last log term instead of the term at prevLogIndex',
     replaces: {
-      AppendEntries: altered(AppendEntries, (step, s) =>
-        sending(step, (m) =>
+      AppendEntries: mapStep(AppendEntries, (step, s) =>
+        mapMessages(step, (m) =>
           m.type === 'AppendEntriesRequest' ? { ...m, prevLogTerm: lastTerm(s.log) } : m,
         ),
       ),
     },
   }),
-  other({
+  defineMutant({
     name: 'HeartbeatAhead',
+    catalogNumber: 14,
     section: '5.3',
-    describe: 'a heartbeat has the end of the leader’s log for its prevLogIndex, not nextIndex - 1',
+    describe: 'a heartbeat’s prevLogIndex is the leader’s last index instead of nextIndex - 1',
     replaces: {
-      AppendEntries: altered(AppendEntries, (step, s, { n }) =>
-        sending(step, (m) =>
+      AppendEntries: mapStep(AppendEntries, (step, s, { n }) =>
+        mapMessages(step, (m) =>
           m.type === 'AppendEntriesRequest' && n === 0
             ? { ...m, prevLogIndex: s.log.length, prevLogTerm: lastTerm(s.log) }
             : m,
@@ -264,10 +288,10 @@ const requests: readonly Mutant[] = [
       ),
     },
   }),
-  other({
+  defineMutant({
     name: 'CommandOfACandidate',
     section: '5.3',
-    describe: 'a candidate takes a command that no leader has seen',
+    describe: 'a candidate appends a client command to its log',
     replaces: {
       ClientRequest: (constants, s, argument) => {
         if (s.role._tag !== 'Candidate') return ClientRequest(constants, s, argument)
@@ -277,10 +301,10 @@ const requests: readonly Mutant[] = [
       },
     },
   }),
-  other({
+  defineMutant({
     name: 'HeartbeatsOnly',
     section: '5.3',
-    describe: 'a leader sends entries to no peer that has not acknowledged any yet',
+    describe: 'a leader sends only heartbeats to a follower whose matchIndex is 0',
     replaces: {
       AppendEntries: onlyIf(
         AppendEntries,
@@ -290,4 +314,9 @@ const requests: readonly Mutant[] = [
   }),
 ]
 
-export const replicationMutants: readonly Mutant[] = [...commits, ...logs, ...answers, ...requests]
+export const replicationMutants: readonly Mutant[] = [
+  ...commits,
+  ...logs,
+  ...responses,
+  ...requests,
+]

@@ -1,4 +1,4 @@
-/** Section 6 and dissertation, 4, done wrong: whose votes count, and when the membership changes. */
+/** Mutants of quorums, learners, and removed servers (§6, dissertation chapter 4). */
 import { map, none, type Option } from 'fp-ts/lib/Option.js'
 import {
   type Configuration,
@@ -15,55 +15,59 @@ import { isQuorum } from '../../src/raft/Quorum.ts'
 import { type Received, type Rule, type Step, taken } from '../../src/raft/Rule.ts'
 import { type Constants, follower, type Server, type ServerId } from '../../src/raft/Server.ts'
 import { configurationOf, configurationUpTo } from '../../src/raft/ServerConfiguration.ts'
-import { advanceIf, ofThisTerm, replicas } from './Commitment.ts'
-import { fromBug, other } from './define.ts'
+import { advanceIf, isFromCurrentTerm, replicas } from './Commitment.ts'
+import { defineMutant } from './define.ts'
 import { electedIf } from './LeaderElection.ts'
 import type { Mutant } from './Mutant.ts'
-import { altered, mistaken, sending, withRole } from './patch.ts'
+import { mapStep, withAlteredState, mapMessages, withRole } from './patch.ts'
 
 const JointConsensus = { JointConsensus: true }
 const CatchUp = { JointConsensus: true, CatchUp: true }
 
-/** Whether these servers are enough, by another measure than a quorum. */
-type Enough = (constants: Constants, s: Server, servers: readonly ServerId[]) => boolean
+/** A replacement for the quorum check. Returns true if `servers` are sufficient. */
+type QuorumCheck = (constants: Constants, s: Server, servers: readonly ServerId[]) => boolean
 
-export const commitsIf = (enough: Enough) =>
+export const commitsIf = (enough: QuorumCheck) =>
   advanceIf(
     (constants, s, role, N) =>
-      ofThisTerm(s, N) && enough(constants, s, [s.id, ...replicas(constants, s, role, N)]),
+      isFromCurrentTerm(s, N) && enough(constants, s, [s.id, ...replicas(constants, s, role, N)]),
   )
 
-const byUnion: Enough = (constants, s, servers) =>
+const byUnion: QuorumCheck = (constants, s, servers) =>
   isQuorum(stable(votersOf(configurationOf(constants, s))), servers)
 
-const byCommitted: Enough = (constants, s, servers) =>
+const byCommitted: QuorumCheck = (constants, s, servers) =>
   isQuorum(configurationUpTo(s, s.commitIndex), servers)
 
-/** With these servers among the voters. */
+/** Returns the configuration with `ids` added to its voters. */
 const withVoters = (configuration: Configuration, ids: readonly ServerId[]): Configuration => ({
   ...configuration,
   voters: ids.reduce(withServer, configuration.voters),
 })
 
 const quorums: readonly Mutant[] = [
-  fromBug(17, {
+  defineMutant({
     name: 'UnionElects',
+    catalogNumber: 36,
+    describe: 'a candidate wins with a majority of the union of C-old and C-new',
     section: '6',
     options: JointConsensus,
     replaces: { BecomeLeader: electedIf(byUnion) },
   }),
-  fromBug(17, {
+  defineMutant({
     name: 'UnionCommits',
+    catalogNumber: 36,
     section: '6',
     options: JointConsensus,
-    describe: 'an entry is committed by a majority of the union of the two configurations',
+    describe: 'a leader commits with a majority of the union of C-old and C-new',
     replaces: { AdvanceCommitIndex: commitsIf(byUnion) },
   }),
-  fromBug(17, {
+  defineMutant({
     name: 'UnionGrantsPreVotes',
+    catalogNumber: 36,
     section: '6',
     options: { ...JointConsensus, PreVote: true },
-    describe: 'pre-votes are tallied on the union of the two configurations',
+    describe: 'a pre-candidate counts pre-votes over the union of C-old and C-new',
     replaces: {
       BecomeCandidate: (constants, s, argument) =>
         s.role._tag === 'PreCandidate' && byUnion(constants, s, s.role.votesGranted)
@@ -75,17 +79,20 @@ const quorums: readonly Mutant[] = [
           : none,
     },
   }),
-  fromBug(22, {
+  defineMutant({
     name: 'UncommittedConfigurationIgnored',
+    catalogNumber: 34,
+    describe: 'a server uses its latest committed configuration instead of the latest in its log',
     section: '6',
     options: JointConsensus,
     replaces: { BecomeLeader: electedIf(byCommitted), AdvanceCommitIndex: commitsIf(byCommitted) },
   }),
-  other({
+  defineMutant({
     name: 'LearnerCounts',
+    catalogNumber: 41,
     section: 'D 4.2',
     options: CatchUp,
-    describe: 'a learner’s copy of an entry counts like a voter’s',
+    describe: 'a leader counts learners toward the commit quorum',
     replaces: {
       AdvanceCommitIndex: commitsIf((constants, s, servers) => {
         const configuration = configurationOf(constants, s)
@@ -93,8 +100,9 @@ const quorums: readonly Mutant[] = [
       }),
     },
   }),
-  other({
+  defineMutant({
     name: 'LeaderOutsideCountsItself',
+    catalogNumber: 38,
     section: '6',
     options: JointConsensus,
     describe: 'a leader that is not in C-new counts its own copy of an entry',
@@ -112,7 +120,7 @@ const quorums: readonly Mutant[] = [
 const isOutside = (constants: Constants, s: Server): boolean =>
   !isVoter(configurationOf(constants, s), s.id)
 
-/** The handler of a server that takes no part unless it has a vote. */
+/** Returns a handler that ignores messages while the server is not a voter in its configuration. */
 const votersOnly =
   (rule: Rule<Received>): Rule<Received> =>
   (constants, s, received): Option<Step> =>
@@ -120,16 +128,19 @@ const votersOnly =
       ? taken(s, [])
       : rule(constants, s, received)
 
-/** As if nothing were committed that is not applied. */
-const standsUnapplied = mistaken(
+/** A Timeout rule that overlooks committed entries that have not been applied. */
+const timeoutBeforeApplying = withAlteredState(
   Timeout,
   (s) => ({ ...s, commitIndex: Math.min(s.commitIndex, s.lastApplied) }),
   ({ commitIndex }) => ({ commitIndex }),
 )
 
-const leaving: readonly Mutant[] = [
-  fromBug(29, {
+const removals: readonly Mutant[] = [
+  defineMutant({
     name: 'RemovedServerLeaves',
+    catalogNumber: 37,
+    describe:
+      'a server ignores requests as soon as its log contains a configuration that excludes it',
     section: '6',
     options: JointConsensus,
     replaces: {
@@ -137,19 +148,22 @@ const leaving: readonly Mutant[] = [
       HandleAppendEntriesRequest: votersOnly(HandleAppendEntriesRequest),
     },
   }),
-  fromBug(29, {
+  defineMutant({
     name: 'RemovedServerStandsNoMore',
+    catalogNumber: 38,
     section: 'D 4.2',
     options: JointConsensus,
     describe:
-      'a server stands for election no more as soon as its log has a configuration without it',
+      'a server stops campaigning as soon as its log contains a configuration that excludes it',
     replaces: {
       Timeout: (constants, s, argument) =>
         isOutside(constants, s) ? none : Timeout(constants, s, argument),
     },
   }),
-  fromBug(38, {
+  defineMutant({
     name: 'LeavesBeforeItIsCommitted',
+    catalogNumber: 38,
+    describe: 'a leader steps down before its own removal is committed',
     section: '6',
     options: JointConsensus,
     replaces: {
@@ -159,22 +173,23 @@ const leaving: readonly Mutant[] = [
           : none,
     },
   }),
-  other({
+  defineMutant({
     name: 'LeaderOutsideStays',
+    catalogNumber: 38,
     section: '6',
     options: JointConsensus,
-    describe: 'a leader leads on when the configuration without it is committed',
+    describe: 'a leader does not step down after its removal is committed',
     replaces: { StepDown: () => none },
   }),
-  other({
+  defineMutant({
     name: 'EverybodyStands',
     section: 'D 4.2',
     options: JointConsensus,
-    describe: 'a server that never had a vote stands for election',
+    describe: 'a server that has never been a voter starts an election',
     replaces: {
       Timeout: (constants, s, argument) => {
         const configuration = stable(constants.servers)
-        return mistaken(
+        return withAlteredState(
           Timeout,
           ({ snapshot }) => ({ ...s, snapshot: { ...snapshot, configuration } }),
           ({ snapshot }) => ({ snapshot }),
@@ -182,19 +197,21 @@ const leaving: readonly Mutant[] = [
       },
     },
   }),
-  other({
+  defineMutant({
     name: 'LearnerDoesNotVote',
+    catalogNumber: 37,
     section: 'D 4.2',
     options: JointConsensus,
-    seenIn: 'etcd',
-    describe: 'a server that is asked for its vote looks first whether it has one, which it may',
+    describe:
+      'a server ignores vote requests unless it is a voter in its own, possibly stale, configuration',
     replaces: { HandleRequestVoteRequest: votersOnly(HandleRequestVoteRequest) },
   }),
-  other({
+  defineMutant({
     name: 'StrangerGetsNoVote',
+    catalogNumber: 37,
     section: 'D 4.1',
     options: JointConsensus,
-    describe: 'a server votes for nobody who is not in its own configuration',
+    describe: 'a server denies its vote to candidates that are not voters in its own configuration',
     replaces: {
       HandleRequestVoteRequest: (constants, s, { m }) =>
         isVoter(configurationOf(constants, s), m.source)
@@ -206,21 +223,22 @@ const leaving: readonly Mutant[] = [
   }),
 ]
 
-/** A candidate's request, with another server's name on it. */
-const askLearner: Rule<{ readonly j: ServerId }> = (constants, s, { j }) => {
+/** Builds a vote request for some voter and readdresses it to `j`. */
+const requestVoteFromLearner: Rule<{ readonly j: ServerId }> = (constants, s, { j }) => {
   const voter = votersOf(configurationOf(constants, s)).find((id) => id !== s.id)
   if (voter === undefined) return none
-  return map((step: Step) => sending(step, (m) => ({ ...m, dest: j })))(
+  return map((step: Step) => mapMessages(step, (m) => ({ ...m, dest: j })))(
     RequestVote(constants, s, { j: voter }),
   )
 }
 
-const learning: readonly Mutant[] = [
-  other({
+const learners: readonly Mutant[] = [
+  defineMutant({
     name: 'LearnersSentNothing',
+    catalogNumber: 41,
     section: 'D 4.2',
     options: CatchUp,
-    describe: 'a leader sends its log to voters only, so no new server ever catches up',
+    describe: 'a leader replicates only to voters, so a new server never catches up',
     replaces: {
       AppendEntries: (constants, s, argument) =>
         isVoter(configurationOf(constants, s), argument.j)
@@ -228,36 +246,39 @@ const learning: readonly Mutant[] = [
           : none,
     },
   }),
-  other({
+  defineMutant({
     name: 'LearnersAskedForVotes',
+    catalogNumber: 41,
     section: 'D 4.2',
     options: CatchUp,
-    describe: 'a candidate asks learners for votes that do not count',
+    describe: 'a candidate requests votes from learners',
     replaces: {
       RequestVote: (constants, s, argument) =>
         configurationOf(constants, s).learners.includes(argument.j)
-          ? askLearner(constants, s, argument)
+          ? requestVoteFromLearner(constants, s, argument)
           : RequestVote(constants, s, argument),
     },
   }),
-  other({
+  defineMutant({
     name: 'LearnerKeepsItsRound',
+    catalogNumber: 41,
     section: 'D 4.2',
     options: CatchUp,
-    describe: 'a server that learns again has completed a round already, of the time before',
+    describe: 'a server that is added as a learner again keeps its earlier catch-up round',
     replaces: {
-      AddLearner: altered(AddLearner, (step, { role }) =>
+      AddLearner: mapStep(AddLearner, (step, { role }) =>
         role._tag === 'Leader' ? withRole(step, role) : step,
       ),
     },
   }),
-  other({
+  defineMutant({
     name: 'RoundWithoutEnd',
+    catalogNumber: 41,
     section: 'D 4.2',
     options: CatchUp,
-    describe: 'a round begins anew before it is over, so a busy leader never ends one',
+    describe: 'a leader restarts a catch-up round before the round is complete',
     replaces: {
-      StartRound: mistaken(
+      StartRound: withAlteredState(
         StartRound,
         (s, { j }) =>
           s.role._tag === 'Leader'
@@ -271,15 +292,18 @@ const learning: readonly Mutant[] = [
 
 export const membershipMutants: readonly Mutant[] = [
   ...quorums,
-  ...leaving,
-  ...learning,
-  fromBug(19, {
+  ...removals,
+  ...learners,
+  defineMutant({
     name: 'StandsBeforeApplying',
+    catalogNumber: 58,
+    describe:
+      'a server that uses its applied configuration campaigns before applying a committed one',
     section: 'D 4.1',
     options: { ...JointConsensus, ConfigurationAppliedLate: true },
     replaces: {
       Timeout: (constants, s, argument) =>
-        (constants.options.ConfigurationAppliedLate ? standsUnapplied : Timeout)(
+        (constants.options.ConfigurationAppliedLate ? timeoutBeforeApplying : Timeout)(
           constants,
           s,
           argument,

@@ -1,13 +1,13 @@
 /**
- * A core with one bug in it: the table of rules with one rule, or the few that the bug takes,
- * replaced by wrong ones. Whoever holds specification and core together must see the difference, or
- * the net has a hole.
+ * A mutant is the core with one injected bug, given as replacements for one or more rules. The
+ * conformance check must detect every mutant. A mutant that survives reveals a gap in the check.
  */
+import type { CatalogNumber } from '../../src/adapter/gallery/Catalog.ts'
 import type { Rules } from '../../src/raft/Actions.ts'
 import type { Options } from '../../src/raft/Server.ts'
 
-/** The section of the paper that is broken, or of the dissertation, D. */
-export type Section =
+/** A section of the paper, or of the dissertation if it starts with 'D'. */
+export type PaperSection =
   | '5.1'
   | '5.2'
   | '5.3'
@@ -26,31 +26,30 @@ export type Section =
   | 'D 9.6'
   | 'D 10.2'
 
-/** The options without which a mutant shows nowhere. */
-export interface Wanted {
+/** The options that must be set for a mutant to behave differently from the core. */
+export interface RequiredOptions {
   readonly options: Partial<Options>
 }
 
-export const anywhere: Wanted = { options: {} }
+export const noRequirements: RequiredOptions = { options: {} }
 
-export interface Mutant extends Wanted {
-  /** Unique, in the style of an action's name. */
+export interface Mutant extends RequiredOptions {
+  /** A unique name in PascalCase. */
   readonly name: string
-  /** The bug in `bugs.ts` that it has; null for one that is not there. */
-  readonly number: number | null
-  /** The systems that had it. */
-  readonly seenIn: string
-  readonly section: Section
-  /** What is wrong, in one sentence. */
+  /** The number of the mutant's bug in the catalog. Absent if the bug is not cataloged. */
+  readonly catalogNumber?: CatalogNumber
+  readonly section: PaperSection
+  /** A description of the bug, as one lowercase sentence without a final period. */
   readonly describe: string
   /**
-   * What it breaks. `correspondence`: some instance of a replaced rule is enabled elsewhere, or ends
-   * in another state or with other messages, than the action. `durability`: all of these agree, but
-   * the effects leave another disk behind, or not before the message leaves. `application`: all of
-   * these agree, but the state machine is handed something else than the entry, or who reads is
-   * answered otherwise.
+   * How the mutant differs from the core:
+   * - 'correspondence': A rule is enabled in different states, or produces a different state or
+   *   different messages.
+   * - 'durability': Only the content, number, or order of the writes differs.
+   * - 'application': Only the entries passed to the state machine or the responses to clients
+   *   differ.
    */
   readonly breaks: 'correspondence' | 'durability' | 'application'
-  /** To be run in the place of the right rules. */
+  /** The faulty rules, which run instead of the core's rules of the same names. */
   readonly replaces: Rules
 }

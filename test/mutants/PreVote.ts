@@ -1,4 +1,4 @@
-/** Dissertation, 9.6, done wrong: the question before an election. */
+/** Mutants of PreVote (dissertation §9.6). */
 import { type Effect, persist } from '../../src/raft/Effect.ts'
 import { HandleAppendEntriesRequest } from '../../src/raft/LogReplication.ts'
 import type { Message, PreVoteResponse } from '../../src/raft/Message.ts'
@@ -12,9 +12,18 @@ import {
 import type { Received, Rule, Step } from '../../src/raft/Rule.ts'
 import { follower, type Role, type Server } from '../../src/raft/Server.ts'
 import { UpdateTerm } from '../../src/raft/Terms.ts'
-import { fromBug, other } from './define.ts'
+import { defineMutant } from './define.ts'
 import type { Mutant } from './Mutant.ts'
-import { accepts, altered, misled, mistaken, onlyIf, sending, takeTerm, withRole } from './patch.ts'
+import {
+  accepts,
+  mapStep,
+  mapArgument,
+  withAlteredState,
+  onlyIf,
+  mapMessages,
+  adoptTerm,
+  withRole,
+} from './patch.ts'
 
 const section = 'D 9.6'
 const options = { PreVote: true }
@@ -27,32 +36,36 @@ const grantsPreVote = ({ effects }: Step): boolean =>
       effect.message.voteGranted,
   )
 
-/** The handler of a server that takes its role for another one. */
-const judgingAs = (role: (s: Server) => Role): Rule<Received> =>
-  mistaken(
+/** Returns a PreVote request handler that decides as if the server had the given role. */
+const decideAsRole = (role: (s: Server) => Role): Rule<Received> =>
+  withAlteredState(
     HandlePreVoteRequest,
     (s) => ({ ...s, role: role(s) }),
     ({ role: own }) => ({ role: own }),
   )
 
-/** The handler of a request that claims another log than the sender has. */
-const claimed = (claim: object): Rule<Received> =>
-  misled(HandlePreVoteRequest, ({ m }) => ({
-    m: m.type === 'PreVoteRequest' ? { ...m, ...claim } : m,
+/** Returns a PreVote request handler that overrides fields of the request before handling it. */
+const overrideRequest = (override: object): Rule<Received> =>
+  mapArgument(HandlePreVoteRequest, ({ m }) => ({
+    m: m.type === 'PreVoteRequest' ? { ...m, ...override } : m,
   }))
 
-const answering = (term: (m: PreVoteResponse, s: Server, asked: Message) => number) =>
-  altered(HandlePreVoteRequest, (step, s, { m: asked }) =>
-    sending(step, (m) => (m.type === 'PreVoteResponse' ? { ...m, term: term(m, s, asked) } : m)),
+const respondWithTerm = (term: (m: PreVoteResponse, s: Server, request: Message) => number) =>
+  mapStep(HandlePreVoteRequest, (step, s, { m: request }) =>
+    mapMessages(step, (m) =>
+      m.type === 'PreVoteResponse' ? { ...m, term: term(m, s, request) } : m,
+    ),
   )
 
-const questions: readonly Mutant[] = [
-  fromBug(15, {
+const requests: readonly Mutant[] = [
+  defineMutant({
     name: 'PreVoteRecorded',
+    catalogNumber: 9,
+    describe: 'granting a pre-vote sets votedFor',
     section,
     options,
     replaces: {
-      HandlePreVoteRequest: altered(HandlePreVoteRequest, (step, _s, { m: { source } }) =>
+      HandlePreVoteRequest: mapStep(HandlePreVoteRequest, (step, _s, { m: { source } }) =>
         grantsPreVote(step)
           ? {
               server: { ...step.server, votedFor: source },
@@ -62,107 +75,116 @@ const questions: readonly Mutant[] = [
       ),
     },
   }),
-  fromBug(16, {
+  defineMutant({
     name: 'CampaignersRefuseOneAnother',
+    catalogNumber: 12,
+    describe: 'candidates and pre-candidates deny all pre-votes, so they block each other',
     section,
     options,
     replaces: {
-      HandlePreVoteRequest: judgingAs(({ role }) =>
+      HandlePreVoteRequest: decideAsRole(({ role }) =>
         role._tag === 'PreCandidate' || role._tag === 'Candidate'
           ? { _tag: 'Follower', heardFromLeader: true }
           : role,
       ),
     },
   }),
-  fromBug(16, {
+  defineMutant({
     name: 'PreVoteOfAnEarlierTermIgnored',
+    catalogNumber: 12,
     section,
     options,
-    describe: 'one who asks for an earlier term is not answered, and never learns the later one',
+    describe:
+      'a server ignores a pre-vote request with a stale term, so the sender never learns the new term',
     replaces: {
       HandlePreVoteRequest: onlyIf(HandlePreVoteRequest, (s, { m }) => m.term >= s.currentTerm),
     },
   }),
-  other({
+  defineMutant({
     name: 'PreVoteWithoutLease',
+    catalogNumber: 10,
     section,
     options,
-    seenIn: 'etcd without CheckQuorum',
-    describe: 'a server that hears from its leader grants a pre-vote all the same',
+    describe: 'a server grants a pre-vote while it is in contact with its leader',
     replaces: {
-      HandlePreVoteRequest: judgingAs(() => follower),
+      HandlePreVoteRequest: decideAsRole(() => follower),
     },
   }),
-  other({
+  defineMutant({
     name: 'PreVoteForAnyLog',
     section,
     options,
-    describe: 'a pre-vote is granted without the check of section 5.4.1',
-    replaces: { HandlePreVoteRequest: claimed({ lastLogTerm: Infinity }) },
+    describe: 'a server grants a pre-vote without the up-to-date check',
+    replaces: { HandlePreVoteRequest: overrideRequest({ lastLogTerm: Infinity }) },
   }),
-  other({
+  defineMutant({
     name: 'PreVoteTakesTheTerm',
+    catalogNumber: 9,
     section,
     options,
-    describe: 'a server takes the term of a pre-vote that it is asked for, which nobody has begun',
+    describe: 'a server adopts the term of a pre-vote request',
     replaces: {
       UpdateTerm: (constants, s, received) =>
         received.m.type === 'PreVoteRequest'
-          ? takeTerm(constants, s, received)
+          ? adoptTerm(constants, s, received)
           : UpdateTerm(constants, s, received),
     },
   }),
-  other({
+  defineMutant({
     name: 'PreVoteGrantedInItsOwnTerm',
+    catalogNumber: 9,
     section,
     options,
-    describe: 'a grant carries the term of the voter, so it never counts',
+    describe: 'a granted pre-vote carries the voter’s term instead of the requested term',
     replaces: {
-      HandlePreVoteRequest: answering(({ term, voteGranted }, { currentTerm }) =>
+      HandlePreVoteRequest: respondWithTerm(({ term, voteGranted }, { currentTerm }) =>
         voteGranted ? currentTerm : term,
       ),
     },
   }),
-  other({
+  defineMutant({
     name: 'PreVoteRefusedInTheRequestedTerm',
+    catalogNumber: 9,
     section,
     options,
-    describe: 'a refusal carries the term that was asked for, which the asker then takes',
-    replaces: { HandlePreVoteRequest: answering((_m, _s, asked) => asked.term) },
+    describe: 'a denied pre-vote carries the requested term instead of the voter’s term',
+    replaces: { HandlePreVoteRequest: respondWithTerm((_m, _s, request) => request.term) },
   }),
 ]
 
-const answers: readonly Mutant[] = [
-  other({
+const responses: readonly Mutant[] = [
+  defineMutant({
     name: 'GrantOfAPreVoteTakesTheTerm',
+    catalogNumber: 9,
     section,
     options,
-    describe: 'a pre-candidate takes the term of a grant before it has begun that term',
+    describe: 'a pre-candidate adopts the term of a granted pre-vote',
     replaces: {
       UpdateTerm: (constants, s, received) =>
         received.m.type === 'PreVoteResponse'
-          ? takeTerm(constants, s, received)
+          ? adoptTerm(constants, s, received)
           : UpdateTerm(constants, s, received),
     },
   }),
-  other({
+  defineMutant({
     name: 'PreVoteOfAnyTermCounts',
+    catalogNumber: 9,
     section,
     options,
-    describe: 'a pre-candidate counts grants that it asked for in an earlier term',
+    describe: 'a pre-candidate counts pre-votes that it requested in an earlier term',
     replaces: {
-      HandlePreVoteResponse: misled(HandlePreVoteResponse, ({ m }, s) => ({
+      HandlePreVoteResponse: mapArgument(HandlePreVoteResponse, ({ m }, s) => ({
         m: m.type === 'PreVoteResponse' && m.voteGranted ? { ...m, term: s.currentTerm + 1 } : m,
       })),
     },
   }),
-  other({
+  defineMutant({
     name: 'PreVoteRefusalCounts',
     section,
     options,
-    describe: 'every answer is counted as a grant',
+    describe: 'a pre-candidate counts a denial as a pre-vote',
     replaces: {
-      HandlePreVoteResponse: misled(HandlePreVoteResponse, ({ m }, s) => ({
+      HandlePreVoteResponse: mapArgument(HandlePreVoteResponse, ({ m }, s) => ({
         m:
           m.type === 'PreVoteResponse' && m.term <= s.currentTerm
             ? { ...m, voteGranted: true, term: s.currentTerm + 1 }
@@ -173,24 +195,25 @@ const answers: readonly Mutant[] = [
 ]
 
 const campaigns: readonly Mutant[] = [
-  other({
+  defineMutant({
     name: 'PreVotesPassForVotes',
+    catalogNumber: 9,
     section,
     options,
-    describe: 'a candidate begins with the pre-votes that it was granted, which bind nobody',
+    describe: 'a candidate counts its pre-votes as real votes',
     replaces: {
-      BecomeCandidate: altered(BecomeCandidate, (step, { role }) =>
+      BecomeCandidate: mapStep(BecomeCandidate, (step, { role }) =>
         role._tag === 'PreCandidate'
           ? withRole(step, { ...role, _tag: 'Candidate', leadershipTransfer: false })
           : step,
       ),
     },
   }),
-  other({
+  defineMutant({
     name: 'ElectionWithoutPreVotes',
     section,
     options,
-    describe: 'a pre-candidate begins its election without waiting for a quorum',
+    describe: 'a pre-candidate starts an election without a quorum of pre-votes',
     replaces: {
       BecomeCandidate: (constants, s, argument) =>
         s.role._tag === 'PreCandidate'
@@ -202,24 +225,26 @@ const campaigns: readonly Mutant[] = [
           : BecomeCandidate(constants, s, argument),
     },
   }),
-  other({
+  defineMutant({
     name: 'PreVoteForTheTermThatIs',
+    catalogNumber: 9,
     section,
     options,
-    describe: 'a pre-candidate asks for its own term, not for the one that it would begin',
+    describe: 'a pre-candidate requests pre-votes for its current term instead of the next term',
     replaces: {
-      RequestPreVote: altered(RequestPreVote, (step, { currentTerm }) =>
-        sending(step, (m) => ({ ...m, term: currentTerm })),
+      RequestPreVote: mapStep(RequestPreVote, (step, { currentTerm }) =>
+        mapMessages(step, (m) => ({ ...m, term: currentTerm })),
       ),
     },
   }),
-  other({
+  defineMutant({
     name: 'PreCandidateBeginsATerm',
+    catalogNumber: 9,
     section,
     options,
-    describe: 'a server begins a term before it asks whether it could win, and disturbs everybody',
+    describe: 'a server increments its term when it becomes a pre-candidate',
     replaces: {
-      BecomePreCandidate: altered(BecomePreCandidate, ({ server, effects }) => {
+      BecomePreCandidate: mapStep(BecomePreCandidate, ({ server, effects }) => {
         const currentTerm = server.currentTerm + 1
         return {
           server: { ...server, currentTerm },
@@ -228,41 +253,44 @@ const campaigns: readonly Mutant[] = [
       }),
     },
   }),
-  other({
+  defineMutant({
     name: 'PreCandidateThoughItHearsFromALeader',
+    catalogNumber: 10,
     section,
     options,
-    describe: 'a server asks for pre-votes while it hears from its leader',
+    describe: 'a follower requests pre-votes while it is in contact with its leader',
     replaces: {
-      BecomePreCandidate: mistaken(
+      BecomePreCandidate: withAlteredState(
         BecomePreCandidate,
         (s) => (s.role._tag === 'Follower' ? { ...s, role: follower } : s),
         () => ({}),
       ),
     },
   }),
-  other({
+  defineMutant({
     name: 'PreCandidateIgnoresTheLeader',
+    catalogNumber: 10,
     section,
     options,
-    describe: 'a pre-candidate that hears from the leader of its term goes on asking',
+    describe: 'a pre-candidate does not step down when it hears from the leader of its term',
     replaces: {
-      HandleAppendEntriesRequest: altered(HandleAppendEntriesRequest, (step, { role }) =>
+      HandleAppendEntriesRequest: mapStep(HandleAppendEntriesRequest, (step, { role }) =>
         role._tag === 'PreCandidate' ? withRole(step, role) : step,
       ),
     },
   }),
-  other({
+  defineMutant({
     name: 'LeaderUnheardWhereLogsDiffer',
+    catalogNumber: 10,
     section,
     options,
-    describe: 'a server whose log does not match the leader’s has not heard from it',
+    describe: 'a request that fails the consistency check does not count as leader contact',
     replaces: {
-      HandleAppendEntriesRequest: altered(HandleAppendEntriesRequest, (step, s, { m }) =>
+      HandleAppendEntriesRequest: mapStep(HandleAppendEntriesRequest, (step, s, { m }) =>
         m.term === s.currentTerm && !accepts(step) ? withRole(step, follower) : step,
       ),
     },
   }),
 ]
 
-export const preVoteMutants: readonly Mutant[] = [...questions, ...answers, ...campaigns]
+export const preVoteMutants: readonly Mutant[] = [...requests, ...responses, ...campaigns]

@@ -1,11 +1,11 @@
-/** Section 5.3, what a leader knows of its peers, done wrong. */
+/** Mutants of the leader's updates to nextIndex and matchIndex (§5.3). */
 import { HandleAppendEntriesResponse } from '../../src/raft/LogReplication.ts'
 import type { AppendEntriesResponse } from '../../src/raft/Message.ts'
 import type { Received, Rule } from '../../src/raft/Rule.ts'
 import { type Index, type Leader, ofPeer, type Server } from '../../src/raft/Server.ts'
-import { fromBug, other } from './define.ts'
+import { defineMutant } from './define.ts'
 import type { Mutant } from './Mutant.ts'
-import { altered, misled, withRole } from './patch.ts'
+import { mapStep, mapArgument, withRole } from './patch.ts'
 
 interface Progress {
   readonly nextIndex: Index
@@ -17,120 +17,131 @@ const progressOf = ({ nextIndex, matchIndex }: Leader, j: string): Progress => (
   matchIndex: ofPeer(matchIndex, j),
 })
 
-/** The handler of responses that count, with other progress of the peer. */
-const progressing = (
+/**
+ * Returns an AppendEntries response handler in which `change` overrides the sender's nextIndex or
+ * matchIndex. Only responses from the leader's current term are affected.
+ */
+const overrideProgress = (
   change: (
-    right: Progress,
+    correct: Progress,
     before: Progress,
     m: AppendEntriesResponse,
     s: Server,
   ) => Partial<Progress>,
 ): Rule<Received> =>
-  altered(HandleAppendEntriesResponse, (step, s, { m }) => {
+  mapStep(HandleAppendEntriesResponse, (step, s, { m }) => {
     const role = step.server.role
     const counts = role._tag === 'Leader' && s.role._tag === 'Leader' && m.term === s.currentTerm
     if (!counts || m.type !== 'AppendEntriesResponse') return step
     const j = m.source
-    const right = progressOf(role, j)
-    const wrong = { ...right, ...change(right, progressOf(s.role, j), m, s) }
+    const correct = progressOf(role, j)
+    const faulty = { ...correct, ...change(correct, progressOf(s.role, j), m, s) }
     return withRole(step, {
       ...role,
-      nextIndex: { ...role.nextIndex, [j]: wrong.nextIndex },
-      matchIndex: { ...role.matchIndex, [j]: wrong.matchIndex },
+      nextIndex: { ...role.nextIndex, [j]: faulty.nextIndex },
+      matchIndex: { ...role.matchIndex, [j]: faulty.matchIndex },
     })
   })
 
 export const progressMutants: readonly Mutant[] = [
-  fromBug(5, {
+  defineMutant({
     name: 'IndexOfARefusalTrusted',
+    catalogNumber: 19,
+    describe: 'a leader stores the conflictIndex of a rejection in matchIndex',
     section: '5.3',
     options: { ConflictHint: true },
     replaces: {
-      HandleAppendEntriesResponse: progressing(({ matchIndex }, _before, m) => ({
+      HandleAppendEntriesResponse: overrideProgress(({ matchIndex }, _before, m) => ({
         matchIndex: m.success ? matchIndex : Math.max(matchIndex, m.conflictIndex),
       })),
     },
   }),
-  fromBug(6, {
+  defineMutant({
     name: 'RefusalBelowMatchIndex',
+    catalogNumber: 20,
+    describe: 'a delayed rejection lowers nextIndex to matchIndex or below',
     section: '5.3',
     replaces: {
-      HandleAppendEntriesResponse: progressing(({ nextIndex }, before, m) => ({
+      HandleAppendEntriesResponse: overrideProgress(({ nextIndex }, before, m) => ({
         nextIndex: m.success ? nextIndex : Math.max(before.nextIndex - 1, 1),
       })),
     },
   }),
-  fromBug(10, {
+  defineMutant({
     name: 'MatchIndexGoesBack',
+    catalogNumber: 19,
     section: '5.3',
-    describe: 'a delayed response takes matchIndex back',
+    describe: 'a delayed acknowledgment lowers matchIndex',
     replaces: {
-      HandleAppendEntriesResponse: progressing(({ matchIndex }, _before, m) => ({
+      HandleAppendEntriesResponse: overrideProgress(({ matchIndex }, _before, m) => ({
         matchIndex: m.success ? m.matchIndex : matchIndex,
       })),
     },
   }),
-  fromBug(10, {
+  defineMutant({
     name: 'NextIndexDownToMatchIndex',
+    catalogNumber: 20,
     section: '5.3',
-    describe: 'a refusal takes nextIndex down to matchIndex, which the peer has already',
+    describe: 'a rejection lowers nextIndex to matchIndex',
     replaces: {
-      HandleAppendEntriesResponse: progressing(({ nextIndex, matchIndex }, before, m) => ({
+      HandleAppendEntriesResponse: overrideProgress(({ nextIndex, matchIndex }, before, m) => ({
         nextIndex: m.success
           ? nextIndex
           : Math.max(Math.min(nextIndex, before.nextIndex - 1), matchIndex, 1),
       })),
     },
   }),
-  other({
+  defineMutant({
     name: 'MatchIndexFromNextIndex',
+    catalogNumber: 19,
     section: '5.3',
-    seenIn: 'the Students’ Guide to Raft',
-    describe: 'a success sets matchIndex to nextIndex - 1, whatever the request covered',
+    describe:
+      'an acknowledgment sets matchIndex to nextIndex - 1 instead of the acknowledged index',
     replaces: {
-      HandleAppendEntriesResponse: progressing(({ matchIndex }, before, m) => ({
+      HandleAppendEntriesResponse: overrideProgress(({ matchIndex }, before, m) => ({
         matchIndex: m.success ? before.nextIndex - 1 : matchIndex,
       })),
     },
   }),
-  other({
+  defineMutant({
     name: 'MatchIndexOfTheWholeLog',
+    catalogNumber: 19,
     section: '5.3',
-    describe: 'after a success the leader believes that the peer has all of its log',
+    describe: 'an acknowledgment sets matchIndex to the leader’s last log index',
     replaces: {
-      HandleAppendEntriesResponse: progressing(({ matchIndex }, _before, m, s) => ({
+      HandleAppendEntriesResponse: overrideProgress(({ matchIndex }, _before, m, s) => ({
         matchIndex: m.success ? s.log.length : matchIndex,
       })),
     },
   }),
-  other({
+  defineMutant({
     name: 'ResponseOfAnEarlierTermCounts',
+    catalogNumber: 21,
     section: '5.3',
-    seenIn: 'the Students’ Guide to Raft',
-    describe: 'a leader takes a response to a request of an earlier term for one of its own',
+    describe: 'a leader handles a response from an earlier term as if it were current',
     replaces: {
-      HandleAppendEntriesResponse: misled(HandleAppendEntriesResponse, ({ m }, s) => ({
+      HandleAppendEntriesResponse: mapArgument(HandleAppendEntriesResponse, ({ m }, s) => ({
         m: m.term < s.currentTerm ? { ...m, term: s.currentTerm } : m,
       })),
     },
   }),
-  other({
+  defineMutant({
     name: 'NeverGoesBack',
     section: '5.3',
-    describe: 'after a refusal the leader sends the same again, for ever',
+    describe: 'a leader never updates nextIndex, so it retries a rejected request forever',
     replaces: {
-      HandleAppendEntriesResponse: progressing((_right, before) => ({
+      HandleAppendEntriesResponse: overrideProgress((_correct, before) => ({
         nextIndex: before.nextIndex,
       })),
     },
   }),
-  other({
+  defineMutant({
     name: 'OwnEntriesOfTheTermNotLookedFor',
     section: '5.3',
     options: { ConflictHint: true },
-    describe: 'the leader goes on at the hint’s index, even where it has entries of that term',
+    describe: 'a leader backs up to conflictIndex even if it has entries from conflictTerm',
     replaces: {
-      HandleAppendEntriesResponse: misled(HandleAppendEntriesResponse, ({ m }) => ({
+      HandleAppendEntriesResponse: mapArgument(HandleAppendEntriesResponse, ({ m }) => ({
         m: m.type === 'AppendEntriesResponse' ? { ...m, conflictTerm: 0 } : m,
       })),
     },

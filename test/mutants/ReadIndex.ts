@@ -1,4 +1,6 @@
-/** Section 8 and dissertation, 6.4, done wrong: reads that append nothing to the log. */
+/**
+ * Mutants of ReadIndex, which serves read-only queries without a log entry (§8, dissertation §6.4).
+ */
 import { none } from 'fp-ts/lib/Option.js'
 import { withServer } from '../../src/raft/Configuration.ts'
 import { answerRead, type Effect } from '../../src/raft/Effect.ts'
@@ -10,18 +12,18 @@ import type { AppendEntriesResponse } from '../../src/raft/Message.ts'
 import { BeginReadRound, ServeRead } from '../../src/raft/ReadIndex.ts'
 import { type Received, type Rule, taken } from '../../src/raft/Rule.ts'
 import type { Leader, Server } from '../../src/raft/Server.ts'
-import { fromBug, other } from './define.ts'
+import { defineMutant } from './define.ts'
 import type { Mutant } from './Mutant.ts'
-import { altered, isHalf, sending, withEffects } from './patch.ts'
+import { mapStep, isHalf, mapMessages, withEffects } from './patch.ts'
 
 const section = 'D 6.4'
 const options = { ReadIndex: true }
 
-/** A leader that takes an answer for a confirmation of its round where it should not. */
+/** Returns a response handler that also confirms the read round whenever `counts` returns true. */
 const confirmedBy = (
   counts: (m: AppendEntriesResponse, leader: Leader, server: Server) => boolean,
 ): Rule<Received> =>
-  altered(HandleAppendEntriesResponse, (step, before, { m }) => {
+  mapStep(HandleAppendEntriesResponse, (step, before, { m }) => {
     const { role } = step.server
     if (m.type !== 'AppendEntriesResponse' || role._tag !== 'Leader') return step
     if (!counts(m, role, before)) return step
@@ -30,14 +32,14 @@ const confirmedBy = (
   })
 
 export const readIndexMutants: readonly Mutant[] = [
-  fromBug(2, {
+  defineMutant({
     name: 'CommitsByReadRound',
+    catalogNumber: 16,
     section,
     options,
-    describe:
-      'asked to confirm a round of reads, a follower commits min(leaderCommit, its last index)',
+    describe: 'during a read round, a follower commits up to min(leaderCommit, its own last index)',
     replaces: {
-      HandleAppendEntriesRequest: altered(
+      HandleAppendEntriesRequest: mapStep(
         HandleAppendEntriesRequest,
         ({ server, effects }, { currentTerm }, { m }) => {
           if (m.type !== 'AppendEntriesRequest') return { server, effects }
@@ -51,8 +53,10 @@ export const readIndexMutants: readonly Mutant[] = [
       ),
     },
   }),
-  fromBug(30, {
+  defineMutant({
     name: 'AnswerOfAnEarlierTermConfirms',
+    catalogNumber: 43,
+    describe: 'a response from an earlier term confirms the current read round',
     section,
     options,
     replaces: {
@@ -62,8 +66,10 @@ export const readIndexMutants: readonly Mutant[] = [
       ),
     },
   }),
-  fromBug(31, {
+  defineMutant({
     name: 'ReadsBeforeItsTermIsCommitted',
+    catalogNumber: 42,
+    describe: 'a leader serves reads before it has committed an entry from its own term',
     section,
     options,
     replaces: {
@@ -80,8 +86,10 @@ export const readIndexMutants: readonly Mutant[] = [
       },
     },
   }),
-  fromBug(32, {
+  defineMutant({
     name: 'AnswerToAnEarlierRoundConfirms',
+    catalogNumber: 43,
+    describe: 'a response from an earlier read round confirms the current round',
     section,
     options,
     replaces: {
@@ -90,13 +98,14 @@ export const readIndexMutants: readonly Mutant[] = [
       ),
     },
   }),
-  other({
+  defineMutant({
     name: 'AcksKeptForTheNextRound',
+    catalogNumber: 43,
     section,
     options,
-    describe: 'who confirmed a round is taken to have confirmed the next one',
+    describe: 'a leader carries the confirmations of one read round over to the next',
     replaces: {
-      BeginReadRound: altered(BeginReadRound, (step, { role: before }) => {
+      BeginReadRound: mapStep(BeginReadRound, (step, { role: before }) => {
         const { role } = step.server
         if (role._tag !== 'Leader' || before._tag !== 'Leader') return step
         return {
@@ -106,17 +115,17 @@ export const readIndexMutants: readonly Mutant[] = [
       }),
     },
   }),
-  other({
+  defineMutant({
     name: 'RoundOfAnEarlierTermConfirmed',
+    catalogNumber: 43,
     section,
     options,
-    describe:
-      'a server answers a request of an earlier term in its own, with the round of the request',
+    describe: 'a server echoes the read round of a request from an earlier term',
     replaces: {
-      HandleAppendEntriesRequest: altered(
+      HandleAppendEntriesRequest: mapStep(
         HandleAppendEntriesRequest,
         (step, _before, { m: request }) =>
-          sending(step, (m) =>
+          mapMessages(step, (m) =>
             m.type === 'AppendEntriesResponse' && request.type === 'AppendEntriesRequest'
               ? { ...m, readRound: request.readRound }
               : m,
@@ -124,11 +133,12 @@ export const readIndexMutants: readonly Mutant[] = [
       ),
     },
   }),
-  other({
+  defineMutant({
     name: 'ReadsConfirmedByHalf',
+    catalogNumber: 53,
     section,
     options,
-    describe: 'a leader serves reads that half of the cluster has confirmed',
+    describe: 'a leader serves reads that half of the servers, rounded down, have confirmed',
     replaces: {
       ServeRead: (constants, s, argument) => {
         if (s.role._tag !== 'Leader' || s.role.readIndex === 0) return none
@@ -143,36 +153,38 @@ export const readIndexMutants: readonly Mutant[] = [
 
 const breaks = 'application' as const
 
-const answering = (
-  change: (answer: Effect & { readonly _tag: 'AnswerRead' }) => readonly Effect[],
+const mapReadResponse = (
+  change: (response: Effect & { readonly _tag: 'AnswerRead' }) => readonly Effect[],
 ) =>
   withEffects(ServeRead, (effects) =>
     effects.flatMap((effect) => (effect._tag === 'AnswerRead' ? change(effect) : [effect])),
   )
 
-/** In these the rounds are right; only the effects tell. */
-export const answerMutants: readonly Mutant[] = [
-  other({
+/** Mutants that track read rounds correctly, so only the effects reveal their bugs. */
+export const readResponseMutants: readonly Mutant[] = [
+  defineMutant({
     name: 'ReadsAreNotAnswered',
     section,
     options,
-    describe: 'a round of reads ends, and nobody is answered',
+    describe: 'a leader completes a read round without responding to the reads',
     breaks,
-    replaces: { ServeRead: answering(() => []) },
+    replaces: { ServeRead: mapReadResponse(() => []) },
   }),
-  other({
+  defineMutant({
     name: 'AnswersAnotherRound',
     section,
     options,
-    describe: 'the reads of the round before are answered, not those of the present one',
+    describe: 'a leader responds to the reads of the previous round instead of the current round',
     breaks,
-    replaces: { ServeRead: answering((answer) => [{ ...answer, round: answer.round - 1 }]) },
+    replaces: {
+      ServeRead: mapReadResponse((response) => [{ ...response, round: response.round - 1 }]),
+    },
   }),
-  other({
+  defineMutant({
     name: 'AnswersWhenTheRoundBegins',
     section,
     options,
-    describe: 'reads are answered as soon as their round begins, and again when it is confirmed',
+    describe: 'a leader responds to reads when their round starts, and again when it is confirmed',
     breaks,
     replaces: {
       BeginReadRound: withEffects(BeginReadRound, (effects, { commitIndex }) => [

@@ -1,52 +1,56 @@
-/** Section 5.5 done wrong: what a server knows after a crash. */
+/** Mutants of crash recovery (§5.5). */
 import { diskOf, initialServer, recover } from '../../src/raft/Disk.ts'
 import { Restart } from '../../src/raft/Restart.ts'
 import { taken } from '../../src/raft/Rule.ts'
-import { fromBug, other } from './define.ts'
+import { defineMutant } from './define.ts'
 import type { Mutant } from './Mutant.ts'
-import { altered, withRole } from './patch.ts'
+import { mapStep, withRole } from './patch.ts'
 
 export const restartMutants: readonly Mutant[] = [
-  fromBug(34, {
+  defineMutant({
     name: 'WipedServerRejoins',
+    catalogNumber: 55,
+    describe: 'a server loses all its persistent state and rejoins under its old ID',
     section: '5.5',
     replaces: { Restart: (constants, s) => taken(initialServer(constants, s.id), []) },
   }),
-  fromBug(36, {
+  defineMutant({
     name: 'VoteForgottenAtRestart',
+    catalogNumber: 8,
     section: '5.5',
-    describe: 'a server restarts without the vote that it gave in its term, and may give another',
+    describe: 'a server loses votedFor when it restarts',
     replaces: {
       Restart: (constants, s) =>
         taken(recover(constants, s.id, { ...diskOf(constants, s), votedFor: null }), []),
     },
   }),
-  other({
+  defineMutant({
     name: 'TermForgottenAtRestart',
+    catalogNumber: 8,
     section: '5.5',
-    describe: 'a server restarts in term 0, with its vote and its log',
+    describe: 'a server restarts in term 0 but keeps votedFor and its log',
     replaces: {
       Restart: (constants, s) =>
         taken(recover(constants, s.id, { ...diskOf(constants, s), currentTerm: 0 }), []),
     },
   }),
-  other({
+  defineMutant({
     name: 'LeaderRestartsAsLeader',
     section: '5.5',
-    describe: 'a leader that restarts goes on leading its term',
+    describe: 'a leader is still the leader after it restarts',
     replaces: {
-      Restart: altered(Restart, (step, { role }) =>
+      Restart: mapStep(Restart, (step, { role }) =>
         role._tag === 'Leader' ? withRole(step, role) : step,
       ),
     },
   }),
-  other({
+  defineMutant({
     name: 'AppliedSurvivesTheStateMachine',
+    catalogNumber: 46,
     section: '5.5',
-    seenIn: 'the errata of Ongaro’s dissertation',
-    describe: 'lastApplied survives a restart although the state machine does not',
+    describe: 'lastApplied survives a restart, but the state machine does not',
     replaces: {
-      Restart: altered(Restart, ({ server, effects }, { commitIndex, lastApplied }) => ({
+      Restart: mapStep(Restart, ({ server, effects }, { commitIndex, lastApplied }) => ({
         server: { ...server, commitIndex, lastApplied },
         effects,
       })),

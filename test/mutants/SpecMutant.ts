@@ -1,30 +1,33 @@
+import type { CatalogNumber } from '../../src/adapter/gallery/Catalog.ts'
 import type { Options } from '../../src/raft/Server.ts'
-import type { Section } from './Mutant.ts'
+import type { PaperSection } from './Mutant.ts'
 
 /**
- * The specification with one passage changed. `conform` must see it, since the core has the right
- * rule; and where it is a conjunct that a property of Figure 3 rests on, exploring the specification
- * must break that property, by name.
+ * The specification with one passage changed. `conform` must detect the change, because the core
+ * still has the correct rule. If a safety property depends on the passage, the model checker must
+ * also find a violation of that property.
  */
 export interface SpecMutant {
-  /** Unique, in the style of an action's name. */
+  /** A unique name in PascalCase. */
   readonly name: string
-  /** What is wrong, in one sentence. */
+  /** The number of the mutant's bug in the catalog. Absent if the bug is not cataloged. */
+  readonly catalogNumber?: CatalogNumber
+  /** A description of the bug, as one lowercase sentence without a final period. */
   readonly describe: string
-  readonly section: Section
-  /** A file of `spec/`, `LeaderElection.tla` for one. */
+  readonly section: PaperSection
+  /** The name of a file in `spec/`, such as `LeaderElection.tla`. */
   readonly module: string
-  /** What is replaced: it must occur in the module exactly once. */
+  /** The text to replace. It must occur exactly once in the module. */
   readonly passage: string
   readonly replacement: string
-  /** Without which it shows nowhere. */
+  /** The options that must be set for the change to have any effect. */
   readonly options?: Partial<Options>
-  /** What exploring it must break, in a model that checks properties; absent if nothing. */
+  /** The violation that the model checker must find. Absent if no violation is expected. */
   readonly breaks?: {
     readonly property: string
-    /** A model of `spec/models/expected.json`. */
+    /** The name of a model in `spec/models/expected.json`. */
     readonly model: string
-    /** Length of the shortest run to the violation, in states, as TLC counts it. */
+    /** The number of states in the shortest counterexample, including the initial state. */
     readonly depth: number
   }
 }

@@ -1,20 +1,21 @@
-/** Section 5.1 done wrong. */
+/** Mutants of term handling (§5.1). */
 import { none } from 'fp-ts/lib/Option.js'
 import { persist } from '../../src/raft/Effect.ts'
 import { taken } from '../../src/raft/Rule.ts'
 import { follower } from '../../src/raft/Server.ts'
 import { UpdateTerm } from '../../src/raft/Terms.ts'
-import { other } from './define.ts'
+import { defineMutant } from './define.ts'
 import type { Mutant } from './Mutant.ts'
-import { altered, onlyIf, withoutPersist, withRole } from './patch.ts'
+import { mapStep, onlyIf, withoutPersist, withRole } from './patch.ts'
 
 export const termMutants: readonly Mutant[] = [
-  other({
+  defineMutant({
     name: 'VoteOfTheOldTermKept',
+    catalogNumber: 3,
     section: '5.1',
-    describe: 'a server takes its vote of the old term into the new one',
+    describe: 'a server keeps votedFor when it adopts a higher term',
     replaces: {
-      UpdateTerm: altered(UpdateTerm, ({ server, effects }, { votedFor }) => ({
+      UpdateTerm: mapStep(UpdateTerm, ({ server, effects }, { votedFor }) => ({
         server: { ...server, votedFor },
         effects: [
           persist({ currentTerm: server.currentTerm, votedFor }),
@@ -23,28 +24,29 @@ export const termMutants: readonly Mutant[] = [
       })),
     },
   }),
-  other({
+  defineMutant({
     name: 'LeaderOfAnOldTermLeadsOn',
+    catalogNumber: 3,
     section: '5.1',
-    describe: 'a leader adopts a higher term and remains leader, now of a term it never won',
+    describe: 'a leader adopts a higher term without stepping down',
     replaces: {
-      UpdateTerm: altered(UpdateTerm, (step, { role }) =>
+      UpdateTerm: mapStep(UpdateTerm, (step, { role }) =>
         role._tag === 'Leader' ? withRole(step, role) : step,
       ),
     },
   }),
-  other({
+  defineMutant({
     name: 'TermOfResponsesIgnored',
+    catalogNumber: 21,
     section: '5.1',
-    seenIn: 'hashicorp/raft 666',
-    describe: 'a leader whose AppendEntries is refused for its term does not step down',
+    describe: 'a leader ignores a higher term in an AppendEntries response',
     replaces: { UpdateTerm: onlyIf(UpdateTerm, (_s, { m }) => m.type !== 'AppendEntriesResponse') },
   }),
-  other({
+  defineMutant({
     name: 'TermGoesBack',
+    catalogNumber: 51,
     section: '5.1',
-    seenIn: 'NuRaft 407',
-    describe: 'a server adopts the term of any message that is not of its own, a lower one too',
+    describe: 'a server adopts the term of any message, even if that term is lower than its own',
     replaces: {
       UpdateTerm: (_constants, s, { m }) => {
         if (m.term === s.currentTerm) return none

@@ -1,38 +1,39 @@
-/** Every check of every mutant, in the order in which they are told. */
-import { makeMachines, seenByCheck } from './hunt.ts'
-import { shownBy } from './shownBy.ts'
+/** Lists every check of every mutant, in reporting order. */
+import { makeSpecCache, killByCheck } from './hunt.ts'
+import { killedBy } from './shownBy.ts'
 import { baseModels } from '../spec/loadModel.ts'
-import { judgeMutants, seenByTest } from './judges.ts'
-import { editOf, type Fate, makeModels, seenByConform, seenByExplore } from './kill.ts'
-import { anywhere } from './Mutant.ts'
+import { checkerMutants, killByTest } from './judges.ts'
+import { editOf, type MutantResult, makeModels, killByConform, killByExplore } from './kill.ts'
+import { noRequirements } from './Mutant.ts'
 import { mutants } from './mutants.ts'
 import { specMutants } from './spec.ts'
 
 export interface Check {
   readonly mutant: string
-  /** The number of the bug in `bugs.ts`, or what is wrong with the specification. */
+  /** The kind of mutant, followed by the catalog number if a core mutant has one. */
   readonly of: string
-  /** `check` alone may miss a mutant: it sees no more than what is logged. */
+  /** The detection method. Only `check` may miss a mutant, because it sees only logged fields. */
   readonly by: 'conform' | 'explore' | 'check' | 'test'
-  readonly run: () => Promise<Fate>
+  readonly run: () => Promise<MutantResult>
 }
 
-const rightModels = makeModels()
-const machines = { made: undefined as ReturnType<typeof makeMachines> | undefined }
+const correctModels = makeModels()
+const machines = { made: undefined as ReturnType<typeof makeSpecCache> | undefined }
 
 const ruleChecks: readonly Check[] = mutants.flatMap((mutant): readonly Check[] => {
-  const { name, number, replaces } = mutant
-  const common = { mutant: name, of: number === null ? 'rule' : `rule, bug ${String(number)}` }
+  const { name, catalogNumber, replaces } = mutant
+  const of = catalogNumber === undefined ? 'rule' : `rule, bug ${String(catalogNumber)}`
+  const common = { mutant: name, of }
   return [
     {
       ...common,
       by: 'conform',
-      run: () => seenByConform(rightModels, mutant, replaces, baseModels(), shownBy.rules[name]),
+      run: () => killByConform(correctModels, mutant, replaces, baseModels(), killedBy.rules[name]),
     },
     {
       ...common,
       by: 'check',
-      run: async () => seenByCheck(await (machines.made ??= makeMachines()), mutant, replaces),
+      run: async () => killByCheck(await (machines.made ??= makeSpecCache()), mutant, replaces),
     },
   ]
 })
@@ -43,23 +44,23 @@ const specChecks: readonly Check[] = specMutants.flatMap((mutant): readonly Chec
     ...common,
     by: 'conform',
     run: () =>
-      seenByConform(
+      killByConform(
         makeModels(editOf(mutant)),
-        { ...anywhere, options: mutant.options ?? {} },
+        { ...noRequirements, options: mutant.options ?? {} },
         {},
         baseModels(),
-        shownBy.specification[mutant.name],
+        killedBy.specification[mutant.name],
       ),
   }
   if (mutant.breaks === undefined) return [compared]
-  return [compared, { ...common, by: 'explore', run: () => seenByExplore(mutant) }]
+  return [compared, { ...common, by: 'explore', run: () => killByExplore(mutant) }]
 })
 
-const judgeChecks = judgeMutants.map((mutant): Check => ({
+const checkerChecks = checkerMutants.map((mutant): Check => ({
   mutant: mutant.name,
-  of: 'judge',
+  of: 'checker',
   by: 'test',
-  run: () => seenByTest(mutant),
+  run: () => killByTest(mutant),
 }))
 
-export const checks: readonly Check[] = [...ruleChecks, ...specChecks, ...judgeChecks]
+export const checks: readonly Check[] = [...ruleChecks, ...specChecks, ...checkerChecks]

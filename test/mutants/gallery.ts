@@ -1,4 +1,4 @@
-/** For each bug of the gallery, the cores that have it. */
+/** Provides one or more faulty cores for each entry of the bug gallery. */
 import { gallery } from '../../src/adapter/gallery/Gallery.ts'
 import type { Rules } from '../../src/raft/Actions.ts'
 import { HandleInstallSnapshotRequest, TakeSnapshot } from '../../src/raft/Compaction.ts'
@@ -10,16 +10,16 @@ import type { Server } from '../../src/raft/Server.ts'
 import { configurationOf, configurationUpTo } from '../../src/raft/ServerConfiguration.ts'
 import { AddServer } from '../../src/raft/SingleServerChanges.ts'
 import { isQuorum } from '../../src/raft/Quorum.ts'
-import type { CoreAdapter } from '../adapter/coreAdapter.ts'
+import type { CoreAdapterOptions } from '../adapter/coreAdapter.ts'
 import { electedIf } from './LeaderElection.ts'
 import { commitsIf } from './Membership.ts'
 import { mutants } from './mutants.ts'
-import { accepts, altered, mistaken, withRole } from './patch.ts'
+import { accepts, mapStep, withAlteredState, withRole } from './patch.ts'
 
-export type Wrong = Omit<CoreAdapter, 'grain'>
+export type FaultyCore = Omit<CoreAdapterOptions, 'grain'>
 
-/** Mutants that have the bug of a row of another name. */
-export const rowOf: Readonly<Record<string, string>> = {
+/** Maps a mutant to its gallery entry if the two have different names. */
+export const GALLERY_ENTRY_OF: Readonly<Record<string, string>> = {
   ServerAddedBeforeItsTermIsCommitted: 'ChangeBeforeItsTermIsCommitted',
   ServerRemovedBeforeItsTermIsCommitted: 'ChangeBeforeItsTermIsCommitted',
   ExecutesWhateverComes: 'NewLeaderExecutesAgain',
@@ -27,28 +27,28 @@ export const rowOf: Readonly<Record<string, string>> = {
   VoteNotOnDisk: 'VoteForgottenAtRestart',
 }
 
-const votingBy = (logOf: (s: Server) => Server['log']): Rules => ({
-  HandleRequestVoteRequest: mistaken(
+const voteWithLog = (logOf: (s: Server) => Server['log']): Rules => ({
+  HandleRequestVoteRequest: withAlteredState(
     HandleRequestVoteRequest,
     (s) => ({ ...s, log: logOf(s) }),
     ({ log }) => ({ log }),
   ),
 })
 
-/** The bugs that no mutant has, or not by itself. */
-const others: Readonly<Record<string, Wrong>> = {
+/** Injected bugs for gallery entries that have no mutant, or whose mutant is not sufficient. */
+const extraFaults: Readonly<Record<string, FaultyCore>> = {
   TermTakenInTheMiddleOfAStep: {
     interrupted: (before) => ({
-      ClientRequest: mistaken(
+      ClientRequest: withAlteredState(
         ClientRequest,
         (s) => ({ ...s, role: before.role }),
         ({ role }) => ({ role }),
       ),
     }),
   },
-  VoteByAnOldEndOfTheLog: { interrupted: ({ log }) => votingBy(() => log) },
-  VoteByAnEmptyLog: { rules: votingBy(({ log }) => (log.entry === null ? emptyLog : log)) },
-  // The mutant of this name lists a voter twice, which the core's own count does not heed.
+  VoteByAnOldEndOfTheLog: { interrupted: ({ log }) => voteWithLog(() => log) },
+  VoteByAnEmptyLog: { rules: voteWithLog(({ log }) => (log.entry === null ? emptyLog : log)) },
+  // The mutant of this name records a voter twice, but the core's quorum check ignores duplicates.
   VotesCountedByReply: {
     rules: {
       BecomeLeader: electedIf((constants, s, votes) =>
@@ -61,7 +61,7 @@ const others: Readonly<Record<string, Wrong>> = {
   },
   CommitIndexFallsToTheRequest: {
     rules: {
-      HandleAppendEntriesRequest: altered(HandleAppendEntriesRequest, (step, before, { m }) => {
+      HandleAppendEntriesRequest: mapStep(HandleAppendEntriesRequest, (step, before, { m }) => {
         if (
           m.type !== 'AppendEntriesRequest' ||
           !accepts(step) ||
@@ -73,7 +73,7 @@ const others: Readonly<Record<string, Wrong>> = {
       }),
     },
   },
-  // The core has no configuration beside its log that could be wrong: this one only shows one.
+  // The core derives its configuration from the log, so this variant only reports a wrong one.
   ChangeMadeAgainWhenApplied: {
     show: (state, s) => {
       const applied = configurationUpTo(s, s.lastApplied)
@@ -107,7 +107,7 @@ const others: Readonly<Record<string, Wrong>> = {
   },
   AnswerFromBeforeTheRemovalCounts: {
     rules: {
-      AddServer: altered(AddServer, (step, { role }, { j }) =>
+      AddServer: mapStep(AddServer, (step, { role }, { j }) =>
         role._tag === 'Leader'
           ? withRole(step, { ...role, matchIndex: { ...role.matchIndex, [j]: 0 } })
           : step,
@@ -116,32 +116,37 @@ const others: Readonly<Record<string, Wrong>> = {
   },
   ChunkCommits: {
     rules: {
-      HandleInstallSnapshotRequest: altered(HandleInstallSnapshotRequest, ({ server, effects }) => {
-        const told = Math.min(server.incoming?.lastIncludedIndex ?? 0, server.log.length)
-        return { server: { ...server, commitIndex: Math.max(server.commitIndex, told) }, effects }
+      HandleInstallSnapshotRequest: mapStep(HandleInstallSnapshotRequest, ({ server, effects }) => {
+        const claimed = Math.min(server.incoming?.lastIncludedIndex ?? 0, server.log.length)
+        return {
+          server: { ...server, commitIndex: Math.max(server.commitIndex, claimed) },
+          effects,
+        }
       }),
     },
   },
   CrashInCompactionLosesTheLog: {
     rules: {
-      TakeSnapshot: altered(TakeSnapshot, ({ server, effects }) => {
+      TakeSnapshot: mapStep(TakeSnapshot, ({ server, effects }) => {
         if (server.stored.length > 0) return { server, effects }
         const keep = server.snapshot.lastIncludedIndex
-        const anew = [[], toEntries(server.log)].map((append) => persist({ log: { keep, append } }))
-        return { server, effects: [...effects, ...anew] }
+        const rewrite = [[], toEntries(server.log)].map((append) =>
+          persist({ log: { keep, append } }),
+        )
+        return { server, effects: [...effects, ...rewrite] }
       }),
     },
   },
 }
 
-/** Each wrong core, with the name of its bug in the gallery. */
-export const wrongCores: readonly {
+/** Every faulty core, with the name of the gallery entry that must detect it. */
+export const faultyCores: readonly {
   readonly name: string
   readonly bug: string
-  readonly core: Wrong
+  readonly core: FaultyCore
 }[] = gallery.flatMap(({ name: bug }) => {
-  const other = others[bug]
-  const own = mutants.filter(({ name }) => (rowOf[name] ?? name) === bug)
+  const other = extraFaults[bug]
+  const own = mutants.filter(({ name }) => (GALLERY_ENTRY_OF[name] ?? name) === bug)
   if (own.length === 0) return other ? [{ name: bug, bug, core: other }] : []
   return own.map(({ name, replaces }) => ({
     name,

@@ -1,30 +1,30 @@
 import test from 'ava'
 import { Timeout } from '../../src/raft/LeaderElection.ts'
-import { makeMachines, SEEDS, seenByCheck } from './hunt.ts'
-import { anywhere } from './Mutant.ts'
+import { makeSpecCache, SEEDS, killByCheck } from './hunt.ts'
+import { noRequirements } from './Mutant.ts'
 import { mutants } from './mutants.ts'
 
-const machines = await makeMachines()
+const specs = await makeSpecCache()
 
-test('rules that are not wrong are seen in no trace, and none is undecided', (t) => {
-  t.deepEqual(seenByCheck(machines, anywhere, {}), {
+test('every simulated trace of the correct rules conforms', (t) => {
+  t.deepEqual(killByCheck(specs, noRequirements, {}), {
     _tag: 'Survived',
-    what: `in ${String(SEEDS)} traces`,
+    detail: `in ${String(SEEDS)} traces`,
   })
 })
 
-test('a wrong rule is seen, and it is said in which trace and line', (t) => {
+test('a faulty rule is detected, and the result names the seed and the trace line', (t) => {
   const Wrong: typeof Timeout = (c, s, a) => Timeout(c, { ...s, currentTerm: 7 }, a)
-  t.deepEqual(seenByCheck(machines, anywhere, { Timeout: Wrong }), {
+  t.deepEqual(killByCheck(specs, noRequirements, { Timeout: Wrong }), {
     _tag: 'Killed',
     model: 'seed 1',
     depth: 2,
-    what: 'no step of the specification',
+    detail: 'no action of the specification matches',
   })
 })
 
-/** Of each section one that needs more than a single step to show. */
-const seen = [
+/** Mutants from several sections of the paper whose bugs take more than one step to appear. */
+const multiStep = [
   'TwoVotesInOneTerm',
   'VoteWithoutLogCheck',
   'ConflictStays',
@@ -35,17 +35,17 @@ const seen = [
   'EntriesNotOnDisk',
 ]
 
-for (const name of seen) {
-  test(`${name} is seen in a trace`, (t) => {
+for (const name of multiStep) {
+  test(`${name} is detected in a simulated trace`, (t) => {
     const mutant = mutants.find((each) => each.name === name)
-    if (mutant === undefined) throw new Error(`there is no mutant ${name}`)
-    t.is(seenByCheck(machines, mutant, mutant.replaces)._tag, 'Killed')
+    if (mutant === undefined) throw new Error(`unknown mutant ${name}`)
+    t.is(killByCheck(specs, mutant, mutant.replaces)._tag, 'Killed')
   })
 }
 
-test('what is handed to the state machine is not logged, so that no trace shows it', (t) => {
+test('traces do not reveal mutants that only apply entries or respond to clients incorrectly', (t) => {
   const applying = mutants.filter(({ breaks }) => breaks === 'application')
   t.is(applying.length, 8)
   for (const mutant of applying)
-    t.is(seenByCheck(machines, mutant, mutant.replaces, 3)._tag, 'Survived')
+    t.is(killByCheck(specs, mutant, mutant.replaces, 3)._tag, 'Survived')
 })

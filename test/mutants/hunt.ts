@@ -1,38 +1,41 @@
 /**
- * Is a mutant seen from outside? A cluster that runs the wrong rules is simulated, with every fault,
- * and `check` is given its trace. What a mutant does to the disk shows only after a crash, and what
- * it hands to the state machine is not logged: not each mutant can be seen in this way.
+ * Tests whether trace validation detects a mutant. Simulates a cluster that runs the faulty rules
+ * with fault injection, and checks the resulting traces. Some mutants cannot be detected this way,
+ * because incorrect writes appear only after a crash and Apply effects are not logged.
  */
 import { createChecker } from '../../src/check/Checker.ts'
-import { raftMachines } from '../../src/check/RaftMachine.ts'
+import { createSpecCache } from '../../src/check/RaftMachine.ts'
 import type { Rules } from '../../src/raft/Actions.ts'
 import { type Options, optionsNamed } from '../../src/raft/Server.ts'
 import { plural } from '../../src/report/Figures.ts'
-import { type Config, defaultConfig } from '../../src/sim/Config.ts'
+import { type SimulationConfig, defaultConfig } from '../../src/sim/Config.ts'
 import { headerOf, simulate } from '../../src/sim/Simulation.ts'
 import type { CompiledSpec } from '../../src/tla/Tla.ts'
 import type { TraceHeader, TraceLine } from '../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../src/check/raftSpecification.ts'
-import type { Fate } from './kill.ts'
-import type { Wanted } from './Mutant.ts'
+import type { MutantResult } from './kill.ts'
+import type { RequiredOptions } from './Mutant.ts'
 
-/** The specification for the cluster of a header: compiled once for all with the same constants. */
-type MachineFor = (header: TraceHeader) => CompiledSpec
+/** Returns the compiled specification for a trace header. Results are cached by constants. */
+type SpecForHeader = (header: TraceHeader) => CompiledSpec
 
-export const makeMachines = async (): Promise<MachineFor> => raftMachines(await raftSpecification())
+export const makeSpecCache = async (): Promise<SpecForHeader> =>
+  createSpecCache(await raftSpecification())
 
-/** Traces of one mutant, and lines of each. */
+/** The number of traces to simulate per mutant. Each has at most LINES lines. */
 export const SEEDS = 20
 const LINES = 400
 
-/** Where the membership may change, servers join three voters, a few times in a trace. */
+/** Returns the cluster size. With membership changes, three of five servers start as voters. */
 const clusterOf = (seed: number, { JointConsensus, SingleServerChanges }: Partial<Options>) =>
   JointConsensus === true || SingleServerChanges === true
     ? { servers: 5, voters: 3, changes: 3 }
     : { servers: seed % 5 === 0 ? 5 : 3, voters: 5, changes: 0 }
 
-/** Under every fault, with the first options in turn. */
-export const configOf = (seed: number, { options }: Wanted): Config => ({
+/**
+ * Returns a simulation with every kind of fault. The seed also varies ConflictHint and LeaderNoOp.
+ */
+export const configOf = (seed: number, { options }: RequiredOptions): SimulationConfig => ({
   ...defaultConfig,
   ...clusterOf(seed, options),
   transfers: options.LeadershipTransfer === true ? 3 : 0,
@@ -43,7 +46,7 @@ export const configOf = (seed: number, { options }: Wanted): Config => ({
   crash: 0.03,
   requests: 60,
   partition: 0.005,
-  policy: { maxEntries: seed % 4 === 0 ? 1 : 16, maxPieces: 1 },
+  policy: { maxEntries: seed % 4 === 0 ? 1 : 16, maxChunks: 1 },
   options: {
     ...optionsNamed([]),
     ConflictHint: seed % 2 === 0,
@@ -52,9 +55,11 @@ export const configOf = (seed: number, { options }: Wanted): Config => ({
   },
 })
 
-/** The lines until the run ends, or the core throws: a server that panics logs nothing more. */
-export function* linesOf(config: Config, wrong: Rules): Generator<TraceLine> {
-  const run = simulate(config, wrong)
+/**
+ * Yields trace lines until the simulation ends or the core throws, as a real server would panic.
+ */
+export function* linesOf(config: SimulationConfig, faulty: Rules): Generator<TraceLine> {
+  const run = simulate(config, faulty)
   for (;;) {
     let next: ReturnType<typeof run.next>
     try {
@@ -67,39 +72,44 @@ export function* linesOf(config: Config, wrong: Rules): Generator<TraceLine> {
   }
 }
 
-/** What became of one trace. */
-type End = Fate | { readonly _tag: 'Undecided' }
+/** The result of checking one trace. */
+type TraceResult = MutantResult | { readonly _tag: 'Undecided' }
 
-const tryTrace = (machines: MachineFor, config: Config, wrong: Rules): End => {
+const tryTrace = (specs: SpecForHeader, config: SimulationConfig, faulty: Rules): TraceResult => {
   const header = headerOf(config, { name: 'mutant' })
-  const checker = createChecker(machines(header), header)
+  const checker = createChecker(specs(header), header)
   let number = 1
-  for (const line of linesOf(config, wrong)) {
+  for (const line of linesOf(config, faulty)) {
     number += 1
     const verdict = checker.line(line, number)
     if (verdict?.verdict === 'undecided') return { _tag: 'Undecided' }
     if (verdict?.verdict !== 'diverges') continue
     const { property } = verdict.divergence
-    const what =
-      property === undefined ? 'no step of the specification' : `${property.property} is violated`
-    return { _tag: 'Killed', model: `seed ${String(config.seed)}`, depth: number, what }
+    const detail =
+      property === undefined
+        ? 'no action of the specification matches'
+        : `${property.property} is violated`
+    return { _tag: 'Killed', model: `seed ${String(config.seed)}`, depth: number, detail }
   }
-  return { _tag: 'Survived', what: '' }
+  return { _tag: 'Survived', detail: '' }
 }
 
-/** What `check` sees of wrong rules in simulated traces: the first seed that shows it. */
-export const seenByCheck = (
-  machines: MachineFor,
-  wanted: Wanted,
-  wrong: Rules,
+/**
+ * Checks one simulated trace per seed. Returns 'Killed' with the first seed and line that do not
+ * conform, or 'Survived' if there is none.
+ */
+export const killByCheck = (
+  specs: SpecForHeader,
+  wanted: RequiredOptions,
+  faulty: Rules,
   seeds = SEEDS,
-): Fate => {
-  let undecided = 0
+): MutantResult => {
+  let inconclusive = 0
   for (let seed = 1; seed <= seeds; seed++) {
-    const end = tryTrace(machines, configOf(seed, wanted), wrong)
+    const end = tryTrace(specs, configOf(seed, wanted), faulty)
     if (end._tag === 'Killed') return end
-    if (end._tag === 'Undecided') undecided += 1
+    if (end._tag === 'Undecided') inconclusive += 1
   }
-  const limits = undecided === 0 ? '' : `, ${String(undecided)} of them undecided`
-  return { _tag: 'Survived', what: `in ${plural(seeds, 'trace')}${limits}` }
+  const limits = inconclusive === 0 ? '' : `, ${String(inconclusive)} of them inconclusive`
+  return { _tag: 'Survived', detail: `in ${plural(seeds, 'trace')}${limits}` }
 }

@@ -1,24 +1,24 @@
 /**
- * Who judges can be wrong too: a check that is left out of the comparison or of `check`, and the test
- * that notices. The line is changed in a copy of what was compiled, so that nothing else is touched.
+ * Mutants of the checkers themselves. Each weakens one check in `conform` or `check` and names the
+ * test that must fail as a result. The change is applied to a temporary copy of the build.
  */
 import { execFile } from 'node:child_process'
 import { cp, readFile, symlink, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
-import { inTemporaryFolder } from '../../scripts/running/Process.ts'
+import { withTemporaryDirectory } from '../../scripts/running/Process.ts'
 import { replaceOnce } from '../oracles/Variant.ts'
-import type { Fate } from './kill.ts'
+import type { MutantResult } from './kill.ts'
 
-export interface JudgeMutant {
+export interface CheckerMutant {
   readonly name: string
-  /** Below `src`, without its ending. */
+  /** The path relative to `src`, without the extension. */
   readonly file: string
-  /** It must occur in the compiled file exactly once. */
+  /** The text to replace. It must occur exactly once in the compiled file. */
   readonly passage: string
   readonly replacement: string
-  /** The file of the test below `test`, and the name of the test that must fail. */
+  /** The path relative to `test` and the title of the test that must fail. */
   readonly test: readonly [file: string, name: string]
 }
 
@@ -26,10 +26,10 @@ const OBSERVATION = 'check/observed/Observation'
 const PROPERTIES = 'check/known/Properties'
 const snapshots = [
   OBSERVATION,
-  'of a snapshot its term is compared, and each part of its sessions and its state',
+  'snapshot comparison covers the term, session fields and state machine state',
 ] as const
 
-export const judgeMutants: readonly JudgeMutant[] = [
+export const checkerMutants: readonly CheckerMutant[] = [
   {
     name: 'SeveralPersists',
     file: 'conform/transitions/CoreRules',
@@ -37,7 +37,7 @@ export const judgeMutants: readonly JudgeMutant[] = [
     replacement: 'persists > 9',
     test: [
       'conform/transitions/conform',
-      'a rule that persists twice is found, though the disk is right',
+      'detects a rule that persists twice, even if the disk ends up correct',
     ],
   },
   {
@@ -47,7 +47,7 @@ export const judgeMutants: readonly JudgeMutant[] = [
     replacement: 'if (false)',
     test: [
       'conform/transitions/conform',
-      'a server that restarts otherwise than from its disk is found',
+      'detects a Restart rule that disagrees with recovery from disk',
     ],
   },
   {
@@ -57,17 +57,17 @@ export const judgeMutants: readonly JudgeMutant[] = [
     replacement: 'stored: []',
     test: [
       'conform/transitions/conform',
-      'a write that never begins is found, though what is on disk is right',
+      'detects a rule that never starts its asynchronous write',
     ],
   },
   {
     name: 'InternalMayChangeNothing',
     file: 'conform/transitions/Comparison',
-    passage: "kind === 'internal' && sameRow(core, here)",
+    passage: "kind === 'internal' && sameRow(core, current)",
     replacement: 'false',
     test: [
       'conform/transitions/conform',
-      'an internal action that changes nothing is found, though both sides take it',
+      'detects an internal action that changes nothing, even if both sides agree',
     ],
   },
   {
@@ -103,23 +103,23 @@ export const judgeMutants: readonly JudgeMutant[] = [
     file: PROPERTIES,
     passage: 'committedIn < after.currentTerm',
     replacement: 'committedIn === after.currentTerm - 1',
-    test: [PROPERTIES, 'Leader Completeness: a leader of a later term without a committed entry'],
+    test: [PROPERTIES, 'Leader Completeness rejects a later leader that lacks a committed entry'],
   },
   {
     name: 'LogMatchingFrom',
     file: PROPERTIES,
     passage: 'commonLength(logs.before, logs.after) + 1',
     replacement: 'commonLength(logs.before, logs.after) + 2',
-    test: [PROPERTIES, 'Log Matching: the first entry that a log takes on is compared too'],
+    test: [PROPERTIES, 'Log Matching also checks the first newly appended entry'],
   },
   {
     name: 'RestartedForever',
     file: 'check/Checker',
-    passage: 'memory.mayHaveRestarted.delete(server)',
+    passage: 'checkerState.mayHaveRestarted.delete(server)',
     replacement: '',
     test: [
       'check/Checker',
-      'commitIndex may go back over a restart, and is held to its past again from there on',
+      'CommitIndexMonotonic is skipped on a restart and checked again afterward',
     ],
   },
   {
@@ -129,31 +129,39 @@ export const judgeMutants: readonly JudgeMutant[] = [
     replacement: 'true',
     test: [
       'check/storage',
-      'a log may have been written at once or entry by entry, and what is acknowledged tells',
+      'acknowledging one of two entries conforms only if they could have been written separately',
     ],
   },
 ]
 
 const root = fileURLToPath(new URL('../../../', import.meta.url))
 
-/** Whether the test fails by an assertion: what cannot be loaded has noticed nothing. */
-export const seenByTest = ({ file, passage, replacement, test }: JudgeMutant): Promise<Fate> =>
-  inTemporaryFolder(async (folder) => {
-    await cp(join(root, 'build'), join(folder, 'build'), { recursive: true })
+/**
+ * Runs the mutant's test against a patched copy of the build. Returns 'Killed' only if an assertion
+ * fails, because a module that fails to load says nothing about the test.
+ */
+export const killByTest = ({
+  file,
+  passage,
+  replacement,
+  test,
+}: CheckerMutant): Promise<MutantResult> =>
+  withTemporaryDirectory(async (directory) => {
+    await cp(join(root, 'build'), join(directory, 'build'), { recursive: true })
     for (const name of ['node_modules', 'package.json', 'spec', 'test', 'src'])
-      await symlink(join(root, name), join(folder, name))
-    const weakened = join(folder, 'build', 'src', `${file}.js`)
+      await symlink(join(root, name), join(directory, name))
+    const weakened = join(directory, 'build', 'src', `${file}.js`)
     await writeFile(weakened, replaceOnce(await readFile(weakened, 'utf8'), passage, replacement))
     const [testFile, name] = test
     const args = ['--tap', `build/test/${testFile}.test.js`, `--match=${name}`]
     const ava = join(root, 'node_modules', 'ava', 'entrypoints', 'cli.mjs')
     const output = await promisify(execFile)(process.execPath, [ava, ...args], {
-      cwd: folder,
+      cwd: directory,
     }).then(
       ({ stdout }) => stdout,
       (error: unknown) => String((error as { stdout?: unknown }).stdout),
     )
     return /^not ok [\s\S]*assertion: /m.test(output)
-      ? { _tag: 'Killed', model: testFile.replace(/.*\//, ''), depth: 1, what: name }
-      : { _tag: 'Survived', what: output.slice(-300) }
+      ? { _tag: 'Killed', model: testFile.replace(/.*\//, ''), depth: 1, detail: name }
+      : { _tag: 'Survived', detail: output.slice(-300) }
   })

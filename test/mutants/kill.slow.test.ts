@@ -1,50 +1,56 @@
 import test from 'ava'
 import { Timeout } from '../../src/raft/LeaderElection.ts'
 import { baseModels, moduleText } from '../spec/loadModel.ts'
-import { editOf, makeModels, seenByConform, seenByExplore } from './kill.ts'
-import { anywhere } from './Mutant.ts'
+import { editOf, makeModels, killByConform, killByExplore } from './kill.ts'
+import { noRequirements } from './Mutant.ts'
 import { specMutants } from './spec.ts'
 
-/** A small model with neither LeaderNoOp nor PreVote. */
+/** A small model with neither LeaderNoOp nor PreVote enabled. */
 const smallest = baseModels().filter(({ name }) => name === 'ConflictHint')
 
-test.serial('rules that are not wrong survive', async (t) => {
-  const fate = await seenByConform(makeModels(), anywhere, { Timeout }, smallest)
-  t.deepEqual(fate, { _tag: 'Survived', what: '' })
+test.serial('the correct rules survive', async (t) => {
+  const result = await killByConform(makeModels(), noRequirements, { Timeout }, smallest)
+  t.deepEqual(result, { _tag: 'Survived', detail: '' })
 })
 
-test.serial('a wrong rule is killed, and it is said where', async (t) => {
+test.serial('a faulty rule is killed, and the result names the model and the depth', async (t) => {
   const Wrong: typeof Timeout = (c, s, a) => Timeout(c, { ...s, currentTerm: 7 }, a)
-  const fate = await seenByConform(makeModels(), anywhere, { Timeout: Wrong }, smallest)
-  t.like(fate, { _tag: 'Killed', model: smallest[0]?.name, depth: 1 })
+  const result = await killByConform(makeModels(), noRequirements, { Timeout: Wrong }, smallest)
+  t.like(result, { _tag: 'Killed', model: smallest[0]?.name, depth: 1 })
 })
 
-test.serial('a mutant for which no model has the options survives', async (t) => {
-  const wanted = { ...anywhere, options: { ConflictHint: true, LeaderNoOp: true } }
-  const fate = await seenByConform(makeModels(), wanted, { Timeout }, smallest)
-  t.is(fate._tag, 'Survived')
+test.serial('a mutant survives if no model has the options that it requires', async (t) => {
+  const wanted = { ...noRequirements, options: { ConflictHint: true, LeaderNoOp: true } }
+  const result = await killByConform(makeModels(), wanted, { Timeout }, smallest)
+  t.is(result._tag, 'Survived')
 })
 
-test.serial('a change of the specification that breaks nothing survives both checks', async (t) => {
-  const harmless = {
-    name: 'Harmless',
-    describe: 'the same in other words',
-    section: '5.2',
-    module: 'LeaderElection.tla',
-    passage: '/\\ role[i] \\in {"Follower", "Candidate"}',
-    replacement: '/\\ role[i] # "Leader"',
-    breaks: { property: 'ElectionSafety', model: 'ElectionSafety', depth: 2 },
-  } as const
-  t.is((await seenByConform(makeModels(editOf(harmless)), anywhere, {}, smallest))._tag, 'Survived')
-  t.is((await seenByExplore(harmless))._tag, 'Survived')
-})
+test.serial(
+  'a harmless change to the specification survives both conform and explore',
+  async (t) => {
+    const harmless = {
+      name: 'Harmless',
+      describe: 'an equivalent condition',
+      section: '5.2',
+      module: 'LeaderElection.tla',
+      passage: '/\\ role[i] \\in {"Follower", "Candidate"}',
+      replacement: '/\\ role[i] # "Leader"',
+      breaks: { property: 'ElectionSafety', model: 'ElectionSafety', depth: 2 },
+    } as const
+    t.is(
+      (await killByConform(makeModels(editOf(harmless)), noRequirements, {}, smallest))._tag,
+      'Survived',
+    )
+    t.is((await killByExplore(harmless))._tag, 'Survived')
+  },
+)
 
-test('each mutant of the specification changes a passage that its module has exactly once', (t) => {
+test('the passage of each specification mutant occurs exactly once in its module', (t) => {
   for (const mutant of specMutants)
     t.notThrows(() => editOf(mutant)(mutant.module, moduleText(mutant.module)), mutant.name)
 })
 
-test('a mutant of the specification changes its own module, and nothing it has twice', (t) => {
+test('a specification mutant edits only its own module, and throws if its passage occurs twice', (t) => {
   for (const mutant of specMutants) {
     const edit = editOf(mutant)
     const { passage, replacement } = mutant

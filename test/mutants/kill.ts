@@ -1,7 +1,8 @@
 /**
- * Is a mutant seen? The model that showed it last is tried first, then all of them with growing
- * budgets, the smallest first, so that a mutant costs little where some model shows it early; one
- * that none shows has survived all of them whole.
+ * Tests whether `conform` and the model checker detect a mutant. Most mutants appear after a few
+ * states in some model, so the search uses iterative deepening: it tries all models, smallest
+ * first, with an increasing state budget. A mutant survives only after every model has been
+ * explored completely.
  */
 import { isLeft } from 'fp-ts/lib/Either.js'
 import { atomsOf } from '../../src/mapping/Atoms.ts'
@@ -14,7 +15,7 @@ import { OPTIONS } from '../../src/trace/RaftTrace.ts'
 import { checkingOnly, replaceOnce } from '../oracles/Variant.ts'
 import { explore } from '../../src/tla/Tla.ts'
 import { baseModels, configText, type Edit, loadModel, loadSafetyModel } from '../spec/loadModel.ts'
-import { anywhere, type Wanted } from './Mutant.ts'
+import { noRequirements, type RequiredOptions } from './Mutant.ts'
 import type { SpecMutant } from './SpecMutant.ts'
 
 interface ModelUnderTest {
@@ -24,22 +25,26 @@ interface ModelUnderTest {
   readonly leavesOut: readonly string[]
 }
 
-/** Where a mutant shows, and how deep. */
+/** Describes where a mutant was detected. */
 export interface Killed {
   readonly _tag: 'Killed'
-  /** The model, or the seed of the trace. */
+  /** The name of the model, or the seed of the simulated trace. */
   readonly model: string
-  /** States on the shortest run to it; of a trace, the line that is no step of the specification. */
+  /**
+   * The number of states in the shortest counterexample, or the number of the failing trace line.
+   */
   readonly depth: number
-  readonly what: string
+  readonly detail: string
 }
 
-/** `what` says what was seen instead, if anything was. */
-export type Fate = Killed | { readonly _tag: 'Survived'; readonly what: string }
+/**
+ * The result of one check. For a survivor, `detail` describes any other outcome that was observed.
+ */
+export type MutantResult = Killed | { readonly _tag: 'Survived'; readonly detail: string }
 
-const survived: Fate = { _tag: 'Survived', what: '' }
+const survived: MutantResult = { _tag: 'Survived', detail: '' }
 
-/** The models, each loaded when it is first asked for. */
+/** Returns the model with the given name, loading it on first use. */
 export type Models = (name: string) => Promise<ModelUnderTest>
 
 export const makeModels = (edit?: Edit): Models => {
@@ -56,43 +61,45 @@ export const makeModels = (edit?: Edit): Models => {
   }
 }
 
-/** States compared before the next model is tried; at last, models are compared whole. */
+/** The maximum number of states to compare per model in each round. The last round has no limit. */
 const BUDGETS = [300, 3_000, 30_000, Infinity] as const
 
-const isSuitable = (model: ModelUnderTest, { options }: Wanted): boolean =>
+const isSuitable = (model: ModelUnderTest, { options }: RequiredOptions): boolean =>
   OPTIONS.every((name) => options[name] === undefined || options[name] === model.options[name])
 
 const tryModel = (
   { name, spec, leavesOut }: ModelUnderTest,
-  wrong: Rules,
+  faulty: Rules,
   maxStates: number,
-): Fate => {
-  const result = conform({ name, spec, leavesOut }, { rules: wrong, maxStates })
+): MutantResult => {
+  const result = conform({ name, spec, leavesOut }, { rules: faulty, maxStates })
   if (isLeft(result)) throw new Error(`${name}: ${result.left}`)
   const { difference } = result.right
   if (difference === undefined) return survived
   const { what, action, depth } = difference
   const place = action === undefined ? '' : `, at ${action.replace(/\(.*/s, '')}`
-  return { _tag: 'Killed', model: name, depth, what: `${what}${place}` }
+  return { _tag: 'Killed', model: name, depth, detail: `${what}${place}` }
 }
 
 /**
- * What `conform` sees of wrong rules, or of a specification that the models were loaded with.
+ * Runs `conform` on faulty rules, or on the mutated specification that `models` loads. Returns
+ * 'Killed' at the first mismatch, or 'Survived' if no model has one.
  *
- * @param wanted without which it shows nowhere
- * @param among the models to be tried
- * @param first the one to be tried before them, whole
+ * @param wanted The options that a model must have.
+ * @param among The models to try.
+ * @param first A model to explore completely before the others, usually the one that last killed
+ *   the mutant.
  */
-export const seenByConform = async (
+export const killByConform = async (
   models: Models,
-  wanted: Wanted = anywhere,
-  wrong: Rules = {},
+  wanted: RequiredOptions = noRequirements,
+  faulty: Rules = {},
   among = baseModels(),
   first?: string,
-): Promise<Fate> => {
+): Promise<MutantResult> => {
   if (among.some(({ name }) => name === first) && first !== undefined) {
-    const fate = tryModel(await models(first), wrong, Infinity)
-    if (fate._tag === 'Killed') return fate
+    const outcome = tryModel(await models(first), faulty, Infinity)
+    if (outcome._tag === 'Killed') return outcome
   }
   const smallestFirst = among.toSorted((a, b) => a.distinct - b.distinct)
   let before = 0
@@ -100,8 +107,8 @@ export const seenByConform = async (
     for (const { name } of smallestFirst.filter(({ distinct }) => distinct > before)) {
       const model = await models(name)
       if (!isSuitable(model, wanted)) continue
-      const fate = tryModel(model, wrong, budget)
-      if (fate._tag === 'Killed') return fate
+      const outcome = tryModel(model, faulty, budget)
+      if (outcome._tag === 'Killed') return outcome
     }
     before = budget
   }
@@ -113,7 +120,10 @@ export const editOf =
   (file, text) =>
     file === module ? replaceOnce(text, passage, replacement) : text
 
-/** Explores the mutated specification in a model, for one property. */
+/**
+ * Model checks the mutated specification against a single property. Returns the result and the
+ * compiled specification.
+ */
 export const exploreMutant = async (
   mutant: SpecMutant,
   { property, model }: NonNullable<SpecMutant['breaks']>,
@@ -124,8 +134,11 @@ export const exploreMutant = async (
   return { ...result.right, machine }
 }
 
-/** Whether exploring the mutated specification breaks the property that rests on the passage. */
-export const seenByExplore = async (mutant: SpecMutant): Promise<Fate> => {
+/**
+ * Returns 'Killed' if the model checker finds the mutant's expected violation at the expected
+ * depth, and 'Survived' otherwise.
+ */
+export const killByExplore = async (mutant: SpecMutant): Promise<MutantResult> => {
   if (mutant.breaks === undefined) return survived
   const { property, model } = mutant.breaks
   const { outcome, states } = await exploreMutant(mutant, mutant.breaks)
@@ -133,8 +146,12 @@ export const seenByExplore = async (mutant: SpecMutant): Promise<Fate> => {
   if (ending._tag !== 'Violated' || !('name' in ending.violation)) return survived
   const { name } = ending.violation
   const depth = states.length
-  if (name !== property) return { _tag: 'Survived', what: `${name} is violated, not ${property}` }
+  if (name !== property)
+    return { _tag: 'Survived', detail: `${name} is violated, expected ${property}` }
   return depth === mutant.breaks.depth
-    ? { _tag: 'Killed', model, depth, what: `${name} is violated` }
-    : { _tag: 'Survived', what: `${name} is violated at depth ${String(depth)}, not as expected` }
+    ? { _tag: 'Killed', model, depth, detail: `${name} is violated` }
+    : {
+        _tag: 'Survived',
+        detail: `${name} is violated at depth ${String(depth)}, expected depth ${String(mutant.breaks.depth)}`,
+      }
 }

@@ -1,4 +1,4 @@
-/** All mutants, in the order of the paper. */
+/** All mutants of the core, roughly in the order of the paper. */
 import { applicationMutants } from './Application.ts'
 import { storageMutants } from './AsynchronousStorage.ts'
 import { changeMutants } from './Changes.ts'
@@ -15,7 +15,7 @@ import { membershipMutants } from './Membership.ts'
 import type { Mutant } from './Mutant.ts'
 import { preVoteMutants } from './PreVote.ts'
 import { progressMutants } from './Progress.ts'
-import { answerMutants, readIndexMutants } from './ReadIndex.ts'
+import { readResponseMutants, readIndexMutants } from './ReadIndex.ts'
 import { restartMutants } from './Restart.ts'
 import { termMutants } from './Terms.ts'
 
@@ -34,7 +34,7 @@ export const mutants: readonly Mutant[] = [
   ...transferMutants,
   ...compactionMutants,
   ...readIndexMutants,
-  ...answerMutants,
+  ...readResponseMutants,
   ...leaseMutants,
   ...sessionMutants,
   ...durabilityMutants,

@@ -1,4 +1,6 @@
-/** What wrong rules are made of: a right one, told something false, or changed in its outcome. */
+/**
+ * Combinators that derive a faulty rule from a correct one by changing its inputs or its result.
+ */
 import { map, none } from 'fp-ts/lib/Option.js'
 import { type DiskChange, type Effect, persist } from '../../src/raft/Effect.ts'
 import { type Entry, fromEntries } from '../../src/raft/Log.ts'
@@ -12,14 +14,14 @@ import {
   type Server,
 } from '../../src/raft/Server.ts'
 
-/** The rule, enabled only where `condition` holds too. */
+/** Returns a rule that is enabled only if `condition` also holds. */
 export const onlyIf =
   <A>(rule: Rule<A>, condition: (server: Server, argument: A) => boolean): Rule<A> =>
   (constants, server, argument) =>
     condition(server, argument) ? rule(constants, server, argument) : none
 
-/** The rule, with another outcome. */
-export const altered =
+/** Returns a rule that passes the resulting step through `change`. */
+export const mapStep =
   <A>(
     rule: Rule<A>,
     change: (step: Step, before: Server, argument: A, constants: Constants) => Step,
@@ -29,17 +31,17 @@ export const altered =
       rule(constants, server, argument),
     )
 
-/** The rule, told something false of its argument. */
-export const misled =
-  <A>(rule: Rule<A>, tell: (argument: A, server: Server) => A): Rule<A> =>
+/** Returns a rule that transforms its argument before it runs. */
+export const mapArgument =
+  <A>(rule: Rule<A>, transform: (argument: A, server: Server) => A): Rule<A> =>
   (constants, server, argument) =>
-    rule(constants, server, tell(argument, server))
+    rule(constants, server, transform(argument, server))
 
-/** The rule, with its effects changed or moved; the state is right. */
+/** Returns a rule that passes its effects through `change` and leaves the state as it is. */
 export const withEffects = <A>(
   rule: Rule<A>,
   change: (effects: readonly Effect[], before: Server) => readonly Effect[],
-): Rule<A> => altered(rule, (step, before) => ({ ...step, effects: change(step.effects, before) }))
+): Rule<A> => mapStep(rule, (step, before) => ({ ...step, effects: change(step.effects, before) }))
 
 const isPersist = ({ _tag }: Effect): boolean => _tag === 'Persist'
 
@@ -51,23 +53,23 @@ export const persistLast = (effects: readonly Effect[]): readonly Effect[] => [
   ...effects.filter(isPersist),
 ]
 
-/** Each change in the place of the one that they make up together. */
-export const persistApart =
+/** Returns a function that replaces a step's atomic write with one separate write per change. */
+export const persistSeparately =
   (...changes: readonly DiskChange[]) =>
   (effects: readonly Effect[]): readonly Effect[] => [
     ...changes.map(persist),
     ...withoutPersist(effects),
   ]
 
-/** The messages that a step sends, changed. */
-export const sending = (step: Step, change: (message: Message) => Message): Step => ({
+/** Returns the step with `change` applied to each outgoing message. */
+export const mapMessages = (step: Step, change: (message: Message) => Message): Step => ({
   ...step,
   effects: step.effects.map((effect) =>
     effect._tag === 'Send' ? { ...effect, message: change(effect.message) } : effect,
   ),
 })
 
-/** Whether a step accepts an AppendEntries. */
+/** Returns true if the step sends a successful AppendEntries response. */
 export const accepts = (step: Step): boolean =>
   step.effects.some(
     (effect) =>
@@ -76,42 +78,47 @@ export const accepts = (step: Step): boolean =>
       effect.message.success,
   )
 
-/** A step that ends with this role. */
+/** Returns the step with the server's role replaced. */
 export const withRole = (step: Step, role: Role): Step => ({
   ...step,
   server: { ...step.server, role },
 })
 
-/** A step that ends with these entries, on disk as well. */
+/** Returns the step with the server's log replaced, both in memory and on disk. */
 export const withEntries = (step: Step, entries: readonly Entry[]): Step => ({
   server: { ...step.server, log: fromEntries(entries) },
   effects: [persist({ log: { keep: 0, append: entries } }), ...withoutPersist(step.effects)],
 })
 
-/** Half of the cluster, rounded down, for a majority: the bug of whoever forgets to add one. */
+/**
+ * Returns true if `count` is at least half of the servers, rounded down: a majority, off by one.
+ */
 export const isHalf = (constants: Constants, count: number): boolean =>
   count >= Math.floor(constants.servers.length / 2)
 
-/** The rule, as if options were other than they are. */
-export const believing =
-  <A>(rule: Rule<A>, named: Partial<Options>): Rule<A> =>
+/** Returns a rule that runs with the given options overridden. */
+export const withOptions =
+  <A>(rule: Rule<A>, overrides: Partial<Options>): Rule<A> =>
   (constants, server, argument) =>
-    rule({ ...constants, options: { ...constants.options, ...named } }, server, argument)
+    rule({ ...constants, options: { ...constants.options, ...overrides } }, server, argument)
 
-/** The rule of a server that takes itself for another, and in the end knows some of itself again. */
-export const mistaken =
+/**
+ * Returns a rule that runs on the server state from `transform`. Afterward, the fields that
+ * `restore` selects from the original state overwrite those of the result.
+ */
+export const withAlteredState =
   <A>(
     rule: Rule<A>,
-    as: (server: Server, argument: A) => Server,
-    again: (server: Server) => Partial<Server>,
+    transform: (server: Server, argument: A) => Server,
+    restore: (server: Server) => Partial<Server>,
   ): Rule<A> =>
   (constants, server, argument) =>
-    map((step: Step) => ({ ...step, server: { ...step.server, ...again(server) } }))(
-      rule(constants, as(server, argument), argument),
+    map((step: Step) => ({ ...step, server: { ...step.server, ...restore(server) } }))(
+      rule(constants, transform(server, argument), argument),
     )
 
-/** To take the term of a message, whatever it is. */
-export const takeTerm: Rule<Received> = (_constants, server, { m }) => {
+/** Adopts a message's higher term, even for message types whose term must not be adopted. */
+export const adoptTerm: Rule<Received> = (_constants, server, { m }) => {
   if (m.term <= server.currentTerm) return none
   const changes = { currentTerm: m.term, votedFor: null }
   return taken({ ...server, ...changes, role: follower }, [persist(changes)])

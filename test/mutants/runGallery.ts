@@ -1,28 +1,32 @@
 /**
- * `npm run verify -- gallery`: the whole bug gallery on our own core, with each bug put in. Exit code 1 if a bug
- * is not found by its own run. The tests try that diagonal alone; this tells what lies beside it.
+ * `npm run verify -- gallery` runs the entire bug gallery against every faulty core. The unit tests
+ * run only each bug's own entry, whereas this command also shows which other entries detect it.
  */
-import { tryBugs } from '../../src/adapter/gallery/Bug.ts'
+import { runGallery } from '../../src/adapter/gallery/Bug.ts'
 import { gallery } from '../../src/adapter/gallery/Gallery.ts'
 import { coreSubject } from '../adapter/gallery/coreSubject.ts'
-import { wrongCores } from './gallery.ts'
-import { say } from '../../scripts/running/CommandLine.ts'
+import { faultyCores } from './gallery.ts'
+import { printLine } from '../../scripts/running/CommandLine.ts'
 
-/** @returns the exit code */
+/**
+ * Prints one line per faulty core. Returns exit code 1 if an entry misses its own bug, or else 0.
+ */
 export const main = async (): Promise<number> => {
-  let [hits, beside] = [0, 0]
-  for (const { name, bug, core } of wrongCores) {
-    const found = (await tryBugs(gallery, coreSubject(core)))
-      .filter(({ verdict }) => verdict === 'has it')
+  let [hits, crossHits] = [0, 0]
+  for (const { name, bug, core } of faultyCores) {
+    const found = (await runGallery(gallery, coreSubject(core)))
+      .filter(({ verdict }) => verdict === 'affected')
       .map((finding) => finding.name)
     const others = found.filter((one) => one !== bug)
     hits += found.length - others.length
-    beside += others.length
-    say([`${name}: ${found.includes(bug) ? 'found' : 'MISSED'}`, ...others].join(', and '))
+    crossHits += others.length
+    printLine(
+      [`${name}: ${found.includes(bug) ? 'detected' : 'MISSED'}`, ...others].join(', also by '),
+    )
   }
-  const cells = wrongCores.length * (gallery.length - 1)
-  say(
-    `${hits} of ${wrongCores.length} wrong cores are found by the run of their bug; of the ${cells} other cells ${beside} say "has it".`,
+  const otherRuns = faultyCores.length * (gallery.length - 1)
+  printLine(
+    `${hits} of ${faultyCores.length} faulty cores were detected by their own gallery run. ${crossHits} of the other ${otherRuns} runs also reported "affected".`,
   )
-  return hits === wrongCores.length ? 0 : 1
+  return hits === faultyCores.length ? 0 : 1
 }

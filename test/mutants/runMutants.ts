@@ -1,37 +1,40 @@
 /**
- * `npm run verify -- mutants [NAME... | --every N]`: each mutant, or each Nth, killed by which check, at what depth, in what time,
- * or survived. Exit code 1 if any survives. The checks run on two workers, and are told in the same
- * order each time. With `--update` it is written down which model shows each, to be tried first.
+ * `npm run verify -- mutants [NAME... | --every N] [--update]` runs mutation testing on all
+ * mutants, the named ones, or every Nth one. It prints the result, depth, and duration of each
+ * check in a fixed order. `--update` records the model that killed each mutant, so that later runs
+ * try that model first.
  */
 import { parseArgs } from 'node:util'
 import { Tinypool } from 'tinypool'
 import { duration, plural } from '../../src/report/Figures.ts'
 import { type Check, checks } from './checks.ts'
-import { shownBy, writeShownBy } from './shownBy.ts'
-import type { Ended } from './worker.ts'
-import { say, wholeNumber } from '../../scripts/running/CommandLine.ts'
+import { killedBy, writeKilledBy } from './shownBy.ts'
+import type { TimedResult } from './worker.ts'
+import { printLine, parseIntegerOption } from '../../scripts/running/CommandLine.ts'
 
 const WORKERS = 2
 
-type Told = Check & Ended
+type CheckResult = Check & TimedResult
 
-const fateOf = ({ by, fate }: Told): string => {
-  if (fate._tag === 'Killed') {
+const showResult = ({ by, result }: CheckResult): string => {
+  if (result._tag === 'Killed') {
     const unit = by === 'check' ? 'line' : 'depth'
-    const depth = `${unit.padEnd(5)} ${String(fate.depth).padStart(3)}`
-    return `killed by ${by.padEnd(7)}  ${fate.model.padEnd(18)}  ${depth}`
+    const depth = `${unit.padEnd(5)} ${String(result.depth).padStart(3)}`
+    return `killed by ${by.padEnd(7)}  ${result.model.padEnd(18)}  ${depth}`
   }
-  return (by === 'check' ? 'unseen by check' : `SURVIVED ${by}`).padEnd(48)
+  return (by === 'check' ? 'missed by check' : `SURVIVED ${by}`).padEnd(48)
 }
 
-/** Told one by one, so that nobody waits in the dark: the widths are settled beforehand. */
-const lineOf = (told: Told, width: number): string => {
-  const { mutant, of, fate, milliseconds } = told
+/**
+ * Formats one result. Column widths are fixed so that each line can be printed when it is ready.
+ */
+const lineOf = (completed: CheckResult, width: number): string => {
+  const { mutant, of, result, milliseconds } = completed
   const time = duration(milliseconds).padStart(8)
-  return `${mutant.padEnd(width)}  ${of.padEnd(13)}  ${fateOf(told)}  ${time}  ${fate.what}`.trimEnd()
+  return `${mutant.padEnd(width)}  ${of.padEnd(13)}  ${showResult(completed)}  ${time}  ${result.detail}`.trimEnd()
 }
 
-const runAll = async (indices: readonly number[]): Promise<readonly Told[]> => {
+const runAll = async (indices: readonly number[]): Promise<readonly CheckResult[]> => {
   const width = Math.max(...checks.map(({ mutant }) => mutant.length))
   const pool = new Tinypool({
     filename: new URL('./worker.js', import.meta.url).href,
@@ -39,37 +42,43 @@ const runAll = async (indices: readonly number[]): Promise<readonly Told[]> => {
     minThreads: WORKERS,
     maxThreads: WORKERS,
   })
-  const running = indices.map((index) => pool.run(index) as Promise<Ended>)
-  const told: Told[] = []
+  const running = indices.map((index) => pool.run(index) as Promise<TimedResult>)
+  const completed: CheckResult[] = []
   try {
     for (const [k, index] of indices.entries()) {
       const check = checks[index]
       const ended = await running[k]
       if (check === undefined || ended === undefined) continue
       const one = { ...check, ...ended }
-      say(lineOf(one, width))
-      told.push(one)
+      printLine(lineOf(one, width))
+      completed.push(one)
     }
   } finally {
     await pool.destroy()
   }
-  return told
+  return completed
 }
 
-const isKilled = ({ fate }: Told): boolean => fate._tag === 'Killed'
+const isKilled = ({ result }: CheckResult): boolean => result._tag === 'Killed'
 
-const modelsOf = (told: readonly Told[], isOfRules: boolean): Readonly<Record<string, string>> =>
+const modelsOf = (
+  completed: readonly CheckResult[],
+  isOfRules: boolean,
+): Readonly<Record<string, string>> =>
   Object.fromEntries(
-    told.flatMap(({ mutant, of, by, fate }) =>
-      by === 'conform' && fate._tag === 'Killed' && (of !== 'specification') === isOfRules
-        ? [[mutant, fate.model]]
+    completed.flatMap(({ mutant, of, by, result }) =>
+      by === 'conform' && result._tag === 'Killed' && (of !== 'specification') === isOfRules
+        ? [[mutant, result.model]]
         : [],
     ),
   )
 
 const names = [...new Set(checks.map(({ mutant }) => mutant))]
 
-/** @returns the exit code */
+/**
+ * Returns exit code 1 if no check ran or a mutant survived, or else 0. A mutant that only `check`
+ * misses does not count as a survivor.
+ */
 export const main = async (args: readonly string[]): Promise<number> => {
   const { values, positionals } = parseArgs({
     args: [...args],
@@ -79,27 +88,27 @@ export const main = async (args: readonly string[]): Promise<number> => {
     },
     allowPositionals: true,
   })
-  const every = wholeNumber('every', values.every, 1)
-  const isWhole = positionals.length === 0 && every === 1
+  const every = parseIntegerOption('every', values.every, 1)
+  const isFullRun = positionals.length === 0 && every === 1
   const wanted = positionals.length > 0 ? positionals : names.filter((_, k) => k % every === 0)
-  const told = await runAll(
+  const completed = await runAll(
     checks.flatMap(({ mutant }, index) => (wanted.includes(mutant) ? [index] : [])),
   )
-  const hunted = told.filter(({ by }) => by === 'check')
-  const held = told.filter(({ by }) => by !== 'check')
-  const survivors = held.filter((one) => !isKilled(one))
-  const mutantCount = new Set(told.map(({ mutant, of }) => `${mutant} ${of}`)).size
+  const traceChecks = completed.filter(({ by }) => by === 'check')
+  const requiredChecks = completed.filter(({ by }) => by !== 'check')
+  const survivors = requiredChecks.filter((one) => !isKilled(one))
+  const mutantCount = new Set(completed.map(({ mutant, of }) => `${mutant} ${of}`)).size
   const seen =
-    hunted.length === 0
+    traceChecks.length === 0
       ? ''
-      : ` In simulated traces check sees ${String(hunted.filter(isKilled).length)} of ${plural(hunted.length, 'wrong rule')}.`
-  say(
-    `\n${plural(mutantCount, 'mutant')}, ${plural(held.length, 'check')}: ${String(held.length - survivors.length)} killed, ${String(survivors.length)} survived.${seen}`,
+      : ` Trace validation detected ${String(traceChecks.filter(isKilled).length)} of ${plural(traceChecks.length, 'core mutant')}.`
+  printLine(
+    `\n${plural(mutantCount, 'mutant')}, ${plural(requiredChecks.length, 'check')}: ${String(requiredChecks.length - survivors.length)} killed, ${String(survivors.length)} survived.${seen}`,
   )
   if (values.update)
-    writeShownBy({
-      rules: { ...(!isWhole && shownBy.rules), ...modelsOf(told, true) },
-      specification: { ...(!isWhole && shownBy.specification), ...modelsOf(told, false) },
+    writeKilledBy({
+      rules: { ...(!isFullRun && killedBy.rules), ...modelsOf(completed, true) },
+      specification: { ...(!isFullRun && killedBy.specification), ...modelsOf(completed, false) },
     })
-  return survivors.length === 0 && held.length > 0 ? 0 : 1
+  return survivors.length === 0 && requiredChecks.length > 0 ? 0 : 1
 }

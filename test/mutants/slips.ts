@@ -1,6 +1,7 @@
 /**
- * Mistakes that no single wrong condition of the specification amounts to. `conform` compares
- * every transition and needs no such list; the vectors are few, and are chosen to catch these too.
+ * Additional core mutants for selecting test vectors. None of these bugs corresponds to a single
+ * wrong condition in the specification. `conform` compares every transition and does not need them,
+ * but the vectors are a small sample that must be chosen to catch them.
  */
 import { InstallSnapshot } from '../../src/raft/Compaction.ts'
 import { HandleRequestVoteRequest, RequestVote } from '../../src/raft/LeaderElection.ts'
@@ -10,91 +11,102 @@ import type { AppendEntriesRequest } from '../../src/raft/Message.ts'
 import { RequestPreVote } from '../../src/raft/PreVote.ts'
 import type { Rule } from '../../src/raft/Rule.ts'
 import { follower } from '../../src/raft/Server.ts'
-import { other } from './define.ts'
-import { accepting } from './LogReplication.ts'
+import { defineMutant } from './define.ts'
+import { mapAccepted } from './LogReplication.ts'
 import type { Mutant } from './Mutant.ts'
-import { altered, misled, mistaken, sending, withEntries, withRole } from './patch.ts'
+import {
+  mapStep,
+  mapArgument,
+  withAlteredState,
+  mapMessages,
+  withEntries,
+  withRole,
+} from './patch.ts'
 
-/** A follower whose log is another after a request with entries; undefined: the right one. */
-const storing = (
+/**
+ * Returns rules in which `logAfter` computes the follower's log after it accepts a request with
+ * entries. If `logAfter` returns undefined, the correct log is used.
+ */
+const withLogAfter = (
   logAfter: (log: readonly Entry[], m: AppendEntriesRequest) => readonly Entry[] | undefined,
 ) => ({
-  HandleAppendEntriesRequest: accepting((step, before, m) => {
+  HandleAppendEntriesRequest: mapAccepted((step, before, m) => {
     const log = m.entries.length > 0 ? logAfter(toEntries(before.log), m) : undefined
     return log ? withEntries(step, log) : step
   }),
 })
 
-const byWhatIsCommitted = <A>(rule: Rule<A>): Rule<A> =>
-  mistaken(
+const usingCommittedLog = <A>(rule: Rule<A>): Rule<A> =>
+  withAlteredState(
     rule,
     (s) => ({ ...s, log: truncate(s.log, s.commitIndex) }),
     ({ log }) => ({ log }),
   )
 
-export const slips: readonly Mutant[] = [
-  other({
+export const vectorMutants: readonly Mutant[] = [
+  defineMutant({
     name: 'AsksByWhatIsCommitted',
     section: '5.4.1',
-    describe: 'a candidate names its last committed entry, not the last of its log',
-    replaces: { RequestVote: byWhatIsCommitted(RequestVote) },
+    describe: 'a candidate advertises its last committed entry instead of its last log entry',
+    replaces: { RequestVote: usingCommittedLog(RequestVote) },
   }),
-  other({
+  defineMutant({
     name: 'AsksForPreVotesByWhatIsCommitted',
     section: 'D 9.6',
     options: { PreVote: true },
-    describe: 'a pre-candidate names its last committed entry, not the last of its log',
-    replaces: { RequestPreVote: byWhatIsCommitted(RequestPreVote) },
+    describe: 'a pre-candidate advertises its last committed entry instead of its last log entry',
+    replaces: { RequestPreVote: usingCommittedLog(RequestPreVote) },
   }),
-  other({
+  defineMutant({
     name: 'RoundNotSent',
     section: 'D 6.4',
     options: { ReadIndex: true },
-    describe: 'a request does not name the round of reads that it is to confirm',
+    describe: 'a leader omits the read round from its AppendEntries requests',
     replaces: {
-      AppendEntries: altered(AppendEntries, (step) =>
-        sending(step, (m) => ({ ...m, readRound: 0 })),
+      AppendEntries: mapStep(AppendEntries, (step) =>
+        mapMessages(step, (m) => ({ ...m, readRound: 0 })),
       ),
     },
   }),
-  other({
+  defineMutant({
     name: 'SnapshotOfThePresentTerm',
     section: '7',
     options: { Compaction: true },
-    describe: 'a leader gives its own term for that of the last entry of its snapshot',
+    describe: 'a leader sends its current term as the snapshot’s lastIncludedTerm',
     replaces: {
-      InstallSnapshot: altered(InstallSnapshot, (step) =>
-        sending(step, (m) => ({ ...m, lastIncludedTerm: m.term })),
+      InstallSnapshot: mapStep(InstallSnapshot, (step) =>
+        mapMessages(step, (m) => ({ ...m, lastIncludedTerm: m.term })),
       ),
     },
   }),
-  other({
+  defineMutant({
     name: 'OldLeaderDeposes',
     section: '5.1',
-    describe: 'a leader steps down for a request of an earlier term',
+    describe: 'a leader steps down when it receives a request from an earlier term',
     replaces: {
-      HandleAppendEntriesRequest: altered(HandleAppendEntriesRequest, (step, { role }) =>
+      HandleAppendEntriesRequest: mapStep(HandleAppendEntriesRequest, (step, { role }) =>
         role._tag === 'Leader' ? withRole(step, follower) : step,
       ),
     },
   }),
-  other({
+  defineMutant({
     name: 'VoteErasedByAHeartbeat',
+    catalogNumber: 7,
     section: '5.2',
-    describe: 'a follower forgets its vote when it hears from the leader',
+    describe: 'a follower clears votedFor when it accepts an AppendEntries request',
     replaces: {
-      HandleAppendEntriesRequest: accepting((step, { role }) =>
+      HandleAppendEntriesRequest: mapAccepted((step, { role }) =>
         role._tag === 'Follower' ? { ...step, server: { ...step.server, votedFor: null } } : step,
       ),
     },
   }),
-  other({
+  defineMutant({
     name: 'ShorterLogOfALaterTermRefused',
+    catalogNumber: 4,
     section: '5.4.1',
-    seenIn: 'hashicorp/raft 94',
-    describe: 'a candidate with a later last term is refused, because its log is shorter',
+    describe: 'a server denies its vote to a candidate with a shorter log but a higher last term',
     replaces: {
-      HandleRequestVoteRequest: misled(HandleRequestVoteRequest, ({ m }, { log }) => ({
+      HandleRequestVoteRequest: mapArgument(HandleRequestVoteRequest, ({ m }, { log }) => ({
         m:
           m.type === 'RequestVoteRequest' && m.lastLogIndex < log.length
             ? { ...m, lastLogTerm: 0 }
@@ -102,23 +114,28 @@ export const slips: readonly Mutant[] = [
       })),
     },
   }),
-  other({
+  defineMutant({
     name: 'OverwritesInPlace',
+    catalogNumber: 15,
     section: '5.3',
-    describe: 'a conflicting entry is replaced, but those behind it stay',
-    replaces: storing((log, m) => log.toSpliced(m.prevLogIndex, m.entries.length, ...m.entries)),
+    describe: 'a follower overwrites a conflicting entry but keeps the entries after it',
+    replaces: withLogAfter((log, m) =>
+      log.toSpliced(m.prevLogIndex, m.entries.length, ...m.entries),
+    ),
   }),
-  other({
+  defineMutant({
     name: 'CutsBehindOldEntries',
+    catalogNumber: 15,
     section: '5.3',
-    describe: 'a late request with entries shortens the log, though a heartbeat does not',
-    replaces: storing((log, m) => [...log.slice(0, m.prevLogIndex), ...m.entries]),
+    describe:
+      'a delayed request with entries truncates the follower’s log, although a heartbeat does not',
+    replaces: withLogAfter((log, m) => [...log.slice(0, m.prevLogIndex), ...m.entries]),
   }),
-  other({
+  defineMutant({
     name: 'FirstEntryDecides',
     section: '5.3',
-    describe: 'a request whose first entry is in the log is taken for one with nothing new',
-    replaces: storing((log, m) =>
+    describe: 'a follower ignores all entries of a request if it already has the first one',
+    replaces: withLogAfter((log, m) =>
       log[m.prevLogIndex]?.term === m.entries[0]?.term ? log : undefined,
     ),
   }),

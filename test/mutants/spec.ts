@@ -1,7 +1,7 @@
 /**
- * Mutants of the specification. Those with `breaks` show that no property is vacuous: it rests on a
- * conjunct whose removal breaks it, by name. `npm run verify -- oracles` has TLC and the built-in engine find
- * each violation, at the depth that stands here.
+ * Mutants of the specification. Those with `breaks` show that the safety properties are not
+ * vacuous, because changing one passage violates the named property. `npm run verify -- oracles`
+ * checks that both TLC and the built-in model checker find each violation at the recorded depth.
  */
 import { compactionSpecMutants } from './specCompaction.ts'
 import { membershipSpecMutants } from './specMembership.ts'
@@ -13,7 +13,8 @@ import type { SpecMutant } from './SpecMutant.ts'
 const elections: readonly SpecMutant[] = [
   {
     name: 'VotesTwice',
-    describe: 'a server votes for every candidate of a term',
+    catalogNumber: 52,
+    describe: 'a server votes for several candidates in the same term',
     section: '5.2',
     module: 'LeaderElection.tla',
     passage: '/\\ votedFor[i] \\in {Nil, m.source}',
@@ -22,7 +23,8 @@ const elections: readonly SpecMutant[] = [
   },
   {
     name: 'CountsStaleVote',
-    describe: 'a candidate counts a vote of an earlier term',
+    catalogNumber: 5,
+    describe: 'a candidate counts a vote from an earlier term',
     section: '5.2',
     module: 'LeaderElection.tla',
     passage: `/\\ m.term = currentTerm[i]
@@ -32,7 +34,7 @@ const elections: readonly SpecMutant[] = [
   },
   {
     name: 'CountsRefusal',
-    describe: 'a candidate counts every response as a vote',
+    describe: 'a candidate counts a denial as a vote',
     section: '5.2',
     module: 'LeaderElection.tla',
     passage: `
@@ -51,7 +53,7 @@ const elections: readonly SpecMutant[] = [
   },
   {
     name: 'GrantsInLaterTerm',
-    describe: 'a server votes for a candidate of an earlier term',
+    describe: 'a server votes for a candidate from an earlier term',
     section: '5.1',
     module: 'LeaderElection.tla',
     passage: `/\\ m.term = currentTerm[i]
@@ -60,7 +62,8 @@ const elections: readonly SpecMutant[] = [
   },
   {
     name: 'KeepsVoteOfEarlierTerm',
-    describe: 'a server that takes a later term keeps its vote of the earlier one',
+    catalogNumber: 3,
+    describe: 'a server keeps votedFor when it adopts a higher term',
     section: '5.1',
     module: 'Terms.tla',
     passage: "votedFor'    = [votedFor    EXCEPT ![i] = Nil]",
@@ -68,7 +71,8 @@ const elections: readonly SpecMutant[] = [
   },
   {
     name: 'VotesForAnyLog',
-    describe: 'a vote is granted without the up-to-date check',
+    catalogNumber: 4,
+    describe: 'a server grants its vote without the up-to-date check',
     section: '5.4.1',
     module: 'LeaderElection.tla',
     passage: '/\\ UpToDate(m, i)',
@@ -77,7 +81,8 @@ const elections: readonly SpecMutant[] = [
   },
   {
     name: 'ComparesLengthsOnly',
-    describe: 'the longer log is more up to date, whatever its last term',
+    catalogNumber: 4,
+    describe: 'a log that is at least as long counts as up-to-date, even if its last term is lower',
     section: '5.4.1',
     module: 'LeaderElection.tla',
     passage: `/\\ m.lastLogTerm = LastTerm(i)
@@ -87,7 +92,8 @@ const elections: readonly SpecMutant[] = [
   },
   {
     name: 'ForgetsVote',
-    describe: 'the vote does not survive a crash',
+    catalogNumber: 8,
+    describe: 'a server loses votedFor when it restarts',
     section: '5.5',
     module: 'Restart.tla',
     passage: '/\\ UNCHANGED <<messages, currentTerm, votedFor, snapshot>>',
@@ -97,7 +103,8 @@ const elections: readonly SpecMutant[] = [
   },
   {
     name: 'ForgetsTerm',
-    describe: 'the term does not survive a crash',
+    catalogNumber: 8,
+    describe: 'a server loses currentTerm when it restarts',
     section: '5.5',
     module: 'Restart.tla',
     passage: '/\\ UNCHANGED <<messages, currentTerm, votedFor, snapshot>>',
@@ -107,7 +114,8 @@ const elections: readonly SpecMutant[] = [
   },
   {
     name: 'ForgetsLog',
-    describe: 'the log does not survive a crash',
+    catalogNumber: 55,
+    describe: 'a server loses its log when it restarts',
     section: '5.5',
     module: 'Restart.tla',
     passage: '/\\ RecoverLog(i)',
@@ -120,7 +128,7 @@ const elections: readonly SpecMutant[] = [
 const replication: readonly SpecMutant[] = [
   {
     name: 'IgnoresPrevLogTerm',
-    describe: 'a follower accepts entries behind an entry of any term',
+    describe: 'the consistency check ignores prevLogTerm',
     section: '5.3',
     module: 'LogReplication.tla',
     passage: `
@@ -130,7 +138,8 @@ const replication: readonly SpecMutant[] = [
   },
   {
     name: 'KeepsConflictingSuffix',
-    describe: 'a conflicting entry is overwritten, and what follows it is kept',
+    catalogNumber: 15,
+    describe: 'a follower overwrites a conflicting entry but keeps the entries after it',
     section: '5.3',
     module: 'LogReplication.tla',
     passage: 'ELSE EntriesUpTo(i, m.prevLogIndex) \\o Uncovered(m, i)',
@@ -139,7 +148,8 @@ const replication: readonly SpecMutant[] = [
   },
   {
     name: 'CutsWhatMatches',
-    describe: 'a request removes what follows its entries, though they match',
+    catalogNumber: 15,
+    describe: 'a follower truncates its log after a request’s entries, even if they all match',
     section: '5.3',
     module: 'LogReplication.tla',
     passage: 'IF HasAll(m, i) THEN log[i]',
@@ -148,8 +158,9 @@ const replication: readonly SpecMutant[] = [
   },
   {
     name: 'TruncatesMatchingSuffix',
+    catalogNumber: 15,
     describe:
-      'a request removes what follows its entries, though they match, unless that is committed',
+      'a follower deletes uncommitted entries after a request’s entries, even if they all match',
     section: '5.3',
     module: 'LogReplication.tla',
     passage: 'IF HasAll(m, i) THEN log[i]',
@@ -158,7 +169,7 @@ const replication: readonly SpecMutant[] = [
   },
   {
     name: 'ObeysEarlierLeader',
-    describe: 'a request of an earlier term is accepted',
+    describe: 'a server accepts an AppendEntries request from an earlier term',
     section: '5.1',
     module: 'LogReplication.tla',
     passage: 'success  == current /\\ LogMatches(m, i)',
@@ -167,7 +178,8 @@ const replication: readonly SpecMutant[] = [
   },
   {
     name: 'AcknowledgesItsOwnLog',
-    describe: 'a follower acknowledges its last index, not that of the request',
+    catalogNumber: 19,
+    describe: 'a follower acknowledges its own last index instead of the request’s last index',
     section: '5.3',
     module: 'LogReplication.tla',
     passage: 'Acknowledged(i, lastNew)',
@@ -176,7 +188,8 @@ const replication: readonly SpecMutant[] = [
   },
   {
     name: 'MatchIndexGoesBack',
-    describe: 'a late response lowers matchIndex',
+    catalogNumber: 19,
+    describe: 'a delayed acknowledgment lowers matchIndex',
     section: '5.3',
     module: 'LogReplication.tla',
     passage: '![i][j] = Max(@, m.matchIndex)]',
@@ -185,7 +198,8 @@ const replication: readonly SpecMutant[] = [
   },
   {
     name: 'NextIndexGoesBack',
-    describe: 'a late response lowers nextIndex',
+    catalogNumber: 20,
+    describe: 'a delayed acknowledgment lowers nextIndex',
     section: '5.3',
     module: 'LogReplication.tla',
     passage: '![i][j] = Max(@, m.matchIndex + 1)]',
@@ -194,7 +208,8 @@ const replication: readonly SpecMutant[] = [
   },
   {
     name: 'BacksOffTooFar',
-    describe: 'a late refusal takes nextIndex back to what is known to be replicated',
+    catalogNumber: 20,
+    describe: 'a delayed rejection lowers nextIndex to matchIndex or below',
     section: '5.3',
     module: 'LogReplication.tla',
     passage: 'Max(BackOff(m, i, @), matchIndex[i][j] + 1)]',
@@ -206,7 +221,8 @@ const replication: readonly SpecMutant[] = [
 const commitment: readonly SpecMutant[] = [
   {
     name: 'CommitsEarlierTerm',
-    describe: 'an entry of an earlier term is committed by counting replicas (Figure 8)',
+    catalogNumber: 17,
+    describe: 'a leader commits an entry from an earlier term by counting replicas (Figure 8)',
     section: '5.4.2',
     module: 'Commitment.tla',
     passage: `
@@ -226,7 +242,8 @@ const commitment: readonly SpecMutant[] = [
   },
   {
     name: 'CommitsItsOwnLog',
-    describe: 'a follower commits up to its own last index, not that of the request',
+    catalogNumber: 16,
+    describe: 'a follower commits up to its own last index instead of the request’s last index',
     section: '5.3',
     module: 'LogReplication.tla',
     passage: 'Min(m.leaderCommit, lastNew)',
@@ -235,7 +252,8 @@ const commitment: readonly SpecMutant[] = [
   },
   {
     name: 'CommitIndexGoesBack',
-    describe: 'a late request lowers commitIndex',
+    catalogNumber: 16,
+    describe: 'a delayed request lowers commitIndex',
     section: '5.3',
     module: 'LogReplication.tla',
     passage: 'Max(@, Min(m.leaderCommit, lastNew))',
@@ -244,7 +262,7 @@ const commitment: readonly SpecMutant[] = [
   },
   {
     name: 'AppliesUncommitted',
-    describe: 'an entry is applied before it is committed',
+    describe: 'a server applies an entry before it is committed',
     section: '5.3',
     module: 'Commitment.tla',
     passage: '/\\ lastApplied[i] < commitIndex[i]',
@@ -256,8 +274,9 @@ const commitment: readonly SpecMutant[] = [
 const membership: readonly SpecMutant[] = [
   {
     name: 'ChangesBeforeOwnTerm',
+    catalogNumber: 33,
     describe:
-      'a leader adds or removes a server before an entry of its own term is committed (2015)',
+      'a leader adds or removes a server before it has committed an entry from its own term',
     section: 'D 4.1',
     module: 'Membership.tla',
     passage: `
@@ -268,7 +287,8 @@ const membership: readonly SpecMutant[] = [
   },
   {
     name: 'CountsTheUnion',
-    describe: 'a joint configuration decides by a majority of all who vote in it',
+    catalogNumber: 36,
+    describe: 'a majority of the union of C-old and C-new counts as a joint quorum',
     section: '6',
     module: 'Configuration.tla',
     passage: `/\\ IsMajority(servers, configuration.voters)
@@ -278,7 +298,8 @@ const membership: readonly SpecMutant[] = [
   },
   {
     name: 'NoJointConfiguration',
-    describe: 'the cluster goes from C-old to C-new at once (Figure 10)',
+    catalogNumber: 36,
+    describe: 'the cluster switches directly from C-old to C-new (Figure 10)',
     section: '6',
     module: 'JointConsensus.tla',
     passage: `[voters    |-> configuration.voters,
@@ -289,7 +310,8 @@ const membership: readonly SpecMutant[] = [
   },
   {
     name: 'TwoChangesAtOnce',
-    describe: 'a change begins while another one is not committed',
+    catalogNumber: 35,
+    describe: 'a leader starts a membership change while another is uncommitted',
     section: 'D 4.1',
     module: 'Membership.tla',
     passage: `/\\ IsSettled(i)
@@ -299,8 +321,9 @@ const membership: readonly SpecMutant[] = [
   },
   {
     name: 'StandsBeforeApplying',
+    catalogNumber: 58,
     describe:
-      'a server that goes by what it has applied stands for election with a committed configuration to apply',
+      'a server that uses its applied configuration campaigns before applying a committed one',
     section: 'D 4.1',
     module: 'LeaderElection.tla',
     passage: `
@@ -311,7 +334,8 @@ const membership: readonly SpecMutant[] = [
   },
   {
     name: 'ForgetsWhatIsCommitted',
-    describe: 'a server that goes by what it has applied forgets in a crash that more is committed',
+    catalogNumber: 58,
+    describe: 'on restart, a server forgets that an unapplied configuration is committed',
     section: 'D 4.1',
     module: 'Restart.tla',
     passage: 'THEN UNCHANGED commitVars',
@@ -321,11 +345,12 @@ const membership: readonly SpecMutant[] = [
   },
 ]
 
-/** The dissertation: 9.6, 6.2 and 3.10. */
-const elaborations: readonly SpecMutant[] = [
+/** PreVote, CheckQuorum, and leadership transfer (dissertation §9.6, §6.2, and §3.10). */
+const extensions: readonly SpecMutant[] = [
   {
     name: 'PreVotesPassForVotes',
-    describe: 'a candidate begins with the pre-votes that it was granted, which bind nobody',
+    catalogNumber: 9,
+    describe: 'a candidate counts its pre-votes as real votes',
     section: 'D 9.6',
     module: 'LeaderElection.tla',
     passage: 'EXCEPT ![i] = {i}]',
@@ -334,19 +359,21 @@ const elaborations: readonly SpecMutant[] = [
   },
   {
     name: 'VoteErasedWithoutQuorum',
-    describe: 'a leader that steps down inside its term forgets its vote, and may give another',
+    catalogNumber: 7,
+    describe: 'a leader clears votedFor when it steps down within its term',
     section: 'D 6.2',
     module: 'CheckQuorum.tla',
-    passage: `/\\ ForgetRole(i, FALSE)
+    passage: `/\\ BecomeFollower(i, FALSE)
   /\\ UNCHANGED <<messages, persistentVars, snapshotVars, commitVars>>`,
-    replacement: `/\\ ForgetRole(i, FALSE)
+    replacement: `/\\ BecomeFollower(i, FALSE)
   /\\ votedFor' = [votedFor EXCEPT ![i] = Nil]
   /\\ UNCHANGED <<messages, currentTerm, logVars, snapshotVars, commitVars>>`,
     breaks: { property: 'ElectionSafety', model: 'CheckQuorumSafety', depth: 13 },
   },
   {
     name: 'SuccessorTakenOnTrust',
-    describe: 'who stands because the leader told it to is voted for without the up-to-date check',
+    catalogNumber: 4,
+    describe: 'servers skip the up-to-date check for the target of a leadership transfer',
     section: 'D 3.10',
     module: 'LeaderElection.tla',
     passage: '/\\ UpToDate(m, i)',
@@ -360,7 +387,7 @@ export const specMutants: readonly SpecMutant[] = [
   ...replication,
   ...commitment,
   ...membership,
-  ...elaborations,
+  ...extensions,
   ...membershipSpecMutants,
   ...compactionSpecMutants,
   ...readsSpecMutants,

@@ -1,6 +1,6 @@
 /**
- * Mutants of the specification of snapshots (7). Those that break no property block a follower, or
- * cost what it knew; or they cannot harm, as what a snapshot covers is committed.
+ * Specification mutants for log compaction (§7). Those without `breaks` have no recorded
+ * counterexample, so only `conform` is required to detect them.
  */
 import type { SpecMutant } from './SpecMutant.ts'
 
@@ -9,7 +9,8 @@ const compaction = { Compaction: true }
 const taking: readonly SpecMutant[] = [
   {
     name: 'ConfigurationNotInTheSnapshot',
-    describe: 'a snapshot has the configuration of the one before it, whatever it covers',
+    catalogNumber: 30,
+    describe: 'a new snapshot copies the previous snapshot’s configuration',
     section: '7',
     options: { ...compaction, JointConsensus: true },
     module: 'Compaction.tla',
@@ -19,7 +20,7 @@ const taking: readonly SpecMutant[] = [
   },
   {
     name: 'MachineNotInTheSnapshot',
-    describe: 'a snapshot says how far it goes, but not what the state machine was there',
+    describe: 'a new snapshot copies the previous snapshot’s state machine',
     section: '7',
     options: compaction,
     module: 'Compaction.tla',
@@ -29,7 +30,7 @@ const taking: readonly SpecMutant[] = [
   },
   {
     name: 'SnapshotOfTheTakersTerm',
-    describe: 'a snapshot is said to end in the term in which it was taken',
+    describe: 'a snapshot records currentTerm as its lastIncludedTerm',
     section: '7',
     options: compaction,
     module: 'Compaction.tla',
@@ -39,7 +40,7 @@ const taking: readonly SpecMutant[] = [
   },
   {
     name: 'CoversWhatIsCommitted',
-    describe: 'a snapshot is said to cover what is committed, though not all of it is applied',
+    describe: 'a snapshot claims to cover committed entries that have not been applied',
     section: '7',
     options: compaction,
     module: 'Compaction.tla',
@@ -49,7 +50,8 @@ const taking: readonly SpecMutant[] = [
   },
   {
     name: 'SentOnInTheMiddle',
-    describe: 'a leader that has taken another snapshot sends it on from where the last one stood',
+    describe:
+      'a leader sends a new snapshot starting at the offset that it had reached in the old one',
     section: '7',
     options: compaction,
     module: 'Compaction.tla',
@@ -61,7 +63,8 @@ const taking: readonly SpecMutant[] = [
 const installing: readonly SpecMutant[] = [
   {
     name: 'StaleConfigurationKept',
-    describe: 'whoever installs a snapshot keeps the configuration that it went by',
+    catalogNumber: 30,
+    describe: 'a follower keeps its old configuration when it installs a snapshot',
     section: '7',
     options: { ...compaction, JointConsensus: true },
     module: 'Compaction.tla',
@@ -71,7 +74,8 @@ const installing: readonly SpecMutant[] = [
   },
   {
     name: 'ConflictingSuffixKept',
-    describe: 'what follows an entry of another term than the last one covered is kept',
+    catalogNumber: 26,
+    describe: 'a follower keeps the entries after a snapshot that conflicts with its log',
     section: '7',
     options: compaction,
     module: 'Compaction.tla',
@@ -82,8 +86,8 @@ const installing: readonly SpecMutant[] = [
   },
   {
     name: 'SuffixDropped',
-    describe:
-      'a snapshot of what the log begins with drops what follows, though it is acknowledged',
+    catalogNumber: 27,
+    describe: 'a follower discards acknowledged entries after a snapshot that matches its log',
     section: '7',
     options: compaction,
     module: 'Compaction.tla',
@@ -92,7 +96,8 @@ const installing: readonly SpecMutant[] = [
   },
   {
     name: 'StaleSnapshotInstalled',
-    describe: 'a snapshot is installed over what the server knows to be committed',
+    catalogNumber: 28,
+    describe: 'a follower installs a snapshot that ends at or before its commitIndex',
     section: '7',
     options: compaction,
     module: 'Compaction.tla',
@@ -102,7 +107,7 @@ const installing: readonly SpecMutant[] = [
   },
   {
     name: 'InstalledButNotCommitted',
-    describe: 'what an installed snapshot covers is not taken for committed',
+    describe: 'installing a snapshot does not advance commitIndex',
     section: '7',
     options: compaction,
     module: 'Compaction.tla',
@@ -112,7 +117,7 @@ const installing: readonly SpecMutant[] = [
   },
   {
     name: 'InstalledButNotApplied',
-    describe: 'what an installed snapshot covers is not taken for applied',
+    describe: 'installing a snapshot does not advance lastApplied',
     section: '7',
     options: compaction,
     module: 'Compaction.tla',
@@ -122,7 +127,7 @@ const installing: readonly SpecMutant[] = [
   },
   {
     name: 'MachineNotRestored',
-    describe: 'a server that installs a snapshot goes on with the state machine that it had',
+    describe: 'installing a snapshot does not restore the state machine',
     section: '7',
     options: compaction,
     module: 'Compaction.tla',
@@ -135,16 +140,18 @@ const installing: readonly SpecMutant[] = [
 const chunks: readonly SpecMutant[] = [
   {
     name: 'ChunksOutOfOrder',
-    describe: 'a chunk is taken wherever its offset is',
+    catalogNumber: 32,
+    describe: 'a follower accepts a snapshot chunk regardless of its offset',
     section: '7',
     options: compaction,
     module: 'Compaction.tla',
-    passage: 'current /\\ isNew /\\ m.offset = Len(arrived)',
+    passage: 'current /\\ isNew /\\ m.offset = Len(received)',
     replacement: 'current /\\ isNew',
   },
   {
     name: 'ChunksOfTwoSnapshots',
-    describe: 'chunks are taken for parts of one snapshot whatever it ends with',
+    catalogNumber: 32,
+    describe: 'a follower combines chunks from different snapshots',
     section: '7',
     options: compaction,
     module: 'Compaction.tla',
@@ -155,7 +162,9 @@ const chunks: readonly SpecMutant[] = [
   },
   {
     name: 'ProgressByEquality',
-    describe: 'a snapshot counts for a follower only if it is the one that the leader has now',
+    catalogNumber: 57,
+    describe:
+      'a leader ignores a follower’s installed snapshot unless it equals the leader’s current one',
     section: '7',
     options: compaction,
     module: 'Compaction.tla',
@@ -164,7 +173,7 @@ const chunks: readonly SpecMutant[] = [
   },
   {
     name: 'InstalledByTheFirstChunk',
-    describe: 'a leader takes every chunk that arrives for the whole snapshot',
+    describe: 'a leader treats the acknowledgment of any chunk as a complete installation',
     section: '7',
     options: compaction,
     module: 'Compaction.tla',
@@ -176,7 +185,8 @@ const chunks: readonly SpecMutant[] = [
 const entries: readonly SpecMutant[] = [
   {
     name: 'CoveredEntriesAppendedAgain',
-    describe: 'entries that a snapshot covers are appended behind it',
+    catalogNumber: 29,
+    describe: 'a follower appends entries that its snapshot already covers',
     section: '7',
     options: compaction,
     module: 'LogReplication.tla',
@@ -186,7 +196,8 @@ const entries: readonly SpecMutant[] = [
   },
   {
     name: 'NoTermBeforeTheLog',
-    describe: 'the last entry that a snapshot covers has term 0 for a request that follows it',
+    catalogNumber: 29,
+    describe: 'a leader sends prevLogTerm 0 when prevLogIndex is the snapshot’s last index',
     section: '7',
     options: compaction,
     module: 'LogReplication.tla',
@@ -196,7 +207,7 @@ const entries: readonly SpecMutant[] = [
   },
   {
     name: 'SnapshotForgottenAtRestart',
-    describe: 'the snapshot does not survive a crash',
+    describe: 'a server loses its snapshot when it restarts',
     section: '7',
     options: compaction,
     module: 'Restart.tla',
@@ -207,7 +218,7 @@ const entries: readonly SpecMutant[] = [
   },
   {
     name: 'AppliesFromTheStartAfterACrash',
-    describe: 'a server that restarts takes nothing for applied, though a snapshot covers some',
+    describe: 'a server restarts with lastApplied 0 even if it has a snapshot',
     section: '7',
     options: compaction,
     module: 'Restart.tla',
@@ -217,7 +228,7 @@ const entries: readonly SpecMutant[] = [
   },
   {
     name: 'MachineForgottenAtRestart',
-    describe: 'a server restarts behind its snapshot with the state machine at its beginning',
+    describe: 'a server restarts with the initial state machine instead of the one in its snapshot',
     section: '7',
     options: compaction,
     module: 'Restart.tla',

@@ -1,13 +1,14 @@
 /**
- * More mutants of the specification of elections and membership (6, and the dissertation). Most break
- * no property of Figure 3: they block a cluster, or let one server disturb the others.
+ * Specification mutants for membership changes (§6) and the dissertation's election extensions.
+ * Most of them harm availability and have no recorded violation of a safety property.
  */
 import type { SpecMutant } from './SpecMutant.ts'
 
 const configurations: readonly SpecMutant[] = [
   {
     name: 'NewVotersDecideAlone',
-    describe: 'in a joint configuration a majority of the new voters decides',
+    catalogNumber: 36,
+    describe: 'a majority of C-new alone counts as a joint quorum',
     section: '6',
     module: 'Configuration.tla',
     passage: `  /\\ IsMajority(servers, configuration.voters)
@@ -18,7 +19,8 @@ const configurations: readonly SpecMutant[] = [
   },
   {
     name: 'LearnersVote',
-    describe: 'learners count as voters do',
+    catalogNumber: 41,
+    describe: 'learners count as voters',
     section: 'D 4.2',
     module: 'Configuration.tla',
     passage: 'Voters(configuration)  == configuration.voters',
@@ -26,7 +28,8 @@ const configurations: readonly SpecMutant[] = [
   },
   {
     name: 'GoesByWhatIsCommitted',
-    describe: 'a server goes by the latest configuration that it knows to be committed',
+    catalogNumber: 34,
+    describe: 'a server uses its latest committed configuration instead of the latest in its log',
     section: '6',
     module: 'Configuration.tla',
     passage: 'ELSE LastIndex(i))',
@@ -34,7 +37,8 @@ const configurations: readonly SpecMutant[] = [
   },
   {
     name: 'NewBeforeJointIsCommitted',
-    describe: 'C-new follows C-old,new before that is committed',
+    catalogNumber: 36,
+    describe: 'a leader appends C-new before C-old,new is committed',
     section: '6',
     module: 'JointConsensus.tla',
     passage: `
@@ -44,7 +48,8 @@ const configurations: readonly SpecMutant[] = [
   },
   {
     name: 'CompletesItsOwnChangesOnly',
-    describe: 'a leader completes no change that an earlier one began',
+    catalogNumber: 36,
+    describe: 'a leader does not complete a membership change that an earlier leader started',
     section: '6',
     module: 'JointConsensus.tla',
     passage: `
@@ -55,7 +60,8 @@ const configurations: readonly SpecMutant[] = [
   },
   {
     name: 'StepsDownBeforeItIsCommitted',
-    describe: 'a leader steps down as soon as its log has a configuration without it',
+    catalogNumber: 38,
+    describe: 'a leader steps down before its own removal is committed',
     section: '6',
     module: 'Membership.tla',
     passage: `
@@ -66,7 +72,8 @@ const configurations: readonly SpecMutant[] = [
   },
   {
     name: 'LearnersSentNothing',
-    describe: 'a leader sends its log to voters only',
+    catalogNumber: 41,
+    describe: 'a leader replicates only to voters',
     section: 'D 4.2',
     module: 'LogReplication.tla',
     passage: 'j \\in Members(ConfigurationOf(i)) \\ {i}',
@@ -74,7 +81,7 @@ const configurations: readonly SpecMutant[] = [
   },
   {
     name: 'AppliedForgotten',
-    describe: 'a server that goes by what it has applied begins to apply again after a crash',
+    describe: 'a server that uses its applied configuration resets lastApplied on restart',
     section: 'D 4.1',
     module: 'Restart.tla',
     passage: 'THEN UNCHANGED commitVars',
@@ -87,7 +94,9 @@ const configurations: readonly SpecMutant[] = [
 const elections: readonly SpecMutant[] = [
   {
     name: 'RemovedStandNoMore',
-    describe: 'a server stands no more as soon as its log has a configuration without it',
+    catalogNumber: 38,
+    describe:
+      'a server stops campaigning as soon as its log contains a configuration that excludes it',
     section: 'D 4.2',
     module: 'LeaderElection.tla',
     passage: `
@@ -96,7 +105,8 @@ const elections: readonly SpecMutant[] = [
   },
   {
     name: 'AskedForVotesItHeeds',
-    describe: 'a server that hears from its leader heeds whoever asks for its vote',
+    catalogNumber: 39,
+    describe: 'a server that is in contact with its leader does not disregard RequestVote requests',
     section: 'D 4.2',
     module: 'Terms.tla',
     passage: '/\\ HearsFromLeader(m.dest)',
@@ -104,7 +114,8 @@ const elections: readonly SpecMutant[] = [
   },
   {
     name: 'TransferDisregarded',
-    describe: 'an election that a leader called for is disregarded like any other',
+    catalogNumber: 40,
+    describe: 'a server disregards a RequestVote request that is part of a leadership transfer',
     section: 'D 4.2',
     module: 'Terms.tla',
     passage: `
@@ -113,7 +124,8 @@ const elections: readonly SpecMutant[] = [
   },
   {
     name: 'PreVoteTakesTheTerm',
-    describe: 'a server takes the term of a pre-vote that it is asked for',
+    catalogNumber: 9,
+    describe: 'a server adopts the term of a pre-vote request',
     section: 'D 9.6',
     module: 'Terms.tla',
     passage: '\\/ m.type = "PreVoteRequest"',
@@ -121,7 +133,8 @@ const elections: readonly SpecMutant[] = [
   },
   {
     name: 'PreVoteWithoutLease',
-    describe: 'a server that hears from its leader grants a pre-vote all the same',
+    catalogNumber: 10,
+    describe: 'a server grants a pre-vote while it is in contact with its leader',
     section: 'D 9.6',
     module: 'PreVote.tla',
     passage: `
@@ -133,7 +146,8 @@ const elections: readonly SpecMutant[] = [
 const transfers: readonly SpecMutant[] = [
   {
     name: 'CommandsDuringATransfer',
-    describe: 'a leader that hands over takes new commands',
+    catalogNumber: 40,
+    describe: 'a leader accepts commands during a leadership transfer',
     section: 'D 3.10',
     module: 'LogReplication.tla',
     passage: `
@@ -142,7 +156,8 @@ const transfers: readonly SpecMutant[] = [
   },
   {
     name: 'ToldBeforeItHasTheLog',
-    describe: 'the target is told to take over before it has the leader’s log',
+    catalogNumber: 40,
+    describe: 'a leader sends TimeoutNow before the target has caught up',
     section: 'D 3.10',
     module: 'LeadershipTransfer.tla',
     passage: `

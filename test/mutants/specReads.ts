@@ -1,4 +1,4 @@
-/** Mutants of the specification: reads without a log write, and leases. */
+/** Specification mutants for ReadIndex and lease-based reads (dissertation §6.4). */
 import type { SpecMutant } from './SpecMutant.ts'
 
 const section = 'D 6.4'
@@ -6,7 +6,8 @@ const section = 'D 6.4'
 export const readsSpecMutants: readonly SpecMutant[] = [
   {
     name: 'ReadsBeforeOwnTermIsCommitted',
-    describe: 'a leader reads before an entry of its own term is committed',
+    catalogNumber: 42,
+    describe: 'a leader serves reads before it has committed an entry from its own term',
     section,
     module: 'ReadIndex.tla',
     passage: `  /\\ TermAt(i, commitIndex[i]) = currentTerm[i]
@@ -16,7 +17,7 @@ export const readsSpecMutants: readonly SpecMutant[] = [
   },
   {
     name: 'ReadsWithoutQuorum',
-    describe: 'a leader answers reads without asking whether it still leads',
+    describe: 'a leader serves reads without confirming that it is still the leader',
     section,
     module: 'ReadIndex.tla',
     passage: `  /\\ IsConfirmed(i)
@@ -26,7 +27,7 @@ export const readsSpecMutants: readonly SpecMutant[] = [
   },
   {
     name: 'ReadsBeforeApplied',
-    describe: 'a leader answers reads before what they need is applied',
+    describe: 'a leader serves reads before lastApplied reaches the read index',
     section,
     module: 'ReadIndex.tla',
     passage: `  /\\ lastApplied[i] >= readIndex[i]
@@ -36,7 +37,8 @@ export const readsSpecMutants: readonly SpecMutant[] = [
   },
   {
     name: 'EarlierRoundConfirms',
-    describe: 'the answer to an earlier round confirms the present one',
+    catalogNumber: 43,
+    describe: 'a response from an earlier read round confirms the current round',
     section,
     module: 'LogReplication.tla',
     passage: 'm.readRound > 0 /\\ m.readRound = readRound[i]',
@@ -45,7 +47,8 @@ export const readsSpecMutants: readonly SpecMutant[] = [
   },
   {
     name: 'KeepsAcksOfEarlierRound',
-    describe: 'who confirmed a round is taken to have confirmed the next one',
+    catalogNumber: 43,
+    describe: 'a leader carries the confirmations of one read round over to the next',
     section,
     module: 'ReadIndex.tla',
     passage: "readAcks'    = [readAcks    EXCEPT ![i] = NoAcks]",
@@ -54,7 +57,8 @@ export const readsSpecMutants: readonly SpecMutant[] = [
   },
   {
     name: 'EarlierTermConfirms',
-    describe: 'an answer of an earlier term confirms the round of the same number',
+    catalogNumber: 43,
+    describe: 'a response from an earlier term confirms the read round with the same number',
     section,
     module: 'LogReplication.tla',
     passage: 'IF counts /\\ Confirms(m, i)',
@@ -63,7 +67,8 @@ export const readsSpecMutants: readonly SpecMutant[] = [
   },
   {
     name: 'ConfirmsRoundOfEarlierTerm',
-    describe: 'the answer to a request of an earlier term carries its round',
+    catalogNumber: 43,
+    describe: 'a server echoes the read round of a request from an earlier term',
     section,
     module: 'LogReplication.tla',
     passage: 'IF current THEN m.readRound ELSE 0',
@@ -72,18 +77,18 @@ export const readsSpecMutants: readonly SpecMutant[] = [
   },
   {
     name: 'ContactLapsesBeforeLease',
-    describe:
-      'contact with a leader lapses while a lease rests on it: the clocks are not to be relied on',
+    describe: 'clock drift lets a follower’s leader contact time out before the lease expires',
     section,
     module: 'CheckQuorum.tla',
-    passage: `  /\\ ~LeaseMayRestOn(i)
+    passage: `  /\\ ~LeaseMayDependOn(i)
 `,
     replacement: '',
     breaks: { property: 'LeaseIsExclusive', model: 'LeaseReadSafety', depth: 25 },
   },
   {
     name: 'LeaseOfUnknownCommits',
-    describe: 'a lease begins before an entry of the leader’s own term is committed',
+    catalogNumber: 42,
+    describe: 'a leader starts a lease before it has committed an entry from its own term',
     section,
     module: 'ReadIndex.tla',
     passage: `/\\ TermAt(i, commitIndex[i]) = currentTerm[i]`,
@@ -92,16 +97,18 @@ export const readsSpecMutants: readonly SpecMutant[] = [
   },
   {
     name: 'ContactForgottenAtRestart',
-    describe: 'a server that restarts forgets that it hears from a leader',
+    catalogNumber: 44,
+    describe: 'a server forgets its recent leader contact when it restarts',
     section,
     module: 'Restart.tla',
-    passage: 'ForgetRole(i, LeaseRead)',
-    replacement: 'ForgetRole(i, FALSE)',
+    passage: 'BecomeFollower(i, LeaseRead)',
+    replacement: 'BecomeFollower(i, FALSE)',
     breaks: { property: 'LeaseIsExclusive', model: 'LeaseReadSafety', depth: 25 },
   },
   {
     name: 'LeaseOutlivesTimeoutNow',
-    describe: 'a leader tells its target to take over and keeps its lease',
+    catalogNumber: 44,
+    describe: 'a leader keeps its lease after sending TimeoutNow',
     section,
     module: 'LeadershipTransfer.tla',
     passage: 'IF LeaseRead THEN "GivenUp" ELSE @',
@@ -110,7 +117,8 @@ export const readsSpecMutants: readonly SpecMutant[] = [
   },
   {
     name: 'LeaseAfterTimeoutNow',
-    describe: 'a leader that has told another to take over begins another lease',
+    catalogNumber: 44,
+    describe: 'a leader starts a new lease in a term in which it has sent TimeoutNow',
     section,
     module: 'LeadershipTransfer.tla',
     passage: 'IF LeaseRead THEN "GivenUp" ELSE @',
@@ -119,16 +127,19 @@ export const readsSpecMutants: readonly SpecMutant[] = [
   },
   {
     name: 'ContactForgottenWithTerm',
-    describe: 'a server that learns of a later term forgets that it hears from a leader',
+    catalogNumber: 44,
+    describe: 'a server forgets its recent leader contact when it adopts a higher term',
     section,
     module: 'Terms.tla',
-    passage: 'ForgetRole(i, LeaseRead /\\ heardFromLeader[i])',
-    replacement: 'ForgetRole(i, FALSE)',
+    passage: 'BecomeFollower(i, LeaseRead /\\ heardFromLeader[i])',
+    replacement: 'BecomeFollower(i, FALSE)',
     breaks: { property: 'LeaseIsExclusive', model: 'LeaseTerms', depth: 34 },
   },
   {
     name: 'CandidateOfKnownTermHeeded',
-    describe: 'a server that hears from a leader votes for a candidate whose term it has taken',
+    catalogNumber: 44,
+    describe:
+      'a server in contact with a leader votes for a candidate whose term it has already adopted',
     section,
     module: 'Terms.tla',
     passage: `

@@ -1,22 +1,23 @@
-/** Mutants of the specification's client sessions: section 8, and 6.3 of the dissertation. */
+/** Specification mutants for client sessions and the state machine (§8, dissertation §6.3). */
 import type { SpecMutant } from './SpecMutant.ts'
 
 export const sessionSpecMutants: readonly SpecMutant[] = [
   {
     name: 'ExecutesARepeatedRequest',
-    describe: 'a request that comes again is executed again',
+    catalogNumber: 61,
+    describe: 'a server executes a duplicate request again',
     section: 'D 6.3',
-    module: 'ClientSessions.tla',
+    module: 'StateMachine.tla',
     passage: 'entry.sequenceNum <= before.sessions[c].sequenceNum',
     replacement: 'FALSE',
     breaks: { property: 'AppliedOnce', model: 'ClientSessionsSafety', depth: 19 },
   },
   {
     name: 'ExecutesForAnUnknownSession',
-    describe:
-      'a request of a session that is not known is executed, since nothing is known against it',
+    catalogNumber: 45,
+    describe: 'a server executes a request for an unknown session',
     section: 'D 6.3',
-    module: 'ClientSessions.tla',
+    module: 'StateMachine.tla',
     passage: 'IF c \\notin DOMAIN before.sessions THEN before',
     replacement: `IF c \\notin DOMAIN before.sessions
   THEN [before EXCEPT !.state = executed.state]`,
@@ -24,7 +25,8 @@ export const sessionSpecMutants: readonly SpecMutant[] = [
   },
   {
     name: 'LeavesSessionsOutOfTheSnapshot',
-    describe: 'a snapshot holds the state of the machine, but not the sessions',
+    catalogNumber: 31,
+    describe: 'a snapshot includes the state machine’s state but not the client sessions',
     section: 'D 6.3',
     module: 'Compaction.tla',
     passage: 'machine           |-> machine[i]]]',
@@ -33,7 +35,8 @@ export const sessionSpecMutants: readonly SpecMutant[] = [
   },
   {
     name: 'AppliedSurvivesTheMachine',
-    describe: 'lastApplied survives a crash although the state machine does not',
+    catalogNumber: 46,
+    describe: 'lastApplied survives a restart, but the state machine does not',
     section: '5.5',
     module: 'Restart.tla',
     passage: "lastApplied' = [lastApplied EXCEPT ![i] = LastIncluded(i)]",
@@ -42,7 +45,9 @@ export const sessionSpecMutants: readonly SpecMutant[] = [
   },
   {
     name: 'MachineSurvivesApplied',
-    describe: 'the state machine survives a crash, and what it has applied is applied again',
+    catalogNumber: 46,
+    describe:
+      'the state machine survives a restart, but lastApplied does not, so entries are applied twice',
     section: '5.5',
     module: 'Restart.tla',
     passage: "machine'     = [machine     EXCEPT ![i] = snapshot[i].machine]",
@@ -51,17 +56,19 @@ export const sessionSpecMutants: readonly SpecMutant[] = [
   },
   {
     name: 'TheLatestSessionExpires',
-    describe: 'of too many sessions the one expires that was used last',
+    catalogNumber: 45,
+    describe: 'the most recently used session expires instead of the least recently used',
     section: 'D 6.3',
-    module: 'ClientSessions.tla',
+    module: 'StateMachine.tla',
     passage: 'sessions[c].lastIndex <= sessions[d].lastIndex',
     replacement: 'sessions[c].lastIndex >= sessions[d].lastIndex',
   },
   {
     name: 'RepeatingIsNoUse',
-    describe: 'a session that is used by a request that comes again expires all the same',
+    catalogNumber: 45,
+    describe: 'a duplicate request does not keep its session from expiring',
     section: 'D 6.3',
-    module: 'ClientSessions.tla',
+    module: 'StateMachine.tla',
     passage: 'THEN [before EXCEPT !.sessions[c].lastIndex = index]',
     replacement: 'THEN before',
   },

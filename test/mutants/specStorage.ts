@@ -1,4 +1,4 @@
-/** Mutants of the specification: logs that are written while their servers go on. */
+/** Specification mutants for asynchronous log writes (dissertation §10.2.1). */
 import type { SpecMutant } from './SpecMutant.ts'
 
 const section = 'D 10.2'
@@ -8,7 +8,8 @@ const model = 'AsynchronousStorageSafety'
 export const storageSpecMutants: readonly SpecMutant[] = [
   {
     name: 'AcknowledgesBeforeWritten',
-    describe: 'a follower acknowledges entries that are not on stable storage yet',
+    catalogNumber: 22,
+    describe: 'a follower acknowledges entries that are not yet on stable storage',
     section,
     options,
     module: 'LogReplication.tla',
@@ -18,7 +19,9 @@ export const storageSpecMutants: readonly SpecMutant[] = [
   },
   {
     name: 'AcknowledgesRepeatedBeforeWritten',
-    describe: 'a request that brings nothing new is acknowledged before its entries are written',
+    catalogNumber: 22,
+    describe:
+      'a follower acknowledges a request with no new entries while its log is still being written',
     section,
     options,
     module: 'LogReplication.tla',
@@ -28,7 +31,8 @@ export const storageSpecMutants: readonly SpecMutant[] = [
   },
   {
     name: 'LeaderCountsItselfBeforeWritten',
-    describe: 'a leader counts itself for an entry that it has not written yet',
+    catalogNumber: 23,
+    describe: 'a leader counts its own copy of an entry that is still being written',
     section,
     options,
     module: 'Commitment.tla',
@@ -38,30 +42,33 @@ export const storageSpecMutants: readonly SpecMutant[] = [
   },
   {
     name: 'EarlierWriteMarksNewerEntry',
-    describe: 'a write that is done marks what is at its indexes now, whatever it has written',
+    catalogNumber: 24,
+    describe: 'the write of a replaced entry marks its replacement as durable',
     section,
     options,
-    module: 'AsynchronousStorage.tla',
-    passage: 'Shared(stored[i][k], entries) :',
+    module: 'Storage.tla',
+    passage: 'CommonPrefixLength(stored[i][k], entries) :',
     replacement: 'Min(Len(stored[i][k]), Len(entries)) :',
     breaks: { property: 'ReplicatedIsStored', model, depth: 20 },
   },
   {
     name: 'ForgetsWritesUnderWay',
-    describe: 'an entry counts as written although a write under way will put another in its place',
+    catalogNumber: 24,
+    describe: 'an entry counts as durable even though a pending write will overwrite it',
     section,
     options,
-    module: 'AsynchronousStorage.tla',
+    module: 'Storage.tla',
     passage: ': k \\in DOMAIN stored[i]}',
     replacement: ': k \\in {1}}',
     breaks: { property: 'ReplicatedIsStored', model: 'StorageOverwrittenSafety', depth: 54 },
   },
   {
     name: 'CrashKeepsWhatWasNotWritten',
-    describe: 'a server restarts with entries that were not on stable storage',
+    catalogNumber: 22,
+    describe: 'a server restarts with entries that were never written to stable storage',
     section,
     options,
-    module: 'AsynchronousStorage.tla',
+    module: 'Storage.tla',
     passage: "log'    = [log    EXCEPT ![i] = OnStableStorage(i)]",
     replacement: "log'    = log",
     breaks: { property: 'TypeOK', model, depth: 9 },

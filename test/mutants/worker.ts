@@ -1,18 +1,18 @@
-/** One check in a worker thread: what is loaded for it stays for the next ones. */
+/** Runs checks in a worker thread. Models that one check loads stay cached for later checks. */
 import { performance } from 'node:perf_hooks'
 import { checks } from './checks.ts'
-import type { Fate } from './kill.ts'
+import type { MutantResult } from './kill.ts'
 
-export interface Ended {
-  readonly fate: Fate
+export interface TimedResult {
+  readonly result: MutantResult
   readonly milliseconds: number
 }
 
-/** @param index of the check in `checks`: the check itself, being code, cannot be posted */
-export const runCheck = async (index: number): Promise<Ended> => {
+/** Runs `checks[index]`. Takes an index because functions cannot be sent to a worker thread. */
+export const runCheck = async (index: number): Promise<TimedResult> => {
   const check = checks[index]
-  if (check === undefined) throw new Error(`there is no check ${String(index)}`)
+  if (check === undefined) throw new Error(`no check has index ${String(index)}`)
   const started = performance.now()
-  const fate = await check.run()
-  return { fate, milliseconds: performance.now() - started }
+  const result = await check.run()
+  return { result, milliseconds: performance.now() - started }
 }

@@ -1,45 +1,45 @@
-/** Models and mutants of the specification, explored by our own engine and by TLC. */
+/** Cross-checks the built-in model checker against TLC on the Raft models and their mutants. */
 import { copyFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import process from 'node:process'
 import { parseTlcOutput } from '../../src/cli/explore/TlcOutput.ts'
 import { count } from '../../src/report/Figures.ts'
-import { comparedWithRenumbered, LIVENESS, withRisingTerms } from '../spec/renumbering.ts'
+import { compareWithRenumbered, LIVENESS, withoutRenumbering } from '../spec/renumbering.ts'
 import { specMutants } from '../mutants/spec.ts'
-import { inTemporaryFolder, run } from '../../scripts/running/Process.ts'
+import { withTemporaryDirectory, run } from '../../scripts/running/Process.ts'
 import {
-  keepingPromises,
-  keptModels,
-  PROMISES,
-  promisesModels,
-  withoutPromise,
+  checkingSafetyRules,
+  ruleCheckModels,
+  SAFETY_RULE_MODELS,
+  safetyRuleModels,
+  withoutSafetyRule,
 } from './Promises.ts'
-import type { Judgement, Task } from './Task.ts'
+import type { OracleComparison, Task } from './Task.ts'
 import { configPath, configText } from '../spec/loadModel.ts'
-import { runTlc, type TlcJob } from './Tlc.ts'
+import { runTlc, type OracleTlcJob } from './Tlc.ts'
 import { writeMutant } from './Variant.ts'
 
 const SPEC = resolve('spec')
 const MODELS = join(SPEC, 'models')
-const PLAIN = resolve('docs/basic')
+const BASIC = resolve('docs/basic')
 const PROGRAM = join('build', 'src', 'cli', 'bin.js')
 
-/** What both engines say of a model; in words where something went wrong. */
-interface Answer {
+/** One model checker's result for a model. If the run failed, `verdict` contains the error. */
+interface ModelResult {
   readonly verdict: string
   readonly generated: number
   readonly distinct: number
   readonly depth: number
-  /** Length of the run to a violation, in states. */
-  readonly run: number
+  /** The number of states in the counterexample, or 0 if there is none. */
+  readonly traceLength: number
 }
 
-interface Explored {
-  readonly answer: Answer
+interface TimedResult {
+  readonly result: ModelResult
   readonly seconds: number
 }
 
-/** The part of `explore --json` that is compared. */
+/** The fields of the `explore --json` output that are compared. */
 interface ExploreJson {
   readonly verdict: string
   readonly violation?: { readonly name?: string }
@@ -47,64 +47,65 @@ interface ExploreJson {
   readonly states: { readonly generated: number; readonly distinct: number; readonly depth: number }
 }
 
-const failed = (output: string): Answer => ({
+const failed = (output: string): ModelResult => ({
   verdict: `failed: ${output.trim().slice(-500)}`,
   generated: 0,
   distinct: 0,
   depth: 0,
-  run: 0,
+  traceLength: 0,
 })
 
-const builtinAnswer = async ({ config, spec, libraries }: TlcJob): Promise<Answer> => {
-  const options = ['--spec', spec, ...libraries.flatMap((folder) => ['--library', folder])]
+const builtinResult = async ({ config, spec, libraries }: OracleTlcJob): Promise<ModelResult> => {
+  const options = ['--spec', spec, ...libraries.flatMap((directory) => ['--library', directory])]
   const ended = await run(process.execPath, [PROGRAM, 'explore', config, ...options, '--json'])
   if (ended.status !== 0 && ended.status !== 1) return failed(ended.output)
   const json = JSON.parse(ended.stdout) as ExploreJson
   return {
     verdict: json.verdict === 'violated' ? `violates ${json.violation?.name ?? '?'}` : json.verdict,
     ...json.states,
-    run: json.trace?.length ?? 0,
+    traceLength: json.trace?.length ?? 0,
   }
 }
 
-export const tlcAnswer = async (jar: string, job: TlcJob): Promise<Answer> => {
+/** Runs TLC on a job and returns its verdict and state counts. */
+export const tlcResult = async (jar: string, job: OracleTlcJob): Promise<ModelResult> => {
   const ended = await runTlc(jar, job)
   const { ending, generated, distinct, depth } = parseTlcOutput(ended.output, '')
   const counts = { generated, distinct, depth }
-  if (ending._tag === 'Complete') return { verdict: 'holds', ...counts, run: 0 }
+  if (ending._tag === 'Complete') return { verdict: 'holds', ...counts, traceLength: 0 }
   if (ending._tag !== 'Violated') return failed(ended.output)
   const { violation } = ending
   const name = 'name' in violation ? violation.name : violation.kind
-  const run = 'trace' in violation ? violation.trace.length : 0
-  return { verdict: `violates ${name}`, ...counts, run }
+  const traceLength = 'trace' in violation ? violation.trace.length : 0
+  return { verdict: `violates ${name}`, ...counts, traceLength }
 }
 
-const timed = async (answer: Promise<Answer>): Promise<Explored> => {
+const timed = async (result: Promise<ModelResult>): Promise<TimedResult> => {
   const started = Date.now()
-  return { answer: await answer, seconds: (Date.now() - started) / 1000 }
+  return { result: await result, seconds: (Date.now() - started) / 1000 }
 }
 
-const seconds = (ours: Explored, tlc: Explored): string =>
+const seconds = (ours: TimedResult, tlc: TimedResult): string =>
   `built-in ${ours.seconds.toFixed(1)} s, TLC ${tlc.seconds.toFixed(1)} s`
 
-/** One after the other, so that a task is one process at any time. */
-const explore = async (jar: string, job: TlcJob) => {
-  const ours = await timed(builtinAnswer(job))
-  const tlc = await timed(tlcAnswer(jar, job))
+/** Runs both model checkers sequentially, so that a task uses only one process at a time. */
+const explore = async (jar: string, job: OracleTlcJob) => {
+  const ours = await timed(builtinResult(job))
+  const tlc = await timed(tlcResult(jar, job))
   return { ours, tlc }
 }
 
-/** Agreement is that both say what is expected. */
-const judge = (
+/** Compares both results with `expected`. They agree only if both match it when formatted. */
+const compare = (
   subject: string,
   expected: string,
-  { ours, tlc }: { readonly ours: Explored; readonly tlc: Explored },
-  show: (answer: Answer) => string,
-): Judgement => {
-  const said = { ours: show(ours.answer), tlc: show(tlc.answer) }
-  const agrees = said.ours === expected && said.tlc === expected
-  const differences = `expected ${expected}; built-in: ${said.ours}; TLC: ${said.tlc}`
-  return { subject, agrees, answer: `${agrees ? expected : differences} (${seconds(ours, tlc)})` }
+  { ours, tlc }: { readonly ours: TimedResult; readonly tlc: TimedResult },
+  show: (result: ModelResult) => string,
+): OracleComparison => {
+  const shown = { ours: show(ours.result), tlc: show(tlc.result) }
+  const agrees = shown.ours === expected && shown.tlc === expected
+  const differences = `expected ${expected}; built-in: ${shown.ours}; TLC: ${shown.tlc}`
+  return { subject, agrees, result: `${agrees ? expected : differences} (${seconds(ours, tlc)})` }
 }
 
 interface Expected {
@@ -117,150 +118,175 @@ interface Expected {
 const showCounts = ({ generated, distinct, depth }: Omit<Expected, 'spec'>): string =>
   `${count(generated)} generated, ${count(distinct)} distinct, depth ${String(depth)}`
 
-/** Where a job's files are, or are written into a folder that is there as long as the task. */
-type JobIn = (folder: string) => TlcJob
+/** Returns a job's file paths. May first write the files into the task's temporary directory. */
+type JobFactory = (directory: string) => OracleTlcJob
 
-/** The same three counts, and no violation. */
+/** Returns a task that expects no violation and the given state counts and depth from both. */
 const countsTask = (
   jar: string,
   name: string,
-  jobIn: JobIn,
+  createJob: JobFactory,
   expected: Omit<Expected, 'spec'>,
 ): Task => {
-  const show = (answer: Answer) => `${answer.verdict}, ${showCounts(answer)}`
-  const right = `holds, ${showCounts(expected)}`
-  const judgeIn = async (folder: string) => [
-    judge(name, right, await explore(jar, jobIn(folder)), show),
+  const show = (result: ModelResult) => `${result.verdict}, ${showCounts(result)}`
+  const expectedResult = `holds, ${showCounts(expected)}`
+  const compareIn = async (directory: string) => [
+    compare(name, expectedResult, await explore(jar, createJob(directory)), show),
   ]
-  return { name, run: () => inTemporaryFolder(judgeIn) }
+  return { name, run: () => withTemporaryDirectory(compareIn) }
 }
 
-/** A root module of the promises, and beside it, where TLC looks for it, a configuration. */
-const promisesJob =
-  (root: 'MCPromises' | 'MCKept', config: string): JobIn =>
-  (folder) => {
+/**
+ * Returns a job for a safety rule model. Copies the root module next to the configuration file,
+ * where TLC expects to find it.
+ */
+const safetyRuleJob =
+  (root: 'MCPromises' | 'MCKept', config: string): JobFactory =>
+  (directory) => {
     const job = {
-      config: join(folder, 'Model.cfg'),
-      spec: join(folder, `${root}.tla`),
+      config: join(directory, 'Model.cfg'),
+      spec: join(directory, `${root}.tla`),
       libraries: [SPEC, MODELS],
     }
-    copyFileSync(join(PROMISES, `${root}.tla`), job.spec)
+    copyFileSync(join(SAFETY_RULE_MODELS, `${root}.tla`), job.spec)
     writeFileSync(job.config, config)
     return job
   }
 
-const configOf = (folder: string, model: string): string =>
-  readFileSync(join(folder, `${model}.cfg`), 'utf8')
+const configOf = (directory: string, model: string): string =>
+  readFileSync(join(directory, `${model}.cfg`), 'utf8')
 
-/** Most states that a small model generates: TLC counts them in some seconds, on a slow machine too. */
-const SMALL = 30_000
+/**
+ * The most states that a "small" model generates. TLC needs only seconds, even on a slow machine.
+ */
+const SMALL_MODEL_STATES = 30_000
 
 const ownModelTasks = (jar: string, which: 'all' | 'small'): readonly Task[] => {
   const text = readFileSync(join(MODELS, 'expected.json'), 'utf8')
   const models = JSON.parse(text) as Readonly<Record<string, Expected>>
   return Object.entries(models)
-    .filter(([, { generated }]) => which === 'all' || generated <= SMALL)
+    .filter(([, { generated }]) => which === 'all' || generated <= SMALL_MODEL_STATES)
     .flatMap(([model, expected]) => {
-      const taskIn = (folder: string, subject: string, libraries: readonly string[]): Task => {
-        const config = folder === MODELS ? configPath(model) : join(folder, `${model}.cfg`)
-        const job = { config, spec: join(folder, expected.spec), libraries }
+      const taskIn = (directory: string, subject: string, libraries: readonly string[]): Task => {
+        const config = directory === MODELS ? configPath(model) : join(directory, `${model}.cfg`)
+        const job = { config, spec: join(directory, expected.spec), libraries }
         return countsTask(jar, `${subject} ${model}`, () => job, expected)
       }
-      // Plain Raft is the same Raft: the same counts.
-      const isPlain = existsSync(join(PLAIN, `${model}.cfg`))
-      return [taskIn(MODELS, 'model', [SPEC]), ...(isPlain ? [taskIn(PLAIN, 'plain', [])] : [])]
+      // The generated basic Raft specification must have the same counts as the full one.
+      const hasBasicModel = existsSync(join(BASIC, `${model}.cfg`))
+      return [
+        taskIn(MODELS, 'model', [SPEC]),
+        ...(hasBasicModel ? [taskIn(BASIC, 'basic Raft model', [])] : []),
+      ]
     })
 }
 
-/** All models, or the small ones: those of the promises are, those in which our Raft keeps them not. */
+/**
+ * Returns tasks that compare the state counts of all models, or only the small ones. The small set
+ * includes every MCPromises model and no MCKept model.
+ */
 export const modelTasks = (jar: string, which: 'all' | 'small'): readonly Task[] => [
   ...ownModelTasks(jar, which),
-  ...Object.entries(promisesModels()).map(([model, expected]) => {
-    const job = promisesJob('MCPromises', configOf(PROMISES, model))
-    return countsTask(jar, `promises ${model}`, job, expected)
+  ...Object.entries(safetyRuleModels()).map(([model, expected]) => {
+    const job = safetyRuleJob('MCPromises', configOf(SAFETY_RULE_MODELS, model))
+    return countsTask(jar, `safety rules ${model}`, job, expected)
   }),
-  ...Object.entries(which === 'all' ? keptModels() : {}).map(([model, expected]) => {
-    const job = promisesJob('MCKept', keepingPromises(configText(model)))
-    return countsTask(jar, `promises kept in ${model}`, job, expected)
+  ...Object.entries(which === 'all' ? ruleCheckModels() : {}).map(([model, expected]) => {
+    const job = safetyRuleJob('MCKept', checkingSafetyRules(configText(model)))
+    return countsTask(jar, `safety rules hold in ${model}`, job, expected)
   }),
 ]
 
-const showViolation = ({ verdict, run }: Answer) => `${verdict}, ${String(run)} states`
+const showViolation = ({ verdict, traceLength }: ModelResult) =>
+  `${verdict}, ${String(traceLength)} states`
 
-/** Every promise that is not kept, in the model in which that breaks a property: at the same depth. */
-const promiseTasks = (jar: string): readonly Task[] =>
-  Object.entries(promisesModels()).flatMap(([model, { without }]) =>
-    Object.entries(without).map(([promise, unkept]) => {
-      const name = `promises ${model} without ${promise}`
-      const right = `violates ${unkept.property}, ${String(unkept.depth)} states`
-      const config = withoutPromise(configOf(PROMISES, model), promise, unkept)
-      const judgeIn = async (folder: string) => {
-        const job = promisesJob('MCPromises', config)(folder)
-        return [judge(name, right, await explore(jar, job), showViolation)]
+/** Returns a task per disabled safety rule that expects the recorded violation and depth. */
+const disabledRuleTasks = (jar: string): readonly Task[] =>
+  Object.entries(safetyRuleModels()).flatMap(([model, { without }]) =>
+    Object.entries(without).map(([rule, violation]) => {
+      const name = `safety rules ${model} without ${rule}`
+      const expectedResult = `violates ${violation.property}, ${String(violation.depth)} states`
+      const config = withoutSafetyRule(configOf(SAFETY_RULE_MODELS, model), rule, violation)
+      const compareIn = async (directory: string) => {
+        const job = safetyRuleJob('MCPromises', config)(directory)
+        return [compare(name, expectedResult, await explore(jar, job), showViolation)]
       }
-      return { name, run: () => inTemporaryFolder(judgeIn) }
+      return { name, run: () => withTemporaryDirectory(compareIn) }
     }),
   )
 
-/** Every mutant of the specification that breaks a property: by name, at the same depth. */
+/** Returns a task per unsafe specification mutant that expects the recorded violation and depth. */
 const specMutantTasks = (jar: string): readonly Task[] =>
   specMutants.flatMap((mutant) => {
     const { breaks } = mutant
     if (breaks === undefined) return []
     const name = `mutant ${mutant.name}`
-    const right = `violates ${breaks.property}, ${String(breaks.depth)} states`
-    const judgeIn = async (folder: string) => {
-      writeMutant(SPEC, folder, mutant, breaks)
-      const config = join(folder, `${breaks.model}.cfg`)
-      const job = { config, spec: join(folder, 'MCSafety.tla'), libraries: [] }
-      return [judge(name, right, await explore(jar, job), showViolation)]
+    const expectedResult = `violates ${breaks.property}, ${String(breaks.depth)} states`
+    const compareIn = async (directory: string) => {
+      writeMutant(SPEC, directory, mutant, breaks)
+      const config = join(directory, `${breaks.model}.cfg`)
+      const job = { config, spec: join(directory, 'MCSafety.tla'), libraries: [] }
+      return [compare(name, expectedResult, await explore(jar, job), showViolation)]
     }
-    return [{ name, run: () => inTemporaryFolder(judgeIn) }]
+    return [{ name, run: () => withTemporaryDirectory(compareIn) }]
   })
 
-/** What must break a property, and does. */
+/**
+ * Returns tasks in which both model checkers must find a violation: one per unsafe specification
+ * mutant, and one per disabled safety rule.
+ */
 export const mutantTasks = (jar: string): readonly Task[] => [
   ...specMutantTasks(jar),
-  ...promiseTasks(jar),
+  ...disabledRuleTasks(jar),
 ]
 
 const RENUMBERED_PAIRS = 10_000
 
-const judgeRenumbering = async (model: string): Promise<Judgement> => {
-  const different = comparedWithRenumbered(await withRisingTerms(model), RENUMBERED_PAIRS)
-  const answer =
+const checkRenumbering = async (model: string): Promise<OracleComparison> => {
+  const different = compareWithRenumbered(await withoutRenumbering(model), RENUMBERED_PAIRS)
+  const result =
     different === undefined
-      ? 'other steps'
-      : `the same steps; terms differ in ${count(different)} states`
-  return { subject: `liveness ${model}, renumbered`, agrees: different !== undefined, answer }
+      ? 'the steps or states differ'
+      : `same steps; terms differ in ${count(different)} states`
+  return { subject: `liveness ${model}, renumbered`, agrees: different !== undefined, result }
 }
 
-/** TLC names no temporal property, and may find its lasso before it has all states. */
-const judgeLiveness = async (jar: string, model: string, expected: string): Promise<Judgement> => {
+/**
+ * Compares the results for a liveness model. For a violation, only the verdict is compared, because
+ * TLC does not name the temporal property and may stop before it has found all states.
+ */
+const compareLiveness = async (
+  jar: string,
+  model: string,
+  expected: string,
+): Promise<OracleComparison> => {
   const job = {
     config: resolve(LIVENESS, `${model}.cfg`),
     spec: resolve(LIVENESS, 'MCTiming.tla'),
     libraries: [SPEC],
   }
   const { ours, tlc } = await explore(jar, job)
-  const show = (answer: Answer) =>
-    answer.verdict === 'holds' ? `holds, ${showCounts(answer)}` : showViolation(answer)
+  const show = (result: ModelResult) =>
+    result.verdict === 'holds' ? `holds, ${showCounts(result)}` : showViolation(result)
   const isSame =
     expected === 'holds'
-      ? show(tlc.answer) === show(ours.answer)
-      : tlc.answer.verdict === 'violates '
+      ? show(tlc.result) === show(ours.result)
+      : tlc.result.verdict === 'violates '
   return {
     subject: `liveness ${model}`,
-    agrees: ours.answer.verdict === expected && isSame,
-    answer: `${show(ours.answer)}; TLC: ${show(tlc.answer)} (${seconds(ours, tlc)})`,
+    agrees: ours.result.verdict === expected && isSame,
+    result: `${show(ours.result)}; TLC: ${show(tlc.result)} (${seconds(ours, tlc)})`,
   }
 }
 
-/** Raft's liveness with what it assumes, and a lasso without each assumption. */
+/**
+ * Returns two tasks per liveness model. The first compares its verdict with TLC's. The second
+ * checks that renumbering terms, which keeps the model finite, does not change its behavior.
+ */
 export const livenessTasks = (jar: string): readonly Task[] => {
   const text = readFileSync(join(LIVENESS, 'expected.json'), 'utf8')
   return Object.entries(JSON.parse(text) as Record<string, string>).flatMap(([name, expected]) => [
-    { name, run: async () => [await judgeLiveness(jar, name, expected)] },
-    { name, run: async () => [await judgeRenumbering(name)] },
+    { name, run: async () => [await compareLiveness(jar, name, expected)] },
+    { name, run: async () => [await checkRenumbering(name)] },
   ])
 }

@@ -1,85 +1,94 @@
-/** Specifications that are drawn at random, explored by our engine, with and without memo, and by TLC. */
+/**
+ * Differential testing on randomly generated specifications. The built-in model checker, with and
+ * without memoization, must report the same state counts as TLC.
+ */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import fc from 'fast-check'
-import { answerTo, constrained } from '../tla/generated/Answers.ts'
-import type { Answer, Counts } from '../tla/generated/Answers.ts'
+import { checkGenerated, constrained } from '../tla/generated/Answers.ts'
+import type { GeneratedResult, GeneratedCounts } from '../tla/generated/Answers.ts'
 import { choices, joined, specification } from '../tla/generated/Specifications.ts'
 import type { Choices } from '../tla/generated/Specifications.ts'
-import { inTemporaryFolder } from '../../scripts/running/Process.ts'
-import { tlcAnswer } from './Explorations.ts'
-import type { Judgement, Task } from './Task.ts'
+import { withTemporaryDirectory } from '../../scripts/running/Process.ts'
+import { tlcResult } from './Explorations.ts'
+import type { OracleComparison, Task } from './Task.ts'
 
 const SPECIFICATIONS = 3000
-/** Specifications in one module, so that the start of TLC is paid once. */
-const AT_ONCE = 100
+/** The number of specifications combined into one module, to amortize TLC's startup time. */
+const BATCH_SIZE = 100
 
 interface Case {
   readonly subject: string
   readonly choices: Choices
-  readonly answer: Answer
+  readonly result: GeneratedResult
 }
 
-const show = ({ generated, distinct, depth }: Counts): string =>
+const show = ({ generated, distinct, depth }: GeneratedCounts): string =>
   `${String(generated)} generated, ${String(distinct)} distinct, depth ${String(depth)}`
 
-/** The counts of specifications that are explored as one. */
-const total = (all: readonly Counts[]): Counts =>
+/** Returns the counts to expect when several specifications are combined into one module. */
+const total = (all: readonly GeneratedCounts[]): GeneratedCounts =>
   all.reduce((sum, { generated, distinct, depth }) => ({
     generated: sum.generated + generated,
     distinct: sum.distinct + distinct,
     depth: Math.max(sum.depth, depth),
   }))
 
-const answerOfTlc = (jar: string, cases: readonly Case[]): Promise<string> =>
-  inTemporaryFolder(async (folder) => {
-    const job = { spec: join(folder, 'Generated.tla'), config: join(folder, 'Generated.cfg') }
+const runBatchOnTlc = (jar: string, cases: readonly Case[]): Promise<string> =>
+  withTemporaryDirectory(async (directory) => {
+    const job = { spec: join(directory, 'Generated.tla'), config: join(directory, 'Generated.cfg') }
     writeFileSync(job.spec, joined(cases.map((each) => each.choices)))
     writeFileSync(job.config, constrained)
-    const answer = await tlcAnswer(jar, { ...job, libraries: [] })
-    return answer.verdict === 'holds' ? show(answer) : answer.verdict
+    const result = await tlcResult(jar, { ...job, libraries: [] })
+    return result.verdict === 'holds' ? show(result) : result.verdict
   })
 
-const judgement = ({ subject, answer }: Case): Judgement => ({
-  ...{ subject, agrees: true, answer: answer.isSafe ? 'holds' : 'is violated' },
-  kinds: (answer.counts.distinct > 1 ? ['of several states', ...answer.constructs] : []).map(
+const agreement = ({ subject, result }: Case): OracleComparison => ({
+  ...{ subject, agrees: true, result: result.isSafe ? 'holds' : 'is violated' },
+  kinds: (result.counts.distinct > 1 ? ['multiple states', ...result.constructs] : []).map(
     (kind) => `generated: ${kind}`,
   ),
 })
 
-/** Where the totals differ, each half is judged by itself, down to the specification at fault. */
-const judgeAll = async (jar: string, cases: readonly Case[]): Promise<readonly Judgement[]> => {
+/** Compares a batch's total counts with TLC's. On a mismatch, bisects to find the specification. */
+const compareCases = async (
+  jar: string,
+  cases: readonly Case[],
+): Promise<readonly OracleComparison[]> => {
   const [first] = cases
   if (first === undefined) return []
-  const ours = show(total(cases.map(({ answer }) => answer.counts)))
-  const tlc = await answerOfTlc(jar, cases)
-  if (ours === tlc) return cases.map(judgement)
+  const ours = show(total(cases.map(({ result }) => result.counts)))
+  const tlc = await runBatchOnTlc(jar, cases)
+  if (ours === tlc) return cases.map(agreement)
   if (cases.length === 1) {
-    const answer = `built-in: ${ours}; TLC: ${tlc}\n${specification(first.choices)}`
-    return [{ subject: first.subject, agrees: false, answer }]
+    const result = `built-in: ${ours}; TLC: ${tlc}\n${specification(first.choices)}`
+    return [{ subject: first.subject, agrees: false, result }]
   }
   const half = Math.ceil(cases.length / 2)
   return [
-    ...(await judgeAll(jar, cases.slice(0, half))),
-    ...(await judgeAll(jar, cases.slice(half))),
+    ...(await compareCases(jar, cases.slice(0, half))),
+    ...(await compareCases(jar, cases.slice(half))),
   ]
 }
 
-const judgeBatch = async (jar: string, seed: number): Promise<readonly Judgement[]> => {
+const compareBatch = async (jar: string, seed: number): Promise<readonly OracleComparison[]> => {
   const cases: Case[] = []
-  const wrong: Judgement[] = []
-  for (const [k, drawn] of fc.sample(choices, { seed, numRuns: AT_ONCE }).entries()) {
+  const failures: OracleComparison[] = []
+  for (const [k, sample] of fc.sample(choices, { seed, numRuns: BATCH_SIZE }).entries()) {
     const subject = `specification ${String(k)} of seed ${String(seed)}`
-    const answer = await answerTo(drawn)
-    if (answer._tag === 'Left') wrong.push({ subject, agrees: false, answer: answer.left })
-    else cases.push({ subject, choices: drawn, answer: answer.right })
+    const result = await checkGenerated(sample)
+    if (result._tag === 'Left') failures.push({ subject, agrees: false, result: result.left })
+    else cases.push({ subject, choices: sample, result: result.right })
   }
-  return [...wrong, ...(await judgeAll(jar, cases))]
+  return [...failures, ...(await compareCases(jar, cases))]
 }
 
-/** The same counts of states, and of those within an invariant: so also whether it holds. */
+/**
+ * Returns one task per batch of specifications. Each specification's invariant serves as a state
+ * constraint, so the counts also depend on how the invariant is evaluated.
+ */
 export const generatedTasks = (jar: string): readonly Task[] =>
-  Array.from({ length: SPECIFICATIONS / AT_ONCE }, (_, seed) => ({
-    name: `generated specifications, part ${String(seed + 1)}`,
-    run: () => judgeBatch(jar, seed),
+  Array.from({ length: SPECIFICATIONS / BATCH_SIZE }, (_, seed) => ({
+    name: `generated specifications, batch ${String(seed + 1)}`,
+    run: () => compareBatch(jar, seed),
   }))

@@ -1,29 +1,34 @@
-/** Histories of clients: Porcupine accepts those of right rules, and refuses the others. */
+/**
+ * Checks client histories with Porcupine. Histories from the real Raft core must be linearizable,
+ * and histories from selected mutants must not be.
+ */
 import { readFileSync } from 'node:fs'
 import { optionsNamed } from '../../src/raft/Server.ts'
 import { defaultConfig } from '../../src/sim/Config.ts'
-import type { Operation } from '../../src/sim/History.ts'
+import type { ClientOperation } from '../../src/sim/History.ts'
 import { simulate } from '../../src/sim/Simulation.ts'
 import { mutants } from '../mutants/mutants.ts'
 import { readHistory } from './HistoryFile.ts'
-import { porcupine, type Verdict } from './Porcupine.ts'
-import type { Judgement, Task } from './Task.ts'
+import { buildPorcupine, type LinearizabilityVerdict } from './Porcupine.ts'
+import type { OracleComparison, Task } from './Task.ts'
 
 interface Case {
   readonly subject: string
-  readonly expected: Verdict
-  readonly history: readonly Operation[]
+  readonly expected: LinearizabilityVerdict
+  readonly history: readonly ClientOperation[]
 }
 
-/** By its name, since its lines alone might be those of a trace without a header. */
+/**
+ * Returns true for a history file. Uses the name, since the contents could be a headerless trace.
+ */
 export const isHistory = (file: string): boolean => file.endsWith('.history.ndjson')
 
-const said = (
+const completed = (
   client: number,
   [invoke, returned]: readonly [number, number],
-  [operation, value]: readonly [Operation['operation'], string?],
+  [operation, value]: readonly [ClientOperation['operation'], string?],
   result: string | null,
-): Operation => ({
+): ClientOperation => ({
   client,
   invoke,
   return: returned,
@@ -33,56 +38,56 @@ const said = (
   result,
 })
 
-/** Small enough to be judged by eye. */
-const known: readonly Case[] = [
+/** Handwritten histories that are small enough to verify by inspection. */
+const handwritten: readonly Case[] = [
   {
-    subject: 'a read during a write may see it or not',
+    subject: 'a read concurrent with a write may return the old or the new value',
     expected: 'linearizable',
     history: [
-      said(1, [0, 10], ['set', 'a'], null),
-      said(2, [1, 2], ['get'], null),
-      said(3, [3, 4], ['get'], 'a'),
+      completed(1, [0, 10], ['set', 'a'], null),
+      completed(2, [1, 2], ['get'], null),
+      completed(3, [3, 4], ['get'], 'a'),
     ],
   },
   {
-    subject: 'a request without an answer may take effect late',
+    subject: 'a request without a response may take effect later',
     expected: 'linearizable',
     history: [
       { client: 1, invoke: 0, return: null, operation: 'append', key: 'x', value: 'a' },
-      said(2, [1, 2], ['get'], null),
-      said(2, [3, 4], ['get'], 'a'),
+      completed(2, [1, 2], ['get'], null),
+      completed(2, [3, 4], ['get'], 'a'),
     ],
   },
   {
     subject: 'a stale read',
     expected: 'not linearizable',
-    history: [said(1, [0, 1], ['set', 'a'], null), said(2, [2, 3], ['get'], null)],
+    history: [completed(1, [0, 1], ['set', 'a'], null), completed(2, [2, 3], ['get'], null)],
   },
   {
     subject: 'a lost write',
     expected: 'not linearizable',
     history: [
-      said(1, [0, 1], ['append', 'a'], null),
-      said(2, [2, 3], ['append', 'b'], null),
-      said(3, [4, 5], ['get'], 'b'),
+      completed(1, [0, 1], ['append', 'a'], null),
+      completed(2, [2, 3], ['append', 'b'], null),
+      completed(3, [4, 5], ['get'], 'b'),
     ],
   },
   {
     subject: 'a request applied twice',
     expected: 'not linearizable',
-    history: [said(1, [0, 1], ['append', 'a'], null), said(2, [2, 3], ['get'], 'aa')],
+    history: [completed(1, [0, 1], ['append', 'a'], null), completed(2, [2, 3], ['get'], 'aa')],
   },
 ]
 
-/** What clients of a cluster saw in which servers crash, messages get lost, and leaders are cut off. */
-const simulated = (
+/** Simulates a cluster with crashes, message loss, and partitions. Returns the client history. */
+const simulateHistory = (
   seed: number,
   options: readonly string[],
   mutant: string | null,
-): readonly Operation[] => {
-  const history: Operation[] = []
-  const wrong = mutants.find(({ name }) => name === mutant)
-  if (mutant !== null && wrong === undefined) throw new Error(`there is no mutant ${mutant}`)
+): readonly ClientOperation[] => {
+  const history: ClientOperation[] = []
+  const faulty = mutants.find(({ name }) => name === mutant)
+  if (mutant !== null && faulty === undefined) throw new Error(`unknown mutant: ${mutant}`)
   const config = {
     ...defaultConfig,
     steps: 2500,
@@ -97,14 +102,14 @@ const simulated = (
     heartbeat: 100,
     options: optionsNamed(['ConflictHint', 'ClientSessions', ...options]),
   }
-  const run = simulate(config, wrong?.replaces, (operation) => history.push(operation))
+  const run = simulate(config, faulty?.replaces, (operation) => history.push(operation))
   while (run.next().done !== true);
   return history
 }
 
 const LEASE = ['PreVote', 'CheckQuorum', 'ReadIndex', 'LeaseRead']
 
-/** How clients read, and with what seeds a wrong rule shows. */
+/** The options for each read mechanism, and mutants paired with a seed that exposes their bug. */
 const RUNS: readonly {
   readonly options: readonly string[]
   readonly mutants: readonly (readonly [string, number])[]
@@ -126,47 +131,47 @@ const RUNS: readonly {
   { options: LEASE, mutants: [] },
 ]
 
-/** Of the right rules, for each way to read. */
+/** The seeds that are simulated without a mutant for each read mechanism. */
 const SEEDS = [1, 2, 3]
 
 const cases = (): readonly Case[] =>
-  RUNS.flatMap(({ options, mutants: wrong }): readonly Case[] => [
+  RUNS.flatMap(({ options, mutants: faulty }): readonly Case[] => [
     ...SEEDS.map((seed): Case => ({
       subject: `clients, ${options.at(-1) ?? 'ClientSessions'}, seed ${String(seed)}`,
       expected: 'linearizable',
-      history: simulated(seed, options, null),
+      history: simulateHistory(seed, options, null),
     })),
-    ...wrong.flatMap(([mutant, seed]): readonly Case[] => [
+    ...faulty.flatMap(([mutant, seed]): readonly Case[] => [
       {
         subject: `clients, ${mutant}, seed ${String(seed)}`,
         expected: 'not linearizable',
-        history: simulated(seed, options, mutant),
+        history: simulateHistory(seed, options, mutant),
       },
       {
-        subject: `the same without ${mutant}`,
+        subject: `clients, same seed without ${mutant}`,
         expected: 'linearizable',
-        history: simulated(seed, options, null),
+        history: simulateHistory(seed, options, null),
       },
     ]),
   ])
 
 const tasksOf = async (cases: readonly Case[]): Promise<readonly Task[]> => {
-  const judge = await porcupine()
+  const checkHistory = await buildPorcupine()
   return cases.map(({ subject, expected, history }): Task => ({
     name: subject,
-    run: async (): Promise<readonly Judgement[]> => {
-      const verdict = await judge(history)
+    run: async (): Promise<readonly OracleComparison[]> => {
+      const verdict = await checkHistory(history)
       const agrees = verdict === expected
-      const answer = `${agrees ? '' : `expected ${expected}, Porcupine: `}${verdict}`
-      return [{ subject, agrees, answer: `${answer}, ${String(history.length)} operations` }]
+      const result = `${agrees ? '' : `expected ${expected}, Porcupine: `}${verdict}`
+      return [{ subject, agrees, result: `${result}, ${String(history.length)} operations` }]
     },
   }))
 }
 
-/** Histories that are known to be linearisable, or not, and those of simulated clients. */
-export const historyTasks = (): Promise<readonly Task[]> => tasksOf([...known, ...cases()])
+/** Returns a task for each handwritten history and each simulated history. */
+export const historyTasks = (): Promise<readonly Task[]> => tasksOf([...handwritten, ...cases()])
 
-/** Histories in files, of which each is to be linearisable. */
+/** Returns a task per history file that expects the history to be linearizable. */
 export const historyFileTasks = (files: readonly string[]): Promise<readonly Task[]> =>
   tasksOf(
     files.map((file) => ({

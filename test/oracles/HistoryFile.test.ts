@@ -1,8 +1,8 @@
 import test from 'ava'
 import { readHistory } from './HistoryFile.ts'
-import { type Operation, operationText } from '../../src/sim/History.ts'
+import { type ClientOperation, formatOperation } from '../../src/sim/History.ts'
 
-const done: Operation = {
+const done: ClientOperation = {
   client: 1,
   invoke: 2,
   return: 3,
@@ -11,21 +11,21 @@ const done: Operation = {
   value: 'a',
   result: null,
 }
-const open: Operation = { client: 2, invoke: 4, return: null, operation: 'get', key: 'x' }
+const open: ClientOperation = { client: 2, invoke: 4, return: null, operation: 'get', key: 'x' }
 
-test('a history is read as it was written', (t) => {
-  const text = [done, open].map((operation) => `${operationText(operation)}\n`).join('')
+test('readHistory parses the operations that formatOperation writes', (t) => {
+  const text = [done, open].map((operation) => `${formatOperation(operation)}\n`).join('')
   t.deepEqual(readHistory('h', text), [done, open])
 })
 
-test('a history of which nothing is completed is refused', (t) => {
-  t.throws(() => readHistory('h', ''), { message: /^h: 0 operations, none of which is completed/ })
-  t.throws(() => readHistory('h', `${operationText(open)}\n`), {
-    message: /^h: 1 operations, none/,
+test('readHistory rejects a history with no completed operations', (t) => {
+  t.throws(() => readHistory('h', ''), { message: /^h: .*no operation completed \(0 invoked\)/ })
+  t.throws(() => readHistory('h', `${formatOperation(open)}\n`), {
+    message: /^h: .*no operation completed \(1 invoked\)/,
   })
 })
 
-test('what is no operation is refused with file and line', (t) => {
+test('readHistory reports the file and line of an invalid operation', (t) => {
   const wrong: readonly (readonly [string, RegExp])[] = [
     ['{', /not JSON/],
     ['', /not JSON/],
@@ -38,7 +38,7 @@ test('what is no operation is refused with file and line', (t) => {
     [JSON.stringify({ ...done, result: 1 }), /"result"/],
   ]
   for (const [line, expected] of wrong) {
-    const error = t.throws(() => readHistory('h', `${operationText(done)}\n${line}\n`))
+    const error = t.throws(() => readHistory('h', `${formatOperation(done)}\n${line}\n`))
     t.regex(error.message, /^h:2: /)
     t.regex(error.message, expected)
   }

@@ -1,70 +1,98 @@
-/** Runs that a trace tells a part of, as they are and corrupted: what the header then has to say. */
+/**
+ * Generates valid and corrupted traces that depend on a header setting: traces that start mid-run,
+ * traces with ordered links, and traces that lose lines in a crash.
+ */
 import { corrupted } from '../check/corrupted.ts'
-import { changingRun, cutRun, lessOf, losingRun } from '../check/partsOfRuns.ts'
+import {
+  membershipRun,
+  suffixOfRun,
+  withoutOptionalFields,
+  runWithLostLines,
+} from '../check/partsOfRuns.ts'
 import type { TraceLine } from '../../src/trace/RaftTrace.ts'
-import type { Trace } from './TraceData.ts'
+import type { OracleTrace } from './TraceData.ts'
 
-/** As many runs as there are sets of options: `changingRun` takes them in turn. */
+/** One run for each set of options that `membershipRun` cycles through. */
 const RUNS = 6
 const LINES = 40
-/** Of more lost lines `check` may find none, within its limit. */
-const MOST_LOST = 5
+/**
+ * With more lost lines than this, `check` may reach its search limit before reconstructing them.
+ */
+const MAX_LOST_LINES = 5
 
-export interface Part extends Trace {
+export interface IncompleteTraceCase extends OracleTrace {
   readonly kind: string
   readonly subject: string
 }
 
-const wholeRun = (seed: number, network?: 'ordered'): Trace => {
-  const { header, steps } = changingRun(seed, network)
+const fullTrace = (seed: number, network?: 'ordered'): OracleTrace => {
+  const { header, steps } = membershipRun(seed, network)
   return { header, lines: steps.map(({ line }) => line) }
 }
 
-/** Whether a line tells of something that a restart finds on disk. */
+/** Returns true if the line logs persistent state, which a restart would reveal. */
 const isDurable = ({ state }: TraceLine): boolean =>
-  [state?.currentTerm, state?.votedFor, state?.logTail].some((told) => told !== undefined)
+  [state?.currentTerm, state?.votedFor, state?.logTail].some((value) => value !== undefined)
 
-/** The run of the seed, or of the first behind it, in which a restart shows what lost lines did. */
-const losing = (seed: number): Trace => {
-  const run = changingRun(seed)
-  const { header, lines, lost } = losingRun({ ...run, steps: run.steps.slice(0, LINES) })
-  return lost.length <= MOST_LOST && lost.some(isDurable) ? { header, lines } : losing(seed + RUNS)
+/** Returns a trace whose lost lines changed persistent state, trying later seeds as needed. */
+const traceWithLostLines = (seed: number): OracleTrace => {
+  const run = membershipRun(seed)
+  const { header, lines, lost } = runWithLostLines({ ...run, steps: run.steps.slice(0, LINES) })
+  return lost.length <= MAX_LOST_LINES && lost.some(isDurable)
+    ? { header, lines }
+    : traceWithLostLines(seed + RUNS)
 }
 
-/** The same, from a logger that does not own up to what it has lost. */
-const notOwnedUp = (seed: number): Trace => {
-  const { header, lines } = losing(seed)
+/** Returns a trace with lost lines whose header claims that no lines can be lost. */
+const undeclaredLoss = (seed: number): OracleTrace => {
+  const { header, lines } = traceWithLostLines(seed)
   return { header: { ...header, logMayLoseTail: false }, lines }
 }
 
-const kinds: Readonly<Record<string, (seed: number) => Trace>> = {
-  'cut out of a run': (seed) =>
-    cutRun(changingRun(seed), 20 + 3 * seed, seed % 2 === 0 ? undefined : lessOf),
-  'of ordered links': (seed) => wholeRun(seed, 'ordered'),
-  'with lost lines': (seed) => losing(seed),
+const kinds: Readonly<Record<string, (seed: number) => OracleTrace>> = {
+  'starting mid-run': (seed) =>
+    suffixOfRun(
+      membershipRun(seed),
+      20 + 3 * seed,
+      seed % 2 === 0 ? undefined : withoutOptionalFields,
+    ),
+  'with ordered links': (seed) => fullTrace(seed, 'ordered'),
+  'with lost lines': (seed) => traceWithLostLines(seed),
 }
 
-/** What came out of order, as if the links kept it. */
-const disordered = (seed: number): Trace => {
-  const { header, lines } = wholeRun(seed)
+/** Returns a trace from an unordered network whose header claims that the links are ordered. */
+const reorderedTrace = (seed: number): OracleTrace => {
+  const { header, lines } = fullTrace(seed)
   return { header: { ...header, network: 'ordered' }, lines }
 }
 
-export const partsOfRuns = (): readonly Part[] => {
+/** Returns a valid and a corrupted trace per kind and seed, plus traces with a false header. */
+export const incompleteTraceCases = (): readonly IncompleteTraceCase[] => {
   const seeds = Array.from({ length: RUNS }, (_, seed) => seed)
-  const part = (kind: string, subject: string, { header, lines }: Trace): Part => ({
+  const toCase = (
+    kind: string,
+    subject: string,
+    { header, lines }: OracleTrace,
+  ): IncompleteTraceCase => ({
     ...{ kind, subject, header },
     lines: lines.slice(0, LINES),
   })
   return [
     ...Object.entries(kinds).flatMap(([kind, traceOf]) =>
       seeds.flatMap((seed) => {
-        const trace = part(kind, `trace ${seed} ${kind}`, traceOf(seed))
-        const wrong = corrupted(trace, 31 * seed)
-        return [trace, part(kind, `${trace.subject}, corrupted: ${wrong.kind}`, wrong)]
+        const trace = toCase(kind, `trace ${seed} ${kind}`, traceOf(seed))
+        const corruptedTrace = corrupted(trace, 31 * seed)
+        return [
+          trace,
+          toCase(kind, `${trace.subject}, corrupted: ${corruptedTrace.kind}`, corruptedTrace),
+        ]
       }),
     ),
-    ...seeds.map((seed) => part('of ordered links', `disordered trace ${seed}`, disordered(seed))),
-    ...seeds.map((seed) => part('with lost lines', `incomplete trace ${seed}`, notOwnedUp(seed))),
+    ...seeds.map((seed) =>
+      toCase('with ordered links', `reordered trace ${seed}`, reorderedTrace(seed)),
+    ),
+    ...seeds.map((seed) =>
+      toCase('with lost lines', `trace ${seed} with undeclared loss`, undeclaredLoss(seed)),
+    ),
   ]
 }

@@ -1,23 +1,27 @@
-/** Porcupine, built with Go once: it says whether a history of clients is linearisable. */
+/** Builds and runs the Go program that checks histories for linearizability with Porcupine. */
 import { mkdirSync } from 'node:fs'
 import { join, resolve } from 'node:path'
-import { type Operation, operationText } from '../../src/sim/History.ts'
+import { type ClientOperation, formatOperation } from '../../src/sim/History.ts'
 import { run } from '../../scripts/running/Process.ts'
 
-export type Verdict = 'linearizable' | 'not linearizable' | 'undecided'
+export type LinearizabilityVerdict = 'linearizable' | 'not linearizable' | 'undecided'
 
-const VERDICTS: readonly Verdict[] = ['linearizable', 'not linearizable', 'undecided']
+const VERDICTS: readonly LinearizabilityVerdict[] = [
+  'linearizable',
+  'not linearizable',
+  'undecided',
+]
 
-const verdictIn = (text: string): Verdict => {
-  const said = /^\{"verdict":"([a-z ]+)"/.exec(text)?.[1]
-  const verdict = VERDICTS.find((known) => known === said)
-  if (verdict === undefined) throw new Error(`Porcupine's answer is no verdict: ${text}`)
+const parseVerdict = (text: string): LinearizabilityVerdict => {
+  const reported = /^\{"verdict":"([a-z ]+)"/.exec(text)?.[1]
+  const verdict = VERDICTS.find((known) => known === reported)
+  if (verdict === undefined) throw new Error(`expected a verdict from Porcupine, but got: ${text}`)
   return verdict
 }
 
 const PROGRAM = resolve('.judge', 'linearizability')
 
-/** Whether there is Go on this machine. */
+/** Returns true if the `go` command is available. */
 export const hasGo = async (): Promise<boolean> => {
   try {
     return (await run('go', ['version'])).status === 0
@@ -26,17 +30,23 @@ export const hasGo = async (): Promise<boolean> => {
   }
 }
 
-/** Builds the program, or finds that it is built. */
-export const porcupine = async (): Promise<(history: readonly Operation[]) => Promise<Verdict>> => {
-  if (!(await hasGo())) throw new Error('there is no Go to build Porcupine with; install Go 1.22')
+/**
+ * Builds the linearizability checker and returns a function that runs it on a history.
+ *
+ * @throws Error if Go is not installed or the build fails
+ */
+export const buildPorcupine = async (): Promise<
+  (history: readonly ClientOperation[]) => Promise<LinearizabilityVerdict>
+> => {
+  if (!(await hasGo())) throw new Error('Go is required to build Porcupine; install Go 1.22')
   mkdirSync('.judge', { recursive: true })
-  const folder = join('test', 'oracles', 'linearizability')
-  const built = await run('go', ['-C', folder, 'build', '-o', PROGRAM, '.'])
-  if (built.status !== 0) throw new Error(`Go could not build ${folder}:\n${built.output}`)
+  const directory = join('test', 'oracles', 'linearizability')
+  const built = await run('go', ['-C', directory, 'build', '-o', PROGRAM, '.'])
+  if (built.status !== 0) throw new Error(`go build failed in ${directory}:\n${built.output}`)
   return async (history) => {
-    const lines = history.map((operation) => `${operationText(operation)}\n`).join('')
+    const lines = history.map((operation) => `${formatOperation(operation)}\n`).join('')
     const ended = await run(PROGRAM, [], lines)
-    if (ended.status !== 0) throw new Error(`Porcupine refused a history: ${ended.output}`)
-    return verdictIn(ended.stdout)
+    if (ended.status !== 0) throw new Error(`Porcupine could not check a history: ${ended.output}`)
+    return parseVerdict(ended.stdout)
   }
 }

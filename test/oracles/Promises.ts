@@ -1,56 +1,63 @@
-/** The models of the promises, and what breaks where one of them is not kept. */
+/**
+ * Loads the models that test the safety rules. MCPromises models show that the rules imply Raft's
+ * safety properties and that no rule is redundant. MCKept models show that the Raft specification
+ * follows the rules.
+ */
 import { readFileSync } from 'node:fs'
 import { checkingOnly } from './Variant.ts'
 
-/** A promise that is not kept. */
-export interface Unkept {
-  /** What takes its place in the model, if not NotKept. */
+/** The expected result of model checking with one safety rule disabled. */
+export interface DisabledRuleResult {
+  /** The operator that replaces the rule. Defaults to RuleDisabled, which is always TRUE. */
   readonly instead?: string
-  /** The property that breaks. */
+  /** The property that is violated without the rule. */
   readonly property: string
-  /** Length of the shortest run to it, in states. */
+  /** The number of states in the shortest counterexample. */
   readonly depth: number
 }
 
-export interface PromisesModel {
+export interface SafetyRuleModel {
   readonly generated: number
   readonly distinct: number
   readonly depth: number
-  /** The promises that show here, by name, each where it is not kept. */
-  readonly without: Readonly<Record<string, Unkept>>
+  /** The expected violation for each safety rule that this model disables. */
+  readonly without: Readonly<Record<string, DisabledRuleResult>>
 }
 
-export const PROMISES = 'spec/models/promises'
+export const SAFETY_RULE_MODELS = 'spec/models/promises'
 
-/** The models, by name, with the counts to expect where every promise is kept. */
-export const promisesModels = (): Readonly<Record<string, PromisesModel>> =>
-  JSON.parse(readFileSync(`${PROMISES}/expected.json`, 'utf8')) as Readonly<
-    Record<string, PromisesModel>
+/** Returns the MCPromises models by name, with their expected counts when all rules are enabled. */
+export const safetyRuleModels = (): Readonly<Record<string, SafetyRuleModel>> =>
+  JSON.parse(readFileSync(`${SAFETY_RULE_MODELS}/expected.json`, 'utf8')) as Readonly<
+    Record<string, SafetyRuleModel>
   >
 
-/** The configuration of a model in which one promise is not kept, and which checks what that breaks. */
-export const withoutPromise = (
+/** Returns `config` with one safety rule disabled, checking only the property that then fails. */
+export const withoutSafetyRule = (
   config: string,
-  promise: string,
-  { instead = 'NotKept', property }: Unkept,
-): string => `${checkingOnly(config, property)}  ${promise} <- ${instead}\n`
+  rule: string,
+  { instead = 'RuleDisabled', property }: DisabledRuleResult,
+): string => `${checkingOnly(config, property)}  ${rule} <- ${instead}\n`
 
-/** A model of `spec/models` in which our Raft keeps every promise, but for the one that it breaks. */
-export interface KeptModel {
+/** The expected counts when MCKept checks the safety rules on a model from spec/models. */
+export interface RuleCheckModel {
   readonly generated: number
   readonly distinct: number
   readonly depth: number
 }
 
-/** The models in which our Raft is seen to keep its promises, by name. */
-export const keptModels = (): Readonly<Record<string, KeptModel>> =>
-  JSON.parse(readFileSync(`${PROMISES}/kept.json`, 'utf8')) as Readonly<Record<string, KeptModel>>
+/** Returns the models that MCKept checks, by name, with their expected counts. */
+export const ruleCheckModels = (): Readonly<Record<string, RuleCheckModel>> =>
+  JSON.parse(readFileSync(`${SAFETY_RULE_MODELS}/kept.json`, 'utf8')) as Readonly<
+    Record<string, RuleCheckModel>
+  >
 
 /**
- * The configuration of a model of `spec/models`, for MCKept: it checks the promises, and nothing else.
+ * Converts the configuration of a model in spec/models into one for MCKept, which checks the safety
+ * rules instead of the model's own properties.
  */
-export const keepingPromises = (config: string): string =>
-  readFileSync(`${PROMISES}/Kept.cfg`, 'utf8') +
+export const checkingSafetyRules = (config: string): string =>
+  readFileSync(`${SAFETY_RULE_MODELS}/Kept.cfg`, 'utf8') +
   config
     .replace(/^SPECIFICATION .*\n/m, '')
     .replace(/^(?:INVARIANTS|PROPERTIES)\n(?: {2}\w+\n)*/gm, '')

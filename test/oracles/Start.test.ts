@@ -16,13 +16,13 @@ const snapshot =
 const line = (state: string): string =>
   `[server |-> "s1", action |-> "Start", state |-> [${state}], sent |-> <<>>]`
 
-test('a server has a line for its start if the header tells of it, and no other has', (t) => {
+test('only a server with an initial state in the header gets a Start line', (t) => {
   t.deepEqual(startOf({ currentTerm: 0 }), [line(`currentTerm |-> 0, log |-> <<>>, ${snapshot}`)])
   const header: TraceHeader = { format: 'raft-trace', version: 1, servers: ['s1'] }
   t.deepEqual(startLines(header, [], 's1'), [])
 })
 
-test('an entry without its command has the one that is shown there first, or one of its own', (t) => {
+test('an initial entry without a command gets the first command logged for it, or a placeholder', (t) => {
   const log = [{ term: 1 }, { term: 1 }, { term: 1 }]
   const shows = (from: number, value: string | null): TraceLine => ({
     ...{ server: 's2', state: { logTail: { from, entries: [{ term: 1, value }] } } },
@@ -38,7 +38,7 @@ test('an entry without its command has the one that is shown there first, or one
   )
 })
 
-test('the configuration of a server whose log holds none is that of its snapshot', (t) => {
+test('the initial configuration is stored in the snapshot if the log has no configuration entry', (t) => {
   const [start] = startOf({ currentTerm: 0, configuration: { voters: ['s2'] } })
   t.true(start?.includes('lastIncludedTerm |-> 0, configuration |-> [voters |-> {"s2"}'), start)
 })

@@ -1,50 +1,61 @@
-/** Where servers start that do not start in the initial state: a line for each, before its first. */
-import { valuesShown } from '../../src/check/observed/Commands.ts'
+/** Converts the initial server states in a trace header into Start lines for spec/TraceRaft.tla. */
+import { observedEntryValues } from '../../src/check/observed/Commands.ts'
 import type { ServerId } from '../../src/raft/Server.ts'
 import { startOf, type ServerStart } from '../../src/trace/initial.ts'
 import type { TraceHeader, TraceLine } from '../../src/trace/RaftTrace.ts'
 import { record } from './Literal.ts'
 
-/** Stands for a command that was not observed anywhere. */
+/** The placeholder for a command that does not appear anywhere in the trace. */
 export const NEVER_MENTIONED = 'never mentioned'
 
-/** The commands of entries, by term and index, as the first line says that shows both. */
-const commandsByPlace = (
+/** Maps "term/index" to the first command that the trace logs for that entry. */
+const commandsByPosition = (
   { options = [], initial = {} }: TraceHeader,
   lines: readonly TraceLine[],
 ): ReadonlyMap<string, string | null> => {
   const starts = Object.entries(initial).map(([server, state]) => ({ server, state }))
   const covered = (server: ServerId): number | undefined =>
     options.includes('Compaction') ? undefined : (initial[server]?.snapshot?.lastIncludedIndex ?? 0)
-  const shown = [...starts, ...lines].flatMap((line) => valuesShown(line, covered(line.server)))
+  const logged = [...starts, ...lines].flatMap((line) =>
+    observedEntryValues(line, covered(line.server)),
+  )
   return new Map(
-    shown.toReversed().map(({ term, index, value }) => [`${String(term)}/${String(index)}`, value]),
+    logged
+      .toReversed()
+      .map(({ term, index, value }) => [`${String(term)}/${String(index)}`, value]),
   )
 }
 
-/** The log, in which an entry without its command has the one that is shown there later. */
+/** Returns a server's initial log, filling in omitted commands from the rest of the trace. */
 const entriesOf = (
   { log, snapshot }: ServerStart,
   commands: ReadonlyMap<string, string | null>,
 ): readonly unknown[] =>
   log.map((entry, k) => {
     if (entry.configuration !== undefined || entry.registration !== undefined) return entry
-    const shown = commands.get(`${entry.term}/${snapshot.lastIncludedIndex + k + 1}`)
-    return { value: shown === undefined ? NEVER_MENTIONED : shown, ...entry }
+    const logged = commands.get(`${entry.term}/${snapshot.lastIncludedIndex + k + 1}`)
+    return { value: logged === undefined ? NEVER_MENTIONED : logged, ...entry }
   })
 
-/** The snapshot, with the configuration that the server goes by where its log holds none. */
+/**
+ * Returns a server's initial snapshot with a complete configuration. If the header gives the
+ * snapshot none, uses the server's declared configuration (unless the log has one) or the initial
+ * voters.
+ */
 const snapshotOf = (
   { servers, initialVoters = servers }: TraceHeader,
-  { log, snapshot, told }: ServerStart,
+  { log, snapshot, declared }: ServerStart,
 ) => {
   const isInLog = log.some(({ configuration }) => configuration !== undefined)
-  const known = snapshot.configuration ?? (isInLog ? undefined : told.configuration)
+  const known = snapshot.configuration ?? (isInLog ? undefined : declared.configuration)
   const configuration = { voters: initialVoters, newVoters: [], learners: [], ...known }
   return { ...snapshot, configuration }
 }
 
-/** @returns the line of a server as a record of TLA+; none if it starts in the initial state */
+/**
+ * Returns a list with the server's Start line as a TLA+ record, or an empty list if the header
+ * declares no initial state for the server. Throws if the declared state is invalid.
+ */
 export const startLines = (
   header: TraceHeader,
   lines: readonly TraceLine[],
@@ -53,9 +64,9 @@ export const startLines = (
   const started = startOf(header, server)
   if (started._tag === 'Left') throw new Error(started.left)
   if (started.right === undefined) return []
-  const { logTail: _logTail, ...told } = started.right.told
-  const log = entriesOf(started.right, commandsByPlace(header, lines))
-  const state = { ...told, log, snapshot: snapshotOf(header, started.right) }
+  const { logTail: _logTail, ...declared } = started.right.declared
+  const log = entriesOf(started.right, commandsByPosition(header, lines))
+  const state = { ...declared, log, snapshot: snapshotOf(header, started.right) }
   const line = { server, action: 'Start', state, sent: [] }
   return [record(Object.entries(line))]
 }

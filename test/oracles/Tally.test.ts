@@ -1,34 +1,34 @@
 import test from 'ava'
-import { knowsBothVerdicts, tally } from './Tally.ts'
-import type { Judgement } from './Task.ts'
+import { hasBothVerdicts, tally } from './Tally.ts'
+import type { OracleComparison } from './Task.ts'
 
-const judged = (answer: string, kind?: string, agrees = true): Judgement => ({
-  ...{ subject: 'a trace', agrees, answer },
+const comparisonOf = (result: string, kind?: string, agrees = true): OracleComparison => ({
+  ...{ subject: 'a trace', agrees, result },
   ...(kind === undefined ? {} : { kinds: [kind] }),
 })
 
-test('of each kind of trace it is counted how many are accepted and how many refused', (t) => {
-  const judgements = [
-    judged('conforms', 'whole'),
-    judged('diverges at line 3', 'cut'),
-    judged('diverges at line 4', 'whole'),
-    judged('conforms', 'whole'),
-    judged('the same counts'),
+test('accepted and rejected traces are counted per kind', (t) => {
+  const comparisons = [
+    comparisonOf('conforms', 'full'),
+    comparisonOf('diverges at line 3', 'partial'),
+    comparisonOf('diverges at line 4', 'full'),
+    comparisonOf('conforms', 'full'),
+    comparisonOf('the same counts'),
   ]
-  t.deepEqual(tally(judgements), [
-    { kind: 'whole', accepted: 2, refused: 1 },
-    { kind: 'cut', accepted: 0, refused: 1 },
+  t.deepEqual(tally(comparisons), [
+    { kind: 'full', accepted: 2, rejected: 1 },
+    { kind: 'partial', accepted: 0, rejected: 1 },
   ])
 })
 
-test('on what the judges disagree counts for no verdict', (t) => {
-  t.deepEqual(tally([judged('built-in: conforms; TLC: diverges at line 3', 'whole', false)]), [
-    { kind: 'whole', accepted: 0, refused: 0 },
+test('a disagreement counts as neither accepted nor rejected', (t) => {
+  t.deepEqual(tally([comparisonOf('built-in: conforms; TLC: diverges at line 3', 'full', false)]), [
+    { kind: 'full', accepted: 0, rejected: 0 },
   ])
 })
 
-test('a kind of which only one verdict is known shows nothing of the judge', (t) => {
-  t.true(knowsBothVerdicts({ kind: 'whole', accepted: 2, refused: 1 }))
-  t.false(knowsBothVerdicts({ kind: 'whole', accepted: 2, refused: 0 }))
-  t.false(knowsBothVerdicts({ kind: 'whole', accepted: 0, refused: 2 }))
+test('a kind has both verdicts only if some traces were accepted and some were rejected', (t) => {
+  t.true(hasBothVerdicts({ kind: 'full', accepted: 2, rejected: 1 }))
+  t.false(hasBothVerdicts({ kind: 'full', accepted: 2, rejected: 0 }))
+  t.false(hasBothVerdicts({ kind: 'full', accepted: 0, rejected: 2 }))
 })

@@ -1,24 +1,27 @@
-/** How often each verdict was given on each kind of subject: a judge that knows one verdict judges nothing. */
-import type { Judgement } from './Task.ts'
+/**
+ * Counts accepted and rejected test cases by kind. Agreement with TLC proves little unless each
+ * kind has both, because a checker that always gives the same verdict would also agree.
+ */
+import type { OracleComparison } from './Task.ts'
 
-export interface Tally {
+export interface OracleTally {
   readonly kind: string
   readonly accepted: number
-  readonly refused: number
+  readonly rejected: number
 }
 
 const accepting = ['conforms', 'holds']
 
-/** The judgements on which both judges agree, by kind, in the order in which the kinds occur. */
-export const tally = (judgements: readonly Judgement[]): readonly Tally[] => {
-  const agreed = judgements.filter(({ agrees }) => agrees)
-  const kinds = new Set(judgements.flatMap(({ kinds = [] }) => kinds))
+/** Returns the counts for each kind, in order of first occurrence. Ignores disagreements. */
+export const tally = (comparisons: readonly OracleComparison[]): readonly OracleTally[] => {
+  const agreed = comparisons.filter(({ agrees }) => agrees)
+  const kinds = new Set(comparisons.flatMap(({ kinds = [] }) => kinds))
   return Array.from(kinds, (kind) => {
-    const answers = agreed.filter(({ kinds = [] }) => kinds.includes(kind))
-    const accepted = answers.filter(({ answer }) => accepting.includes(answer)).length
-    return { kind, accepted, refused: answers.length - accepted }
+    const ofKind = agreed.filter(({ kinds = [] }) => kinds.includes(kind))
+    const accepted = ofKind.filter(({ result }) => accepting.includes(result)).length
+    return { kind, accepted, rejected: ofKind.length - accepted }
   })
 }
 
-export const knowsBothVerdicts = ({ accepted, refused }: Tally): boolean =>
-  accepted > 0 && refused > 0
+export const hasBothVerdicts = ({ accepted, rejected }: OracleTally): boolean =>
+  accepted > 0 && rejected > 0

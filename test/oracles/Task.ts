@@ -1,35 +1,37 @@
-/** What the judge does: tasks, each of which compares our answers with TLC's. */
+/**
+ * Runs the tasks that compare this project's results with those of an oracle (TLC or Porcupine).
+ */
 
-/** One thing on which our engine and TLC have the same answer, or not. */
-export interface Judgement {
+/** The outcome of cross-checking one subject, such as a model, a trace, or a history. */
+export interface OracleComparison {
   readonly subject: string
   readonly agrees: boolean
-  /** The answer, or the answers where they differ. */
-  readonly answer: string
-  /** Of which kinds it is, where kinds are counted. */
+  /** The agreed result, or a description of the disagreement. */
+  readonly result: string
+  /** The categories under which the subject is counted in the summary. */
   readonly kinds?: readonly string[]
 }
 
 export interface Task {
   readonly name: string
-  readonly run: () => Promise<readonly Judgement[]>
+  readonly run: () => Promise<readonly OracleComparison[]>
 }
 
-/** Runs tasks, so many at once; tells each result as it comes. */
+/** Runs up to `concurrency` tasks at once, reporting each as it ends. Returns all comparisons. */
 export const runTasks = async (
   tasks: readonly Task[],
-  atOnce: number,
-  tell: (task: Task, judgements: readonly Judgement[]) => void,
-): Promise<readonly Judgement[]> => {
-  const all: Judgement[] = []
+  concurrency: number,
+  report: (task: Task, comparisons: readonly OracleComparison[]) => void,
+): Promise<readonly OracleComparison[]> => {
+  const all: OracleComparison[] = []
   let next = 0
   const work = async (): Promise<void> => {
     for (let task = tasks[next++]; task !== undefined; task = tasks[next++]) {
-      const judgements = await task.run()
-      all.push(...judgements)
-      tell(task, judgements)
+      const comparisons = await task.run()
+      all.push(...comparisons)
+      report(task, comparisons)
     }
   }
-  await Promise.all(Array.from({ length: atOnce }, work))
+  await Promise.all(Array.from({ length: concurrency }, work))
   return all
 }

@@ -1,7 +1,7 @@
-/** Traces of systems that log less: parts of a valid or corrupted trace, left out at random. */
+/** Removes random fields from a trace, to imitate an implementation that logs less. */
 import { draw, seeded } from '../../src/sim/Random.ts'
 import { TraceLine } from '../../src/trace/RaftTrace.ts'
-import type { Trace } from './TraceData.ts'
+import type { OracleTrace } from './TraceData.ts'
 
 type Json = Readonly<Record<string, unknown>>
 
@@ -18,18 +18,18 @@ const isJson = (value: unknown): value is Json =>
   typeof value === 'object' && value !== null && !Array.isArray(value)
 
 /**
- * @param lines of a trace
- * @param seed another seed leaves out other parts
+ * Returns the trace with a random selection of fields removed, determined by `seed`. Drops any line
+ * that is no longer well formed.
  */
-export const thinned = ({ header, lines }: Trace, seed: number): Trace => {
+export const removeRandomFields = ({ header, lines }: OracleTrace, seed: number): OracleTrace => {
   const oneIn = chance(seed)
-  const withoutSome = (given: unknown, keep: readonly string[], often: number): unknown =>
+  const withoutSome = (given: unknown, keep: readonly string[], odds: number): unknown =>
     isJson(given)
       ? Object.fromEntries(
-          Object.entries(given).filter(([key]) => keep.includes(key) || !oneIn(often)),
+          Object.entries(given).filter(([key]) => keep.includes(key) || !oneIn(odds)),
         )
       : given
-  const thin = (line: Json): Json => {
+  const thinLine = (line: Json): Json => {
     const { message, state, sent, ...rest } = line
     const sends: readonly unknown[] = Array.isArray(sent) ? sent : []
     return {
@@ -37,10 +37,10 @@ export const thinned = ({ header, lines }: Trace, seed: number): Trace => {
       ...(isJson(message) && { message: withoutSome(message, ['type', 'source'], 8) }),
       ...(isJson(state) && !oneIn(8) && { state: withoutSome(state, [], 4) }),
       ...(Array.isArray(sent) && {
-        sent: sends.map((one) => withoutSome(one, ['dest', 'type'], 8)),
+        sent: sends.map((sentMessage) => withoutSome(sentMessage, ['dest', 'type'], 8)),
       }),
     }
   }
-  const decoded = lines.map((line) => TraceLine.decode(thin({ ...line })))
+  const decoded = lines.map((line) => TraceLine.decode(thinLine({ ...line })))
   return { header, lines: decoded.flatMap((each) => (each._tag === 'Right' ? [each.right] : [])) }
 }

@@ -1,31 +1,32 @@
-/** TLC, as a child process. */
+/** Runs TLC as a child process. */
 import { mkdirSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
-import { inTemporaryFolder, run, type Ended } from '../../scripts/running/Process.ts'
+import { withTemporaryDirectory, run, type ProcessResult } from '../../scripts/running/Process.ts'
 
-/** What TLC is to explore: paths of a configuration and of its root module. */
-export interface TlcJob {
+/** The paths of a model's configuration file, root module, and library directories. */
+export interface OracleTlcJob {
   readonly config: string
   readonly spec: string
   readonly libraries: readonly string[]
 }
 
 /**
- * Runs TLC with one worker, so that its counts are exact, and with temporary files of its own: it
- * unpacks its modules under fixed names.
+ * Runs TLC and returns its exit status and output. Uses one worker, so that the counts are
+ * deterministic. Each run gets its own temporary directory, because TLC unpacks its standard
+ * modules under fixed names.
  */
-export const runTlc = (jar: string, job: TlcJob): Promise<Ended> =>
-  inTemporaryFolder((folder) => {
-    const temporary = join(folder, 'tmp')
+export const runTlc = (jar: string, job: OracleTlcJob): Promise<ProcessResult> =>
+  withTemporaryDirectory((directory) => {
+    const temporary = join(directory, 'tmp')
     mkdirSync(temporary)
     return run('java', [
       '-XX:+UseParallelGC',
-      // A long trace nests deeply in TLC's evaluation.
+      // TLC recurses deeply when it evaluates a long trace.
       '-Xss64m',
       `-Djava.io.tmpdir=${temporary}`,
       `-DTLA-Library=${job.libraries.join(delimiter)}`,
       ...['-cp', jar, 'tlc2.TLC', '-tool'],
-      ...['-metadir', join(folder, 'states')],
+      ...['-metadir', join(directory, 'states')],
       ...['-workers', '1'],
       ...['-config', job.config, job.spec],
     ])

@@ -11,14 +11,14 @@ const record = (line: TraceLine, of: TraceHeader = header): string =>
     .join()
     .trim()
 
-test('a line becomes a record of what it observed, and of what a client may have asked for', (t) => {
+test('a line becomes a record with its logged fields and its possible client commands', (t) => {
   t.is(
     record({ server: 's1', action: 'Timeout' }),
     '[server |-> "s1", commands |-> {"never mentioned"}, requests |-> {}, action |-> "Timeout"]',
   )
 })
 
-test('null is Nil, sets are sets, and what belongs to peers is a function of them', (t) => {
+test('null becomes Nil, server lists become sets, and per-peer fields become functions', (t) => {
   t.is(
     record({
       server: 's1',
@@ -30,7 +30,7 @@ test('null is Nil, sets are sets, and what belongs to peers is a function of the
   )
 })
 
-test('nothing observed of an entry is the empty record', (t) => {
+test('an entry with no logged fields becomes the empty record', (t) => {
   t.is(
     record({ server: 's1', sent: [{ entries: [{}, { term: 2 }] }] }),
     '[server |-> "s1", commands |-> {"never mentioned"}, requests |-> {}, ' +
@@ -38,7 +38,7 @@ test('nothing observed of an entry is the empty record', (t) => {
   )
 })
 
-test('text is written so that TLC reads it: quotes, backslashes, and nothing beyond ASCII', (t) => {
+test('quotes, backslashes, and non-ASCII characters in strings are escaped for TLC', (t) => {
   t.true(
     record({ server: 's1', args: { v: 'a"b\\c\u2028' } }).includes(
       'args |-> [v |-> "a\\"b\\\\c<8232>"]',
@@ -46,7 +46,7 @@ test('text is written so that TLC reads it: quotes, backslashes, and nothing bey
   )
 })
 
-test('a client asked for what the arguments, or the log after the line, say', (t) => {
+test('the possible commands of a line come from its arguments or its logged entries', (t) => {
   t.true(record({ server: 's1', args: { v: 'x' } }).includes('commands |-> {"x"}'))
   const logTail = { from: 1, entries: [{ term: 1, value: 'y' }] }
   t.true(record({ server: 's1', state: { logTail } }).includes('commands |-> {"y"}'))
@@ -54,7 +54,7 @@ test('a client asked for what the arguments, or the log after the line, say', (t
   t.true(record({ server: 's1', state: { logTail: batch } }).includes('commands |-> {"y", "z"}'))
 })
 
-test('a client whose command no line tells may have asked for any that the trace mentions', (t) => {
+test('a request without a logged command may carry any command in the trace', (t) => {
   const lines: readonly TraceLine[] = [
     { server: 's1', action: 'ClientRequest' },
     { server: 's1', sent: [{ entries: [{ value: 'z' }] }] },
@@ -66,7 +66,7 @@ test('a client whose command no line tells may have asked for any that the trace
   )
 })
 
-test('a message from before the trace counts as sent if it was observed in full', (t) => {
+test('a message that may predate the trace counts as sent only if all its fields are logged', (t) => {
   const cut: TraceHeader = { ...header, inFlight: 'unknown' }
   const message = { type: 'RequestVoteResponse', source: 's2', dest: 's1', term: 1 } as const
   const full = { ...message, voteGranted: true }
@@ -77,14 +77,14 @@ test('a message from before the trace counts as sent if it was observed in full'
   t.false(record({ server: 's1', message: full }, started).includes('older'))
 })
 
-test('traces of the same servers and options have the same constants', (t) => {
+test('traces with the same servers and options have the same constants', (t) => {
   const one = constantsOf({ header, lines: [] })
   t.is(one, constantsOf({ header: { ...header, options: [], seed: 4 }, lines: [] }))
   t.not(one, constantsOf({ header: { ...header, options: ['LeaderNoOp'] }, lines: [] }))
   t.not(one, constantsOf({ header: { ...header, servers: ['s1'] }, lines: [] }))
 })
 
-test('of each trace the longest prefix counts that TLC printed', (t) => {
+test('acceptedLines counts the accepted lines that TLC printed for each trace', (t) => {
   const output = '<<"accepted", 1, 1>>\n<<"accepted", 3, 2>>\n<<"accepted", 3, 1>>\n'
   t.deepEqual(acceptedLines(output, 3), [1, 0, 2])
 })

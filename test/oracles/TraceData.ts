@@ -1,10 +1,10 @@
 /**
- * Traces as a TLA+ module, for TLC to judge through `spec/TraceRaft.tla`. This version of TLC reads
- * no JSON, so each line becomes a record with the fields that were observed and no others.
+ * Converts traces into a TLA+ module, so that TLC can validate them with spec/TraceRaft.tla. The
+ * TLC version in use cannot read JSON, so each line becomes a record literal of its logged fields.
  */
-import { requestsShown } from '../../src/check/observed/Commands.ts'
-import { determined } from '../../src/check/observed/ImpliedFields.ts'
-import { lastTold } from '../../src/check/search/LostLines.ts'
+import { observedSessionRequests } from '../../src/check/observed/Commands.ts'
+import { withImpliedFields } from '../../src/check/observed/ImpliedFields.ts'
+import { loggedLastIndex } from '../../src/check/search/LostLines.ts'
 import { isComplete } from '../../src/check/observed/Vocabulary.ts'
 import { actions } from '../../src/raft/Actions.ts'
 import { defaultMaxSessions, optionsNamed, type ServerId } from '../../src/raft/Server.ts'
@@ -12,12 +12,12 @@ import { ACTIONS, namesOf, type TraceHeader, type TraceLine } from '../../src/tr
 import { literal, record, set } from './Literal.ts'
 import { NEVER_MENTIONED, startLines } from './Start.ts'
 
-export interface Trace {
+export interface OracleTrace {
   readonly header: TraceHeader
   readonly lines: readonly TraceLine[]
 }
 
-/** The module that `TraceRaft` extends, and the configuration of TLC's run. */
+/** The source of the module that TraceRaft extends, and of the configuration file for TLC. */
 export interface TraceData {
   readonly module: string
   readonly config: string
@@ -25,7 +25,7 @@ export interface TraceData {
 
 export const TRACE_DATA = 'TraceData'
 
-/** Every command that a trace mentions. */
+/** Returns every client command that appears anywhere in a JSON value. */
 const commandsIn = (value: unknown): readonly string[] => {
   if (Array.isArray(value)) return value.flatMap(commandsIn)
   if (typeof value !== 'object' || value === null) return []
@@ -35,8 +35,9 @@ const commandsIn = (value: unknown): readonly string[] => {
 }
 
 /**
- * What a client may have asked for: what the line says, by its arguments or by the log after it;
- * otherwise any command that the trace mentions, or one that it never does.
+ * Returns the commands that a client may have submitted on this line. Uses the line's arguments or
+ * logged entries if they identify the command. Otherwise, allows every command in the trace and a
+ * placeholder for any other command.
  */
 const commandsOf = (
   header: TraceHeader,
@@ -50,43 +51,47 @@ const commandsOf = (
   )
   if (args?.v !== undefined) return [args.v]
   if (typeof commands.at(-1)?.value !== 'string') return [...mentioned, NEVER_MENTIONED]
-  const shown = commands.map(({ value }) => value)
-  return [...new Set(shown.filter((value) => typeof value === 'string'))]
+  const values = commands.map(({ value }) => value)
+  return [...new Set(values.filter((value) => typeof value === 'string'))]
 }
 
 type Field = readonly [name: string, value: unknown]
 
 /**
- * The message received, if it may be from before the trace: it is known whole, and its sender had its
- * term then, unless it is a pre-vote.
+ * Returns an `older` field with the received message if it may have been sent before the trace
+ * began. All of the message's fields must be known. Except for PreVote messages, its term must not
+ * exceed the sender's initial term.
  */
 const olderMessage = (header: TraceHeader, { message }: TraceLine): readonly Field[] => {
   const { inFlight, options = [], initial = {} } = header
   if (inFlight !== 'unknown' || message === undefined) return []
-  const whole = determined(optionsNamed(options), message)
-  const { source = '', term = 0 } = whole
-  const isPreVote = 'type' in whole && whole.type.startsWith('PreVote')
+  const fullMessage = withImpliedFields(optionsNamed(options), message)
+  const { source = '', term = 0 } = fullMessage
+  const isPreVote = 'type' in fullMessage && fullMessage.type.startsWith('PreVote')
   const isOlder = isPreVote || term <= (initial[source]?.currentTerm ?? Infinity)
-  return isComplete(whole) && isOlder ? [['older', whole]] : []
+  return isComplete(fullMessage) && isOlder ? [['older', fullMessage]] : []
 }
 
 const mayLackSteps = ({ logMayLoseTail }: TraceHeader, line: TraceLine): boolean =>
   logMayLoseTail === true && namesOf(line).includes('Restart')
 
-/** The term and the end of the log that a restarted server found, where lines before may be missing. */
+/**
+ * Returns a `found` field with the recovered term and log tail for a restart that may follow lost
+ * lines. Returns no fields for other lines.
+ */
 const lostBefore = (header: TraceHeader, line: TraceLine): readonly Field[] => {
   if (!mayLackSteps(header, line)) return []
   const { state = {} } = line
   const entries = state.log ?? state.logTail?.entries ?? []
   const { currentTerm: term = 0 } = state
-  return [['found', { term, from: lastTold(state) - entries.length + 1, entries }]]
+  return [['found', { term, from: loggedLastIndex(state) - entries.length + 1, entries }]]
 }
 
-/** What a client may have asked for in its session: its id, the number and the command. */
+/** Returns the session requests that the line may carry, as [clientId, sequenceNum, command]. */
 const requestsOf = (observed: TraceLine): readonly (readonly [number, number, string])[] => {
   const { c, n, v } = observed.args ?? {}
   if (c !== undefined && n !== undefined && v !== undefined) return [[c, n, v]]
-  return requestsShown(observed).map(({ clientId, sequenceNum, value }) => [
+  return observedSessionRequests(observed).map(({ clientId, sequenceNum, value }) => [
     clientId,
     sequenceNum,
     value,
@@ -94,31 +99,31 @@ const requestsOf = (observed: TraceLine): readonly (readonly [number, number, st
 }
 
 const line = (header: TraceHeader, observed: TraceLine, mentioned: readonly string[]): string => {
-  const { note: _note, server, ...said } = observed
+  const { note: _note, server, ...logged } = observed
   return record([
     ['server', server],
     ['commands', commandsOf(header, observed, mentioned)],
     ['requests', requestsOf(observed)],
     ...lostBefore(header, observed),
     ...olderMessage(header, observed),
-    ...Object.entries(said),
+    ...Object.entries(logged),
   ])
 }
 
-const traceOf = ({ header, lines }: Trace): string => {
+const traceOf = ({ header, lines }: OracleTrace): string => {
   const mentioned = [...new Set(commandsIn(lines))]
-  const begun = new Set<ServerId>()
+  const started = new Set<ServerId>()
   const records = lines.flatMap((each) => {
-    const starts = begun.has(each.server) ? [] : startLines(header, lines, each.server)
-    begun.add(each.server)
+    const starts = started.has(each.server) ? [] : startLines(header, lines, each.server)
+    started.add(each.server)
     return [...starts, line(header, each, mentioned)]
   })
   const ordered = literal(header.network === 'ordered')
   return `[ordered |-> ${ordered}, lines |-> <<\n    ${records.join(',\n    ')}\n  >>]`
 }
 
-/** What traces must have in common to be judged in one run: the constants of the specification. */
-export const constantsOf = ({ header }: Trace): string =>
+/** Returns a trace's TLC constants. Only traces with equal constants can share a TLC run. */
+export const constantsOf = ({ header }: OracleTrace): string =>
   [
     `Server = ${set(header.servers)}`,
     `InitialVoters = ${set(header.initialVoters ?? header.servers)}`,
@@ -136,12 +141,15 @@ CHECK_DEADLOCK FALSE
 CONSTANTS
   ${constants}
   NoMessages <- NothingSent
-  WithMessage <- SentAlso
-  WithoutMessage <- StillThere
-  LeaseMayRestOn <- NotKnownHere
+  WithMessage <- AddSent
+  WithoutMessage <- KeepSent
+  LeaseMayDependOn <- NoLeaseAssumption
 `
 
-/** The actions that have just these parameters: their names, and each by its name. */
+/**
+ * Returns two TLA+ definitions for the actions that take exactly `parameters`: the set of their
+ * names, and an operator that dispatches on the name.
+ */
 const actionsWith = (name: string, parameters: string): string => {
   const names = ACTIONS.filter((action) => actions[action].parameters.join(', ') === parameters)
   const each = names.map((action) => `\n  \\/ action = "${action}" /\\ ${action}(${parameters})`)
@@ -149,10 +157,12 @@ const actionsWith = (name: string, parameters: string): string => {
 }
 
 /**
- * @param traces at least one, of the same constants, each with at least one line and nothing that
- *   is unsupported
+ * Returns the TLA+ module and TLC configuration for a batch of traces.
+ *
+ * @param traces non-empty traces that have the same constants and use only features that
+ *   spec/TraceRaft.tla supports
  */
-export const traceData = (traces: readonly [Trace, ...Trace[]]): TraceData => ({
+export const traceData = (traces: readonly [OracleTrace, ...OracleTrace[]]): TraceData => ({
   module: `---- MODULE ${TRACE_DATA} ----
 EXTENDS Raft
 
@@ -169,17 +179,18 @@ Traces == <<
 })
 
 /**
- * The number of lines of each trace that some behaviour of the specification explains.
+ * Parses TLC's output and returns, for each trace, the length of the longest prefix that matches a
+ * behavior of the specification.
  *
- * @param output what TLC printed
+ * @param traces the number of traces in the batch
  */
 export const acceptedLines = (output: string, traces: number): readonly number[] => {
   const accepted = new Set(
-    Array.from(output.matchAll(/<<"accepted", (\d+), \d+>>/g), ([said]) => said),
+    Array.from(output.matchAll(/<<"accepted", (\d+), \d+>>/g), ([logged]) => logged),
   )
   const counts = new Map<number, number>()
-  for (const said of accepted) {
-    const trace = Number(/\d+/.exec(said)?.[0])
+  for (const logged of accepted) {
+    const trace = Number(/\d+/.exec(logged)?.[0])
     counts.set(trace, (counts.get(trace) ?? 0) + 1)
   }
   return Array.from({ length: traces }, (_, k) => counts.get(k + 1) ?? 0)

@@ -7,25 +7,25 @@ import { specMutants } from '../mutants/spec.ts'
 const spec = (name: string): string =>
   readFileSync(fileURLToPath(new URL(`../../../spec/${name}`, import.meta.url)), 'utf8')
 
-test('a passage is replaced where it occurs exactly once', (t) => {
+test('replaceOnce replaces a passage only if it occurs exactly once', (t) => {
   t.is(replaceOnce('a b c', 'b', '$&'), 'a $& c')
   t.throws(() => replaceOnce('a b c', 'd', ''), { message: /occurs 0 times/ })
   t.throws(() => replaceOnce('b b', 'b', ''), { message: /occurs 2 times/ })
 })
 
-test('of the properties of a model one is kept', (t) => {
+test('checkingOnly removes all but one property from a configuration', (t) => {
   const config = 'SPECIFICATION S\nINVARIANTS\n  A\n  B\nPROPERTIES\n  C\nCONSTANTS\n  N = 1\n'
   t.is(checkingOnly(config, 'B'), 'SPECIFICATION S\nINVARIANTS\n  B\nCONSTANTS\n  N = 1\n')
   t.is(checkingOnly(config, 'C'), 'SPECIFICATION S\nPROPERTIES\n  C\nCONSTANTS\n  N = 1\n')
   t.throws(() => checkingOnly(config, 'D'), { message: /does not check D/ })
 })
 
-test('no two mutants of the specification have the same name', (t) => {
+test('specification mutants have unique names', (t) => {
   t.is(new Set(specMutants.map(({ name }) => name)).size, specMutants.length)
 })
 
 specMutants.forEach(({ name, describe, module, passage, replacement, breaks }) => {
-  test(`${name} fits the specification: ${describe}`, (t) => {
+  test(`mutant ${name} applies to the specification: ${describe}`, (t) => {
     t.not(replaceOnce(spec(module), passage, replacement), spec(module))
     if (breaks !== undefined) {
       const config = checkingOnly(spec(`models/safety/${breaks.model}.cfg`), breaks.property)
@@ -34,7 +34,7 @@ specMutants.forEach(({ name, describe, module, passage, replacement, breaks }) =
   })
 })
 
-test('each property of Figure 3, and each that it rests on, is broken by a mutant', (t) => {
+test('each Figure 3 property and each supporting invariant is violated by some mutant', (t) => {
   const broken = new Set(specMutants.flatMap(({ breaks }) => breaks?.property ?? []))
   const properties = [
     ...['ElectionSafety', 'LeaderAppendOnly', 'LogMatching', 'LeaderCompleteness'],

@@ -1,19 +1,19 @@
-/** A model of the specification, perhaps changed, as the files that an engine reads. */
+/** Writes mutated copies of the specification and its models for a model checker to read. */
 import { copyFileSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { SpecMutant } from '../mutants/SpecMutant.ts'
 
-/** `text` with one passage replaced, which must occur in it exactly once. */
+/** Returns `text` with `passage` replaced. Throws unless the passage occurs exactly once. */
 export const replaceOnce = (text: string, passage: string, replacement: string): string => {
   const [before, after, ...more] = text.split(passage)
   if (before === undefined || after === undefined || more.length > 0)
     throw new Error(
-      `the passage occurs ${String(text.split(passage).length - 1)} times, expected once: ${passage}`,
+      `the passage occurs ${String(text.split(passage).length - 1)} times, but must occur exactly once: ${passage}`,
     )
   return before + replacement + after
 }
 
-/** A configuration that checks one of its properties and no other. */
+/** Returns `config` with `property` as its only property. Throws if `config` does not check it. */
 export const checkingOnly = (config: string, property: string): string => {
   const sections = /^(INVARIANTS|PROPERTIES)\n((?: {2}\w+\n)*)/gm
   const kept = config.replace(sections, (_, keyword: string, names: string) =>
@@ -23,20 +23,20 @@ export const checkingOnly = (config: string, property: string): string => {
   return kept
 }
 
-/** Writes the specification with a mutant into `folder`, beside a model that checks one property. */
+/** Writes the mutated specification to `directory`, with a model that checks only `property`. */
 export const writeMutant = (
   spec: string,
-  folder: string,
+  directory: string,
   { module, passage, replacement }: SpecMutant,
   { property, model }: { readonly property: string; readonly model: string },
 ): void => {
-  mkdirSync(folder, { recursive: true })
+  mkdirSync(directory, { recursive: true })
   const models = join(spec, 'models')
   for (const source of [spec, models])
     for (const name of readdirSync(source))
-      if (name.endsWith('.tla')) copyFileSync(join(source, name), join(folder, name))
+      if (name.endsWith('.tla')) copyFileSync(join(source, name), join(directory, name))
   const text = readFileSync(join(spec, module), 'utf8')
-  writeFileSync(join(folder, module), replaceOnce(text, passage, replacement))
+  writeFileSync(join(directory, module), replaceOnce(text, passage, replacement))
   const config = readFileSync(join(models, 'safety', `${model}.cfg`), 'utf8')
-  writeFileSync(join(folder, `${model}.cfg`), checkingOnly(config, property))
+  writeFileSync(join(directory, `${model}.cfg`), checkingOnly(config, property))
 }

@@ -1,38 +1,39 @@
 /**
- * TLC judges our engine: the same counts on every model, every mutant of the specification found
- * out at the same depth, the same verdict on traces. Porcupine judges what clients saw of our core.
+ * `npm run verify -- oracles` cross-checks this project against independent tools. TLC must agree
+ * with the built-in model checker and the trace checker. Porcupine must find the client histories
+ * of the Raft core linearizable.
  */
 import { parseArgs } from 'node:util'
-import { say, unusable } from '../../scripts/running/CommandLine.ts'
+import { printLine, reportError } from '../../scripts/running/CommandLine.ts'
 import { livenessTasks, modelTasks, mutantTasks } from './Explorations.ts'
 import { generatedTasks } from './Generated.ts'
 import { historyFileTasks, historyTasks, isHistory } from './Histories.ts'
 import { tlcJar } from './Jar.ts'
-import { knowsBothVerdicts, tally } from './Tally.ts'
-import { runTasks, type Judgement, type Task } from './Task.ts'
+import { hasBothVerdicts, tally } from './Tally.ts'
+import { runTasks, type OracleComparison, type Task } from './Task.ts'
 import { temporalTasks } from './Temporal.ts'
 import { fileTasks, sampleTasks } from './Traces.ts'
 
-const USAGE = `npm run verify -- oracles [[models | small | mutants | traces | generated | temporal | liveness | histories | FILE]...]
+const USAGE = `npm run verify -- oracles [models | small | mutants | traces | generated | temporal | liveness | histories | FILE]...
 
-Has TLC judge the built-in engine, and Porcupine the histories of clients. The one needs
-Java, and Maven to fetch TLC once, or TLA2TOOLS_JAR in the environment; the other needs Go.
-Without arguments: models, mutants, traces, generated, temporal and liveness.
+Cross-check the built-in model checker against TLC, and check client histories with Porcupine.
+TLC requires Java, plus either Maven (to download it once) or TLA2TOOLS_JAR. Porcupine requires Go.
+With no arguments, runs models, mutants, traces, generated, temporal, and liveness.
 
-  models       every model of spec/models: generated, distinct, depth
-  small        of these the small ones
-  mutants      every mutant of the specification, every promise not kept: which property, at what depth
-  traces       runs of the simulator, as they are and corrupted: the verdict
-  generated    thousands of small specifications, drawn at random: the counts
-  temporal     thousands of temporal formulas, drawn at random: the verdict
-  liveness     the models of Raft's liveness: the verdict, and that their terms stand for Raft's
-  histories    what clients saw: linearisable, and not so with a wrong rule
-  FILE         a raft-trace, or a history in a *.history.ndjson: the verdict
+  models       compare the state counts and depth of every model in spec/models
+  small        like models, but only for the small models
+  mutants      compare the violation found for each specification mutant and disabled safety rule
+  traces       compare the verdicts on valid and corrupted traces
+  generated    compare the state counts of thousands of small random specifications
+  temporal     compare the verdicts on thousands of random temporal formulas
+  liveness     compare the verdicts on the liveness models, and check their term renumbering
+  histories    check that client histories are linearizable, except with a faulty Raft core
+  FILE         cross-check a trace, or check a history if the name ends in .history.ndjson
 
-Exit code 0 if all agree, 1 if any disagree, 2 if nothing could be judged.
+Exit code: 0 if all results agree, 1 if any disagree, 2 if the checks could not run.
 `
 
-const AT_ONCE = 2
+const CONCURRENCY = 2
 const KINDS = [
   'models',
   'small',
@@ -44,20 +45,20 @@ const KINDS = [
   'histories',
 ]
 
-const showJudgement = ({ subject, agrees, answer }: Judgement): string =>
-  `${agrees ? '✓' : '✗'} ${subject}: ${answer}`
+const showComparison = ({ subject, agrees, result }: OracleComparison): string =>
+  `${agrees ? '✓' : '✗'} ${subject}: ${result}`
 
-/** Of many traces those that agree are only counted. */
-const tell = (task: Task, judgements: readonly Judgement[]): void => {
-  const wrong = judgements.filter(({ agrees }) => !agrees)
-  const [only, ...others] = judgements
-  if (only !== undefined && others.length === 0) say(showJudgement(only))
+/** Prints a task's result. For a task with many comparisons, lists only the disagreements. */
+const report = (task: Task, comparisons: readonly OracleComparison[]): void => {
+  const disagreements = comparisons.filter(({ agrees }) => !agrees)
+  const [only, ...others] = comparisons
+  if (only !== undefined && others.length === 0) printLine(showComparison(only))
   else {
-    say(
-      `${wrong.length === 0 ? '✓' : '✗'} ${task.name}: ${String(judgements.length - wrong.length)} of ${String(judgements.length)} the same`,
+    printLine(
+      `${disagreements.length === 0 ? '✓' : '✗'} ${task.name}: ${String(comparisons.length - disagreements.length)} of ${String(comparisons.length)} agree`,
     )
-    wrong.forEach((judgement) => {
-      say(`  ${showJudgement(judgement)}`)
+    disagreements.forEach((comparison) => {
+      printLine(`  ${showComparison(comparison)}`)
     })
   }
 }
@@ -66,18 +67,18 @@ const tlcTasks = async (
   wanted: readonly string[],
   files: readonly string[],
 ): Promise<readonly Task[]> => {
-  const does = (kind: string): boolean => wanted.length === 0 || wanted.includes(kind)
-  if (files.length === 0 && ![...KINDS].some((kind) => kind !== 'histories' && does(kind)))
+  const isSelected = (kind: string): boolean => wanted.length === 0 || wanted.includes(kind)
+  if (files.length === 0 && ![...KINDS].some((kind) => kind !== 'histories' && isSelected(kind)))
     return []
   const jar = await tlcJar()
   return [
-    ...(does('models') ? modelTasks(jar, 'all') : []),
+    ...(isSelected('models') ? modelTasks(jar, 'all') : []),
     ...(wanted.includes('small') ? modelTasks(jar, 'small') : []),
-    ...(does('mutants') ? mutantTasks(jar) : []),
-    ...(does('traces') ? await sampleTasks(jar) : []),
-    ...(does('generated') ? generatedTasks(jar) : []),
-    ...(does('temporal') ? temporalTasks(jar) : []),
-    ...(does('liveness') ? livenessTasks(jar) : []),
+    ...(isSelected('mutants') ? mutantTasks(jar) : []),
+    ...(isSelected('traces') ? await sampleTasks(jar) : []),
+    ...(isSelected('generated') ? generatedTasks(jar) : []),
+    ...(isSelected('temporal') ? temporalTasks(jar) : []),
+    ...(isSelected('liveness') ? livenessTasks(jar) : []),
     ...(files.length > 0 ? await fileTasks(jar, files) : []),
   ]
 }
@@ -93,21 +94,21 @@ const tasksFor = async (wanted: readonly string[]): Promise<readonly Task[]> => 
   ]
 }
 
-const judge = async (wanted: readonly string[]): Promise<number> => {
+const runOracles = async (wanted: readonly string[]): Promise<number> => {
   const tasks = await tasksFor(wanted)
-  const judgements = await runTasks(tasks, AT_ONCE, tell)
-  const agreed = judgements.filter(({ agrees }) => agrees).length
-  const tallies = tally(judgements)
+  const comparisons = await runTasks(tasks, CONCURRENCY, report)
+  const agreed = comparisons.filter(({ agrees }) => agrees).length
+  const tallies = tally(comparisons)
   for (const each of tallies)
-    say(
-      `${knowsBothVerdicts(each) ? '✓' : '✗ not both verdicts:'} ${each.kind}: ${String(each.accepted)} accepted, ${String(each.refused)} refused`,
+    printLine(
+      `${hasBothVerdicts(each) ? '✓' : '✗ expected both verdicts for'} ${each.kind}: ${String(each.accepted)} accepted, ${String(each.rejected)} rejected`,
     )
-  say(`${String(agreed)} agreed, ${String(judgements.length - agreed)} disagreed`)
-  const agree = judgements.length > 0 && agreed === judgements.length
-  return agree && tallies.every(knowsBothVerdicts) ? 0 : 1
+  printLine(`${String(agreed)} agreed, ${String(comparisons.length - agreed)} disagreed`)
+  const agree = comparisons.length > 0 && agreed === comparisons.length
+  return agree && tallies.every(hasBothVerdicts) ? 0 : 1
 }
 
-/** @returns the exit code */
+/** Runs the selected cross-checks and returns the exit code described in USAGE. */
 export const main = async (args: readonly string[]): Promise<number> => {
   try {
     const { values, positionals } = parseArgs({
@@ -115,10 +116,10 @@ export const main = async (args: readonly string[]): Promise<number> => {
       options: { help: { type: 'boolean', short: 'h' } },
       allowPositionals: true,
     })
-    if (values.help !== true) return await judge(positionals)
-    say(USAGE)
+    if (values.help !== true) return await runOracles(positionals)
+    printLine(USAGE)
     return 0
   } catch (error) {
-    return unusable(error)
+    return reportError(error)
   }
 }

@@ -1,18 +1,21 @@
-/** The engine on the models of github.com/tlaplus/Examples, against what their manifests say. */
+/**
+ * Runs the built-in model checker on github.com/tlaplus/Examples and compares the results with
+ * those recorded in that repository's manifests.
+ */
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { nodeIo } from '../../src/cli/io/nodeIo.ts'
 import { main as program } from '../../src/cli/program.ts'
-import { say, unusable } from '../../scripts/running/CommandLine.ts'
+import { printLine, reportError } from '../../scripts/running/CommandLine.ts'
 
 const USAGE = `npm run verify -- examples EXAMPLES [--library DIR]... [--only REGEX] [--table FILE]
 
-EXAMPLES is a copy of tlaplus/Examples; the folder "modules" of tlaplus/CommunityModules is a
-library that some need. Explores each model that is exhaustive and takes TLC under a minute.
-Exit code 0 if none differs from its manifest and at most ten are refused or undecided.`
+Check every exhaustive model in EXAMPLES that TLC finishes in under a minute. EXAMPLES is a clone of
+tlaplus/Examples. Some models need --library with the "modules" directory of tlaplus/CommunityModules.
+Exit code: 0 if no result contradicts its manifest and at most 10 models are unsupported or inconclusive.`
 
-const MOST_UNANSWERED = 10
+const MAX_UNCHECKED_MODELS = 10
 
 interface Model {
   readonly path: string
@@ -27,8 +30,8 @@ interface Manifest {
   readonly modules: readonly { readonly path: string; readonly models: readonly Model[] }[]
 }
 
-/** The part of `explore --json` that is compared. */
-interface Answer {
+/** The fields of the `explore --json` output that are compared. */
+interface ExploreOutput {
   readonly verdict: string
   readonly violation?: { readonly kind: string }
   readonly problem?: { readonly message: string }
@@ -44,7 +47,9 @@ const modelsIn = (root: string) =>
     .filter(({ mode, runtime }) => mode === 'exhaustive search' && runtime < '00:01:00')
     .sort((a, b) => a.runtime.localeCompare(b.runtime))
 
-/** In the words of the manifests, which follow TLC's exit codes. */
+/**
+ * Maps a verdict or violation kind to the manifests' result name, which follows TLC's exit codes.
+ */
 const RESULTS: Readonly<Record<string, string>> = {
   holds: 'success',
   invariant: 'safety failure',
@@ -54,8 +59,11 @@ const RESULTS: Readonly<Record<string, string>> = {
   'temporal property': 'liveness failure',
 }
 
-/** Depths are not compared: those of the manifests are of several workers, and vary. */
-const compare = (model: Model, { verdict, violation, problem, states }: Answer) => {
+/**
+ * Compares a result with the manifest and returns the columns of its table row. Ignores the depth,
+ * which varies between runs because the manifests were recorded with several TLC workers.
+ */
+const compare = (model: Model, { verdict, violation, problem, states }: ExploreOutput) => {
   if (verdict === 'undecided') return ['undecided', '', '', '', '']
   if (verdict === 'unusable' || !states) return ['refused', '', '', '', problem?.message ?? '']
   const { generated, distinct } = states
@@ -68,17 +76,17 @@ const compare = (model: Model, { verdict, violation, problem, states }: Answer) 
 
 const io = nodeIo()
 
-/** In this process: most models take less time than to start another. */
-const explored = async (args: readonly string[]): Promise<Answer> => {
-  const said = { stdout: '', stderr: '' }
+/** Runs `explore` in this process, because most models finish faster than a new process starts. */
+const exploreModel = async (args: readonly string[]): Promise<ExploreOutput> => {
+  const output = { stdout: '', stderr: '' }
   await program(['explore', ...args, '--json', '--max-states', '5000000'], {
     ...io,
-    stdout: (lines) => Promise.resolve(void (said.stdout += lines.join(''))),
-    stderr: (lines) => (said.stderr += lines.join(' ')),
+    stdout: (lines) => Promise.resolve(void (output.stdout += lines.join(''))),
+    stderr: (lines) => (output.stderr += lines.join(' ')),
   })
-  return said.stdout === ''
-    ? { verdict: 'unusable', problem: { message: said.stderr } }
-    : (JSON.parse(said.stdout) as Answer)
+  return output.stdout === ''
+    ? { verdict: 'unusable', problem: { message: output.stderr } }
+    : (JSON.parse(output.stdout) as ExploreOutput)
 }
 
 const exploreAll = async (args: readonly string[]): Promise<number> => {
@@ -90,31 +98,33 @@ const exploreAll = async (args: readonly string[]): Promise<number> => {
   })
   const [root] = positionals
   if (root === undefined) throw new Error(USAGE)
-  const libraries = (values.library ?? []).flatMap((folder) => ['--library', folder])
+  const libraries = (values.library ?? []).flatMap((directory) => ['--library', directory])
   const rows = [['model', 'compared', 'verdict', 'generated', 'distinct', 'remark']]
   for (const model of modelsIn(root).filter(({ path }) => RegExp(values.only ?? '').test(path))) {
-    const answer = await explored([
+    const result = await exploreModel([
       join(root, model.path),
       '--spec',
       join(root, model.spec),
       ...libraries,
     ])
-    const row = [model.path.replace('specifications/', ''), ...compare(model, answer).map(String)]
+    const row = [model.path.replace('specifications/', ''), ...compare(model, result).map(String)]
     rows.push(row)
-    say(row.join('  '))
+    printLine(row.join('  '))
   }
   if (values.table !== undefined)
     writeFileSync(values.table, rows.map((row) => `${row.join('\t')}\n`).join(''))
   const count = (wanted: string): number =>
     rows.filter(([, compared]) => compared === wanted).length
-  say(
+  printLine(
     ['same', 'different', 'refused', 'undecided']
       .map((word) => `${count(word)} ${word}`)
       .join(', '),
   )
-  const isAnswered = count('same') > 0 && count('refused') + count('undecided') <= MOST_UNANSWERED
-  return isAnswered && count('different') === 0 ? 0 : 1
+  const hasEnoughResults =
+    count('same') > 0 && count('refused') + count('undecided') <= MAX_UNCHECKED_MODELS
+  return hasEnoughResults && count('different') === 0 ? 0 : 1
 }
 
-/** @returns the exit code */
-export const main = (args: readonly string[]): Promise<number> => exploreAll(args).catch(unusable)
+/** Runs the comparison and returns the exit code described in USAGE. */
+export const main = (args: readonly string[]): Promise<number> =>
+  exploreAll(args).catch(reportError)

@@ -11,41 +11,41 @@ import { constantsOf, type Server } from '../../src/raft/Server.ts'
 import {
   aCandidate,
   aFollower,
-  aHearingFollower,
+  aFollowerWithContact,
   aLeader,
   aPreCandidate,
-  change,
+  configurationEntry,
   entries,
-  leading,
+  leaderRole,
   run,
-  three,
+  threeServers,
 } from './examples.ts'
 
-const constants = three({ CheckQuorum: true })
+const constants = threeServers({ CheckQuorum: true })
 
-// Dissertation, 4.2.3
-test('contact with the leader lapses, and nothing else: the election timer runs on', (t) => {
+// Dissertation §4.2.3
+test('LeaderContactLapsed clears heardFromLeader and does not reset the election timer', (t) => {
   const fields = { currentTerm: 2, votedFor: 's2', log: entries(1), commitIndex: 1 }
-  t.deepEqual(run(LeaderContactLapsed, aHearingFollower(fields), {}, constants), {
+  t.deepEqual(run(LeaderContactLapsed, aFollowerWithContact(fields), {}, constants), {
     server: aFollower(fields),
     effects: [],
   })
 })
 
-test('who has not heard from a leader has no contact to lose', (t) => {
+test('LeaderContactLapsed is enabled only for a follower that has heard from a leader', (t) => {
   const leader = aLeader({ s2: 1, s3: 1 }, { s2: 0, s3: 0 })
   ;[aFollower(), aPreCandidate(['s1']), aCandidate(['s1']), leader].forEach((s) => {
     t.is(run(LeaderContactLapsed, s, {}, constants), null)
   })
 })
 
-// Dissertation, 6.2
-test('bug 11: a leader that no quorum answers steps down in its term and keeps its vote', (t) => {
+// Dissertation §6.2
+test('bug 11: a leader that loses contact with a quorum steps down and keeps its term and vote', (t) => {
   const kept = { currentTerm: 3, votedFor: 's1', log: entries(1, 3), commitIndex: 1 }
   const s = aLeader({ s2: 2, s3: 2 }, { s2: 1, s3: 0 }, kept)
-  const handingOver = {
+  const transferring = {
     ...s,
-    role: leading({
+    role: leaderRole({
       nextIndex: { s2: 2, s3: 2 },
       matchIndex: { s2: 1, s3: 0 },
       transferTarget: 's2',
@@ -53,23 +53,23 @@ test('bug 11: a leader that no quorum answers steps down in its term and keeps i
   }
   const after = { server: aFollower(kept), effects: [] }
   t.deepEqual(run(QuorumContactLapsed, s, {}, constants), after)
-  t.deepEqual(run(QuorumContactLapsed, handingOver, {}, constants), after)
+  t.deepEqual(run(QuorumContactLapsed, transferring, {}, constants), after)
 })
 
-test('no leader steps down without CheckQuorum, and nobody else steps down at all', (t) => {
+test('QuorumContactLapsed is enabled only for a leader with CheckQuorum', (t) => {
   const leader = aLeader({ s2: 1, s3: 1 }, { s2: 0, s3: 0 })
-  t.is(run(QuorumContactLapsed, leader, {}, three()), null)
+  t.is(run(QuorumContactLapsed, leader, {}, threeServers()), null)
   t.is(run(QuorumContactLapsed, aFollower(), {}, constants), null)
   t.is(run(QuorumContactLapsed, aCandidate(['s1']), {}, constants), null)
 })
 
-test('a leader that is a quorum by itself needs no answers; one outside the voters does', (t) => {
+test('a leader that is the only voter never loses its quorum, but a non-voting leader can', (t) => {
   const alone = constantsOf(['s1'], { options: ['CheckQuorum'] })
   t.is(run(QuorumContactLapsed, aLeader({}, {}), {}, alone), null)
   const outside = aLeader(
     { s2: 1, s3: 1 },
     { s2: 0, s3: 0 },
-    { currentTerm: 1, log: [change(1, stable(['s2']))] },
+    { currentTerm: 1, log: [configurationEntry(1, stable(['s2']))] },
   )
   t.not(run(QuorumContactLapsed, outside, {}, constants), null)
 })
@@ -83,30 +83,30 @@ const leaderOf = (configuration: Configuration): Server =>
     log: fromEntries([{ term: 1, configuration }]),
   })
 
-const contact = (configuration: Configuration, answers: Readonly<Record<string, number>>) =>
-  quorumContact(five, leaderOf(configuration), new Map(Object.entries(answers)), 100)
+const contact = (configuration: Configuration, responseTimes: Readonly<Record<string, number>>) =>
+  quorumContact(five, leaderOf(configuration), new Map(Object.entries(responseTimes)), 100)
 
-test('a quorum was heard when the slowest that it needs answered', (t) => {
+test('quorumContact returns the latest time since which a quorum has responded', (t) => {
   t.is(contact(stable(ids), { s2: 10, s3: 40, s4: 30, s5: 20 }), 30)
   t.is(contact(stable(['s1', 's2', 's3']), { s2: 10, s3: 40, s4: 90, s5: 90 }), 40)
 })
 
-test('a leader that is a quorum by itself hears it now', (t) => {
+test('quorumContact returns the current time if the leader is a quorum by itself', (t) => {
   t.is(contact(stable(['s1']), { s2: 10 }), 100)
 })
 
-test('in a joint configuration both majorities count', (t) => {
+test('quorumContact requires both majorities of a joint configuration', (t) => {
   const joint = { voters: ['s1', 's2', 's3'], newVoters: ['s1', 's4', 's5'], learners: [] }
   t.is(contact(joint, { s2: 10, s3: 40, s4: 30, s5: 20 }), 30)
   t.is(contact(joint, { s2: 10, s3: 20, s4: 30, s5: 40 }), 20)
 })
 
-test('a leader that is not in the configuration does not count, nor does a learner', (t) => {
+test('quorumContact counts neither learners nor a leader outside the configuration', (t) => {
   t.is(contact(stable(['s2', 's3', 's4']), { s2: 10, s3: 40, s4: 30, s5: 99 }), 30)
-  const learning = { voters: ['s1', 's2', 's3'], newVoters: [], learners: ['s4'] }
-  t.is(contact(learning, { s2: 10, s3: 20, s4: 99 }), 20)
+  const withLearner = { voters: ['s1', 's2', 's3'], newVoters: [], learners: ['s4'] }
+  t.is(contact(withLearner, { s2: 10, s3: 20, s4: 99 }), 20)
 })
 
-test('who never answered makes no quorum', (t) => {
+test('quorumContact returns negative infinity if no quorum has ever responded', (t) => {
   t.is(contact(stable(['s1', 's2', 's3']), {}), Number.NEGATIVE_INFINITY)
 })

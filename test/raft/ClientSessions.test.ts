@@ -1,20 +1,29 @@
 import test from 'ava'
 import { fc, testProp } from '@fast-check/ava'
 import { keyValueStore } from '../../src/sim/KeyValueStore.ts'
-import {
-  type Applied,
-  applied,
-  RegisterClient,
-  SessionRequest,
-} from '../../src/raft/ClientSessions.ts'
+import { RegisterClient, SessionRequest } from '../../src/raft/ClientSessions.ts'
 import { ApplyEntry } from '../../src/raft/Commitment.ts'
 import type { Entry } from '../../src/raft/Log.ts'
 import { type Constants, constantsOf } from '../../src/raft/Server.ts'
-import { initialMachine, type AppliedState, type Session } from '../../src/raft/StateMachine.ts'
-import { aCandidate, aFollower, aLeader, change, leading, run, three } from './examples.ts'
+import {
+  type ApplyResult,
+  applied,
+  type AppliedState,
+  initialMachine,
+  type Session,
+} from '../../src/raft/StateMachine.ts'
+import {
+  aCandidate,
+  aFollower,
+  aLeader,
+  configurationEntry,
+  leaderRole,
+  run,
+  threeServers,
+} from './examples.ts'
 import { stable } from '../../src/raft/Configuration.ts'
 
-const sessions = three({ ClientSessions: true })
+const sessions = threeServers({ ClientSessions: true })
 const leader = aLeader({ s2: 1, s3: 1 }, { s2: 0, s3: 0 }, { currentTerm: 2 })
 
 const registration: Entry = { term: 1, registration: true }
@@ -25,7 +34,7 @@ const request = (clientId: number, sequenceNum: number, value: string): Entry =>
   sequenceNum,
 })
 
-test('the leader appends a registration, and it is on disk before anyone is sent it', (t) => {
+test('a leader appends and persists a registration entry', (t) => {
   const entry = { term: 2, registration: true }
   t.deepEqual(run(RegisterClient, leader, {}, sessions), {
     server: { ...leader, log: [entry] },
@@ -33,7 +42,7 @@ test('the leader appends a registration, and it is on disk before anyone is sent
   })
 })
 
-test('the leader appends the request of a session with its number, whether it knows it or not', (t) => {
+test('a leader appends a session request without checking that the session exists', (t) => {
   const entry = { term: 2, value: 'x', clientId: 7, sequenceNum: 3 }
   t.deepEqual(run(SessionRequest, leader, { c: 7, n: 3, v: 'x' }, sessions), {
     server: { ...leader, log: [entry] },
@@ -41,32 +50,35 @@ test('the leader appends the request of a session with its number, whether it kn
   })
 })
 
-test('nobody but a leader takes a registration or a request, nor one that hands over', (t) => {
-  const handingOver = {
+test('only a leader with no transfer in progress accepts registrations and session requests', (t) => {
+  const transferring = {
     ...leader,
-    role: leading({
+    role: leaderRole({
       nextIndex: { s2: 1, s3: 1 },
       matchIndex: { s2: 0, s3: 0 },
       transferTarget: 's2',
     }),
   }
-  for (const s of [aFollower(), aCandidate(['s1']), handingOver]) {
+  for (const s of [aFollower(), aCandidate(['s1']), transferring]) {
     t.is(run(RegisterClient, s, {}, sessions), null)
     t.is(run(SessionRequest, s, { c: 1, n: 1, v: 'x' }, sessions), null)
   }
 })
 
-test('without the option there are no sessions', (t) => {
+test('RegisterClient and SessionRequest require ClientSessions', (t) => {
   t.is(run(RegisterClient, leader, {}), null)
   t.is(run(SessionRequest, leader, { c: 1, n: 1, v: 'x' }), null)
 })
 
-const storing = (maxSessions = 2): Constants =>
+const withKeyValueStore = (maxSessions = 2): Constants =>
   constantsOf(['s1', 's2', 's3'], { machine: keyValueStore, maxSessions })
 
-/** What comes of the entries of a log, from its first one on. */
-const history = (log: readonly Entry[], constants: Constants = storing()): readonly Applied[] => {
-  const mutableHistory: Applied[] = []
+/** Applies the entries of `log` in order, and returns the result of each one. */
+const history = (
+  log: readonly Entry[],
+  constants: Constants = withKeyValueStore(),
+): readonly ApplyResult[] => {
+  const mutableHistory: ApplyResult[] = []
   let machine = initialMachine(constants)
   for (const [k, entry] of log.entries()) {
     const next = applied(constants, machine, entry, k + 1)
@@ -76,67 +88,67 @@ const history = (log: readonly Entry[], constants: Constants = storing()): reado
   return mutableHistory
 }
 
-const lastOf = (log: readonly Entry[], constants?: Constants): Applied | undefined =>
+const lastOf = (log: readonly Entry[], constants?: Constants): ApplyResult | undefined =>
   history(log, constants).at(-1)
 
-test('a client is answered with its id, the index of its registration', (t) => {
+test('a registration returns its log index as the client id', (t) => {
   t.deepEqual(lastOf([registration]), {
     machine: {
       state: {},
       sessions: [{ clientId: 1, sequenceNum: 0, response: null, lastIndex: 1 }],
     },
-    answer: { _tag: 'Registered', clientId: 1 },
+    reply: { _tag: 'Registered', clientId: 1 },
   })
 })
 
-test('a request is executed, and its number and its response are remembered', (t) => {
+test('executing a request records its sequence number and response in the session', (t) => {
   t.deepEqual(lastOf([registration, request(1, 1, 'append k a'), request(1, 2, 'append k b')]), {
     machine: {
       state: { k: 'ab' },
       sessions: [{ clientId: 1, sequenceNum: 2, response: 'a', lastIndex: 3 }],
     },
-    answer: { _tag: 'Executed', response: 'a' },
+    reply: { _tag: 'Executed', response: 'a' },
   })
 })
 
-// Dissertation, 6.3
-test('a request that is in the log twice is executed once, and answered twice alike', (t) => {
+// Dissertation §6.3
+test('a duplicate request is executed once and gets the same response both times', (t) => {
   const once = [registration, request(1, 1, 'append k a')]
   const twice = [...once, { ...request(1, 1, 'append k a'), term: 2 }]
-  t.deepEqual(lastOf(twice)?.answer, lastOf(once)?.answer)
+  t.deepEqual(lastOf(twice)?.reply, lastOf(once)?.reply)
   t.deepEqual(lastOf(twice)?.machine, {
     state: { k: 'a' },
     sessions: [{ clientId: 1, sequenceNum: 1, response: null, lastIndex: 3 }],
   })
 })
 
-test('a request before the last one of its session is not executed, and nobody waits for it', (t) => {
+test('a request with an older sequence number is superseded and not executed', (t) => {
   const late = [registration, request(1, 2, 'append k b'), request(1, 1, 'append k a')]
   t.deepEqual(lastOf(late), {
     machine: {
       state: { k: 'b' },
       sessions: [{ clientId: 1, sequenceNum: 2, response: null, lastIndex: 3 }],
     },
-    answer: { _tag: 'Superseded' },
+    reply: { _tag: 'Superseded' },
   })
 })
 
-test('bug 45: a request of an unknown session is an error, and changes nothing', (t) => {
+test('bug 45: a request for an unknown session returns an error and changes nothing', (t) => {
   const [, before] = history([registration, request(1, 1, 'set k v')])
   const log = [registration, request(1, 1, 'set k v'), request(2, 1, 'set k w')]
-  t.deepEqual(lastOf(log), { machine: before?.machine, answer: { _tag: 'UnknownSession' } })
+  t.deepEqual(lastOf(log), { machine: before?.machine, reply: { _tag: 'UnknownSession' } })
 })
 
 const idsAfter = (log: readonly Entry[], constants?: Constants): readonly number[] =>
   (lastOf(log, constants)?.machine.sessions ?? []).map(({ clientId }) => clientId)
 
-test('bug 45: of too many sessions the one expires that was least recently used', (t) => {
+test('bug 45: the least recently used session expires when there are too many sessions', (t) => {
   t.deepEqual(idsAfter([registration, registration, registration]), [2, 3])
   t.deepEqual(idsAfter([registration, registration, request(1, 1, 'get k'), registration]), [1, 4])
-  t.deepEqual(idsAfter([registration, registration], storing(1)), [2])
+  t.deepEqual(idsAfter([registration, registration], withKeyValueStore(1)), [2])
 })
 
-test('to send a request again is to use the session', (t) => {
+test('a duplicate request marks its session as recently used', (t) => {
   const log = [
     registration,
     request(1, 1, 'get k'),
@@ -147,26 +159,26 @@ test('to send a request again is to use the session', (t) => {
   t.deepEqual(idsAfter(log), [1, 5])
 })
 
-test('a request of a session that has expired is one of an unknown session', (t) => {
+test('a request for an expired session returns UnknownSession', (t) => {
   const log = [registration, request(1, 1, 'set k v'), registration, request(1, 1, 'set k v')]
-  t.deepEqual(lastOf(log, storing(1))?.answer, { _tag: 'UnknownSession' })
+  t.deepEqual(lastOf(log, withKeyValueStore(1))?.reply, { _tag: 'UnknownSession' })
 })
 
-test('a command outside a session is executed whenever it is in the log', (t) => {
+test('a command without a session is executed every time that it appears in the log', (t) => {
   const entry: Entry = { term: 1, value: 'append k a' }
   t.deepEqual(lastOf([entry, entry]), {
     machine: { state: { k: 'aa' }, sessions: [] },
-    answer: { _tag: 'Executed', response: 'a' },
+    reply: { _tag: 'Executed', response: 'a' },
   })
 })
 
-test('a no-op and a configuration change nothing, and nobody waits for an answer', (t) => {
-  const machine = initialMachine(storing())
-  for (const entry of [{ term: 1, value: null }, change(1, stable(['s1']))])
-    t.deepEqual(applied(storing(), machine, entry, 1), { machine, answer: null })
+test('no-op and configuration entries leave the state machine unchanged and have no reply', (t) => {
+  const machine = initialMachine(withKeyValueStore())
+  for (const entry of [{ term: 1, value: null }, configurationEntry(1, stable(['s1']))])
+    t.deepEqual(applied(withKeyValueStore(), machine, entry, 1), { machine, reply: null })
 })
 
-test('ApplyEntry hands the answer on', (t) => {
+test('ApplyEntry includes the reply to the client in its Apply effect', (t) => {
   const s = aFollower({ currentTerm: 1, log: [registration], commitIndex: 1 })
   const session: Session = { clientId: 1, sequenceNum: 0, response: null, lastIndex: 1 }
   t.deepEqual(run(ApplyEntry, s, {}, sessions), {
@@ -176,7 +188,7 @@ test('ApplyEntry hands the answer on', (t) => {
         _tag: 'Apply',
         index: 1,
         entry: registration,
-        answer: { _tag: 'Registered', clientId: 1 },
+        reply: { _tag: 'Registered', clientId: 1 },
       },
     ],
   })
@@ -190,16 +202,20 @@ const anyEntry: fc.Arbitrary<Entry> = fc.oneof(
 )
 const logs = fc.array(anyEntry, { minLength: 1, maxLength: 25 })
 
-const written = ({ state }: AppliedState): readonly string[] =>
+const executedRequests = ({ state }: AppliedState): readonly string[] =>
   JSON.stringify(state).match(/\(\d+[.]\d+\)/g) ?? []
 
-testProp('no request of a session takes effect twice, however it is repeated', [logs], (t, log) => {
-  const effects = written(lastOf(log)?.machine ?? initialMachine(storing()))
-  t.is(new Set(effects).size, effects.length)
-})
+testProp(
+  'a session request is executed at most once, however often it is retried',
+  [logs],
+  (t, log) => {
+    const effects = executedRequests(lastOf(log)?.machine ?? initialMachine(withKeyValueStore()))
+    t.is(new Set(effects).size, effects.length)
+  },
+)
 
 testProp(
-  'there are never too many sessions, and they stand in the order of their use',
+  'the session table never exceeds maxSessions and is ordered by last use',
   [logs],
   (t, log) => {
     for (const { machine } of history(log)) {

@@ -1,11 +1,14 @@
-/** Options go together for the format exactly where the specification assumes that they do. */
+/** Checks `findOptionConflict` against the ASSUME statements of the specification. */
 import test from 'ava'
-import { createRaftMachine } from '../../src/check/RaftMachine.ts'
-import { contradictionIn } from '../../src/raft/Combination.ts'
+import { compileRaftSpec } from '../../src/check/RaftMachine.ts'
+import { findOptionConflict } from '../../src/raft/Combination.ts'
 import { OPTIONS, type TraceHeader } from '../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../src/check/raftSpecification.ts'
 
-/** Each one, each pair, and each pair beside LeaseRead, which needs two others. */
+/**
+ * Every option and pair of options, both with and without LeaseRead, which requires two other
+ * options.
+ */
 const combinations: readonly (readonly string[])[] = OPTIONS.flatMap((one, k) =>
   OPTIONS.slice(k).flatMap((other) => [
     [one, other],
@@ -13,24 +16,27 @@ const combinations: readonly (readonly string[])[] = OPTIONS.flatMap((one, k) =>
   ]),
 )
 
-test('the format refuses the options that the specification refuses, and no others', async (t) => {
+test('findOptionConflict rejects exactly the combinations that the specification rejects', async (t) => {
   const specification = await raftSpecification()
-  for (const given of combinations) {
+  for (const options of combinations) {
     const header: TraceHeader = {
       ...{ format: 'raft-trace', version: 1, servers: ['s1'] },
-      options: OPTIONS.filter((name) => given.includes(name)),
+      options: OPTIONS.filter((name) => options.includes(name)),
     }
-    const machine = createRaftMachine(specification, header)
+    const machine = compileRaftSpec(specification, header)
     const isAssumed = machine.specification.assumptions.every(
       (assumption) => machine.evaluate(assumption, []) === true,
     )
-    t.is(contradictionIn(given) === undefined, isAssumed, given.join(', '))
+    t.is(findOptionConflict(options) === undefined, isAssumed, options.join(', '))
   }
 })
 
-test('it says what is missing, or what to leave out', (t) => {
-  t.regex(contradictionIn(['LeaseRead']) ?? '', /^LeaseRead needs ReadIndex and CheckQuorum/)
-  t.regex(contradictionIn(['JointConsensus', 'SingleServerChanges']) ?? '', /leave out the other$/)
+test('the message for an option conflict says which options to add or remove', (t) => {
+  t.regex(findOptionConflict(['LeaseRead']) ?? '', /^LeaseRead requires ReadIndex and CheckQuorum/)
+  t.regex(
+    findOptionConflict(['JointConsensus', 'SingleServerChanges']) ?? '',
+    /remove one of them$/,
+  )
   const late = ['AsynchronousStorage', 'ConfigurationAppliedLate']
-  t.regex(contradictionIn(late) ?? '', /leave out AsynchronousStorage$/)
+  t.regex(findOptionConflict(late) ?? '', /remove AsynchronousStorage$/)
 })

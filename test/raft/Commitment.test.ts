@@ -7,7 +7,7 @@ import {
   aCandidate,
   aFollower,
   aLeader,
-  change,
+  configurationEntry,
   appendRequest,
   entries,
   joint,
@@ -15,8 +15,8 @@ import {
   withLearners,
 } from './examples.ts'
 
-// Figure 2, leaders, last rule
-test('an entry of the current term on a majority is committed', (t) => {
+// Figure 2, "Leaders", last rule
+test('a leader commits an entry from its current term once a majority stores it', (t) => {
   const s = aLeader({ s2: 3, s3: 1 }, { s2: 2, s3: 0 }, { currentTerm: 1, log: entries(1, 1, 1) })
   t.deepEqual(run(AdvanceCommitIndex, s, { N: 2 }), {
     server: { ...s, commitIndex: 2 },
@@ -24,19 +24,19 @@ test('an entry of the current term on a majority is committed', (t) => {
   })
 })
 
-test('an entry on the leader alone is not', (t) => {
+test('a leader does not commit an entry that only it stores', (t) => {
   const s = aLeader({ s2: 3, s3: 1 }, { s2: 2, s3: 0 }, { currentTerm: 1, log: entries(1, 1, 1) })
   t.is(run(AdvanceCommitIndex, s, { N: 3 }), null)
 })
 
-// 5.4.2, and Figure 8
-test('bug 17: an entry of an earlier term is not committed by counting', (t) => {
+// §5.4.2, Figure 8
+test('bug 17: a leader does not commit an entry from an earlier term by counting replicas', (t) => {
   const s = aLeader({ s2: 3, s3: 1 }, { s2: 2, s3: 0 }, { currentTerm: 4, log: entries(1, 2) })
   t.is(run(AdvanceCommitIndex, s, { N: 2 }), null)
 })
 
-// 5.4.2: what is committed takes all before it along
-test('bug 18: an entry of the current term behind older ones is committed, and they with it', (t) => {
+// §5.4.2
+test('bug 18: committing an entry from the current term also commits all earlier entries', (t) => {
   const s = aLeader({ s2: 4, s3: 1 }, { s2: 3, s3: 0 }, { currentTerm: 4, log: entries(1, 2, 4) })
   t.deepEqual(run(AdvanceCommitIndex, s, { N: 3 }), {
     server: { ...s, commitIndex: 3 },
@@ -44,7 +44,7 @@ test('bug 18: an entry of the current term behind older ones is committed, and t
   })
 })
 
-test('commitIndex only goes forward, and not beyond the log', (t) => {
+test('AdvanceCommitIndex only increases commitIndex, and never past the end of the log', (t) => {
   const s = aLeader(
     { s2: 3, s3: 3 },
     { s2: 2, s3: 2 },
@@ -55,7 +55,7 @@ test('commitIndex only goes forward, and not beyond the log', (t) => {
   t.is(run(AdvanceCommitIndex, s, { N: 3 }), null)
 })
 
-test('nobody but a leader commits by counting', (t) => {
+test('AdvanceCommitIndex is enabled only for a leader', (t) => {
   t.is(run(AdvanceCommitIndex, aFollower({ currentTerm: 1, log: entries(1) }), { N: 1 }), null)
   t.is(
     run(AdvanceCommitIndex, aCandidate(['s1'], { currentTerm: 1, log: entries(1) }), { N: 1 }),
@@ -63,8 +63,8 @@ test('nobody but a leader commits by counting', (t) => {
   )
 })
 
-// Figure 2, all servers, first rule
-test('the next committed entry is applied, and answered by the state machine', (t) => {
+// Figure 2, "All Servers", first rule
+test('ApplyEntry applies the next committed entry and reports its response', (t) => {
   const machine = { state: '1.1', sessions: [] }
   const s = aFollower({
     currentTerm: 1,
@@ -80,47 +80,47 @@ test('the next committed entry is applied, and answered by the state machine', (
         _tag: 'Apply',
         index: 2,
         entry: { term: 1, value: '2.1' },
-        answer: { _tag: 'Executed', response: '1.1' },
+        reply: { _tag: 'Executed', response: '1.1' },
       },
     ],
   })
 })
 
-test('what is not committed is not applied', (t) => {
+test('ApplyEntry does not apply an uncommitted entry', (t) => {
   const s = aFollower({ currentTerm: 1, log: entries(1, 1), commitIndex: 1, lastApplied: 1 })
   t.is(run(ApplyEntry, s, {}), null)
 })
 
 const commits = (
-  configuration: Parameters<typeof change>[1],
+  configuration: Parameters<typeof configurationEntry>[1],
   matchIndex: Readonly<Record<'s2' | 's3', number>>,
 ): boolean => {
-  const log = [change(1, configuration)]
+  const log = [configurationEntry(1, configuration)]
   const s = aLeader({ s2: 2, s3: 2 }, matchIndex, { currentTerm: 1, log })
   return run(AdvanceCommitIndex, s, { N: 1 }) !== null
 }
 
-// Section 6
-test('bug 36: a joint configuration commits by both majorities, itself too', (t) => {
+// §6
+test('bug 36: committing a joint configuration requires separate majorities of old and new voters', (t) => {
   const configuration = joint(['s1', 's2'], ['s1', 's3'])
   t.false(commits(configuration, { s2: 1, s3: 0 }))
   t.false(commits(configuration, { s2: 0, s3: 1 }))
   t.true(commits(configuration, { s2: 1, s3: 1 }))
 })
 
-test('bug 38: a leader outside the configuration does not count itself', (t) => {
+test('bug 38: a leader outside the configuration does not count itself toward a majority', (t) => {
   t.false(commits(stable(['s2', 's3']), { s2: 1, s3: 0 }))
   t.true(commits(stable(['s2', 's3']), { s2: 1, s3: 1 }))
 })
 
-test('bug 41: a learner does not count', (t) => {
+test('bug 41: a learner does not count toward committing an entry', (t) => {
   t.false(commits(withLearners(stable(['s1', 's2']), 's3'), { s2: 0, s3: 1 }))
   t.true(commits(withLearners(stable(['s1', 's2']), 's3'), { s2: 1, s3: 0 }))
 })
 
-test('with ConfigurationAppliedLate a configuration is committed by those of the one before', (t) => {
+test('with ConfigurationAppliedLate, a quorum of the previous configuration commits a new one', (t) => {
   const late = constantsOf(['s1', 's2', 's3'], { options: ['ConfigurationAppliedLate'] })
-  const log = [change(1, stable(['s2', 's3']))]
+  const log = [configurationEntry(1, stable(['s2', 's3']))]
   const s = aLeader({ s2: 2, s3: 2 }, { s2: 1, s3: 0 }, { currentTerm: 1, log })
   t.deepEqual(run(AdvanceCommitIndex, s, { N: 1 }, late), {
     server: { ...s, commitIndex: 1 },
@@ -128,7 +128,7 @@ test('with ConfigurationAppliedLate a configuration is committed by those of the
   })
 })
 
-test('with ConfigurationAppliedLate what is committed is on disk before anyone is told', (t) => {
+test('with ConfigurationAppliedLate, commitIndex is persisted before any message is sent', (t) => {
   const late = constantsOf(['s1', 's2', 's3'], { options: ['ConfigurationAppliedLate'] })
   const committed = { _tag: 'Persist', change: { commitIndex: 1 } }
   const leader = aLeader({ s2: 2, s3: 1 }, { s2: 1, s3: 0 }, { currentTerm: 1, log: entries(1) })
@@ -139,15 +139,15 @@ test('with ConfigurationAppliedLate what is committed is on disk before anyone i
   t.deepEqual(run(HandleAppendEntriesRequest, s, { m }, late)?.effects[0], committed)
 })
 
-test('with ConfigurationAppliedLate what is applied is on disk, before it is applied', (t) => {
+test('with ConfigurationAppliedLate, the applied state is persisted before the Apply effect', (t) => {
   const late = constantsOf(['s1', 's2', 's3'], { options: ['ConfigurationAppliedLate'] })
-  const entry = change(1, stable(['s1', 's2']))
+  const entry = configurationEntry(1, stable(['s1', 's2']))
   const s = aFollower({ currentTerm: 1, log: [entry], commitIndex: 1 })
   t.deepEqual(run(ApplyEntry, s, {}, late), {
     server: { ...s, lastApplied: 1 },
     effects: [
       { _tag: 'Persist', change: { lastApplied: 1, machine: s.machine } },
-      { _tag: 'Apply', index: 1, entry, answer: null },
+      { _tag: 'Apply', index: 1, entry, reply: null },
     ],
   })
 })

@@ -14,20 +14,20 @@ import {
   aCandidate,
   aFollower,
   aLeader,
-  change,
+  configurationEntry,
   entries,
-  leading,
+  leaderRole,
   type PlainServer,
   run,
-  three,
+  threeServers,
 } from './examples.ts'
 
-const compacting: Constants = three({ Compaction: true })
+const compacting: Constants = threeServers({ Compaction: true })
 
-const holding = (state: string | null): AppliedState => ({ state, sessions: [] })
+const machineWith = (state: string | null): AppliedState => ({ state, sessions: [] })
 
-/** A snapshot up to an index, of a cluster of three. */
-const upTo = (
+/** Returns a snapshot of a three-server cluster with the given last index and term. */
+const snapshotAt = (
   lastIncludedIndex: number,
   lastIncludedTerm: number,
   fields: Partial<Snapshot> = {},
@@ -35,50 +35,50 @@ const upTo = (
   lastIncludedIndex,
   lastIncludedTerm,
   configuration: stable(['s1', 's2', 's3']),
-  machine: holding('x'),
+  machine: machineWith('x'),
   ...fields,
 })
 
 const persisted = (snapshot: Snapshot) => ({ _tag: 'Persist', change: { snapshot } }) as const
 
-const sessionsPiece: SnapshotChunk = { sessions: [] }
-const statePiece: SnapshotChunk = { state: 'x' }
+const sessionsChunk: SnapshotChunk = { sessions: [] }
+const stateChunk: SnapshotChunk = { state: 'x' }
 
-// 7: the snapshot takes the place of all that is applied, and of nothing else
-test('a server that has applied entries replaces them by a snapshot of its state machine', (t) => {
+// §7
+test('TakeSnapshot replaces the applied entries with a snapshot and keeps later entries', (t) => {
   const s = aFollower({
     currentTerm: 2,
     log: entries(1, 1, 2),
     commitIndex: 2,
     lastApplied: 2,
-    machine: holding('x'),
+    machine: machineWith('x'),
   })
-  const snapshot = upTo(2, 1)
+  const snapshot = snapshotAt(2, 1)
   t.deepEqual(run(TakeSnapshot, s, {}, compacting), {
     server: { ...s, snapshot, log: entries(1, 1, 2).slice(2) },
     effects: [persisted(snapshot)],
   })
 })
 
-test('nothing is compacted twice, before it is applied, or without the option', (t) => {
+test('TakeSnapshot requires Compaction and an applied entry that is not yet compacted', (t) => {
   const applied = aFollower({ log: entries(1), commitIndex: 1, lastApplied: 1 })
   t.is(run(TakeSnapshot, applied, {}), null)
   t.is(run(TakeSnapshot, aFollower({ log: entries(1), commitIndex: 1 }), {}, compacting), null)
-  const compacted = aFollower({ snapshot: upTo(1, 1), commitIndex: 1, lastApplied: 1 })
+  const compacted = aFollower({ snapshot: snapshotAt(1, 1), commitIndex: 1, lastApplied: 1 })
   t.is(run(TakeSnapshot, compacted, {}, compacting), null)
 })
 
-test('bug 30: the snapshot has the latest configuration that it covers, not a later one', (t) => {
+test('bug 30: a snapshot records the configuration as of its last index, not a later one', (t) => {
   const [covered, later] = [stable(['s1', 's2']), stable(['s1'])]
   const s = aFollower({
-    log: [change(1, covered), ...entries(1), change(1, later)],
+    log: [configurationEntry(1, covered), ...entries(1), configurationEntry(1, later)],
     commitIndex: 2,
     lastApplied: 2,
   })
   t.deepEqual(run(TakeSnapshot, s, {}, compacting)?.server.snapshot?.configuration, covered)
 })
 
-test('a leader begins anew to send what it has just taken', (t) => {
+test('taking a snapshot restarts any snapshot transfer in progress', (t) => {
   const s = aLeader(
     { s2: 3, s3: 1 },
     { s2: 2, s3: 0 },
@@ -86,7 +86,7 @@ test('a leader begins anew to send what it has just taken', (t) => {
   )
   const sending: PlainServer = {
     ...s,
-    role: leading({
+    role: leaderRole({
       nextIndex: { s2: 3, s3: 1 },
       matchIndex: { s2: 2, s3: 0 },
       snapshotOffset: { s2: 0, s3: 1 },
@@ -95,18 +95,18 @@ test('a leader begins anew to send what it has just taken', (t) => {
   t.deepEqual(run(TakeSnapshot, sending, {}, compacting)?.server.role, s.role)
 })
 
-/** A leader of term 2 whose snapshot covers two entries and which has one more. */
+/** Returns a leader of term 2 with a snapshot through index 2 and one entry after it. */
 const sender = (snapshotOffset: Readonly<Record<string, number>>): PlainServer =>
   aLeader(
     {},
     {},
     {
       currentTerm: 2,
-      snapshot: upTo(2, 1),
+      snapshot: snapshotAt(2, 1),
       log: [{ term: 2, value: 'y' }],
       commitIndex: 2,
       lastApplied: 2,
-      role: leading({
+      role: leaderRole({
         nextIndex: { s2: 4, s3: 2 },
         matchIndex: { s2: 3, s3: 0 },
         snapshotOffset,
@@ -114,7 +114,7 @@ const sender = (snapshotOffset: Readonly<Record<string, number>>): PlainServer =
     },
   )
 
-const part = (fields: Partial<InstallSnapshotRequest> = {}): InstallSnapshotRequest => ({
+const firstChunk = (fields: Partial<InstallSnapshotRequest> = {}): InstallSnapshotRequest => ({
   type: 'InstallSnapshotRequest',
   source: 's2',
   dest: 's1',
@@ -123,50 +123,50 @@ const part = (fields: Partial<InstallSnapshotRequest> = {}): InstallSnapshotRequ
   lastIncludedTerm: 1,
   configuration: stable(['s1', 's2', 's3']),
   offset: 0,
-  data: [sessionsPiece],
+  data: [sessionsChunk],
   done: false,
   ...fields,
 })
-const lastPart = (fields: Partial<InstallSnapshotRequest> = {}): InstallSnapshotRequest =>
-  part({ offset: 1, data: [statePiece], done: true, ...fields })
+const lastChunk = (fields: Partial<InstallSnapshotRequest> = {}): InstallSnapshotRequest =>
+  firstChunk({ offset: 1, data: [stateChunk], done: true, ...fields })
 
 const sent = (message: InstallSnapshotRequest | InstallSnapshotResponse) =>
   ({ _tag: 'Send', message }) as const
 
 // Figure 13: offset, data[] and done
-test('bug 32: a leader sends the pieces of its snapshot in order, from where it stands', (t) => {
+test('bug 32: a leader sends snapshot chunks in order, starting at snapshotOffset', (t) => {
   const to = { source: 's1', dest: 's3' }
   const first = sender({ s2: 0, s3: 0 })
   t.deepEqual(run(InstallSnapshot, first, { j: 's3', n: 1 }, compacting), {
     server: first,
-    effects: [sent(part(to))],
+    effects: [sent(firstChunk(to))],
   })
   const second = sender({ s2: 0, s3: 1 })
   t.deepEqual(run(InstallSnapshot, second, { j: 's3', n: 1 }, compacting)?.effects, [
-    sent(lastPart(to)),
+    sent(lastChunk(to)),
   ])
   t.deepEqual(run(InstallSnapshot, first, { j: 's3', n: 2 }, compacting)?.effects, [
-    sent(part({ ...to, data: [sessionsPiece, statePiece], done: true })),
+    sent(firstChunk({ ...to, data: [sessionsChunk, stateChunk], done: true })),
   ])
 })
 
-test('no piece is sent that is not there, nor none at all', (t) => {
+test('InstallSnapshot sends at least one chunk and no more than remain', (t) => {
   const s = sender({ s2: 0, s3: 1 })
   t.is(run(InstallSnapshot, s, { j: 's3', n: 2 }, compacting), null)
   t.is(run(InstallSnapshot, s, { j: 's3', n: 0 }, compacting), null)
 })
 
-test('a snapshot goes from a leader to a member that lacks what it covers, and to nobody else', (t) => {
+test('only a leader sends a snapshot, and only to a member that needs a compacted entry', (t) => {
   const s = sender({ s2: 0, s3: 0 })
   t.is(run(InstallSnapshot, s, { j: 's2', n: 1 }, compacting), null)
   t.is(run(InstallSnapshot, s, { j: 's1', n: 1 }, compacting), null)
-  const follower = aFollower({ snapshot: upTo(2, 1), commitIndex: 2, lastApplied: 2 })
+  const follower = aFollower({ snapshot: snapshotAt(2, 1), commitIndex: 2, lastApplied: 2 })
   t.is(run(InstallSnapshot, follower, { j: 's3', n: 1 }, compacting), null)
-  const alone = { ...s, snapshot: upTo(2, 1, { configuration: stable(['s1', 's2']) }) }
+  const alone = { ...s, snapshot: snapshotAt(2, 1, { configuration: stable(['s1', 's2']) }) }
   t.is(run(InstallSnapshot, alone, { j: 's3', n: 1 }, compacting), null)
 })
 
-const answer = (fields: Partial<InstallSnapshotResponse>) =>
+const response = (fields: Partial<InstallSnapshotResponse>) =>
   sent({
     type: 'InstallSnapshotResponse',
     source: 's1',
@@ -178,149 +178,164 @@ const answer = (fields: Partial<InstallSnapshotResponse>) =>
     ...fields,
   })
 
-const received = (s: PlainServer, m: InstallSnapshotRequest) =>
+const handleRequest = (s: PlainServer, m: InstallSnapshotRequest) =>
   run(HandleInstallSnapshotRequest, s, { m }, compacting)
 
-const arrived = (data: readonly SnapshotChunk[], fields: Partial<PlainServer> = {}) =>
+const followerWithChunks = (data: readonly SnapshotChunk[], fields: Partial<PlainServer> = {}) =>
   aFollower({
     currentTerm: 2,
     incoming: { lastIncludedIndex: 2, lastIncludedTerm: 1, data },
     ...fields,
   })
 
-test('bug 32: the first chunk is kept, and restarts the election timer', (t) => {
+test('bug 32: a follower stores the first chunk and resets its election timer', (t) => {
   const s = aFollower({ currentTerm: 2 })
-  t.deepEqual(received(s, part()), {
-    server: arrived([sessionsPiece]),
-    effects: [resetElectionTimer, answer({ offset: 1 })],
+  t.deepEqual(handleRequest(s, firstChunk()), {
+    server: followerWithChunks([sessionsChunk]),
+    effects: [resetElectionTimer, response({ offset: 1 })],
   })
 })
 
-test('the last chunk puts the snapshot in the place of what it covers', (t) => {
+test('a follower installs the snapshot when the last chunk arrives', (t) => {
   const installed: Partial<PlainServer> = {
     currentTerm: 2,
-    snapshot: upTo(2, 1),
+    snapshot: snapshotAt(2, 1),
     commitIndex: 2,
     lastApplied: 2,
-    machine: holding('x'),
+    machine: machineWith('x'),
   }
-  t.deepEqual(received(arrived([sessionsPiece]), lastPart()), {
+  t.deepEqual(handleRequest(followerWithChunks([sessionsChunk]), lastChunk()), {
     server: aFollower(installed),
-    effects: [persisted(upTo(2, 1)), resetElectionTimer, answer({ done: true })],
+    effects: [persisted(snapshotAt(2, 1)), resetElectionTimer, response({ done: true })],
   })
 })
 
-test('bug 32: a chunk that does not come next changes nothing but the election timer', (t) => {
-  const s = arrived([sessionsPiece])
-  t.deepEqual(received(aFollower({ currentTerm: 2 }), lastPart()), {
+test('bug 32: an out-of-order or duplicate chunk only resets the election timer', (t) => {
+  const s = followerWithChunks([sessionsChunk])
+  t.deepEqual(handleRequest(aFollower({ currentTerm: 2 }), lastChunk()), {
     server: aFollower({ currentTerm: 2 }),
-    effects: [resetElectionTimer, answer({ offset: 0 })],
+    effects: [resetElectionTimer, response({ offset: 0 })],
   })
-  t.deepEqual(received(s, part()), {
+  t.deepEqual(handleRequest(s, firstChunk()), {
     server: s,
-    effects: [resetElectionTimer, answer({ offset: 1 })],
+    effects: [resetElectionTimer, response({ offset: 1 })],
   })
 })
 
-test('chunks of two snapshots are never mixed: the first of another one begins anew', (t) => {
-  const s = arrived([sessionsPiece])
+test('chunks of different snapshots never mix, and a new first chunk restarts the transfer', (t) => {
+  const s = followerWithChunks([sessionsChunk])
   const other = { lastIncludedIndex: 3, lastIncludedTerm: 2 }
-  t.deepEqual(received(s, lastPart(other)), {
+  t.deepEqual(handleRequest(s, lastChunk(other)), {
     server: s,
-    effects: [resetElectionTimer, answer({ lastIncludedIndex: 3, offset: 0 })],
+    effects: [resetElectionTimer, response({ lastIncludedIndex: 3, offset: 0 })],
   })
-  t.deepEqual(received(s, part(other))?.server.incoming, { ...other, data: [sessionsPiece] })
-  // The same index in another term is another snapshot.
-  t.deepEqual(received(s, lastPart({ lastIncludedTerm: 2 }))?.server, s)
+  t.deepEqual(handleRequest(s, firstChunk(other))?.server.incoming, {
+    ...other,
+    data: [sessionsChunk],
+  })
+  // The same last index with a different term identifies a different snapshot.
+  t.deepEqual(handleRequest(s, lastChunk({ lastIncludedTerm: 2 }))?.server, s)
 })
 
-test('bug 27: a snapshot of what the log begins with keeps what follows', (t) => {
+test('bug 27: installing a snapshot of a prefix of the log keeps the later entries', (t) => {
   const log = entries(1, 1, 2)
-  const after = received(arrived([sessionsPiece], { log }), lastPart())
+  const after = handleRequest(followerWithChunks([sessionsChunk], { log }), lastChunk())
   t.deepEqual(after?.server.log, log.slice(2))
   t.is(after?.server.commitIndex, 2)
 })
 
-test('bug 26: where the log has another term at the last index covered, nothing of it is kept', (t) => {
-  const after = received(arrived([sessionsPiece], { log: entries(1, 2, 2) }), lastPart())
+test('bug 26: installing a snapshot whose last entry conflicts with the log discards the entire log', (t) => {
+  const after = handleRequest(
+    followerWithChunks([sessionsChunk], { log: entries(1, 2, 2) }),
+    lastChunk(),
+  )
   t.deepEqual(after?.server.log, [])
-  t.deepEqual(after?.server.snapshot, upTo(2, 1))
+  t.deepEqual(after?.server.snapshot, snapshotAt(2, 1))
 })
 
-test('bug 30: an uncommitted configuration that the snapshot covers is gone by no longer', (t) => {
-  const s = arrived([sessionsPiece], { log: [change(2, stable(['s1']))] })
+test('bug 30: installing a snapshot discards an uncommitted configuration that it replaces', (t) => {
+  const s = followerWithChunks([sessionsChunk], { log: [configurationEntry(2, stable(['s1']))] })
   const configuration = stable(['s1', 's2'])
-  const after = received(s, lastPart({ configuration }))
+  const after = handleRequest(s, lastChunk({ configuration }))
   t.deepEqual(after?.server.log, [])
   t.deepEqual(after?.server.snapshot?.configuration, configuration)
 })
 
-test('bug 28: a snapshot of what is known to be committed changes nothing', (t) => {
+test('bug 28: a snapshot that ends at or before commitIndex is acknowledged but not installed', (t) => {
   const s = aFollower({ currentTerm: 2, log: entries(1, 1, 2), commitIndex: 2, lastApplied: 1 })
-  for (const m of [part(), lastPart(), part({ lastIncludedIndex: 1 })])
-    t.deepEqual(received(s, m), {
+  for (const m of [firstChunk(), lastChunk(), firstChunk({ lastIncludedIndex: 1 })])
+    t.deepEqual(handleRequest(s, m), {
       server: s,
-      effects: [resetElectionTimer, answer({ lastIncludedIndex: m.lastIncludedIndex, done: true })],
+      effects: [
+        resetElectionTimer,
+        response({ lastIncludedIndex: m.lastIncludedIndex, done: true }),
+      ],
     })
 })
 
-test('a part from a leader of an earlier term is refused, with the term', (t) => {
+test('a chunk from an earlier term is rejected with the current term', (t) => {
   const s = aFollower({ currentTerm: 3 })
-  t.deepEqual(received(s, part()), { server: s, effects: [answer({ term: 3 })] })
+  t.deepEqual(handleRequest(s, firstChunk()), { server: s, effects: [response({ term: 3 })] })
 })
 
-test('bug 28: a part from a later term is not handled before that term is taken', (t) => {
-  t.is(received(aFollower({ currentTerm: 1 }), part()), null)
+test('bug 28: a chunk from a higher term is not handled until that term is adopted', (t) => {
+  t.is(handleRequest(aFollower({ currentTerm: 1 }), firstChunk()), null)
 })
 
-test('whoever is sent a snapshot in its term follows its sender', (t) => {
+test('a candidate that receives a chunk in its current term becomes a follower', (t) => {
   const candidate = aCandidate(['s1'], { currentTerm: 2, votedFor: 's1' })
-  t.deepEqual(received(candidate, part())?.server.role, {
+  t.deepEqual(handleRequest(candidate, firstChunk())?.server.role, {
     _tag: 'Follower',
     heardFromLeader: false,
   })
-  t.is(received(aLeader({ s2: 1, s3: 1 }, { s2: 0, s3: 0 }, { currentTerm: 2 }), part()), null)
-  t.is(run(HandleInstallSnapshotRequest, candidate, { m: answer({}).message }, compacting), null)
+  t.is(
+    handleRequest(aLeader({ s2: 1, s3: 1 }, { s2: 0, s3: 0 }, { currentTerm: 2 }), firstChunk()),
+    null,
+  )
+  t.is(run(HandleInstallSnapshotRequest, candidate, { m: response({}).message }, compacting), null)
 })
 
-const answered = (s: PlainServer, fields: Partial<InstallSnapshotResponse>) =>
+const handleResponse = (s: PlainServer, fields: Partial<InstallSnapshotResponse>) =>
   run(
     HandleInstallSnapshotResponse,
     s,
-    { m: { ...answer(fields).message, source: 's3', dest: 's1' } },
+    { m: { ...response(fields).message, source: 's3', dest: 's1' } },
     compacting,
   )
 
 const roleOf = (next: number, match: number, offset: number): PlainServer['role'] =>
-  leading({
+  leaderRole({
     nextIndex: { s2: 4, s3: next },
     matchIndex: { s2: 3, s3: match },
     snapshotOffset: { s2: 0, s3: offset },
   })
 
-test('a leader goes on with the pieces where the answer says', (t) => {
+test('a leader resumes a snapshot transfer at the offset in the response', (t) => {
   const s = sender({ s2: 0, s3: 0 })
-  t.deepEqual(answered(s, { offset: 1 }), { server: { ...s, role: roleOf(2, 0, 1) }, effects: [] })
+  t.deepEqual(handleResponse(s, { offset: 1 }), {
+    server: { ...s, role: roleOf(2, 0, 1) },
+    effects: [],
+  })
 })
 
-test('behind an installed snapshot a leader goes on with entries', (t) => {
+test('a leader advances matchIndex and nextIndex past an installed snapshot', (t) => {
   const s = sender({ s2: 0, s3: 1 })
-  t.deepEqual(answered(s, { done: true })?.server.role, roleOf(3, 2, 0))
-  // One that has been replaced by a later snapshot counts as far as it goes.
-  t.deepEqual(answered(s, { done: true, lastIncludedIndex: 1 })?.server.role, roleOf(2, 1, 0))
+  t.deepEqual(handleResponse(s, { done: true })?.server.role, roleOf(3, 2, 0))
+  // If the follower installed an older snapshot, matchIndex advances only to that snapshot's index.
+  t.deepEqual(handleResponse(s, { done: true, lastIncludedIndex: 1 })?.server.role, roleOf(2, 1, 0))
 })
 
-test('an answer that says nothing of the present snapshot, term or role changes nothing', (t) => {
+test('a snapshot response is ignored if its snapshot or term is stale or the server is not the leader', (t) => {
   const s = sender({ s2: 0, s3: 1 })
-  t.deepEqual(answered(s, { lastIncludedIndex: 1, offset: 0 })?.server, s)
-  t.deepEqual(answered(s, { term: 1, done: true })?.server, s)
+  t.deepEqual(handleResponse(s, { lastIncludedIndex: 1, offset: 0 })?.server, s)
+  t.deepEqual(handleResponse(s, { term: 1, done: true })?.server, s)
   const follower = aFollower({ currentTerm: 2 })
-  t.deepEqual(answered(follower, { done: true }), { server: follower, effects: [] })
-  t.is(answered(s, { term: 3 }), null)
-  t.is(run(HandleInstallSnapshotResponse, s, { m: part() }, compacting), null)
+  t.deepEqual(handleResponse(follower, { done: true }), { server: follower, effects: [] })
+  t.is(handleResponse(s, { term: 3 }), null)
+  t.is(run(HandleInstallSnapshotResponse, s, { m: firstChunk() }, compacting), null)
 })
 
-test('an old answer takes nothing back', (t) => {
+test('a delayed snapshot response does not lower matchIndex or nextIndex', (t) => {
   const ahead: PlainServer = { ...sender({ s2: 0, s3: 0 }), role: roleOf(4, 3, 0) }
-  t.deepEqual(answered(ahead, { done: true })?.server, ahead)
+  t.deepEqual(handleResponse(ahead, { done: true })?.server, ahead)
 })

@@ -15,29 +15,25 @@ import {
 } from '../../src/raft/Configuration.ts'
 import { joint, withLearners } from './examples.ts'
 
-const everybody = ['s1', 's2', 's3', 's4']
-const anyOrder = fc.array(fc.constantFrom(...everybody), { maxLength: 6 })
-const someServers = fc.subarray(everybody)
+const allServers = ['s1', 's2', 's3', 's4']
+const anyOrder = fc.array(fc.constantFrom(...allServers), { maxLength: 6 })
+const someServers = fc.subarray(allServers)
 const configurations: fc.Arbitrary<Configuration> = fc.record({
   voters: someServers,
   newVoters: someServers,
   learners: someServers,
 })
 
-testProp(
-  'a set of servers is sorted and holds each once, whatever it was made of',
-  [anyOrder],
-  (t, list) => {
-    const set = serverSet(list)
-    t.deepEqual(set, [...new Set(list)].toSorted())
-    t.deepEqual(serverSet(list.toReversed()), set)
-    t.deepEqual(serverSet(set), set)
-  },
-)
+testProp('serverSet sorts its input and removes duplicates', [anyOrder], (t, list) => {
+  const set = serverSet(list)
+  t.deepEqual(set, [...new Set(list)].toSorted())
+  t.deepEqual(serverSet(list.toReversed()), set)
+  t.deepEqual(serverSet(set), set)
+})
 
 testProp(
-  'a server that is taken in is there, once, and one that is left out is not',
-  [anyOrder, fc.constantFrom(...everybody)],
+  'withServer adds a server exactly once, and withoutServers removes it',
+  [anyOrder, fc.constantFrom(...allServers)],
   (t, list, id) => {
     const set = serverSet(list)
     t.deepEqual(
@@ -51,27 +47,27 @@ testProp(
   },
 )
 
-test('nothing changes in a stable configuration, and two sets of voters make a joint one', (t) => {
+test('a configuration is joint only if it has new voters', (t) => {
   t.deepEqual(stable(['s2', 's1', 's2']), { voters: ['s1', 's2'], newVoters: [], learners: [] })
   t.false(isJoint(stable(['s1'])))
   t.true(isJoint(joint(['s1'], ['s2'])))
 })
 
-test('voters old and new vote, and learners are members besides', (t) => {
+test('votersOf returns the old and new voters, and membersOf adds the learners', (t) => {
   const configuration = withLearners(joint(['s1', 's3'], ['s1', 's2']), 's4')
   t.deepEqual(votersOf(configuration), ['s1', 's2', 's3'])
   t.deepEqual(membersOf(configuration), ['s1', 's2', 's3', 's4'])
 })
 
-testProp('a voter is one of the voters', [configurations], (t, configuration) => {
+testProp('isVoter agrees with votersOf', [configurations], (t, configuration) => {
   t.deepEqual(
-    everybody.filter((id) => isVoter(configuration, id)),
+    allServers.filter((id) => isVoter(configuration, id)),
     votersOf(configuration),
   )
 })
 
 testProp(
-  'two sets of servers, and two configurations, are the same exactly if they are equal',
+  'sameServers and sameConfiguration test for structural equality',
   [configurations, configurations],
   (t, a, b) => {
     const equal = (left: unknown, right: unknown) => JSON.stringify(left) === JSON.stringify(right)

@@ -11,11 +11,19 @@ import { stable } from '../../src/raft/Configuration.ts'
 import { fromEntries, toEntries } from '../../src/raft/Log.ts'
 import { constantsOf, type Disk } from '../../src/raft/Server.ts'
 import { deepFreeze } from './deepFreeze.ts'
-import { aFollower, aLeader, entries, fromPlain, three, toPlain, voteResponse } from './examples.ts'
+import {
+  aFollower,
+  aLeader,
+  entries,
+  fromPlain,
+  threeServers,
+  toPlain,
+  voteResponse,
+} from './examples.ts'
 
-const plain = (disk: Disk) => ({ ...disk, log: toEntries(disk.log) })
+const comparable = (disk: Disk) => ({ ...disk, log: toEntries(disk.log) })
 const written: Disk = deepFreeze({
-  ...emptyDisk(three()),
+  ...emptyDisk(threeServers()),
   currentTerm: 2,
   votedFor: 's2',
   log: fromEntries(entries(1, 2, 2)),
@@ -23,19 +31,19 @@ const written: Disk = deepFreeze({
   lastApplied: 0,
 })
 
-test('a change writes what it names and leaves the rest', (t) => {
-  t.deepEqual(plain(applyChange(written, { currentTerm: 3 })), {
-    ...plain(written),
+test('applyChange writes only the fields in the change', (t) => {
+  t.deepEqual(comparable(applyChange(written, { currentTerm: 3 })), {
+    ...comparable(written),
     currentTerm: 3,
   })
-  t.deepEqual(plain(applyChange(written, { votedFor: null })), {
-    ...plain(written),
+  t.deepEqual(comparable(applyChange(written, { votedFor: null })), {
+    ...comparable(written),
     votedFor: null,
   })
-  t.deepEqual(plain(applyChange(written, {})), plain(written))
+  t.deepEqual(comparable(applyChange(written, {})), comparable(written))
 })
 
-test('a change of the log keeps its first entries and goes on with others', (t) => {
+test('a log change truncates the log and then appends its entries', (t) => {
   const added = [{ term: 3, value: 'x' }]
   t.deepEqual(toEntries(applyChange(written, { log: { keep: 1, append: added } }).log), [
     ...entries(1),
@@ -43,44 +51,50 @@ test('a change of the log keeps its first entries and goes on with others', (t) 
   ])
 })
 
-test('what the effects of a rule leave behind is the fold of its changes', (t) => {
+test('diskAfter applies the Persist effects in order and ignores timers and messages', (t) => {
   const after = diskAfter(written, [
     { _tag: 'Persist', change: { currentTerm: 5, votedFor: null } },
     { _tag: 'ResetElectionTimer' },
     { _tag: 'Persist', change: { votedFor: 's3' } },
     { _tag: 'Send', message: voteResponse() },
   ])
-  t.deepEqual(plain(after), { ...plain(written), currentTerm: 5, votedFor: 's3' })
+  t.deepEqual(comparable(after), { ...comparable(written), currentTerm: 5, votedFor: 's3' })
 })
 
-test('a server recovers from its disk as a follower that knows nothing more', (t) => {
+test('a server recovers as a follower with only its persistent state', (t) => {
   const durable = { currentTerm: 2, votedFor: 's1', log: entries(1, 2) }
   const leader = fromPlain(
     aLeader({ s2: 3, s3: 1 }, { s2: 2, s3: 0 }, { ...durable, commitIndex: 1, lastApplied: 1 }),
   )
-  t.deepEqual(plain(diskOf(three(), leader)), {
-    ...plain(emptyDisk(three())),
+  t.deepEqual(comparable(diskOf(threeServers(), leader)), {
+    ...comparable(emptyDisk(threeServers())),
     ...durable,
   })
-  t.deepEqual(toPlain(recover(three(), 's1', diskOf(three(), leader))), aFollower(durable))
+  t.deepEqual(
+    toPlain(recover(threeServers(), 's1', diskOf(threeServers(), leader))),
+    aFollower(durable),
+  )
 })
 
-test('a server begins as one that recovers from an empty disk', (t) => {
-  t.deepEqual(toPlain(initialServer(three(), 's1')), aFollower())
-  t.deepEqual(diskOf(three(), initialServer(three(), 's1')), emptyDisk(three()))
+test('a new server equals one that recovers from an empty disk', (t) => {
+  t.deepEqual(toPlain(initialServer(threeServers(), 's1')), aFollower())
+  t.deepEqual(
+    diskOf(threeServers(), initialServer(threeServers(), 's1')),
+    emptyDisk(threeServers()),
+  )
 })
 
-test('what is committed and applied is on disk only with ConfigurationAppliedLate', (t) => {
+test('commitIndex and lastApplied are persistent only with ConfigurationAppliedLate', (t) => {
   const s = fromPlain(aFollower({ log: entries(1, 1), commitIndex: 2, lastApplied: 1 }))
   const late = constantsOf(['s1'], { options: ['ConfigurationAppliedLate'] })
-  t.like(diskOf(three(), s), { commitIndex: 0, lastApplied: 0 })
+  t.like(diskOf(threeServers(), s), { commitIndex: 0, lastApplied: 0 })
   t.like(diskOf(late, s), { commitIndex: 2, lastApplied: 1 })
   t.like(applyChange(written, { commitIndex: 2 }), { commitIndex: 2, lastApplied: 0 })
   t.like(applyChange(written, { lastApplied: 2 }), { commitIndex: 0, lastApplied: 2 })
   t.like(recover(late, 's1', diskOf(late, s)), { commitIndex: 2, lastApplied: 1 })
 })
 
-test('a snapshot on disk takes the place of what it covers, and of what was applied', (t) => {
+test('persisting a snapshot replaces the entries that it covers and any older applied state', (t) => {
   const snapshot = {
     lastIncludedIndex: 2,
     lastIncludedTerm: 2,
@@ -88,15 +102,15 @@ test('a snapshot on disk takes the place of what it covers, and of what was appl
     machine: { state: 'x', sessions: [] },
   }
   const after = applyChange(written, { snapshot })
-  t.deepEqual(plain(after), {
-    ...plain(written),
+  t.deepEqual(comparable(after), {
+    ...comparable(written),
     snapshot,
     log: entries(1, 2, 2).slice(2),
     commitIndex: 2,
     lastApplied: 2,
     machine: snapshot.machine,
   })
-  const { commitIndex, lastApplied, machine } = recover(three(), 's1', after)
+  const { commitIndex, lastApplied, machine } = recover(threeServers(), 's1', after)
   t.deepEqual(
     { commitIndex, lastApplied, machine },
     {
@@ -105,22 +119,22 @@ test('a snapshot on disk takes the place of what it covers, and of what was appl
       machine: snapshot.machine,
     },
   )
-  // What was applied behind it stays where that is durable.
+  // Durable applied state that is newer than the snapshot is kept.
   t.deepEqual(
     applyChange({ ...written, lastApplied: 3, commitIndex: 3 }, { snapshot }).machine,
     written.machine,
   )
 })
 
-test('bug 26: a snapshot on disk that ends in another term leaves nothing of the log', (t) => {
+test('bug 26: persisting a snapshot whose last entry conflicts with the log discards the entire log', (t) => {
   const snapshot = {
     lastIncludedIndex: 2,
     lastIncludedTerm: 3,
     configuration: stable(['s1', 's2']),
     machine: { state: 'x', sessions: [] },
   }
-  t.deepEqual(plain(applyChange(written, { snapshot })).log, [])
-  // Nor does one that ends behind the log.
+  t.deepEqual(comparable(applyChange(written, { snapshot })).log, [])
+  // A snapshot that ends after the last log entry also discards the entire log.
   const beyond = { ...snapshot, lastIncludedIndex: 4, lastIncludedTerm: 2 }
-  t.deepEqual(plain(applyChange(written, { snapshot: beyond })).log, [])
+  t.deepEqual(comparable(applyChange(written, { snapshot: beyond })).log, [])
 })

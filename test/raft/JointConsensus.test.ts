@@ -5,10 +5,10 @@ import { constantsOf, type Leader } from '../../src/raft/Server.ts'
 import {
   aFollower,
   aLeader,
-  change,
+  configurationEntry,
   entries,
   joint,
-  leading,
+  leaderRole,
   type PlainServer,
   run,
   withConfiguration,
@@ -30,15 +30,15 @@ const aLeaderWith = (
   role: Partial<Leader> = {},
 ): PlainServer => ({
   ...aLeader({}, {}, { currentTerm: 3, log, commitIndex }),
-  role: leading({
+  role: leaderRole({
     nextIndex: { s2: 1, s3: 1, s4: 1 },
     matchIndex: { s2: 0, s3: 0, s4: 0 },
     ...role,
   }),
 })
 
-// Section 6: from C-old to C-old,new.
-test('a change begins with a configuration of old and new voters', (t) => {
+// §6: from C-old to C-old,new
+test('a membership change starts by appending a joint configuration', (t) => {
   const s = aLeaderWith(entries(1), 0)
   t.deepEqual(
     run(ChangeConfiguration, s, { newVoters: ['s3', 's2'] }, constants),
@@ -46,51 +46,60 @@ test('a change begins with a configuration of old and new voters', (t) => {
   )
 })
 
-test('learners that become voters are learners no longer; others stay', (t) => {
-  const s = aLeaderWith([change(1, withLearners(stable(['s1', 's2']), 's3', 's4'))], 1)
+test('promoted learners leave the set of learners, and other learners stay in it', (t) => {
+  const s = aLeaderWith([configurationEntry(1, withLearners(stable(['s1', 's2']), 's3', 's4'))], 1)
   t.deepEqual(
     run(ChangeConfiguration, s, { newVoters: ['s1', 's3'] }, constants),
     withConfiguration(s, withLearners(joint(['s1', 's2'], ['s1', 's3']), 's4')),
   )
 })
 
-test('no change begins that changes nothing, or while another one is under way', (t) => {
-  const asked = (s: PlainServer, newVoters: readonly string[]) =>
+test('ChangeConfiguration requires a leader, different voters, and no change in progress', (t) => {
+  const tryChange = (s: PlainServer, newVoters: readonly string[]) =>
     run(ChangeConfiguration, s, { newVoters }, constants)
-  t.is(asked(aLeaderWith([], 0), ['s2', 's1']), null)
-  t.is(asked(aLeaderWith([change(1, stable(['s1', 's3']))], 0), ['s1', 's2']), null)
-  t.is(asked(aLeaderWith([change(1, joint(['s1', 's2'], ['s1']))], 1), ['s3']), null)
-  t.is(asked(aFollower(), ['s1']), null)
+  t.is(tryChange(aLeaderWith([], 0), ['s2', 's1']), null)
+  t.is(tryChange(aLeaderWith([configurationEntry(1, stable(['s1', 's3']))], 0), ['s1', 's2']), null)
+  t.is(
+    tryChange(aLeaderWith([configurationEntry(1, joint(['s1', 's2'], ['s1']))], 1), ['s3']),
+    null,
+  )
+  t.is(tryChange(aFollower(), ['s1']), null)
 })
 
-test('without JointConsensus no change begins so', (t) => {
+test('ChangeConfiguration requires JointConsensus', (t) => {
   const single = constantsOf(servers, { initialVoters, options: ['SingleServerChanges'] })
   const s = aLeaderWith(entries(3), 1)
   t.is(run(ChangeConfiguration, s, { newVoters: ['s1'] }, single), null)
 })
 
-test('bug 41: with CatchUp each server that joins must have completed a round', (t) => {
-  const asked = (learners: readonly string[], end: number, match: number) => {
-    const log = [change(1, withLearners(stable(['s1', 's2']), ...learners)), ...entries(1)]
+test('bug 41: with CatchUp, every new voter must have completed a catch-up round', (t) => {
+  const tryChange = (learners: readonly string[], end: number, match: number) => {
+    const log = [
+      configurationEntry(1, withLearners(stable(['s1', 's2']), ...learners)),
+      ...entries(1),
+    ]
     const s = aLeaderWith(log, 1, {
       roundEnd: { s2: 0, s3: end, s4: 1 },
       matchIndex: { s2: 0, s3: match, s4: 1 },
     })
     return run(ChangeConfiguration, s, { newVoters: ['s1', 's3', 's4'] }, catchingUp) !== null
   }
-  t.true(asked(['s3', 's4'], 2, 2))
-  t.false(asked(['s3', 's4'], 2, 1), 'its round is not over')
-  t.false(asked(['s3', 's4'], 0, 2), 'it began none')
-  t.false(asked(['s4'], 2, 2), 'it is no learner')
+  t.true(tryChange(['s3', 's4'], 2, 2))
+  t.false(tryChange(['s3', 's4'], 2, 1), 's3 has not completed its catch-up round')
+  t.false(tryChange(['s3', 's4'], 0, 2), 's3 has not started a catch-up round')
+  t.false(tryChange(['s4'], 2, 2), 's3 is not a learner')
 })
 
-test('bug 41: who votes already need not catch up', (t) => {
+test('bug 41: existing voters do not need to catch up', (t) => {
   t.not(run(ChangeConfiguration, aLeaderWith([], 0), { newVoters: ['s1'] }, catchingUp), null)
 })
 
-// Section 6: from C-old,new to C-new.
-test('bug 36: once it is committed, the joint configuration is followed by the new one', (t) => {
-  const s = aLeaderWith([change(3, withLearners(joint(['s1', 's2'], ['s2', 's3']), 's4'))], 1)
+// §6: from C-old,new to C-new
+test('bug 36: a leader appends C-new only after C-old,new is committed', (t) => {
+  const s = aLeaderWith(
+    [configurationEntry(3, withLearners(joint(['s1', 's2'], ['s2', 's3']), 's4'))],
+    1,
+  )
   t.deepEqual(
     run(AppendNewConfiguration, s, {}, constants),
     withConfiguration(s, withLearners(stable(['s2', 's3']), 's4')),
@@ -98,15 +107,18 @@ test('bug 36: once it is committed, the joint configuration is followed by the n
   t.is(run(AppendNewConfiguration, { ...s, commitIndex: 0 }, {}, constants), null)
 })
 
-test('bug 36: so is one that an earlier leader left behind, by whoever leads, once', (t) => {
-  const s = aLeaderWith([change(1, joint(['s1', 's2'], ['s2', 's3'])), ...entries(3)], 2)
+test('bug 36: a new leader completes a change from an earlier term exactly once', (t) => {
+  const s = aLeaderWith(
+    [configurationEntry(1, joint(['s1', 's2'], ['s2', 's3'])), ...entries(3)],
+    2,
+  )
   const after = withConfiguration(s, stable(['s2', 's3']))
   t.deepEqual(run(AppendNewConfiguration, s, {}, constants), after)
   t.is(run(AppendNewConfiguration, after.server, {}, constants), null)
 })
 
-test('a leader that hands over leaves that to its successor; nobody else appends anything', (t) => {
-  const log = [change(3, joint(['s1', 's2'], ['s2', 's3']))]
+test('AppendNewConfiguration requires a leader with a joint configuration and no transfer in progress', (t) => {
+  const log = [configurationEntry(3, joint(['s1', 's2'], ['s2', 's3']))]
   t.is(
     run(AppendNewConfiguration, aLeaderWith(log, 1, { transferTarget: 's2' }), {}, constants),
     null,
@@ -115,8 +127,8 @@ test('a leader that hands over leaves that to its successor; nobody else appends
   t.is(run(AppendNewConfiguration, aLeaderWith(entries(3), 1), {}, constants), null)
 })
 
-test('with ConfigurationAppliedLate the new configuration waits until the joint one is applied', (t) => {
-  const s = aLeaderWith([change(3, joint(['s1', 's2'], ['s2', 's3']))], 1)
+test('with ConfigurationAppliedLate, a leader appends C-new only after C-old,new is applied', (t) => {
+  const s = aLeaderWith([configurationEntry(3, joint(['s1', 's2'], ['s2', 's3']))], 1)
   t.is(run(AppendNewConfiguration, s, {}, appliedLate), null)
   const applied = { ...s, lastApplied: 1 }
   t.deepEqual(

@@ -12,29 +12,29 @@ import { constantsOf } from '../../src/raft/Server.ts'
 import {
   aCandidate,
   aFollower,
-  aHearingFollower,
+  aFollowerWithContact,
   aLeader,
   aPreCandidate,
   appendRequest,
-  aSuccessor,
-  change,
+  aTransferCandidate,
+  configurationEntry,
   entries,
   joint,
   run,
-  three,
+  threeServers,
   voteRequest,
   voteResponse,
   withLearners,
 } from './examples.ts'
 
-const answer = (term: number, voteGranted: boolean) =>
+const response = (term: number, voteGranted: boolean) =>
   ({
     _tag: 'Send',
     message: voteResponse({ source: 's1', dest: 's2', term, voteGranted }),
   }) as const
 
-// 5.2: what begins an election
-test('a follower whose election timer fires votes for itself in the next term', (t) => {
+// §5.2
+test('a follower that times out increments its term and votes for itself', (t) => {
   const s = aFollower({ currentTerm: 1, votedFor: 's2', log: entries(1) })
   t.deepEqual(run(Timeout, s, {}), {
     server: aCandidate(['s1'], { currentTerm: 2, log: entries(1) }),
@@ -42,8 +42,8 @@ test('a follower whose election timer fires votes for itself in the next term', 
   })
 })
 
-// Figure 2, candidates, last rule
-test('bug 2: a candidate whose timer fires starts a new election, without its old votes', (t) => {
+// Figure 2, "Candidates", last rule
+test('bug 2: a candidate that times out starts a new election and discards its old votes', (t) => {
   const s = aCandidate(['s1', 's2'], { currentTerm: 4 })
   t.deepEqual(run(Timeout, s, {}), {
     server: aCandidate(['s1'], { currentTerm: 5 }),
@@ -55,8 +55,8 @@ test('a leader has no election timeout', (t) => {
   t.is(run(Timeout, aLeader({ s2: 1, s3: 1 }, { s2: 0, s3: 0 }), {}), null)
 })
 
-// 5.2: everyone else is asked
-test('a candidate asks a peer for its vote and says how up to date its log is', (t) => {
+// §5.2
+test('a RequestVote request carries the last log index and term of the candidate', (t) => {
   const s = aCandidate(['s1'], { currentTerm: 3, log: entries(1, 2) })
   t.deepEqual(run(RequestVote, s, { j: 's3' }), {
     server: s,
@@ -75,63 +75,67 @@ test('a candidate asks a peer for its vote and says how up to date its log is', 
   })
 })
 
-test('nobody but a candidate asks for a vote, and no candidate asks itself or a stranger', (t) => {
+test('only a candidate requests votes, and never from itself or an unknown server', (t) => {
   t.is(run(RequestVote, aFollower(), { j: 's2' }), null)
   t.is(run(RequestVote, aLeader({ s2: 1, s3: 1 }, { s2: 0, s3: 0 }), { j: 's2' }), null)
   t.is(run(RequestVote, aCandidate(['s1']), { j: 's1' }), null)
   t.is(run(RequestVote, aCandidate(['s1']), { j: 's9' }), null)
 })
 
-// Figure 2, RequestVote, rule 2
-test('bug 8: a vote is on disk before the answer leaves', (t) => {
+// Figure 2, RequestVote step 2
+test('bug 8: a vote is persisted before the response is sent', (t) => {
   const s = aFollower({ currentTerm: 2, log: entries(1) })
   const m = voteRequest({ term: 2, lastLogIndex: 1, lastLogTerm: 1 })
   t.deepEqual(run(HandleRequestVoteRequest, s, { m }), {
     server: { ...s, votedFor: 's2' },
-    effects: [{ _tag: 'Persist', change: { votedFor: 's2' } }, resetElectionTimer, answer(2, true)],
+    effects: [
+      { _tag: 'Persist', change: { votedFor: 's2' } },
+      resetElectionTimer,
+      response(2, true),
+    ],
   })
 })
 
-test('bug 25: a repeated request is granted again, and nothing new is written', (t) => {
+test('bug 25: a duplicate RequestVote request is granted again without another write', (t) => {
   const s = aFollower({ currentTerm: 2, votedFor: 's2' })
   t.deepEqual(run(HandleRequestVoteRequest, s, { m: voteRequest({ term: 2 }) }), {
     server: s,
-    effects: [resetElectionTimer, answer(2, true)],
+    effects: [resetElectionTimer, response(2, true)],
   })
 })
 
-// 5.2: one vote in a term, and the first who asks has it
-test('a second candidate of the term is refused', (t) => {
+// §5.2: one vote per term, first come, first served
+test('a server denies its vote to a second candidate in the same term', (t) => {
   const s = aFollower({ currentTerm: 2, votedFor: 's3' })
   t.deepEqual(run(HandleRequestVoteRequest, s, { m: voteRequest({ term: 2 }) }), {
     server: s,
-    effects: [answer(2, false)],
+    effects: [response(2, false)],
   })
 })
 
-// Figure 2, RequestVote, rule 1
-test('a candidate of an old term is refused and told the new one', (t) => {
+// Figure 2, RequestVote step 1
+test('a RequestVote request from an earlier term is denied with the current term', (t) => {
   const s = aFollower({ currentTerm: 3 })
   t.deepEqual(run(HandleRequestVoteRequest, s, { m: voteRequest({ term: 2 }) }), {
     server: s,
-    effects: [answer(3, false)],
+    effects: [response(3, false)],
   })
 })
 
-// 5.4.1: the later last term, then the longer log
-test('bug 4: a longer log with an earlier last term is not up to date', (t) => {
+// §5.4.1: compare the last terms first, then the log lengths
+test('bug 4: a longer log with a lower last term is less up-to-date', (t) => {
   const s = aFollower({ currentTerm: 4, log: entries(1, 3) })
   const m = voteRequest({ term: 4, lastLogIndex: 9, lastLogTerm: 2 })
-  t.deepEqual(run(HandleRequestVoteRequest, s, { m }), { server: s, effects: [answer(4, false)] })
+  t.deepEqual(run(HandleRequestVoteRequest, s, { m }), { server: s, effects: [response(4, false)] })
 })
 
-test('bug 4: a shorter log with a later last term is up to date', (t) => {
+test('bug 4: a shorter log with a higher last term is more up-to-date', (t) => {
   const s = aFollower({ currentTerm: 4, log: entries(1, 2) })
   const m = voteRequest({ term: 4, lastLogIndex: 1, lastLogTerm: 3 })
   t.deepEqual(run(HandleRequestVoteRequest, s, { m })?.server, { ...s, votedFor: 's2' })
 })
 
-test('bug 4: with the same last term the longer log is up to date, and so is an equal one', (t) => {
+test('bug 4: if the last terms are equal, a candidate needs a log at least as long as the voter’s', (t) => {
   const s = aFollower({ currentTerm: 4, log: entries(1, 1) })
   const vote = (lastLogIndex: number) =>
     run(HandleRequestVoteRequest, s, { m: voteRequest({ term: 4, lastLogIndex, lastLogTerm: 1 }) })
@@ -139,7 +143,7 @@ test('bug 4: with the same last term the longer log is up to date, and so is an 
   t.deepEqual([vote(1), vote(2), vote(3)], [null, 's2', 's2'])
 })
 
-test('bug 1: only a vote that is granted restarts the election timer', (t) => {
+test('bug 1: granting a vote resets the election timer, and denying one does not', (t) => {
   const effects = (term: number) =>
     run(HandleRequestVoteRequest, aFollower({ currentTerm: 2 }), {
       m: voteRequest({ term }),
@@ -148,19 +152,19 @@ test('bug 1: only a vote that is granted restarts the election timer', (t) => {
   t.deepEqual(effects(1), ['Send'])
 })
 
-test('bug 3: a request of a higher term waits until the term is adopted', (t) => {
+test('bug 3: a RequestVote message from a higher term is not handled until that term is adopted', (t) => {
   const s = aFollower({ currentTerm: 1, votedFor: 's3' })
   t.is(run(HandleRequestVoteRequest, s, { m: voteRequest({ term: 2 }) }), null)
   t.is(run(HandleRequestVoteResponse, s, { m: voteResponse({ term: 2 }) }), null)
 })
 
-test('each handler takes messages of its own kind only', (t) => {
+test('the RequestVote handlers are not enabled for other message types', (t) => {
   const s = aFollower({ currentTerm: 1 })
   t.is(run(HandleRequestVoteRequest, s, { m: voteResponse() }), null)
   t.is(run(HandleRequestVoteResponse, s, { m: appendRequest() }), null)
 })
 
-test('a vote of the current term is counted, and the votes stay sorted', (t) => {
+test('a candidate counts a vote from its current term and keeps votesGranted sorted', (t) => {
   const s = aCandidate(['s1', 's3'], { currentTerm: 1 })
   t.deepEqual(run(HandleRequestVoteResponse, s, { m: voteResponse({ source: 's2' }) }), {
     server: aCandidate(['s1', 's2', 's3'], { currentTerm: 1 }),
@@ -168,12 +172,12 @@ test('a vote of the current term is counted, and the votes stay sorted', (t) => 
   })
 })
 
-test('bug 6: a server that grants twice counts once', (t) => {
+test('bug 6: a duplicate vote counts only once', (t) => {
   const s = aCandidate(['s1', 's2'], { currentTerm: 1 })
   t.deepEqual(run(HandleRequestVoteResponse, s, { m: voteResponse() }), { server: s, effects: [] })
 })
 
-test('bug 5: a vote of an earlier term does not count', (t) => {
+test('bug 5: a vote from an earlier term does not count', (t) => {
   const s = aCandidate(['s1'], { currentTerm: 2 })
   t.deepEqual(run(HandleRequestVoteResponse, s, { m: voteResponse({ term: 1 }) }), {
     server: s,
@@ -181,7 +185,7 @@ test('bug 5: a vote of an earlier term does not count', (t) => {
   })
 })
 
-test('a refusal does not count, nor a vote for one who is no candidate any more', (t) => {
+test('a denied vote does not count, and a former candidate ignores votes', (t) => {
   const s = aCandidate(['s1'], { currentTerm: 1 })
   t.deepEqual(run(HandleRequestVoteResponse, s, { m: voteResponse({ voteGranted: false }) }), {
     server: s,
@@ -194,8 +198,8 @@ test('a refusal does not count, nor a vote for one who is no candidate any more'
   })
 })
 
-// 5.2, and Figure 2, state of leaders: a majority elects, and the leader begins to count
-test('a candidate with the votes of a majority leads its term', (t) => {
+// §5.2, and Figure 2, "Volatile state on leaders"
+test('a candidate with a majority of votes becomes leader and initializes nextIndex and matchIndex', (t) => {
   const s = aCandidate(['s1', 's3'], { currentTerm: 2, log: entries(1, 1) })
   t.deepEqual(run(BecomeLeader, s, {}), {
     server: aLeader({ s2: 3, s3: 3 }, { s2: 0, s3: 0 }, { currentTerm: 2, log: entries(1, 1) }),
@@ -203,11 +207,11 @@ test('a candidate with the votes of a majority leads its term', (t) => {
   })
 })
 
-// 8: an entry of its own term to begin with
-test('with LeaderNoOp a leader begins by appending a no-op, the first entry that it sends', (t) => {
+// §8
+test('with LeaderNoOp, a new leader appends a no-op and points nextIndex at it', (t) => {
   const s = aCandidate(['s1', 's3'], { currentTerm: 2, log: entries(1) })
   const noOp = { term: 2, value: null }
-  t.deepEqual(run(BecomeLeader, s, {}, three({ LeaderNoOp: true })), {
+  t.deepEqual(run(BecomeLeader, s, {}, threeServers({ LeaderNoOp: true })), {
     server: aLeader(
       { s2: 2, s3: 2 },
       { s2: 0, s3: 0 },
@@ -217,68 +221,70 @@ test('with LeaderNoOp a leader begins by appending a no-op, the first entry that
   })
 })
 
-test('without a majority, or without a candidacy, nobody becomes leader', (t) => {
+test('BecomeLeader requires a candidate with a majority of votes', (t) => {
   t.is(run(BecomeLeader, aCandidate(['s1'], { currentTerm: 1 }), {}), null)
   t.is(run(BecomeLeader, aFollower({ currentTerm: 1 }), {}), null)
   t.is(run(BecomeLeader, aLeader({ s2: 1, s3: 1 }, { s2: 0, s3: 0 }), {}), null)
 })
 
-test('with PreVote no timeout begins an election, and nobody times out who hears from a leader', (t) => {
-  t.is(run(Timeout, aFollower(), {}, three({ PreVote: true })), null)
-  t.is(run(Timeout, aHearingFollower(), {}, three({ CheckQuorum: true })), null)
+test('Timeout is not enabled with PreVote, or for a follower that is in contact with a leader', (t) => {
+  t.is(run(Timeout, aFollower(), {}, threeServers({ PreVote: true })), null)
+  t.is(run(Timeout, aFollowerWithContact(), {}, threeServers({ CheckQuorum: true })), null)
   t.is(run(Timeout, aPreCandidate(['s1']), {}), null)
 })
 
-test('an election of its own is not one that the leader called for', (t) => {
+test('an election started by a timeout clears the leadershipTransfer flag', (t) => {
   t.deepEqual(
-    run(Timeout, aSuccessor(['s1', 's2'], { currentTerm: 2 }), {})?.server,
+    run(Timeout, aTransferCandidate(['s1', 's2'], { currentTerm: 2 }), {})?.server,
     aCandidate(['s1'], { currentTerm: 3 }),
   )
 })
 
-const without = change(1, stable(['s2', 's3']))
+const without = configurationEntry(1, stable(['s2', 's3']))
 
-test('a server that never had a vote does not stand for election', (t) => {
+test('a server that has never been a voter does not start an election', (t) => {
   const constants = constantsOf(['s1', 's2', 's3'], { initialVoters: ['s2', 's3'] })
-  const learner = aFollower({ log: [change(1, withLearners(stable(['s2', 's3']), 's1'))] })
+  const learner = aFollower({
+    log: [configurationEntry(1, withLearners(stable(['s2', 's3']), 's1'))],
+  })
   t.is(run(Timeout, aFollower(), {}, constants), null)
   t.is(run(Timeout, learner, {}, constants), null)
 })
 
-// Dissertation, 4.2.2
-test('bug 38: a removed server may stand until the configuration without it is committed', (t) => {
+// Dissertation §4.2.2
+test('bug 38: a removed server may campaign until its removal is committed', (t) => {
   const removed = aFollower({ currentTerm: 1, log: [without] })
   t.not(run(Timeout, removed, {}), null)
   t.is(run(Timeout, { ...removed, commitIndex: 1 }, {}), null)
 })
 
-test('a server that joins may stand before that is committed, in a joint configuration too', (t) => {
+test('a new voter may campaign before the joint configuration that adds it is committed', (t) => {
   const constants = constantsOf(['s1', 's2', 's3'], { initialVoters: ['s2', 's3'] })
-  const log = [change(1, joint(['s2', 's3'], ['s1', 's2']))]
+  const log = [configurationEntry(1, joint(['s2', 's3'], ['s1', 's2']))]
   t.not(run(Timeout, aFollower({ currentTerm: 1, log }), {}, constants), null)
 })
 
-// etcd 7280
-test('with ConfigurationAppliedLate nobody stands who has yet to apply a committed configuration', (t) => {
+// etcd-io/etcd#7280
+test('with ConfigurationAppliedLate, a server must apply committed configurations before it campaigns', (t) => {
   const constants = constantsOf(['s1', 's2', 's3'], { options: ['ConfigurationAppliedLate'] })
-  const log = [change(1, stable(['s1', 's2'])), ...entries(1), ...entries(1)]
-  const stands = (commitIndex: number, lastApplied: number) =>
+  const log = [configurationEntry(1, stable(['s1', 's2'])), ...entries(1), ...entries(1)]
+  const campaigns = (commitIndex: number, lastApplied: number) =>
     run(Timeout, aFollower({ currentTerm: 1, log, commitIndex, lastApplied }), {}, constants) !==
     null
-  t.false(stands(1, 0))
-  t.true(stands(0, 0))
-  t.true(stands(3, 1), 'later entries are no configurations')
+  t.false(campaigns(1, 0))
+  t.true(campaigns(0, 0))
+  t.true(campaigns(3, 1), 'the unapplied entries are not configuration entries')
 })
 
-test('a candidate asks the voters of its configuration, old and new, and no learner', (t) => {
-  const log = [change(1, withLearners(joint(['s1'], ['s2']), 's3'))]
-  const asks = (j: string) => run(RequestVote, aCandidate(['s1'], { log }), { j }) !== null
-  t.deepEqual(['s1', 's2', 's3'].map(asks), [false, true, false])
+test('a candidate requests votes from old and new voters, but not from learners', (t) => {
+  const log = [configurationEntry(1, withLearners(joint(['s1'], ['s2']), 's3'))]
+  const requestsVote = (j: string) => run(RequestVote, aCandidate(['s1'], { log }), { j }) !== null
+  t.deepEqual(['s1', 's2', 's3'].map(requestsVote), [false, true, false])
 })
 
-test('bug 39: a request that is disregarded is not answered, and changes nothing', (t) => {
-  const constants = three({ CheckQuorum: true })
-  const s = aHearingFollower({ currentTerm: 1, votedFor: 's3' })
+test('bug 39: a disregarded RequestVote request gets no response and changes nothing', (t) => {
+  const constants = threeServers({ CheckQuorum: true })
+  const s = aFollowerWithContact({ currentTerm: 1, votedFor: 's3' })
   const leader = aLeader({ s2: 1, s3: 1 }, { s2: 0, s3: 0 }, { currentTerm: 1 })
   const m = voteRequest({ term: 2 })
   t.deepEqual(run(HandleRequestVoteRequest, s, { m }, constants), { server: s, effects: [] })
@@ -288,25 +294,30 @@ test('bug 39: a request that is disregarded is not answered, and changes nothing
   })
 })
 
-test('bug 39: a request of no higher term is answered as ever', (t) => {
-  const s = aHearingFollower({ currentTerm: 2, votedFor: 's3' })
+test('bug 39: a RequestVote request from the current term gets a response despite leader contact', (t) => {
+  const s = aFollowerWithContact({ currentTerm: 2, votedFor: 's3' })
   t.deepEqual(
-    run(HandleRequestVoteRequest, s, { m: voteRequest({ term: 2 }) }, three({ CheckQuorum: true })),
-    { server: s, effects: [answer(2, false)] },
+    run(
+      HandleRequestVoteRequest,
+      s,
+      { m: voteRequest({ term: 2 }) },
+      threeServers({ CheckQuorum: true }),
+    ),
+    { server: s, effects: [response(2, false)] },
   )
 })
 
-// Dissertation, 4.1
-test('bug 37: a vote is given without regard to configurations, by a learner too', (t) => {
-  const learner = change(1, withLearners(stable(['s3']), 's1'))
+// Dissertation §4.1
+test('bug 37: a server votes regardless of its configuration, even if it is a learner', (t) => {
+  const learner = configurationEntry(1, withLearners(stable(['s3']), 's1'))
   const s = aFollower({ currentTerm: 2, log: [learner] })
   const m = voteRequest({ term: 2, lastLogIndex: 1, lastLogTerm: 1 })
   t.is(run(HandleRequestVoteRequest, s, { m })?.server.votedFor, 's2')
 })
 
-// Section 6
-test('bug 36: in a joint configuration a leader needs both majorities', (t) => {
-  const log = [change(1, joint(['s1', 's2'], ['s2', 's3']))]
+// §6
+test('bug 36: in a joint configuration, a candidate needs separate majorities of old and new voters', (t) => {
+  const log = [configurationEntry(1, joint(['s1', 's2'], ['s2', 's3']))]
   const wins = (...votesGranted: readonly string[]) =>
     run(BecomeLeader, aCandidate(votesGranted, { currentTerm: 2, log }), {}) !== null
   t.false(wins('s1', 's2'))
@@ -314,16 +325,16 @@ test('bug 36: in a joint configuration a leader needs both majorities', (t) => {
   t.true(wins('s1', 's2', 's3'))
 })
 
-test('bug 34: the votes that count are those of the latest configuration in the log', (t) => {
-  const log = [change(1, stable(['s2', 's3']))]
+test('bug 34: votes are counted against the latest configuration in the log', (t) => {
+  const log = [configurationEntry(1, stable(['s2', 's3']))]
   const wins = (...votesGranted: readonly string[]) =>
     run(BecomeLeader, aCandidate(votesGranted, { currentTerm: 2, log }), {}) !== null
-  t.false(wins('s1', 's2'), 'its own vote does not')
+  t.false(wins('s1', 's2'), 's1 is not a voter, so its own vote does not count')
   t.true(wins('s1', 's2', 's3'))
 })
 
-test('a leader that was called for begins like any other', (t) => {
-  const s = aSuccessor(['s1', 's2'], { currentTerm: 3 })
+test('a leader elected through a transfer starts in the same state as any other leader', (t) => {
+  const s = aTransferCandidate(['s1', 's2'], { currentTerm: 3 })
   t.deepEqual(
     run(BecomeLeader, s, {})?.server,
     aLeader({ s2: 1, s3: 1 }, { s2: 0, s3: 0 }, { currentTerm: 3 }),

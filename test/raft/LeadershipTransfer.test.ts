@@ -12,53 +12,53 @@ import type { Leader } from '../../src/raft/Server.ts'
 import {
   aCandidate,
   aFollower,
-  aHearingFollower,
+  aFollowerWithContact,
   aLeader,
   aPreCandidate,
-  aSuccessor,
-  change,
+  aTransferCandidate,
+  configurationEntry,
   entries,
-  leading,
+  leaderRole,
   type PlainServer,
   run,
-  three,
+  threeServers,
   timeoutNow,
   voteRequest,
   withLearners,
 } from './examples.ts'
 
-const constants = three({ LeadershipTransfer: true, PreVote: true, CheckQuorum: true })
+const constants = threeServers({ LeadershipTransfer: true, PreVote: true, CheckQuorum: true })
 
 const aLeaderOf = (
   fields: Partial<Leader> = {},
   server: Partial<PlainServer> = {},
 ): PlainServer => ({
   ...aLeader({}, {}, { currentTerm: 2, log: entries(1, 2), ...server }),
-  role: leading({ nextIndex: { s2: 3, s3: 2 }, matchIndex: { s2: 2, s3: 1 }, ...fields }),
+  role: leaderRole({ nextIndex: { s2: 3, s3: 2 }, matchIndex: { s2: 2, s3: 1 }, ...fields }),
 })
 
-// Dissertation, 3.10
-test('a leader that is asked to hand over remembers to whom', (t) => {
+// Dissertation §3.10
+test('TransferLeadership records the transfer target', (t) => {
   t.deepEqual(run(TransferLeadership, aLeaderOf(), { j: 's3' }, constants), {
     server: aLeaderOf({ transferTarget: 's3' }),
     effects: [],
   })
 })
 
-test('it hands over to one server at a time, and to another voter only', (t) => {
+test('a leader transfers leadership only to another voter, and to one target at a time', (t) => {
   t.is(run(TransferLeadership, aLeaderOf({ transferTarget: 's2' }), { j: 's3' }, constants), null)
   t.is(run(TransferLeadership, aLeaderOf(), { j: 's1' }, constants), null)
   t.is(run(TransferLeadership, aLeaderOf(), { j: 's9' }, constants), null)
-  const log = [change(1, withLearners(stable(['s1', 's2']), 's3'))]
+  const log = [configurationEntry(1, withLearners(stable(['s1', 's2']), 's3'))]
   t.is(run(TransferLeadership, aLeaderOf({}, { log }), { j: 's3' }, constants), null)
 })
 
-test('only a leader hands over, and only with LeadershipTransfer', (t) => {
+test('TransferLeadership requires a leader and the LeadershipTransfer option', (t) => {
   t.is(run(TransferLeadership, aFollower(), { j: 's2' }, constants), null)
-  t.is(run(TransferLeadership, aLeaderOf(), { j: 's2' }, three()), null)
+  t.is(run(TransferLeadership, aLeaderOf(), { j: 's2' }, threeServers()), null)
 })
 
-test('bug 40: meanwhile it takes no commands, and after an abort it does', (t) => {
+test('bug 40: a leader rejects commands during a transfer and accepts them again after an abort', (t) => {
   const s = aLeaderOf({ transferTarget: 's2' })
   t.is(run(ClientRequest, s, { v: 'x' }, constants), null)
   const aborted = run(AbortTransfer, s, {}, constants)
@@ -66,12 +66,12 @@ test('bug 40: meanwhile it takes no commands, and after an abort it does', (t) =
   t.not(run(ClientRequest, aLeaderOf(), { v: 'x' }, constants), null)
 })
 
-test('there is nothing to abort where nobody hands over', (t) => {
+test('AbortTransfer requires a transfer in progress', (t) => {
   t.is(run(AbortTransfer, aLeaderOf(), {}, constants), null)
   t.is(run(AbortTransfer, aFollower(), {}, constants), null)
 })
 
-test('the target is told once its log is the leader’s', (t) => {
+test('a leader sends TimeoutNow only once the target has its entire log', (t) => {
   const s = aLeaderOf({ transferTarget: 's2' })
   t.deepEqual(run(TimeoutNow, s, {}, constants), {
     server: s,
@@ -82,10 +82,10 @@ test('the target is told once its log is the leader’s', (t) => {
   t.is(run(TimeoutNow, aFollower(), {}, constants), null)
 })
 
-test('bug 40: the target begins its election at once, without PreVote, though it hears from the leader', (t) => {
-  const s = aHearingFollower({ currentTerm: 2, votedFor: 's2', log: entries(1, 2) })
+test('bug 40: the target starts an election immediately, bypassing PreVote and leader contact', (t) => {
+  const s = aFollowerWithContact({ currentTerm: 2, votedFor: 's2', log: entries(1, 2) })
   t.deepEqual(run(HandleTimeoutNowRequest, s, { m: timeoutNow({ term: 2 }) }, constants), {
-    server: aSuccessor(['s1'], { currentTerm: 3, log: entries(1, 2) }),
+    server: aTransferCandidate(['s1'], { currentTerm: 3, log: entries(1, 2) }),
     effects: [
       { _tag: 'Persist', change: { currentTerm: 3, votedFor: 's1' } },
       { _tag: 'ResetElectionTimer' },
@@ -93,28 +93,32 @@ test('bug 40: the target begins its election at once, without PreVote, though it
   })
 })
 
-test('bug 40: who asks for votes because its leader told it to says so', (t) => {
+test('bug 40: RequestVote requests set leadershipTransfer only in an election started by TimeoutNow', (t) => {
   const request = (leadershipTransfer: boolean) => [
     {
       _tag: 'Send' as const,
       message: voteRequest({ source: 's1', dest: 's3', term: 3, leadershipTransfer }),
     },
   ]
-  const asks = (s: PlainServer) => run(RequestVote, s, { j: 's3' }, constants)?.effects
-  t.deepEqual(asks(aSuccessor(['s1'], { currentTerm: 3 })), request(true))
-  t.deepEqual(asks(aCandidate(['s1'], { currentTerm: 3 })), request(false))
+  const requestEffects = (s: PlainServer) => run(RequestVote, s, { j: 's3' }, constants)?.effects
+  t.deepEqual(requestEffects(aTransferCandidate(['s1'], { currentTerm: 3 })), request(true))
+  t.deepEqual(requestEffects(aCandidate(['s1'], { currentTerm: 3 })), request(false))
 })
 
-test('whoever campaigns already begins again', (t) => {
-  const after = aSuccessor(['s1'], { currentTerm: 3 })
-  const told = (s: PlainServer) =>
+test('a candidate or pre-candidate that receives TimeoutNow starts a new election', (t) => {
+  const after = aTransferCandidate(['s1'], { currentTerm: 3 })
+  const afterTimeoutNow = (s: PlainServer) =>
     run(HandleTimeoutNowRequest, s, { m: timeoutNow({ term: 2 }) }, constants)?.server
-  t.deepEqual(told(aPreCandidate(['s1', 's3'], { currentTerm: 2 })), after)
-  t.deepEqual(told(aCandidate(['s1', 's3'], { currentTerm: 2 })), after)
+  t.deepEqual(afterTimeoutNow(aPreCandidate(['s1', 's3'], { currentTerm: 2 })), after)
+  t.deepEqual(afterTimeoutNow(aCandidate(['s1', 's3'], { currentTerm: 2 })), after)
 })
 
-test('bug 44: one that comes late has no effect, nor has one for a leader or for no voter', (t) => {
-  const removed = aFollower({ currentTerm: 1, log: [change(1, stable(['s2']))], commitIndex: 1 })
+test('bug 44: TimeoutNow is ignored if its term is stale or its recipient is a leader or non-voter', (t) => {
+  const removed = aFollower({
+    currentTerm: 1,
+    log: [configurationEntry(1, stable(['s2']))],
+    commitIndex: 1,
+  })
   const leader = aLeaderOf({}, { currentTerm: 1 })
   ;[aFollower({ currentTerm: 2 }), leader, removed].forEach((s) => {
     t.deepEqual(run(HandleTimeoutNowRequest, s, { m: timeoutNow() }, constants), {
@@ -124,7 +128,7 @@ test('bug 44: one that comes late has no effect, nor has one for a leader or for
   })
 })
 
-test('bug 3: one of a higher term waits until the term is taken', (t) => {
+test('bug 3: a TimeoutNow request from a higher term is not handled until that term is adopted', (t) => {
   const s = aFollower({ currentTerm: 1 })
   t.is(run(HandleTimeoutNowRequest, s, { m: timeoutNow({ term: 2 }) }, constants), null)
   t.is(run(HandleTimeoutNowRequest, s, { m: voteRequest() }, constants), null)

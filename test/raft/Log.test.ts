@@ -20,7 +20,7 @@ import {
   discardThrough,
   sameEntry,
   sameLog,
-  sharedIndex,
+  commonPrefixLength,
   slice,
   startAfter,
   termAt,
@@ -56,21 +56,21 @@ const anEntry: fc.Arbitrary<Entry> = fc.oneof(
   },
 )
 
-/** As a leader's log is: terms never decrease. */
+/** Random entries whose terms never decrease, as in any Raft log. */
 const someEntries = fc
   .array(anEntry, { maxLength: 40 })
   .map((list) => list.toSorted((a, b) => a.term - b.term))
 
 const anIndex = fc.integer({ min: 0, max: 45 })
 
-testProp('a log holds the entries that it was made of', [someEntries], (t, list) => {
+testProp('toEntries is the inverse of fromEntries', [someEntries], (t, list) => {
   const log = fromEntries(list)
   t.deepEqual(toEntries(log), list)
   t.is(log.length, list.length)
   t.is(lastTerm(log), list.at(-1)?.term ?? 0)
 })
 
-testProp('each entry of a log is found at its index, from 1 on', [someEntries], (t, list) => {
+testProp('entryAt and termAt find every entry by its 1-based index', [someEntries], (t, list) => {
   const log = deepFreeze(fromEntries(list))
   t.deepEqual(
     list.map((_, k) => entryAt(log, k + 1)),
@@ -82,12 +82,12 @@ testProp('each entry of a log is found at its index, from 1 on', [someEntries], 
   )
 })
 
-testProp('a cut keeps the first entries', [someEntries, anIndex], (t, list, keep) => {
+testProp('truncate keeps a prefix of the log', [someEntries, anIndex], (t, list, keep) => {
   t.deepEqual(toEntries(truncate(deepFreeze(fromEntries(list)), keep)), list.slice(0, keep))
 })
 
 testProp(
-  'a slice holds the entries from one index to another, both included',
+  'slice returns the entries in an inclusive range of indexes',
   [someEntries, fc.integer({ min: 1, max: 45 }), anIndex],
   (t, list, from, to) => {
     t.deepEqual(slice(deepFreeze(fromEntries(list)), from, to), list.slice(from - 1, to))
@@ -95,7 +95,7 @@ testProp(
 )
 
 testProp(
-  'equal entries make equal logs, however they came together',
+  'logs with equal entries have the same structure, however they were built',
   [someEntries, someEntries, anIndex],
   (t, list, others, keep) => {
     const detour = appendAll(truncate(appendAll(fromEntries(list), others), list.length), [])
@@ -107,7 +107,7 @@ testProp(
 )
 
 testProp(
-  'two logs are the same exactly if their entries are',
+  'sameLog is true exactly when two logs have equal entries',
   [someEntries, someEntries],
   (t, list, other) => {
     const same = JSON.stringify(list) === JSON.stringify(other)
@@ -116,22 +116,22 @@ testProp(
 )
 
 testProp(
-  'two logs are the same up to where a later leader cut one of them',
+  'commonPrefixLength returns the length of the prefix that a later leader did not overwrite',
   [someEntries, anIndex, fc.integer({ min: 0, max: 9 })],
   (t, list, keep, count) => {
     const log = deepFreeze(fromEntries(list))
     const later = Array.from({ length: count }, () => ({ term: 6, value: 'x' }))
     const other = deepFreeze(appendAll(truncate(log, keep), later))
     const shared = Math.min(keep, list.length)
-    t.is(sharedIndex(log, other), shared)
-    t.is(sharedIndex(other, log), shared)
+    t.is(commonPrefixLength(log, other), shared)
+    t.is(commonPrefixLength(other, log), shared)
   },
 )
 
 const initial = stable(['s9'])
 
 testProp(
-  'bug 34: the latest configuration of a log is known after any growth and any cut',
+  'bug 34: the latest configuration is correct after truncating and appending entries',
   [someEntries, someEntries, anIndex],
   (t, list, others, keep) => {
     const log = appendAll(truncate(deepFreeze(fromEntries(list)), keep), others)
@@ -146,7 +146,7 @@ testProp(
   },
 )
 
-test('entries of the same term differ in their kind, and in what they say', (t) => {
+test('sameEntry distinguishes entries of the same term by kind and content', (t) => {
   const command = { term: 1, value: 'x' }
   const noOp = { term: 1, value: null }
   const one = { term: 1, configuration: stable(['s1']) }
@@ -154,8 +154,8 @@ test('entries of the same term differ in their kind, and in what they say', (t) 
   const registration = { term: 1, registration: true } as const
   const request = { term: 1, value: 'x', clientId: 1, sequenceNum: 1 }
   const next = { ...request, sequenceNum: 2 }
-  const ofAnother = { ...request, clientId: 2 }
-  const all = [command, noOp, one, two, registration, request, next, ofAnother]
+  const otherClient = { ...request, clientId: 2 }
+  const all = [command, noOp, one, two, registration, request, next, otherClient]
   all.forEach((a, k) => {
     all.forEach((b, l) => {
       t.is(sameEntry(a, structuredClone(b)), k === l)
@@ -163,7 +163,7 @@ test('entries of the same term differ in their kind, and in what they say', (t) 
   })
 })
 
-test('two logs differ in a term, in a value or in length', (t) => {
+test('sameLog detects a different term, command or length', (t) => {
   const log = fromEntries([{ term: 1, value: 'x' }])
   t.false(sameLog(log, fromEntries([{ term: 2, value: 'x' }])))
   t.false(sameLog(log, fromEntries([{ term: 1, value: null }])))
@@ -172,7 +172,7 @@ test('two logs differ in a term, in a value or in length', (t) => {
 })
 
 testProp(
-  'the first and the last index of a term are found',
+  'firstIndexOfTerm and lastIndexOfTerm find the first and last entries of a term',
   [someEntries, fc.integer({ min: 0, max: 6 })],
   (t, list, term) => {
     const log = fromEntries(list)
@@ -183,7 +183,7 @@ testProp(
   },
 )
 
-test('append leaves the log that it started from as it was', (t) => {
+test('append does not modify the original log', (t) => {
   const log = deepFreeze(fromEntries(entries(1, 1, 2)))
   t.deepEqual(toEntries(append(log, { term: 3, value: 'new' })), [
     ...entries(1, 1, 2),
@@ -192,18 +192,18 @@ test('append leaves the log that it started from as it was', (t) => {
   t.deepEqual(toEntries(log), entries(1, 1, 2))
 })
 
-test('before the first entry the term is 0', (t) => {
+test('the term at index 0 is 0', (t) => {
   t.is(termAt(emptyLog, 0), 0)
   t.is(lastTerm(emptyLog), 0)
 })
 
-test('there is no entry at index 0 nor behind the end', (t) => {
+test('entryAt throws for index 0 and for an index past the end of the log', (t) => {
   const log = fromEntries(entries(1, 1))
-  t.throws(() => entryAt(log, 0), { message: /last index is 2, has no entry at 0/ })
-  t.throws(() => entryAt(log, 3), { message: /last index is 2, has no entry at 3/ })
+  t.throws(() => entryAt(log, 0), { message: /has no entry at index 0 \(last index: 2\)/ })
+  t.throws(() => entryAt(log, 3), { message: /has no entry at index 3 \(last index: 2\)/ })
 })
 
-test('any entry of a long log is at most some 2 log2(n) steps away', (t) => {
+test('any entry of a long log is reachable in at most 3 log2(n) steps', (t) => {
   const length = 100_000
   const log = fromEntries(Array.from({ length }, (_, k) => ({ term: 1, value: String(k) })))
   const steps = (from: Log, target: number): number => {
@@ -213,12 +213,12 @@ test('any entry of a long log is at most some 2 log2(n) steps away', (t) => {
     return count
   }
   const farthest = Math.max(...Array.from({ length: 1_000 }, (_, k) => steps(log, k * 100)))
-  t.true(farthest <= 3 * Math.log2(length), `${farthest} steps`)
+  t.true(farthest <= 3 * Math.log2(length), `the slowest lookup took ${farthest} steps`)
   t.deepEqual(entryAt(log, 777), { term: 1, value: '776' })
   t.is(toEntries(log).length, length)
 })
 
-/** Where each node's jump leads, and its entry. */
+/** Returns each node's entry and the index that its jump pointer leads to, newest node first. */
 function shape(log: Log): readonly (readonly [Entry, number])[] {
   const nodes: (readonly [Entry, number])[] = []
   for (let node = log; node.entry !== null; node = node.previous)
@@ -226,7 +226,7 @@ function shape(log: Log): readonly (readonly [Entry, number])[] {
   return nodes
 }
 
-/** A log behind a snapshot: the entries that were discarded, and those that are left. */
+/** A random compacted log, with all of its original entries and the number that were discarded. */
 const aCompactedLog = fc
   .tuple(fc.integer({ min: 0, max: 20 }), someEntries)
   .map(([discarded, list]) => {
@@ -239,7 +239,7 @@ const aCompactedLog = fc
   })
 
 testProp(
-  'a log behind a snapshot has the same entries at the same indexes',
+  'compaction preserves the remaining entries and their indexes',
   [aCompactedLog],
   (t, { all, count, log }) => {
     t.deepEqual(toEntries(log), all.slice(count))
@@ -257,20 +257,20 @@ testProp(
 )
 
 testProp(
-  'what a snapshot covers is known to a log by the term of its end alone',
+  'a compacted log retains only the last index and term of the discarded prefix',
   [aCompactedLog, aTerm],
   (t, { all, count, log }, term) => {
     const known = all.map((entry, k) => (k + 1 >= count ? entry.term : null))
     t.is(lastIndexOfTerm(log, term), known.lastIndexOf(term) + 1)
     if (known.includes(term)) t.is(firstIndexOfTerm(log, term), known.indexOf(term) + 1)
     t.throws(() => entryAt(log, count), { message: /has no entry at/ })
-    if (count > 1) t.throws(() => termAt(log, count - 1), { message: /knows no term at/ })
+    if (count > 1) t.throws(() => termAt(log, count - 1), { message: /has no term for index/ })
     t.is(termAt(log, 0), 0)
   },
 )
 
 testProp(
-  'a log that lacks the last entry that a snapshot covers is discarded whole',
+  'discardThrough discards the entire log if it lacks the last entry of the snapshot',
   [someEntries, aTerm],
   (t, list, term) => {
     const beyond = list.length + 1
@@ -289,7 +289,7 @@ testProp(
   },
 )
 
-test('logs that start elsewhere, or in another term, are not the same', (t) => {
+test('sameLog distinguishes logs by the index and term of their compacted prefix', (t) => {
   t.false(sameLog(startAfter(2, 1), startAfter(2, 2)))
   t.true(sameLog(startAfter(2, 1), startAfter(2, 1)))
   t.false(sameLog(startAfter(2, 1), fromEntries(entries(1, 1))))

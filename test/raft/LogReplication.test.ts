@@ -12,28 +12,28 @@ import { constantsOf, type Options } from '../../src/raft/Server.ts'
 import {
   aCandidate,
   aFollower,
-  aHearingFollower,
+  aFollowerWithContact,
   aLeader,
   aPreCandidate,
-  appendAnswer,
+  sendAppendResponse,
   appendRequest,
   appendResponse,
-  aSuccessor,
-  change,
+  aTransferCandidate,
+  configurationEntry,
   entries,
   joint,
-  leading,
+  leaderRole,
   type PlainServer,
   run,
-  three,
+  threeServers,
   voteRequest,
   withLearners,
 } from './examples.ts'
 
-const refusal = { success: false, matchIndex: 0 } as const
+const rejection = { success: false, matchIndex: 0 } as const
 
-// 5.3: a client's command becomes the last entry of the leader's log
-test('a leader appends a command in its own term, and it is on disk before anyone hears of it', (t) => {
+// §5.3
+test('a leader appends a command with its current term and persists it', (t) => {
   const s = aLeader({ s2: 2, s3: 1 }, { s2: 1, s3: 0 }, { currentTerm: 3, log: entries(1) })
   const entry = { term: 3, value: 'x' }
   t.deepEqual(run(ClientRequest, s, { v: 'x' }), {
@@ -42,13 +42,13 @@ test('a leader appends a command in its own term, and it is on disk before anyon
   })
 })
 
-test('only a leader takes a command', (t) => {
+test('only a leader accepts a command', (t) => {
   t.is(run(ClientRequest, aFollower(), { v: 'x' }), null)
   t.is(run(ClientRequest, aCandidate(['s1']), { v: 'x' }), null)
 })
 
-// 5.3: a request names the entry that its own entries are to follow
-test('bug 47: a leader sends exactly n entries from nextIndex on', (t) => {
+// §5.3
+test('bug 47: a leader sends exactly n entries, starting at nextIndex', (t) => {
   const s = aLeader(
     { s2: 2, s3: 1 },
     { s2: 1, s3: 0 },
@@ -73,7 +73,7 @@ test('bug 47: a leader sends exactly n entries from nextIndex on', (t) => {
   })
 })
 
-test('bug 14: a heartbeat is a request without entries, with the same consistency check', (t) => {
+test('bug 14: a heartbeat has no entries but goes through the same consistency check', (t) => {
   const s = aLeader({ s2: 3, s3: 1 }, { s2: 0, s3: 0 }, { currentTerm: 2, log: entries(1, 2) })
   t.deepEqual(run(AppendEntries, s, { j: 's2', n: 0 })?.effects, [
     {
@@ -91,11 +91,11 @@ test('bug 14: a heartbeat is a request without entries, with the same consistenc
   const follower = aFollower({ currentTerm: 2, log: entries(1) })
   t.deepEqual(run(HandleAppendEntriesRequest, follower, { m }), {
     server: follower,
-    effects: [resetElectionTimer, appendAnswer({ term: 2, ...refusal })],
+    effects: [resetElectionTimer, sendAppendResponse({ term: 2, ...rejection })],
   })
 })
 
-test('a leader sends no more than it has, to peers only; others send nothing', (t) => {
+test('only a leader sends AppendEntries, only to its peers, and only with entries that it has', (t) => {
   const s = aLeader({ s2: 2, s3: 1 }, { s2: 0, s3: 0 }, { currentTerm: 1, log: entries(1, 1) })
   t.is(run(AppendEntries, s, { j: 's2', n: 2 }), null)
   t.not(run(AppendEntries, s, { j: 's3', n: 2 }), null)
@@ -104,19 +104,19 @@ test('a leader sends no more than it has, to peers only; others send nothing', (
   t.is(run(AppendEntries, aFollower(), { j: 's2', n: 0 }), null)
 })
 
-// Figure 2, AppendEntries, rule 1: what comes of an earlier term is refused
-test('bug 1: a leader of an old term is refused and does not restart the election timer', (t) => {
+// Figure 2, AppendEntries step 1
+test('bug 1: a request from an earlier term is rejected and does not reset the election timer', (t) => {
   const s = aFollower({ currentTerm: 2, log: entries(1) })
   const m = appendRequest({ term: 1, entries: entries(1) })
-  const effects = [appendAnswer({ term: 2, ...refusal })]
+  const effects = [sendAppendResponse({ term: 2, ...rejection })]
   t.deepEqual(run(HandleAppendEntriesRequest, s, { m }), { server: s, effects })
-  t.deepEqual(run(HandleAppendEntriesRequest, s, { m }, three({ ConflictHint: true })), {
+  t.deepEqual(run(HandleAppendEntriesRequest, s, { m }, threeServers({ ConflictHint: true })), {
     server: s,
     effects,
   })
 })
 
-test('new entries are appended and on disk before the answer leaves', (t) => {
+test('a follower appends and persists new entries before it responds', (t) => {
   const s = aFollower({ currentTerm: 1, log: entries(1) })
   const added = entries(1, 1, 1).slice(1)
   const m = appendRequest({ prevLogIndex: 1, prevLogTerm: 1, entries: added, leaderCommit: 1 })
@@ -125,13 +125,13 @@ test('new entries are appended and on disk before the answer leaves', (t) => {
     effects: [
       { _tag: 'Persist', change: { log: { keep: 1, append: added } } },
       resetElectionTimer,
-      appendAnswer({ matchIndex: 3 }),
+      sendAppendResponse({ matchIndex: 3 }),
     ],
   })
 })
 
-// Figure 2, AppendEntries, rule 3: where the terms differ, the rest of the log goes
-test('bug 15: a conflict removes the entry and all that follow it', (t) => {
+// Figure 2, AppendEntries step 3
+test('bug 15: a follower deletes a conflicting entry and all entries after it', (t) => {
   const s = aFollower({ currentTerm: 3, log: entries(1, 2, 2) })
   const added = entries(1, 3).slice(1)
   const m = appendRequest({ term: 3, prevLogIndex: 1, prevLogTerm: 1, entries: added })
@@ -140,28 +140,28 @@ test('bug 15: a conflict removes the entry and all that follow it', (t) => {
     effects: [
       { _tag: 'Persist', change: { log: { keep: 1, append: added } } },
       resetElectionTimer,
-      appendAnswer({ term: 3, matchIndex: 2 }),
+      sendAppendResponse({ term: 3, matchIndex: 2 }),
     ],
   })
 })
 
-test('bug 15: an old request never shortens a log that has grown since', (t) => {
+test('bug 15: a delayed request does not truncate a log that has grown since it was sent', (t) => {
   const s = aFollower({ currentTerm: 1, log: entries(1, 1, 1) })
   const m = appendRequest({ entries: entries(1) })
   t.deepEqual(run(HandleAppendEntriesRequest, s, { m }), {
     server: s,
-    effects: [resetElectionTimer, appendAnswer({ matchIndex: 1 })],
+    effects: [resetElectionTimer, sendAppendResponse({ matchIndex: 1 })],
   })
 })
 
-// Figure 2, AppendEntries, rule 5: the leader's commit index counts as far as the request reaches
-test('bug 16: no entry behind the last new one is committed, whatever the leader has', (t) => {
+// Figure 2, AppendEntries step 5
+test('bug 16: a follower does not commit past the last new entry, even if leaderCommit is higher', (t) => {
   const s = aFollower({ currentTerm: 2, log: entries(1, 1, 1) })
   const m = appendRequest({ term: 2, prevLogIndex: 1, prevLogTerm: 1, leaderCommit: 3 })
   t.deepEqual(run(HandleAppendEntriesRequest, s, { m })?.server, { ...s, commitIndex: 1 })
 })
 
-test('bug 16: commitIndex is at most leaderCommit and never lower than it was', (t) => {
+test('bug 16: a follower raises commitIndex no higher than leaderCommit and never lowers it', (t) => {
   const s = aFollower({ currentTerm: 1, log: entries(1, 1, 1), commitIndex: 2 })
   const after = (leaderCommit: number) =>
     run(HandleAppendEntriesRequest, s, {
@@ -170,7 +170,7 @@ test('bug 16: commitIndex is at most leaderCommit and never lower than it was', 
   t.deepEqual([after(0), after(2), after(3)], [2, 2, 3])
 })
 
-test('with ConfigurationAppliedLate what is committed is on disk, with the entries or without', (t) => {
+test('with ConfigurationAppliedLate, a follower persists commitIndex and new entries in one write', (t) => {
   const late = constantsOf(['s1', 's2', 's3'], { options: ['ConfigurationAppliedLate'] })
   const persisted = (log: readonly Entry[], leaderCommit: number) =>
     run(
@@ -186,119 +186,128 @@ test('with ConfigurationAppliedLate what is committed is on disk, with the entri
   t.deepEqual(persisted(entries(1, 1), 1), [])
 })
 
-// Figure 2, candidates: the leader of the term is followed
-test('bug 7: a candidate that steps down inside its term keeps its vote', (t) => {
+// Figure 2, "Candidates": convert to follower on AppendEntries from a new leader
+test('bug 7: a candidate that steps down within its term keeps its vote', (t) => {
   const s = aCandidate(['s1'], { currentTerm: 1 })
   t.deepEqual(run(HandleAppendEntriesRequest, s, { m: appendRequest() }), {
     server: aFollower({ currentTerm: 1, votedFor: 's1' }),
-    effects: [resetElectionTimer, appendAnswer({})],
+    effects: [resetElectionTimer, sendAppendResponse({})],
   })
 })
 
-test('bug 7: so does one whose log the new leader does not match', (t) => {
+test('bug 7: a candidate steps down and keeps its vote even if the consistency check fails', (t) => {
   const s = aCandidate(['s1'], { currentTerm: 1 })
   const m = appendRequest({ prevLogIndex: 1, prevLogTerm: 1 })
   t.deepEqual(run(HandleAppendEntriesRequest, s, { m }), {
     server: aFollower({ currentTerm: 1, votedFor: 's1' }),
-    effects: [resetElectionTimer, appendAnswer(refusal)],
+    effects: [resetElectionTimer, sendAppendResponse(rejection)],
   })
 })
 
-test('no leader hears from another one of its own term: the rule is not enabled', (t) => {
+test('a leader does not handle an AppendEntries request from its own term', (t) => {
   const s = aLeader({ s2: 1, s3: 1 }, { s2: 0, s3: 0 }, { currentTerm: 1 })
   t.is(run(HandleAppendEntriesRequest, s, { m: appendRequest() }), null)
 })
 
-// Figure 2, AppendEntries, rule 2: the entry before must be there, with its term
-test('an entry of another term at prevLogIndex is refused and stays', (t) => {
+// Figure 2, AppendEntries step 2
+test('a follower rejects a request with a mismatched prevLogTerm and leaves its log unchanged', (t) => {
   const s = aFollower({ currentTerm: 3, log: entries(1, 2) })
   const m = appendRequest({ term: 3, prevLogIndex: 2, prevLogTerm: 1, entries: entries(3) })
   t.deepEqual(run(HandleAppendEntriesRequest, s, { m }), {
     server: s,
-    effects: [resetElectionTimer, appendAnswer({ term: 3, ...refusal })],
+    effects: [resetElectionTimer, sendAppendResponse({ term: 3, ...rejection })],
   })
 })
 
-// 5.3, near its end: what a refusal may tell beyond no
-test('with ConflictHint a refusal names the conflicting term and its first index', (t) => {
+// §5.3, the optimization at the end of the section
+test('with ConflictHint, a rejection carries the conflicting term and its first index', (t) => {
   const s = aFollower({ currentTerm: 3, log: entries(1, 2, 2, 2) })
   const m = appendRequest({ term: 3, prevLogIndex: 3, prevLogTerm: 1 })
-  t.deepEqual(run(HandleAppendEntriesRequest, s, { m }, three({ ConflictHint: true }))?.effects, [
-    resetElectionTimer,
-    appendAnswer({ term: 3, ...refusal, conflictTerm: 2, conflictIndex: 2 }),
-  ])
+  t.deepEqual(
+    run(HandleAppendEntriesRequest, s, { m }, threeServers({ ConflictHint: true }))?.effects,
+    [
+      resetElectionTimer,
+      sendAppendResponse({ term: 3, ...rejection, conflictTerm: 2, conflictIndex: 2 }),
+    ],
+  )
 })
 
-test('with ConflictHint a refusal behind the end of the log names the end', (t) => {
+test('with ConflictHint, a follower whose log is too short reports its last index plus one', (t) => {
   const s = aFollower({ currentTerm: 3, log: entries(1) })
   const m = appendRequest({ term: 3, prevLogIndex: 5, prevLogTerm: 3 })
-  t.deepEqual(run(HandleAppendEntriesRequest, s, { m }, three({ ConflictHint: true }))?.effects, [
-    resetElectionTimer,
-    appendAnswer({ term: 3, ...refusal, conflictTerm: 0, conflictIndex: 2 }),
-  ])
+  t.deepEqual(
+    run(HandleAppendEntriesRequest, s, { m }, threeServers({ ConflictHint: true }))?.effects,
+    [
+      resetElectionTimer,
+      sendAppendResponse({ term: 3, ...rejection, conflictTerm: 0, conflictIndex: 2 }),
+    ],
+  )
 })
 
-// Figure 2, leaders: what an accepted request tells of the follower
-test('bug 19: matchIndex is what the request covered', (t) => {
+// Figure 2, "Leaders": update nextIndex and matchIndex on success
+test('bug 19: a leader sets matchIndex from the response, not from the length of its own log', (t) => {
   const s = aLeader({ s2: 1, s3: 1 }, { s2: 0, s3: 0 }, { currentTerm: 1, log: entries(1, 1, 1) })
   t.deepEqual(run(HandleAppendEntriesResponse, s, { m: appendResponse({ matchIndex: 2 }) }), {
     server: {
       ...s,
-      role: leading({ nextIndex: { s2: 3, s3: 1 }, matchIndex: { s2: 2, s3: 0 } }),
+      role: leaderRole({ nextIndex: { s2: 3, s3: 1 }, matchIndex: { s2: 2, s3: 0 } }),
     },
     effects: [],
   })
 })
 
-test('bug 19: an old answer does not take matchIndex or nextIndex back', (t) => {
+test('bug 19: a delayed response does not lower matchIndex or nextIndex', (t) => {
   const s = aLeader({ s2: 4, s3: 1 }, { s2: 3, s3: 0 }, { currentTerm: 1, log: entries(1, 1, 1) })
   const m = appendResponse({ matchIndex: 1 })
   t.deepEqual(run(HandleAppendEntriesResponse, s, { m }), { server: s, effects: [] })
 })
 
-// Figure 2, leaders: a refusal for the log's sake is tried again from further back
-test('after a refusal the leader goes back by one', (t) => {
+// Figure 2, "Leaders": decrement nextIndex and retry on log inconsistency
+test('a leader decrements nextIndex after a rejection', (t) => {
   const s = aLeader({ s2: 3, s3: 1 }, { s2: 0, s3: 0 }, { currentTerm: 1, log: entries(1, 1, 1) })
-  t.deepEqual(run(HandleAppendEntriesResponse, s, { m: appendResponse(refusal) }), {
+  t.deepEqual(run(HandleAppendEntriesResponse, s, { m: appendResponse(rejection) }), {
     server: {
       ...s,
-      role: leading({ nextIndex: { s2: 2, s3: 1 }, matchIndex: { s2: 0, s3: 0 } }),
+      role: leaderRole({ nextIndex: { s2: 2, s3: 1 }, matchIndex: { s2: 0, s3: 0 } }),
     },
     effects: [],
   })
 })
 
-test('bug 20: an old refusal does not take nextIndex down to matchIndex', (t) => {
+test('bug 20: a delayed rejection does not lower nextIndex to matchIndex', (t) => {
   const s = aLeader({ s2: 3, s3: 1 }, { s2: 2, s3: 0 }, { currentTerm: 1, log: entries(1, 1) })
   const from = (source: string) =>
-    run(HandleAppendEntriesResponse, s, { m: appendResponse({ ...refusal, source }) })?.server
+    run(HandleAppendEntriesResponse, s, { m: appendResponse({ ...rejection, source }) })?.server
   t.deepEqual([from('s2'), from('s3')], [s, s])
 })
 
-// 5.3, near its end: one step for a whole term
-test('with a hint the leader goes on behind its own last entry of the conflicting term', (t) => {
+// §5.3, the optimization at the end of the section
+test('a conflict hint moves nextIndex just past the leader’s last entry from the conflicting term', (t) => {
   const log = entries(1, 2, 2, 4, 4)
   const s = aLeader({ s2: 6, s3: 6 }, { s2: 0, s3: 0 }, { currentTerm: 4, log })
   const next = (conflictTerm: number, conflictIndex: number) => {
-    const m = appendResponse({ term: 4, ...refusal, conflictTerm, conflictIndex })
+    const m = appendResponse({ term: 4, ...rejection, conflictTerm, conflictIndex })
     const role = run(HandleAppendEntriesResponse, s, { m })?.server.role
     return role?._tag === 'Leader' ? role.nextIndex['s2'] : null
   }
-  t.is(next(2, 2), 4, 'behind its last entry of term 2')
-  t.is(next(3, 2), 2, 'it has no entry of term 3: at the first one of the follower')
-  t.is(next(0, 3), 3, 'the end of a short log')
-  t.is(next(4, 4), 5, 'but always back by one at least')
+  t.is(next(2, 2), 4, 'nextIndex follows the last entry that the leader has from term 2')
+  t.is(next(3, 2), 2, 'the leader has no entry from term 3, so it uses conflictIndex')
+  t.is(next(0, 3), 3, 'the log of the follower is too short, so the leader uses conflictIndex')
+  t.is(next(4, 4), 5, 'nextIndex always decreases by at least one')
 })
 
-test('bug 21: a refusal of an earlier term leaves nextIndex alone', (t) => {
+test('bug 21: a rejection from an earlier term does not change nextIndex', (t) => {
   const s = aLeader({ s2: 3, s3: 1 }, { s2: 0, s3: 0 }, { currentTerm: 2, log: entries(1, 2) })
-  t.deepEqual(run(HandleAppendEntriesResponse, s, { m: appendResponse({ ...refusal, term: 1 }) }), {
-    server: s,
-    effects: [],
-  })
+  t.deepEqual(
+    run(HandleAppendEntriesResponse, s, { m: appendResponse({ ...rejection, term: 1 }) }),
+    {
+      server: s,
+      effects: [],
+    },
+  )
 })
 
-test('an answer to one who leads no more changes nothing', (t) => {
+test('a former leader ignores AppendEntries responses', (t) => {
   const s = aFollower({ currentTerm: 1, votedFor: 's1', log: entries(1) })
   t.deepEqual(run(HandleAppendEntriesResponse, s, { m: appendResponse({ matchIndex: 1 }) }), {
     server: s,
@@ -306,32 +315,36 @@ test('an answer to one who leads no more changes nothing', (t) => {
   })
 })
 
-test('bug 3: a message of a higher term waits until the term is adopted', (t) => {
+test('bug 3: an AppendEntries message from a higher term is not handled until that term is adopted', (t) => {
   const s = aFollower({ currentTerm: 1 })
   t.is(run(HandleAppendEntriesRequest, s, { m: appendRequest({ term: 2 }) }), null)
   t.is(run(HandleAppendEntriesResponse, s, { m: appendResponse({ term: 2 }) }), null)
 })
 
-test('each handler takes messages of its own kind only', (t) => {
+test('the AppendEntries handlers are not enabled for other message types', (t) => {
   const s = aFollower({ currentTerm: 1 })
   t.is(run(HandleAppendEntriesRequest, s, { m: appendResponse() }), null)
   t.is(run(HandleAppendEntriesResponse, s, { m: voteRequest() }), null)
 })
 
-test('an answer from a stranger breaks an invariant: step lets none through', (t) => {
+test('the response handler throws for an unknown sender, which step would have filtered out', (t) => {
   const s = aLeader({ s2: 1, s3: 1 }, { s2: 0, s3: 0 }, { currentTerm: 1 })
   t.throws(() => run(HandleAppendEntriesResponse, s, { m: appendResponse({ source: 's9' }) }), {
-    message: /s9 is no peer/,
+    message: /s9 is not a peer/,
   })
 })
 
-test('a leader sends to the members of its configuration, learners too, and to nobody else', (t) => {
-  const sent = (configuration: Parameters<typeof change>[1]) =>
+test('a leader sends AppendEntries only to members of its configuration, including learners', (t) => {
+  const sent = (configuration: Parameters<typeof configurationEntry>[1]) =>
     ['s2', 's3'].filter(
       (j) =>
         run(
           AppendEntries,
-          aLeader({ s2: 2, s3: 2 }, { s2: 0, s3: 0 }, { log: [change(1, configuration)] }),
+          aLeader(
+            { s2: 2, s3: 2 },
+            { s2: 0, s3: 0 },
+            { log: [configurationEntry(1, configuration)] },
+          ),
           { j, n: 0 },
         ) !== null,
     )
@@ -340,37 +353,37 @@ test('a leader sends to the members of its configuration, learners too, and to n
   t.deepEqual(sent(joint(['s1', 's2'], ['s1', 's3'])), ['s2', 's3'])
 })
 
-test('bug 10: with PreVote or CheckQuorum a server knows that it heard from its leader', (t) => {
+test('bug 10: with PreVote or CheckQuorum, an AppendEntries request sets heardFromLeader', (t) => {
   const m = appendRequest()
   const heard = (s: PlainServer, options: Partial<Options>) =>
-    run(HandleAppendEntriesRequest, s, { m }, three(options))?.server
+    run(HandleAppendEntriesRequest, s, { m }, threeServers(options))?.server
   t.deepEqual(heard(aFollower({ currentTerm: 1 }), {}), aFollower({ currentTerm: 1 }))
   ;[{ PreVote: true }, { CheckQuorum: true }].forEach((options) => {
-    const after = aHearingFollower({ currentTerm: 1 })
+    const after = aFollowerWithContact({ currentTerm: 1 })
     t.deepEqual(heard(aFollower({ currentTerm: 1 }), options), after)
     t.deepEqual(heard(after, options), after)
     t.deepEqual(heard(aPreCandidate(['s1', 's2'], { currentTerm: 1 }), options), after)
     t.deepEqual(
-      heard(aSuccessor(['s1'], { currentTerm: 1 }), options),
-      aHearingFollower({ currentTerm: 1, votedFor: 's1' }),
+      heard(aTransferCandidate(['s1'], { currentTerm: 1 }), options),
+      aFollowerWithContact({ currentTerm: 1, votedFor: 's1' }),
     )
   })
 })
 
-test('bug 10: so it does when the logs do not match, and not from a leader of an earlier term', (t) => {
-  const options = three({ PreVote: true })
+test('bug 10: a mismatched request counts as leader contact, but one from an earlier term does not', (t) => {
+  const options = threeServers({ PreVote: true })
   const s = aFollower({ currentTerm: 1 })
   const mismatch = appendRequest({ prevLogIndex: 1, prevLogTerm: 1 })
   t.deepEqual(
     run(HandleAppendEntriesRequest, s, { m: mismatch }, options)?.server,
-    aHearingFollower({ currentTerm: 1 }),
+    aFollowerWithContact({ currentTerm: 1 }),
   )
   const stale = appendRequest({ term: 0 })
   t.deepEqual(run(HandleAppendEntriesRequest, s, { m: stale }, options)?.server, s)
 })
 
-test('an answer leaves the rounds of learners and a transfer as they are', (t) => {
-  const role = leading({
+test('an AppendEntries response does not change roundEnd or transferTarget', (t) => {
+  const role = leaderRole({
     nextIndex: { s2: 1, s3: 1 },
     matchIndex: { s2: 0, s3: 0 },
     roundEnd: { s2: 0, s3: 1 },
@@ -386,8 +399,8 @@ test('an answer leaves the rounds of learners and a transfer as they are', (t) =
   )
 })
 
-test('bug 41: what a server that is no member any more acknowledges is remembered all the same', (t) => {
-  const log = [change(1, stable(['s1', 's3']))]
+test('bug 41: a leader still records acknowledgments from a server that has been removed', (t) => {
+  const log = [configurationEntry(1, stable(['s1', 's3']))]
   const s = aLeader({ s2: 1, s3: 1 }, { s2: 0, s3: 0 }, { currentTerm: 1, log })
   t.deepEqual(
     run(HandleAppendEntriesResponse, s, { m: appendResponse({ matchIndex: 1 }) })?.server,

@@ -7,16 +7,16 @@ import { joint, withLearners } from './examples.ts'
 
 const ids = (count: number) => Array.from({ length: count }, (_, k) => `s${k + 1}`)
 
-const everybody = ids(6)
-const servers = fc.subarray(everybody)
-const voters = fc.subarray(everybody, { minLength: 1 })
+const allServers = ids(6)
+const servers = fc.subarray(allServers)
+const voters = fc.subarray(allServers, { minLength: 1 })
 
-const meet = (some: readonly ServerId[], others: readonly ServerId[]): boolean =>
+const intersect = (some: readonly ServerId[], others: readonly ServerId[]): boolean =>
   some.some((id) => others.includes(id))
 
-/** All sets of servers that are quorums. */
+/** Returns every subset of the six servers that is a quorum of `configuration`. */
 const quorumsOf = (configuration: Configuration): readonly (readonly ServerId[])[] =>
-  subsetsOf(everybody).filter((some) => isQuorum(configuration, some))
+  subsetsOf(allServers).filter((some) => isQuorum(configuration, some))
 
 function subsetsOf(all: readonly ServerId[]): readonly (readonly ServerId[])[] {
   const [first, ...rest] = all
@@ -25,22 +25,22 @@ function subsetsOf(all: readonly ServerId[]): readonly (readonly ServerId[])[] {
   return [...without, ...without.map((some) => [first, ...some])]
 }
 
-const allMeet = (a: Configuration, b: Configuration): boolean =>
-  quorumsOf(a).every((some) => quorumsOf(b).every((others) => meet(some, others)))
+const quorumsIntersect = (a: Configuration, b: Configuration): boolean =>
+  quorumsOf(a).every((some) => quorumsOf(b).every((others) => intersect(some, others)))
 
-test('a quorum is more than half of the voters, never half', (t) => {
+test('a quorum needs strictly more than half of the voters', (t) => {
   const smallest = [1, 2, 3, 4, 5, 6, 7].map(
     (size) => ids(size).findIndex((_, k) => isQuorum(stable(ids(size)), ids(k + 1))) + 1,
   )
   t.deepEqual(smallest, [1, 2, 2, 3, 3, 4, 4])
 })
 
-test('nobody is no quorum', (t) => {
+test('the empty set is not a quorum', (t) => {
   t.false(isQuorum(stable(ids(1)), []))
 })
 
-// Section 6: agreement takes a majority of the old voters and a majority of the new ones.
-test('bug 36: a majority of all who vote is no quorum of a joint configuration', (t) => {
+// §6: agreement requires separate majorities of the old and new voters
+test('bug 36: a majority of the union of old and new voters is not enough for a joint quorum', (t) => {
   const configuration = joint(['s1', 's2', 's3'], ['s3', 's4', 's5'])
   t.false(isQuorum(configuration, ['s1', 's2', 's3']))
   t.false(isQuorum(configuration, ['s3', 's4', 's5']))
@@ -50,39 +50,39 @@ test('bug 36: a majority of all who vote is no quorum of a joint configuration',
 })
 
 testProp(
-  'any two quorums of a configuration share a server',
-  [voters, fc.subarray(everybody), servers],
+  'any two quorums of one configuration intersect',
+  [voters, fc.subarray(allServers), servers],
   (t, old, next, learners) => {
     const configuration = withLearners(joint(old, next), ...learners)
-    t.true(allMeet(configuration, configuration))
+    t.true(quorumsIntersect(configuration, configuration))
   },
 )
 
 testProp(
-  'any quorum of a joint configuration shares a server with any of the old and any of the new one',
+  'every joint quorum intersects every quorum of the old and new configurations',
   [voters, voters],
   (t, old, next) => {
-    t.true(allMeet(joint(old, next), stable(old)))
-    t.true(allMeet(joint(old, next), stable(next)))
+    t.true(quorumsIntersect(joint(old, next), stable(old)))
+    t.true(quorumsIntersect(joint(old, next), stable(next)))
   },
 )
 
 testProp(
-  'bug 33: any quorums of two configurations that differ by one voter share a server',
-  [fc.subarray(everybody, { minLength: 2 }), fc.nat()],
+  'bug 33: quorums of configurations that differ by one voter always intersect',
+  [fc.subarray(allServers, { minLength: 2 }), fc.nat()],
   (t, more, k) => {
     const less = more.filter((_, index) => index !== k % more.length)
-    t.true(allMeet(stable(more), stable(less)))
+    t.true(quorumsIntersect(stable(more), stable(less)))
   },
 )
 
-test('quorums of configurations that differ by two voters need share nobody', (t) => {
-  t.false(allMeet(stable(['s1', 's2', 's3']), stable(['s1', 's2', 's3', 's4', 's5'])))
-  t.false(allMeet(stable(['s1', 's2']), stable(['s3', 's2', 's4'])))
+test('quorums of configurations that differ by two or more voters can be disjoint', (t) => {
+  t.false(quorumsIntersect(stable(['s1', 's2', 's3']), stable(['s1', 's2', 's3', 's4', 's5'])))
+  t.false(quorumsIntersect(stable(['s1', 's2']), stable(['s3', 's2', 's4'])))
 })
 
 testProp(
-  'who is no voter changes no quorum, and more servers never make one less',
+  'non-voters do not affect a quorum, and a superset of a quorum is a quorum',
   [voters, servers, servers, servers],
   (t, old, next, some, others) => {
     const configuration = joint(old, next)

@@ -5,16 +5,16 @@ import { constantsOf } from '../../src/raft/Server.ts'
 import {
   aCandidate,
   aFollower,
-  aHearingFollower,
+  aFollowerWithContact,
   aLeader,
   aPreCandidate,
-  change,
+  configurationEntry,
   entries,
   run,
 } from './examples.ts'
 
-// Figure 2, state: what is on stable storage, and what is not
-test('bug 46: a restarted leader keeps term, vote and log, and begins to apply again', (t) => {
+// Figure 2, "State": persistent and volatile state
+test('bug 46: a restarted leader keeps its term, vote and log, and resets commitIndex and lastApplied', (t) => {
   const durable = { currentTerm: 2, votedFor: 's1', log: entries(1, 2) }
   const s = aLeader(
     { s2: 3, s3: 1 },
@@ -24,7 +24,7 @@ test('bug 46: a restarted leader keeps term, vote and log, and begins to apply a
   t.deepEqual(run(Restart, s, {}), { server: aFollower(durable), effects: [] })
 })
 
-test('a restarted candidate keeps the vote for itself but not the votes of others', (t) => {
+test('a restarted candidate keeps its own vote but forgets the votes that it received', (t) => {
   const s = aCandidate(['s1', 's2'], { currentTerm: 3 })
   t.deepEqual(run(Restart, s, {}), {
     server: aFollower({ currentTerm: 3, votedFor: 's1' }),
@@ -32,15 +32,15 @@ test('a restarted candidate keeps the vote for itself but not the votes of other
   })
 })
 
-test('bug 13: a restarted server has heard from no leader, and asks nobody', (t) => {
+test('bug 13: a restart clears heardFromLeader and ends a pre-vote', (t) => {
   const kept = { currentTerm: 2, votedFor: 's2', log: entries(1) }
-  t.deepEqual(run(Restart, aHearingFollower(kept), {})?.server, aFollower(kept))
+  t.deepEqual(run(Restart, aFollowerWithContact(kept), {})?.server, aFollower(kept))
   t.deepEqual(run(Restart, aPreCandidate(['s1', 's2'], kept), {})?.server, aFollower(kept))
 })
 
-test('with ConfigurationAppliedLate what was applied and what is committed survive, and with them the configuration', (t) => {
+test('with ConfigurationAppliedLate, commitIndex and lastApplied survive a restart', (t) => {
   const late = constantsOf(['s1', 's2', 's3'], { options: ['ConfigurationAppliedLate'] })
-  const log = [change(1, stable(['s1', 's2'])), ...entries(1)]
+  const log = [configurationEntry(1, stable(['s1', 's2'])), ...entries(1)]
   const s = aFollower({ currentTerm: 1, log, commitIndex: 2, lastApplied: 1 })
   t.deepEqual(run(Restart, s, {}, late), {
     server: aFollower({ currentTerm: 1, log, commitIndex: 2, lastApplied: 1 }),
@@ -48,8 +48,8 @@ test('with ConfigurationAppliedLate what was applied and what is committed survi
   })
 })
 
-// 7: what a snapshot covers is applied, whatever else is forgotten
-test('a restarted server goes on behind its snapshot, and has no part of another one', (t) => {
+// §7
+test('a restarted server resumes from its snapshot and discards any partially received snapshot', (t) => {
   const machine = { state: 'x', sessions: [] }
   const snapshot = {
     lastIncludedIndex: 2,

@@ -5,9 +5,9 @@ import { AddServer, RemoveServer } from '../../src/raft/SingleServerChanges.ts'
 import {
   aFollower,
   aLeader,
-  change,
+  configurationEntry,
   entries,
-  leading,
+  leaderRole,
   type PlainServer,
   run,
   withConfiguration,
@@ -20,12 +20,18 @@ const options = ['SingleServerChanges']
 const constants = constantsOf(servers, { initialVoters, options })
 const catchingUp = constantsOf(servers, { initialVoters, options: [...options, 'CatchUp'] })
 
-/** A leader of term 1 that has committed its whole log. */
+/**
+ * Returns a leader of term 1 that has committed its entire log. `end` and `match` are its roundEnd
+ * and matchIndex for s3.
+ */
 const aLeaderWith = (configuration: Configuration | null, end = 0, match = 0): PlainServer => {
-  const log = [...entries(1), ...(configuration === null ? [] : [change(1, configuration)])]
+  const log = [
+    ...entries(1),
+    ...(configuration === null ? [] : [configurationEntry(1, configuration)]),
+  ]
   return {
     ...aLeader({}, {}, { currentTerm: 1, log, commitIndex: log.length }),
-    role: leading({
+    role: leaderRole({
       nextIndex: { s2: 1, s3: 1, s4: 1 },
       matchIndex: { s2: 0, s3: match, s4: 0 },
       roundEnd: { s2: 0, s3: end, s4: 0 },
@@ -33,8 +39,8 @@ const aLeaderWith = (configuration: Configuration | null, end = 0, match = 0): P
   }
 }
 
-// Dissertation, 4.1
-test('one voter is added, and learns no longer', (t) => {
+// Dissertation §4.1
+test('AddServer adds one voter and removes it from the learners', (t) => {
   const fresh = aLeaderWith(null)
   t.deepEqual(
     run(AddServer, fresh, { j: 's3' }, constants),
@@ -47,7 +53,7 @@ test('one voter is added, and learns no longer', (t) => {
   )
 })
 
-test('one voter is removed, and learners stay; the leader may remove itself', (t) => {
+test('RemoveServer removes one voter, which may be the leader, and keeps the learners', (t) => {
   const s = aLeaderWith(withLearners(stable(['s1', 's2']), 's3'))
   t.deepEqual(
     run(RemoveServer, s, { j: 's2' }, constants),
@@ -59,37 +65,37 @@ test('one voter is removed, and learners stay; the leader may remove itself', (t
   )
 })
 
-test('no voter is added twice, none removed that is none, and never the last one', (t) => {
+test('a leader cannot add an existing voter, remove a non-voter, or remove the last voter', (t) => {
   t.is(run(AddServer, aLeaderWith(null), { j: 's2' }, constants), null)
   t.is(run(RemoveServer, aLeaderWith(null), { j: 's3' }, constants), null)
   t.is(run(RemoveServer, aLeaderWith(stable(['s1'])), { j: 's1' }, constants), null)
 })
 
-test('bug 35: no change begins while another one is not committed', (t) => {
+test('bug 35: a single-server change cannot start until the previous one is committed', (t) => {
   const s = { ...aLeaderWith(stable(['s1', 's2', 's3'])), commitIndex: 1 }
   t.is(run(AddServer, s, { j: 's4' }, constants), null)
   t.is(run(RemoveServer, s, { j: 's3' }, constants), null)
 })
 
-test('bug 33: no change begins before an entry of the leader’s own term is committed', (t) => {
+test('bug 33: a leader must commit an entry from its own term before it adds or removes a voter', (t) => {
   const s = { ...aLeaderWith(null), currentTerm: 2 }
   t.is(run(AddServer, s, { j: 's3' }, constants), null)
   t.is(run(RemoveServer, s, { j: 's2' }, constants), null)
 })
 
-test('bug 41: with CatchUp a server is added that completed a round as a learner', (t) => {
-  const learning = withLearners(stable(['s1', 's2']), 's3')
-  const asked = (s: PlainServer) => run(AddServer, s, { j: 's3' }, catchingUp) !== null
-  t.true(asked(aLeaderWith(learning, 2, 2)))
-  t.false(asked(aLeaderWith(learning, 2, 1)), 'its round is not over')
-  t.false(asked(aLeaderWith(learning, 0, 2)), 'it began none')
-  t.false(asked(aLeaderWith(null, 2, 2)), 'it is no learner')
+test('bug 41: with CatchUp, AddServer requires a learner that has completed a catch-up round', (t) => {
+  const withLearner = withLearners(stable(['s1', 's2']), 's3')
+  const canAdd = (s: PlainServer) => run(AddServer, s, { j: 's3' }, catchingUp) !== null
+  t.true(canAdd(aLeaderWith(withLearner, 2, 2)))
+  t.false(canAdd(aLeaderWith(withLearner, 2, 1)), 's3 has not completed its catch-up round')
+  t.false(canAdd(aLeaderWith(withLearner, 0, 2)), 's3 has not started a catch-up round')
+  t.false(canAdd(aLeaderWith(null, 2, 2)), 's3 is not a learner')
 })
 
-test('without SingleServerChanges, or a leader, no voter is added or removed so', (t) => {
-  const byJoint = constantsOf(servers, { initialVoters, options: ['JointConsensus'] })
-  t.is(run(AddServer, aLeaderWith(null), { j: 's3' }, byJoint), null)
-  t.is(run(RemoveServer, aLeaderWith(null), { j: 's2' }, byJoint), null)
+test('AddServer and RemoveServer require a leader and the SingleServerChanges option', (t) => {
+  const jointConsensus = constantsOf(servers, { initialVoters, options: ['JointConsensus'] })
+  t.is(run(AddServer, aLeaderWith(null), { j: 's3' }, jointConsensus), null)
+  t.is(run(RemoveServer, aLeaderWith(null), { j: 's2' }, jointConsensus), null)
   t.is(run(AddServer, aFollower(), { j: 's3' }, constants), null)
   t.is(run(RemoveServer, aFollower(), { j: 's2' }, constants), null)
 })

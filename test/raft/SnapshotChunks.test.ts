@@ -1,7 +1,10 @@
-/** Chunks of snapshots, lost, repeated, reordered and of several snapshots at once (7, 5.5). */
+/**
+ * Tests snapshot transfer when chunks are lost, duplicated, reordered, or interleaved with the
+ * chunks of another snapshot (§5.5, §7).
+ */
 import { fc, testProp } from '@fast-check/ava'
 import { isNone } from 'fp-ts/lib/Option.js'
-import { keyValueStoreInPieces } from '../../src/sim/KeyValueStore.ts'
+import { chunkedKeyValueStore } from '../../src/sim/KeyValueStore.ts'
 import { HandleInstallSnapshotRequest } from '../../src/raft/Compaction.ts'
 import { stable } from '../../src/raft/Configuration.ts'
 import { initialServer } from '../../src/raft/Disk.ts'
@@ -12,11 +15,11 @@ import { deepFreeze } from './deepFreeze.ts'
 
 const constants = constantsOf(['s1', 's2', 's3'], {
   options: ['Compaction'],
-  machine: keyValueStoreInPieces(1),
+  machine: chunkedKeyValueStore(1),
 })
 
-/** A snapshot whose every piece tells which one it is of. */
-const upTo = (lastIncludedIndex: number, keys: readonly string[]): Snapshot => ({
+/** Returns a snapshot in which every chunk contains `lastIncludedIndex`, to detect mixed chunks. */
+const makeSnapshot = (lastIncludedIndex: number, keys: readonly string[]): Snapshot => ({
   lastIncludedIndex,
   lastIncludedTerm: 1,
   configuration: stable(['s1', 's2', 's3']),
@@ -26,12 +29,12 @@ const upTo = (lastIncludedIndex: number, keys: readonly string[]): Snapshot => (
   },
 })
 
-const older = upTo(2, ['a', 'b', 'c'])
-const newer = upTo(4, ['a', 'b', 'c', 'd'])
+const older = makeSnapshot(2, ['a', 'b', 'c'])
+const newer = makeSnapshot(4, ['a', 'b', 'c', 'd'])
 const lengthOf = ({ machine }: Snapshot): number => dataOf(constants, machine).length
 
-/** The chunk of a snapshot from an offset on, of at most n pieces. */
-const chunk = (
+/** Returns a request that carries up to `n` chunks of a snapshot, starting at `offset`. */
+const chunkRequest = (
   { machine, ...covered }: Snapshot,
   offset: number,
   n: number,
@@ -49,18 +52,19 @@ const chunk = (
   }
 }
 
-const received = (
+const handleRequest = (
   s: Server,
   m: InstallSnapshotRequest,
-): { readonly server: Server; readonly answer: InstallSnapshotResponse } => {
+): { readonly server: Server; readonly response: InstallSnapshotResponse } => {
   const result = HandleInstallSnapshotRequest(constants, deepFreeze(s), { m })
-  if (isNone(result)) throw new Error('a chunk of the current term is always answered')
+  if (isNone(result))
+    throw new Error('HandleInstallSnapshotRequest should be enabled in the current term')
   const { server, effects } = result.value
   const sent = effects.flatMap((effect) => (effect._tag === 'Send' ? [effect.message] : []))
-  const [answer] = sent
-  if (answer?.type !== 'InstallSnapshotResponse' || sent.length > 1)
-    throw new Error('a chunk has one answer')
-  return { server, answer }
+  const [response] = sent
+  if (response?.type !== 'InstallSnapshotResponse' || sent.length > 1)
+    throw new Error('expected exactly one InstallSnapshot response')
+  return { server, response }
 }
 
 const receiver: Server = { ...initialServer(constants, 's1'), currentTerm: 2 }
@@ -73,7 +77,7 @@ const someChunks = fc.array(
       n: fc.integer({ min: 1, max: 5 }),
     })
     .filter(({ snapshot, offset, n }) => offset + n <= lengthOf(snapshot))
-    .map(({ snapshot, offset, n }) => chunk(snapshot, offset, n)),
+    .map(({ snapshot, offset, n }) => chunkRequest(snapshot, offset, n)),
   { maxLength: 40 },
 )
 
@@ -81,17 +85,17 @@ const snapshotAt = (lastIncludedIndex: number): Snapshot =>
   lastIncludedIndex === older.lastIncludedIndex ? older : newer
 
 testProp(
-  'bug 32: whatever chunks arrive, a snapshot is installed whole or not at all',
+  'bug 32: for any sequence of chunks, a snapshot is installed completely or not at all',
   [someChunks],
   (t, chunks) => {
     let s = receiver
     for (const m of chunks) {
-      const { server, answer } = received(s, m)
+      const { server, response } = handleRequest(s, m)
       if (server.incoming !== null) {
         const { lastIncludedIndex, data } = server.incoming
-        const whole = dataOf(constants, snapshotAt(lastIncludedIndex).machine)
-        t.deepEqual(data, whole.slice(0, data.length))
-        t.true(data.length < whole.length)
+        const allChunks = dataOf(constants, snapshotAt(lastIncludedIndex).machine)
+        t.deepEqual(data, allChunks.slice(0, data.length))
+        t.true(data.length < allChunks.length)
       }
       t.true(server.snapshot.lastIncludedIndex >= s.snapshot.lastIncludedIndex)
       if (server.snapshot !== s.snapshot) {
@@ -99,7 +103,7 @@ testProp(
         t.deepEqual(server.machine, server.snapshot.machine)
         t.is(server.lastApplied, server.snapshot.lastIncludedIndex)
       }
-      t.is(answer.done, server.commitIndex >= m.lastIncludedIndex)
+      t.is(response.done, server.commitIndex >= m.lastIncludedIndex)
       s = server
     }
     t.pass()
@@ -107,21 +111,21 @@ testProp(
 )
 
 testProp(
-  'bug 25: whatever has arrived before, a sender that goes by the answers gets its snapshot through',
+  'bug 25: a sender that resumes at each reported offset completes the transfer from any state',
   [someChunks, fc.integer({ min: 1, max: 5 })],
   (t, chunks, n) => {
-    let s = chunks.reduce((before, m) => received(before, m).server, receiver)
+    let s = chunks.reduce((before, m) => handleRequest(before, m).server, receiver)
     let offset = 0
-    // The first answer may only tell where to go on.
+    // Allow one extra request, because the first response may only report the offset to resume at.
     for (let sends = 0; sends <= lengthOf(newer); sends++) {
-      const { server, answer } = received(s, chunk(newer, offset, n))
-      if (answer.done) {
+      const { server, response } = handleRequest(s, chunkRequest(newer, offset, n))
+      if (response.done) {
         t.deepEqual(server.snapshot, newer)
         return
       }
       s = server
-      offset = answer.offset
+      offset = response.offset
     }
-    t.fail('the snapshot is never installed')
+    t.fail('the snapshot was never installed')
   },
 )

@@ -3,7 +3,7 @@ import { UpdateTerm } from '../../src/raft/Terms.ts'
 import {
   aCandidate,
   aFollower,
-  aHearingFollower,
+  aFollowerWithContact,
   aLeader,
   appendResponse,
   appendRequest,
@@ -11,14 +11,14 @@ import {
   preVoteRequest,
   preVoteResponse,
   run,
-  three,
+  threeServers,
   timeoutNow,
   voteRequest,
   voteResponse,
 } from './examples.ts'
 
-// 5.1: the later of two terms is taken
-test('bug 3: a follower adopts a higher term and has no vote in it yet', (t) => {
+// §5.1
+test('bug 3: a follower adopts a higher term and clears its vote', (t) => {
   const s = aFollower({ currentTerm: 1, votedFor: 's3', log: entries(1), commitIndex: 1 })
   t.deepEqual(run(UpdateTerm, s, { m: voteRequest({ term: 4 }) }), {
     server: { ...s, currentTerm: 4, votedFor: null },
@@ -26,8 +26,8 @@ test('bug 3: a follower adopts a higher term and has no vote in it yet', (t) => 
   })
 })
 
-// 5.1: who was behind leads no more
-test('bug 3: a candidate with an old term reverts to follower', (t) => {
+// §5.1
+test('bug 3: a candidate that sees a higher term becomes a follower', (t) => {
   const s = aCandidate(['s1', 's3'], { currentTerm: 1 })
   t.deepEqual(run(UpdateTerm, s, { m: voteResponse({ term: 2, voteGranted: false }) }), {
     server: aFollower({ currentTerm: 2 }),
@@ -35,7 +35,7 @@ test('bug 3: a candidate with an old term reverts to follower', (t) => {
   })
 })
 
-test('bug 21: a leader whose request is refused for its term steps down, and its log stays', (t) => {
+test('bug 21: a leader that receives a rejection from a higher term steps down and keeps its log', (t) => {
   const s = aLeader({ s2: 2, s3: 1 }, { s2: 1, s3: 0 }, { currentTerm: 1, log: entries(1, 1) })
   t.deepEqual(run(UpdateTerm, s, { m: appendResponse({ term: 2, success: false }) }), {
     server: aFollower({ currentTerm: 2, log: entries(1, 1) }),
@@ -43,7 +43,7 @@ test('bug 21: a leader whose request is refused for its term steps down, and its
   })
 })
 
-test('bug 13: with a new term nothing remains that the server knew of a leader', (t) => {
+test('bug 13: a follower that adopts a higher term keeps no state about the previous leader', (t) => {
   const s = aFollower({ currentTerm: 1, votedFor: 's2' })
   t.deepEqual(
     run(UpdateTerm, s, { m: voteRequest({ term: 2, source: 's3' }) })?.server,
@@ -51,13 +51,13 @@ test('bug 13: with a new term nothing remains that the server knew of a leader',
   )
 })
 
-test('a term that is not higher changes nothing: the rule is not enabled', (t) => {
+test('UpdateTerm is not enabled for an equal or lower term', (t) => {
   const s = aFollower({ currentTerm: 2, votedFor: 's2' })
   t.is(run(UpdateTerm, s, { m: voteRequest({ term: 2 }) }), null)
   t.is(run(UpdateTerm, s, { m: voteRequest({ term: 1 }) }), null)
 })
 
-test('bug 1: a higher term alone does not restart the election timer', (t) => {
+test('bug 1: adopting a higher term does not reset the election timer', (t) => {
   const effects = run(UpdateTerm, aFollower(), { m: voteRequest({ term: 1 }) })?.effects
   t.deepEqual(
     effects?.map(({ _tag }) => _tag),
@@ -65,33 +65,33 @@ test('bug 1: a higher term alone does not restart the election timer', (t) => {
   )
 })
 
-const checkQuorum = three({ CheckQuorum: true })
+const checkQuorum = threeServers({ CheckQuorum: true })
 
-// Section 6; dissertation, 4.2.3
-test('bug 39: who hears from a leader takes no term from one who asks for its vote', (t) => {
+// §6, dissertation §4.2.3
+test('bug 39: a server that believes there is a leader does not adopt the term of a RequestVote request', (t) => {
   const leader = aLeader({ s2: 1, s3: 1 }, { s2: 0, s3: 0 }, { currentTerm: 1 })
   const m = voteRequest({ term: 2 })
-  t.is(run(UpdateTerm, aHearingFollower({ currentTerm: 1 }), { m }, checkQuorum), null)
+  t.is(run(UpdateTerm, aFollowerWithContact({ currentTerm: 1 }), { m }, checkQuorum), null)
   t.is(run(UpdateTerm, leader, { m }, checkQuorum), null)
 })
 
-test('bug 39: others take it, and so does everyone without CheckQuorum', (t) => {
+test('bug 39: without leader contact or CheckQuorum, a server adopts the term of a RequestVote request', (t) => {
   const m = voteRequest({ term: 2 })
   t.not(run(UpdateTerm, aFollower({ currentTerm: 1 }), { m }, checkQuorum), null)
   t.not(run(UpdateTerm, aCandidate(['s1'], { currentTerm: 1 }), { m }, checkQuorum), null)
-  t.not(run(UpdateTerm, aHearingFollower({ currentTerm: 1 }), { m }), null)
+  t.not(run(UpdateTerm, aFollowerWithContact({ currentTerm: 1 }), { m }), null)
 })
 
-test('bug 40: an election that the leader called for is not disregarded', (t) => {
+test('bug 40: a RequestVote request from a leadership transfer is not disregarded', (t) => {
   const m = voteRequest({ term: 2, leadershipTransfer: true })
   t.deepEqual(
-    run(UpdateTerm, aHearingFollower({ currentTerm: 1 }), { m }, checkQuorum)?.server,
+    run(UpdateTerm, aFollowerWithContact({ currentTerm: 1 }), { m }, checkQuorum)?.server,
     aFollower({ currentTerm: 2 }),
   )
 })
 
-test('bug 39: any other message of a higher term is heeded by those who hear from a leader', (t) => {
-  const s = aHearingFollower({ currentTerm: 1 })
+test('bug 39: despite leader contact, a server adopts a higher term from other message types', (t) => {
+  const s = aFollowerWithContact({ currentTerm: 1 })
   ;[
     appendRequest({ term: 2 }),
     appendResponse({ term: 2 }),
@@ -104,8 +104,8 @@ test('bug 39: any other message of a higher term is heeded by those who hear fro
   })
 })
 
-// Dissertation, 9.6
-test('bug 9: the term of a pre-vote that is asked for or granted is nobody’s yet', (t) => {
+// Dissertation §9.6
+test('bug 9: a server does not adopt the term of a PreVote request or a granted pre-vote', (t) => {
   const s = aFollower({ currentTerm: 1 })
   t.is(run(UpdateTerm, s, { m: preVoteRequest({ term: 2 }) }), null)
   t.is(run(UpdateTerm, s, { m: preVoteResponse({ term: 2 }) }), null)

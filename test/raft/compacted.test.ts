@@ -1,11 +1,11 @@
 /**
- * What a snapshot covers is committed and applied, so a server that has one does as it would have
- * done with its whole log (7): every rule but those that send what is discarded, or tell of it.
+ * Checks that compaction is transparent (§7). A server with a snapshot must behave as it would with
+ * its full log, except that it cannot send compacted entries. The runs omit ConflictHint, because
+ * hints depend on how much of the log is compacted.
  */
 import { isDeepStrictEqual } from 'node:util'
 import { fc, testProp } from '@fast-check/ava'
 import { isNone } from 'fp-ts/lib/Option.js'
-import { applied } from '../../src/raft/ClientSessions.ts'
 import { diskAfter, diskOf } from '../../src/raft/Disk.ts'
 import { type Label, runRule } from '../../src/raft/Actions.ts'
 import { contentOf, type Log, discardThrough, slice, termAt } from '../../src/raft/Log.ts'
@@ -18,17 +18,17 @@ import {
   type Server,
 } from '../../src/raft/Server.ts'
 import { configurationUpTo } from '../../src/raft/ServerConfiguration.ts'
-import { initialMachine } from '../../src/raft/StateMachine.ts'
+import { applied, initialMachine } from '../../src/raft/StateMachine.ts'
 import {
-  eventfulSchedule,
-  type Moved,
-  play,
-  readingSchedule,
+  membershipSchedule,
+  type ScheduleStep,
+  runSchedule,
+  readSchedule,
   schedule,
   sessionSchedule,
 } from './schedules.ts'
 
-/** The server as it would be, had it taken a snapshot when it had applied the entry at `index`. */
+/** Returns server `s` as if it had taken a snapshot just after applying the entry at `index`. */
 const compactedAt = (constants: Constants, s: Server, index: Index): Server => {
   const machine = slice(s.log, 1, index).reduce(
     (before, entry, k) => applied(constants, before, entry, k + 1).machine,
@@ -40,35 +40,38 @@ const compactedAt = (constants: Constants, s: Server, index: Index): Server => {
   return { ...s, snapshot, log: discardThrough(s.log, index, lastIncludedTerm) }
 }
 
-/** What a move took, one label after the other, from where, and what came of it. */
-const taken = (constants: Constants, { before, labels }: Moved) => {
+/** Replays the actions of a move. Returns each action with the state before it and its result. */
+const replayActions = (constants: Constants, { before, labels }: ScheduleStep) => {
   const path: { readonly at: Server; readonly label: Label; readonly result: Step }[] = []
   let at = before
   for (const label of labels) {
     const result = runRule(constants, at, label)
-    if (isNone(result)) throw new Error(`${label.action} was taken and is not enabled`)
+    if (isNone(result))
+      throw new Error(`step took ${label.action}, but the action is not enabled on replay`)
     path.push({ at, label, result: result.value })
     at = result.value.server
   }
   return path
 }
 
-/** Whether the label sends entries that the leader would have discarded. */
+/** Returns true if the action is an AppendEntries whose nextIndex is at or before `index`. */
 const sendsDiscarded = ({ role }: Server, label: Label, index: Index): boolean =>
   label.action === 'AppendEntries' &&
   role._tag === 'Leader' &&
   ofPeer(role.nextIndex, label.j) <= index
 
-const plain = <A extends { readonly log: Log }>(value: A) => ({
+const comparable = <A extends { readonly log: Log }>(value: A) => ({
   ...value,
   log: contentOf(value.log),
 })
 
-/** What a step comes to: its end, what it asks of the world, and what it leaves on disk. */
+/**
+ * Returns the comparable result of an action: the server, its disk, and all effects but Persist.
+ */
 const outcome = (constants: Constants, before: Server, { server, effects }: Step) => ({
-  server: plain(server),
+  server: comparable(server),
   effects: effects.filter(({ _tag }) => _tag !== 'Persist'),
-  disk: plain(diskAfter(diskOf(constants, before), effects)),
+  disk: comparable(diskAfter(diskOf(constants, before), effects)),
 })
 
 const withOptions = (...options: readonly string[]) =>
@@ -86,7 +89,7 @@ const aRun = fc.oneof(
       changing('JointConsensus', 'CatchUp', 'CheckQuorum', 'LeadershipTransfer'),
       changing('SingleServerChanges', 'LeaderNoOp', 'PreVote'),
     ),
-    moves: eventfulSchedule,
+    moves: membershipSchedule,
   }),
   fc.record({
     constants: fc.constant(withOptions('ClientSessions')),
@@ -94,16 +97,16 @@ const aRun = fc.oneof(
   }),
   fc.record({
     constants: fc.constant(withOptions('ReadIndex', 'LeaseRead', 'CheckQuorum', 'LeaderNoOp')),
-    moves: readingSchedule,
+    moves: readSchedule,
   }),
 )
 
 testProp(
-  'a server behind a snapshot does what it would do with its whole log',
+  'a server with a snapshot behaves as it would with its full log',
   [aRun, fc.infiniteStream(fc.nat(100))],
   (t, { constants, moves }, indexes) => {
-    for (const moved of play(constants, moves))
-      for (const { at, label, result } of taken(constants, moved)) {
+    for (const transition of runSchedule(constants, moves))
+      for (const { at, label, result } of replayActions(constants, transition)) {
         const index = Number(indexes.next().value) % (at.lastApplied + 1)
         const twin = compactedAt(constants, at, index)
         const found = runRule(constants, twin, label)
@@ -111,16 +114,16 @@ testProp(
           t.true(isNone(found), label.action)
           continue
         }
-        if (isNone(found)) return t.fail(`${label.action} is not enabled behind a snapshot`)
+        if (isNone(found)) return t.fail(`${label.action} is not enabled after compaction`)
         const after = compactedAt(constants, result.server, index)
-        const does = outcome(constants, twin, found.value)
-        const wanted = {
+        const actual = outcome(constants, twin, found.value)
+        const expected = {
           ...outcome(constants, at, result),
-          server: plain(after),
-          disk: plain(diskOf(constants, after)),
+          server: comparable(after),
+          disk: comparable(diskOf(constants, after)),
         }
-        // The assertion is slow, and tells the difference where there is one.
-        if (!isDeepStrictEqual(does, wanted)) t.deepEqual(does, wanted, label.action)
+        // t.deepEqual is slow, so call it only to report a mismatch.
+        if (!isDeepStrictEqual(actual, expected)) t.deepEqual(actual, expected, label.action)
       }
     return t.pass()
   },

@@ -1,6 +1,6 @@
 /**
- * Servers and messages to write equations with: a server with its log as plain entries, and a rule
- * run on it, frozen through and through.
+ * Test fixtures for servers and messages, and a helper that runs one action on frozen inputs. By
+ * default, the server under test is s1, and messages are from s2 in term 1.
  */
 import { isNone } from 'fp-ts/lib/Option.js'
 import { type Configuration, stable } from '../../src/raft/Configuration.ts'
@@ -34,7 +34,10 @@ import {
 import { initialMachine, register } from '../../src/raft/StateMachine.ts'
 import { deepFreeze } from './deepFreeze.ts'
 
-/** With the retained entries as its logs; a snapshot of null: nothing has been discarded. */
+/**
+ * A server whose logs are arrays of their uncompacted entries, so that tests can compare servers
+ * with deepEqual. `snapshot` is null if the server has no snapshot.
+ */
 export type PlainServer = Omit<Server, 'log' | 'stored' | 'snapshot'> & {
   readonly log: readonly Entry[]
   readonly stored: readonly (readonly Entry[])[]
@@ -48,7 +51,7 @@ export const toPlain = (server: Server): PlainServer => ({
   snapshot: server.snapshot.lastIncludedIndex === 0 ? null : server.snapshot,
 })
 
-export const fromPlain = (plain: PlainServer, constants: Constants = three()): Server => {
+export const fromPlain = (plain: PlainServer, constants: Constants = threeServers()): Server => {
   const snapshot = plain.snapshot ?? noSnapshot(constants)
   const start = startAfter(snapshot.lastIncludedIndex, snapshot.lastIncludedTerm)
   const logOf = (entries: readonly Entry[]) => appendAll(start, entries)
@@ -57,16 +60,16 @@ export const fromPlain = (plain: PlainServer, constants: Constants = three()): S
 
 export const noOptions: Options = optionsNamed([])
 
-export const three = (options: Partial<Options> = {}): Constants => ({
+export const threeServers = (options: Partial<Options> = {}): Constants => ({
   ...constantsOf(['s1', 's2', 's3']),
   options: { ...noOptions, ...options },
 })
 
-/** The entries of a log whose terms these are; each value tells its index and term. */
+/** Returns one entry for each of the given terms. Each command has the form "index.term". */
 export const entries = (...terms: readonly Term[]): readonly Entry[] =>
   terms.map((term, k) => ({ term, value: `${k + 1}.${term}` }))
 
-/** The joint configuration between two sets of voters. */
+/** Returns the joint configuration with the given old and new voters. */
 export const joint = (
   voters: readonly ServerId[],
   newVoters: readonly ServerId[],
@@ -77,19 +80,22 @@ export const withLearners = (
   ...learners: readonly ServerId[]
 ): Configuration => ({ ...configuration, learners })
 
-/** An entry that changes the membership. */
-export const change = (term: Term, configuration: Configuration): Entry => ({ term, configuration })
+/** Returns a configuration entry. */
+export const configurationEntry = (term: Term, configuration: Configuration): Entry => ({
+  term,
+  configuration,
+})
 
-/** The step of a leader that appends a configuration, and goes by it from then on. */
+/** Returns the expected result when leader `s` appends and persists a configuration entry. */
 export const withConfiguration = (s: PlainServer, configuration: Configuration): PlainStep => {
-  const entry = change(s.currentTerm, configuration)
+  const entry = configurationEntry(s.currentTerm, configuration)
   return {
     server: { ...s, log: [...s.log, entry] },
     effects: [{ _tag: 'Persist', change: { log: { keep: s.log.length, append: [entry] } } }],
   }
 }
 
-const blank: PlainServer = {
+const defaultServer: PlainServer = {
   id: 's1',
   currentTerm: 0,
   votedFor: null,
@@ -104,13 +110,13 @@ const blank: PlainServer = {
 }
 
 export const aFollower = (fields: Partial<PlainServer> = {}): PlainServer => ({
-  ...blank,
+  ...defaultServer,
   ...fields,
 })
 
-/** A follower that heard from a leader within the minimum election timeout. */
-export const aHearingFollower = (fields: Partial<PlainServer> = {}): PlainServer => ({
-  ...blank,
+/** Returns a follower that has heard from a leader within the minimum election timeout. */
+export const aFollowerWithContact = (fields: Partial<PlainServer> = {}): PlainServer => ({
+  ...defaultServer,
   role: { _tag: 'Follower', heardFromLeader: true },
   ...fields,
 })
@@ -119,7 +125,7 @@ export const aPreCandidate = (
   votesGranted: readonly ServerId[],
   fields: Partial<PlainServer> = {},
 ): PlainServer => ({
-  ...blank,
+  ...defaultServer,
   role: { _tag: 'PreCandidate', votesGranted },
   ...fields,
 })
@@ -128,14 +134,14 @@ export const aCandidate = (
   votesGranted: readonly ServerId[],
   fields: Partial<PlainServer> = {},
 ): PlainServer => ({
-  ...blank,
+  ...defaultServer,
   votedFor: 's1',
   role: { _tag: 'Candidate', votesGranted, leadershipTransfer: false },
   ...fields,
 })
 
-/** A leader's role; without more, nobody catches up, and nobody is to take over. */
-export const leading = (
+/** Returns a leader role. By default, no transfer, catch-up round or read is in progress. */
+export const leaderRole = (
   fields: Pick<Leader, 'nextIndex' | 'matchIndex'> & Partial<Leader>,
 ): Leader => ({
   _tag: 'Leader',
@@ -154,14 +160,14 @@ export const aLeader = (
   matchIndex: PerPeer<Index>,
   fields: Partial<PlainServer> = {},
 ): PlainServer => ({
-  ...blank,
+  ...defaultServer,
   votedFor: 's1',
-  role: leading({ nextIndex, matchIndex }),
+  role: leaderRole({ nextIndex, matchIndex }),
   ...fields,
 })
 
-/** A candidate that its leader told to begin its election. */
-export const aSuccessor = (
+/** Returns a candidate whose election was started by a TimeoutNow request. */
+export const aTransferCandidate = (
   votesGranted: readonly ServerId[],
   fields: Partial<PlainServer> = {},
 ): PlainServer => ({
@@ -234,8 +240,8 @@ export const appendResponse = (
   ...fields,
 })
 
-/** That s1 answers s2 so. */
-export const appendAnswer = (fields: Partial<AppendEntriesResponse>) =>
+/** Returns the effect that sends an AppendEntries response from s1 to s2. */
+export const sendAppendResponse = (fields: Partial<AppendEntriesResponse>) =>
   ({
     _tag: 'Send',
     message: appendResponse({ source: 's1', dest: 's2', ...fields }),
@@ -246,12 +252,12 @@ export interface PlainStep {
   readonly effects: readonly Effect[]
 }
 
-/** What a rule makes of a server and an argument; null where it is not enabled. */
+/** Runs a rule on deeply frozen inputs. Returns its result, or null if it is not enabled. */
 export const run = <A>(
   rule: Rule<A>,
   server: PlainServer,
   argument: A,
-  constants: Constants = three(),
+  constants: Constants = threeServers(),
 ): PlainStep | null => {
   const result = rule(
     deepFreeze(constants),

@@ -10,31 +10,33 @@ import { internalActions } from '../../src/raft/step.ts'
 import { deepFreeze } from './deepFreeze.ts'
 import { toPlain } from './examples.ts'
 import {
-  compactingSchedule,
-  eventfulSchedule,
-  type Move,
-  type Moved,
-  play,
-  readingSchedule,
+  compactionSchedule,
+  membershipSchedule,
+  type ScheduleMove,
+  type ScheduleStep,
+  runSchedule,
+  readSchedule,
   schedule,
   sessionSchedule,
-  writingSchedule,
+  asyncStorageSchedule,
 } from './schedules.ts'
 
 interface Run {
   readonly cluster: Constants
-  readonly moves: readonly Move[]
+  readonly moves: readonly ScheduleMove[]
 }
 
-const plainCluster: fc.Arbitrary<Constants> = fc
+const basicCluster: fc.Arbitrary<Constants> = fc
   .record({
     servers: fc.constantFrom(['s1', 's2'], ['s1', 's2', 's3'], ['s1', 's2', 's3', 's4', 's5']),
     options: fc.subarray(['ConflictHint', 'LeaderNoOp']),
   })
   .map(({ servers, options }) => deepFreeze(constantsOf(servers, { options })))
 
-/** Servers that may join, and what an option allows. */
-const eventfulCluster: fc.Arbitrary<Constants> = fc
+/**
+ * A cluster with membership changes and a random subset of the election and replication options.
+ */
+const membershipCluster: fc.Arbitrary<Constants> = fc
   .record({
     servers: fc.constantFrom(['s1', 's2', 's3'], ['s1', 's2', 's3', 's4']),
     initialVoters: fc.constantFrom(['s1', 's2'], ['s1', 's2', 's3']),
@@ -63,21 +65,21 @@ const sessionCluster: fc.Arbitrary<Constants> = fc
     ),
   )
 
-/** Servers that go on while their logs are written. */
-const writingCluster: fc.Arbitrary<Constants> = fc
+/** A cluster with asynchronous log writes. */
+const asyncStorageCluster: fc.Arbitrary<Constants> = fc
   .subarray(['ConflictHint', 'LeaderNoOp'])
   .map((options) =>
     deepFreeze(constantsOf(['s1', 's2', 's3'], { options: [...options, 'AsynchronousStorage'] })),
   )
 
 const anyRun: fc.Arbitrary<Run> = fc.oneof(
-  fc.record({ cluster: writingCluster, moves: writingSchedule }),
+  fc.record({ cluster: asyncStorageCluster, moves: asyncStorageSchedule }),
   fc.record({ cluster: sessionCluster, moves: sessionSchedule }),
-  fc.record({ cluster: plainCluster, moves: schedule }),
-  fc.record({ cluster: eventfulCluster, moves: eventfulSchedule }),
+  fc.record({ cluster: basicCluster, moves: schedule }),
+  fc.record({ cluster: membershipCluster, moves: membershipSchedule }),
 )
 
-const sameLeadership = ({ before, after }: Moved): boolean =>
+const sameLeadership = ({ before, after }: ScheduleStep): boolean =>
   before.role._tag === 'Leader' &&
   after.role._tag === 'Leader' &&
   before.currentTerm === after.currentTerm
@@ -86,14 +88,14 @@ const matchIndexOf = (s: Server) => (s.role._tag === 'Leader' ? s.role.matchInde
 const nextIndexOf = (s: Server) => (s.role._tag === 'Leader' ? s.role.nextIndex : {})
 
 testProp(
-  'bugs 16 and 19: commitIndex never goes back but at a restart, matchIndex never in a leadership',
+  'bugs 16 and 19: commitIndex is monotonic between restarts, and matchIndex within a term',
   [anyRun],
   (t, { cluster, moves }) => {
-    play(cluster, moves).forEach((moved) => {
-      const { before, after, event } = moved
+    runSchedule(cluster, moves).forEach((transition) => {
+      const { before, after, event } = transition
       if (event !== null) t.true(after.commitIndex >= before.commitIndex)
       t.true(after.commitIndex <= after.log.length)
-      if (sameLeadership(moved))
+      if (sameLeadership(transition))
         Object.entries(matchIndexOf(before)).forEach(([j, match]) => {
           t.true((matchIndexOf(after)[j] ?? -1) >= match)
         })
@@ -102,20 +104,24 @@ testProp(
   },
 )
 
-testProp('bug 20: nextIndex is always above matchIndex', [anyRun], (t, { cluster, moves }) => {
-  play(cluster, moves).forEach(({ after }) => {
-    Object.entries(nextIndexOf(after)).forEach(([j, next]) => {
-      t.true(next > (matchIndexOf(after)[j] ?? next))
-    })
-  })
-  t.pass()
-})
-
 testProp(
-  'bug 8: after every step the disk holds exactly what is durable of the server',
+  'bug 20: nextIndex is always greater than matchIndex',
   [anyRun],
   (t, { cluster, moves }) => {
-    play(cluster, moves).forEach(({ after, world }) => {
+    runSchedule(cluster, moves).forEach(({ after }) => {
+      Object.entries(nextIndexOf(after)).forEach(([j, next]) => {
+        t.true(next > (matchIndexOf(after)[j] ?? next))
+      })
+    })
+    t.pass()
+  },
+)
+
+testProp(
+  'bug 8: after every step, the disk matches the persistent state of the server',
+  [anyRun],
+  (t, { cluster, moves }) => {
+    runSchedule(cluster, moves).forEach(({ after, world }) => {
       const disk = world.disks[after.id]
       const durable = diskOf(cluster, after)
       t.true(disk !== undefined && sameLog(disk.log, durable.log))
@@ -126,12 +132,12 @@ testProp(
 )
 
 testProp(
-  'bugs 25 and 33 to 36: through loss, repetition, delay, restarts and changes of membership, one leader a term and one entry an index',
+  'bugs 25 and 33 to 36: Election Safety and State Machine Safety hold under random faults and membership changes',
   [anyRun],
   (t, { cluster, moves }) => {
     const leaders = new Map<number, string>()
     const applied: string[] = []
-    play(cluster, moves).forEach(({ after }) => {
+    runSchedule(cluster, moves).forEach(({ after }) => {
       if (after.role._tag === 'Leader') {
         t.is(leaders.get(after.currentTerm) ?? after.id, after.id)
         leaders.set(after.currentTerm, after.id)
@@ -145,8 +151,12 @@ testProp(
   },
 )
 
-/** The message of a step, unless another copy takes a second effect: one more back, or one more term. */
-const repeatable = ({ labels }: Moved): Label | undefined =>
+/**
+ * Returns the message handler that ran in a move, or undefined if there is no idempotent one. A
+ * duplicate AppendEntries rejection lowers nextIndex again, and a TimeoutNow request changes the
+ * term.
+ */
+const idempotentHandler = ({ labels }: ScheduleStep): Label | undefined =>
   labels.find(
     (label) =>
       'm' in label &&
@@ -156,14 +166,14 @@ const repeatable = ({ labels }: Moved): Label | undefined =>
   )
 
 testProp(
-  'bug 25: a message that comes twice in a row takes no second effect, but for a refusal and a TimeoutNow',
+  'bug 25: message handlers are idempotent, except for AppendEntries rejections and TimeoutNow',
   [anyRun],
   (t, { cluster, moves }) => {
-    play(cluster, moves).forEach((moved) => {
-      const handled = repeatable(moved)
+    runSchedule(cluster, moves).forEach((transition) => {
+      const handled = idempotentHandler(transition)
       if (handled === undefined) return
-      const again = runRule(cluster, moved.after, handled)
-      if (isSome(again)) t.deepEqual(toPlain(again.value.server), toPlain(moved.after))
+      const again = runRule(cluster, transition.after, handled)
+      if (isSome(again)) t.deepEqual(toPlain(again.value.server), toPlain(transition.after))
     })
     t.pass()
   },
@@ -176,8 +186,8 @@ const internalLabels = ({ id: i, log }: Server): readonly Label[] =>
     return Array.from({ length: log.length }, (_, k) => ({ action, i, N: k + 1 }))
   })
 
-testProp('a step ends where no internal rule is enabled', [anyRun], (t, { cluster, moves }) => {
-  play(cluster, moves)
+testProp('no internal action is enabled after a step', [anyRun], (t, { cluster, moves }) => {
+  runSchedule(cluster, moves)
     .filter(({ event }) => event !== null)
     .forEach(({ after }) => {
       internalLabels(after).forEach((label) => {
@@ -188,12 +198,12 @@ testProp('a step ends where no internal rule is enabled', [anyRun], (t, { cluste
 })
 
 testProp(
-  'to restart is to recover from the disk, wherever the server is',
+  'Restart is always enabled, and recovers the log and vote from disk',
   [anyRun],
   (t, { cluster, moves }) => {
-    play(cluster, moves).forEach(({ after }) => {
+    runSchedule(cluster, moves).forEach(({ after }) => {
       const once = Restart(cluster, after, {})
-      if (isNone(once)) return t.fail('a server can always restart')
+      if (isNone(once)) return t.fail('Restart should be enabled in every state')
       t.deepEqual(toEntries(once.value.server.log), toEntries(diskOf(cluster, after).log))
       t.is(once.value.server.votedFor, after.votedFor)
     })
@@ -201,43 +211,46 @@ testProp(
   },
 )
 
-const histories = (cluster: Constants, moves: typeof schedule): readonly (readonly Moved[])[] =>
-  fc.sample(moves, { seed: 5, numRuns: 60 }).map((chosen) => play(cluster, chosen))
+const histories = (
+  cluster: Constants,
+  moves: typeof schedule,
+): readonly (readonly ScheduleStep[])[] =>
+  fc.sample(moves, { seed: 5, numRuns: 60 }).map((chosen) => runSchedule(cluster, chosen))
 
-const actionsOf = (moved: readonly Moved[]): ReadonlySet<string> =>
-  new Set(moved.flatMap(({ labels }) => labels.map(({ action }) => action)))
+const actionsOf = (transition: readonly ScheduleStep[]): ReadonlySet<string> =>
+  new Set(transition.flatMap(({ labels }) => labels.map(({ action }) => action)))
 
-test('random schedules reach what they are there for', (t) => {
-  const played = histories(constantsOf(['s1', 's2', 's3']), schedule)
-  const reaching = (reached: (moved: Moved) => boolean): number =>
-    played.filter((history) => history.some(reached)).length
-  t.true(reaching(({ after }) => after.commitIndex > 2) > 10, 'commitment')
-  t.true(reaching(({ before, after }) => after.log.length < before.log.length) > 0, 'truncation')
+test('random schedules reach commits, log truncations, later terms and restarts', (t) => {
+  const runs = histories(constantsOf(['s1', 's2', 's3']), schedule)
+  const countRuns = (reached: (transition: ScheduleStep) => boolean): number =>
+    runs.filter((history) => history.some(reached)).length
+  t.true(countRuns(({ after }) => after.commitIndex > 2) > 10, 'commitment')
+  t.true(countRuns(({ before, after }) => after.log.length < before.log.length) > 0, 'truncation')
   t.true(
-    reaching(({ after }) => after.role._tag === 'Leader' && after.currentTerm > 2) > 5,
+    countRuns(({ after }) => after.role._tag === 'Leader' && after.currentTerm > 2) > 5,
     'terms',
   )
-  t.true(reaching(({ event, before }) => event === null && before.log.length > 0) > 5, 'restarts')
+  t.true(countRuns(({ event, before }) => event === null && before.log.length > 0) > 5, 'restarts')
 })
 
-test('random schedules take every action, each under the options that allow it', (t) => {
+test('random schedules cover every action, given the options that it requires', (t) => {
   const cluster = (...options: readonly string[]): Constants =>
     constantsOf(['s1', 's2', 's3', 's4'], { initialVoters: ['s1', 's2'], options })
-  const played = [
+  const runs = [
     histories(
       cluster('PreVote', 'CheckQuorum', 'LeadershipTransfer', 'JointConsensus', 'CatchUp'),
-      eventfulSchedule,
+      membershipSchedule,
     ),
-    histories(cluster('SingleServerChanges', 'LeaderNoOp'), eventfulSchedule),
-    histories(cluster('Compaction'), compactingSchedule),
+    histories(cluster('SingleServerChanges', 'LeaderNoOp'), membershipSchedule),
+    histories(cluster('Compaction'), compactionSchedule),
     histories(cluster('ClientSessions'), sessionSchedule),
-    histories(cluster('CheckQuorum', 'LeaderNoOp', 'ReadIndex', 'LeaseRead'), readingSchedule),
-    histories(cluster('AsynchronousStorage'), writingSchedule),
+    histories(cluster('CheckQuorum', 'LeaderNoOp', 'ReadIndex', 'LeaseRead'), readSchedule),
+    histories(cluster('AsynchronousStorage'), asyncStorageSchedule),
   ]
   t.deepEqual(
-    [...actionsOf(played.flat(2))].toSorted(),
+    [...actionsOf(runs.flat(2))].toSorted(),
     Object.keys(actions)
-      // A restart is no step.
+      // A restart goes through `recover` rather than `step`, so it has no label.
       .filter((name) => name !== 'Restart')
       .toSorted(),
   )

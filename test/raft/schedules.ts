@@ -1,16 +1,16 @@
 /**
- * Random runs of a cluster: a network that delays, reorders, repeats and loses, servers that crash
- * and restart from their disks, and an administrator who changes the membership. Every server is
- * frozen, so a rule that writes to one throws.
+ * Random schedules for property-based tests of a cluster. A schedule can delay, reorder, duplicate
+ * and drop messages, crash and restart servers, and change the membership. Every server state is
+ * frozen, so a rule that mutates one throws.
  */
 import { fc } from '@fast-check/ava'
 import {
-  crashed,
+  afterCrash,
   diskAfter,
   emptyDisk,
   initialServer,
   recover,
-  written,
+  afterWrite,
 } from '../../src/raft/Disk.ts'
 import type { Effect } from '../../src/raft/Effect.ts'
 import type { Label } from '../../src/raft/Actions.ts'
@@ -18,10 +18,10 @@ import type { Event } from '../../src/raft/Event.ts'
 import { contentOf, isRegistration } from '../../src/raft/Log.ts'
 import type { Message } from '../../src/raft/Message.ts'
 import type { Constants, Disk, Index, Server, ServerId } from '../../src/raft/Server.ts'
-import { type begins, type Policy, step } from '../../src/raft/step.ts'
+import { type actionsByEvent, type Policy, step } from '../../src/raft/step.ts'
 import { deepFreeze } from './deepFreeze.ts'
 
-const ofServers = [
+const membershipEvents = [
   'AddLearner',
   'RemoveLearner',
   'StartRound',
@@ -29,12 +29,19 @@ const ofServers = [
   'RemoveServer',
 ] as const
 
-/** Numbers choose among what there is, by remainder; what an administrator asks goes to a leader. */
-export type Move =
-  | { readonly kind: keyof typeof begins | 'ClientRequest' | 'Restart'; readonly at: number }
+/**
+ * One input of a schedule. The fields `at`, `of`, `nth`, `leader` and `members` are indexes into
+ * the available servers, sessions or messages, modulo their number. A move with a `leader` field
+ * goes to one of the current leaders.
+ */
+export type ScheduleMove =
+  | {
+      readonly kind: keyof typeof actionsByEvent | 'ClientRequest' | 'Restart'
+      readonly at: number
+    }
   | {
       readonly kind: 'SessionRequest'
-      /** Among the sessions that the leader knows of, and one that there is not. */
+      /** Selects one of the sessions registered in the leader's log, or an unknown session. */
       readonly of: number
       readonly sequenceNum: number
       readonly leader: number
@@ -42,7 +49,7 @@ export type Move =
   | { readonly kind: 'Deliver'; readonly nth: number; readonly again: boolean }
   | { readonly kind: 'Lose'; readonly nth: number }
   | {
-      readonly kind: (typeof ofServers)[number] | 'TransferLeadership'
+      readonly kind: (typeof membershipEvents)[number] | 'TransferLeadership'
       readonly of: number
       readonly leader: number
     }
@@ -55,7 +62,7 @@ export type Move =
 const at = fc.integer({ min: 0, max: 4 })
 const nth = fc.integer({ min: 0, max: 1_000 })
 
-const some = (weight: number, kind: Extract<Move, { at: number }>['kind']) => ({
+const weighted = (weight: number, kind: Extract<ScheduleMove, { at: number }>['kind']) => ({
   weight,
   arbitrary: fc.record({ kind: fc.constant(kind), at }),
 })
@@ -79,45 +86,45 @@ const changeConfiguration = {
   }),
 }
 
-/** A cluster whose members stay. */
-export const schedule: fc.Arbitrary<readonly Move[]> = fc.array(
+/** Elections, commands, message loss and restarts, with fixed membership. */
+export const schedule: fc.Arbitrary<readonly ScheduleMove[]> = fc.array(
   fc.oneof(
     deliver,
-    some(6, 'ElectionTimeout'),
-    some(6, 'HeartbeatTimeout'),
-    some(20, 'ClientRequest'),
+    weighted(6, 'ElectionTimeout'),
+    weighted(6, 'HeartbeatTimeout'),
+    weighted(20, 'ClientRequest'),
     lose,
-    some(2, 'Restart'),
+    weighted(2, 'Restart'),
   ),
   { minLength: 150, maxLength: 250 },
 )
 
-/** A cluster whose leaders change often, and compact their logs. */
-export const compactingSchedule: fc.Arbitrary<readonly Move[]> = fc.array(
+/** Frequent elections, snapshots and message loss, with some membership changes. */
+export const compactionSchedule: fc.Arbitrary<readonly ScheduleMove[]> = fc.array(
   fc.oneof(
     deliver,
-    some(10, 'ElectionTimeout'),
-    some(10, 'HeartbeatTimeout'),
-    some(20, 'ClientRequest'),
-    some(40, 'TakeSnapshot'),
+    weighted(10, 'ElectionTimeout'),
+    weighted(10, 'HeartbeatTimeout'),
+    weighted(20, 'ClientRequest'),
+    weighted(40, 'TakeSnapshot'),
     { ...lose, weight: 60 },
     { ...changeConfiguration, weight: 6 },
   ),
   { minLength: 500, maxLength: 700 },
 )
 
-/** A cluster whose members stay, and whose leaders, who change often, are asked to read. */
-export const readingSchedule: fc.Arbitrary<readonly Move[]> = fc.array(
+/** Reads, lease timeouts and leadership transfers, with fixed membership. */
+export const readSchedule: fc.Arbitrary<readonly ScheduleMove[]> = fc.array(
   fc.oneof(
     deliver,
-    some(4, 'ElectionTimeout'),
-    some(8, 'HeartbeatTimeout'),
-    some(8, 'ClientRequest'),
-    some(16, 'Read'),
-    some(2, 'LeaseTimeout'),
-    some(4, 'LeaderContactTimeout'),
+    weighted(4, 'ElectionTimeout'),
+    weighted(8, 'HeartbeatTimeout'),
+    weighted(8, 'ClientRequest'),
+    weighted(16, 'Read'),
+    weighted(2, 'LeaseTimeout'),
+    weighted(4, 'LeaderContactTimeout'),
     lose,
-    some(2, 'Restart'),
+    weighted(2, 'Restart'),
     {
       weight: 2,
       arbitrary: fc.record({
@@ -130,28 +137,28 @@ export const readingSchedule: fc.Arbitrary<readonly Move[]> = fc.array(
   { minLength: 250, maxLength: 400 },
 )
 
-/** A cluster whose logs are written while it goes on, and whose leaders change often. */
-export const writingSchedule: fc.Arbitrary<readonly Move[]> = fc.array(
+/** Completions of asynchronous log writes, with frequent elections and restarts. */
+export const asyncStorageSchedule: fc.Arbitrary<readonly ScheduleMove[]> = fc.array(
   fc.oneof(
     deliver,
-    some(8, 'ElectionTimeout'),
-    some(8, 'HeartbeatTimeout'),
-    some(12, 'ClientRequest'),
-    some(16, 'WriteCompleted'),
+    weighted(8, 'ElectionTimeout'),
+    weighted(8, 'HeartbeatTimeout'),
+    weighted(12, 'ClientRequest'),
+    weighted(16, 'WriteCompleted'),
     lose,
-    some(6, 'Restart'),
+    weighted(6, 'Restart'),
   ),
   { minLength: 250, maxLength: 400 },
 )
 
-/** A cluster whose clients open sessions, and repeat what they ask for. */
-export const sessionSchedule: fc.Arbitrary<readonly Move[]> = fc.array(
+/** Client registrations and session requests, many of which are duplicates. */
+export const sessionSchedule: fc.Arbitrary<readonly ScheduleMove[]> = fc.array(
   fc.oneof(
     deliver,
-    some(2, 'ElectionTimeout'),
-    some(4, 'HeartbeatTimeout'),
-    some(2, 'RegisterClient'),
-    some(2, 'TakeSnapshot'),
+    weighted(2, 'ElectionTimeout'),
+    weighted(4, 'HeartbeatTimeout'),
+    weighted(2, 'RegisterClient'),
+    weighted(2, 'TakeSnapshot'),
     {
       weight: 12,
       arbitrary: fc.record({
@@ -161,29 +168,33 @@ export const sessionSchedule: fc.Arbitrary<readonly Move[]> = fc.array(
         leader: at,
       }),
     },
-    some(1, 'Restart'),
+    weighted(1, 'Restart'),
   ),
   { minLength: 250, maxLength: 400 },
 )
 
-/** A cluster in which everything else happens that an option allows. */
-export const eventfulSchedule: fc.Arbitrary<readonly Move[]> = fc.array(
+/** Membership changes, leadership transfers, reads and every kind of timeout. */
+export const membershipSchedule: fc.Arbitrary<readonly ScheduleMove[]> = fc.array(
   fc.oneof(
     deliver,
-    some(6, 'ElectionTimeout'),
-    some(10, 'HeartbeatTimeout'),
-    some(6, 'ClientRequest'),
-    some(4, 'LeaderContactTimeout'),
-    some(1, 'QuorumContactTimeout'),
-    some(1, 'TransferTimeout'),
-    some(4, 'Read'),
-    some(2, 'LeaseTimeout'),
+    weighted(6, 'ElectionTimeout'),
+    weighted(10, 'HeartbeatTimeout'),
+    weighted(6, 'ClientRequest'),
+    weighted(4, 'LeaderContactTimeout'),
+    weighted(1, 'QuorumContactTimeout'),
+    weighted(1, 'TransferTimeout'),
+    weighted(4, 'Read'),
+    weighted(2, 'LeaseTimeout'),
     lose,
-    some(2, 'Restart'),
+    weighted(2, 'Restart'),
     {
       weight: 12,
       arbitrary: fc.record({
-        kind: fc.constantFrom(...ofServers, ...ofServers, 'TransferLeadership' as const),
+        kind: fc.constantFrom(
+          ...membershipEvents,
+          ...membershipEvents,
+          'TransferLeadership' as const,
+        ),
         of: at,
         leader: at,
       }),
@@ -193,29 +204,29 @@ export const eventfulSchedule: fc.Arbitrary<readonly Move[]> = fc.array(
   { minLength: 250, maxLength: 400 },
 )
 
-interface Setting {
+interface RunSettings {
   readonly constants: Constants
   readonly policy: Policy
 }
 
-export interface World {
+export interface ScheduledCluster {
   readonly servers: Readonly<Record<ServerId, Server>>
   readonly disks: Readonly<Record<ServerId, Disk>>
   readonly network: readonly Message[]
 }
 
-export interface Moved {
+export interface ScheduleStep {
   readonly before: Server
   readonly after: Server
-  /** The event that the server took; null for a restart. */
+  /** The event that the server handled, or null for a restart. */
   readonly event: Event | null
   readonly labels: readonly Label[]
-  /** None of a restart. */
+  /** Empty for a restart. */
   readonly effects: readonly Effect[]
-  readonly world: World
+  readonly world: ScheduledCluster
 }
 
-const emptyWorld = (constants: Constants): World => ({
+const initialCluster = (constants: Constants): ScheduledCluster => ({
   servers: Object.fromEntries(
     constants.servers.map((id) => [id, deepFreeze(initialServer(constants, id))]),
   ),
@@ -225,18 +236,22 @@ const emptyWorld = (constants: Constants): World => ({
 
 const nthOf = <A>(list: readonly A[], k: number): A | undefined => list[k % list.length]
 
-/** The leader that the move is for, if there is one. */
-const leaderFor = (chosen: Move, { servers }: Constants, world: World): Server | undefined => {
+/** Returns the leader that the move selects, or undefined if it selects none or none exists. */
+const leaderFor = (
+  move: ScheduleMove,
+  { servers }: Constants,
+  world: ScheduledCluster,
+): Server | undefined => {
   const leaders = servers.flatMap((id) => world.servers[id] ?? [])
-  return 'leader' in chosen
+  return 'leader' in move
     ? nthOf(
         leaders.filter(({ role }) => role._tag === 'Leader'),
-        chosen.leader,
+        move.leader,
       )
     : undefined
 }
 
-/** Of a session that the leader's log opens, or of none that there is. */
+/** Returns the id of a session registered in the leader's log, or 0 for an unknown session. */
 const clientOf = (leader: Server | undefined, of: number): Index => {
   if (leader === undefined) return 0
   const { index, entries } = contentOf(leader.log)
@@ -244,61 +259,71 @@ const clientOf = (leader: Server | undefined, of: number): Index => {
   return nthOf([...opened, 0], of) ?? 0
 }
 
-const eventOf = (chosen: Move, constants: Constants, world: World, k: number): Event | null => {
+const eventOf = (
+  move: ScheduleMove,
+  constants: Constants,
+  world: ScheduledCluster,
+  k: number,
+): Event | null => {
   const { servers } = constants
-  switch (chosen.kind) {
+  switch (move.kind) {
     case 'ClientRequest':
       return { _tag: 'ClientRequest', value: `v${k}` }
     case 'SessionRequest': {
-      const clientId = clientOf(leaderFor(chosen, constants, world), chosen.of)
-      const { sequenceNum } = chosen
+      const clientId = clientOf(leaderFor(move, constants, world), move.of)
+      const { sequenceNum } = move
       return { _tag: 'SessionRequest', clientId, sequenceNum, value: `v${k}` }
     }
     case 'Deliver': {
-      const message = nthOf(world.network, chosen.nth)
+      const message = nthOf(world.network, move.nth)
       return message === undefined ? null : { _tag: 'Receive', message }
     }
     case 'TransferLeadership':
-      return { _tag: 'TransferLeadership', to: nthOf(servers, chosen.of) ?? '' }
+      return { _tag: 'TransferLeadership', to: nthOf(servers, move.of) ?? '' }
     case 'ChangeConfiguration':
       return {
         _tag: 'ChangeConfiguration',
-        newVoters: chosen.members.map((member) => nthOf(servers, member) ?? ''),
+        newVoters: move.members.map((member) => nthOf(servers, member) ?? ''),
       }
     case 'AddLearner':
     case 'RemoveLearner':
     case 'StartRound':
     case 'AddServer':
     case 'RemoveServer':
-      return { _tag: chosen.kind, server: nthOf(servers, chosen.of) ?? '' }
+      return { _tag: move.kind, server: nthOf(servers, move.of) ?? '' }
     case 'Lose':
     case 'Restart':
       return null
     default:
-      return { _tag: chosen.kind }
+      return { _tag: move.kind }
   }
 }
 
-/** At whom the move is. */
+/** Returns the id of the server that the move acts on, or undefined if there is none. */
 const targetOf = (
-  chosen: Move,
+  move: ScheduleMove,
   event: Event | null,
-  world: World,
+  world: ScheduledCluster,
   constants: Constants,
 ): ServerId | undefined => {
   if (event?._tag === 'Receive') return event.message.dest
-  if ('at' in chosen) return nthOf(constants.servers, chosen.at)
-  return leaderFor(chosen, constants, world)?.id
+  if ('at' in move) return nthOf(constants.servers, move.at)
+  return leaderFor(move, constants, world)?.id
 }
 
 const without = (network: readonly Message[], index: number): readonly Message[] =>
   network.filter((_, k) => k !== index)
 
-const restarted = (constants: Constants, world: World, before: Server, disk: Disk): Moved => {
+const restartServer = (
+  constants: Constants,
+  world: ScheduledCluster,
+  before: Server,
+  disk: Disk,
+): ScheduleStep => {
   const { id } = before
   const after = deepFreeze(recover(constants, id, disk))
   const servers = { ...world.servers, [id]: after }
-  const disks = { ...world.disks, [id]: crashed(disk) }
+  const disks = { ...world.disks, [id]: afterCrash(disk) }
   return {
     before,
     after,
@@ -309,16 +334,16 @@ const restarted = (constants: Constants, world: World, before: Server, disk: Dis
   }
 }
 
-const stepped = (
-  { constants, policy }: Setting,
-  world: World,
+const deliverEvent = (
+  { constants, policy }: RunSettings,
+  world: ScheduledCluster,
   network: readonly Message[],
   before: Server,
   disk: Disk,
   event: Event,
-): Moved => {
+): ScheduleStep => {
   const { server, effects, labels } = step(constants, before, event, policy)
-  const reached = event._tag === 'WriteCompleted' ? written(disk) : disk
+  const reached = event._tag === 'WriteCompleted' ? afterWrite(disk) : disk
   const after = deepFreeze(server)
   const sent = effects.flatMap((effect) => (effect._tag === 'Send' ? [effect.message] : []))
   return {
@@ -335,35 +360,41 @@ const stepped = (
   }
 }
 
-const moved = (setting: Setting, world: World, chosen: Move, k: number): Moved | World => {
+const applyMove = (
+  setting: RunSettings,
+  world: ScheduledCluster,
+  move: ScheduleMove,
+  k: number,
+): ScheduleStep | ScheduledCluster => {
   const { constants } = setting
   const { network } = world
-  if (chosen.kind === 'Lose')
-    return { ...world, network: without(network, chosen.nth % network.length) }
-  const event = eventOf(chosen, constants, world, k)
-  const id = targetOf(chosen, event, world, constants)
+  if (move.kind === 'Lose')
+    return { ...world, network: without(network, move.nth % network.length) }
+  const event = eventOf(move, constants, world, k)
+  const id = targetOf(move, event, world, constants)
   const before = id === undefined ? undefined : world.servers[id]
   const disk = id === undefined ? undefined : world.disks[id]
   if (id === undefined || before === undefined || disk === undefined) return world
-  if (event === null) return restarted(constants, world, before, disk)
-  const consumed = chosen.kind === 'Deliver' && !chosen.again
-  const rest = consumed ? without(network, chosen.nth % network.length) : network
-  return stepped(setting, world, rest, before, disk, event)
+  if (event === null) return restartServer(constants, world, before, disk)
+  const consumed = move.kind === 'Deliver' && !move.again
+  const rest = consumed ? without(network, move.nth % network.length) : network
+  return deliverEvent(setting, world, rest, before, disk, event)
 }
 
 /**
- * Plays a schedule and returns every move of a server in it, in order. With one entry a request,
- * leaderCommit is often ahead of the request, which is where followers err.
+ * Runs a schedule and returns every server transition, in order. The default policy sends one entry
+ * per request, so leaderCommit is often past the request's last entry, a case that followers often
+ * get wrong.
  */
-export const play = (
+export const runSchedule = (
   constants: Constants,
-  moves: readonly Move[],
-  policy: Policy = { maxEntries: 1, maxPieces: 1 },
-): readonly Moved[] => {
-  const history: Moved[] = []
-  let world = emptyWorld(constants)
-  moves.forEach((chosen, k) => {
-    const next = moved({ constants, policy }, world, chosen, k)
+  moves: readonly ScheduleMove[],
+  policy: Policy = { maxEntries: 1, maxChunks: 1 },
+): readonly ScheduleStep[] => {
+  const history: ScheduleStep[] = []
+  let world = initialCluster(constants)
+  moves.forEach((move, k) => {
+    const next = applyMove({ constants, policy }, world, move, k)
     if ('world' in next) history.push(next)
     world = 'world' in next ? next.world : next
   })

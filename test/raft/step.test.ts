@@ -6,34 +6,34 @@ import { defaultPolicy } from '../../src/raft/step.ts'
 import {
   aCandidate,
   aFollower,
-  aHearingFollower,
+  aFollowerWithContact,
   aLeader,
   aPreCandidate,
   appendRequest,
   appendResponse,
-  aSuccessor,
+  aTransferCandidate,
   entries,
-  leading,
+  leaderRole,
   type PlainServer,
   preVoteRequest,
   preVoteResponse,
-  three,
+  threeServers,
   timeoutNow,
   voteRequest,
   voteResponse,
 } from './examples.ts'
 import { actions, on, receive } from './stepping.ts'
 
-test('an election timeout starts an election, on disk before the peers are asked', (t) => {
-  const ask = (dest: string) =>
+test('an election timeout persists the new term and vote, and then requests votes', (t) => {
+  const request = (dest: string) =>
     ({ _tag: 'Send', message: voteRequest({ source: 's1', dest, term: 1 }) }) as const
   t.deepEqual(on(aFollower(), { _tag: 'ElectionTimeout' }), {
     server: aCandidate(['s1'], { currentTerm: 1 }),
     effects: [
       { _tag: 'Persist', change: { currentTerm: 1, votedFor: 's1' } },
       { _tag: 'ResetElectionTimer' },
-      ask('s2'),
-      ask('s3'),
+      request('s2'),
+      request('s3'),
     ],
     labels: [
       { action: 'Timeout', i: 's1' },
@@ -60,17 +60,17 @@ test('bug 3: a higher term is adopted before its message is handled', (t) => {
   })
 })
 
-// Figure 2, leaders: a new leader is heard before anyone times out
-test('a candidate that wins speaks to all peers at once', (t) => {
+// Figure 2, "Leaders": send heartbeats upon election
+test('a new leader immediately sends heartbeats to all peers', (t) => {
   const m = voteResponse({ source: 's2' })
-  const hello = (dest: string) =>
+  const heartbeat = (dest: string) =>
     ({
       _tag: 'Send',
       message: appendRequest({ source: 's1', dest, prevLogIndex: 1, prevLogTerm: 1 }),
     }) as const
   t.deepEqual(on(aCandidate(['s1'], { currentTerm: 1, log: entries(1) }), receive(m)), {
     server: aLeader({ s2: 2, s3: 2 }, { s2: 0, s3: 0 }, { currentTerm: 1, log: entries(1) }),
-    effects: [hello('s2'), hello('s3')],
+    effects: [heartbeat('s2'), heartbeat('s3')],
     labels: [
       { action: 'HandleRequestVoteResponse', m },
       { action: 'BecomeLeader', i: 's1' },
@@ -80,7 +80,7 @@ test('a candidate that wins speaks to all peers at once', (t) => {
   })
 })
 
-test('a candidate that is refused asks nobody again before its timer fires', (t) => {
+test('a candidate does not resend its request after a denied vote', (t) => {
   const s = aCandidate(['s1'], { currentTerm: 1 })
   const m = voteResponse({ voteGranted: false })
   t.deepEqual(on(s, receive(m)), {
@@ -90,16 +90,16 @@ test('a candidate that is refused asks nobody again before its timer fires', (t)
   })
 })
 
-test('with LeaderNoOp the first message of a leader carries its no-op', (t) => {
+test('with LeaderNoOp, the first request from a new leader carries its no-op', (t) => {
   const { labels } = on(
     aCandidate(['s1'], { currentTerm: 1 }),
     receive(voteResponse()),
-    three({ LeaderNoOp: true }),
+    threeServers({ LeaderNoOp: true }),
   )
   t.deepEqual(labels.at(-1), { action: 'AppendEntries', i: 's1', j: 's3', n: 1 })
 })
 
-test('a cluster of one elects, commits and applies by itself in one step each', (t) => {
+test('a single server wins an election in one step, and commits and applies a command in another', (t) => {
   const alone = constantsOf(['s1'])
   const elected = on(aFollower(), { _tag: 'ElectionTimeout' }, alone)
   t.deepEqual(elected.server, aLeader({}, {}, { currentTerm: 1 }))
@@ -111,7 +111,7 @@ test('a cluster of one elects, commits and applies by itself in one step each', 
   t.is(server.lastApplied, 1)
 })
 
-test('a client request is on disk, then sent to all with what each peer lacks', (t) => {
+test('a leader persists a command, and then sends each peer its missing entries', (t) => {
   const s = aLeader(
     { s2: 3, s3: 1 },
     { s2: 2, s3: 0 },
@@ -129,12 +129,12 @@ test('a client request is on disk, then sent to all with what each peer lacks', 
   ])
 })
 
-test('a lone leader opens a session and executes its requests at once', (t) => {
+test('a single server registers a session and executes its request immediately', (t) => {
   const alone = constantsOf(['s1'], { options: ['ClientSessions'] })
   const elected = on(aFollower(), { _tag: 'ElectionTimeout' }, alone)
   const opened = on(elected.server, { _tag: 'RegisterClient' }, alone)
-  const asked: Event = { _tag: 'SessionRequest', clientId: 1, sequenceNum: 1, value: 'x' }
-  const executed = on(opened.server, asked, alone)
+  const sessionRequest: Event = { _tag: 'SessionRequest', clientId: 1, sequenceNum: 1, value: 'x' }
+  const executed = on(opened.server, sessionRequest, alone)
   t.deepEqual(opened.labels[0], { action: 'RegisterClient', i: 's1' })
   t.deepEqual(executed.labels, [
     { action: 'SessionRequest', i: 's1', c: 1, n: 1, v: 'x' },
@@ -147,7 +147,7 @@ test('a lone leader opens a session and executes its requests at once', (t) => {
   })
 })
 
-test('at a heartbeat a leader sends what is pending, up to the maximum of its policy', (t) => {
+test('on a heartbeat timeout, a leader sends each peer up to maxEntries missing entries', (t) => {
   const done = { commitIndex: 3, lastApplied: 3 }
   const s = aLeader(
     { s2: 4, s3: 1 },
@@ -155,7 +155,7 @@ test('at a heartbeat a leader sends what is pending, up to the maximum of its po
     { currentTerm: 1, log: entries(1, 1, 1), ...done },
   )
   t.deepEqual(
-    on(s, { _tag: 'HeartbeatTimeout' }, three(), { maxEntries: 2, maxPieces: 1 }).labels,
+    on(s, { _tag: 'HeartbeatTimeout' }, threeServers(), { maxEntries: 2, maxChunks: 1 }).labels,
     [
       { action: 'AppendEntries', i: 's1', j: 's2', n: 0 },
       { action: 'AppendEntries', i: 's1', j: 's3', n: 2 },
@@ -163,7 +163,7 @@ test('at a heartbeat a leader sends what is pending, up to the maximum of its po
   )
 })
 
-test('a response commits and applies what it can, and is answered with what the peer lacks', (t) => {
+test('after a successful response, a leader commits, applies, and sends the remaining entries', (t) => {
   const s = aLeader({ s2: 1, s3: 1 }, { s2: 0, s3: 0 }, { currentTerm: 1, log: entries(1, 1, 1) })
   const m = appendResponse({ matchIndex: 2 })
   const { server, labels, effects } = on(s, receive(m))
@@ -181,7 +181,7 @@ test('a response commits and applies what it can, and is answered with what the 
   t.is(server.commitIndex, 2)
 })
 
-test('a refusal is answered with an earlier entry', (t) => {
+test('after a rejection, a leader retries from an earlier entry', (t) => {
   const s = aLeader({ s2: 3, s3: 1 }, { s2: 0, s3: 0 }, { currentTerm: 1, log: entries(1, 1) })
   const m = appendResponse({ success: false })
   t.deepEqual(on(s, receive(m)).labels, [
@@ -190,7 +190,7 @@ test('a refusal is answered with an earlier entry', (t) => {
   ])
 })
 
-test('a response that leaves nothing to send, or is of an earlier term, is not answered', (t) => {
+test('a leader sends nothing after a response from a caught-up peer or an earlier term', (t) => {
   const log = entries(1, 1)
   const s = aLeader({ s2: 3, s3: 1 }, { s2: 2, s3: 0 }, { currentTerm: 2, log })
   const handled = (m: ReturnType<typeof appendResponse>) =>
@@ -201,21 +201,21 @@ test('a response that leaves nothing to send, or is of an earlier term, is not a
   ])
 })
 
-test('bug 18: the search for the commit index goes beyond entries of earlier terms', (t) => {
+test('bug 18: the search for a new commitIndex continues past entries from earlier terms', (t) => {
   const log = entries(1, 2, 4, 4)
   const s = aLeader({ s2: 5, s3: 1 }, { s2: 1, s3: 0 }, { currentTerm: 4, log })
   const m = appendResponse({ term: 4, matchIndex: 3 })
   t.is(on(s, receive(m)).server.commitIndex, 3)
 })
 
-test('bug 17: a majority that has only entries of earlier terms commits none', (t) => {
+test('bug 17: a leader commits nothing while a majority stores only entries from earlier terms', (t) => {
   const log = entries(1, 2, 4)
   const s = aLeader({ s2: 3, s3: 1 }, { s2: 0, s3: 0 }, { currentTerm: 4, log })
   const m = appendResponse({ term: 4, matchIndex: 2 })
   t.is(on(s, receive(m)).server.commitIndex, 0)
 })
 
-test('an event that does not concern the server changes nothing and has no labels', (t) => {
+test('an event that does not apply to the server changes nothing and takes no action', (t) => {
   const follower = aFollower({ currentTerm: 1, log: entries(1), commitIndex: 1 })
   const leader = aLeader({ s2: 2, s3: 1 }, { s2: 1, s3: 0 }, { currentTerm: 1, log: entries(1) })
   const idle: readonly (readonly [PlainServer, Event])[] = [
@@ -237,16 +237,16 @@ test('an event that does not concern the server changes nothing and has no label
   })
 })
 
-test('a rule put in the place of another is the one that runs', (t) => {
+test('step uses an overriding rule instead of the default one', (t) => {
   const rules = { Timeout: () => none }
   t.deepEqual(
-    on(aFollower(), { _tag: 'ElectionTimeout' }, three(), defaultPolicy, rules).labels,
+    on(aFollower(), { _tag: 'ElectionTimeout' }, threeServers(), defaultPolicy, rules).labels,
     [],
   )
 })
 
-test('with PreVote an election timeout asks for pre-votes, and asks again if it comes again', (t) => {
-  const constants = three({ PreVote: true })
+test('with PreVote, every election timeout requests pre-votes', (t) => {
+  const constants = threeServers({ PreVote: true })
   const outcome = {
     server: aPreCandidate(['s1'], { currentTerm: 1 }),
     effects: [
@@ -261,13 +261,13 @@ test('with PreVote an election timeout asks for pre-votes, and asks again if it 
     ],
   }
   t.deepEqual(on(aFollower({ currentTerm: 1 }), { _tag: 'ElectionTimeout' }, constants), outcome)
-  const asking = aPreCandidate(['s1', 's2'], { currentTerm: 1 })
-  t.deepEqual(on(asking, { _tag: 'ElectionTimeout' }, constants), outcome)
+  const preCandidate = aPreCandidate(['s1', 's2'], { currentTerm: 1 })
+  t.deepEqual(on(preCandidate, { _tag: 'ElectionTimeout' }, constants), outcome)
 })
 
-test('an election timeout is longer than contact with a leader lasts', (t) => {
-  const constants = three({ CheckQuorum: true })
-  const s = aHearingFollower({ currentTerm: 1 })
+test('an election timeout expires leader contact before it starts an election', (t) => {
+  const constants = threeServers({ CheckQuorum: true })
+  const s = aFollowerWithContact({ currentTerm: 1 })
   t.deepEqual(actions(on(s, { _tag: 'ElectionTimeout' }, constants)), [
     'LeaderContactLapsed',
     'Timeout',
@@ -281,8 +281,8 @@ test('an election timeout is longer than contact with a leader lasts', (t) => {
   })
 })
 
-test('a pre-candidate that would win asks for votes at once, one that would not asks nobody', (t) => {
-  const constants = three({ PreVote: true })
+test('a pre-candidate requests votes as soon as it wins the pre-vote, but not after a denial', (t) => {
+  const constants = threeServers({ PreVote: true })
   const s = aPreCandidate(['s1'], { currentTerm: 1 })
   t.deepEqual(actions(on(s, receive(preVoteResponse({ term: 2 })), constants)), [
     'HandlePreVoteResponse',
@@ -290,11 +290,11 @@ test('a pre-candidate that would win asks for votes at once, one that would not 
     'RequestVote',
     'RequestVote',
   ])
-  const refusal = preVoteResponse({ voteGranted: false })
-  t.deepEqual(actions(on(s, receive(refusal), constants)), ['HandlePreVoteResponse'])
+  const denial = preVoteResponse({ voteGranted: false })
+  t.deepEqual(actions(on(s, receive(denial), constants)), ['HandlePreVoteResponse'])
 })
 
-test('bug 9: asked for a pre-vote of a later term, a server answers in its own', (t) => {
+test('bug 9: a server grants a pre-vote for a higher term and stays in its own term', (t) => {
   const m = preVoteRequest({ term: 5 })
   t.deepEqual(on(aFollower({ currentTerm: 1 }), receive(m)), {
     server: aFollower({ currentTerm: 1 }),
@@ -303,77 +303,77 @@ test('bug 9: asked for a pre-vote of a later term, a server answers in its own',
   })
 })
 
-test('bug 39: a request that is disregarded is handled, without a trace', (t) => {
-  const s = aHearingFollower({ currentTerm: 1 })
+test('bug 39: step consumes a disregarded RequestVote request with no effects', (t) => {
+  const s = aFollowerWithContact({ currentTerm: 1 })
   const m = voteRequest({ term: 2 })
-  t.deepEqual(on(s, receive(m), three({ CheckQuorum: true })), {
+  t.deepEqual(on(s, receive(m), threeServers({ CheckQuorum: true })), {
     server: s,
     effects: [],
     labels: [{ action: 'HandleRequestVoteRequest', m }],
   })
 })
 
-test('a leader without a quorum’s answers steps down, and sends nothing more', (t) => {
+test('on a QuorumContactTimeout, a leader steps down and sends nothing', (t) => {
   const s = aLeader({ s2: 1, s3: 1 }, { s2: 0, s3: 0 }, { currentTerm: 1 })
-  t.deepEqual(on(s, { _tag: 'QuorumContactTimeout' }, three({ CheckQuorum: true })), {
+  t.deepEqual(on(s, { _tag: 'QuorumContactTimeout' }, threeServers({ CheckQuorum: true })), {
     server: aFollower({ currentTerm: 1, votedFor: 's1' }),
     effects: [],
     labels: [{ action: 'QuorumContactLapsed', i: 's1' }],
   })
 })
 
-const transfers = three({ LeadershipTransfer: true })
-const handingOver = (match: number, transferTarget: string | null = 's2'): PlainServer => ({
+const transfers = threeServers({ LeadershipTransfer: true })
+const transferring = (match: number, transferTarget: string | null = 's2'): PlainServer => ({
   ...aLeader({}, {}, { currentTerm: 1, log: entries(1, 1), commitIndex: 2, lastApplied: 2 }),
-  role: leading({
+  role: leaderRole({
     nextIndex: { s2: match + 1, s3: 3 },
     matchIndex: { s2: match, s3: 2 },
     transferTarget,
   }),
 })
 
-test('a target that is up to date is told to take over at once', (t) => {
+test('a leader sends TimeoutNow immediately if the transfer target is caught up', (t) => {
   const event: Event = { _tag: 'TransferLeadership', to: 's2' }
-  t.deepEqual(on(handingOver(2, null), event, transfers), {
-    server: handingOver(2),
+  t.deepEqual(on(transferring(2, null), event, transfers), {
+    server: transferring(2),
     effects: [{ _tag: 'Send', message: timeoutNow({ source: 's1', dest: 's2' }) }],
     labels: [
       { action: 'TransferLeadership', i: 's1', j: 's2' },
       { action: 'TimeoutNow', i: 's1' },
     ],
   })
-  t.deepEqual(actions(on(handingOver(1, null), event, transfers)), ['TransferLeadership'])
+  t.deepEqual(actions(on(transferring(1, null), event, transfers)), ['TransferLeadership'])
 })
 
-test('a target that lags is told as soon as it is up to date, and once for each step nearer', (t) => {
-  const told = (s: PlainServer, m: ReturnType<typeof appendResponse>) =>
+test('a leader sends TimeoutNow when a lagging target catches up, but not on a duplicate response', (t) => {
+  const deliver = (s: PlainServer, m: ReturnType<typeof appendResponse>) =>
     actions(on(s, receive(m), transfers))
-  t.deepEqual(told(handingOver(1), appendResponse({ matchIndex: 2 })), [
+  t.deepEqual(deliver(transferring(1), appendResponse({ matchIndex: 2 })), [
     'HandleAppendEntriesResponse',
     'TimeoutNow',
   ])
-  t.deepEqual(told(handingOver(0), appendResponse({ matchIndex: 1 })), [
+  t.deepEqual(deliver(transferring(0), appendResponse({ matchIndex: 1 })), [
     'HandleAppendEntriesResponse',
     'AppendEntries',
   ])
-  t.deepEqual(told(handingOver(2), appendResponse({ matchIndex: 2 })), [
+  t.deepEqual(deliver(transferring(2), appendResponse({ matchIndex: 2 })), [
     'HandleAppendEntriesResponse',
   ])
 })
 
-test('a transfer that takes too long is given up', (t) => {
-  t.deepEqual(on(handingOver(1), { _tag: 'TransferTimeout' }, transfers), {
-    server: handingOver(1, null),
+test('a TransferTimeout aborts the leadership transfer', (t) => {
+  t.deepEqual(on(transferring(1), { _tag: 'TransferTimeout' }, transfers), {
+    server: transferring(1, null),
     effects: [],
     labels: [{ action: 'AbortTransfer', i: 's1' }],
   })
 })
 
-test('bug 40: whoever is told to take over asks for votes at once, even if it is a candidate', (t) => {
-  const after = aSuccessor(['s1'], { currentTerm: 2 })
-  const told = (s: PlainServer) => on(s, receive(timeoutNow()), transfers)
-  t.deepEqual(told(aFollower({ currentTerm: 1 })).server, after)
+test('bug 40: a follower or candidate that receives TimeoutNow requests votes immediately', (t) => {
+  const after = aTransferCandidate(['s1'], { currentTerm: 2 })
+  const deliver = (s: PlainServer) => on(s, receive(timeoutNow()), transfers)
+  t.deepEqual(deliver(aFollower({ currentTerm: 1 })).server, after)
   ;[aFollower({ currentTerm: 1 }), aCandidate(['s1', 's3'], { currentTerm: 1 })].forEach((s) => {
-    t.deepEqual(actions(told(s)), ['HandleTimeoutNowRequest', 'RequestVote', 'RequestVote'])
+    t.deepEqual(actions(deliver(s)), ['HandleTimeoutNowRequest', 'RequestVote', 'RequestVote'])
   })
 })

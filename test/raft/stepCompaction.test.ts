@@ -1,4 +1,4 @@
-/** Section 7 by whole steps: when a snapshot is taken, and what a leader sends of it. */
+/** Tests how `step` takes snapshots and sends them to followers (§7). */
 import test from 'ava'
 import { stable } from '../../src/raft/Configuration.ts'
 import type { InstallSnapshotResponse } from '../../src/raft/Message.ts'
@@ -8,16 +8,19 @@ import {
   aLeader,
   appendResponse,
   entries,
-  leading,
+  leaderRole,
   type PlainServer,
-  three,
+  threeServers,
 } from './examples.ts'
 import { on, receive } from './stepping.ts'
 
-const compacting = three({ Compaction: true })
+const compacting = threeServers({ Compaction: true })
 const machine = { state: 'x', sessions: [] }
 
-/** A leader whose snapshot covers one of its two entries, both applied, which s2 has. */
+/**
+ * Returns a leader with two applied entries, the first of which is compacted. s2 has both entries.
+ * `nextOfS3` and `offset` are the nextIndex and snapshotOffset for s3.
+ */
 const sending = (
   nextOfS3: number,
   offset: number,
@@ -35,7 +38,7 @@ const sending = (
   commitIndex: 2,
   lastApplied: 2,
   machine,
-  role: leading({
+  role: leaderRole({
     nextIndex: { s2: 3, s3: nextOfS3 },
     matchIndex: { s2: 2, s3: 0 },
     snapshotOffset: { s2: 0, s3: offset },
@@ -43,54 +46,54 @@ const sending = (
   ...fields,
 })
 
-const ofTheSnapshot = { action: 'InstallSnapshot', i: 's1', j: 's3', n: 1 } as const
+const sendChunk = { action: 'InstallSnapshot', i: 's1', j: 's3', n: 1 } as const
 
-test('a server takes a snapshot when it is told to', (t) => {
+test('a TakeSnapshot event compacts the log', (t) => {
   const applied = { currentTerm: 1, log: entries(1), commitIndex: 1, lastApplied: 1 }
   const { labels, server } = on(aFollower(applied), { _tag: 'TakeSnapshot' }, compacting)
   t.deepEqual(labels, [{ action: 'TakeSnapshot', i: 's1' }])
   t.deepEqual(server.log, [])
 })
 
-test('a leader sends its snapshot piece by piece, and entries behind it', (t) => {
+test('a leader sends its snapshot chunk by chunk, and then the entries after it', (t) => {
   const begun = on(sending(1, 0), { _tag: 'HeartbeatTimeout' }, compacting)
-  t.deepEqual(begun.labels, [{ action: 'AppendEntries', i: 's1', j: 's2', n: 0 }, ofTheSnapshot])
-  const answers = { type: 'InstallSnapshotResponse', source: 's3', dest: 's1', term: 1 } as const
+  t.deepEqual(begun.labels, [{ action: 'AppendEntries', i: 's1', j: 's2', n: 0 }, sendChunk])
+  const envelope = { type: 'InstallSnapshotResponse', source: 's3', dest: 's1', term: 1 } as const
   const first: InstallSnapshotResponse = {
-    ...answers,
+    ...envelope,
     lastIncludedIndex: 1,
     offset: 1,
     done: false,
   }
   const next = on(begun.server, receive(first), compacting)
-  t.deepEqual(next.labels.slice(1), [ofTheSnapshot])
-  // Once more, it tells nothing new, so nothing is sent.
+  t.deepEqual(next.labels.slice(1), [sendChunk])
+  // A duplicate response does not advance the offset, so the leader sends nothing.
   const again = on(next.server, receive(first), compacting)
   t.is(again.labels.length, 1)
-  const last: InstallSnapshotResponse = { ...answers, lastIncludedIndex: 1, offset: 0, done: true }
-  const behind = on(next.server, receive(last), compacting)
-  t.deepEqual(behind.labels.slice(1), [{ action: 'AppendEntries', i: 's1', j: 's3', n: 1 }])
+  const last: InstallSnapshotResponse = { ...envelope, lastIncludedIndex: 1, offset: 0, done: true }
+  const afterInstall = on(next.server, receive(last), compacting)
+  t.deepEqual(afterInstall.labels.slice(1), [{ action: 'AppendEntries', i: 's1', j: 's3', n: 1 }])
 })
 
-test('a leader that is refused for what it has discarded sends its snapshot at once', (t) => {
-  const refusal = appendResponse({ source: 's3', success: false, conflictIndex: 1 })
-  const { labels } = on(sending(3, 0), receive(refusal), compacting)
-  t.deepEqual(labels.slice(1), [ofTheSnapshot])
+test('a leader sends its snapshot immediately if a rejection points to a compacted entry', (t) => {
+  const rejection = appendResponse({ source: 's3', success: false, conflictIndex: 1 })
+  const { labels } = on(sending(3, 0), receive(rejection), compacting)
+  t.deepEqual(labels.slice(1), [sendChunk])
 })
 
-test('a leader that takes another snapshot while it sends one begins at once to send that', (t) => {
+test('a leader that takes a new snapshot during a transfer immediately starts sending it', (t) => {
   const { labels, server } = on(sending(1, 1), { _tag: 'TakeSnapshot' }, compacting)
-  t.deepEqual(labels, [{ action: 'TakeSnapshot', i: 's1' }, ofTheSnapshot])
+  t.deepEqual(labels, [{ action: 'TakeSnapshot', i: 's1' }, sendChunk])
   t.is(server.snapshot?.lastIncludedIndex, 2)
 })
 
-test('as many pieces go in one message as the policy allows and there are', (t) => {
-  const pieces = (maxPieces: number, offset: number) =>
+test('an InstallSnapshot request carries the remaining chunks, up to maxChunks', (t) => {
+  const chunkCounts = (maxChunks: number, offset: number) =>
     on(sending(1, offset), { _tag: 'HeartbeatTimeout' }, compacting, {
       ...defaultPolicy,
-      maxPieces,
+      maxChunks,
     }).labels.flatMap((label) => (label.action === 'InstallSnapshot' ? [label.n] : []))
-  t.deepEqual(pieces(1, 0), [1])
-  t.deepEqual(pieces(8, 0), [2])
-  t.deepEqual(pieces(8, 1), [1])
+  t.deepEqual(chunkCounts(1, 0), [1])
+  t.deepEqual(chunkCounts(8, 0), [2])
+  t.deepEqual(chunkCounts(8, 1), [1])
 })

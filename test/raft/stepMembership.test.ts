@@ -2,16 +2,24 @@ import test from 'ava'
 import { stable } from '../../src/raft/Configuration.ts'
 import type { Event } from '../../src/raft/Event.ts'
 import { type Constants, constantsOf } from '../../src/raft/Server.ts'
-import { aLeader, appendResponse, change, entries, joint, three, withLearners } from './examples.ts'
+import {
+  aLeader,
+  appendResponse,
+  configurationEntry,
+  entries,
+  joint,
+  threeServers,
+  withLearners,
+} from './examples.ts'
 import { actions, on, receive } from './stepping.ts'
 
 const changing = (options: Partial<Constants['options']>): Constants => ({
   ...constantsOf(['s1', 's2', 's3'], { initialVoters: ['s1', 's2'] }),
-  options: { ...three(options).options },
+  options: { ...threeServers(options).options },
 })
 
-test('bug 36: when C-old,new is committed, C-new follows in the same step, and goes to its members', (t) => {
-  const log = [change(1, joint(['s1', 's2'], ['s1', 's3']))]
+test('bug 36: the step that commits C-old,new also appends C-new and sends it to its members', (t) => {
+  const log = [configurationEntry(1, joint(['s1', 's2'], ['s1', 's3']))]
   const s = aLeader({ s2: 2, s3: 1 }, { s2: 1, s3: 0 }, { currentTerm: 1, log })
   const m = appendResponse({ source: 's3', matchIndex: 1 })
   const outcome = on(s, receive(m), changing({ JointConsensus: true }))
@@ -22,11 +30,11 @@ test('bug 36: when C-old,new is committed, C-new follows in the same step, and g
     { action: 'ApplyEntry', i: 's1' },
     { action: 'AppendEntries', i: 's1', j: 's3', n: 1 },
   ])
-  t.deepEqual(outcome.server.log, [...log, change(1, stable(['s1', 's3']))])
+  t.deepEqual(outcome.server.log, [...log, configurationEntry(1, stable(['s1', 's3']))])
 })
 
-test('bug 38: a leader without a vote steps down in the step that commits the configuration', (t) => {
-  const log = [change(1, stable(['s2', 's3']))]
+test('bug 38: a removed leader steps down in the step that commits its removal', (t) => {
+  const log = [configurationEntry(1, stable(['s2', 's3']))]
   const s = aLeader({ s2: 2, s3: 1 }, { s2: 1, s3: 0 }, { currentTerm: 1, log })
   const m = appendResponse({ source: 's3', matchIndex: 1 })
   t.deepEqual(actions(on(s, receive(m), changing({ JointConsensus: true }))), [
@@ -37,7 +45,7 @@ test('bug 38: a leader without a vote steps down in the step that commits the co
   ])
 })
 
-test('a change by an administrator goes to all members, the new one among them', (t) => {
+test('a leader sends a new configuration to all of its members, including a new one', (t) => {
   const s = aLeader(
     { s2: 2, s3: 1 },
     { s2: 1, s3: 0 },
@@ -66,8 +74,8 @@ test('a change by an administrator goes to all members, the new one among them',
   ])
 })
 
-test('a learner can leave, and a round begin, and neither is sent to others than members', (t) => {
-  const log = [change(1, withLearners(stable(['s1']), 's3'))]
+test('StartRound sends nothing, and RemoveLearner sends nothing to the removed learner', (t) => {
+  const log = [configurationEntry(1, withLearners(stable(['s1']), 's3'))]
   const s = aLeader(
     { s2: 1, s3: 2 },
     { s2: 0, s3: 1 },
@@ -89,7 +97,7 @@ test('a learner can leave, and a round begin, and neither is sent to others than
   ])
 })
 
-test('a change that names no server, or one that nobody knows, is not taken', (t) => {
+test('a membership change with no voters or with an unknown server is ignored', (t) => {
   const s = aLeader(
     { s2: 1, s3: 1 },
     { s2: 0, s3: 0 },

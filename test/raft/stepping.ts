@@ -1,16 +1,16 @@
-/** A step at a server that is frozen through and through, to write equations with. */
+/** Test helpers that run `step` on deeply frozen inputs. */
 import type { Label, Rules } from '../../src/raft/Actions.ts'
 import type { Event } from '../../src/raft/Event.ts'
 import type { Message } from '../../src/raft/Message.ts'
 import type { Constants } from '../../src/raft/Server.ts'
 import { defaultPolicy, type Policy, step } from '../../src/raft/step.ts'
 import { deepFreeze } from './deepFreeze.ts'
-import { fromPlain, type PlainServer, three, toPlain } from './examples.ts'
+import { fromPlain, type PlainServer, threeServers, toPlain } from './examples.ts'
 
 export const on = (
   server: PlainServer,
   event: Event,
-  constants: Constants = three(),
+  constants: Constants = threeServers(),
   policy: Policy = defaultPolicy,
   rules: Rules = {},
 ) => {
@@ -29,6 +29,6 @@ export const receive = (message: Message): Event => ({
   message,
 })
 
-/** The names of the actions that a step took, in order. */
+/** Returns the names of the actions that a step took, in order. */
 export const actions = ({ labels }: { readonly labels: readonly Label[] }): readonly string[] =>
   labels.map(({ action }) => action)

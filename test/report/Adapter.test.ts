@@ -1,24 +1,29 @@
 import test from 'ava'
-import { totalOf } from '../../src/adapter/Total.ts'
-import { drivenToJson, showDriven } from '../../src/report/Adapter.ts'
+import { sumReports } from '../../src/adapter/Total.ts'
+import { adapterResultsToJson, showAdapterResults } from '../../src/report/Adapter.ts'
 
 const undecided = {
   options: [],
-  total: totalOf([]),
+  total: sumReports([]),
   declined: [],
   ended: {
     name: 'seed 3',
-    ending: { verdict: 'undecided', server: 's1', line: 12, limit: '1000 states of one server' },
+    ending: {
+      verdict: 'undecided',
+      server: 's1',
+      line: 12,
+      limit: 'reached the limit of 1000 states',
+    },
     asked: '{"event":{}}',
     answered: '{"state":{}}',
   },
 } as const
 
-test('a run in which a limit was reached is undecided, at its event', (t) => {
-  t.deepEqual(showDriven(undecided).slice(0, 3), [
-    'seed 3: undecided at event 11, the limit of 1000 states of one server was reached',
-    '  asked:    {"event":{}}',
-    '  answered: {"state":{}}',
+test('an adapter run that reaches a limit is reported as inconclusive, with the event number', (t) => {
+  t.deepEqual(showAdapterResults(undecided).slice(0, 3), [
+    'seed 3: undecided at event 11: reached the limit of 1000 states',
+    '  last request:  {"event":{}}',
+    '  last response: {"state":{}}',
   ])
-  t.like(drivenToJson(undecided), { run: 'seed 3', verdict: 'undecided', options: [] })
+  t.like(adapterResultsToJson(undecided), { run: 'seed 3', verdict: 'undecided', options: [] })
 })

@@ -1,9 +1,9 @@
 import test from 'ava'
 import type { Divergence, Reason } from '../../src/check/reasons/Divergence.ts'
 import { checkedTraceToJson, showCheckedTrace, type CheckedTrace } from '../../src/report/Check.ts'
-import { printed } from '../../src/report/Printed.ts'
+import { sanitizeLines } from '../../src/report/Printed.ts'
 
-const shown = (trace: CheckedTrace): string => printed(showCheckedTrace(trace))
+const shown = (trace: CheckedTrace): string => sanitizeLines(showCheckedTrace(trace))
 
 const coverage = {
   actions: { Timeout: 2 },
@@ -37,41 +37,50 @@ const REPORT = `
   evaluated       ElectionSafety 1
   not evaluated   LogMatching`
 
-const COSTS = '  0 messages sent, 0 bytes each; 1,000 lines/s\n'
+const STATISTICS = '  0 messages tracked, 0 bytes each; 1,000 lines/s\n'
 
-test('a trace that conforms says what was compared and what never was', (t) => {
-  t.is(shown(trace), `run.ndjson: conforms, 2 events${REPORT}\n${COSTS}`)
+test('the report for a conforming trace lists the compared and unobserved fields', (t) => {
+  t.is(shown(trace), `run.ndjson: conforms, 2 events${REPORT}\n${STATISTICS}`)
 })
 
-test('where no property was evaluated, only that is said', (t) => {
+test('the report omits the evaluated row if no property was evaluated', (t) => {
   const properties = { ElectionSafety: 0, LogMatching: 0 }
   const text = shown({ ...trace, report: { ...trace.report, properties } })
   t.true(text.includes('all fields\n  not evaluated   ElectionSafety, LogMatching\n'))
 })
 
-test('a verdict names the options under which it holds', (t) => {
-  const says = (...options: readonly string[]) => shown({ ...trace, options }).split('\n')[0]
-  t.is(says('PreVote'), 'run.ndjson: conforms, 2 events, with the option PreVote')
+test('the verdict names the Raft options that it assumes', (t) => {
+  const headline = (...options: readonly string[]) => shown({ ...trace, options }).split('\n')[0]
+  t.is(headline('PreVote'), 'run.ndjson: conforms, 2 events, with the option PreVote')
   t.is(
-    says('LeaderNoOp', 'ConflictHint'),
+    headline('LeaderNoOp', 'ConflictHint'),
     'run.ndjson: conforms, 2 events, with the options LeaderNoOp, ConflictHint',
   )
 })
 
-test('what a run leaves open is told, where it conforms', (t) => {
+test('only a conforming verdict lists the aspects that were not checked', (t) => {
   const options = ['Compaction', 'LeaseRead']
   const actions = { Restart: 1, ServeLeaseRead: 2 }
   const report = { ...trace.report, coverage: { ...coverage, actions } }
-  const openIn = (told: Partial<CheckedTrace>): number =>
-    shown({ ...trace, report, ...told }).split('not judged').length - 1
-  t.is(openIn({ options }), 3)
-  t.is(openIn({}), 1)
-  t.is(openIn({ options, verdict: { verdict: 'undecided', server: 's1', line: 2, limit: '' } }), 0)
+  const countUnchecked = (overrides: Partial<CheckedTrace>): number =>
+    shown({ ...trace, report, ...overrides }).split('not checked').length - 1
+  t.is(countUnchecked({ options }), 3)
+  t.is(countUnchecked({}), 1)
+  t.is(
+    countUnchecked({
+      options,
+      verdict: { verdict: 'undecided', server: 's1', line: 2, limit: '' },
+    }),
+    0,
+  )
   const fields = { 'state.heardFromLeader': 1 }
-  t.is(openIn({ options, report: { ...report, coverage: { ...coverage, actions, fields } } }), 2)
+  t.is(
+    countUnchecked({ options, report: { ...report, coverage: { ...coverage, actions, fields } } }),
+    2,
+  )
 })
 
-test('messages without a known send, and a line that was cut off, are told', (t) => {
+test('the report mentions messages sent before the trace and an incomplete last line', (t) => {
   const text = shown({
     ...trace,
     tornLine: 4,
@@ -79,18 +88,23 @@ test('messages without a known send, and a line that was cut off, are told', (t)
   })
   t.true(
     text.endsWith(`
-  3 messages received without a known send
-  line 4 is cut off and was left out
-  2 messages sent, 64 bytes each; 1,000 lines/s
+  3 received messages assumed to have been sent before the trace began
+  line 4 is incomplete and was ignored
+  2 messages tracked, 64 bytes each; 1,000 lines/s
 `),
   )
 })
 
-test('a limit is undecided and is named', (t) => {
-  const verdict = { verdict: 'undecided', server: 's1', line: 7, limit: '10 states' } as const
+test('an inconclusive verdict names the limit that was reached', (t) => {
+  const verdict = {
+    verdict: 'undecided',
+    server: 's1',
+    line: 7,
+    limit: 'reached the limit of 10 states',
+  } as const
   t.regex(
     shown({ ...trace, verdict }),
-    /^run\.ndjson:7: undecided, the limit of 10 states was reached\n/,
+    /^run\.ndjson:7: undecided: reached the limit of 10 states\n/,
   )
 })
 
@@ -111,24 +125,24 @@ const diverging = (given: Partial<Divergence>): CheckedTrace => ({
 
 const explained = (reason: Reason): string => shown(diverging({ reasons: [reason] }))
 
-test('a divergence is a line, an event, a server and its state before', (t) => {
+test('a divergence shows the line, the event, the server, and the prior state', (t) => {
   t.true(
     shown(diverging({})).startsWith(`\
 run.ndjson:3: differs from the paper at event 1,002, on server s1
-  The state of s1 before the line:
+  State of s1 before this line:
       currentTerm = 1${REPORT}`),
   )
 })
 
-test('of a state that is one of several that fit, or of none at all, no more is said', (t) => {
+test('a divergence shows the number of possible prior states, and no state for the header', (t) => {
   t.regex(
     shown(diverging({ fitting: 1_000 })),
-    /\n {2}The state of s1 before the line, one of 1,000 that fit:\n {6}currentTerm = 1\n/,
+    /\n {2}State of s1 before this line \(one of 1,000 possible states\):\n {6}currentTerm = 1\n/,
   )
-  t.notRegex(shown(diverging({ event: 0, before: [], fitting: 0 })), /The state of s1/)
+  t.notRegex(shown(diverging({ event: 0, before: [], fitting: 0 })), /State of s1/)
 })
 
-test('of the state before, what is as at the start is counted, but for what all want to know', (t) => {
+test('variables at their initial values are counted, except for those that are always shown', (t) => {
   const before = [
     ['role', '"Follower"'],
     ['nextIndex', '1'],
@@ -138,20 +152,20 @@ test('of the state before, what is as at the start is counted, but for what all 
     shown(diverging({ before, asAtStart: ['role', 'readIndex'] })).includes(`
       role = "Follower"
       nextIndex = 1
-      and 1 variable as at the start
+      (1 other variable at its initial value)
 `),
   )
 })
 
-test('a broken property is named, with the line that it depends on if there is one', (t) => {
-  const property = { property: 'ElectionSafety', because: 'two lead term 1' } as const
+test('a violated property is shown with the earlier line that it conflicts with', (t) => {
+  const property = { property: 'ElectionSafety', because: 'term 1 has two leaders' } as const
   t.regex(
     shown(diverging({ property })),
-    /: breaks ElectionSafety at event .*\n {2}two lead term 1\.\n/,
+    /: breaks ElectionSafety at event .*\n {2}term 1 has two leaders\.\n/,
   )
   t.regex(
     shown(diverging({ property: { ...property, earlier: { server: 's2', line: 2 } } })),
-    /\n {2}two lead term 1 \(line 2, of s2\)\.\n/,
+    /\n {2}term 1 has two leaders \(see line 2, server s2\)\.\n/,
   )
 })
 
@@ -176,21 +190,21 @@ const reasons: readonly (readonly [Reason, string])[] = [
     `  Restart("s1") is not enabled:
       spec/Restart.tla:9:6: x = 1 is false (section 5.5 of the paper)
         x = 2
-      spec/Restart.tla:9:6: x[1] is not a function (section 5.5 of the paper)
+      spec/Restart.tla:9:6: x[1] cannot be evaluated: not a function (section 5.5 of the paper)
 `,
   ],
   [
     { _tag: 'NeverSent', message },
-    `  The message received was never sent:
+    `  The received message was never sent:
       ${MESSAGE}
-  If it was: is a line of its sender missing, or written too late?
+  If the message was sent, the sender's trace line may be missing or logged too late.
 `,
   ],
   [
     { _tag: 'NeverSent', message, differences },
-    `  The message received was never sent:
+    `  The received message was never sent:
       ${MESSAGE}
-  What s1 could send so far differs from it:
+  The closest message that s1 could have sent differs in these fields:
       currentTerm: expected 1, observed 2
 `,
   ],
@@ -199,27 +213,27 @@ const reasons: readonly (readonly [Reason, string])[] = [
       _tag: 'Circle',
       waits: [{ ...wait, wasSent: false, reasons: [], sentAt: { server: 's1', line: 4 } }],
     },
-    `  No server can go on, since each of these lines waits for another:
-      s2 received at its line 2 what s1 sends at its line 4, after its line 3:
+    `  The files cannot be merged because these lines depend on each other in a cycle:
+      Line 2 of s2 receives a message that s1 sends only at its line 4, but it is blocked at its line 3:
         ${MESSAGE}
 `,
   ],
   [
     { _tag: 'Circle', waits: [{ ...wait, wasSent: true, reasons: [other] }] },
-    `  No server can go on, since each of these lines waits for another:
-      s2 received at its line 2 what s1 had sent, but that does not explain the line:
+    `  The files cannot be merged because these lines depend on each other in a cycle:
+      Line 2 of s2 receives a message that s1 has already sent, but the line still does not match:
         ${MESSAGE}
-        Without any action the state differs:
+        The logged state does not match the specification if no action is taken:
             currentTerm: expected 1, observed 2
 `,
   ],
   [
     { _tag: 'NotAddressed', message },
-    `  The message received is to another server:\n      ${MESSAGE}\n`,
+    `  The received message is addressed to a different server:\n      ${MESSAGE}\n`,
   ],
   [
     { _tag: 'NotHandled', actions: ['Timeout', 'Restart'], message },
-    `  The line received a message, but Timeout, Restart does not handle it:\n      ${MESSAGE}\n`,
+    `  The received message is not handled by Timeout or Restart:\n      ${MESSAGE}\n`,
   ],
   [
     {
@@ -230,36 +244,36 @@ const reasons: readonly (readonly [Reason, string])[] = [
       message: '[term |-> 1]',
       differences,
     },
-    `  RequestVote sends what the line does not have:
+    `  The line does not match the message that RequestVote sends in the specification:
       [term |-> 1]
       currentTerm: expected 1, observed 2
 `,
   ],
   [
     { _tag: 'SendsMore', actions: [], observed: [message] },
-    `  Nothing enabled here sends:\n      ${MESSAGE}\n`,
+    `  The line shows messages that no enabled action sends:\n      ${MESSAGE}\n`,
   ],
   [
     { _tag: 'SendsMore', actions: ['Timeout'], observed: [message] },
-    `  Nothing enabled after Timeout sends:\n      ${MESSAGE}\n`,
+    `  The line shows messages that no enabled action sends after Timeout:\n      ${MESSAGE}\n`,
   ],
   [
     { _tag: 'OtherState', actions: [], differences },
-    '  Without any action the state differs:\n      currentTerm: expected 1, observed 2\n',
+    '  The logged state does not match the specification if no action is taken:\n      currentTerm: expected 1, observed 2\n',
   ],
   [
     { _tag: 'OtherState', actions: ['Timeout'], differences },
-    '  After Timeout the state differs:\n      currentTerm: expected 1, observed 2\n',
+    '  The logged state does not match the specification after Timeout:\n      currentTerm: expected 1, observed 2\n',
   ],
 ]
 
 for (const [k, [reason, expected]] of reasons.entries())
-  test(`reason ${k + 1}, ${reason._tag}, is said in words`, (t) => {
-    const behindTheRule = explained(reason).replace(/ {2}Figure 2: .*\n/, '')
-    t.true(behindTheRule.includes(`on server s1\n${expected}  The state of s1`))
+  test(`the report explains reason ${k + 1} (${reason._tag})`, (t) => {
+    const withoutRule = explained(reason).replace(/ {2}Figure 2: .*\n/, '')
+    t.true(withoutRule.includes(`on server s1\n${expected}  State of s1`))
   })
 
-test('as data: verdict, options and report in one record', (t) => {
+test('the JSON output combines the verdict, options, and statistics in one object', (t) => {
   t.like(checkedTraceToJson(diverging({})), {
     file: 'run.ndjson',
     verdict: 'diverges',

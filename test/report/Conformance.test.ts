@@ -1,16 +1,17 @@
 import test from 'ava'
 import type { ConformResult } from '../../src/conform/transitions/conform.ts'
-import type { Difference } from '../../src/conform/transitions/Difference.ts'
+import type { ConformMismatch } from '../../src/conform/transitions/Difference.ts'
 import {
   conformanceToJson,
-  holds,
+  isPassing,
   showConformance,
-  showDifference,
-  type Conformance,
+  showConformMismatch,
+  type ConformanceReport,
 } from '../../src/report/Conformance.ts'
-import { printed } from '../../src/report/Printed.ts'
+import { sanitizeLines } from '../../src/report/Printed.ts'
 
-const shown = (conformance: Conformance): string => printed(showConformance(conformance))
+const shown = (conformance: ConformanceReport): string =>
+  sanitizeLines(showConformance(conformance))
 
 const result: ConformResult = {
   model: 'Small',
@@ -29,15 +30,15 @@ const result: ConformResult = {
   steps: { compared: 4, run: 4, labels: 9 },
 }
 
-const conformance: Conformance = {
+const conformance: ConformanceReport = {
   models: [{ result, seconds: 1.5, failures: [] }],
   never: [],
   seconds: 1.5,
   workers: 2,
 }
 
-test('agreement: a row for the model, a row for each action, and what was done in all', (t) => {
-  t.true(holds(conformance))
+test('a passing conform report has a row per model, a row per action, and totals', (t) => {
+  t.true(isPassing(conformance))
   t.is(
     shown(conformance),
     `\
@@ -48,35 +49,35 @@ action   kind  occurred  in models
 Timeout  rule     1,000          1
 Restart  rule         0          0
 
-Specification and core agree in every transition.
-1,000 transitions by rules of src/raft compared (5 distinct rule applications executed),
-4 steps replayed in the specification (9 actions),
-in 1.5 s with 2 workers.
+The specification and the core agree on every transition.
+Compared 1,000 transitions of the rules in src/raft (5 distinct rule applications).
+Replayed 4 steps of the core in the specification (9 actions).
+Finished in 1.5 s with 2 workers.
 `,
   )
 })
 
-test('several models are summed in a row of their own', (t) => {
+test('a conform report for several models has a totals row', (t) => {
   const two = { ...conformance, models: [...conformance.models, ...conformance.models] }
   t.regex(shown(two), /\nall +6 +2,000 +40 +14 +8 +1\.5 s\n/)
 })
 
-test('a model that fails, and an action that occurs nowhere, are not agreement', (t) => {
-  const failing: Conformance = {
+test('conform fails if a model has a failure or an action never occurs', (t) => {
+  const failing: ConformanceReport = {
     ...conformance,
     models: [{ result, seconds: 1, failures: ['depth: 2, expected 3'] }],
     never: ['Restart'],
   }
-  t.false(holds(failing))
+  t.false(isPassing(failing))
   const text = shown(failing)
   t.regex(text, /\nSmall +FAILS /)
   t.true(text.includes('\nSmall: depth: 2, expected 3\n'))
-  t.true(text.includes('\nvacuous: Restart occurs in no model\n'))
-  t.regex(text, /\nSpecification and core are NOT shown to agree\.\n/)
+  t.true(text.includes('\nvacuous: Restart never occurs in any model\n'))
+  t.regex(text, /\nFAILED: could not show that the specification and the core agree\.\n/)
 })
 
-const difference: Difference = {
-  what: 'the core can, the specification cannot',
+const difference: ConformMismatch = {
+  what: 'only the core enables the action',
   action: 'Timeout(i = s1)',
   depth: 2,
   run: [
@@ -99,58 +100,58 @@ const difference: Difference = {
   why: ['role = "f"', '  is false'],
 }
 
-test('a difference shows the run to it, both sides, and why', (t) => {
+test('a mismatch shows the counterexample, the differing variables, and the false conjunct', (t) => {
   t.is(
-    printed(showDifference('Small', difference)),
+    sanitizeLines(showConformMismatch('Small', difference)),
     `\
-Small: the core can, the specification cannot
+Small: only the core enables the action
   at Timeout(i = s1)
-The shortest run to it, 2 states, changed variables only:
+Shortest counterexample (2 states, showing changed variables only):
   1. Init
        role = f
        log = <<>>
   2. Restart(i = s1)
        role = c
-The two sides, where they differ:
+Variables that differ:
   role
     before         c
     specification  -
     core           l
-Why the specification does not take it:
+The specification does not enable this action:
     role = "f"
       is false
 `,
   )
 })
 
-test('a difference of initial states has no run, and one of step names its labels', (t) => {
+test('a mismatch shows no counterexample at depth 0 and lists the actions that step reported', (t) => {
   const step = { event: 'ElectionTimeout', labels: ['Timeout', 'RequestVote'] }
   t.is(
-    printed(
-      showDifference('Small', {
-        what: 'other initial states',
+    sanitizeLines(
+      showConformMismatch('Small', {
+        what: 'the initial states differ',
         step,
         depth: 0,
         run: [],
         variables: [],
       }),
     ),
-    'Small: other initial states\n  step(ElectionTimeout) says Timeout, RequestVote\n',
+    'Small: the initial states differ\n  step(ElectionTimeout) reports the actions Timeout, RequestVote\n',
   )
 })
 
-test('a difference takes the place of other complaints about its model', (t) => {
-  const differing: Conformance = {
+test('a mismatch hides the other failures of its model', (t) => {
+  const differing: ConformanceReport = {
     ...conformance,
-    models: [{ result: { ...result, difference }, seconds: 1, failures: ['not told'] }],
+    models: [{ result: { ...result, difference }, seconds: 1, failures: ['hidden failure'] }],
   }
   const text = shown(differing)
   t.regex(text, /\nSmall +DIFFERS /)
-  t.true(text.includes(printed(showDifference('Small', difference))))
-  t.false(text.includes('not told'))
+  t.true(text.includes(sanitizeLines(showConformMismatch('Small', difference))))
+  t.false(text.includes('hidden failure'))
 })
 
-test('as data: a verdict over all, and each model with its counts', (t) => {
+test('the conform JSON output has an overall verdict and the counts for each model', (t) => {
   t.like(conformanceToJson(conformance), {
     verdict: 'conforms',
     workers: 2,

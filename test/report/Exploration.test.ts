@@ -3,14 +3,14 @@ import {
   explorationToJson,
   showExploration,
   verdictOf,
-  type Exploration,
+  type TimedExploration,
 } from '../../src/report/Exploration.ts'
-import { printed } from '../../src/report/Printed.ts'
-import type { Ending, Outcome, TraceState, Violation } from '../../src/tla/Tla.ts'
+import { sanitizeLines } from '../../src/report/Printed.ts'
+import type { Ending, ExplorationOutcome, TraceState, Violation } from '../../src/tla/Tla.ts'
 
-const shown = (exploration: Exploration): string => printed(showExploration(exploration))
+const shown = (exploration: TimedExploration): string => sanitizeLines(showExploration(exploration))
 
-const outcome: Outcome = {
+const outcome: ExplorationOutcome = {
   module: 'Jugs',
   engine: 'builtin',
   ending: { _tag: 'Complete' },
@@ -48,36 +48,36 @@ const trace: readonly TraceState[] = [
   },
 ]
 
-const ended = (ending: Ending): Exploration => ({
+const ended = (ending: Ending): TimedExploration => ({
   outcome: { ...outcome, ending, actions: undefined },
   seconds: 1.26,
   peakMemory: 219_400_000,
 })
 
-const violated = (violation: Violation): Exploration => ended({ _tag: 'Violated', violation })
+const violated = (violation: Violation): TimedExploration => ended({ _tag: 'Violated', violation })
 
-test('a complete search: counts per action, what never occurred, totals and costs', (t) => {
+test('a complete search reports per-action counts, unused actions, totals, time, and memory', (t) => {
   t.is(
     shown({ outcome, seconds: 1.26, peakMemory: 219_400_000 }),
-    `Jugs: No violation: every reachable state was examined.
+    `Jugs: No violation found. Every reachable state was checked.
 
 action  generated  distinct
 Fill    1,234,000       999
 Empty           0         0
 
-WARNING: an action of Next never occurred: Empty
+WARNING: this action of Next never occurred: Empty
 
-1,234,567 states generated, 1,000 distinct, depth 12 (1.3 s, peak memory 219 MB, built-in engine)
+1,234,567 states generated, 1,000 distinct, depth 12 (1.3 s, peak memory 219 MB, built-in model checker)
 `,
   )
 })
 
-test('a counterexample shows the first state whole, then what changed', (t) => {
+test('a counterexample shows the full first state and then only the changed variables', (t) => {
   t.is(
     shown(violated({ kind: 'invariant', name: 'NotFour', trace })),
     `Jugs: Invariant NotFour is violated.
 
-The shortest run to it, 3 states, changed variables only:
+Shortest counterexample (3 states, showing changed variables only):
 
 State 1: initial state
   small = 0
@@ -89,15 +89,15 @@ State 2: Fill(b, 5)
 State 3: Wait
   (nothing changed)
 
-1,234,567 states generated, 1,000 distinct, depth 12 (1.3 s, peak memory 219 MB, built-in engine)
+1,234,567 states generated, 1,000 distinct, depth 12 (1.3 s, peak memory 219 MB, built-in model checker)
 `,
   )
 })
 
-test('every ending is said in words', (t) => {
+test('each kind of model checking outcome has its own headline', (t) => {
   const span = { file: 'M.tla', line: 3, column: 5, endLine: 3, endColumn: 9 }
   const diagnostic = { code: 'TLA305', message: 'not a set', span }
-  const firstLine = (exploration: Exploration): string | undefined =>
+  const firstLine = (exploration: TimedExploration): string | undefined =>
     shown(exploration).split('\n')[0]
   const named = { name: 'P', trace: [] }
   t.deepEqual(
@@ -113,29 +113,29 @@ test('every ending is said in words', (t) => {
     ].map(firstLine),
     [
       'Jugs: Action property P is violated.',
-      'Jugs: Property P is false initially.',
+      'Jugs: Property P is false in an initial state.',
       'Jugs: A temporal property is violated.',
-      'Jugs: Deadlock: a state without a successor is reachable.',
+      'Jugs: Deadlock: reached a state that has no successor.',
       'Jugs: An assertion failed: M.tla:3:5: not a set [TLA305].',
       'Jugs: M.tla:3:5: not a set [TLA305].',
-      'Jugs: Undecided: stopped at the limit of 10 distinct states; no violation so far.',
-      'Jugs: Cannot be evaluated: M.tla:3:5: not a set [TLA305]',
+      'Jugs: Undecided: reached the limit of 10 distinct states without finding a violation.',
+      'Jugs: Evaluation failed: M.tla:3:5: not a set [TLA305]',
     ],
   )
 })
 
-test('states that were not expanded are counted in the report', (t) => {
-  const undecided: Outcome = {
+test('an incomplete search reports the number of queued states', (t) => {
+  const undecided: ExplorationOutcome = {
     ...outcome,
     ending: { _tag: 'LimitReached', limit: 'depth 3' },
     queued: 1200,
   }
   const text = shown({ outcome: undecided, seconds: 0, peakMemory: undefined })
-  t.true(text.endsWith('depth 12, 1,200 not expanded (0 ms, built-in engine)\n'), text)
-  t.false(text.includes('WARNING'), 'what never occurred is known only after a complete search')
+  t.true(text.endsWith('depth 12, 1,200 still queued (0 ms, built-in model checker)\n'), text)
+  t.false(text.includes('WARNING'), 'unused actions are known only after a complete search')
 })
 
-test('as data: the verdict, the counts, the trace by variable', (t) => {
+test('the explore JSON output has the verdict, the state counts, and the counterexample', (t) => {
   t.deepEqual(explorationToJson(violated({ kind: 'invariant', name: 'NotFour', trace })), {
     verdict: 'violated',
     module: 'Jugs',
@@ -161,7 +161,7 @@ test('as data: the verdict, the counts, the trace by variable', (t) => {
   })
 })
 
-test('each ending has one verdict', (t) => {
+test('each kind of model checking outcome maps to a verdict', (t) => {
   const diagnostic = { code: 'TLA305', message: 'not a set' }
   t.is(verdictOf({ _tag: 'Complete' }), 'holds')
   t.is(verdictOf({ _tag: 'Violated', violation: { kind: 'deadlock', trace: [] } }), 'violated')

@@ -2,7 +2,7 @@ import test from 'ava'
 import type { CheckedTrace } from '../../src/report/Check.ts'
 import { annotationOf, summaryOf } from '../../src/report/GitHub.ts'
 import { junitOf } from '../../src/report/Junit.ts'
-import { junitCaseOf, outcomeOf, unusable, type Outcome } from '../../src/report/Outcome.ts'
+import { junitCaseOf, outcomeOf, unusable, type TraceOutcome } from '../../src/report/Outcome.ts'
 
 const checked = (verdict: CheckedTrace['verdict']): CheckedTrace => ({
   file: 'run.ndjson',
@@ -35,11 +35,11 @@ const diverging = outcomeOf(
   }),
 )
 const undecided = outcomeOf(
-  checked({ verdict: 'undecided', server: 's1', line: 3, limit: '10 states' }),
+  checked({ verdict: 'undecided', server: 's1', line: 3, limit: 'reached the limit of 10 states' }),
 )
 const broken = unusable('no.ndjson', undefined, 'no such file or directory; check the path')
 
-test('an outcome has the place, the first line and the whole of what a terminal shows', (t) => {
+test('an outcome has the location, the headline, and the full report', (t) => {
   const { text, ...rest } = diverging
   t.deepEqual(rest, {
     file: 'run.ndjson',
@@ -51,10 +51,10 @@ test('an outcome has the place, the first line and the whole of what a terminal 
   })
   t.true(text[0] === 'run.ndjson:7: differs from the paper at event 6, on server s1')
   t.is(conforming.headline, 'conforms, 6 events')
-  t.is(undecided.headline, 'undecided, the limit of 10 states was reached')
+  t.is(undecided.headline, 'undecided: reached the limit of 10 states')
 })
 
-test('in a test report a divergence is a failure, what could not be decided is an error', (t) => {
+test('in JUnit XML, a divergence is a failure and an inconclusive or unusable trace is an error', (t) => {
   const xml = junitOf(
     'raft-conformance',
     [conforming, diverging, undecided, broken].map(junitCaseOf),
@@ -66,7 +66,7 @@ test('in a test report a divergence is a failure, what could not be decided is a
     '  <testsuite name="raft-conformance" tests="4" failures="1" errors="2" skipped="0">',
     '    <testcase classname="check" name="run.ndjson" time="0.500"><system-out>...</system-out></testcase>',
     '    <testcase classname="check" name="run.ndjson" time="0.500"><failure message="differs from the paper at event 6, on server s1" type="diverges">...</failure></testcase>',
-    '    <testcase classname="check" name="run.ndjson" time="0.500"><error message="undecided, the limit of 10 states was reached" type="undecided">...</error></testcase>',
+    '    <testcase classname="check" name="run.ndjson" time="0.500"><error message="undecided: reached the limit of 10 states" type="undecided">...</error></testcase>',
     '    <testcase classname="check" name="no.ndjson" time="0.000"><error message="unusable: no such file or directory; check the path" type="unusable">...</error></testcase>',
     '  </testsuite>',
     '</testsuites>',
@@ -74,8 +74,8 @@ test('in a test report a divergence is a failure, what could not be decided is a
   ])
 })
 
-test('an annotation names the place, and escapes what would end it', (t) => {
-  const outcome: Outcome = { ...diverging, text: ['a%b\r', 'c::d,e'] }
+test('an annotation includes the location and escapes special characters', (t) => {
+  const outcome: TraceOutcome = { ...diverging, text: ['a%b\r', 'c::d,e'] }
   t.is(
     annotationOf(outcome, 'a,b:c%.ndjson'),
     '::error file=a%2Cb%3Ac%25.ndjson,line=7,title=raft-conformance%3A diverges::a%25b\\u000d%0Ac::d,e\n',
@@ -83,7 +83,7 @@ test('an annotation names the place, and escapes what would end it', (t) => {
   t.is(annotationOf(conforming, 'run.ndjson'), '')
 })
 
-test('an annotation of an undecided trace is a warning; standard input has no place', (t) => {
+test('an inconclusive trace is annotated as a warning, and standard input has no location', (t) => {
   t.true(
     annotationOf(undecided, 'run.ndjson').startsWith('::warning file=run.ndjson,line=3,title='),
   )
@@ -93,12 +93,12 @@ test('an annotation of an undecided trace is a warning; standard input has no pl
   )
 })
 
-test('an annotation is short, however long the explanation', (t) => {
+test('an annotation truncates a long explanation', (t) => {
   const text = Array.from({ length: 20 }, () => 'x'.repeat(1_000_000))
   t.true(annotationOf({ ...diverging, text }, undefined).length < 5_000)
 })
 
-test('a summary counts the verdicts, and begins with what matters most', (t) => {
+test('the job summary counts the verdicts and lists failures first', (t) => {
   t.is(
     summaryOf([conforming, { ...diverging, text: ['why'] }]),
     `### Raft traces: 1 diverges, 1 conforms
@@ -118,7 +118,7 @@ why
   )
 })
 
-test('nothing in a trace becomes Markdown, HTML or a line of its own in a summary', (t) => {
+test('trace content cannot inject Markdown, HTML, or new lines into the job summary', (t) => {
   const evil = '```\n<img src=x onerror=alert(1)> | `` [a](b)'
   const lines = summaryOf([{ ...diverging, file: evil, headline: evil, text: [evil] }]).split('\n')
   const place = String.raw`\`\`\`\\u000a\<img src=x onerror=alert\(1\)\> \| \`\` \[a\]\(b\)`
@@ -134,9 +134,9 @@ test('nothing in a trace becomes Markdown, HTML or a line of its own in a summar
   ])
 })
 
-test('a summary of many traces stays below what GitHub takes', (t) => {
+test('the job summary for many traces stays under the 1 MiB limit', (t) => {
   const text = Array.from({ length: 1_000 }, () => 'x'.repeat(10_000))
   const summary = summaryOf(Array.from({ length: 5_000 }, () => ({ ...diverging, text })))
   t.true(summary.length < 1 << 20)
-  t.true(summary.includes('\nand 4,900 traces more\n'))
+  t.true(summary.includes('\nand 4,900 more traces\n'))
 })

@@ -4,27 +4,27 @@ import { checkTrace } from '../../src/report/checkTrace.ts'
 
 const sample = readFileSync('integrations/starter/raft-traces/sample.ndjson', 'utf8')
 
-test('a trace that conforms does so as a text, with what was compared', async (t) => {
+test('checkTrace returns conforms and a coverage report for a valid trace', async (t) => {
   const { explanation, ...checked } = await checkTrace(sample)
   t.deepEqual(checked, { verdict: 'conforms' })
   t.regex(explanation, /^trace: conforms, \d+ events\n {2}actions/)
   t.notRegex(explanation, /lines\/s/)
 })
 
-test('a trace that diverges does so at a line, for a reason', async (t) => {
+test('checkTrace returns the line and the reason for a divergence', async (t) => {
   const bug = readFileSync('traces/examples/old-term-committed.ndjson', 'utf8')
   const { explanation, ...checked } = await checkTrace(bug)
   t.deepEqual(checked, { verdict: 'diverges', line: 25 })
   t.regex(explanation, /spec\/Commitment\.tla:\d+:\d+: TermAt\(i, N\) = currentTerm\[i\] is false/)
 })
 
-test('a last line that is cut off is left out, and told', async (t) => {
+test('checkTrace ignores an incomplete last line and says so', async (t) => {
   const { verdict, explanation } = await checkTrace(sample.trimEnd().slice(0, -5))
   t.is(verdict, 'conforms')
-  t.regex(explanation, /line \d+ is cut off and was left out/)
+  t.regex(explanation, /line \d+ is incomplete and was ignored/)
 })
 
-test('what is no trace is unusable, and never passes', async (t) => {
+test('checkTrace returns unusable for input that is not a valid trace', async (t) => {
   const [header = '', second = ''] = sample.split('\n')
   for (const [text, checked] of [
     ['', { verdict: 'unusable' }],

@@ -3,7 +3,7 @@ import test from 'ava'
 import { count, duration, megabytes, percent, plural } from '../../src/report/Figures.ts'
 import { showTable } from '../../src/report/Table.ts'
 
-test('counts are grouped, and nouns follow them', (t) => {
+test('counts have thousands separators and nouns are pluralized', (t) => {
   t.is(count(7_223_351), '7,223,351')
   t.deepEqual(
     [plural(0, 'state'), plural(1, 'state'), plural(1234, 'state'), plural(2, 'entry', 'entries')],
@@ -21,19 +21,19 @@ for (const [milliseconds, expected] of [
   [119_600, '2 min 00 s'],
   [7_384_000, '123 min 04 s'],
 ] as const)
-  test(`${milliseconds} milliseconds read as ${expected}`, (t) => {
+  test(`${milliseconds} milliseconds is formatted as ${expected}`, (t) => {
     t.is(duration(milliseconds), expected)
   })
 
-test('memory reads in megabytes', (t) => {
+test('memory is formatted in decimal megabytes', (t) => {
   t.is(megabytes(2_345_678_901), '2,346 MB')
 })
 
-test('a share is never rounded up to 100 %', (t) => {
-  t.deepEqual([percent(1, 0), percent(9_999, 10_000), percent(7, 7)], ['-', '99.9 %', '100.0 %'])
+test('a percentage is never rounded up to 100', (t) => {
+  t.deepEqual([percent(1, 0), percent(9_999, 10_000), percent(7, 7)], ['-', '99.9%', '100.0%'])
 })
 
-test('a table aligns words to the left and numbers to the right', (t) => {
+test('a table aligns each column to the left or right', (t) => {
   t.deepEqual(
     showTable(
       [
@@ -51,7 +51,7 @@ test('a table aligns words to the left and numbers to the right', (t) => {
 })
 
 testProp(
-  'every row of a table has a line, and no line ends in blanks',
+  'a table has one line per row and no trailing whitespace',
   [
     fc.array(
       fc.tuple(fc.string({ unit: 'grapheme-ascii' }), fc.string({ unit: 'grapheme-ascii' })),

@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import type { ExecutionContext } from 'ava'
 import test from 'ava'
-import { PATIENCE_MS } from '../patience.ts'
+import { TEST_TIMEOUT_MS } from '../patience.ts'
 
 const root = fileURLToPath(new URL('../../../', import.meta.url))
 const runner = JSON.stringify(new URL('../../scripts/test.js', import.meta.url).href)
@@ -13,40 +13,40 @@ const runner = JSON.stringify(new URL('../../scripts/test.js', import.meta.url).
 const IMPORT = "import test from 'ava'\n"
 const GOOD = `${IMPORT}test('is good', t => t.pass())`
 
-/** A package of its own whose only content is the given tests, run as `npm test` does. */
+/** Runs the `npm test` script in a temporary package that contains only the given test files. */
 const runIn = (
   t: ExecutionContext,
   files: Readonly<Record<string, string>>,
   args: readonly string[],
   timeout = '20m',
 ) => {
-  const here = mkdtempSync(join(tmpdir(), 'raft-conformance-'))
+  const directory = mkdtempSync(join(tmpdir(), 'raft-conformance-'))
   t.teardown(() => {
-    rmSync(here, { recursive: true })
+    rmSync(directory, { recursive: true })
   })
-  symlinkSync(join(root, 'node_modules'), join(here, 'node_modules'))
+  symlinkSync(join(root, 'node_modules'), join(directory, 'node_modules'))
   const ava = { files: ['build/test/**/*.test.js'], timeout }
-  writeFileSync(join(here, 'package.json'), JSON.stringify({ type: 'module', ava }))
+  writeFileSync(join(directory, 'package.json'), JSON.stringify({ type: 'module', ava }))
   for (const [name, text] of Object.entries(files)) {
-    mkdirSync(dirname(join(here, name)), { recursive: true })
-    writeFileSync(join(here, name), text)
+    mkdirSync(dirname(join(directory, name)), { recursive: true })
+    writeFileSync(join(directory, name), text)
   }
   const script = `const { main } = await import(${runner})
     process.exitCode = await main(${JSON.stringify(args)})`
-  const ended = spawnSync(process.execPath, ['--input-type=module', '-e', script], {
-    cwd: here,
+  const result = spawnSync(process.execPath, ['--input-type=module', '-e', script], {
+    cwd: directory,
     encoding: 'utf8',
-    timeout: PATIENCE_MS,
+    timeout: TEST_TIMEOUT_MS,
   })
   return {
-    status: ended.status,
-    out: ended.stdout,
-    last: ended.stdout.trimEnd().split('\n').at(-1),
+    status: result.status,
+    out: result.stdout,
+    last: result.stdout.trimEnd().split('\n').at(-1),
   }
 }
 
-test('what fails and what crashes while it is loaded is shown, and ends the run with 1', (t) => {
-  const ended = runIn(
+test('a failed test and a file that throws while loading are reported, with exit code 1', (t) => {
+  const result = runIn(
     t,
     {
       'build/test/good.test.js': GOOD,
@@ -55,39 +55,39 @@ test('what fails and what crashes while it is loaded is shown, and ends the run 
     },
     [],
   )
-  t.is(ended.status, 1)
-  t.regex(ended.last ?? '', /^1 passed, [2-9] failed$/)
-  t.regex(ended.out, /bad › adds\n[^]*Difference[^]*2[^]*3/)
-  t.regex(ended.out, /while loading/)
+  t.is(result.status, 1)
+  t.regex(result.last ?? '', /^1 passed, [2-9] failed$/)
+  t.regex(result.out, /bad › adds\n[^]*Difference[^]*2[^]*3/)
+  t.regex(result.out, /while loading/)
 })
 
-test('a test that ends the process is a failure, whatever the runner says', (t) => {
+test('a test that exits the process counts as a failure', (t) => {
   const exits = `${IMPORT}test('exits', async () => { setTimeout(() => process.exit(0)); await new Promise(() => {}) })`
-  const ended = runIn(t, { 'build/test/a.test.js': GOOD, 'build/test/b.test.js': exits }, [])
-  t.is(ended.status, 1)
-  t.regex(ended.last ?? '', /[1-9] failed/)
+  const result = runIn(t, { 'build/test/a.test.js': GOOD, 'build/test/b.test.js': exits }, [])
+  t.is(result.status, 1)
+  t.regex(result.last ?? '', /[1-9] failed/)
 })
 
-test('a test that hangs is a failure', (t) => {
+test('a test that hangs counts as a failure', (t) => {
   const hangs = `${IMPORT}test('hangs', async t => { await new Promise(r => setTimeout(r, 60000)); t.pass() })`
-  const ended = runIn(t, { 'build/test/a.test.js': GOOD, 'build/test/b.test.js': hangs }, [], '3s')
-  t.is(ended.status, 1)
-  t.regex(ended.out, /[1-9] failed\n$/)
+  const result = runIn(t, { 'build/test/a.test.js': GOOD, 'build/test/b.test.js': hangs }, [], '3s')
+  t.is(result.status, 1)
+  t.regex(result.out, /[1-9] failed\n$/)
 })
 
-test('a file without tests and a run without files are failures', (t) => {
+test('a file without tests and a run without files each count as a failure', (t) => {
   const files = { 'build/test/a.test.js': GOOD, 'build/test/empty.test.js': IMPORT }
   t.is(runIn(t, files, []).last, '1 passed, 1 failed')
   t.is(runIn(t, files, ['test/missing.test.ts']).last, '0 passed, 1 failed')
 })
 
-test('named files alone are run, by the name of their source', (t) => {
+test('naming a test’s source file runs only that file', (t) => {
   const files = { 'build/test/a.test.js': GOOD, 'build/test/b.test.js': 'throw 1' }
-  const ended = runIn(t, files, ['test/a.test.ts'])
-  t.deepEqual([ended.last, ended.status], ['1 passed, 0 failed', 0])
+  const result = runIn(t, files, ['test/a.test.ts'])
+  t.deepEqual([result.last, result.status], ['1 passed, 0 failed', 0])
 })
 
-test('what takes long is run on its own, and only so', (t) => {
+test('slow tests run only with --slow, which excludes the quick tests', (t) => {
   const files = {
     'build/test/a.test.js': GOOD,
     'build/test/b.test.js': GOOD,

@@ -10,10 +10,15 @@ import {
   type Server,
   type ServerId,
 } from '../../src/raft/Server.ts'
-import { type Goal, goalWithout, nextChange, randomGoal } from '../../src/sim/Administration.ts'
-import type { Progress } from '../../src/sim/CatchUp.ts'
-import { diceOf } from '../../src/sim/Dice.ts'
-import { leading as leaderRole } from '../raft/examples.ts'
+import {
+  type TargetMembership,
+  membershipWithout,
+  nextChange,
+  randomMembership,
+} from '../../src/sim/Administration.ts'
+import type { CatchUpProgress } from '../../src/sim/CatchUp.ts'
+import { newRng } from '../../src/sim/Dice.ts'
+import { leaderRole } from '../raft/examples.ts'
 
 const ids = ['s1', 's2', 's3', 's4', 's5']
 const joint = constantsOf(ids, { options: ['JointConsensus'] })
@@ -21,8 +26,8 @@ const jointRounds = constantsOf(ids, { options: ['JointConsensus', 'CatchUp'] })
 const single = constantsOf(ids, { options: ['SingleServerChanges'] })
 const singleRounds = constantsOf(ids, { options: ['SingleServerChanges', 'CatchUp'] })
 
-/** s1 leads, with a configuration that is committed, unless told otherwise. */
-const leading = (
+/** Returns s1 as the leader of the given configuration, which is committed by default. */
+const leaderOf = (
   constants: Constants,
   voters: readonly ServerId[],
   learners: readonly ServerId[] = [],
@@ -43,43 +48,46 @@ const leading = (
   }
 }
 
-const goal = (voters: readonly ServerId[], learners: readonly ServerId[] = []): Goal => ({
+const target = (
+  voters: readonly ServerId[],
+  learners: readonly ServerId[] = [],
+): TargetMembership => ({
   voters,
   learners,
 })
 
 const all =
-  (progress: Progress) =>
-  (_id: ServerId): Progress =>
+  (progress: CatchUpProgress) =>
+  (_id: ServerId): CatchUpProgress =>
     progress
 
-test('through a joint configuration the goal is reached at once', (t) => {
+test('with joint consensus, one change reaches the target membership', (t) => {
   t.deepEqual(
-    nextChange(joint, leading(joint, ['s1', 's2']), goal(['s2', 's3', 's4']), all('NextRound')),
+    nextChange(joint, leaderOf(joint, ['s1', 's2']), target(['s2', 's3', 's4']), all('NextRound')),
     { _tag: 'ChangeConfiguration', newVoters: ['s2', 's3', 's4'] },
   )
 })
 
-test('by single servers, who joins comes before who leaves', (t) => {
+test('with single-server changes, servers are added before others are removed', (t) => {
   const next = (voters: readonly ServerId[]) =>
-    nextChange(single, leading(single, voters), goal(['s2', 's3']), all('NextRound'))
+    nextChange(single, leaderOf(single, voters), target(['s2', 's3']), all('NextRound'))
   t.deepEqual(next(['s1', 's2']), { _tag: 'AddServer', server: 's3' })
   t.deepEqual(next(['s1', 's2', 's3']), { _tag: 'RemoveServer', server: 's1' })
   t.is(next(['s2', 's3']), null)
 })
 
-test('who is to catch up first learns, then takes its rounds, then votes', (t) => {
-  const next = (learners: readonly ServerId[], progress: Progress, constants: Constants) =>
+test('with CatchUp, a new server joins as a learner, catches up in rounds, and becomes a voter', (t) => {
+  const next = (learners: readonly ServerId[], progress: CatchUpProgress, constants: Constants) =>
     nextChange(
       constants,
-      leading(constants, ['s1', 's2'], learners),
-      goal(['s1', 's2', 's3']),
+      leaderOf(constants, ['s1', 's2'], learners),
+      target(['s1', 's2', 's3']),
       all(progress),
     )
   for (const constants of [jointRounds, singleRounds]) {
     t.deepEqual(next([], 'NextRound', constants), { _tag: 'AddLearner', server: 's3' })
     t.deepEqual(next(['s3'], 'NextRound', constants), { _tag: 'StartRound', server: 's3' })
-    t.is(next(['s3'], 'UnderWay', constants), null)
+    t.is(next(['s3'], 'InProgress', constants), null)
     t.deepEqual(next(['s3'], 'TooSlow', constants), { _tag: 'RemoveLearner', server: 's3' })
   }
   t.deepEqual(next(['s3'], 'CaughtUp', singleRounds), { _tag: 'AddServer', server: 's3' })
@@ -89,17 +97,17 @@ test('who is to catch up first learns, then takes its rounds, then votes', (t) =
   })
 })
 
-test('learners come and go as they are wanted', (t) => {
+test('learners are added and removed to match the target membership', (t) => {
   const next = (learners: readonly ServerId[], wanted: readonly ServerId[]) =>
-    nextChange(joint, leading(joint, ['s1'], learners), goal(['s1'], wanted), all('NextRound'))
+    nextChange(joint, leaderOf(joint, ['s1'], learners), target(['s1'], wanted), all('NextRound'))
   t.deepEqual(next([], ['s4']), { _tag: 'AddLearner', server: 's4' })
   t.deepEqual(next(['s4'], []), { _tag: 'RemoveLearner', server: 's4' })
   t.is(next(['s4'], ['s4']), null)
 })
 
-test('while a change is under way only a round begins', (t) => {
-  const waiting = leading(jointRounds, ['s1', 's2'], ['s3'], 0)
-  const wanted = goal(['s1', 's2', 's3'], ['s4'])
+test('during a membership change, a catch-up round can start but another change cannot', (t) => {
+  const waiting = leaderOf(jointRounds, ['s1', 's2'], ['s3'], 0)
+  const wanted = target(['s1', 's2', 's3'], ['s4'])
   t.deepEqual(nextChange(jointRounds, waiting, wanted, all('NextRound')), {
     _tag: 'StartRound',
     server: 's3',
@@ -107,14 +115,18 @@ test('while a change is under way only a round begins', (t) => {
   t.is(nextChange(jointRounds, waiting, wanted, all('CaughtUp')), null)
 })
 
-test('what is wanted without a server; without its last voter nothing is', (t) => {
-  t.deepEqual(goalWithout(goal(['s1', 's2'], ['s3']), 's2'), goal(['s1'], ['s3']))
-  t.is(goalWithout(goal(['s1']), 's1'), null)
+test('membershipWithout removes a server, and returns null if no voter remains', (t) => {
+  t.deepEqual(membershipWithout(target(['s1', 's2'], ['s3']), 's2'), target(['s1'], ['s3']))
+  t.is(membershipWithout(target(['s1']), 's1'), null)
 })
 
-testProp('a random goal has voters, and nobody twice', [fc.maxSafeNat()], (t, seed) => {
-  const { voters, learners } = randomGoal(joint, diceOf(seed))
-  t.true(voters.length > 0)
-  t.is(new Set([...voters, ...learners]).size, voters.length + learners.length)
-  t.true([...voters, ...learners].every((id) => ids.includes(id)))
-})
+testProp(
+  'a random membership has at least one voter and no duplicate servers',
+  [fc.maxSafeNat()],
+  (t, seed) => {
+    const { voters, learners } = randomMembership(joint, newRng(seed))
+    t.true(voters.length > 0)
+    t.is(new Set([...voters, ...learners]).size, voters.length + learners.length)
+    t.true([...voters, ...learners].every((id) => ids.includes(id)))
+  },
+)

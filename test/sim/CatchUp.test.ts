@@ -4,7 +4,7 @@ import type { Label } from '../../src/raft/Actions.ts'
 import { fromEntries } from '../../src/raft/Log.ts'
 import { constantsOf, forEachPeer, type Server } from '../../src/raft/Server.ts'
 import { progressOf, type Rounds, roundsAfter } from '../../src/sim/CatchUp.ts'
-import { leading } from '../raft/examples.ts'
+import { leaderRole } from '../raft/examples.ts'
 
 const constants = constantsOf(['s1', 's2', 's3'])
 
@@ -13,7 +13,7 @@ const leader = (matchIndex: number, roundEnd: number): Server => ({
   currentTerm: 1,
   votedFor: 's1',
   log: fromEntries([{ term: 1, value: 'x' }]),
-  role: leading({
+  role: leaderRole({
     nextIndex: forEachPeer(constants, 's1', matchIndex + 1),
     matchIndex: { s2: matchIndex, s3: 0 },
     roundEnd: { s2: roundEnd, s3: 0 },
@@ -22,32 +22,33 @@ const leader = (matchIndex: number, roundEnd: number): Server => ({
 
 const StartRound: Label = { action: 'StartRound', i: 's1', j: 's2' }
 
-test('a server begins with its first round', (t) => {
+test('a learner that has had no catch-up round needs one', (t) => {
   t.is(progressOf(undefined, 100), 'NextRound')
 })
 
-test('a round is under way until the server has what the leader held when it began', (t) => {
-  const begun = roundsAfter(new Map(), leader(0, 5), [StartRound], 10)
-  t.deepEqual(begun, new Map([['s2', { number: 1, begun: 10, ended: null }]]))
-  t.is(progressOf(begun.get('s2'), 100), 'UnderWay')
-  t.deepEqual(roundsAfter(begun, leader(4, 5), [], 40), begun)
-  const ended = roundsAfter(begun, leader(5, 5), [], 50)
-  t.deepEqual(ended, new Map([['s2', { number: 1, begun: 10, ended: 50 }]]))
-  t.deepEqual(roundsAfter(ended, leader(6, 5), [], 90), ended)
+test('a catch-up round lasts until the learner has every entry from the start of the round', (t) => {
+  const startedAtUs = roundsAfter(new Map(), leader(0, 5), [StartRound], 10)
+  t.deepEqual(startedAtUs, new Map([['s2', { number: 1, startedAtUs: 10, endedAtUs: null }]]))
+  t.is(progressOf(startedAtUs.get('s2'), 100), 'InProgress')
+  t.deepEqual(roundsAfter(startedAtUs, leader(4, 5), [], 40), startedAtUs)
+  const endedAtUs = roundsAfter(startedAtUs, leader(5, 5), [], 50)
+  t.deepEqual(endedAtUs, new Map([['s2', { number: 1, startedAtUs: 10, endedAtUs: 50 }]]))
+  t.deepEqual(roundsAfter(endedAtUs, leader(6, 5), [], 90), endedAtUs)
 })
 
-test('a round of what the server has already ends when it begins', (t) => {
-  const { begun, ended } = roundsAfter(new Map(), leader(5, 5), [StartRound], 10).get('s2') ?? {}
-  t.deepEqual([begun, ended], [10, 10])
+test('a catch-up round ends immediately if the learner already has the entries', (t) => {
+  const { startedAtUs, endedAtUs } =
+    roundsAfter(new Map(), leader(5, 5), [StartRound], 10).get('s2') ?? {}
+  t.deepEqual([startedAtUs, endedAtUs], [10, 10])
 })
 
-test('who took less than the limit for its last round has caught up, others try again', (t) => {
-  const round = { number: 9, begun: 100, ended: 200 }
+test('a learner has caught up only if its last round took less than the limit', (t) => {
+  const round = { number: 9, startedAtUs: 100, endedAtUs: 200 }
   t.is(progressOf(round, 101), 'CaughtUp')
   t.is(progressOf(round, 100), 'NextRound')
 })
 
-test('after ten slow rounds a server is given up', (t) => {
+test('the leader gives up on a learner after ten slow catch-up rounds', (t) => {
   let rounds: Rounds = new Map()
   for (let number = 1; number <= 10; number += 1) {
     t.is(progressOf(rounds.get('s2'), 100), 'NextRound')
@@ -58,8 +59,8 @@ test('after ten slow rounds a server is given up', (t) => {
   t.is(progressOf(rounds.get('s2'), 100), 'TooSlow')
 })
 
-test('another leadership, and another joining, begin without a round', (t) => {
-  const before: Rounds = new Map([['s2', { number: 3, begun: 0, ended: null }]])
+test('catch-up rounds are reset when leadership changes or the learner is added again', (t) => {
+  const before: Rounds = new Map([['s2', { number: 3, startedAtUs: 0, endedAtUs: null }]])
   t.deepEqual(
     roundsAfter(before, leader(0, 0), [{ action: 'BecomeLeader', i: 's1' }], 9),
     new Map(),

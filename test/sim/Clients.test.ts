@@ -1,11 +1,11 @@
 import test from 'ava'
 import { optionsNamed } from '../../src/raft/Server.ts'
-import { type Config, defaultConfig } from '../../src/sim/Config.ts'
-import { type Operation, operationText } from '../../src/sim/History.ts'
+import { type SimulationConfig, defaultConfig } from '../../src/sim/Config.ts'
+import { type ClientOperation, formatOperation } from '../../src/sim/History.ts'
 import { simulate } from '../../src/sim/Simulation.ts'
 
-const historyOf = (config: Partial<Config>): readonly Operation[] => {
-  const history: Operation[] = []
+const historyOf = (config: Partial<SimulationConfig>): readonly ClientOperation[] => {
+  const history: ClientOperation[] = []
   const run = simulate(
     { ...defaultConfig, steps: 1500, clients: 4, requests: 0, reads: 0, ...config },
     undefined,
@@ -15,30 +15,30 @@ const historyOf = (config: Partial<Config>): readonly Operation[] => {
   return history
 }
 
-const harsh: Partial<Config> = {
+const faulty: Partial<SimulationConfig> = {
   loss: 0.05,
   duplicate: 0.05,
   crash: 0.005,
   options: optionsNamed(['ClientSessions', 'ReadIndex']),
 }
 
-const answered = (history: readonly Operation[]): number =>
+const countCompleted = (history: readonly ClientOperation[]): number =>
   history.filter((operation) => operation.return !== null).length
 
-test('a seed gives one history', (t) => {
-  const [one, two] = [historyOf(harsh), historyOf(harsh)].map((all) => all.map(operationText))
+test('the same seed produces the same client history', (t) => {
+  const [one, two] = [historyOf(faulty), historyOf(faulty)].map((all) => all.map(formatOperation))
   t.deepEqual(one, two)
 })
 
-test('clients with sessions are answered in spite of loss and crashes', (t) => {
-  const history = historyOf(harsh)
-  t.true(answered(history) > 20)
-  // A client has one operation open at a time, so what is open is what the run ended in.
-  t.true(history.length - answered(history) <= 4)
+test('clients with sessions get replies despite message loss and crashes', (t) => {
+  const history = historyOf(faulty)
+  t.true(countCompleted(history) > 20)
+  // Each of the four clients can have one operation pending when the run ends.
+  t.true(history.length - countCompleted(history) <= 4)
 })
 
-test('a client whose session has expired does not know what became of its request, and goes on', (t) => {
+test('a client whose session expires records an unknown outcome and continues', (t) => {
   const history = historyOf({ maxSessions: 2, options: optionsNamed(['ClientSessions']) })
-  t.true(history.length - answered(history) > 4)
-  t.true(answered(history) > 0)
+  t.true(history.length - countCompleted(history) > 4)
+  t.true(countCompleted(history) > 0)
 })

@@ -1,65 +1,65 @@
 import test from 'ava'
 import { fc, testProp } from '@fast-check/ava'
-import { keyValueStore, keyValueStoreInPieces } from '../../src/sim/KeyValueStore.ts'
+import { keyValueStore, chunkedKeyValueStore } from '../../src/sim/KeyValueStore.ts'
 import { register, type Json, type StateMachine } from '../../src/raft/StateMachine.ts'
 
-/** The state after commands, and the answer to the last one. */
+/** Applies the commands in order, and returns the final state and the last response. */
 const after = (machine: StateMachine, commands: readonly string[]) =>
   commands.reduce<{ readonly state: Json; readonly response: Json }>(
     ({ state }, command) => machine.apply(state, command),
     { state: machine.initial, response: null },
   )
 
-const answer = (...commands: readonly string[]): Json => after(keyValueStore, commands).response
+const responseTo = (...commands: readonly string[]): Json => after(keyValueStore, commands).response
 const state = (...commands: readonly string[]): Json => after(keyValueStore, commands).state
 
-test('a key holds what was last put there, and each command is answered with what it held before', (t) => {
-  t.is(answer('get k'), null)
-  t.is(answer('set k v'), null)
-  t.is(answer('set k v', 'get k'), 'v')
-  t.is(answer('set k v', 'set k w'), 'v')
-  t.is(answer('set k v', 'set k w', 'get k'), 'w')
-  t.is(answer('set k v', 'get other'), null)
+test('set replaces the value of a key, and each command returns the previous value', (t) => {
+  t.is(responseTo('get k'), null)
+  t.is(responseTo('set k v'), null)
+  t.is(responseTo('set k v', 'get k'), 'v')
+  t.is(responseTo('set k v', 'set k w'), 'v')
+  t.is(responseTo('set k v', 'set k w', 'get k'), 'w')
+  t.is(responseTo('set k v', 'get other'), null)
 })
 
-test('what is appended comes behind what was there', (t) => {
+test('append adds to the end of the existing value', (t) => {
   t.deepEqual(state('append k a', 'append k b'), { k: 'ab' })
-  t.is(answer('append k a', 'append k b'), 'a')
+  t.is(responseTo('append k a', 'append k b'), 'a')
 })
 
-test('a deleted key holds nothing', (t) => {
+test('delete removes a key', (t) => {
   t.deepEqual(state('set k v', 'set l w', 'delete k'), { l: 'w' })
-  t.is(answer('set k v', 'delete k'), 'v')
+  t.is(responseTo('set k v', 'delete k'), 'v')
   t.deepEqual(state('delete k'), {})
 })
 
-test('a value may have spaces in it, and may be empty', (t) => {
+test('a value can contain spaces or be empty', (t) => {
   t.deepEqual(state('set k two  words'), { k: 'two  words' })
   t.deepEqual(state('set k'), { k: '' })
 })
 
-test('a key is only a name, whatever JavaScript makes of it', (t) => {
-  t.is(answer('get __proto__'), null)
-  t.is(answer('get constructor'), null)
-  t.is(answer('set __proto__ v', 'get __proto__'), 'v')
-  t.is(answer('set __proto__ v', 'delete __proto__', 'get __proto__'), null)
+test('keys such as __proto__ and constructor behave like any other key', (t) => {
+  t.is(responseTo('get __proto__'), null)
+  t.is(responseTo('get constructor'), null)
+  t.is(responseTo('set __proto__ v', 'get __proto__'), 'v')
+  t.is(responseTo('set __proto__ v', 'delete __proto__', 'get __proto__'), null)
 })
 
-test('what is no command changes nothing', (t) => {
+test('an unknown command leaves the store unchanged', (t) => {
   t.deepEqual(state('set k v', 'jump k w'), { k: 'v' })
   t.deepEqual(state('set k v', ''), { k: 'v' })
 })
 
-test('a state that no store has is refused', (t) => {
-  const refused = { message: /is an object of texts by key/ }
-  t.throws(() => after({ ...keyValueStore, initial: null }, ['get k']), refused)
-  t.throws(() => keyValueStore.snapshot('x'), refused)
-  t.throws(() => keyValueStore.restore([[]]), refused)
-  t.throws(() => keyValueStore.restore([{ k: 1 }]), refused)
+test('the key-value store rejects a state that is not an object with string values', (t) => {
+  const expectedError = { message: /must be an object with string values/ }
+  t.throws(() => after({ ...keyValueStore, initial: null }, ['get k']), expectedError)
+  t.throws(() => keyValueStore.snapshot('x'), expectedError)
+  t.throws(() => keyValueStore.restore([[]]), expectedError)
+  t.throws(() => keyValueStore.restore([{ k: 1 }]), expectedError)
 })
 
-test('a snapshot has pieces of a few keys each, and of none at least one piece', (t) => {
-  const machine = keyValueStoreInPieces(2)
+test('a snapshot is split into chunks by key, and an empty store has one chunk', (t) => {
+  const machine = chunkedKeyValueStore(2)
   t.deepEqual(machine.snapshot({ a: '1', b: '2', c: '3' }), [{ a: '1', b: '2' }, { c: '3' }])
   t.deepEqual(machine.snapshot({}), [{}])
   t.deepEqual(keyValueStore.snapshot({ a: '1', b: '2', c: '3' }), [{ a: '1', b: '2', c: '3' }])
@@ -74,32 +74,32 @@ const command = fc
   .map((words) => words.join(' '))
 const commands = fc.array(command, { maxLength: 20 })
 
-/** What Raft relies on, of any state machine; all states are reached by commands. */
-const laws = (name: string, machine: StateMachine): void => {
-  testProp(`a snapshot of ${name} restores it`, [commands], (t, given) => {
+/** Tests the properties that Raft requires of any state machine, on randomly reached states. */
+const testStateMachine = (name: string, machine: StateMachine): void => {
+  testProp(`restoring a snapshot of ${name} reproduces its state`, [commands], (t, given) => {
     const reached = after(machine, given).state
     t.deepEqual(machine.restore(machine.snapshot(reached)), reached)
     t.true(machine.snapshot(reached).length > 0)
   })
 
-  testProp(`a snapshot of ${name} survives being written down`, [commands], (t, given) => {
+  testProp(`the state of ${name} survives a JSON round trip`, [commands], (t, given) => {
     const reached = after(machine, given).state
     t.deepEqual(JSON.parse(JSON.stringify(reached)), reached)
   })
 
   testProp(
-    `${name} goes on behind a snapshot as if it had never been taken`,
+    `${name} behaves the same after it is restored from a snapshot`,
     [commands, commands],
-    (t, before, behind) => {
+    (t, before, later) => {
       const reached = after(machine, before).state
       const restored = machine.restore(machine.snapshot(reached))
       const from = { ...machine, initial: restored }
-      t.deepEqual(after(from, behind).state, after(machine, [...before, ...behind]).state)
+      t.deepEqual(after(from, later).state, after(machine, [...before, ...later]).state)
     },
   )
 
   testProp(
-    `${name} leaves the state that it starts from as it is`,
+    `applying a command to ${name} does not mutate the previous state`,
     [commands, command],
     (t, given, next) => {
       const reached = after(machine, given).state
@@ -110,6 +110,6 @@ const laws = (name: string, machine: StateMachine): void => {
   )
 }
 
-laws('a register', register)
-laws('a key-value store', keyValueStore)
-laws('a key-value store in pieces', keyValueStoreInPieces(2))
+testStateMachine('a register', register)
+testStateMachine('a key-value store', keyValueStore)
+testStateMachine('a chunked key-value store', chunkedKeyValueStore(2))

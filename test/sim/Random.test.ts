@@ -13,7 +13,7 @@ const take = (count: number, from: RngState): readonly number[] => {
   return numbers
 }
 
-test('the generator is xoshiro128**: the reference vector for the state 1, 2, 3, 4', (t) => {
+test('the generator matches the xoshiro128** reference vector for the state 1, 2, 3, 4', (t) => {
   t.deepEqual(
     take(10, [1, 2, 3, 4]),
     [
@@ -23,7 +23,7 @@ test('the generator is xoshiro128**: the reference vector for the state 1, 2, 3,
   )
 })
 
-test('a seed gives these numbers and no others, whatever the version of Node', (t) => {
+test('a seed produces a fixed sequence of numbers on every Node.js version', (t) => {
   t.deepEqual(take(4, seeded(1)), SEED_1)
   t.notDeepEqual(take(4, seeded(2)), SEED_1)
   t.notDeepEqual(take(4, seeded(1 + 2 ** 32)), SEED_1)
@@ -32,7 +32,7 @@ test('a seed gives these numbers and no others, whatever the version of Node', (
 const SEED_1 = [85111549, 63179416, 4285831301, 1324683359]
 
 testProp(
-  'a draw is within its bound, and the same again from the same generator',
+  'draw is deterministic and returns an integer below its bound',
   [fc.maxSafeNat(), fc.integer({ min: 1, max: 2 ** 32 })],
   (t, seed, bound) => {
     const [n, next] = draw(seeded(seed), bound)
@@ -42,7 +42,7 @@ testProp(
   },
 )
 
-test('each number below a bound comes about as often as any other', (t) => {
+test('draw returns each value about equally often', (t) => {
   const counts = [0, 0, 0, 0, 0, 0]
   let rng = seeded(7)
   for (let k = 0; k < 6000; k += 1) {
@@ -56,7 +56,7 @@ test('each number below a bound comes about as often as any other', (t) => {
   )
 })
 
-test('a chance of 0 never comes, of 1 always, of a half every other time', (t) => {
+test('chance is never true for 0, always true for 1, and true about half the time for 0.5', (t) => {
   let happened = 0
   let rng = seeded(3)
   for (let k = 0; k < 1000; k += 1) {

@@ -3,43 +3,54 @@ import { fc, testProp } from '@fast-check/ava'
 import test from 'ava'
 import type { ActionName } from '../../src/raft/Actions.ts'
 import { optionsNamed } from '../../src/raft/Server.ts'
-import { type Config, constantsOf, defaultConfig, serverIds } from '../../src/sim/Config.ts'
-import { nothingYet, witness } from '../../src/sim/Figure3.ts'
+import {
+  type SimulationConfig,
+  constantsOf,
+  defaultConfig,
+  serverIds,
+} from '../../src/sim/Config.ts'
+import { emptyHistory, observeStep } from '../../src/sim/Figure3.ts'
 import { headerOf, type SimulatedStep, simulate } from '../../src/sim/Simulation.ts'
-import type { Tally } from '../../src/sim/Tally.ts'
+import type { SimulationStats } from '../../src/sim/Tally.ts'
 import { ACTIONS, TraceHeader, TraceLine } from '../../src/trace/RaftTrace.ts'
 import { headerText, lineText } from '../../src/trace/write.ts'
 
-/** A whole run, and what it saw. */
+/** Runs a simulation to its end, and returns its steps and statistics. */
 const run = (
-  config: Config,
-): { readonly steps: readonly SimulatedStep[]; readonly tally: Tally } => {
+  config: SimulationConfig,
+): { readonly steps: readonly SimulatedStep[]; readonly stats: SimulationStats } => {
   const steps: SimulatedStep[] = []
   const running = simulate(config)
   for (;;) {
     const next = running.next()
-    if (next.done === true) return { steps, tally: next.value }
+    if (next.done === true) return { steps, stats: next.value }
     steps.push(next.value)
   }
 }
 
-/** The properties of Figure 3 that a run breaks. */
-const brokenIn = (steps: readonly SimulatedStep[]): readonly string[] => {
-  let past = nothingYet
+/** Returns the safety properties of Figure 3 that the steps violate. */
+const violationsIn = (steps: readonly SimulatedStep[]): readonly string[] => {
+  let history = emptyHistory
   return steps.flatMap(({ server }) => {
-    const seen = witness(past, server)
-    past = seen.past
-    return seen.broken
+    const observed = observeStep(history, server)
+    history = observed.history
+    return observed.violated
   })
 }
 
-const text = (config: Config): readonly string[] =>
+const text = (config: SimulationConfig): readonly string[] =>
   run(config).steps.map(({ line }) => lineText(line))
 
-const LEADERS = ['ConflictHint', 'LeaderNoOp', 'PreVote', 'CheckQuorum', 'LeadershipTransfer']
+const LEADER_OPTIONS = [
+  'ConflictHint',
+  'LeaderNoOp',
+  'PreVote',
+  'CheckQuorum',
+  'LeadershipTransfer',
+]
 
-/** Servers come and go, leaders hand over, and everything goes wrong besides. */
-const changing: Config = {
+/** A run with membership changes, leadership transfers, and every kind of fault. */
+const changing: SimulationConfig = {
   ...defaultConfig,
   servers: 7,
   voters: 3,
@@ -53,15 +64,17 @@ const changing: Config = {
   transfers: 2,
 }
 
-const jointly = optionsNamed([...LEADERS, 'JointConsensus', 'CatchUp'])
-const singly = optionsNamed([
-  ...[...LEADERS, 'SingleServerChanges', 'CatchUp', 'Compaction'],
+const jointConsensus = optionsNamed([...LEADER_OPTIONS, 'JointConsensus', 'CatchUp'])
+const singleServer = optionsNamed([
+  ...[...LEADER_OPTIONS, 'SingleServerChanges', 'CatchUp', 'Compaction'],
   ...['ReadIndex', 'LeaseRead'],
 ])
-/** Without what bridles elections. */
-const plainly = optionsNamed(['LeaderNoOp', 'SingleServerChanges'])
+/**
+ * Membership changes without PreVote or CheckQuorum, so that removed servers disrupt the leader.
+ */
+const minimalOptions = optionsNamed(['LeaderNoOp', 'SingleServerChanges'])
 
-const harsh: Config = {
+const faulty: SimulationConfig = {
   ...defaultConfig,
   servers: 3,
   voters: 3,
@@ -73,7 +86,7 @@ const harsh: Config = {
   requests: 60,
 }
 
-const configs: fc.Arbitrary<Config> = fc
+const configs: fc.Arbitrary<SimulationConfig> = fc
   .record({
     servers: fc.integer({ min: 1, max: 5 }),
     seed: fc.maxSafeNat(),
@@ -87,13 +100,13 @@ const configs: fc.Arbitrary<Config> = fc
     snapshotEvery: fc.constantFrom(1, 10),
     options: fc
       .tuple(
-        fc.subarray([...LEADERS, 'CatchUp', 'Compaction']),
+        fc.subarray([...LEADER_OPTIONS, 'CatchUp', 'Compaction']),
         fc.constantFrom('JointConsensus', 'SingleServerChanges', 'neither'),
       )
       .map(([names, changes]) => optionsNamed([...names, changes])),
     policy: fc.record({
       maxEntries: fc.constantFrom(1, 2, 16),
-      maxPieces: fc.constantFrom(1, 2),
+      maxChunks: fc.constantFrom(1, 2),
     }),
   })
   .chain((chosen) =>
@@ -107,35 +120,37 @@ const actionsIn = (steps: readonly SimulatedStep[]): readonly ActionName[] =>
     ({ line: { action, actions } }) => actions ?? (action === undefined ? [] : [action]),
   )
 
-test('the same seed gives the same lines, another seed others', (t) => {
-  t.deepEqual(text(harsh), text(harsh))
-  t.notDeepEqual(text(harsh), text({ ...harsh, seed: 2 }))
+test('the same seed produces the same trace, and a different seed produces a different trace', (t) => {
+  t.deepEqual(text(faulty), text(faulty))
+  t.notDeepEqual(text(faulty), text({ ...faulty, seed: 2 }))
 })
 
-const fingerprint = (config: Config): string =>
+const fingerprint = (config: SimulationConfig): string =>
   createHash('sha256').update(text(config).join('\n')).digest('hex').slice(0, 16)
 
-test('a seed gives these lines and no others, whatever the version of Node', (t) => {
+test('a seed produces a fixed trace on every Node.js version', (t) => {
   t.deepEqual(
-    [harsh, { ...changing, options: jointly }, { ...changing, options: singly }].map(fingerprint),
+    [faulty, { ...changing, options: jointConsensus }, { ...changing, options: singleServer }].map(
+      fingerprint,
+    ),
     FINGERPRINTS,
   )
 })
 
-/** They change with the core and with the format, and with nothing else. */
+/** Update these hashes only for an intended change to the core, simulator, or trace format. */
 const FINGERPRINTS: readonly string[] = ['f2e3d2a657a814cd', '6ed1a13f63be1e81', '7dc0ea5246aff45a']
 
-test('a run with every fault sees all of what it is for', (t) => {
-  const { tally } = run({ ...changing, options: singly, loss: 0.1, steps: 10_000 })
-  for (const [what, count] of Object.entries(tally)) t.true(count > 0, what)
-  t.is(tally.steps, 10_000)
-  t.true(tally.leaders > 5)
-  t.true(tally.committed > 20)
+test('a run with every fault enabled increments every statistic', (t) => {
+  const { stats } = run({ ...changing, options: singleServer, loss: 0.1, steps: 10_000 })
+  for (const [name, count] of Object.entries(stats)) t.true(count > 0, name)
+  t.is(stats.steps, 10_000)
+  t.true(stats.leaders > 5)
+  t.true(stats.committed > 20)
 })
 
-test('what is not asked for does not happen', (t) => {
+test('disabled features do not occur in a simulation', (t) => {
   const { preVotes, stepDowns, changes, configurations, rounds, transfers, aborted, successors } =
-    run(harsh).tally
+    run(faulty).stats
   t.deepEqual(
     { preVotes, stepDowns, changes, configurations, rounds, transfers, aborted, successors },
     {
@@ -151,56 +166,64 @@ test('what is not asked for does not happen', (t) => {
   )
 })
 
-test('every action occurs in runs with all that can be asked for', (t) => {
-  const seen = new Set(
-    [jointly, singly, plainly, { ...plainly, AsynchronousStorage: true }].flatMap((options) =>
-      actionsIn(run({ ...changing, options, loss: 0.1, steps: 6000 }).steps),
-    ),
+test('simulations with all options exercise every action that needs no client session', (t) => {
+  const observed = new Set(
+    [
+      jointConsensus,
+      singleServer,
+      minimalOptions,
+      { ...minimalOptions, AsynchronousStorage: true },
+    ].flatMap((options) => actionsIn(run({ ...changing, options, loss: 0.1, steps: 6000 }).steps)),
   )
-  // These come with clients.
+  // These two actions require simulated clients, which these runs do not have.
   t.deepEqual(
-    ACTIONS.filter((action) => !seen.has(action)),
+    ACTIONS.filter((action) => !observed.has(action)),
     ['RegisterClient', 'SessionRequest'],
   )
 })
 
-const whileWriting = { ...jointly, AsynchronousStorage: true }
+const asynchronousStorage = { ...jointConsensus, AsynchronousStorage: true }
 
-for (const [how, options] of Object.entries({ jointly, singly, plainly, whileWriting }))
-  test(`while servers come and go, ${how}, the properties of Figure 3 hold`, (t) => {
+for (const [variant, options] of Object.entries({
+  jointConsensus,
+  singleServer,
+  minimalOptions,
+  asynchronousStorage,
+}))
+  test(`the properties of Figure 3 hold during membership changes (${variant})`, (t) => {
     for (let seed = 1; seed <= 8; seed += 1) {
-      const { steps, tally } = run({ ...changing, options, seed, steps: 1200 })
-      t.deepEqual(brokenIn(steps), [], `seed ${seed}`)
-      t.true(tally.configurations >= 3, `seed ${seed}: ${tally.configurations} configurations`)
-      t.true(tally.committed > tally.configurations, `seed ${seed}`)
+      const { steps, stats } = run({ ...changing, options, seed, steps: 1200 })
+      t.deepEqual(violationsIn(steps), [], `seed ${seed}`)
+      t.true(stats.configurations >= 3, `seed ${seed}: ${stats.configurations} configurations`)
+      t.true(stats.committed > stats.configurations, `seed ${seed}`)
     }
   })
 
-test('a server that is in no configuration waits', (t) => {
+test('a server outside the configuration takes no steps', (t) => {
   const options = optionsNamed([])
   const { steps } = run({ ...defaultConfig, servers: 5, voters: 3, options, steps: 500 })
   t.deepEqual([...new Set(steps.map(({ server }) => server.id))].toSorted(), ['s1', 's2', 's3'])
 })
 
-test('a header tells who the cluster starts with, if not all', (t) => {
+test('the trace header lists the initial voters only if some servers are not voters', (t) => {
   const header = (voters: number) => headerOf({ ...defaultConfig, voters }, { name: 'test' })
   t.deepEqual(header(3).initialVoters, ['s1', 's2', 's3'])
   t.is(header(5).initialVoters, undefined)
 })
 
-test('without faults one leader is elected, keeps its term, and everything is committed', (t) => {
+test('without faults, a single leader stays in office and commits the client commands', (t) => {
   const quiet = { ...defaultConfig, loss: 0, duplicate: 0, crash: 0, steps: 5000 }
-  const { steps, tally } = run(quiet)
-  t.is(tally.leaders, 1)
-  t.true(tally.requests > 100)
-  t.true(tally.committed >= tally.requests - 2)
-  t.is(tally.lost, 0)
+  const { steps, stats } = run(quiet)
+  t.is(stats.leaders, 1)
+  t.true(stats.requests > 100)
+  t.true(stats.committed >= stats.requests - 2)
+  t.is(stats.lost, 0)
   const terms = new Set(steps.slice(100).map(({ server }) => server.currentTerm))
   t.is(terms.size, 1)
 })
 
-/** Nothing is lost, repeated or late, and nobody crashes. */
-const faultless: Config = {
+/** A run without message loss, duplication, crashes, or partitions. */
+const faultless: SimulationConfig = {
   ...changing,
   steps: 5000,
   loss: 0,
@@ -209,41 +232,41 @@ const faultless: Config = {
   partition: 0,
 }
 
-test('without faults nobody loses contact, and every transfer succeeds', (t) => {
-  const { tally } = run({ ...faultless, options: jointly, changes: 0 })
-  t.is(tally.stepDowns, 0)
-  t.true(tally.transfers > 10)
-  t.is(tally.successors, tally.transfers)
-  t.is(tally.aborted, 0)
-  t.is(tally.leaders, tally.terms)
+test('without faults, no leader loses its quorum and every leadership transfer succeeds', (t) => {
+  const { stats } = run({ ...faultless, options: jointConsensus, changes: 0 })
+  t.is(stats.stepDowns, 0)
+  t.true(stats.transfers > 10)
+  t.is(stats.successors, stats.transfers)
+  t.is(stats.aborted, 0)
+  t.is(stats.leaders, stats.terms)
 })
 
-test('removed servers depose leaders, but not of a cluster that asks before it votes', (t) => {
-  const tallyOf = (seed: number, names: readonly string[]): Tally => {
+test('removed servers depose leaders unless PreVote and CheckQuorum are enabled', (t) => {
+  const statsOf = (seed: number, names: readonly string[]): SimulationStats => {
     const options = optionsNamed(['LeaderNoOp', 'JointConsensus', ...names])
-    return run({ ...faultless, voters: 5, options, seed, changes: 0.3, transfers: 0 }).tally
+    return run({ ...faultless, voters: 5, options, seed, changes: 0.3, transfers: 0 }).stats
   }
   for (let seed = 1; seed <= 3; seed += 1) {
-    const disturbed = tallyOf(seed, [])
-    const { leaders, terms, stepDowns, configurations } = tallyOf(seed, ['PreVote', 'CheckQuorum'])
-    t.true(disturbed.leaders > 2 * (disturbed.stepDowns + 1), `seed ${seed}`)
-    // A leadership ends with the removal of the leader, and a term with the leadership.
+    const disrupted = statsOf(seed, [])
+    const { leaders, terms, stepDowns, configurations } = statsOf(seed, ['PreVote', 'CheckQuorum'])
+    t.true(disrupted.leaders > 2 * (disrupted.stepDowns + 1), `seed ${seed}`)
+    // Each term has one leader, which stays in office until it is removed from the cluster.
     t.deepEqual({ leaders, terms }, { leaders: stepDowns + 1, terms: stepDowns + 1 })
     t.true(configurations > 0)
   }
 })
 
 testProp(
-  'whatever goes wrong, the properties of Figure 3 hold',
+  'the properties of Figure 3 hold under random faults and options',
   [configs],
   (t, config) => {
-    t.deepEqual(brokenIn(run(config).steps), [])
+    t.deepEqual(violationsIn(run(config).steps), [])
   },
   { numRuns: 60 },
 )
 
 testProp(
-  'every line is of the format',
+  'every simulated trace is well formed',
   [configs],
   (t, config) => {
     t.true(TraceHeader.is(JSON.parse(headerText(headerOf(config, { name: 'test' })))))
@@ -252,17 +275,17 @@ testProp(
   { numRuns: 20 },
 )
 
-test('a message that is received was sent, and a server that is down does nothing', (t) => {
+test('every message that is received in a simulation was sent earlier', (t) => {
   const sent = new Set<string>()
-  for (const { line } of run(harsh).steps) {
+  for (const { line } of run(faulty).steps) {
     if (line.message !== undefined) t.true(sent.has(JSON.stringify(line.message)))
     line.sent?.forEach((message) => sent.add(JSON.stringify(message)))
   }
 })
 
-test('a line tells all that changed: the states told add up to the states of the servers', (t) => {
-  const constants = constantsOf(harsh)
-  const told = new Map(
+test('the state changes in a simulated trace add up to the actual state of each server', (t) => {
+  const constants = constantsOf(faulty)
+  const logged = new Map(
     constants.servers.map((id) => [
       id,
       {
@@ -274,19 +297,19 @@ test('a line tells all that changed: the states told add up to the states of the
       },
     ]),
   )
-  for (const { line, server } of run(harsh).steps) {
+  for (const { line, server } of run(faulty).steps) {
     const { currentTerm, votedFor, role, commitIndex, lastApplied } = {
-      ...told.get(server.id),
+      ...logged.get(server.id),
       ...line.state,
     }
-    told.set(server.id, {
+    logged.set(server.id, {
       currentTerm: currentTerm ?? 0,
       votedFor: votedFor ?? null,
       role: role ?? '',
       commitIndex: commitIndex ?? 0,
       lastApplied: lastApplied ?? 0,
     })
-    t.deepEqual(told.get(server.id), {
+    t.deepEqual(logged.get(server.id), {
       currentTerm: server.currentTerm,
       votedFor: server.votedFor,
       role: server.role._tag,
@@ -296,19 +319,19 @@ test('a line tells all that changed: the states told add up to the states of the
   }
 })
 
-test('a single server that nobody asks comes to rest', (t) => {
-  const { tally } = run({ ...defaultConfig, servers: 1, voters: 1, requests: 0, crash: 0 })
-  t.is(tally.steps, 1)
-  t.is(tally.leaders, 1)
+test('a single-server simulation without clients ends after the election', (t) => {
+  const { stats } = run({ ...defaultConfig, servers: 1, voters: 1, requests: 0, crash: 0 })
+  t.is(stats.steps, 1)
+  t.is(stats.leaders, 1)
 })
 
-test('server ids sort as numbers do', (t) => {
+test('server IDs sort in numeric order', (t) => {
   t.deepEqual(serverIds(3), ['s1', 's2', 's3'])
   const many = serverIds(12)
   t.deepEqual(many.toSorted(), many)
 })
 
-test('servers that never hear the leader end its term again and again, unless they ask first', (t) => {
+test('servers that cannot reach the leader keep deposing it unless PreVote is enabled', (t) => {
   const cut = [
     ['s1', 's4'],
     ['s1', 's5'],
@@ -317,6 +340,6 @@ test('servers that never hear the leader end its term again and again, unless th
     ['s4', 's5'],
   ] as const
   const reliable = { ...defaultConfig, steps: 3000, loss: 0, crash: 0, cut }
-  t.true(run(reliable).tally.leaders > 10)
-  t.is(run({ ...reliable, options: optionsNamed(['PreVote']) }).tally.leaders, 1)
+  t.true(run(reliable).stats.leaders > 10)
+  t.is(run({ ...reliable, options: optionsNamed(['PreVote']) }).stats.leaders, 1)
 })

@@ -1,12 +1,12 @@
-/** What reads promise to clients, under every fault, in virtual time: leases have a clock here. */
+/** Checks for stale reads under simulated faults. Virtual time lets these tests cover leases. */
 import test from 'ava'
 import { optionsNamed, type Options } from '../../src/raft/Server.ts'
-import { type Config, defaultConfig } from '../../src/sim/Config.ts'
+import { type SimulationConfig, defaultConfig } from '../../src/sim/Config.ts'
 import { simulate } from '../../src/sim/Simulation.ts'
-import type { Tally } from '../../src/sim/Tally.ts'
+import type { SimulationStats } from '../../src/sim/Tally.ts'
 import { namesOf } from '../../src/trace/RaftTrace.ts'
 
-const configOf = (seed: number, options: Options): Config => ({
+const configOf = (seed: number, options: Options): SimulationConfig => ({
   ...defaultConfig,
   servers: 3,
   voters: 3,
@@ -21,41 +21,44 @@ const configOf = (seed: number, options: Options): Config => ({
   transfers: options.LeadershipTransfer ? 2 : 0,
 })
 
-/** How often a read was answered from less than was committed, by any server, when it began. */
-const staleReads = (config: Config): { readonly stale: number; readonly tally: Tally } => {
+/** Counts the reads that were served without an entry that was committed before they started. */
+const staleReads = (
+  config: SimulationConfig,
+): { readonly stale: number; readonly stats: SimulationStats } => {
   const run = simulate(config)
-  const needs = new Map<string, number>()
+  const requiredIndex = new Map<string, number>()
   let committed = 0
   let stale = 0
   for (;;) {
     const next = run.next()
-    if (next.done === true) return { stale, tally: next.value }
+    if (next.done === true) return { stale, stats: next.value }
     const { line, server } = next.value
-    const did = namesOf(line)
+    const actions = namesOf(line)
     const before = committed
     committed = Math.max(committed, server.commitIndex)
-    if (did.includes('BeginReadRound')) needs.set(server.id, before)
-    if (did.includes('ServeRead') && server.lastApplied < (needs.get(server.id) ?? 0)) stale += 1
-    if (did.includes('ServeLeaseRead') && server.lastApplied < before) stale += 1
+    if (actions.includes('BeginReadRound')) requiredIndex.set(server.id, before)
+    if (actions.includes('ServeRead') && server.lastApplied < (requiredIndex.get(server.id) ?? 0))
+      stale += 1
+    if (actions.includes('ServeLeaseRead') && server.lastApplied < before) stale += 1
   }
 }
 
-test('no read that waited for its round is older than what was committed when it began', (t) => {
+test('ReadIndex never serves a stale read', (t) => {
   const options = optionsNamed(['ReadIndex', 'LeaderNoOp'])
   for (const seed of [1, 2, 3, 4, 5]) {
-    const { stale, tally } = staleReads(configOf(seed, options))
+    const { stale, stats } = staleReads(configOf(seed, options))
     t.is(stale, 0, `seed ${seed}`)
-    t.true(tally.readRounds > 100 && tally.readsServed > 50 && tally.leaseReads === 0)
+    t.true(stats.readRounds > 100 && stats.readsServed > 50 && stats.leaseReads === 0)
   }
 })
 
-test('nor is one that a lease answers, while servers crash and leadership is handed over', (t) => {
+test('LeaseRead never serves a stale read, despite crashes and leadership transfers', (t) => {
   const options = optionsNamed([
     ...['ReadIndex', 'LeaseRead', 'CheckQuorum', 'PreVote', 'LeaderNoOp', 'LeadershipTransfer'],
   ])
   for (const seed of [1, 2, 3, 4, 5]) {
-    const { stale, tally } = staleReads(configOf(seed, options))
+    const { stale, stats } = staleReads(configOf(seed, options))
     t.is(stale, 0, `seed ${seed}`)
-    t.true(tally.leaseReads > 50 && tally.leaders > 2)
+    t.true(stats.leaseReads > 50 && stats.leaders > 2)
   }
 })

@@ -1,20 +1,24 @@
-/** What must happen in the models of membership changes, of snapshots, of sessions and of reads, beyond that every action occurs. */
+/**
+ * Checks that the models of membership changes, snapshots, sessions and reads reach the situations
+ * that they are meant to cover. Each goal is a property in `spec/models/MCRaft.tla` that claims
+ * that a situation never occurs, so the model must violate it.
+ */
 import test from 'ava'
 import { isLeft } from 'fp-ts/lib/Either.js'
 import { explore } from '../../src/tla/Tla.ts'
 import { configText, loadExploredModel } from './loadModel.ts'
 
-/** How the model refutes a claim of `spec/models/MCRaft.tla`, and in how many states. */
-const refutation = async (model: string, kind: 'INVARIANT' | 'PROPERTY', claim: string) => {
+/** Checks `claim` in a model, and describes the outcome and the length of any counterexample. */
+const checkClaim = async (model: string, kind: 'INVARIANT' | 'PROPERTY', claim: string) => {
   const machine = await loadExploredModel(`${configText(model)}${kind} ${claim}\n`)
   const explored = explore(machine)
   if (isLeft(explored)) throw new Error(explored.left.message)
   const { outcome, states } = explored.right
   const { ending } = outcome
-  if (ending._tag !== 'Violated') return 'it holds'
+  if (ending._tag !== 'Violated') return 'no violation'
   return 'name' in ending.violation
-    ? `${ending.violation.name} fails, in ${String(states.length)} states`
-    : 'another complaint'
+    ? `${ending.violation.name} is violated after ${String(states.length)} states`
+    : 'an unnamed violation'
 }
 
 const goals = [
@@ -44,6 +48,6 @@ const goals = [
 ] as const
 
 for (const [model, kind, claim, states] of goals)
-  test(`in the model ${model} the claim ${claim} fails`, async (t) => {
-    t.is(await refutation(model, kind, claim), `${claim} fails, in ${String(states)} states`)
+  test(`the ${model} model reaches a violation of ${claim}`, async (t) => {
+    t.is(await checkClaim(model, kind, claim), `${claim} is violated after ${String(states)} states`)
   })

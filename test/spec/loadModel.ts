@@ -1,25 +1,25 @@
-/** The models of `spec/models`, compiled, with their modules changed where a test wants that. */
+/** Loads and compiles the models in `spec/models`. A test can edit their modules first. */
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { readGrammar } from '../../src/cli/spec/grammar.ts'
-import { actionsLeftOut, withoutReplacedActions } from '../../src/conform/transitions/leftOut.ts'
-import { type Config, createMachine, loadSpecification, parseConfig } from '../../src/tla/Embedding.ts'
+import { excludedActions, withoutReplacedActions } from '../../src/conform/transitions/leftOut.ts'
+import { type ModelConfig, compileSpecification, loadSpecification, parseConfig } from '../../src/tla/Embedding.ts'
 import type { Grammar, CompiledSpec } from '../../src/tla/Tla.ts'
 
 const spec = fileURLToPath(new URL('../../../spec/', import.meta.url))
 const models = join(spec, 'models')
 const promises = join(models, 'promises')
 
-/** The text of a module, `LeaderElection.tla` for one, as a test wants it. */
+/** Returns the source to compile for a module, given its file name and its original source. */
 export type Edit = (file: string, text: string) => string
 
-const asWritten: Edit = (_, text) => text
+const unedited: Edit = (_, text) => text
 
 const textOf = (file: string): string | undefined => {
-  for (const folder of [models, promises, spec]) {
+  for (const directory of [models, promises, spec]) {
     try {
-      return readFileSync(join(folder, file), 'utf8')
+      return readFileSync(join(directory, file), 'utf8')
     } catch {
       continue
     }
@@ -27,15 +27,15 @@ const textOf = (file: string): string | undefined => {
   return undefined
 }
 
-/** Read once: the runtime of the grammar does not bear being started twice at a time. */
-const grammarRead: { promise?: Promise<Grammar> } = {}
-const grammar = (): Promise<Grammar> => (grammarRead.promise ??= readGrammar())
+/** Caches the grammar, because its runtime cannot be initialized twice concurrently. */
+const grammarCache: { promise?: Promise<Grammar> } = {}
+const grammar = (): Promise<Grammar> => (grammarCache.promise ??= readGrammar())
 
 const compiled = async (
   root: string,
   config: string,
   edit: Edit,
-  adjust: (config: Config) => Config,
+  adjust: (config: ModelConfig) => ModelConfig,
 ): Promise<CompiledSpec> => {
   const read = (name: string) => {
     const file = `${name}.tla`
@@ -43,15 +43,18 @@ const compiled = async (
     return text === undefined ? undefined : { file, text: edit(file, text) }
   }
   const source = { file: 'model.cfg', text: config }
-  return createMachine(
+  return compileSpecification(
     loadSpecification({ grammar: await grammar(), read, root, config: source, adjust }),
   )
 }
 
-/** @param file of `spec/`, `spec/models/` or `spec/models/promises/` */
+/**
+ * Returns the source of a file in `spec/`, `spec/models/` or `spec/models/promises/`. Throws if
+ * there is no such file.
+ */
 export const moduleText = (file: string): string => {
   const text = textOf(file)
-  if (text === undefined) throw new Error(`there is no ${file} in spec`)
+  if (text === undefined) throw new Error(`${file} not found in spec, spec/models or spec/models/promises`)
   return text
 }
 
@@ -63,20 +66,23 @@ export const configPath = (model: string): string => {
 
 export const configText = (model: string): string => readFileSync(configPath(model), 'utf8')
 
-interface Listed {
+interface ExpectedModel {
   readonly spec: string
   readonly distinct: number
 }
 
-/** States of the largest model that `.ci/run` compares: a mutant that shows in a larger one alone would live. */
-const MOST = 100_000
+/**
+ * The largest number of distinct states in a model that CI runs `conform` on. A mutant that only a
+ * larger model can kill would survive in CI.
+ */
+const MAX_STATES = 100_000
 
-/** The models that `.ci/run` compares, as `expected.json` lists them. */
+/** Returns the name and number of distinct states of each model that CI runs `conform` on. */
 export const baseModels = (): readonly { readonly name: string; readonly distinct: number }[] => {
   const text = readFileSync(join(models, 'expected.json'), 'utf8')
-  const listed = JSON.parse(text) as Readonly<Record<string, Listed>>
+  const listed = JSON.parse(text) as Readonly<Record<string, ExpectedModel>>
   return Object.entries(listed)
-    .filter(([, { spec, distinct }]) => spec === 'MCRaft.tla' && distinct <= MOST)
+    .filter(([, { spec, distinct }]) => spec === 'MCRaft.tla' && distinct <= MAX_STATES)
     .map(([name, { distinct }]) => ({ name, distinct }))
 }
 
@@ -85,22 +91,29 @@ export interface LoadedModel {
   readonly leavesOut: readonly string[]
 }
 
-/** A model as `conform` wants it. @param config the text of a configuration for MCRaft.tla */
-export const loadModel = async (config: string, edit = asWritten): Promise<LoadedModel> => ({
+/**
+ * Compiles MCRaft.tla for `conform`. The actions that the model disables stay in the specification,
+ * and are returned as `leavesOut`.
+ *
+ * @param config the contents of a .cfg file
+ */
+export const loadModel = async (config: string, edit = unedited): Promise<LoadedModel> => ({
   machine: await compiled('MCRaft', config, edit, withoutReplacedActions),
-  leavesOut: actionsLeftOut(parseConfig({ file: 'model.cfg', text: config })),
+  leavesOut: excludedActions(parseConfig({ file: 'model.cfg', text: config })),
 })
 
-/** A model as it is explored. @param config the text of a configuration for MCRaft.tla */
+/** Compiles MCRaft.tla for model checking, given the contents of a .cfg file. */
 export const loadExploredModel = (config: string): Promise<CompiledSpec> =>
-  compiled('MCRaft', config, asWritten, (unchanged) => unchanged)
+  compiled('MCRaft', config, unedited, (unchanged) => unchanged)
 
-/** A model in which properties are checked. @param config the text of one for MCSafety.tla */
-export const loadSafetyModel = (config: string, edit = asWritten): Promise<CompiledSpec> =>
+/** Compiles MCSafety.tla for model checking, given the contents of a .cfg file. */
+export const loadSafetyModel = (config: string, edit = unedited): Promise<CompiledSpec> =>
   compiled('MCSafety', config, edit, (unchanged) => unchanged)
 
-/** A model of the promises, or of our Raft that keeps them. @param config the text of its configuration */
+/**
+ * Compiles one of the two modules that check the safety rules, given the contents of a .cfg file.
+ */
 export const loadPromisesModel = (
   root: 'MCPromises' | 'MCKept',
   config: string,
-): Promise<CompiledSpec> => compiled(root, config, asWritten, (unchanged) => unchanged)
+): Promise<CompiledSpec> => compiled(root, config, unedited, (unchanged) => unchanged)

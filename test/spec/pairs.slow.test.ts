@@ -1,4 +1,7 @@
-/** An option that allows no action by itself must change something where it is said to meet others. */
+/**
+ * Checks that each option with no actions of its own has an effect in the models that are counted
+ * as covering it.
+ */
 import test from 'ava'
 import { isLeft } from 'fp-ts/lib/Either.js'
 import { conform } from '../../src/conform/transitions/conform.ts'
@@ -7,35 +10,35 @@ import type { Rules } from '../../src/raft/Actions.ts'
 import { AdvanceCommitIndex } from '../../src/raft/Commitment.ts'
 import { BecomeLeader } from '../../src/raft/LeaderElection.ts'
 import { HandleAppendEntriesRequest } from '../../src/raft/LogReplication.ts'
-import { believing } from '../mutants/patch.ts'
+import { withOptions } from '../mutants/patch.ts'
 import { configText, loadModel } from './loadModel.ts'
 import type { OptionName } from '../../src/trace/RaftTrace.ts'
-import { quiet, switchedOn, witnesses } from './pairs.ts'
+import { modifierOptions, enabledOptions, witnesses } from './pairs.ts'
 
-/** A rule that does not know of each. */
-const unaware: Partial<Record<OptionName, Rules>> = {
+/** For each option with no actions of its own, a faulty rule that ignores the option. */
+const rulesIgnoring: Partial<Record<OptionName, Rules>> = {
   ConflictHint: {
-    HandleAppendEntriesRequest: believing(HandleAppendEntriesRequest, { ConflictHint: false }),
+    HandleAppendEntriesRequest: withOptions(HandleAppendEntriesRequest, { ConflictHint: false }),
   },
-  LeaderNoOp: { BecomeLeader: believing(BecomeLeader, { LeaderNoOp: false }) },
+  LeaderNoOp: { BecomeLeader: withOptions(BecomeLeader, { LeaderNoOp: false }) },
   ConfigurationAppliedLate: {
-    AdvanceCommitIndex: believing(AdvanceCommitIndex, { ConfigurationAppliedLate: false }),
+    AdvanceCommitIndex: withOptions(AdvanceCommitIndex, { ConfigurationAppliedLate: false }),
   },
 }
 
-test('there is a rule for each option that allows no action', (t) => {
-  t.deepEqual(Object.keys(unaware), quiet)
+test('every option with no actions of its own has a rule that ignores it', (t) => {
+  t.deepEqual(Object.keys(rulesIgnoring), modifierOptions)
 })
 
 for (const name of witnesses)
-  test(`each option of ${name} changes something in it`, async (t) => {
+  test(`the ${name} model detects a rule that ignores one of its options`, async (t) => {
     const { machine, leavesOut } = await loadModel(configText(name))
     const model = { name, spec: memoSpecRunner(machine), leavesOut }
-    const unnoticed = switchedOn(name).filter((one) => {
-      const rules = unaware[one]
+    const undetected = enabledOptions(name).filter((option) => {
+      const rules = rulesIgnoring[option]
       if (rules === undefined) return false
       const result = conform(model, { rules })
       return isLeft(result) || result.right.difference === undefined
     })
-    t.deepEqual(unnoticed, [])
+    t.deepEqual(undetected, [])
   })

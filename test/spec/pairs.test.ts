@@ -1,14 +1,19 @@
-/** Rules that are right by themselves may be wrong together. */
+/**
+ * Checks pairwise coverage of options, because two options that work separately may interact badly.
+ */
 import test from 'ava'
-import { contradictionIn } from '../../src/raft/Combination.ts'
+import { findOptionConflict } from '../../src/raft/Combination.ts'
 import type { OptionName } from '../../src/trace/RaftTrace.ts'
 import { pairs } from './pairs.ts'
 
-/** Why two never meet; undefined if they may, with what they need besides. */
+/**
+ * Returns the reason why two options conflict, or undefined if they are compatible. Also enables
+ * the options that LeaseRead requires.
+ */
 const reason = (a: OptionName, b: OptionName): string | undefined =>
-  contradictionIn([a, b, 'ReadIndex', 'CheckQuorum'])
+  findOptionConflict([a, b, 'ReadIndex', 'CheckQuorum'])
 
-test('each two options take effect in one model, but for those that contradict each other', (t) => {
+test('every pair of compatible options takes effect together in some model', (t) => {
   const missing = pairs().filter(([, , models]) => models.length === 0)
   t.deepEqual(
     missing.map(([a, b]) => [a, b, reason(a, b)]),

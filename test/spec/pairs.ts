@@ -1,4 +1,4 @@
-/** Which options meet in which models. */
+/** Computes which models cover each pair of options. */
 import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { type BoundName, boundNames, isPossible } from '../../src/mapping/Correspondence.ts'
@@ -15,8 +15,8 @@ const listed = JSON.parse(
   ),
 ) as Readonly<Record<string, { spec: string; leavesOut: Readonly<Record<string, string>> }>>
 
-/** What a model OPTIONS on: the strings in its constant Options. */
-export const switchedOn = (model: string): readonly OptionName[] => {
+/** Returns the options that a model enables in its Options constant. */
+export const enabledOptions = (model: string): readonly OptionName[] => {
   const { assignments } = parseConfig({ file: `${model}.cfg`, text: configText(model) })
   const named = assignments
     .filter(({ name }) => name.text === 'Options')
@@ -27,37 +27,40 @@ export const switchedOn = (model: string): readonly OptionName[] => {
 
 const ownActions = (name: OptionName): readonly BoundName[] =>
   (Object.keys(actions) as readonly ActionName[]).filter((action) => {
-    const { under } = actions[action]
-    return under?.length === 1 && under[0] === name
+    const { requires } = actions[action]
+    return requires?.length === 1 && requires[0] === name
   })
 
-/** Those that allow no action by themselves, but change what others do. */
-export const quiet = OPTIONS.filter((name) => ownActions(name).length === 0)
+/** The options that have no actions of their own and only modify other actions. */
+export const modifierOptions = OPTIONS.filter((name) => ownActions(name).length === 0)
 
-/** The models in which each quiet one is shown to change something: `pairs.slow.test.ts`. */
+/** The models in which `pairs.slow.test.ts` checks that the modifier options have an effect. */
 export const witnesses = Object.keys(listed).filter(
   (model) => model.startsWith('Together') || /^(ConfigurationAppliedLate|JointReads)$/.test(model),
 )
 
-/** What takes effect in a model: `conform` refuses one whose actions do not occur as it says. */
-const effective = (model: string): readonly OptionName[] => {
-  const on = switchedOn(model)
-  const left = listed[model]?.leavesOut ?? {}
+/**
+ * Returns the options that take effect in a model. The result relies on `expected.json`, which is
+ * safe because `conform` fails if the actions that occur differ from that file.
+ */
+const effectiveOptions = (model: string): readonly OptionName[] => {
+  const on = enabledOptions(model)
+  const excluded = listed[model]?.leavesOut ?? {}
   const occurring = boundNames.filter(
-    (name) => !(name in left) && isPossible(name, optionsNamed(on)),
+    (name) => !(name in excluded) && isPossible(name, optionsNamed(on)),
   )
   return on.filter((name) =>
-    quiet.includes(name)
+    modifierOptions.includes(name)
       ? witnesses.includes(model)
       : ownActions(name).some((action) => occurring.includes(action)),
   )
 }
 
-/** Each two, with the models in which both take effect. */
+/** Returns every pair of options, with the models in which both take effect. */
 export const pairs = (): readonly (readonly [OptionName, OptionName, readonly string[]])[] => {
   const models = Object.keys(listed)
     .filter((model) => listed[model]?.spec === 'MCRaft.tla')
-    .map((model) => ({ model, on: effective(model) }))
+    .map((model) => ({ model, on: effectiveOptions(model) }))
   return OPTIONS.flatMap((a, k) =>
     OPTIONS.slice(k + 1).map(
       (b) =>

@@ -1,65 +1,66 @@
 /**
- * What every safe Raft owes: where all promises are kept, Figure 3 holds; where one is not, a
- * property breaks. `npm run verify -- oracles` has TLC say the same.
+ * Model checks the safety rules in `spec/Promises.tla`. In the bounded models, the properties of
+ * Figure 3 hold under all of the rules, and disabling any one rule leads to a violation. `npm run
+ * verify -- oracles` cross-checks the results with TLC.
  */
 import test from 'ava'
 import {
-  keepingPromises,
-  keptModels,
-  promisesModels,
-  withoutPromise,
+  checkingSafetyRules,
+  ruleCheckModels,
+  safetyRuleModels,
+  withoutSafetyRule,
 } from '../oracles/Promises.ts'
 import { type Exploration, explore } from '../../src/tla/Tla.ts'
 import { configText, loadPromisesModel, moduleText } from './loadModel.ts'
 
 const explored = async (root: 'MCPromises' | 'MCKept', config: string): Promise<Exploration> => {
-  // The models of MCPromises are so small that what the memo learns costs more than it saves.
+  // The MCPromises models are so small that memoization costs more time than it saves.
   const memo = root === 'MCKept'
   const result = explore(await loadPromisesModel(root, config), { memo })
   if (result._tag === 'Left') throw new Error(result.left.message)
   return result.right
 }
 
-for (const [model, { without, ...counts }] of Object.entries(promisesModels())) {
+for (const [model, { without, ...counts }] of Object.entries(safetyRuleModels())) {
   const config = configText(`promises/${model}`)
 
-  test(`${model}: who keeps every promise is safe`, async (t) => {
+  test(`${model}: the safety properties hold under all safety rules`, async (t) => {
     const { ending, generated, distinct, depth } = (await explored('MCPromises', config)).outcome
     t.is(ending._tag, 'Complete')
     t.deepEqual({ generated, distinct, depth }, counts)
   })
 
-  for (const [promise, unkept] of Object.entries(without))
-    test(`${model}: without ${promise}, ${unkept.property} breaks`, async (t) => {
+  for (const [rule, expected] of Object.entries(without))
+    test(`${model}: disabling ${rule} violates ${expected.property}`, async (t) => {
       const { outcome, states } = await explored(
         'MCPromises',
-        withoutPromise(config, promise, unkept),
+        withoutSafetyRule(config, rule, expected),
       )
       t.is(outcome.ending._tag, 'Violated')
-      t.is(states.length, unkept.depth)
+      t.is(states.length, expected.depth)
     })
 }
 
-/** Most states that a model generates which is explored here; TLC and our engine do the others each night. */
-const SMALL = 60_000
+/** The limit on generated states for a model in this test. The oracle checks cover larger ones. */
+const MAX_GENERATED = 60_000
 
-for (const [model, counts] of Object.entries(keptModels())) {
-  if (counts.generated > SMALL) continue
-  test(`our Raft keeps every promise in ${model}`, async (t) => {
-    const { outcome } = await explored('MCKept', keepingPromises(configText(model)))
+for (const [model, counts] of Object.entries(ruleCheckModels())) {
+  if (counts.generated > MAX_GENERATED) continue
+  test(`the Raft specification follows every safety rule in the ${model} model`, async (t) => {
+    const { outcome } = await explored('MCKept', checkingSafetyRules(configText(model)))
     const { ending, generated, distinct, depth } = outcome
     t.is(ending._tag, 'Complete')
     t.deepEqual({ generated, distinct, depth }, counts)
   })
 }
 
-test('each promise is one that a model cannot do without', (t) => {
-  const [, kept = ''] =
-    /^Promises\(i\) ==\n((?: {2}.*\n)+)/m.exec(moduleText('MCPromises.tla')) ?? []
-  const [, reads = ''] =
+test('every safety rule has a model that checks the effect of disabling it', (t) => {
+  const [, stepRules = ''] =
+    /^SafetyRules\(i\) ==\n((?: {2}.*\n)+)/m.exec(moduleText('MCPromises.tla')) ?? []
+  const [, readRules = ''] =
     /^ReadsAreCurrent ==\n((?: {2}.*\n)+)/m.exec(moduleText('MCPromises.tla')) ?? []
-  const promises = [...`${kept}${reads}`.matchAll(/\b([A-Z]\w+)\([it]\)/g)].map(([, name]) => name)
-  const needed = Object.values(promisesModels()).flatMap(({ without }) => Object.keys(without))
-  t.is(promises.length, 18)
-  t.deepEqual(promises.toSorted(), needed.filter((name) => name !== 'ConfigurationsOf').toSorted())
+  const rules = [...`${stepRules}${readRules}`.matchAll(/\b([A-Z]\w+)\([it]\)/g)].map(([, name]) => name)
+  const disabled = Object.values(safetyRuleModels()).flatMap(({ without }) => Object.keys(without))
+  t.is(rules.length, 18)
+  t.deepEqual(rules.toSorted(), disabled.filter((name) => name !== 'ConfigurationsOf').toSorted())
 })

@@ -1,16 +1,19 @@
-/** One model; `npm run verify -- oracles liveness` takes all. The page Timing runs two of them. */
+/**
+ * Checks term renumbering in one liveness model. `npm run verify -- oracles liveness` checks all of
+ * the models.
+ */
 import test from 'ava'
-import { comparedWithRenumbered, withRisingTerms } from './renumbering.ts'
+import { compareWithRenumbered, withoutRenumbering } from './renumbering.ts'
 
 const PAIRS = 2500
 
-test('to count terms anew changes nothing but terms', async (t) => {
-  t.true((comparedWithRenumbered(await withRisingTerms('ShakyServer'), PAIRS) ?? 0) > 0)
+test('renumbering terms changes nothing but the terms', async (t) => {
+  t.true((compareWithRenumbered(await withoutRenumbering('ShakyServer'), PAIRS) ?? 0) > 0)
 })
 
-test('to take a term out of the count that a server still has is found out', async (t) => {
-  const machine = await withRisingTerms('ShakyServer', (text) =>
-    text.replace(': IsSpare(t)}', ': TRUE}'),
+test('the comparison detects renumbering that removes a term still in use', async (t) => {
+  const machine = await withoutRenumbering('ShakyServer', (text) =>
+    text.replace(': IsUnusedTerm(t)}', ': TRUE}'),
   )
-  t.is(comparedWithRenumbered(machine, PAIRS), undefined)
+  t.is(compareWithRenumbered(machine, PAIRS), undefined)
 })

@@ -1,14 +1,20 @@
-/** Whether the models of liveness, which count terms anew, stand for a Raft whose terms only rise. */
+/**
+ * Checks that the liveness models, which renumber terms to stay finite, behave like Raft with
+ * unbounded terms.
+ */
 import { readFileSync } from 'node:fs'
-import { loadMachine } from '../../src/cli/spec/SpecFiles.ts'
+import { compileModel } from '../../src/cli/spec/SpecFiles.ts'
 import { makeValueIds } from '../../src/tla/Embedding.ts'
 import type { CompiledSpec, State } from '../../src/tla/Tla.ts'
 import { specIo } from '../cli/specIo.ts'
 
 export const LIVENESS = 'spec/models/liveness'
 
-/** A model in which terms only rise; `edit` changes the text of its module. */
-export const withRisingTerms = async (
+/**
+ * Compiles a liveness model with renumbering disabled. `edit` can change the source of MCTiming.tla
+ * first.
+ */
+export const withoutRenumbering = async (
   model: string,
   edit = (text: string) => text,
 ): Promise<CompiledSpec> => {
@@ -17,18 +23,19 @@ export const withRisingTerms = async (
     [config]: `${readFileSync(config, 'utf8')}CONSTANT MustRenumber = FALSE`,
     [spec]: edit(readFileSync(spec, 'utf8')),
   })
-  const machine = await loadMachine(io, { config, spec, libraries: ['spec'] })
+  const machine = await compileModel(io, { config, spec, libraries: ['spec'] })
   if (machine._tag === 'Left') throw new Error(machine.left.message)
   return machine.right
 }
 
 /**
- * Runs the model beside a twin that is renumbered after each round, breadth first. The two must have
- * the same steps, and the same states but for their terms.
+ * Explores a model breadth-first, in lockstep with a twin whose terms are renumbered after each
+ * round. The two must have the same steps, and the same states apart from their terms. No new pairs
+ * of states are added once there are `maxPairs`.
  *
- * @returns in how many of the first `most` pairs the terms differed; undefined if anything else did
+ * @returns the number of pairs whose terms differed, or undefined if anything else differed
  */
-export const comparedWithRenumbered = (machine: CompiledSpec, most: number): number | undefined => {
+export const compareWithRenumbered = (machine: CompiledSpec, maxPairs: number): number | undefined => {
   const names = machine.specification.variables.map(({ name }) => name)
   const { idOf } = makeValueIds()
   const keyOf = (state: State): string => state.map(idOf).join()
@@ -38,7 +45,7 @@ export const comparedWithRenumbered = (machine: CompiledSpec, most: number): num
       .with(names.indexOf('currentTerm'), machine.evaluate('RenumberedTerms', [], state))
       .with(names.indexOf('log'), machine.evaluate('RenumberedLogs', [], state))
   const withoutTerms = (state: State): State => [
-    machine.evaluate('IsServed', [], state),
+    machine.evaluate('IsRequestCommitted', [], state),
     ...state.filter((_, k) => !['currentTerm', 'log', 'messages'].includes(names[k] ?? '')),
   ]
   const stepsFrom = (state: State) => {
@@ -57,7 +64,7 @@ export const comparedWithRenumbered = (machine: CompiledSpec, most: number): num
     const [ours, theirs] = [stepsFrom(real), stepsFrom(isRoundOver(twin) ? renumbered(twin) : twin)]
     if (ours.seen !== theirs.seen) return undefined
     if (keyOf(real) !== keyOf(twin)) different++
-    if (pairs.size < most) ours.to.forEach((next, k) => add(next, theirs.to[k] as State))
+    if (pairs.size < maxPairs) ours.to.forEach((next, k) => add(next, theirs.to[k] as State))
   }
   return different
 }

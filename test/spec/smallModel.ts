@@ -1,4 +1,7 @@
-/** Two servers, one election and one entry: the smallest model in which everything occurs. */
+/**
+ * Returns the .cfg file of a minimal model of basic Raft: two servers and, by default, one term and
+ * one entry.
+ */
 export const smallModel = (
   bounds = 'MaxTerm = 1 MaxLog = 1 MaxMessages = 1 MaxCopies = 1',
   rest = '',

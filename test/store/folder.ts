@@ -3,9 +3,9 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { ExecutionContext } from 'ava'
 
-/** A folder that lasts as long as the test. */
-export const folderOf = (t: ExecutionContext): string => {
-  const folder = mkdtempSync(join(tmpdir(), 'raft-store-'))
-  t.teardown(() => rmSync(folder, { recursive: true }))
-  return folder
+/** Creates a temporary directory that is removed when the test ends. Returns its path. */
+export const temporaryDirectory = (t: ExecutionContext): string => {
+  const directory = mkdtempSync(join(tmpdir(), 'raft-store-'))
+  t.teardown(() => rmSync(directory, { recursive: true }))
+  return directory
 }

@@ -1,4 +1,4 @@
-/** Servers of `examples/store` as processes: what they answer, and whom. Certificates are made by openssl. */
+/** End-to-end tests of the example store's HTTP API, configuration, and TLS. Requires openssl. */
 import { execFileSync } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
 import { get } from 'node:https'
@@ -7,33 +7,43 @@ import { text } from 'node:stream/consumers'
 import { connect } from 'node:tls'
 import test, { type ExecutionContext } from 'ava'
 import type { Config } from '../../examples/store/Config.ts'
-import { ask, insist, type Question, until } from '../../examples/store/cluster/Client.ts'
-import { clusterOf, freePorts, LOOPBACK, placesOf } from '../../examples/store/cluster/Cluster.ts'
-import { PATIENCE_MS } from '../patience.ts'
-import { folderOf } from './folder.ts'
+import {
+  sendToAny,
+  sendWithRetry,
+  type StoreRequest,
+  waitFor,
+} from '../../examples/store/cluster/Client.ts'
+import {
+  createStoreCluster,
+  reservePorts,
+  LOOPBACK,
+  assignAddresses,
+} from '../../examples/store/cluster/Cluster.ts'
+import { TEST_TIMEOUT_MS } from '../patience.ts'
+import { temporaryDirectory } from './folder.ts'
 
-const planned = async (
+const createTestCluster = async (
   t: ExecutionContext,
   ids: readonly string[],
   config: (id: string) => Partial<Config>,
 ) => {
-  const [folder, servers] = [folderOf(t), placesOf(ids, await freePorts())]
-  const cluster = clusterOf({ folder, servers, isRecorded: false, config })
+  const [directory, servers] = [temporaryDirectory(t), assignAddresses(ids, await reservePorts())]
+  const cluster = createStoreCluster({ directory, servers, recordTraces: false, config })
   t.teardown(() => cluster.kill())
-  return { folder, servers, cluster }
+  return { directory, servers, cluster }
 }
 
-test('a server answers each write of a batch, executes a request of a session once, and refuses nonsense', async (t) => {
-  const { cluster } = await planned(t, ['s1'], () => ({
+test('a server responds to each batched write, executes a session request once, and rejects invalid requests', async (t) => {
+  const { cluster } = await createTestCluster(t, ['s1'], () => ({
     electionTimeout: 50,
     snapshotEvery: 2,
     batchInterval: 20,
   }))
-  const reply = (...question: Question) => ask(cluster, question, PATIENCE_MS)
-  const body = async (...question: Question) =>
-    JSON.parse((await reply(...question)).body) as unknown
+  const reply = (...request: StoreRequest) => sendToAny(cluster, request, TEST_TIMEOUT_MS)
+  const body = async (...request: StoreRequest) =>
+    JSON.parse((await reply(...request)).body) as unknown
   await cluster.start()
-  const session = (await insist(cluster, ['POST', '/sessions'])).body
+  const session = (await sendWithRetry(cluster, ['POST', '/sessions'])).body
   const keys = ['a', '__proto__', 'with%20space', 'x/y']
   await Promise.all(keys.map((key) => body('PUT', `/keys/${key}`, `${key}\né`)))
   t.deepEqual(
@@ -44,9 +54,9 @@ test('a server answers each write of a batch, executes a request of a session on
   t.is(await body('POST', once, 'x'), null)
   await cluster.kill()
   await cluster.start()
-  t.is((await insist(cluster, ['POST', once, 'x'])).body, 'null')
+  t.is((await sendWithRetry(cluster, ['POST', once, 'x'])).body, 'null')
   t.is(await body('GET', '/keys/a'), 'x')
-  const wrong: readonly (readonly [number, ...Question])[] = [
+  const invalid: readonly (readonly [number, ...StoreRequest])[] = [
     [409, 'PUT', `/keys/a?session=${session}&number=1`],
     [410, 'PUT', '/keys/a?session=999&number=1'],
     [400, 'PUT', '/keys/a?session=1'],
@@ -56,8 +66,8 @@ test('a server answers each write of a batch, executes a request of a session on
     [404, 'GET', '/keys/'],
     [413, 'PUT', '/keys/a', 'x'.repeat(100_000)],
   ]
-  for (const [status, ...question] of wrong)
-    t.like(await reply(...question), { status }, question[1])
+  for (const [status, ...request] of invalid)
+    t.like(await reply(...request), { status }, request[1])
   const url = `http://${LOOPBACK}:${cluster.ports.get('s1') ?? 0}/keys/a`
   t.is(
     (await fetch(url, { method: 'POST', headers: { origin: 'http://example.org' } })).status,
@@ -65,36 +75,36 @@ test('a server answers each write of a batch, executes a request of a session on
   )
 })
 
-const refuses = test.macro(async (t, config: Partial<Config>, why: string) => {
-  const { cluster, folder } = await planned(t, ['s1'], () => config)
+const failsToStart = test.macro(async (t, config: Partial<Config>, reason: string) => {
+  const { cluster, directory } = await createTestCluster(t, ['s1'], () => config)
   await t.throwsAsync(cluster.start(), {
-    message: new RegExp(`^s1 ended with 2: .*s1.json: ${why}.*$`),
+    message: new RegExp(`^s1 exited with code 2: .*s1.json: ${reason}.*$`),
   })
-  t.false(existsSync(join(folder, 's1')))
+  t.false(existsSync(join(directory, 's1')))
 })
 const at = (host: string, port = 1) => ({ host, port, clientPort: 2 })
 
 test(
-  'without TLS a server does not listen beyond loopback',
-  refuses,
+  'a server without TLS does not start with a non-loopback address',
+  failsToStart,
   { servers: { s1: at('0.0.0.0') } },
   '"0.0.0.0" is not a loopback address',
 )
 test(
-  'nor does it speak to a peer there',
-  refuses,
+  'a server without TLS does not start if a peer has a non-loopback address',
+  failsToStart,
   { servers: { s1: at(LOOPBACK), s2: at('127.example.org') } },
   '"127.example.org" is not',
 )
 test(
-  'a wrong field is named',
-  refuses,
+  'a configuration error names the invalid field',
+  failsToStart,
   { servers: { s1: at(LOOPBACK, 0) } },
-  'servers.s1.port is to be a whole number',
+  'servers.s1.port must be an integer',
 )
 
-/** Without an authority it signs itself. */
-const certify = (cwd: string, name: string, authority?: string) => {
+/** Creates a certificate and key for `name`, signed by `authority` or else self-signed. */
+const createCertificate = (cwd: string, name: string, authority?: string) => {
   const signed =
     authority === undefined
       ? ''
@@ -107,27 +117,33 @@ const certify = (cwd: string, name: string, authority?: string) => {
   }
 }
 
-test('with TLS clients need a certificate, and a peer that of the server in whose name it speaks', async (t) => {
-  const { cluster, folder, servers } = await planned(t, ['s1', 's2'], (id) => ({
+test('with TLS, a client needs a signed certificate, and a peer needs one that matches the message source', async (t) => {
+  const { cluster, directory, servers } = await createTestCluster(t, ['s1', 's2'], (id) => ({
     tls: { ca: 'ca.pem', cert: `${id}.pem`, key: `${id}.key` },
   }))
-  const to = { host: LOOPBACK, ca: certify(folder, 'ca').cert }
-  const forged = certify(folder, 's2')
-  const [s1, s2, client] = ['s1', 's2', 'client'].map((name) => certify(folder, name, 'ca'))
+  const to = { host: LOOPBACK, ca: createCertificate(directory, 'ca').cert }
+  const forged = createCertificate(directory, 's2')
+  const [s1, s2, client] = ['s1', 's2', 'client'].map((name) =>
+    createCertificate(directory, name, 'ca'),
+  )
   await cluster.start()
-  const read = (as: object | undefined, path: string, id = 's1'): Promise<string> =>
+  const read = (credentials: object | undefined, path: string, id = 's1'): Promise<string> =>
     new Promise((done, fail) => {
-      get({ ...to, ...as, path, port: servers[id]?.clientPort, agent: false }, (response) =>
-        done(text(response)),
+      get(
+        { ...to, ...credentials, path, port: servers[id]?.clientPort, agent: false },
+        (response) => done(text(response)),
       ).on('error', fail)
     })
-  await until('a read, which takes both', async () =>
+  await waitFor('a read, which requires both servers', async () =>
     (await Promise.all(cluster.ids.map((id) => read(client, '/keys/a', id)))).includes('null\n'),
   )
-  for (const as of [{}, forged]) await t.throwsAsync(read(as, '/status'))
-  const isHeeded = async (as: object | undefined): Promise<boolean> => {
+  for (const credentials of [{}, forged]) await t.throwsAsync(read(credentials, '/status'))
+  const isAccepted = async (credentials: object | undefined): Promise<boolean> => {
     const message = { type: 'TimeoutNowRequest', source: 's2', dest: 's1', term: 1_000_000 }
-    const socket = connect({ ...to, ...as, port: servers['s1']?.port }).on('error', () => undefined)
+    const socket = connect({ ...to, ...credentials, port: servers['s1']?.port }).on(
+      'error',
+      () => undefined,
+    )
     await new Promise((closed) =>
       socket
         .end(`${JSON.stringify(message)}\n`)
@@ -136,6 +152,6 @@ test('with TLS clients need a certificate, and a peer that of the server in whos
     )
     return /"term":\d{7}/.test(await read(client, '/status'))
   }
-  for (const as of [{}, forged, client, s1]) t.false(await isHeeded(as))
-  t.true(await isHeeded(s2))
+  for (const credentials of [{}, forged, client, s1]) t.false(await isAccepted(credentials))
+  t.true(await isAccepted(s2))
 })

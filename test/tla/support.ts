@@ -1,27 +1,30 @@
-/** What the tests of the engine's front end share: the grammar, small modules, compact printing. */
+/** Test helpers for loading small TLA+ modules and printing expressions as S-expressions. */
 import { readGrammar } from '../../src/cli/spec/grammar.ts'
 import { loadSpecification } from '../../src/tla/names/load.ts'
-import type { Argument, Definition, Expr, Specification } from '../../src/tla/names/Ir.ts'
+import type { Argument, OperatorDefinition, Expr, Specification } from '../../src/tla/names/Ir.ts'
 import type {
   ArgumentSyntax,
   BoundSyntax,
   ModuleSyntax,
   Syntax,
-  Unit,
+  ModuleUnit,
 } from '../../src/tla/syntax/Ast.ts'
 import { TlaError } from '../../src/tla/syntax/Diagnostic.ts'
 import { parseModule } from '../../src/tla/syntax/parse.ts'
 
 export const grammar = await readGrammar()
 
-/** A module named M around the given lines, which begin on line 2. */
+/** Wraps `lines` in a module named M. The first of the lines becomes line 2. */
 export const moduleM = (lines: string): string => `---- MODULE M ----\n${lines}\n====\n`
 
 export const parse = (lines: string): ModuleSyntax =>
   parseModule(grammar, { file: 'M.tla', text: moduleM(lines) })
 
-/** `code line:column`, or a note that nothing was refused. */
-export const refusal = (act: () => unknown): string => {
+/**
+ * Runs `act` and returns `code line:column` for the TlaError that it throws, or only the code if
+ * the error has no location. Returns `accepted` if `act` does not throw.
+ */
+export const errorOf = (act: () => unknown): string => {
   try {
     act()
   } catch (error) {
@@ -42,7 +45,9 @@ export const messageOf = (act: () => unknown): string => {
   return ''
 }
 
-/** Loads modules given by name; the configuration is the last argument. */
+/**
+ * Loads a specification from module sources, keyed by name, and the text of a configuration file.
+ */
 export const load = (
   modules: Readonly<Record<string, string>>,
   config: string,
@@ -58,7 +63,7 @@ export const load = (
     config: { file: 'M.cfg', text: config },
   })
 
-/** Loads one module M with a variable x, an Init and a Next before the given lines (from line 6 on). */
+/** Loads a module M that declares x, Init and Next, followed by `lines` starting on line 6. */
 export const loadM = (lines: string, config = '', head = 'EXTENDS Integers'): Specification =>
   load(
     { M: moduleM(`${head}\nVARIABLE x\nInit == x = {}\nNext == x' = x\n${lines}`) },
@@ -71,7 +76,7 @@ const listed = (head: string, items: readonly string[]): string =>
 const boundSyntax = ({ names, tuple, domain }: BoundSyntax): string =>
   `[${tuple ? '<<' : ''}${names.map((n) => n.text).join(' ')}${tuple ? '>>' : ''} ${showSyntax(domain)}]`
 
-const unit = (u: Unit): string => {
+const unit = (u: ModuleUnit): string => {
   switch (u.kind) {
     case 'Operator':
       return listed('def', [
@@ -93,7 +98,7 @@ const unit = (u: Unit): string => {
   }
 }
 
-/** An expression as S-expression. */
+/** Prints an AST expression as an S-expression. */
 export const showSyntax = (syntax: ArgumentSyntax): string => {
   switch (syntax.kind) {
     case 'Number':
@@ -181,24 +186,29 @@ const showControl = (syntax: Syntax): string => {
   }
 }
 
-/** The body of the last definition of the module. */
+/** Parses `lines` and prints the body of the last definition as an S-expression. */
 export const bodyOf = (lines: string): string => {
   const last = parse(lines).units.at(-1)
   if (last?.kind === 'Operator' || last?.kind === 'FunctionDefinition') return showSyntax(last.body)
   return last === undefined ? 'nothing' : unit(last)
 }
 
-/** The level of each definition of the root module that is asked for. */
+/**
+ * Returns the level of each definition in the space-separated `names`, or -1 for an unknown name.
+ */
 export const levels = (specification: Specification, names: string): readonly number[] =>
   names.split(' ').map((name) => specification.definitions.get(name)?.level ?? -1)
 
-export const definition = (specification: Specification, name: string): Definition => {
+export const definition = (specification: Specification, name: string): OperatorDefinition => {
   const found = specification.definitions.get(name)
-  if (found === undefined) throw new Error(`no definition ${name}`)
+  if (found === undefined) throw new Error(`the root module does not define ${name}`)
   return found
 }
 
-/** A resolved expression in short: what names stand for is shown by kind. */
+/**
+ * Prints an IR expression as an S-expression. Variables get the prefix `var:`, constants `const:`,
+ * and definitions the name of their module.
+ */
 export const showExpr = (expr: Argument, specification: Specification): string => {
   const show = (e: Argument): string => showExpr(e, specification)
   switch (expr.kind) {
@@ -274,6 +284,6 @@ const showNode = (expr: Expr, show: (e: Argument) => string): string => {
   }
 }
 
-/** The body of a definition of the root module, printed. */
+/** Prints the resolved body of a definition in the root module as an S-expression. */
 export const resolved = (specification: Specification, name: string): string =>
   showExpr(definition(specification, name).body, specification)

@@ -12,7 +12,7 @@ import { accepts } from './schemaChecker.ts'
 const isLeft = (codec: Codec<unknown>, value: unknown): boolean =>
   codec.decode(value)._tag === 'Left'
 
-test('the package gives the schemas under the names that they have in the repository', (t) => {
+test('the package exports the JSON schemas under their repository paths', (t) => {
   for (const name of ['traces/schema/header.schema.json', 'traces/schema/line.schema.json'])
     t.is(
       import.meta.resolve(`raft-conformance/${name}`),
@@ -20,7 +20,7 @@ test('the package gives the schemas under the names that they have in the reposi
     )
 })
 
-/** The keys of every object that a schema knows. */
+/** Returns the property names of every object that a schema defines. */
 const keysOf = (schema: JsonSchema): readonly string[] =>
   Object.values(schema['$defs'] as Readonly<Record<string, JsonSchema>>).flatMap((definition) =>
     Object.keys(definition['properties'] as JsonSchema),
@@ -28,8 +28,8 @@ const keysOf = (schema: JsonSchema): readonly string[] =>
 
 const tracePage = readFileSync(new URL('../../../docs/TraceFormat.md', import.meta.url), 'utf8')
 
-test('docs/TraceFormat.md names every action and every key of the format', (t) => {
-  // Between backticks, outside of the blocks that quote files and answers.
+test('docs/TraceFormat.md mentions every action and every key of the format', (t) => {
+  // Collect inline code spans, ignoring fenced code blocks.
   const written = tracePage.replaceAll(/^```[^]*?^```$/gm, '').matchAll(/`([^`\n]+)`/g)
   const named = new Set([...written].flatMap(([, code = '']) => code.match(/\w+/g) ?? []))
   const names = new Set([...ACTIONS, ...keysOf(headerSchema()), ...keysOf(lineSchema())])
@@ -40,14 +40,14 @@ test('docs/TraceFormat.md names every action and every key of the format', (t) =
   )
 })
 
-test('docs/TraceFormat.md says which options allow an action', (t) => {
+test('docs/TraceFormat.md lists the correct options for each optional action', (t) => {
   const rows = tracePage.matchAll(/^\| (`\w+`(?:, `\w+`)*) \| ([\w, ]+) \|.*\|.*\|$/gm)
-  const told = [...rows].flatMap(([, names = '', options = '']) =>
+  const documented = [...rows].flatMap(([, names = '', options = '']) =>
     names.split(', ').map((name) => [name.replaceAll('`', ''), options] as const),
   )
-  t.true(told.length > 20)
-  for (const [name, options] of told)
-    t.is(actions[name as ActionName].under?.join(', '), options, name)
+  t.true(documented.length > 20)
+  for (const [name, options] of documented)
+    t.is(actions[name as ActionName].requires?.join(', '), options, name)
 })
 
 const both = [
@@ -58,13 +58,13 @@ const both = [
 for (const [name, codec, schema] of both) {
   const form: Form = codec.form
 
-  testProp(`what a ${name} may be, codec and schema accept`, [accepted(form)], (t, value) => {
+  testProp(`the codec and the schema accept every valid ${name}`, [accepted(form)], (t, value) => {
     t.true(codec.is(value))
     t.true(accepts(schema, value))
   })
 
   testProp(
-    `codec and schema come to the same verdict on any ${name} with a few edits`,
+    `the codec and the schema agree on a randomly edited ${name}`,
     [accepted(form), fc.array(edit, { minLength: 1, maxLength: 3 })],
     (t, value, edits) => {
       const wrong = edits.reduce(edited, value)
@@ -75,7 +75,7 @@ for (const [name, codec, schema] of both) {
   )
 
   testProp(
-    `codec and schema come to the same verdict on any value as a ${name}`,
+    `the codec and the schema agree on whether arbitrary JSON is a valid ${name}`,
     [fc.jsonValue()],
     (t, value) => {
       t.is(codec.is(value), accepts(schema, value))
@@ -83,10 +83,10 @@ for (const [name, codec, schema] of both) {
   )
 }
 
-test('edits make about as many refused lines as accepted ones', (t) => {
+test('random edits produce both valid and invalid trace lines', (t) => {
   const edits = fc.sample(fc.tuple(accepted(TraceLine.form), edit), { numRuns: 1000, seed: 1 })
-  const refused = edits.filter(([value, one]) => !TraceLine.is(edited(value, one))).length
-  t.true(refused > 200 && refused < 950, `${refused}`)
+  const rejected = edits.filter(([value, one]) => !TraceLine.is(edited(value, one))).length
+  t.true(rejected > 200 && rejected < 950, `${rejected}`)
 })
 
 const problem = (codec: Codec<unknown>, value: unknown): string => {
@@ -94,38 +94,38 @@ const problem = (codec: Codec<unknown>, value: unknown): string => {
   return decoded._tag === 'Left' ? explain('the line', decoded.left) : 'accepted'
 }
 
-/** Empty lists, one within the other. */
+/** Returns an empty array nested `levels` deep. */
 const nested = (levels: number): unknown => {
   let value: unknown = []
   for (let level = 1; level < levels; level++) value = [value]
   return value
 }
 
-const refusals: readonly (readonly [value: unknown, message: string])[] = [
-  [null, 'the line is null, expected a line'],
+const invalidLines: readonly (readonly [value: unknown, message: string])[] = [
+  [null, 'the line is null, expected a JSON object'],
   [
     { server: 's1', note: nested(101) },
-    `note is ${'['.repeat(40)}..., expected anything that is nested at most 100 levels deep`,
+    `note is ${'['.repeat(40)}..., expected a JSON value nested at most 100 levels deep`,
   ],
   [
     { server: nested(20_000) },
-    `server is ${'['.repeat(40)}..., expected a server id (text that is not empty)`,
+    `server is ${'['.repeat(40)}..., expected a server ID (a non-empty string)`,
   ],
-  [[], 'the line is [], expected a line'],
-  [{}, 'server is missing, expected a server id (text that is not empty)'],
-  [{ server: '' }, 'server is "", expected a server id (text that is not empty)'],
+  [[], 'the line is [], expected a JSON object'],
+  [{}, 'server is missing, expected a server ID (a non-empty string)'],
+  [{ server: '' }, 'server is "", expected a server ID (a non-empty string)'],
   [
     { server: 's1', state: { currentTerm: '1' } },
-    'state.currentTerm is "1", expected a whole number from 0 to 1000000000',
+    'state.currentTerm is "1", expected an integer from 0 to 1000000000',
   ],
   [
     { server: 's1', state: { commitIndex: 1.5 } },
-    'state.commitIndex is 1.5, expected a whole number from 0 to 1000000000',
+    'state.commitIndex is 1.5, expected an integer from 0 to 1000000000',
   ],
-  // Two terms of which 32 bits are the same are not the same.
+  // This term must not wrap around to 1 in 32-bit arithmetic.
   [
     { server: 's1', message: { term: 1 + 2 ** 32 } },
-    'message.term is 4294967297, expected a whole number from 0 to 1000000000',
+    'message.term is 4294967297, expected an integer from 0 to 1000000000',
   ],
   [
     { server: 's1', state: { role: 'leader' } },
@@ -133,19 +133,19 @@ const refusals: readonly (readonly [value: unknown, message: string])[] = [
   ],
   [
     { server: 's1', state: { votedFor: 3 } },
-    'state.votedFor is 3, expected a server id (text that is not empty), or null',
+    'state.votedFor is 3, expected a server ID (a non-empty string), or null',
   ],
   [
     { server: 's1', state: { nextIndex: { 's 2': 0 } } },
-    'state.nextIndex["s 2"] is 0, expected a whole number from 1 to 1000000000',
+    'state.nextIndex["s 2"] is 0, expected an integer from 1 to 1000000000',
   ],
   [
     { server: 's1', state: { votesGranted: ['s1', 's1'] } },
-    'state.votesGranted is ["s1","s1"], expected a list without repetition of: a server id (text that is not empty)',
+    'state.votesGranted is ["s1","s1"], expected an array of distinct items, each a server ID (a non-empty string)',
   ],
   [
     { server: 's1', state: { logTail: { from: 1 } } },
-    'state.logTail.entries is missing, expected a list of: an entry',
+    'state.logTail.entries is missing, expected an array of items, each a JSON object',
   ],
   [
     { server: 's1', sent: [{ type: 'RequestVoteRequest' }, { type: 'Vote' }] },
@@ -153,7 +153,7 @@ const refusals: readonly (readonly [value: unknown, message: string])[] = [
   ],
   [
     { server: 's1', message: { type: 'RequestVoteResponse', success: true } },
-    'message has the unknown key "success", expected only type, source, dest, term, voteGranted',
+    'message has the unknown key "success", expected one of type, source, dest, term, voteGranted',
   ],
   [
     {
@@ -164,11 +164,11 @@ const refusals: readonly (readonly [value: unknown, message: string])[] = [
   ],
   [
     { server: 's1', state: { configuration: { voters: ['s1', 's1'] } } },
-    'state.configuration.voters is ["s1","s1"], expected a list without repetition of: a server id (text that is not empty)',
+    'state.configuration.voters is ["s1","s1"], expected an array of distinct items, each a server ID (a non-empty string)',
   ],
   [
     { server: 's1', action: 'ChangeConfiguration', args: { newVoters: [] } },
-    'args.newVoters is [], expected a list, not empty, without repetition of: a server id (text that is not empty)',
+    'args.newVoters is [], expected a non-empty array of distinct items, each a server ID (a non-empty string)',
   ],
   [
     { server: 's1', action: 'Restart', actions: ['Restart'] },
@@ -176,15 +176,15 @@ const refusals: readonly (readonly [value: unknown, message: string])[] = [
   ],
   [
     { server: 's1', mesage: {} },
-    'the line has the unknown key "mesage", expected only server, group, action, actions, args, message, state, sent, digest, note',
+    'the line has the unknown key "mesage", expected one of server, group, action, actions, args, message, state, sent, digest, note',
   ],
 ]
 
-test('what a line says of itself when it is refused', (t) => {
-  refusals.forEach(([value, message]) => t.is(problem(TraceLine, value), message))
+test('the error for an invalid trace line gives the path, the actual value, and the expected value', (t) => {
+  invalidLines.forEach(([value, message]) => t.is(problem(TraceLine, value), message))
 })
 
-test('a misspelt action is set right', (t) => {
+test('the error for a misspelled action suggests the correct name', (t) => {
   for (const wrong of ['Tiemout', 'Timeot', 'Timeoutt', 'timeout', 'Timeoux'])
     t.regex(
       problem(TraceLine, { server: 's1', action: wrong }),
@@ -194,12 +194,12 @@ test('a misspelt action is set right', (t) => {
   t.notRegex(problem(TraceLine, { server: 's1', action: 'Explode' }), /did you mean/)
 })
 
-test('anything goes in a note, and only there', (t) => {
+test('a trace line accepts any JSON value in note, but only at the top level', (t) => {
   t.true(TraceLine.is({ server: 's1', note: { any: ['thing', null] } }))
   t.false(TraceLine.is({ server: 's1', state: { note: 1 } }))
 })
 
-test('a key that every object inherits is unknown all the same', (t) => {
+test('inherited object keys such as constructor are rejected as unknown', (t) => {
   for (const key of ['constructor', 'toString', '__proto__'])
     t.false(TraceLine.is(JSON.parse(`{"server":"s1","${key}":1}`)), key)
   t.false(TraceHeader.is({ format: 'raft-trace', version: 1 }))

@@ -13,18 +13,18 @@ const closedValue = (form: ClosedForm): fc.Arbitrary<unknown> =>
       return Object.fromEntries(Object.entries(value).filter(([key]) => !others.includes(key)))
     })
 
-/** Values that a codec accepts, drawn from what it says of itself. */
+/** Generates values that a codec with the given form accepts. */
 export const accepted = (form: Form): fc.Arbitrary<unknown> => {
   switch (form._tag) {
-    case 'Whole':
+    case 'Integer':
       return fc.oneof(
-        fc.integer({ min: form.least, max: 9 }),
-        fc.integer({ min: form.least, max: form.most }),
-        fc.constant(form.most),
+        fc.integer({ min: form.min, max: 9 }),
+        fc.integer({ min: form.min, max: form.max }),
+        fc.constant(form.max),
       )
-    case 'Text':
-      return fc.oneof(fc.constantFrom(...IDS), fc.string({ minLength: form.least, unit: 'binary' }))
-    case 'Flag':
+    case 'String':
+      return fc.oneof(fc.constantFrom(...IDS), fc.string({ minLength: form.min, unit: 'binary' }))
+    case 'Boolean':
       return fc.boolean()
     case 'Constant':
       return fc.constant(form.value)
@@ -33,8 +33,8 @@ export const accepted = (form: Form): fc.Arbitrary<unknown> => {
     case 'Nullable':
       return fc.option(accepted(form.of))
     case 'List': {
-      // Of no name at all only the empty list can be made.
-      const bounds = { minLength: form.least, maxLength: 3 }
+      // If no names are allowed, the only valid list is the empty one.
+      const bounds = { minLength: form.min, maxLength: 3 }
       if (form.of._tag === 'Name' && form.of.names.length === 0) return fc.constant([])
       return form.unique
         ? fc.uniqueArray(accepted(form.of), bounds)
@@ -53,30 +53,30 @@ export const accepted = (form: Form): fc.Arbitrary<unknown> => {
   }
 }
 
-/** What an edit puts in the place of what it hits. */
-const intruder = fc.oneof(
+/** Generates the values that an edit inserts. */
+const replacement = fc.oneof(
   fc.constantFrom<unknown>(null, -1, 0, 1, 1.5, 2 ** 53, '', 's1', 'Leader', true, [], {}, [1]),
   fc.constantFrom<unknown>({ source: 's1' }, { term: 1 }, ['s1', 's1'], { entries: [{}] }),
   fc.jsonValue(),
 )
 
-/** One edit somewhere within a value: a part replaced, a key taken away, renamed or added. */
-export interface Edit {
-  /** Which way to go at each level, modulo the number of parts there. */
-  readonly way: readonly number[]
+/** An edit that replaces, removes, renames, or adds one element somewhere in a JSON value. */
+export interface JsonEdit {
+  /** The child to descend into at each level, modulo the number of children. */
+  readonly path: readonly number[]
   readonly kind: 'replace' | 'remove' | 'rename' | 'add'
   readonly value: unknown
   readonly key: string
 }
 
-export const edit: fc.Arbitrary<Edit> = fc.record({
-  way: fc.array(fc.nat(12), { maxLength: 4 }),
+export const edit: fc.Arbitrary<JsonEdit> = fc.record({
+  path: fc.array(fc.nat(12), { maxLength: 4 }),
   kind: fc.constantFrom('replace', 'remove', 'rename', 'add'),
-  value: intruder,
+  value: replacement,
   key: fc.constantFrom('term', 'type', 'note', 'actions', 'action', 'success', '__proto__', 'x'),
 })
 
-const editedHere = (value: unknown, { kind, key, value: by }: Edit, at: number): unknown => {
+const editedHere = (value: unknown, { kind, key, value: by }: JsonEdit, at: number): unknown => {
   if (kind === 'replace' || typeof value !== 'object' || value === null) return by
   if (Array.isArray(value)) {
     const items: readonly unknown[] = value
@@ -84,24 +84,27 @@ const editedHere = (value: unknown, { kind, key, value: by }: Edit, at: number):
   }
   const entries: (readonly [string, unknown])[] = Object.entries(value)
   if (kind === 'add') return Object.fromEntries([...entries, [key, by]])
-  const place = entries.length === 0 ? 0 : at % entries.length
+  const position = entries.length === 0 ? 0 : at % entries.length
   return Object.fromEntries(
     entries.flatMap(([name, part], k) => {
-      if (k !== place) return [[name, part] as const]
+      if (k !== position) return [[name, part] as const]
       return kind === 'remove' ? [] : [[key, part] as const]
     }),
   )
 }
 
-/** Applies an edit; where the way ends early, it is applied there. */
-export const edited = (value: unknown, given: Edit): unknown => {
-  const [step, ...way] = given.way
+/**
+ * Returns a copy of the value with the edit applied. If the path reaches a leaf early, edits the
+ * leaf.
+ */
+export const edited = (value: unknown, given: JsonEdit): unknown => {
+  const [step, ...path] = given.path
   if (step === undefined) return editedHere(value, given, given.key.length)
   if (typeof value !== 'object' || value === null) return editedHere(value, given, step)
   const parts: (readonly [string, unknown])[] = Object.entries(value)
   const chosen = parts.length === 0 ? undefined : parts[step % parts.length]
   if (chosen === undefined) return editedHere(value, given, step)
-  const inner = edited(chosen[1], { ...given, way })
+  const inner = edited(chosen[1], { ...given, path })
   if (Array.isArray(value)) return value.with(Number(chosen[0]), inner)
   return Object.fromEntries(
     parts.map(([key, part]) => [key, key === chosen[0] ? inner : part] as const),

@@ -1,4 +1,4 @@
-/** The trace log of etcd's Raft, event by event, and the lines that come of it. */
+/** Tests the translation of individual etcd trace events to raft-trace lines. */
 import test from 'ava'
 import type { EtcdEvent, EtcdMessage } from '../../src/trace/EtcdEvent.ts'
 import { traceOfEtcd } from '../../src/trace/etcd.ts'
@@ -9,14 +9,16 @@ const message = (type: string, from: string, to: string, more: Partial<EtcdMessa
   ...more,
 })
 
-/** Server 2 in term 1, with one entry that names the three voters, which is committed. */
+/**
+ * Returns an event of follower 2 in term 1, whose log has one committed entry listing three voters.
+ */
 const event = (name: string, more: Partial<EtcdEvent> = {}): EtcdEvent => ({
   ...{ name, nid: '2', state: { term: 1, vote: '0', commit: 1 }, role: 'StateFollower', log: 1 },
   conf: [['1', '2', '3'], []],
   ...more,
 })
 
-const founded: readonly EtcdEvent[] = [
+const bootstrapped: readonly EtcdEvent[] = [
   event('InitState', { state: { term: 0, vote: '0', commit: 0 }, log: 0, conf: [[], []] }),
   event('ApplyConfChange', { conf: [[], []], prop: { cc: { newconf: ['1', '2', '3'] } } }),
 ]
@@ -24,7 +26,7 @@ const founded: readonly EtcdEvent[] = [
 const leader = { role: 'StateLeader', state: { term: 1, vote: '2', commit: 1 } } as const
 
 const translated = (...events: readonly EtcdEvent[]) =>
-  traceOfEtcd([...founded, ...events].map((one, k) => ({ event: one, number: k + 1 })))
+  traceOfEtcd([...bootstrapped, ...events].map((one, k) => ({ event: one, number: k + 1 })))
 
 const linesOf = (...events: readonly EtcdEvent[]): readonly TraceLine[] => {
   const trace = translated(...events)
@@ -37,7 +39,7 @@ const settled = {
   configuration: { voters: ['1', '2', '3'] },
 } as const
 
-test('a server begins with the entries that it was founded with', (t) => {
+test('the bootstrap entries of an etcd server become its initial state', (t) => {
   const trace = translated(event('Ready'))
   const configuration = { voters: ['1', '2', '3'], newVoters: [], learners: [] }
   t.like(trace, {
@@ -52,14 +54,14 @@ test('a server begins with the entries that it was founded with', (t) => {
   })
 })
 
-test('a request and its answer are one line, with the state that the next event begins with', (t) => {
+test('an etcd request and its response become one line, with the state of the next event', (t) => {
   const request = message('MsgApp', '1', '2', { index: 1, logTerm: 1, entries: 2, commit: 1 })
-  const answer = message('MsgAppResp', '2', '1', { index: 3 })
+  const response = message('MsgAppResp', '2', '1', { index: 3 })
   const append = { source: '1', dest: '2', term: 1, prevLogIndex: 1, prevLogTerm: 1 }
   t.deepEqual(
     linesOf(
       event('ReceiveAppendEntriesRequest', { msg: request }),
-      event('SendAppendEntriesResponse', { msg: answer, log: 3 }),
+      event('SendAppendEntriesResponse', { msg: response, log: 3 }),
       event('Ready', { log: 3 }),
     ),
     [
@@ -79,7 +81,7 @@ test('a request and its answer are one line, with the state that the next event 
   )
 })
 
-test('a later term is taken first, and what is ignored is lost', (t) => {
+test('a request with a higher term adds UpdateTerm, and an ignored request produces no line', (t) => {
   const vote = message('MsgVote', '1', '2', { term: 2, index: 1, logTerm: 1 })
   const old = message('MsgApp', '3', '2', { term: 0 })
   const lines = linesOf(
@@ -94,7 +96,7 @@ test('a later term is taken first, and what is ignored is lost', (t) => {
   )
 })
 
-test('a heartbeat begins behind what the receiver is known to have', (t) => {
+test('an etcd heartbeat uses the matchIndex of its recipient as prevLogIndex', (t) => {
   const beat = message('MsgHeartbeat', '2', '3', { commit: 1 })
   const lines = linesOf(
     event('BecomeLeader', leader),
@@ -116,18 +118,18 @@ test('a heartbeat begins behind what the receiver is known to have', (t) => {
   t.like(lines.at(-1)?.sent?.[0], { prevLogIndex: 1, entries: [], leaderCommit: 1 })
 })
 
-test('a snapshot is all entries up to its last', (t) => {
+test('an etcd snapshot becomes an AppendEntries request with all entries that it covers', (t) => {
   const msg = message('MsgSnap', '2', '3', { entries: 1 })
   const [line] = linesOf(event('SendAppendEntriesRequest', { ...leader, msg }))
   t.like(line?.sent?.[0], { prevLogIndex: 0, prevLogTerm: 0, entries: [{}], leaderCommit: 1 })
 })
 
-test('who lost an election calls itself a follower, and is not taken at its word', (t) => {
+test('the role is omitted after an etcd candidate loses an election and reverts to follower', (t) => {
   const candidate = { role: 'StateCandidate', state: { term: 2, vote: '2', commit: 1 } } as const
-  const refusal = message('MsgVoteResp', '1', '2', { term: 2, reject: true })
+  const denial = message('MsgVoteResp', '1', '2', { term: 2, reject: true })
   const lines = linesOf(
     event('BecomeCandidate', candidate),
-    event('ReceiveRequestVoteResponse', { ...candidate, msg: refusal }),
+    event('ReceiveRequestVoteResponse', { ...candidate, msg: denial }),
     event('BecomeFollower', { ...candidate, role: 'StateFollower' }),
     event('Ready', { ...candidate, role: 'StateFollower' }),
   )
@@ -135,14 +137,14 @@ test('who lost an election calls itself a follower, and is not taken at its word
   t.deepEqual(lines.at(-1)?.state, withoutRole)
 })
 
-test('a leader may step down by itself, which needs CheckQuorum, or when it was removed', (t) => {
+test('an etcd leader that steps down implies CheckQuorum, or StepDown if it was removed', (t) => {
   const idle = translated(event('Ready', leader), event('BecomeFollower'))
   t.true(idle._tag === 'Right' && idle.right.header.options?.includes('CheckQuorum'))
   const removed = event('BecomeFollower', { conf: [['1', '3'], []] })
   t.deepEqual(linesOf(event('Ready', leader), removed)[0]?.actions, ['StepDown'])
 })
 
-test('changes of the membership, restarts and commits have lines of their own', (t) => {
+test('etcd membership changes, commits, and restarts each produce a line', (t) => {
   const change = { changes: [{ nid: '4', action: 'AddNewServer' }] }
   const lines = linesOf(
     event('ChangeConf', { ...leader, prop: { cc: change } }),
@@ -163,7 +165,7 @@ test('changes of the membership, restarts and commits have lines of their own', 
   )
 })
 
-test('what changes without an event is a line of its own, for the specification to explain', (t) => {
+test('a state change without an etcd event produces a line with no action', (t) => {
   const voted = { ...leader, state: { ...leader.state, vote: '3' } }
   const lines = linesOf(event('Replicate', leader), event('Ready', leader), event('Ready', voted))
   t.deepEqual(lines.at(-1), {
@@ -172,24 +174,24 @@ test('what changes without an event is a line of its own, for the specification 
   })
 })
 
-for (const [what, wrong, expected] of [
+for (const [description, wrong, expected] of [
   ['an unknown event', event('Elect'), /^event\.name is "Elect", expected one of InitState, /],
   [
-    'two changes at once',
+    'a membership change of two servers at once',
     event('ChangeConf', {
       prop: { cc: { changes: ['3', '4'].map((nid) => ({ nid, action: 'RemoveServer' })) } },
     }),
-    /^the event changes 2 servers at once, expected one/,
+    /^unsupported membership change \["RemoveServer","RemoveServer"\], expected exactly one of /,
   ],
   [
-    'a log from before the start',
+    'a log that starts after bootstrapping',
     event('Ready', { log: 9 }),
-    /^server 2 begins with 9 entries, of which the log tells 1; log from the start/,
+    /^server 2 starts with last log index 9, expected 1 from its bootstrap events; record the trace/,
   ],
 ] as const)
-  test(`${what} is refused, with its line`, (t) => {
+  test(`the etcd translation rejects ${description} and reports the line number`, (t) => {
     const trace = translated(wrong)
-    if (trace._tag === 'Right') return t.fail('expected a refusal')
+    if (trace._tag === 'Right') return t.fail('expected the translation to fail')
     t.is(trace.left.line, 3)
     t.regex(trace.left.message, expected)
   })

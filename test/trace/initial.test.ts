@@ -11,7 +11,7 @@ const started = (s1: ObservedState, of: Partial<TraceHeader> = {}) =>
 const log = [{ term: 1, value: 'x' }]
 const follower: ObservedState = { currentTerm: 1, role: 'Follower', log }
 
-test('a server that the header does not tell of starts in the initial state', (t) => {
+test('a server without an entry in header.initial starts in the initial state', (t) => {
   t.like(startOf(header, 's1'), { _tag: 'Right', right: undefined })
   t.like(startOf({ ...header, initial: { s1: follower } }, 's2'), {
     _tag: 'Right',
@@ -19,11 +19,11 @@ test('a server that the header does not tell of starts in the initial state', (t
   })
 })
 
-test('a server of term 0 is a follower', (t) => {
+test('a server that starts in term 0 defaults to follower', (t) => {
   t.like(started({ currentTerm: 0, log: [] }), { right: { role: 'Follower' } })
 })
 
-test('the log may be told by its tail, or by a length that a snapshot covers', (t) => {
+test('the initial log can be given as logTail, or as a logLength that the snapshot covers', (t) => {
   const snapshot = { lastIncludedIndex: 3, lastIncludedTerm: 1 }
   const logTail = { from: 4, entries: log }
   t.like(started({ currentTerm: 1, role: 'Follower', snapshot, logTail }), { right: { log } })
@@ -32,82 +32,87 @@ test('the log may be told by its tail, or by a length that a snapshot covers', (
   })
 })
 
-const refused = test.macro({
+const rejected = test.macro({
   exec: (t, state: ObservedState, message: string, of: Partial<TraceHeader> = {}) => {
-    t.like(started(state, of), { _tag: 'Left', left: `initial of "s1" ${message}` })
+    t.like(started(state, of), { _tag: 'Left', left: `the initial state of "s1" ${message}` })
   },
-  title: (title = '') => `refused: ${title}`,
+  title: (title = '') => `rejects an initial state with ${title}`,
 })
 
 test(
-  'no term',
-  refused,
+  'no currentTerm',
+  rejected,
   { role: 'Follower', log },
-  'lacks currentTerm, which may be anything; add it',
+  'is missing currentTerm, which cannot be inferred; add it to the header',
 )
 test(
-  'no role in a term that was begun',
-  refused,
+  'no role and a term above 0',
+  rejected,
   { currentTerm: 1, log },
-  'lacks role, which may be anything; add it',
+  'is missing role, which cannot be inferred; add it to the header',
 )
 test(
-  'a leader without its indexes of a peer',
-  refused,
+  'a leader that has no matchIndex',
+  rejected,
   { ...follower, role: 'Leader', nextIndex: { s2: 2 } },
-  'lacks matchIndex, which may be anything; add it',
+  'is missing matchIndex, which cannot be inferred; add it to the header',
 )
 test(
-  'a leader without what an option gives it',
-  refused,
+  'a leader that is missing a variable required by an option',
+  rejected,
   { ...follower, role: 'Leader', nextIndex: { s2: 2 }, matchIndex: { s2: 0 } },
-  'lacks transferTarget, which may be anything; add it',
+  'is missing transferTarget, which cannot be inferred; add it to the header',
   { options: ['LeadershipTransfer'] },
 )
 test(
-  'a candidate without its votes',
-  refused,
+  'a candidate that has no votesGranted',
+  rejected,
   { ...follower, role: 'Candidate' },
-  'lacks votesGranted, which may be anything; add it',
+  'is missing votesGranted, which cannot be inferred; add it to the header',
 )
 test(
-  'a snapshot without its term',
-  refused,
+  'a snapshot that has no lastIncludedTerm',
+  rejected,
   { ...follower, snapshot: { lastIncludedIndex: 2 } },
-  'lacks snapshot.lastIncludedTerm, which may be any term; add it',
+  'is missing snapshot.lastIncludedTerm, which cannot be inferred; add it to the header',
 )
 test(
-  'a snapshot that covers more than can be kept',
-  refused,
+  'a snapshot index above the limit',
+  rejected,
   { ...follower, snapshot: { lastIncludedIndex: 2_000_000, lastIncludedTerm: 1 } },
-  'has a snapshot up to index 2000000, expected at most 1000000; count the indexes of the trace from a later one on',
+  'has snapshot.lastIncludedIndex 2000000, expected at most 1000000; subtract a fixed offset from every index in the trace',
 )
 test(
-  'a snapshot whose sessions nobody tells',
-  refused,
+  'a snapshot when ClientSessions is enabled',
+  rejected,
   { ...follower, snapshot: { lastIncludedIndex: 2, lastIncludedTerm: 1 } },
-  'has a snapshot, of which the format cannot tell the sessions; start without one',
+  'has a snapshot, which is not supported with ClientSessions because the header cannot describe its sessions; start the trace before the first snapshot',
   { options: ['ClientSessions'] },
 )
 const noLog =
-  'lacks its log from index 1 on with the term of each entry; add it as "log":[{"term":...},...]'
-test('a length without terms', refused, { currentTerm: 1, role: 'Follower', logLength: 2 }, noLog)
-test('an entry without its term', refused, { ...follower, log: [{ value: 'x' }] }, noLog)
+  'is missing log terms, expected the term of every entry from index 1; add "log":[{"term":...},...]'
 test(
-  'a tail that leaves a gap',
-  refused,
+  'a logLength but no entries',
+  rejected,
+  { currentTerm: 1, role: 'Follower', logLength: 2 },
+  noLog,
+)
+test('an entry that has no term', rejected, { ...follower, log: [{ value: 'x' }] }, noLog)
+test(
+  'a gap before logTail',
+  rejected,
   { currentTerm: 1, role: 'Follower', logTail: { from: 2, entries: log } },
   noLog,
 )
 test(
-  'a commitIndex beyond the log',
-  refused,
+  'commitIndex past the end of the log',
+  rejected,
   { ...follower, commitIndex: 2 },
-  'has commitIndex 2, expected 0 to 1; correct it',
+  'has commitIndex 2, expected a value from 0 to 1; correct it in the header',
 )
 test(
-  'more applied than is committed',
-  refused,
+  'lastApplied above commitIndex',
+  rejected,
   { ...follower, commitIndex: 0, lastApplied: 1 },
-  'has lastApplied 1, expected 0 to 0; correct it',
+  'has lastApplied 1, expected a value from 0 to 0; correct it in the header',
 )

@@ -3,7 +3,7 @@ import test from 'ava'
 import { type ItfTrace, type ItfValue, itfText, readItf, writeItf } from '../../src/trace/itf.ts'
 import { readSpecRun } from '../../src/trace/tlc.ts'
 
-/** No name that a marker of the format could be taken for. */
+/** Generates field names that cannot be confused with ITF's `#` keys. */
 const fieldName = fc
   .string({ minLength: 1 })
   .filter((name) => !name.startsWith('#') && name !== '__proto__')
@@ -52,7 +52,7 @@ const anyTrace: fc.Arbitrary<ItfTrace> = fc
     loop: null,
   }))
 
-/** A pick that looks like an option is indistinguishable from one. */
+/** Returns true if a value may look like Quint's Some or None, which the reader would unwrap. */
 const isOption = (value: ItfValue): boolean => itfText(value).includes('"tag"')
 
 const read = (document: unknown): ItfTrace => {
@@ -61,7 +61,7 @@ const read = (document: unknown): ItfTrace => {
   return trace.right
 }
 
-const refusal = (document: unknown): string => {
+const errorOf = (document: unknown): string => {
   const trace = readItf(document)
   return trace._tag === 'Left' ? trace.left.message : 'accepted'
 }
@@ -71,7 +71,7 @@ const oneState = (x: unknown) => ({ vars: ['x'], states: [{ x }] })
 const valueOf = (x: unknown) => read(oneState(x)).states[0]?.variables['x']
 
 testProp(
-  'what is written reads as it was, and is written again as it was',
+  'an ITF trace survives a round trip through the writer and the reader',
   [anyTrace],
   (t, trace) => {
     fc.pre(!trace.states.some(({ picks }) => Object.values(picks).some(isOption)))
@@ -89,7 +89,7 @@ testProp(
   },
 )
 
-test('the example of ADR 015 is read', (t) => {
+test('reads the example trace from Apalache ADR-015', (t) => {
   const trace = read({
     '#meta': { varTypes: { bank_of_boat: 'Str', who_is_on_bank: 'Str -> Set(PERSON)' } },
     vars: ['bank_of_boat', 'who_is_on_bank'],
@@ -117,15 +117,18 @@ test('the example of ADR 015 is read', (t) => {
   })
 })
 
-test('integers are read in both forms and written in one', (t) => {
+test('ITF integers are read as numbers or #bigint and always written as #bigint', (t) => {
   t.is(valueOf(3), 3n)
   t.is(valueOf({ '#bigint': '-12345678901234567890' }), -12345678901234567890n)
   t.is(itfText(3n), '{"#bigint":"3"}')
-  t.regex(refusal(oneState(1.5)), /^states\[0\]\.x: 1\.5 is no exact integer/)
-  t.regex(refusal(oneState(2 ** 53)), /is no exact integer; write \{"#bigint":"\.\.\."\}$/)
+  t.regex(errorOf(oneState(1.5)), /^states\[0\]\.x: found 1\.5, expected an integer/)
+  t.regex(
+    errorOf(oneState(2 ** 53)),
+    /expected an integer; write large integers as \{"#bigint":"\.\.\."\}$/,
+  )
 })
 
-test('sets, maps and records are written sorted, so that equal values are equal text', (t) => {
+test('ITF sets, maps, and records are written in sorted order', (t) => {
   t.is(itfText({ _tag: 'Set', items: ['b', 'a', 'b'] }), '{"#set":["a","b"]}')
   t.is(
     itfText({
@@ -140,7 +143,7 @@ test('sets, maps and records are written sorted, so that equal values are equal 
   t.is(itfText({ _tag: 'Record', fields: { b: 'x', a: 'y' } }), '{"a":"y","b":"x"}')
 })
 
-test('the action and its picks are read from #meta', (t) => {
+test('reads the action and its arguments from #meta', (t) => {
   const { states } = read({
     vars: ['x'],
     states: [{ '#meta': { index: 0, action: 'Timeout', picks: { i: 's1' } }, x: 0 }],
@@ -149,7 +152,7 @@ test('the action and its picks are read from #meta', (t) => {
   t.deepEqual(states[0]?.picks, { i: 's1' })
 })
 
-test('the action and its picks are read from the variables of Quint, with both forms of None', (t) => {
+test('reads the action and its arguments from Quint variables, with both encodings of None', (t) => {
   const { vars, states } = read({
     vars: ['mbt::actionTaken', 'mbt::nondetPicks', 'x', 'x'],
     states: [
@@ -169,50 +172,68 @@ test('the action and its picks are read from the variables of Quint, with both f
   t.deepEqual(states[0]?.picks, { i: 's1' })
 })
 
-test('a state without an action has none', (t) => {
+test('the action of an ITF state is null if the trace does not record it', (t) => {
   t.is(read(oneState(1)).states[0]?.action, null)
 })
 
-test('an array around one trace is looked through', (t) => {
+test('unwraps an array that contains a single ITF trace', (t) => {
   t.deepEqual(read([oneState('a')]), read(oneState('a')))
-  t.is(refusal([]), 'the document: a list of 0 traces, expected one')
+  t.is(
+    errorOf([]),
+    'the document: found 0 traces, expected exactly one; put each trace in its own file',
+  )
 })
 
-test('what is wrong is said with its place', (t) => {
-  const refusals: readonly (readonly [unknown, RegExp])[] = [
-    [3, /^the document: 3, expected an object with vars and states$/],
-    [{ vars: 1, states: [] }, /^vars: 1, expected a list of names$/],
-    [{ vars: [1], states: [] }, /^vars\[0\]: 1 is no name$/],
-    [{ vars: ['x'], states: [] }, /^states: \[\], expected a list of at least one state$/],
-    [{ vars: ['x'], states: [1] }, /^states\[0\]: 1 is no state/],
-    [{ vars: ['x'], states: [{}] }, /^states\[0\]: the variable x has no value$/],
+test('errors in an ITF document include the path of the invalid value', (t) => {
+  const invalidDocuments: readonly (readonly [unknown, RegExp])[] = [
+    [3, /^the document: found 3, expected an object with vars and states$/],
+    [{ vars: 1, states: [] }, /^vars: found 1, expected an array of variable names$/],
+    [{ vars: [1], states: [] }, /^vars\[0\]: found 1, expected a string$/],
+    [{ vars: ['x'], states: [] }, /^states: found \[\], expected a non-empty array of states$/],
+    [{ vars: ['x'], states: [1] }, /^states\[0\]: found 1, expected a state/],
+    [
+      { vars: ['x'], states: [{}] },
+      /^states\[0\]: the variable x has no value; add a value or remove it from vars$/,
+    ],
     [
       { vars: ['x'], states: [{ x: 1, y: 1 }] },
-      /^states\[0\]: the variable y is not among vars: x$/,
+      /^states\[0\]: unknown variable y, expected one of x; add it to vars$/,
     ],
-    [{ ...oneState(1), loop: 1 }, /^loop: 1, expected the number of a state$/],
-    [oneState(null), /^states\[0\]\.x: null is no value/],
-    [oneState({ '#magic': 1 }), /^states\[0\]\.x: #magic is unknown/],
-    [oneState({ '#set': 1 }), /^states\[0\]\.x: 1 is no list of values$/],
-    [oneState({ '#set': [], x: 1 }), /^states\[0\]\.x: #set stands beside x$/],
-    [oneState({ '#bigint': 'x' }), /^states\[0\]\.x: #bigint is "x", expected decimal digits/],
-    [oneState({ '#map': 1 }), /^states\[0\]\.x: #map is 1, expected pairs$/],
-    [oneState({ '#map': [['a']] }), /^states\[0\]\.x\[0\]: \["a"\] is no pair/],
-    [oneState({ a: [1, null] }), /^states\[0\]\.x\.a\[1\]: null is no value/],
+    [{ ...oneState(1), loop: 1 }, /^loop: found 1, expected the index of a state$/],
+    [oneState(null), /^states\[0\]\.x: found null, expected a boolean, /],
+    [oneState({ '#magic': 1 }), /^states\[0\]\.x: unknown key #magic, expected/],
+    [oneState({ '#set': 1 }), /^states\[0\]\.x: found 1, expected an array of values$/],
+    [
+      oneState({ '#set': [], x: 1 }),
+      /^states\[0\]\.x: #set must be the only key of its object; remove x$/,
+    ],
+    [
+      oneState({ '#bigint': 'x' }),
+      /^states\[0\]\.x: #bigint is "x", expected a string of decimal digits/,
+    ],
+    [
+      oneState({ '#map': 1 }),
+      /^states\[0\]\.x: #map is 1, expected an array of \[key, value\] pairs$/,
+    ],
+    [
+      oneState({ '#map': [['a']] }),
+      /^states\[0\]\.x\[0\]: found \["a"\], expected a \[key, value\] pair/,
+    ],
+    [oneState({ a: [1, null] }), /^states\[0\]\.x\.a\[1\]: found null, expected a boolean, /],
   ]
-  refusals.forEach(([document, message]) => t.regex(refusal(document), message))
+  invalidDocuments.forEach(([document, message]) => t.regex(errorOf(document), message))
 })
 
-test('a document that is nested too deep is refused, not a fault', (t) => {
+test('rejects a deeply nested ITF document without overflowing the stack', (t) => {
   const deep = `${'['.repeat(100_000)}${']'.repeat(100_000)}`
   t.regex(
-    refusal(JSON.parse(`{"vars":["x"],"states":[{"x":${deep}}]}`)),
-    /nested deeper than 200 levels$/,
+    errorOf(JSON.parse(`{"vars":["x"],"states":[{"x":${deep}}]}`)),
+    /nested more than 200 levels deep$/,
   )
 })
 
 testProp(
-  'no text makes the reader fail otherwise than by a problem',
+  'readSpecRun never throws on arbitrary input',
   [fc.oneof(fc.string(), fc.json())],
   (t, text) => {
     t.notThrows(() => readSpecRun(text))

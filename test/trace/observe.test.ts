@@ -5,7 +5,7 @@ import type { Message } from '../../src/raft/Message.ts'
 import { constantsOf, type Constants, type Server } from '../../src/raft/Server.ts'
 import { type Outcome, step } from '../../src/raft/step.ts'
 import { lineOf, restartLine, stateOf } from '../../src/trace/observe.ts'
-import { leading } from '../raft/examples.ts'
+import { leaderRole } from '../raft/examples.ts'
 
 const constants: Constants = constantsOf(['s1', 's2', 's3'])
 
@@ -27,10 +27,10 @@ const leader: Server = {
       { term: 2, value: 'b' },
     ]),
   }),
-  role: leading({ nextIndex: { s2: 3, s3: 2 }, matchIndex: { s2: 0, s3: 0 } }),
+  role: leaderRole({ nextIndex: { s2: 3, s3: 2 }, matchIndex: { s2: 0, s3: 0 } }),
 }
 
-test('several actions are told by their names, each once', (t) => {
+test('a step with several actions logs consecutive repeats of an action once', (t) => {
   const { server, actions, state, sent } = line(
     fresh,
     step(constants, fresh, { _tag: 'ElectionTimeout' }),
@@ -44,7 +44,7 @@ test('several actions are told by their names, each once', (t) => {
   )
 })
 
-test('a single action is told with its arguments', (t) => {
+test('a step with a single action logs its arguments', (t) => {
   const labels = [{ action: 'AppendEntries', i: 's1', j: 's3', n: 1 }] as const
   t.deepEqual(lineOf(constants, { before: leader, after: leader, effects: [], labels }), {
     server: 's1',
@@ -70,7 +70,7 @@ test('a single action is told with its arguments', (t) => {
   )
 })
 
-test('a client request tells its command, and the tail of the log that it wrote', (t) => {
+test('a client request logs its command and the appended entries', (t) => {
   const { actions, args, state } = line(
     leader,
     step(constants, leader, { _tag: 'ClientRequest', value: 'c' }),
@@ -80,7 +80,7 @@ test('a client request tells its command, and the tail of the log that it wrote'
   t.deepEqual(state, { logTail: { from: 3, entries: [{ term: 2, value: 'c' }] } })
 })
 
-test('of nextIndex and matchIndex only the peers are told whose index changed', (t) => {
+test('nextIndex and matchIndex are logged only for peers whose value changed', (t) => {
   const message: Message = {
     type: 'AppendEntriesResponse',
     source: 's3',
@@ -92,9 +92,9 @@ test('of nextIndex and matchIndex only the peers are told whose index changed', 
     conflictIndex: 0,
     readRound: 0,
   }
-  const told = received(leader, message)
-  t.deepEqual(told.message, message)
-  t.deepEqual(told.state, {
+  const logged = received(leader, message)
+  t.deepEqual(logged.message, message)
+  t.deepEqual(logged.state, {
     commitIndex: 2,
     lastApplied: 2,
     nextIndex: { s3: 3 },
@@ -102,8 +102,8 @@ test('of nextIndex and matchIndex only the peers are told whose index changed', 
   })
 })
 
-test('what belongs to a role returns to its fixed value with it', (t) => {
-  const told = received(leader, {
+test('a leader that steps down logs the reset of its leader variables', (t) => {
+  const logged = received(leader, {
     type: 'RequestVoteRequest',
     source: 's3',
     dest: 's1',
@@ -112,8 +112,8 @@ test('what belongs to a role returns to its fixed value with it', (t) => {
     lastLogTerm: 0,
     leadershipTransfer: false,
   })
-  t.deepEqual(told.actions, ['UpdateTerm', 'HandleRequestVoteRequest'])
-  t.deepEqual(told.state, {
+  t.deepEqual(logged.actions, ['UpdateTerm', 'HandleRequestVoteRequest'])
+  t.deepEqual(logged.state, {
     currentTerm: 3,
     votedFor: null,
     role: 'Follower',
@@ -121,9 +121,9 @@ test('what belongs to a role returns to its fixed value with it', (t) => {
   })
 })
 
-test('a log that was cut is told from the cut on', (t) => {
+test('a truncated log is logged from the first replaced index', (t) => {
   const follower = recover(constants, 's1', { ...leader, currentTerm: 3, votedFor: null })
-  const told = received(follower, {
+  const logged = received(follower, {
     type: 'AppendEntriesRequest',
     source: 's2',
     dest: 's1',
@@ -134,10 +134,10 @@ test('a log that was cut is told from the cut on', (t) => {
     leaderCommit: 0,
     readRound: 0,
   })
-  t.deepEqual(told.state, { logTail: { from: 2, entries: [{ term: 3, value: 'x' }] } })
+  t.deepEqual(logged.state, { logTail: { from: 2, entries: [{ term: 3, value: 'x' }] } })
 })
 
-test('a restart tells what was lost, and that what is durable was not', (t) => {
+test('a restart logs the recovered persistent state and the reset volatile state', (t) => {
   const after = recover(constants, 's1', { ...leader })
   t.deepEqual(restartLine(constants, { ...leader, commitIndex: 2 }, after), {
     server: 's1',
@@ -156,7 +156,7 @@ test('a restart tells what was lost, and that what is durable was not', (t) => {
   })
 })
 
-test('the whole state of a server has every variable, also those of other roles', (t) => {
+test('stateOf includes every variable, with defaults for those of other roles', (t) => {
   t.deepEqual(stateOf(constants, fresh), {
     currentTerm: 0,
     votedFor: null,

@@ -1,9 +1,9 @@
 import type { JsonSchema } from '../../src/trace/schema.ts'
 
 /**
- * As much of JSON Schema as our schemas use, written from its specification and not from our
- * codecs, so that it can judge whether both say the same. A keyword that it does not know is a
- * failure of the test, never a pass.
+ * Validates a value against one JSON Schema keyword. This file implements only the keywords that
+ * the trace schemas use. It follows the JSON Schema specification rather than the codecs, so that
+ * it can serve as an independent oracle. An unknown keyword fails the test.
  */
 type Check = (argument: unknown, value: unknown, schema: JsonSchema, root: JsonSchema) => boolean
 
@@ -11,12 +11,12 @@ const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null && !Array.isArray(value)
 
 const asSchema = (value: unknown): JsonSchema => {
-  if (!isObject(value)) throw new Error(`no schema: ${JSON.stringify(value)}`)
+  if (!isObject(value)) throw new Error(`expected a schema, found ${JSON.stringify(value)}`)
   return value
 }
 
 const asList = (value: unknown): readonly unknown[] => {
-  if (!Array.isArray(value)) throw new Error(`no list: ${JSON.stringify(value)}`)
+  if (!Array.isArray(value)) throw new Error(`expected an array, found ${JSON.stringify(value)}`)
   return value
 }
 
@@ -48,12 +48,11 @@ const checks: Readonly<Record<string, Check>> = {
   type: (name, value) => types[String(name)]?.(value) ?? false,
   const: (constant, value) => value === constant,
   enum: (values, value) => asList(values).includes(value),
-  minimum: (least, value) => typeof value !== 'number' || value >= Number(least),
-  maximum: (most, value) => typeof value !== 'number' || value <= Number(most),
-  minLength: (least, value) =>
-    typeof value !== 'string' || Array.from(value).length >= Number(least),
-  minItems: (least, value) => !Array.isArray(value) || value.length >= Number(least),
-  maxItems: (most, value) => !Array.isArray(value) || value.length <= Number(most),
+  minimum: (min, value) => typeof value !== 'number' || value >= Number(min),
+  maximum: (max, value) => typeof value !== 'number' || value <= Number(max),
+  minLength: (min, value) => typeof value !== 'string' || Array.from(value).length >= Number(min),
+  minItems: (min, value) => !Array.isArray(value) || value.length >= Number(min),
+  maxItems: (max, value) => !Array.isArray(value) || value.length <= Number(max),
   uniqueItems: (unique, value) =>
     unique !== true ||
     !Array.isArray(value) ||
@@ -78,7 +77,7 @@ const checks: Readonly<Record<string, Check>> = {
   not: (of, value, _, root) => !accepts(asSchema(of), value, root),
 }
 
-/** Whether a schema document accepts a value. */
+/** Returns true if the value is valid under the schema. Throws on an unknown keyword. */
 export const accepts = (schema: JsonSchema, value: unknown, root: JsonSchema = schema): boolean =>
   Object.entries(schema).every(([keyword, argument]) => {
     const check = checks[keyword]

@@ -7,7 +7,7 @@ import { decodeValue } from '../../src/trace/explain.ts'
 import { parseJson } from '../../src/trace/Json.ts'
 import type { NumberedText } from '../../src/trace/lines.ts'
 import { TraceLine } from '../../src/trace/RaftTrace.ts'
-import { sharingLogs } from '../../src/trace/sharingLogs.ts'
+import { withLogCache } from '../../src/trace/sharingLogs.ts'
 
 const decode = ({ text, number }: NumberedText) =>
   pipe(
@@ -16,7 +16,9 @@ const decode = ({ text, number }: NumberedText) =>
     mapLeft((message) => ({ line: number, message })),
   )
 
-/** With commands that look like the end of a log, and like the beginning of one. */
+/**
+ * Returns a log whose commands contain text that resembles the end and the start of a log array.
+ */
 const logOf = (length: number) =>
   Array.from({ length }, (_, k) => ({ term: 1, value: `${k}"}],"log":[\\` }))
 
@@ -32,7 +34,9 @@ const anyLine = fc
   )
   .map((line) => JSON.stringify(line))
 
-/** Near its end, where what is known of a log meets what is new. */
+/**
+ * Generates lines that are corrupted near the end, where the cached prefix meets the new entries.
+ */
 const damagedLine = fc
   .tuple(
     anyLine,
@@ -43,16 +47,16 @@ const damagedLine = fc
   .map(([text, back, cut, put]) => text.split('').toSpliced(-back, cut, put).join(''))
 
 testProp(
-  'each line is decoded, or refused, as it is without those before it',
+  'the log cache does not change decoded lines or error messages',
   [fc.array(fc.oneof(anyLine, damagedLine), { minLength: 10 })],
   (t, texts) => {
     const lines = texts.map((text, number) => ({ text, number }))
-    t.is(JSON.stringify(lines.map(sharingLogs(decode))), JSON.stringify(lines.map(decode)))
+    t.is(JSON.stringify(lines.map(withLogCache(decode))), JSON.stringify(lines.map(decode)))
   },
 )
 
-test('a log that goes on behind an earlier one has the very same entries', (t) => {
-  const sharing = sharingLogs(decode)
+test('a log that extends an earlier log shares its entry objects', (t) => {
+  const sharing = withLogCache(decode)
   const [first, second] = [40, 42].map((length) => {
     const text = JSON.stringify({ server: 's1', state: { log: logOf(length) } })
     const line = sharing({ text, number: 1 })
@@ -62,7 +66,7 @@ test('a log that goes on behind an earlier one has the very same entries', (t) =
   t.is(second?.[39], first?.[39])
 })
 
-test('of a long log that was shown before, an entry that has changed since is found', async (t) => {
+test('check detects a changed entry in a long log that was cached earlier', async (t) => {
   const shown = (log: unknown) => ({ server: 's1', state: { log } })
   const verdictOn = (last: unknown) =>
     checkTrace(

@@ -5,7 +5,7 @@ import { type ItfState, type ItfValue } from '../../src/trace/itf.ts'
 import { readSpecRun } from '../../src/trace/tlc.ts'
 import { specIo } from '../cli/specIo.ts'
 
-/** A value as the module Json of TLC writes it: keys that are no strings become text. */
+/** Converts a value as TLC's Json module does, turning non-string keys into strings. */
 const jsonOf = (value: ItfValue): unknown => {
   if (typeof value === 'bigint') return Number(value)
   if (typeof value !== 'object') return value
@@ -35,7 +35,7 @@ const golden = readSpecRun(readFileSync('traces/walks/seed1.itf.json', 'utf8'))
 
 const states: readonly ItfState[] = golden._tag === 'Right' ? golden.right.states : []
 
-/** The run of a golden trace as TLC would have written it. */
+/** The states of a golden trace in TLC's JSON format. */
 const numbered = states.map(({ variables }, k) => [k + 1, fieldsOf(variables)] as const)
 
 const actions = states.slice(1).map(({ action, picks }, k) => {
@@ -50,22 +50,22 @@ const actions = states.slice(1).map(({ action, picks }, k) => {
 const check = async (document: unknown) => {
   const { io, stdout, stderr } = specIo({ 'run.json': JSON.stringify(document) })
   const code = await main(['check', 'run.json'], io)
-  return { code, said: stdout() + stderr() }
+  return { code, output: stdout() + stderr() }
 }
 
-test('a run that TLC wrote conforms, and what it does not tell is said not to be compared', async (t) => {
+test('a TLC trace conforms, and the report says that sent messages were not observed', async (t) => {
   t.true(states.length > 10)
-  const { code, said } = await check({ action: actions.toReversed(), state: numbered })
-  t.is(code, 0, said)
-  t.regex(said, /never observed [^]*sent: all fields/)
+  const { code, output } = await check({ action: actions.toReversed(), state: numbered })
+  t.is(code, 0, output)
+  t.regex(output, /never observed [^]*sent: all fields/)
 })
 
-test('a step that the specification does not have diverges', async (t) => {
-  const { code, said } = await check({ action: actions.slice(1), state: numbered })
-  t.is(code, 1, said)
+test('a TLC trace with a step that the specification does not allow fails the check', async (t) => {
+  const { code, output } = await check({ action: actions.slice(1), state: numbered })
+  t.is(code, 1, output)
 })
 
-test('the step back of a run that ends in a circle is left out', (t) => {
+test('the step that closes the cycle of a TLC lasso is omitted', (t) => {
   const back = [numbered[2], actions[0]?.[1], numbered[0]]
   const run = readSpecRun(
     JSON.stringify({ action: [...actions.slice(0, 2), back], state: numbered.slice(0, 3) }),
@@ -75,36 +75,36 @@ test('the step back of a run that ends in a circle is left out', (t) => {
 
 const [first] = actions
 
-for (const [what, action, message] of [
+for (const [description, action, message] of [
   ['no steps', [], /^run\.json: action is empty, expected at least one step\n/],
   [
-    'something else',
+    'a malformed step',
     [1],
-    /^run\.json: action\[0\] is 1, expected a state, an action and a state\n/,
+    /^run\.json: action\[0\] is 1, expected \[state, action, state\]; export .*\n/,
   ],
   [
-    'an action without its parameters',
+    'an action that has no arguments',
     [[first?.[0], { name: 'Timeout' }, first?.[2]]],
-    /^run\.json: action\[0\], Timeout, does not say with which parameters it was taken/,
+    /^run\.json: action\[0\] \(Timeout\) has no arguments, expected them in "context"/,
   ],
   [
-    'an action of another specification',
+    'an action from another specification',
     [[first?.[0], { name: 'Elect', context: { i: 's1' } }, first?.[2]]],
     /^run\.json: step 1, Elect: action is "Elect", expected one of /,
   ],
   [
-    'a parameter that is no value',
+    'an invalid argument value',
     [[first?.[0], { name: 'Timeout', context: { i: null } }, first?.[2]]],
-    /^run\.json: the parameters of Timeout\.i: null is no value/,
+    /^run\.json: the parameters of Timeout\.i: found null, expected a boolean, /,
   ],
   [
-    'a variable that is no value',
+    'an invalid variable value',
     [[[1, { x: 1.5 }], { name: 'Timeout', context: { i: 's1' } }, first?.[2]]],
-    /^run\.json: state 1\.x: 1\.5 is no exact integer/,
+    /^run\.json: state 1\.x: found 1\.5, expected an integer/,
   ],
 ] as const)
-  test(`${what}: refused, with one message`, async (t) => {
-    const { code, said } = await check({ action, state: [] })
+  test(`rejects a TLC trace with ${description}`, async (t) => {
+    const { code, output } = await check({ action, state: [] })
     t.is(code, 2)
-    t.regex(said, message)
+    t.regex(output, message)
   })

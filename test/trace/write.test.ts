@@ -4,7 +4,7 @@ import { TraceHeader, TraceLine } from '../../src/trace/RaftTrace.ts'
 import { headerText, lineText } from '../../src/trace/write.ts'
 import { accepted } from './arbitraries.ts'
 
-/** The same value with the keys of every object the other way round. */
+/** Returns a copy of the value with the key order of every object reversed. */
 const backwards = (value: unknown): unknown => {
   if (Array.isArray(value)) return value.map(backwards)
   if (typeof value !== 'object' || value === null) return value
@@ -18,13 +18,18 @@ const backwards = (value: unknown): unknown => {
 const withoutNote = (value: unknown): unknown =>
   JSON.parse(JSON.stringify(value), (key, item: unknown) => (key === 'note' ? undefined : item))
 
-testProp('what is written reads as it was', [accepted(TraceLine.form)], (t, line) => {
-  t.true(TraceLine.is(line))
-  if (TraceLine.is(line)) t.deepEqual(JSON.parse(lineText(line)), JSON.parse(JSON.stringify(line)))
-})
+testProp(
+  'a serialized trace line parses to the original value',
+  [accepted(TraceLine.form)],
+  (t, line) => {
+    t.true(TraceLine.is(line))
+    if (TraceLine.is(line))
+      t.deepEqual(JSON.parse(lineText(line)), JSON.parse(JSON.stringify(line)))
+  },
+)
 
 testProp(
-  'the order of keys makes no difference to what is written',
+  'a serialized header does not depend on the key order of the input',
   [accepted(TraceHeader.form).map(withoutNote)],
   (t, header) => {
     const turned = backwards(header)
@@ -34,7 +39,7 @@ testProp(
   },
 )
 
-test('a line has its keys in the order of the format', (t) => {
+test('a serialized trace line has its keys in canonical order', (t) => {
   const line: TraceLine = {
     sent: [{ term: 1, dest: 's2', source: 's1', type: 'RequestVoteResponse', voteGranted: true }],
     state: { matchIndex: { s3: 1, s2: 0 }, currentTerm: 1 },
@@ -48,6 +53,6 @@ test('a line has its keys in the order of the format', (t) => {
   )
 })
 
-test('a line takes one line', (t) => {
+test('a serialized trace line contains no line breaks', (t) => {
   t.notRegex(lineText({ server: 's1', note: 'a\nb\r\u2028' }), /[\n\r]/)
 })

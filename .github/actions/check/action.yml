@@ -1,16 +1,16 @@
 name: Check Raft traces
-description: Checks that what the servers of a Raft logged is a behaviour of its TLA+ specification
+description: Check traces from a Raft implementation against a TLA+ specification of Raft
 inputs:
   traces:
-    description: Traces, a file or a pattern a line; ** stands for any folders
+    description: Trace files or glob patterns, one per line. Use ** to match any number of directories.
     required: true
   arguments:
-    description: Options of "raft-conformance check", one a line, for instance --html=run.html
+    description: Options for "raft-conformance check", one per line, such as --html=run.html.
     default: ''
 runs:
   using: composite
   steps:
-    # The action brings the whole repository with it: it is built here, and no package is looked up.
+    # GitHub checks out this entire repository with the action, so build the checker from source.
     - name: Build raft-conformance
       shell: bash
       run: node "$GITHUB_ACTION_PATH/../../../scripts/build.mjs"
@@ -19,8 +19,8 @@ runs:
       env:
         TRACES: ${{ inputs.traces }}
         ARGUMENTS: ${{ inputs.arguments }}
-      # Unquoted on purpose: the shell splits at line ends only, and expands the patterns. One that no
-      # file fits stays as it is, and check says that there is no such file.
+      # The variables are unquoted so that the shell splits them at newlines and expands the globs.
+      # A glob that matches nothing is passed through, and `check` reports it as a missing file.
       run: |
         shopt -s globstar
         IFS=$'\n'

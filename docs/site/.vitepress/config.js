@@ -1,11 +1,11 @@
 import { resolve } from 'node:path'
 import { defineConfig } from 'vitepress'
 import { markdownOf } from './markdown.ts'
-import { orderOf } from '../../../scripts/site/Order.ts'
+import { sidebarOf } from '../../../scripts/site/Order.ts'
 
 const docs = resolve(import.meta.dirname, '../..')
 
-/** Pages that are there for what can be done on them, or for wide tables; the playground has its page for itself. */
+/** Layout overrides for pages that need the full width for an interactive component or a table. */
 const FRONTMATTER = {
   'DropATrace.md': { aside: false, pageClass: 'wide' },
   'Implementations.md': { aside: false, sidebar: false, pageClass: 'wide' },
@@ -13,7 +13,7 @@ const FRONTMATTER = {
   'Playground.md': { layout: 'page', sidebar: false },
 }
 
-/** While pages are written, what is imported as JSON comes as a script. */
+/** Strips JSON import attributes, because the development server serves JSON as JavaScript. */
 const importedJson = {
   name: 'imported-json',
   apply: 'serve',
@@ -22,9 +22,9 @@ const importedJson = {
 
 export default defineConfig({
   title: 'raft-conformance',
-  description: 'Raft, read beside its specification',
+  description: 'The Raft consensus algorithm, explained alongside its TLA+ specification',
   lang: 'en',
-  // Without one, browsers ask for a file that is not there.
+  // An empty icon stops browsers from requesting /favicon.ico, which does not exist.
   head: [['link', { rel: 'icon', href: 'data:,' }]],
   srcDir: docs,
   srcExclude: ['site/**'],
@@ -40,12 +40,12 @@ export default defineConfig({
   vite: {
     worker: { format: 'es' },
     plugins: [importedJson],
-    // The words of all pages, and the specification: each is loaded by who asks for it.
+    // The search index and the specification are large chunks, but both load only on demand.
     build: { chunkSizeWarningLimit: 2_000 },
   },
   themeConfig: {
     nav: [{ text: 'Playground', link: '/Playground' }],
-    sidebar: orderOf(docs),
+    sidebar: sidebarOf(docs),
     outline: [2, 3],
     search: { provider: 'local' },
   },

@@ -1,31 +1,31 @@
-/** What the site makes of the Markdown of `docs`, which stays as a code host wants it. */
+/** Markdown plugins that adapt the pages in `docs`, which are written for GitHub, to the site. */
 import { readFileSync } from 'node:fs'
 import type { MarkdownOptions } from 'vitepress'
-import { anchorOf, hrefOf, sourcesAt } from '../../../scripts/site/Links.ts'
+import { anchorOf, hrefOf, repositoryUrl } from '../../../scripts/site/Links.ts'
 import { sideBySide } from '../../../scripts/site/SideBySide.ts'
-import { highlightDifference, highlightTla } from '../../../scripts/site/Signs.ts'
+import { highlightDiff, highlightTla } from '../../../scripts/site/Signs.ts'
 
 type Markdown = Parameters<NonNullable<MarkdownOptions['config']>>[0]
 
-/** What VitePress says of the page that it renders. */
-interface PageOf {
+/** The environment that VitePress passes to Markdown plugins for the current page. */
+interface PageEnv {
   readonly relativePath: string
 }
 
-/** `<!-- component DropATrace -->`: here the site shows what `theme/index.js` has under this name. */
+/** Matches a marker such as `<!-- component DropATrace -->`. See `theme/index.js` for the names. */
 const COMPONENT = /^<!-- component (\w+)(.*) -->\s*$/
 
 const showComponents = ({ renderer }: Markdown): void => {
-  const before = renderer.rules.html_block
+  const defaultRule = renderer.rules.html_block
   renderer.rules.html_block = (tokens, at, ...rest) => {
     const [, name, props = ''] = COMPONENT.exec(tokens[at]?.content ?? '') ?? []
     return name === undefined
-      ? (before?.(tokens, at, ...rest) ?? '')
+      ? (defaultRule?.(tokens, at, ...rest) ?? '')
       : `<div class="component ${name}"><ClientOnly><${name}${props} /></ClientOnly></div>\n`
   }
 }
 
-const showPlainRaft = ({ core }: Markdown): void => {
+const showBasicRaft = ({ core }: Markdown): void => {
   core.ruler.before('normalize', 'side-by-side', (state) => {
     state.src = state.src.replace('<!-- side by side -->', () =>
       sideBySide(
@@ -40,12 +40,12 @@ const isGoal = ({ content }: { readonly content: string }): boolean =>
   COMPONENT.exec(content)?.[1] === 'Goal'
 
 /**
- * Where no code host is known, what leads to a source is text; and so is what leads to the playground from where
- * a task can be played.
+ * Rewrites links for the site. A link to a source file becomes plain text if the repository URL is
+ * unknown. So does a link to the playground on a page that embeds its own exercise.
  */
 const linkToSources = ({ core }: Markdown, sources: string | undefined): void => {
   core.ruler.push('links-to-sources', ({ tokens, env }) => {
-    const { relativePath: page } = env as PageOf
+    const { relativePath: page } = env as PageEnv
     const hasGoal = tokens.some(isGoal)
     for (const { children } of tokens)
       for (const [at, token] of (children ?? []).entries()) {
@@ -62,7 +62,7 @@ const linkToSources = ({ core }: Markdown, sources: string | undefined): void =>
   })
 }
 
-/** A column without a title has no header, and who hears the table is not told of one. */
+/** Turns empty table headers into ordinary cells, so that screen readers do not announce them. */
 const dropEmptyHeaders = ({ core }: Markdown): void => {
   core.ruler.push('empty-headers', ({ tokens }) => {
     tokens.forEach(({ type }, at) => {
@@ -72,21 +72,21 @@ const dropEmptyHeaders = ({ core }: Markdown): void => {
   })
 }
 
-/** @param environment names the code host */
+/** Returns the site's Markdown options. `environment` supplies the repository URL in CI. */
 export const markdownOf = (environment: NodeJS.ProcessEnv): MarkdownOptions => ({
-  // The usual ones are too faint for many.
+  // The default syntax highlighting themes have too little contrast to be accessible.
   theme: { light: 'github-light-high-contrast', dark: 'github-dark-high-contrast' },
   anchor: { slugify: anchorOf },
   config: (md) => {
     showComponents(md)
-    showPlainRaft(md)
+    showBasicRaft(md)
     dropEmptyHeaders(md)
-    linkToSources(md, sourcesAt(environment))
+    linkToSources(md, repositoryUrl(environment))
     const { highlight } = md.options
     md.options.highlight = (code, language, attributes) => {
       if (language === 'tla') return highlightTla(code)
-      // The specification alone is shown in differences.
-      if (language === 'diff') return highlightDifference(code)
+      // All diff blocks in the pages contain TLA+.
+      if (language === 'diff') return highlightDiff(code)
       return highlight?.(code, language, attributes) ?? ''
     }
   },

@@ -1,91 +1,97 @@
-/** Files that are dropped or chosen are checked there and then. */
+/** A drop zone that checks trace files in the browser and displays the results. */
 import { defineComponent, h, nextTick, ref, shallowRef, type VNode } from 'vue'
-import { check, type ShownRun, type TextFile } from '../engine/Engine.ts'
+import { check, type SerializedRun, type TextFile } from '../engine/Engine.ts'
 import { RunView } from './RunView.ts'
 import './dropATrace.css'
 
-/** One that diverges, for who has none at hand. */
-const example = async (): Promise<readonly TextFile[]> => {
+/**
+ * Loads a sample trace that violates a safety rule, for visitors who have no trace of their own.
+ */
+const loadExample = async (): Promise<readonly TextFile[]> => {
   const { default: text } = await import('../../../traces/examples/old-term-committed.ndjson?raw')
   return [{ name: 'old-term-committed.ndjson', text }]
 }
 
-const textsOf = (files: FileList): Promise<readonly TextFile[]> =>
+const readFiles = (files: FileList): Promise<readonly TextFile[]> =>
   Promise.all(Array.from(files, async (file) => ({ name: file.name, text: await file.text() })))
 
-const shownRun = ({ file, verdict, text, recent, compared }: ShownRun, run: number): VNode => {
+const renderRun = ({ file, verdict, text, recent, report }: SerializedRun, run: number): VNode => {
   const [headline = '', ...rest] = text.trimEnd().split('\n')
   return h('section', { key: file }, [
     h('h2', { class: verdict }, headline),
     rest.length === 0 ? null : h('pre', rest.join('\n')),
     recent && recent.steps.length > 0 ? h(RunView, { recent, run }) : null,
-    compared === undefined
+    report === undefined
       ? null
-      : h('details', [h('summary', 'What was compared, and what was not'), h('pre', compared)]),
+      : h('details', [h('summary', 'Coverage of this check'), h('pre', report)]),
   ])
 }
 
 export const dropATrace = defineComponent(() => {
-  const runs = shallowRef<readonly ShownRun[]>([])
+  const runs = shallowRef<readonly SerializedRun[]>([])
   const status = ref('')
-  const isOver = ref(false)
+  const isDraggedOver = ref(false)
   const results = ref<HTMLElement>()
   let latest: unknown
-  const judge = async (reading: Promise<readonly TextFile[]>): Promise<void> => {
-    latest = reading
+  const checkFiles = async (pendingFiles: Promise<readonly TextFile[]>): Promise<void> => {
+    latest = pendingFiles
     runs.value = []
     try {
-      const files = await reading
-      if (reading !== latest) return
+      const files = await pendingFiles
+      if (pendingFiles !== latest) return
       status.value = `Checking ${files.map(({ name }) => name).join(', ')} …`
       const checked = await check(files)
-      // Other files may have been dropped meanwhile.
-      if (reading !== latest) return
+      // Discard this result if the user dropped other files while the check was running.
+      if (pendingFiles !== latest) return
       runs.value = checked
       status.value = ''
       await nextTick()
       results.value?.scrollIntoView()
     } catch (error) {
-      if (reading === latest) status.value = `This could not be checked: ${String(error)}`
+      if (pendingFiles === latest) status.value = `Could not check the files: ${String(error)}`
     }
   }
-  const take = (files: FileList | null | undefined): void => {
-    if (files && files.length > 0) void judge(textsOf(files))
+  const onFiles = (files: FileList | null | undefined): void => {
+    if (files && files.length > 0) void checkFiles(readFiles(files))
   }
-  const area = (): VNode =>
+  const dropZone = (): VNode =>
     h(
       'div',
       {
-        class: ['area', { over: isOver.value }],
+        class: ['area', { over: isDraggedOver.value }],
         onDragover: (event: DragEvent) => {
           event.preventDefault()
-          isOver.value = true
+          isDraggedOver.value = true
         },
-        onDragleave: () => (isOver.value = false),
+        onDragleave: () => (isDraggedOver.value = false),
         onDrop: (event: DragEvent) => {
           event.preventDefault()
-          isOver.value = false
-          take(event.dataTransfer?.files)
+          isDraggedOver.value = false
+          onFiles(event.dataTransfer?.files)
         },
       },
       [
         h('label', [
-          'Drop the files here, or choose them: ',
+          'Drop trace files here, or choose them: ',
           h('input', {
             type: 'file',
             multiple: true,
             onChange: ({ target }: Event) => {
-              take((target as HTMLInputElement).files)
+              onFiles((target as HTMLInputElement).files)
             },
           }),
         ]),
-        h('button', { type: 'button', onClick: () => void judge(example()) }, 'Try an example'),
+        h(
+          'button',
+          { type: 'button', onClick: () => void checkFiles(loadExample()) },
+          'Try an example',
+        ),
       ],
     )
   return () =>
     h('div', { class: 'drop-a-trace' }, [
-      area(),
+      dropZone(),
       h('p', { role: 'status' }, status.value),
-      h('div', { ref: results, class: 'results' }, runs.value.map(shownRun)),
+      h('div', { ref: results, class: 'results' }, runs.value.map(renderRun)),
     ])
 })

@@ -1,80 +1,85 @@
-/** The last lines of a run that was checked, one by one, in the views of the playground. */
+/** Steps through the last lines of a checked trace, reusing the playground's views. */
 import { computed, defineComponent, h, type PropType, ref, shallowRef, type VNode } from 'vue'
-import type { Recent, RecentMessage, RecentStep } from '../../../src/check/Recent.ts'
+import type { RecentHistory, RecentMessage, RecentStep } from '../../../src/check/Recent.ts'
 import type { ServerId } from '../../../src/raft/Server.ts'
 import { serversAt } from '../../../src/report/run/Panel.ts'
 import { conjunctsAt } from '../engine/Engine.ts'
 import { chartView } from '../playground/view/ChartView.ts'
-import { drawn } from '../playground/view/Cluster.ts'
-import { bubble } from '../playground/view/Menu.ts'
-import { type Rule, RuleView } from '../playground/view/RuleView.ts'
+import { renderFrame } from '../playground/view/Cluster.ts'
+import { popoverDialog } from '../playground/view/Menu.ts'
+import { type InspectedAction, RuleView } from '../playground/view/RuleView.ts'
 import { slider } from '../playground/view/TimeBar.ts'
-import { chartBehind, label, pictureBehind } from './pictureBehind.ts'
+import { traceChart, traceMessageLabel, traceFrameAt } from './pictureBehind.ts'
 import '../playground/view/playground.css'
 
-type Thing = ServerId | RecentMessage
+type Selectable = ServerId | RecentMessage
 
-const nameOf = ({ line, server }: RecentStep): string => `Line ${line}, ${server}`
+const stepLabel = ({ line, server }: RecentStep): string => `Line ${line}, ${server}`
 
-const EXPLAINED =
-  'Each box is an entry, with its term; a solid one is committed, as its server knows.'
+const LEGEND =
+  'Each box is a log entry, labeled with its term. A solid box is at or below the commitIndex of its server.'
 
-const told = ({ after, states }: RecentStep): string => {
-  if (after === undefined) return ': not explained. The picture shows what was before it.'
+const caveatOf = ({ after, states }: RecentStep): string => {
+  if (after === undefined)
+    return ': no action matches this line. The diagram shows the preceding state.'
   return states > 1
-    ? `: ${states} states fit what was logged. Where they differ stands “?”, and the rule is that of one.`
+    ? `: ${states} possible states match the trace. Values that differ between them appear as “?”, and the actions below are for the first state.`
     : ''
 }
 
-/** The log is seen, and what a snapshot holds is too much to read here. */
-const NOT_LISTED = ['log', 'snapshot', 'machine', 'incoming']
+/**
+ * Variables omitted from a server's popover. The log is already drawn, and the rest are too large.
+ */
+const HIDDEN_VARIABLES = ['log', 'snapshot', 'machine', 'incoming']
 
-const variablesOf = (recent: Recent, number: number, id: ServerId): VNode => {
-  const { variables = {}, unsure = [] } = serversAt(recent, number).get(id) ?? {}
+const variableList = (recent: RecentHistory, index: number, id: ServerId): VNode => {
+  const { variables = {}, unsure = [] } = serversAt(recent, index).get(id) ?? {}
   const rows = Object.entries(variables)
-    .filter(([name]) => !NOT_LISTED.includes(name))
-    .map(([name, value]) => `${name} = ${unsure.some((one) => one === name) ? '?' : value}`)
+    .filter(([name]) => !HIDDEN_VARIABLES.includes(name))
+    .map(([name, value]) => `${name} = ${unsure.some((other) => other === name) ? '?' : value}`)
   return h('pre', { class: 'variables', tabindex: 0 }, rows.join('\n'))
 }
 
 export const RunView = defineComponent({
   props: {
-    recent: { type: Object as PropType<Recent>, required: true },
-    /** Its number among those that were checked together. */
+    recent: { type: Object as PropType<RecentHistory>, required: true },
+    /** The index of this run among the runs that were checked together. */
     run: { type: Number, required: true },
   },
   setup: ({ recent, run }) => {
     const last = recent.steps.length - 1
-    const number = ref(last)
-    const chosen = shallowRef<Thing | null>(null)
-    const opened = ref('')
-    const picture = computed(() => pictureBehind(recent, number.value))
-    const rules = computed((): readonly Rule[] => {
-      const step = number.value
+    const index = ref(last)
+    const selected = shallowRef<Selectable | null>(null)
+    const openAction = ref('')
+    const frame = computed(() => traceFrameAt(recent, index.value))
+    const rules = computed((): readonly InspectedAction[] => {
+      const step = index.value
       return (recent.steps[step]?.tried ?? []).map((rule, tried) => ({
         ...rule,
         conjuncts: () => conjunctsAt({ run, step, tried }),
       }))
     })
-    /** The one that was asked for, or the first that does more than to take a later term. */
+    /**
+     * The action that the user opened. Defaults to the first action other than UpdateTerm, if any.
+     */
     const rule = computed(
       () =>
-        rules.value.find(({ action }) => action === opened.value) ??
+        rules.value.find(({ action }) => action === openAction.value) ??
         rules.value.find(({ action }) => action !== 'UpdateTerm') ??
         rules.value[0],
     )
-    const choose = (thing: Thing | null): void => {
-      chosen.value = thing
+    const select = (target: Selectable | null): void => {
+      selected.value = target
     }
-    const beside = (thing: Thing): VNode => {
+    const popover = (target: Selectable): VNode => {
       const close = (): void => {
-        choose(null)
+        select(null)
       }
-      return typeof thing === 'string'
-        ? bubble(thing, close, variablesOf(recent, number.value, thing))
-        : bubble(label(thing).says, close)
+      return typeof target === 'string'
+        ? popoverDialog(target, close, variableList(recent, index.value, target))
+        : popoverDialog(traceMessageLabel(target).description, close)
     }
-    const choice = (): VNode =>
+    const actionButtons = (): VNode =>
       h(
         'div',
         { class: 'rules' },
@@ -84,7 +89,7 @@ export const RunView = defineComponent({
             {
               'aria-expanded': action === rule.value?.action,
               onClick: () => {
-                opened.value = action
+                openAction.value = action
               },
             },
             action,
@@ -92,33 +97,37 @@ export const RunView = defineComponent({
         ),
       )
     return () => {
-      const step = recent.steps[number.value]
+      const step = recent.steps[index.value]
       if (step === undefined) return null
       const go = (to: number): void => {
-        number.value = to
-        choose(null)
+        index.value = to
+        select(null)
       }
       return h('div', { class: 'playground' }, [
-        drawn({
-          picture: picture.value,
-          ...{ chosen: chosen.value, choose },
-          on: (id) =>
+        renderFrame({
+          frame: frame.value,
+          ...{ selected: selected.value, select },
+          overlay: (id) =>
             id === step.server
               ? h(
                   'span',
-                  { class: ['acts unseen', { wrong: step.after === undefined }] },
-                  nameOf(step),
+                  { class: ['active visually-hidden', { unmatched: step.after === undefined }] },
+                  stepLabel(step),
                 )
               : null,
-          beside: chosen.value === null ? null : beside(chosen.value),
+          popover: selected.value === null ? null : popover(selected.value),
         }),
-        slider({ number: number.value, last, says: nameOf(step), go }),
-        chartView(chartBehind(recent), { number: number.value, last, go }),
-        h('p', { class: 'hint' }, EXPLAINED),
-        h('div', { class: 'story wide', 'aria-live': 'polite' }, [
-          h('p', { class: { refused: step.after === undefined } }, `${nameOf(step)}${told(step)}`),
+        slider({ index: index.value, last, description: stepLabel(step), go }),
+        chartView(traceChart(recent), { index: index.value, last, go }),
+        h('p', { class: 'hint' }, LEGEND),
+        h('div', { class: 'narration wide', 'aria-live': 'polite' }, [
+          h(
+            'p',
+            { class: { error: step.after === undefined } },
+            `${stepLabel(step)}${caveatOf(step)}`,
+          ),
           h('pre', { class: 'logged', tabindex: 0 }, step.logged),
-          choice(),
+          actionButtons(),
           rule.value && h(RuleView, { rule: rule.value }),
         ]),
       ])

@@ -1,80 +1,104 @@
-/** A cluster as a check knows it behind one of the last lines of a trace. */
-import type { Recent, RecentMessage, ShownServer } from '../../../src/check/Recent.ts'
+/**
+ * Converts the checker's record of the last lines of a trace into the playground's display model.
+ */
+import type { RecentHistory, RecentMessage, ServerSummary } from '../../../src/check/Recent.ts'
 import { serversAt } from '../../../src/report/run/Panel.ts'
-import type { Chart } from '../playground/Chart.ts'
-import { waitsAt } from '../playground/Film.ts'
-import { type RoleName, showRole } from '../playground/Look.ts'
-import { type Face, type Label, labelOf, type Parcel, type Picture } from '../playground/Picture.ts'
+import type { TermChart } from '../playground/Chart.ts'
+import { waitPosition } from '../playground/Film.ts'
+import { type DisplayRole, showRole } from '../playground/Look.ts'
+import {
+  type ServerFrame,
+  type MessageLabel,
+  labelOf,
+  type MessageSprite,
+  type ClusterFrame,
+} from '../playground/Picture.ts'
 
-const faceOf = (server: ShownServer): Face => {
+const serverFrameOf = (server: ServerSummary): ServerFrame => {
   const { role, votes, currentTerm, commitIndex, lastEntries, entriesBefore, sureUpTo } = server
-  const isSure = (name: ShownServer['unsure'][number]): boolean => !server.unsure.includes(name)
-  const known = isSure('role') ? (role as RoleName) : null
+  const isKnown = (name: ServerSummary['unsure'][number]): boolean => !server.unsure.includes(name)
+  const known = isKnown('role') ? (role as DisplayRole) : null
   return {
     role: known,
-    does: known === null ? '?' : showRole(known, isSure('votesGranted') ? votes : '?'),
-    term: isSure('currentTerm') ? currentTerm : null,
+    roleLabel: known === null ? '?' : showRole(known, isKnown('votesGranted') ? votes : '?'),
+    term: isKnown('currentTerm') ? currentTerm : null,
     entriesBefore,
     log: lastEntries.map((entry, k) => {
       const index = entriesBefore + k + 1
-      const fate = index <= commitIndex ? 'committed' : 'pending'
-      return { entry: index <= sureUpTo ? entry : null, fate, instead: null }
+      const status = index <= commitIndex ? 'committed' : 'pending'
+      return { entry: index <= sureUpTo ? entry : null, status, committedEntry: null }
     }),
-    patience: null,
+    timeLeft: null,
   }
 }
 
-export const label = ({ message, type, from, to }: RecentMessage): Label =>
+export const traceMessageLabel = ({ message, type, from, to }: RecentMessage): MessageLabel =>
   message === undefined
     ? {
         ...{ source: from, dest: to, term: null },
-        sign: { shape: type.includes('Vote') ? 'vote' : 'entry', text: '?' },
-        says: `${from} → ${to}: ${type}, of which not all is known`,
+        icon: { shape: type.includes('Vote') ? 'vote' : 'entry', text: '?' },
+        description: `${from} → ${to}: ${type} (some fields are unknown)`,
       }
     : labelOf(message)
 
-/** A message nears its receiver line by line; of one that nobody received, nobody knows where it is. */
-const placeAt = (step: number, beside: number, { sentAt, receivedAt }: RecentMessage): number => {
-  if (receivedAt === undefined) return waitsAt(beside)
+/**
+ * Returns a message's position between its sender (0) and its recipient (1). The message advances
+ * with each trace line until it is received. A message that is never received stays in one place.
+ */
+const progressAt = (
+  step: number,
+  queued: number,
+  { sentAt, receivedAt }: RecentMessage,
+): number => {
+  if (receivedAt === undefined) return waitPosition(queued)
   const from = sentAt ?? receivedAt - 1
   return 0.3 + (0.65 * (step - from)) / (receivedAt - from)
 }
 
-/** More messages than these are seen as dots, but for the one that the line received. */
-const CROWD = 8
+/** Above this many visible messages, all except the message being received are drawn as dots. */
+const MAX_LABELED_MESSAGES = 8
 
-const parcelsAt = ({ messages }: Recent, step: number): readonly Parcel<RecentMessage>[] => {
-  const here = messages.filter(
+const spritesAt = (
+  { messages }: RecentHistory,
+  step: number,
+): readonly MessageSprite<RecentMessage>[] => {
+  const visible = messages.filter(
     ({ sentAt = Infinity, receivedAt = Infinity }) =>
       receivedAt === step || (sentAt <= step && receivedAt > step),
   )
-  return here.map((message, k) => {
+  return visible.map((message, k) => {
     const { from, to, receivedAt } = message
-    const beside = here.slice(0, k).filter((one) => one.from === from && one.to === to).length
-    const { sign, ...rest } = label(message)
-    const isDot = here.length > CROWD && receivedAt !== step
+    const queued = visible
+      .slice(0, k)
+      .filter((other) => other.from === from && other.to === to).length
+    const { icon, ...rest } = traceMessageLabel(message)
+    const isDot = visible.length > MAX_LABELED_MESSAGES && receivedAt !== step
     return {
-      ...{ ...rest, sign: isDot ? { ...sign, text: '' } : sign },
-      ...{ of: message, place: placeAt(step, beside, message), strength: 1, isOpen: true },
+      ...rest,
+      icon: isDot ? { ...icon, text: '' } : icon,
+      handle: message,
+      progress: progressAt(step, queued, message),
+      opacity: 1,
+      isInFlight: true,
     }
   })
 }
 
-const facesAt = (recent: Recent, step: number): ReadonlyMap<string, Face> =>
-  new Map([...serversAt(recent, step)].map(([id, server]) => [id, faceOf(server)]))
+const serverFramesAt = (recent: RecentHistory, step: number): ReadonlyMap<string, ServerFrame> =>
+  new Map([...serversAt(recent, step)].map(([id, server]) => [id, serverFrameOf(server)]))
 
-/** @param step its number among those of the run that are known */
-export const pictureBehind = (recent: Recent, step: number): Picture<RecentMessage> => ({
-  faces: facesAt(recent, step),
-  parcels: parcelsAt(recent, step),
+/** Returns the servers and in-flight messages to draw after `recent.steps[step]`. */
+export const traceFrameAt = (recent: RecentHistory, step: number): ClusterFrame<RecentMessage> => ({
+  servers: serverFramesAt(recent, step),
+  messages: spritesAt(recent, step),
 })
 
-/** A message of which nobody knows when it was sent is left out. */
-export const chartBehind = (recent: Recent): Chart => ({
+/** Returns the trace's message sequence chart, omitting messages whose sending step is unknown. */
+export const traceChart = (recent: RecentHistory): TermChart => ({
   servers: recent.servers,
-  standingAt: (step) => facesAt(recent, step),
-  arrows: recent.messages.flatMap((message) => {
-    const { sentAt: sent, receivedAt: received = null } = message
-    return sent === undefined ? [] : [{ ...label(message), sent, received }]
-  }),
+  messages: recent.messages
+    .filter(({ sentAt }) => sentAt !== undefined)
+    .map((recorded) => ({ ...recorded, term: recorded.message?.term ?? null })),
+  downtimes: [],
+  statusAt: (step) => serverFramesAt(recent, step),
 })

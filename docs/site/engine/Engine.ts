@@ -1,89 +1,95 @@
 /**
- * The checker and the TLA+ engine for the pages of the site: the same code as the command's, in a worker that
- * is loaded with the first question.
+ * Gives the site's pages access to the trace checker and the model checker. Both run in a Web
+ * Worker, which starts on the first request and uses the same code as the command line.
  */
-import type { Recent } from '../../../src/check/Recent.ts'
+import type { RecentHistory } from '../../../src/check/Recent.ts'
 import type { CheckedRun, TextFile } from './check.ts'
-import type { Attempt, Conjunct } from './conjuncts.ts'
+import type { ActionQuery, EvaluatedConjunct } from './conjuncts.ts'
 
 export type { TextFile } from './check.ts'
-export type { Attempt, Conjunct, ShownConjunct, ShownValue } from './conjuncts.ts'
+export type {
+  ActionQuery,
+  EvaluatedConjunct,
+  SerializedExpression,
+  SerializedValue,
+} from './conjuncts.ts'
 
-/** A run as data. */
-export interface ShownRun extends Omit<CheckedRun, 'recent'> {
-  readonly recent?: Recent
+/** A checked run without its functions, which cannot be copied out of the worker. */
+export interface SerializedRun extends Omit<CheckedRun, 'recent'> {
+  readonly recent?: RecentHistory
 }
 
-/** An action that was tried for a line, by its number; so are the line, and the run among those last checked. */
-export interface TriedAt {
+/** Locates `runs[run].recent.steps[step].tried[tried]` in the results of the most recent check. */
+export interface AttemptLocation {
   readonly run: number
   readonly step: number
   readonly tried: number
 }
 
-export type Question = { readonly id: number } & (
-  | { readonly ask: 'check'; readonly of: readonly TextFile[] }
-  | { readonly ask: 'conjuncts'; readonly of: Attempt }
-  | { readonly ask: 'conjunctsAt'; readonly of: TriedAt }
+export type WorkerRequest = { readonly id: number } & (
+  | { readonly method: 'check'; readonly payload: readonly TextFile[] }
+  | { readonly method: 'conjuncts'; readonly payload: ActionQuery }
+  | { readonly method: 'conjunctsAt'; readonly payload: AttemptLocation }
 )
 
-export type Answer = { readonly id: number } & (
+export type WorkerResponse = { readonly id: number } & (
   { readonly value: unknown } | { readonly error: string }
 )
 
-interface Waiting {
-  readonly done: (value: unknown) => void
-  readonly fail: (error: Error) => void
+interface PendingRequest {
+  readonly resolve: (value: unknown) => void
+  readonly reject: (error: Error) => void
 }
 
-const waiting = new Map<number, Waiting>()
+const pending = new Map<number, PendingRequest>()
 let worker: Worker | undefined
-let asked = 0
+let lastRequestId = 0
 
-const failAll = (message: string): void => {
-  for (const { fail } of waiting.values()) fail(new Error(message))
-  waiting.clear()
+const rejectAll = (message: string): void => {
+  for (const { reject } of pending.values()) reject(new Error(message))
+  pending.clear()
   worker?.terminate()
   worker = undefined
 }
 
-const start = (): Worker => {
+const startWorker = (): Worker => {
   const started = new Worker(new URL('./worker.ts', import.meta.url), { type: 'module' })
-  started.addEventListener('message', ({ data }: MessageEvent<Answer>) => {
-    const { done, fail } = waiting.get(data.id) ?? {}
-    waiting.delete(data.id)
-    if ('error' in data) fail?.(new Error(data.error))
-    else done?.(data.value)
+  started.addEventListener('message', ({ data }: MessageEvent<WorkerResponse>) => {
+    const { resolve, reject } = pending.get(data.id) ?? {}
+    pending.delete(data.id)
+    if ('error' in data) reject?.(new Error(data.error))
+    else resolve?.(data.value)
   })
   started.addEventListener('error', ({ message }) => {
-    failAll(message || 'the engine could not be loaded; reload the page to try again')
+    rejectAll(message || 'could not load the checker; reload the page to try again')
   })
   return started
 }
 
-const ask = (question: Omit<Question, 'id'>): Promise<unknown> =>
-  new Promise((done, fail) => {
-    worker ??= start()
-    asked += 1
-    waiting.set(asked, { done, fail })
-    worker.postMessage({ ...question, id: asked })
+const callWorker = (request: Omit<WorkerRequest, 'id'>): Promise<unknown> =>
+  new Promise((resolve, reject) => {
+    worker ??= startWorker()
+    lastRequestId += 1
+    pending.set(lastRequestId, { resolve, reject })
+    worker.postMessage({ ...request, id: lastRequestId })
   })
 
 /**
- * Judges traces as `raft-conformance check` does: a run for each file, or one of which each server wrote its
- * own log.
+ * Checks traces as `raft-conformance check` does, and returns one result per run. Per-server trace
+ * files from the same run are merged.
  */
-export const check = async (files: readonly TextFile[]): Promise<readonly ShownRun[]> =>
-  (await ask({ ask: 'check', of: files })) as readonly ShownRun[]
+export const check = async (files: readonly TextFile[]): Promise<readonly SerializedRun[]> =>
+  (await callWorker({ method: 'check', payload: files })) as readonly SerializedRun[]
 
 /**
- * Each conjunct of an action as it was tried in a state: its text, whether it holds, and its values.
+ * Evaluates each conjunct of an action in a given cluster state. Returns each conjunct's text, its
+ * truth value, and the values of its subexpressions.
  *
- * Rejects where the cluster or an argument is none of the constants.
+ * Rejects if the cluster state or an argument does not fit the specification's constants.
  */
-export const conjuncts = async (attempt: Attempt): Promise<readonly Conjunct[]> =>
-  (await ask({ ask: 'conjuncts', of: attempt })) as readonly Conjunct[]
+export const conjuncts = async (query: ActionQuery): Promise<readonly EvaluatedConjunct[]> =>
+  (await callWorker({ method: 'conjuncts', payload: query })) as readonly EvaluatedConjunct[]
 
-/** The same of an action that a check has tried. */
-export const conjunctsAt = async (tried: TriedAt): Promise<readonly Conjunct[]> =>
-  (await ask({ ask: 'conjunctsAt', of: tried })) as readonly Conjunct[]
+/** Returns the evaluated conjuncts of an action that the most recent `check` attempted. */
+export const conjunctsAt = async (tried: AttemptLocation): Promise<readonly EvaluatedConjunct[]> =>
+  (await callWorker({ method: 'conjunctsAt', payload: tried })) as readonly EvaluatedConjunct[]

@@ -1,84 +1,98 @@
-/** Why the core could do something, or could not, in the words of the specification. */
+/**
+ * Explains why an action is enabled or disabled by evaluating its conjuncts in the specification.
+ */
 import { atomsOf, namesInTraces } from '../../../src/mapping/Atoms.ts'
-import { raftMachines, wholeRaft, type Setting } from '../../../src/check/RaftMachine.ts'
+import { createSpecCache, fullRaft, type ClusterSettings } from '../../../src/check/RaftMachine.ts'
 import { raftSpecification } from '../../../src/check/raftSpecification.ts'
 import { showValue } from '../../../src/check/observed/Observation.ts'
 import { alphaArguments } from '../../../src/conform/transitions/Bindings.ts'
 import type { BoundAction } from '../../../src/mapping/Correspondence.ts'
-import { projectionOf, type ClusterState, type State } from '../../../src/mapping/Projection.ts'
+import {
+  projectionOf,
+  type ClusterState,
+  type SpecVariables,
+} from '../../../src/mapping/Projection.ts'
 import type { Constants } from '../../../src/raft/Server.ts'
 import { type TriedConjunct, tryConjuncts } from '../../../src/tla/Embedding.ts'
 import type { CompiledSpec, Span } from '../../../src/tla/Tla.ts'
 import { OPTIONS } from '../../../src/trace/RaftTrace.ts'
 
-/** A cluster of the core, and an action with its arguments: `{ action: 'BecomeLeader', i: 's1' }`. */
-export interface Attempt {
-  /** All but the state machine, which is no data. */
+/**
+ * A cluster state and an action to evaluate in it, such as `{ action: 'BecomeLeader', i: 's1' }`.
+ */
+export interface ActionQuery {
+  /** Omits the state machine, because functions cannot be copied to a worker. */
   readonly constants: Omit<Constants, 'machine'>
   readonly cluster: ClusterState
   readonly action: BoundAction
 }
 
-export interface ShownValue {
-  /** A name or subexpression as the specification writes it. */
+export interface SerializedValue {
+  /** The source text of a name or subexpression in the specification. */
   readonly text: string
   readonly shown: string
 }
 
-/** Part of an action, with its place in the specification. */
-export interface ShownConjunct {
+/**
+ * An expression within an action, with its source location and the values of its subexpressions.
+ */
+export interface SerializedExpression {
   readonly text: string
   readonly span: Span
-  readonly values: readonly ShownValue[]
+  readonly values: readonly SerializedValue[]
 }
 
-/** A conjunct as it was tried. Where it does not hold, `because` says what in it is false. */
-export interface Conjunct extends ShownConjunct {
+/** A conjunct and its truth value. `because` lists the subexpressions that make it false. */
+export interface EvaluatedConjunct extends SerializedExpression {
   readonly holds: boolean
-  readonly because: readonly ShownConjunct[]
+  readonly because: readonly SerializedExpression[]
 }
 
-const shownOf = ({
+const serializeExpression = ({
   text,
   span,
   values,
-}: Omit<TriedConjunct, 'holds' | 'because'>): ShownConjunct => ({
+}: Omit<TriedConjunct, 'holds' | 'because'>): SerializedExpression => ({
   ...{ text, span },
   values: values.map((value) => ({ text: value.text, shown: showValue(value.value) })),
 })
 
-/** Without the values themselves, which are no data. */
-export const shownConjunct = ({ holds, because, ...tried }: TriedConjunct): Conjunct => ({
-  ...{ ...shownOf(tried), holds },
-  because: because.map(shownOf),
+/** Converts a conjunct's TLA+ values to strings so that it can be copied out of the worker. */
+export const serializeConjunct = ({
+  holds,
+  because,
+  ...tried
+}: TriedConjunct): EvaluatedConjunct => ({
+  ...{ ...serializeExpression(tried), holds },
+  because: because.map(serializeExpression),
 })
 
-const machineFor = async ({ constants }: Attempt): Promise<CompiledSpec> => {
-  machines ??= raftSpecification(wholeRaft).then(raftMachines)
+const specFor = async ({ constants }: ActionQuery): Promise<CompiledSpec> => {
+  specCache ??= raftSpecification(fullRaft).then(createSpecCache)
   const options = OPTIONS.filter((name) => constants.options[name])
-  return (await machines)({ ...constants, options })
+  return (await specCache)({ ...constants, options })
 }
 
-let machines: Promise<(setting: Setting) => CompiledSpec> | undefined
+let specCache: Promise<(setting: ClusterSettings) => CompiledSpec> | undefined
 
 /**
- * Tries each conjunct of an action, in the order of the specification.
+ * Evaluates each conjunct of an action and returns the results in source order.
  *
- * @throws Error where the cluster, or an argument, is none of the constants
+ * @throws Error if the cluster state or an argument does not fit the specification's constants
  */
-export const conjuncts = async (attempt: Attempt): Promise<readonly Conjunct[]> => {
-  const machine = await machineFor(attempt)
-  const { specification, interner } = machine
-  // Clients may send any command.
+export const conjuncts = async (query: ActionQuery): Promise<readonly EvaluatedConjunct[]> => {
+  const spec = await specFor(query)
+  const { specification, interner } = spec
+  // Use the trace checker's name mapping, which accepts any string as a client command.
   const atoms = { ...atomsOf(specification, interner), ...namesInTraces(interner) }
   const projection = projectionOf(atoms, interner)
-  const { action, cluster } = attempt
+  const { action, cluster } = query
   const state = projection.alpha(cluster)
   const message = 'm' in action ? projection.alphaMessage(action.m) : false
   return tryConjuncts(
-    machine,
+    spec,
     action.action,
     alphaArguments(action, atoms, message),
-    specification.variables.map(({ name }) => state[name as keyof State]),
-  ).map(shownConjunct)
+    specification.variables.map(({ name }) => state[name as keyof SpecVariables]),
+  ).map(serializeConjunct)
 }

@@ -1,51 +1,56 @@
-/** The engine, beside the page, so that nothing there waits for it. */
+/** The Web Worker's entry point. Checks run off the main thread to keep the page responsive. */
 import { check, type CheckedRun, type TextFile } from './check.ts'
-import { conjuncts, shownConjunct } from './conjuncts.ts'
-import type { Answer, Question, ShownRun } from './Engine.ts'
+import { conjuncts, serializeConjunct } from './conjuncts.ts'
+import type { WorkerResponse, WorkerRequest, SerializedRun } from './Engine.ts'
 
-/** Those last checked, to be asked about their lines. */
+/** The results of the most recent check, kept to serve `conjunctsAt` requests. */
 let runs: readonly CheckedRun[] = []
-/** The number of the question that asked for them. */
-let latest = 0
+/** The ID of the most recent `check` request. */
+let latestCheckId = 0
 
-const asData = ({ recent, ...run }: CheckedRun): ShownRun => {
+const serializeRun = ({ recent, ...run }: CheckedRun): SerializedRun => {
   if (recent === undefined) return run
   const { conjuncts: _, ...data } = recent
   return { ...run, recent: data }
 }
 
-/** Of several that are checked at once, the last one asked for is looked into. */
-const checked = async (id: number, files: readonly TextFile[]): Promise<readonly ShownRun[]> => {
-  latest = id
-  const found = await check(files)
-  if (latest === id) runs = found
-  return found.map(asData)
+/**
+ * Checks the files. If checks overlap, only the results of the latest request are kept in `runs`.
+ */
+const checkFiles = async (
+  id: number,
+  files: readonly TextFile[],
+): Promise<readonly SerializedRun[]> => {
+  latestCheckId = id
+  const results = await check(files)
+  if (latestCheckId === id) runs = results
+  return results.map(serializeRun)
 }
 
-const valueOf = async (question: Question): Promise<unknown> => {
-  switch (question.ask) {
+const dispatch = async (request: WorkerRequest): Promise<unknown> => {
+  switch (request.method) {
     case 'check':
-      return checked(question.id, question.of)
+      return checkFiles(request.id, request.payload)
     case 'conjuncts':
-      return conjuncts(question.of)
+      return conjuncts(request.payload)
     case 'conjunctsAt': {
-      const { run, step, tried } = question.of
-      return runs[run]?.recent?.conjuncts(step, tried).map(shownConjunct)
+      const { run, step, tried } = request.payload
+      return runs[run]?.recent?.conjuncts(step, tried).map(serializeConjunct)
     }
   }
 }
 
-const answer = async (question: Question): Promise<Answer> => {
-  const { id } = question
+const respond = async (request: WorkerRequest): Promise<WorkerResponse> => {
+  const { id } = request
   try {
-    return { id, value: await valueOf(question) }
+    return { id, value: await dispatch(request) }
   } catch (error) {
     return { id, error: String(error) }
   }
 }
 
-addEventListener('message', ({ data }: MessageEvent<Question>) => {
-  void answer(data).then((given) => {
-    postMessage(given)
+addEventListener('message', ({ data }: MessageEvent<WorkerRequest>) => {
+  void respond(data).then((response) => {
+    postMessage(response)
   })
 })

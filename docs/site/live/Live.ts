@@ -1,9 +1,10 @@
-/** What the page of `npm run demo -- cluster` is told, several times a second. */
-import type { Face } from '../playground/Picture.ts'
+/** The JSON that the dashboard of `npm run demo -- cluster` polls several times per second. */
+import type { ServerFrame } from '../playground/Picture.ts'
 
-export interface Live {
-  readonly faces: readonly (readonly [id: string, face: Face])[]
-  /** Of `check --follow`: whether it has found nothing wrong, and its last word. */
+export interface LiveStatus {
+  readonly servers: readonly (readonly [id: string, frame: ServerFrame])[]
+  /** True if `check --follow` has found no problem so far. */
   readonly holds: boolean
-  readonly says: string
+  /** The checker's latest verdict. */
+  readonly summary: string
 }

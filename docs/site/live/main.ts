@@ -1,30 +1,33 @@
-/** The page of `npm run demo -- cluster`: real servers, drawn as the playground draws its own, and their verdict. */
+/**
+ * The dashboard of `npm run demo -- cluster`. It draws real servers with the playground's cluster
+ * view and shows the trace checker's current verdict.
+ */
 import { createApp, h, shallowRef, type VNode } from 'vue'
-import { drawn } from '../playground/view/Cluster.ts'
+import { renderFrame } from '../playground/view/Cluster.ts'
 import '../playground/view/playground.css'
-import type { Live } from './Live.ts'
+import type { LiveStatus } from './Live.ts'
 import './live.css'
 
 const REFRESH_MS = 300
 
-const live = shallowRef<Live>({ faces: [], holds: true, says: '' })
+const live = shallowRef<LiveStatus>({ servers: [], holds: true, summary: '' })
 
 const refresh = async (): Promise<void> => {
   try {
-    live.value = (await (await fetch('live.json')).json()) as Live
+    live.value = (await (await fetch('live.json')).json()) as LiveStatus
   } catch {
-    live.value = { faces: [], holds: false, says: 'The cluster has ended.' }
+    live.value = { servers: [], holds: false, summary: 'The cluster has shut down.' }
   }
   setTimeout(() => void refresh(), REFRESH_MS)
 }
 
 const render = (): VNode => {
-  const { faces, holds, says } = live.value
-  const picture = { faces: new Map(faces), parcels: [] }
+  const { servers, holds, summary } = live.value
+  const frame = { servers: new Map(servers), messages: [] }
   return h('main', { class: 'playground live' }, [
     h('header', h('h1', 'Five real servers, checked while they run')),
-    h('pre', { class: ['verdict', { holds }] }, says),
-    drawn({ picture, chosen: null, choose: () => undefined, beside: null }),
+    h('pre', { class: ['verdict', { holds }] }, summary),
+    renderFrame({ frame, selected: null, select: () => undefined, popover: null }),
   ])
 }
 

@@ -1,47 +1,52 @@
 /**
- * A run in the address bar, behind the `#`: as a scenario with a semicolon for each end of a line, or by the
- * name of one of `traces/`. A counterexample is `break/MUTANT`; `break/MUTANT@7;crash s1` leaves it behind step 7.
+ * Encodes playground runs as URL fragments. A fragment has one of these forms:
+ *
+ * - A scenario with semicolons instead of newlines: `cluster+s1+s2;timeout+s1`.
+ * - The name of a scenario in `traces/`: `Commitment/Figure8e`.
+ * - A mutant's counterexample: `break/MUTANT`.
+ * - A counterexample up to some step, followed by commands: `break/MUTANT@7;crash+s1`.
  */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { flatMap, left, mapLeft, right } from 'fp-ts/lib/Either.js'
 import {
-  follow,
+  runCommand,
   play,
-  type Run,
+  type ScenarioRun,
   type ScenarioProblem,
   scenarioOf,
   upTo,
 } from '../../../src/sim/scenario/Run.ts'
-import { counterexampleOf, isFound } from './Counterexample.ts'
+import { counterexampleOf, isActionMoment } from './Counterexample.ts'
 
-/** Signs that mean the same in an address. */
-const PLAIN = /%(?:3B|2C|2A|21|3F|2F|3A|40)/g
+/** Percent-encoded characters that are legal in a fragment, and are decoded for readability. */
+const SAFE_ESCAPES = /%(?:3B|2C|2A|21|3F|2F|3A|40)/g
 
 const COUNTEREXAMPLE = /^(break\/\w+)(?:@(\d+))?(?:;(.*))?$/
 
-const textOf = (run: Run): string => {
+const serializeRun = (run: ScenarioRun): string => {
   const [first] = run
   if (!COUNTEREXAMPLE.test(first.command)) return scenarioOf(run)
-  const steps = run.filter(isFound).length
+  const steps = run.filter(isActionMoment).length
   const fork = { ...(run[steps] ?? first), command: `${first.command}@${steps}` }
   return scenarioOf([fork, ...run.slice(steps + 1)])
 }
 
-export const fragmentOf = (run: Run): string =>
-  encodeURIComponent(textOf(run).replaceAll('\n', ';'))
+/** Returns the URL fragment that reproduces a run, without the leading `#`. */
+export const fragmentOf = (run: ScenarioRun): string =>
+  encodeURIComponent(serializeRun(run).replaceAll('\n', ';'))
     .replaceAll('%20', '+')
-    .replace(PLAIN, decodeURIComponent)
+    .replace(SAFE_ESCAPES, decodeURIComponent)
 
-/** Plays a scenario. @returns left: the first command that cannot be read or done, and why */
-export const runOf = (scenario: string): Either<string, Run> =>
+/** Runs a scenario. Returns Left with an error message for the first command that fails. */
+export const runOf = (scenario: string): Either<string, ScenarioRun> =>
   mapLeft(({ command, message }: ScenarioProblem) =>
     command === '' ? message : `${command}: ${message}`,
   )(play(scenario))
 
-/** What a name stands for: the text of `traces/NAME.scenario`, or of a counterexample; undefined: there is none. */
-export type Shelf = (name: string) => Promise<string | undefined>
+/** Loads a scenario or counterexample file by name. Resolves to undefined if it does not exist. */
+export type ScenarioLoader = (name: string) => Promise<string | undefined>
 
-const decoded = (fragment: string): string => {
+const decodeFragment = (fragment: string): string => {
   try {
     return decodeURIComponent(fragment.replace(/^#/, '').replaceAll('+', ' '))
   } catch {
@@ -50,27 +55,26 @@ const decoded = (fragment: string): string => {
 }
 
 /**
- * The run that an address names.
- *
- * @param fragment with or without its `#`
- * @returns null: it names none; left: what is wrong with it
+ * Returns the run that a URL fragment describes, or Left with an error message if the fragment is
+ * invalid. Returns null if the fragment is not a run at all, such as an empty string or a heading's
+ * anchor. The leading `#` is optional.
  */
 export const runAt = async (
   fragment: string,
-  shelf: Shelf,
-): Promise<Either<string, Run> | null> => {
-  const text = decoded(fragment)
+  load: ScenarioLoader,
+): Promise<Either<string, ScenarioRun> | null> => {
+  const text = decodeFragment(fragment)
   if (/^cluster\b/.test(text)) return runOf(text.replace(/;(?! )/g, '\n'))
   const [, name, steps = Infinity, commands] = COUNTEREXAMPLE.exec(text) ?? []
   if (name !== undefined) {
-    const found = await shelf(name)
-    if (found === undefined) return left(`there is no counterexample ${name}`)
+    const file = await load(name)
+    if (file === undefined) return left(`unknown counterexample ${name}`)
     return (commands?.split(';') ?? []).reduce(
-      (run, command) => flatMap(run, (before) => follow(before, command)),
-      right<string, Run>(upTo(counterexampleOf(name, found), Number(steps))),
+      (run, command) => flatMap(run, (before) => runCommand(before, command)),
+      right<string, ScenarioRun>(upTo(counterexampleOf(name, file), Number(steps))),
     )
   }
-  const scenario = text === '' ? undefined : await shelf(text)
+  const scenario = text === '' ? undefined : await load(text)
   if (scenario !== undefined) return runOf(scenario)
-  return text.includes('/') ? left(`there is no scenario ${text}`) : null
+  return text.includes('/') ? left(`unknown scenario ${text}`) : null
 }

@@ -1,49 +1,40 @@
-/** A run as a chart of its messages: a lane for each server, and a column for each moment. */
+/** Converts a playground run into a message sequence chart with one step per moment. */
 import type { ServerId, Term } from '../../../src/raft/Server.ts'
-import type { RoleName } from './Look.ts'
+import type { ChartMessage, SequenceChart, StepRange } from '../../../src/report/ChartLayout.ts'
+import type { DisplayRole } from './Look.ts'
 import type { Player } from './Player.ts'
 
-/** What nobody knows is null. */
-export interface Standing {
-  readonly role: RoleName | null
-  readonly term: Term | null
+/** A chart that is colored by term. Unknown roles and terms are null. */
+export interface TermChart extends SequenceChart<ChartMessage & { readonly term: Term | null }> {
+  readonly statusAt: (
+    step: number,
+  ) => ReadonlyMap<ServerId, { readonly role: DisplayRole | null; readonly term: Term | null }>
 }
 
-/** Moments are given by their numbers. */
-export interface Arrow {
-  readonly source: ServerId
-  readonly dest: ServerId
-  readonly term: Term | null
-  readonly sent: number
-  /** null: it is lost, or still on its way. */
-  readonly received: number | null
-}
-
-export interface Chart {
-  readonly servers: readonly ServerId[]
-  readonly standingAt: (number: number) => ReadonlyMap<ServerId, Standing>
-  readonly arrows: readonly Arrow[]
-}
-
-export const chartOf = ({ run, film }: Player): Chart => ({
-  servers: run[0].stage.constants.servers,
-  standingAt: (number) =>
+/** Returns the chart of a player's run. `statusAt` reports a crashed server by the role Down. */
+export const chartOf = ({ run, timeline }: Player): TermChart => ({
+  servers: run[0].cluster.constants.servers,
+  messages: timeline.flights.map(
+    ({ message: { source, dest, term }, sentIndex, receivedIndex }) => ({
+      ...{ from: source, to: dest, term, sentAt: sentIndex },
+      ...(receivedIndex !== null && { receivedAt: receivedIndex }),
+    }),
+  ),
+  downtimes: [],
+  statusAt: (step) =>
     new Map(
-      Object.values(run[number]?.stage.machines ?? {}).map(({ server, up }) => [
+      Object.values(run[step]?.cluster.nodes ?? {}).map(({ server, up }) => [
         server.id,
         { role: up ? server.role._tag : 'Down', term: server.currentTerm },
       ]),
     ),
-  arrows: film.flights.map(({ message: { source, dest, term }, sent, received }) => ({
-    ...{ source, dest, term, sent, received },
-  })),
 })
 
-/** More moments than these cannot be told apart on a phone. */
-const MOST = 40
+/** More steps than this would be too narrow to distinguish on a phone. */
+const MAX_STEPS = 40
 
-/** The moments that are drawn: those around the one that is seen. */
-export const around = (number: number, last: number): readonly number[] => {
-  const first = Math.max(0, Math.min(number - MOST / 2, last + 1 - MOST))
-  return Array.from({ length: Math.min(MOST, last + 1) }, (_, k) => first + k)
+/** Returns the steps to draw, centered on `step` as far as the range from 0 to `last` allows. */
+export const windowAround = (step: number, last: number): StepRange => {
+  const start = Math.max(0, Math.min(step - MAX_STEPS / 2, last + 1 - MAX_STEPS))
+  return { start, end: Math.min(start + MAX_STEPS, last + 1) }
 }

@@ -1,113 +1,135 @@
-/** What somebody can do to a thing, or why not: the core itself is asked. */
+/**
+ * Builds the menu items for a server or a message. A server's item is disabled if a trial run of
+ * its command has no effect, so the menu does not duplicate any Raft rules.
+ */
 import type { Message } from '../../../src/raft/Message.ts'
 import type { Options, ServerId } from '../../../src/raft/Server.ts'
 import { leaderOf } from './Look.ts'
 import { parseCommand } from '../../../src/sim/scenario/Command.ts'
 import { select, type Cluster } from '../../../src/sim/scenario/Stage.ts'
 import { configurationOf } from '../../../src/raft/ServerConfiguration.ts'
-import { follow, lastOf, type Run } from '../../../src/sim/scenario/Run.ts'
+import { runCommand, lastOf, type ScenarioRun } from '../../../src/sim/scenario/Run.ts'
 
-export interface Choice {
+export interface MenuItem {
   readonly name: string
-  /** In the language of scenarios; with a word behind it, where one is asked for. */
+  /** A scenario command. If `needsValue` is true, the user's value must be appended to it. */
   readonly command: string
-  readonly asksForWord: boolean
-  /** Why it changes nothing; null: it does something. */
-  readonly refused: string | null
+  readonly needsValue: boolean
+  /** The reason that the command cannot run or would have no effect, or null if it is enabled. */
+  readonly disabledReason: string | null
 }
 
-/** Where nothing happens, the story ends with the reason. */
-const refusedBecause = (run: Run, command: string): string | null => {
-  const next = follow(run, command)
+/**
+ * Returns the reason that a command fails or has no effect, or null if it has an effect. The
+ * narration of a command with no effect ends with the reason.
+ */
+const disabledReasonOf = (run: ScenarioRun, command: string): string | null => {
+  const next = runCommand(run, command)
   if (next._tag === 'Left') return next.left
-  const { stage, told } = lastOf(next.right)
-  return stage.machines === lastOf(run).stage.machines ? (told[0]?.split(': ').at(-1) ?? '') : null
+  const { cluster, narration } = lastOf(next.right)
+  return cluster.nodes === lastOf(run).cluster.nodes
+    ? (narration[0]?.split(': ').at(-1) ?? '')
+    : null
 }
 
-/** A placeholder, to ask whether a request would be taken. */
-const SOME_WORD = 'x'
+/** A stand-in client command for testing whether a server would accept a request. */
+const SAMPLE_VALUE = 'x'
 
-const choice = (run: Run, name: string, command: string, asksForWord = false): Choice => ({
+const menuItem = (
+  run: ScenarioRun,
+  name: string,
+  command: string,
+  needsValue = false,
+): MenuItem => ({
   name,
   command,
-  asksForWord,
-  refused: refusedBecause(run, asksForWord ? `${command} ${SOME_WORD}` : command),
+  needsValue,
+  disabledReason: disabledReasonOf(run, needsValue ? `${command} ${SAMPLE_VALUE}` : command),
 })
 
-/** What there is only under an option. */
-const underOptions: readonly (readonly [keyof Options, name: string, verb: string])[] = [
-  ['PreVote', 'Miss the leader', 'lapse'],
-  ['CheckQuorum', 'Miss the others', 'lapse'],
+/** Menu items that appear only if the cluster has the corresponding option enabled. */
+const OPTION_ITEMS: readonly (readonly [keyof Options, name: string, verb: string])[] = [
+  ['PreVote', 'Lose leader contact', 'lapse'],
+  ['CheckQuorum', 'Lose contact', 'lapse'],
   ['Compaction', 'Take a snapshot', 'snapshot'],
   ['ReadIndex', 'Read', 'read'],
-  ['LeaseRead', 'End the lease', 'expire'],
-  ['AsynchronousStorage', 'End a write', 'write'],
+  ['LeaseRead', 'Expire the lease', 'expire'],
+  ['AsynchronousStorage', 'Finish a disk write', 'write'],
 ]
 
-/** Who leads is asked to have others vote: one server more, or one less. */
-const changeOfVoters = (run: Run, id: ServerId): readonly Choice[] => {
-  const { stage } = lastOf(run)
-  const { JointConsensus, SingleServerChanges } = stage.constants.options
-  const leader = leaderOf(stage)
+/**
+ * Returns the item that asks the leader to add server `id` as a voter or to remove it. Returns no
+ * items if there is no leader or membership changes are not enabled.
+ */
+const membershipItems = (run: ScenarioRun, id: ServerId): readonly MenuItem[] => {
+  const { cluster } = lastOf(run)
+  const { JointConsensus, SingleServerChanges } = cluster.constants.options
+  const leader = leaderOf(cluster)
   if (leader === undefined || !(JointConsensus || SingleServerChanges)) return []
-  const { voters } = configurationOf(stage.constants, leader)
-  const votes = voters.includes(id)
+  const { voters } = configurationOf(cluster.constants, leader)
+  const isVoter = voters.includes(id)
   const others = voters.filter((voter) => voter !== id)
   const command = JointConsensus
-    ? `change ${leader.id} to ${(votes ? others : [...voters, id]).join(' ')}`
-    : `${votes ? 'remove' : 'add'} ${id} through ${leader.id}`
-  return [choice(run, votes ? 'Take its vote' : 'Let it vote', command)]
+    ? `change ${leader.id} to ${(isVoter ? others : [...voters, id]).join(' ')}`
+    : `${isVoter ? 'remove' : 'add'} ${id} through ${leader.id}`
+  return [menuItem(run, isVoter ? 'Remove voter' : 'Add as voter', command)]
 }
 
-export const choicesOfServer = (run: Run, id: ServerId): readonly Choice[] => {
-  const { constants, machines } = lastOf(run).stage
-  if (machines[id]?.up !== true)
-    return [choice(run, 'Restart', `restart ${id}`), ...changeOfVoters(run, id)]
+/** Returns the menu for server `id` at the end of the run. */
+export const serverMenuItems = (run: ScenarioRun, id: ServerId): readonly MenuItem[] => {
+  const { constants, nodes } = lastOf(run).cluster
+  if (nodes[id]?.up !== true)
+    return [menuItem(run, 'Restart', `restart ${id}`), ...membershipItems(run, id)]
   const verbs = new Set<string>()
-  const more = underOptions.filter(([option, , verb]) => {
+  const optional = OPTION_ITEMS.filter(([option, , verb]) => {
     if (!constants.options[option] || verbs.has(verb)) return false
     verbs.add(verb)
     return true
   })
   return [
-    choice(run, 'Write', `client ${id}`, true),
-    choice(run, 'Time out', `timeout ${id}`),
-    choice(run, 'Heartbeat', `heartbeat ${id}`),
-    ...more.map(([, name, verb]) => choice(run, name, `${verb} ${id}`)),
-    ...changeOfVoters(run, id),
-    { name: 'Crash', command: `crash ${id}`, asksForWord: false, refused: null },
+    menuItem(run, 'Write', `client ${id}`, true),
+    menuItem(run, 'Time out', `timeout ${id}`),
+    menuItem(run, 'Heartbeat', `heartbeat ${id}`),
+    ...optional.map(([, name, verb]) => menuItem(run, name, `${verb} ${id}`)),
+    ...membershipItems(run, id),
+    { name: 'Crash', command: `crash ${id}`, needsValue: false, disabledReason: null },
   ]
 }
 
-/** How a scenario names this message; undefined: it cannot, as long as others like it are around it. */
-const nameOf = (stage: Cluster, message: Message): string | undefined => {
-  const way = `${message.source} ${message.dest}`
+/**
+ * Returns a scenario selector, such as `first s1 s2`, that identifies the message. Returns
+ * undefined if the message is neither the first nor the last of its type on its link.
+ */
+const selectorOf = (cluster: Cluster, message: Message): string | undefined => {
+  const link = `${message.source} ${message.dest}`
   return ['first', 'last']
-    .flatMap((which) => [`${which} ${way}`, `${which} ${way} ${message.type}`])
+    .flatMap((which) => [`${which} ${link}`, `${which} ${link} ${message.type}`])
     .find((name) => {
       const command = parseCommand(`drop ${name}`)
       return (
         command._tag === 'Right' &&
         command.right._tag === 'Drop' &&
-        select(stage, command.right.selector)[0] === message
+        select(cluster, command.right.selector)[0] === message
       )
     })
 }
 
-export const choicesOfMessage = (run: Run, message: Message): readonly Choice[] => {
-  const name = nameOf(lastOf(run).stage, message)
-  const refused = name === undefined ? 'one that was sent before it comes first' : null
+/** Returns the menu for a message that is in flight at the end of the run. */
+export const messageMenuItems = (run: ScenarioRun, message: Message): readonly MenuItem[] => {
+  const name = selectorOf(lastOf(run).cluster, message)
+  const disabledReason =
+    name === undefined ? 'deliver or drop an earlier message on this link first' : null
   const verbs = {
     Deliver: ['deliver', ''],
-    // What was to be written after the answer is not.
-    'Deliver, and crash': ['deliver', ' crash after sending 1'],
-    Lose: ['drop', ''],
-    Repeat: ['duplicate', ''],
+    // The recipient crashes right after it responds, so any later disk write is lost.
+    'Deliver, then crash': ['deliver', ' crash after sending 1'],
+    Drop: ['drop', ''],
+    Duplicate: ['duplicate', ''],
   } as const
-  return Object.entries(verbs).map(([shown, [verb, ending]]) => ({
-    name: shown,
-    command: `${verb} ${name ?? ''}${ending}`,
-    asksForWord: false,
-    refused,
+  return Object.entries(verbs).map(([label, [verb, suffix]]) => ({
+    name: label,
+    command: `${verb} ${name ?? ''}${suffix}`,
+    needsValue: false,
+    disabledReason,
   }))
 }

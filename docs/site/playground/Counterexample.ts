@@ -1,6 +1,7 @@
 /**
- * The shortest run that the engine has found in a broken specification (`npm run demo -- break`), as a run to play. Its
- * file names the actions. The core takes them, and only where the bug does something else does the file say what.
+ * Replays the shortest counterexample that the model checker found for a specification mutant (`npm
+ * run demo -- break`). The file lists the actions, and the Raft core executes them. For a step at
+ * which the mutant and the core disagree, the file also supplies the mutant's result.
  */
 import { toNullable } from 'fp-ts/lib/Option.js'
 import {
@@ -22,14 +23,14 @@ import {
   lastOf,
   type Moment,
   momentAfter,
-  type Run,
+  type ScenarioRun,
 } from '../../../src/sim/scenario/Run.ts'
 import { showMessage } from '../../../src/sim/scenario/show.ts'
 import type { Cluster } from '../../../src/sim/scenario/Stage.ts'
 import { sentIn } from '../../../src/trace/observe.ts'
 
-/** The first line of a file. */
-export interface Heading {
+/** The first line of a counterexample file. `breaks` is the name of the violated property. */
+export interface CounterexampleHeader {
   readonly bug: string
   readonly breaks: string
   readonly servers: readonly ServerId[]
@@ -38,9 +39,9 @@ export interface Heading {
   readonly maxSessions: number
 }
 
-/** What comes of an action with the bug. */
-export interface Wrong {
-  /** The variables that Raft would leave otherwise: `votedFor = s2`. */
+/** The result of an action in the mutated specification, where it differs from correct Raft. */
+export interface BuggyStep {
+  /** The variables whose values differ from correct Raft, formatted like `votedFor = s2`. */
   readonly differs: readonly string[]
   readonly sent: readonly Message[]
   readonly server: Omit<Server, 'log' | 'stored'> & {
@@ -49,32 +50,38 @@ export interface Wrong {
   }
 }
 
-/** Each further line. */
-export interface Written extends Partial<Omit<Arguments, 'm'>> {
+/** One action of a counterexample. Each line after the header has this form. */
+export interface CounterexampleStep extends Partial<Omit<Arguments, 'm'>> {
   readonly action: BoundName
-  /** Which of the messages on their way, from 0. */
+  /** The index of the action's message in the cluster's in-flight messages. */
   readonly m?: number
-  readonly wrong?: Wrong
+  readonly wrong?: BuggyStep
 }
 
-/** A moment that an action of the specification has led to, and no command. */
-interface Found extends Moment {
+/** A moment produced by a counterexample's action rather than by a scenario command. */
+interface ActionMoment extends Moment {
   readonly action: BoundAction
 }
 
-export const isFound = (moment: Moment): moment is Found => 'action' in moment
+export const isActionMoment = (moment: Moment): moment is ActionMoment => 'action' in moment
 
-export const boundIn = ({ onTheWay }: Cluster, { m, wrong: _, ...rest }: Written): BoundAction =>
-  (m === undefined ? rest : { ...rest, m: onTheWay[m] }) as BoundAction
+export const bindAction = (
+  { inFlight }: Cluster,
+  { m, wrong: _, ...rest }: CounterexampleStep,
+): BoundAction => (m === undefined ? rest : { ...rest, m: inFlight[m] }) as BoundAction
 
-/** Whose action it is, and what Raft makes of it; null: it is not enabled. */
-export const inRaft = ({ constants, machines }: Cluster, action: Label) => {
-  const machine = machines['m' in action ? action.m.dest : action.i]
-  if (machine === undefined) throw new Error(`${action.action} is of no server of the cluster`)
-  return { machine, step: toNullable(runRule(constants, machine.server, action)) }
+/**
+ * Runs an action in the unmodified Raft core. Returns the acting server's node and the resulting
+ * step, which is null if the action is not enabled. Throws if the server is not in the cluster.
+ */
+export const runInCore = ({ constants, nodes }: Cluster, action: Label) => {
+  const node = nodes['m' in action ? action.m.dest : action.i]
+  if (node === undefined)
+    throw new Error(`${action.action} refers to a server that is not in the cluster`)
+  return { node, step: toNullable(runRule(constants, node.server, action)) }
 }
 
-const stepOf = ({ server, sent }: Wrong): Step => {
+const stepOf = ({ server, sent }: BuggyStep): Step => {
   const { lastIncludedIndex, lastIncludedTerm } = server.snapshot
   const logOf = (entries: readonly Entry[]) =>
     appendAll(startAfter(lastIncludedIndex, lastIncludedTerm), entries)
@@ -84,108 +91,138 @@ const stepOf = ({ server, sent }: Wrong): Step => {
   }
 }
 
-const opening = (bound: BoundAction): string => {
-  const { action, ...given } = bound
+const describeAction = (bound: BoundAction): string => {
+  const { action, ...args } = bound
   return 'm' in bound
     ? `${action}, ${bound.m.source} → ${bound.m.dest}: ${showMessage(bound.m)}`
-    : `${action}(${Object.values(given).join(', ')})`
+    : `${action}(${Object.values(args).join(', ')})`
 }
 
-/** @param right what Raft does, in words; null: the action is not enabled there */
-const contrast = ({ differs, sent }: Wrong, right: readonly string[] | null): readonly string[] => {
+/**
+ * Returns two lines that compare the mutant's result with correct Raft. `correct` is the narration
+ * of the correct step, or null if Raft does not enable the action.
+ */
+const compareWithCore = (
+  { differs, sent }: BuggyStep,
+  correct: readonly string[] | null,
+): readonly string[] => {
   const sends = sent.map((m) => `-> ${m.dest}: ${showMessage(m)}`)
-  const inOneLine = (lines: readonly string[]): string =>
+  const joinLines = (lines: readonly string[]): string =>
     lines.map((line) => line.trim().replace(/^->/, 'to')).join('; ')
   return [
-    `with the bug: ${inOneLine([...differs, ...sends]) || 'it is taken'}`,
-    `in Raft: ${right === null ? 'not enabled' : inOneLine(right)}`,
+    `with the bug: ${joinLines([...differs, ...sends]) || 'enabled'}`,
+    `in Raft: ${correct === null ? 'not enabled' : joinLines(correct)}`,
   ]
 }
 
-const byServer = (stage: Cluster, action: Label, wrong: Wrong | undefined) => {
-  const { constants } = stage
-  const { machine, step: right } = inRaft(stage, action)
-  const step = wrong ? stepOf(wrong) : right
-  if (step === null) throw new Error(`${opening(action)} is not enabled`)
+const applyServerAction = (cluster: Cluster, action: Label, wrong: BuggyStep | undefined) => {
+  const { constants } = cluster
+  const { node, step: correct } = runInCore(cluster, action)
+  const step = wrong ? stepOf(wrong) : correct
+  if (step === null) throw new Error(`${describeAction(action)} is not enabled`)
   const received = 'm' in action && consumes(action.action) ? action.m : null
-  const inWords = ({ server: after, effects }: Step): readonly string[] =>
+  const narrateStep = ({ server: after, effects }: Step): readonly string[] =>
     action.action === 'Restart'
-      ? ['starts again as a follower, with what is on its disk']
+      ? ['restarts as a follower with its persistent state']
       : narrate('', received, {
-          ...{ constants, before: machine.server, after, effects },
+          ...{ constants, before: node.server, after, effects },
           ...{ labels: [action], sent: sentIn(effects) },
         }).slice(1)
   const { server, effects } = step
-  const timer = machine.timer + effects.filter(({ _tag }) => _tag === 'ResetElectionTimer').length
+  const timerResets =
+    node.timerResets + effects.filter(({ _tag }) => _tag === 'ResetElectionTimer').length
   return {
-    machines: { [server.id]: { server, disk: diskOf(constants, server), up: true, timer } },
+    nodes: { [server.id]: { server, disk: diskOf(constants, server), up: true, timerResets } },
     sent: sentIn(effects),
-    told: wrong ? contrast(wrong, right && inWords(right)) : inWords(step),
+    narration: wrong ? compareWithCore(wrong, correct && narrateStep(correct)) : narrateStep(step),
   }
 }
 
-/** What one line of a file does. */
-export const take = (before: Cluster, written: Written) => {
-  const action = boundIn(before, written)
-  const { machines, sent, told } = hasRule(action)
-    ? byServer(before, action, written.wrong)
-    : { machines: {}, sent: consumes(action.action) ? [] : [action.m], told: [] }
-  const left = before.onTheWay.filter((_, k) => k !== written.m || !consumes(action.action))
-  const stage: Cluster = {
+/**
+ * Applies one counterexample step. Returns the action, the resulting cluster, and the narration.
+ */
+export const applyStep = (before: Cluster, recorded: CounterexampleStep) => {
+  const action = bindAction(before, recorded)
+  const { nodes, sent, narration } = hasRule(action)
+    ? applyServerAction(before, action, recorded.wrong)
+    : { nodes: {}, sent: consumes(action.action) ? [] : [action.m], narration: [] }
+  const remaining = before.inFlight.filter((_, k) => k !== recorded.m || !consumes(action.action))
+  const cluster: Cluster = {
     ...before,
-    machines: { ...before.machines, ...machines },
-    onTheWay: [...left, ...sent],
+    nodes: { ...before.nodes, ...nodes },
+    inFlight: [...remaining, ...sent],
   }
-  return { action, stage, told: [opening(action), ...told] }
+  return { action, cluster, narration: [describeAction(action), ...narration] }
 }
 
-/** The command that looks the same in a film. */
-const commandLike = (action: BoundAction): string => {
+/** Returns a command name that makes the timeline animate the action correctly. */
+const animationCommand = (action: BoundAction): string => {
   if (action.action === 'Timeout') return `timeout ${action.i}`
   return hasRule(action) && 'm' in action && consumes(action.action)
     ? `deliver first ${action.m.source} ${action.m.dest}`
     : action.action
 }
 
-/** A player rests where these words change: before the bug, and behind it. */
-const proseAt = ({ bug, breaks }: Heading, steps: readonly Written[], k: number): string => {
+/**
+ * Returns the caption for step `k`. Playback pauses whenever the caption changes, so it pauses
+ * before and after each step that the bug affects.
+ */
+const captionAt = (
+  { bug, breaks }: CounterexampleHeader,
+  steps: readonly CounterexampleStep[],
+  k: number,
+): string => {
   const first = steps.findIndex(({ wrong }) => wrong)
-  const now =
+  const detail =
     first < 0 || k < first
-      ? `This is the shortest run in which it breaks ${breaks}.`
+      ? `This is the shortest run in which the bug violates ${breaks}.`
       : steps[k]?.wrong
-        ? 'Here it makes a difference.'
-        : `From here the run leads to where ${breaks} is broken. What you do yourself goes by the right rules.`
-  return `The bug: ${bug}.\n\n${now}`
+        ? 'The bug takes effect in this step.'
+        : `The rest of the run leads to a violation of ${breaks}. Any steps that you add follow the correct rules.`
+  return `The bug: ${bug}.\n\n${detail}`
 }
 
-/** The lamps take the engine's word: the specification asks more than they do, of snapshots and sessions. */
-const violating = ({ breaks }: Heading, last: Found): Found => ({
+/**
+ * Marks the header's property as violated in the last moment. The playground cannot always detect
+ * the violation itself, because the specification's properties also cover snapshots and sessions.
+ */
+const withViolation = ({ breaks }: CounterexampleHeader, last: ActionMoment): ActionMoment => ({
   ...last,
-  told: [...last.told, `${breaks} is violated`],
-  broken: PROPERTIES.filter(
-    (one) => last.broken.includes(one) || one.replace(/\W/g, '') === breaks,
+  narration: [...last.narration, `${breaks} is violated`],
+  violated: PROPERTIES.filter(
+    (property) => last.violated.includes(property) || property.replace(/\W/g, '') === breaks,
   ),
 })
 
 /**
- * @param name by which an address has it
- * @throws Error where the core does not take an action: the file is then out of date
+ * Parses a counterexample file and returns it as a playable run.
+ *
+ * @param name the counterexample's name in URLs, such as `break/VotesTwice`
+ * @throws Error if an action is not enabled in the core, which means that the file is out of date
  */
-export const counterexampleOf = (name: string, text: string): Run => {
+export const counterexampleOf = (name: string, text: string): ScenarioRun => {
   const lines = text.trim().split('\n')
-  const [heading, ...steps] = lines.map((line): unknown => JSON.parse(line)) as [
-    Heading,
-    ...Written[],
+  const [header, ...steps] = lines.map((line): unknown => JSON.parse(line)) as [
+    CounterexampleHeader,
+    ...CounterexampleStep[],
   ]
-  const placeOf = (k: number) => ({ line: k + 2, prose: proseAt(heading, steps, k), quiet: false })
-  return steps.reduce<Run>(
-    (run, written, k) => {
-      const { action, stage, told } = take(lastOf(run).stage, written)
-      const moment = momentAfter(lastOf(run), commandLike(action), { stage, told }, placeOf(k))
-      const found: Found = { ...moment, action, told }
-      return [...run, k === steps.length - 1 ? violating(heading, found) : found]
+  const locationOf = (k: number) => ({
+    line: k + 2,
+    prose: captionAt(header, steps, k),
+    quiet: false,
+  })
+  return steps.reduce<ScenarioRun>(
+    (run, recorded, k) => {
+      const { action, cluster, narration } = applyStep(lastOf(run).cluster, recorded)
+      const moment = momentAfter(
+        lastOf(run),
+        animationCommand(action),
+        { cluster, narration },
+        locationOf(k),
+      )
+      const actionMoment: ActionMoment = { ...moment, action, narration }
+      return [...run, k === steps.length - 1 ? withViolation(header, actionMoment) : actionMoment]
     },
-    [firstMoment(name, constantsOf(heading.servers, heading), placeOf(-1))],
+    [firstMoment(name, constantsOf(header.servers, header), locationOf(-1))],
   )
 }

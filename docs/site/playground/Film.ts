@@ -1,185 +1,215 @@
 /**
- * A run as something to look at: when each of its moments is, where each message is meanwhile, and
- * how much is left of each election timeout. The core knows no time; this is the time of the
- * onlooker, in milliseconds, and follows from the run alone.
+ * Computes the animation timeline of a run: the time of each moment, the position of each message,
+ * and the remaining fraction of each election timeout. The Raft core has no clock, so all times are
+ * playback milliseconds that are derived from the run's commands.
  */
 import type { Message } from '../../../src/raft/Message.ts'
 import type { ServerId } from '../../../src/raft/Server.ts'
-import type { Moment, Run } from '../../../src/sim/scenario/Run.ts'
+import type { Moment, ScenarioRun } from '../../../src/sim/scenario/Run.ts'
 
-/** From one server to another, if nobody holds it up. */
-export const FLIGHT = 800
-/** Between two messages that arrive. */
-const BEAT = 130
-/** Before a timeout, so that its ring is seen to run out. */
-const PATIENCE = 1300
-const PAUSE = 350
+/** The travel time of a message that is not delayed. */
+export const FLIGHT_MS = 800
+/** The minimum interval between two deliveries. */
+const DELIVERY_GAP_MS = 130
+/** The pause before an election timeout, long enough to watch the server's timer ring run out. */
+const TIMEOUT_PAUSE_MS = 1300
+const COMMAND_PAUSE_MS = 350
 
 export interface Flight {
   readonly message: Message
-  readonly sentAt: number
-  /** null: it is still on its way. */
-  readonly endsAt: number | null
+  readonly sentAtMs: number
+  /**
+   * The time of delivery or loss, or null if the message is still in flight at the end of the run.
+   */
+  readonly endsAtMs: number | null
   readonly isLost: boolean
-  /** The numbers of the moments in which it was sent and delivered; null: it was not. */
-  readonly sent: number
-  readonly received: number | null
-  /** Where on its way it waits to be delivered, between 0 and 1: those of one way not at one place. */
-  readonly waits: number
+  /** The indexes of the moments that sent and delivered the message. Null means not delivered. */
+  readonly sentIndex: number
+  readonly receivedIndex: number | null
+  /** The position, from 0 to 1, at which the message waits for delivery. */
+  readonly waitProgress: number
 }
 
-/** An election timeout, which begins anew whenever a server has no reason to doubt its leader. */
+/** One period of a server's election timer, starting at a reset. */
 interface Timer {
-  readonly from: number
-  /** When it runs out, as far as the run tells; otherwise when it would. */
-  readonly until: number
+  readonly startMs: number
+  /** The time at which the timer fires in this run, or would have fired had it not been reset. */
+  readonly deadlineMs: number
 }
 
-export interface Film {
-  /** One for each moment. */
-  readonly times: readonly number[]
+export interface Timeline {
+  /** The playback time of each moment, indexed like the run. */
+  readonly timesMs: readonly number[]
   readonly flights: readonly Flight[]
   readonly timers: Readonly<Record<ServerId, readonly Timer[]>>
 }
 
-/** How long a lost message is seen to fall. */
-const FALL = 500
+/** The duration of the animation in which a lost message falls and fades out. */
+const FADE_MS = 500
 
-/** When all has come to rest. */
-export const endOf = ({ times }: Film): number => (times.at(-1) ?? 0) + FALL
+/** Returns the playback time at which the last animation has finished. */
+export const endTimeMs = ({ timesMs }: Timeline): number => (timesMs.at(-1) ?? 0) + FADE_MS
 
-/** The number of the moment that is seen at a time. */
-export const momentAt = ({ times }: Film, time: number): number =>
+/** Returns the index of the moment that is displayed at a playback time. */
+export const momentIndexAt = ({ timesMs }: Timeline, timeMs: number): number =>
   Math.max(
     0,
-    times.findLastIndex((at) => at <= time),
+    timesMs.findLastIndex((at) => at <= timeMs),
   )
 
-/** Not half-way, where it would lie on one that comes the other way. */
-const WAITING = [0.43, 0.3, 0.64, 0.2, 0.76]
+/**
+ * Waiting positions on a link. They avoid 0.5, where messages in opposite directions would meet.
+ */
+const WAIT_POSITIONS = [0.43, 0.3, 0.64, 0.2, 0.76]
 
-/** Where on its way a message waits that has so many of the same way beside it. */
-export const waitsAt = (beside: number): number => WAITING[beside % WAITING.length] ?? 0.5
+/** Returns the waiting position for a message, given the number already waiting on its link. */
+export const waitPosition = (queued: number): number =>
+  WAIT_POSITIONS[queued % WAIT_POSITIONS.length] ?? 0.5
 
-interface Way {
+interface FlightState {
   readonly flights: readonly Flight[]
-  /** Those on their way, in the order of the stage. */
+  /** Indexes into `flights` of the messages still in flight, in the order of `Cluster.inFlight`. */
   readonly open: readonly number[]
 }
 
-const sameWay = (a: Message, b: Message): boolean => a.source === b.source && a.dest === b.dest
+const isSameLink = (a: Message, b: Message): boolean => a.source === b.source && a.dest === b.dest
 
-/** Which of the messages on the way have gone, and which are new: the stage keeps them in order. */
-const carryOn = (
-  { flights, open }: Way,
-  { stage, command }: Moment,
-  number: number,
-  time: number,
-): Way => {
+/**
+ * Advances the flights to the given moment. Ends the flights of messages that have left the
+ * network, and starts flights for new messages. Relies on `Cluster.inFlight` being in send order.
+ */
+const advanceFlights = (
+  { flights, open }: FlightState,
+  { cluster, command }: Moment,
+  index: number,
+  timeMs: number,
+): FlightState => {
   const isLost = !command.startsWith('deliver')
   const all = [...flights]
-  const still: number[] = []
+  const remaining: number[] = []
   for (const at of open) {
     const flight = all[at]
     if (flight === undefined) continue
-    if (stage.onTheWay[still.length] === flight.message) still.push(at)
-    else all[at] = { ...flight, endsAt: time, isLost, received: isLost ? null : number }
+    if (cluster.inFlight[remaining.length] === flight.message) remaining.push(at)
+    else all[at] = { ...flight, endsAtMs: timeMs, isLost, receivedIndex: isLost ? null : index }
   }
-  for (const message of stage.onTheWay.slice(still.length)) {
-    const beside = still.filter((at) => {
+  for (const message of cluster.inFlight.slice(remaining.length)) {
+    const queued = remaining.filter((at) => {
       const other = all[at]?.message
-      return other !== undefined && sameWay(other, message)
+      return other !== undefined && isSameLink(other, message)
     }).length
-    still.push(all.length)
-    const unended = { endsAt: null, received: null, isLost: false }
-    all.push({ message, sentAt: time, sent: number, ...unended, waits: waitsAt(beside) })
+    remaining.push(all.length)
+    const unfinished = { endsAtMs: null, receivedIndex: null, isLost: false }
+    all.push({
+      message,
+      sentAtMs: timeMs,
+      sentIndex: index,
+      ...unfinished,
+      waitProgress: waitPosition(queued),
+    })
   }
-  return { flights: all, open: still }
+  return { flights: all, open: remaining }
 }
 
-/** When a moment is, if the one before it was at `before`. */
-const timeOf = ({ command, quiet }: Moment, before: number, { flights, open }: Way): number => {
+/** Returns a moment's playback time, given the time of the previous moment. */
+const momentTimeMs = (
+  { command, quiet }: Moment,
+  before: number,
+  { flights, open }: FlightState,
+): number => {
   if (quiet) return before
   const [verb, which, source, dest] = command.split(' ')
-  if (verb === 'timeout') return before + PATIENCE
-  if (verb !== 'deliver') return before + PAUSE
+  if (verb === 'timeout') return before + TIMEOUT_PAUSE_MS
+  if (verb !== 'deliver') return before + COMMAND_PAUSE_MS
   const flight = open
     .map((at) => flights[at])
-    .find((one) => one?.message.source === source && one?.message.dest === dest)
-  const sentAt = which === 'first' && flight !== undefined ? flight.sentAt : before
-  return Math.max(before + BEAT, sentAt + FLIGHT)
+    .find((candidate) => candidate?.message.source === source && candidate?.message.dest === dest)
+  const sentAtMs = which === 'first' && flight !== undefined ? flight.sentAtMs : before
+  return Math.max(before + DELIVERY_GAP_MS, sentAtMs + FLIGHT_MS)
 }
 
-/** Between 0 and 1, always the same for the same server and timeout: it only has to look random. */
-const chance = (id: ServerId, count: number): number => {
+/** Returns a deterministic pseudorandom number in [0, 1) for a server and its timer reset count. */
+const pseudorandom = (id: ServerId, count: number): number => {
   let hash = 7 + count * 37
-  for (const sign of id) hash = (hash * 31 + (sign.codePointAt(0) ?? 0) * 17) % 1009
+  for (const char of id) hash = (hash * 31 + (char.codePointAt(0) ?? 0) * 17) % 1009
   return hash / 1009
 }
 
-/** Between T and 2 T, as the paper has it. */
-export const patienceOf = (id: ServerId, count: number): number => 4500 * (1 + chance(id, count))
+/** Returns a server's election timeout after `count` resets, randomized between T and 2T (§5.2). */
+export const electionTimeoutMs = (id: ServerId, count: number): number =>
+  4500 * (1 + pseudorandom(id, count))
 
-const timersOf = (run: Run, times: readonly number[], id: ServerId): readonly Timer[] => {
+const timersOf = (run: ScenarioRun, timesMs: readonly number[], id: ServerId): readonly Timer[] => {
   const timers: Timer[] = []
-  let from = 0
+  let startMs = 0
   let count = 0
-  run.forEach(({ stage, command }, k) => {
-    const timer = stage.machines[id]?.timer ?? 0
-    const time = times[k] ?? 0
+  run.forEach(({ cluster, command }, k) => {
+    const timer = cluster.nodes[id]?.timerResets ?? 0
+    const timeMs = timesMs[k] ?? 0
     if (timer === count) return
-    timers.push({ from, until: command === `timeout ${id}` ? time : from + patienceOf(id, count) })
-    from = time
+    timers.push({
+      startMs,
+      deadlineMs: command === `timeout ${id}` ? timeMs : startMs + electionTimeoutMs(id, count),
+    })
+    startMs = timeMs
     count = timer
   })
-  return [...timers, { from, until: from + patienceOf(id, count) }]
+  return [...timers, { startMs, deadlineMs: startMs + electionTimeoutMs(id, count) }]
 }
 
-export const filmOf = (run: Run): Film => {
-  const times: number[] = []
-  let way: Way = { flights: [], open: [] }
+export const timelineOf = (run: ScenarioRun): Timeline => {
+  const timesMs: number[] = []
+  let state: FlightState = { flights: [], open: [] }
   for (const moment of run) {
-    const time = times.length === 0 ? 0 : timeOf(moment, times.at(-1) ?? 0, way)
-    way = carryOn(way, moment, times.length, time)
-    times.push(time)
+    const timeMs = timesMs.length === 0 ? 0 : momentTimeMs(moment, timesMs.at(-1) ?? 0, state)
+    state = advanceFlights(state, moment, timesMs.length, timeMs)
+    timesMs.push(timeMs)
   }
   const timers = Object.fromEntries(
-    run[0].stage.constants.servers.map((id) => [id, timersOf(run, times, id)]),
+    run[0].cluster.constants.servers.map((id) => [id, timersOf(run, timesMs, id)]),
   )
-  return { times, flights: way.flights, timers }
+  return { timesMs, flights: state.flights, timers }
 }
 
-/** How much of its election timeout a server has left, between 0 and 1. */
-export const patienceLeft = ({ timers }: Film, id: ServerId, time: number): number => {
-  const timer = timers[id]?.findLast(({ from }) => from <= time)
+/** Returns the fraction of a server's election timeout that remains at a playback time. */
+export const timeoutFractionLeft = ({ timers }: Timeline, id: ServerId, timeMs: number): number => {
+  const timer = timers[id]?.findLast(({ startMs }) => startMs <= timeMs)
   if (timer === undefined) return 1
-  return Math.min(1, Math.max(0, 1 - (time - timer.from) / (timer.until - timer.from)))
+  return Math.min(1, Math.max(0, 1 - (timeMs - timer.startMs) / (timer.deadlineMs - timer.startMs)))
 }
 
-/** A message that is seen at a time. */
-export interface Seen {
+/** A message's appearance at one playback time. */
+export interface VisibleMessage {
   readonly flight: Flight
-  /** Between 0, where it was sent, and 1, where it is bound for. */
-  readonly place: number
-  /** Between 0 and 1: how much of it is left, when it is lost. */
-  readonly strength: number
+  /** The position between the sender (0) and the recipient (1). */
+  readonly progress: number
+  /** Falls from 1 to 0 after the message is lost. */
+  readonly opacity: number
 }
 
-const placeAt = ({ sentAt, endsAt, isLost, waits }: Flight, time: number): number => {
-  const half = FLIGHT / 2
-  const out = Math.min(1, (time - sentAt) / half) * waits
-  if (endsAt === null || isLost) return out
-  const quick = endsAt - sentAt < FLIGHT
-  if (quick) return Math.min(1, (time - sentAt) / (endsAt - sentAt || 1))
-  return time < endsAt - half ? out : waits + (1 - waits) * (1 - (endsAt - time) / half)
+const progressAt = (
+  { sentAtMs, endsAtMs, isLost, waitProgress }: Flight,
+  timeMs: number,
+): number => {
+  const half = FLIGHT_MS / 2
+  const outbound = Math.min(1, (timeMs - sentAtMs) / half) * waitProgress
+  if (endsAtMs === null || isLost) return outbound
+  const quick = endsAtMs - sentAtMs < FLIGHT_MS
+  if (quick) return Math.min(1, (timeMs - sentAtMs) / (endsAtMs - sentAtMs || 1))
+  return timeMs < endsAtMs - half
+    ? outbound
+    : waitProgress + (1 - waitProgress) * (1 - (endsAtMs - timeMs) / half)
 }
 
-/** The messages on their way at a time. */
-export const seenAt = ({ flights }: Film, time: number): readonly Seen[] =>
+/** Returns the messages that are in flight or fading out at a playback time. */
+export const visibleMessagesAt = (
+  { flights }: Timeline,
+  timeMs: number,
+): readonly VisibleMessage[] =>
   flights.flatMap((flight) => {
-    const { sentAt, endsAt, isLost } = flight
-    const fading = isLost ? FALL : 0
-    if (time < sentAt || (endsAt !== null && time >= endsAt + fading)) return []
-    const strength = endsAt === null || time < endsAt ? 1 : 1 - (time - endsAt) / FALL
-    return [{ flight, place: placeAt(flight, time), strength }]
+    const { sentAtMs, endsAtMs, isLost } = flight
+    const fading = isLost ? FADE_MS : 0
+    if (timeMs < sentAtMs || (endsAtMs !== null && timeMs >= endsAtMs + fading)) return []
+    const opacity = endsAtMs === null || timeMs < endsAtMs ? 1 : 1 - (timeMs - endsAtMs) / FADE_MS
+    return [{ flight, progress: progressAt(flight, timeMs), opacity }]
   })

@@ -1,4 +1,6 @@
-/** What a picture needs to know of a stage, a message or an entry, and the core does not. */
+/**
+ * Derives display properties, such as colors and labels, from servers, messages, and log entries.
+ */
 import { isJoint } from '../../../src/raft/Configuration.ts'
 import {
   type Entry,
@@ -10,98 +12,100 @@ import {
 import type { Message } from '../../../src/raft/Message.ts'
 import type { Role, Server, ServerId, Term } from '../../../src/raft/Server.ts'
 import { configurationOf } from '../../../src/raft/ServerConfiguration.ts'
-import type { Past } from '../../../src/sim/Figure3.ts'
+import type { SafetyHistory } from '../../../src/sim/Figure3.ts'
 import type { Cluster } from '../../../src/sim/scenario/Stage.ts'
 
-/** As many terms as there are colours; then they begin anew. */
-const COLOURS = 6
+/** The number of term colors in playground.css. Higher terms reuse the colors. */
+const TERM_COLORS = 6
 
-/** @param term null: nobody knows it */
-export const colourOf = (term: Term | null): string =>
-  `term${term === null || term === 0 ? 0 : ((term - 1) % COLOURS) + 1}`
+/** Returns the CSS class that colors a term. Term 0 and an unknown term (null) are gray. */
+export const termColorClass = (term: Term | null): string =>
+  `term${term === null || term === 0 ? 0 : ((term - 1) % TERM_COLORS) + 1}`
 
-export const contentOfEntry = (entry: Entry): string => {
+export const entryLabel = (entry: Entry): string => {
   if (isConfigurationEntry(entry))
     return isJoint(entry.configuration) ? 'old + new' : entry.configuration.voters.join(' ')
   if (isRegistration(entry)) return 'session'
   return entry.value ?? '–'
 }
 
-/** What has become of an entry, as an onlooker knows who sees all servers. */
-export type Fate =
+/** The status of a log entry from a global view of the cluster, which no single server has. */
+export type EntryStatus =
   | 'pending'
   | 'committed'
-  /** Another one was committed in its place. */
-  | 'wrong'
+  /** A different entry was committed at this index. */
+  | 'conflicting'
 
-export interface Box {
-  /** null: nobody knows it. */
+export interface DisplayEntry {
+  /** Null if the entry is unknown. */
   readonly entry: Entry | null
-  readonly fate: Fate
-  /** The entry that was committed here. */
-  readonly instead: Entry | null
+  readonly status: EntryStatus
+  /** The entry that was committed at this index, if it differs from `entry`. */
+  readonly committedEntry: Entry | null
 }
 
-export const boxOf = ({ committed }: Past, entry: Entry, index: number): Box => {
+/** Returns the box for the entry at `index`, compared with the entry committed there, if any. */
+export const boxOf = ({ committed }: SafetyHistory, entry: Entry, index: number): DisplayEntry => {
   const known = committed[index - 1]?.entry
-  if (known === undefined) return { entry, fate: 'pending', instead: null }
+  if (known === undefined) return { entry, status: 'pending', committedEntry: null }
   return sameEntry(known, entry)
-    ? { entry, fate: 'committed', instead: null }
-    : { entry, fate: 'wrong', instead: known }
+    ? { entry, status: 'committed', committedEntry: null }
+    : { entry, status: 'conflicting', committedEntry: known }
 }
 
-export type RoleName = Role['_tag'] | 'Down'
+export type DisplayRole = Role['_tag'] | 'Down'
 
 /**
- * What a server is, in a word or two.
- *
- * @param votes that a candidate has
+ * Returns a short label for a role. Candidates and pre-candidates show their vote count instead.
  */
-export const showRole = (role: RoleName, votes: number | string): string =>
+export const showRole = (role: DisplayRole, votes: number | string): string =>
   role === 'PreCandidate' || role === 'Candidate'
     ? `${votes} ${votes === 1 ? 'vote' : 'votes'}`
     : role.toLowerCase()
 
-export const roleOf = (stage: Cluster, id: ServerId): string => {
-  const machine = stage.machines[id]
-  if (machine?.up !== true) return showRole('Down', 0)
-  const { role } = machine.server
+export const roleLabelOf = (cluster: Cluster, id: ServerId): string => {
+  const node = cluster.nodes[id]
+  if (node?.up !== true) return showRole('Down', 0)
+  const { role } = node.server
   return showRole(role._tag, 'votesGranted' in role ? role.votesGranted.length : 0)
 }
 
-/** Who leads the latest term that has a leader who is up. */
-export const leaderOf = ({ machines }: Cluster): Server | undefined =>
-  Object.values(machines)
+/**
+ * Returns the running leader with the highest term, or undefined if no running server is a leader.
+ */
+export const leaderOf = ({ nodes }: Cluster): Server | undefined =>
+  Object.values(nodes)
     .flatMap(({ server, up }) => (up && server.role._tag === 'Leader' ? [server] : []))
     .toSorted((a, b) => b.currentTerm - a.currentTerm)[0]
 
-/** Each set of servers of which a majority must agree. */
+/** A set of voters from which the leader needs a majority. Joint consensus has two such sets. */
 interface Majority {
   readonly voters: readonly ServerId[]
-  /** Those that have all that the leader has. */
-  readonly having: readonly ServerId[]
+  /** The voters whose logs are identical to the leader's log. */
+  readonly caughtUp: readonly ServerId[]
 }
 
-export const majoritiesIn = (stage: Cluster): readonly Majority[] => {
-  const leader = leaderOf(stage)
+/** Returns the leader's voter sets: two in joint consensus, and none if there is no leader. */
+export const majoritiesIn = (cluster: Cluster): readonly Majority[] => {
+  const leader = leaderOf(cluster)
   if (leader === undefined) return []
-  const { voters, newVoters } = configurationOf(stage.constants, leader)
+  const { voters, newVoters } = configurationOf(cluster.constants, leader)
   const hasAll = (id: ServerId): boolean => {
-    const log = stage.machines[id]?.server.log
+    const log = cluster.nodes[id]?.server.log
     return log?.length === leader.log.length && lastTerm(log) === lastTerm(leader.log)
   }
   return [voters, newVoters]
     .filter((set) => set.length > 0)
-    .map((set) => ({ voters: set, having: set.filter(hasAll) }))
+    .map((set) => ({ voters: set, caughtUp: set.filter(hasAll) }))
 }
 
-export interface Sign {
-  /** Of whom it speaks: votes are round, entries are boxes. */
+export interface MessageIcon {
+  /** Election messages are drawn as circles, and replication messages as boxes. */
   readonly shape: 'vote' | 'entry'
   readonly text: string
 }
 
-export const signOf = (m: Message): Sign => {
+export const iconOf = (m: Message): MessageIcon => {
   switch (m.type) {
     case 'RequestVoteRequest':
     case 'PreVoteRequest':
@@ -113,7 +117,7 @@ export const signOf = (m: Message): Sign => {
       return { shape: 'vote', text: '!' }
     case 'AppendEntriesRequest': {
       const last = m.entries.at(-1)
-      return { shape: 'entry', text: last === undefined ? '' : contentOfEntry(last) }
+      return { shape: 'entry', text: last === undefined ? '' : entryLabel(last) }
     }
     case 'AppendEntriesResponse':
       return { shape: 'entry', text: m.success ? '✓' : '✕' }

@@ -1,73 +1,91 @@
-/** A cluster at one time, as it is drawn: that of a player, or of a trace. What nobody knows is null. */
+/**
+ * The display model for one animation frame of a cluster, shared by the playground, the trace
+ * viewer, and the live dashboard. Unknown values are null.
+ */
 import { toEntries } from '../../../src/raft/Log.ts'
 import type { Message } from '../../../src/raft/Message.ts'
 import type { Index, ServerId, Term } from '../../../src/raft/Server.ts'
 import { showMessage } from '../../../src/sim/scenario/show.ts'
-import { type Flight, patienceLeft, seenAt } from './Film.ts'
-import { type Box, boxOf, roleOf, type RoleName, type Sign, signOf } from './Look.ts'
+import { type Flight, timeoutFractionLeft, visibleMessagesAt } from './Film.ts'
+import {
+  type DisplayEntry,
+  boxOf,
+  roleLabelOf,
+  type DisplayRole,
+  type MessageIcon,
+  iconOf,
+} from './Look.ts'
 import { momentOf, type Player } from './Player.ts'
 
-export interface Face {
-  readonly role: RoleName | null
-  /** The same in a word or two. */
-  readonly does: string
+export interface ServerFrame {
+  readonly role: DisplayRole | null
+  /** A short label for the role, such as "leader" or "2 votes". */
+  readonly roleLabel: string
   readonly term: Term | null
-  /** So many entries are not shown one by one. */
+  /** The number of entries that precede `log`. They are drawn as a single box. */
   readonly entriesBefore: Index
-  readonly log: readonly Box[]
-  /** How much is left of its election timeout, between 0 and 1; null: it has none that is known. */
-  readonly patience: number | null
+  readonly log: readonly DisplayEntry[]
+  /** The remaining fraction of the election timeout, or null if no timer is displayed. */
+  readonly timeLeft: number | null
 }
 
-/** What a message is seen to be. */
-export interface Label {
+/** The parts of a message's appearance that do not change while the message travels. */
+export interface MessageLabel {
   readonly source: ServerId
   readonly dest: ServerId
   readonly term: Term | null
-  readonly sign: Sign
-  readonly says: string
+  readonly icon: MessageIcon
+  readonly description: string
 }
 
-export interface Parcel<Flying> extends Label {
-  /** What it is to whoever draws it. */
-  readonly of: Flying
-  /** Between 0, where it was sent, and 1, where it is bound for. */
-  readonly place: number
-  /** Between 0 and 1: how much of it is left, when it is lost. */
-  readonly strength: number
-  /** It waits to be received. */
-  readonly isOpen: boolean
+export interface MessageSprite<Handle> extends MessageLabel {
+  /** Identifies the message when the user selects it. */
+  readonly handle: Handle
+  /** The position between the sender (0) and the recipient (1). */
+  readonly progress: number
+  /** Falls from 1 to 0 after the message is lost. */
+  readonly opacity: number
+  /** True if the run has not yet delivered or dropped the message. */
+  readonly isInFlight: boolean
 }
 
-export interface Picture<Flying> {
-  readonly faces: ReadonlyMap<ServerId, Face>
-  readonly parcels: readonly Parcel<Flying>[]
+export interface ClusterFrame<Handle> {
+  readonly servers: ReadonlyMap<ServerId, ServerFrame>
+  readonly messages: readonly MessageSprite<Handle>[]
 }
 
-export const labelOf = (m: Message): Label => ({
-  ...{ source: m.source, dest: m.dest, term: m.term, sign: signOf(m) },
-  says: `${m.source} → ${m.dest}: ${showMessage(m)}`,
+export const labelOf = (m: Message): MessageLabel => ({
+  ...{ source: m.source, dest: m.dest, term: m.term, icon: iconOf(m) },
+  description: `${m.source} → ${m.dest}: ${showMessage(m)}`,
 })
 
-const faceOf = (player: Player, id: ServerId): readonly (readonly [ServerId, Face])[] => {
-  const { stage, past } = momentOf(player)
-  const machine = stage.machines[id]
-  if (machine === undefined) return []
-  const { server, up } = machine
-  const role: RoleName = up ? server.role._tag : 'Down'
+const serverFrameOf = (
+  player: Player,
+  id: ServerId,
+): readonly (readonly [ServerId, ServerFrame])[] => {
+  const { cluster, history } = momentOf(player)
+  const node = cluster.nodes[id]
+  if (node === undefined) return []
+  const { server, up } = node
+  const role: DisplayRole = up ? server.role._tag : 'Down'
   const entriesBefore = server.snapshot.lastIncludedIndex
-  const face = {
-    ...{ role, does: roleOf(stage, id), term: server.currentTerm, entriesBefore },
-    log: toEntries(server.log).map((entry, k) => boxOf(past, entry, entriesBefore + k + 1)),
-    patience: up && role !== 'Leader' ? patienceLeft(player.film, id, player.time) : null,
+  const frame = {
+    ...{ role, roleLabel: roleLabelOf(cluster, id), term: server.currentTerm, entriesBefore },
+    log: toEntries(server.log).map((entry, k) => boxOf(history, entry, entriesBefore + k + 1)),
+    timeLeft:
+      up && role !== 'Leader' ? timeoutFractionLeft(player.timeline, id, player.timeMs) : null,
   }
-  return [[id, face]]
+  return [[id, frame]]
 }
 
-export const pictureOf = (player: Player): Picture<Flight> => ({
-  faces: new Map(player.run[0].stage.constants.servers.flatMap((id) => faceOf(player, id))),
-  parcels: seenAt(player.film, player.time).map(({ flight, place, strength }) => ({
-    ...labelOf(flight.message),
-    ...{ of: flight, place, strength, isOpen: flight.endsAt === null },
-  })),
+export const frameOf = (player: Player): ClusterFrame<Flight> => ({
+  servers: new Map(
+    player.run[0].cluster.constants.servers.flatMap((id) => serverFrameOf(player, id)),
+  ),
+  messages: visibleMessagesAt(player.timeline, player.timeMs).map(
+    ({ flight, progress, opacity }) => ({
+      ...labelOf(flight.message),
+      ...{ handle: flight, progress, opacity, isInFlight: flight.endsAtMs === null },
+    }),
+  ),
 })

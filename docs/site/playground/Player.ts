@@ -1,147 +1,178 @@
-/** A run, and where in it somebody looks: each of the things that one can do makes another such value. */
+/** The playback state of a run. It is immutable, and each user action returns a new `Player`. */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { right } from 'fp-ts/lib/Either.js'
 import { mayCampaign } from '../../../src/raft/LeaderElection.ts'
 import { leaderOf } from './Look.ts'
-import { endOf, type Film, filmOf, FLIGHT, momentAt, patienceOf } from './Film.ts'
-import { follow, lastOf, type Moment, type Run, upTo } from '../../../src/sim/scenario/Run.ts'
+import {
+  endTimeMs,
+  type Timeline,
+  timelineOf,
+  FLIGHT_MS,
+  momentIndexAt,
+  electionTimeoutMs,
+} from './Film.ts'
+import {
+  runCommand,
+  lastOf,
+  type Moment,
+  type ScenarioRun,
+  upTo,
+} from '../../../src/sim/scenario/Run.ts'
 
 export interface Player {
-  readonly run: Run
-  readonly film: Film
-  readonly time: number
+  readonly run: ScenarioRun
+  readonly timeline: Timeline
+  readonly timeMs: number
   readonly isPlaying: boolean
-  /** The run goes on by itself, as a cluster does. */
-  readonly isAlive: boolean
-  /** The moment from which on it plays: up to where the author of the scenario says something else. */
-  readonly from: number
+  /** True if the player extends the run automatically, as if the cluster were running by itself. */
+  readonly isFreeRunning: boolean
+  /**
+   * The moment at which playback last resumed. Playback pauses at the next new scenario comment.
+   */
+  readonly resumeIndex: number
 }
 
-/** Where the story begins. */
-export const playerOf = (run: Run): Player => ({
+/** Returns a paused player at the start of the run. */
+export const playerOf = (run: ScenarioRun): Player => ({
   run,
-  film: filmOf(run),
-  time: 0,
+  timeline: timelineOf(run),
+  timeMs: 0,
   isPlaying: false,
-  isAlive: false,
-  from: 0,
+  isFreeRunning: false,
+  resumeIndex: 0,
 })
 
-/** The number of the moment that is seen. */
-export const numberOf = ({ film, time }: Player): number => momentAt(film, time)
+/** Returns the index of the moment that is currently displayed. */
+export const momentIndexOf = ({ timeline, timeMs }: Player): number =>
+  momentIndexAt(timeline, timeMs)
 
 export const momentOf = (player: Player): Moment =>
-  player.run[numberOf(player)] ?? lastOf(player.run)
-
-/** What has just happened, in words: what is sent is seen, and so is what a scenario shows. */
-export const toldOf = ({ command, told }: Moment): readonly string[] =>
-  /^(show|messages)\b/.test(command)
-    ? []
-    : told.filter((line) => !line.startsWith('  ->')).map((line) => line.trim())
-
-export const isAtEnd = (player: Player): boolean => player.time >= endOf(player.film)
-
-/** When the author says something else, which is to be read first; otherwise the end. */
-const restAfter = ({ run, film, from }: Player): number => {
-  const next = run.findIndex(
-    ({ prose, quiet }, k) => k > from && !quiet && prose !== '' && prose !== run[k - 1]?.prose,
-  )
-  return next < 0 ? endOf(film) : Math.max(0, (film.times[next] ?? 0) - 1)
-}
-
-/** What the author says of what comes next. */
-export const proseOf = (player: Player): string =>
-  (player.run[numberOf(player) + 1] ?? momentOf(player)).prose
+  player.run[momentIndexOf(player)] ?? lastOf(player.run)
 
 /**
- * What happens next if nobody interferes: messages arrive in their order; then the leader sends its
- * heartbeats, or whoever has the least patience begins an election.
+ * Returns the narration to display for a moment. Omits sent messages and the output of the `show`
+ * and `messages` commands, because the diagram already contains that information.
  */
-const byItself = ({ stage }: Moment): string | null => {
-  const [message] = stage.onTheWay
+export const narrationOf = ({ command, narration }: Moment): readonly string[] =>
+  /^(show|messages)\b/.test(command)
+    ? []
+    : narration.filter((line) => !line.startsWith('  ->')).map((line) => line.trim())
+
+export const isAtEnd = (player: Player): boolean => player.timeMs >= endTimeMs(player.timeline)
+
+/** Returns the time at which playback pauses: just before the next scenario comment, or the end. */
+const nextPauseMs = ({ run, timeline, resumeIndex }: Player): number => {
+  const next = run.findIndex(
+    ({ prose, quiet }, k) =>
+      k > resumeIndex && !quiet && prose !== '' && prose !== run[k - 1]?.prose,
+  )
+  return next < 0 ? endTimeMs(timeline) : Math.max(0, (timeline.timesMs[next] ?? 0) - 1)
+}
+
+/** Returns the scenario comment that introduces the next moment, or the last comment at the end. */
+export const commentOf = (player: Player): string =>
+  (player.run[momentIndexOf(player) + 1] ?? momentOf(player)).prose
+
+/**
+ * Returns the next command of a free-running cluster, or null if nothing can happen. Messages are
+ * delivered in send order. If none are in flight, the leader sends heartbeats. If there is no
+ * leader, the server with the shortest election timeout starts an election.
+ */
+const nextAutomaticCommand = ({ cluster }: Moment): string | null => {
+  const [message] = cluster.inFlight
   if (message !== undefined) return `deliver first ${message.source} ${message.dest}`
-  const leader = leaderOf(stage)
+  const leader = leaderOf(cluster)
   if (leader !== undefined) return `heartbeat ${leader.id}`
-  const up = Object.values(stage.machines).filter((machine) => machine.up)
-  const patience = ({ server, timer }: (typeof up)[number]) => patienceOf(server.id, timer)
+  const up = Object.values(cluster.nodes).filter((node) => node.up)
+  const timeoutMs = ({ server, timerResets }: (typeof up)[number]) =>
+    electionTimeoutMs(server.id, timerResets)
   const next = up
-    .filter(({ server }) => mayCampaign(stage.constants, server))
-    .toSorted((a, b) => patience(a) - patience(b))[0]
+    .filter(({ server }) => mayCampaign(cluster.constants, server))
+    .toSorted((a, b) => timeoutMs(a) - timeoutMs(b))[0]
   return next === undefined ? null : `timeout ${next.server.id}`
 }
 
-/** A run that nobody looks after any more comes to rest. */
-const LONGEST = 1500
+/** A free-running cluster stops after this many moments, in case the page is left open. */
+const MAX_MOMENTS = 1500
 
-/** So far that each message which arrives soon is on its way there. */
-const grown = (player: Player): Player => {
-  let { run, film } = player
-  while (endOf(film) < player.time + 2 * FLIGHT && run.length < LONGEST) {
-    const command = byItself(lastOf(run))
-    const next = command === null ? null : follow(run, command)
+/** Extends the run two message flights past the playback time, so that deliveries are animated. */
+const extendRun = (player: Player): Player => {
+  let { run, timeline } = player
+  while (endTimeMs(timeline) < player.timeMs + 2 * FLIGHT_MS && run.length < MAX_MOMENTS) {
+    const command = nextAutomaticCommand(lastOf(run))
+    const next = command === null ? null : runCommand(run, command)
     if (next?._tag !== 'Right') break
     run = next.right
-    film = filmOf(run)
+    timeline = timelineOf(run)
   }
-  return { ...player, run, film }
+  return { ...player, run, timeline }
 }
 
-/** The player so many milliseconds later. */
-export const later = (player: Player, ms: number): Player => {
+/** Advances playback by `ms` milliseconds, stopping early at a pause point or at the end. */
+export const advance = (player: Player, ms: number): Player => {
   if (!player.isPlaying) return player
-  const on = player.isAlive ? grown(player) : player
-  const rest = restAfter(on)
-  const time = Math.min(rest, player.time + ms)
-  return { ...on, time, isPlaying: time < rest }
+  const extended = player.isFreeRunning ? extendRun(player) : player
+  const pauseMs = nextPauseMs(extended)
+  const timeMs = Math.min(pauseMs, player.timeMs + ms)
+  return { ...extended, timeMs, isPlaying: timeMs < pauseMs }
 }
 
-/** Plays what there is; whoever has seen it all sees how the cluster goes on by itself. */
-export const playing = (player: Player): Player => ({
+/** Resumes playback. At the end of the run, the cluster starts running by itself. */
+export const resume = (player: Player): Player => ({
   ...player,
   isPlaying: true,
-  isAlive: isAtEnd(player),
-  from: numberOf(player) + 1,
+  isFreeRunning: isAtEnd(player),
+  resumeIndex: momentIndexOf(player) + 1,
 })
-
-/** A cluster that goes on by itself first comes to rest: nothing stops in the air. */
-export const paused = (player: Player): Player => ({
-  ...player,
-  isPlaying: player.isAlive,
-  isAlive: false,
-})
-
-/** At a moment, given by its number. */
-export const at = (player: Player, number: number): Player => ({
-  ...player,
-  time: number >= player.run.length - 1 ? endOf(player.film) : (player.film.times[number] ?? 0),
-  isPlaying: false,
-  isAlive: false,
-})
-
-/** Whether there is more of the run than is seen, which another beginning would take back. */
-export const isInThePast = (player: Player): boolean =>
-  !player.isPlaying && numberOf(player) < player.run.length - 1
 
 /**
- * Does something now, or several things, one after the other. Whoever has gone back begins another run
- * there; what is still under way because of what was done before is waited for.
- *
- * @returns left: why it cannot be done
+ * Pauses playback. A free-running cluster first plays the moments that it has already generated.
  */
-export const act = (player: Player, ...commands: readonly string[]): Either<string, Player> => {
-  const isNow = player.isAlive || !player.isPlaying
-  const before = isNow ? upTo(player.run, numberOf(player)) : player.run
+export const pause = (player: Player): Player => ({
+  ...player,
+  isPlaying: player.isFreeRunning,
+  isFreeRunning: false,
+})
+
+/** Pauses the player at the moment with the given index. */
+export const seek = (player: Player, index: number): Player => ({
+  ...player,
+  timeMs:
+    index >= player.run.length - 1
+      ? endTimeMs(player.timeline)
+      : (player.timeline.timesMs[index] ?? 0),
+  isPlaying: false,
+  isFreeRunning: false,
+})
+
+/** Returns true if the player is paused before the last moment, so a command would fork the run. */
+export const isRewound = (player: Player): boolean =>
+  !player.isPlaying && momentIndexOf(player) < player.run.length - 1
+
+/**
+ * Executes commands in order and resumes playback. If the player is paused or free-running, the
+ * commands replace everything after the displayed moment. Otherwise, they are appended to the run.
+ *
+ * Returns Left with an error message if a command fails.
+ */
+export const executeCommands = (
+  player: Player,
+  ...commands: readonly string[]
+): Either<string, Player> => {
+  const replacesFuture = player.isFreeRunning || !player.isPlaying
+  const before = replacesFuture ? upTo(player.run, momentIndexOf(player)) : player.run
   let run = before
   for (const command of commands) {
-    const next = follow(run, command)
+    const next = runCommand(run, command)
     if (next._tag === 'Left') return next
     run = next.right
   }
-  const film = filmOf(run)
-  // Nobody who has clicked wants to wait for the clock.
-  const soon = (film.times[before.length] ?? 0) - FLIGHT / 2
-  const began = film.times[before.length - 1] ?? 0
-  const time = isNow && !player.isAlive ? Math.max(began, soon) : player.time
-  const next = { ...player, run, film, time, isPlaying: true, from: before.length }
-  return right(player.isAlive ? grown(next) : next)
+  const timeline = timelineOf(run)
+  // Skip most of the pause before the first new moment, so that a click has a prompt effect.
+  const skipToMs = (timeline.timesMs[before.length] ?? 0) - FLIGHT_MS / 2
+  const previousMs = timeline.timesMs[before.length - 1] ?? 0
+  const timeMs =
+    replacesFuture && !player.isFreeRunning ? Math.max(previousMs, skipToMs) : player.timeMs
+  const next = { ...player, run, timeline, timeMs, isPlaying: true, resumeIndex: before.length }
+  return right(player.isFreeRunning ? extendRun(next) : next)
 }

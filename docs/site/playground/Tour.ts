@@ -1,167 +1,179 @@
 /**
- * The first minute: somebody who knows nothing of Raft tries to lose an entry, and cannot; then a
- * line of the rules is struck out, and can.
+ * A one-minute guided tour for visitors who are new to Raft. The visitor first tries and fails to
+ * lose a committed entry, then disables the election restriction (§5.4.1) and succeeds.
  */
 import type { ServerId } from '../../../src/raft/Server.ts'
-import { act, at, type Player, playerOf } from './Player.ts'
+import { executeCommands, seek, type Player, playerOf } from './Player.ts'
 import { upTo } from '../../../src/sim/scenario/Run.ts'
 import { runOf } from './Address.ts'
 
-/** The words that were written, in their order. */
+/** The client commands that the visitor has entered, in order. */
 type Words = readonly string[]
 
 interface Task {
-  /** What there is to do; the control itself stands on the server. */
-  readonly asks: (words: Words) => string
-  readonly on: ServerId | null
-  readonly control: string
-  /** A word is to be written, this one unless somebody has a better one. */
+  /** Returns the text that tells the visitor how to perform this task. */
+  readonly instruction: (words: Words) => string
+  /** The server that the task's button appears above. A text input is always in the header. */
+  readonly server: ServerId | null
+  readonly buttonLabel: string
+  /** If present, the task asks for a client command and uses this value when the input is empty. */
   readonly word?: string
   readonly commands: (words: Words) => readonly string[]
-  /** What is to be seen meanwhile. */
-  readonly tells: (words: Words) => string
-  /** What has come of it. */
-  readonly told: (words: Words) => string
-  /** It goes back to before another task, by its number. */
-  readonly backTo?: number
+  /** Returns the caption to display while the task's commands are playing. */
+  readonly progressText: (words: Words) => string
+  /** Returns the caption to display after the task's commands have played. */
+  readonly outcome: (words: Words) => string
+  /** The index of an earlier task. The run is rewound to just before that task. */
+  readonly rewindTo?: number
 }
 
-/** The line that is struck out. */
-export const STRUCK = 'UpToDate'
+/** The safety rule that the tour disables. */
+export const TOUR_RULE = 'UpToDate'
 
 const tasks: readonly Task[] = [
   {
-    asks: () => '',
-    on: null,
-    control: '',
+    instruction: () => '',
+    server: null,
+    buttonLabel: '',
     commands: () => ['timeout s1', 'deliver'],
-    tells: () => 'Nobody leads yet. s1 is the first to lose patience, and asks for votes.',
-    told: () => 'Most of them voted for s1: it leads.',
+    progressText: () => 'There is no leader yet. s1 times out first and requests votes.',
+    outcome: () => 'A majority voted for s1, so it is the leader.',
   },
   {
-    asks: () => 'Write a word into its log.',
-    on: 's1',
-    control: 'Write',
+    instruction: () => 'Write a word to the log.',
+    server: 's1',
+    buttonLabel: 'Write',
     word: 'hello',
     commands: ([first]) => [`client s1 ${first ?? ''}`, 'exchange s1 s2 s3'],
-    tells: ([first]) => `s1 sends “${first ?? ''}” to everybody. s4 and s5 are slow today.`,
-    told: ([first]) =>
-      `Three of five have “${first ?? ''}”: it is committed, and its box turns solid.`,
+    progressText: ([first]) =>
+      `s1 sends “${first ?? ''}” to all followers. Its messages to s4 and s5 are delayed.`,
+    outcome: ([first]) =>
+      `“${first ?? ''}” is on three of five servers, so it is committed and its box turns solid.`,
   },
   {
-    asks: () => 'Now lose it. Crash the leader!',
-    on: 's1',
-    control: 'Crash',
+    instruction: () => 'Now try to lose it. Crash the leader!',
+    server: 's1',
+    buttonLabel: 'Crash',
     commands: () => ['crash s1', 'drop s1 *'],
-    tells: () => 's1 is down, and its last messages are lost.',
-    told: ([first]) => `s4 and s5 never heard of “${first ?? ''}”.`,
+    progressText: () => 's1 is down, and its in-flight messages are lost.',
+    outcome: ([first]) => `s4 and s5 never received “${first ?? ''}”.`,
   },
   {
-    asks: () => 'If s5 led, it would overwrite it. Let its patience run out.',
-    on: 's5',
-    control: 'Time out',
+    instruction: () => 'As leader, s5 would overwrite the entry. Make s5 time out.',
+    server: 's5',
+    buttonLabel: 'Time out',
     commands: () => ['timeout s5', 'deliver'],
-    tells: () => 's5 asks for votes.',
-    told: () => 's2 and s3 refuse: their logs are newer. Two votes of five are too few.',
+    progressText: () => 's5 requests votes.',
+    outcome: () =>
+      's2 and s3 deny their votes: their logs are more up-to-date. s5 gets only two of five.',
   },
   {
-    asks: () => 'Let s2 try.',
-    on: 's2',
-    control: 'Time out',
+    instruction: () => 'Let s2 try.',
+    server: 's2',
+    buttonLabel: 'Time out',
     commands: () => ['timeout s2', 'deliver'],
-    tells: () => 's2 asks for votes.',
-    told: ([first]) => `s2 leads, and everybody has “${first ?? ''}” now.`,
+    progressText: () => 's2 requests votes.',
+    outcome: ([first]) => `s2 is the leader, and every server now has “${first ?? ''}”.`,
   },
   {
-    asks: () => 'It survived, because of one line:',
-    on: null,
-    control: 'Strike it out',
-    backTo: 2,
-    commands: () => [`strike ${STRUCK}`],
-    tells: () => 'Back to before the crash.',
-    told: () => 'We are back before the crash, and that line is gone.',
+    instruction: () => 'The entry survived because of one rule:',
+    server: null,
+    buttonLabel: 'Disable this rule',
+    rewindTo: 2,
+    commands: () => [`strike ${TOUR_RULE}`],
+    progressText: () => 'Rewinding to before the crash.',
+    outcome: () => 'We are back before the crash, with the rule disabled.',
   },
   {
-    asks: () => 'Once more: crash the leader.',
-    on: 's1',
-    control: 'Crash',
+    instruction: () => 'Crash the leader again.',
+    server: 's1',
+    buttonLabel: 'Crash',
     commands: () => ['crash s1', 'drop s1 *'],
-    tells: () => 's1 is down, and its last messages are lost.',
-    told: ([first]) => `s4 and s5 never heard of “${first ?? ''}”, as before.`,
+    progressText: () => 's1 is down, and its in-flight messages are lost.',
+    outcome: ([first]) => `As before, s4 and s5 never received “${first ?? ''}”.`,
   },
   {
-    asks: () => 'Let s5 try again.',
-    on: 's5',
-    control: 'Time out',
+    instruction: () => 'Let s5 try again.',
+    server: 's5',
+    buttonLabel: 'Time out',
     commands: () => ['timeout s5', 'deliver'],
-    tells: () => 's5 asks for votes.',
-    told: ([first]) =>
-      `Now s2 and s3 vote for it: s5 leads without “${first ?? ''}”, and a lamp turns red.`,
+    progressText: () => 's5 requests votes.',
+    outcome: ([first]) =>
+      `This time s5 wins without “${first ?? ''}”, which violates Leader Completeness.`,
   },
   {
-    asks: () => 'Write another word.',
-    on: 's5',
-    control: 'Write',
+    instruction: () => 'Write another word.',
+    server: 's5',
+    buttonLabel: 'Write',
     word: 'bye',
     commands: ([, second]) => [`client s5 ${second ?? ''}`, 'deliver'],
-    tells: ([, second]) => `s5 sends “${second ?? ''}” to everybody.`,
-    told: ([first]) => `They obey their leader: “${first ?? ''}” is overwritten.`,
+    progressText: ([, second]) => `s5 sends “${second ?? ''}” to all followers.`,
+    outcome: ([first]) => `The followers accept the new entry, which overwrites “${first ?? ''}”.`,
   },
   {
-    asks: () => 'One copy is left, on s1. Restart it.',
-    on: 's1',
-    control: 'Restart',
+    instruction: () => 'The last copy is on s1. Restart s1.',
+    server: 's1',
+    buttonLabel: 'Restart',
     commands: () => ['restart s1', 'heartbeat s5', 'deliver'],
-    tells: () => 's1 is back, and hears from its new leader.',
-    told: ([first]) => `“${first ?? ''}” was committed, and nobody has it any more. You lost it.`,
+    progressText: () => 's1 restarts and hears from the new leader.',
+    outcome: ([first]) =>
+      `“${first ?? ''}” was committed, but no server has it anymore. You lost it.`,
   },
 ]
 
-/** A word that the language of scenarios has no other use for. */
-export const wordOf = (typed: string, instead: string): string => {
-  const word = typed.replace(/[^\p{L}\p{N}_!?.-]/gu, '').slice(0, 8)
-  return word === '' ? instead : word
+/**
+ * Reduces user input to at most 8 characters that are safe in a scenario command. Returns
+ * `fallback` if no characters remain.
+ */
+export const sanitizeWord = (input: string, fallback: string): string => {
+  const word = input.replace(/[^\p{L}\p{N}_!?.-]/gu, '').slice(0, 8)
+  return word === '' ? fallback : word
 }
 
-/** How far somebody has come. */
+/** A visitor's progress through the tour. */
 export interface Tour {
   readonly player: Player
   readonly words: Words
-  /** How long the run was before each task that is done. */
-  readonly begins: readonly number[]
+  /** For each task that has been started, the length of the run before that task. */
+  readonly taskStarts: readonly number[]
 }
 
-const lastDone = ({ begins }: Tour): Task | undefined => tasks[begins.length - 1]
+const currentTask = ({ taskStarts }: Tour): Task | undefined => tasks[taskStarts.length - 1]
 
-/** What there is to do next; undefined: nothing, the tour is over. */
-export const nextTask = ({ begins }: Tour): Task | undefined => tasks[begins.length]
+/** Returns the next task, or undefined if the tour is over. */
+export const nextTask = ({ taskStarts }: Tour): Task | undefined => tasks[taskStarts.length]
 
-/** What is said now: of what is to be seen, or of what has come of it. */
-export const saying = (tour: Tour): { readonly told: string; readonly asked: string } => {
-  const done = lastDone(tour)
-  if (tour.player.isPlaying) return { told: done?.tells(tour.words) ?? '', asked: '' }
+/**
+ * Returns the current caption and the next instruction. The instruction is empty during playback.
+ */
+export const captionsOf = (
+  tour: Tour,
+): { readonly outcome: string; readonly instruction: string } => {
+  const done = currentTask(tour)
+  if (tour.player.isPlaying)
+    return { outcome: done?.progressText(tour.words) ?? '', instruction: '' }
   return {
-    told: done?.told(tour.words) ?? '',
-    asked: nextTask(tour)?.asks(tour.words) ?? '',
+    outcome: done?.outcome(tour.words) ?? '',
+    instruction: nextTask(tour)?.instruction(tour.words) ?? '',
   }
 }
 
-/** Does the next task. */
-export const goOn = (tour: Tour, word = ''): Tour => {
+/** Performs the next task and starts playing it. Returns the tour unchanged if it is over. */
+export const performNextTask = (tour: Tour, word = ''): Tour => {
   const task = nextTask(tour)
   if (task === undefined) return tour
-  const { player, begins } = tour
+  const { player, taskStarts } = tour
   const words = task.word === undefined ? tour.words : [...tour.words, word || task.word]
-  const back = task.backTo === undefined ? undefined : begins[task.backTo]
-  const from = back === undefined ? player : playerOf(upTo(player.run, back - 1))
-  const next = act(at(from, from.run.length), ...task.commands(words))
-  if (next._tag === 'Left') throw new Error(`the tour is broken: ${next.left}`)
-  return { player: next.right, words, begins: [...begins, player.run.length] }
+  const rewindLength = task.rewindTo === undefined ? undefined : taskStarts[task.rewindTo]
+  const from = rewindLength === undefined ? player : playerOf(upTo(player.run, rewindLength - 1))
+  const next = executeCommands(seek(from, from.run.length), ...task.commands(words))
+  if (next._tag === 'Left') throw new Error(`a command in the tour failed: ${next.left}`)
+  return { player: next.right, words, taskStarts: [...taskStarts, player.run.length] }
 }
 
-/** It begins with an election, which nobody has to ask for. */
+/** Returns a new tour that is already playing its first task, the initial election. */
 export const newTour = (): Tour => {
   const run = runOf('cluster s1 s2 s3 s4 s5')
-  if (run._tag === 'Left') throw new Error(`the tour is broken: ${run.left}`)
-  return goOn({ player: playerOf(run.right), words: [], begins: [] })
+  if (run._tag === 'Left') throw new Error(`a command in the tour failed: ${run.left}`)
+  return performNextTask({ player: playerOf(run.right), words: [], taskStarts: [] })
 }

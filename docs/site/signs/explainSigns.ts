@@ -1,45 +1,45 @@
-/** Says what a sign of TLA+ means while it is pointed at, tapped, or has the focus. */
+/** Shows a tooltip that explains a TLA+ symbol when the symbol is hovered, tapped, or focused. */
 import './signs.css'
 
-const SIGN = '.tla-sign'
+const SYMBOL_SELECTOR = '.tla-symbol'
 
-const signAt = (target: EventTarget | null): HTMLElement | null =>
-  target instanceof Element ? target.closest<HTMLElement>(SIGN) : null
+const symbolAt = (target: EventTarget | null): HTMLElement | null =>
+  target instanceof Element ? target.closest<HTMLElement>(SYMBOL_SELECTOR) : null
 
-/** Below the sign, or above it where there is no room. */
-const placeAt = (tip: HTMLElement, sign: HTMLElement): void => {
-  const { left, top, bottom } = sign.getBoundingClientRect()
-  const { width, height } = tip.getBoundingClientRect()
+/** Positions the tooltip below the symbol, or above it if there is no room below. */
+const positionTooltip = (tooltip: HTMLElement, symbol: HTMLElement): void => {
+  const { left, top, bottom } = symbol.getBoundingClientRect()
+  const { width, height } = tooltip.getBoundingClientRect()
   const gap = 6
   const isAbove = bottom + gap + height > innerHeight
-  tip.style.left = `${Math.max(gap, Math.min(left, innerWidth - width - gap))}px`
-  tip.style.top = `${isAbove ? top - gap - height : bottom + gap}px`
+  tooltip.style.left = `${Math.max(gap, Math.min(left, innerWidth - width - gap))}px`
+  tooltip.style.top = `${isAbove ? top - gap - height : bottom + gap}px`
 }
 
-/** The signs of a block are one stop for Tab; arrow keys lead from one to the next. */
-const moveFrom = (sign: HTMLElement, by: number): void => {
-  const signs = [...(sign.closest('pre')?.querySelectorAll<HTMLElement>(SIGN) ?? [])]
-  const next = signs[signs.indexOf(sign) + by]
+/** Moves focus to an adjacent symbol. A roving tabindex keeps each code block a single Tab stop. */
+const moveFocus = (symbol: HTMLElement, offset: number): void => {
+  const symbols = [...(symbol.closest('pre')?.querySelectorAll<HTMLElement>(SYMBOL_SELECTOR) ?? [])]
+  const next = symbols[symbols.indexOf(symbol) + offset]
   if (next === undefined) return
-  sign.tabIndex = -1
+  symbol.tabIndex = -1
   next.tabIndex = 0
   next.focus()
 }
 
-export const explainSigns = (): void => {
-  const tip = document.createElement('div')
-  tip.className = 'sign-tip'
-  tip.setAttribute('role', 'status')
-  document.body.append(tip)
-  const explain = (sign: HTMLElement | null): void => {
-    tip.textContent = sign?.dataset['means'] ?? ''
-    if (sign !== null) placeAt(tip, sign)
+export const installSymbolTooltips = (): void => {
+  const tooltip = document.createElement('div')
+  tooltip.className = 'symbol-tooltip'
+  tooltip.setAttribute('role', 'status')
+  document.body.append(tooltip)
+  const explain = (symbol: HTMLElement | null): void => {
+    tooltip.textContent = symbol?.dataset['meaning'] ?? ''
+    if (symbol !== null) positionTooltip(tooltip, symbol)
   }
   document.addEventListener('pointerover', ({ target }) => {
-    if (target !== tip) explain(signAt(target) ?? signAt(document.activeElement))
+    if (target !== tooltip) explain(symbolAt(target) ?? symbolAt(document.activeElement))
   })
   document.addEventListener('focusin', ({ target }) => {
-    explain(signAt(target))
+    explain(symbolAt(target))
   })
   document.addEventListener(
     'scroll',
@@ -49,11 +49,11 @@ export const explainSigns = (): void => {
     { capture: true, passive: true },
   )
   document.addEventListener('keydown', (event) => {
-    const sign = signAt(event.target)
-    const by = { ArrowLeft: -1, ArrowRight: 1 }[event.key]
+    const symbol = symbolAt(event.target)
+    const offset = { ArrowLeft: -1, ArrowRight: 1 }[event.key]
     if (event.key === 'Escape') explain(null)
-    if (sign === null || by === undefined) return
+    if (symbol === null || offset === undefined) return
     event.preventDefault()
-    moveFrom(sign, by)
+    moveFocus(symbol, offset)
   })
 }

@@ -1,41 +1,44 @@
-/** Some seconds of five servers whose clients keep asking, and whose leader crashes half-way. */
+/**
+ * Simulates a five-server cluster under steady client load, and crashes its leader halfway through.
+ */
 import { defaultConfig } from '../../../src/sim/Config.ts'
-import type { Times } from '../../../src/sim/Elections.ts'
+import type { ElectionTiming } from '../../../src/sim/Elections.ts'
 import { run, start } from '../../../src/sim/Simulation.ts'
 import { newWorld } from '../../../src/sim/World.ts'
 
-/** Milliseconds. */
-export const LENGTH = 3000
+/** The simulated duration of the run. */
+export const DURATION_MS = 3000
 
-/** When what happened, in milliseconds. */
-export interface Course {
-  /** One for each term. */
+/** The times of a run's events, in milliseconds since its start. */
+export interface FailoverRun {
+  /** The start time of each term. */
   readonly elections: readonly number[]
-  /** One for each entry. */
+  /** The commit time of each entry. */
   readonly commits: readonly number[]
-  /** null: there was no leader to crash. */
+  /** Null if there was no leader to crash. */
   readonly crash: number | null
 }
 
-export const courseOf = (times: Times): Course => {
+/** Simulates one run with a reliable network. The crashed leader does not restart. */
+export const simulateFailover = (times: ElectionTiming): FailoverRun => {
   const heartbeat = times.electionTimeout.least / 2
   const reliable = { loss: 0, duplicate: 0, crash: 0, steps: Infinity }
   const config = { ...defaultConfig, ...reliable, ...times, heartbeat, requests: 40 }
   const world = newWorld(config, {}, () => undefined)
-  const { tally, nodes } = world
+  const { stats, nodes } = world
   const elections: number[] = []
   const commits: number[] = []
   let crash: number | null = null
   start(world)
   for (const { server } of run(world)) {
-    if (tally.time > LENGTH) break
-    while (elections.length < tally.terms) elections.push(tally.time)
-    while (commits.length < tally.committed) commits.push(tally.time)
-    if (crash !== null || tally.time < LENGTH / 2 || server.role._tag !== 'Leader') continue
-    crash = tally.time
+    if (stats.time > DURATION_MS) break
+    while (elections.length < stats.terms) elections.push(stats.time)
+    while (commits.length < stats.committed) commits.push(stats.time)
+    if (crash !== null || stats.time < DURATION_MS / 2 || server.role._tag !== 'Leader') continue
+    crash = stats.time
     for (const node of nodes.filter(({ id }) => id === server.id)) {
       node.up = false
-      node.life += 1
+      node.incarnation += 1
     }
   }
   return { elections, commits, crash }

@@ -1,28 +1,31 @@
-/** For timeouts that somebody drags: elections and commits of one run, and the experiment of Figure 16. */
+/**
+ * An interactive demo of election timeouts. For the range that the user picks, it plots one run's
+ * commits and elections, and repeats the leader failure experiment of Figure 16 (§9.3).
+ */
 import { defineComponent, h, onBeforeUnmount, shallowRef, type VNode } from 'vue'
 import { duration } from '../../../src/report/Figures.ts'
-import { PATIENCE, timeWithoutLeader } from '../../../src/sim/Elections.ts'
-import { type Course, courseOf, LENGTH } from './Course.ts'
+import { MAX_ELECTION_TIMEOUTS, timeWithoutLeaderMs } from '../../../src/sim/Elections.ts'
+import { type FailoverRun, simulateFailover, DURATION_MS } from './Course.ts'
 import './timing.css'
 
-/** As in the figure, together 15 ms until a candidate is heard as leader. */
-const FIXED = { delay: { least: 3, most: 3 }, disk: { least: 6, most: 6 } }
-const CRASHES = 100
-/** Where elections fail again and again a crash takes long, and these show it. */
-const FEW = 20
-/** A part of the time between two pictures. */
-const SLICE = 10
+/** Network and disk delays in milliseconds, modeled on the 15 ms broadcast time in §9.3. */
+const DELAYS_MS = { delay: { least: 3, most: 3 }, disk: { least: 6, most: 6 } }
+const TRIALS = 100
+/** Stop after this many trials if most of them elect no leader, because such trials are slow. */
+const SLOW_TRIALS = 20
+/** The simulation time budget per animation frame, which keeps the sliders responsive. */
+const FRAME_BUDGET_MS = 10
 
 const [WIDTH, HEIGHT] = [440, 96]
-const TICKS = [10, 100, 1000, 10_000]
+const TICKS_MS = [10, 100, 1000, 10_000]
 
-/** Times go by powers of ten. */
+/** Returns the x coordinate of a duration on a logarithmic scale from 10 ms to 10 s. */
 const x = (time: number): number =>
   20 + (Math.log10(Math.min(10_000, Math.max(10, time)) / 10) / 3) * (WIDTH - 40)
 
-const picture = (times: readonly number[]): VNode =>
+const dotPlot = (times: readonly number[]): VNode =>
   h('svg', { viewBox: `0 0 ${WIDTH} ${HEIGHT}`, 'aria-hidden': 'true' }, [
-    ...TICKS.flatMap((time) => [
+    ...TICKS_MS.flatMap((time) => [
       h('line', { x1: x(time), x2: x(time), y1: 0, y2: HEIGHT - 20 }),
       h('text', { x: x(time), y: HEIGHT - 4 }, duration(time)),
     ]),
@@ -31,85 +34,90 @@ const picture = (times: readonly number[]): VNode =>
     ),
   ])
 
-/** So many entries are the height of the graph: more than clients ask for. */
-const MOST_COMMITS = 140
+/** The number of commits at the top of the graph. It exceeds the expected number of requests. */
+const MAX_COMMITS = 140
 
-/** Each commit is a stair, and each election a stroke below them. */
-const graph = ({ elections, commits, crash }: Course): VNode => {
-  const at = (time: number): number => 20 + (time / LENGTH) * (WIDTH - 40)
-  const ground = HEIGHT - 14
-  const stairs = commits.map((time) => `H${at(time)}v${-ground / MOST_COMMITS}`)
-  const strokes = elections.map((time) => `M${at(time)} ${HEIGHT}v-10`)
+/** Plots the cumulative number of commits over time, with a tick mark for each election. */
+const graph = ({ elections, commits, crash }: FailoverRun): VNode => {
+  const at = (time: number): number => 20 + (time / DURATION_MS) * (WIDTH - 40)
+  const baseline = HEIGHT - 14
+  const stairs = commits.map((time) => `H${at(time)}v${-baseline / MAX_COMMITS}`)
+  const ticks = elections.map((time) => `M${at(time)} ${HEIGHT}v-10`)
   return h('div', [
     h('svg', { viewBox: `0 0 ${WIDTH} ${HEIGHT}`, 'aria-hidden': 'true' }, [
       crash !== null && [
         h('line', { x1: at(crash), x2: at(crash), y1: 18, y2: HEIGHT }),
-        h('text', { x: at(crash), y: 12 }, 'the leader crashes'),
+        h('text', { x: at(crash), y: 12 }, 'leader crashes'),
       ],
-      h('path', { class: 'commits', d: `M${at(0)} ${ground}${stairs.join('')}H${at(LENGTH)}` }),
-      h('path', { class: 'elections', d: strokes.join('') }),
+      h('path', {
+        class: 'commits',
+        d: `M${at(0)} ${baseline}${stairs.join('')}H${at(DURATION_MS)}`,
+      }),
+      h('path', { class: 'elections', d: ticks.join('') }),
     ]),
-    `One run of ${duration(LENGTH)}. Entries committed (the line): ${commits.length}. Elections (the strokes): ${elections.length}.`,
+    `One run of ${duration(DURATION_MS)}. Committed entries (line): ${commits.length}. Elections (tick marks): ${elections.length}.`,
   ])
 }
 
-const isHard = (times: readonly number[]): boolean =>
-  times.slice(0, FEW).filter((time) => time === Infinity).length > FEW / 2
+const mostlyFails = (times: readonly number[]): boolean =>
+  times.slice(0, SLOW_TRIALS).filter((time) => time === Infinity).length > SLOW_TRIALS / 2
 
 const isDone = (times: readonly number[]): boolean =>
-  times.length >= (isHard(times) ? FEW : CRASHES)
+  times.length >= (mostlyFails(times) ? SLOW_TRIALS : TRIALS)
 
-/** Said once, when all is there. */
-const result = (times: readonly number[], most: number): string => {
+/**
+ * Returns the summary. It is empty until the last trial, so that screen readers announce it once.
+ */
+const summary = (times: readonly number[], most: number): string => {
   if (!isDone(times)) return ''
-  const half = times.toSorted((a, b) => a - b)[times.length / 2] ?? 0
-  return isHard(times)
-    ? `Mostly nobody leads within ${duration(PATIENCE * most)}: the votes are split again and again.`
-    : `Of ${times.length} crashes half are over within ${duration(half)}.`
+  const medianMs = times.toSorted((a, b) => a - b)[times.length / 2] ?? 0
+  return mostlyFails(times)
+    ? `Most trials elect no leader within ${duration(MAX_ELECTION_TIMEOUTS * most)}, because the vote is split repeatedly.`
+    : `Median time without a leader over ${times.length} crashes: ${duration(medianMs)}.`
 }
 
 export const timing = defineComponent(() => {
   const least = shallowRef(150)
   const spread = shallowRef(150)
   const times = shallowRef<readonly number[]>([])
-  const course = shallowRef<Course>({ elections: [], commits: [], crash: null })
+  const failover = shallowRef<FailoverRun>({ elections: [], commits: [], crash: null })
   let frame = 0
   const measure = (): void => {
     const electionTimeout = { least: least.value, most: least.value + spread.value }
-    const more = [...times.value]
-    if (more.length === 0) course.value = courseOf({ electionTimeout, ...FIXED })
-    const began = performance.now()
-    while (!isDone(more) && performance.now() - began < SLICE)
-      more.push(timeWithoutLeader({ electionTimeout, ...FIXED }, more.length + 1))
-    times.value = more
-    if (!isDone(more)) frame = requestAnimationFrame(measure)
+    const results = [...times.value]
+    if (results.length === 0) failover.value = simulateFailover({ electionTimeout, ...DELAYS_MS })
+    const startedAtMs = performance.now()
+    while (!isDone(results) && performance.now() - startedAtMs < FRAME_BUDGET_MS)
+      results.push(timeWithoutLeaderMs({ electionTimeout, ...DELAYS_MS }, results.length + 1))
+    times.value = results
+    if (!isDone(results)) frame = requestAnimationFrame(measure)
   }
-  const begin = (): void => {
+  const restart = (): void => {
     cancelAnimationFrame(frame)
     times.value = []
     frame = requestAnimationFrame(measure)
   }
-  begin()
+  restart()
   onBeforeUnmount(() => {
     cancelAnimationFrame(frame)
   })
-  const slider = (says: string, value: typeof least, min: number, max: number): VNode =>
+  const slider = (label: string, value: typeof least, min: number, max: number): VNode =>
     h('label', [
-      h('span', `${says}: ${value.value} ms`),
+      h('span', `${label}: ${value.value} ms`),
       h('input', {
         ...{ type: 'range', min, max, step: 5, value: value.value },
         onInput: ({ target }: Event) => {
           value.value = Number((target as HTMLInputElement).value)
-          begin()
+          restart()
         },
       }),
     ])
   return () =>
-    h('section', { class: 'timing', 'aria-label': 'Play it' }, [
-      slider('Each waits at least', least, 5, 500),
-      slider('and up to so much longer', spread, 0, 300),
-      graph(course.value),
-      picture(times.value),
-      h('p', { role: 'status' }, result(times.value, least.value + spread.value)),
+    h('section', { class: 'timing', 'aria-label': 'Election timeout demo' }, [
+      slider('Minimum election timeout', least, 5, 500),
+      slider('Maximum random addition', spread, 0, 300),
+      graph(failover.value),
+      dotPlot(times.value),
+      h('p', { role: 'status' }, summary(times.value, least.value + spread.value)),
     ])
 })

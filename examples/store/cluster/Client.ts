@@ -1,52 +1,67 @@
-/** Asks the store over HTTP. */
+/** An HTTP client for a store cluster on the loopback interface. */
 import { randomInt } from 'node:crypto'
 import { request } from 'node:http'
 import { setTimeout } from 'node:timers/promises'
 import type { Status } from '../Api.ts'
 import { type StoreCluster, LOOPBACK } from './Cluster.ts'
 
-export type Question = readonly [method: string, path: string, body?: string]
+export type StoreRequest = readonly [method: string, path: string, body?: string]
 
-export interface Reply {
-  /** Where nobody listens it is 503, as for any request without an effect; where no answer came, 504. */
+export interface StoreResponse {
+  /**
+   * The HTTP status. A refused connection is reported as 503, because the request had no effect. A
+   * timeout or any other network error is reported as 504, because the outcome is unknown.
+   */
   readonly status: number
   readonly body: string
 }
 
-/** Asks once, follows a redirection, and never rejects. @param timeout in milliseconds */
-export const askAt = (port: number, question: Question, timeout = 10_000): Promise<Reply> =>
+/** Sends a request to a port and follows redirects. Never retries, and never rejects. */
+export const sendToPort = (
+  port: number,
+  storeRequest: StoreRequest,
+  timeoutMs = 10_000,
+): Promise<StoreResponse> =>
   new Promise((done) => {
-    const [method, path, body] = question
+    const [method, path, body] = storeRequest
     const fail = ({ code, message }: NodeJS.ErrnoException): void =>
       done({ status: code === 'ECONNREFUSED' ? 503 : 504, body: message })
-    const asking = request({ host: LOOPBACK, port, method, path, timeout }, (response) => {
-      const {
-        statusCode: status = 0,
-        headers: { location },
-      } = response
-      let text = ''
-      response.setEncoding('utf8').on('data', (piece: string) => (text += piece))
-      response.on('error', fail).on('end', () => {
-        if (location === undefined) done({ status, body: text.trim() })
-        else done(askAt(Number(new URL(location).port), question, timeout))
-      })
-    })
-    asking
-      .on('timeout', () => asking.destroy())
+    const outgoing = request(
+      { host: LOOPBACK, port, method, path, timeout: timeoutMs },
+      (response) => {
+        const {
+          statusCode: status = 0,
+          headers: { location },
+        } = response
+        let text = ''
+        response.setEncoding('utf8').on('data', (chunk: string) => (text += chunk))
+        response.on('error', fail).on('end', () => {
+          if (location === undefined) done({ status, body: text.trim() })
+          else done(sendToPort(Number(new URL(location).port), storeRequest, timeoutMs))
+        })
+      },
+    )
+    outgoing
+      .on('timeout', () => outgoing.destroy())
       .on('error', fail)
       .end(body)
   })
 
-/** Asks any one of the servers. */
-export const ask = (
+/** Sends a request to a randomly chosen server. */
+export const sendToAny = (
   { ports }: StoreCluster,
-  question: Question,
-  timeout?: number,
-): Promise<Reply> => askAt([...ports.values()][randomInt(ports.size)] ?? 0, question, timeout)
+  storeRequest: StoreRequest,
+  timeoutMs?: number,
+): Promise<StoreResponse> =>
+  sendToPort([...ports.values()][randomInt(ports.size)] ?? 0, storeRequest, timeoutMs)
 
-/** Tries ten times a second until there is something. @throws Error after so many seconds in vain */
-export const until = async <A>(
-  what: string,
+/**
+ * Calls `attempt` every 100 ms and returns its first result that is not undefined or false.
+ *
+ * @throws Error if there is no such result within `seconds`
+ */
+export const waitFor = async <A>(
+  description: string,
   attempt: () => Promise<A | undefined | false>,
   seconds = 300,
 ): Promise<A> => {
@@ -56,34 +71,36 @@ export const until = async <A>(
     if (found !== undefined && found !== false) return found
     await setTimeout(100)
   }
-  throw new Error(`waited ${seconds} s in vain for ${what}`)
+  throw new Error(`timed out after ${seconds} s waiting for ${description}`)
 }
 
-/** Asks until the answer is certain: for what may be done twice. */
-export const insist = (
+/** Retries a request until its status is below 500. The request must be safe to repeat. */
+export const sendWithRetry = (
   cluster: StoreCluster,
-  question: Question,
+  storeRequest: StoreRequest,
   seconds?: number,
-): Promise<Reply> => {
-  const attempt = () => ask(cluster, question).then((reply) => reply.status < 500 && reply)
-  return until(`an answer to ${question.join(' ')}`, attempt, seconds)
+): Promise<StoreResponse> => {
+  const attempt = () =>
+    sendToAny(cluster, storeRequest).then((response) => response.status < 500 && response)
+  return waitFor(`a response to ${storeRequest.join(' ')}`, attempt, seconds)
 }
 
-/** null for a server that does not answer. */
+/** The status of each server, or null for a server that did not respond. */
 export type Statuses = readonly (readonly [id: string, status: Status | null])[]
 
-export const statusesOf = ({ ports }: StoreCluster): Promise<Statuses> =>
+/** Requests `GET /status` from every server in parallel. */
+export const fetchStatuses = ({ ports }: StoreCluster): Promise<Statuses> =>
   Promise.all(
     [...ports].map(async ([id, port]) => {
-      const { status, body } = await askAt(port, ['GET', '/status'])
+      const { status, body } = await sendToPort(port, ['GET', '/status'])
       return [id, status === 200 ? (JSON.parse(body) as Status) : null] as const
     }),
   )
 
-/** Of those that think they lead, the one with the latest term. */
-export const leaderOf = async (
+/** Returns the status of the leader with the highest term, or undefined if there is no leader. */
+export const findLeader = async (
   cluster: StoreCluster,
 ): Promise<(Status & { id: string }) | undefined> =>
-  (await statusesOf(cluster))
+  (await fetchStatuses(cluster))
     .flatMap(([id, status]) => (status?.role === 'Leader' ? [{ id, ...status }] : []))
     .toSorted((a, b) => b.term - a.term)[0]

@@ -1,4 +1,4 @@
-/** Servers of the store as processes on loopback, with all their files in one folder. */
+/** Runs store servers as child processes on loopback, with all their files in one directory. */
 import { type ChildProcess, fork } from 'node:child_process'
 import { randomInt } from 'node:crypto'
 import { once } from 'node:events'
@@ -8,7 +8,7 @@ import { join } from 'node:path'
 import type { Config } from '../Config.ts'
 
 export const LOOPBACK = '127.0.0.1'
-export const FIVE = ['s1', 's2', 's3', 's4', 's5']
+export const FIVE_SERVERS = ['s1', 's2', 's3', 's4', 's5']
 
 const isFree = (port: number): Promise<boolean> =>
   new Promise((done) => {
@@ -17,57 +17,65 @@ const isFree = (port: number): Promise<boolean> =>
   })
 
 /**
- * The first of twenty free ports. They lie below those that the system gives to connections, and the
- * last one stays taken, so that no other cluster moves in while the servers are down.
+ * Finds 20 consecutive free ports below the ephemeral range and returns the first. This process
+ * keeps listening on the last port, so that no other cluster takes the range while servers are
+ * down.
  */
-export const freePorts = async (): Promise<number> => {
+export const reservePorts = async (): Promise<number> => {
   const first = 10_000 + 20 * randomInt(1000)
   const free = await Promise.all(Array.from({ length: 20 }, (_, k) => isFree(first + k)))
-  if (free.includes(false)) return freePorts()
+  if (free.includes(false)) return reservePorts()
   createServer()
     .listen(first + 19, LOOPBACK)
     .unref()
   return first
 }
 
-/** Server k, from 1, listens for clients at `port + k`, and for the others ten higher. */
-export const placesOf = (ids: readonly string[], port: number): Config['servers'] =>
+/** Assigns server k (counting from 1) the client port `port + k` and peer port `port + k + 10`. */
+export const assignAddresses = (ids: readonly string[], port: number): Config['servers'] =>
   Object.fromEntries(
     ids.map((id, k) => [id, { host: LOOPBACK, clientPort: port + k + 1, port: port + k + 11 }]),
   )
 
-export interface Plan {
-  readonly folder: string
+export interface StoreClusterOptions {
+  readonly directory: string
   readonly servers: Config['servers']
-  readonly isRecorded: boolean
-  /** What a server's configuration has otherwise than usual. */
+  readonly recordTraces: boolean
+  /** Returns a server's overrides of the default configuration. */
   readonly config?: (id: string) => Partial<Config>
-  /** Another program than the store's own, and what it is given behind the configuration. */
+  /** A script to run instead of the store's main.js, and its arguments after the config file. */
   readonly program?: readonly [string, ...string[]]
   readonly nodeOptions?: (id: string) => string[]
-  /** Gets each line that a server prints. */
-  readonly hear?: (id: string, line: string) => void
+  /** Called with each chunk of text that a server writes to stdout or stderr, trimmed. */
+  readonly onOutput?: (id: string, line: string) => void
 }
 
 export interface StoreCluster {
   readonly ids: readonly string[]
-  /** Where each listens for clients. */
+  /** The client port of each server. */
   readonly ports: ReadonlyMap<string, number>
   readonly traces: readonly string[]
   readonly running: ReadonlyMap<string, ChildProcess>
-  /** Starts those that do not run. Rejects with the last words of one that does not come up. */
+  /**
+   * Starts the given servers (default: all) unless they are already running. If a server exits
+   * during startup, rejects with its last output.
+   */
   readonly start: (ids?: readonly string[]) => Promise<void>
-  /** With SIGKILL. */
+  /** Kills the given servers (default: all) with SIGKILL and waits for them to exit. */
   readonly kill: (ids?: readonly string[]) => Promise<void>
 }
 
-/** None runs yet. */
-export const clusterOf = (plan: Plan): StoreCluster => {
-  const { folder, servers, program: [program, ...args] = ['build/examples/store/main.js'] } = plan
+/** Creates a cluster and its directory, without starting any servers. */
+export const createStoreCluster = (options: StoreClusterOptions): StoreCluster => {
+  const {
+    directory,
+    servers,
+    program: [program, ...args] = ['build/examples/store/main.js'],
+  } = options
   const ids = Object.keys(servers)
   const running = new Map<string, ChildProcess>()
-  const env = { ...process.env, RAFT_TRACE: plan.isRecorded ? join(folder, 'traces') : '' }
-  const usual = {
+  const env = { ...process.env, RAFT_TRACE: options.recordTraces ? join(directory, 'traces') : '' }
+  const defaults = {
     servers,
     voters: ids,
     electionTimeout: 1000,
@@ -76,28 +84,28 @@ export const clusterOf = (plan: Plan): StoreCluster => {
     tls: null,
   }
   const start = (id: string): Promise<void> =>
-    new Promise((up, fail) => {
-      const file = join(folder, `${id}.json`)
+    new Promise((resolve, reject) => {
+      const file = join(directory, `${id}.json`)
       writeFileSync(
         file,
-        JSON.stringify({ id, folder: id, ...usual, ...plan.config?.(id) }, null, 2),
+        JSON.stringify({ id, folder: id, ...defaults, ...options.config?.(id) }, null, 2),
       )
       const child = fork(program, [file, ...args], {
         env,
         silent: true,
-        execArgv: plan.nodeOptions?.(id) ?? [],
+        execArgv: options.nodeOptions?.(id) ?? [],
       })
       running.set(id, child)
-      let said = ''
-      const hear = (text: Buffer): void => {
-        said = String(text).trim()
-        plan.hear?.(id, said)
+      let lastOutput = ''
+      const onOutput = (text: Buffer): void => {
+        lastOutput = String(text).trim()
+        options.onOutput?.(id, lastOutput)
       }
-      child.stderr?.on('data', hear)
-      child.stdout?.on('data', hear).on('data', () => up())
-      child.on('error', fail).on('close', (code) => {
+      child.stderr?.on('data', onOutput)
+      child.stdout?.on('data', onOutput).on('data', () => resolve())
+      child.on('error', reject).on('close', (code) => {
         running.delete(id)
-        fail(new Error(`${id} ended with ${String(code)}: ${said}`))
+        reject(new Error(`${id} exited with code ${String(code)}: ${lastOutput}`))
       })
     })
   const kill = async (id: string): Promise<void> => {
@@ -105,14 +113,14 @@ export const clusterOf = (plan: Plan): StoreCluster => {
     child?.kill('SIGKILL')
     if (child !== undefined) await once(child, 'close')
   }
-  mkdirSync(folder, { recursive: true })
+  mkdirSync(directory, { recursive: true })
   return {
     ids,
     ports: new Map(Object.entries(servers).map(([id, { clientPort }]) => [id, clientPort])),
-    traces: ids.map((id) => join(folder, 'traces', `${id}.ndjson`)),
+    traces: ids.map((id) => join(directory, 'traces', `${id}.ndjson`)),
     running,
-    start: async (some = ids) =>
-      void (await Promise.all(some.filter((id) => !running.has(id)).map(start))),
-    kill: async (some = ids) => void (await Promise.all(some.map(kill))),
+    start: async (selected = ids) =>
+      void (await Promise.all(selected.filter((id) => !running.has(id)).map(start))),
+    kill: async (selected = ids) => void (await Promise.all(selected.map(kill))),
   }
 }

@@ -1,44 +1,47 @@
-/** `check --follow` beside a cluster, as a process of its own. */
+/** Runs `check --follow` in a child process to check a cluster's traces as they are written. */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { createInterface } from 'node:readline'
 import { text } from 'node:stream/consumers'
 
-export interface Judgement {
-  /** The check has found nothing, and has not failed. */
-  readonly holds: boolean
-  /** How far it is; once it has ended, its report. */
-  readonly says: string
+export interface LiveCheckStatus {
+  /** True if the traces conform so far and the checker is working. */
+  readonly passed: boolean
+  /** The checker's latest progress line, or its final report once it has exited. */
+  readonly summary: string
 }
 
-export interface Follower {
-  readonly now: () => Judgement
-  /** Lets it check all that has been written, and end. */
-  readonly finish: () => Promise<Judgement>
+export interface LiveChecker {
+  readonly status: () => LiveCheckStatus
+  /** Waits for the checker to process the lines written so far and exit. Returns its result. */
+  readonly finish: () => Promise<LiveCheckStatus>
 }
 
-/** Resolves when the check has said its first word. */
-export const followTraces = async (traces: readonly string[]): Promise<Follower> => {
-  // What is found here on purpose is not to annotate a job of CI.
+/** Starts the checker. Resolves once it has printed its first progress line or exited. */
+export const startLiveChecker = async (traces: readonly string[]): Promise<LiveChecker> => {
+  // Violations from deliberately injected bugs must not create GitHub Actions annotations.
   const env = { ...process.env, GITHUB_ACTIONS: undefined }
   const child = spawn(process.execPath, ['build/src/cli/bin.js', 'check', '--follow', ...traces], {
     env,
   })
   const kill = (): void => void child.kill('SIGKILL')
   process.on('exit', kill)
-  let now: Judgement = { holds: false, says: '' }
-  const lines = createInterface(child.stderr).on('line', (says) => {
-    now = { holds: says.startsWith('so far: conforms'), says }
+  let status: LiveCheckStatus = { passed: false, summary: '' }
+  const lines = createInterface(child.stderr).on('line', (summary) => {
+    status = { passed: summary.startsWith('so far: conforms'), summary }
   })
   const ended = Promise.all([text(child.stdout), once(child, 'close')]).then(([report]) => {
     process.off('exit', kill)
-    const says = report.replace(`${traces.join(' + ')}: `, '').trimEnd()
-    now = { holds: child.exitCode === 0, says: says || `the check has failed: ${now.says}` }
-    return now
+    const summary = report.replace(`${traces.join(' + ')}: `, '').trimEnd()
+    status = {
+      passed: child.exitCode === 0,
+      summary: summary || `the checker failed: ${status.summary}`,
+    }
+    return status
   })
   await Promise.race([once(lines, 'line'), ended])
   return {
-    now: () => now,
+    status: () => status,
     finish: () => {
       if (!child.killed) child.kill('SIGINT')
       return ended

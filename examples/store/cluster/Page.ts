@@ -1,53 +1,60 @@
-/** Serves `docs/site/live` on loopback. It only shows: nothing can be changed through it. */
+/** Serves the read-only cluster dashboard (docs/site/live) on the loopback interface. */
 import { once } from 'node:events'
 import { createServer, type Server } from 'node:http'
 import { extname } from 'node:path'
 import { build } from 'esbuild'
-import { isForLoopback, type Status } from '../Api.ts'
-import type { Change } from '../Store.ts'
-import type { Live } from '../../../docs/site/live/Live.ts'
-import type { Face } from '../../../docs/site/playground/Picture.ts'
+import { hasLoopbackHost, type Status } from '../Api.ts'
+import type { StoreWrite } from '../Store.ts'
+import type { LiveStatus } from '../../../docs/site/live/Live.ts'
+import type { ServerFrame } from '../../../docs/site/playground/Picture.ts'
 import type { Entry } from '../../../src/raft/Log.ts'
-import { statusesOf } from './Client.ts'
+import { fetchStatuses } from './Client.ts'
 import { type StoreCluster, LOOPBACK } from './Cluster.ts'
-import type { Follower } from './Follower.ts'
+import type { LiveChecker } from './Follower.ts'
 
-const HTML = `<!doctype html><html lang="en"><title>A live cluster</title>
+const HTML = `<!doctype html><html lang="en"><title>Live Raft cluster</title>
 <meta name="viewport" content="width=device-width"><link rel="icon" href="data:,">
 <link rel="stylesheet" href="main.css"><script type="module" src="main.js"></script>`
 
-const inWords = (entry: Entry): Entry => {
+const formatEntry = (entry: Entry): Entry => {
   if (!('value' in entry) || entry.value === null) return entry
   const { length } = entry.value.split('\n')
   return {
     ...entry,
-    value: length > 1 ? `${length} writes` : (JSON.parse(entry.value) as Change).join(' '),
+    value: length > 1 ? `${length} writes` : (JSON.parse(entry.value) as StoreWrite).join(' '),
   }
 }
 
-const DOWN: Face = {
+const DOWN: ServerFrame = {
   role: 'Down',
-  does: 'down',
+  roleLabel: 'down',
   term: null,
   entriesBefore: 0,
   log: [],
-  patience: null,
+  timeLeft: null,
 }
 
-const faceOf = ({ role, term, commitIndex, lastIndex, lastEntries }: Status): Face => {
+const serverFrameOf = ({
+  role,
+  term,
+  commitIndex,
+  lastIndex,
+  lastEntries,
+}: Status): ServerFrame => {
   const entriesBefore = lastIndex - lastEntries.length
-  const log: Face['log'] = lastEntries.map((entry, k) => ({
-    entry: inWords(entry),
-    fate: entriesBefore + k < commitIndex ? 'committed' : 'pending',
-    instead: null,
+  const log: ServerFrame['log'] = lastEntries.map((entry, k) => ({
+    entry: formatEntry(entry),
+    status: entriesBefore + k < commitIndex ? 'committed' : 'pending',
+    committedEntry: null,
   }))
-  return { role, does: role.toLowerCase(), term, entriesBefore, log, patience: null }
+  return { role, roleLabel: role.toLowerCase(), term, entriesBefore, log, timeLeft: null }
 }
 
-export const servePage = async (
+/** Bundles the dashboard and serves it on `port`. Resolves to the listening HTTP server. */
+export const serveDashboard = async (
   port: number,
   cluster: StoreCluster,
-  follower: Follower,
+  checker: LiveChecker,
 ): Promise<Server> => {
   const { outputFiles } = await build({
     entryPoints: ['docs/site/live/main.ts'],
@@ -56,12 +63,17 @@ export const servePage = async (
     minify: true,
     write: false,
   })
-  const built = (ending: string) => () =>
-    outputFiles.find(({ path }) => extname(path) === ending)?.text
-  const live = async (): Promise<Live> => ({
-    faces: (await statusesOf(cluster)).map(([id, status]) => [id, status ? faceOf(status) : DOWN]),
-    ...follower.now(),
-  })
+  const built = (extension: string) => () =>
+    outputFiles.find(({ path }) => extname(path) === extension)?.text
+  const live = async (): Promise<LiveStatus> => {
+    const statuses = await fetchStatuses(cluster)
+    const { passed, summary } = checker.status()
+    return {
+      servers: statuses.map(([id, status]) => [id, status ? serverFrameOf(status) : DOWN]),
+      holds: passed,
+      summary,
+    }
+  }
   const files = new Map<string | undefined, readonly [type: string, text: () => unknown]>([
     ['/', ['text/html', () => HTML]],
     ['/main.js', ['text/javascript', built('.js')]],
@@ -70,7 +82,7 @@ export const servePage = async (
   ])
   const server = createServer((request, response) => {
     const [type, text] = files.get(request.url) ?? []
-    if (type === undefined || !isForLoopback(request)) return void response.writeHead(404).end()
+    if (type === undefined || !hasLoopbackHost(request)) return void response.writeHead(404).end()
     response.setHeader('content-type', `${type}; charset=utf-8`)
     void Promise.resolve(text?.()).then((body) => response.end(body))
   })

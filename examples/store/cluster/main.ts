@@ -1,54 +1,61 @@
 /**
- * `npm run demo -- cluster [--port N --folder DIR]`: five servers of the store on loopback, `check --follow`
- * beside them, a page that shows both, and a shell (docs/Hosting.md).
+ * `npm run demo -- cluster [--port N] [--folder DIR]`
+ *
+ * Runs five store servers on loopback and checks their traces with `check --follow`. Also serves a
+ * dashboard and opens an interactive shell. See docs/Hosting.md.
  */
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { parseArgs } from 'node:util'
-import { insist } from './Client.ts'
-import { clusterOf, FIVE, LOOPBACK, placesOf } from './Cluster.ts'
-import { followTraces } from './Follower.ts'
-import { servePage } from './Page.ts'
-import { HELP, obey } from './Shell.ts'
-import { exitAtSignals, say, unusable, wholeNumber } from '../../../scripts/running/CommandLine.ts'
+import { sendWithRetry } from './Client.ts'
+import { createStoreCluster, FIVE_SERVERS, LOOPBACK, assignAddresses } from './Cluster.ts'
+import { startLiveChecker } from './Follower.ts'
+import { serveDashboard } from './Page.ts'
+import { HELP, runCommand } from './Shell.ts'
+import {
+  exitOnSignals,
+  printLine,
+  reportError,
+  parseIntegerOption,
+} from '../../../scripts/running/CommandLine.ts'
 
-/** With few batches, so that the check keeps up. */
+/** Spaces out the batches, which shortens the traces enough for the checker to keep up. */
 const config = () => ({ batchInterval: 20 })
 
-const runCluster = async (port: number, folder: string): Promise<boolean> => {
-  const hear = (id: string, line: string): void =>
-    say(line.startsWith(id) ? line : `${id}: ${line}`)
-  const cluster = clusterOf({
-    folder,
-    servers: placesOf(FIVE, port),
-    isRecorded: true,
+const runCluster = async (port: number, directory: string): Promise<boolean> => {
+  const onOutput = (id: string, line: string): void =>
+    printLine(line.startsWith(id) ? line : `${id}: ${line}`)
+  const cluster = createStoreCluster({
+    directory,
+    servers: assignAddresses(FIVE_SERVERS, port),
+    recordTraces: true,
     config,
-    hear,
+    onOutput,
   })
   await cluster.start()
-  const follower = await followTraces(cluster.traces)
-  const page = await servePage(port, cluster, follower)
-  await insist(cluster, ['GET', '/keys/greeting'])
-  say(`\nwatch  http://${LOOPBACK}:${port}
+  const checker = await startLiveChecker(cluster.traces)
+  const page = await serveDashboard(port, cluster, checker)
+  await sendWithRetry(cluster, ['GET', '/keys/greeting'])
+  printLine(`\nwatch  http://${LOOPBACK}:${port}
 write  curl -L -X PUT -d hello ${LOOPBACK}:${port + 1}/keys/greeting
 read   curl -L ${LOOPBACK}:${port + 2}/keys/greeting
-files  ${folder}\n\n${HELP}`)
+files  ${directory}\n\n${HELP}`)
   const shell = createInterface({ input: process.stdin, output: process.stdout })
   let prompt = (): void => shell.prompt()
   shell.on('close', () => (prompt = () => undefined))
   prompt()
   for await (const line of shell) {
     if (line.trim() === 'quit') break
-    say(await obey(cluster, follower, line).catch(String))
+    printLine(await runCommand(cluster, checker, line).catch(String))
     prompt()
   }
   process.stdin.destroy()
   shell.close()
   page.close().closeAllConnections()
   await cluster.kill()
-  const { holds, says } = await follower.finish()
-  say(holds ? says.replace(/, with the options[^]*/, '') : says)
-  return holds
+  const { passed, summary } = await checker.finish()
+  printLine(passed ? summary.replace(/, with the options[^]*/, '') : summary)
+  return passed
 }
 
 const options = {
@@ -56,13 +63,13 @@ const options = {
   folder: { type: 'string', default: join('build', 'cluster') },
 } as const
 
-/** @returns the exit code: 1 if the traces do not conform */
+/** Runs the demo. Returns exit code 0 if the traces conform, and 1 otherwise. */
 export const main = async (args: string[]): Promise<number> => {
-  exitAtSignals()
+  exitOnSignals()
   try {
     const { port, folder } = parseArgs({ args, options }).values
-    return (await runCluster(wholeNumber('port', port, 1), folder)) ? 0 : 1
+    return (await runCluster(parseIntegerOption('port', port, 1), folder)) ? 0 : 1
   } catch (error) {
-    return process.exit(unusable(error))
+    return process.exit(reportError(error))
   }
 }

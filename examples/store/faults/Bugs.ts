@@ -1,7 +1,7 @@
-/** The host's own: entries are written, and never synced. */
+/** A bug in the host: log entries are written to the journal but not synced. */
 export const NO_SYNC = 'EntriesNeverSynced'
 
-/** What is put in to see that the judges find it. All but the first are mutants of `test/mutants`. */
+/** Bugs that can be injected to test the oracles. All except NO_SYNC are from test/mutants. */
 export const BUGS = [
   NO_SYNC,
   'AcknowledgedBeforeWritten',

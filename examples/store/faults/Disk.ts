@@ -1,73 +1,76 @@
 /**
- * A disk that keeps only what was synced. Within a server `node:fs` is wrapped, and notes beside the
- * server's folder how much of each file is synced, and which file the journal's name stood for when
- * the folder was. When the server is dead, `cutPower` drops all the rest.
+ * Disk fault injection, including simulated power failures.
+ *
+ * In the server process, `wrapDisk` wraps `node:fs` to track the durable state: the synced length
+ * of each file, and the file that was named "journal" when the directory was last synced. It stores
+ * this state next to the server's directory. After the server is killed, `cutPower` discards
+ * everything that was not durable.
  */
 import fs from 'node:fs'
 import { dirname, join } from 'node:path'
 
 export type DiskFault =
-  /** The next write gets half way, and fails with ENOSPC. */
+  /** The next write stops halfway and fails with ENOSPC. */
   | 'full'
-  /** The next write gets half way, and the process is killed. */
+  /** The next write stops halfway and the process is killed. */
   | 'tear'
-  /** No sync that the server does not wait for ends any more. */
+  /** Asynchronous syncs never complete. Blocking syncs are not affected. */
   | 'stall'
 
-/** A sync takes up to so much longer, so that crashes meet writes under way. */
-const SLOWNESS_MS = 20
+/** The maximum delay added to an asynchronous sync, so that crashes hit unsynced writes. */
+const MAX_SYNC_DELAY_MS = 20
 
-const notesOf = (folder: string) => ({
-  journal: join(folder, 'journal'),
-  /** A hard link to the file whose name is synced. */
-  named: join(`${folder}.synced`, 'journal'),
-  /** A file as long as what is synced: its length changes at once or not at all. */
-  mark: (inode: number) => join(`${folder}.synced`, String(inode)),
+const trackingPaths = (directory: string) => ({
+  journal: join(directory, 'journal'),
+  /** A hard link to the file that was the journal when the directory was last synced. */
+  durableJournal: join(`${directory}.synced`, 'journal'),
+  /** A file whose size records an inode's synced length. Changing a file's size is atomic. */
+  lengthMarker: (inode: number) => join(`${directory}.synced`, String(inode)),
 })
 
-/** Wraps `node:fs` for the files of a folder. @returns how to bring about a fault */
-export const wrapDisk = (folder: string): ((fault: DiskFault) => void) => {
-  const { journal, named, mark } = notesOf(folder)
+/** Wraps `node:fs` to track the files in `directory`. Returns a function that injects a fault. */
+export const wrapDisk = (directory: string): ((fault: DiskFault) => void) => {
+  const { journal, durableJournal, lengthMarker } = trackingPaths(directory)
   const real = { ...fs }
   const paths = new Map<unknown, string>()
   let fault: DiskFault | undefined
-  const synced = ({ ino, size }: fs.Stats): void => {
-    if (size > fs.statSync(mark(ino)).size) fs.truncateSync(mark(ino), size)
+  const markSynced = ({ ino, size }: fs.Stats): void => {
+    if (size > fs.statSync(lengthMarker(ino)).size) fs.truncateSync(lengthMarker(ino), size)
   }
-  fs.mkdirSync(dirname(named), { recursive: true })
+  fs.mkdirSync(dirname(durableJournal), { recursive: true })
   fs.openSync = (path, ...rest) => {
     const file = real.openSync(path, ...rest)
     paths.set(file, String(path))
     const { ino, size } = fs.fstatSync(file)
-    if (dirname(String(path)) === folder && size === 0) fs.writeFileSync(mark(ino), '')
+    if (dirname(String(path)) === directory && size === 0) fs.writeFileSync(lengthMarker(ino), '')
     return file
   }
   fs.appendFileSync = (file, data) => {
     const fails =
-      (fault === 'full' || fault === 'tear') && dirname(paths.get(file) ?? '') === folder
+      (fault === 'full' || fault === 'tear') && dirname(paths.get(file) ?? '') === directory
     real.appendFileSync(file, fails ? data.slice(0, data.length >> 1) : data)
     if (fails && fault === 'tear') process.kill(process.pid, 'SIGKILL')
     if (fails) throw new Error('ENOSPC: no space left on device, write')
   }
   fs.fdatasyncSync = (file) => {
     real.fdatasyncSync(file)
-    synced(fs.fstatSync(file))
+    markSynced(fs.fstatSync(file))
   }
   fs.fsyncSync = (file) => {
     real.fsyncSync(file)
-    if (paths.get(file) !== folder) return
-    fs.rmSync(`${named}.new`, { force: true })
-    fs.linkSync(journal, `${named}.new`)
-    fs.renameSync(`${named}.new`, named)
+    if (paths.get(file) !== directory) return
+    fs.rmSync(`${durableJournal}.new`, { force: true })
+    fs.linkSync(journal, `${durableJournal}.new`)
+    fs.renameSync(`${durableJournal}.new`, durableJournal)
   }
   const fdatasync = (file: number, done: fs.NoParamCallback): void => {
     const before = fs.fstatSync(file)
     const end: fs.NoParamCallback = (error) => {
       if (fault === 'stall') return
-      if (error === null) synced(before)
+      if (error === null) markSynced(before)
       done(error)
     }
-    setTimeout(() => real.fdatasync(file, end), SLOWNESS_MS * Math.random())
+    setTimeout(() => real.fdatasync(file, end), MAX_SYNC_DELAY_MS * Math.random())
   }
   Object.assign(fs, { fdatasync })
   return (next) => {
@@ -75,15 +78,18 @@ export const wrapDisk = (folder: string): ((fault: DiskFault) => void) => {
   }
 }
 
-/** Leaves of a dead server's folder what was synced. @returns how many bytes that cuts off the journal */
-export const cutPower = (folder: string): number => {
-  const { journal, named, mark } = notesOf(folder)
+/**
+ * Simulates a power failure by discarding all unsynced data in a dead server's directory. Returns
+ * the number of bytes removed from the journal.
+ */
+export const cutPower = (directory: string): number => {
+  const { journal, durableJournal, lengthMarker } = trackingPaths(directory)
   const { size: written } = fs.statSync(journal)
-  for (const name of fs.readdirSync(folder)) fs.rmSync(join(folder, name))
-  if (!fs.existsSync(named)) return written
-  fs.linkSync(named, journal)
+  for (const name of fs.readdirSync(directory)) fs.rmSync(join(directory, name))
+  if (!fs.existsSync(durableJournal)) return written
+  fs.linkSync(durableJournal, journal)
   const { ino, size } = fs.statSync(journal)
-  const kept = fs.statSync(mark(ino)).size
+  const kept = fs.statSync(lengthMarker(ino)).size
   fs.truncateSync(journal, kept)
   return size - kept
 }

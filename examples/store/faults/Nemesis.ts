@@ -1,57 +1,71 @@
-/** What is done to a cluster. The seed decides what, to whom and for how long; not what it meets there. */
+/**
+ * Injects faults into a running cluster, like a Jepsen nemesis. The seed determines the choice of
+ * faults, victims, and durations. Runs are still not reproducible, because the servers are real
+ * processes.
+ */
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import type { Rng } from '../../../src/sim/Dice.ts'
-import { ask, leaderOf, type Question } from '../cluster/Client.ts'
+import { sendToAny, findLeader, type StoreRequest } from '../cluster/Client.ts'
 import type { StoreCluster } from '../cluster/Cluster.ts'
 import { cutPower, type DiskFault } from './Disk.ts'
 import type { Link } from './Links.ts'
 
 export interface Nemesis {
   readonly cluster: StoreCluster
-  readonly folder: string
+  readonly directory: string
   readonly links: readonly Link[]
-  readonly dice: Rng
-  /** The servers' minimum election timeout, in milliseconds. */
-  readonly timeout: number
-  readonly count: (what: string, more?: number) => void
+  readonly rng: Rng
+  /** The servers' minimum election timeout. */
+  readonly electionTimeoutMs: number
+  readonly count: (label: string, amount?: number) => void
 }
 
-/** @param victims one or two servers */
+/** Injects one kind of fault. `victims` lists one or two servers, and some faults ignore it. */
 type Fault = (nemesis: Nemesis, victims: readonly string[]) => Promise<void> | void
 
-const shuffled = <A>(dice: Rng, items: readonly A[]): A[] => {
-  const left = [...items]
-  return items.flatMap(() => left.splice(dice.below(left.length), 1))
+const shuffled = <A>(rng: Rng, items: readonly A[]): A[] => {
+  const rest = [...items]
+  return items.flatMap(() => rest.splice(rng.below(rest.length), 1))
 }
 
-const order = ({ cluster }: Nemesis, ids: readonly string[], what: DiskFault | number): void => {
-  for (const id of ids) cluster.running.get(id)?.send(what, () => undefined)
+const sendFault = (
+  { cluster }: Nemesis,
+  ids: readonly string[],
+  fault: DiskFault | number,
+): void => {
+  for (const id of ids) cluster.running.get(id)?.send(fault, () => undefined)
 }
 
-/** It gives up after a while: the fault before may have left no quorum. */
-const administer = async (
-  { cluster, timeout, count }: Nemesis,
-  what: string,
-  question: Question,
+/**
+ * Starts all servers, sends an administrative request, and counts it if it succeeds. Gives up after
+ * 10 attempts, because the previous fault may have left the cluster without a quorum.
+ */
+const sendAdminRequest = async (
+  { cluster, electionTimeoutMs, count }: Nemesis,
+  label: string,
+  request: StoreRequest,
 ) => {
   await cluster.start()
   let status = 503
   for (let tries = 0; status === 503 && tries < 10; tries++) {
-    if (tries > 0) await setTimeout(timeout / 2)
-    status = (await ask(cluster, question, 4 * timeout)).status
+    if (tries > 0) await setTimeout(electionTimeoutMs / 2)
+    status = (await sendToAny(cluster, request, 4 * electionTimeoutMs)).status
   }
-  if (status === 200) count(what)
+  if (status === 200) count(label)
 }
 
-/** The disks stall first, so that there is something to lose. */
-export const powerCut = async (nemesis: Nemesis, ids: readonly string[]): Promise<void> => {
-  const { cluster, folder, timeout, count } = nemesis
-  order(nemesis, ids, 'stall')
-  await setTimeout(timeout)
+/** Simulates a power failure on servers `ids`. Stalls their disks first, to leave data unsynced. */
+export const injectPowerFailure = async (
+  nemesis: Nemesis,
+  ids: readonly string[],
+): Promise<void> => {
+  const { cluster, directory, electionTimeoutMs, count } = nemesis
+  sendFault(nemesis, ids, 'stall')
+  await setTimeout(electionTimeoutMs)
   await cluster.kill(ids)
-  for (const id of ids) count('unsynced bytes dropped', cutPower(join(folder, id)))
-  count(`power cuts of ${ids.length === cluster.ids.length ? 'all' : 'some'} servers`)
+  for (const id of ids) count('unsynced bytes dropped', cutPower(join(directory, id)))
+  count(`power failures on ${ids.length === cluster.ids.length ? 'all' : 'some'} servers`)
 }
 
 const FAULTS: readonly Fault[] = [
@@ -59,61 +73,74 @@ const FAULTS: readonly Fault[] = [
     count('kills', victims.filter((id) => cluster.running.has(id)).length)
     return cluster.kill(victims)
   },
-  ({ links, dice, count }, victims) => {
-    const [outwards, inwards] =
-      dice.oneOf([
+  ({ links, rng, count }, victims) => {
+    const [blockOutgoing, blockIncoming] =
+      rng.oneOf([
         [true, true],
         [true, false],
         [false, true],
       ]) ?? []
     for (const link of links) {
       const [from, to] = [victims.includes(link.from), victims.includes(link.to)]
-      if (from !== to && (from ? outwards : inwards)) link.delay = Infinity
+      if (from !== to && (from ? blockOutgoing : blockIncoming)) link.delayMs = Infinity
     }
-    count('cuts of links')
+    count('network partitions')
   },
-  ({ links, dice, timeout, count }) => {
-    for (const link of links) link.delay += dice.happens(0.5) ? dice.below(2 * timeout) : 0
-    count('delays of links')
+  ({ links, rng, electionTimeoutMs, count }) => {
+    for (const link of links)
+      link.delayMs += rng.happens(0.5) ? rng.below(2 * electionTimeoutMs) : 0
+    count('network delays')
   },
-  // These two are counted when a server says that it has met them.
-  (nemesis, victims) => order(nemesis, victims, 'full'),
-  (nemesis, victims) => order(nemesis, victims, 'tear'),
+  // The two disk faults are counted later, when a server's output shows that they occurred.
+  (nemesis, victims) => sendFault(nemesis, victims, 'full'),
+  (nemesis, victims) => sendFault(nemesis, victims, 'tear'),
   (nemesis, victims) => {
-    const isBack = nemesis.dice.happens(0.7)
-    order(nemesis, victims, (isBack ? -1 : 1) * nemesis.dice.below(10 * nemesis.timeout))
-    nemesis.count(`clocks turned ${isBack ? 'back' : 'forward'}`)
+    const isBackward = nemesis.rng.happens(0.7)
+    sendFault(
+      nemesis,
+      victims,
+      (isBackward ? -1 : 1) * nemesis.rng.below(10 * nemesis.electionTimeoutMs),
+    )
+    nemesis.count(`clock jumps ${isBackward ? 'backward' : 'forward'}`)
   },
   async (nemesis) => {
-    const { cluster, dice } = nemesis
-    const voters = shuffled(dice, cluster.ids).slice(dice.below(3))
-    const present = (await leaderOf(cluster))?.configuration.voters ?? cluster.ids
-    // From all to all would be no change.
-    if (Math.min(voters.length, present.length) === cluster.ids.length) voters.pop()
-    return administer(nemesis, 'changes of the membership', ['PUT', '/voters', voters.join(' ')])
+    const { cluster, rng } = nemesis
+    const voters = shuffled(rng, cluster.ids).slice(rng.below(3))
+    const currentVoters = (await findLeader(cluster))?.configuration.voters ?? cluster.ids
+    // If the old and new configurations both contain every server, drop one to force a change.
+    if (Math.min(voters.length, currentVoters.length) === cluster.ids.length) voters.pop()
+    return sendAdminRequest(nemesis, 'membership changes', ['PUT', '/voters', voters.join(' ')])
   },
   (nemesis, victims) =>
-    administer(nemesis, 'transfers begun', ['PUT', '/leader', victims.at(-1) ?? '']),
-  powerCut,
-  (nemesis) => powerCut(nemesis, nemesis.cluster.ids),
+    sendAdminRequest(nemesis, 'leadership transfers started', [
+      'PUT',
+      '/leader',
+      victims.at(-1) ?? '',
+    ]),
+  injectPowerFailure,
+  (nemesis) => injectPowerFailure(nemesis, nemesis.cluster.ids),
 ]
 
-/** In so many rounds each kind of fault has its turn. */
+/** The number of rounds needed to inject every kind of fault once. */
 export const ROUNDS = FAULTS.length / 2
 
-/** Each round brings two faults, lets them last, and mends them. Half of them are aimed at the leader. */
-export const roundsOf = (nemesis: Nemesis): (() => Promise<void>) => {
-  const { cluster, links, dice, timeout } = nemesis
-  let deck: Fault[] = []
+/**
+ * Returns a function that runs one round of faults. A round injects two faults, waits after each,
+ * and then heals the network and restarts any dead servers. Each fault targets the leader with a
+ * probability of at least one half.
+ */
+export const createRoundRunner = (nemesis: Nemesis): (() => Promise<void>) => {
+  const { cluster, links, rng, electionTimeoutMs } = nemesis
+  let remaining: Fault[] = []
   return async () => {
-    if (deck.length === 0) deck = shuffled(dice, FAULTS)
-    for (const fault of deck.splice(0, 2)) {
-      const leader = dice.happens(0.5) ? await leaderOf(cluster) : undefined
-      const victims = new Set([...(leader ? [leader.id] : []), ...shuffled(dice, cluster.ids)])
-      await fault(nemesis, [...victims].slice(0, 1 + dice.below(2)))
-      await setTimeout(dice.below(4 * timeout))
+    if (remaining.length === 0) remaining = shuffled(rng, FAULTS)
+    for (const fault of remaining.splice(0, 2)) {
+      const leader = rng.happens(0.5) ? await findLeader(cluster) : undefined
+      const victims = new Set([...(leader ? [leader.id] : []), ...shuffled(rng, cluster.ids)])
+      await fault(nemesis, [...victims].slice(0, 1 + rng.below(2)))
+      await setTimeout(rng.below(4 * electionTimeoutMs))
     }
-    for (const link of links) link.delay = 0
+    for (const link of links) link.delayMs = 0
     await cluster.start()
   }
 }

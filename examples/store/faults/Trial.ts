@@ -1,147 +1,177 @@
-/** One run of five servers with clients and faults, before three judges. */
+/**
+ * One fault injection run: five servers, a client workload, and a nemesis. Three oracles check the
+ * run: a search for lost writes, the Porcupine linearizability checker, and `check --follow`.
+ */
 import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { count as figure } from '../../../src/report/Figures.ts'
-import { diceOf } from '../../../src/sim/Dice.ts'
-import { type Operation, operationText } from '../../../src/sim/History.ts'
-import { until } from '../cluster/Client.ts'
-import { clusterOf, FIVE, freePorts, placesOf } from '../cluster/Cluster.ts'
-import { followTraces, type Judgement } from '../cluster/Follower.ts'
-import type { Verdict } from '../../../test/oracles/Porcupine.ts'
-import { openLinks, seenBy } from './Links.ts'
-import { type Nemesis, powerCut, ROUNDS, roundsOf } from './Nemesis.ts'
-import { audit, readAll, runClients, type Workload } from './Workload.ts'
+import { newRng } from '../../../src/sim/Dice.ts'
+import { type ClientOperation, formatOperation } from '../../../src/sim/History.ts'
+import { waitFor } from '../cluster/Client.ts'
+import {
+  createStoreCluster,
+  FIVE_SERVERS,
+  reservePorts,
+  assignAddresses,
+} from '../cluster/Cluster.ts'
+import { startLiveChecker, type LiveCheckStatus } from '../cluster/Follower.ts'
+import type { LinearizabilityVerdict } from '../../../test/oracles/Porcupine.ts'
+import { openLinks, proxiedAddresses } from './Links.ts'
+import { type Nemesis, injectPowerFailure, ROUNDS, createRoundRunner } from './Nemesis.ts'
+import { auditWrites, readAllKeys, runClients, type Workload } from './Workload.ts'
 
 export interface Trial {
-  /** Emptied first; it keeps the journals, the traces and the history. */
-  readonly folder: string
+  /** The directory for the journals, traces, and client history. It is emptied before the run. */
+  readonly directory: string
   readonly seed: number
-  /** It lasts at least until each kind of fault has had its turn. */
+  /** The minimum duration. A run also continues until every kind of fault has been injected. */
   readonly seconds: number
-  /** Requests a second, at most. */
+  /** The maximum number of client requests per second. */
   readonly rate: number
   readonly bug?: string
-  readonly porcupine: (history: readonly Operation[]) => Promise<Verdict>
+  readonly porcupine: (history: readonly ClientOperation[]) => Promise<LinearizabilityVerdict>
 }
 
-export const JUDGES = ['acknowledged writes', 'Porcupine', 'check --follow'] as const
-type Judge = (typeof JUDGES)[number]
+export const ORACLES = ['acknowledged writes', 'Porcupine', 'check --follow'] as const
+type Oracle = (typeof ORACLES)[number]
 
-export interface Findings {
+export interface TrialResult {
   readonly counts: Map<string, number>
-  /** The last word of each judge, and after how many seconds it first found something wrong. */
-  readonly verdicts: Map<Judge, Judgement & { readonly foundAfter: number | undefined }>
-  /** A server that ended for a reason of its own, a cluster that did not recover. */
-  readonly troubles: string[]
+  /** Each oracle's latest result, and the time at which it first found a violation, if it did. */
+  readonly verdicts: Map<
+    Oracle,
+    LiveCheckStatus & { readonly foundAfterSeconds: number | undefined }
+  >
+  /** Other failures, such as an unexpected server crash or a cluster that did not recover. */
+  readonly errors: string[]
 }
 
 const ELECTION_TIMEOUT_MS = 500
-/** So many requests are answered between two rounds of faults, however slow the machine is. */
-const BETWEEN_ROUNDS = 60
+/** The number of requests that must complete between rounds of faults, even on a slow machine. */
+const REQUESTS_BETWEEN_ROUNDS = 60
 
-const nemesisOf = async (
-  { folder, seed, bug }: Trial,
-  { counts, troubles }: Findings,
+const createNemesis = async (
+  { directory, seed, bug }: Trial,
+  { counts, errors }: TrialResult,
 ): Promise<Nemesis> => {
-  const count = (what: string, more = 1): void =>
-    void counts.set(what, (counts.get(what) ?? 0) + more)
-  const servers = placesOf(FIVE, await freePorts())
+  const count = (label: string, amount = 1): void =>
+    void counts.set(label, (counts.get(label) ?? 0) + amount)
+  const servers = assignAddresses(FIVE_SERVERS, await reservePorts())
   const links = await openLinks(servers)
-  const timeout = ELECTION_TIMEOUT_MS
-  const cluster = clusterOf({
-    ...{ folder, servers, isRecorded: true },
+  const electionTimeoutMs = ELECTION_TIMEOUT_MS
+  const cluster = createStoreCluster({
+    ...{ directory, servers, recordTraces: true },
     config: (id) => ({
-      servers: seenBy(id, servers, links),
-      electionTimeout: timeout,
+      servers: proxiedAddresses(id, servers, links),
+      electionTimeout: electionTimeoutMs,
       snapshotEvery: 50,
     }),
     program: ['build/examples/store/faults/victim.js', ...(bug === undefined ? [] : [bug])],
-    hear: (id, line) => {
-      if (line.includes('a torn record')) count('torn tails cut off')
-      else if (line.startsWith('ENOSPC')) count('full disks')
-      else if (line !== `${id} is up`) troubles.push(`${id}: ${line}`)
+    onOutput: (id, line) => {
+      if (line.includes('torn record')) count('torn records discarded')
+      else if (line.startsWith('ENOSPC')) count('disk-full errors')
+      else if (line !== `${id} is up`) errors.push(`${id}: ${line}`)
     },
   })
-  return { cluster, folder, links, dice: diceOf(seed), timeout, count }
+  return { cluster, directory, links, rng: newRng(seed), electionTimeoutMs, count }
 }
 
-const answeredIn = ({ history }: Workload): number =>
-  history.filter((one) => one.return !== null).length
+const completedCount = ({ history }: Workload): number =>
+  history.filter((operation) => operation.return !== null).length
 
-const recovery = (work: Workload): Promise<unknown> => {
-  const wanted = answeredIn(work) + BETWEEN_ROUNDS
-  // A fault of the disk strikes at the next write, which may come only now.
-  return until('the cluster to recover', () =>
-    work.cluster.start().then(() => answeredIn(work) >= wanted),
+const waitForRecovery = (workload: Workload): Promise<unknown> => {
+  const target = completedCount(workload) + REQUESTS_BETWEEN_ROUNDS
+  // Keep restarting servers, because a pending disk fault kills a server at its next write.
+  return waitFor('the cluster to recover', () =>
+    workload.cluster.start().then(() => completedCount(workload) >= target),
   )
 }
 
-/** @returns how to hear the judges; one that has given up has found nothing */
-const court = ({ porcupine }: Trial, work: Workload, { verdicts }: Findings) => {
-  const began = performance.now()
-  const note = (judge: Judge, holds: boolean, finds: boolean, says: string): void => {
-    const now = finds ? Math.round((performance.now() - began) / 1000) : undefined
-    verdicts.set(judge, { holds, says, foundAfter: verdicts.get(judge)?.foundAfter ?? now })
+/**
+ * Returns a function that runs the three oracles and records their results in `verdicts`. An
+ * inconclusive result neither passes nor counts as a violation.
+ */
+const createOracles = ({ porcupine }: Trial, workload: Workload, { verdicts }: TrialResult) => {
+  const startMs = performance.now()
+  const record = (
+    oracle: Oracle,
+    passed: boolean,
+    foundViolation: boolean,
+    summary: string,
+  ): void => {
+    const now = foundViolation ? Math.round((performance.now() - startMs) / 1000) : undefined
+    verdicts.set(oracle, {
+      passed,
+      summary,
+      foundAfterSeconds: verdicts.get(oracle)?.foundAfterSeconds ?? now,
+    })
   }
-  return async ({ holds, says }: Judgement): Promise<void> => {
-    note('check --follow', holds, /^.*: (breaks|differs|diverges)\b/.test(says), says)
-    const { acknowledged, checked, lost } = audit(work.history)
-    const told = `${figure(lost.length)} lost; ${figure(checked)} of ${figure(acknowledged)} checked`
-    note(
+  return async ({ passed, summary }: LiveCheckStatus): Promise<void> => {
+    record('check --follow', passed, /^.*: (breaks|differs|diverges)\b/.test(summary), summary)
+    const { acknowledged, checked, lost } = auditWrites(workload.history)
+    const auditSummary = `${figure(lost.length)} lost; ${figure(checked)} of ${figure(acknowledged)} checked`
+    record(
       'acknowledged writes',
       lost.length === 0 && checked > 0 && checked === acknowledged,
       lost.length > 0,
-      told,
+      auditSummary,
     )
-    const verdict = await porcupine(work.history)
-    const judged = `${verdict}, ${figure(work.history.length)} operations, ${figure(work.inDoubt)} of them in doubt`
-    note('Porcupine', verdict === 'linearizable', verdict === 'not linearizable', judged)
+    const verdict = await porcupine(workload.history)
+    const historySummary = `${verdict}, ${figure(workload.history.length)} operations, ${figure(workload.inDoubt)} with an unknown outcome`
+    record('Porcupine', verdict === 'linearizable', verdict === 'not linearizable', historySummary)
   }
 }
 
-/** A forgotten vote shows only where its server dies before it writes anything else, which takes luck. */
-const SECONDS_FOR_A_BUG = 900
+/**
+ * How long to wait for an oracle to detect an injected bug. This limit is high because an
+ * unpersisted vote is visible only if the server crashes before its next write.
+ */
+const BUG_TIME_LIMIT_SECONDS = 900
 
-const secondsOf = ({ bug, seconds }: Trial, { verdicts }: Findings): number =>
-  bug !== undefined && [...verdicts.values()].every(({ foundAfter }) => foundAfter === undefined)
-    ? Math.max(seconds, SECONDS_FOR_A_BUG)
+const durationSeconds = ({ bug, seconds }: Trial, { verdicts }: TrialResult): number =>
+  bug !== undefined &&
+  [...verdicts.values()].every(({ foundAfterSeconds }) => foundAfterSeconds === undefined)
+    ? Math.max(seconds, BUG_TIME_LIMIT_SECONDS)
     : seconds
 
-/** It ends with a power cut of all servers, after which every key is read. */
-export const runTrial = async (trial: Trial): Promise<Findings> => {
-  const findings: Findings = { counts: new Map(), verdicts: new Map(), troubles: [] }
-  rmSync(trial.folder, { recursive: true, force: true })
-  const nemesis = await nemesisOf(trial, findings)
+/**
+ * Runs a trial and returns its results. The trial ends with a power failure on all servers,
+ * followed by a read of every key.
+ */
+export const runTrial = async (trial: Trial): Promise<TrialResult> => {
+  const result: TrialResult = { counts: new Map(), verdicts: new Map(), errors: [] }
+  rmSync(trial.directory, { recursive: true, force: true })
+  const nemesis = await createNemesis(trial, result)
   const { cluster, links, count } = nemesis
   await cluster.start()
-  const follower = await followTraces(cluster.traces)
-  const work: Workload = { cluster, history: [], inDoubt: 0, isOver: false }
-  const judge = court(trial, work, findings)
-  const began = performance.now()
-  const clients = runClients(work, trial.seed, trial.rate)
-  const round = roundsOf(nemesis)
+  const checker = await startLiveChecker(cluster.traces)
+  const workload: Workload = { cluster, history: [], inDoubt: 0, isStopped: false }
+  const runOracles = createOracles(trial, workload, result)
+  const startMs = performance.now()
+  const clients = runClients(workload, trial.seed, trial.rate)
+  const round = createRoundRunner(nemesis)
   try {
     for (let n = 0; ; n++) {
-      await recovery(work)
-      if (trial.bug !== undefined) await judge(follower.now())
-      if (n >= ROUNDS && performance.now() - began >= 1000 * secondsOf(trial, findings)) break
+      await waitForRecovery(workload)
+      if (trial.bug !== undefined) await runOracles(checker.status())
+      if (n >= ROUNDS && performance.now() - startMs >= 1000 * durationSeconds(trial, result)) break
       await round()
     }
-    await powerCut(nemesis, cluster.ids)
-    work.isOver = true
+    await injectPowerFailure(nemesis, cluster.ids)
+    workload.isStopped = true
     await Promise.all([clients, cluster.start()])
-    await readAll(work)
+    await readAllKeys(workload)
   } catch (error) {
-    findings.troubles.push((error as Error).message)
+    result.errors.push((error as Error).message)
   }
-  work.isOver = true
+  workload.isStopped = true
   await Promise.all([clients, cluster.kill()])
-  for (const { relay } of links) relay.close()
-  count('seconds', Math.round((performance.now() - began) / 1000))
+  for (const { proxy } of links) proxy.close()
+  count('seconds', Math.round((performance.now() - startMs) / 1000))
   writeFileSync(
-    join(trial.folder, 'history.ndjson'),
-    work.history.map((one) => `${operationText(one)}\n`).join(''),
+    join(trial.directory, 'history.ndjson'),
+    workload.history.map((operation) => `${formatOperation(operation)}\n`).join(''),
   )
-  await judge(await follower.finish())
-  return findings
+  await runOracles(await checker.finish())
+  return result
 }

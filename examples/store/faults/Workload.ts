@@ -1,111 +1,138 @@
 /**
- * Clients that append and read, and write down what they see. Each write appends a word that no other
- * does, and nothing is overwritten: so every acknowledged write can be looked for ever after.
+ * The client workload. Clients append to keys, read them, and record a history of their operations.
+ * Every appended token is unique and is never overwritten, so any later operation on the key can
+ * verify that an acknowledged write survived.
  */
 import { setTimeout } from 'node:timers/promises'
-import { type Rng, diceOf } from '../../../src/sim/Dice.ts'
-import type { Command, Operation } from '../../../src/sim/History.ts'
-import { ask, insist, type Question, type Reply } from '../cluster/Client.ts'
+import { type Rng, newRng } from '../../../src/sim/Dice.ts'
+import type { StoreCommand, ClientOperation } from '../../../src/sim/History.ts'
+import {
+  sendToAny,
+  sendWithRetry,
+  type StoreRequest,
+  type StoreResponse,
+} from '../cluster/Client.ts'
 import type { StoreCluster } from '../cluster/Cluster.ts'
 
-/** Every other one has a session. */
+/** The number of clients. Those with even numbers use sessions. */
 const CLIENTS = 6
-/** Then the next key is taken, as after a write in doubt: Porcupine has to try all orders of those. */
+/**
+ * Clients move to a new key after this many operations, and after any operation with an unknown
+ * outcome. This bounds the number of orderings that Porcupine must search per key.
+ */
 const OPERATIONS_PER_KEY = 40
 const TIMEOUT_MS = 3000
 
 export interface Workload {
   readonly cluster: StoreCluster
-  /** In the order in which they were asked for; those under way are in it, without an answer. */
-  readonly history: Operation[]
+  /** All operations in invocation order. An operation that has not completed has `return: null`. */
+  readonly history: ClientOperation[]
   inDoubt: number
-  isOver: boolean
+  isStopped: boolean
 }
 
 const microseconds = (): number => Math.round(1000 * performance.now())
 
-const recorded = async (
-  work: Workload,
+const recordOperation = async (
+  workload: Workload,
   client: number,
-  command: Command,
-  asking: () => Promise<Reply>,
-): Promise<Reply> => {
-  const asked = { ...command, client, invoke: microseconds() }
-  const place = work.history.push({ ...asked, return: null }) - 1
-  const reply = await asking()
-  if (reply.status !== 200) work.inDoubt++
+  command: StoreCommand,
+  send: () => Promise<StoreResponse>,
+): Promise<StoreResponse> => {
+  const invocation = { ...command, client, invoke: microseconds() }
+  const position = workload.history.push({ ...invocation, return: null }) - 1
+  const response = await send()
+  if (response.status !== 200) workload.inDoubt++
   else
-    work.history[place] = {
-      ...asked,
+    workload.history[position] = {
+      ...invocation,
       return: microseconds(),
-      result: JSON.parse(reply.body) as string | null,
+      result: JSON.parse(response.body) as string | null,
     }
-  return reply
+  return response
 }
 
-/** Asks again where that can do no harm. */
-const persevere = async (
-  work: Workload,
-  question: Question,
+/**
+ * Sends a request until it gets a final response or the workload stops. Always retries after 503
+ * (no effect). Retries after 504 (unknown outcome) only if `mayRepeat` is true.
+ */
+const sendUntilFinal = async (
+  workload: Workload,
+  request: StoreRequest,
   mayRepeat: boolean,
-): Promise<Reply> => {
+): Promise<StoreResponse> => {
   for (;;) {
-    const reply = await ask(work.cluster, question, TIMEOUT_MS)
-    if (work.isOver || !(reply.status === 503 || (mayRepeat && reply.status === 504))) return reply
+    const response = await sendToAny(workload.cluster, request, TIMEOUT_MS)
+    if (workload.isStopped || !(response.status === 503 || (mayRepeat && response.status === 504)))
+      return response
     await setTimeout(200)
   }
 }
 
 const runClient = async (
-  work: Workload,
+  workload: Workload,
   client: number,
-  dice: Rng,
-  pause: number,
+  rng: Rng,
+  meanPauseMs: number,
 ): Promise<void> => {
   const hasSession = client % 2 === 0
   let session: string | undefined
-  for (let number = 1; !work.isOver; number++) {
-    await setTimeout(dice.below(Math.ceil(2 * pause)))
-    if (hasSession) session ??= (await persevere(work, ['POST', '/sessions'], true)).body
-    const key = `k${Math.floor(work.history.length / OPERATIONS_PER_KEY) + work.inDoubt}`
-    if (dice.happens(0.3)) {
-      await recorded(work, client, { operation: 'get', key }, () =>
-        persevere(work, ['GET', `/keys/${key}`], true),
+  for (let number = 1; !workload.isStopped; number++) {
+    await setTimeout(rng.below(Math.ceil(2 * meanPauseMs)))
+    if (hasSession) session ??= (await sendUntilFinal(workload, ['POST', '/sessions'], true)).body
+    const key = `k${Math.floor(workload.history.length / OPERATIONS_PER_KEY) + workload.inDoubt}`
+    if (rng.happens(0.3)) {
+      await recordOperation(workload, client, { operation: 'get', key }, () =>
+        sendUntilFinal(workload, ['GET', `/keys/${key}`], true),
       )
       continue
     }
     const value = `(${client}.${number})`
     const query = hasSession ? `?session=${Number(session)}&number=${number}` : ''
-    const write = () => persevere(work, ['POST', `/keys/${key}${query}`, value], hasSession)
-    // Now and then as if the answer had been lost.
-    const asking = hasSession && dice.happens(0.05) ? () => write().then(write) : write
-    const { status } = await recorded(work, client, { operation: 'append', key, value }, asking)
+    const write = () =>
+      sendUntilFinal(workload, ['POST', `/keys/${key}${query}`, value], hasSession)
+    // Occasionally send a write twice, as if the first response had been lost.
+    const send = hasSession && rng.happens(0.05) ? () => write().then(write) : write
+    const { status } = await recordOperation(
+      workload,
+      client,
+      { operation: 'append', key, value },
+      send,
+    )
     if (status === 410) session = undefined
   }
 }
 
-/** Until the work `isOver`. @param rate requests a second of all clients, at most */
-export const runClients = (work: Workload, seed: number, rate: number): Promise<unknown> =>
+/** Runs the clients until `workload.isStopped` is set, at up to `rate` requests per second. */
+export const runClients = (workload: Workload, seed: number, rate: number): Promise<unknown> =>
   Promise.all(
     Array.from({ length: CLIENTS }, (_, k) =>
-      runClient(work, k, diceOf(seed + k + 1), (1000 * CLIENTS) / rate),
+      runClient(workload, k, newRng(seed + k + 1), (1000 * CLIENTS) / rate),
     ),
   )
 
-/** Reads every key that was used. */
-export const readAll = async (work: Workload): Promise<void> => {
-  for (const key of new Set(work.history.map((operation) => operation.key)))
-    await recorded(work, CLIENTS, { operation: 'get', key }, () =>
-      insist(work.cluster, ['GET', `/keys/${key}`]),
+/** Reads every key in the history and adds those reads to the history. */
+export const readAllKeys = async (workload: Workload): Promise<void> => {
+  for (const key of new Set(workload.history.map((operation) => operation.key)))
+    await recordOperation(workload, CLIENTS, { operation: 'get', key }, () =>
+      sendWithRetry(workload.cluster, ['GET', `/keys/${key}`]),
     )
 }
 
-/** Of the acknowledged writes: how many were followed by a look at their key, and which that missed. */
-export const audit = (history: readonly Operation[]) => {
-  const answered = history.filter((operation) => operation.return !== null)
-  const lastLook = new Map(answered.map((operation) => [operation.key, operation]))
-  const writes = answered.filter(({ operation }) => operation === 'append')
-  const checked = writes.filter((write) => write.return <= (lastLook.get(write.key)?.invoke ?? 0))
-  const lost = checked.filter(({ key, value = '' }) => !lastLook.get(key)?.result?.includes(value))
+/**
+ * Checks that acknowledged writes appear in the result of the last completed operation on their
+ * key. Returns the number of acknowledged writes, the number that finished before that operation
+ * began and so could be checked, and the list of checked writes that were lost.
+ */
+export const auditWrites = (history: readonly ClientOperation[]) => {
+  const completed = history.filter((operation) => operation.return !== null)
+  const lastOperation = new Map(completed.map((operation) => [operation.key, operation]))
+  const writes = completed.filter(({ operation }) => operation === 'append')
+  const checked = writes.filter(
+    (write) => write.return <= (lastOperation.get(write.key)?.invoke ?? 0),
+  )
+  const lost = checked.filter(
+    ({ key, value = '' }) => !lastOperation.get(key)?.result?.includes(value),
+  )
   return { acknowledged: writes.length, checked: checked.length, lost }
 }

@@ -1,39 +1,47 @@
 /**
- * `npm run verify -- faults [--seconds N --seed N --rate N --bugs]`: the store under faults, and what three
- * judges say of it (docs/Hosting.md). With `--bugs` once for each known bug, which must be found.
+ * `npm run verify -- faults [--seconds N] [--seed N] [--rate N] [--bugs]`
+ *
+ * Runs the store under fault injection and prints the results of three oracles (see
+ * docs/Hosting.md). With `--bugs`, runs once per injected bug and fails if no oracle detects that
+ * bug.
  */
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { count } from '../../../src/report/Figures.ts'
 import { BUGS } from './Bugs.ts'
-import { JUDGES, runTrial, type Trial } from './Trial.ts'
-import { porcupine } from '../../../test/oracles/Porcupine.ts'
+import { ORACLES, runTrial, type Trial } from './Trial.ts'
+import { buildPorcupine } from '../../../test/oracles/Porcupine.ts'
 import {
-  exitAtSignals,
-  say,
-  sayHead,
-  sayRow,
-  unusable,
-  wholeNumber,
+  exitOnSignals,
+  printLine,
+  printTableHeader,
+  printTableRow,
+  reportError,
+  parseIntegerOption,
 } from '../../../scripts/running/CommandLine.ts'
 
-const holds = async (trial: Trial): Promise<boolean> => {
-  say(`seed ${trial.seed}; journals, traces and the history are kept in ${trial.folder}`)
-  const { counts, verdicts, troubles } = await runTrial(trial)
-  for (const [what, n] of [...counts].sort()) say(`${count(n).padStart(9)} ${what}`)
-  for (const [judge, verdict] of verdicts)
-    say(`${verdict.holds ? '✔' : '✗'} ${judge}: ${verdict.says}`)
-  for (const trouble of troubles) say(`✗ ${trouble}`)
-  return troubles.length === 0 && [...verdicts.values()].every((verdict) => verdict.holds)
+/** Runs one trial and prints its results. Returns true if it passed. */
+const runAndReport = async (trial: Trial): Promise<boolean> => {
+  printLine(`seed ${trial.seed}; saving the journals, traces, and history in ${trial.directory}`)
+  const { counts, verdicts, errors } = await runTrial(trial)
+  for (const [label, n] of [...counts].sort()) printLine(`${count(n).padStart(9)} ${label}`)
+  for (const [oracle, verdict] of verdicts)
+    printLine(`${verdict.passed ? '✔' : '✗'} ${oracle}: ${verdict.summary}`)
+  for (const message of errors) printLine(`✗ ${message}`)
+  return errors.length === 0 && [...verdicts.values()].every((verdict) => verdict.passed)
 }
 
-const findsBugs = async (trial: Trial): Promise<boolean> => {
-  sayHead('bug', ...JUDGES, 'the run took')
+const detectsAllBugs = async (trial: Trial): Promise<boolean> => {
+  printTableHeader('bug', ...ORACLES, 'run time')
   let missed = 0
   for (const bug of BUGS) {
-    const { verdicts, counts } = await runTrial({ ...trial, folder: join(trial.folder, bug), bug })
-    const times = JUDGES.map((judge) => verdicts.get(judge)?.foundAfter)
-    sayRow(
+    const { verdicts, counts } = await runTrial({
+      ...trial,
+      directory: join(trial.directory, bug),
+      bug,
+    })
+    const times = ORACLES.map((oracle) => verdicts.get(oracle)?.foundAfterSeconds)
+    printTableRow(
       bug,
       ...[...times, counts.get('seconds')].map((s) => (s === undefined ? 'not found' : `${s} s`)),
     )
@@ -49,21 +57,23 @@ const options = {
   bugs: { type: 'boolean', default: false },
 } as const
 
-/** @returns the exit code */
+/**
+ * Returns exit code 0 if the run passes (with `--bugs`, if every bug is found), and 1 otherwise.
+ */
 export const main = async (args: string[]): Promise<number> => {
-  exitAtSignals()
+  exitOnSignals()
   try {
     const { values } = parseArgs({ args, options })
     const trial = {
-      folder: join('build', 'faults'),
-      seconds: wholeNumber('seconds', values.seconds, 0),
-      seed: wholeNumber('seed', values.seed, 0),
-      rate: wholeNumber('rate', values.rate, 1),
-      porcupine: await porcupine(),
+      directory: join('build', 'faults'),
+      seconds: parseIntegerOption('seconds', values.seconds, 0),
+      seed: parseIntegerOption('seed', values.seed, 0),
+      rate: parseIntegerOption('rate', values.rate, 1),
+      porcupine: await buildPorcupine(),
     }
-    return (await (values.bugs ? findsBugs : holds)(trial)) ? 0 : 1
+    return (await (values.bugs ? detectsAllBugs : runAndReport)(trial)) ? 0 : 1
   } catch (error) {
-    // Servers that still run end with this process.
-    return process.exit(unusable(error))
+    // Exit immediately, which also stops any servers that are still running.
+    return process.exit(reportError(error))
   }
 }

@@ -1,4 +1,7 @@
-/** A server of the store whose disk and clocks obey its parent: `victim.js CONFIG [BUG]`. */
+/**
+ * `victim.js CONFIG [BUG]` runs a store server whose parent process can inject disk faults and
+ * clock jumps by sending it IPC messages.
+ */
 import fs from 'node:fs'
 import { readConfig } from '../Config.ts'
 import { serve } from '../serve.ts'
@@ -8,18 +11,18 @@ import { type DiskFault, wrapDisk } from './Disk.ts'
 
 const [file = '', bug] = process.argv.slice(2)
 
-const breakDisk = wrapDisk(readConfig(file).folder)
+const injectDiskFault = wrapDisk(readConfig(file).folder)
 
-// The host does not read the time of day, so the clock that should never jump does so too.
-let shift = 0
+// The host reads only the monotonic clock, so shift that clock as well as the wall clock.
+let clockOffsetMs = 0
 for (const clock of [Date, performance]) {
   const now = clock.now.bind(clock)
-  clock.now = () => now() + shift
+  clock.now = () => now() + clockOffsetMs
 }
 
-process.on('message', (order: DiskFault | number) => {
-  if (typeof order === 'number') shift += order
-  else breakDisk(order)
+process.on('message', (fault: DiskFault | number) => {
+  if (typeof fault === 'number') clockOffsetMs += fault
+  else injectDiskFault(fault)
 })
 
 if (bug === NO_SYNC)

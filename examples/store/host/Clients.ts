@@ -1,4 +1,7 @@
-/** Who waits for an answer. Commands go into the log in batches, and reads share rounds. */
+/**
+ * Tracks pending client requests. Commands are batched into log entries, and concurrent reads share
+ * one ReadIndex round (dissertation §6.4).
+ */
 import type {
   ClientResponse,
   Command,
@@ -10,99 +13,116 @@ import type {
   Term,
 } from 'raft-conformance'
 
-export type Result =
+export type RequestResult =
   | ClientResponse
-  /** What was asked for is committed, or, if it needs no entry, begun. */
+  /** The request's entry was committed or, if the request needs no entry, the operation started. */
   | { readonly _tag: 'Done' }
-  /** The state of the machine at some time between the question and the answer. */
+  /** A linearizable read: the state machine's state at some point during the request. */
   | { readonly _tag: 'Read'; readonly state: Json }
-  /** It has no effect, and may be asked again. */
-  | { readonly _tag: 'Refused' }
-  /** The leadership ended first: it may take effect, or not. */
+  /** The request had no effect and is safe to retry. */
+  | { readonly _tag: 'Rejected' }
+  /** The server lost leadership before applying the entry. The request may still take effect. */
   | { readonly _tag: 'InDoubt' }
 
-export type Reply = (result: Result) => void
+export type ReplyCallback = (result: RequestResult) => void
 
 export interface Clients {
   readonly server: () => Server
-  /** Whether the server took any action. */
-  readonly tell: (event: Event) => boolean
-  /** For the next batch. */
-  readonly commands: { readonly command: Command; readonly reply: Reply }[]
-  /** In the log, and not yet applied. */
-  readonly entries: Map<Index, { readonly term: Term; readonly reply: Reply }>
-  batchesUnderWay: number
-  /** For so many milliseconds after a batch it rests, and begins no other. */
-  readonly batchInterval: number
-  isResting: boolean
-  /** Reads that wait for the present round, and those that came after it began. */
-  readonly round: Reply[]
-  readonly nextRound: Reply[]
+  /** Passes an event to the server. Returns true if the server took any action. */
+  readonly dispatch: (event: Event) => boolean
+  /** Commands waiting for the next batch. */
+  readonly commands: { readonly command: Command; readonly reply: ReplyCallback }[]
+  /** Requests whose entries are in the log but not yet applied, by log index. */
+  readonly entries: Map<Index, { readonly term: Term; readonly reply: ReplyCallback }>
+  batchesInFlight: number
+  /** The minimum time between two batches. */
+  readonly batchIntervalMs: number
+  isThrottled: boolean
+  /** Reads waiting for the current round. Reads that arrive during it wait for the next round. */
+  readonly round: ReplyCallback[]
+  readonly nextRound: ReplyCallback[]
 }
 
-/** So many batches may be under way; while they are, the next one grows. */
-const PIPELINE = 2
-/** A batch is full with so many characters. */
-const BATCH = 1 << 16
+/** The maximum number of unapplied batches. Further commands accumulate for the next batch. */
+const MAX_BATCHES_IN_FLIGHT = 2
+/** A batch takes no more commands once it has this many characters. */
+const MAX_BATCH_LENGTH = 1 << 16
 
-/** Tells the server of a request. If that becomes an entry, the reply waits until it is applied. */
-export const propose = (clients: Clients, event: Event, reply: Reply): void => {
+/**
+ * Passes a client request to the server. If the server appends an entry, `reply` is called once the
+ * entry is applied or the server loses leadership. Otherwise, `reply` is called immediately.
+ */
+export const propose = (clients: Clients, event: Event, reply: ReplyCallback): void => {
   const { log, currentTerm: term } = clients.server()
-  if (!clients.tell(event)) reply({ _tag: 'Refused' })
+  if (!clients.dispatch(event)) reply({ _tag: 'Rejected' })
   else if (clients.server().log.length === log.length) reply({ _tag: 'Done' })
   else clients.entries.set(log.length + 1, { term, reply })
 }
 
-/** A batch is one entry with a command on each line; the machine answers it with a list. */
+/**
+ * Proposes queued commands as one log entry, with one command per line. The state machine returns a
+ * list of responses, and each client receives the element for its own command.
+ */
 const proposeBatch = (clients: Clients): void => {
   const { commands } = clients
   let size = 0
-  const last = commands.findIndex(({ command }) => (size += command.length) >= BATCH)
+  const last = commands.findIndex(({ command }) => (size += command.length) >= MAX_BATCH_LENGTH)
   const batch = commands.splice(0, last < 0 ? commands.length : last + 1)
   const value = batch.map(({ command }) => command).join('\n')
-  clients.batchesUnderWay++
+  clients.batchesInFlight++
   propose(clients, { _tag: 'ClientRequest', value }, (result) => {
-    clients.batchesUnderWay--
+    clients.batchesInFlight--
     for (const [k, { reply }] of batch.entries())
       if (result._tag !== 'Executed') reply(result)
       else reply({ ...result, response: (result.response as readonly Json[]).slice(k, k + 1) })
   })
 }
 
-const rest = (clients: Clients): void => {
-  clients.isResting = true
+const throttle = (clients: Clients): void => {
+  clients.isThrottled = true
   setTimeout(() => {
-    clients.isResting = false
-    admit(clients)
-  }, clients.batchInterval)
+    clients.isThrottled = false
+    processQueues(clients)
+  }, clients.batchIntervalMs)
 }
 
-/** Begins the batches and the round of reads for which there is room. */
-export const admit = (clients: Clients): void => {
+/** Proposes as many batches as the limits allow, and starts a read round if none is running. */
+export const processQueues = (clients: Clients): void => {
   const { commands, round, nextRound } = clients
-  while (commands.length > 0 && clients.batchesUnderWay < PIPELINE && !clients.isResting) {
+  while (
+    commands.length > 0 &&
+    clients.batchesInFlight < MAX_BATCHES_IN_FLIGHT &&
+    !clients.isThrottled
+  ) {
     proposeBatch(clients)
-    if (clients.batchInterval > 0) rest(clients)
+    if (clients.batchIntervalMs > 0) throttle(clients)
   }
   if (round.length > 0 || nextRound.length === 0) return
-  for (const reply of nextRound.splice(0)) round.push(reply) // Duty 5: a read joins no round under way.
-  if (!clients.tell({ _tag: 'Read' }))
-    for (const reply of round.splice(0)) reply({ _tag: 'Refused' })
+  for (const reply of nextRound.splice(0)) round.push(reply) // Duty 5: reads await a fresh round.
+  if (!clients.dispatch({ _tag: 'Read' }))
+    for (const reply of round.splice(0)) reply({ _tag: 'Rejected' })
 }
 
-/** Answers those whose wait a step has ended. */
-export const answer = ({ entries, round }: Clients, { server, effects }: Outcome): void => {
+/**
+ * Replies to the reads and log entries that a step completed. If the server is no longer the
+ * leader, also rejects the reads in the current round and reports all unapplied entries as in
+ * doubt.
+ */
+export const completeRequests = (
+  { entries, round }: Clients,
+  { server, effects }: Outcome,
+): void => {
   for (const effect of effects) {
     if (effect._tag === 'AnswerRead')
       for (const reply of round.splice(0)) reply({ _tag: 'Read', state: server.machine.state })
     if (effect._tag !== 'Apply') continue
     const waiting = entries.get(effect.index)
     entries.delete(effect.index)
-    const isOurs = effect.entry.term === waiting?.term // Duty 5: applied, and of the same term.
-    waiting?.reply(isOurs ? (effect.answer ?? { _tag: 'Done' }) : { _tag: 'Refused' })
+    const isOurs = effect.entry.term === waiting?.term // Duty 5: detect a replaced entry.
+    waiting?.reply(isOurs ? (effect.reply ?? { _tag: 'Done' }) : { _tag: 'Rejected' })
   }
   if (server.role._tag === 'Leader') return
-  for (const reply of round.splice(0)) reply({ _tag: 'Refused' })
-  for (const { reply } of entries.values()) reply({ _tag: 'InDoubt' }) // Duty 5: nobody is left waiting.
+  for (const reply of round.splice(0)) reply({ _tag: 'Rejected' })
+  for (const { reply } of entries.values()) reply({ _tag: 'InDoubt' }) // Duty 5: always reply.
   entries.clear()
 }

@@ -1,77 +1,99 @@
 /**
- * A host: the core with a disk, a network and a clock. The duties that comments number are those of
- * docs/Hosting.md. The constants must have the option AsynchronousStorage, and not LeaseRead.
+ * A host for the Raft core, which connects it to a disk, a network, and a clock. Comments such as
+ * "Duty 3" refer to the host's numbered responsibilities in docs/Hosting.md.
+ *
+ * The host requires the AsynchronousStorage option and does not support LeaseRead.
  */
 import { applyChange, emptyDisk, recover, type step, toEntries } from 'raft-conformance'
 import type { Constants, DiskChange, Event, LogChange, Message } from 'raft-conformance'
 import type { Outcome, Policy, Server, ServerId } from 'raft-conformance'
-import { admit, answer, type Clients, propose, type Result } from './Clients.ts'
-import { append, appendNow, type Journal, openJournal, replace } from './Journal.ts'
-import { elapsed, keepTime, startTimers, type Timers } from './Timers.ts'
-import { type Due, openTrace, type Trace } from './Trace.ts'
-import { listen, type Network, sender } from './Wire.ts'
+import {
+  processQueues,
+  completeRequests,
+  type Clients,
+  propose,
+  type RequestResult,
+} from './Clients.ts'
+import { append, appendSync, type Journal, openJournal, replace } from './Journal.ts'
+import { expiredTimeouts, updateTimers, startTimers, type Timers } from './Timers.ts'
+import { type PendingTraceLine, openTrace, type StepTracer } from './Trace.ts'
+import { listen, type TransportConfig, createSender } from './Wire.ts'
 
-export interface Settings extends Network {
+export interface HostSettings extends TransportConfig {
   readonly id: ServerId
   readonly constants: Constants
-  /** The core's; a test may give one with a bug. */
+  /** The core's step function. Fault injection tests substitute a version with a bug. */
   readonly step: typeof step
-  /** Where the journal lies. */
-  readonly folder: string
-  /** The minimum, in milliseconds. */
-  readonly electionTimeout: number
-  /** Milliseconds from one batch to the next, at least: fewer batches, for later answers. */
-  readonly batchInterval: number
-  /** After so many applied entries a snapshot takes their place. */
+  /** The directory that contains the journal. */
+  readonly directory: string
+  /** The minimum election timeout. */
+  readonly electionTimeoutMs: number
+  /** The minimum time between batches. A higher value gives larger batches but higher latency. */
+  readonly batchIntervalMs: number
+  /** The number of applied entries after which the server takes a snapshot. */
   readonly snapshotEvery: number
 }
 
-interface Written {
+interface JournalRecord {
   readonly changes: readonly DiskChange[]
-  readonly due?: Due | undefined
+  /** The trace line for the step that made these changes. See Trace.ts. */
+  readonly due?: PendingTraceLine | undefined
 }
 
-export interface Host extends Settings {
+export interface Host extends HostSettings {
   server: Server
-  /** Who last spoke as the leader of the server's term. */
+  /** The last known leader, to which clients are redirected. It may be from an earlier term. */
   leader?: ServerId
-  readonly journal: Journal<Written>
-  readonly trace: Trace | undefined
+  readonly journal: Journal<JournalRecord>
+  readonly trace: StepTracer | undefined
   readonly timers: Timers
   readonly clients: Clients
   readonly send: (message: Message) => void
-  /** The last message to each peer since the last tick. */
+  /** The last message sent to each peer since the previous tick, used to suppress duplicates. */
   readonly lastSent: Map<ServerId, Message>
 }
 
-const POLICY: Policy = { maxEntries: 16, maxPieces: 2 }
+const POLICY: Policy = { maxEntries: 16, maxChunks: 2 }
 const TICKS_PER_TIMEOUT = 5
 
-/** All of a server that is durable, as changes of an empty disk. */
-const whole = ({ currentTerm, votedFor, snapshot, log }: Server): readonly DiskChange[] => [
+/** Returns the changes that recreate a server's entire persistent state on an empty disk. */
+const fullState = ({ currentTerm, votedFor, snapshot, log }: Server): readonly DiskChange[] => [
   { currentTerm, votedFor, snapshot },
   { log: { keep: snapshot.lastIncludedIndex, append: toEntries(log) } },
 ]
 
-/** Term, vote and snapshot: the server waits for these. With a snapshot the journal begins anew. */
+/**
+ * Writes a step's Persist effects (term, vote, and snapshot) and blocks until they are durable. A
+ * new snapshot replaces the whole journal, which discards the compacted entries.
+ */
 const persist = ({ journal, trace }: Host, before: Server, outcome: Outcome): void => {
-  const changes = outcome.effects.flatMap((one) => (one._tag === 'Persist' ? [one.change] : []))
+  const changes = outcome.effects.flatMap((effect) =>
+    effect._tag === 'Persist' ? [effect.change] : [],
+  )
   if (changes.length === 0) return
-  const due = trace?.due(before, outcome)
-  if (changes.every(({ snapshot }) => snapshot === undefined)) appendNow(journal, { changes, due })
-  else replace(journal, { changes: whole(outcome.server), due })
+  const due = trace?.prepare(before, outcome)
+  if (changes.every(({ snapshot }) => snapshot === undefined)) appendSync(journal, { changes, due })
+  else replace(journal, { changes: fullState(outcome.server), due })
 }
 
-/** Entries: the server goes on meanwhile. A follower then hears the request again, to acknowledge it. */
+/**
+ * Writes log entries without waiting for the sync. Once they are durable, a follower handles the
+ * same AppendEntries request again, so that its response can acknowledge them.
+ */
 const write = (host: Host, log: LogChange, cause: Event): void => {
   append(host.journal, { changes: [{ log }] }, () => {
-    tell(host, { _tag: 'WriteCompleted' }) // Duty 3: once for each Write, in their order.
-    if (cause._tag === 'Receive' && cause.message.type === 'AppendEntriesRequest') tell(host, cause)
+    dispatch(host, { _tag: 'WriteCompleted' }) // Duty 3: once per Write, in order.
+    if (cause._tag === 'Receive' && cause.message.type === 'AppendEntriesRequest')
+      dispatch(host, cause)
   })
 }
 
-/** The core sends all that is not acknowledged yet: whether that is only what is under way. */
-const repeats = (last: Message | undefined, m: Message): boolean =>
+/**
+ * Returns true if message `m` only repeats data that is already in flight in `last`. This happens
+ * because the core resends all unacknowledged entries, or its snapshot, whenever it sends to a
+ * peer.
+ */
+const isRedundant = (last: Message | undefined, m: Message): boolean =>
   last?.type === 'AppendEntriesRequest' && m.type === last.type
     ? m.prevLogIndex > last.prevLogIndex &&
       m.prevLogIndex + m.entries.length === last.prevLogIndex + last.entries.length &&
@@ -79,84 +101,94 @@ const repeats = (last: Message | undefined, m: Message): boolean =>
       m.readRound === last.readRound
     : last?.type === 'InstallSnapshotRequest' && m.type === last.type
 
-/** Any message may be lost, so two kinds are left out: an answer that `write` will better, a repetition. */
+/**
+ * Sends a message unless it is redundant. Skips a duplicate of an in-flight request, and a response
+ * that `write` will supersede after the sync. This is safe because Raft tolerates message loss.
+ */
 const send = (host: Host, message: Message, { effects }: Outcome): void => {
   const { type, dest } = message
   if (type === 'AppendEntriesResponse' && effects.some(({ _tag }) => _tag === 'Write')) return
-  if (repeats(host.lastSent.get(dest), message)) return
+  if (isRedundant(host.lastSent.get(dest), message)) return
   host.lastSent.set(dest, message)
   host.send(message)
 }
 
-/** @returns whether the server took any action */
-const tell = (host: Host, event: Event): boolean => {
+/** Runs one event through the core and performs its effects. Returns false if it was ignored. */
+const dispatch = (host: Host, event: Event): boolean => {
   const before = host.server
   const outcome = host.step(host.constants, before, event, POLICY) // Duty 2: one event at a time.
   if (outcome.labels.length === 0) return false
-  host.server = outcome.server // Duty 2: go on with the new server.
-  persist(host, before, outcome) // Duty 3: on stable storage before anything is sent.
+  host.server = outcome.server // Duty 2: keep the new state.
+  persist(host, before, outcome) // Duty 3: persist state before sending any message.
   host.trace?.write(before, outcome)
   for (const effect of outcome.effects) {
     if (effect._tag === 'Write') write(host, effect.change, event)
     if (effect._tag === 'Send') send(host, effect.message, outcome)
   }
-  keepTime(host.timers, host.constants, outcome)
-  answer(host.clients, outcome)
-  setImmediate(admit, host.clients)
+  updateTimers(host.timers, host.constants, outcome)
+  completeRequests(host.clients, outcome)
+  setImmediate(processQueues, host.clients)
   return true
 }
 
+/** Delivers expired timeouts, and takes a snapshot if enough entries have been applied. */
 const tick = (host: Host): void => {
   host.lastSent.clear()
-  for (const timeout of elapsed(host.timers, host.constants, host.server)) tell(host, timeout)
+  for (const timeout of expiredTimeouts(host.timers, host.constants, host.server))
+    dispatch(host, timeout)
   const applied = host.server.lastApplied - host.server.snapshot.lastIncludedIndex
-  if (applied >= host.snapshotEvery) tell(host, { _tag: 'TakeSnapshot' })
+  if (applied >= host.snapshotEvery) dispatch(host, { _tag: 'TakeSnapshot' })
 }
 
 const receive = (host: Host, message: Message): void => {
-  tell(host, { _tag: 'Receive', message })
-  const leads = message.type === 'AppendEntriesRequest' || message.type === 'InstallSnapshotRequest'
-  if (leads && message.term === host.server.currentTerm) host.leader = message.source
+  dispatch(host, { _tag: 'Receive', message })
+  const isFromLeader =
+    message.type === 'AppendEntriesRequest' || message.type === 'InstallSnapshotRequest'
+  if (isFromLeader && message.term === host.server.currentTerm) host.leader = message.source
 }
 
 /**
- * Starts a server, which runs until the process ends: to crash is the only way to stop.
+ * Starts a server. There is no graceful shutdown: the server runs until its process exits, and
+ * every start is a crash recovery.
  *
- * @throws Error if its address is taken, or its journal cannot be used
+ * @throws Error if the peer port is in use, or the journal is unreadable or corrupt
  */
-export const start = async (settings: Settings): Promise<Host> => {
-  const { id, constants, electionTimeout, batchInterval } = settings
-  // The port comes first: a server that is started twice fails before it touches the journal.
+export const start = async (settings: HostSettings): Promise<Host> => {
+  const { id, constants, electionTimeoutMs, batchIntervalMs } = settings
+  // Bind the port first, so that a second instance fails before it touches the journal.
   await listen(id, settings, (message) => receive(host, message))
-  const journal = openJournal<Written>(settings.folder)
-  const changes = journal.found.flatMap((record) => record.changes)
+  const journal = openJournal<JournalRecord>(settings.directory)
+  const changes = journal.recovered.flatMap((record) => record.changes)
   const disk = changes.reduce(applyChange, emptyDisk(constants))
-  const server = recover(constants, id, disk) // Duty 1: from the disk, and nothing else.
+  const server = recover(constants, id, disk) // Duty 1: recover from the disk alone.
   const host: Host = {
     ...settings,
     server,
     journal,
-    trace: openTrace(constants, server, journal.found.at(-1)?.due),
-    timers: startTimers(electionTimeout), // Duty 1: the election timer begins.
+    trace: openTrace(constants, server, journal.recovered.at(-1)?.due),
+    timers: startTimers(electionTimeoutMs), // Duty 1: start the election timer.
     clients: {
-      ...{ server: () => host.server, tell: (event) => tell(host, event) },
-      ...{ batchInterval, isResting: false },
-      ...{ commands: [], entries: new Map(), batchesUnderWay: 0, round: [], nextRound: [] },
+      ...{ server: () => host.server, dispatch: (event) => dispatch(host, event) },
+      ...{ batchIntervalMs, isThrottled: false },
+      ...{ commands: [], entries: new Map(), batchesInFlight: 0, round: [], nextRound: [] },
     },
-    send: sender(settings),
+    send: createSender(settings),
     lastSent: new Map(),
   }
-  // Each tick comes at a random time, lest servers that start together stand for election together.
-  const between = electionTimeout / TICKS_PER_TIMEOUT
-  setInterval(() => setTimeout(tick, between * Math.random(), host), between) // Duty 4: heartbeats.
+  // Jitter each tick, so that servers that start together do not time out together and split votes.
+  const tickMs = electionTimeoutMs / TICKS_PER_TIMEOUT
+  setInterval(() => setTimeout(tick, tickMs * Math.random(), host), tickMs) // Duty 4: heartbeats.
   return host
 }
 
-/** What a client asks. The command of a ClientRequest is one line. Never rejects. */
-export const ask = ({ clients }: Host, event: Event): Promise<Result> =>
+/**
+ * Submits a client request and resolves to its result. Never rejects. The command in a
+ * ClientRequest must not contain a newline, because newlines separate the commands in a batch.
+ */
+export const submit = ({ clients }: Host, event: Event): Promise<RequestResult> =>
   new Promise((reply) => {
     if (event._tag === 'ClientRequest') clients.commands.push({ command: event.value, reply })
     else if (event._tag === 'Read') clients.nextRound.push(reply)
     else propose(clients, event, reply)
-    setImmediate(admit, clients) // After all requests that have arrived with this one.
+    setImmediate(processQueues, clients) // Deferred, to batch requests that arrive together.
   })

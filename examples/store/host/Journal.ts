@@ -1,7 +1,9 @@
 /**
- * Stable storage: one file of records, each a line with a checksum, so that it counts whole or not at
- * all. Every error of the disk is thrown and ends the process: after a failed write or sync nobody
- * knows what the file holds, and a second sync may succeed without having written anything.
+ * Stable storage: a write-ahead log in a single file. Each record is one line with a CRC-32
+ * checksum, so recovery reads a record either completely or not at all.
+ *
+ * Every I/O error is thrown and must terminate the process. After a failed write or fsync, the
+ * file's contents are unknown, and retrying the fsync can report success without writing the data.
  */
 import fs from 'node:fs'
 import { dirname, join } from 'node:path'
@@ -9,87 +11,90 @@ import { crc32 } from 'node:zlib'
 
 export interface Journal<Item> {
   readonly path: string
-  file: number
-  /** Who waits for the next sync, in the order of their writes. */
-  readonly waiting: (() => void)[]
+  fd: number
+  /** Callbacks waiting for the next sync, in write order. */
+  readonly syncCallbacks: (() => void)[]
   isSyncing: boolean
-  /** What the file held when it was opened. */
-  readonly found: readonly Item[]
-  /** How many bytes of a torn record were cut off then. */
-  readonly torn: number
+  /** The records that were in the file when it was opened. */
+  readonly recovered: readonly Item[]
+  /** The length of the incomplete last record that was discarded on opening, or 0 if none. */
+  readonly tornBytes: number
 }
 
 const checksum = (text: string): string => crc32(text).toString(16).padStart(8, '0')
 
-const lineOf = (record: unknown): string => {
+const encodeRecord = (record: unknown): string => {
   const text = JSON.stringify(record)
   return `${checksum(text)} ${text}\n`
 }
 
-const isWhole = (line: string): boolean => line.startsWith(`${checksum(line.slice(9))} `)
+const hasValidChecksum = (line: string): boolean => line.startsWith(`${checksum(line.slice(9))} `)
 
-/** A file's name is written in its folder, which has to be synced too. */
-const syncName = (path: string): void => {
-  const folder = fs.openSync(dirname(path), 'r')
-  fs.fsyncSync(folder)
-  fs.closeSync(folder)
+/** Syncs the directory that contains `path`, which makes the file's creation or rename durable. */
+const syncParentDirectory = (path: string): void => {
+  const directory = fs.openSync(dirname(path), 'r')
+  fs.fsyncSync(directory)
+  fs.closeSync(directory)
 }
 
 /**
- * Opens the journal in a folder, which is made if it is missing.
+ * Opens the journal in `directory`, creating both if necessary, and reads its records. Discards an
+ * incomplete last line, which comes from a write that never finished.
  *
- * @throws Error if a record is damaged, and not just cut short: it may have been acknowledged
+ * @throws Error if a complete line has a bad checksum. That record may have been acknowledged, so
+ *   discarding it would be unsafe.
  */
-export const openJournal = <Item>(folder: string): Journal<Item> => {
-  if (!fs.existsSync(folder)) fs.mkdirSync(folder)
-  const path = join(folder, 'journal')
-  const file = fs.openSync(path, 'a')
+export const openJournal = <Item>(directory: string): Journal<Item> => {
+  if (!fs.existsSync(directory)) fs.mkdirSync(directory)
+  const path = join(directory, 'journal')
+  const fd = fs.openSync(path, 'a')
   const lines = fs.readFileSync(path, 'utf8').split('\n').slice(0, -1)
-  const damaged = lines.findIndex((line) => !isWhole(line))
-  if (damaged >= 0)
-    throw new Error(`${path}:${damaged + 1}: wrong checksum; replace this server by a new one`)
+  const corrupt = lines.findIndex((line) => !hasValidChecksum(line))
+  if (corrupt >= 0)
+    throw new Error(`${path}:${corrupt + 1}: checksum mismatch; replace this server with a new one`)
   const length = lines.reduce((sum, line) => sum + Buffer.byteLength(line) + 1, 0)
-  const torn = fs.fstatSync(file).size - length
-  fs.ftruncateSync(file, length) // Duty 6: a torn record never was.
-  fs.fdatasyncSync(file) // Duty 6: what a killed process wrote may still be in memory only.
-  syncName(path)
-  syncName(folder)
-  const found = lines.map((line) => JSON.parse(line.slice(9)) as Item)
-  return { path, file, waiting: [], isSyncing: false, found, torn }
+  const tornBytes = fs.fstatSync(fd).size - length
+  fs.ftruncateSync(fd, length) // Duty 6: discard a torn last record.
+  fs.fdatasyncSync(fd) // Duty 6: a killed process may have left unsynced writes.
+  syncParentDirectory(path)
+  syncParentDirectory(directory)
+  const recovered = lines.map((line) => JSON.parse(line.slice(9)) as Item)
+  return { path, fd, syncCallbacks: [], isSyncing: false, recovered, tornBytes }
 }
 
-/** Returns when the record is on stable storage. */
-export const appendNow = <Item>({ file }: Journal<Item>, record: Item): void => {
-  fs.appendFileSync(file, lineOf(record))
-  fs.fdatasyncSync(file)
+/** Appends a record and blocks until it is on stable storage. */
+export const appendSync = <Item>({ fd }: Journal<Item>, record: Item): void => {
+  fs.appendFileSync(fd, encodeRecord(record))
+  fs.fdatasyncSync(fd)
 }
 
-/** One sync serves all writes before it; those that come meanwhile share the next. */
+/** Syncs all earlier writes together (group commit). Later writes share the next sync. */
 const sync = (journal: Journal<unknown>): void => {
-  if (journal.isSyncing || journal.waiting.length === 0) return
-  const served = journal.waiting.splice(0)
+  if (journal.isSyncing || journal.syncCallbacks.length === 0) return
+  const callbacks = journal.syncCallbacks.splice(0)
   journal.isSyncing = true
-  fs.fdatasync(journal.file, (error) => {
+  fs.fdatasync(journal.fd, (error) => {
     if (error !== null) throw error
-    for (const done of served) done() // Duty 3: a write is done when it is synced, not before.
+    for (const done of callbacks) done() // Duty 3: a write completes only after its sync.
     journal.isSyncing = false
     sync(journal)
   })
 }
 
-/** Returns at once, and calls `done` when the record is on stable storage. */
+/** Appends a record without waiting for the sync. Calls `done` once the record is durable. */
 export const append = <Item>(journal: Journal<Item>, record: Item, done: () => void): void => {
-  fs.appendFileSync(journal.file, lineOf(record))
-  journal.waiting.push(done)
+  fs.appendFileSync(journal.fd, encodeRecord(record))
+  journal.syncCallbacks.push(done)
   sync(journal)
 }
 
-/** Puts one record in the place of all. A crash leaves the old file or the new one. */
+/** Atomically replaces all records with `record`. A crash leaves either the old or the new file. */
 export const replace = <Item>(journal: Journal<Item>, record: Item): void => {
-  const { path, file: old } = journal
-  journal.file = fs.openSync(`${path}.new`, 'w')
-  appendNow(journal, record) // Duty 3: a snapshot is synced before the entries go.
+  const { path, fd: old } = journal
+  journal.fd = fs.openSync(`${path}.new`, 'w')
+  appendSync(journal, record) // Duty 3: sync the snapshot before discarding entries.
   fs.renameSync(`${path}.new`, path)
-  syncName(path) // Duty 3: and so is its name.
-  journal.waiting.push(() => fs.closeSync(old)) // A sync of it may be under way.
+  syncParentDirectory(path) // Duty 3: make the rename durable.
+  // A sync of the old file may still be running, so close that file after the next sync.
+  journal.syncCallbacks.push(() => fs.closeSync(old))
 }

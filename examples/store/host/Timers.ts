@@ -1,67 +1,80 @@
-/** The clock: deadlines, which steps move and ticks look at. A wrong clock costs time, never safety. */
+/**
+ * The host's timers. Each timer is a deadline that steps reset and a periodic tick polls. The host
+ * does not use leases, so clock errors can affect availability but not safety.
+ */
 import { quorumContact } from 'raft-conformance'
 import type { Constants, Event, Outcome, Server, ServerId } from 'raft-conformance'
 
-/** All in milliseconds, of a clock that does not follow the time of day. */
+/** Deadlines and times are in milliseconds on the monotonic clock (`performance.now()`). */
 export interface Timers {
   /** The minimum election timeout. */
-  readonly timeout: number
-  election: number
-  leaderContact: number
-  transfer: number
-  /** When each peer last answered this server as its leader. */
-  readonly answers: Map<ServerId, number>
+  readonly timeoutMs: number
+  electionDeadline: number
+  leaderContactDeadline: number
+  transferDeadline: number
+  /** The time of each peer's last response to this server as leader, for CheckQuorum. */
+  readonly lastResponseTimes: Map<ServerId, number>
 }
 
-const nextElection = (timeout: number): number => {
-  const length = timeout * (1 + Math.random()) // Duty 4: between T and 2T, anew each time.
+const nextElectionDeadline = (timeoutMs: number): number => {
+  const length = timeoutMs * (1 + Math.random()) // Duty 4: a new random timeout in [T, 2T).
   return performance.now() + length
 }
 
-export const startTimers = (timeout: number): Timers => ({
-  timeout,
-  election: nextElection(timeout),
-  leaderContact: 0,
-  transfer: 0,
-  answers: new Map(),
+/** Returns new timers, with the election timer already running. */
+export const startTimers = (timeoutMs: number): Timers => ({
+  timeoutMs,
+  electionDeadline: nextElectionDeadline(timeoutMs),
+  leaderContactDeadline: 0,
+  transferDeadline: 0,
+  lastResponseTimes: new Map(),
 })
 
-/** Moves the deadlines after a step. */
-export const keepTime = (timers: Timers, { servers }: Constants, outcome: Outcome): void => {
+/** Updates the deadlines and the peers' response times after a step. */
+export const updateTimers = (timers: Timers, { servers }: Constants, outcome: Outcome): void => {
   const now = performance.now()
   if (outcome.effects.some(({ _tag }) => _tag === 'ResetElectionTimer')) {
-    timers.election = nextElection(timers.timeout) // Duty 4: when the core says so.
-    timers.leaderContact = now + timers.timeout
+    timers.electionDeadline = nextElectionDeadline(timers.timeoutMs) // Duty 4: restart the timer.
+    timers.leaderContactDeadline = now + timers.timeoutMs
   }
   for (const label of outcome.labels)
     switch (label.action) {
       case 'TransferLeadership':
-        timers.transfer = now + 2 * timers.timeout
+        timers.transferDeadline = now + 2 * timers.timeoutMs
         break
       case 'BecomeLeader':
       case 'ChangeConfiguration':
-        for (const id of servers) timers.answers.set(id, now)
+        for (const id of servers) timers.lastResponseTimes.set(id, now)
         break
       case 'HandleAppendEntriesResponse':
       case 'HandleInstallSnapshotResponse':
-        if (label.m.term === outcome.server.currentTerm) timers.answers.set(label.m.source, now)
+        if (label.m.term === outcome.server.currentTerm)
+          timers.lastResponseTimes.set(label.m.source, now)
         break
       default:
     }
 }
 
-/** The timeouts that have elapsed at a tick. The core ignores those that do not concern it. */
-export const elapsed = (timers: Timers, constants: Constants, server: Server): readonly Event[] => {
+/**
+ * Returns an event for each expired deadline, and always a HeartbeatTimeout. Restarts the election
+ * timer if it expired. The core ignores any timeout that does not apply to the server's state.
+ */
+export const expiredTimeouts = (
+  timers: Timers,
+  constants: Constants,
+  server: Server,
+): readonly Event[] => {
   const now = performance.now()
-  const contact = quorumContact(constants, server, timers.answers, now)
-  // Duty 4: these deadlines, too.
+  const contact = quorumContact(constants, server, timers.lastResponseTimes, now)
+  // Duty 4: check every deadline on each tick.
   const deadlines = [
-    ['LeaderContactTimeout', timers.leaderContact],
-    ['ElectionTimeout', timers.election],
-    ['QuorumContactTimeout', contact + 2 * timers.timeout],
-    ['TransferTimeout', timers.transfer],
+    ['LeaderContactTimeout', timers.leaderContactDeadline],
+    ['ElectionTimeout', timers.electionDeadline],
+    ['QuorumContactTimeout', contact + 2 * timers.timeoutMs],
+    ['TransferTimeout', timers.transferDeadline],
     ['HeartbeatTimeout', now],
   ] as const
-  if (timers.election <= now) timers.election = nextElection(timers.timeout)
+  if (timers.electionDeadline <= now)
+    timers.electionDeadline = nextElectionDeadline(timers.timeoutMs)
   return deadlines.filter(([, deadline]) => deadline <= now).map(([_tag]) => ({ _tag }))
 }

@@ -1,7 +1,9 @@
 /**
- * The server's steps for `raft-conformance check`, in the folder that RAFT_TRACE names. A process may
- * be killed between persisting a step and logging it. So the line goes into the journal along with
- * the change, and if the trace lacks it at the next start, it is added then.
+ * Records the server's steps for `raft-conformance check`, in the directory named by RAFT_TRACE.
+ *
+ * A process can be killed after it persists a step but before it logs the step. To close this gap,
+ * the host stores the trace line in the same journal record as the change. On restart, it appends
+ * that line to the trace if the line is missing.
  */
 import { statSync } from 'node:fs'
 import { join } from 'node:path'
@@ -9,23 +11,29 @@ import type { Constants, Outcome, Server } from 'raft-conformance'
 import { headerWith, lineOf, restartLine } from 'raft-conformance/record'
 import { openRecorder } from '../../../integrations/recorders/typescript/raftTrace.ts'
 
-/** A line, and at which byte of the trace it belongs. */
-export interface Due {
+/** A trace line that is about to be written, and its byte offset `at` in the trace file. */
+export interface PendingTraceLine {
   readonly line: object
   readonly at: number
 }
 
-export interface Trace {
-  readonly due: (before: Server, outcome: Outcome) => Due
+export interface StepTracer {
+  /** Returns the line that `write` will log for a step, without logging it. */
+  readonly prepare: (before: Server, outcome: Outcome) => PendingTraceLine
   readonly write: (before: Server, outcome: Outcome) => void
 }
 
 /**
- * @param server as it was recovered
- * @param last what the journal's last record holds for the trace
- * @returns undefined where nothing is to be recorded
+ * Opens the server's trace and logs a Restart. Returns undefined if tracing is disabled.
+ *
+ * @param server the state that was recovered from the journal
+ * @param last the trace line in the journal's last record, which is logged first if it is missing
  */
-export const openTrace = (constants: Constants, server: Server, last?: Due): Trace | undefined => {
+export const openTrace = (
+  constants: Constants,
+  server: Server,
+  last?: PendingTraceLine,
+): StepTracer | undefined => {
   const { on, record, flush } = openRecorder(server.id, constants.servers, headerWith(constants))
   if (!on) return undefined
   const path = join(process.env['RAFT_TRACE'] ?? '', `${server.id}.ndjson`)
@@ -35,7 +43,7 @@ export const openTrace = (constants: Constants, server: Server, last?: Due): Tra
   record(restartLine(constants, server, server))
   flush()
   return {
-    due: (before, outcome) => ({ line: line(before, outcome), at: statSync(path).size }),
+    prepare: (before, outcome) => ({ line: line(before, outcome), at: statSync(path).size }),
     write: (before, outcome) => {
       record(line(before, outcome))
       flush()

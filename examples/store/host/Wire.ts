@@ -1,6 +1,6 @@
 /**
- * The network: a connection to each peer, with a line of JSON for each message. Raft repeats what
- * matters, so a message that cannot be sent now is dropped.
+ * The transport between servers: one outgoing TCP connection per peer, and one line of JSON per
+ * message. A message that cannot be sent immediately is dropped, because Raft retries as needed.
  */
 import { once } from 'node:events'
 import net from 'node:net'
@@ -12,38 +12,46 @@ export interface Address {
   readonly port: number
 }
 
-/** In PEM: who signs certificates, and our own, whose common name is the server's id, with its key. */
+/**
+ * The CA certificate and this server's certificate and private key, in PEM format. The common name
+ * in the server's certificate must be its server ID.
+ */
 export type Credentials = Readonly<Record<'ca' | 'cert' | 'key', string>>
 
-export interface Network {
-  /** Where each server listens for the others. */
+export interface TransportConfig {
+  /** The address on which each server listens for its peers. */
   readonly addresses: ReadonlyMap<ServerId, Address>
   readonly credentials: Credentials | undefined
 }
 
-/** Bytes that may wait for a slow peer. */
-const BACKLOG = 1 << 20
-/** In characters; a snapshot is one message. */
-const LONGEST_MESSAGE = 1 << 28
+/** Messages to a peer are dropped while at least this many bytes are waiting to be sent to it. */
+const MAX_BACKLOG_BYTES = 1 << 20
+/** The maximum length of a message, in characters. A whole snapshot must fit in one message. */
+const MAX_MESSAGE_LENGTH = 1 << 28
 const RECONNECT_MS = 100
-const SILENCE_MS = 10_000
+const IDLE_TIMEOUT_MS = 10_000
 
-/** By its number: a name may stand for anything. */
+/** Returns true for a literal loopback IP address. A host name could resolve to any address. */
 export const isLoopback = (host: string): boolean =>
   host === '::1' || (net.isIPv4(host) && host.startsWith('127.'))
 
 const connect = (id: ServerId, { host, port }: Address, credentials?: Credentials): net.Socket => {
   const checkServerIdentity = (_host: string, { subject }: tls.PeerCertificate) =>
-    subject.CN === id ? undefined : new Error(`the certificate is not that of ${id}`)
+    subject.CN === id
+      ? undefined
+      : new Error(`the peer's certificate does not have the common name ${id}`)
   const socket = credentials
     ? tls.connect({ host, port, ...credentials, checkServerIdentity })
     : net.connect({ host, port })
   const drop = (): void => void socket.destroy()
-  return socket.setNoDelay().setTimeout(SILENCE_MS, drop).on('error', drop).resume()
+  return socket.setNoDelay().setTimeout(IDLE_TIMEOUT_MS, drop).on('error', drop).resume()
 }
 
-/** @returns how to send; it never waits and never fails */
-export const sender = ({ addresses, credentials }: Network): ((message: Message) => void) => {
+/** Returns a function that sends a message on a best-effort basis, without blocking or throwing. */
+export const createSender = ({
+  addresses,
+  credentials,
+}: TransportConfig): ((message: Message) => void) => {
   const sockets = new Map<ServerId, net.Socket>()
   return (message) => {
     const { dest } = message
@@ -53,12 +61,12 @@ export const sender = ({ addresses, credentials }: Network): ((message: Message)
       sockets.set(dest, connect(dest, address, credentials).on('close', forget))
     }
     const socket = sockets.get(dest)
-    if (socket?.writable === true && socket.writableLength < BACKLOG)
+    if (socket?.writable === true && socket.writableLength < MAX_BACKLOG_BYTES)
       socket.write(`${JSON.stringify(message)}\n`)
   }
 }
 
-const parsed = (line: string): Message | null => {
+const parseMessage = (line: string): Message | null => {
   try {
     return JSON.parse(line) as Message | null
   } catch {
@@ -66,22 +74,28 @@ const parsed = (line: string): Message | null => {
   }
 }
 
-/** Not by `node:readline`, which has no limit, and in some versions ends a line at U+2028 within a value. */
-const onLines = (socket: net.Socket, take: (line: string) => void): void => {
-  let begun = ''
-  socket.setEncoding('utf8').on('data', (piece: string) => {
-    const [first = '', ...others] = piece.split('\n')
-    const lines = [begun + first, ...others]
-    begun = lines.pop() ?? ''
-    if (begun.length > LONGEST_MESSAGE) socket.destroy()
-    lines.forEach(take)
+/**
+ * Calls `onLine` for each line received. Avoids `node:readline`, which has no length limit and, in
+ * some versions, also splits lines at a U+2028 inside a JSON string.
+ */
+const onLines = (socket: net.Socket, onLine: (line: string) => void): void => {
+  let partial = ''
+  socket.setEncoding('utf8').on('data', (chunk: string) => {
+    const [first = '', ...others] = chunk.split('\n')
+    const lines = [partial + first, ...others]
+    partial = lines.pop() ?? ''
+    if (partial.length > MAX_MESSAGE_LENGTH) socket.destroy()
+    lines.forEach(onLine)
   })
 }
 
-/** Resolves when server `id` listens. With TLS a peer speaks only in the name on its certificate. */
+/**
+ * Listens for messages to server `id`, and resolves once the port is open. With TLS, a connection
+ * is closed if a message's source differs from the common name in the peer's certificate.
+ */
 export const listen = async (
   id: ServerId,
-  { addresses, credentials }: Network,
+  { addresses, credentials }: TransportConfig,
   receive: (message: Message) => void,
 ): Promise<void> => {
   const accept = (socket: net.Socket): void => {
@@ -91,8 +105,8 @@ export const listen = async (
         !(socket instanceof tls.TLSSocket) || socket.getPeerCertificate().subject.CN === name,
     )
     if (names.length === 0) drop()
-    onLines(socket.setTimeout(SILENCE_MS, drop).on('error', drop), (line) => {
-      const message = socket.destroyed ? null : parsed(line)
+    onLines(socket.setTimeout(IDLE_TIMEOUT_MS, drop).on('error', drop), (line) => {
+      const message = socket.destroyed ? null : parseMessage(line)
       if (message !== null && names.includes(message.source)) receive(message)
       else drop()
     })

@@ -1,28 +1,34 @@
-/** Five members of etcd as it comes, asked by gRPC as its own clients do: its JSON gateway would slow it. */
+/**
+ * Runs a five-member etcd cluster with default settings, as a baseline for the benchmark. Writes
+ * use gRPC, as etcd's own clients do, because the JSON gateway would add overhead.
+ */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { type ClientHttp2Session, connect } from 'node:http2'
 import { join } from 'node:path'
-import { askAt, until } from '../cluster/Client.ts'
-import { FIVE, freePorts, LOOPBACK, placesOf } from '../cluster/Cluster.ts'
+import { sendToPort, waitFor } from '../cluster/Client.ts'
+import { FIVE_SERVERS, reservePorts, LOOPBACK, assignAddresses } from '../cluster/Cluster.ts'
 import { run } from '../../../scripts/running/Process.ts'
-import type { System } from './Load.ts'
+import type { BenchmarkTarget } from './Load.ts'
 
 const urlOf = (port: number): string => `http://${LOOPBACK}:${port}`
 
-/** @throws Error where there is no etcd */
+/** Returns the version of the installed etcd. Throws if etcd cannot be run. */
 export const etcdVersion = async (): Promise<string> => {
-  const said = await run('etcd', ['--version']).catch(() => undefined)
-  const version = /Version: (\S+)/.exec(said?.stdout ?? '')?.[1]
+  const result = await run('etcd', ['--version']).catch(() => undefined)
+  const version = /Version: (\S+)/.exec(result?.stdout ?? '')?.[1]
   if (version === undefined)
-    throw new Error('there is no etcd; Debian: apt-get install etcd-server')
+    throw new Error('etcd was not found; on Debian, install it with apt-get install etcd-server')
   return version
 }
 
-/** A PutRequest has the key as field 1 and the value as field 2; here each is below 128 bytes of ASCII. */
+/**
+ * Sends a gRPC PutRequest and resolves to true on success. The protobuf is encoded by hand (field 1
+ * is the key, field 2 the value), which works only for ASCII messages shorter than 128 bytes.
+ */
 const put = (session: ClientHttp2Session, key: string, value: string): Promise<boolean> =>
   new Promise((done) => {
-    const sized = (text: string): string => String.fromCharCode(text.length) + text
+    const lengthPrefixed = (text: string): string => String.fromCharCode(text.length) + text
     session
       .request({
         ':method': 'POST',
@@ -34,26 +40,30 @@ const put = (session: ClientHttp2Session, key: string, value: string): Promise<b
       .on('error', () => done(false))
       .on('close', () => done(false))
       .resume()
-      .end(`\0\0\0\0${sized(`\x0a${sized(key)}\x12${sized(value)}`)}`, 'latin1')
+      .end(
+        `\0\0\0\0${lengthPrefixed(`\x0a${lengthPrefixed(key)}\x12${lengthPrefixed(value)}`)}`,
+        'latin1',
+      )
   })
 
-export const startEtcd = async (folder: string): Promise<System> => {
-  const places = Object.entries(placesOf(FIVE, await freePorts()))
-  const members = places.map(([id, { port, clientPort }]) => {
+/** Starts etcd with its data in `directory`. Resolves once the cluster has a leader. */
+export const startEtcd = async (directory: string): Promise<BenchmarkTarget> => {
+  const addresses = Object.entries(assignAddresses(FIVE_SERVERS, await reservePorts()))
+  const members = addresses.map(([id, { port, clientPort }]) => {
     const args = [
-      ...['--name', id, '--data-dir', join(folder, id)],
+      ...['--name', id, '--data-dir', join(directory, id)],
       ...['--listen-peer-urls', urlOf(port), '--initial-advertise-peer-urls', urlOf(port)],
       ...['--listen-client-urls', urlOf(clientPort), '--advertise-client-urls', urlOf(clientPort)],
-      ...['--initial-cluster', places.map(([name, at]) => `${name}=${urlOf(at.port)}`).join()],
+      ...['--initial-cluster', addresses.map(([name, at]) => `${name}=${urlOf(at.port)}`).join()],
     ]
     const child = spawn('etcd', args, { stdio: 'ignore' })
     return { clientPort, child, pid: child.pid ?? 0, ended: once(child, 'close') }
   })
   const kill = (): void => members.forEach(({ child }) => child.kill('SIGKILL'))
   process.on('exit', kill)
-  const leader = await until('a leader of etcd', async () => {
+  const leader = await waitFor('an etcd leader', async () => {
     const metrics = await Promise.all(
-      members.map(({ clientPort }) => askAt(clientPort, ['GET', '/metrics'])),
+      members.map(({ clientPort }) => sendToPort(clientPort, ['GET', '/metrics'])),
     )
     return members[metrics.findIndex(({ body }) => body.includes('etcd_server_is_leader 1'))]
   })
@@ -61,7 +71,7 @@ export const startEtcd = async (folder: string): Promise<System> => {
   return {
     put: (key, value) => put(session, key, value),
     leader: leader.pid,
-    followers: members.filter((one) => one !== leader).map(({ pid }) => pid),
+    followers: members.filter((member) => member !== leader).map(({ pid }) => pid),
     stop: async () => {
       session.destroy()
       kill()

@@ -1,12 +1,11 @@
-/** Writes of 100 bytes to 1,000 keys, and how long they take. */
+/** A load generator that writes 100-byte values to 1,000 keys and measures latency and CPU time. */
 import { readFileSync } from 'node:fs'
 import { setTimeout } from 'node:timers/promises'
 
-/** A cluster that runs. */
-export interface System {
-  /** Resolves to whether the leader acknowledged it. */
+/** A running cluster to benchmark. */
+export interface BenchmarkTarget {
+  /** Writes a value. Resolves to true if the leader acknowledged the write. */
   readonly put: (key: string, value: string) => Promise<boolean>
-  /** Processes. */
   readonly leader: number
   readonly followers: readonly number[]
   readonly stop: () => Promise<void>
@@ -15,8 +14,10 @@ export interface System {
 const KEYS = 1000
 const VALUE_BYTES = 100
 
-/** Microseconds of processor time so far, as Linux tells them: in hundredths of a second. */
-const timeOf = (pids: readonly number[]): number =>
+/**
+ * Returns the total CPU time of the processes, in microseconds. /proc reports it in 10 ms ticks.
+ */
+const cpuMicros = (pids: readonly number[]): number =>
   pids
     .flatMap((pid) =>
       readFileSync(`/proc/${pid}/stat`, 'utf8').replace(/.*\) /, '').split(' ').slice(11, 13),
@@ -24,40 +25,46 @@ const timeOf = (pids: readonly number[]): number =>
     .reduce((sum, ticks) => sum + 10_000 * Number(ticks), 0)
 
 /**
- * Each client waits for its answer before it writes again.
+ * Runs closed-loop clients, each of which waits for a response before its next write.
  *
- * @param rate writes a second of all together, at most, evenly spaced
- * @returns latencies in milliseconds; `costs` in microseconds of processor time for each write, of
- *   the leader, all followers, and the clients
+ * @param rate the maximum number of writes per second across all clients, evenly spaced
+ * @returns write counts, throughput, and latencies. `cpuMicrosPerWrite` has three elements: the
+ *   leader, all followers together, and the clients.
+ * @throws Error if no write succeeds
  */
-export const load = async (system: System, clients: number, seconds: number, rate = Infinity) => {
-  const times = () => [[system.leader], system.followers, [process.pid]].map(timeOf)
-  const [before, began] = [times(), performance.now()]
+export const runLoad = async (
+  system: BenchmarkTarget,
+  clients: number,
+  seconds: number,
+  rate = Infinity,
+) => {
+  const times = () => [[system.leader], system.followers, [process.pid]].map(cpuMicros)
+  const [before, startMs] = [times(), performance.now()]
   const latencies: number[] = []
-  let asked = 0
+  let attempted = 0
   const client = async (): Promise<void> => {
-    while (performance.now() - began < 1000 * seconds) {
-      const n = asked++
-      const early = began + (1000 * n) / rate - performance.now()
-      if (early > 0) await setTimeout(early)
+    while (performance.now() - startMs < 1000 * seconds) {
+      const n = attempted++
+      const waitMs = startMs + (1000 * n) / rate - performance.now()
+      if (waitMs > 0) await setTimeout(waitMs)
       const sent = performance.now()
       if (await system.put(`key${n % KEYS}`, String(n).padEnd(VALUE_BYTES, '.')))
         latencies.push(performance.now() - sent)
     }
   }
   await Promise.all(Array.from({ length: clients }, client))
-  const done = latencies.length
-  if (done === 0) throw new Error(`none of ${asked} writes was acknowledged`)
-  const perSecond = (1000 * done) / (performance.now() - began)
-  const costs = times().map((time, k) => (time - (before[k] ?? 0)) / done)
+  const acknowledged = latencies.length
+  if (acknowledged === 0) throw new Error(`no write was acknowledged (${attempted} attempted)`)
+  const perSecond = (1000 * acknowledged) / (performance.now() - startMs)
+  const cpuMicrosPerWrite = times().map((time, k) => (time - (before[k] ?? 0)) / acknowledged)
   latencies.sort((a, b) => a - b)
-  const quantile = (share: number): number => latencies[Math.floor(share * done)] ?? 0
+  const quantile = (share: number): number => latencies[Math.floor(share * acknowledged)] ?? 0
   return {
-    done,
-    failed: asked - done,
+    acknowledged,
+    failed: attempted - acknowledged,
     perSecond,
-    costs,
-    median: quantile(0.5),
-    slow: quantile(0.99),
+    cpuMicrosPerWrite,
+    medianMs: quantile(0.5),
+    p99Ms: quantile(0.99),
   }
 }

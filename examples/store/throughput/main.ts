@@ -1,48 +1,62 @@
 /**
- * `npm run verify -- throughput [--seconds N]`: the store beside etcd, as a table for docs/Hosting.md. With
- * `--follow`: at which rates `check --follow` keeps up with the store. Both need Linux.
+ * `npm run verify -- throughput [--seconds N] [--follow]`
+ *
+ * Benchmarks the store against etcd and prints a table for docs/Hosting.md. With `--follow`,
+ * measures the write rates that `check --follow` can keep up with instead. Requires Linux.
  */
 import { once } from 'node:events'
 import { mkdirSync, rmSync } from 'node:fs'
 import { availableParallelism, loadavg } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
-import { appendNow, openJournal } from '../host/Journal.ts'
+import { appendSync, openJournal } from '../host/Journal.ts'
 import { count, duration } from '../../../src/report/Figures.ts'
-import { askAt, leaderOf, until } from '../cluster/Client.ts'
-import { clusterOf, FIVE, freePorts, placesOf, type Plan } from '../cluster/Cluster.ts'
-import { followTraces } from '../cluster/Follower.ts'
+import { sendToPort, findLeader, waitFor } from '../cluster/Client.ts'
 import {
-  exitAtSignals,
-  say,
-  sayHead,
-  sayRow,
-  unusable,
-  wholeNumber,
+  createStoreCluster,
+  FIVE_SERVERS,
+  reservePorts,
+  assignAddresses,
+  type StoreClusterOptions,
+} from '../cluster/Cluster.ts'
+import { startLiveChecker } from '../cluster/Follower.ts'
+import {
+  exitOnSignals,
+  printLine,
+  printTableHeader,
+  printTableRow,
+  reportError,
+  parseIntegerOption,
 } from '../../../scripts/running/CommandLine.ts'
 import { etcdVersion, startEtcd } from './Etcd.ts'
-import { load, type System } from './Load.ts'
-import { sharesIn } from './Profile.ts'
+import { runLoad, type BenchmarkTarget } from './Load.ts'
+import { summarizeProfile } from './Profile.ts'
 
-/** Not the folder for temporary files, which may be in memory. */
-const FOLDER = join('build', 'throughput')
-const MANY = 256
+/** The data directory. The system's temporary directory is avoided because it may be in memory. */
+const DIRECTORY = join('build', 'throughput')
+const MAX_CLIENTS = 256
 
-const startStore = async (name: string, plan: Partial<Plan> = {}) => {
-  const servers = placesOf(FIVE, await freePorts())
-  const cluster = clusterOf({ folder: join(FOLDER, name), servers, isRecorded: false, ...plan })
+const startStore = async (name: string, overrides: Partial<StoreClusterOptions> = {}) => {
+  const servers = assignAddresses(FIVE_SERVERS, await reservePorts())
+  const cluster = createStoreCluster({
+    directory: join(DIRECTORY, name),
+    servers,
+    recordTraces: false,
+    ...overrides,
+  })
   await cluster.start()
-  const { id } = await until('a leader', () => leaderOf(cluster))
+  const { id } = await waitFor('a leader', () => findLeader(cluster))
   const pidOf = (server: string): number => cluster.running.get(server)?.pid ?? 0
   const port = cluster.ports.get(id) ?? 0
-  // The clients connect beforehand: a busy Node accepts one connection in each turn of its loop.
-  await Promise.all(Array.from({ length: MANY }, () => askAt(port, ['GET', '/status'])))
-  const system: System = {
-    put: async (key, value) => (await askAt(port, ['PUT', `/keys/${key}`, value])).status === 200,
+  // Connect in advance, because a busy Node.js server accepts one connection per event loop turn.
+  await Promise.all(Array.from({ length: MAX_CLIENTS }, () => sendToPort(port, ['GET', '/status'])))
+  const system: BenchmarkTarget = {
+    put: async (key, value) =>
+      (await sendToPort(port, ['PUT', `/keys/${key}`, value])).status === 200,
     leader: pidOf(id),
-    followers: FIVE.filter((other) => other !== id).map(pidOf),
+    followers: FIVE_SERVERS.filter((other) => other !== id).map(pidOf),
     stop: async () => {
-      // Not killed, so that a profile is written.
+      // Let the servers exit normally, because a killed process does not write its CPU profile.
       const children = [...cluster.running.values()]
       for (const child of children) child.disconnect()
       await Promise.all(children.map((child) => once(child, 'exit')))
@@ -51,56 +65,60 @@ const startStore = async (name: string, plan: Partial<Plan> = {}) => {
   return { ...system, id, traces: cluster.traces }
 }
 
-const measure = async (name: string, system: System, seconds: number): Promise<void> => {
-  for (const clients of [1, 16, MANY]) {
-    await load(system, clients, seconds / 2) // To warm up, and to connect.
-    const { perSecond, median, slow, failed, costs } = await load(system, clients, seconds)
-    const latencies = [median, slow].map((ms) => `${ms.toFixed(1)} ms`)
-    sayRow(
+const measure = async (name: string, system: BenchmarkTarget, seconds: number): Promise<void> => {
+  for (const clients of [1, 16, MAX_CLIENTS]) {
+    await runLoad(system, clients, seconds / 2) // Warm up and open the connections.
+    const { perSecond, medianMs, p99Ms, failed, cpuMicrosPerWrite } = await runLoad(
+      system,
+      clients,
+      seconds,
+    )
+    const latencies = [medianMs, p99Ms].map((ms) => `${ms.toFixed(1)} ms`)
+    printTableRow(
       name,
       count(clients),
       count(perSecond),
       ...latencies,
       count(failed),
-      costs.map(count).join(' + '),
+      cpuMicrosPerWrite.map(count).join(' + '),
     )
   }
   await system.stop()
 }
 
-const syncTime = (writes = 200): string => {
-  const journal = openJournal(FOLDER)
-  const began = performance.now()
-  for (let n = 0; n < writes; n++) appendNow(journal, n)
-  return ((performance.now() - began) / writes).toFixed(2)
+const measureSyncMs = (writes = 200): string => {
+  const journal = openJournal(DIRECTORY)
+  const startMs = performance.now()
+  for (let n = 0; n < writes; n++) appendSync(journal, n)
+  return ((performance.now() - startMs) / writes).toFixed(2)
 }
 
-const besideEtcd = async (seconds: number): Promise<void> => {
+const compareWithEtcd = async (seconds: number): Promise<void> => {
   const etcd = `etcd ${await etcdVersion()}`
-  sayHead(
+  printTableHeader(
     'system',
     'clients',
     'writes/s',
     'median',
-    '99 %',
+    'p99',
     'failed',
-    'µs of processor a write: leader + followers + clients',
+    'CPU µs per write: leader + followers + clients',
   )
-  await measure(etcd, await startEtcd(join(FOLDER, 'etcd')), seconds)
+  await measure(etcd, await startEtcd(join(DIRECTORY, 'etcd')), seconds)
   await measure('this store', await startStore('store'), seconds)
   const profiled = await startStore('profiled', {
-    nodeOptions: (id) => ['--cpu-prof', `--cpu-prof-dir=${FOLDER}`, `--cpu-prof-name=${id}`],
+    nodeOptions: (id) => ['--cpu-prof', `--cpu-prof-dir=${DIRECTORY}`, `--cpu-prof-name=${id}`],
   })
-  await load(profiled, MANY, seconds)
+  await runLoad(profiled, MAX_CLIENTS, seconds)
   await profiled.stop()
-  say(
-    `\nOne append with \`fdatasync\` takes ${syncTime()} ms. With ${MANY} clients our leader's time goes into:`,
+  printLine(
+    `\nOne append with \`fdatasync\` takes ${measureSyncMs()} ms. CPU profile of the store's leader with ${MAX_CLIENTS} clients:`,
   )
-  say(`${sharesIn(join(FOLDER, profiled.id))}.`)
+  printLine(`${summarizeProfile(join(DIRECTORY, profiled.id))}.`)
 }
 
-/** Milliseconds between batches, and writes a second. */
-const PACES = [
+/** The settings to measure: [batch interval in milliseconds, target writes per second]. */
+const FOLLOW_SETTINGS = [
   [0, 100],
   [0, 1000],
   [20, 1000],
@@ -108,57 +126,61 @@ const PACES = [
   [50, 2000],
 ] as const
 
-const whileChecked = async (seconds: number): Promise<void> => {
-  sayHead(
+const measureLiveChecking = async (seconds: number): Promise<void> => {
+  printTableHeader(
     'batchInterval',
-    'writes/s asked for',
-    'done',
+    'target writes/s',
+    'actual writes/s',
     'median',
-    'lines a write',
-    'verdict after the last write',
+    'trace lines per write',
+    'verdict delay after the last write',
   )
-  for (const [batchInterval, rate] of PACES) {
+  for (const [batchInterval, rate] of FOLLOW_SETTINGS) {
     const store = await startStore(`${batchInterval}-${rate}`, {
-      isRecorded: true,
+      recordTraces: true,
       config: () => ({ batchInterval }),
     })
-    const follower = await followTraces(store.traces)
-    const { done, perSecond, median } = await load(store, MANY, seconds, rate)
+    const checker = await startLiveChecker(store.traces)
+    const { acknowledged, perSecond, medianMs } = await runLoad(store, MAX_CLIENTS, seconds, rate)
     const ended = performance.now()
     await store.stop()
-    const { holds, says } = await follower.finish()
-    if (!holds) throw new Error(says)
-    const lines = Number(/([\d,]+) events/.exec(says)?.[1]?.replaceAll(',', ''))
-    sayRow(
+    const { passed, summary } = await checker.finish()
+    if (!passed) throw new Error(summary)
+    const lines = Number(/([\d,]+) events/.exec(summary)?.[1]?.replaceAll(',', ''))
+    printTableRow(
       duration(batchInterval),
       count(rate),
       count(perSecond),
-      duration(median),
-      (lines / done).toFixed(1),
+      duration(medianMs),
+      (lines / acknowledged).toFixed(1),
       duration(performance.now() - ended),
     )
   }
 }
 
-/** @returns the exit code */
+/** Runs the benchmark and returns exit code 0. Exits with code 2 on any error. */
 export const main = async (args: string[]): Promise<number> => {
-  exitAtSignals()
+  exitOnSignals()
   try {
     const { values } = parseArgs({
       args,
       options: { seconds: { type: 'string' }, follow: { type: 'boolean' } },
     })
-    const seconds = wholeNumber('seconds', values.seconds ?? (values.follow ? '20' : '10'), 1)
-    rmSync(FOLDER, { recursive: true, force: true })
-    mkdirSync(FOLDER)
-    const busy = loadavg()[0]?.toFixed(1) ?? ''
-    say(
-      `Node ${process.versions.node}, ${availableParallelism()} cores, load average ${busy} at the start, ${seconds} s a row.\n`,
+    const seconds = parseIntegerOption(
+      'seconds',
+      values.seconds ?? (values.follow ? '20' : '10'),
+      1,
     )
-    await (values.follow ? whileChecked : besideEtcd)(seconds)
-    rmSync(FOLDER, { recursive: true })
+    rmSync(DIRECTORY, { recursive: true, force: true })
+    mkdirSync(DIRECTORY)
+    const loadAverage = loadavg()[0]?.toFixed(1) ?? ''
+    printLine(
+      `Node ${process.versions.node}, ${availableParallelism()} cores, load average ${loadAverage} at the start, ${seconds} s per row.\n`,
+    )
+    await (values.follow ? measureLiveChecking : compareWithEtcd)(seconds)
+    rmSync(DIRECTORY, { recursive: true })
     return 0
   } catch (error) {
-    return process.exit(unusable(error))
+    return process.exit(reportError(error))
   }
 }

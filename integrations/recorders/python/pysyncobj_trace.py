@@ -1,8 +1,12 @@
-"""Records the servers of pysyncobj for `raft-conformance check`: docs/RecorderPySyncObj.md.
+"""Records PySyncObj servers for `raft-conformance check`.
 
-The log of pysyncobj begins with an entry of term 0 at index 1, the same on every server, committed and applied from the
-start. The paper's log begins empty. So that entry is taken for what comes before the first, at index 0, and every other
-index is one less here.
+Call `record()` before creating the first SyncObj. See docs/RecorderPySyncObj.md.
+
+A PySyncObj log starts with a dummy entry at index 1 with term 0, which every server treats as
+committed and applied. In the Raft paper, the log starts out empty. This module therefore maps
+the dummy entry to index 0 and subtracts 1 from every other index.
+
+Names that start with `raw` hold values in PySyncObj's own format.
 """
 
 import json
@@ -20,58 +24,61 @@ import raft_trace
 ROLES = ("Follower", "Candidate", "Leader")
 NO_OP, MEMBERSHIP = 1, 2
 
-# The voters behind each entry that changes them, and behind each snapshot, by index and term. Such
-# an entry itself tells only who joins or leaves.
-voters_behind = {}
+# Maps the (index, term) of a membership change or snapshot to the resulting voters. The entry
+# itself names only the server that joins or leaves.
+voters_after = {}
 
-# The messages that the paper knows; the others pass on commands of clients.
-KNOWN = ("request_vote", "response_vote", "append_entries", "next_node_idx", "timeout_now")
+# The message types that have an equivalent in Raft. The others forward client commands.
+RAFT_MESSAGE_TYPES = ("request_vote", "response_vote", "append_entries", "next_node_idx", "timeout_now")
 
-# Up to 0.3.11 the answer to a request with entries names the last of them, the answer to one
-# without names the index after it, and the leader takes both for the latter: its matchIndex stays
-# one behind. What is sent is told as it is meant, and that matchIndex is left out.
-ANSWERS_WITH_LAST = tuple(int(part) for part in VERSION.split(".")) < (0, 3, 12)
+# Through version 0.3.11, next_node_idx is the index of the last entry if the request had entries,
+# and the following index if it had none. The leader always assumes the second meaning, so its
+# matchIndex lags by one. For those versions, the trace records the index that the follower meant
+# and omits the leader's matchIndex.
+RESPONDS_WITH_LAST_INDEX = tuple(int(part) for part in VERSION.split(".")) < (0, 3, 12)
 
 
 def private(server, name):
-    """A private attribute of a SyncObj."""
+    """Returns a private (name-mangled) attribute of a SyncObj."""
     return getattr(server, "_SyncObj__" + name)
 
 
-def index_of(theirs):
-    return max(theirs - 1, 0)
+def index_of(raw_index):
+    """Converts a PySyncObj log index to a trace index."""
+    return max(raw_index - 1, 0)
 
 
 @lru_cache(10_000)
-def text_of(command):
-    """A command as text that is the same on every server."""
+def command_string(command):
+    """Returns a string that identifies a command and is identical on every server."""
     try:
         return json.dumps(pickle.loads(command[1:]))
     except TypeError:
         return command.hex()
 
 
-def entry_of(theirs):
-    command, index, term = theirs
+def entry_of(raw):
+    """Converts a PySyncObj log entry to the trace format."""
+    command, index, term = raw
     if command[0] == MEMBERSHIP:
-        known = voters_behind.get((index, term))
-        return {"term": term} | ({"configuration": {"voters": known}} if known else {})
-    return {"term": term, "value": None if command[0] == NO_OP else text_of(command)}
+        voters = voters_after.get((index, term))
+        return {"term": term} | ({"configuration": {"voters": voters}} if voters else {})
+    return {"term": term, "value": None if command[0] == NO_OP else command_string(command)}
 
 
 def voters_of(server):
-    """By which servers a server goes, itself included, whatever its log says of it."""
+    """Returns the sorted IDs in a server's configuration, always including the server itself."""
     return sorted(node.id for node in (server.otherNodes | {server.selfNode}))
 
 
 def snapshot_of(server):
-    """What comes before the log: its first entry is always one that is known to be committed."""
+    """Returns the snapshot's last index and term, which are those of the log's first entry."""
     index, term = private(server, "raftLog")[0][1:]
     return {"lastIncludedIndex": index_of(index), "lastIncludedTerm": term}
 
 
 def state_of(server):
-    """The variables of a server but its log."""
+    """Returns a server's state in the trace format, excluding its log."""
     role = ROLES[private(server, "raftState")]
     snapshot = snapshot_of(server)
     state = {
@@ -84,248 +91,268 @@ def state_of(server):
     if snapshot["lastIncludedIndex"] > 0 or server.conf.fullDumpFile:
         state["snapshot"] = snapshot
     if role == "Leader":
-        state["nextIndex"] = of_peers(server, private(server, "raftNextIndex"))
-        if not ANSWERS_WITH_LAST:
-            state["matchIndex"] = of_peers(server, private(server, "raftMatchIndex"))
+        state["nextIndex"] = peer_indexes(server, private(server, "raftNextIndex"))
+        if not RESPONDS_WITH_LAST_INDEX:
+            state["matchIndex"] = peer_indexes(server, private(server, "raftMatchIndex"))
     return state
 
 
-def of_peers(server, theirs):
-    """Of what a leader knows of others, that of the servers: nodes that only read are none."""
+def peer_indexes(server, raw):
+    """Converts nextIndex or matchIndex to the trace format, omitting read-only nodes."""
     peers = server.otherNodes
-    return {node.id: index_of(known) for node, known in theirs.items() if node in peers}
+    return {node.id: index_of(index) for node, index in raw.items() if node in peers}
 
 
-def is_piece(theirs):
-    """Whether a message is a piece of a snapshot, and another one follows."""
-    return "serialized" in theirs and not theirs["serialized"][2]
+def is_partial_chunk(raw):
+    """Returns True if a message is a snapshot chunk other than the final chunk."""
+    return "serialized" in raw and not raw["serialized"][2]
 
 
-def snapshot_messages(theirs, ends, server):
-    """A piece of a snapshot. Each but the last tells the receiver no more than that there is a
-    leader, as a heartbeat does from the end of the log. The last brings the entry behind the
-    snapshot, too."""
+def snapshot_messages(raw, envelope, server):
+    """Converts a snapshot chunk to a list of trace messages.
+
+    A partial chunk only tells the follower that there is a leader, so it becomes a heartbeat
+    from the end of the leader's log. The final chunk becomes an InstallSnapshot request,
+    followed by an AppendEntries request with the first entry after the snapshot.
+    """
     log = private(server, "raftLog")
-    is_last = not is_piece(theirs)
+    is_last = not is_partial_chunk(raw)
     before = log[0] if is_last else log[-1]
     request = {
         "type": "AppendEntriesRequest",
-        **ends,
+        **envelope,
         "prevLogIndex": index_of(before[1]),
         "prevLogTerm": before[2],
         "entries": [entry_of(log[1])] if is_last else [],
-        "leaderCommit": index_of(theirs["commit_index"]),
+        "leaderCommit": index_of(raw["commit_index"]),
     }
     if not is_last:
         return [request]
-    whole = {"type": "InstallSnapshotRequest", **ends, **snapshot_of(server)}
-    return [{**whole, "offset": 0, "done": True}, request]
+    install = {"type": "InstallSnapshotRequest", **envelope, **snapshot_of(server)}
+    return [{**install, "offset": 0, "done": True}, request]
 
 
-def messages_of(theirs, source, dest, server, request):
-    """What a message says: none where the paper knows no such message, or two.
+def messages_of(raw, source, dest, server, request):
+    """Converts a PySyncObj message to a list of zero, one, or two trace messages.
 
-    server: the sender
-    request: what the message answers, if it answers anything
+    The list is empty if Raft has no equivalent message. `server` is the SyncObj that is sending
+    or receiving the message. If it is sending a response, `request` is the corresponding
+    request.
     """
-    is_for_piece = theirs["type"] == "next_node_idx" and not theirs["success"] and not theirs["reset"]
-    if theirs["type"] not in KNOWN or theirs.get("transmission") in ("start", "process") or is_for_piece:
+    acknowledges_chunk = raw["type"] == "next_node_idx" and not raw["success"] and not raw["reset"]
+    if raw["type"] not in RAFT_MESSAGE_TYPES or raw.get("transmission") in ("start", "process") or acknowledges_chunk:
         return []
-    term = private(server, "raftCurrentTerm")  # an answer to append_entries does not carry it
-    ends = {"source": source, "dest": dest, "term": theirs.get("term", term)}
-    if "serialized" in theirs:
-        return snapshot_messages(theirs, ends, server)
-    return [message_of(theirs, ends, server, request)]
+    term = private(server, "raftCurrentTerm")  # append_entries responses have no term
+    envelope = {"source": source, "dest": dest, "term": raw.get("term", term)}
+    if "serialized" in raw:
+        return snapshot_messages(raw, envelope, server)
+    return [message_of(raw, envelope, server, request)]
 
 
-def entries_in(theirs, server):
-    """An entry that is too long for one message comes in pieces; the server has it in its log."""
+def entries_in(raw, server):
+    """Returns the entries of an append_entries request.
+
+    An entry that is too large for one message is sent in fragments, so it is read from the
+    server's log instead.
+    """
     log = private(server, "raftLog")
-    behind = (theirs["prevLogIdx"] or 0) + 1 - log[0][1]
-    return theirs["entries"] if "entries" in theirs else log[behind : behind + 1]
+    offset = (raw["prevLogIdx"] or 0) + 1 - log[0][1]
+    return raw["entries"] if "entries" in raw else log[offset : offset + 1]
 
 
-def message_of(theirs, ends, server, request):
-    kind = theirs["type"]
+def message_of(raw, envelope, server, request):
+    kind = raw["type"]
     if kind == "request_vote":
         return {
             "type": "RequestVoteRequest",
-            **ends,
-            "lastLogIndex": index_of(theirs["last_log_index"]),
-            "lastLogTerm": theirs["last_log_term"],
+            **envelope,
+            "lastLogIndex": index_of(raw["last_log_index"]),
+            "lastLogTerm": raw["last_log_term"],
         }
     if kind == "timeout_now":
-        return {"type": "TimeoutNowRequest", **ends}
+        return {"type": "TimeoutNowRequest", **envelope}
     if kind == "response_vote":
-        return {"type": "RequestVoteResponse", **ends, "voteGranted": True}
+        return {"type": "RequestVoteResponse", **envelope, "voteGranted": True}
     if kind == "append_entries":
-        # A leader that believes its log to be longer than it is sends neither index nor term.
-        is_behind = theirs["prevLogIdx"] is None
+        # If nextIndex is past the end of the leader's log, the request has no previous index or
+        # term.
+        is_past_end = raw["prevLogIdx"] is None
         before = {
-            "prevLogIndex": index_of(theirs["prevLogIdx"] or 0),
-            "prevLogTerm": theirs["prevLogTerm"],
+            "prevLogIndex": index_of(raw["prevLogIdx"] or 0),
+            "prevLogTerm": raw["prevLogTerm"],
         }
         return {
             "type": "AppendEntriesRequest",
-            **ends,
-            **({} if is_behind else before),
-            "entries": [entry_of(one) for one in entries_in(theirs, server)],
-            "leaderCommit": index_of(theirs["commit_index"]),
+            **envelope,
+            **({} if is_past_end else before),
+            "entries": [entry_of(entry) for entry in entries_in(raw, server)],
+            "leaderCommit": index_of(raw["commit_index"]),
         }
-    names_last = ANSWERS_WITH_LAST and len(request.get("entries", ())) > 0
-    last = theirs["next_node_idx"] - (0 if names_last else 1)
+    has_last_index = RESPONDS_WITH_LAST_INDEX and len(request.get("entries", ())) > 0
+    last = raw["next_node_idx"] - (0 if has_last_index else 1)
     return {
         "type": "AppendEntriesResponse",
-        **ends,
-        "success": theirs["success"],
-        "matchIndex": index_of(last) if theirs["success"] else 0,
+        **envelope,
+        "success": raw["success"],
+        "matchIndex": index_of(last) if raw["success"] else 0,
     }
 
 
 class Recorder:
-    """Writes down what one server does, a line for each of its steps."""
+    """Records the steps of one SyncObj, one trace line per step."""
 
     def __init__(self, server, joining):
         self.id = server.selfNode.id
         self.servers = sorted({*joining, *voters_of(server)})
         self.is_member = self.id not in joining
         self.sent = []
-        self.request = None  # what is being answered
-        self.told = None  # a leader told it to stand for election
+        self.request = None  # the message being handled
+        self.timeout_now = None  # a TimeoutNow request that will trigger the next election
         self.state = state_of(server)
-        # commitIndex as it was found on disk, where the paper does not keep it. It may be older than the snapshot.
-        self.loaded = None
-        self.next = 2  # behind the end of the log, as the last line told it
+        # The commitIndex loaded from disk at a restart, which may be lower than the snapshot's last
+        # index. In the paper, commitIndex is volatile.
+        self.loaded_commit_index = None
+        self.next_index = 2  # the raw index after the last recorded entry
         voters = [i for i in self.servers if i not in joining]
         self.trace = raft_trace.Recorder(self.id, self.servers, **HEADER, initialVoters=voters)
-        self.waiting = deque()
+        self.outbox = deque()
         self.send = private(server, "transport").send
 
-        def hold(node, theirs):
+        def hold(node, raw):
             if node.id in self.servers:
-                self.sent += messages_of(theirs, self.id, node.id, server, self.request)
-            self.waiting.append((node, theirs))
+                self.sent += messages_of(raw, self.id, node.id, server, self.request)
+            self.outbox.append((node, raw))
             return True
 
         private(server, "transport").send = hold
         if self.trace.restarted:
-            self.next = private(server, "raftLog")[0][1] + 1
-            self.loaded = private(server, "raftCommitIndex")
-            self.tell(server, action="Restart")
-            # commitIndex has a line of its own, or lost steps would be searched for one that explains it.
-            self.tell(server)
+            self.next_index = private(server, "raftLog")[0][1] + 1
+            self.loaded_commit_index = private(server, "raftCommitIndex")
+            self.record_line(server, action="Restart")
+            # Record commitIndex on a separate line. On the Restart line, it would make the checker
+            # search for lost steps that explain the value.
+            self.record_line(server)
 
     def release(self):
-        """Lets messages leave, now that the steps that sent them are written."""
-        while self.waiting:
-            self.send(*self.waiting.popleft())
+        """Sends the messages that were held back until their steps had been recorded."""
+        while self.outbox:
+            self.send(*self.outbox.popleft())
 
-    def settle(self, server):
-        """Tells what the server has done by itself since the last line, if it has done anything."""
+    def record_pending(self, server):
+        """Records the step that the server has taken on its own since the last line, if any."""
         before, after = self.state, state_of(server)
-        new = private(server, "raftLog")[self.next - private(server, "raftLog")[0][1] :]
-        is_elected = after["currentTerm"] > before["currentTerm"]
-        if is_elected and self.told is not None:
-            self.tell(server, action="HandleTimeoutNowRequest", message=self.told)
-        elif is_elected:
-            self.tell(server, action="Timeout")
+        new = private(server, "raftLog")[self.next_index - private(server, "raftLog")[0][1] :]
+        is_new_term = after["currentTerm"] > before["currentTerm"]
+        if is_new_term and self.timeout_now is not None:
+            self.record_line(server, action="HandleTimeoutNowRequest", message=self.timeout_now)
+        elif is_new_term:
+            self.record_line(server, action="Timeout")
         elif before["role"] == "Leader" != after["role"]:
-            self.tell(server, action="QuorumContactLapsed")
+            self.record_line(server, action="QuorumContactLapsed")
         elif new:
-            self.take(server, new)
+            self.record_append(server, new)
         elif after.get("snapshot") != before.get("snapshot"):
-            self.tell(server, action="TakeSnapshot")
+            self.record_line(server, action="TakeSnapshot")
         elif self.sent and self.sent[0]["type"] == "TimeoutNowRequest":
-            # The leader takes no more notice of the transfer.
+            # The leader keeps no state for the transfer, so the transfer ends in the same step.
             actions = ["TransferLeadership", "TimeoutNow", "AbortTransfer"]
-            self.tell(server, actions=actions, args={"j": self.sent[0]["dest"]})
+            self.record_line(server, actions=actions, args={"j": self.sent[0]["dest"]})
         elif self.sent:
-            self.tell(server, action=self.sent[0]["type"].removesuffix("Request"))
+            self.record_line(server, action=self.sent[0]["type"].removesuffix("Request"))
 
-    def take(self, server, new):
-        """Tells that a leader has taken requests into its log. One for another server is a step of its own."""
-        note_changes(server, new)
-        if any(one[0][0] == MEMBERSHIP for one in new):
-            # A tick commits before it takes requests: by the voters that there were before the change.
+    def record_append(self, server, new):
+        """Records that a leader appended entries.
+
+        If the entries include a membership change, each entry is recorded as a separate step.
+        """
+        save_changes(server, new)
+        if any(entry[0][0] == MEMBERSHIP for entry in new):
+            # A tick advances commitIndex before it appends entries, so the commit used the old
+            # voters and must be recorded before the change.
             now = state_of(server)
             committed = max(now["commitIndex"], now["lastApplied"])
-            for one in new[:-1]:
-                tail = {"from": index_of(one[1]), "entries": [entry_of(one)]}
-                self.trace.record(**request_for(one), state={"logTail": tail, "commitIndex": committed}, sent=[])
-                self.next += 1
-        self.tell(server, **request_for(new[-1]))
+            for entry in new[:-1]:
+                tail = {"from": index_of(entry[1]), "entries": [entry_of(entry)]}
+                self.trace.record(**action_for(entry), state={"logTail": tail, "commitIndex": committed}, sent=[])
+                self.next_index += 1
+        self.record_line(server, **action_for(new[-1]))
 
-    def tell(self, server, **line):
-        """Writes a line, with what was sent and the state after it."""
-        self.state, self.told = state_of(server), None
+    def record_line(self, server, **line):
+        """Writes a trace line, adding the messages sent and the server's current state."""
+        self.state, self.timeout_now = state_of(server), None
         committed = private(server, "raftCommitIndex")
         if line.get("action") == "Restart":
             del self.state["commitIndex"], self.state["lastApplied"]
-        elif committed == self.loaded:
+        elif committed == self.loaded_commit_index:
             self.state["commitIndex"] = max(self.state["commitIndex"], self.state["lastApplied"])
         log = private(server, "raftLog")
         last = log[-1][1]
-        first = max(min(self.next, last + 1), log[0][1] + 1)
+        first = max(min(self.next_index, last + 1), log[0][1] + 1)
         entries = log[first - log[0][1] :]
-        # Who joins knows no configuration before its log does.
-        self.is_member |= note_changes(server, entries)
+        # A joining server has no configuration until its log contains a membership change.
+        self.is_member |= save_changes(server, entries)
         if server.conf.dynamicMembershipChange and self.is_member:
             self.state["configuration"] = {"voters": voters_of(server)}
         end = {"lastLogIndex": index_of(last), "lastLogTerm": log[-1][2]}
-        tail = {"from": index_of(first), "entries": [entry_of(one) for one in entries]}
-        state = self.state | ({"logTail": tail} if entries or last + 1 < self.next else end)
-        # A request that is not answered is refused, by the paper: that answer is lost.
-        is_unanswered = line.get("message", {}).get("type", "").endswith("Request") and not self.sent
-        sent = {} if is_unanswered else {"sent": self.sent}
+        tail = {"from": index_of(first), "entries": [entry_of(entry) for entry in entries]}
+        state = self.state | ({"logTail": tail} if entries or last + 1 < self.next_index else end)
+        # PySyncObj ignores some requests that the paper rejects. Omitting `sent` lets the checker
+        # assume that the rejection was sent and lost.
+        has_no_response = line.get("message", {}).get("type", "").endswith("Request") and not self.sent
+        sent = {} if has_no_response else {"sent": self.sent}
         self.trace.record(**line, state=state, **sent)
         self.trace.flush()
-        self.next, self.sent = last + 1, []
+        self.next_index, self.sent = last + 1, []
 
-    def receive(self, server, node, theirs, handle):
-        """Has the server handle a message, and tells it."""
-        self.settle(server)
+    def receive(self, server, node, raw, handle):
+        """Passes a message to the server by calling `handle`, and records the resulting step."""
+        self.record_pending(server)
         before = state_of(server)
-        self.request = theirs
-        handle(server, node, theirs)
+        self.request = raw
+        handle(server, node, raw)
         self.request = None
-        is_ignored = theirs.get("term", before["currentTerm"]) < before["currentTerm"] or is_piece(theirs)
+        is_ignored = raw.get("term", before["currentTerm"]) < before["currentTerm"] or is_partial_chunk(raw)
         if node.id not in self.servers or (is_ignored and state_of(server) == before):
             return
-        if theirs["type"] == "append_entries" and self.sent and self.sent[-1].get("success"):
+        if raw["type"] == "append_entries" and self.sent and self.sent[-1].get("success"):
             log = private(server, "raftLog")
-            begun = log[0][1] if "serialized" in theirs else theirs["prevLogIdx"]
-            self.next = min(self.next, begun + 1)
-            note_changes(server, log[max(self.next - log[0][1], 1) :])
-        messages = messages_of(theirs, node.id, self.id, server, None)
+            prev_index = log[0][1] if "serialized" in raw else raw["prevLogIdx"]
+            self.next_index = min(self.next_index, prev_index + 1)
+            save_changes(server, log[max(self.next_index - log[0][1], 1) :])
+        messages = messages_of(raw, node.id, self.id, server, None)
         if not messages:
             return
-        if theirs["type"] == "timeout_now":
-            self.told = messages[0]  # the server does as it is told in its next tick
+        if raw["type"] == "timeout_now":
+            self.timeout_now = messages[0]  # the election starts on the next tick
             return
-        if theirs["type"] == "next_node_idx":
-            del messages[0]["term"]  # the leader is not told
-        if is_piece(theirs):
-            del messages[0]["prevLogIndex"], messages[0]["prevLogTerm"]  # only the leader knows them
+        if raw["type"] == "next_node_idx":
+            del messages[0]["term"]  # the response does not carry a term
+        if is_partial_chunk(raw):
+            del messages[0]["prevLogIndex"], messages[0]["prevLogTerm"]  # only the leader knows these
         *first, last = messages
         for message in first:
             self.trace.record(action="Handle" + message["type"], message=message)
-        self.tell(server, action="Handle" + last["type"], message=last)
+        self.record_line(server, action="Handle" + last["type"], message=last)
 
 
-def note_changes(server, entries):
-    """Remembers the voters behind those of the last entries that change the membership. Returns whether any does."""
+def save_changes(server, entries):
+    """Saves the resulting voters of each membership change in `entries`, a suffix of the log.
+
+    The voters are computed by undoing the changes, starting from the server's current
+    configuration. Returns True if `entries` contains a membership change.
+    """
     voters = set(voters_of(server))
-    changes = [one for one in reversed(entries) if one[0][0] == MEMBERSHIP]
+    changes = [entry for entry in reversed(entries) if entry[0][0] == MEMBERSHIP]
     for command, index, term in changes:
-        voters_behind.setdefault((index, term), sorted(voters))
+        voters_after.setdefault((index, term), sorted(voters))
         kind, name = pickle.loads(command[1:])[:2]
         (voters.discard if kind == "add" else voters.add)(name)
     return bool(changes)
 
 
-def request_for(theirs):
-    """What a leader was asked for, that has taken an entry into its log."""
-    command = theirs[0]
+def action_for(raw):
+    """Returns the action, with its arguments, that made a leader append an entry."""
+    command = raw[0]
     if command[0] != MEMBERSHIP:
         return {"action": "ClientRequest"}
     kind, name = pickle.loads(command[1:])[:2]
@@ -333,7 +360,7 @@ def request_for(theirs):
 
 
 def load_snapshot(server):
-    """Does now what the first tick would begin with, so that a restart is told with all that was on disk."""
+    """Loads the snapshot before the first tick would, so that the Restart line includes it."""
     if private(server, "needLoadDumpFile") and os.path.isfile(server.conf.fullDumpFile or ""):
         private(server, "loadDumpFile")(clearJournal=False)
         server._SyncObj__needLoadDumpFile = False
@@ -344,11 +371,11 @@ HEADER = {
     "network": "ordered",
     "logMayLoseTail": True,
     "accept": [
-        "AppendEntries.nextIndex",  # what was sent is taken for received, until somebody says otherwise
-        "TakeSnapshot.snapshot",  # it is written while more is applied
+        "AppendEntries.nextIndex",  # the leader advances nextIndex optimistically
+        "TakeSnapshot.snapshot",  # more entries can be applied while a snapshot is written
         "ApplyEntry.snapshot",
-        "AppendEntriesResponse.success",  # entries that follow one which a snapshot covers are refused
-        "Server.commitIndex",  # it is kept in a file
+        "AppendEntriesResponse.success",  # a compacted prevLogIndex is rejected
+        "Server.commitIndex",  # commitIndex is persisted
     ],
 }
 
@@ -356,43 +383,46 @@ recorders = WeakKeyDictionary()
 
 
 def record(joining=()):
-    """Has each SyncObj that is made from now on write down what it does, if RAFT_TRACE names a folder.
+    """Patches SyncObj so that every server created afterward writes a trace.
 
-    joining: the ids of the servers that join later
+    Does nothing unless the RAFT_TRACE environment variable names a directory.
+
+    Args:
+        joining: The IDs of the servers that are added to the cluster later.
     """
     if not os.environ.get("RAFT_TRACE"):
         return
 
     def patch(name, around):
-        plain = getattr(SyncObj, name)
-        setattr(SyncObj, name, wraps(plain)(lambda self, *args: around(plain, self, *args)))
+        original = getattr(SyncObj, name)
+        setattr(SyncObj, name, wraps(original)(lambda self, *args: around(original, self, *args)))
 
-    def tick(plain, server, *args):
-        """Nothing happens before the first tick."""
+    def tick(original, server, *args):
+        """Runs and records a tick. Recording starts at the first tick with a ready transport."""
         if server not in recorders and server.selfNode is not None and private(server, "transport").ready:
             load_snapshot(server)
             recorders[server] = Recorder(server, joining)
         if server in recorders:
-            recorders[server].settle(server)  # what another thread has asked for
-        plain(server, *args)
+            recorders[server].record_pending(server)  # steps triggered by other threads
+        original(server, *args)
         if server in recorders:
-            recorders[server].settle(server)
+            recorders[server].record_pending(server)
             recorders[server].release()
 
-    def receive(plain, server, node, message):
+    def receive(original, server, node, message):
         if server in recorders:
-            recorders[server].receive(server, node, message, plain)
+            recorders[server].receive(server, node, message, original)
             recorders[server].release()
         else:
-            plain(server, node, message)
+            original(server, node, message)
 
-    def apart(plain, server):
-        """What came before is a step of its own."""
+    def as_separate_step(original, server):
+        """Records any pending step first, so that the call becomes a separate step."""
         if server in recorders and recorders[server].request is None:
-            recorders[server].settle(server)
-        plain(server)
+            recorders[server].record_pending(server)
+        original(server)
 
     patch("_onTick", tick)
     patch("_SyncObj__onMessageReceived", receive)
     for name in ("_checkCommandsToApply", "_SyncObj__tryLogCompaction"):
-        patch(name, apart)
+        patch(name, as_separate_step)

@@ -1,6 +1,7 @@
-"""Writes the steps of one Raft server for `raft-conformance check`: docs/RecorderPython.md.
+"""Writes one Raft server's trace for `raft-conformance check`.
 
-RAFT_TRACE names the folder of a run, in which each server has a file. Without it nothing is recorded.
+Recording is enabled only if the RAFT_TRACE environment variable names a directory. Each server
+writes its own trace file in that directory. See docs/RecorderPython.md.
 """
 
 import json
@@ -11,46 +12,59 @@ _encode = json.JSONEncoder(separators=(",", ":")).encode
 
 
 class Recorder:
-    """Call it under the lock that guards the server's state, so that lines are in the order of steps.
+    """Writes one server's trace file.
 
-    on: whether anything is recorded; ask before you build a costly line
-    restarted: whether the server ran before in this run, and so owes a line with the action Restart
+    Call the methods while holding the lock that guards the server's state, so that the lines are
+    in the same order as the steps.
+
+    Attributes:
+        on: True if recording is enabled. Check this before building an expensive line.
+        restarted: True if the server has already run in this trace. If so, the caller must
+            record a line with the Restart action first.
     """
 
     def __init__(self, server, servers, **header):
-        """servers: the ids of all, also of those that join later
-        header: further fields of the trace's header, the same on every server"""
-        folder = os.environ.get("RAFT_TRACE")
-        self.on, self.restarted = bool(folder), False
+        """Creates a server's trace file, or reopens it for appending after a restart.
+
+        Args:
+            server: The ID of the server to record.
+            servers: The IDs of every server in the run, including those that join later.
+            **header: Additional header fields, which must be identical on every server.
+        """
+        directory = os.environ.get("RAFT_TRACE")
+        self.on, self.restarted = bool(directory), False
         self._server, self._lines = server, []
-        if not folder:
+        if not directory:
             return
-        os.makedirs(folder, exist_ok=True)
-        self._file = open(os.path.join(folder, re.sub(r"[^\w.-]", "_", server) + ".ndjson"), "a+b")
-        # A server that was killed may have left half a line.
+        os.makedirs(directory, exist_ok=True)
+        self._file = open(os.path.join(directory, re.sub(r"[^\w.-]", "_", server) + ".ndjson"), "a+b")
+        # Remove the partial line that a killed server may have left at the end of the file.
         self._file.seek(0)
         self.restarted = self._file.truncate(self._file.read().rfind(b"\n") + 1) > 0
         if not self.restarted:
-            self._keep({"format": "raft-trace", "version": 1, "servers": sorted(servers), **header})
+            self._buffer({"format": "raft-trace", "version": 1, "servers": sorted(servers), **header})
             self.flush()
 
     def record(self, **line):
-        """Keeps the line of a step until `flush`."""
+        """Buffers the trace line for one step until `flush` is called."""
         if self.on:
-            self._keep({"server": self._server, **line})
+            self._buffer({"server": self._server, **line})
 
     def flush(self):
-        """Writes what was kept. Call it when the state is on disk, before messages leave."""
+        """Writes the buffered lines to the trace file.
+
+        Call this method after persisting the server's state and before sending any messages.
+        """
         if self.on and self._lines:
             self._file.write("".join(self._lines).encode())
             self._file.flush()
             self._lines.clear()
 
     def close(self):
-        """Ends the recording as a crash would: what was not flushed is lost."""
+        """Closes the trace file. Unflushed lines are discarded, as in a crash."""
         if self.on:
             self.on = False
             self._file.close()
 
-    def _keep(self, line):
+    def _buffer(self, line):
         self._lines.append(_encode(line) + "\n")

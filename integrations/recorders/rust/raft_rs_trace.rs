@@ -1,4 +1,6 @@
-//! Records a server of the crate `raft` 0.7 for `raft-conformance check`: docs/RecorderRaftRs.md.
+//! Records a raft-rs server (the `raft` crate, version 0.7) for `raft-conformance check`.
+//!
+//! See docs/RecorderRaftRs.md.
 
 use std::collections::HashMap;
 
@@ -9,29 +11,32 @@ use serde_json::{json, Map, Value};
 
 use super::raft_trace;
 
-/// What the library does otherwise than the paper, and is safe: docs/Differences.md has each.
-const ACCEPTED: &[&str] = &[
-    // What was sent is taken for received, until somebody says otherwise.
+/// The safe ways in which raft-rs deviates from the paper. The trace header tells the checker to
+/// accept them. See docs/Differences.md.
+const ACCEPTED_DEVIATIONS: &[&str] = &[
+    // A leader advances nextIndex optimistically, without waiting for a response.
     "AppendEntries.nextIndex",
     "AppendEntriesRequest.leaderCommit",
     "AppendEntriesResponse.matchIndex",
     "Restart.commitIndex",
-    // A storage may keep entries that a snapshot covers, and send them.
+    // Storage may keep entries that a snapshot covers, and the leader may send those entries.
     "TakeSnapshot.snapshot",
     "AppendEntries.prevLogIndex",
     "Restart.snapshot",
     "ApplyEntry.snapshot",
-    // A snapshot is answered as if it were entries; who has its last entry only commits up to there.
+    // A follower acknowledges a snapshot with an AppendEntries response. If the follower already
+    // has the snapshot's last entry, it only advances commitIndex.
     "InstallSnapshotResponse.sent",
     "HandleInstallSnapshotRequest.snapshot",
-    // Of a server that it removes and adds again, a leader knows nothing.
+    // A leader forgets the matchIndex of a server that it removes and then adds again.
     "MatchIndexMonotonic",
-    // Votes and pre-votes carry commitIndex, and the receiver commits by it.
+    // Vote and pre-vote messages carry a commit index, which the recipient uses to advance its own.
     "HandlePreVoteRequest.commitIndex",
     "HandlePreVoteResponse.commitIndex",
     "HandleRequestVoteRequest.commitIndex",
     "HandleRequestVoteResponse.commitIndex",
-    // A candidate gives up when a majority refuses; who knows a leader refuses its vote.
+    // A candidate steps down when a majority rejects it. A server that knows the leader denies its
+    // vote.
     "HandlePreVoteResponse.role",
     "HandleRequestVoteResponse.role",
     "ApplyEntry.role",
@@ -40,21 +45,25 @@ const ACCEPTED: &[&str] = &[
     "BecomeCandidate.servers",
 ];
 
-/// Records one server; without RAFT_TRACE it does nothing.
+/// Records the steps of one [`RawNode`].
+///
+/// If the `RAFT_TRACE` environment variable is not set, the recorder only forwards calls to the
+/// node.
 #[derive(Default)]
 pub struct Recorder {
     trace: raft_trace::Recorder,
-    /// What the last line said, but for the log and how much of it is applied.
-    said: Value,
-    /// The last entry that is known to be applied.
+    /// The state in the most recent line, excluding the log and `lastApplied`.
+    last_state: Value,
+    /// The index of the last entry that is known to be applied.
     applied: u64,
-    /// The configuration that the server went by at the last line, whether or not it was a member.
-    goes_by: Value,
-    /// The last entry that a snapshot covers, of those that it has sent.
+    /// The server's configuration as of the most recent line, even if the server is not a member.
+    configuration: Value,
+    /// The last included index of the latest snapshot that the server has sent.
     snapshot: u64,
-    /// Index and term of the last entry then.
+    /// The index and term of the last log entry as of the most recent line.
     end: (u64, u64),
-    /// The configurations behind entries that change the membership, by index and term: such an entry tells the change.
+    /// The configuration that results from each membership change, keyed by the entry's index and
+    /// term. The entry itself contains only the change.
     configurations: HashMap<(u64, u64), Value>,
 }
 
@@ -72,29 +81,29 @@ fn names(ids: &[u64]) -> Vec<String> {
     names
 }
 
-fn configuration(of: &ConfState) -> Value {
-    let (voters, next) = match of.get_voters_outgoing() {
-        [] => (of.get_voters(), &[][..]),
-        outgoing => (outgoing, of.get_voters()),
+fn configuration(conf: &ConfState) -> Value {
+    let (voters, next) = match conf.get_voters_outgoing() {
+        [] => (conf.get_voters(), &[][..]),
+        outgoing => (outgoing, conf.get_voters()),
     };
-    json!({"voters": names(voters), "newVoters": names(next), "learners": names(of.get_learners())})
+    json!({"voters": names(voters), "newVoters": names(next), "learners": names(conf.get_learners())})
 }
 
-fn text(data: &[u8]) -> String {
+fn command_string(data: &[u8]) -> String {
     match std::str::from_utf8(data) {
-        Ok(text) => text.into(),
+        Ok(utf8) => utf8.into(),
         Err(_) => data.iter().map(|byte| format!("{byte:02x}")).collect(),
     }
 }
 
-fn change_in(entry: &Entry) -> ConfChangeV2 {
+fn decode_change(entry: &Entry) -> ConfChangeV2 {
     let mut change = ConfChangeV2::default();
     if entry.get_entry_type() == EntryType::EntryConfChangeV2 {
-        change.merge_from_bytes(&entry.data).expect("a change of the membership");
+        change.merge_from_bytes(&entry.data).expect("entry should contain a valid ConfChangeV2");
         return change;
     }
     let mut only = ConfChange::default();
-    only.merge_from_bytes(&entry.data).expect("a change of the membership");
+    only.merge_from_bytes(&entry.data).expect("entry should contain a valid ConfChange");
     let mut single = ConfChangeSingle::default();
     single.set_change_type(only.get_change_type());
     single.node_id = only.node_id;
@@ -103,106 +112,121 @@ fn change_in(entry: &Entry) -> ConfChangeV2 {
 }
 
 impl Recorder {
-    /// `founders`: the voters that the cluster starts with; `joining`: the servers that join it later.
-    pub fn new<T: Storage>(node: &RawNode<T>, founders: &[u64], joining: &[u64]) -> Recorder {
+    /// Starts recording `node`. Call this each time the server starts.
+    ///
+    /// `initial_voters` lists the voters in the cluster's initial configuration, and `joining`
+    /// lists the servers that are added later.
+    pub fn new<T: Storage>(node: &RawNode<T>, initial_voters: &[u64], joining: &[u64]) -> Recorder {
         let (id, log) = (name(node.raft.id), &node.raft.raft_log);
-        let mut new = Recorder { goes_by: configuration(&node.raft.prs().conf().to_conf_state()), ..Default::default() };
-        new.said = new.state(node);
+        let mut new = Recorder { configuration: configuration(&node.raft.prs().conf().to_conf_state()), ..Default::default() };
+        new.last_state = new.state(node);
         let mut header = json!({
-            "initialVoters": names(founders), "implementation": {"name": "raft-rs", "version": "0.7.0"}, "accept": ACCEPTED,
+            "initialVoters": names(initial_voters), "implementation": {"name": "raft-rs", "version": "0.7.0"}, "accept": ACCEPTED_DEVIATIONS,
         });
-        // A cluster may be founded with a snapshot.
+        // A cluster can be bootstrapped from a snapshot, which then belongs to the initial state.
         if log.first_index() > 1 {
-            header["initial"][&id] = new.said.clone();
+            header["initial"][&id] = new.last_state.clone();
             header["initial"][&id]["log"] = json!([]);
         }
-        new.trace = raft_trace::Recorder::open(id, &names(&[founders, joining].concat()), header);
+        new.trace = raft_trace::Recorder::open(id, &names(&[initial_voters, joining].concat()), header);
         if new.trace.restarted() {
-            new.tell(node, json!({"action": "Restart"}), &[], None);
+            new.record_step(node, json!({"action": "Restart"}), &[], None);
             new.flush();
         }
         new.end = (log.last_index(), log.last_term());
         new
     }
 
-    /// Writes down what is known, before anybody learns of it.
+    /// Writes the buffered lines to the trace file. Call this before sending messages and after
+    /// compacting the log.
     pub fn flush(&mut self) {
         self.trace.flush();
     }
 
-    /// Has the server handle a message.
+    /// Passes `message` to the node and records the resulting step. Call this instead of
+    /// [`RawNode::step`].
+    ///
+    /// # Errors
+    ///
+    /// Returns the error from [`RawNode::step`], if any.
     pub fn step<T: Storage>(&mut self, node: &mut RawNode<T>, message: Message) -> Result<()> {
         if !self.trace.on() {
             return node.step(message);
         }
-        self.settle(node);
+        self.record_pending(node);
         let before = node.raft.msgs.len();
         let received = message.clone();
         let handled = node.step(message);
-        self.note_configurations(node);
-        // It tells the leader nothing of the log.
-        let tells = received.get_msg_type() != MessageType::MsgHeartbeatResponse;
+        self.update_configurations(node);
+        // A heartbeat response says nothing about the follower's log, so omit it from the line.
+        let is_recorded = received.get_msg_type() != MessageType::MsgHeartbeatResponse;
         let mut line = json!({});
-        if let Some(mut said) = self.words(node, &received, true).filter(|_| tells && handled.is_ok()) {
-            let untold: &[&str] = match received.get_msg_type() {
-                // Only the leader knows from where on it sends one.
+        if let Some(mut encoded) = self.encode_message(node, &received, true).filter(|_| is_recorded && handled.is_ok()) {
+            let omitted: &[&str] = match received.get_msg_type() {
+                // Only the leader knows which log position a heartbeat corresponds to.
                 MessageType::MsgHeartbeat => &["prevLogIndex", "prevLogTerm"],
-                // So is a request answered that comes from an earlier term.
+                // The response to a request from an earlier term also has index 0, so the result is
+                // ambiguous.
                 MessageType::MsgAppendResponse if received.index == 0 => &["success", "matchIndex"],
                 _ => &[],
             };
-            for field in untold {
-                said.as_object_mut().expect("an object").remove(*field);
+            for field in omitted {
+                encoded.as_object_mut().expect("message should be a JSON object").remove(*field);
             }
-            line = json!({"action": format!("Handle{}", said["type"].as_str().expect("a name")), "message": said});
+            line = json!({"action": format!("Handle{}", encoded["type"].as_str().expect("message should have a type")), "message": encoded});
         }
         if received.get_msg_type() == MessageType::MsgSnapshot {
-            // The answer has a line of its own, so that to accept how it differs hides nothing of this one.
-            self.tell(node, line.clone(), &[], None);
+            // Record the state and the response on separate lines, so that accepting the response's
+            // deviation cannot hide an error in the state.
+            self.record_step(node, line.clone(), &[], None);
         }
-        self.tell(node, line, added(node, before), Some(&received));
+        self.record_step(node, line, queued_since(node, before), Some(&received));
         handled
     }
 
-    /// Has the server do something of its own accord, or that a client or an operator asks for.
+    /// Calls `act` on the node, records the resulting step, and returns the result of `act`.
+    ///
+    /// Use this for calls such as `tick`, `campaign`, `propose`, and `apply_conf_change`.
     pub fn act<T: Storage, R>(&mut self, node: &mut RawNode<T>, act: impl FnOnce(&mut RawNode<T>) -> R) -> R {
         if !self.trace.on() {
             return act(node);
         }
-        self.settle(node);
+        self.record_pending(node);
         let before = node.raft.msgs.len();
         let result = act(node);
-        self.note_configurations(node);
-        self.tell(node, json!({}), added(node, before), None);
+        self.update_configurations(node);
+        self.record_step(node, json!({}), queued_since(node, before), None);
         result
     }
 
-    /// Tells what a server sends once its entries are written.
-    pub fn advanced<T: Storage>(&mut self, node: &RawNode<T>, sent: &[Message]) {
+    /// Records the effects of [`RawNode::advance`]. Call this right after `advance`, passing the
+    /// messages of the `LightReady` that it returned.
+    pub fn after_advance<T: Storage>(&mut self, node: &RawNode<T>, sent: &[Message]) {
         if self.trace.on() {
-            self.tell(node, json!({}), sent, None);
+            self.record_step(node, json!({}), sent, None);
         }
     }
 
-    /// Tells what has come of the node since the last line, as a log that was cut.
-    fn settle<T: Storage>(&mut self, node: &RawNode<T>) {
-        self.tell(node, json!({}), &[], None);
+    /// Records any change made to the node since the last line, such as a log compaction.
+    fn record_pending<T: Storage>(&mut self, node: &RawNode<T>) {
+        self.record_step(node, json!({}), &[], None);
     }
 
-    /// Another configuration shows that the next change has been applied, before the library counts it so.
-    fn note_applied<T: Storage>(&mut self, node: &RawNode<T>) {
+    /// Updates the applied index. A new configuration means that the next membership change has
+    /// been applied, even if the library has not advanced its own applied index yet.
+    fn update_applied<T: Storage>(&mut self, node: &RawNode<T>) {
         let now = configuration(&node.raft.prs().conf().to_conf_state());
         self.applied = self.applied.max(node.raft.raft_log.applied());
-        if now != self.goes_by {
+        if now != self.configuration {
             let unapplied = log_from(node, self.applied + 1);
             let change = unapplied.iter().find(|entry| entry.get_entry_type() != EntryType::EntryNormal);
             self.applied = change.map_or(self.applied, |entry| entry.index);
-            self.goes_by = now;
+            self.configuration = now;
         }
     }
 
-    /// Remembers what the changes of the membership lead to that are not applied yet.
-    fn note_configurations<T: Storage>(&mut self, node: &RawNode<T>) {
+    /// Computes and saves the configuration that results from each unapplied membership change.
+    fn update_configurations<T: Storage>(&mut self, node: &RawNode<T>) {
         let raft = &node.raft;
         if raft.raft_log.last_index() <= self.end.0 && raft.raft_log.last_term() == self.end.1 {
             return;
@@ -212,16 +236,16 @@ impl Recorder {
             if entry.get_entry_type() == EntryType::EntryNormal {
                 continue;
             }
-            let change = change_in(&entry);
+            let change = decode_change(&entry);
             let mut changer = Changer::new(&tracker);
             let changed = if change.leave_joint() {
                 changer.leave_joint()
-            } else if let Some(leaves) = change.enter_joint() {
-                changer.enter_joint(leaves, &change.changes)
+            } else if let Some(auto_leave) = change.enter_joint() {
+                changer.enter_joint(auto_leave, &change.changes)
             } else {
                 changer.simple(&change.changes)
             };
-            // The library passes over a change that cannot be made.
+            // An invalid change leaves the configuration unchanged.
             if let Ok((conf, changes)) = changed {
                 tracker.apply_conf(conf, changes, entry.index);
             }
@@ -229,20 +253,22 @@ impl Recorder {
         }
     }
 
-    /// `before`: the term of the entry before them. Only the first of a term is the paper's no-op; another empty entry,
-    /// as a refused change of the membership leaves it, is an empty command.
-    fn entries(&self, before: u64, all: &[Entry]) -> Vec<Value> {
-        let terms = std::iter::once(before).chain(all.iter().map(|entry| entry.term));
-        let said = |(entry, before): (&Entry, u64)| match entry.get_entry_type() {
-            EntryType::EntryNormal if entry.data.is_empty() && entry.term != before => json!({"term": entry.term, "value": null}),
-            EntryType::EntryNormal => json!({"term": entry.term, "value": text(&entry.data)}),
-            // Of one that was applied before the server started, nothing else is known.
+    /// Converts entries to the trace format. `prev_term` is the term of the preceding entry.
+    ///
+    /// An empty entry is a no-op only if it is the first entry of its term. Other empty entries,
+    /// such as the placeholder for a rejected membership change, are recorded as empty commands.
+    fn entries(&self, prev_term: u64, all: &[Entry]) -> Vec<Value> {
+        let terms = std::iter::once(prev_term).chain(all.iter().map(|entry| entry.term));
+        let encode = |(entry, prev_term): (&Entry, u64)| match entry.get_entry_type() {
+            EntryType::EntryNormal if entry.data.is_empty() && entry.term != prev_term => json!({"term": entry.term, "value": null}),
+            EntryType::EntryNormal => json!({"term": entry.term, "value": command_string(&entry.data)}),
+            // The configuration is unknown if the change was applied before the server started.
             _ => match self.configurations.get(&(entry.index, entry.term)) {
                 Some(known) => json!({"term": entry.term, "configuration": known}),
                 None => json!({"term": entry.term}),
             },
         };
-        all.iter().zip(terms).map(said).collect()
+        all.iter().zip(terms).map(encode).collect()
     }
 
     fn state<T: Storage>(&self, node: &RawNode<T>) -> Value {
@@ -258,14 +284,15 @@ impl Recorder {
             "currentTerm": raft.term, "votedFor": name_or_nil(raft.vote), "role": role, "commitIndex": log.committed,
         });
         let conf = raft.prs().conf().to_conf_state();
-        // Who joins, or has left, goes by none.
+        // Omit the configuration of a server that has not joined yet or has been removed.
         if conf.get_voters().contains(&raft.id) || conf.get_learners().contains(&raft.id) {
-            state["configuration"] = self.goes_by.clone();
+            state["configuration"] = self.configuration.clone();
         }
-        // What a leader sends it has taken, though its log goes back further.
+        // A snapshot that the leader has sent counts as taken, even if the log has not been
+        // compacted.
         let covered = self.snapshot.max(log.first_index() - 1);
         state["snapshot"] = json!({"lastIncludedIndex": covered});
-        // A storage need not know the term of an entry that it has cut off.
+        // Storage is not required to know the term of a compacted entry.
         if let Ok(term @ 1..) = log.term(covered) {
             state["snapshot"]["lastIncludedTerm"] = term.into();
         }
@@ -282,12 +309,14 @@ impl Recorder {
         state
     }
 
-    /// A message in the paper's words, unless the paper knows no such message. `is_current`: it answers a request of
-    /// its own term, which it does not say itself.
-    fn words<T: Storage>(&self, node: &RawNode<T>, m: &Message, is_current: bool) -> Option<Value> {
+    /// Converts a message to the trace format, or returns `None` if the paper has no equivalent.
+    ///
+    /// For a response, `is_current` is true if the request had the same term. The response itself
+    /// does not say so.
+    fn encode_message<T: Storage>(&self, node: &RawNode<T>, m: &Message, is_current: bool) -> Option<Value> {
         let log = &node.raft.raft_log;
-        let append = |before: u64, term: u64| {
-            json!({"prevLogIndex": before, "prevLogTerm": term, "entries": self.entries(term, &m.entries), "leaderCommit": m.commit})
+        let append = |prev_index: u64, term: u64| {
+            json!({"prevLogIndex": prev_index, "prevLogTerm": term, "entries": self.entries(term, &m.entries), "leaderCommit": m.commit})
         };
         let (kind, fields) = match m.get_msg_type() {
             MessageType::MsgRequestVote => ("RequestVoteRequest", json!({"lastLogIndex": m.index, "lastLogTerm": m.log_term})),
@@ -295,96 +324,98 @@ impl Recorder {
             MessageType::MsgRequestVoteResponse => ("RequestVoteResponse", json!({"voteGranted": !m.reject})),
             MessageType::MsgRequestPreVoteResponse => ("PreVoteResponse", json!({"voteGranted": !m.reject})),
             MessageType::MsgAppend => ("AppendEntriesRequest", append(m.index, m.log_term)),
-            // It carries the smaller of matchIndex and commitIndex, and follows what the peer is known to have.
+            // A heartbeat carries min(matchIndex, commitIndex), so it is equivalent to an empty
+            // AppendEntries request with prevLogIndex = matchIndex.
             MessageType::MsgHeartbeat => {
                 let matched = node.raft.prs().get(m.to).map_or(0, |progress| progress.matched);
                 let mut fields = append(matched, log.term(matched).unwrap_or(0));
                 if matched > 0 && fields["prevLogTerm"] == 0 {
-                    // The storage has cut it off.
-                    fields.as_object_mut().expect("an object").remove("prevLogTerm");
+                    // The entry has been compacted, so its term is unknown.
+                    fields.as_object_mut().expect("fields should be a JSON object").remove("prevLogTerm");
                 }
                 ("AppendEntriesRequest", fields)
             }
             MessageType::MsgAppendResponse => {
-                // To a request of an earlier term it says its own term, and does not call it a rejection.
+                // When raft-rs responds to a request from an earlier term, it does not set
+                // `reject`.
                 let success = !m.reject && is_current;
                 ("AppendEntriesResponse", json!({"success": success, "matchIndex": if success { m.index } else { 0 }}))
             }
             MessageType::MsgHeartbeatResponse => ("AppendEntriesResponse", json!({"success": true})),
             MessageType::MsgSnapshot => {
-                let of = m.get_snapshot().get_metadata();
+                let meta = m.get_snapshot().get_metadata();
                 let fields = json!({
-                    "lastIncludedIndex": of.index, "lastIncludedTerm": of.term, "offset": 0, "done": true,
-                    "configuration": configuration(of.get_conf_state()),
+                    "lastIncludedIndex": meta.index, "lastIncludedTerm": meta.term, "offset": 0, "done": true,
+                    "configuration": configuration(meta.get_conf_state()),
                 });
                 ("InstallSnapshotRequest", fields)
             }
             MessageType::MsgTimeoutNow => ("TimeoutNowRequest", json!({})),
             _ => return None,
         };
-        let mut said = json!({"type": kind, "source": name(m.from), "dest": name(m.to), "term": m.term});
-        said.as_object_mut().expect("an object").extend(fields.as_object().expect("an object").clone());
-        Some(said)
+        let mut encoded = json!({"type": kind, "source": name(m.from), "dest": name(m.to), "term": m.term});
+        encoded.as_object_mut().expect("message should be a JSON object").extend(fields.as_object().expect("fields should be a JSON object").clone());
+        Some(encoded)
     }
 
-    /// What a server has done that no message asked for, by what has changed.
-    fn action(&self, now: &Value, new: &[Entry], sent: &[Value]) -> Value {
-        let was = |field: &str| self.said.get(field).unwrap_or(&Value::Null);
+    /// Infers the action from the state change, for a step in which no message was received.
+    fn infer_action(&self, now: &Value, new: &[Entry], sent: &[Value]) -> Value {
+        let was = |field: &str| self.last_state.get(field).unwrap_or(&Value::Null);
         let is = |field: &str| now.get(field).unwrap_or(&Value::Null);
-        let plain = |action: &str| json!({"action": action});
+        let named = |action: &str| json!({"action": action});
         if sent.first().is_some_and(|first| first["type"] == "PreVoteRequest") {
-            plain("BecomePreCandidate")
+            named("BecomePreCandidate")
         } else if is("currentTerm") != was("currentTerm") {
-            plain("Timeout")
+            named("Timeout")
         } else if was("role") == "Leader" && is("role") != "Leader" {
-            plain("QuorumContactLapsed")
+            named("QuorumContactLapsed")
         } else if is("transferTarget").is_string() && is("transferTarget") != was("transferTarget") {
             json!({"action": "TransferLeadership", "args": {"j": is("transferTarget")}})
         } else if was("transferTarget").is_string() && is("transferTarget").is_null() {
-            plain("AbortTransfer")
+            named("AbortTransfer")
         } else if let Some(entry) = new.first() {
             match entry.get_entry_type() {
-                EntryType::EntryNormal => plain("ClientRequest"),
-                _ => asked(&change_in(entry)),
+                EntryType::EntryNormal => named("ClientRequest"),
+                _ => action_for_change(&decode_change(entry)),
             }
         } else if is("snapshot")["lastIncludedIndex"] != was("snapshot")["lastIncludedIndex"] {
-            plain("TakeSnapshot")
+            named("TakeSnapshot")
         } else if let Some(first) = sent.first() {
-            plain(first["type"].as_str().expect("a name").trim_end_matches("Request"))
+            named(first["type"].as_str().expect("message should have a type").trim_end_matches("Request"))
         } else {
             json!({})
         }
     }
 
-    /// Adds a line, unless nothing has happened that the paper knows of.
-    fn tell<T: Storage>(&mut self, node: &RawNode<T>, mut line: Value, sent: &[Message], received: Option<&Message>) {
+    /// Buffers a trace line for the step, unless the step had no effect in the paper's model.
+    fn record_step<T: Storage>(&mut self, node: &RawNode<T>, mut line: Value, sent: &[Message], received: Option<&Message>) {
         let log = &node.raft.raft_log;
-        self.note_applied(node);
+        self.update_applied(node);
         let is_current = |m: &Message| received.is_some_and(|request| request.term == m.term);
         for m in sent.iter().filter(|m| m.get_msg_type() == MessageType::MsgSnapshot) {
             let index = m.get_snapshot().get_metadata().index;
             if index > self.snapshot.max(log.first_index() - 1) {
                 self.snapshot = index;
                 let taken = json!({"lastIncludedIndex": index, "lastIncludedTerm": m.get_snapshot().get_metadata().term});
-                self.said["snapshot"] = taken.clone();
+                self.last_state["snapshot"] = taken.clone();
                 let state = json!({"snapshot": taken});
                 self.trace.record(json!({"action": "TakeSnapshot", "state": state}));
             }
         }
-        let sent: Vec<Value> = sent.iter().filter_map(|m| self.words(node, m, is_current(m))).collect();
+        let sent: Vec<Value> = sent.iter().filter_map(|m| self.encode_message(node, m, is_current(m))).collect();
         let mut state = self.state(node);
         let end = (log.last_index(), log.last_term());
-        let is_answer = line["message"]["type"].as_str().is_some_and(|kind| kind.ends_with("Response"));
-        if sent.is_empty() && !is_answer && end == self.end && state == self.said && line["action"] != "Restart" {
+        let is_response = line["message"]["type"].as_str().is_some_and(|kind| kind.ends_with("Response"));
+        if sent.is_empty() && !is_response && end == self.end && state == self.last_state && line["action"] != "Restart" {
             return;
         }
         if line.get("action").is_none() {
             let new = if end.0 > self.end.0 { log_from(node, self.end.0 + 1) } else { vec![] };
-            line = self.action(&state, &new, &sent);
+            line = self.infer_action(&state, &new, &sent);
         }
-        self.said = state.clone();
+        self.last_state = state.clone();
         if end != self.end {
-            // What has changed since it was written.
+            // Only the unstable entries, which have not been persisted yet, can be new.
             let from = log.unstable().offset.max(self.snapshot + 1);
             let entries = self.entries(log.term(from - 1).unwrap_or(self.end.1), &log_from(node, from));
             state["logTail"] = json!({"from": from, "entries": entries});
@@ -401,19 +432,19 @@ impl Recorder {
     }
 }
 
-/// The messages that wait to be sent, from one on; `ready` takes them away.
-fn added<T: Storage>(node: &RawNode<T>, first: usize) -> &[Message] {
+/// Returns the node's outgoing messages from position `first` on. `RawNode::ready` drains them.
+fn queued_since<T: Storage>(node: &RawNode<T>, first: usize) -> &[Message] {
     node.raft.msgs.get(first..).unwrap_or(&[])
 }
 
 fn log_from<T: Storage>(node: &RawNode<T>, first: u64) -> Vec<Entry> {
     let log = &node.raft.raft_log;
     let all = log.entries(first.max(log.first_index()), None, GetEntriesContext::empty(false));
-    all.expect("the entries of the log")
+    all.expect("log entries should be readable")
 }
 
-/// A change of the membership, as a leader is asked for it.
-fn asked(change: &ConfChangeV2) -> Value {
+/// Returns the action, with its arguments, that corresponds to a proposed membership change.
+fn action_for_change(change: &ConfChangeV2) -> Value {
     match change.get_changes() {
         [only] if change.enter_joint().is_none() => {
             let action = match only.get_change_type() {
@@ -423,7 +454,7 @@ fn asked(change: &ConfChangeV2) -> Value {
             };
             json!({"action": action, "args": {"j": name(only.node_id)}})
         }
-        // It leaves a joint configuration by itself.
+        // An empty change leaves the joint configuration. The checker infers that action.
         [] => json!({}),
         _ => json!({"action": "ChangeConfiguration"}),
     }

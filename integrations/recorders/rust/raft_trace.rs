@@ -1,17 +1,21 @@
-//! Writes the steps of one Raft server for `raft-conformance check`: docs/RecorderRust.md.
+//! Writes one Raft server's trace for `raft-conformance check`. See docs/RecorderRust.md.
 //!
-//! RAFT_TRACE names the folder of a run, in which each server has a file. Without it nothing is recorded.
+//! Recording is enabled only if the `RAFT_TRACE` environment variable names a directory. Each
+//! server writes its own trace file in that directory.
 //!
-//! A line is anything that displays as a JSON object on one line, as `serde_json::json!` and `format!` make them. A
-//! trace that cannot be written is a panic: with a gap it would blame the server.
+//! A line can be any value that displays as a single-line JSON object, such as the result of
+//! `serde_json::json!` or `format!`. The recorder panics if it cannot write the trace, because a
+//! gap in the trace would look like a bug in the server.
 
 use std::fmt::Display;
 use std::fs::{create_dir_all, File, OpenOptions};
 use std::io::{self, Read, Write};
 use std::path::Path;
 
-/// Keep it with the server's state, so that lines are in the order of steps. To drop it is a crash: what was not
-/// flushed is lost.
+/// Writes one server's trace file.
+///
+/// Store the recorder with the server's state, so that the lines are in the same order as the
+/// steps. Dropping the recorder discards any unflushed lines, as in a crash.
 #[derive(Debug, Default)]
 pub struct Recorder {
     file: Option<File>,
@@ -21,15 +25,21 @@ pub struct Recorder {
 }
 
 impl Recorder {
-    /// `servers`: the ids of all, also of those that join later. `header`: further fields of the trace's header, the
-    /// same on every server; `"{}"` for none.
+    /// Creates a server's trace file, or reopens it for appending after a restart.
+    ///
+    /// `servers` must list every server in the run, including those that join later. `header` is a
+    /// JSON object with additional header fields, or `"{}"`. It must be identical on every server.
+    ///
+    /// # Panics
+    ///
+    /// Panics if the file cannot be opened.
     pub fn open(server: impl Display, servers: &[impl Display], header: impl Display) -> Recorder {
-        let Some(folder) = std::env::var_os("RAFT_TRACE").filter(|folder| !folder.is_empty()) else {
+        let Some(dir) = std::env::var_os("RAFT_TRACE").filter(|dir| !dir.is_empty()) else {
             return Recorder::default();
         };
         let name = server.to_string().replace(|c: char| !c.is_alphanumeric() && !".-".contains(c), "_");
-        let path = Path::new(&folder).join(name + ".ndjson");
-        let opened = create_dir_all(&folder).and_then(|()| resume(&path));
+        let path = Path::new(&dir).join(name + ".ndjson");
+        let opened = create_dir_all(&dir).and_then(|()| resume(&path));
         let (file, restarted) = opened.unwrap_or_else(|error| panic!("RAFT_TRACE: {}: {}", path.display(), error));
         let server = format!(r#""server":{}"#, quoted(server));
         let mut recorder = Recorder { file: Some(file), server, lines: String::new(), restarted };
@@ -37,53 +47,56 @@ impl Recorder {
             let mut all: Vec<String> = servers.iter().map(quoted).collect();
             all.sort();
             let first = format!(r#""format":"raft-trace","version":1,"servers":[{}]"#, all.join(","));
-            recorder.lines = joined(&first, header);
+            recorder.lines = merge_fields(&first, header);
             recorder.flush();
         }
         recorder
     }
 
-    /// Whether anything is recorded; ask before you build a costly line.
+    /// Returns `true` if recording is enabled. Check this before building an expensive line.
     pub fn on(&self) -> bool {
         self.file.is_some()
     }
 
-    /// Whether the server ran before in this run, and so owes a line with the action Restart.
-    #[allow(dead_code)] // not every Raft restarts
+    /// Returns `true` if the server has already run in this trace. If so, the caller must record a
+    /// line with the `Restart` action first.
+    #[allow(dead_code)] // unused if the implementation never restarts servers
     pub fn restarted(&self) -> bool {
         self.restarted
     }
 
-    /// Keeps the line of a step until `flush`.
+    /// Buffers the trace line for one step until [`flush`](Self::flush) is called.
     pub fn record(&mut self, line: impl Display) {
         if self.on() {
-            self.lines += &joined(&self.server, line);
+            self.lines += &merge_fields(&self.server, line);
         }
     }
 
-    /// Writes what was kept. Call it when the state is on disk, before messages leave.
+    /// Writes the buffered lines to the trace file. Call this after persisting the server's state
+    /// and before sending any messages.
     pub fn flush(&mut self) {
         if let Some(file) = &mut self.file {
-            file.write_all(self.lines.as_bytes()).expect("RAFT_TRACE cannot be written");
+            file.write_all(self.lines.as_bytes()).expect("RAFT_TRACE: cannot write the trace file");
             self.lines.clear();
         }
     }
 }
 
-/// Opens a file behind its last whole line, and says whether it has one. A server that was killed may have left half.
+/// Opens a file for appending, after removing the partial line that a killed server may have left
+/// at its end. Also returns whether the file contains a complete line.
 fn resume(path: &Path) -> io::Result<(File, bool)> {
     let mut old = vec![];
     let mut file = OpenOptions::new().create(true).truncate(false).read(true).write(true).open(path)?;
     file.read_to_end(&mut old)?;
-    let whole = old.iter().rposition(|byte| *byte == b'\n').map_or(0, |at| at + 1);
-    file.set_len(whole as u64)?;
-    Ok((OpenOptions::new().append(true).open(path)?, whole > 0))
+    let complete_len = old.iter().rposition(|byte| *byte == b'\n').map_or(0, |at| at + 1);
+    file.set_len(complete_len as u64)?;
+    Ok((OpenOptions::new().append(true).open(path)?, complete_len > 0))
 }
 
-/// A line with the fields `first`, and then those of an object.
-fn joined(first: &str, object: impl Display) -> String {
+/// Returns a JSON line that contains the fields in `first`, followed by the fields of `object`.
+fn merge_fields(first: &str, object: impl Display) -> String {
     let object = object.to_string();
-    let rest = object.trim().strip_prefix('{').expect("a line of a trace is a JSON object").trim_start();
+    let rest = object.trim().strip_prefix('{').expect("trace line should be a JSON object").trim_start();
     ["{", first, if rest == "}" { "" } else { "," }, rest, "\n"].concat()
 }
 

@@ -1,55 +1,69 @@
 /**
- * Writes the steps of one Raft server for `raft-conformance check`: docs/RecorderTypeScript.md.
+ * Writes one Raft server's trace for `raft-conformance check`. See docs/RecorderTypeScript.md.
  *
- * RAFT_TRACE names the folder of a run, in which each server has a file. Without it nothing is recorded.
+ * Recording is enabled only if the RAFT_TRACE environment variable names a directory. Each server
+ * writes its own trace file in that directory.
  */
 import { appendFileSync, closeSync, mkdirSync, openSync, readFileSync, truncateSync } from 'node:fs'
 import { join } from 'node:path'
 import { env } from 'node:process'
 
 export interface Recorder {
-  /** Whether anything is recorded; ask before you build a costly line. */
+  /** True if recording is enabled. Check this before building an expensive line. */
   readonly on: boolean
-  /** Whether the server ran before in this run, and so owes a line with the action Restart. */
+  /**
+   * True if the server has already run in this trace. If so, the caller must record a line with the
+   * Restart action first.
+   */
   readonly restarted: boolean
-  /** Keeps the line of a step until `flush`. A field that is `undefined` was not observed; nil is `null`. */
+  /**
+   * Buffers the trace line for one step until `flush` is called. Use `undefined` for a field that
+   * was not observed, and `null` for an empty value, such as votedFor before the server votes.
+   */
   readonly record: (line: object) => void
-  /** Writes what was kept. Call it when the state is on disk, before messages leave. */
+  /**
+   * Writes the buffered lines to the trace file. Call this after persisting the server's state and
+   * before sending any messages.
+   */
   readonly flush: () => void
-  /** Ends the recording as a crash would: what was not flushed is lost. */
+  /** Closes the trace file. Lines that have not been flushed are discarded, as in a crash. */
   readonly close: () => void
 }
 
-const nothing = (): void => undefined
+const noop = (): void => undefined
 
-const textOf = (line: object): string => `${JSON.stringify(line)}\n`
+const toJsonLine = (line: object): string => `${JSON.stringify(line)}\n`
 
 /**
- * @param servers the ids of all, also of those that join later
- * @param header further fields of the trace's header, the same on every server
+ * Creates a server's trace file, or reopens it for appending after a restart. Returns a recorder
+ * that does nothing if RAFT_TRACE is not set. Throws if the file cannot be opened.
+ *
+ * @param server The ID of the server to record.
+ * @param servers The IDs of every server in the run, including those that join later.
+ * @param header Additional header fields, which must be identical on every server.
  */
 export const openRecorder = (
   server: string,
   servers: readonly string[],
   header: object = {},
 ): Recorder => {
-  const folder = env['RAFT_TRACE'] ?? ''
-  if (folder === '')
-    return { on: false, restarted: false, record: nothing, flush: nothing, close: nothing }
-  mkdirSync(folder, { recursive: true })
-  const path = join(folder, `${server.replace(/[^\p{L}\p{N}.-]/gu, '_')}.ndjson`)
+  const directory = env['RAFT_TRACE'] ?? ''
+  if (directory === '')
+    return { on: false, restarted: false, record: noop, flush: noop, close: noop }
+  mkdirSync(directory, { recursive: true })
+  const path = join(directory, `${server.replace(/[^\p{L}\p{N}.-]/gu, '_')}.ndjson`)
   const file = openSync(path, 'a')
-  // A server that was killed may have left half a line.
-  const whole = readFileSync(path).lastIndexOf('\n') + 1
-  truncateSync(path, whole)
+  // Remove the partial line that a killed server may have left at the end of the file.
+  const completeLength = readFileSync(path).lastIndexOf('\n') + 1
+  truncateSync(path, completeLength)
   const first = { format: 'raft-trace', version: 1, servers: [...servers].sort(), ...header }
-  if (whole === 0) appendFileSync(file, textOf(first))
+  if (completeLength === 0) appendFileSync(file, toJsonLine(first))
   let lines = ''
   const recorder = {
     on: true,
-    restarted: whole > 0,
+    restarted: completeLength > 0,
     record: (line: object) => {
-      if (recorder.on) lines += textOf({ server, ...line })
+      if (recorder.on) lines += toJsonLine({ server, ...line })
     },
     flush: () => {
       if (recorder.on) appendFileSync(file, lines)

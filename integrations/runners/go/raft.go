@@ -1,4 +1,5 @@
-// A small Raft in the place of yours. RAFT_BUG=CutsWhatMatches puts a bug into it.
+// This file is a minimal Raft server for the test vector runner. Replace it with your own
+// implementation. Set RAFT_BUG=CutsWhatMatches to inject a bug that truncates matching entries.
 package main
 
 import (
@@ -103,21 +104,21 @@ func (s *server) receive(m *message) {
 	}
 }
 
-func (s *server) take(in input) {
-	leads, to := s.Role == "Leader", in.Args.J
+func (s *server) handleInput(in input) {
+	isLeader, to := s.Role == "Leader", in.Args.J
 	previous, isPeer := s.NextIndex[to]-1, slices.Contains(s.peers, to)
 	switch {
 	case in.Message != nil:
 		s.receive(in.Message)
-	case in.Action == "Timeout" && !leads:
+	case in.Action == "Timeout" && !isLeader:
 		s.Role, s.CurrentTerm, s.VotedFor, s.VotesGranted = "Candidate", s.CurrentTerm+1, &s.id, []string{s.id}
-	case in.Action == "ClientRequest" && leads:
+	case in.Action == "ClientRequest" && isLeader:
 		s.Log = append(s.Log, entry{s.CurrentTerm, in.Args.V})
 	case in.Action == "Restart":
 		s.Role, s.CommitIndex = "Follower", 0
 	case in.Action == "RequestVote" && s.Role == "Candidate" && isPeer:
 		s.send("RequestVoteRequest", to, fields{"lastLogIndex": len(s.Log), "lastLogTerm": s.termAt(len(s.Log))})
-	case in.Action == "AppendEntries" && leads && isPeer && previous+in.Args.N <= len(s.Log):
+	case in.Action == "AppendEntries" && isLeader && isPeer && previous+in.Args.N <= len(s.Log):
 		s.send("AppendEntriesRequest", to, fields{
 			"prevLogIndex": previous, "prevLogTerm": s.termAt(previous),
 			"entries": s.Log[previous : previous+in.Args.N], "leaderCommit": s.CommitIndex,
@@ -125,8 +126,9 @@ func (s *server) take(in input) {
 	}
 }
 
-// settle is what a server does by itself: it takes office, commits and applies.
-func (s *server) settle() {
+// takeInternalActions takes the actions that need no input: becoming leader, advancing commitIndex,
+// and applying committed entries.
+func (s *server) takeInternalActions() {
 	majority := (len(s.peers)+1)/2 + 1
 	if s.Role == "Candidate" && len(s.VotesGranted) >= majority {
 		s.Role, s.NextIndex, s.MatchIndex = "Leader", map[string]int{}, map[string]int{}
@@ -158,7 +160,7 @@ func play(text []byte) []byte {
 	s := vector.Before
 	s.id = vector.Server
 	s.peers = slices.DeleteFunc(vector.Servers, func(id string) bool { return id == s.id })
-	s.take(vector.Input)
-	s.settle()
+	s.handleInput(vector.Input)
+	s.takeInternalActions()
 	return must(json.Marshal(fields{"after": s, "sent": s.sent}))
 }

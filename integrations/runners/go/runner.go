@@ -1,5 +1,11 @@
-// Runs the Raft test vectors (docs/Vectors.md) on your Raft: go run . FILE...
-// Yours is play: it takes a vector, and gives what came of its input, both as JSON.
+// This program runs the Raft test vectors against your implementation. See docs/Vectors.md.
+//
+// Usage:
+//
+//	go run . FILE...
+//
+// You provide the function play. It takes a vector as JSON, applies the vector's input to a server,
+// and returns the resulting state and messages as JSON.
 package main
 
 import (
@@ -11,8 +17,8 @@ import (
 	"slices"
 )
 
-var options = []string{}                     // The options that your Raft has.
-var ignored = []string{"durable", "applied"} // The fields that it has not.
+var options = []string{}                     // options that your implementation enables
+var ignored = []string{"durable", "applied"} // fields to leave out of the comparison
 
 func must[T any](value T, err error) T {
 	if err != nil {
@@ -25,7 +31,8 @@ func decode[T any](text []byte) (value T) {
 	return *must(&value, json.Unmarshal(text, &value))
 }
 
-// differences says where got differs from what a vector expects. It may have more fields.
+// differences describes each place where got differs from expected. Extra fields in got are
+// allowed.
 func differences(expected, got any, path string) (found []string) {
 	gotFields, _ := got.(map[string]any)
 	gotItems, _ := got.([]any)
@@ -59,9 +66,9 @@ func verdict(text []byte) string {
 	if len(found) == 0 {
 		return "passed"
 	}
-	word := map[string]string{"must": "failed", "may": "differed"}[vector.Level]
-	fmt.Printf("%s %s at %s\n  %s\n", vector.ID, word, slices.Min(found), vector.Why)
-	return word
+	outcome := map[string]string{"must": "failed", "may": "differed"}[vector.Level]
+	fmt.Printf("%s %s at %s\n  %s\n", vector.ID, outcome, slices.Min(found), vector.Why)
+	return outcome
 }
 
 func main() {

@@ -1,7 +1,10 @@
 import com.google.gson.JsonElement;
 import java.util.*;
 
-/** A small Raft in the place of yours. RAFT_BUG=CommitsWhatItHolds puts a bug into it. */
+/**
+ * A minimal Raft server for the test vector runner. Replace it with your own implementation. Set
+ * RAFT_BUG=CommitsWhatItHolds to inject a bug in which a follower commits unverified entries.
+ */
 class Raft {
   static final boolean HAS_BUG = "CommitsWhatItHolds".equals(System.getenv("RAFT_BUG"));
 
@@ -76,7 +79,7 @@ class Raft {
     }
   }
 
-  void take(Input input) {
+  void handleInput(Input input) {
     var args = input.args;
     switch (input.action) {
       case "Timeout" -> {
@@ -109,8 +112,11 @@ class Raft {
     }
   }
 
-  /** What a server does by itself: it takes office, commits and applies. */
-  void settle() {
+  /**
+   * Takes the actions that need no input: becoming leader, advancing commitIndex, and applying
+   * committed entries.
+   */
+  void takeInternalActions() {
     int majority = (peers.size() + 1) / 2 + 1;
     if (role == Role.Candidate && votesGranted.size() >= majority) {
       role = Role.Leader;
@@ -132,8 +138,8 @@ class Raft {
     var server = vector.before;
     server.id = vector.server;
     server.peers = vector.servers.stream().filter(other -> !other.equals(server.id)).toList();
-    server.take(vector.input);
-    server.settle();
+    server.handleInput(vector.input);
+    server.takeInternalActions();
     return Map.of("after", server, "sent", server.sent);
   }
 }

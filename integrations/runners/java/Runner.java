@@ -5,20 +5,28 @@ import java.util.*;
 import java.util.stream.*;
 
 /**
- * Runs the Raft test vectors (docs/Vectors.md) on your Raft: java -cp gson.jar:. Runner FILE...
- * Yours is Raft.play: it takes a vector, and gives what came of its input.
+ * Runs the Raft test vectors against your implementation. See docs/Vectors.md.
+ *
+ * <p>Usage: {@code java -cp gson.jar:. Runner FILE...}
+ *
+ * <p>You provide {@link Raft#play}, which applies a vector's input to a server and returns the
+ * resulting state and messages.
  */
 public class Runner {
-  /** The options that your Raft has. */
+  /** The options that your implementation enables. */
   static final Set<String> OPTIONS = Set.of();
-  /** The fields that it has not. */
+  /**
+   * The fields to leave out of the comparison, because your implementation does not report them.
+   */
   static final Set<String> IGNORED = Set.of("durable", "applied");
 
   static final Gson GSON = new GsonBuilder().serializeNulls().create();
 
   record Vector(String id, String why, String level, Set<String> options, Set<String> unless, JsonObject expect) {}
 
-  /** Where got differs from what a vector expects. It may have more fields. */
+  /**
+   * Describes each place where {@code got} differs from {@code expected}, allowing extra fields.
+   */
   static Stream<String> differences(JsonElement expected, JsonElement got, String path) {
     if (expected instanceof JsonObject a && got instanceof JsonObject b)
       return a.keySet().stream()
@@ -34,9 +42,9 @@ public class Runner {
     if (!OPTIONS.containsAll(vector.options) || !Collections.disjoint(OPTIONS, vector.unless)) return "skipped";
     var found = differences(vector.expect, GSON.toJsonTree(Raft.play(json)), "").findFirst();
     if (found.isEmpty()) return "passed";
-    var word = vector.level.equals("must") ? "failed" : "differed";
-    System.out.printf("%s %s at %s%n  %s%n", vector.id, word, found.get(), vector.why);
-    return word;
+    var outcome = vector.level.equals("must") ? "failed" : "differed";
+    System.out.printf("%s %s at %s%n  %s%n", vector.id, outcome, found.get(), vector.why);
+    return outcome;
   }
 
   public static void main(String[] files) throws IOException {
@@ -44,7 +52,7 @@ public class Runner {
     for (var file : files)
       for (var vector : GSON.fromJson(Files.readString(Path.of(file)), JsonArray.class)) verdicts.add(verdict(vector));
     System.out.println(Stream.of("passed", "failed", "differed", "skipped")
-        .map(word -> Collections.frequency(verdicts, word) + " " + word)
+        .map(outcome -> Collections.frequency(verdicts, outcome) + " " + outcome)
         .collect(Collectors.joining(", ")));
     System.exit(verdicts.contains("failed") || !verdicts.contains("passed") ? 1 : 0);
   }

@@ -1,6 +1,9 @@
-"""What the runner needs of a Raft whose state cannot be set: here, of examples/adapters/raft.py.
+"""Connects the test vector runner to the Raft server in examples/adapters/raft.py.
 
-RAFT_BUG=CommitsOldTerm puts a bug into it.
+This module shows how to test an implementation whose state cannot be set directly: it reaches a
+vector's starting state by replaying the inputs in the vector's `run`.
+
+Set RAFT_BUG=CommitsOldTerm to inject the bug from Figure 8 of the Raft paper.
 """
 
 from pathlib import Path
@@ -9,20 +12,24 @@ from runpy import run_path
 example = run_path(str(Path(__file__).resolve().parents[3] / "examples/adapters/raft.py"))
 
 
-def take(server, step):
-    """One input. Gives the answer, or the request that is asked for; no other requests."""
-    action, args, leads = step["action"], step.get("args"), server.role == "Leader"
+def handle_input(server, step):
+    """Applies one input to the server and returns the messages to compare.
+
+    These are the response to a received message, or the request that the input explicitly asks
+    for. Any other requests that the server sends are dropped.
+    """
+    action, args, is_leader = step["action"], step.get("args"), server.role == "Leader"
     if "message" in step:
         return [m for m in server.receive(step["message"]) if m["type"].endswith("Response")]
     if action == "RequestVote" and server.role == "Candidate" and args["j"] in server.peers:
         return [server.request_vote(args["j"])]
-    if action == "AppendEntries" and leads and args["j"] in server.peers:
+    if action == "AppendEntries" and is_leader and args["j"] in server.peers:
         request = server.append_entries(args["j"])
         if args["n"] <= len(request["entries"]):
             return [{**request, "entries": request["entries"][: args["n"]]}]
-    elif action == "Timeout" and not leads:
+    elif action == "Timeout" and not is_leader:
         server.timeout()
-    elif action == "ClientRequest" and leads:
+    elif action == "ClientRequest" and is_leader:
         server.client_request(args["v"])
     elif action == "Restart":
         server.restart()
@@ -32,6 +39,6 @@ def take(server, step):
 def play(vector):
     server = example["Server"](vector["server"], vector["servers"])
     for step in vector["run"]:
-        take(server, step)
-    sent = take(server, vector["input"])
+        handle_input(server, step)
+    sent = handle_input(server, vector["input"])
     return {"after": example["state_of"](server), "sent": sent}

@@ -1,17 +1,20 @@
-"""Runs the Raft test vectors (docs/Vectors.md) on your Raft: python3 runner.py FILE..."""
+"""Runs the Raft test vectors against your implementation. See docs/Vectors.md.
+
+Usage: python3 runner.py FILE...
+"""
 
 import json
 import sys
 
-from raft import play  # Yours: takes a vector, gives what came of its input.
+from raft import play  # You provide play(vector), which returns the resulting state and messages.
 
-OPTIONS = set()  # The options that your Raft has.
-IGNORED = {"durable", "applied"}  # The fields that it has not.
-UNLESS = "runUnless"  # "unless" if play sets the state, "runUnless" if it takes the run.
+OPTIONS = set()  # The options that your implementation enables.
+IGNORED = {"durable", "applied"}  # The fields to leave out of the comparison.
+UNLESS = "runUnless"  # Use "unless" if play sets the state directly instead of replaying `run`.
 
 
 def differences(expected, got, path=""):
-    """Where got differs from what a vector expects. It may have more fields."""
+    """Yields a description of each place where `got` differs. Extra fields in `got` are allowed."""
     if isinstance(expected, dict) and isinstance(got, dict):
         for key in expected:
             if key not in IGNORED:
@@ -29,9 +32,9 @@ def verdict(vector):
     found = next(differences(vector["expect"], play(vector)), None)
     if found is None:
         return "passed"
-    word = "failed" if vector["level"] == "must" else "differed"
-    print(f"{vector['id']} {word} at {found}\n  {vector['why']}")
-    return word
+    outcome = "failed" if vector["level"] == "must" else "differed"
+    print(f"{vector['id']} {outcome} at {found}\n  {vector['why']}")
+    return outcome
 
 
 def main(files):
@@ -40,7 +43,7 @@ def main(files):
         with open(name, encoding="utf-8") as file:
             for vector in json.load(file):
                 counts[verdict(vector)] += 1
-    print(", ".join(f"{count} {word}" for word, count in counts.items()))
+    print(", ".join(f"{count} {outcome}" for outcome, count in counts.items()))
     return 1 if counts["failed"] or not counts["passed"] else 0
 
 

@@ -1,4 +1,7 @@
-/** Where `got` first differs from what a vector expects; undefined if nowhere. It may have more fields. */
+/**
+ * Describes the first place where `got` differs from `expected`, or returns undefined if they
+ * match. Skips the fields named in `ignored`, and allows extra fields in `got`.
+ */
 export const difference = (
   expected: unknown,
   got: unknown,

@@ -1,4 +1,7 @@
-/** A small Raft in the place of yours. RAFT_BUG=VoteOfAnEarlierTermCounts puts a bug into it. */
+/**
+ * A minimal Raft server for the test vector runner. Replace it with your own implementation. Set
+ * RAFT_BUG=VoteOfAnEarlierTermCounts to inject a bug in which a candidate counts stale votes.
+ */
 import process from 'node:process'
 
 const hasBug = process.env['RAFT_BUG'] === 'VoteOfAnEarlierTermCounts'
@@ -52,8 +55,8 @@ const receive = (s: Server, m: Message): object[] => {
   const isCurrent = m.term === s.currentTerm
   switch (m.type) {
     case 'RequestVoteRequest': {
-      const lead = m.lastLogTerm - termAt(s, s.log.length) || m.lastLogIndex - s.log.length
-      const voteGranted = isCurrent && lead >= 0 && [null, m.source].includes(s.votedFor)
+      const logComparison = m.lastLogTerm - termAt(s, s.log.length) || m.lastLogIndex - s.log.length
+      const voteGranted = isCurrent && logComparison >= 0 && [null, m.source].includes(s.votedFor)
       if (voteGranted) s.votedFor = m.source
       return send(s, 'RequestVoteResponse', m.source, { voteGranted })
     }
@@ -76,16 +79,19 @@ const receive = (s: Server, m: Message): object[] => {
   }
 }
 
-const take = (s: Server, { action, args: { j = '', n = 0, v = '' } = {} }: Input): object[] => {
-  const leads = s.role === 'Leader'
-  if (action === 'Timeout' && !leads)
+const handleInput = (
+  s: Server,
+  { action, args: { j = '', n = 0, v = '' } = {} }: Input,
+): object[] => {
+  const isLeader = s.role === 'Leader'
+  if (action === 'Timeout' && !isLeader)
     Object.assign(s, {
       role: 'Candidate',
       currentTerm: s.currentTerm + 1,
       votedFor: s.id,
       votesGranted: [s.id],
     })
-  if (action === 'ClientRequest' && leads) s.log.push({ term: s.currentTerm, value: v })
+  if (action === 'ClientRequest' && isLeader) s.log.push({ term: s.currentTerm, value: v })
   if (action === 'Restart') Object.assign(s, { role: 'Follower', commitIndex: 0 })
   if (!s.peers.includes(j)) return []
   if (action === 'RequestVote' && s.role === 'Candidate')
@@ -94,7 +100,7 @@ const take = (s: Server, { action, args: { j = '', n = 0, v = '' } = {} }: Input
       lastLogTerm: termAt(s, s.log.length),
     })
   const prevLogIndex = (s.nextIndex[j] ?? 1) - 1
-  if (action !== 'AppendEntries' || !leads || prevLogIndex + n > s.log.length) return []
+  if (action !== 'AppendEntries' || !isLeader || prevLogIndex + n > s.log.length) return []
   return send(s, 'AppendEntriesRequest', j, {
     prevLogIndex,
     prevLogTerm: termAt(s, prevLogIndex),
@@ -103,8 +109,11 @@ const take = (s: Server, { action, args: { j = '', n = 0, v = '' } = {} }: Input
   })
 }
 
-/** What a server does by itself: it takes office, commits and applies. */
-const settle = (s: Server): void => {
+/**
+ * Takes the actions that need no input: becoming leader, advancing commitIndex, and applying
+ * committed entries.
+ */
+const takeInternalActions = (s: Server): void => {
   const isMajority = (count: number) => 2 * count > s.peers.length + 1
   if (s.role === 'Candidate' && isMajority(s.votesGranted.length)) {
     s.role = 'Leader'
@@ -126,7 +135,7 @@ export const play = (vector: {
   const { server: id, servers, before, input } = vector
   const peers = servers.filter((other) => other !== id)
   const s: Server = { id, peers, votesGranted: [], nextIndex: {}, matchIndex: {}, ...before }
-  const sent = input.message ? receive(s, input.message) : take(s, input)
-  settle(s)
+  const sent = input.message ? receive(s, input.message) : handleInput(s, input)
+  takeInternalActions(s)
   return { after: s, sent }
 }

@@ -1,11 +1,18 @@
 /**
- * The core as it is where no option is on: one module. What is known takes the place of expressions,
- * and the compiler says what nothing reads any more.
+ * Partially evaluates the TypeScript core with all options disabled, producing a single module.
+ * Known values replace expressions, and the compiler's diagnostics identify the code that becomes
+ * unused.
  */
 import ts from 'typescript'
-import { type Clean, filled } from './Remarks.ts'
-import { bare, type Known, type Told, valueOf, valueOfName } from './Values.ts'
-import { compiled, type Edit, edited } from './Workshop.ts'
+import { type CommentFilter, wrapText } from './Remarks.ts'
+import {
+  unparenthesized,
+  type CoreFacts,
+  type CoreAssumptions,
+  valueOf,
+  valueOfName,
+} from './Values.ts'
+import { analyzeSource, type TextEdit, applyEdits } from './Workshop.ts'
 
 const WIDTH = 97
 
@@ -17,14 +24,14 @@ const nodesIn = (node: ts.Node): readonly ts.Node[] => {
   return nodes
 }
 
-/** What a comment says, on one line. */
-const said = (comment: string): string =>
+/** Returns a comment's text as a single line. */
+const commentText = (comment: string): string =>
   comment
     .replace(/^ *\* ?/gm, '')
     .replace(/\s+/g, ' ')
     .trim()
 
-/** What is before a member of a union: another one, or nothing. */
+/** Returns the preceding member of a union type, or undefined if there is none. */
 const memberBefore = (node: ts.Node): ts.Node | undefined => {
   const { parent } = node
   return ts.isUnionTypeNode(parent)
@@ -32,43 +39,53 @@ const memberBefore = (node: ts.Node): ts.Node | undefined => {
     : undefined
 }
 
-/** The comment on a declaration; that on a member of a union stands before its bar. */
-const remarkOn = (node: ts.Node): string => {
+/** Returns a declaration's doc comment. A union member's comment comes before its `|`. */
+const docCommentOf = (node: ts.Node): string => {
   const from = ts.isUnionTypeNode(node.parent)
     ? (memberBefore(node)?.getEnd() ?? node.parent.getFullStart())
     : node.getFullStart()
   const above = node.getSourceFile().text.slice(from, node.getStart())
-  return said(/(?<=\/\*\*)(?:(?!\*\/)[^])*(?=\*\/[\s|]*$)/.exec(above)?.[0] ?? '')
+  return commentText(/(?<=\/\*\*)(?:(?!\*\/)[^])*(?=\*\/[\s|]*$)/.exec(above)?.[0] ?? '')
 }
 
-/** What is gone because all that is said of it is: types, members of unions, fields. */
-const knownFrom = (source: ts.SourceFile, told: Told, clean: Clean): Known => {
+/**
+ * Finds the types, union members and fields that exist only for an option. A declaration qualifies
+ * if filtering removes its entire doc comment.
+ */
+const deriveFacts = (
+  source: ts.SourceFile,
+  assumptions: CoreAssumptions,
+  filterComment: CommentFilter,
+): CoreFacts => {
   const never = new Set<string>()
-  const isGone = (node: ts.Node): boolean => {
-    const remark = remarkOn(node)
+  const isRemoved = (node: ts.Node): boolean => {
+    const docComment = docCommentOf(node)
     const isOfNever = ts.isPropertySignature(node) && never.has(node.type?.getText() ?? '')
-    return isOfNever || (remark !== '' && clean(remark) === '')
+    return isOfNever || (docComment !== '' && filterComment(docComment) === '')
   }
   const nodes = nodesIn(source)
   const types = nodes.flatMap((node) => {
-    if (ts.isInterfaceDeclaration(node)) return isGone(node) ? [node.name.text] : []
+    if (ts.isInterfaceDeclaration(node)) return isRemoved(node) ? [node.name.text] : []
     const isMember = ts.isTypeNode(node) && ts.isUnionTypeNode(node.parent)
-    return isMember && isGone(node)
+    return isMember && isRemoved(node)
       ? [/(?<=_tag: ')\w+/.exec(node.getText())?.[0] ?? node.getText()]
       : []
   })
   types.forEach((name) => never.add(name))
   const signatures = nodes.filter(ts.isPropertySignature)
-  const gone = signatures.filter(isGone)
-  const there = new Set(
-    signatures.filter((one) => !gone.includes(one)).map(({ name }) => name.getText()),
+  const removed = signatures.filter(isRemoved)
+  const kept = new Set(
+    signatures.filter((one) => !removed.includes(one)).map(({ name }) => name.getText()),
   )
-  const names = gone.map(({ name }) => name.getText()).filter((name) => !there.has(name))
-  const fields = new Map([...names.map((name) => [name, undefined] as const), ...told.fields])
-  return { ...told, never, fields, isGone }
+  const names = removed.map(({ name }) => name.getText()).filter((name) => !kept.has(name))
+  const fields = new Map([
+    ...names.map((name) => [name, undefined] as const),
+    ...assumptions.fields,
+  ])
+  return { ...assumptions, never, fields, isRemoved }
 }
 
-/** The functions at the top of a module, by their names. */
+/** Returns a module's top-level arrow functions, keyed by name. */
 const functionsIn = (source: ts.SourceFile): ReadonlyMap<string, ts.ArrowFunction> =>
   new Map(
     source.statements
@@ -81,51 +98,55 @@ const functionsIn = (source: ts.SourceFile): ReadonlyMap<string, ts.ArrowFunctio
       ),
   )
 
-/** A function that folding has brought down to so many tokens is put where it is called. */
-const SHORT = 4
+/** A function is inlined if folding reduces its body to at most this many tokens. */
+const MAX_INLINE_TOKENS = 4
 
-/** '' for a block and for a record: they are no expressions to be put elsewhere. */
+/** Returns a function's body, or '' for a block or object literal, which is never inlined. */
 const bodyOf = ({ body }: ts.ArrowFunction): string => {
-  const text = ts.isBlock(body) ? '{' : bare(body)
+  const text = ts.isBlock(body) ? '{' : unparenthesized(body)
   return text.startsWith('{') ? '' : text
 }
 
-/** The body of a function with the arguments of a call in the place of its parameters. */
-const called = (value: ts.ArrowFunction, args: readonly string[]): string => {
+/** Returns a function's body with the call's arguments substituted for its parameters. */
+const inlineCall = (value: ts.ArrowFunction, args: readonly string[]): string => {
   const names = value.parameters.map(({ name }) => name.getText())
   return `(${bodyOf(value).replace(/(?<![.\w])\w+/g, (word) => args[names.indexOf(word)] ?? word)})`
 }
 
-/** Functions that have become short; and those that ask whether something is what never occurs. */
+/** Returns call replacements for functions to inline and for type guards that are always false. */
 const callsOf = (
   before: ReadonlyMap<string, string>,
   source: ts.SourceFile,
-  { never }: Known,
-): Known['calls'] => {
+  { never }: CoreFacts,
+): CoreFacts['calls'] => {
   const calls = [...functionsIn(source)].map(([name, value]) => {
     const { type } = value
     if (type !== undefined && ts.isTypePredicateNode(type) && never.has(type.type?.getText() ?? ''))
       return [name, () => 'false'] as const
     const body = bodyOf(value)
     const length = body.match(/\w+|[^\w\s.,;()]+/g)?.length ?? Infinity
-    return length <= SHORT && body !== before.get(name)
-      ? ([name, (args: readonly string[]) => called(value, args)] as const)
+    return length <= MAX_INLINE_TOKENS && body !== before.get(name)
+      ? ([name, (args: readonly string[]) => inlineCall(value, args)] as const)
       : undefined
   })
   return Object.fromEntries(calls.filter((one) => one !== undefined))
 }
 
-/** What goes takes its line with it. */
+/** Returns the offset at which to start deleting a node so that no blank line is left. */
 const lineBefore = (node: ts.Node, start = node.getStart()): number => {
   const before = node.getSourceFile().text.slice(0, start)
   return before.length - (/\n *$/.exec(before)?.[0].length ?? 0)
 }
 
-/** Puts what is known in the place of expressions, until nothing more follows. */
-const evaluated = (text: string, before: ReadonlyMap<string, string>, known: Known): string => {
-  const { source, checker } = compiled(text)
+/** Performs one pass of replacing expressions with their known values. */
+const foldExpressions = (
+  text: string,
+  before: ReadonlyMap<string, string>,
+  known: CoreFacts,
+): string => {
+  const { source, checker } = analyzeSource(text)
   const all = { ...known, calls: { ...callsOf(before, source, known), ...known.calls } }
-  const edits: Edit[] = []
+  const edits: TextEdit[] = []
   const visit = (node: ts.Node): void => {
     if (ts.isTypeNode(node) || ts.isImportDeclaration(node)) return
     const value = ts.isIdentifier(node) ? valueOfName(node, checker, known) : valueOf(node, all)
@@ -137,11 +158,13 @@ const evaluated = (text: string, before: ReadonlyMap<string, string>, known: Kno
     edits.push({ start, end: node.getEnd(), text })
   }
   source.statements.forEach(visit)
-  return edited(text, edits)
+  return applyEdits(text, edits)
 }
 
-/** With the comment above it, and the comma behind it. */
-const without = (node: ts.Node): Edit => {
+/**
+ * Returns an edit that deletes a node, its leading comment, and any trailing comma or semicolon.
+ */
+const deleteNode = (node: ts.Node): TextEdit => {
   const { text } = node.getSourceFile()
   const comment = ts.getLeadingCommentRanges(text, node.getFullStart())?.at(-1)
   const [comma = ''] = /^\s*[,;]/.exec(text.slice(node.getEnd())) ?? []
@@ -160,22 +183,26 @@ const nameOf = (node: ts.Node): string | undefined => {
     : undefined
 }
 
-/** Takes out the fields that are always the same, and the members of unions that never occur. */
-const withoutMembers = (text: string, { fields, never, isGone }: Known): string => {
-  const edits = nodesIn(compiled(text).source).flatMap((node): readonly Edit[] => {
-    const isField = fields.has(nameOf(node) ?? '') || (ts.isPropertySignature(node) && isGone(node))
-    if (isField || /^\.\.\.\(?(\[\]|\{\s*\})\)?$/.test(node.getText())) return [without(node)]
+/** Removes constant fields and union members that never occur. */
+const withoutMembers = (text: string, { fields, never, isRemoved }: CoreFacts): string => {
+  const edits = nodesIn(analyzeSource(text).source).flatMap((node): readonly TextEdit[] => {
+    const isField =
+      fields.has(nameOf(node) ?? '') || (ts.isPropertySignature(node) && isRemoved(node))
+    if (isField || /^\.\.\.\(?(\[\]|\{\s*\})\)?$/.test(node.getText())) return [deleteNode(node)]
     if (!ts.isUnionTypeNode(node.parent)) return []
     const name = /(?<=_tag: ')\w+/.exec(node.getText())?.[0] ?? node.getText()
     const isNever = never.has(name) || fields.has(/^'(.*)'$/.exec(name)?.[1] ?? '')
     const start = memberBefore(node)?.getEnd() ?? node.getStart()
     return isNever ? [{ start, end: node.getEnd(), text: '' }] : []
   })
-  return edited(text, edits)
+  return applyEdits(text, edits)
 }
 
-/** A parameter goes with the arguments for it; that of a rule stays, as one that is not read. */
-const withoutParameter = (node: ts.ParameterDeclaration): readonly Edit[] => {
+/**
+ * Returns edits that remove a parameter and its arguments at all call sites. If the function's type
+ * is fixed, as a rule's is, the parameter is prefixed with an underscore instead.
+ */
+const withoutParameter = (node: ts.ParameterDeclaration): readonly TextEdit[] => {
   const declaration = node.parent.parent
   if (!ts.isVariableDeclaration(declaration) || declaration.type !== undefined)
     return [{ start: node.name.getStart(), end: node.name.getStart(), text: '_' }]
@@ -184,7 +211,7 @@ const withoutParameter = (node: ts.ParameterDeclaration): readonly Edit[] => {
   const args = nodesIn(node.getSourceFile()).flatMap((one) =>
     ts.isCallExpression(one) && one.expression.getText() === name ? (one.arguments[k] ?? []) : [],
   )
-  return [node, ...args].map(without)
+  return [node, ...args].map(deleteNode)
 }
 
 const isRemovable = (node: ts.Node): boolean =>
@@ -193,9 +220,9 @@ const isRemovable = (node: ts.Node): boolean =>
   ts.isBindingElement(node) ||
   ts.isImportSpecifier(node)
 
-/** Takes out what the compiler says that nothing reads: the innermost that can be taken out there. */
+/** Removes the innermost removable node around each name that the compiler reports as unused. */
 const withoutUnused = (text: string): string => {
-  const { source, unused } = compiled(text)
+  const { source, unused } = analyzeSource(text)
   const removable = nodesIn(source).filter(isRemovable)
   const unread = unused().flatMap(
     (at) => removable.findLast((node) => node.getStart() <= at && at < node.getEnd()) ?? [],
@@ -204,46 +231,49 @@ const withoutUnused = (text: string): string => {
     (node) => ts.isParameter(node) && /^\{\s*\}$/.test(node.name.getText()),
   )
   const edits = [...new Set([...unread, ...empty])].flatMap((node) =>
-    ts.isParameter(node) ? withoutParameter(node) : [without(node)],
+    ts.isParameter(node) ? withoutParameter(node) : [deleteNode(node)],
   )
-  return edited(text, edits)
+  return applyEdits(text, edits)
 }
 
-/** What is left of the comments. */
-const cleaned = (text: string, clean: Clean): string =>
-  text.replace(/^( *)\/\*\*([^]*?)\*\/\n/gm, (whole, margin: string, comment: string) => {
-    const before = said(comment)
-    const left = clean(before)
-    if (left === before || left === '') return left === '' ? '' : whole
-    const [first = '', ...others] = filled(left, WIDTH - margin.length)
+/** Filters every doc comment, and rewraps the comments that change. */
+const filterComments = (text: string, filterComment: CommentFilter): string =>
+  text.replace(/^( *)\/\*\*([^]*?)\*\/\n/gm, (original, margin: string, comment: string) => {
+    const before = commentText(comment)
+    const left = filterComment(before)
+    if (left === before || left === '') return left === '' ? '' : original
+    const [first = '', ...others] = wrapText(left, WIDTH - margin.length)
     return others.length === 0 && first.length < WIDTH - margin.length - 4
       ? `${margin}/** ${first} */\n`
       : `${margin}/**\n${[first, ...others].map((line) => `${margin} * ${line}\n`).join('')}${margin} */\n`
   })
 
-/** Does the same to a text until nothing changes. */
-const repeated = (text: string, ...steps: readonly ((text: string) => string)[]): string => {
+/** Applies the steps repeatedly until the text reaches a fixed point. */
+const untilFixedPoint = (text: string, ...steps: readonly ((text: string) => string)[]): string => {
   const next = steps.reduce((before, step) => step(before), text)
-  return next === text ? text : repeated(next, ...steps)
+  return next === text ? text : untilFixedPoint(next, ...steps)
 }
 
 /**
- * @param text all parts of the core that it may need
- * @param exported names of what it offers
+ * Returns the unformatted source of the core, specialized to the given assumptions.
+ *
+ * @param text the concatenated modules of the core
+ * @param exported the names that remain exported
  */
-export const foldedCore = (
+export const specializeCore = (
   text: string,
   exported: ReadonlySet<string>,
-  told: Told,
-  clean: Clean,
+  assumptions: CoreAssumptions,
+  filterComment: CommentFilter,
 ): string => {
-  const whole = text.replace(/^export (\w+ (\w+))/gm, (all, rest: string, name: string) =>
+  const original = text.replace(/^export (\w+ (\w+))/gm, (all, rest: string, name: string) =>
     exported.has(name) ? all : rest,
   )
-  const { source } = compiled(whole)
-  const known = knownFrom(source, told, clean)
+  const { source } = analyzeSource(original)
+  const known = deriveFacts(source, assumptions, filterComment)
   const before = new Map([...functionsIn(source)].map(([name, value]) => [name, bodyOf(value)]))
-  const evaluate = (one: string): string => repeated(one, (each) => evaluated(each, before, known))
-  const members = repeated(whole, evaluate, (one) => withoutMembers(one, known))
-  return cleaned(repeated(members, withoutUnused, evaluate), clean)
+  const evaluate = (one: string): string =>
+    untilFixedPoint(one, (each) => foldExpressions(each, before, known))
+  const members = untilFixedPoint(original, evaluate, (one) => withoutMembers(one, known))
+  return filterComments(untilFixedPoint(members, withoutUnused, evaluate), filterComment)
 }

@@ -1,29 +1,30 @@
-/** CONSTANTS and VARIABLES: a name on each line, with its remark. */
-import { type Clean, filled } from './Remarks.ts'
+/** Rewrites CONSTANTS and VARIABLES blocks, which have one name and its comment per line. */
+import { type CommentFilter, wrapText } from './Remarks.ts'
 
 const WIDTH = 100
 
-/** A name, its comma, and a remark that may go on below. */
+/** Matches a name, its comma, and a comment that may continue on the following lines. */
 const ENTRY = /^ {2}(\w+),? +\\\* (.*(?:\n {5,}\\\* .*)*)/gm
 
 /**
- * @param block the lines behind `CONSTANTS` or `VARIABLES`, in paragraphs that may have headings
- * @returns those of the names that are there
+ * Returns the block with only the names that are kept, and with their comments filtered.
+ *
+ * @param block the lines after `CONSTANTS` or `VARIABLES`, in paragraphs with optional headings
  */
-export const declarations = (
+export const filterDeclarations = (
   block: string,
-  isThere: (name: string) => boolean,
-  clean: Clean,
+  isKept: (name: string) => boolean,
+  filterComment: CommentFilter,
 ): string => {
   const paragraphs = block.split('\n\n').flatMap((paragraph) => {
     const [heading = ''] = /^ {2}\\\*.*\n/.exec(paragraph) ?? []
     const entries = [...paragraph.matchAll(ENTRY)]
-      .map(([, name = '', remark = '']) => ({ name, remark: remark.replace(/\n +\\\*/g, '') }))
-      .filter(({ name }) => isThere(name))
+      .map(([, name = '', comment = '']) => ({ name, comment: comment.replace(/\n +\\\*/g, '') }))
+      .filter(({ name }) => isKept(name))
     if (entries.length === 0) return []
     const margin = Math.max(...entries.map(({ name }) => name.length)) + 5
-    const shown = entries.map(({ name, remark }) => {
-      const lines = filled(clean(remark).replace(/\.$/, ''), WIDTH - margin - 3)
+    const shown = entries.map(({ name, comment }) => {
+      const lines = wrapText(filterComment(comment).replace(/\.$/, ''), WIDTH - margin - 3)
       return (
         `  ${name},`.padEnd(margin) +
         lines.map((line) => `\\* ${line}`).join(`\n${' '.repeat(margin)}`)
@@ -31,6 +32,6 @@ export const declarations = (
     })
     return [`${heading}${shown.join('\n')}\n`]
   })
-  // Behind the last name there is no comma.
+  // Remove the comma after the last name.
   return paragraphs.join('\n').replace(/^( {2}\w+),(?=.*\n(?: {5,}.*\n)*$(?![^]))/m, '$1 ')
 }

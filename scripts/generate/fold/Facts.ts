@@ -1,6 +1,6 @@
 /**
- * What variables, fields of records and parameters can be, gathered from what is assigned to them. One
- * that can be one thing alone says nothing, and a reader need not know of it.
+ * Tracks the possible values of each variable, record field and parameter, based on the expressions
+ * assigned to it. A name with only one possible value is constant and can be removed.
  */
 import { isLiteral } from './Laws.ts'
 import { childIn, type SyntaxNode } from './Tree.ts'
@@ -10,87 +10,98 @@ export interface Definition {
   readonly body: SyntaxNode
 }
 
-export interface Specification {
+export interface FoldInput {
   readonly definitions: ReadonlyMap<string, Definition>
   readonly constants: ReadonlySet<string>
   readonly variables: ReadonlySet<string>
-  /** What constants are, as far as that is known. */
+  /** The values of the constants that are known. */
   readonly given: ReadonlyMap<string, string>
 }
 
 /**
- * Values by what has them: `role`; `.term`, a field of any record; `IsMajority voters`, a parameter;
- * `DOMAIN value`, where a record that depends on the state has that field. Each by its words; null is a
- * value that depends on the state.
+ * Maps a name to its possible values. A name has one of these forms:
+ *
+ * - `role`: a variable
+ * - `.term`: a field of any record
+ * - `IsMajority voters`: a parameter of an operator
+ * - `DOMAIN value`: present if some state-dependent record has that field
+ *
+ * Values are keyed by their tokens. Null stands for any value that depends on the state.
  */
 export type Facts = Map<string, Map<string, SyntaxNode | null>>
 
-/** How much is known. */
+/** Returns the total number of recorded values, which only grows as the analysis proceeds. */
 export const sizeOf = (facts: Facts): number =>
   [...facts.values()].reduce((sum, values) => sum + values.size, 0)
 
-export const learn = (facts: Facts, name: string, value: SyntaxNode | null): void => {
+export const addFact = (facts: Facts, name: string, value: SyntaxNode | null): void => {
   const values = facts.get(name) ?? new Map<string, SyntaxNode | null>()
-  facts.set(name, values.set(value?.words ?? '', value))
+  facts.set(name, values.set(value?.tokens ?? '', value))
 }
 
-/** What something always is; undefined if it may be one thing or another. */
+/** Returns the value of a name if it has exactly one constant value, and undefined otherwise. */
 export const constantOf = (facts: Facts, name: string | undefined): SyntaxNode | undefined => {
   const [value, ...others] = facts.get(name ?? '')?.values() ?? []
   return others.length === 0 ? (value ?? undefined) : undefined
 }
 
-/** Whether something may be this literal. */
+/** Returns false if the recorded values rule out that a name equals `literal`. */
 export const canBe = (facts: Facts, name: string, literal: string): boolean => {
   const values = [...(facts.get(name)?.keys() ?? [])]
   return values.includes(literal) || !values.every(isLiteral)
 }
 
-/** Whether an expression has the same value in every state, but for these parameters. */
-export const isFixed = (
-  specification: Specification,
+/** Returns true if an expression depends only on constants and the given parameters. */
+export const isStateIndependent = (
+  specification: FoldInput,
   node: SyntaxNode,
   parameters: readonly string[] = [],
 ): boolean => {
-  const { children, words, type } = node
+  const { children, tokens, type } = node
   const bound = children.filter((child) => child.type === 'quantifier_bound')
-  const known = [...parameters, ...bound.map((child) => child.children[0]?.words ?? '')]
-  if (children.length > 0) return children.every((child) => isFixed(specification, child, known))
+  const known = [...parameters, ...bound.map((child) => child.children[0]?.tokens ?? '')]
+  if (children.length > 0)
+    return children.every((child) => isStateIndependent(specification, child, known))
   if (type !== 'identifier_ref') return type !== 'prev_func_val'
-  const definition = specification.definitions.get(words)
+  const definition = specification.definitions.get(tokens)
   return definition === undefined
-    ? parameters.includes(words) || specification.constants.has(words)
-    : isFixed(specification, definition.body, definition.parameters)
+    ? parameters.includes(tokens) || specification.constants.has(tokens)
+    : isStateIndependent(specification, definition.body, definition.parameters)
 }
 
-/** What a value is, in each case. */
+/** Returns the branches of nested IF expressions, or the expression itself if it is not an IF. */
 const casesOf = (value: SyntaxNode): readonly SyntaxNode[] =>
   value.type === 'if_then_else'
     ? ['then', 'else'].flatMap((branch) => casesOf(childIn(value, branch)))
     : [value]
 
-/** @param parameters what the value may depend on and still be the same */
-export const learnValue = (
-  specification: Specification,
+/**
+ * Records the possible values of an expression for a name.
+ *
+ * @param parameters the names that the value may use and still count as constant
+ */
+export const recordValue = (
+  specification: FoldInput,
   facts: Facts,
   name: string,
   value: SyntaxNode,
   parameters: readonly string[] = [],
 ): void => {
   for (const one of casesOf(value))
-    // `@` is what there was before.
-    if (one.words !== '@') learn(facts, name, isFixed(specification, one, parameters) ? one : null)
+    // `@` is the previous value, which is already recorded.
+    if (one.tokens !== '@')
+      addFact(facts, name, isStateIndependent(specification, one, parameters) ? one : null)
 }
 
-/** What `name' = value` makes of a variable, each a function of the server i. */
-export const learnAssigned = (
-  specification: Specification,
+/** Records the values that `name' = assigned` gives a variable that is indexed by server `i`. */
+export const recordAssignment = (
+  specification: FoldInput,
   facts: Facts,
   name: string,
   assigned: SyntaxNode,
 ): void => {
-  for (const value of casesOf(assigned).filter(({ words }) => words !== name)) {
-    const isOfOneServer = /^\[ \w+ EXCEPT ! \[ i \] = /.test(value.words)
+  for (const value of casesOf(assigned).filter(({ tokens }) => tokens !== name)) {
+    const isOfOneServer = /^\[ \w+ EXCEPT ! \[ i \] = /.test(value.tokens)
     const update = value.children.find(({ type }) => type === 'except_update')
     const [state] =
       value.type === 'function_literal'
@@ -98,7 +109,7 @@ export const learnAssigned = (
         : isOfOneServer && update !== undefined
           ? [childIn(update, 'new_val')]
           : []
-    if (state === undefined) learn(facts, name, null)
-    else learnValue(specification, facts, name, state, ['i'])
+    if (state === undefined) addFact(facts, name, null)
+    else recordValue(specification, facts, name, state, ['i'])
   }
 }

@@ -1,22 +1,22 @@
 /**
- * Folds what is known into the definitions of a specification: an expression whose value is known
- * becomes that value, and what can never be reached is not looked at.
+ * Constant folding for TLA+ definitions. Replaces each expression that has a known value with that
+ * value, and skips unreachable code so that its assignments are not recorded.
  */
 import {
   canBe,
   constantOf,
   type Definition,
   type Facts,
-  isFixed,
-  learn,
-  learnAssigned,
-  learnValue,
+  isStateIndependent,
+  addFact,
+  recordAssignment,
+  recordValue,
   sizeOf,
-  type Specification,
+  type FoldInput,
 } from './Facts.ts'
 import { isLiteral } from './Laws.ts'
-import { argumentsOf, without } from './Lists.ts'
-import { simplified } from './Simplify.ts'
+import { argumentsOf, removeItems } from './Lists.ts'
+import { simplify } from './Simplify.ts'
 import {
   childIn,
   inPlaceOf,
@@ -24,36 +24,36 @@ import {
   type SyntaxNode,
   replacedIn,
   token,
-  truth,
+  booleanToken,
   withChildren,
 } from './Tree.ts'
 
-export interface Folded extends Definition {
-  /** It is put where its name was. */
-  readonly isShort: boolean
+export interface FoldedDefinition extends Definition {
+  /** True if the definition is inlined wherever it is used. */
+  readonly isInlined: boolean
 }
 
 interface Scope {
-  readonly specification: Specification
+  readonly specification: FoldInput
   readonly facts: Facts
-  readonly done: Map<string, Folded>
-  /** Parameters and names of LET that are known here. */
+  readonly done: Map<string, FoldedDefinition>
+  /** The parameters and LET names whose values are known in this scope. */
   readonly names: ReadonlyMap<string, SyntaxNode>
 }
 
-/** Definitions, and names of LET, that folding has brought down to so many tokens need no name. */
-const SHORT = 9
-const SHORT_IN_LET = 4
+/** An operator or LET definition is inlined if folding reduces it to at most this many tokens. */
+const MAX_INLINE_TOKENS = 9
+const MAX_INLINE_LET_TOKENS = 4
 
-const lengthOf = ({ words }: SyntaxNode): number => words.split(' ').length
+const lengthOf = ({ tokens }: SyntaxNode): number => tokens.split(' ').length
 
-/** The variable of `x` and of `x'`, or ''. */
+/** Returns `x` for the expression `x` or `x'`, and '' for any other expression. */
 const variableIn = (node: SyntaxNode | undefined): string =>
-  /^(\w+)(?: ')?$/.exec(node?.words ?? '')?.[1] ?? ''
+  /^(\w+)(?: ')?$/.exec(node?.tokens ?? '')?.[1] ?? ''
 
-/** What is read of a record or of the state, `r.f` or `x[i]`, by the name that facts have it under. */
-const readIn = (node: SyntaxNode, { variables }: Specification): string | undefined => {
-  if (node.type === 'record_value') return `.${node.children.at(-1)?.words ?? ''}`
+/** Returns the key in `Facts` for a read of the form `r.f` or `x[i]`, or else undefined. */
+const readIn = (node: SyntaxNode, { variables }: FoldInput): string | undefined => {
+  if (node.type === 'record_value') return `.${node.children.at(-1)?.tokens ?? ''}`
   const name = node.type === 'function_evaluation' ? variableIn(node.children[0]) : ''
   return variables.has(name) ? name : undefined
 }
@@ -64,7 +64,7 @@ const foldChildren = (node: SyntaxNode, scope: Scope): SyntaxNode =>
     node.children.map((child) => fold(child, scope)),
   )
 
-const define = (name: string, scope: Scope): Folded | undefined => {
+const define = (name: string, scope: Scope): FoldedDefinition | undefined => {
   const { specification, facts, done } = scope
   const definition = specification.definitions.get(name)
   if (done.has(name) || definition === undefined) return done.get(name)
@@ -74,16 +74,17 @@ const define = (name: string, scope: Scope): Folded | undefined => {
     return value === undefined ? [] : [[one, value] as const]
   })
   const body = fold(before, { ...scope, names: new Map(known) })
-  // A union would need parentheses; and who calls one with a value of its own says something.
-  const isWhole =
+  // Never inline a record, a union (which would need parentheses), or a call like `F(i, x[i])`,
+  // whose name explains its argument.
+  const neverInline =
     body.type === 'record_literal' ||
     body.children[1]?.type === 'cup' ||
-    /^\w+ \( \w+ , \w+ \[/.test(body.words)
-  const most = isWhole ? 0 : body.type === 'tuple_literal' ? 3 : SHORT
+    /^\w+ \( \w+ , \w+ \[/.test(body.tokens)
+  const maxTokens = neverInline ? 0 : body.type === 'tuple_literal' ? 3 : MAX_INLINE_TOKENS
   const folded = {
     body,
     parameters: parameters.filter((one) => mentions(body, one) || !mentions(before, one)),
-    isShort: body.words !== before.words && lengthOf(body) <= most,
+    isInlined: body.tokens !== before.tokens && lengthOf(body) <= maxTokens,
   }
   done.set(name, folded)
   return folded
@@ -91,13 +92,13 @@ const define = (name: string, scope: Scope): Folded | undefined => {
 
 const foldName = (node: SyntaxNode, scope: Scope): SyntaxNode => {
   const { given, definitions } = scope.specification
-  const known = scope.names.get(node.words)
-  const constant = given.get(node.words)
+  const known = scope.names.get(node.tokens)
+  const constant = given.get(node.tokens)
   if (known !== undefined) return inPlaceOf(node, known)
   if (constant !== undefined) return token(node, constant)
-  const hasParameters = definitions.get(node.words)?.parameters.length !== 0
-  const folded = hasParameters ? undefined : define(node.words, scope)
-  return folded?.isShort === true ? inPlaceOf(node, folded.body) : node
+  const hasParameters = definitions.get(node.tokens)?.parameters.length !== 0
+  const folded = hasParameters ? undefined : define(node.tokens, scope)
+  return folded?.isInlined === true ? inPlaceOf(node, folded.body) : node
 }
 
 const foldCall = (node: SyntaxNode, scope: Scope): SyntaxNode => {
@@ -108,22 +109,22 @@ const foldCall = (node: SyntaxNode, scope: Scope): SyntaxNode => {
     node.children.map((child) => (child === operator ? child : fold(child, scope))),
   )
   const [, ...values] = argumentsOf(call.children)
-  const definition = specification.definitions.get(operator.words)
+  const definition = specification.definitions.get(operator.tokens)
   const parameters = definition?.parameters ?? []
   const bound = parameters.flatMap((one, k) => {
     const value = values[k]
     return value === undefined ? [] : [[one, value] as const]
   })
   for (const [one, value] of bound)
-    learnValue(specification, facts, `${operator.words} ${one}`, value)
-  const folded = define(operator.words, scope)
-  if (definition !== undefined && folded?.isShort === true)
+    recordValue(specification, facts, `${operator.tokens} ${one}`, value)
+  const folded = define(operator.tokens, scope)
+  if (definition !== undefined && folded?.isInlined === true)
     return inPlaceOf(node, fold(definition.body, { ...scope, names: new Map(bound) }))
-  // No element of a sequence is what nothing is.
-  const isNothing = values.some(({ words }) => define(words, scope)?.body.words === 'FALSE')
-  if (operator.words === 'SelectLastInSeq' && isNothing) return token(node, '0')
-  return simplified(
-    without(call, (_, k) => folded?.parameters.includes(parameters[k] ?? '') === false),
+  // SelectLastInSeq returns 0 if its predicate is always FALSE.
+  const isAlwaysFalse = values.some(({ tokens }) => define(tokens, scope)?.body.tokens === 'FALSE')
+  if (operator.tokens === 'SelectLastInSeq' && isAlwaysFalse) return token(node, '0')
+  return simplify(
+    removeItems(call, (_, k) => folded?.parameters.includes(parameters[k] ?? '') === false),
   )
 }
 
@@ -134,21 +135,21 @@ const foldLet = (node: SyntaxNode, scope: Scope): SyntaxNode => {
   const kept = units.flatMap((unit) => {
     const before = childIn(unit, 'definition')
     const body = fold(before, inside)
-    const isShort = body.words !== before.words && lengthOf(body) <= SHORT_IN_LET
-    if (!isShort || unit.children.some(({ field }) => field === 'parameter'))
+    const isInlined = body.tokens !== before.tokens && lengthOf(body) <= MAX_INLINE_LET_TOKENS
+    if (!isInlined || unit.children.some(({ field }) => field === 'parameter'))
       return [replacedIn(unit, before, body)]
-    names.set(childIn(unit, 'name').words, body)
+    names.set(childIn(unit, 'name').tokens, body)
     return []
   })
   const expression = fold(childIn(node, 'expression'), inside)
-  // Each may be used by those behind it.
-  const used = kept.reduceRight<readonly SyntaxNode[]>((behind, unit) => {
-    const { words } = childIn(unit, 'name')
-    return [...behind, expression].some((one) => mentions(one, words)) ? [unit, ...behind] : behind
+  // Work backward, because a definition may be used by the definitions after it.
+  const used = kept.reduceRight<readonly SyntaxNode[]>((later, unit) => {
+    const { tokens } = childIn(unit, 'name')
+    return [...later, expression].some((one) => mentions(one, tokens)) ? [unit, ...later] : later
   }, [])
   const [first, ...others] = used
   if (first === undefined) return inPlaceOf(node, expression)
-  if (others.length === 0 && childIn(first, 'name').words === expression.words)
+  if (others.length === 0 && childIn(first, 'name').tokens === expression.tokens)
     return inPlaceOf(node, childIn(first, 'definition'))
   const children = node.children.flatMap((child) => {
     if (child === units[0]) return [inPlaceOf(child, first), ...others]
@@ -159,26 +160,31 @@ const foldLet = (node: SyntaxNode, scope: Scope): SyntaxNode => {
 }
 
 const foldIf = (node: SyntaxNode, scope: Scope): SyntaxNode => {
-  const { words } = fold(childIn(node, 'if'), scope)
-  if (words === 'TRUE') return inPlaceOf(node, fold(childIn(node, 'then'), scope))
-  if (words === 'FALSE') return inPlaceOf(node, fold(childIn(node, 'else'), scope))
-  return simplified(foldChildren(node, scope))
+  const { tokens } = fold(childIn(node, 'if'), scope)
+  if (tokens === 'TRUE') return inPlaceOf(node, fold(childIn(node, 'then'), scope))
+  if (tokens === 'FALSE') return inPlaceOf(node, fold(childIn(node, 'else'), scope))
+  return simplify(foldChildren(node, scope))
 }
 
-/** In the order in which they are evaluated: behind a conjunct that is false nothing is reached. */
+/**
+ * Folds a conjunction or disjunction list in order, stopping at an item that decides the result.
+ */
 const foldJunction = (node: SyntaxNode, scope: Scope): SyntaxNode => {
   const end = node.type === 'conj_list' ? 'FALSE' : 'TRUE'
   const items: SyntaxNode[] = []
   for (const item of node.children) {
     const folded = foldChildren(item, scope)
     const expression = folded.children.at(-1)
-    if (expression?.words === end) return inPlaceOf(node, expression)
+    if (expression?.tokens === end) return inPlaceOf(node, expression)
     items.push(folded)
   }
-  return simplified(withChildren(node, items))
+  return simplify(withChildren(node, items))
 }
 
-/** A variable that never changes needs no assignment; nor does one that stays as it is. */
+/**
+ * Folds `x' = value` to TRUE if x is constant, and `x' = x` to UNCHANGED x. Returns undefined for
+ * any other assignment.
+ */
 const foldAssignment = (
   node: SyntaxNode,
   name: string,
@@ -186,29 +192,31 @@ const foldAssignment = (
   scope: Scope,
 ): SyntaxNode | undefined => {
   const { specification, facts } = scope
-  learnAssigned(specification, facts, name, value)
-  if (constantOf(facts, name) !== undefined) return truth(node, true)
-  if (value.words !== name) return undefined
+  recordAssignment(specification, facts, name, value)
+  if (constantOf(facts, name) !== undefined) return booleanToken(node, true)
+  if (value.tokens !== name) return undefined
   const children = [token(node, 'UNCHANGED'), { ...value, spaces: 1 }]
   return { ...withChildren(node, children), type: 'bound_prefix_op' }
 }
 
-/** What is asked of a variable or a field, by what it can be. */
-const foldQuestion = (node: SyntaxNode, name: string, scope: Scope): SyntaxNode | undefined => {
+/** Folds an equality or membership test using the possible values of a variable or field. */
+const foldComparison = (node: SyntaxNode, name: string, scope: Scope): SyntaxNode | undefined => {
   const { facts } = scope
   const [left, symbol, right] = node.children
   if (left === undefined || symbol === undefined || right === undefined) return undefined
   const cannotBe = (one: SyntaxNode | undefined): boolean =>
-    one !== undefined && isLiteral(one.words) && !canBe(facts, name, one.words)
-  // What never changes was held to its type where it does.
+    one !== undefined && isLiteral(one.tokens) && !canBe(facts, name, one.tokens)
+  // Assume that a constant satisfies its type invariant, which is checked in the full
+  // specification.
   if (/^(in|subseteq)$/.test(symbol.type) && constantOf(facts, name) !== undefined)
-    return truth(node, true)
-  if (/^n?eq$/.test(symbol.type) && cannotBe(right)) return truth(node, symbol.type === 'neq')
+    return booleanToken(node, true)
+  if (/^n?eq$/.test(symbol.type) && cannotBe(right))
+    return booleanToken(node, symbol.type === 'neq')
   if (right.type !== 'finite_set_literal') return undefined
   return replacedIn(
     node,
     right,
-    without(right, ([one]) => cannotBe(one)),
+    removeItems(right, ([one]) => cannotBe(one)),
   )
 }
 
@@ -222,69 +230,72 @@ const foldInfix = (node: SyntaxNode, scope: Scope): SyntaxNode => {
     ['lor', 'TRUE'],
     ['implies', 'FALSE'],
   ]).get(symbol.type)
-  if (first.words === ends) return truth(node, symbol.type !== 'land')
+  if (first.tokens === ends) return booleanToken(node, symbol.type !== 'land')
   const second = fold(right, scope)
   const folded = withChildren(node, [first, symbol, second])
   const name = variableIn(left)
   const read = readIn(left, specification)
-  const field = /^"(\w+)" \\in DOMAIN/.exec(folded.words)?.[1]
-  if (field !== undefined && !facts.has(`DOMAIN ${field}`)) return truth(node, false)
+  const field = /^"(\w+)" \\in DOMAIN/.exec(folded.tokens)?.[1]
+  if (field !== undefined && !facts.has(`DOMAIN ${field}`)) return booleanToken(node, false)
   const isAssignment = symbol.type === 'eq' && specification.variables.has(name)
   const known = isAssignment
     ? foldAssignment(node, name, second, scope)
     : read === undefined
       ? undefined
-      : foldQuestion(folded, read, scope)
-  return simplified(known ?? folded)
+      : foldComparison(folded, read, scope)
+  return simplify(known ?? folded)
 }
 
-/** Of a record, or a set of records, what is always the same is left out. */
+/** Removes the constant fields from a record or a set of records. */
 const foldRecord = (node: SyntaxNode, scope: Scope): SyntaxNode => {
   const { specification, facts } = scope
   const folded = foldChildren(node, scope)
-  const dependsOnState = !isFixed(specification, folded)
+  const dependsOnState = !isStateIndependent(specification, folded)
   const fields = folded.children.filter(({ type }) => type === 'identifier')
   for (const field of node.type === 'record_literal' ? fields : []) {
     const value = folded.children[folded.children.indexOf(field) + 2] ?? field
-    learnValue(specification, facts, `.${field.words}`, value)
-    if (dependsOnState) learn(facts, `DOMAIN ${field.words}`, null)
+    recordValue(specification, facts, `.${field.tokens}`, value)
+    if (dependsOnState) addFact(facts, `DOMAIN ${field.tokens}`, null)
   }
-  // Where a field is TRUE, what counts is that it is there.
+  // Keep a field that is always TRUE, because its presence identifies the kind of record.
   const isConstant = (name = '', value = ''): boolean =>
     !/^(\{ )?TRUE/.test(value) && constantOf(facts, `.${name}`) !== undefined
-  const kept = without(folded, ([name, , value]) => isConstant(name?.words, value?.words))
+  const kept = removeItems(folded, ([name, , value]) => isConstant(name?.tokens, value?.tokens))
   return kept.children.length > 2 ? kept : folded
 }
 
-/** Variables that never change are left out of a list of variables. */
+/** Removes the constant variables from a tuple. */
 const foldTuple = (node: SyntaxNode, scope: Scope): SyntaxNode => {
   const { specification, facts } = scope
-  const isConstant = ({ words }: SyntaxNode): boolean =>
-    specification.variables.has(words) && constantOf(facts, words) !== undefined
-  return simplified(without(foldChildren(node, scope), (item) => item.some(isConstant)))
+  const isConstant = ({ tokens }: SyntaxNode): boolean =>
+    specification.variables.has(tokens) && constantOf(facts, tokens) !== undefined
+  return simplify(removeItems(foldChildren(node, scope), (item) => item.some(isConstant)))
 }
 
-/** A field of a record that has a name: `NoSnapshot.configuration`. */
+/**
+ * Returns a field's value in a named record, as in `NoSnapshot.configuration`, or else undefined.
+ */
 const fieldOf = ({ type, children }: SyntaxNode, scope: Scope): SyntaxNode | undefined => {
-  const record = type === 'record_value' ? define(children[0]?.words ?? '', scope)?.body : undefined
-  const at = record?.children.findIndex(({ words }) => words === children.at(-1)?.words) ?? -1
+  const record =
+    type === 'record_value' ? define(children[0]?.tokens ?? '', scope)?.body : undefined
+  const at = record?.children.findIndex(({ tokens }) => tokens === children.at(-1)?.tokens) ?? -1
   return record?.type === 'record_literal' && at > 0 ? record.children[at + 2] : undefined
 }
 
 const foldOthers = (node: SyntaxNode, scope: Scope): SyntaxNode => {
   const field = node.children.at(-1)
   if (node.type === 'except_update_record_field') {
-    learn(scope.facts, `.${field?.words ?? ''}`, null)
+    addFact(scope.facts, `.${field?.tokens ?? ''}`, null)
     return node
   }
   const isField = (child: SyntaxNode): boolean => node.type === 'record_value' && child === field
   const children = node.children.map((child) => (isField(child) ? child : fold(child, scope)))
   const folded = withChildren(node, children)
-  if (folded.words.startsWith('UNCHANGED') && constantOf(scope.facts, field?.words) !== undefined)
-    return truth(node, true)
+  if (folded.tokens.startsWith('UNCHANGED') && constantOf(scope.facts, field?.tokens) !== undefined)
+    return booleanToken(node, true)
   const constant =
     constantOf(scope.facts, readIn(folded, scope.specification)) ?? fieldOf(folded, scope)
-  return constant === undefined ? simplified(folded) : inPlaceOf(node, constant)
+  return constant === undefined ? simplify(folded) : inPlaceOf(node, constant)
 }
 
 const kinds: Readonly<Record<string, (node: SyntaxNode, scope: Scope) => SyntaxNode>> = {
@@ -306,23 +317,20 @@ const fold = (node: SyntaxNode, scope: Scope): SyntaxNode =>
     : (kinds[node.type] ?? foldOthers)(node, scope)
 
 /**
- * Folds with what is known of all states that can be reached: what the first one is, and what follows
- * from that, until nothing new can happen.
+ * Folds a specification using abstract interpretation. Starts with the values in the initial state,
+ * and folds repeatedly until no new value is found. Returns the final facts, and a function that
+ * looks up a folded definition.
  *
- * @param initial the definition of the first state
- * @param others all that may be asked for later: the next-state relation, properties
+ * @param initial the name of the initial predicate
+ * @param others the other definitions to keep, such as the next-state relation and the properties
  */
-export const foldAll = (
-  specification: Specification,
-  initial: string,
-  others: readonly string[],
-) => {
+export const foldAll = (specification: FoldInput, initial: string, others: readonly string[]) => {
   const facts: Facts = new Map()
-  const inRound = (names: readonly string[]): ((name: string) => Folded | undefined) => {
+  const inRound = (names: readonly string[]): ((name: string) => FoldedDefinition | undefined) => {
     const scope = {
       specification,
       facts,
-      done: new Map<string, Folded>(),
+      done: new Map<string, FoldedDefinition>(),
       names: new Map<string, SyntaxNode>(),
     }
     names.forEach((name) => define(name, scope))

@@ -1,9 +1,11 @@
-/** The laws of logic, sets and numbers: the same for the specification and for the core. */
+/**
+ * Algebraic identities for Booleans, sets and numbers, used to simplify both TLA+ and TypeScript.
+ */
 
-export const isLiteral = (words: string): boolean =>
-  /^(?:"[^"]*"|\d+|TRUE|FALSE|\{ \}|\{( "\w+" ,?)+\}|<< >>|Nil|true|false|null)$/.test(words)
+export const isLiteral = (tokens: string): boolean =>
+  /^(?:"[^"]*"|\d+|TRUE|FALSE|\{ \}|\{( "\w+" ,?)+\}|<< >>|Nil|true|false|null)$/.test(tokens)
 
-/** The operators of the core, by their names in the grammar of TLA+. */
+/** Maps TypeScript operators to their node types in the TLA+ grammar. */
 const NAMES: Readonly<Record<string, string>> = {
   '&&': 'land',
   '||': 'lor',
@@ -15,8 +17,11 @@ const NAMES: Readonly<Record<string, string>> = {
   '-': 'minus',
 }
 
-/** Operator, its operands (_ is any), and what comes of it. All numbers are natural ones. */
-const LAWS = `
+/**
+ * Columns: operator, left operand, right operand, result. `_` matches any operand. All numbers are
+ * assumed to be nonnegative.
+ */
+const IDENTITIES = `
   land      TRUE   _      right
   land      _      TRUE   left
   land      FALSE  _      FALSE
@@ -41,28 +46,28 @@ const LAWS = `
   gt        0      _      FALSE`
   .trim()
   .split('\n')
-  .map((law) => law.trim().split(/\s+/))
+  .map((identity) => identity.trim().split(/\s+/))
 
-/** Without spaces, and with the truth values of TLA+. */
-const wordsOf = (operand: string): string =>
+/** Removes spaces and converts TypeScript's Boolean literals to those of TLA+. */
+const normalize = (operand: string): string =>
   operand.replace(/ /g, '').replace(/^(?:true|false)$/, (word) => word.toUpperCase())
 
 const truthOf = (is: boolean): string => (is ? 'TRUE' : 'FALSE')
 
 /**
- * What an operator comes to.
+ * Simplifies a binary operation. Returns 'left' or 'right' if the result is that operand, a literal
+ * if the result is constant, and undefined if no identity applies.
  *
- * @param sign its name in the grammar of TLA+, or as the core has it
- * @returns 'left' or 'right' for one of its operands, or a literal; undefined where no law says more
+ * @param symbol a TypeScript operator, or a node type in the TLA+ grammar
  */
-export const lawOf = (sign: string, left: string, right: string): string | undefined => {
-  const operator = NAMES[sign] ?? sign
-  const [a, b] = [wordsOf(left), wordsOf(right)]
-  const law = LAWS.find(
+export const applyIdentity = (symbol: string, left: string, right: string): string | undefined => {
+  const operator = NAMES[symbol] ?? symbol
+  const [a, b] = [normalize(left), normalize(right)]
+  const identity = IDENTITIES.find(
     ([name, first, second]) =>
       name === operator && (first === '_' || first === a) && (second === '_' || second === b),
   )
-  if (law !== undefined) return law[3]
+  if (identity !== undefined) return identity[3]
   if (operator === 'cup' && a === b) return 'left'
   if (operator === 'in' && isLiteral(left) && isLiteral(right)) return truthOf(b.includes(a))
   if (operator !== 'eq' && operator !== 'neq') return undefined

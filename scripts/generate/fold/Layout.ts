@@ -1,58 +1,61 @@
-/** Columns that were as wide as a name which is gone, and lines that were as long as a list. */
-import { filled } from './Remarks.ts'
+/** Realigns columns and rewraps lists in TLA+ source after names have been removed. */
+import { wrapText } from './Remarks.ts'
 
 const WIDTH = 98
-/** What its author puts below each other. */
+/** Matches the padding before a symbol that the specification aligns vertically. */
 const ALIGNED = / +(?=(=|==|EXCEPT|\|->) )/g
 
-/** Spaces that end at a column, before a sign that its author aligned. */
+/** A run of spaces before an aligned symbol. `end` is the symbol's column. */
 interface Gap {
   readonly end: number
   readonly width: number
-  readonly sign: string
+  readonly symbol: string
 }
 
 const gapsIn = (line = ''): readonly Gap[] =>
-  [...line.matchAll(ALIGNED)].map(({ 0: spaces, 1: sign = '', index }) => ({
+  [...line.matchAll(ALIGNED)].map(({ 0: spaces, 1: symbol = '', index }) => ({
     end: index + spaces.length,
     width: spaces.length,
-    sign,
+    symbol,
   }))
 
-const sameIn = (line: string | undefined, { end, sign }: Gap): Gap | undefined =>
-  gapsIn(line).find((gap) => gap.end === end && gap.sign === sign)
+const sameIn = (line: string | undefined, { end, symbol }: Gap): Gap | undefined =>
+  gapsIn(line).find((gap) => gap.end === end && gap.symbol === symbol)
 
-/** Lines further right than a column go on with what stands above them, and go with it. */
-const hangsBehind = (line: string, { end }: Gap): boolean => line.search(/\S/) > end
+/** Returns true for a continuation line that is indented past the column and must move with it. */
+const isContinuation = (line: string, { end }: Gap): boolean => line.search(/\S/) > end
 
-/** The lines, with the column that begins in one of them as narrow as can be. */
-const narrowedAt = (lines: readonly string[], from: number, gap: Gap): readonly string[] => {
+/** Removes the excess padding from the aligned column that starts on line `from`. */
+const realignColumn = (lines: readonly string[], from: number, gap: Gap): readonly string[] => {
   const below = lines.slice(from)
-  const height = [...below, ''].findIndex((line) => !sameIn(line, gap) && !hangsBehind(line, gap))
+  const height = [...below, ''].findIndex(
+    (line) => !sameIn(line, gap) && !isContinuation(line, gap),
+  )
   const column = below.slice(0, height)
-  const spare = Math.min(...column.flatMap((line) => sameIn(line, gap)?.width ?? [])) - 1
+  const excess = Math.min(...column.flatMap((line) => sameIn(line, gap)?.width ?? [])) - 1
   const narrower = column.map((line) => {
-    const end = sameIn(line, gap)?.end ?? spare
-    return line.slice(0, end - spare) + line.slice(end)
+    const end = sameIn(line, gap)?.end ?? excess
+    return line.slice(0, end - excess) + line.slice(end)
   })
   return [...lines.slice(0, from), ...narrower, ...below.slice(height)]
 }
 
-export const narrowed = (text: string): string => {
+/** Removes the excess padding from every aligned column in the text. */
+export const realignColumns = (text: string): string => {
   let lines: readonly string[] = text.split('\n')
   for (let at = 0; at < lines.length; at++)
     for (const k of gapsIn(lines[at]).keys()) {
       const gap = gapsIn(lines[at])[k]
       if (gap === undefined) continue
-      const above = lines.slice(0, at).findLast((line) => !hangsBehind(line, gap))
-      if (sameIn(above, gap) === undefined) lines = narrowedAt(lines, at, gap)
+      const above = lines.slice(0, at).findLast((line) => !isContinuation(line, gap))
+      if (sameIn(above, gap) === undefined) lines = realignColumn(lines, at, gap)
     }
   return lines.join('\n')
 }
 
-/** The variables that do not change, on as few lines as they need. */
-export const refilled = (text: string): string =>
+/** Rewraps each UNCHANGED tuple to use as few lines as possible. */
+export const rewrapUnchanged = (text: string): string =>
   text.replace(/^(.*UNCHANGED <<)([^>]*)>>/gm, (_, head: string, list: string) => {
-    const lines = filled(list, WIDTH - head.length)
+    const lines = wrapText(list, WIDTH - head.length)
     return `${head}${lines.join(`\n${' '.repeat(head.length)}`)}>>`
   })

@@ -1,16 +1,17 @@
 /**
- * Comments, without what they say of things that are gone. Whoever writes one puts what concerns an
- * option into a sentence of its own, which names something of it or cites where it is from.
+ * Removes sentences about optional features from comments. This relies on a convention in spec and
+ * src/raft: a remark about an option is a separate sentence, which mentions one of the option's
+ * identifiers or cites its source.
  */
 
 const WIDTH = 90
 const BOX = 75
 
-/** What is left of a text; '' if nothing is. */
-export type Clean = (text: string) => string
+/** Returns the sentences of a comment that should be kept, or '' if there are none. */
+export type CommentFilter = (text: string) => string
 
-/** Words in lines of at most so many characters. */
-export const filled = (text: string, width: number): readonly string[] =>
+/** Wraps text into lines of at most `width` characters. */
+export const wrapText = (text: string, width: number): readonly string[] =>
   text
     .trim()
     .split(/\s+/)
@@ -21,51 +22,60 @@ export const filled = (text: string, width: number): readonly string[] =>
         : [...lines.slice(0, -1), `${last} ${word}`]
     }, [])
 
-/** Later sections of the paper, and the dissertation, D: `(6)`, `(8, D 6.3)`. */
-const ELSEWHERE = String.raw`\((?:[^()]*, )?(?:D |[678]\b)|Section [678]|[Dd]issertation`
+/** Matches a citation of the dissertation, or of §6, §7 or §8 of the paper. */
+const OPTION_CITATION = String.raw`§[678]\b|[Dd]issertation`
 
 /**
- * Leaves out the sentences that mention one of these names, or another section than the fifth; and all
- * of a text whose first sentence is such a one, since that says what the text is about.
+ * Returns a filter that drops each sentence that mentions a removed name or matches
+ * OPTION_CITATION. The first sentence states the topic, so dropping it drops the entire text.
  */
-export const cleanOf = (gone: readonly string[]): Clean => {
-  // What the specification calls IsJoint is isJoint in the core.
-  const inCore = gone.map((name) => `${name.charAt(0).toLowerCase()}${name.slice(1)}`)
-  const names = [...gone, ...inCore.filter((name) => /[A-Z]/.test(name))]
-  const isGone = new RegExp(String.raw`\b(?:${names.join('|')})\b|${ELSEWHERE}`)
+export const commentFilter = (removed: readonly string[]): CommentFilter => {
+  // The specification's IsJoint is called isJoint in the core.
+  const inCore = removed.map((name) => `${name.charAt(0).toLowerCase()}${name.slice(1)}`)
+  const names = [...removed, ...inCore.filter((name) => /[A-Z]/.test(name))]
+  const isRemoved = new RegExp(String.raw`\b(?:${names.join('|')})\b|${OPTION_CITATION}`)
   return (text) => {
     const [first = '', ...others] = text.split(/(?<=[.:]\)?)\s+(?=[A-Z])/)
-    return isGone.test(first) ? '' : [first, ...others.filter((one) => !isGone.test(one))].join(' ')
+    return isRemoved.test(first)
+      ? ''
+      : [first, ...others.filter((one) => !isRemoved.test(one))].join(' ')
   }
 }
 
-/** Paragraphs in the box that a module begins with. */
-export const boxed = (paragraphs: readonly string[]): string =>
+/** Formats paragraphs as the boxed comment at the top of a module. */
+export const boxComment = (paragraphs: readonly string[]): string =>
   paragraphs
-    .map((text) => filled(text, BOX).map((line) => `(* ${line.padEnd(BOX)} *)\n`))
+    .map((text) => wrapText(text, BOX).map((line) => `(* ${line.padEnd(BOX)} *)\n`))
     .map((lines) => lines.join(''))
     .join(`(* ${' '.repeat(BOX)} *)\n`)
 
-/** What is left of that box. */
-export const headerOf = (lines: readonly string[], clean: Clean): readonly string[] => {
+/** Returns the filtered paragraphs of a module's header comment. */
+export const headerOf = (
+  lines: readonly string[],
+  filterComment: CommentFilter,
+): readonly string[] => {
   const end = lines.findIndex((line, k) => k > 0 && !line.startsWith('(*'))
   return lines
     .slice(1, end)
     .map((line) => line.slice(2, -2).trim())
     .join('\n')
     .split('\n\n')
-    .map(clean)
+    .map(filterComment)
     .filter((text) => text !== '')
 }
 
-/** The comment that ends above a line, counted from 1. */
-export const commentAbove = (lines: readonly string[], line: number, clean: Clean): string => {
+/** Returns the filtered comment directly above a 1-based line number, or '' if nothing remains. */
+export const commentAbove = (
+  lines: readonly string[],
+  line: number,
+  filterComment: CommentFilter,
+): string => {
   const above = lines.slice(0, line - 1)
   const comment = above.slice(above.findLastIndex((one) => !one.startsWith('\\*')) + 1)
   const text = comment.map((one) => one.slice(3)).join(' ')
-  const left = clean(text)
+  const left = filterComment(text)
   if (left === '') return ''
-  return (left === text ? comment : filled(left, WIDTH - 3).map((one) => `\\* ${one}`))
+  return (left === text ? comment : wrapText(left, WIDTH - 3).map((one) => `\\* ${one}`))
     .map((one) => `${one}\n`)
     .join('')
 }

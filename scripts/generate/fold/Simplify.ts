@@ -1,27 +1,28 @@
-/** What an expression of TLA+ is whose parts are known. */
-import { lawOf } from './Laws.ts'
-import { argumentsOf, joined, without } from './Lists.ts'
+/** Rewrite rules that simplify a TLA+ expression whose operands have already been folded. */
+import { applyIdentity } from './Laws.ts'
+import { argumentsOf, appendItem, removeItems } from './Lists.ts'
 import {
   childIn,
   inPlaceOf,
   type SyntaxNode,
   replacedIn,
   token,
-  truth,
+  booleanToken,
   withChildren,
 } from './Tree.ts'
 
-/** The simpler node, if there is one. */
+/** Returns a simpler equivalent node, or undefined if the rule does not apply. */
 type Rule = (node: SyntaxNode) => SyntaxNode | undefined
 
 const infix: Rule = (node) => {
   const [left, symbol, right] = node.children
   if (left === undefined || symbol === undefined || right === undefined) return undefined
-  const law = lawOf(symbol.type, left.words, right.words)
-  if (law !== undefined) return law === 'left' ? left : law === 'right' ? right : token(node, law)
-  // What is asked by one letter, i or j, is whether a server is one.
-  return /^(not)?in$/.test(symbol.type) && right.words === 'Server' && /^\w$/.test(left.words)
-    ? truth(node, symbol.type === 'in')
+  const identity = applyIdentity(symbol.type, left.tokens, right.tokens)
+  if (identity !== undefined)
+    return identity === 'left' ? left : identity === 'right' ? right : token(node, identity)
+  // Assume that a single-letter name such as i or j is always a member of Server.
+  return /^(not)?in$/.test(symbol.type) && right.tokens === 'Server' && /^\w$/.test(left.tokens)
+    ? booleanToken(node, symbol.type === 'in')
     : undefined
 }
 
@@ -29,11 +30,11 @@ const expressionIn = (item: SyntaxNode): SyntaxNode | undefined => item.children
 
 const unchangedIn = (item: SyntaxNode): SyntaxNode | undefined => {
   const expression = expressionIn(item)
-  return expression?.children[0]?.words === 'UNCHANGED' ? expression.children[1] : undefined
+  return expression?.children[0]?.tokens === 'UNCHANGED' ? expression.children[1] : undefined
 }
 
-/** A variable that does not change is named with others, if they come next. */
-const unchangedTogether = (items: readonly SyntaxNode[]): readonly SyntaxNode[] =>
+/** Merges `UNCHANGED x` into an `UNCHANGED <<...>>` conjunct that directly follows it. */
+const mergeUnchanged = (items: readonly SyntaxNode[]): readonly SyntaxNode[] =>
   items.flatMap((item, at) => {
     const [before, next] = [items[at - 1], items[at + 1]]
     const [variable, list] = [before && unchangedIn(before), unchangedIn(item)]
@@ -41,7 +42,7 @@ const unchangedTogether = (items: readonly SyntaxNode[]): readonly SyntaxNode[] 
     const isList = (node: SyntaxNode | undefined): boolean => node?.type === 'tuple_literal'
     if (isVariable(list) && isList(next && unchangedIn(next))) return []
     return variable !== undefined && list !== undefined && isVariable(variable) && isList(list)
-      ? [replacedIn(item, list, joined(list, variable))]
+      ? [replacedIn(item, list, appendItem(list, variable))]
       : [item]
   })
 
@@ -49,37 +50,37 @@ const junction: Rule = (node) => {
   const unit = node.type === 'conj_list' ? 'TRUE' : 'FALSE'
   const parts = node.children.flatMap((item) => {
     const inner = expressionIn(item)
-    if (inner?.words === unit) return []
+    if (inner?.tokens === unit) return []
     return inner?.type === node.type
       ? inner.children.map((one) => inPlaceOf({ ...item, startsLine: true }, one))
       : [item]
   })
-  const [first, ...others] = unchangedTogether(parts)
+  const [first, ...others] = mergeUnchanged(parts)
   if (first === undefined) return token(node, unit)
   if (others.length === 0) return expressionIn(first)
   const list = withChildren(node, [inPlaceOf(node.children[0] ?? first, first), ...others])
-  return list.words === node.words ? undefined : list
+  return list.tokens === node.tokens ? undefined : list
 }
 
 const prefix: Rule = (node) => {
   const [symbol, operand] = node.children
   if (symbol === undefined || operand === undefined) return undefined
-  if (node.words === 'DOMAIN << >>') return token(node, '{ }')
-  if (node.words === 'UNCHANGED << >>') return truth(node, true)
-  if (/^~ (TRUE|FALSE)$/.test(node.words)) return truth(node, operand.words === 'FALSE')
+  if (node.tokens === 'DOMAIN << >>') return token(node, '{ }')
+  if (node.tokens === 'UNCHANGED << >>') return booleanToken(node, true)
+  if (/^~ (TRUE|FALSE)$/.test(node.tokens)) return booleanToken(node, operand.tokens === 'FALSE')
   const [only, ...others] =
     operand.type === 'tuple_literal' ? argumentsOf(operand.children.slice(1, -1)) : []
-  return symbol.words === 'UNCHANGED' && only !== undefined && others.length === 0
+  return symbol.tokens === 'UNCHANGED' && only !== undefined && others.length === 0
     ? withChildren(node, [symbol, inPlaceOf(operand, only)])
     : undefined
 }
 
-/** A list of variables within another one. */
+/** Flattens a nested tuple of variables. */
 const tuple: Rule = (node) => {
   const inner = node.children.find(({ type }) => type === 'tuple_literal')
   if (inner === undefined) return undefined
   const [first, ...others] = inner.children.slice(1, -1)
-  if (first === undefined) return without(node, ([item]) => item === inner)
+  if (first === undefined) return removeItems(node, ([item]) => item === inner)
   const children = node.children.flatMap((child) =>
     child === inner ? [inPlaceOf(inner, first), ...others] : [child],
   )
@@ -88,9 +89,9 @@ const tuple: Rule = (node) => {
 
 const conditional: Rule = (node) => {
   const [test, yes, no] = ['if', 'then', 'else'].map((field) => childIn(node, field))
-  if (yes?.words === no?.words || test?.words === `${no?.words ?? ''} = ${yes?.words ?? ''}`)
+  if (yes?.tokens === no?.tokens || test?.tokens === `${no?.tokens ?? ''} = ${yes?.tokens ?? ''}`)
     return no
-  return no?.type === 'if_then_else' && childIn(no, 'if').words === test?.words
+  return no?.type === 'if_then_else' && childIn(no, 'if').tokens === test?.tokens
     ? replacedIn(node, no, inPlaceOf(no, childIn(no, 'else')))
     : undefined
 }
@@ -98,20 +99,20 @@ const conditional: Rule = (node) => {
 const quantification: Rule = (node) => {
   const body = childIn(node, 'expression')
   const end = childIn(node, 'quantifier').type === 'forall' ? 'TRUE' : 'FALSE'
-  return body.words === end ? body : undefined
+  return body.tokens === end ? body : undefined
 }
 
 const call: Rule = (node) => {
   const [, first, second] = argumentsOf(node.children)
-  if (/^(Len|Cardinality) \( (<< >>|\{ \}) \)$/.test(node.words)) return token(node, '0')
-  if (/^Max \( (0|0 - .*) , \d+ \)$/.test(node.words)) return second
-  if (/^Max \( \d+ , 0 \)$/.test(node.words)) return first
-  return /^SubSeq \( (.*) , 1 , Len \( \1 \) \)$/.test(node.words) ? first : undefined
+  if (/^(Len|Cardinality) \( (<< >>|\{ \}) \)$/.test(node.tokens)) return token(node, '0')
+  if (/^Max \( (0|0 - .*) , \d+ \)$/.test(node.tokens)) return second
+  if (/^Max \( \d+ , 0 \)$/.test(node.tokens)) return first
+  return /^SubSeq \( (.*) , 1 , Len \( \1 \) \)$/.test(node.tokens) ? first : undefined
 }
 
-/** An update that leaves what is there. */
+/** Removes an EXCEPT update that assigns the existing value. */
 const except: Rule = (node) =>
-  /^\[ (\w+) EXCEPT ! (.*) = (?:@|\1 \2) \]$/.test(node.words) ? node.children[1] : undefined
+  /^\[ (\w+) EXCEPT ! (.*) = (?:@|\1 \2) \]$/.test(node.tokens) ? node.children[1] : undefined
 
 const COMPOUND =
   /^(bound_infix_op|bound_prefix_op|if_then_else|.*_list|bounded_quantification|let_in|tuple_literal)$/
@@ -132,8 +133,8 @@ const rules: Readonly<Record<string, Rule>> = {
   parentheses,
 }
 
-/** The node, or a simpler one in its place. */
-export const simplified = (node: SyntaxNode): SyntaxNode => {
+/** Applies the rewrite rules to a node until none matches, and returns the result. */
+export const simplify = (node: SyntaxNode): SyntaxNode => {
   const simpler = rules[node.type]?.(node)
-  return simpler === undefined ? node : simplified(inPlaceOf(node, simpler))
+  return simpler === undefined ? node : simplify(inPlaceOf(node, simpler))
 }

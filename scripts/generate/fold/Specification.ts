@@ -1,22 +1,22 @@
 /**
- * The specification with its options chosen: what is left of its modules, in their order. Its models
- * are folded with it, so that what is left can be explored.
+ * Specializes the specification to a set of options and merges its modules into one. The models are
+ * specialized too, so that the result can be model checked.
  */
 import type { Grammar } from '../../../src/tla/Tla.ts'
 import { constantOf, type Definition } from './Facts.ts'
-import { declarations } from './Declarations.ts'
-import { foldAll, type Folded } from './Fold.ts'
-import { narrowed, refilled } from './Layout.ts'
-import { without } from './Lists.ts'
-import { boxed, type Clean, cleanOf, commentAbove, headerOf } from './Remarks.ts'
+import { filterDeclarations } from './Declarations.ts'
+import { foldAll, type FoldedDefinition } from './Fold.ts'
+import { realignColumns, rewrapUnchanged } from './Layout.ts'
+import { removeItems } from './Lists.ts'
+import { boxComment, type CommentFilter, commentFilter, commentAbove, headerOf } from './Remarks.ts'
 import { childIn, inPlaceOf, readUnits, replacedIn, showUnit, type Unit } from './Tree.ts'
 
-/** The modules that Raft extends, in the order in which the paper has what they say, and itself. */
-const RAFT = `RaftState Log Configuration AsynchronousStorage Network Terms LeaderElection PreVote
-  ReadIndex CheckQuorum LeaseRead LeadershipTransfer LogReplication StateMachine ClientSessions
-  Commitment Compaction Membership JointConsensus SingleServerChanges Restart Raft`
+/** The modules that are merged into Raft.tla, in output order. */
+const RAFT = `RaftState Log Configuration Storage AsynchronousStorage Network Terms LeaderElection
+  PreVote ReadIndex CheckQuorum LeaseRead LeadershipTransfer LogReplication StateMachine
+  ClientSessions Commitment Compaction Membership JointConsensus SingleServerChanges Restart Raft`
 
-/** Each module that comes out, and what it is made of. */
+/** Maps each output module to its source files. */
 const MODULES: Readonly<Record<string, readonly string[]>> = {
   Raft: RAFT.split(/\s+/).map((name) => `spec/${name}.tla`),
   Safety: ['spec/Safety.tla'],
@@ -24,7 +24,7 @@ const MODULES: Readonly<Record<string, readonly string[]>> = {
   MCSafety: ['spec/models/MCSafety.tla'],
 }
 
-/** Where the membership never changes, every server votes. */
+/** Returns the known constants. Without membership changes, every server is a voter. */
 const givenWith = (options: readonly string[]): ReadonlyMap<string, string> => {
   const set = `{ ${options.map((one) => `"${one}"`).join(' , ')} }`.replace('  ', ' ')
   const changes = options.includes('JointConsensus') || options.includes('SingleServerChanges')
@@ -35,7 +35,7 @@ const WIDTH = 78
 const LINE = `${'-'.repeat(WIDTH)}\n`
 const END = `${'='.repeat(WIDTH)}\n`
 
-const NOTICE = 'What is left of spec where no option is on. Written by `npm run generate`.'
+const NOTICE = 'Generated from spec/ with all options disabled by `npm run generate`. Do not edit.'
 
 const titleOf = (name: string): string => {
   const dashes = (WIDTH - name.length - 9) / 2
@@ -49,85 +49,93 @@ const isDefinition = ({ node }: Unit): boolean => node.type === 'operator_defini
 const definitionOf = ({ node }: Unit): readonly [string, Definition] => {
   const parameters = node.children.filter(({ named, field }) => named && field === 'parameter')
   const body = childIn(node, 'definition')
-  return [childIn(node, 'name').words, { parameters: parameters.map(({ words }) => words), body }]
+  return [
+    childIn(node, 'name').tokens,
+    { parameters: parameters.map(({ tokens }) => tokens), body },
+  ]
 }
 
-/** All that is reached from these names, through what definitions have become. */
-const wordsFrom = (
+/** Returns all tokens reachable from `names` through folded definitions that are not inlined. */
+const reachableTokens = (
   names: readonly string[],
-  define: (name: string) => Folded | undefined,
+  define: (name: string) => FoldedDefinition | undefined,
 ): ReadonlySet<string> => {
-  const words = new Set<string>()
+  const tokens = new Set<string>()
   const visit = (word: string): void => {
-    if (words.has(word)) return
+    if (tokens.has(word)) return
     const folded = define(word)
-    if (folded?.isShort === true) return
-    words.add(word)
-    folded?.body.words.split(' ').forEach(visit)
+    if (folded?.isInlined === true) return
+    tokens.add(word)
+    folded?.body.tokens.split(' ').forEach(visit)
   }
   names.forEach(visit)
-  return words
+  return tokens
 }
 
-/** A definition as it has become, in the layout that it had, or on one line if it fits there. */
+/** Prints a folded definition in its original layout, or on one line if it changed and now fits. */
 const showDefinition = ({ node }: Unit, { parameters, body }: Definition): string => {
   const before = childIn(node, 'definition')
-  const kept = without(node, ([one]) => !parameters.includes(one?.words ?? ''))
+  const kept = removeItems(node, ([one]) => !parameters.includes(one?.tokens ?? ''))
   const text = showUnit(replacedIn(kept, before, inPlaceOf(before, body)))
   const line = text.replace(/\s+/g, ' ')
   const fits = text.includes('\n') && line.length <= 80 && !/\\\/|\/\\/.test(line)
-  return fits && body.words !== before.words ? line : text
+  return fits && body.tokens !== before.tokens ? line : text
 }
 
-interface Left {
-  readonly define: (name: string) => Folded | undefined
-  readonly isThere: (name: string) => boolean
-  readonly clean: Clean
+interface OutputContext {
+  readonly define: (name: string) => FoldedDefinition | undefined
+  readonly isKept: (name: string) => boolean
+  readonly filterComment: CommentFilter
 }
 
-const showUnits = (lines: readonly string[], units: readonly Unit[], left: Left): string => {
-  const { define, isThere, clean } = left
+const showUnits = (
+  lines: readonly string[],
+  units: readonly Unit[],
+  context: OutputContext,
+): string => {
+  const { define, isKept, filterComment } = context
   let last = 0
   const shown = units.map((unit) => {
     if (/^(constant|variable)_declaration$/.test(unit.node.type)) {
       const text = lines.slice(unit.line - 1).join('\n')
       const [, word = '', block = ''] = /^(\w+)\n((?:(?: +.*)?\n)+)/.exec(text) ?? []
-      const declared = declarations(block, isThere, clean)
+      const declared = filterDeclarations(block, isKept, filterComment)
       return declared === '' ? '' : `\n${word}\n${declared}`
     }
     const [name] = isDefinition(unit) ? definitionOf(unit) : ['']
-    const folded = isThere(name) ? define(name) : undefined
+    const folded = isKept(name) ? define(name) : undefined
     if (folded === undefined) return ''
     const isApart = lines.slice(last, unit.line - 1).includes('')
     last = unit.line
-    const comment = commentAbove(lines, unit.line, clean)
+    const comment = commentAbove(lines, unit.line, filterComment)
     return `${isApart ? '\n' : ''}${comment}${showDefinition(unit, folded)}\n`
   })
   return shown.join('')
 }
 
-/** A model without the constants, the properties and the actions that are gone. */
-const showModel = (text: string, isThere: (name: string) => boolean): string =>
+/** Returns a model's configuration without the removed constants, properties and actions. */
+const showModel = (text: string, isKept: (name: string) => boolean): string =>
   text
     .split('\n')
-    .filter((line) => !line.startsWith('  ') || isThere(/\w+/.exec(line)?.[0] ?? ''))
+    .filter((line) => !line.startsWith('  ') || isKept(/\w+/.exec(line)?.[0] ?? ''))
     .join('\n')
 
 interface Module {
   readonly name: string
-  /** Its own text, and that of the modules that it takes in. */
+  /** The source modules that are merged into this module. */
   readonly parts: readonly { readonly text: string; readonly units: readonly Unit[] }[]
 }
 
-const showModule = ({ name, parts }: Module, left: Left): string => {
+const showModule = ({ name, parts }: Module, context: OutputContext): string => {
   const shown = parts.map(({ text, units }, k) => {
     const lines = text.split('\n')
-    const body = showUnits(lines, units, left)
-    const header = body === '' ? [] : headerOf(lines, left.clean)
-    if (k === 0) return `${titleOf(name)}${boxed([NOTICE, ...header])}${importsOf(text)}${body}`
-    return header.length === 0 ? body : `\n${LINE}${boxed(header)}${body}`
+    const body = showUnits(lines, units, context)
+    const header = body === '' ? [] : headerOf(lines, context.filterComment)
+    if (k === 0)
+      return `${titleOf(name)}${boxComment([NOTICE, ...header])}${importsOf(text)}${body}`
+    return header.length === 0 ? body : `\n${LINE}${boxComment(header)}${body}`
   })
-  return refilled(narrowed(`${shown.join('')}${END}`))
+  return rewrapUnchanged(realignColumns(`${shown.join('')}${END}`))
 }
 
 const declaredIn = (units: readonly Unit[], type: string): ReadonlySet<string> =>
@@ -135,29 +143,31 @@ const declaredIn = (units: readonly Unit[], type: string): ReadonlySet<string> =
     units
       .filter(({ node }) => node.type === type)
       .flatMap(({ node }) => node.children.filter((child) => child.type === 'identifier'))
-      .map(({ words }) => words),
+      .map(({ tokens }) => tokens),
   )
 
-export interface Plain {
-  /** Modules and configurations, by the names of their files. */
+export interface SpecializedSpec {
+  /** The text of each module and model, keyed by file name. */
   readonly texts: ReadonlyMap<string, string>
-  /** What is gone, by its name: where it was always the same, with its value as tokens; or ''. */
-  readonly gone: ReadonlyMap<string, string>
-  /** For comments on the same things. */
-  readonly clean: Clean
+  /** Maps each removed name to the tokens of its constant value, or to '' if it has none. */
+  readonly removed: ReadonlyMap<string, string>
+  /** Removes the sentences that mention a removed name from a comment. */
+  readonly filterComment: CommentFilter
 }
 
 /**
- * @param read the text of a file, by its path from the root
- * @param models configurations to be folded with it, by their names
- * @param options those that are on
+ * Returns the specification and its models, specialized to the given options.
+ *
+ * @param read returns a file's text, given its path relative to the repository root
+ * @param models the text of each model's configuration, keyed by name
+ * @param options the enabled options
  */
-export const foldedSpecification = (
+export const specializeSpec = (
   grammar: Grammar,
   read: (file: string) => string,
   models: ReadonlyMap<string, string>,
   options: readonly string[] = [],
-): Plain => {
+): SpecializedSpec => {
   const modules = Object.entries(MODULES).map(([name, files]): Module => {
     const texts = files.map((file) => ({ file, text: read(file) }))
     const parts = texts.map(({ file, text }) => ({ text, units: readUnits(grammar, file, text) }))
@@ -171,21 +181,21 @@ export const foldedSpecification = (
   const roots = ['Spec', ...named.filter((name) => definitions.has(name))]
   const specification = { definitions, constants, variables, given: givenWith(options) }
   const { define, facts } = foldAll(specification, 'Init', roots)
-  const words = wordsFrom(roots, define)
-  const isThere = (name: string): boolean => words.has(name)
+  const tokens = reachableTokens(roots, define)
+  const isKept = (name: string): boolean => tokens.has(name)
   const fields = [...facts.keys()].flatMap((name) => /^\.(.*)/.exec(name)?.[1] ?? [])
-  const gone = new Map(
+  const removed = new Map(
     [...definitions.keys(), ...constants, ...variables, ...fields]
-      .filter((name) => !isThere(name))
+      .filter((name) => !isKept(name))
       .map((name) => [name, constantOf(facts, name) ?? constantOf(facts, `.${name}`)] as const)
-      .map(([name, value]) => [name, value?.words ?? ''] as const),
+      .map(([name, value]) => [name, value?.tokens ?? ''] as const),
   )
-  const clean = cleanOf([...gone.keys()])
+  const filterComment = commentFilter([...removed.keys()])
   const texts = new Map([
     ...modules.map(
-      (one) => [`${one.name}.tla`, showModule(one, { define, isThere, clean })] as const,
+      (one) => [`${one.name}.tla`, showModule(one, { define, isKept, filterComment })] as const,
     ),
-    ...[...models].map(([name, text]) => [`${name}.cfg`, showModel(text, isThere)] as const),
+    ...[...models].map(([name, text]) => [`${name}.cfg`, showModel(text, isKept)] as const),
   ])
-  return { texts, gone, clean }
+  return { texts, removed, filterComment }
 }

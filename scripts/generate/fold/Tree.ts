@@ -1,25 +1,25 @@
 /**
- * TLA+ as a tree that can be changed and written again: what stays keeps the layout that its author
- * gave it, wherever it moves to.
+ * A TLA+ syntax tree that can be edited and printed. A node keeps its original layout when it
+ * moves, which matters because indentation is significant in TLA+.
  */
 import { type CstNode, moduleText } from '../../../src/tla/Embedding.ts'
 import type { Grammar } from '../../../src/tla/Tla.ts'
 
-/** Where a node stands: at a column of a line that it begins, or so many spaces behind another one. */
-interface Place {
+/** A node's position: column `at` if it starts a line, or else `spaces` after the previous node. */
+interface NodeLayout {
   readonly startsLine: boolean
   readonly at: number
   readonly spaces: number
 }
 
-export interface SyntaxNode extends Place {
-  /** The grammar's name of it. */
+export interface SyntaxNode extends NodeLayout {
+  /** The node type in the tree-sitter grammar. */
   readonly type: string
   readonly named: boolean
   readonly field: string | undefined
-  /** Its tokens, with one space between them: two nodes say the same if these are equal. */
-  readonly words: string
-  /** In the source, from 1: what its own lines are indented from. */
+  /** The node's tokens, separated by single spaces. Used to compare nodes regardless of layout. */
+  readonly tokens: string
+  /** The 1-based source column, relative to which the node's continuation lines are indented. */
   readonly column: number
   readonly children: readonly SyntaxNode[]
 }
@@ -29,49 +29,54 @@ interface Position {
   readonly column: number
 }
 
-export const wordsOf = (children: readonly SyntaxNode[]): string =>
-  children.map(({ words }) => words).join(' ')
+export const joinTokens = (children: readonly SyntaxNode[]): string =>
+  children.map(({ tokens }) => tokens).join(' ')
 
-/** Of a node and, with it, where its last token ends. */
-const nodeOf = (cst: CstNode, behind: Position): readonly [SyntaxNode, Position] => {
+/** Converts a concrete syntax node. Returns the result and the end position of its last token. */
+const nodeOf = (cst: CstNode, previousEnd: Position): readonly [SyntaxNode, Position] => {
   const { type, named, field, text, span } = cst
   const { line, column } = span
-  const startsLine = line > behind.line
-  const place = { startsLine, at: column, spaces: startsLine ? 0 : column - behind.column, column }
+  const startsLine = line > previousEnd.line
+  const place = {
+    startsLine,
+    at: column,
+    spaces: startsLine ? 0 : column - previousEnd.column,
+    column,
+  }
   if (cst.children.length === 0 || type === 'string') {
-    const words = text.trim()
+    const tokens = text.trim()
     return [
-      { type, named, field, ...place, words, children: [] },
-      { line, column: column + words.length },
+      { type, named, field, ...place, tokens, children: [] },
+      { line, column: column + tokens.length },
     ]
   }
-  let end = behind
+  let end = previousEnd
   const children = cst.children.map((child) => {
     const [node, next] = nodeOf(child, end)
     end = next
     return node
   })
-  return [{ type, named, field, ...place, words: wordsOf(children), children }, end]
+  return [{ type, named, field, ...place, tokens: joinTokens(children), children }, end]
 }
 
-/** A definition or declaration, and the line that it begins on. */
+/** A top-level definition or declaration, with its 1-based starting line. */
 export interface Unit {
   readonly node: SyntaxNode
   readonly line: number
 }
 
-/** What a module consists of, in its order. */
+/** Parses a module and returns its top-level units in order. Throws if the text has no module. */
 export const readUnits = (grammar: Grammar, file: string, text: string): readonly Unit[] => {
   const tree = grammar.parse(moduleText({ file, text }))
   const module = tree.children.find(({ type }) => type === 'module')
-  if (module === undefined) throw new Error(`${file} holds no module`)
+  if (module === undefined) throw new Error(`${file} does not contain a TLA+ module`)
   return module.children.map((unit) => ({
     node: nodeOf(unit, { line: 0, column: 1 })[0],
     line: unit.span.line,
   }))
 }
 
-/** Another node in the place of one. */
+/** Returns `node` moved to the position of the first argument. */
 export const inPlaceOf = (
   { field, startsLine, at, spaces }: SyntaxNode,
   node: SyntaxNode,
@@ -85,11 +90,11 @@ export const inPlaceOf = (
 
 export const withChildren = (node: SyntaxNode, children: readonly SyntaxNode[]): SyntaxNode => ({
   ...node,
-  words: wordsOf(children),
+  tokens: joinTokens(children),
   children,
 })
 
-/** With another node in the place of one that is somewhere in it. */
+/** Returns a tree in which the node `old` is replaced with `by`. */
 export const replacedIn = (node: SyntaxNode, old: SyntaxNode, by: SyntaxNode): SyntaxNode =>
   node === old
     ? by
@@ -100,37 +105,39 @@ export const replacedIn = (node: SyntaxNode, old: SyntaxNode, by: SyntaxNode): S
           node.children.map((child) => replacedIn(child, old, by)),
         )
 
-/** A token in the place of a node. */
-export const token = (place: SyntaxNode, words: string): SyntaxNode => ({
+/** Returns a new token at the position of `place`. */
+export const token = (place: SyntaxNode, tokens: string): SyntaxNode => ({
   ...place,
   type: 'token',
   named: true,
-  words,
+  tokens,
   children: [],
 })
 
-export const truth = (place: SyntaxNode, value: boolean): SyntaxNode =>
+export const booleanToken = (place: SyntaxNode, value: boolean): SyntaxNode =>
   token(place, value ? 'TRUE' : 'FALSE')
 
-/** The child that the grammar guarantees. */
+/** Returns a child that the grammar requires. Throws if it is missing. */
 export const childIn = (node: SyntaxNode, field: string): SyntaxNode => {
   const child = node.children.find((one) => one.named && one.field === field)
-  if (child === undefined) throw new Error(`${node.type} without ${field}: ${node.words}`)
+  if (child === undefined)
+    throw new Error(`${node.type} node has no ${field} child: ${node.tokens}`)
   return child
 }
 
 export const mentions = (node: SyntaxNode, name: string): boolean =>
   node.children.length === 0
-    ? node.type.startsWith('identifier') && node.words === name
+    ? node.type.startsWith('identifier') && node.tokens === name
     : node.children.some((child) => mentions(child, name))
 
-/** What a column of the source has become. */
-type Moved = (column: number) => number
+/** Maps a source column to an output column. */
+type ColumnMap = (column: number) => number
 
-const show = (node: SyntaxNode, column: number, around: Moved): string => {
-  if (node.children.length === 0) return node.words
-  // Lines that hang to the left of a node belong to what is around it.
-  const moved: Moved = (from) => (from >= node.column ? from - node.column + column : around(from))
+const show = (node: SyntaxNode, column: number, around: ColumnMap): string => {
+  if (node.children.length === 0) return node.tokens
+  // A line that is indented less than this node moves with the enclosing node.
+  const moved: ColumnMap = (from) =>
+    from >= node.column ? from - node.column + column : around(from)
   let text = ''
   let at = column
   node.children.forEach((child, k) => {
@@ -149,5 +156,5 @@ const show = (node: SyntaxNode, column: number, around: Moved): string => {
   return text
 }
 
-/** A definition, from the first column on. */
+/** Prints a top-level unit, starting in column 1. */
 export const showUnit = (unit: SyntaxNode): string => show(unit, 1, (column) => column)

@@ -1,44 +1,50 @@
-/** What an expression of the core is whose parts are known, as text. */
+/** Constant folding for TypeScript. Each rule returns the replacement source text for a node. */
 import ts from 'typescript'
-import { lawOf } from './Laws.ts'
+import { applyIdentity } from './Laws.ts'
 
-/** What is known to be so: written in the words of the core. */
-export interface Told {
-  /** Fields that are always the same, with their values as far as anybody reads them. */
+/** Facts about the core that the caller supplies, expressed as TypeScript source text. */
+export interface CoreAssumptions {
+  /**
+   * The constant fields and their values. A value may be undefined if no remaining code reads it.
+   */
   readonly fields: ReadonlyMap<string, string | undefined>
-  /** What calls of a function come to, from their arguments. */
+  /** For each function name, computes the text that replaces a call from the call's arguments. */
   readonly calls: Readonly<Record<string, (args: readonly string[]) => string>>
 }
 
-export interface Known extends Told {
-  /** Types and tags of what never occurs. */
+export interface CoreFacts extends CoreAssumptions {
+  /** The type names and tags of values that never occur. */
   readonly never: ReadonlySet<string>
-  /** Whether a field or a type is gone, since all that is said of it is. */
-  readonly isGone: (node: ts.Node) => boolean
+  /** Returns true if a field or type exists only for an option, according to its doc comment. */
+  readonly isRemoved: (node: ts.Node) => boolean
 }
 
-/** Without the parentheses around it. */
-export const bare = (node: ts.Expression): string =>
-  ts.isParenthesizedExpression(node) ? bare(node.expression) : node.getText()
+/** Returns an expression's text without enclosing parentheses. */
+export const unparenthesized = (node: ts.Expression): string =>
+  ts.isParenthesizedExpression(node) ? unparenthesized(node.expression) : node.getText()
 
 const LITERAL = /^(true|false|null|\d+|\[\]|\{\})$/
 
-type Rule = (node: ts.Node, known: Known) => string | undefined
+type Rule = (node: ts.Node, known: CoreFacts) => string | undefined
 
 const binary: Rule = (node, { never }) => {
   if (!ts.isBinaryExpression(node)) return undefined
   const { left, right } = node
-  // An empty list has no first.
+  // `[][0] ?? x` is always x.
   if (left.getText() === '[][0]') return right.getText()
-  const sign = node.operatorToken.getText()
-  if (ts.isStringLiteral(right) && never.has(right.text)) return String(sign === '!==')
-  const law = lawOf(sign, bare(left), bare(right))
-  return law === 'left' ? left.getText() : law === 'right' ? right.getText() : law?.toLowerCase()
+  const symbol = node.operatorToken.getText()
+  if (ts.isStringLiteral(right) && never.has(right.text)) return String(symbol === '!==')
+  const identity = applyIdentity(symbol, unparenthesized(left), unparenthesized(right))
+  return identity === 'left'
+    ? left.getText()
+    : identity === 'right'
+      ? right.getText()
+      : identity?.toLowerCase()
 }
 
 const not: Rule = (node) => {
   if (!ts.isPrefixUnaryExpression(node) || !node.getText().startsWith('!')) return undefined
-  const operand = bare(node.operand)
+  const operand = unparenthesized(node.operand)
   if (operand === 'true' || operand === 'false') return String(operand === 'false')
   return /^[\w.]+ !== [\w.]+$/.test(operand) ? operand.replace('!==', '===') : undefined
 }
@@ -49,7 +55,7 @@ const choice: Rule = (node) => {
   const [test, yes, no] = isIf
     ? [node.expression, node.thenStatement, node.elseStatement]
     : [node.condition, node.whenTrue, node.whenFalse]
-  const known = bare(test)
+  const known = unparenthesized(test)
   return known === 'true' ? yes.getText() : known === 'false' ? (no?.getText() ?? '') : undefined
 }
 
@@ -71,13 +77,13 @@ const property: Rule = (node, { fields }) => {
   return node.getText() === '[].length' ? '0' : fields.get(node.name.text)
 }
 
-/** What is spread out of a record that stands there can stand there itself. */
+/** Replaces the spread of an object literal with that literal's properties. */
 const spread: Rule = (node) => {
-  const record = ts.isSpreadAssignment(node) ? bare(node.expression) : ''
+  const record = ts.isSpreadAssignment(node) ? unparenthesized(node.expression) : ''
   return /^\{\s*[^\s}]/.test(record) ? record.slice(1, -1).trim().replace(/,$/, '') : undefined
 }
 
-/** Nothing behind a return is reached; and a function that only returns needs no block. */
+/** Removes statements after a return, and converts a body that only returns to an expression. */
 const block: Rule = (node) => {
   if (!ts.isBlock(node)) return undefined
   const last = node.statements.findIndex(ts.isReturnStatement)
@@ -90,7 +96,7 @@ const block: Rule = (node) => {
 
 const rules: readonly Rule[] = [binary, not, choice, call, property, spread, block]
 
-/** What an expression or a statement comes to; undefined where that is not known. */
+/** Returns the simplified text of an expression or statement, or undefined if no rule applies. */
 export const valueOf: Rule = (node, known) => {
   for (const rule of rules) {
     const value = rule(node, known)
@@ -99,11 +105,11 @@ export const valueOf: Rule = (node, known) => {
   return undefined
 }
 
-/** The value of a name: of a field that was taken out of a record, or of a constant. */
+/** Returns the value of a destructured constant field or a literal constant, or else undefined. */
 export const valueOfName = (
   node: ts.Identifier,
   checker: ts.TypeChecker,
-  { fields }: Known,
+  { fields }: CoreFacts,
 ): string | undefined => {
   const symbol = ts.isShorthandPropertyAssignment(node.parent)
     ? checker.getShorthandAssignmentValueSymbol(node.parent)

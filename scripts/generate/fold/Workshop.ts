@@ -1,7 +1,7 @@
-/** A text in the hands of TypeScript's own compiler, which says what names mean and what nothing reads. */
+/** Uses the TypeScript compiler to resolve names and find unused declarations in a single file. */
 import ts from 'typescript'
 
-export interface Edit {
+export interface TextEdit {
   readonly start: number
   readonly end: number
   readonly text: string
@@ -9,10 +9,10 @@ export interface Edit {
 
 const FILE = 'Raft.ts'
 
-/** As the compiler numbers what it says of names that are declared and never read. */
+/** TypeScript's diagnostic codes for unused declarations. */
 const UNUSED = new Set([6133, 6192, 6196, 6198, 6199])
 
-/** The text alone is read: of what it imports, nothing has to be known here. */
+/** Imports and the standard library are not loaded, because only local names are resolved. */
 const OPTIONS: ts.CompilerOptions = {
   target: ts.ScriptTarget.ES2023,
   noLib: true,
@@ -21,7 +21,7 @@ const OPTIONS: ts.CompilerOptions = {
   noUnusedParameters: true,
 }
 
-export const compiled = (text: string) => {
+export const analyzeSource = (text: string) => {
   const source = ts.createSourceFile(FILE, text, ts.ScriptTarget.ES2023, true)
   const program = ts.createProgram([FILE], OPTIONS, {
     ...ts.createCompilerHost(OPTIONS),
@@ -30,7 +30,7 @@ export const compiled = (text: string) => {
   return {
     source,
     checker: program.getTypeChecker(),
-    /** Where the names stand that nothing reads. */
+    /** Returns the source offsets of the unused declarations. */
     unused: (): readonly number[] =>
       program
         .getSemanticDiagnostics(source)
@@ -38,8 +38,8 @@ export const compiled = (text: string) => {
   }
 }
 
-/** Of edits one of which holds another, the outer one is done. */
-export const edited = (text: string, edits: readonly Edit[]): string => {
+/** Returns the text with the edits applied. An edit that starts inside another edit is skipped. */
+export const applyEdits = (text: string, edits: readonly TextEdit[]): string => {
   const inOrder = edits.toSorted((a, b) => a.start - b.start || b.end - a.end)
   let done = 0
   let next = ''

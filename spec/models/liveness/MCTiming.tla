@@ -1,57 +1,69 @@
 ------------------------------ MODULE MCTiming ------------------------------
-(* Section 5.6: Raft makes progress if time is on its side. This module has    *)
-(* no rules of its own. It says when the actions of Raft are taken:            *)
+(* Liveness under the timing assumptions of §5.6. This module does not change  *)
+(* the actions of Raft, and only restricts when they are taken:                *)
 (*                                                                             *)
-(* - Time passes in rounds, each as long as the longest election timeout.      *)
-(*   Leaders begin it with heartbeats. Whoever then neither hears from a       *)
-(*   leader nor grants a vote times out within it, alone or with others.       *)
-(* - broadcastTime << electionTimeout: what a timeout sets going, the agenda,  *)
-(*   is done before the next timeout, in a fixed order.                        *)
-(* - electionTimeout << MTBF: things fail once, at any round, and stay so.     *)
-(* - Timeouts are drawn at random: see Randomised.                             *)
+(* - Time passes in rounds, each as long as the maximum election timeout.      *)
+(*   Leaders send heartbeats at the start of a round. A server that neither    *)
+(*   hears from a leader nor grants a vote times out during the round, either  *)
+(*   alone or at the same moment as other servers.                             *)
+(* - broadcastTime << electionTimeout: all work that a timeout triggers is     *)
+(*   completed, in a fixed order, before the next timeout.                     *)
+(* - electionTimeout << MTBF: there is only one failure. It can start in any   *)
+(*   round, and its network faults are permanent.                              *)
+(* - Election timeouts are randomized (see Randomized).                        *)
 EXTENDS Raft
 
 CONSTANTS
-  Cut,      \* after the failure: the pairs of servers, as sets, that do not hear each other
-  Deaf,     \* the servers that hear nobody, though they are heard
-  Shaky,    \* the servers that are cut off now and then, for a round at a time
-  Removed   \* the servers that a leader removes, unless it is one of them
+  BrokenLinks,  \* the two-element sets of servers that cannot communicate after the failure
+  Deaf,         \* the servers that can send but not receive messages after the failure
+  Shaky,        \* the servers that are intermittently partitioned, for one round at a time
+  Removed       \* the servers to remove after the failure. A leader in this set removes none
 
 VARIABLES
-  phase,    \* "Whole", then "Failed", or "Shaking" while the shaky are cut off
+  phase,    \* "Healthy" before the failure, then "Failed", or "Partitioned" during a round in
+            \* which the servers in Shaky are partitioned
   due,      \* the servers that have yet to time out in this round
-  agenda    \* what is to be done at once: <<"Expire", i>>, <<"Send", i, j>>, <<"Count", i>>
+  pending   \* the queue of tasks to complete before the next timeout: <<"Expire", i>>,
+            \* <<"Send", i, j>> or <<"Count", i>>
 
-clock == <<phase, due, agenda>>
+clock == <<phase, due, pending>>
 all   == <<vars, clock>>
 
-Arrives(i, j) ==
-  \/ phase = "Whole"
-  \/ {i, j} \notin Cut /\ j \notin Deaf /\ (phase = "Shaking" => {i, j} \cap Shaky = {})
+\* TRUE if a message from server i to server j is delivered in the current phase.
+CanReach(i, j) ==
+  \/ phase = "Healthy"
+  \/ /\ {i, j} \notin BrokenLinks /\ j \notin Deaf
+     /\ phase = "Partitioned" => {i, j} \cap Shaky = {}
 
-\* A client has one request before the failure and one after it, and tries each leader.
-Request  == IF phase = "Whole" THEN "x" ELSE "y"
-IsServed == \E i \in Server : \E k \in 1..commitIndex[i] :
-              ~IsConfigurationEntry(log[i][k]) /\ log[i][k].value = Request
+\* The client has one command before the failure and another after it. It submits its
+\* command to every leader until the command is committed.
+Request == IF phase = "Healthy" THEN "x" ELSE "y"
+
+IsRequestCommitted ==
+  \E i \in Server : \E k \in 1..commitIndex[i] :
+    ~IsConfigurationEntry(log[i][k]) /\ log[i][k].value = Request
 
 Leaders == {i \in Server : role[i] = "Leader"}
 
-RECURSIVE Joined(_, _)
-Joined(servers, tasks) ==
+\* The concatenation of the sequences tasks[i] for all i in servers, in a fixed order.
+RECURSIVE ConcatTasks(_, _)
+ConcatTasks(servers, tasks) ==
   IF servers = {} THEN <<>>
-  ELSE LET i == CHOOSE j \in servers : TRUE IN tasks[i] \o Joined(servers \ {i}, tasks)
+  ELSE LET i == CHOOSE j \in servers : TRUE IN tasks[i] \o ConcatTasks(servers \ {i}, tasks)
 
-Each(task, servers) == Joined(servers, [i \in Server |-> <<<<task, i>>>>])
-Calls(i)            == Joined(Peers(i), [j \in Server |-> <<<<"Send", i, j>>>>])
-Broadcast(i)        == Append(Calls(i), <<"Count", i>>)
+TasksFor(task, servers) == ConcatTasks(servers, [i \in Server |-> <<<<task, i>>>>])
+SendTasks(i)            == ConcatTasks(Peers(i), [j \in Server |-> <<<<"Send", i, j>>>>])
+Broadcast(i)            == Append(SendTasks(i), <<"Count", i>>)
 
-IsNext(task) == messages = NoMessages /\ agenda # <<>> /\ Head(agenda) = task
-IsQuiet      == messages = NoMessages /\ agenda = <<>>
-IsRoundOver  == IsQuiet /\ due = {}
-Then(tasks)  == agenda' = Tail(agenda) \o tasks /\ UNCHANGED <<phase, due>>
+IsNext(task) == messages = NoMessages /\ pending # <<>> /\ Head(pending) = task
+IsIdle       == messages = NoMessages /\ pending = <<>>
+IsRoundOver  == IsIdle /\ due = {}
+
+\* Removes the first pending task and adds the given tasks at the end.
+FinishTask(tasks) == pending' = Tail(pending) \o tasks /\ UNCHANGED <<phase, due>>
 
 -----------------------------------------------------------------------------
-Handled(m) ==
+Handle(m) ==
   \/ HandleRequestVoteRequest(m)   \/ HandleRequestVoteResponse(m)
   \/ HandlePreVoteRequest(m)       \/ HandlePreVoteResponse(m)
   \/ HandleAppendEntriesRequest(m) \/ HandleAppendEntriesResponse(m)
@@ -60,83 +72,96 @@ ResetsTimer(m) ==
   \/ m.type = "AppendEntriesRequest" /\ m.term = currentTerm[m.dest]
   \/ m.type = "RequestVoteRequest" /\ GrantsVote(m, m.dest)
 
-Lose(m) == ~Arrives(m.source, m.dest) /\ DropMessage(m) /\ UNCHANGED clock
+Lose(m) == ~CanReach(m.source, m.dest) /\ DropMessage(m) /\ UNCHANGED clock
 
+\* The recipient handles m. A leader whose AppendEntries request is rejected retries
+\* before any other pending task.
 Deliver(m) ==
-  /\ Arrives(m.source, m.dest)
+  /\ CanReach(m.source, m.dest)
   /\ IF TermComesFirst(m) THEN UpdateTerm(m) /\ UNCHANGED clock
-     ELSE /\ Handled(m)
+     ELSE /\ Handle(m)
           /\ due' = IF ResetsTimer(m) THEN due \ {m.dest} ELSE due
-          /\ agenda' = IF m.type = "AppendEntriesResponse" /\ ~m.success
-                       THEN <<<<"Send", m.dest, m.source>>>> \o agenda ELSE agenda
+          /\ pending' = IF m.type = "AppendEntriesResponse" /\ ~m.success
+                        THEN <<<<"Send", m.dest, m.source>>>> \o pending ELSE pending
           /\ UNCHANGED phase
 
-Call(i, j) ==
+\* Server i sends server j the request for its role. A leader sends all entries from
+\* nextIndex on.
+SendTo(i, j) ==
   /\ IsNext(<<"Send", i, j>>)
   /\ IF role[i] = "Follower" \/ j \notin Voters(ConfigurationOf(i)) THEN UNCHANGED vars
      ELSE \/ RequestVote(i, j)
           \/ RequestPreVote(i, j)
           \/ AppendEntries(i, j, LastIndex(i) + 1 - nextIndex[i][j])
-  /\ Then(<<>>)
+  /\ FinishTask(<<>>)
 
 Campaign(i) ==
-  IsNext(<<"Expire", i>>) /\ (Timeout(i) \/ BecomePreCandidate(i)) /\ Then(<<>>)
+  IsNext(<<"Expire", i>>) /\ (Timeout(i) \/ BecomePreCandidate(i)) /\ FinishTask(<<>>)
 
-Win(i) == IsNext(<<"Count", i>>) /\ BecomeLeader(i) /\ Then(Broadcast(i))
+Win(i) == IsNext(<<"Count", i>>) /\ BecomeLeader(i) /\ FinishTask(Broadcast(i))
 
-\* What else a server does when its answers are in.
-Conclusion(i) ==
+\* The actions other than BecomeLeader that server i can take once it has received all
+\* responses. Each one is followed by another broadcast.
+FollowUpAction(i) ==
   \/ BecomeCandidate(i)
   \/ AdvanceCommitIndex(i, LastIndex(i))
-  \/ /\ ~IsServed
+  \/ /\ ~IsRequestCommitted
      /\ \A k \in 1..Len(log[i]) : log[i][k] # [term |-> currentTerm[i], value |-> Request]
      /\ ClientRequest(i, Request)
-  \/ phase # "Whole" /\ i \notin Removed /\ \E j \in Removed : RemoveServer(i, j)
-  \/ /\ ~IsQuorum({i} \cup {j \in Peers(i) : Arrives(i, j) /\ Arrives(j, i)}, ConfigurationOf(i))
+  \/ phase # "Healthy" /\ i \notin Removed /\ \E j \in Removed : RemoveServer(i, j)
+  \/ /\ ~IsQuorum({i} \cup {j \in Peers(i) : CanReach(i, j) /\ CanReach(j, i)}, ConfigurationOf(i))
      /\ QuorumContactLapsed(i)
 
-Conclude(i) == IsNext(<<"Count", i>>) /\ Conclusion(i) /\ Then(Broadcast(i))
+FollowUp(i) == IsNext(<<"Count", i>>) /\ FollowUpAction(i) /\ FinishTask(Broadcast(i))
 
-Rest(i) ==
+NoFollowUp(i) ==
   /\ IsNext(<<"Count", i>>)
-  /\ ~ENABLED (BecomeLeader(i) \/ Conclusion(i))
+  /\ ~ENABLED (BecomeLeader(i) \/ FollowUpAction(i))
   /\ UNCHANGED vars
-  /\ Then(<<>>)
+  /\ FinishTask(<<>>)
 
-Lapse(i) == IsQuiet /\ i \in due /\ LeaderContactLapsed(i) /\ UNCHANGED clock
+LoseLeaderContact(i) == IsIdle /\ i \in due /\ LeaderContactLapsed(i) /\ UNCHANGED clock
 
-Together == (SUBSET Server) \ {{}}
-Alone    == {{i} : i \in Server}
+\* The sets of servers that may time out at the same moment. A model can replace
+\* TimeoutGroups with SingleTimeouts to rule out simultaneous timeouts.
+TimeoutGroups  == (SUBSET Server) \ {{}}
+SingleTimeouts == {{i} : i \in Server}
 
-\* These servers time out at the same moment: all have asked before one counts its answers.
+\* The given servers time out at the same moment. All of them send their requests before
+\* any of them counts its votes.
 Expire(servers) ==
-  /\ IsQuiet /\ servers \subseteq due /\ \A i \in due : ~heardFromLeader[i]
+  /\ IsIdle /\ servers \subseteq due /\ \A i \in due : ~heardFromLeader[i]
   /\ due' = due \ servers
-  /\ agenda' = Each("Expire", servers) \o Joined(servers, [i \in Server |-> Calls(i)])
-                 \o Each("Count", servers)
+  /\ pending' = TasksFor("Expire", servers)
+                  \o ConcatTasks(servers, [i \in Server |-> SendTasks(i)])
+                  \o TasksFor("Count", servers)
   /\ UNCHANGED <<vars, phase>>
 
 -----------------------------------------------------------------------------
-(* Terms only rise, so no behaviour of Raft with elections has a loop. But the *)
-(* rules only compare terms, and add one: a term that occurs nowhere, and that *)
-(* nobody can come to any more, may be taken out of the count.                 *)
+(* Terms only increase, so a behavior with endless elections never repeats a   *)
+(* state, and a model checker could not find it as a cycle. However, Raft only *)
+(* compares terms and increments them. Renumber therefore closes the gap left  *)
+(* by any term that is no longer in use and can no longer be reached.          *)
 
-\* With PreVote, who hears nobody asks for the next term for ever.
-IsStuck(i) == PreVote /\ phase # "Whole" /\ i \in Deaf
+\* TRUE if server i stays in its term forever. With PreVote, a server that receives no
+\* messages keeps requesting pre-votes for the same next term.
+IsStuck(i) == PreVote /\ phase # "Healthy" /\ i \in Deaf
 
-IsSpare(t) ==
+\* TRUE if term t appears in no log, and every server has either passed it or can never
+\* reach it.
+IsUnusedTerm(t) ==
   \A i \in Server :
     /\ t < currentTerm[i] \/ (IsStuck(i) /\ t > currentTerm[i] + 1)
     /\ \A k \in 1..Len(log[i]) : log[i][k].term # t
 
-Spare == {t \in UNION {1..currentTerm[i] : i \in Server} : IsSpare(t)}
+UnusedTerms == {t \in UNION {1..currentTerm[i] : i \in Server} : IsUnusedTerm(t)}
 
-Renumbered(t)   == t - Cardinality({spare \in Spare : spare < t})
+Renumbered(t)   == t - Cardinality({unused \in UnusedTerms : unused < t})
 RenumberedTerms == [i \in Server |-> Renumbered(currentTerm[i])]
 RenumberedLogs  ==
   [i \in Server |-> [k \in 1..Len(log[i]) |-> [log[i][k] EXCEPT !.term = Renumbered(@)]]]
 
-MustRenumber == Spare # {}
+MustRenumber == UnusedTerms # {}
 
 Renumber ==
   /\ IsRoundOver /\ MustRenumber
@@ -144,38 +169,42 @@ Renumber ==
   /\ log' = RenumberedLogs
   /\ UNCHANGED <<messages, votedFor, stored, snapshotVars, commitVars, roleVars, clock>>
 
-\* With the failure a leader may crash, too.
+\* Starts the next round. The failure can begin at this point, and a leader may crash and
+\* restart when it does.
 Round ==
   /\ IsRoundOver /\ ~MustRenumber
-  /\ phase' \in CASE phase = "Whole" -> {"Whole", "Failed"}
-                  [] phase = "Failed" /\ Shaky # {} -> {"Failed", "Shaking"}
+  /\ phase' \in CASE phase = "Healthy" -> {"Healthy", "Failed"}
+                  [] phase = "Failed" /\ Shaky # {} -> {"Failed", "Partitioned"}
                   [] OTHER -> {"Failed"}
   /\ \/ UNCHANGED vars
-     \/ phase = "Whole" /\ phase' = "Failed" /\ \E i \in Leaders : Restart(i)
+     \/ phase = "Healthy" /\ phase' = "Failed" /\ \E i \in Leaders : Restart(i)
   /\ due' = {i \in Server \ Leaders : MayCampaign(i)}
-  /\ agenda' = Joined(Leaders, [i \in Server |-> Broadcast(i)])
+  /\ pending' = ConcatTasks(Leaders, [i \in Server |-> Broadcast(i)])
 
 -----------------------------------------------------------------------------
 TimedNext ==
   \/ \E m \in DOMAIN messages : Deliver(m) \/ Lose(m)
-  \/ \E i \in Server : \E j \in Peers(i) : Call(i, j)
-  \/ \E i \in Server : Campaign(i) \/ Win(i) \/ Conclude(i) \/ Rest(i) \/ Lapse(i)
-  \/ \E servers \in Together : Expire(servers)
+  \/ \E i \in Server : \E j \in Peers(i) : SendTo(i, j)
+  \/ \E i \in Server :
+       Campaign(i) \/ Win(i) \/ FollowUp(i) \/ NoFollowUp(i) \/ LoseLeaderContact(i)
+  \/ \E servers \in TimeoutGroups : Expire(servers)
   \/ Renumber
   \/ Round
 
-\* Time does not stop.
+\* The timed specification. Weak fairness ensures that time does not stop.
 Timed ==
-  /\ Init /\ phase = "Whole" /\ due = {} /\ agenda = <<>>
+  /\ Init /\ phase = "Healthy" /\ due = {} /\ pending = <<>>
   /\ [][TimedNext]_all
   /\ WF_all(TimedNext)
 
-\* Who has the chance again and again is at some time the first, and the only one (5.2).
-Randomised == Timed /\ \A i \in Server : SF_all(Expire({i}))
+\* Adds randomized election timeouts (§5.2). A server that repeatedly has the chance to
+\* time out first and alone eventually does so.
+Randomized == Timed /\ \A i \in Server : SF_all(Expire({i}))
 
 LeaderStays      == \E i \in Server : <>[](role[i] = "Leader")
-RequestCommitted == <>[]IsServed
+RequestCommitted == <>[]IsRequestCommitted
 
-\* Each step is one of Raft, or only counts terms anew.
+\* Every step is a step of Raft, renumbers terms, or leaves the variables of Raft
+\* unchanged.
 StepsOfRaft == [][Next \/ Renumber]_vars
 =============================================================================

@@ -1,41 +1,46 @@
 ------------------------------- MODULE MCKept -------------------------------
-(* Our Raft keeps the promises: in its own models, with what its servers have  *)
-(* said as history, each promise is a property of every step.                  *)
+(* Checks that the Raft specification follows the safety rules of the Promises *)
+(* module. This module extends a model of Raft with the history variables that *)
+(* the rules need, and states each rule as an action property.                 *)
 EXTENDS MCSafety
 
 VARIABLES
   votes, leaderLog, acknowledged, leaderCommit,  \* as in Promises
-  readsKept  \* readsKept[i]: whether what reads rest on was so when the round of i began
+  readRulesHeld  \* readRulesHeld[i]: TRUE if the rules for reads held when
+                 \* the current read round of server i began
 
-saidVars == <<votes, leaderLog, acknowledged, leaderCommit, readsKept>>
-allVars  == <<vars, safetyVars, saidVars>>
+historyVars == <<votes, leaderLog, acknowledged, leaderCommit, readRulesHeld>>
+allVars     == <<vars, safetyVars, historyVars>>
 
 Term == 1..(MaxTerm + 1)
 
-\* The log of each server with what its snapshot covers, which is committed and so on record.
-WholeLog ==
+\* The log of each server, including the entries that its snapshot covers. Those entries
+\* are committed, so they can be read from the committed history variable.
+FullLog ==
   [i \in Server |->
      IF LastIncluded(i) = 0 THEN log[i]
      ELSE [k \in 1..LastIndex(i) |->
              IF k <= LastIncluded(i) THEN committed[k].entry ELSE EntryAt(i, k)]]
 
-P == INSTANCE Promises WITH log <- WholeLog
+P == INSTANCE Promises WITH log <- FullLog
 
 KeptInit ==
   /\ SafetyInit
-  /\ votes        = [t \in Term |-> [i \in Server |-> Nil]]
-  /\ leaderLog    = [t \in Term |-> <<>>]
-  /\ acknowledged = [t \in Term |-> [i \in Server |-> 0]]
-  /\ leaderCommit = [t \in Term |-> 0]
-  /\ readsKept    = [i \in Server |-> FALSE]
+  /\ votes         = [t \in Term |-> [i \in Server |-> Nil]]
+  /\ leaderLog     = [t \in Term |-> <<>>]
+  /\ acknowledged  = [t \in Term |-> [i \in Server |-> 0]]
+  /\ leaderCommit  = [t \in Term |-> 0]
+  /\ readRulesHeld = [i \in Server |-> FALSE]
 
-\* Who votes for another one has seen the end of its log in the request.
-EndSeenBy(i) ==
-  IF votedFor'[i] = i THEN P!EndOf(WholeLog[i]) ELSE votes[currentTerm'[i]][votedFor'[i]].end
+\* The last term and index of the candidate that server i votes for in this step. If i
+\* votes for another server, they are the values from that candidate's request.
+CandidateLogEnd(i) ==
+  IF votedFor'[i] = i THEN P!LastTermAndIndex(FullLog[i])
+                      ELSE votes[currentTerm'[i]][votedFor'[i]].end
 
-\* What is acknowledged in a step: in which term, by whom, up to which index. A leader acknowledges
-\* what it has written to itself.
-Acknowledgements(leading) ==
+\* The acknowledgments made in this step, as triples <<term, server, index>>. Each server
+\* in leading implicitly acknowledges its own durable entries.
+Acknowledgments(leading) ==
   LET sent == DOMAIN messages' \ DOMAIN messages IN
   {<<m.term, m.source, m.matchIndex>> :
      m \in {n \in sent : n.type = "AppendEntriesResponse" /\ n.success}} \cup
@@ -43,35 +48,36 @@ Acknowledgements(leading) ==
      m \in {n \in sent : n.type = "InstallSnapshotResponse" /\ n.done}} \cup
   {<<currentTerm'[i], i, DurableIndex(i)'>> : i \in leading}
 
-\* A step changes one server, so at most one has something new to say.
-RecordSaid ==
+\* Updates the history variables. A step changes only one server, so at most one server
+\* has anything to record.
+RecordHistory ==
   LET leading  == {i \in Server : role'[i] = "Leader"}
       votesNow == {i \in Server : /\ votedFor'[i] # Nil
                                   /\ \/ votedFor'[i] # votedFor[i]
                                      \/ currentTerm'[i] # currentTerm[i]}
-      extends  == {i \in leading : WholeLog'[i] # leaderLog[currentTerm'[i]]}
-      answers  == {a \in Acknowledgements(leading) : a[3] > acknowledged[a[1]][a[2]]}
+      extends  == {i \in leading : FullLog'[i] # leaderLog[currentTerm'[i]]}
+      acks     == {a \in Acknowledgments(leading) : a[3] > acknowledged[a[1]][a[2]]}
       commits  == {i \in leading : commitIndex'[i] > commitIndex[i]}
       reads    == {i \in leading : readRound'[i] > readRound[i]}
   IN
   /\ votes' = IF votesNow = {} THEN votes ELSE
        LET i == CHOOSE j \in votesNow : TRUE
        IN  [votes EXCEPT ![currentTerm'[i]][i] =
-              [candidate |-> votedFor'[i], end |-> EndSeenBy(i)]]
+              [candidate |-> votedFor'[i], end |-> CandidateLogEnd(i)]]
   /\ leaderLog' = IF extends = {} THEN leaderLog ELSE
        LET i == CHOOSE j \in extends : TRUE
-       IN  [leaderLog EXCEPT ![currentTerm'[i]] = WholeLog'[i]]
-  /\ acknowledged' = IF answers = {} THEN acknowledged ELSE
-       LET a == CHOOSE b \in answers : TRUE
+       IN  [leaderLog EXCEPT ![currentTerm'[i]] = FullLog'[i]]
+  /\ acknowledged' = IF acks = {} THEN acknowledged ELSE
+       LET a == CHOOSE b \in acks : TRUE
        IN  [acknowledged EXCEPT ![a[1]][a[2]] = a[3]]
   /\ leaderCommit' = IF commits = {} THEN leaderCommit ELSE
        LET i == CHOOSE j \in commits : TRUE
        IN  [leaderCommit EXCEPT ![currentTerm[i]] = commitIndex'[i]]
-  /\ readsKept' = [i \in Server |->
+  /\ readRulesHeld' = [i \in Server |->
        IF i \in reads THEN P!ReadsByQuorum(currentTerm[i]) /\ P!ReadsOwnTerm(currentTerm[i])
-                      ELSE readsKept[i] /\ readIndex'[i] > 0]
+                      ELSE readRulesHeld[i] /\ readIndex'[i] > 0]
 
-KeptSpec == KeptInit /\ [][SafetyNext /\ RecordSaid]_allVars
+KeptSpec == KeptInit /\ [][SafetyNext /\ RecordHistory]_allVars
 
 -----------------------------------------------------------------------------
 TermNeverFalls        == [][\A i \in Server : P!TermNeverFalls(i)]_allVars
@@ -91,9 +97,10 @@ OneChangeAtATime      == [][\A i \in Server : P!OneChangeAtATime(i)]_allVars
 QuorumsMeet           == [][\A i \in Server : P!QuorumsMeet(i)]_allVars
 OwnTermFirst          == [][\A i \in Server : P!OwnTermFirst(i)]_allVars
 
-\* A read that is answered, after a round or during a lease.
+\* The two rules for reads hold whenever a leader may serve a read, either because its
+\* read round is confirmed or because it holds a lease.
 ReadsKeepPromises ==
   \A i \in Server :
-    /\ readIndex[i] > 0 /\ IsConfirmed(i) => readsKept[i]
+    /\ readIndex[i] > 0 /\ IsConfirmed(i) => readRulesHeld[i]
     /\ HoldsLease(i) => P!ReadsByQuorum(currentTerm[i]) /\ P!ReadsOwnTerm(currentTerm[i])
 =============================================================================

@@ -1,45 +1,55 @@
 ----------------------------- MODULE MCPromises -----------------------------
-(* Promises, bounded for model checking: a step tries every value, and may do  *)
-(* whatever keeps every promise. A promise that a model replaces by NotKept    *)
-(* breaks a property: expected.json says where, which, and in how many states. *)
+(* Bounded models of the safety rules in the Promises module. A step may make  *)
+(* any change within the bounds that satisfies all of the rules, and the       *)
+(* models check that the properties of Figure 3 still hold.                    *)
+(*                                                                             *)
+(* Replacing one rule with RuleDisabled leads to a violation in some model, so *)
+(* no rule follows from the others. For each rule, expected.json lists the     *)
+(* model, the violated property and the length of the counterexample.          *)
 EXTENDS Promises
 
 CONSTANT
   MaxLog  \* bound on Len(log[i])
 
-\* Who may lead a term, who has to do with that leader, and what its entries may bring. A model
-\* says this beforehand, or it would be too large.
+\* For each term: the servers that may be candidates, the servers that may act, and the
+\* commands and configurations that its entries may contain. A model overrides these
+\* definitions to keep its state space small.
 Campaigners(t)    == Server
-InTouch(t)        == Server
+Participants(t)   == Server
 Values(t)         == {"x"}
 Configurations(t) == {}
 
-None(t)              == {}
-OnlyInTheFirst(t)    == IF t = 1 THEN {"x"} ELSE {}
-OnlyInTheFirstTwo(t) == IF t <= 2 THEN {"x"} ELSE {}
+NoValues(t)           == {}
+ValuesInTerm1(t)      == IF t = 1 THEN {"x"} ELSE {}
+ValuesInTerms1And2(t) == IF t <= 2 THEN {"x"} ELSE {}
 
-\* s1 leads the first term and s3 the second, both by the vote of s2.
-FirstThenThird(t)    == {IF t = 1 THEN "s1" ELSE "s3"}
-TheSecondIsInBoth(t) == {"s2"} \cup FirstThenThird(t)
+\* s1 leads term 1 and s3 leads term 2, each with the vote of s2.
+FirstThenThird(t) == {IF t = 1 THEN "s1" ELSE "s3"}
+LeaderAndS2(t)    == {"s2"} \cup FirstThenThird(t)
 
-\* The same among four servers, of which s4 takes no entry: what is committed, s1 and s2 have alone.
-AllButTheOther(t) == {"s2", "s4"} \cup FirstThenThird(t)
-TheFourthOnlyVotes == log["s4"] = <<>>
+\* The same leaders in a cluster of four. Because s4 votes but stores no entries, an entry
+\* is committed with only two replicas.
+LeaderS2AndS4(t) == {"s2", "s4"} \cup FirstThenThird(t)
+S4OnlyVotes      == log["s4"] = <<>>
 
+\* The log of the leader of term t has at most t entries.
 OneEntryEach == \A t \in Term : Len(leaderLog[t]) <= t
 
-\* The first leader makes the cluster consist of itself: at once, or by a joint configuration.
 Simple(voters)           == [voters |-> voters, newVoters |-> {}]
 Joint(voters, newVoters) == [voters |-> voters, newVoters |-> newVoters]
 AllServers               == Simple(Server)
-AloneAtOnce(t)           == IF t = 1 THEN {Simple({"s1"})} ELSE {}
-AloneByJoint(t)          == IF t = 1 THEN {Simple({"s1"}), Joint(Server, {"s1"})} ELSE {}
 
-\* s1 and s2 lead in turn, and keep what they have made; each term begins when the one before it has
-\* a leader.
+\* The leader of term 1 shrinks the cluster to itself, either in a single change or
+\* through a joint configuration.
+ShrinkDirectly(t) == IF t = 1 THEN {Simple({"s1"})} ELSE {}
+ShrinkJointly(t)  == IF t = 1 THEN {Simple({"s1"}), Joint(Server, {"s1"})} ELSE {}
+
+\* s1 leads the odd terms and s2 leads the even terms.
 OddOrEven(t) == {IF t % 2 = 1 THEN "s1" ELSE "s2"}
 
-InTurn ==
+\* s1 keeps its log from term 1, and s2 keeps its log from term 2. No server votes in a
+\* term until the previous term has a leader.
+AlternatingLeaders ==
   /\ log["s1"] = leaderLog[1]
   /\ log["s2"] = leaderLog[2]
   /\ \A t \in Term \ {1} :
@@ -48,37 +58,42 @@ InTurn ==
 AcknowledgedOnlyIn(term) ==
   \A t \in Term \ {term} : \A i \in Server : acknowledged[t][i] = 0
 
-\* Figure 8: both lead by the vote of s3, who takes nothing before the third term.
-TheThirdIsInAll(t) == {"s3"} \cup OddOrEven(t)
+\* The scenario of Figure 8. Both leaders are elected with the vote of s3, which accepts
+\* no entries before term 3.
+LeaderAndS3(t) == {"s3"} \cup OddOrEven(t)
 
 AsInFigure8 ==
-  /\ InTurn
+  /\ AlternatingLeaders
   /\ AcknowledgedOnlyIn(3)
   /\ log["s3"] # <<>> => currentTerm["s3"] >= 3
 
-\* The bug of 2015: each removes the other from four servers, and the first one does not know of the
-\* second one's change.
-InTouchIn2015(t) == CASE t = 1 -> {"s1", "s3", "s4"}
-                      [] t = 2 -> {"s2", "s3", "s4"}
-                      [] OTHER -> {"s1", "s4"}
-RemovesTheOther(t) == IF t <= 2 THEN {Simple(InTouchIn2015(t))} ELSE {}
+\* The bug in single-server changes that Ongaro reported on raft-dev in 2015. In a cluster
+\* of four, s1 and s2 each remove the other, and s1 never learns of the change by s2.
+ParticipantsIn2015(t) == CASE t = 1 -> {"s1", "s3", "s4"}
+                           [] t = 2 -> {"s2", "s3", "s4"}
+                           [] OTHER -> {"s1", "s4"}
+
+RemoveOtherLeader(t) == IF t <= 2 THEN {Simple(ParticipantsIn2015(t))} ELSE {}
 
 AsIn2015 ==
-  /\ InTurn
+  /\ AlternatingLeaders
   /\ AcknowledgedOnlyIn(2)
   /\ log["s4"] = <<>>
 
-\* What takes the place of a promise that is not kept; and of what a server goes by, if a snapshot
-\* comes without its configuration, for one.
-NotKept(i)     == TRUE
-AnyOfItsLog(a) == {ConfigurationAt(a, LatestConfigurationIndex(a, n)) : n \in 0..Len(a)}
+\* Allows every step. A model disables a safety rule by replacing it with this operator.
+RuleDisabled(i) == TRUE
 
-\* An action that a model leaves out.
+\* A faulty replacement for ConfigurationsOf that lets a server use any configuration in
+\* its log, or the initial one. This can happen if snapshots omit the configuration.
+AnyConfigurationInLog(a) == {ConfigurationAt(a, LatestConfigurationIndex(a, n)) : n \in 0..Len(a)}
+
+\* A replacement for an action that a model disables.
 Never(i) == FALSE
 
 -----------------------------------------------------------------------------
-\* A promise about what does not change is kept; to say so saves time.
-Promises(i) ==
+\* TRUE if the step of server i satisfies every safety rule. Each guard skips rules that
+\* hold trivially when the guard is false, which speeds up model checking.
+SafetyRules(i) ==
   /\ TermNeverFalls(i)
   /\ votes' # votes => OneVote(i) /\ VoteBinds(i) /\ VoteForUpToDate(i)
   /\ votes' # votes \/ leaders' # leaders => AsksTruly(i)
@@ -93,8 +108,8 @@ Promises(i) ==
 Entries ==
   UNION {[term : {t}, value : Values(t)] \cup [term : {t}, configuration : Configurations(t)] :
            t \in Term}
-Logs == UNION {[1..n -> Entries] : n \in 0..MaxLog}
-Ends == {EndOf(a) : a \in Logs}
+Logs    == UNION {[1..n -> Entries] : n \in 0..MaxLog}
+LogEnds == {LastTermAndIndex(a) : a \in Logs}
 
 Init ==
   /\ currentTerm  = [i \in Server |-> 0]
@@ -106,47 +121,48 @@ Init ==
   /\ acknowledged = [t \in Term |-> [i \in Server |-> 0]]
   /\ leaderCommit = [t \in Term |-> 0]
 
-\* What has to do with term t leaves the server in its own, or takes it there.
-MayTakeTerm(i, t) ==
+\* In an action for term t, server i either keeps its current term or adopts t.
+MayAdoptTerm(i, t) ==
   \E term \in {currentTerm[i], t} : currentTerm' = [currentTerm EXCEPT ![i] = term]
 
-\* For itself, or as another one has asked.
+\* Server i votes in term t, either for itself or for a candidate that has already voted
+\* for itself.
 Vote(i, t) ==
-  /\ \E candidate \in Campaigners(t), end \in Ends :
+  /\ \E candidate \in Campaigners(t), end \in LogEnds :
        LET vote == [candidate |-> candidate, end |-> end] IN
        /\ candidate = i \/ votes[t][candidate] = vote
        /\ votes[t][i] # vote
        /\ votes' = [votes EXCEPT ![t][i] = vote]
-  /\ MayTakeTerm(i, t)
+  /\ MayAdoptTerm(i, t)
   /\ UNCHANGED <<log, commitIndex, leaders, leaderLog, acknowledged, leaderCommit>>
 
-Lead(i, t) ==
+BecomeLeader(i, t) ==
   /\ i \in Campaigners(t)
   /\ <<t, i>> \notin leaders
   /\ votes[t][i] # Nil
   /\ leaders'   = leaders \cup {<<t, i>>}
   /\ leaderLog' = [leaderLog EXCEPT ![t] = log[i]]
-  /\ MayTakeTerm(i, t)
+  /\ MayAdoptTerm(i, t)
   /\ UNCHANGED <<log, commitIndex, votes, acknowledged, leaderCommit>>
 
-\* What a leader makes it has.
-Make(i, t) ==
+\* Leader i changes the log of term t, and its own log along with it.
+CreateEntries(i, t) ==
   /\ <<t, i>> \in leaders
   /\ \E a \in Logs \ {leaderLog[t]} : /\ leaderLog' = [leaderLog EXCEPT ![t] = a]
                                       /\ log'       = [log       EXCEPT ![i] = a]
-  /\ MayTakeTerm(i, t)
+  /\ MayAdoptTerm(i, t)
   /\ UNCHANGED <<commitIndex, votes, leaders, acknowledged, leaderCommit>>
 
-\* What a server takes, loses or removes from its log.
-Change(i, t) ==
+\* Server i replaces its log. This covers accepting, truncating and losing entries.
+ReplaceLog(i, t) ==
   /\ \E a \in Logs \ {log[i]} : log' = [log EXCEPT ![i] = a]
-  /\ MayTakeTerm(i, t)
+  /\ MayAdoptTerm(i, t)
   /\ UNCHANGED <<commitIndex, votes, leaders, leaderLog, acknowledged, leaderCommit>>
 
 Acknowledge(i, t) ==
   /\ \E n \in (acknowledged[t][i] + 1)..MaxLog :
        acknowledged' = [acknowledged EXCEPT ![t][i] = n]
-  /\ MayTakeTerm(i, t)
+  /\ MayAdoptTerm(i, t)
   /\ UNCHANGED <<log, commitIndex, votes, leaders, leaderLog, leaderCommit>>
 
 Commit(i, t) ==
@@ -155,27 +171,27 @@ Commit(i, t) ==
        leaderCommit' = [leaderCommit EXCEPT ![t] = n]
   /\ UNCHANGED <<currentTerm, log, commitIndex, votes, leaders, leaderLog, acknowledged>>
 
-Learn(i) ==
+SetCommitIndex(i) ==
   /\ \E n \in 0..Len(log[i]) \ {commitIndex[i]} : commitIndex' = [commitIndex EXCEPT ![i] = n]
   /\ UNCHANGED <<currentTerm, log, votes, leaders, leaderLog, acknowledged, leaderCommit>>
 
 Next ==
   \E i \in Server :
-    /\ \/ \E t \in Term : /\ i \in InTouch(t)
-                          /\ \/ Vote(i, t) \/ Lead(i, t) \/ Make(i, t) \/ Change(i, t)
-                             \/ Acknowledge(i, t) \/ Commit(i, t)
-       \/ Learn(i)
-    /\ Promises(i)
+    /\ \/ \E t \in Term : /\ i \in Participants(t)
+                          /\ \/ Vote(i, t) \/ BecomeLeader(i, t) \/ CreateEntries(i, t)
+                             \/ ReplaceLog(i, t) \/ Acknowledge(i, t) \/ Commit(i, t)
+       \/ SetCommitIndex(i)
+    /\ SafetyRules(i)
 
 Spec == Init /\ [][Next]_promisesVars
 
 -----------------------------------------------------------------------------
-(* Figure 3, and what reads are to see *)
+(* The properties of Figure 3, and a property for read-only queries            *)
 
 ElectionSafety == \A a, b \in leaders : a[1] = b[1] => a[2] = b[2]
 
 LeaderAppendOnly ==
-  [][\A l \in leaders : IsBeginningOf(leaderLog[l[1]], leaderLog'[l[1]])]_promisesVars
+  [][\A l \in leaders : IsPrefix(leaderLog[l[1]], leaderLog'[l[1]])]_promisesVars
 
 LogMatching ==
   \A i, j \in Server : \A k \in 1..Min(Len(log[i]), Len(log[j])) :
@@ -184,11 +200,10 @@ LogMatching ==
 CommittedIn(t) == SubSeq(leaderLog[t], 1, leaderCommit[t])
 
 LeaderCompleteness ==
-  \A t \in Term : \A l \in leaders : t < l[1] => IsBeginningOf(CommittedIn(t), leaderLog[l[1]])
+  \A t \in Term : \A l \in leaders : t < l[1] => IsPrefix(CommittedIn(t), leaderLog[l[1]])
 
-Agree(a, b) == IsBeginningOf(a, b) \/ IsBeginningOf(b, a)
+Agree(a, b) == IsPrefix(a, b) \/ IsPrefix(b, a)
 
-\* What server i may have applied.
 Applied(i) == SubSeq(log[i], 1, Min(commitIndex[i], Len(log[i])))
 
 StateMachineSafety ==
@@ -196,7 +211,8 @@ StateMachineSafety ==
     /\ \A u \in Term : Agree(CommittedIn(t), CommittedIn(u))
     /\ \A i \in Server : Agree(CommittedIn(t), Applied(i))
 
-\* No read that a leader answers is older than what was committed when it began.
+\* No stale reads: a leader that satisfies both rules for reads has committed at least as
+\* many entries as the leader of any other term.
 ReadsAreCurrent ==
   \A t \in {l[1] : l \in leaders} : ReadsByQuorum(t) /\ ReadsOwnTerm(t)
     => \A u \in Term : leaderCommit[u] <= leaderCommit[t]

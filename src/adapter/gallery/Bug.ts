@@ -1,81 +1,112 @@
-/** A known bug, and how an implementation is tried for it. */
+/** Defines an entry of the bug gallery and tests an implementation for it. */
 import type { ActionName } from '../../raft/Actions.ts'
 import { serverIds } from '../../sim/Config.ts'
-import type { Ability, ClusterAsked, Ready, Refusal } from '../../trace/Adapter.ts'
+import type {
+  AdapterCapability,
+  InitRequest,
+  ReadyResponse,
+  RejectedResponse,
+} from '../../trace/Adapter.ts'
 import type { OptionName } from '../../trace/RaftTrace.ts'
 import { createNetwork } from '../Stage.ts'
-import { type GalleryCluster, giveUp, sure, UNTRIED } from './Cluster.ts'
+import type { CatalogNumber } from './Catalog.ts'
+import { type GalleryCluster, abortRun, assume, NOT_TESTED } from './Cluster.ts'
 
-export interface Bug {
+export interface GalleryBug {
   readonly name: string
-  /** Of the paper, or of the dissertation, D. */
+  /** The number of the bug in the catalog. Several runs may test different forms of one bug. */
+  readonly catalogNumber: CatalogNumber
+  /** The relevant section of the paper, such as '5.3', or of the dissertation, such as 'D 4.1'. */
   readonly section: string
-  /** Who had it, with the number of the report or the version. */
+  /**
+   * The sources for this form of the bug, separated by commas, or 'textbook' if there is no public
+   * report. Each source is also listed in the bug's catalog entry.
+   */
   readonly seenIn: string
-  /** What the run sees of an implementation that has it. */
+  /** The behavior that the run observes in an affected implementation. */
   readonly symptom: string
-  /** How many there are; absent: 3. */
+  /** The number of servers. Defaults to 3. */
   readonly servers?: number
-  /** How many of them vote from the start; absent: all. */
+  /** The number of initial voters. Defaults to all servers. */
   readonly voters?: number
-  /** The options that it needs: the first of these sets that the implementation offers. */
-  readonly under?: readonly (readonly OptionName[])[]
-  /** With this option the symptom says nothing. */
-  readonly unless?: OptionName
-  readonly needs?: Ability
-  /** Bugs, earlier in the gallery, that have this symptom too. */
-  readonly hiddenBy?: readonly string[]
-  /** Whether the symptom shows. With `needs: 'crash'` it is run for each place of the crash. */
-  readonly shows: (c: GalleryCluster, crash: number) => Promise<boolean>
+  /** Alternative sets of required options. The run uses the first set that the adapter supports. */
+  readonly optionSets?: readonly (readonly OptionName[])[]
+  /** An option that makes the run meaningless. The bug is not tested if the option is enabled. */
+  readonly excludedOption?: OptionName
+  /** A capability that the adapter must list in `can`. */
+  readonly needs?: AdapterCapability
+  /** Earlier gallery entries that also cause this symptom. */
+  readonly maskedBy?: readonly string[]
+  /**
+   * Runs the scenario and returns true if the symptom occurs. With `needs: 'crash'`, it is called
+   * once for each crash point, numbered from 1.
+   */
+  readonly run: (c: GalleryCluster, crash: number) => Promise<boolean>
 }
 
-/** An implementation behind its adapter. */
-export interface Subject {
-  readonly begin: (cluster: ClusterAsked) => Promise<Ready | Refusal>
+/** The implementation under test, accessed through its adapter. */
+export interface GallerySubject {
+  readonly begin: (cluster: InitRequest) => Promise<ReadyResponse | RejectedResponse>
   readonly ask: GalleryCluster['ask']
 }
 
-export type Finding = Pick<Bug, 'name' | 'section' | 'seenIn' | 'symptom'> & Verdict
+/** The result of testing an implementation for one bug. */
+export type GalleryFinding = Pick<
+  GalleryBug,
+  'name' | 'catalogNumber' | 'section' | 'seenIn' | 'symptom'
+> &
+  Verdict
 
 type Verdict =
-  | { readonly verdict: 'cannot be tried'; readonly why: string }
+  | { readonly verdict: 'not tested'; readonly why: string }
   | {
-      readonly verdict: 'has it' | 'has not'
-      /** How many inputs the run had. */
+      readonly verdict: 'affected' | 'not affected'
+      /** The number of inputs in the run. */
       readonly inputs: number
-      /** Whether a message of the run came twice, or behind a later one of its link. */
+      /** True if a message was duplicated or was overtaken by a later one on the same link. */
       readonly reordered: boolean
     }
 
-/** Where the bugs are: a server that is told when to take these decides nothing. */
-const decisions = (options: readonly OptionName[]): readonly ActionName[] => [
+/**
+ * Returns the actions that the implementation must take automatically. The bugs lie in deciding
+ * when to take these actions, so the gallery must not make that decision.
+ */
+const requiredAutomaticActions = (options: readonly OptionName[]): readonly ActionName[] => [
   ...(['UpdateTerm', 'BecomeLeader', 'AdvanceCommitIndex'] as const),
   ...(options.includes('JointConsensus') ? (['AppendNewConfiguration'] as const) : []),
   ...(options.includes('ReadIndex') ? (['ServeRead'] as const) : []),
 ]
 
-const clusterFor = async (bug: Bug, { begin, ask }: Subject): Promise<GalleryCluster> => {
-  const { under = [[]], unless, needs } = bug
+/** Starts a cluster for the bug's run. Aborts the run if the adapter lacks a required feature. */
+const startCluster = async (
+  bug: GalleryBug,
+  { begin, ask }: GallerySubject,
+): Promise<GalleryCluster> => {
+  const { optionSets = [[]], excludedOption, needs } = bug
   const servers = serverIds(bug.servers ?? 3)
   const voters = servers.slice(0, bug.voters)
-  let refusal = ''
-  for (const wanted of under) {
+  let reason = ''
+  for (const wanted of optionSets) {
     const ready = await begin({
       servers,
       ...(bug.voters && { initialVoters: voters }),
       options: wanted,
     })
     if ('refused' in ready) {
-      refusal = ready.refused
+      reason = ready.refused
       continue
     }
     const { options = wanted, does, can = [] } = ready
-    refusal = `it takes ${wanted.join(' and ')}`
+    reason = `the adapter must support ${wanted.join(' and ')}`
     if (!wanted.every((option) => options.includes(option))) continue
-    if (unless) sure(!options.includes(unless), `the run says nothing with ${unless}`)
-    if (needs) sure(can.includes(needs), `"${needs}" is not in "can"`)
-    for (const action of decisions(wanted))
-      sure(does.includes(action), `${action} is not in "does"`)
+    if (excludedOption)
+      assume(
+        !options.includes(excludedOption),
+        `the run does not apply when ${excludedOption} is enabled`,
+      )
+    if (needs) assume(can.includes(needs), `the adapter does not list "${needs}" in "can"`)
+    for (const action of requiredAutomaticActions(wanted))
+      assume(does.includes(action), `the adapter does not list ${action} in "does"`)
     const network = createNetwork()
     return {
       voters,
@@ -89,13 +120,13 @@ const clusterFor = async (bug: Bug, { begin, ask }: Subject): Promise<GalleryClu
       slow: new Set(),
     }
   }
-  return giveUp(refusal)
+  return abortRun(reason)
 }
 
 const isReordered = ({ inputs, network }: GalleryCluster): boolean => {
   const latest = new Map<string, number>()
   return inputs.some(({ received }) => {
-    const at = network.everSent().findIndex((one) => one === received)
+    const at = network.history().findIndex((one) => one === received)
     if (received === undefined || at < 0) return false
     const link = String([received.message.source, received.message.dest])
     const before = latest.get(link) ?? -1
@@ -104,49 +135,52 @@ const isReordered = ({ inputs, network }: GalleryCluster): boolean => {
   })
 }
 
-/** A crash is tried behind each of the first so many writes and sends of a step. */
-const crashes = 5
+/** The number of crash points to try. Crash point n follows the nth write or send of a step. */
+const CRASH_POINTS = 5
 
-const verdictOn = async (bug: Bug, subject: Subject): Promise<Verdict> => {
+const testForBug = async (bug: GalleryBug, subject: GallerySubject): Promise<Verdict> => {
   try {
     for (let crash = 1; ; crash++) {
-      const c = await clusterFor(bug, subject)
-      const shows = await bug.shows(c, crash)
-      if (shows || bug.needs !== 'crash' || crash === crashes)
+      const c = await startCluster(bug, subject)
+      const isAffected = await bug.run(c, crash)
+      if (isAffected || bug.needs !== 'crash' || crash === CRASH_POINTS)
         return {
-          verdict: shows ? 'has it' : 'has not',
+          verdict: isAffected ? 'affected' : 'not affected',
           inputs: c.inputs.length,
           reordered: isReordered(c),
         }
     }
   } catch (error) {
-    if (!(error instanceof Error) || error.cause !== UNTRIED) throw error
-    return { verdict: 'cannot be tried', why: error.message }
+    if (!(error instanceof Error) || error.cause !== NOT_TESTED) throw error
+    return { verdict: 'not tested', why: error.message }
   }
 }
 
 /**
- * Tries an implementation for each of the bugs, in a new cluster each. Only the symptom is judged:
- * whatever else differs from the specification is not looked at.
+ * Tests an implementation for each bug in a fresh cluster, and returns one finding per bug. Each
+ * run looks only for its own symptom and ignores other deviations from the specification. A symptom
+ * that an earlier bug already explains is reported as 'not tested'.
  *
- * @throws what the subject throws, unless by `giveUp`
+ * @throws Any error from `subject`, except those raised by `abortRun`.
  */
-export const tryBugs = async (
-  bugs: readonly Bug[],
-  subject: Subject,
-): Promise<readonly Finding[]> => {
-  const findings: Finding[] = []
-  const showing = new Set<string>()
+export const runGallery = async (
+  bugs: readonly GalleryBug[],
+  subject: GallerySubject,
+): Promise<readonly GalleryFinding[]> => {
+  const findings: GalleryFinding[] = []
+  const detected = new Set<string>()
   for (const bug of bugs) {
-    const { name, section, seenIn, symptom, hiddenBy = [] } = bug
-    const found = await verdictOn(bug, subject)
-    if (found.verdict === 'has it') showing.add(name)
-    const wider = showing.has(name) ? hiddenBy.find((other) => showing.has(other)) : undefined
+    const { name, catalogNumber, section, seenIn, symptom, maskedBy = [] } = bug
+    const found = await testForBug(bug, subject)
+    if (found.verdict === 'affected') detected.add(name)
+    const maskingBug = detected.has(name)
+      ? maskedBy.find((other) => detected.has(other))
+      : undefined
     const verdict: Verdict =
-      wider === undefined
+      maskingBug === undefined
         ? found
-        : { verdict: 'cannot be tried', why: `${wider} has the same symptom` }
-    findings.push({ name, section, seenIn, symptom, ...verdict })
+        : { verdict: 'not tested', why: `masked by ${maskingBug}, which has the same symptom` }
+    findings.push({ name, catalogNumber, section, seenIn, symptom, ...verdict })
   }
   return findings
 }

@@ -1,134 +1,140 @@
-/** Known bugs of reads and sessions. */
-import type { Envelope } from '../../trace/Adapter.ts'
-import type { Bug } from './Bug.ts'
+/** Gallery runs for bugs in read-only queries and client sessions. */
+import type { AdapterEnvelope } from '../../trace/Adapter.ts'
+import type { GalleryBug } from './Bug.ts'
 import {
-  act,
+  perform,
   type GalleryCluster,
-  committed,
+  commitIndexOf,
   deliver,
-  executed,
-  give,
-  handle,
-  last,
-  leads,
-  shown,
-  sure,
+  lastExecuted,
+  tryInput,
+  mustDeliver,
+  lastIndexOf,
+  isLeader,
+  stateField,
+  assume,
 } from './Cluster.ts'
-import { handedOver } from './Elections.ts'
+import { timeoutNowRequest } from './Elections.ts'
 import {
-  diverged,
+  divergeLogs,
   elect,
   isSuccess,
-  reelected,
+  reelect,
   replicate,
-  settled,
-  spread,
-  succeeded,
-  until,
+  bootstrap,
+  proposeAndReplicate,
+  failOverAfterCommit,
+  exchangeUntil,
 } from './Moves.ts'
-import { toldOfMore } from './Replication.ts'
+import { deliverHigherCommit } from './Replication.ts'
 
-const under = [['ReadIndex']] as const
+const optionSets = [['ReadIndex']] as const
 
-/** s1 begins a round of reads. Gives the answer of s2, which would confirm it. */
-const confirmation = async (c: GalleryCluster): Promise<Envelope> => {
-  await settled(c)
-  await act(c, 's1', 'BeginReadRound')
-  return until(c, ['s1', 's2'], 'answer', isSuccess)
+/** Has leader s1 start a read round. Returns the undelivered response from s2 that confirms it. */
+const readConfirmation = async (c: GalleryCluster): Promise<AdapterEnvelope> => {
+  await bootstrap(c)
+  await perform(c, 's1', 'BeginReadRound')
+  return exchangeUntil(c, ['s1', 's2'], 'successful response', isSuccess)
 }
 
-/** Whether s1 serves a new read for an old answer. */
-const servesBy = async (c: GalleryCluster, old: Envelope): Promise<boolean> => {
-  await act(c, 's1', 'BeginReadRound')
-  sure(shown(c, 's1', 'readIndex') > 0, 'the read does not wait for a round')
+/** Returns true if s1 serves a new read when it receives the stale response `old`. */
+const servesReadOn = async (c: GalleryCluster, old: AdapterEnvelope): Promise<boolean> => {
+  await perform(c, 's1', 'BeginReadRound')
+  assume(stateField(c, 's1', 'readIndex') > 0, 's1 does not wait for a read round')
   await deliver(c, old)
-  return leads(c, 's1') && shown(c, 's1', 'readIndex') === 0
+  return isLeader(c, 's1') && stateField(c, 's1', 'readIndex') === 0
 }
 
-export const clientBugs: readonly Bug[] = [
+export const clientBugs: readonly GalleryBug[] = [
   {
     name: 'ReadsBeforeItsTermIsCommitted',
+    catalogNumber: 42,
     section: 'D 6.4',
-    seenIn: 'etcd 7331',
-    symptom: 'a new leader reads at an index before what its predecessor has committed',
-    under,
-    shows: async (c) => {
-      const index = await succeeded(c)
-      await give(c, { server: 's2', action: 'BeginReadRound' })
-      const at = shown(c, 's2', 'readIndex')
+    seenIn: 'etcd-io/etcd#7331, tikv/tikv#6340',
+    symptom: 'a new leader uses a read index below the previous leader’s commitIndex',
+    optionSets,
+    run: async (c) => {
+      const index = await failOverAfterCommit(c)
+      await tryInput(c, { server: 's2', action: 'BeginReadRound' })
+      const at = stateField(c, 's2', 'readIndex')
       return 0 < at && at < index
     },
   },
   {
     name: 'AnswerToAnEarlierRoundConfirms',
+    catalogNumber: 43,
     section: 'D 6.4',
-    seenIn: 'etcd 20418',
-    symptom: 'a read is served for an answer that was sent before it began',
-    under,
-    shows: async (c) => {
-      const old = await confirmation(c)
-      await handle(c, old)
-      return servesBy(c, old)
+    seenIn: 'etcd-io/etcd#20418',
+    symptom: 'a response that was sent before a read started confirms the read',
+    optionSets,
+    run: async (c) => {
+      const old = await readConfirmation(c)
+      await mustDeliver(c, old)
+      return servesReadOn(c, old)
     },
   },
   {
     name: 'AnswerOfAnEarlierTermConfirms',
+    catalogNumber: 43,
     section: 'D 6.4',
-    seenIn: 'hashicorp/raft 666',
-    symptom: 'a read is served for an answer of an earlier term',
-    under,
-    hiddenBy: ['ResponseOfAnEarlierTermCounts'],
-    shows: async (c) => {
-      const old = await confirmation(c)
-      await reelected(c)
-      await spread(c, 's1', 's3')
-      return servesBy(c, old)
+    seenIn: 'hashicorp/raft#666',
+    symptom: 'a response from an earlier term confirms a read',
+    optionSets,
+    maskedBy: ['ResponseOfAnEarlierTermCounts'],
+    run: async (c) => {
+      const old = await readConfirmation(c)
+      await reelect(c)
+      await proposeAndReplicate(c, 's1', 's3')
+      return servesReadOn(c, old)
     },
   },
   {
     name: 'CommitsByReadRound',
+    catalogNumber: 16,
     section: 'D 6.4',
-    seenIn: 'scylladb 10578',
-    symptom: 'a round of reads makes a follower commit entries of its own',
-    under,
-    hiddenBy: ['CommitsWhatItHolds'],
-    shows: async (c) => {
-      const shared = await diverged(c)
-      await act(c, 's2', 'BeginReadRound')
-      await toldOfMore(c, ['s2', 's1'], shared)
-      return committed(c, 's1') > shared
+    seenIn: 'scylladb/scylladb#10578',
+    symptom: 'a read round makes a follower commit entries that the leader does not have',
+    optionSets,
+    maskedBy: ['CommitsWhatItHolds'],
+    run: async (c) => {
+      const shared = await divergeLogs(c)
+      await perform(c, 's2', 'BeginReadRound')
+      await deliverHigherCommit(c, ['s2', 's1'], shared)
+      return commitIndexOf(c, 's1') > shared
     },
   },
   {
     name: 'LeaseNotEndedAtTransfer',
+    catalogNumber: 44,
     section: 'D 6.4',
-    seenIn: 'raft-rs 234',
-    symptom: 'a leader keeps its lease when it tells another to take over',
-    under: [['CheckQuorum', 'LeadershipTransfer', 'ReadIndex', 'LeaseRead']],
-    shows: async (c) => {
-      await handle(c, await confirmation(c))
-      sure(shown(c, 's1', 'leaseWindow') === 'Open', 's1 gets no lease')
-      await handedOver(c)
-      return shown(c, 's1', 'leaseWindow') === 'Open'
+    seenIn: 'tikv/raft-rs#234',
+    symptom: 'a leader keeps its lease after sending TimeoutNow',
+    optionSets: [['CheckQuorum', 'LeadershipTransfer', 'ReadIndex', 'LeaseRead']],
+    run: async (c) => {
+      await mustDeliver(c, await readConfirmation(c))
+      assume(stateField(c, 's1', 'leaseWindow') === 'Open', 's1 does not acquire a lease')
+      await timeoutNowRequest(c)
+      return stateField(c, 's1', 'leaseWindow') === 'Open'
     },
   },
   {
     name: 'NewLeaderExecutesAgain',
+    catalogNumber: 61,
     section: 'D 6.3',
     seenIn: 'textbook',
-    symptom: 'a request that is sent again to a new leader is executed twice',
-    under: [['ClientSessions']],
-    shows: async (c) => {
-      await settled(c)
-      await act(c, 's1', 'RegisterClient')
+    symptom: 'a command that a client retries with a new leader is executed twice',
+    optionSets: [['ClientSessions']],
+    run: async (c) => {
+      await bootstrap(c)
+      await perform(c, 's1', 'RegisterClient')
       await replicate(c, 's1', 's2')
-      const request = { c: last(c, 's1'), n: 1, v: 'once' }
-      await act(c, 's1', 'SessionRequest', request)
-      await spread(c, 's1', 's2')
+      const request = { c: lastIndexOf(c, 's1'), n: 1, v: 'once' }
+      await perform(c, 's1', 'SessionRequest', request)
+      await proposeAndReplicate(c, 's1', 's2')
       await elect(c, 's2', 's3')
-      await act(c, 's2', 'SessionRequest', request)
+      await perform(c, 's2', 'SessionRequest', request)
       await replicate(c, 's2', 's3')
-      return executed(c, 's2') === request.v
+      return lastExecuted(c, 's2') === request.v
     },
   },
 ]

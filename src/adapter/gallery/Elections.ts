@@ -1,301 +1,327 @@
-/** Known bugs of terms, votes and the handing over of leadership. */
-import type { Envelope } from '../../trace/Adapter.ts'
-import type { Bug } from './Bug.ts'
+/** Gallery runs for bugs in terms, voting, and leadership transfer. */
+import type { AdapterEnvelope } from '../../trace/Adapter.ts'
+import type { GalleryBug } from './Bug.ts'
 import {
-  act,
-  arrival,
+  perform,
+  deliveryOf,
   type GalleryCluster,
   deliver,
-  demand,
-  field,
-  give,
-  giveUp,
-  handle,
-  isOf,
-  last,
-  lastTerm,
-  leads,
-  shown,
-  sure,
-  term,
-  withhold,
+  requireInput,
+  messageField,
+  tryInput,
+  abortRun,
+  mustDeliver,
+  hasType,
+  lastIndexOf,
+  lastTermOf,
+  isLeader,
+  stateField,
+  assume,
+  termOf,
+  intercept,
 } from './Cluster.ts'
 import {
   appends,
-  ballot,
-  beat,
-  carrying,
-  challenged,
+  voteRequest,
+  sendHeartbeat,
+  requestWithEntry,
+  delayedVoteRequest,
   command,
   elect,
   isGrant,
-  isRequest,
+  isAppendEntries,
   isSuccess,
-  lapse,
-  poll,
-  previous,
+  expireLeaderContact,
+  deliverVoteRequest,
+  prevLogIndexOf,
   propose,
-  sentBy,
-  settled,
-  shortened,
-  spread,
-  stand,
+  interceptLatest,
+  bootstrap,
+  shortenRequest,
+  proposeAndReplicate,
+  campaign,
   timeOut,
-  until,
-  vote,
+  exchangeUntil,
+  obtainVote,
 } from './Moves.ts'
 
-/** s1 and s3 are candidates of one term, and s2 has voted for s1. Gives that vote. */
-export const rivals = async (c: GalleryCluster): Promise<Envelope> => {
-  await stand(c, 's1', 's2')
-  await stand(c, 's3', 's2')
-  sure(term(c, 's1') === term(c, 's3'), 's1 and s3 do not stand in the same term')
-  return vote(c, 's1', 's2')
+/** Makes s1 and s3 candidates in the same term. Returns the undelivered vote of s2 for s1. */
+export const startRivalElections = async (c: GalleryCluster): Promise<AdapterEnvelope> => {
+  await campaign(c, 's1', 's2')
+  await campaign(c, 's3', 's2')
+  assume(termOf(c, 's1') === termOf(c, 's3'), 's1 and s3 do not become candidates in the same term')
+  return obtainVote(c, 's1', 's2')
 }
 
-/** s1 hands over to s2. Gives its word to take over. */
-export const handedOver = async (c: GalleryCluster): Promise<Envelope> => {
-  await act(c, 's1', 'TransferLeadership', { j: 's2' })
-  if (!c.does.includes('TimeoutNow')) await act(c, 's1', 'TimeoutNow')
-  return until(c, ['s1', 's2'], 'TimeoutNowRequest', (one) => isOf('TimeoutNowRequest', one))
+/** Has s1 transfer leadership to s2. Returns the undelivered TimeoutNow request. */
+export const timeoutNowRequest = async (c: GalleryCluster): Promise<AdapterEnvelope> => {
+  await perform(c, 's1', 'TransferLeadership', { j: 's2' })
+  if (!c.does.includes('TimeoutNow')) await perform(c, 's1', 'TimeoutNow')
+  return exchangeUntil(c, ['s1', 's2'], 'TimeoutNowRequest', (envelope) =>
+    hasType('TimeoutNowRequest', envelope),
+  )
 }
 
-/** s2 is elected by s3. Gives a request to s3 that s1 sent before. */
-const deposed = async (c: GalleryCluster): Promise<Envelope> => {
-  await settled(c)
-  const request = await carrying(c, 's1', 's3', await propose(c, 's1'))
+/** Elects s2 without telling the old leader s1. Returns a delayed request from s1 to s3. */
+const deposeLeader = async (c: GalleryCluster): Promise<AdapterEnvelope> => {
+  await bootstrap(c)
+  const request = await requestWithEntry(c, 's1', 's3', await propose(c, 's1'))
   await elect(c, 's2', 's3')
   return request
 }
 
-/** s1 begins to hand over to s2, which lacks an entry. */
-const handingOver = async (c: GalleryCluster): Promise<void> => {
-  await settled(c)
-  await spread(c, 's1', 's3')
-  await act(c, 's1', 'TransferLeadership', { j: 's2' })
+/** Has s1 start a leadership transfer to s2, which is missing an entry. */
+const startTransfer = async (c: GalleryCluster): Promise<void> => {
+  await bootstrap(c)
+  await proposeAndReplicate(c, 's1', 's3')
+  await perform(c, 's1', 'TransferLeadership', { j: 's2' })
 }
 
-export const electionBugs: readonly Bug[] = [
+export const electionBugs: readonly GalleryBug[] = [
   {
     name: 'TermGoesBack',
+    catalogNumber: 51,
     section: '5.1',
-    seenIn: 'NuRaft 407',
-    symptom: 'a late message lowers currentTerm',
-    shows: async (c) => {
-      await deliver(c, await deposed(c))
-      return term(c, 's3') < term(c, 's2')
+    seenIn: 'eBay/NuRaft#407',
+    symptom: 'a delayed message lowers currentTerm',
+    run: async (c) => {
+      await deliver(c, await deposeLeader(c))
+      return termOf(c, 's3') < termOf(c, 's2')
     },
   },
   {
     name: 'TermOfResponsesIgnored',
+    catalogNumber: 21,
     section: '5.1',
-    seenIn: 'hashicorp/raft 666',
-    symptom: 'a leader leads on after an answer of a later term',
-    shows: async (c) => {
-      const answers = await deliver(c, await deposed(c))
-      const later = answers.find((one) => field(one, 'term') > term(c, 's1'))
-      const taken = await give(
+    seenIn: 'hashicorp/raft#666',
+    symptom: 'a leader does not step down after a response with a higher term',
+    run: async (c) => {
+      const responses = await deliver(c, await deposeLeader(c))
+      const later = responses.find((envelope) => messageField(envelope, 'term') > termOf(c, 's1'))
+      const reply = await tryInput(
         c,
-        arrival(c, later ?? giveUp('s3 does not tell an old leader its term')),
+        deliveryOf(c, later ?? abortRun('s3 does not send its term to the stale leader')),
       )
-      sure(!('lost' in taken), 'the answer is lost')
-      return leads(c, 's1')
+      assume(!('lost' in reply), 's1 drops the response')
+      return isLeader(c, 's1')
     },
   },
   {
     name: 'TermTakenInTheMiddleOfAStep',
+    catalogNumber: 54,
     section: '5.1',
-    seenIn: 'hashicorp/raft 695',
+    seenIn: 'hashicorp/raft#695',
     symptom:
-      'a leader that gets a heartbeat while it takes a command writes it with the term of its successor',
+      'a leader that receives a heartbeat while appending a command gives the entry the new leader’s term',
     needs: 'meanwhile',
-    shows: async (c) => {
-      const shared = await settled(c)
+    run: async (c) => {
+      const shared = await bootstrap(c)
       await elect(c, 's2', 's3')
-      withhold(c)
-      await beat(c, 's2', 's1')
-      const request = sentBy(c, 's2', 'AppendEntriesRequest', 's1')
-      await demand(c, { ...command(c, 's1'), meanwhile: shortened(c, request, previous(request)) })
-      return last(c, 's1') > shared && lastTerm(c, 's1') === term(c, 's2')
+      intercept(c)
+      await sendHeartbeat(c, 's2', 's1')
+      const request = interceptLatest(c, 's2', 'AppendEntriesRequest', 's1')
+      await requireInput(c, {
+        ...command(c, 's1'),
+        meanwhile: shortenRequest(c, request, prevLogIndexOf(request)),
+      })
+      return lastIndexOf(c, 's1') > shared && lastTermOf(c, 's1') === termOf(c, 's2')
     },
   },
   {
     name: 'TwoVotesInOneTerm',
+    catalogNumber: 52,
     section: '5.2',
-    seenIn: 'camunda 5356',
-    symptom: 'a server votes for two candidates of one term',
-    shows: async (c) => {
-      await rivals(c)
-      return (await poll(c, await ballot(c, 's3', 's2'))).some(isGrant)
+    seenIn: 'camunda/camunda#5356',
+    symptom: 'a server votes for two candidates in the same term',
+    run: async (c) => {
+      await startRivalElections(c)
+      return (await deliverVoteRequest(c, await voteRequest(c, 's3', 's2'))).some(isGrant)
     },
   },
   {
     name: 'VoteOfAnEarlierTermCounts',
+    catalogNumber: 5,
     section: '5.2',
-    seenIn: 'xraft 33, little-raft 44',
-    symptom: 'a candidate wins by a vote of its election before',
-    shows: async (c) => {
-      await stand(c, 's1', 's3')
-      const old = await vote(c, 's1', 's2')
-      await stand(c, 's1', 's3')
-      sure(term(c, 's1') > term(c, 's2'), 's1 begins no second election')
+    seenIn: 'xnnyygn/xraft#33, andreev-io/little-raft#44',
+    symptom: 'a candidate wins with a vote from its previous election',
+    run: async (c) => {
+      await campaign(c, 's1', 's3')
+      const old = await obtainVote(c, 's1', 's2')
+      await campaign(c, 's1', 's3')
+      assume(termOf(c, 's1') > termOf(c, 's2'), 's1 does not start a second election')
       await deliver(c, old)
-      return leads(c, 's1')
+      return isLeader(c, 's1')
     },
   },
   {
     name: 'VotesCountedByReply',
+    catalogNumber: 6,
     section: '5.2',
-    seenIn: 'xraft 27, akka-raft 45',
-    symptom: 'a vote that arrives twice counts twice',
+    seenIn: 'xnnyygn/xraft#27, ktoso/akka-raft#45',
+    symptom: 'a duplicated vote is counted twice',
     servers: 5,
-    shows: async (c) => {
-      await stand(c, 's1', 's2', 's3')
-      const only = await vote(c, 's1', 's2')
-      await handle(c, only)
-      sure(!leads(c, 's1'), 's1 leads by two votes of five')
+    run: async (c) => {
+      await campaign(c, 's1', 's2', 's3')
+      const only = await obtainVote(c, 's1', 's2')
+      await mustDeliver(c, only)
+      assume(!isLeader(c, 's1'), 's1 becomes leader with two votes out of five')
       await deliver(c, only)
-      return leads(c, 's1')
+      return isLeader(c, 's1')
     },
   },
   {
     name: 'VoteErasedOnSteppingDown',
+    catalogNumber: 7,
     section: '5.2',
-    seenIn: 'redpanda 19, akka-raft 56',
-    symptom: 'a candidate that hears from the leader of its term forgets its vote',
-    shows: async (c) => {
-      await handle(c, await rivals(c))
-      await handle(c, await until(c, ['s1', 's3'], 'AppendEntriesRequest', isRequest))
-      return shown(c, 's3', 'votedFor') === null
+    seenIn: 'redpanda-data/redpanda#19, ktoso/akka-raft#56',
+    symptom: 'a candidate clears votedFor when it hears from the leader of its term',
+    run: async (c) => {
+      await mustDeliver(c, await startRivalElections(c))
+      await mustDeliver(
+        c,
+        await exchangeUntil(c, ['s1', 's3'], 'AppendEntriesRequest', isAppendEntries),
+      )
+      return stateField(c, 's3', 'votedFor') === null
     },
   },
   {
     name: 'VoteWithoutLogCheck',
+    catalogNumber: 4,
     section: '5.4.1',
-    seenIn: 'akka-raft 30',
-    symptom: 'a candidate that lacks a committed entry gets a vote',
-    shows: async (c) => {
-      const request = await challenged(c)
-      await spread(c, 's1', 's2')
-      return (await poll(c, request)).some(isGrant)
+    seenIn: 'ktoso/akka-raft#30',
+    symptom: 'a server votes for a candidate that is missing a committed entry',
+    run: async (c) => {
+      const request = await delayedVoteRequest(c)
+      await proposeAndReplicate(c, 's1', 's2')
+      return (await deliverVoteRequest(c, request)).some(isGrant)
     },
   },
   {
     name: 'VoteByAnOldEndOfTheLog',
+    catalogNumber: 54,
     section: '5.4.1',
-    seenIn: 'RavenDB 9325',
-    symptom: 'a server acknowledges an entry while it votes for a candidate that lacks it',
+    seenIn: 'ravendb/ravendb#9325',
+    symptom:
+      'a server acknowledges an entry and concurrently votes for a candidate that is missing it',
     needs: 'meanwhile',
-    hiddenBy: ['VoteWithoutLogCheck'],
-    shows: async (c) => {
-      const request = await challenged(c)
-      const meanwhile = await carrying(c, 's1', 's2', await propose(c, 's1'))
-      await lapse(c, 's2')
-      const answers = await demand(c, { ...arrival(c, request), meanwhile })
-      return answers.some(isGrant) && answers.some(isSuccess)
+    maskedBy: ['VoteWithoutLogCheck'],
+    run: async (c) => {
+      const request = await delayedVoteRequest(c)
+      const meanwhile = await requestWithEntry(c, 's1', 's2', await propose(c, 's1'))
+      await expireLeaderContact(c, 's2')
+      const responses = await requireInput(c, { ...deliveryOf(c, request), meanwhile })
+      return responses.some(isGrant) && responses.some(isSuccess)
     },
   },
   {
     name: 'PreVoteRecorded',
+    catalogNumber: 9,
     section: 'D 9.6',
-    seenIn: 'ra 608',
-    symptom: 'a pre-vote sets votedFor',
-    under: [['PreVote']],
-    shows: async (c) => {
+    seenIn: 'rabbitmq/ra#608',
+    symptom: 'granting a pre-vote sets votedFor',
+    optionSets: [['PreVote']],
+    run: async (c) => {
       await timeOut(c, 's1')
-      await vote(c, 's1', 's2')
-      return shown(c, 's2', 'votedFor') === 's1'
+      await obtainVote(c, 's1', 's2')
+      return stateField(c, 's2', 'votedFor') === 's1'
     },
   },
   {
     name: 'CampaignersRefuseOneAnother',
+    catalogNumber: 12,
     section: 'D 9.6',
-    seenIn: 'ra 439',
-    symptom: 'two pre-candidates with equal logs refuse each other',
-    under: [['PreVote']],
-    shows: async (c) => {
+    seenIn: 'rabbitmq/ra#439',
+    symptom: 'two pre-candidates with identical logs deny each other’s pre-votes',
+    optionSets: [['PreVote']],
+    run: async (c) => {
       await timeOut(c, 's1')
       await timeOut(c, 's2')
-      const [there, back] = [await ballot(c, 's1', 's2'), await ballot(c, 's2', 's1')]
-      return ![...(await handle(c, there)), ...(await handle(c, back))].some(isGrant)
+      const [there, back] = [await voteRequest(c, 's1', 's2'), await voteRequest(c, 's2', 's1')]
+      return ![...(await mustDeliver(c, there)), ...(await mustDeliver(c, back))].some(isGrant)
     },
   },
   {
     name: 'PreVoteOfAnEarlierTermIgnored',
+    catalogNumber: 12,
     section: 'D 9.6',
-    seenIn: 'ra 439',
-    symptom: 'a pre-candidate that is terms behind is not told so',
-    under: [['PreVote']],
-    shows: async (c) => {
-      await stand(c, 's1', 's2')
-      await stand(c, 's1', 's2')
+    seenIn: 'rabbitmq/ra#439',
+    symptom: 'a pre-vote request with a stale term gets no response',
+    optionSets: [['PreVote']],
+    run: async (c) => {
+      await campaign(c, 's1', 's2')
+      await campaign(c, 's1', 's2')
       await timeOut(c, 's3')
-      const taken = await give(c, arrival(c, await ballot(c, 's3', 's1')))
-      sure(!('lost' in taken), 'the request is lost')
-      return !('sent' in taken) || taken.sent.length === 0
+      const reply = await tryInput(c, deliveryOf(c, await voteRequest(c, 's3', 's1')))
+      assume(!('lost' in reply), 's1 drops the request')
+      return !('sent' in reply) || reply.sent.length === 0
     },
   },
   {
     name: 'RemovedServerDisrupts',
+    catalogNumber: 39,
     section: 'D 4.2',
-    seenIn: 'section 6 of the paper',
-    symptom: 'a server that hears from its leader takes the term of a candidate',
-    under: [['CheckQuorum']],
-    shows: async (c) => {
-      const request = await challenged(c)
-      await spread(c, 's1', 's2')
+    seenIn: 'Raft paper §6',
+    symptom: 'a server that is in contact with its leader adopts a candidate’s term',
+    optionSets: [['CheckQuorum']],
+    run: async (c) => {
+      const request = await delayedVoteRequest(c)
+      await proposeAndReplicate(c, 's1', 's2')
       await deliver(c, request)
-      return term(c, 's2') > term(c, 's1')
+      return termOf(c, 's2') > termOf(c, 's1')
     },
   },
   {
     name: 'AbortedTransferGoesOn',
+    catalogNumber: 40,
     section: 'D 3.10',
-    seenIn: 'hashicorp/raft 696',
-    symptom: 'a leader takes no command after a transfer has failed',
-    under: [['LeadershipTransfer']],
-    shows: async (c) => {
-      await handingOver(c)
-      await act(c, 's1', 'AbortTransfer')
-      return leads(c, 's1') && !(await appends(c, command(c, 's1')))
+    seenIn: 'hashicorp/raft#696',
+    symptom: 'a leader keeps rejecting commands after a leadership transfer is aborted',
+    optionSets: [['LeadershipTransfer']],
+    run: async (c) => {
+      await startTransfer(c)
+      await perform(c, 's1', 'AbortTransfer')
+      return isLeader(c, 's1') && !(await appends(c, command(c, 's1')))
     },
   },
   {
     name: 'CommandsDuringATransfer',
+    catalogNumber: 40,
     section: 'D 3.10',
-    seenIn: 'hashicorp/raft 487, redpanda 2606',
-    symptom: 'a leader takes commands while its successor is to catch up',
-    under: [['LeadershipTransfer']],
-    shows: async (c) => {
-      await handingOver(c)
-      sure(shown(c, 's1', 'transferTarget') === 's2', 's1 does not wait for s2 to catch up')
+    seenIn: 'hashicorp/raft#487, redpanda-data/redpanda#2606',
+    symptom: 'a leader accepts commands while the transfer target is catching up',
+    optionSets: [['LeadershipTransfer']],
+    run: async (c) => {
+      await startTransfer(c)
+      assume(stateField(c, 's1', 'transferTarget') === 's2', 's1 does not wait for s2 to catch up')
       return appends(c, command(c, 's1'))
     },
   },
   {
     name: 'LateTimeoutNowObeyed',
+    catalogNumber: 40,
     section: 'D 3.10',
-    seenIn: 'raft-rs 234',
-    symptom: 'a server begins an election at the word of a leader of an earlier term',
-    under: [['LeadershipTransfer']],
-    shows: async (c) => {
-      await settled(c)
-      const word = await handedOver(c)
+    seenIn: 'tikv/raft-rs#234',
+    symptom: 'a TimeoutNow request from an earlier term starts an election',
+    optionSets: [['LeadershipTransfer']],
+    run: async (c) => {
+      await bootstrap(c)
+      const timeoutNow = await timeoutNowRequest(c)
       await elect(c, 's3', 's2')
-      await deliver(c, word)
-      return term(c, 's2') > term(c, 's3')
+      await deliver(c, timeoutNow)
+      return termOf(c, 's2') > termOf(c, 's3')
     },
   },
   {
     name: 'TransferAsksForPreVotes',
+    catalogNumber: 40,
     section: 'D 3.10',
-    seenIn: 'canonical/raft 203',
-    symptom: 'a server that is told to take over asks for pre-votes',
-    under: [['LeadershipTransfer', 'PreVote']],
-    shows: async (c) => {
-      await settled(c)
-      await handle(c, await handedOver(c))
-      return shown(c, 's2', 'role') === 'PreCandidate'
+    seenIn: 'canonical/raft#203',
+    symptom: 'a server that receives TimeoutNow requests pre-votes instead of votes',
+    optionSets: [['LeadershipTransfer', 'PreVote']],
+    run: async (c) => {
+      await bootstrap(c)
+      await mustDeliver(c, await timeoutNowRequest(c))
+      return stateField(c, 's2', 'role') === 'PreCandidate'
     },
   },
 ]

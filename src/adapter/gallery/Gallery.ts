@@ -1,5 +1,5 @@
-/** The bug gallery: docs/BugGallery.md. */
-import type { Bug } from './Bug.ts'
+/** All runs of the bug gallery, in the order in which they are tested. See docs/BugGallery.md. */
+import type { GalleryBug } from './Bug.ts'
 import { clientBugs } from './Clients.ts'
 import { electionBugs } from './Elections.ts'
 import { membershipBugs } from './Membership.ts'
@@ -7,7 +7,7 @@ import { replicationBugs } from './Replication.ts'
 import { snapshotBugs } from './Snapshots.ts'
 import { storageBugs } from './Storage.ts'
 
-export const gallery: readonly Bug[] = [
+export const gallery: readonly GalleryBug[] = [
   ...electionBugs,
   ...replicationBugs,
   ...storageBugs,

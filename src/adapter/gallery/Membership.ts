@@ -1,32 +1,32 @@
-/** Known bugs of changes of the membership. */
+/** Gallery runs for bugs in membership changes. */
 import type { Index, ServerId } from '../../raft/Server.ts'
-import type { Input } from '../../trace/Adapter.ts'
+import type { AdapterInput } from '../../trace/Adapter.ts'
 import type { ObservedConfiguration } from '../../trace/Observed.ts'
-import type { Bug } from './Bug.ts'
+import type { GalleryBug } from './Bug.ts'
 import {
-  act,
-  arrival,
+  perform,
+  deliveryOf,
   type GalleryCluster,
-  committed,
-  configuration,
+  commitIndexOf,
+  configurationOf,
   deliver,
-  field,
-  give,
-  giveUp,
-  handle,
-  last,
-  leads,
-  matched,
-  shown,
-  sure,
-  tail,
-  term,
-  withhold,
+  messageField,
+  tryInput,
+  abortRun,
+  mustDeliver,
+  lastIndexOf,
+  isLeader,
+  matchIndexOf,
+  stateField,
+  assume,
+  logTailOf,
+  termOf,
+  intercept,
 } from './Cluster.ts'
 import {
-  acknowledging,
+  ackOfEntry,
   appends,
-  ballot,
+  voteRequest,
   catchUp,
   commitsWith,
   elect,
@@ -34,22 +34,28 @@ import {
   isSuccess,
   propose,
   replicate,
-  settled,
-  spread,
-  stand,
+  bootstrap,
+  proposeAndReplicate,
+  campaign,
   timeOut,
-  vote,
+  obtainVote,
 } from './Moves.ts'
 
-const unless = 'ConfigurationAppliedLate'
-const singly = { under: [['SingleServerChanges']], unless } as const
-const jointly = { under: [['JointConsensus']], unless } as const
-const eitherWay = { under: [...singly.under, ...jointly.under], unless } as const
+const excludedOption = 'ConfigurationAppliedLate'
+const singleServer = { optionSets: [['SingleServerChanges']], excludedOption } as const
+const joint = { optionSets: [['JointConsensus']], excludedOption } as const
+const anyChange = {
+  optionSets: [...singleServer.optionSets, ...joint.optionSets],
+  excludedOption,
+} as const
 
 type Change = 'AddServer' | 'RemoveServer'
 
-/** Whether the leader takes the change of one of the first voters, in the way that the cluster has. */
-const takes = async (
+/**
+ * Asks `server` to add `j` to the initial voters or remove `j` from them, using joint consensus if
+ * it is enabled. Returns true if the server accepts the change.
+ */
+const acceptsChange = async (
   c: GalleryCluster,
   server: ServerId,
   action: Change,
@@ -57,301 +63,337 @@ const takes = async (
 ): Promise<boolean> => {
   const others = c.voters.filter((s) => s !== j)
   const newVoters = action === 'AddServer' ? [...others, j] : others
-  const input: Input = c.options.includes('JointConsensus')
+  const input: AdapterInput = c.options.includes('JointConsensus')
     ? { server, action: 'ChangeConfiguration', args: { newVoters } }
     : { server, action, args: { j } }
-  // Some put an empty entry in the place of a change that they refuse.
-  return (await appends(c, input)) && tail(c, server).at(-1)?.value !== null
+  // Some implementations reject a change by appending a no-op entry instead.
+  return (await appends(c, input)) && logTailOf(c, server).at(-1)?.value !== null
 }
 
-/** s1 begins a change. Gives the last index of its log. */
-export const change = async (c: GalleryCluster, action: Change, j: ServerId): Promise<Index> => {
-  sure(await takes(c, 's1', action, j), 's1 does not take the change')
-  return last(c, 's1')
+/** Has leader s1 start a membership change. Returns its last log index. */
+export const startChange = async (
+  c: GalleryCluster,
+  action: Change,
+  j: ServerId,
+): Promise<Index> => {
+  assume(await acceptsChange(c, 's1', action, j), 's1 does not accept the membership change')
+  return lastIndexOf(c, 's1')
 }
 
 export const isJoint = ({ newVoters = [] }: ObservedConfiguration): boolean => newVoters.length > 0
 
-export const votes = ({ voters }: ObservedConfiguration, s: ServerId): boolean =>
-  (voters ?? giveUp('the adapter does not show the voters')).includes(s)
+export const hasVoter = ({ voters }: ObservedConfiguration, s: ServerId): boolean =>
+  (voters ?? abortRun('the adapter does not report the voters')).includes(s)
 
-/** s1 has appended the configuration without itself, which nobody else has. */
-const leaving = async (c: GalleryCluster): Promise<void> => {
-  await settled(c)
-  const index = await change(c, 'RemoveServer', 's1')
+/** Has leader s1 append a configuration that excludes s1, without replicating that entry. */
+const removeLeader = async (c: GalleryCluster): Promise<void> => {
+  await bootstrap(c)
+  const index = await startChange(c, 'RemoveServer', 's1')
   if (c.options.includes('JointConsensus'))
-    for (const peer of c.voters.slice(1)) await handle(c, await acknowledging(c, 's1', peer, index))
-  withhold(c)
+    for (const peer of c.voters.slice(1))
+      await mustDeliver(c, await ackOfEntry(c, 's1', peer, index))
+  intercept(c)
 }
 
-/** s1 has begun a change, and s2 has its entry, which is not committed. */
-const begun = async (c: GalleryCluster, action: Change, j: ServerId): Promise<void> => {
-  await settled(c)
-  await acknowledging(c, 's1', 's2', await change(c, action, j))
+/** Has leader s1 start a membership change and replicate it to s2, without committing it. */
+const replicateChange = async (c: GalleryCluster, action: Change, j: ServerId): Promise<void> => {
+  await bootstrap(c)
+  await ackOfEntry(c, 's1', 's2', await startChange(c, action, j))
 }
 
-/** Whether a server wins an election with the vote of one other. */
-const winsBy = async (c: GalleryCluster, s: ServerId, voter: ServerId): Promise<boolean> => {
-  await stand(c, s, voter, ...c.voters.filter((other) => other !== s && other !== voter))
-  await handle(c, await vote(c, s, voter))
-  return leads(c, s)
+/** Returns true if `s` wins an election with a vote from `voter` and no other server. */
+const winsWithVoteOf = async (
+  c: GalleryCluster,
+  s: ServerId,
+  voter: ServerId,
+): Promise<boolean> => {
+  await campaign(c, s, voter, ...c.voters.filter((other) => other !== s && other !== voter))
+  await mustDeliver(c, await obtainVote(c, s, voter))
+  return isLeader(c, s)
 }
 
-export const membershipBugs: readonly Bug[] = [
+export const membershipBugs: readonly GalleryBug[] = [
   {
     name: 'ChangeBeforeItsTermIsCommitted',
+    catalogNumber: 33,
     section: 'D 4.1',
-    seenIn: 'the mailing list raft-dev in 2015, hydro 3192',
-    symptom: 'a leader changes the voters before it has committed an entry of its term',
-    ...singly,
+    seenIn: 'raft-dev mailing list (2015), atomix/copycat#23, hydro-project/hydro#3192',
+    symptom: 'a leader changes the membership before it has committed an entry from its own term',
+    ...singleServer,
     servers: 4,
     voters: 3,
-    shows: async (c) => {
-      await settled(c)
+    run: async (c) => {
+      await bootstrap(c)
       await elect(c, 's2', 's3')
-      return (await takes(c, 's2', 'RemoveServer', 's1')) || takes(c, 's2', 'AddServer', 's4')
+      return (
+        (await acceptsChange(c, 's2', 'RemoveServer', 's1')) ||
+        acceptsChange(c, 's2', 'AddServer', 's4')
+      )
     },
   },
   {
     name: 'ServerRemovedDuringAChange',
+    catalogNumber: 35,
     section: 'D 4.1',
     seenIn: 'PySyncObj 0.3.17',
-    symptom: 'a leader takes a second change before the first is committed',
-    ...singly,
-    shows: async (c) => {
-      await begun(c, 'RemoveServer', 's3')
-      return takes(c, 's1', 'RemoveServer', 's2')
+    symptom: 'a leader accepts a second membership change before the first is committed',
+    ...singleServer,
+    run: async (c) => {
+      await replicateChange(c, 'RemoveServer', 's3')
+      return acceptsChange(c, 's1', 'RemoveServer', 's2')
     },
   },
   {
     name: 'ChangeMadeAgainWhenApplied',
+    catalogNumber: 34,
     section: 'D 4.1',
     seenIn: 'PySyncObj 0.3.17',
-    symptom: 'applying a change undoes a later one that is in the log',
-    ...singly,
+    symptom: 'applying a membership change undoes a later change in the log',
+    ...singleServer,
     servers: 4,
     voters: 3,
-    shows: async (c) => {
-      await begun(c, 'AddServer', 's4')
+    run: async (c) => {
+      await replicateChange(c, 'AddServer', 's4')
       await replicate(c, 's1', 's2', 's4')
-      await acknowledging(c, 's1', 's3', await change(c, 'RemoveServer', 's4'))
-      return votes(shown(c, 's3', 'configuration'), 's4')
+      await ackOfEntry(c, 's1', 's3', await startChange(c, 'RemoveServer', 's4'))
+      return hasVoter(stateField(c, 's3', 'configuration'), 's4')
     },
   },
   {
     name: 'StandsBeforeApplying',
+    catalogNumber: 58,
     section: 'D 4.1',
-    seenIn: 'etcd 7280, etcd-io/raft 456',
-    symptom: 'a server stands for election with a change that is committed and not applied',
-    under: eitherWay.under.map((way) => [...way, 'ConfigurationAppliedLate']),
-    shows: async (c) => {
-      await begun(c, 'RemoveServer', 's3')
-      const index = last(c, 's2')
+    seenIn: 'etcd-io/etcd#7280, etcd-io/raft#456',
+    symptom: 'a server starts an election before it has applied a committed membership change',
+    optionSets: anyChange.optionSets.map((way) => [...way, 'ConfigurationAppliedLate']),
+    run: async (c) => {
+      await replicateChange(c, 'RemoveServer', 's3')
+      const index = lastIndexOf(c, 's2')
       c.slow.add('s2')
       await replicate(c, 's1', 's2')
-      sure(
-        shown(c, 's2', 'lastApplied') < index && index <= committed(c, 's2'),
-        's2 applies as soon as it commits',
+      assume(
+        stateField(c, 's2', 'lastApplied') < index && index <= commitIndexOf(c, 's2'),
+        's2 applies entries as soon as they are committed',
       )
       return timeOut(c, 's2')
     },
   },
   {
     name: 'UncommittedConfigurationIgnored',
+    catalogNumber: 34,
     section: '6',
-    seenIn: 'NuRaft 67',
-    symptom: 'a candidate wins by a majority of the configuration before its latest',
-    ...eitherWay,
+    seenIn: 'eBay/NuRaft#67',
+    symptom: 'a candidate wins with a majority of its previous configuration only',
+    ...anyChange,
     servers: 4,
     voters: 3,
-    shows: async (c) => {
-      await begun(c, 'AddServer', 's4')
-      return winsBy(c, 's2', 's3')
+    run: async (c) => {
+      await replicateChange(c, 'AddServer', 's4')
+      return winsWithVoteOf(c, 's2', 's3')
     },
   },
   {
     name: 'UnionElects',
+    catalogNumber: 36,
     section: '6',
-    seenIn: 'CCF 3948',
-    symptom: 'a majority of the old and new voters together elects, without one of the new',
-    ...jointly,
-    hiddenBy: ['UncommittedConfigurationIgnored'],
-    shows: async (c) => {
-      await begun(c, 'RemoveServer', 's1')
-      return winsBy(c, 's2', 's1')
+    seenIn: 'microsoft/CCF#3948',
+    symptom: 'a candidate wins with a majority of the union of C-old and C-new, but not of C-new',
+    ...joint,
+    maskedBy: ['UncommittedConfigurationIgnored'],
+    run: async (c) => {
+      await replicateChange(c, 'RemoveServer', 's1')
+      return winsWithVoteOf(c, 's2', 's1')
     },
   },
   {
     name: 'UnionGrantsPreVotes',
+    catalogNumber: 36,
     section: '6',
-    seenIn: 'CCF 3948',
-    symptom: 'pre-votes are counted among the old and new voters together',
-    under: [['JointConsensus', 'PreVote']],
-    unless,
-    hiddenBy: ['UncommittedConfigurationIgnored'],
-    shows: async (c) => {
-      await begun(c, 'RemoveServer', 's1')
+    seenIn: 'microsoft/CCF#3948',
+    symptom: 'pre-votes are counted over the union of C-old and C-new',
+    optionSets: [['JointConsensus', 'PreVote']],
+    excludedOption,
+    maskedBy: ['UncommittedConfigurationIgnored'],
+    run: async (c) => {
+      await replicateChange(c, 'RemoveServer', 's1')
       await timeOut(c, 's2')
-      await handle(c, await vote(c, 's2', 's1'))
-      return shown(c, 's2', 'role') === 'Candidate'
+      await mustDeliver(c, await obtainVote(c, 's2', 's1'))
+      return stateField(c, 's2', 'role') === 'Candidate'
     },
   },
   {
     name: 'UnionCommits',
+    catalogNumber: 36,
     section: '6',
-    seenIn: 'CCF 3948',
-    symptom: 'a majority of the old and new voters together commits, without one of the new',
-    ...jointly,
-    hiddenBy: ['UncommittedConfigurationIgnored'],
-    shows: async (c) => {
-      await settled(c)
-      await change(c, 'RemoveServer', 's2')
+    seenIn: 'microsoft/CCF#3948',
+    symptom:
+      'an entry is committed by a majority of the union of C-old and C-new, but not of C-new',
+    ...joint,
+    maskedBy: ['UncommittedConfigurationIgnored'],
+    run: async (c) => {
+      await bootstrap(c)
+      await startChange(c, 'RemoveServer', 's2')
       return commitsWith(c, 's2')
     },
   },
   {
     name: 'NewConfigurationBeforeTheJointOneIsCommitted',
+    catalogNumber: 36,
     section: '6',
-    seenIn: 'camunda 60086, 61854',
-    symptom: 'C-new follows before C-old,new is committed',
-    ...jointly,
-    shows: async (c) => {
-      await begun(c, 'RemoveServer', 's3')
-      return !isJoint(configuration(c, 's1'))
+    seenIn: 'camunda/camunda#60086, camunda/camunda#61854',
+    symptom: 'a leader appends C-new before C-old,new is committed',
+    ...joint,
+    run: async (c) => {
+      await replicateChange(c, 'RemoveServer', 's3')
+      return !isJoint(configurationOf(c, 's1'))
     },
   },
   {
     name: 'NewConfigurationTwice',
+    catalogNumber: 36,
     section: '6',
-    seenIn: 'etcd-io/raft bd3c759',
-    symptom: 'C-new is appended twice',
-    under: jointly.under,
-    shows: async (c) => {
-      const before = await settled(c)
-      await change(c, 'RemoveServer', 's3')
+    seenIn: 'etcd-io/raft@bd3c759',
+    symptom: 'a leader appends C-new twice',
+    optionSets: joint.optionSets,
+    run: async (c) => {
+      const before = await bootstrap(c)
+      await startChange(c, 'RemoveServer', 's3')
       await replicate(c, 's1', 's2')
-      return last(c, 's1') > before + 2
+      return lastIndexOf(c, 's1') > before + 2
     },
   },
   {
     name: 'NewConfigurationOfItsOwnTermOnly',
+    catalogNumber: 36,
     section: '6',
-    seenIn: 'etcd 12136',
-    symptom: 'the cluster stays in C-old,new when the leader changes',
-    under: jointly.under,
-    shows: async (c) => {
-      await begun(c, 'RemoveServer', 's3')
+    seenIn: 'etcd-io/etcd#12136',
+    symptom: 'the cluster stays in C-old,new after a leader change',
+    optionSets: joint.optionSets,
+    run: async (c) => {
+      await replicateChange(c, 'RemoveServer', 's3')
       await elect(c, 's2', 's1')
-      const index = await spread(c, 's2', 's1')
-      sure(committed(c, 's2') >= index, 's2 does not commit with s1')
-      return isJoint(configuration(c, 's2'))
+      const index = await proposeAndReplicate(c, 's2', 's1')
+      assume(commitIndexOf(c, 's2') >= index, 's2 does not commit an entry that s1 acknowledged')
+      return isJoint(configurationOf(c, 's2'))
     },
   },
   {
     name: 'DemotedLeaderCommitsAlone',
+    catalogNumber: 38,
     section: '6',
-    seenIn: 'RedisLabs/raft 5, 13',
-    symptom: 'a leader without a vote commits what the only voter does not have',
-    ...eitherWay,
+    seenIn: 'RedisLabs/raft#5, RedisLabs/raft#13',
+    symptom:
+      'a leader that is no longer a voter commits an entry that the only voter does not have',
+    ...anyChange,
     servers: 2,
-    shows: async (c) => {
-      await leaving(c)
-      return committed(c, 's1') > last(c, 's2')
+    run: async (c) => {
+      await removeLeader(c)
+      return commitIndexOf(c, 's1') > lastIndexOf(c, 's2')
     },
   },
   {
     name: 'LeavesBeforeItIsCommitted',
+    catalogNumber: 38,
     section: '6',
     seenIn: 'textbook',
-    symptom: 'a leader steps down before the configuration without it is committed',
-    ...eitherWay,
-    shows: async (c) => {
-      await leaving(c)
-      return !leads(c, 's1') && committed(c, 's1') < last(c, 's1')
+    symptom: 'a leader steps down before its own removal is committed',
+    ...anyChange,
+    run: async (c) => {
+      await removeLeader(c)
+      return !isLeader(c, 's1') && commitIndexOf(c, 's1') < lastIndexOf(c, 's1')
     },
   },
   {
     name: 'RemovedServerLeaves',
+    catalogNumber: 37,
     section: '6',
-    seenIn: 'CCF 5973',
-    symptom: 'a server whose removal was never committed takes no entries from the next leader',
-    ...eitherWay,
-    shows: async (c) => {
-      await leaving(c)
+    seenIn: 'microsoft/CCF#5973',
+    symptom: 'a server whose removal was never committed accepts no entries from the next leader',
+    ...anyChange,
+    run: async (c) => {
+      await removeLeader(c)
       await elect(c, 's2', 's3')
       await propose(c, 's2')
       return (
         !(await catchUp(c, 's2', 's1')) &&
-        !c.network.everSent().some((one) => isSuccess(one) && field(one, 'term') === term(c, 's2'))
+        !c.network
+          .history()
+          .some(
+            (envelope) => isSuccess(envelope) && messageField(envelope, 'term') === termOf(c, 's2'),
+          )
       )
     },
   },
   {
     name: 'RemovedServerStandsNoMore',
+    catalogNumber: 38,
     section: 'D 4.2',
-    seenIn: 'CCF 5973',
+    seenIn: 'microsoft/CCF#5973',
     symptom:
-      'the only server that can be elected does not stand, for a removal that is not committed',
-    ...eitherWay,
+      'the only server that can win does not start an election, although its removal is uncommitted',
+    ...anyChange,
     servers: 2,
-    shows: async (c) => {
-      await leaving(c)
-      sure(committed(c, 's1') < last(c, 's1'), 's1 commits its removal alone')
-      await act(c, 's1', 'Restart')
+    run: async (c) => {
+      await removeLeader(c)
+      assume(commitIndexOf(c, 's1') < lastIndexOf(c, 's1'), 's1 commits its own removal without s2')
+      await perform(c, 's1', 'Restart')
       return !(await timeOut(c, 's1'))
     },
   },
   {
     name: 'RemovedServerCountsItsOwnVote',
+    catalogNumber: 38,
     section: 'D 4.2',
     seenIn: 'MicroRaft 0.7',
-    symptom: 'a candidate that is no voter counts its own vote',
-    ...eitherWay,
-    hiddenBy: ['UncommittedConfigurationIgnored'],
-    shows: async (c) => {
-      await leaving(c)
-      const index = last(c, 's1')
-      await act(c, 's1', 'Restart')
-      sure(last(c, 's1') === index, 's1 restarts without its removal')
-      return winsBy(c, 's1', 's2')
+    symptom: 'a candidate that is not a voter counts its own vote',
+    ...anyChange,
+    maskedBy: ['UncommittedConfigurationIgnored'],
+    run: async (c) => {
+      await removeLeader(c)
+      const index = lastIndexOf(c, 's1')
+      await perform(c, 's1', 'Restart')
+      assume(lastIndexOf(c, 's1') === index, 's1 loses the entry for its removal when it restarts')
+      return winsWithVoteOf(c, 's1', 's2')
     },
   },
   {
     name: 'LearnerDoesNotVote',
+    catalogNumber: 37,
     section: 'D 4.2',
-    seenIn: 'etcd, raft-rs 57',
-    symptom: 'a new voter that has not heard of the change gives no vote',
-    ...eitherWay,
+    seenIn: 'etcd, tikv/raft-rs#57',
+    symptom: 'a new voter that has not yet received the membership change does not vote',
+    ...anyChange,
     voters: 2,
-    hiddenBy: ['RemovedServerLeaves'],
-    shows: async (c) => {
-      await begun(c, 'AddServer', 's3')
-      await stand(c, 's2', 's1')
-      const taken = await give(c, arrival(c, await ballot(c, 's2', 's3')))
-      sure(!('lost' in taken), 'the request is lost')
-      return !('sent' in taken && taken.sent.some(isGrant))
+    maskedBy: ['RemovedServerLeaves'],
+    run: async (c) => {
+      await replicateChange(c, 'AddServer', 's3')
+      await campaign(c, 's2', 's1')
+      const reply = await tryInput(c, deliveryOf(c, await voteRequest(c, 's2', 's3')))
+      assume(!('lost' in reply), 's3 drops the request')
+      return !('sent' in reply && reply.sent.some(isGrant))
     },
   },
   {
     name: 'AnswerFromBeforeTheRemovalCounts',
+    catalogNumber: 59,
     section: '6',
-    seenIn: 'raft-rs 571',
+    seenIn: 'tikv/raft-rs#571',
     symptom:
-      'a server is removed and added anew, and an acknowledgement from before raises its matchIndex',
-    under: eitherWay.under,
-    shows: async (c) => {
-      await settled(c)
-      const old = await acknowledging(c, 's1', 's3', await propose(c, 's1'))
+      'after a server is removed and added again, an old acknowledgment raises its matchIndex',
+    optionSets: anyChange.optionSets,
+    run: async (c) => {
+      await bootstrap(c)
+      const old = await ackOfEntry(c, 's1', 's3', await propose(c, 's1'))
       for (const action of ['RemoveServer', 'AddServer'] as const) {
-        await change(c, action, 's3')
+        await startChange(c, action, 's3')
         await replicate(c, 's1', 's2')
       }
-      sure(
-        matched(c, 's1', 's3') === 0,
-        's1 keeps the matchIndex of a removed server, which must not come back empty',
+      assume(
+        matchIndexOf(c, 's1', 's3') === 0,
+        's1 keeps the matchIndex of a removed server, so that server must not rejoin with an empty log',
       )
       await deliver(c, old)
-      return matched(c, 's1', 's3') > 0
+      return matchIndexOf(c, 's1', 's3') > 0
     },
   },
 ]

@@ -1,271 +1,333 @@
 /**
- * What the runs of the gallery are made of. A move says what is to come about, not by which messages:
- * implementations differ in pre-votes, no-ops, probes and batches, and the same run serves them all.
+ * Building blocks for gallery runs. Each specifies an outcome, such as "s2 is elected by s3",
+ * rather than a sequence of messages. The same run therefore works for implementations that differ
+ * in pre-votes, no-op entries, probing, and batching. A function that cannot reach its outcome
+ * aborts the run.
  */
 import type { ActionName } from '../../raft/Actions.ts'
 import type { Index, ServerId } from '../../raft/Server.ts'
-import type { Envelope, Input } from '../../trace/Adapter.ts'
+import type { AdapterEnvelope, AdapterInput } from '../../trace/Adapter.ts'
 import type { MessageType } from '../../trace/Variables.ts'
 import {
-  act,
+  perform,
   type GalleryCluster,
-  committed,
-  covered,
+  commitIndexOf,
+  snapshotIndexOf,
   deliver,
-  field,
-  give,
-  giveUp,
-  handle,
-  isOf,
-  last,
-  lastTerm,
-  leads,
-  shown,
+  messageField,
+  tryInput,
+  abortRun,
+  mustDeliver,
+  hasType,
+  lastIndexOf,
+  lastTermOf,
+  isLeader,
+  stateField,
   stateOf,
-  sure,
-  withhold,
+  assume,
+  intercept,
 } from './Cluster.ts'
 
-/** How often a timer fires before a move is given up. */
-const patience = 8
+/** The number of times that a timer may fire before the run is aborted. */
+const MAX_ATTEMPTS = 8
 
-export const isRequest = (one: Envelope): boolean => isOf('AppendEntriesRequest', one)
-export const isGrant = ({ message }: Envelope): boolean => message.voteGranted === true
-export const isSuccess = ({ message }: Envelope): boolean => message.success === true
-export const previous = (request: Envelope): Index => field(request, 'prevLogIndex')
-const endOf = (request: Envelope): Index => previous(request) + field(request, 'entries').length
+export const isAppendEntries = (envelope: AdapterEnvelope): boolean =>
+  hasType('AppendEntriesRequest', envelope)
+export const isGrant = ({ message }: AdapterEnvelope): boolean => message.voteGranted === true
+export const isSuccess = ({ message }: AdapterEnvelope): boolean => message.success === true
+export const prevLogIndexOf = (request: AdapterEnvelope): Index =>
+  messageField(request, 'prevLogIndex')
+const lastEntryIndexOf = (request: AdapterEnvelope): Index =>
+  prevLogIndexOf(request) + messageField(request, 'entries').length
 
-/** The latest message of a type from one server to another, which is then withheld. */
-export const sentBy = (
+/** Intercepts all in-flight messages of a type from `source` to `dest`, and returns the latest. */
+export const interceptLatest = (
   c: GalleryCluster,
   source: ServerId,
   type: MessageType,
   dest: ServerId,
-): Envelope =>
-  withhold(
+): AdapterEnvelope =>
+  intercept(
     c,
-    (one) => isOf(type, one) && one.message.source === source && one.message.dest === dest,
-  ).at(-1) ?? giveUp(`${source} sends no ${type} to ${dest}`)
+    (envelope) =>
+      hasType(type, envelope) &&
+      envelope.message.source === source &&
+      envelope.message.dest === dest,
+  ).at(-1) ?? abortRun(`${source} does not send ${type} to ${dest}`)
 
-/** The server no longer leads, nor hears from a leader, where that would keep it out of an election. */
-export const lapse = async (c: GalleryCluster, server: ServerId): Promise<void> => {
+/**
+ * Makes a server step down and forget any leader contact, so that it can take part in an election.
+ * Does nothing unless PreVote or CheckQuorum is enabled.
+ */
+export const expireLeaderContact = async (c: GalleryCluster, server: ServerId): Promise<void> => {
   const checksQuorum = c.options.includes('CheckQuorum')
   if (!checksQuorum && !c.options.includes('PreVote')) return
-  if (leads(c, server)) await act(c, server, checksQuorum ? 'QuorumContactLapsed' : 'Restart')
+  if (isLeader(c, server))
+    await perform(c, server, checksQuorum ? 'QuorumContactLapsed' : 'Restart')
   const { role = 'Follower', heardFromLeader } = stateOf(c, server)
   const mayHear = c.latest.has(server) || c.options.includes('LeaseRead')
   if (role !== 'Follower' || !(heardFromLeader ?? mayHear)) return
   const byTimer = c.options.includes('PreVote') ? 'BecomePreCandidate' : 'Restart'
-  await give(c, {
+  await tryInput(c, {
     server,
     action: c.does.includes('LeaderContactLapsed') ? byTimer : 'LeaderContactLapsed',
   })
 }
 
-/** The election timer fires. Gives whether the server heeds it. */
+/** Fires the election timer. Returns true if the server is not a follower afterward. */
 export const timeOut = async (c: GalleryCluster, server: ServerId): Promise<boolean> => {
-  if (!c.does.includes('LeaderContactLapsed')) await lapse(c, server)
-  await give(c, {
+  if (!c.does.includes('LeaderContactLapsed')) await expireLeaderContact(c, server)
+  await tryInput(c, {
     server,
     action: c.options.includes('PreVote') ? 'BecomePreCandidate' : 'Timeout',
   })
-  const role = shown(c, server, 'role')
-  sure(role !== 'Candidate' || !c.options.includes('PreVote'), `${server} asks for no pre-votes`)
+  const role = stateField(c, server, 'role')
+  assume(
+    role !== 'Candidate' || !c.options.includes('PreVote'),
+    `${server} skips the pre-vote phase`,
+  )
   return role !== 'Follower'
 }
 
-/** What a candidate or pre-candidate asks of a voter. */
-export const ballot = async (c: GalleryCluster, s: ServerId, j: ServerId): Promise<Envelope> => {
-  const isTrial = shown(c, s, 'role') === 'PreCandidate'
-  const action: ActionName = isTrial ? 'RequestPreVote' : 'RequestVote'
-  if (!c.does.includes(action)) await act(c, s, action, { j })
-  return sentBy(c, s, isTrial ? 'PreVoteRequest' : 'RequestVoteRequest', j)
+/**
+ * Returns the undelivered vote request from `s` to `j`, or the pre-vote request of a pre-candidate.
+ */
+export const voteRequest = async (
+  c: GalleryCluster,
+  s: ServerId,
+  j: ServerId,
+): Promise<AdapterEnvelope> => {
+  const isPreVote = stateField(c, s, 'role') === 'PreCandidate'
+  const action: ActionName = isPreVote ? 'RequestPreVote' : 'RequestVote'
+  if (!c.does.includes(action)) await perform(c, s, action, { j })
+  return interceptLatest(c, s, isPreVote ? 'PreVoteRequest' : 'RequestVoteRequest', j)
 }
 
-/** The voter's answers. */
-export const poll = async (c: GalleryCluster, request: Envelope): Promise<readonly Envelope[]> => {
-  await lapse(c, request.message.dest)
+/** Expires the voter's leader contact and delivers the request. Returns the voter's responses. */
+export const deliverVoteRequest = async (
+  c: GalleryCluster,
+  request: AdapterEnvelope,
+): Promise<readonly AdapterEnvelope[]> => {
+  await expireLeaderContact(c, request.message.dest)
   return deliver(c, request)
 }
 
-/** A vote that the run needs, on its way back. */
-export const vote = async (c: GalleryCluster, s: ServerId, voter: ServerId): Promise<Envelope> =>
-  (await poll(c, await ballot(c, s, voter))).find(isGrant) ??
-  giveUp(`${voter} does not vote for ${s}`)
+/** Returns an undelivered response in which `voter` grants `s` its vote or pre-vote. */
+export const obtainVote = async (
+  c: GalleryCluster,
+  s: ServerId,
+  voter: ServerId,
+): Promise<AdapterEnvelope> =>
+  (await deliverVoteRequest(c, await voteRequest(c, s, voter))).find(isGrant) ??
+  abortRun(`${voter} does not vote for ${s}`)
 
-/** Asks one voter after the other, until the role of who asks changes. */
-export const canvass = async (
+/** Requests a vote from each voter in turn, until the role of `s` changes. */
+export const requestVotes = async (
   c: GalleryCluster,
   s: ServerId,
   ...voters: ServerId[]
 ): Promise<void> => {
-  const role = shown(c, s, 'role')
+  const role = stateField(c, s, 'role')
   for (const voter of voters) {
-    if (shown(c, s, 'role') !== role) return
-    for (const answer of await poll(c, await ballot(c, s, voter))) await deliver(c, answer)
+    if (stateField(c, s, 'role') !== role) return
+    for (const response of await deliverVoteRequest(c, await voteRequest(c, s, voter)))
+      await deliver(c, response)
   }
 }
 
-/** The server begins an election, with the pre-votes of the helpers if it needs any. */
-export const stand = async (
+/** Makes `s` a candidate, collecting pre-votes from `helpers` if PreVote is enabled. */
+export const campaign = async (
   c: GalleryCluster,
   s: ServerId,
   ...helpers: ServerId[]
 ): Promise<void> => {
-  for (let k = 0; k < patience; k++) {
+  for (let k = 0; k < MAX_ATTEMPTS; k++) {
     await timeOut(c, s)
-    if (shown(c, s, 'role') === 'PreCandidate') await canvass(c, s, ...helpers)
-    if (shown(c, s, 'role') === 'Candidate') return
+    if (stateField(c, s, 'role') === 'PreCandidate') await requestVotes(c, s, ...helpers)
+    if (stateField(c, s, 'role') === 'Candidate') return
   }
-  giveUp(`${s} does not become a candidate`)
+  abortRun(`${s} does not become a candidate`)
 }
 
-/** What is under way is lost, and the server is elected by these voters. */
+/** Drops all in-flight messages and elects `s` with votes from `voters`. */
 export const elect = async (
   c: GalleryCluster,
   s: ServerId,
   ...voters: ServerId[]
 ): Promise<void> => {
-  for (let k = 0; k < patience; k++) {
-    withhold(c)
-    await stand(c, s, ...voters)
-    await canvass(c, s, ...voters)
-    if (leads(c, s)) return
+  for (let k = 0; k < MAX_ATTEMPTS; k++) {
+    intercept(c)
+    await campaign(c, s, ...voters)
+    await requestVotes(c, s, ...voters)
+    if (isLeader(c, s)) return
   }
-  giveUp(`${s} is not elected by ${voters.join(' and ')}`)
+  abortRun(`${s} is not elected by ${voters.join(' and ')}`)
 }
 
-/** A command that no other input of the run has. */
-export const command = (c: GalleryCluster, server: ServerId): Input => ({
+/** Returns a client request with a command that is unique within the run. */
+export const command = (c: GalleryCluster, server: ServerId): AdapterInput => ({
   server,
   action: 'ClientRequest',
   args: { v: `v${c.inputs.length}` },
 })
 
-/** Whether an input makes the log longer. */
-export const appends = async (c: GalleryCluster, input: Input): Promise<boolean> => {
-  const before = last(c, input.server)
-  await give(c, input)
-  return last(c, input.server) > before
+/** Sends an input and returns true if the server's log grows. */
+export const appends = async (c: GalleryCluster, input: AdapterInput): Promise<boolean> => {
+  const before = lastIndexOf(c, input.server)
+  await tryInput(c, input)
+  return lastIndexOf(c, input.server) > before
 }
 
-/** The leader takes so many commands. Gives the index of the last. */
+/** Has the leader append `count` commands. Returns the index of the last one. */
 export const propose = async (c: GalleryCluster, leader: ServerId, count = 1): Promise<Index> => {
   for (let k = 0; k < count; k++)
-    sure(leads(c, leader) && (await appends(c, command(c, leader))), `${leader} takes no command`)
-  return last(c, leader)
+    assume(
+      isLeader(c, leader) && (await appends(c, command(c, leader))),
+      `${leader} does not accept a command`,
+    )
+  return lastIndexOf(c, leader)
 }
 
-/** It is time for the leader to send to a peer. What it sends to others on that occasion is lost. */
-export const beat = async (c: GalleryCluster, server: ServerId, j: ServerId): Promise<void> => {
-  sure(leads(c, server), `${server} no longer leads`)
+/**
+ * Has the leader send its next request to `j`. Drops any messages that it sends to other servers.
+ */
+export const sendHeartbeat = async (
+  c: GalleryCluster,
+  server: ServerId,
+  j: ServerId,
+): Promise<void> => {
+  assume(isLeader(c, server), `${server} is no longer the leader`)
   if (c.does.includes('AppendEntries')) {
-    const sent = await act(c, server, 'AppendEntries')
-    withhold(c, (one) => sent.includes(one) && one.message.dest !== j)
+    const sent = await perform(c, server, 'AppendEntries')
+    intercept(c, (envelope) => sent.includes(envelope) && envelope.message.dest !== j)
     return
   }
-  const next = shown(c, server, 'nextIndex')[j] ?? 1
-  if (next <= covered(c, server)) await act(c, server, 'InstallSnapshot', { j, n: 1 })
-  else await act(c, server, 'AppendEntries', { j, n: last(c, server) - next + 1 })
+  const next = stateField(c, server, 'nextIndex')[j] ?? 1
+  if (next <= snapshotIndexOf(c, server)) await perform(c, server, 'InstallSnapshot', { j, n: 1 })
+  else await perform(c, server, 'AppendEntries', { j, n: lastIndexOf(c, server) - next + 1 })
 }
 
-/** Two servers get what they send each other, in order, up to a message that is wanted. */
-const talk = async (
+/**
+ * Delivers messages between two servers in order. Stops at the first message that matches
+ * `isWanted` and returns it undelivered. Returns undefined if no messages are left.
+ */
+const exchange = async (
   c: GalleryCluster,
   pair: readonly unknown[],
-  isWanted?: (one: Envelope) => boolean,
-): Promise<Envelope | undefined> => {
+  isWanted?: (envelope: AdapterEnvelope) => boolean,
+): Promise<AdapterEnvelope | undefined> => {
   for (;;) {
     const next = c.network
-      .underWay()
+      .inFlight()
       .find(({ message }) => pair.includes(message.source) && pair.includes(message.dest))
     if (next === undefined) return undefined
-    c.network.take(next)
+    c.network.remove(next)
     if (isWanted?.(next) === true) return next
     await deliver(c, next)
   }
 }
 
-/** A leader and a peer talk until the wanted message is sent, which is withheld. */
-export const until = async (
+/**
+ * Exchanges messages and heartbeats between a leader and a follower until a message matches
+ * `isWanted`. Returns that message undelivered.
+ *
+ * @param description Names the message in the reason for aborting the run.
+ */
+export const exchangeUntil = async (
   c: GalleryCluster,
   [leader, peer]: readonly [ServerId, ServerId],
-  what: string,
-  isWanted: (one: Envelope) => boolean,
-): Promise<Envelope> => {
-  for (let k = 0; k < patience; k++) {
-    const wanted = await talk(c, [leader, peer], isWanted)
+  description: string,
+  isWanted: (envelope: AdapterEnvelope) => boolean,
+): Promise<AdapterEnvelope> => {
+  for (let k = 0; k < MAX_ATTEMPTS; k++) {
+    const wanted = await exchange(c, [leader, peer], isWanted)
     if (wanted !== undefined) return wanted
-    await beat(c, leader, peer)
+    await sendHeartbeat(c, leader, peer)
   }
-  return giveUp(`between ${leader} and ${peer} there comes no ${what}`)
+  return abortRun(`no ${description} is sent between ${leader} and ${peer}`)
 }
 
-/** The request that brings an entry to a peer. */
-export const carrying = (c: GalleryCluster, leader: ServerId, peer: ServerId, index: Index) =>
-  until(
+/** Returns an undelivered AppendEntries request that carries the entry at `index` to `peer`. */
+export const requestWithEntry = (
+  c: GalleryCluster,
+  leader: ServerId,
+  peer: ServerId,
+  index: Index,
+) =>
+  exchangeUntil(
     c,
     [leader, peer],
     `request with entry ${index}`,
-    (one) => isRequest(one) && previous(one) < index && index <= endOf(one),
+    (envelope) =>
+      isAppendEntries(envelope) &&
+      prevLogIndexOf(envelope) < index &&
+      index <= lastEntryIndexOf(envelope),
   )
 
-/** The peer gets an entry. Gives its acknowledgement, which the leader does not get. */
-export const acknowledging = (c: GalleryCluster, leader: ServerId, peer: ServerId, index: Index) =>
-  until(
+/** Replicates the entry at `index` to `peer`. Returns the undelivered acknowledgment. */
+export const ackOfEntry = (c: GalleryCluster, leader: ServerId, peer: ServerId, index: Index) =>
+  exchangeUntil(
     c,
     [leader, peer],
-    `acknowledgement of entry ${index}`,
-    (one) => isSuccess(one) && (one.message.matchIndex ?? last(c, peer)) >= index,
+    `acknowledgment of entry ${index}`,
+    (envelope) =>
+      isSuccess(envelope) && (envelope.message.matchIndex ?? lastIndexOf(c, peer)) >= index,
   )
 
-/** The request as a leader with a smaller batch would have sent it: no entry behind an index. */
-export const shortened = (c: GalleryCluster, request: Envelope, index: Index): Envelope => {
-  if (endOf(request) <= index) return request
-  sure(
+/** Returns the request without any entries after `index`, as if the leader used smaller batches. */
+export const shortenRequest = (
+  c: GalleryCluster,
+  request: AdapterEnvelope,
+  index: Index,
+): AdapterEnvelope => {
+  if (lastEntryIndexOf(request) <= index) return request
+  assume(
     request.note === undefined || c.can?.includes('shorten') === true,
-    'it takes a request with fewer entries than the leader sends: "shorten" is not in "can"',
+    'the run must shorten a request, but the adapter does not list "shorten" in "can"',
   )
-  const entries = field(request, 'entries').slice(0, index - previous(request))
+  const entries = messageField(request, 'entries').slice(0, index - prevLogIndexOf(request))
   return { ...request, message: { ...request.message, entries } }
 }
 
-/** The leader talks with these peers until nothing changes. Gives whether they have its log then. */
+/**
+ * Exchanges messages between the leader and `peers` until their last indexes and commit indexes
+ * stop changing. Returns true if every peer's log then ends with the leader's last entry.
+ */
 export const catchUp = async (
   c: GalleryCluster,
   leader: ServerId,
   ...peers: ServerId[]
 ): Promise<boolean> => {
   const progress = () =>
-    String([leader, ...peers].map((s) => [last(c, s), stateOf(c, s).commitIndex]))
+    String([leader, ...peers].map((s) => [lastIndexOf(c, s), stateOf(c, s).commitIndex]))
   const hasAll = (s: ServerId) =>
-    last(c, s) === last(c, leader) && lastTerm(c, s) === lastTerm(c, leader)
-  for (let k = 0; k < patience; k++) {
+    lastIndexOf(c, s) === lastIndexOf(c, leader) && lastTermOf(c, s) === lastTermOf(c, leader)
+  for (let k = 0; k < MAX_ATTEMPTS; k++) {
     const before = progress()
     for (const peer of peers) {
-      if (k > 0) await beat(c, leader, peer)
-      await talk(c, [leader, peer])
+      if (k > 0) await sendHeartbeat(c, leader, peer)
+      await exchange(c, [leader, peer])
     }
     if (k > 0 && progress() === before && peers.every(hasAll)) return true
   }
   return false
 }
 
-/** These peers get the leader's log and its commitIndex. What is under way to others is lost. */
+/** Replicates the leader's log and commitIndex to `peers`, then drops all in-flight messages. */
 export const replicate = async (
   c: GalleryCluster,
   leader: ServerId,
   ...peers: ServerId[]
 ): Promise<void> => {
-  sure(
+  assume(
     await catchUp(c, leader, ...peers),
-    `the log of ${leader} does not reach ${peers.join(' and ')}`,
+    `${leader} does not replicate its log to ${peers.join(' and ')}`,
   )
-  withhold(c)
+  intercept(c)
 }
 
-/** The leader takes a command and replicates it to these peers. Gives its index. */
-export const spread = async (
+/** Has the leader append a command and replicate it to `peers`. Returns the command's index. */
+export const proposeAndReplicate = async (
   c: GalleryCluster,
   leader: ServerId,
   ...peers: ServerId[]
@@ -275,55 +337,61 @@ export const spread = async (
   return index
 }
 
-/** s1 leads, and all voters have its log, which is committed. Gives its last index. */
-export const settled = async (c: GalleryCluster): Promise<Index> => {
+/** Elects s1 and commits a command on all voters. Returns the command's index. */
+export const bootstrap = async (c: GalleryCluster): Promise<Index> => {
   await elect(c, 's1', ...c.voters.slice(1))
-  const index = await spread(c, 's1', ...c.voters.slice(1))
-  sure((stateOf(c, 's1').commitIndex ?? index) >= index, 's1 does not commit what all have')
+  const index = await proposeAndReplicate(c, 's1', ...c.voters.slice(1))
+  assume(
+    (stateOf(c, 's1').commitIndex ?? index) >= index,
+    's1 does not commit a fully replicated entry',
+  )
   return index
 }
 
 /**
- * s1 is cut off with three entries of its own, and s2 has committed fewer in their place. Gives the
- * last index that they share.
+ * Leaves the old leader s1 with three uncommitted entries, while the new leader s2 commits a
+ * shorter, conflicting suffix. Returns the last index at which their logs match.
  */
-export const diverged = async (c: GalleryCluster): Promise<Index> => {
-  const shared = await settled(c)
+export const divergeLogs = async (c: GalleryCluster): Promise<Index> => {
+  const shared = await bootstrap(c)
   await propose(c, 's1', 3)
   await elect(c, 's2', 's3')
-  await spread(c, 's2', 's3')
+  await proposeAndReplicate(c, 's2', 's3')
   return shared
 }
 
-/** s1 leads on, while s3 has become a candidate. Gives its request to s2, which is delayed. */
-export const challenged = async (c: GalleryCluster): Promise<Envelope> => {
-  await settled(c)
-  await stand(c, 's3', 's2')
-  const request = await ballot(c, 's3', 's2')
-  withhold(c)
+/** Makes s3 a candidate while s1 is still leader. Returns the undelivered vote request to s2. */
+export const delayedVoteRequest = async (c: GalleryCluster): Promise<AdapterEnvelope> => {
+  await bootstrap(c)
+  await campaign(c, 's3', 's2')
+  const request = await voteRequest(c, 's3', 's2')
+  intercept(c)
   return request
 }
 
-/** s1 loses its office to s3 and wins it back, of which s2 hears nothing. */
-export const reelected = async (c: GalleryCluster): Promise<void> => {
+/** Elects s3 and then s1 again, without s2 receiving any messages. */
+export const reelect = async (c: GalleryCluster): Promise<void> => {
   await replicate(c, 's1', 's3')
   await elect(c, 's3', 's1')
   await replicate(c, 's3', 's1')
   await elect(c, 's1', 's3')
 }
 
-/** s1 has committed an entry with s2, which is elected before it learns that. Gives its index. */
-export const succeeded = async (c: GalleryCluster): Promise<Index> => {
-  await settled(c)
+/**
+ * Has s1 commit an entry with s2, then elects s2 before it learns that the entry is committed.
+ * Returns the entry's index.
+ */
+export const failOverAfterCommit = async (c: GalleryCluster): Promise<Index> => {
+  await bootstrap(c)
   const index = await propose(c, 's1')
-  await handle(c, await acknowledging(c, 's1', 's2', index))
+  await mustDeliver(c, await ackOfEntry(c, 's1', 's2', index))
   await elect(c, 's2', 's3')
   return index
 }
 
-/** Whether s1 commits its last entry as soon as this peer has acknowledged it. */
+/** Returns true if s1 commits its last entry as soon as `peer` acknowledges it. */
 export const commitsWith = async (c: GalleryCluster, peer: ServerId): Promise<boolean> => {
-  const index = last(c, 's1')
-  await handle(c, await acknowledging(c, 's1', peer, index))
-  return committed(c, 's1') >= index
+  const index = lastIndexOf(c, 's1')
+  await mustDeliver(c, await ackOfEntry(c, 's1', peer, index))
+  return commitIndexOf(c, 's1') >= index
 }

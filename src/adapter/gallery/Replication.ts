@@ -1,293 +1,327 @@
-/** Known bugs of replication and commitment. */
+/** Gallery runs for bugs in log replication and commitment. */
 import type { Index, ServerId } from '../../raft/Server.ts'
-import type { Envelope } from '../../trace/Adapter.ts'
-import type { Bug } from './Bug.ts'
+import type { AdapterEnvelope } from '../../trace/Adapter.ts'
+import type { GalleryBug } from './Bug.ts'
 import {
   type GalleryCluster,
-  committed,
+  commitIndexOf,
   deliver,
-  field,
-  giveUp,
-  handle,
-  last,
-  lastTerm,
-  leads,
-  matched,
-  shown,
-  sure,
-  term,
-  withhold,
+  messageField,
+  abortRun,
+  mustDeliver,
+  lastIndexOf,
+  lastTermOf,
+  isLeader,
+  matchIndexOf,
+  stateField,
+  assume,
+  termOf,
+  intercept,
 } from './Cluster.ts'
 import {
-  acknowledging,
-  canvass,
-  carrying,
-  diverged,
+  ackOfEntry,
+  requestVotes,
+  requestWithEntry,
+  divergeLogs,
   elect,
-  isRequest,
+  isAppendEntries,
   isSuccess,
-  previous,
+  prevLogIndexOf,
   propose,
-  reelected,
+  reelect,
   replicate,
-  settled,
-  shortened,
-  spread,
-  stand,
-  succeeded,
-  until,
+  bootstrap,
+  shortenRequest,
+  proposeAndReplicate,
+  campaign,
+  failOverAfterCommit,
+  exchangeUntil,
 } from './Moves.ts'
 
-/** The peer gets a request that ends at an index, though more is committed. Gives its answers. */
-export const toldOfMore = async (
+/**
+ * Delivers a request with no entries, prevLogIndex `index`, and a higher leaderCommit. Returns the
+ * follower's responses.
+ */
+export const deliverHigherCommit = async (
   c: GalleryCluster,
   pair: readonly [ServerId, ServerId],
   index: Index,
 ) => {
-  const request = await until(
+  const request = await exchangeUntil(
     c,
     pair,
-    `request from entry ${index} with a greater leaderCommit`,
-    (one) => isRequest(one) && previous(one) === index && field(one, 'leaderCommit') > index,
+    `request with prevLogIndex ${index} and a higher leaderCommit`,
+    (envelope) =>
+      isAppendEntries(envelope) &&
+      prevLogIndexOf(envelope) === index &&
+      messageField(envelope, 'leaderCommit') > index,
   )
-  return handle(c, shortened(c, request, index))
+  return mustDeliver(c, shortenRequest(c, request, index))
 }
 
-/** s2 has been elected with an entry that s3 lacks. Gives a request that begins behind that entry. */
-const tooFarAhead = async (c: GalleryCluster): Promise<Envelope> => {
-  await spread(c, 's1', 's2')
+/**
+ * Elects s2 with an entry that s3 is missing. Returns an undelivered request whose prevLogIndex is
+ * past the end of s3's log.
+ */
+const requestPastLogEnd = async (c: GalleryCluster): Promise<AdapterEnvelope> => {
+  await proposeAndReplicate(c, 's1', 's2')
   await elect(c, 's2', 's3')
-  return until(
+  return exchangeUntil(
     c,
     ['s2', 's3'],
-    'request beyond the log',
-    (one) => isRequest(one) && previous(one) > last(c, 's3'),
+    'request with prevLogIndex past the end of the follower’s log',
+    (envelope) => isAppendEntries(envelope) && prevLogIndexOf(envelope) > lastIndexOf(c, 's3'),
   )
 }
 
-const refusalOf = async (c: GalleryCluster, request: Envelope): Promise<Envelope> =>
-  (await handle(c, request)).find(({ message }) => message.success === false) ??
-  giveUp('s3 sends no refusal')
+const rejectionOf = async (c: GalleryCluster, request: AdapterEnvelope): Promise<AdapterEnvelope> =>
+  (await mustDeliver(c, request)).find(({ message }) => message.success === false) ??
+  abortRun('s3 does not reject the request')
 
-const sendsWhatIsMatched = (c: GalleryCluster, leader: ServerId): boolean =>
-  (shown(c, leader, 'nextIndex')['s3'] ?? Infinity) <= matched(c, leader, 's3')
+const resendsMatchedEntries = (c: GalleryCluster, leader: ServerId): boolean =>
+  (stateField(c, leader, 'nextIndex')['s3'] ?? Infinity) <= matchIndexOf(c, leader, 's3')
 
-/** s1 leads again, with an entry of its term before that nobody else has. Gives its index. */
-const inherited = async (c: GalleryCluster): Promise<Index> => {
-  await settled(c)
+/** Reelects s1 with an unreplicated entry from its previous term. Returns the entry's index. */
+const reelectWithOldEntry = async (c: GalleryCluster): Promise<Index> => {
+  await bootstrap(c)
   const index = await propose(c, 's1')
-  await stand(c, 's3', 's2')
-  await canvass(c, 's3', 's1')
-  sure(!leads(c, 's1') && last(c, 's1') === index, 's1 does not step down with its log')
+  await campaign(c, 's3', 's2')
+  await requestVotes(c, 's3', 's1')
+  assume(
+    !isLeader(c, 's1') && lastIndexOf(c, 's1') === index,
+    's1 does not step down with its log intact',
+  )
   await elect(c, 's1', 's2')
   return index
 }
 
-export const replicationBugs: readonly Bug[] = [
+export const replicationBugs: readonly GalleryBug[] = [
   {
     name: 'HeartbeatUnchecked',
+    catalogNumber: 14,
     section: '5.3',
-    seenIn: 'the Students’ Guide to Raft',
-    symptom: 'a heartbeat from beyond the end of the log succeeds',
-    shows: async (c) => {
-      await settled(c)
-      const request = await tooFarAhead(c)
-      return (await deliver(c, shortened(c, request, previous(request)))).some(isSuccess)
+    seenIn: 'Students’ Guide to Raft',
+    symptom: 'a follower accepts a heartbeat whose prevLogIndex is past the end of its log',
+    run: async (c) => {
+      await bootstrap(c)
+      const request = await requestPastLogEnd(c)
+      return (await deliver(c, shortenRequest(c, request, prevLogIndexOf(request)))).some(isSuccess)
     },
   },
   {
     name: 'ConflictStays',
+    catalogNumber: 15,
     section: '5.3',
     seenIn: 'textbook',
-    symptom: 'a follower accepts entries and keeps those that conflict with them',
-    shows: async (c) => {
-      const shared = await diverged(c)
-      const answers = await handle(c, await carrying(c, 's2', 's1', shared + 1))
-      sure(answers.some(isSuccess), 's1 does not accept the entries')
-      return lastTerm(c, 's1') < term(c, 's2')
+    symptom: 'a follower accepts new entries but keeps the entries that conflict with them',
+    run: async (c) => {
+      const shared = await divergeLogs(c)
+      const responses = await mustDeliver(c, await requestWithEntry(c, 's2', 's1', shared + 1))
+      assume(responses.some(isSuccess), 's1 does not accept the entries')
+      return lastTermOf(c, 's1') < termOf(c, 's2')
     },
   },
   {
     name: 'CutsWhatMatches',
+    catalogNumber: 15,
     section: '5.3',
-    seenIn: 'raftos 26, PySyncObj 0.3.17',
-    symptom: 'a request that comes again removes the acknowledged entries behind it',
-    shows: async (c) => {
-      await settled(c)
-      const request = await carrying(c, 's1', 's2', await propose(c, 's1'))
-      await handle(c, request)
+    seenIn: 'zhebrak/raftos#26, PySyncObj 0.3.17',
+    symptom: 'a duplicated request deletes later entries that the follower has acknowledged',
+    run: async (c) => {
+      await bootstrap(c)
+      const request = await requestWithEntry(c, 's1', 's2', await propose(c, 's1'))
+      await mustDeliver(c, request)
       const index = await propose(c, 's1')
-      await acknowledging(c, 's1', 's2', index)
+      await ackOfEntry(c, 's1', 's2', index)
       await deliver(c, request)
-      return last(c, 's2') < index
+      return lastIndexOf(c, 's2') < index
     },
   },
   {
     name: 'AcknowledgesItsLastIndex',
+    catalogNumber: 19,
     section: '5.3',
-    seenIn: 'CCF 6016',
-    symptom: 'a follower acknowledges entries of its own that the leader does not have',
-    shows: async (c) => {
-      const shared = await diverged(c)
-      const answers = await toldOfMore(c, ['s2', 's1'], shared)
-      return answers.some((one) => isSuccess(one) && field(one, 'matchIndex') > shared)
+    seenIn: 'microsoft/CCF#6016',
+    symptom: 'a follower acknowledges entries that the leader does not have',
+    run: async (c) => {
+      const shared = await divergeLogs(c)
+      const responses = await deliverHigherCommit(c, ['s2', 's1'], shared)
+      return responses.some(
+        (envelope) => isSuccess(envelope) && messageField(envelope, 'matchIndex') > shared,
+      )
     },
   },
   {
     name: 'CommitsWhatTheLeaderHas',
+    catalogNumber: 16,
     section: '5.3',
-    seenIn: 'etcd-io/raft 515',
-    symptom: 'a follower commits beyond the end of its log',
-    shows: async (c) => {
-      const shared = await settled(c)
-      await spread(c, 's1', 's2')
+    seenIn: 'etcd-io/raft#515',
+    symptom: 'a follower sets commitIndex past the end of its log',
+    run: async (c) => {
+      const shared = await bootstrap(c)
+      await proposeAndReplicate(c, 's1', 's2')
       c.slow.add('s3')
-      await toldOfMore(c, ['s1', 's3'], shared)
-      return committed(c, 's3') > last(c, 's3')
+      await deliverHigherCommit(c, ['s1', 's3'], shared)
+      return commitIndexOf(c, 's3') > lastIndexOf(c, 's3')
     },
   },
   {
     name: 'CommitsWhatItHolds',
+    catalogNumber: 16,
     section: '5.3',
-    seenIn: 'CCF 8172, scylladb 9965, copycat 265',
-    symptom: 'a follower commits entries of its own that the leader does not have',
-    hiddenBy: ['CommitsWhatTheLeaderHas'],
-    shows: async (c) => {
-      const shared = await diverged(c)
-      await toldOfMore(c, ['s2', 's1'], shared)
-      return committed(c, 's1') > shared
+    seenIn: 'microsoft/CCF#8172, scylladb/scylladb#9965, atomix/copycat#265',
+    symptom: 'a follower commits entries that the leader does not have',
+    maskedBy: ['CommitsWhatTheLeaderHas'],
+    run: async (c) => {
+      const shared = await divergeLogs(c)
+      await deliverHigherCommit(c, ['s2', 's1'], shared)
+      return commitIndexOf(c, 's1') > shared
     },
   },
   {
     name: 'CommitIndexGoesBack',
+    catalogNumber: 16,
     section: '5.3',
-    seenIn: 'PySyncObj 166',
-    symptom: 'a new leader that knows less lowers the commitIndex of a follower',
-    shows: async (c) => {
-      const index = await succeeded(c)
-      sure(committed(c, 's1') === index, 's1 does not commit with s2')
-      await acknowledging(c, 's2', 's1', index)
-      return committed(c, 's1') < index
+    seenIn: 'bakwc/PySyncObj#166',
+    symptom: 'a new leader with a lower commitIndex lowers a follower’s commitIndex',
+    run: async (c) => {
+      const index = await failOverAfterCommit(c)
+      assume(commitIndexOf(c, 's1') === index, 's1 does not commit an entry that s2 acknowledged')
+      await ackOfEntry(c, 's2', 's1', index)
+      return commitIndexOf(c, 's1') < index
     },
   },
   {
     name: 'CommitIndexFallsToTheRequest',
+    catalogNumber: 16,
     section: '5.3',
     seenIn: 'MicroRaft 0.7',
-    symptom: 'a short request with a greater leaderCommit lowers commitIndex',
-    hiddenBy: ['CommitIndexGoesBack'],
-    shows: async (c) => {
-      const shared = await settled(c)
-      const index = await spread(c, 's1', 's2')
-      await acknowledging(c, 's1', 's3', index)
-      sure(committed(c, 's3') === index, 's3 does not commit what it is sent')
-      await spread(c, 's1', 's2')
-      await toldOfMore(c, ['s1', 's3'], shared)
-      return committed(c, 's3') < index
+    symptom: 'a request with few entries and a higher leaderCommit lowers commitIndex',
+    maskedBy: ['CommitIndexGoesBack'],
+    run: async (c) => {
+      const shared = await bootstrap(c)
+      const index = await proposeAndReplicate(c, 's1', 's2')
+      await ackOfEntry(c, 's1', 's3', index)
+      assume(commitIndexOf(c, 's3') === index, 's3 does not commit the entries that it receives')
+      await proposeAndReplicate(c, 's1', 's2')
+      await deliverHigherCommit(c, ['s1', 's3'], shared)
+      return commitIndexOf(c, 's3') < index
     },
   },
   {
     name: 'IndexOfARefusalTrusted',
+    catalogNumber: 19,
     section: '5.3',
-    seenIn: 'CCF 5325',
-    symptom: 'a refusal raises matchIndex',
-    under: [['ConflictHint'], []],
-    shows: async (c) => {
-      await settled(c)
-      const refusal = await refusalOf(c, await tooFarAhead(c))
-      const before = matched(c, 's2', 's3')
-      await deliver(c, refusal)
-      return matched(c, 's2', 's3') > before
+    seenIn: 'microsoft/CCF#5325',
+    symptom: 'a rejection raises matchIndex',
+    optionSets: [['ConflictHint'], []],
+    run: async (c) => {
+      await bootstrap(c)
+      const rejection = await rejectionOf(c, await requestPastLogEnd(c))
+      const before = matchIndexOf(c, 's2', 's3')
+      await deliver(c, rejection)
+      return matchIndexOf(c, 's2', 's3') > before
     },
   },
   {
     name: 'RefusalBelowMatchIndex',
+    catalogNumber: 20,
     section: '5.3',
-    seenIn: 'CCF 5991, etcd-io/raft 149, PySyncObj 167, raft-rs 0.7.0',
-    symptom: 'a late refusal takes nextIndex down to matchIndex, or below',
-    shows: async (c) => {
-      await settled(c)
-      // A leader that sends ahead of the answers is refused where its first request is overtaken.
-      const first = await carrying(c, 's1', 's3', await propose(c, 's1'))
+    seenIn: 'microsoft/CCF#5991, etcd-io/raft#149, bakwc/PySyncObj#167, tikv/raft-rs#555',
+    symptom: 'a delayed rejection lowers nextIndex to matchIndex or below',
+    run: async (c) => {
+      await bootstrap(c)
+      // A leader that pipelines requests gets rejections when its first request is overtaken.
+      const first = await requestWithEntry(c, 's1', 's3', await propose(c, 's1'))
       await propose(c, 's1', 2)
-      for (const request of [...withhold(c, ({ message }) => message.dest === 's3'), first])
+      for (const request of [...intercept(c, ({ message }) => message.dest === 's3'), first])
         await deliver(c, request)
-      for (const answer of withhold(c, ({ message }) => message.source === 's3').toReversed())
-        await deliver(c, answer)
-      if (sendsWhatIsMatched(c, 's1')) return true
-      // Any leader is refused where it is new.
-      const refusal = await refusalOf(c, await tooFarAhead(c))
+      for (const response of intercept(c, ({ message }) => message.source === 's3').toReversed())
+        await deliver(c, response)
+      if (resendsMatchedEntries(c, 's1')) return true
+      // Without pipelining, a new leader still gets a rejection from a lagging follower.
+      const rejection = await rejectionOf(c, await requestPastLogEnd(c))
       await replicate(c, 's2', 's3')
-      await deliver(c, refusal)
-      return sendsWhatIsMatched(c, 's2')
+      await deliver(c, rejection)
+      return resendsMatchedEntries(c, 's2')
     },
   },
   {
     name: 'MatchIndexGoesBack',
+    catalogNumber: 19,
     section: '5.3',
-    seenIn: 'PySyncObj 167, raftos 25',
-    symptom: 'a late acknowledgement lowers matchIndex',
-    shows: async (c) => {
-      await settled(c)
-      const old = await acknowledging(c, 's1', 's2', await propose(c, 's1'))
-      await handle(c, old)
-      await spread(c, 's1', 's2')
-      const before = matched(c, 's1', 's2')
+    seenIn: 'bakwc/PySyncObj#167, zhebrak/raftos#25',
+    symptom: 'a delayed acknowledgment lowers matchIndex',
+    run: async (c) => {
+      await bootstrap(c)
+      const old = await ackOfEntry(c, 's1', 's2', await propose(c, 's1'))
+      await mustDeliver(c, old)
+      await proposeAndReplicate(c, 's1', 's2')
+      const before = matchIndexOf(c, 's1', 's2')
       await deliver(c, old)
-      return matched(c, 's1', 's2') < before
+      return matchIndexOf(c, 's1', 's2') < before
     },
   },
   {
     name: 'MatchIndexOfTheWholeLog',
+    catalogNumber: 19,
     section: '5.3',
-    seenIn: 'the Students’ Guide to Raft',
-    symptom: 'an acknowledgement counts for an entry that was appended after the request',
-    shows: async (c) => {
-      await settled(c)
-      const answer = await acknowledging(c, 's1', 's2', await propose(c, 's1'))
+    seenIn: 'Students’ Guide to Raft',
+    symptom:
+      'an acknowledgment is counted for an entry that was appended after the request was sent',
+    run: async (c) => {
+      await bootstrap(c)
+      const response = await ackOfEntry(c, 's1', 's2', await propose(c, 's1'))
       const index = await propose(c, 's1')
-      await handle(c, answer)
-      return committed(c, 's1') >= index
+      await mustDeliver(c, response)
+      return commitIndexOf(c, 's1') >= index
     },
   },
   {
     name: 'ResponseOfAnEarlierTermCounts',
+    catalogNumber: 21,
     section: '5.3',
     seenIn: 'MicroRaft 0.7, PySyncObj 0.3.17',
-    symptom: 'an acknowledgement of an earlier term raises matchIndex',
-    shows: async (c) => {
-      await settled(c)
-      const old = await acknowledging(c, 's1', 's2', await propose(c, 's1'))
-      await reelected(c)
-      const before = matched(c, 's1', 's2')
+    symptom: 'an acknowledgment from an earlier term raises matchIndex',
+    run: async (c) => {
+      await bootstrap(c)
+      const old = await ackOfEntry(c, 's1', 's2', await propose(c, 's1'))
+      await reelect(c)
+      const before = matchIndexOf(c, 's1', 's2')
       await deliver(c, old)
-      return matched(c, 's1', 's2') > before
+      return matchIndexOf(c, 's1', 's2') > before
     },
   },
   {
     name: 'OldTermCommittedByCounting',
+    catalogNumber: 17,
     section: '5.4.2',
-    seenIn: 'logcabin 44, PySyncObj 169',
-    symptom: 'an entry of an earlier term is committed by counting its replicas (Figure 8)',
-    shows: async (c) => {
-      const index = await inherited(c)
-      await handle(c, shortened(c, await carrying(c, 's1', 's2', index), index))
-      const answer = await acknowledging(c, 's1', 's2', index)
-      sure(last(c, 's2') === index, 's2 gets an entry of the new term too')
-      await handle(c, answer)
-      sure(committed(c, 's1') <= index, 's1 takes the answer for one to a longer request')
-      return committed(c, 's1') === index
+    seenIn: 'logcabin/logcabin#44, bakwc/PySyncObj#169',
+    symptom: 'a leader commits an entry from an earlier term by counting replicas (Figure 8)',
+    run: async (c) => {
+      const index = await reelectWithOldEntry(c)
+      await mustDeliver(c, shortenRequest(c, await requestWithEntry(c, 's1', 's2', index), index))
+      const response = await ackOfEntry(c, 's1', 's2', index)
+      assume(lastIndexOf(c, 's2') === index, 's2 also receives an entry from the new term')
+      await mustDeliver(c, response)
+      assume(
+        commitIndexOf(c, 's1') <= index,
+        's1 treats the response as acknowledging a longer request',
+      )
+      return commitIndexOf(c, 's1') === index
     },
   },
   {
     name: 'SearchStopsAtAnOldTerm',
+    catalogNumber: 18,
     section: '5.4.2',
-    seenIn: 'raftos 30',
-    symptom: 'nothing is committed behind an entry of an earlier term',
-    shows: async (c) => {
-      const index = await inherited(c)
-      await spread(c, 's1', 's2', 's3')
-      return committed(c, 's1') < index
+    seenIn: 'zhebrak/raftos#30',
+    symptom:
+      'an uncommitted entry from an earlier term keeps the leader from committing later entries',
+    run: async (c) => {
+      const index = await reelectWithOldEntry(c)
+      await proposeAndReplicate(c, 's1', 's2', 's3')
+      return commitIndexOf(c, 's1') < index
     },
   },
 ]

@@ -1,310 +1,360 @@
-/** Known bugs of log compaction. */
+/** Gallery runs for bugs in log compaction. */
 import type { Index, ServerId } from '../../raft/Server.ts'
-import type { Envelope } from '../../trace/Adapter.ts'
-import type { Bug } from './Bug.ts'
+import type { AdapterEnvelope } from '../../trace/Adapter.ts'
+import type { GalleryBug } from './Bug.ts'
 import {
-  act,
+  perform,
   type GalleryCluster,
-  committed,
-  configuration,
-  covered,
+  commitIndexOf,
+  configurationOf,
+  snapshotIndexOf,
   deliver,
-  demand,
-  field,
-  giveUp,
-  handle,
-  isOf,
-  last,
-  lastTerm,
-  matched,
-  shown,
-  sure,
-  term,
-  withhold,
+  requireInput,
+  messageField,
+  abortRun,
+  mustDeliver,
+  hasType,
+  lastIndexOf,
+  lastTermOf,
+  matchIndexOf,
+  stateField,
+  assume,
+  termOf,
+  intercept,
 } from './Cluster.ts'
-import { change, isJoint, votes } from './Membership.ts'
+import { startChange, isJoint, hasVoter } from './Membership.ts'
 import {
-  acknowledging,
-  beat,
-  carrying,
-  challenged,
-  diverged,
+  ackOfEntry,
+  sendHeartbeat,
+  requestWithEntry,
+  delayedVoteRequest,
+  divergeLogs,
   elect,
   isGrant,
-  poll,
+  deliverVoteRequest,
   propose,
   replicate,
-  settled,
-  spread,
-  until,
+  bootstrap,
+  proposeAndReplicate,
+  exchangeUntil,
 } from './Moves.ts'
 
-const under = [['Compaction']] as const
+const optionSets = [['Compaction']] as const
 const withChanges = [
   ['Compaction', 'SingleServerChanges'],
   ['Compaction', 'JointConsensus'],
 ] as const
 
-/** The server takes a snapshot of all that it has committed. Gives its last index. */
+/** Has the server take a snapshot of all its committed entries. Returns lastIncludedIndex. */
 const compact = async (c: GalleryCluster, s: ServerId): Promise<Index> => {
-  await act(c, s, 'TakeSnapshot')
-  sure(covered(c, s) === committed(c, s), `the snapshot of ${s} does not end at its commitIndex`)
-  withhold(c)
-  return covered(c, s)
+  await perform(c, s, 'TakeSnapshot')
+  assume(
+    snapshotIndexOf(c, s) === commitIndexOf(c, s),
+    `the snapshot of ${s} does not end at its commitIndex`,
+  )
+  intercept(c)
+  return snapshotIndexOf(c, s)
 }
 
-/** s1 commits and discards an entry that s3 lacks. Gives its index. */
-const outrun = async (c: GalleryCluster): Promise<Index> => {
-  await spread(c, 's1', 's2')
+/** Has s1 commit and compact an entry that s3 is missing. Returns the entry's index. */
+const compactPastFollower = async (c: GalleryCluster): Promise<Index> => {
+  await proposeAndReplicate(c, 's1', 's2')
   return compact(c, 's1')
 }
 
-const isChunk = (one: Envelope): boolean => isOf('InstallSnapshotRequest', one)
+const isChunk = (envelope: AdapterEnvelope): boolean => hasType('InstallSnapshotRequest', envelope)
 
 const firstChunk = (c: GalleryCluster, leader: ServerId, peer: ServerId) =>
-  until(
+  exchangeUntil(
     c,
     [leader, peer],
-    'snapshot in several chunks',
-    (one) => isChunk(one) && one.message.done === false,
+    'multi-chunk snapshot',
+    (envelope) => isChunk(envelope) && envelope.message.done === false,
   )
 
 const lastChunk = (c: GalleryCluster, leader: ServerId, peer: ServerId) =>
-  until(c, [leader, peer], 'snapshot', (one) => isChunk(one) && one.message.done !== false)
+  exchangeUntil(
+    c,
+    [leader, peer],
+    'snapshot',
+    (envelope) => isChunk(envelope) && envelope.message.done !== false,
+  )
 
-/** The peer gets the whole snapshot. Gives its answers to the last chunk. */
+/** Sends the leader's entire snapshot to `peer`. Returns the responses to the last chunk. */
 const install = async (c: GalleryCluster, leader: ServerId, peer: ServerId) =>
-  handle(c, await lastChunk(c, leader, peer))
+  mustDeliver(c, await lastChunk(c, leader, peer))
 
-/** Whether s1 still has entries of its own after a snapshot that ends among them. */
+/** Returns true if s1 keeps its uncommitted entries after receiving a conflicting snapshot. */
 const keepsConflict = async (c: GalleryCluster): Promise<boolean> => {
-  await diverged(c)
+  await divergeLogs(c)
   await compact(c, 's2')
   await install(c, 's2', 's1')
-  return lastTerm(c, 's1') < term(c, 's2')
+  return lastTermOf(c, 's1') < termOf(c, 's2')
 }
 
-/** Late requests bring s3 more than the snapshot that it is being sent. Gives the last chunk of that. */
-const overtaken = async (c: GalleryCluster): Promise<Envelope> => {
-  await settled(c)
-  const answer = await acknowledging(c, 's1', 's2', await propose(c, 's1'))
+/**
+ * Has delayed AppendEntries requests extend s3's log past the snapshot that s1 is sending it.
+ * Returns the snapshot's undelivered last chunk.
+ */
+const overtakeSnapshot = async (c: GalleryCluster): Promise<AdapterEnvelope> => {
+  await bootstrap(c)
+  const response = await ackOfEntry(c, 's1', 's2', await propose(c, 's1'))
   const index = await propose(c, 's1')
-  await beat(c, 's1', 's3')
-  const late = withhold(c, ({ message }) => message.dest === 's3')
-  await handle(c, answer)
+  await sendHeartbeat(c, 's1', 's3')
+  const late = intercept(c, ({ message }) => message.dest === 's3')
+  await mustDeliver(c, response)
   await compact(c, 's1')
   const chunk = await lastChunk(c, 's1', 's3')
   for (const request of late) await deliver(c, request)
-  sure(last(c, 's3') === index, 's3 does not take the late requests')
+  assume(lastIndexOf(c, 's3') === index, 's3 does not accept the delayed requests')
   return chunk
 }
 
-export const snapshotBugs: readonly Bug[] = [
+export const snapshotBugs: readonly GalleryBug[] = [
   {
     name: 'VoteByAnEmptyLog',
+    catalogNumber: 4,
     section: '7',
-    seenIn: 'NuRaft 668',
+    seenIn: 'eBay/NuRaft#668',
     symptom:
-      'a server whose log is all in its snapshot votes for a candidate that lacks some of it',
-    under,
-    hiddenBy: ['VoteWithoutLogCheck'],
-    shows: async (c) => {
-      const request = await challenged(c)
-      await spread(c, 's1', 's2')
+      'a server with a fully compacted log votes for a candidate that is missing committed entries',
+    optionSets,
+    maskedBy: ['VoteWithoutLogCheck'],
+    run: async (c) => {
+      const request = await delayedVoteRequest(c)
+      await proposeAndReplicate(c, 's1', 's2')
       await compact(c, 's2')
-      return (await poll(c, request)).some(isGrant)
+      return (await deliverVoteRequest(c, request)).some(isGrant)
     },
   },
   {
     name: 'NoTermBeforeTheLog',
+    catalogNumber: 29,
     section: '7',
-    seenIn: 'etcd-io/raft 76f1249',
-    symptom: 'prevLogTerm is 0 for the last entry of the snapshot',
-    under,
-    shows: async (c) => {
-      await settled(c)
+    seenIn: 'etcd-io/raft@76f1249',
+    symptom: 'a leader sends prevLogTerm 0 when prevLogIndex is the snapshot’s last index',
+    optionSets,
+    run: async (c) => {
+      await bootstrap(c)
       await compact(c, 's1')
-      return field(await carrying(c, 's1', 's2', await propose(c, 's1')), 'prevLogTerm') === 0
+      return (
+        messageField(
+          await requestWithEntry(c, 's1', 's2', await propose(c, 's1')),
+          'prevLogTerm',
+        ) === 0
+      )
     },
   },
   {
     name: 'AppendsAgainFromTheStart',
+    catalogNumber: 29,
     section: '7',
-    seenIn: 'willemt/raft 118',
-    symptom: 'the first entries are appended again behind a snapshot',
-    under,
-    shows: async (c) => {
+    seenIn: 'willemt/raft#118, RedisLabs/raft#49',
+    symptom: 'a duplicated request appends compacted entries again after the snapshot',
+    optionSets,
+    run: async (c) => {
       await elect(c, 's1', 's2')
       await propose(c, 's1')
-      const first = await carrying(c, 's1', 's2', 1)
-      await handle(c, first)
+      const first = await requestWithEntry(c, 's1', 's2', 1)
+      await mustDeliver(c, first)
       await replicate(c, 's1', 's2')
       const index = await compact(c, 's2')
       await deliver(c, first)
-      return last(c, 's2') > index
+      return lastIndexOf(c, 's2') > index
     },
   },
   {
     name: 'SnapshotLowersTheTerm',
+    catalogNumber: 28,
     section: '7',
-    seenIn: 'willemt/raft 118',
+    seenIn: 'willemt/raft#118',
     symptom: 'installing a snapshot lowers currentTerm',
-    under,
-    shows: async (c) => {
-      await settled(c)
-      await spread(c, 's1', 's2')
+    optionSets,
+    run: async (c) => {
+      await bootstrap(c)
+      await proposeAndReplicate(c, 's1', 's2')
       await compact(c, 's2')
       await elect(c, 's2', 's3')
       await install(c, 's2', 's3')
-      return term(c, 's3') < term(c, 's2')
+      return termOf(c, 's3') < termOf(c, 's2')
     },
   },
   {
     name: 'ConflictingEntryKept',
+    catalogNumber: 26,
     section: '7',
-    seenIn: 'hashicorp/raft 704',
-    symptom: 'an entry that conflicts with the last one of a snapshot stays',
-    under,
-    shows: async (c) => (await keepsConflict(c)) && covered(c, 's1') < covered(c, 's2'),
+    seenIn: 'hashicorp/raft#704',
+    symptom: 'a follower keeps an entry that conflicts with the snapshot’s last entry',
+    optionSets,
+    run: async (c) =>
+      (await keepsConflict(c)) && snapshotIndexOf(c, 's1') < snapshotIndexOf(c, 's2'),
   },
   {
     name: 'ConflictingSuffixKept',
+    catalogNumber: 26,
     section: '7',
-    seenIn: 'hashicorp/raft 697',
-    symptom: 'entries of an old leader stay behind a snapshot that conflicts with them',
-    under,
-    shows: async (c) => (await keepsConflict(c)) && covered(c, 's1') === covered(c, 's2'),
+    seenIn: 'hashicorp/raft#697',
+    symptom: 'a follower installs a conflicting snapshot but keeps the stale entries after it',
+    optionSets,
+    run: async (c) =>
+      (await keepsConflict(c)) && snapshotIndexOf(c, 's1') === snapshotIndexOf(c, 's2'),
   },
   {
     name: 'SuffixDropped',
+    catalogNumber: 27,
     section: '7',
-    seenIn: 'camunda 6092',
-    symptom: 'a snapshot removes the acknowledged entries behind it',
-    under,
-    shows: async (c) => {
-      await deliver(c, await overtaken(c))
-      return last(c, 's3') < last(c, 's1')
+    seenIn: 'camunda/camunda#6092',
+    symptom: 'installing a snapshot deletes later entries that the follower has acknowledged',
+    optionSets,
+    run: async (c) => {
+      await deliver(c, await overtakeSnapshot(c))
+      return lastIndexOf(c, 's3') < lastIndexOf(c, 's1')
     },
   },
   {
     name: 'StaleSnapshotInstalled',
+    catalogNumber: 28,
     section: '7',
-    seenIn: 'the SandTable study of Raft systems, PySyncObj 0.3.17',
-    symptom: 'a late snapshot takes back what is committed',
-    under,
-    shows: async (c) => {
-      await overtaken(c)
+    seenIn: 'SandTable study, PySyncObj 0.3.17',
+    symptom: 'a delayed snapshot rolls back committed entries',
+    optionSets,
+    run: async (c) => {
+      await overtakeSnapshot(c)
       await replicate(c, 's1', 's3')
-      const index = committed(c, 's3')
-      for (const chunk of c.network.everSent().filter(isChunk)) await deliver(c, chunk)
-      return Math.min(committed(c, 's3'), last(c, 's3')) < index
+      const index = commitIndexOf(c, 's3')
+      for (const chunk of c.network.history().filter(isChunk)) await deliver(c, chunk)
+      return Math.min(commitIndexOf(c, 's3'), lastIndexOf(c, 's3')) < index
     },
   },
   {
     name: 'ChunkCommits',
+    catalogNumber: 16,
     section: '7',
     seenIn: 'PySyncObj 0.3.17',
-    symptom: 'the first chunk of a snapshot makes a follower commit entries of its own',
-    under,
-    shows: async (c) => {
-      const shared = await diverged(c)
+    symptom:
+      'the first chunk of a snapshot makes a follower commit entries that the leader does not have',
+    optionSets,
+    run: async (c) => {
+      const shared = await divergeLogs(c)
       await compact(c, 's2')
-      await handle(c, await firstChunk(c, 's2', 's1'))
-      return committed(c, 's1') > shared
+      await mustDeliver(c, await firstChunk(c, 's2', 's1'))
+      return commitIndexOf(c, 's1') > shared
     },
   },
   {
     name: 'ChunksOutOfOrder',
+    catalogNumber: 32,
     section: '7',
     seenIn: 'textbook',
-    symptom: 'a chunk that comes twice is taken twice',
-    under,
-    shows: async (c) => {
-      await settled(c)
-      await outrun(c)
+    symptom: 'a duplicated snapshot chunk is appended twice',
+    optionSets,
+    run: async (c) => {
+      await bootstrap(c)
+      await compactPastFollower(c)
       const chunk = await firstChunk(c, 's1', 's3')
-      const [first = giveUp('s3 does not answer a chunk')] = await handle(c, chunk)
-      return (await deliver(c, chunk)).some((one) => field(one, 'offset') > field(first, 'offset'))
+      const [first = abortRun('s3 does not respond to a snapshot chunk')] = await mustDeliver(
+        c,
+        chunk,
+      )
+      return (await deliver(c, chunk)).some(
+        (envelope) => messageField(envelope, 'offset') > messageField(first, 'offset'),
+      )
     },
   },
   {
     name: 'ChunksOfTwoSnapshots',
+    catalogNumber: 32,
     section: '7',
     seenIn: 'textbook',
-    symptom: 'the last chunk of one snapshot completes the first chunks of another',
-    under,
-    hiddenBy: ['ChunksOutOfOrder'],
-    shows: async (c) => {
-      await settled(c)
-      const index = await outrun(c)
+    symptom: 'a follower combines chunks from two different snapshots',
+    optionSets,
+    maskedBy: ['ChunksOutOfOrder'],
+    run: async (c) => {
+      await bootstrap(c)
+      const index = await compactPastFollower(c)
       const old = await lastChunk(c, 's1', 's3')
-      sure(field(old, 'offset') > 0, 'a snapshot is one chunk')
-      await outrun(c)
+      assume(messageField(old, 'offset') > 0, 'the snapshot fits in one chunk')
+      await compactPastFollower(c)
       await lastChunk(c, 's1', 's3')
       await deliver(c, old)
-      return covered(c, 's3') >= index
+      return snapshotIndexOf(c, 's3') >= index
     },
   },
   {
     name: 'ProgressByEquality',
+    catalogNumber: 57,
     section: '7',
-    seenIn: 'etcd-io/raft 124',
-    symptom: 'an installed snapshot does not count, since the leader has taken another',
-    under,
-    shows: async (c) => {
-      await settled(c)
-      const index = await outrun(c)
-      const [answer = giveUp('s3 does not answer a snapshot')] = await install(c, 's1', 's3')
-      await outrun(c)
-      await handle(c, answer)
-      return matched(c, 's1', 's3') < index && (shown(c, 's1', 'nextIndex')['s3'] ?? 0) <= index
+    seenIn: 'etcd-io/raft#124',
+    symptom:
+      'a leader ignores a follower’s installed snapshot because it has since taken a newer one',
+    optionSets,
+    run: async (c) => {
+      await bootstrap(c)
+      const index = await compactPastFollower(c)
+      const [response = abortRun('s3 does not respond to a snapshot')] = await install(
+        c,
+        's1',
+        's3',
+      )
+      await compactPastFollower(c)
+      await mustDeliver(c, response)
+      return (
+        matchIndexOf(c, 's1', 's3') < index &&
+        (stateField(c, 's1', 'nextIndex')['s3'] ?? 0) <= index
+      )
     },
   },
   {
     name: 'CrashInCompactionLosesTheLog',
+    catalogNumber: 56,
     section: '7',
     seenIn: 'PySyncObj 0.3.17',
-    symptom: 'a crash while the log is compacted loses acknowledged entries',
-    under,
+    symptom: 'a crash during compaction loses acknowledged entries',
+    optionSets,
     needs: 'crash',
-    hiddenBy: ['WipedServerRejoins'],
-    shows: async (c, crash) => {
-      await settled(c)
+    maskedBy: ['WipedServerRejoins'],
+    run: async (c, crash) => {
+      await bootstrap(c)
       const index = await propose(c, 's1')
-      await acknowledging(c, 's1', 's2', index)
-      await demand(c, { server: 's2', action: 'TakeSnapshot', crash })
-      return last(c, 's2') < index
+      await ackOfEntry(c, 's1', 's2', index)
+      await requireInput(c, { server: 's2', action: 'TakeSnapshot', crash })
+      return lastIndexOf(c, 's2') < index
     },
   },
   {
     name: 'LatestConfigurationCovered',
+    catalogNumber: 30,
     section: '7',
     seenIn: 'PySyncObj 0.3.17',
-    symptom: 'a snapshot has a configuration that comes behind its last entry',
-    under: withChanges,
-    shows: async (c) => {
-      await settled(c)
-      await change(c, 'RemoveServer', 's3')
+    symptom: 'a snapshot contains a configuration from after its last included index',
+    optionSets: withChanges,
+    run: async (c) => {
+      await bootstrap(c)
+      await startChange(c, 'RemoveServer', 's3')
       await compact(c, 's1')
-      const { configuration: kept = {} } = shown(c, 's1', 'snapshot')
-      return isJoint(kept) || !votes(kept, 's3')
+      const { configuration: kept = {} } = stateField(c, 's1', 'snapshot')
+      return isJoint(kept) || !hasVoter(kept, 's3')
     },
   },
   {
     name: 'StaleConfigurationKept',
+    catalogNumber: 30,
     section: '7',
-    seenIn: 'openraft 1808',
-    symptom: 'a server goes by its old configuration after it has installed a snapshot',
-    under: withChanges,
+    seenIn: 'databendlabs/openraft#1808',
+    symptom: 'a server keeps using its old configuration after installing a snapshot',
+    optionSets: withChanges,
     servers: 5,
-    shows: async (c) => {
-      await settled(c)
-      await change(c, 'RemoveServer', 's5')
+    run: async (c) => {
+      await bootstrap(c)
+      await startChange(c, 'RemoveServer', 's5')
       await replicate(c, 's1', 's2', 's4')
       await compact(c, 's1')
-      sure(!votes(configuration(c, 's1'), 's5'), 's1 does not complete the change')
+      assume(
+        !hasVoter(configurationOf(c, 's1'), 's5'),
+        's1 does not complete the membership change',
+      )
       await install(c, 's1', 's3')
-      return votes(configuration(c, 's3'), 's5')
+      return hasVoter(configurationOf(c, 's3'), 's5')
     },
   },
 ]

@@ -1,226 +1,255 @@
-/** Known bugs of what is on disk, and when. */
-import type { Envelope } from '../../trace/Adapter.ts'
-import type { Bug } from './Bug.ts'
+/** Gallery runs for bugs in persistence and crash recovery. */
+import type { AdapterEnvelope } from '../../trace/Adapter.ts'
+import type { GalleryBug } from './Bug.ts'
 import {
-  act,
-  arrival,
+  perform,
+  deliveryOf,
   type GalleryCluster,
-  demand,
-  executed,
-  field,
-  handle,
-  last,
-  shown,
-  sure,
-  term,
+  requireInput,
+  lastExecuted,
+  messageField,
+  mustDeliver,
+  lastIndexOf,
+  stateField,
+  assume,
+  termOf,
 } from './Cluster.ts'
-import { rivals } from './Elections.ts'
+import { startRivalElections } from './Elections.ts'
 import {
-  ballot,
-  carrying,
+  voteRequest,
+  requestWithEntry,
   commitsWith,
-  diverged,
+  divergeLogs,
   isGrant,
   isSuccess,
-  poll,
+  deliverVoteRequest,
   propose,
   replicate,
-  settled,
-  stand,
+  bootstrap,
+  campaign,
 } from './Moves.ts'
 
-/** Whether s2, which had voted for s1, has half of a later term and vote. */
+/** Returns true if s2, which had voted for s1, changed only one of currentTerm and votedFor. */
 const isTorn = (c: GalleryCluster): boolean =>
-  (shown(c, 's2', 'votedFor') === 's1') !== (term(c, 's2') === term(c, 's1'))
+  (stateField(c, 's2', 'votedFor') === 's1') !== (termOf(c, 's2') === termOf(c, 's1'))
 
-/** Whether a server whose disk is slow acknowledges the last entry of a request all the same. */
-const acknowledgesUnwritten = async (c: GalleryCluster, request: Envelope): Promise<boolean> => {
+/** Returns true if a follower with a slow disk acknowledges entries that are not yet durable. */
+const acknowledgesUnwritten = async (
+  c: GalleryCluster,
+  request: AdapterEnvelope,
+): Promise<boolean> => {
   const { dest } = request.message
   c.slow.add(dest)
-  const answers = await handle(c, request)
-  const durable = shown(c, dest, 'durableIndex')
-  sure(durable < last(c, dest), `${dest} writes at once`)
-  return answers.some((one) => isSuccess(one) && field(one, 'matchIndex') > durable)
+  const responses = await mustDeliver(c, request)
+  const durable = stateField(c, dest, 'durableIndex')
+  assume(durable < lastIndexOf(c, dest), `${dest} completes its writes immediately`)
+  return responses.some(
+    (envelope) => isSuccess(envelope) && messageField(envelope, 'matchIndex') > durable,
+  )
 }
 
-/** The request that brings a new entry to s2. */
-const news = async (c: GalleryCluster): Promise<Envelope> => {
-  await settled(c)
-  return carrying(c, 's1', 's2', await propose(c, 's1'))
+/** Starts the cluster and returns an undelivered request that carries a new entry to s2. */
+const requestWithNewEntry = async (c: GalleryCluster): Promise<AdapterEnvelope> => {
+  await bootstrap(c)
+  return requestWithEntry(c, 's1', 's2', await propose(c, 's1'))
 }
 
-export const storageBugs: readonly Bug[] = [
+export const storageBugs: readonly GalleryBug[] = [
   {
     name: 'WipedServerRejoins',
+    catalogNumber: 55,
     section: '5.5',
-    seenIn: 'Vanlightly’s Raft specifications',
-    symptom: 'a server comes back without the entries that it has acknowledged',
-    shows: async (c) => {
-      const index = await settled(c)
-      await act(c, 's2', 'Restart')
-      return last(c, 's2') < index
+    seenIn: 'Vanlightly/raft-tlaplus',
+    symptom: 'a server restarts without entries that it has acknowledged',
+    run: async (c) => {
+      const index = await bootstrap(c)
+      await perform(c, 's2', 'Restart')
+      return lastIndexOf(c, 's2') < index
     },
   },
   {
     name: 'TermForgottenAtRestart',
+    catalogNumber: 8,
     section: '5.5',
     seenIn: 'PySyncObj 0.3.12',
-    symptom: 'a server restarts in a term before that of its vote',
-    hiddenBy: ['WipedServerRejoins'],
-    shows: async (c) => {
-      await rivals(c)
-      await act(c, 's2', 'Restart')
-      return term(c, 's2') < term(c, 's1')
+    symptom: 'a server restarts with a lower term than the one in which it voted',
+    maskedBy: ['WipedServerRejoins'],
+    run: async (c) => {
+      await startRivalElections(c)
+      await perform(c, 's2', 'Restart')
+      return termOf(c, 's2') < termOf(c, 's1')
     },
   },
   {
     name: 'VoteForgottenAtRestart',
+    catalogNumber: 8,
     section: '5.5',
     seenIn: 'PySyncObj 0.3.12',
-    symptom: 'a server votes for a second candidate of one term after a restart',
-    hiddenBy: ['TwoVotesInOneTerm', 'TermForgottenAtRestart'],
-    shows: async (c) => {
-      await rivals(c)
-      await act(c, 's2', 'Restart')
-      return (await poll(c, await ballot(c, 's3', 's2'))).some(isGrant)
+    symptom: 'after a restart, a server votes for a second candidate in the same term',
+    maskedBy: ['TwoVotesInOneTerm', 'TermForgottenAtRestart'],
+    run: async (c) => {
+      await startRivalElections(c)
+      await perform(c, 's2', 'Restart')
+      return (await deliverVoteRequest(c, await voteRequest(c, 's3', 's2'))).some(isGrant)
     },
   },
   {
     name: 'CommandNotOnDisk',
+    catalogNumber: 23,
     section: '5.5',
-    seenIn: 'etcd 14370',
-    symptom: 'a leader restarts without an entry that it committed by its own copy',
-    hiddenBy: ['WipedServerRejoins'],
-    shows: async (c) => {
-      await settled(c)
+    seenIn: 'etcd-io/etcd#14370',
+    symptom: 'a leader counts its own copy to commit an entry, then restarts without the entry',
+    maskedBy: ['WipedServerRejoins'],
+    run: async (c) => {
+      await bootstrap(c)
       const index = await propose(c, 's1')
-      sure(await commitsWith(c, 's2'), 's1 does not commit with s2')
-      await act(c, 's1', 'Restart')
-      return last(c, 's1') < index
+      assume(await commitsWith(c, 's2'), 's1 does not commit an entry that s2 acknowledged')
+      await perform(c, 's1', 'Restart')
+      return lastIndexOf(c, 's1') < index
     },
   },
   {
     name: 'AppliedSurvivesTheStateMachine',
+    catalogNumber: 46,
     section: '5.5',
-    seenIn: 'the errata of Ongaro’s dissertation',
-    symptom: 'after a restart the state machine lacks a command that counts as applied',
-    shows: async (c) => {
-      const index = await settled(c)
-      await act(c, 's2', 'Restart')
+    seenIn: 'dissertation errata',
+    symptom: 'after a restart, the state machine is missing a command that lastApplied covers',
+    run: async (c) => {
+      const index = await bootstrap(c)
+      await perform(c, 's2', 'Restart')
       await replicate(c, 's1', 's2')
-      sure(shown(c, 's2', 'lastApplied') >= index, 's2 does not apply its log again')
-      return executed(c, 's2') !== executed(c, 's1')
+      assume(
+        stateField(c, 's2', 'lastApplied') >= index,
+        's2 does not reapply its log after a restart',
+      )
+      return lastExecuted(c, 's2') !== lastExecuted(c, 's1')
     },
   },
   {
     name: 'TermAndVoteApartAtANewTerm',
+    catalogNumber: 8,
     section: '5.5',
-    seenIn: 'hashicorp/raft 661, sofa-jraft 1241',
-    symptom: 'a voter that crashes has the term of one election and the vote of another',
+    seenIn: 'hashicorp/raft#661, sofastack/sofa-jraft#1241',
+    symptom: 'a crash leaves a voter with currentTerm from one election and votedFor from another',
     needs: 'crash',
-    hiddenBy: ['VoteForgottenAtRestart'],
-    shows: async (c, crash) => {
-      await rivals(c)
-      await stand(c, 's3', 's2')
-      await demand(c, { ...arrival(c, await ballot(c, 's3', 's2')), crash })
+    maskedBy: ['VoteForgottenAtRestart'],
+    run: async (c, crash) => {
+      await startRivalElections(c)
+      await campaign(c, 's3', 's2')
+      await requireInput(c, { ...deliveryOf(c, await voteRequest(c, 's3', 's2')), crash })
       return isTorn(c)
     },
   },
   {
     name: 'TermAndVoteApartAtTimeout',
+    catalogNumber: 8,
     section: '5.5',
-    seenIn: 'hashicorp/raft 661, sofa-jraft 1241',
-    symptom: 'a candidate that crashes has the term of one election and the vote of another',
+    seenIn: 'hashicorp/raft#661, sofastack/sofa-jraft#1241',
+    symptom:
+      'a crash leaves a candidate with currentTerm from one election and votedFor from another',
     needs: 'crash',
-    unless: 'PreVote',
-    hiddenBy: ['VoteForgottenAtRestart'],
-    shows: async (c, crash) => {
-      await rivals(c)
-      await demand(c, { server: 's2', action: 'Timeout', crash })
+    excludedOption: 'PreVote',
+    maskedBy: ['VoteForgottenAtRestart'],
+    run: async (c, crash) => {
+      await startRivalElections(c)
+      await requireInput(c, { server: 's2', action: 'Timeout', crash })
       return isTorn(c)
     },
   },
   {
     name: 'VotesRequestedBeforeTheOwnIsOnDisk',
+    catalogNumber: 8,
     section: '5.5',
     seenIn: 'sofa-jraft electSelf',
-    symptom: 'a candidate has asked for votes, and restarts without its own',
+    symptom: 'a candidate that crashes after requesting votes loses its vote for itself',
     needs: 'crash',
-    unless: 'PreVote',
-    hiddenBy: ['VoteForgottenAtRestart'],
-    shows: async (c, crash) => {
-      const sent = await demand(c, { server: 's1', action: 'Timeout', crash })
-      return sent.length > 0 && shown(c, 's1', 'votedFor') !== 's1'
+    excludedOption: 'PreVote',
+    maskedBy: ['VoteForgottenAtRestart'],
+    run: async (c, crash) => {
+      const sent = await requireInput(c, { server: 's1', action: 'Timeout', crash })
+      return sent.length > 0 && stateField(c, 's1', 'votedFor') !== 's1'
     },
   },
   {
     name: 'VoteOnDiskAfterTheAnswer',
+    catalogNumber: 8,
     section: '5.5',
-    seenIn: 'robustmq 2039, camunda 5356',
-    symptom: 'a server that crashes right behind its answer has lost its vote',
+    seenIn: 'robustmq/robustmq#2039, camunda/camunda#5356',
+    symptom: 'a server that crashes right after granting a vote loses the vote',
     needs: 'crash',
-    hiddenBy: ['VoteForgottenAtRestart'],
-    shows: async (c, crash) => {
-      await stand(c, 's1', 's2')
-      const sent = await demand(c, { ...arrival(c, await ballot(c, 's1', 's2')), crash })
-      return sent.some(isGrant) && shown(c, 's2', 'votedFor') !== 's1'
+    maskedBy: ['VoteForgottenAtRestart'],
+    run: async (c, crash) => {
+      await campaign(c, 's1', 's2')
+      const sent = await requireInput(c, {
+        ...deliveryOf(c, await voteRequest(c, 's1', 's2')),
+        crash,
+      })
+      return sent.some(isGrant) && stateField(c, 's2', 'votedFor') !== 's1'
     },
   },
   {
     name: 'AcknowledgedBeforeOnDisk',
+    catalogNumber: 22,
     section: '5.5',
-    seenIn: 'yugabyte 32875',
-    symptom: 'a follower that crashes right behind its answer has lost the entries',
+    seenIn: 'yugabyte/yugabyte-db#32875',
+    symptom: 'a follower that crashes right after acknowledging entries loses them',
     needs: 'crash',
-    hiddenBy: ['WipedServerRejoins'],
-    shows: async (c, crash) => {
-      const sent = await demand(c, { ...arrival(c, await news(c)), crash })
-      return sent.some((one) => isSuccess(one) && field(one, 'matchIndex') > last(c, 's2'))
+    maskedBy: ['WipedServerRejoins'],
+    run: async (c, crash) => {
+      const sent = await requireInput(c, { ...deliveryOf(c, await requestWithNewEntry(c)), crash })
+      return sent.some(
+        (envelope) =>
+          isSuccess(envelope) && messageField(envelope, 'matchIndex') > lastIndexOf(c, 's2'),
+      )
     },
   },
   {
     name: 'AcknowledgedBeforeWritten',
+    catalogNumber: 22,
     section: 'D 10.2',
-    seenIn: 'c5 263',
-    symptom: 'a follower acknowledges an entry whose write is under way',
-    under: [['AsynchronousStorage']],
-    shows: async (c) => acknowledgesUnwritten(c, await news(c)),
+    seenIn: 'cloud-software-foundation/c5#263',
+    symptom: 'a follower acknowledges an entry that is still being written',
+    optionSets: [['AsynchronousStorage']],
+    run: async (c) => acknowledgesUnwritten(c, await requestWithNewEntry(c)),
   },
   {
     name: 'RepetitionAcknowledgedBeforeWritten',
+    catalogNumber: 22,
     section: 'D 10.2',
-    seenIn: 'yugabyte 32875',
-    symptom: 'a request that comes again is acknowledged while its entry is being written',
-    under: [['AsynchronousStorage']],
-    hiddenBy: ['AcknowledgedBeforeWritten'],
-    shows: async (c) => {
-      const request = await news(c)
+    seenIn: 'yugabyte/yugabyte-db#32875',
+    symptom: 'a follower acknowledges a duplicated request whose entry is still being written',
+    optionSets: [['AsynchronousStorage']],
+    maskedBy: ['AcknowledgedBeforeWritten'],
+    run: async (c) => {
+      const request = await requestWithNewEntry(c)
       return (await acknowledgesUnwritten(c, request)) || acknowledgesUnwritten(c, request)
     },
   },
   {
     name: 'EarlierWriteCountedForNewerEntry',
+    catalogNumber: 24,
     section: 'D 10.2',
     seenIn: 'etcd',
-    symptom: 'an entry counts as written because the one that it replaces was',
-    under: [['AsynchronousStorage']],
-    hiddenBy: ['AcknowledgedBeforeWritten'],
-    shows: async (c) => {
-      const shared = await diverged(c)
-      return acknowledgesUnwritten(c, await carrying(c, 's2', 's1', shared + 1))
+    symptom: 'a follower treats an entry as durable because the entry that it replaced was durable',
+    optionSets: [['AsynchronousStorage']],
+    maskedBy: ['AcknowledgedBeforeWritten'],
+    run: async (c) => {
+      const shared = await divergeLogs(c)
+      return acknowledgesUnwritten(c, await requestWithEntry(c, 's2', 's1', shared + 1))
     },
   },
   {
     name: 'OwnCopyCountedBeforeWritten',
+    catalogNumber: 23,
     section: 'D 10.2',
-    seenIn: 'etcd 14370',
-    symptom: 'a leader counts its own copy of an entry while it is being written',
-    under: [['AsynchronousStorage']],
-    shows: async (c) => {
-      await settled(c)
+    seenIn: 'etcd-io/etcd#14370',
+    symptom: 'a leader counts its own copy of an entry that is still being written',
+    optionSets: [['AsynchronousStorage']],
+    run: async (c) => {
+      await bootstrap(c)
       c.slow.add('s1')
       const index = await propose(c, 's1')
-      return (await commitsWith(c, 's2')) && shown(c, 's1', 'durableIndex') < index
+      return (await commitsWith(c, 's2')) && stateField(c, 's1', 'durableIndex') < index
     },
   },
 ]

@@ -1,46 +1,54 @@
 /**
- * Checks a trace to its end, though lines differ from the paper: as long as they keep the promises that
- * every safe Raft owes (`spec/Promises.tla`), the check goes on behind them.
+ * Continues checking a trace after lines that deviate from the specification, as long as they
+ * satisfy the safety rules (`spec/Promises.tla`). Deviations are grouped by name for the report.
  */
-import type { Place, TraceLine } from '../../trace/RaftTrace.ts'
-import { placeOf, type Checker, type Verdict, type WentOn } from '../Checker.ts'
-import { isFree } from '../known/Properties.ts'
+import type { LineLocation, TraceLine } from '../../trace/RaftTrace.ts'
+import type { Checker, DeviationOutcome } from '../Checker.ts'
+import { placeOf, type Verdict } from '../Verdict.ts'
+import { isAuxiliary } from '../known/Properties.ts'
 import type { Divergence } from '../reasons/Divergence.ts'
-import { otherNextIndex } from '../search/Scene.ts'
-import { promiseNames, type PromiseName } from './Promises.ts'
+import { nextIndexDeviation } from '../search/Scene.ts'
+import { safetyRuleNames, type SafetyRuleName } from './Promises.ts'
 
-/** The lines of a trace that differ from the paper in one way. */
-export interface KindOfDifference {
+/** The trace lines that share one deviation: its name, the line count, and the first occurrence. */
+export interface DeviationGroup {
   readonly kind: string
   readonly lines: number
   readonly first: Divergence
   readonly isAccepted: boolean
 }
 
-export interface Differences {
-  readonly kinds: readonly KindOfDifference[]
-  /** Of the promises that no line broke: how often lines that differ kept each. */
-  readonly promises: Readonly<Partial<Record<PromiseName, number>>>
-  /** Where the check ended, though lines follow; what they hold is not known. */
-  readonly ended?: Place
+export interface DeviationSummary {
+  readonly kinds: readonly DeviationGroup[]
+  /** For each safety rule never violated, the number of deviating lines that satisfied it. */
+  readonly promises: Readonly<Partial<Record<SafetyRuleName, number>>>
+  /** The line at which checking stopped, if it stopped early. Later lines were not checked. */
+  readonly ended?: LineLocation
 }
 
-export interface GoingOn extends Checker {
-  /** Goes on behind a line that has this verdict, if it may; else the verdict on the trace. */
-  readonly beyond: (line: TraceLine, number: number, verdict: Verdict) => Verdict | undefined
-  /** Whether a line differs in a way that is accepted. */
+/** A checker that continues after deviations and collects them. */
+export interface TolerantChecker extends Checker {
+  /**
+   * Tries to continue after a line that received `verdict`. Returns undefined if checking can
+   * continue, and otherwise the final verdict for the trace.
+   */
+  readonly continueAfter: (line: TraceLine, number: number, verdict: Verdict) => Verdict | undefined
+  /** Returns true if the line's deviation is in the list of accepted deviations. */
   readonly accepts: (line: TraceLine, divergence: Divergence) => boolean
-  /** The verdict on a trace, by that in which its check ended. */
+  /** Returns the final verdict for the trace, given the verdict that stopped the check, if any. */
   readonly end: (last?: Verdict) => Verdict
-  readonly differences: () => Differences
-  /** Has another checker end where this one has found its verdict: at a broken promise, or at a difference. */
-  readonly again: (checker: Checker) => Checker
+  readonly deviations: () => DeviationSummary
+  /**
+   * Wraps a fresh checker so that it stops for the same cause as this checker: at a safety
+   * violation if there was one, and otherwise at the first unaccepted deviation.
+   */
+  readonly forRecheck: (checker: Checker) => Checker
 }
 
-const notHeld: WentOn = { kind: '', kept: [] }
+const emptyOutcome: DeviationOutcome = { kind: '', satisfied: [] }
 
-/** Where a difference stands that needs no reasons: it was accepted, or has been told before. */
-const toldBefore = (at: Place & { readonly event: number }): Divergence => ({
+/** Builds a location-only divergence, for an accepted deviation that needs no explanation. */
+const bareDivergence = (at: LineLocation & { readonly event: number }): Divergence => ({
   ...at,
   before: [],
   fitting: 1,
@@ -49,89 +57,100 @@ const toldBefore = (at: Place & { readonly event: number }): Divergence => ({
 })
 
 /**
- * @param accepted kinds of difference that count for nothing, and promises that are known to be broken
+ * Wraps a checker so that it continues after deviations. `line` then returns a verdict only if
+ * checking cannot continue, such as at a safety violation. Call `end` for the final verdict.
+ *
+ * @param accepted the names of deviations and violated safety rules that do not fail the trace
  */
-export const goingOn = (checker: Checker, accepted: readonly string[] = []): GoingOn => {
-  let breaks = false
-  let ended: Place | undefined
-  const brokenNames = new Set<string>()
-  const kinds = new Map<string, KindOfDifference>()
-  const promises = new Map<PromiseName, number>()
-  const note = (kind: string, divergence: Divergence): void => {
+export const tolerating = (checker: Checker, accepted: readonly string[] = []): TolerantChecker => {
+  let hasViolation = false
+  let ended: LineLocation | undefined
+  const violatedRules = new Set<string>()
+  const kinds = new Map<string, DeviationGroup>()
+  const promises = new Map<SafetyRuleName, number>()
+  const recordDeviation = (kind: string, divergence: Divergence): void => {
     const { lines, first } = kinds.get(kind) ?? { lines: 0, first: divergence }
     kinds.set(kind, { kind, lines: lines + 1, first, isAccepted: accepted.includes(kind) })
   }
-  /** With the lines that the checker has taken by itself for what they are. */
-  const allKinds = (): readonly KindOfDifference[] => {
+  /** Returns all deviations, including nextIndex deviations that the inner checker tolerated. */
+  const allDeviations = (): readonly DeviationGroup[] => {
     const { movesOfNextIndex: moves } = checker.report()
     if (moves === undefined) return [...kinds.values()]
-    const known = kinds.get(otherNextIndex) ?? {
-      ...{ kind: otherNextIndex, lines: 0, first: toldBefore(moves.first), isAccepted: true },
+    const known = kinds.get(nextIndexDeviation) ?? {
+      ...{
+        kind: nextIndexDeviation,
+        lines: 0,
+        first: bareDivergence(moves.first),
+        isAccepted: true,
+      },
     }
     return [
       ...new Map(kinds)
-        .set(otherNextIndex, { ...known, lines: known.lines + moves.lines })
+        .set(nextIndexDeviation, { ...known, lines: known.lines + moves.lines })
         .values(),
     ]
   }
-  const end: GoingOn['end'] = (last = { verdict: 'conforms' }) => {
+  const end: TolerantChecker['end'] = (last = { verdict: 'conforms' }) => {
     ended = placeOf(last)
     if (last.verdict === 'diverges') return last
-    // What was found before is certain.
+    // An earlier unaccepted deviation fails the trace even if a later line is inconclusive.
     const found = [...kinds.values()].find(({ isAccepted }) => !isAccepted)
     return found === undefined ? last : { verdict: 'diverges', divergence: found.first }
   }
-  const beyond: GoingOn['beyond'] = (line, number, verdict) => {
+  const continueAfter: TolerantChecker['continueAfter'] = (line, number, verdict) => {
     if (verdict.verdict !== 'diverges') return end(verdict)
     const { divergence } = verdict
     if (divergence.event === 0) return end(verdict)
-    // Behind a circle lines would be judged before those that they rest on, and accused for it.
+    // After a cycle of receives, lines would be checked before the lines that they depend on, which
+    // would cause false violations.
     if (divergence.reasons.some(({ _tag }) => _tag === 'Circle')) return end(verdict)
-    // A line that breaks a property without a reason is a step of the paper.
-    const isStep = divergence.reasons.length === 0 && divergence.property !== undefined
-    const { kept, broken, kind } = isStep ? notHeld : checker.goOn(line, number, divergence)
-    for (const promise of kept) promises.set(promise, (promises.get(promise) ?? 0) + 1)
-    const property = broken ?? divergence.property
-    const whole = property === undefined ? divergence : { ...divergence, property }
-    const isBroken = property !== undefined && !isFree(property)
-    if (isBroken) brokenNames.add(property.property)
-    if (isBroken && !accepted.includes(property.property)) {
-      breaks = true
-      return end({ verdict: 'diverges', divergence: whole })
+    // A violation without reasons comes from a line that matched, so there is nothing to resync.
+    const isMatched = divergence.reasons.length === 0 && divergence.property !== undefined
+    const { satisfied, violation, kind } = isMatched
+      ? emptyOutcome
+      : checker.applyDeviation(line, number, divergence)
+    for (const rule of satisfied) promises.set(rule, (promises.get(rule) ?? 0) + 1)
+    const property = violation ?? divergence.property
+    const withProperty = property === undefined ? divergence : { ...divergence, property }
+    const isViolation = property !== undefined && !isAuxiliary(property)
+    if (isViolation) violatedRules.add(property.property)
+    if (isViolation && !accepted.includes(property.property)) {
+      hasViolation = true
+      return end({ verdict: 'diverges', divergence: withProperty })
     }
-    note(property?.property ?? kind, whole)
+    recordDeviation(property?.property ?? kind, withProperty)
     return undefined
   }
   return {
     ...checker,
     line: (line, number) => {
       const verdict = checker.line(line, number)
-      return verdict && beyond(line, number, verdict)
+      return verdict && continueAfter(line, number, verdict)
     },
-    beyond,
+    continueAfter,
     accepts: (line, divergence) => accepted.includes(checker.kindOf(line, divergence)),
     end,
-    again: (other) => (breaks ? goingOn : untilUnaccepted)(other, accepted),
-    differences: () => ({
+    forRecheck: (other) => (hasViolation ? tolerating : toleratingOnlyAccepted)(other, accepted),
+    deviations: () => ({
       ...(ended && { ended: { server: ended.server, line: ended.line } }),
-      kinds: allKinds(),
+      kinds: allDeviations(),
       promises: Object.fromEntries(
-        promiseNames.flatMap((name) => {
+        safetyRuleNames.flatMap((name) => {
           const count = promises.get(name)
-          return count === undefined || brokenNames.has(name) ? [] : [[name, count]]
+          return count === undefined || violatedRules.has(name) ? [] : [[name, count]]
         }),
       ),
     }),
   }
 }
 
-/** Goes on only behind the differences that are accepted. */
-const untilUnaccepted = (checker: Checker, accepted: readonly string[]): Checker => {
-  const going = goingOn(checker, accepted)
+/** Wraps a checker so that it continues after accepted deviations and stops at any other. */
+const toleratingOnlyAccepted = (checker: Checker, accepted: readonly string[]): Checker => {
+  const tolerant = tolerating(checker, accepted)
   return {
-    ...going,
+    ...tolerant,
     line: (line, number) => {
-      const verdict = going.line(line, number) ?? going.end()
+      const verdict = tolerant.line(line, number) ?? tolerant.end()
       return verdict.verdict === 'conforms' ? undefined : verdict
     },
   }

@@ -1,23 +1,30 @@
-/** Names for the ways in which lines differ from the paper, in the specification's words. */
+/** Derives the name of a deviation from the specification's action, variable, and field names. */
 import type { TraceLine } from '../../trace/RaftTrace.ts'
 import { statesOf, type CheckerState } from '../known/Memory.ts'
-import type { Difference } from '../observed/Observation.ts'
+import type { FieldDifference } from '../observed/Observation.ts'
 import { textOf } from '../observed/Records.ts'
 import type { Divergence, Reason } from '../reasons/Divergence.ts'
 
+/** Returns a logged message's type, or "Message" if the type was not logged. */
 export const typeOf = (message: object): string =>
   'type' in message && typeof message.type === 'string' ? message.type : 'Message'
 
-/** The first name in an expression that is a variable's or a definition's. */
+/** Returns the first name in a TLA+ expression, skipping built-ins and one-letter parameters. */
 const subjectOf = (expression = ''): string => {
   const words = expression.replaceAll(/\\\w+/g, ' ').match(/[A-Za-z]\w+/g) ?? []
   return words.find((word) => !['Cardinality', 'Len', 'DOMAIN'].includes(word)) ?? 'guard'
 }
 
+/** Returns the action name of an instance such as `Timeout("s1")`. */
 export const actionOf = (instance: string): string => instance.replace(/\(.*/s, '')
 
-/** Of an answer, whether it grants or succeeds says more than what goes with that. */
-export const telling = (differences: readonly Difference[]): Difference | undefined =>
+/**
+ * Returns the most informative mismatched field. `voteGranted` and `success` take priority because
+ * they determine a response's other fields.
+ */
+export const mainDifference = (
+  differences: readonly FieldDifference[],
+): FieldDifference | undefined =>
   differences.find(({ field }) => field === 'voteGranted' || field === 'success') ?? differences[0]
 
 const kindOfReason = (reason: Reason): string => {
@@ -29,7 +36,7 @@ const kindOfReason = (reason: Reason): string => {
     case 'OtherState':
       return `${reason.actions.at(-1) ?? 'Server'}.${reason.differences[0]?.field ?? 'state'}`
     case 'SendsOther':
-      return `${reason.type}.${telling(reason.differences)?.field ?? 'sent'}`
+      return `${reason.type}.${mainDifference(reason.differences)?.field ?? 'sent'}`
     case 'NeverSent':
       return `${typeOf(reason.message)}.${reason.differences?.[0]?.field ?? 'sent'}`
     case 'SendsMore':
@@ -45,21 +52,31 @@ const kindOfReason = (reason: Reason): string => {
   }
 }
 
-/** Of the reasons why a line differs, the one that says most. */
-export const tellingReason = (reasons: readonly Reason[]): Reason | undefined => {
+/**
+ * Returns the most informative reason why a line deviates, or undefined if there are no reasons.
+ */
+export const mainReason = (reasons: readonly Reason[]): Reason | undefined => {
   const [first] = reasons
-  // What was tried besides, for the sake of a variable, says less than that it has another value.
-  const behind = reasons.find((reason) => reason._tag === 'OtherState')
-  const isBeside =
+  // The search may have tried an extra action only to reach a logged value. The mismatched value is
+  // then more informative than the fact that the extra action was not enabled.
+  const stateMismatch = reasons.find((reason) => reason._tag === 'OtherState')
+  const isIncidental =
     first?._tag === 'NotEnabled' &&
-    behind !== undefined &&
-    !behind.actions.some((name) => name === actionOf(first.action))
-  return isBeside ? behind : first
+    stateMismatch !== undefined &&
+    !stateMismatch.actions.some((name) => name === actionOf(first.action))
+  return isIncidental ? stateMismatch : first
 }
 
-/** Whether a quorum has granted a server pre-votes, if those count that it asked for to begin its term. */
-const hasEarlierPreVotes = (memory: CheckerState, dest: string, currentTerm: number): boolean => {
-  const { sent, vocabulary, configurations, inFlightUnknown } = memory.scene
+/**
+ * Returns true if a quorum may have granted pre-votes to server `dest`, counting grants for its
+ * previous election as well as its next one.
+ */
+const hasEarlierPreVotes = (
+  checkerState: CheckerState,
+  dest: string,
+  currentTerm: number,
+): boolean => {
+  const { sent, vocabulary, configurations, inFlightUnknown } = checkerState.context
   const server = vocabulary.server(dest)
   const hasGranted = (source = ''): boolean =>
     [currentTerm, currentTerm + 1].some((term) =>
@@ -70,51 +87,67 @@ const hasEarlierPreVotes = (memory: CheckerState, dest: string, currentTerm: num
   const granting = vocabulary.servers.filter((j) => j === server || hasGranted(textOf(j)))
   return (
     inFlightUnknown ||
-    statesOf(memory, dest).some((state) => configurations.isQuorum({ server, state }, granting))
+    statesOf(checkerState, dest).some((state) =>
+      configurations.isQuorum({ server, state }, granting),
+    )
   )
 }
 
 /**
- * Some kinds are accepted for most systems, for one cause each. Where a line cannot have that cause its kind
- * has another name, so that it is not accepted with them.
+ * Returns the deviation name for `reason`, refined where necessary. Many libraries accept certain
+ * deviations because of one specific, harmless cause. A line that cannot have that cause gets a
+ * different name, so that accepting the harmless deviation does not hide a bug.
  */
-const narrower = (
-  memory: CheckerState,
+const refinedKind = (
+  checkerState: CheckerState,
   reason: Reason,
   { before }: Divergence,
   { server, message }: TraceLine,
 ): string => {
   const kind = kindOfReason(reason)
-  const was = (variable: string): number => Number(new Map(before).get(variable))
+  const previous = (variable: string): number => Number(new Map(before).get(variable))
   if (kind === 'BecomeCandidate.servers') {
     const mayBeGranted =
       message !== undefined && !('voteGranted' in message && !message.voteGranted)
-    return mayBeGranted && hasEarlierPreVotes(memory, server, was('currentTerm'))
+    return mayBeGranted && hasEarlierPreVotes(checkerState, server, previous('currentTerm'))
       ? kind
       : 'BecomeCandidate.voteGranted'
   }
   if (reason._tag !== 'SendsOther') return kind
-  const { field, expected, observed } = telling(reason.differences) ?? {}
-  // In its own term a server may know that the election is over.
-  if (field === 'voteGranted' && observed === 'false' && (message?.term ?? 0) > was('currentTerm'))
+  const { field, expected, observed } = mainDifference(reason.differences) ?? {}
+  // Denying a vote in the current term is harmless: the server may know that the election is over.
+  // Denying one for a higher term gets its own name.
+  if (
+    field === 'voteGranted' &&
+    observed === 'false' &&
+    (message?.term ?? 0) > previous('currentTerm')
+  )
     return `${reason.type}.Refused`
   if (kind === 'PreVoteResponse.voteGranted') {
-    // Only the branch that got furthest tells: one half of UpToDate is false of any log.
-    const isBehind = reason.because[0]?.text.includes('m.lastLog') === true
-    return isBehind ? 'PreVoteResponse.UpToDate' : kind
+    // Check only the branch that got furthest, because one disjunct of UpToDate is always false.
+    const isOutOfDate = reason.because[0]?.text.includes('m.lastLog') === true
+    return isOutOfDate ? 'PreVoteResponse.UpToDate' : kind
   }
   if (kind !== 'AppendEntriesResponse.matchIndex') return kind
-  const known = Math.max(Number(expected), was('commitIndex'))
+  const known = Math.max(Number(expected), previous('commitIndex'))
   return Number(observed) > known ? 'AppendEntriesResponse.Acknowledged' : kind
 }
 
 /**
- * The way in which a line differs: an action and what does not let it be taken, or the variable that is
- * another behind it; or a message and its field, or `sent` where only one of the two sends one.
+ * Returns the name of a line's deviation, which usually has one of these forms:
+ *
+ * - `Action.name`: the action was disabled by a condition on `name`, or left a different value in
+ *   it.
+ * - `MessageType.field`: a message has an unexpected value in that field.
+ * - `MessageType.sent`: only one of the trace and the specification sends the message.
  */
-export const kindOf = (memory: CheckerState, line: TraceLine, divergence: Divergence): string => {
-  const reason = tellingReason(divergence.reasons)
+export const kindOf = (
+  checkerState: CheckerState,
+  line: TraceLine,
+  divergence: Divergence,
+): string => {
+  const reason = mainReason(divergence.reasons)
   return reason === undefined
     ? (divergence.property?.property ?? 'Server')
-    : narrower(memory, reason, divergence, line)
+    : refinedKind(checkerState, reason, divergence, line)
 }

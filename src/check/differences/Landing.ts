@@ -1,6 +1,7 @@
 /**
- * Where a server is behind a line that is no step of the paper: what the line shows holds, and all else is
- * as behind the step of the paper that comes nearest. So the lines that follow are judged by themselves.
+ * Computes a server's state after a trace line that deviates from the specification. Logged fields
+ * keep their logged values, and all other fields come from the closest valid step. This stops one
+ * deviation from causing errors on later lines.
  */
 import { type FunctionValue, items, prefix, type SequenceValue } from '../../tla/Embedding.ts'
 import type { CompiledSpec, State, Value } from '../../tla/Tla.ts'
@@ -13,74 +14,80 @@ import type {
   ObservedState,
 } from '../../trace/Observed.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
-import { wholeAfter, wholeAt, type CheckerState } from '../known/Memory.ts'
+import { fullLogAfter, fullLogAt, type CheckerState } from '../known/Memory.ts'
 import { matchesState, stateDifferences, type Observable } from '../observed/Observation.ts'
 import { field, fieldOf, termAt, textOf } from '../observed/Records.ts'
 import { lastIncluded, lastIndex, type ServerView } from '../observed/ServerView.ts'
 import { isCompleteEntry } from '../observed/Vocabulary.ts'
 import type { SearchNode } from '../search/Path.ts'
 import { nearestSent, receivedBy } from '../search/Received.ts'
-import { huntFor, pointAt, type CheckContext } from '../search/Scene.ts'
-import { search } from '../search/Search.ts'
+import { createLineSearch, rootNode, type CheckContext } from '../search/Scene.ts'
+import { searchLine } from '../search/Search.ts'
 
 export interface ResyncedState {
-  readonly point: SearchNode
-  /** The state in which nothing has changed but what the line shows. */
-  readonly spare: State
-  /** What the line says that the server sent, as far as it is known whole. */
+  readonly node: SearchNode
+  /** An alternative state in which only the logged fields have changed. */
+  readonly fallbackState: State
+  /** The messages that the line logs as sent, omitting any that could not be reconstructed. */
   readonly sent: readonly FunctionValue[]
-  /** The line shows where the server's log ends. */
-  readonly isLogShown: boolean
+  /** True if the line reveals the index of the server's last entry. */
+  readonly isLogEndKnown: boolean
 }
 
-/** A message as it was observed, and where nothing was, as the one most like it. */
+/**
+ * Builds a complete message from a logged one, taking missing fields from the similar message
+ * `like`. Returns undefined if that is not possible.
+ */
 const messageOf = (
   { vocabulary }: CheckContext,
   observed: ObservedMessage,
   like: FunctionValue | undefined,
 ): FunctionValue | undefined =>
-  vocabulary.whole(observed) ?? (like && vocabulary.messageLike(like, observed))
+  vocabulary.completeMessage(observed) ?? (like && vocabulary.withObservedFields(like, observed))
 
-/** Takes what the line received for sent, if nobody is known to have sent it. */
-const takeForSent = ({ scene, said }: CheckerState, line: TraceLine): void => {
+/** Records the message that a line received as sent, if no server is known to have sent it. */
+const assumeSent = ({ context, history }: CheckerState, line: TraceLine): void => {
   const observed = receivedBy(line)
   if (observed?.dest !== line.server) return
-  // Where the line shows it whole, nothing needs to be looked for.
-  const isWhole = scene.vocabulary.whole(observed) !== undefined
-  const nearest = isWhole ? undefined : nearestSent(scene, observed)
+  // A complete message needs no similar message to supply missing fields.
+  const isComplete = context.vocabulary.completeMessage(observed) !== undefined
+  const nearest = isComplete ? undefined : nearestSent(context, observed)
   if (nearest?.differences.length === 0) return
-  const message = messageOf(scene, observed, nearest?.message)
-  if (message === undefined || scene.sent.has(message)) return
-  scene.sent.addForeign(message)
-  said.note(message, 'possible')
+  const message = messageOf(context, observed, nearest?.message)
+  if (message === undefined || context.sent.has(message)) return
+  context.sent.addDivergent(message)
+  history.record(message, 'possible')
 }
 
-/** The line, and then with ever less of it held against the paper. */
-const relaxed = (line: TraceLine): readonly TraceLine[] => {
-  const { sent: _sent, ...unsent } = line
-  const { state: _state, ...free } = unsent
-  const { action: _action, actions: _actions, args: _args, ...unnamed } = free
-  return [line, unsent, free, ...(line.message === undefined ? [] : [unnamed])]
+/** Returns the line, followed by weaker versions without its sends, its state, and its actions. */
+const relaxedLines = (line: TraceLine): readonly TraceLine[] => {
+  const { sent: _sent, ...withoutSent } = line
+  const { state: _state, ...withoutState } = withoutSent
+  const { action: _action, actions: _actions, args: _args, ...withoutActions } = withoutState
+  return [line, withoutSent, withoutState, ...(line.message === undefined ? [] : [withoutActions])]
 }
 
-/** Where the paper leads with as much of the line as it allows; where the server was, if with none. */
-const nearestPoint = (
-  { scene, limits }: CheckerState,
+/**
+ * Returns the closest valid step. Tries ever weaker versions of the line until one matches, and
+ * picks the result with the fewest mismatched fields. If none matches, returns the unchanged state.
+ */
+const closestStep = (
+  { context, limits }: CheckerState,
   states: readonly State[],
   line: TraceLine,
 ): SearchNode => {
-  const differences = (point: SearchNode): number => {
-    const of: Observable = { view: point.view, configuration: () => scene.configurations.of(point) }
+  const differences = (node: SearchNode): number => {
+    const of: Observable = { view: node.view, configuration: () => context.configurations.of(node) }
     return stateDifferences(of, line.state ?? {}).length
   }
-  for (const tried of relaxed(line)) {
-    const { points } = search(scene, states, tried, limits.perLine)
-    const [nearest] = points
-      .map((point) => ({ point, differences: differences(point) }))
+  for (const tried of relaxedLines(line)) {
+    const { nodes } = searchLine(context, states, tried, limits.perLine)
+    const [nearest] = nodes
+      .map((node) => ({ node, differences: differences(node) }))
       .toSorted((a, b) => a.differences - b.differences)
-    if (nearest !== undefined) return nearest.point
+    if (nearest !== undefined) return nearest.node
   }
-  return pointAt(huntFor(scene, line, 0), states[0] ?? [])
+  return rootNode(createLineSearch(context, line, 0), states[0] ?? [])
 }
 
 const entryOf = (
@@ -100,10 +107,10 @@ const hasTerm = (log: SequenceValue, index: number, term: number | undefined): b
   term === undefined || termAt(log, index) === term
 
 /**
- * The log that is known up to an index, by what is committed or by some server: all that have an entry of
- * this term there have the same (Log Matching).
+ * Returns the first `index` entries of a known log that has `term` at that index, or undefined. By
+ * the Log Matching Property, all such logs have the same prefix (§5.3).
  */
-const knownUpTo = (
+const knownPrefix = (
   { recorded, properties }: CheckerState,
   index: number,
   term?: number,
@@ -113,52 +120,56 @@ const knownUpTo = (
   return found && prefix(found, index)
 }
 
-/** So many entries at most does a leader make in one line that differs, where the line shows none of them. */
-const MOST_MADE = 1_000
+/** The maximum number of placeholder entries that one deviating line can add to a leader's log. */
+const MAX_PLACEHOLDER_ENTRIES = 1_000
 
-/** The log with entries that a leader has made up to an index, whatever is in them. */
+/** Extends a leader's log to `index` with entries from `term` whose commands are unknown. */
 const withOwnEntries = (
-  { machine, scene: { vocabulary }, guessedTerms }: CheckerState,
+  { spec, context: { vocabulary }, guessedTerms }: CheckerState,
   log: SequenceValue,
   index: number,
   term: number,
 ): SequenceValue => {
   guessedTerms.add(term)
   let grown = log
-  while (grown.length < index && grown.length < log.length + MOST_MADE)
-    grown = machine.interner.append(
+  while (grown.length < index && grown.length < log.length + MAX_PLACEHOLDER_ENTRIES)
+    grown = spec.interner.append(
       grown,
       vocabulary.entry(term, vocabulary.unknownCommand(term, grown.length + 1)),
     )
   return grown
 }
 
-/** The whole log with what was shown of it in its place. */
-const wholeLogShown = (
-  memory: CheckerState,
-  whole: SequenceValue,
+/** Returns the server's full log, updated to agree with the line's log fields. */
+const fullLogFromLine = (
+  checkerState: CheckerState,
+  fullLog: SequenceValue,
   covered: number,
-  shown: ObservedState,
-  termLed: number | undefined,
+  logged: ObservedState,
+  leaderTerm: number | undefined,
 ): SequenceValue => {
-  const { interner } = memory.machine
-  const { log, logTail, lastLogIndex, logLength, lastLogTerm } = shown
+  const { interner } = checkerState.spec
+  const { log, logTail, lastLogIndex, logLength, lastLogTerm } = logged
   const from = logTail?.from ?? covered + 1
   const entries = logTail?.entries ?? log
   if (entries !== undefined) {
-    const known = items(whole)
+    const known = items(fullLog)
     return entries.reduce<SequenceValue>(
       (grown, entry, k) =>
-        interner.append(grown, entryOf(memory.scene, entry, from + k, known[from + k - 1])),
-      from <= whole.length + 1 ? prefix(whole, from - 1) : (knownUpTo(memory, from - 1) ?? whole),
+        interner.append(grown, entryOf(checkerState.context, entry, from + k, known[from + k - 1])),
+      from <= fullLog.length + 1
+        ? prefix(fullLog, from - 1)
+        : (knownPrefix(checkerState, from - 1) ?? fullLog),
     )
   }
-  const end = lastLogIndex ?? logLength ?? whole.length
-  const isBeginning = end === 0 || (end <= whole.length && hasTerm(whole, end, lastLogTerm))
-  if (isBeginning) return prefix(whole, end)
-  const known = knownUpTo(memory, end, lastLogTerm)
-  if (known !== undefined || termLed === undefined) return known ?? whole
-  return (lastLogTerm ?? termLed) === termLed ? withOwnEntries(memory, whole, end, termLed) : whole
+  const end = lastLogIndex ?? logLength ?? fullLog.length
+  const isPrefix = end === 0 || (end <= fullLog.length && hasTerm(fullLog, end, lastLogTerm))
+  if (isPrefix) return prefix(fullLog, end)
+  const known = knownPrefix(checkerState, end, lastLogTerm)
+  if (known !== undefined || leaderTerm === undefined) return known ?? fullLog
+  return (lastLogTerm ?? leaderTerm) === leaderTerm
+    ? withOwnEntries(checkerState, fullLog, end, leaderTerm)
+    : fullLog
 }
 
 const withFields = (
@@ -171,162 +182,180 @@ const withFields = (
     record.domain.items.map((key, k) => fields[textOf(key) ?? ''] ?? (record.values[k] as Value)),
   )
 
-/** A record with the field `configuration`, in which the lists that were shown are as they were shown. */
+/** Returns an entry or snapshot with its voter and learner sets replaced by the logged sets. */
 const withConfiguration = (
-  { machine, scene }: CheckerState,
+  { spec, context }: CheckerState,
   record: FunctionValue,
-  shown: ObservedConfiguration = {},
+  logged: ObservedConfiguration = {},
 ): Value => {
   const configuration = fieldOf(record, 'configuration') as FunctionValue
-  const { voters, newVoters, learners } = shown
-  const setOf = (ids: readonly ServerId[] | undefined) => ids && scene.vocabulary.serverSet(ids)
+  const { voters, newVoters, learners } = logged
+  const setOf = (ids: readonly ServerId[] | undefined) => ids && context.vocabulary.serverSet(ids)
   const lists = { voters: setOf(voters), newVoters: setOf(newVoters), learners: setOf(learners) }
-  return withFields(machine, record, { configuration: withFields(machine, configuration, lists) })
+  return withFields(spec, record, { configuration: withFields(spec, configuration, lists) })
 }
 
-/** The log with the configuration that the server goes by, if its last entry has just made one. */
+/**
+ * If the log ends with an uncommitted configuration entry, replaces that entry's configuration with
+ * the logged one. Does nothing with ConfigurationAppliedLate, where the entry is not yet in effect.
+ */
 const withLastConfiguration = (
-  memory: CheckerState,
+  checkerState: CheckerState,
   log: SequenceValue,
   { commitIndex }: ServerView,
   { configuration }: ObservedState,
 ): SequenceValue =>
   configuration !== undefined &&
-  !memory.scene.options.ConfigurationAppliedLate &&
+  !checkerState.context.options.ConfigurationAppliedLate &&
   log.length > commitIndex &&
   field(log.last as FunctionValue, 'configuration') !== undefined
-    ? memory.machine.interner.append(
+    ? checkerState.spec.interner.append(
         log.parent,
-        withConfiguration(memory, log.last as FunctionValue, configuration),
+        withConfiguration(checkerState, log.last as FunctionValue, configuration),
       )
     : log
 
-/** What a snapshot covers, as far as anybody has told. */
-interface Covered {
+/** The index and term of the last entry that a snapshot covers. */
+interface SnapshotEnd {
   readonly index: number
   readonly term: number
 }
 
-/** An index that nobody tells anything of, not even its term, is none that a snapshot can end with. */
-const coveredBy = (
+/**
+ * Returns the last entry that the logged snapshot covers. If the line omits lastIncludedTerm, the
+ * term must come from the known log, so the index is capped at that log's length.
+ */
+const snapshotEndOf = (
   view: ServerView,
   { lastIncludedIndex = lastIncluded(view), lastIncludedTerm }: ObservedSnapshot,
-  whole: SequenceValue,
-): Covered => {
+  fullLog: SequenceValue,
+): SnapshotEnd => {
   if (lastIncludedTerm !== undefined) return { index: lastIncludedIndex, term: lastIncludedTerm }
-  const index = Math.min(lastIncludedIndex, whole.length)
-  return { index, term: index === 0 ? 0 : (termAt(whole, index) as number) }
+  const index = Math.min(lastIncludedIndex, fullLog.length)
+  return { index, term: index === 0 ? 0 : (termAt(fullLog, index) as number) }
 }
 
-const snapshotShown = (
-  memory: CheckerState,
+const snapshotFromLine = (
+  checkerState: CheckerState,
   view: ServerView,
-  { index, term }: Covered,
+  { index, term }: SnapshotEnd,
   { configuration }: ObservedSnapshot,
 ): Value => {
   const fields = { lastIncludedIndex: index, lastIncludedTerm: term }
-  const record = withFields(memory.machine, view.snapshot as FunctionValue, fields)
-  return withConfiguration(memory, record as FunctionValue, configuration)
+  const record = withFields(checkerState.spec, view.snapshot as FunctionValue, fields)
+  return withConfiguration(checkerState, record as FunctionValue, configuration)
 }
 
-/** The server before the line, and behind the nearest step of the paper. */
-interface Nearest {
+/** A server's variables before a deviating line and after the closest valid step. */
+interface ClosestStep {
   readonly before: ServerView
   readonly view: ServerView
-  /** Its log there, with what its snapshot covers: the record is old where several states fitted. */
-  readonly whole?: SequenceValue | undefined
+  /** The full log after that step. The recorded log is stale if several states were possible. */
+  readonly fullLog?: SequenceValue | undefined
 }
 
-/** The role that a line shows; who shows a later term than the paper's step, and no role, only follows in it. */
-const roleShown = (view: ServerView, { role, currentTerm = 0 }: ObservedState) =>
+/**
+ * Returns the logged role. If none is logged, returns Follower when the logged term is higher than
+ * the term after the closest valid step, and otherwise the role after that step.
+ */
+const roleFromLine = (view: ServerView, { role, currentTerm = 0 }: ObservedState) =>
   role ?? (currentTerm > view.currentTerm ? 'Follower' : textOf(view.role))
 
 /**
- * Where the variables come from that belong to a role: as they are when a server takes it; or as they were,
- * if it had the role before.
+ * Returns variables that suit the logged role. They come from the closest valid step or from the
+ * previous state if either has that role. Otherwise, they are the role's initial values.
  */
-const inRole = (
-  { scene, initial }: CheckerState,
+const viewForRole = (
+  { context, initial }: CheckerState,
   i: Value,
-  { view, before }: Nearest,
-  shown: ObservedState,
+  { view, before }: ClosestStep,
+  logged: ObservedState,
   length: number,
 ): ServerView => {
-  const role = roleShown(view, shown)
+  const role = roleFromLine(view, logged)
   if (role === textOf(view.role)) return view
   const { currentTerm } = view
   if (role === textOf(before.role)) return { ...before, currentTerm }
-  const atStart = { ...scene.viewOf(initial[0] ?? [], i), currentTerm }
-  const { interner, peersOf, withShown } = scene.vocabulary
+  const atStart = { ...context.viewOf(initial[0] ?? [], i), currentTerm }
+  const { interner, peersOf, withObserved } = context.vocabulary
   if (role === 'Follower') return atStart
-  // Who asks for votes has its own.
+  // A candidate or pre-candidate starts with its own vote.
   if (role !== 'Leader') return { ...atStart, votesGranted: interner.set([i]) }
-  const goesOn = (peer: Value): readonly [string, number] => [textOf(peer) ?? '', length + 1]
-  const nextIndex = Object.fromEntries(peersOf(i).map(goesOn))
-  return { ...atStart, nextIndex: withShown(atStart, { nextIndex }).nextIndex }
+  const peerNext = (peer: Value): readonly [string, number] => [textOf(peer) ?? '', length + 1]
+  const nextIndex = Object.fromEntries(peersOf(i).map(peerNext))
+  return { ...atStart, nextIndex: withObserved(atStart, { nextIndex }).nextIndex }
 }
 
-/** All that the line shows, and of the rest what can be together with it. */
-const valuesShown = (memory: CheckerState, i: Value, nearest: Nearest, shown: ObservedState) => {
+/** Returns the logged variables, completed with consistent values from the closest valid step. */
+const valuesFromLine = (
+  checkerState: CheckerState,
+  i: Value,
+  nearest: ClosestStep,
+  logged: ObservedState,
+) => {
   const { view } = nearest
-  const { scene, machine } = memory
-  const { interner } = machine
-  const { vocabulary, options } = scene
-  const { snapshot = {} } = shown
-  const known = nearest.whole ?? wholeAfter(memory, i, view) ?? memory.behindForgotten(view)
-  const isLeader = roleShown(view, shown) === 'Leader'
-  const whole = withLastConfiguration(
-    memory,
-    wholeLogShown(
-      memory,
+  const { context, spec } = checkerState
+  const { interner } = spec
+  const { vocabulary, options } = context
+  const { snapshot = {} } = logged
+  const known =
+    nearest.fullLog ??
+    fullLogAfter(checkerState, i, view) ??
+    checkerState.withPlaceholderPrefix(view)
+  const isLeader = roleFromLine(view, logged) === 'Leader'
+  const fullLog = withLastConfiguration(
+    checkerState,
+    fullLogFromLine(
+      checkerState,
       known,
       snapshot.lastIncludedIndex ?? lastIncluded(view),
-      shown,
-      isLeader ? (shown.currentTerm ?? view.currentTerm) : undefined,
+      logged,
+      isLeader ? (logged.currentTerm ?? view.currentTerm) : undefined,
     ),
     view,
-    shown,
+    logged,
   )
-  const covered = coveredBy(view, snapshot, whole)
-  const log = covered.index === 0 ? whole : interner.sequence(items(whole).slice(covered.index))
-  // The specification says nothing of a server that applies or commits what it has not.
-  const within = (least: number, value: number): number =>
+  const covered = snapshotEndOf(view, snapshot, fullLog)
+  const log = covered.index === 0 ? fullLog : interner.sequence(items(fullLog).slice(covered.index))
+  // The specification assumes lastIncludedIndex <= lastApplied <= commitIndex <= last index.
+  const clamp = (least: number, value: number): number =>
     Math.max(least, Math.min(value, covered.index + log.length))
-  const applied = within(covered.index, shown.lastApplied ?? view.lastApplied)
-  const commitIndex = within(applied, shown.commitIndex ?? view.commitIndex)
-  const isNewTerm = (shown.currentTerm ?? view.currentTerm) !== view.currentTerm
+  const applied = clamp(covered.index, logged.lastApplied ?? view.lastApplied)
+  const commitIndex = clamp(applied, logged.commitIndex ?? view.commitIndex)
+  const isNewTerm = (logged.currentTerm ?? view.currentTerm) !== view.currentTerm
   return {
-    ...vocabulary.withShown(
+    ...vocabulary.withObserved(
       {
-        ...inRole(memory, i, nearest, shown, whole.length),
+        ...viewForRole(checkerState, i, nearest, logged, fullLog.length),
         votedFor: isNewTerm ? vocabulary.nil : view.votedFor,
       },
-      shown,
+      logged,
     ),
     commitIndex,
     lastApplied: applied,
     log,
-    snapshot: snapshotShown(memory, view, covered, snapshot),
+    snapshot: snapshotFromLine(checkerState, view, covered, snapshot),
     stored: options.AsynchronousStorage ? interner.sequence([log]) : view.stored,
   }
 }
 
-const withOnlyShown = (
-  memory: CheckerState,
+/** Returns the fallback state: `state` with only the logged fields changed. */
+const withOnlyLoggedChanges = (
+  checkerState: CheckerState,
   i: Value,
   state: State,
-  shown: ObservedState,
+  logged: ObservedState,
 ): State => {
-  const { viewOf, put, vocabulary, options } = memory.scene
+  const { viewOf, put, vocabulary, options } = checkerState.context
   const view = viewOf(state, i)
-  const values = valuesShown(memory, i, { before: view, view }, shown)
+  const values = valuesFromLine(checkerState, i, { before: view, view }, logged)
   const { commitIndex, lastApplied, log, snapshot } = values
-  const goesOnWriting =
-    options.AsynchronousStorage && snapshot === view.snapshot && shown.durableIndex === undefined
+  const hasPendingWrites =
+    options.AsynchronousStorage && snapshot === view.snapshot && logged.durableIndex === undefined
   const writes = log === view.log ? view.stored : vocabulary.interner.append(view.stored, log)
-  const stored = goesOnWriting ? writes : values.stored
+  const stored = hasPendingWrites ? writes : values.stored
   return put(state, i, {
-    ...vocabulary.withShown(view, shown),
+    ...vocabulary.withObserved(view, logged),
     commitIndex,
     lastApplied,
     log,
@@ -335,7 +364,10 @@ const withOnlyShown = (
   })
 }
 
-/** A leader sends of its log: entries that it is not known to have show the end of that. */
+/**
+ * Returns the line's logged state. If the line has no log fields but sends entries past the known
+ * end of the log, adds those entries as `logTail`, because a leader sends only entries that it has.
+ */
 const withSentEntries = (
   { view }: SearchNode,
   { state = {}, sent = [] }: TraceLine,
@@ -358,37 +390,42 @@ const isOfKind = (message: FunctionValue, observed: ObservedMessage): boolean =>
   textOf(field(message, 'dest')) === observed.dest
 
 /**
- * @param states those that the server may have been in before the line
+ * Returns the server's state after a deviating line. As a side effect, records the message that the
+ * line received as sent.
+ *
+ * @param states the server's possible states before the line
  */
 export const resynchronize = (
-  memory: CheckerState,
+  checkerState: CheckerState,
   states: readonly State[],
   line: TraceLine,
 ): ResyncedState => {
-  const { scene } = memory
-  takeForSent(memory, line)
-  const nearest = nearestPoint(memory, states, line)
+  const { context } = checkerState
+  assumeSent(checkerState, line)
+  const nearest = closestStep(checkerState, states, line)
   const { server, view, sent } = nearest
-  const shown = withSentEntries(nearest, line)
-  const of: Observable = { view, configuration: () => scene.configurations.of(nearest) }
-  const before = scene.viewOf(states[0] ?? [], server)
-  const state = matchesState(of, shown)
+  const logged = withSentEntries(nearest, line)
+  const of: Observable = { view, configuration: () => context.configurations.of(nearest) }
+  const before = context.viewOf(states[0] ?? [], server)
+  const closest = () => ({ before, view, fullLog: fullLogAt(checkerState, nearest) })
+  const state = matchesState(of, logged)
     ? nearest.state
-    : scene.put(
-        nearest.state,
-        server,
-        valuesShown(memory, server, { before, view, whole: wholeAt(memory, nearest) }, shown),
-      )
+    : context.put(nearest.state, server, valuesFromLine(checkerState, server, closest(), logged))
   const observed = (line.sent ?? []).flatMap((one) => {
     const given = { source: line.server, ...one }
-    const answer = sent.find((message) => isOfKind(message, one))
-    return messageOf(scene, given, answer ?? nearestSent(scene, given)?.message) ?? []
+    const expected = sent.find((message) => isOfKind(message, one))
+    return messageOf(context, given, expected ?? nearestSent(context, given)?.message) ?? []
   })
-  const { log, logTail, lastLogIndex, logLength } = shown
+  const { log, logTail, lastLogIndex, logLength } = logged
   return {
-    point: { ...nearest, state, view: scene.viewOf(state, server) },
-    spare: withOnlyShown(memory, server, memory.spares.get(line.server) ?? nearest.start, shown),
+    node: { ...nearest, state, view: context.viewOf(state, server) },
+    fallbackState: withOnlyLoggedChanges(
+      checkerState,
+      server,
+      checkerState.fallbackStates.get(line.server) ?? nearest.start,
+      logged,
+    ),
     sent: observed,
-    isLogShown: (log ?? logTail ?? lastLogIndex ?? logLength) !== undefined,
+    isLogEndKnown: (log ?? logTail ?? lastLogIndex ?? logLength) !== undefined,
   }
 }

@@ -1,6 +1,10 @@
 /**
- * What every safe Raft owes, whatever else it does: the promises of `spec/Promises.tla` under their names,
- * held against a step that is none of the paper's. What a line leaves open keeps no promise from holding.
+ * The safety rules of `spec/Promises.tla`, which a Raft implementation must satisfy even if it
+ * deviates from the paper. They are checked on deviating lines and on every later line that leaves
+ * its server in a single possible state.
+ *
+ * Each rule returns `notApplicable`, `holds`, or a violation. A rule that needs information missing
+ * from the trace is meant to return `notApplicable` instead of a violation.
  */
 import {
   commonLength,
@@ -10,24 +14,38 @@ import {
 } from '../../tla/Embedding.ts'
 import type { Value } from '../../tla/Tla.ts'
 import type { CheckerState } from '../known/Memory.ts'
-import type { Violation } from '../known/Properties.ts'
-import { endOf, field, fieldOf, isUpToDate, termAt, textOf, type End } from '../observed/Records.ts'
+import type { PropertyViolation } from '../known/Properties.ts'
+import {
+  logEndOf,
+  field,
+  fieldOf,
+  isUpToDate,
+  termAt,
+  textOf,
+  type LogEnd,
+} from '../observed/Records.ts'
 import { isMembershipFixed } from '../search/Scene.ts'
 import { oneChangeAtATime, ownTermFirst, quorumsMeet } from './PromisesOfChanges.ts'
-import { goesOnLeading, leads, names, type Keeps, type Step } from './Step.ts'
+import { remainsLeader, isLeader, formatServers, type SafetyRule, type ServerStep } from './Step.ts'
 
-const showEnd = ([term, index]: End): string => `entry ${index} of term ${term}`
+const showEnd = ([term, index]: LogEnd): string =>
+  `lastLogIndex = ${index} and lastLogTerm = ${term}`
 
-const messages = ({ sent }: Step, type: string): readonly FunctionValue[] =>
+const messages = ({ sent }: ServerStep, type: string): readonly FunctionValue[] =>
   sent.filter((message) => textOf(field(message, 'type')) === type)
 
-/** A term that no line shows is only where the paper would be, not where another Raft has to be. */
-const termNeverFalls: Keeps = ({ shownTerms }, { at, server, before, after }) => {
-  if (after.currentTerm === before.currentTerm) return 'idle'
-  const shown = shownTerms.get(server) ?? 0
-  return after.currentTerm >= shown
+/**
+ * A server's term never decreases (§5.1). Only logged terms count, because the checker may have
+ * inferred a term that the implementation never adopted.
+ */
+const termNeverFalls: SafetyRule = ({ loggedTerms }, { at, server, before, after }) => {
+  if (after.currentTerm === before.currentTerm) return 'notApplicable'
+  const loggedTerm = loggedTerms.get(server) ?? 0
+  return after.currentTerm >= loggedTerm
     ? 'holds'
-    : { because: `${at.server} goes from term ${shown} back to ${after.currentTerm}` }
+    : {
+        because: `${at.server} went from term ${loggedTerm} back to term ${after.currentTerm}, but currentTerm must never decrease`,
+      }
 }
 
 interface Vote {
@@ -35,10 +53,10 @@ interface Vote {
   readonly term: number
 }
 
-/** The votes that the server gives in the step, or says that it has given. */
-const votesGiven = (memory: CheckerState, step: Step): readonly Vote[] => {
+/** Returns the votes that a step casts, whether through votedFor or in a RequestVote response. */
+const votesCast = (checkerState: CheckerState, step: ServerStep): readonly Vote[] => {
   const { before, after } = step
-  const { nil } = memory.scene.vocabulary
+  const { nil } = checkerState.context.vocabulary
   const isNew = after.votedFor !== before.votedFor || after.currentTerm !== before.currentTerm
   return [
     ...(isNew && after.votedFor !== nil
@@ -53,181 +71,202 @@ const votesGiven = (memory: CheckerState, step: Step): readonly Vote[] => {
   ]
 }
 
-const oneVote: Keeps = (memory, step) => {
+/** A server votes for at most one candidate per term (§5.2). */
+const oneVote: SafetyRule = (checkerState, step) => {
   const { at, server } = step
-  const votes = votesGiven(memory, step)
+  const votes = votesCast(checkerState, step)
   for (const { candidate, term } of votes) {
-    const earlier = memory.said.voteOf(server, term)
+    const earlier = checkerState.history.voteOf(server, term)
     if (earlier !== undefined && earlier !== candidate)
       return {
-        because: `${at.server} has voted for ${textOf(earlier)} in term ${term}, and votes for ${textOf(candidate)}`,
+        because: `${at.server} voted for ${textOf(candidate)} in term ${term}, but it had already voted for ${textOf(earlier)} in that term`,
       }
   }
-  return votes.length === 0 ? 'idle' : 'holds'
+  return votes.length === 0 ? 'notApplicable' : 'holds'
 }
 
-const voteBinds: Keeps = (memory, step) => {
-  const votes = votesGiven(memory, step)
+/** A server that votes in a term must be in that term or a later one. */
+const voteBinds: SafetyRule = (checkerState, step) => {
+  const votes = votesCast(checkerState, step)
   const later = votes.find(({ term }) => term > step.after.currentTerm)
-  if (later === undefined) return votes.length === 0 ? 'idle' : 'holds'
+  if (later === undefined) return votes.length === 0 ? 'notApplicable' : 'holds'
   return {
-    because: `${step.at.server} votes in term ${later.term}, and stays in term ${step.after.currentTerm}`,
+    because: `${step.at.server} voted in term ${later.term} without adopting that term: its currentTerm is still ${step.after.currentTerm}`,
   }
 }
 
-const voteForUpToDate: Keeps = (memory, step) => {
+/** A server votes only for a log that is at least as up-to-date as its own (§5.4.1). */
+const voteForUpToDate: SafetyRule = (checkerState, step) => {
   const { at, line, logs, server } = step
   const m = line.message ?? {}
-  const asked = 'lastLogTerm' in m && 'lastLogIndex' in m ? m : {}
-  const { lastLogTerm, lastLogIndex, source } = asked
-  if (lastLogTerm === undefined || lastLogIndex === undefined) return 'idle'
-  const isGiven = votesGiven(memory, step)
-    .filter(({ candidate, term }) => memory.said.voteOf(server, term) !== candidate)
+  const request = 'lastLogTerm' in m && 'lastLogIndex' in m ? m : {}
+  const { lastLogTerm, lastLogIndex, source } = request
+  if (lastLogTerm === undefined || lastLogIndex === undefined) return 'notApplicable'
+  const isGranted = votesCast(checkerState, step)
+    .filter(({ candidate, term }) => checkerState.history.voteOf(server, term) !== candidate)
     .some(({ candidate }) => candidate !== server && textOf(candidate) === source)
-  if (!isGiven || !memory.showsLog.has(server)) return 'idle'
-  const [theirs, own]: readonly [End, End] = [[lastLogTerm, lastLogIndex], endOf(logs.before)]
-  // Within one line it may drop entries first; whether it may do that, others tell.
-  return isUpToDate(theirs, own) || isUpToDate(theirs, endOf(logs.after))
+  if (!isGranted || !checkerState.logEndKnown.has(server)) return 'notApplicable'
+  const [theirs, own]: readonly [LogEnd, LogEnd] = [
+    [lastLogTerm, lastLogIndex],
+    logEndOf(logs.before),
+  ]
+  // The server may have truncated its log before voting. KeepsAcknowledged checks the truncation.
+  return isUpToDate(theirs, own) || isUpToDate(theirs, logEndOf(logs.after))
     ? 'holds'
     : {
-        because: `${at.server} votes for ${source}, whose log ends with ${showEnd(theirs)}, and its own with ${showEnd(own)}`,
+        because: `${at.server} voted for ${source}, but the log of ${source} (${showEnd(theirs)}) is less up-to-date than the log of ${at.server} (${showEnd(own)})`,
       }
 }
 
-const asksTruly: Keeps = ({ showsLog }, step) => {
+/** A vote request carries the true index and term of the candidate's last entry (§5.4.1). */
+const asksTruly: SafetyRule = ({ logEndKnown }, step) => {
   const requests = messages(step, 'RequestVoteRequest')
-  if (requests.length === 0 || !showsLog.has(step.server)) return 'idle'
-  const own = endOf(step.logs.after)
+  if (requests.length === 0 || !logEndKnown.has(step.server)) return 'notApplicable'
+  const own = logEndOf(step.logs.after)
   for (const request of requests) {
-    const told = [fieldOf(request, 'lastLogTerm'), fieldOf(request, 'lastLogIndex')] as const
-    if (told[0] !== own[0] || told[1] !== own[1])
+    const claimed = [fieldOf(request, 'lastLogTerm'), fieldOf(request, 'lastLogIndex')] as const
+    if (claimed[0] !== own[0] || claimed[1] !== own[1])
       return {
-        because: `${step.at.server} asks for votes with ${showEnd(told as End)}, and its log ends with ${showEnd(own)}`,
+        because: `${step.at.server} requested votes with ${showEnd(claimed as LogEnd)}, but its log has ${showEnd(own)}`,
       }
   }
   return 'holds'
 }
 
-/** The term that the server begins to lead; who sends entries leads, whatever role it shows. */
-const termLed = ({ properties }: CheckerState, step: Step): number | undefined => {
+/**
+ * Returns the term in which the server starts to act as leader in this step, or undefined. Sending
+ * an AppendEntries request counts as acting as leader, regardless of the logged role.
+ */
+const newLeaderTerm = ({ properties }: CheckerState, step: ServerStep): number | undefined => {
   const { at, after } = step
-  if (leads(after)) return goesOnLeading(step) ? undefined : after.currentTerm
+  if (isLeader(after)) return remainsLeader(step) ? undefined : after.currentTerm
   return messages(step, 'AppendEntriesRequest')
     .map((message) => fieldOf(message, 'term') as number)
     .find((term) => properties.leaderOf(term) !== at.server)
 }
 
-const ledByVotes: Keeps = (memory, step) => {
+/** A server acts as leader only with votes from a quorum in that term (§5.2). */
+const ledByVotes: SafetyRule = (checkerState, step) => {
   const { at, server } = step
-  const term = termLed(memory, step)
-  if (term === undefined) return 'idle'
-  // Nobody tells who voted before the trace.
-  const isOlder = memory.started.some(({ start }) => start.currentTerm >= term)
-  if (isOlder && memory.properties.leaderOf(term) === undefined) return 'idle'
-  const voters = memory.said.votersFor(server, term)
-  return memory.scene.configurations.isQuorum(step, [...voters, server])
+  const term = newLeaderTerm(checkerState, step)
+  if (term === undefined) return 'notApplicable'
+  // Votes cast before the trace began are unknown.
+  const isOlder = checkerState.serverStarts.some(({ start }) => start.currentTerm >= term)
+  if (isOlder && checkerState.properties.leaderOf(term) === undefined) return 'notApplicable'
+  const voters = checkerState.history.votersFor(server, term)
+  return checkerState.context.configurations.isQuorum(step, [...voters, server])
     ? 'holds'
-    : { because: `${at.server} leads term ${term} by the votes of ${names(voters)}` }
+    : {
+        because: `${at.server} acted as leader of term ${term} without a quorum: only ${formatServers([...new Set([...voters, server])])} could have voted for it`,
+      }
 }
 
-const madeByLeader: Keeps = (_, step) => {
+/** A leader only appends to its log, and each new entry has its current term (§5.3). */
+const madeByLeader: SafetyRule = (_, step) => {
   const { at, after, logs } = step
-  if (!goesOnLeading(step) || logs.before === logs.after) return 'idle'
+  if (!remainsLeader(step) || logs.before === logs.after) return 'notApplicable'
   const kept = commonLength(logs.before, logs.after)
   if (kept < logs.before.length)
     return {
-      because: `${at.server} changes entry ${kept + 1} of its log in term ${after.currentTerm}, which it leads`,
+      because: `Leader ${at.server} overwrote or deleted its entry at index ${kept + 1} in term ${after.currentTerm}, but a leader may only append to its log`,
     }
   for (let k = kept + 1; k <= logs.after.length; k++)
     if (termAt(logs.after, k) !== after.currentTerm)
       return {
-        because: `${at.server} makes entry ${k} of term ${termAt(logs.after, k) as number} in term ${after.currentTerm}`,
+        because: `Leader ${at.server} appended an entry with term ${termAt(logs.after, k) as number} at index ${k}, but new entries must have its current term, ${after.currentTerm}`,
       }
   return 'holds'
 }
 
-/** The log that the leader of a term had last, as far as that is known. */
+/** Returns the last known log of the leader of `term`, or undefined if no such log is known. */
 const logOfLeader = (
-  { scene, properties, recorded }: CheckerState,
+  { context, properties, recorded }: CheckerState,
   term: number,
 ): SequenceValue | undefined => {
   const id = properties.leaderOf(term)
   if (id === undefined) return undefined
-  const leader = scene.vocabulary.server(id)
+  const leader = context.vocabulary.server(id)
   const now = recorded.get(leader)
-  const isLeading = now !== undefined && leads(now.view) && now.view.currentTerm === term
-  return isLeading ? now.log : scene.sent.leaderLog(leader, term)
+  const isLeading = now !== undefined && isLeader(now.view) && now.view.currentTerm === term
+  return isLeading ? now.log : context.sent.leaderLog(leader, term)
 }
 
-const fromALeader: Keeps = (memory, step) => {
+/** A non-leader's log is a prefix of the log of the leader that created its last entry (§5.3). */
+const fromALeader: SafetyRule = (checkerState, step) => {
   const { at, after, logs } = step
-  if (leads(after) || logs.before === logs.after || logs.after.length === 0) return 'idle'
-  const [term, index] = endOf(logs.after)
-  const log = logOfLeader(memory, term)
-  if (log === undefined || log.length < index) return 'idle'
+  if (isLeader(after) || logs.before === logs.after || logs.after.length === 0)
+    return 'notApplicable'
+  const [term, index] = logEndOf(logs.after)
+  const log = logOfLeader(checkerState, term)
+  if (log === undefined || log.length < index) return 'notApplicable'
   return prefix(log, index) === logs.after
     ? 'holds'
     : {
-        because: `${at.server} has another log up to ${showEnd([term, index])} than its leader made`,
+        because: `${at.server} has an entry with term ${term} at index ${index}, but its log up to that index differs from the log of that term's leader`,
       }
 }
 
-const keepsAcknowledged: Keeps = (memory, step) => {
+/** A server keeps the entries that it acknowledged, unless its current term's leader lacks them. */
+const keepsAcknowledged: SafetyRule = (checkerState, step) => {
   const { at, server, after, logs } = step
   const kept = commonLength(logs.before, logs.after)
-  if (kept === logs.before.length || !memory.showsLog.has(server)) return 'idle'
-  const ofTerm = logOfLeader(memory, after.currentTerm)
+  if (kept === logs.before.length || !checkerState.logEndKnown.has(server)) return 'notApplicable'
+  const ofTerm = logOfLeader(checkerState, after.currentTerm)
   if (ofTerm !== undefined && kept >= commonLength(logs.before, ofTerm)) return 'holds'
   const isRequest = 'prevLogIndex' in (step.line.message ?? {})
-  let judgement: 'holds' | 'idle' = 'holds'
-  for (const [term, { sure, possible }] of memory.said.acknowledgedBy(server)) {
-    const log = logOfLeader(memory, term)
+  let result: 'holds' | 'notApplicable' = 'holds'
+  for (const [term, { certain, possible }] of checkerState.history.acknowledgedBy(server)) {
+    const log = logOfLeader(checkerState, term)
     if (log === undefined || kept >= Math.min(possible, commonLength(logs.before, log))) continue
-    const removes = `${at.server} removes entry ${kept + 1} of its log`
-    if (kept < sure)
-      return { because: `${removes}, and has acknowledged up to ${sure} in term ${term}` }
-    // Where answers are not logged a crash may have come before one; the leader's next request is no such excuse.
+    const removal = `${at.server} removed the entry at index ${kept + 1} from its log`
+    if (kept < certain)
+      return {
+        because: `${removal}, but it had acknowledged entries through index ${certain} in term ${term}`,
+      }
+    // If responses are not logged, a crash may have lost the entries before they were acknowledged.
+    // That cannot explain a truncation caused by a request from the same leader.
     if (isRequest && term === after.currentTerm)
       return {
-        because: `${removes}, and has accepted up to ${possible} from the leader of term ${term}`,
+        because: `${removal}, but it had accepted entries through index ${possible} from the leader of term ${term}`,
       }
-    judgement = 'idle'
+    result = 'notApplicable'
   }
-  return judgement
+  return result
 }
 
-const acknowledgesWhatItHas: Keeps = (memory, step) => {
+/** A server acknowledges only in its current term, and only entries that match the leader's log. */
+const acknowledgesWhatItHas: SafetyRule = (checkerState, step) => {
   const { at, after, logs } = step
-  const answers = messages(step, 'AppendEntriesResponse').filter(
+  const responses = messages(step, 'AppendEntriesResponse').filter(
     (message) => field(message, 'success') === true,
   )
-  if (answers.length === 0 || !memory.showsLog.has(step.server)) return 'idle'
-  for (const answer of answers) {
-    const term = fieldOf(answer, 'term') as number
-    const index = fieldOf(answer, 'matchIndex') as number
+  if (responses.length === 0 || !checkerState.logEndKnown.has(step.server)) return 'notApplicable'
+  for (const response of responses) {
+    const term = fieldOf(response, 'term') as number
+    const index = fieldOf(response, 'matchIndex') as number
     if (term !== after.currentTerm)
       return {
-        because: `${at.server} acknowledges entries in term ${term}, and is in term ${after.currentTerm}`,
+        because: `${at.server} acknowledged entries in term ${term}, but its currentTerm is ${after.currentTerm}`,
       }
-    const log = logOfLeader(memory, term)
-    const has =
+    const log = logOfLeader(checkerState, term)
+    const stored =
       log === undefined || log.length < index ? logs.after.length : commonLength(logs.after, log)
-    if (index > has)
+    if (index > stored)
       return {
-        because: `${at.server} acknowledges ${index} entries in term ${term}, of which it has ${has}`,
+        because: `${at.server} acknowledged entries through index ${index} in term ${term}, but it has ${stored === 0 ? 'none' : `only ${stored}`} of them`,
       }
   }
   return 'holds'
 }
 
-/** The first entry from an index on that is of a term; the last of its log has none behind it. */
+/** Returns the first index at or after `from` whose entry has `term`, or undefined. */
 const firstOfTerm = (log: SequenceValue, from: number, term: number): number | undefined => {
   for (let k = Math.max(1, from); k <= log.length; k++) if (termAt(log, k) === term) return k
   return undefined
 }
 
-/** The last entry that the server takes for committed: by its commitIndex, or since it applies or covers it. */
-const lastCommitted = ({ after, line }: Step): number => {
+/** Returns the highest index that the server treats as committed, applied, or compacted. */
+const lastCommitted = ({ after, line }: ServerStep): number => {
   const { commitIndex, lastApplied, snapshot } = line.state ?? {}
   return Math.max(
     commitIndex ?? after.commitIndex,
@@ -236,12 +275,19 @@ const lastCommitted = ({ after, line }: Step): number => {
   )
 }
 
-const commitsMore = (step: Step): boolean =>
-  goesOnLeading(step) && lastCommitted(step) > step.before.commitIndex
+const advancesCommit = (step: ServerStep): boolean =>
+  remainsLeader(step) && lastCommitted(step) > step.before.commitIndex
 
-/** Whether these servers, with that of the step, are enough to commit: `Commits` of the specification. */
-const commit = ({ scene }: CheckerState, step: Step, peers: readonly Value[]): boolean => {
-  const { configurations, options, vocabulary } = scene
+/**
+ * Returns true if `peers` and the step's server are enough to commit an entry (`Commits` in the
+ * specification). With fixed membership, any set that intersects every quorum is enough.
+ */
+const canCommit = (
+  { context }: CheckerState,
+  step: ServerStep,
+  peers: readonly Value[],
+): boolean => {
+  const { configurations, options, vocabulary } = context
   const servers = [...peers, step.server]
   const others = vocabulary.servers.filter((j) => !servers.includes(j))
   return isMembershipFixed(options)
@@ -249,75 +295,90 @@ const commit = ({ scene }: CheckerState, step: Step, peers: readonly Value[]): b
     : configurations.isQuorum(step, servers)
 }
 
-/** Whether a quorum has acknowledged the log that the server leads its term with. */
-const isAcknowledged = (memory: CheckerState, step: Step, index: number): boolean =>
-  commit(memory, step, memory.said.acknowledging(step.after.currentTerm, index))
+/** Returns true if enough servers may have acknowledged `index` in the server's current term. */
+const isAcknowledged = (checkerState: CheckerState, step: ServerStep, index: number): boolean =>
+  canCommit(checkerState, step, checkerState.history.acknowledging(step.after.currentTerm, index))
 
-/** The same, or by its configuration before the line: within one it may commit, and then change that. */
-const wasAcknowledged = (memory: CheckerState, step: Step, index: number): boolean => {
-  if (isAcknowledged(memory, step, index)) return true
-  const state = memory.scene.put(step.state, step.server, step.before)
-  return index <= step.logs.before.length && isAcknowledged(memory, { ...step, state }, index)
+/**
+ * Returns true if enough servers may have acknowledged `index` under the configuration either
+ * before or after the line. One line can commit an entry and then change the configuration.
+ */
+const wasAcknowledged = (checkerState: CheckerState, step: ServerStep, index: number): boolean => {
+  if (isAcknowledged(checkerState, step, index)) return true
+  const state = checkerState.context.put(step.state, step.server, step.before)
+  return index <= step.logs.before.length && isAcknowledged(checkerState, { ...step, state }, index)
 }
 
-const commitsByQuorum: Keeps = (memory, step) => {
+/** A leader commits only entries that a quorum has acknowledged in its term (§5.3). */
+const commitsByQuorum: SafetyRule = (checkerState, step) => {
   const [term, index] = [step.after.currentTerm, lastCommitted(step)]
-  if (!commitsMore(step)) return 'idle'
-  if (wasAcknowledged(memory, step, index)) return 'holds'
-  const servers = names(memory.said.acknowledging(term, index))
+  if (!advancesCommit(step)) return 'notApplicable'
+  if (wasAcknowledged(checkerState, step, index)) return 'holds'
+  const peers = checkerState.history.acknowledging(term, index)
+  const servers = peers.length === 0 ? 'no follower' : `only ${formatServers(peers)}`
   return {
-    because: `${step.at.server} commits up to entry ${index} in term ${term}, which ${servers} acknowledged`,
+    because: `Leader ${step.at.server} committed index ${index} in term ${term} without a quorum: ${servers} could have acknowledged that entry`,
   }
 }
 
-const commitsOwnTerm: Keeps = (memory, step) => {
+/** A leader commits entries from earlier terms only through one of its own (§5.4.2, Figure 8). */
+const commitsOwnTerm: SafetyRule = (checkerState, step) => {
   const { at, after, logs } = step
   const index = lastCommitted(step)
-  if (!commitsMore(step) || commitsByQuorum(memory, step) !== 'holds') return 'idle'
+  if (!advancesCommit(step) || commitsByQuorum(checkerState, step) !== 'holds')
+    return 'notApplicable'
   const own = firstOfTerm(logs.after, index, after.currentTerm)
-  return own !== undefined && wasAcknowledged(memory, step, own)
+  return own !== undefined && wasAcknowledged(checkerState, step, own)
     ? 'holds'
     : {
-        because: `${at.server} commits up to entry ${index} in term ${after.currentTerm}, and no quorum has an entry of that term from there on`,
+        because: `Leader ${at.server} committed index ${index} in term ${after.currentTerm}, but no quorum has acknowledged an entry from term ${after.currentTerm} at or after that index`,
       }
 }
 
-/** Whether a leader can have committed a log up to an index, though no line says so. */
+/** Returns true if some leader could have committed `log` through `index` without logging it. */
 const mayBeCommitted = (
-  memory: CheckerState,
-  step: Step,
+  checkerState: CheckerState,
+  step: ServerStep,
   log: SequenceValue,
   index: number,
 ): boolean =>
-  memory.properties.terms().some((term) => {
-    const ofLeader = logOfLeader(memory, term)
+  checkerState.properties.terms().some((term) => {
+    const ofLeader = logOfLeader(checkerState, term)
     if (ofLeader === undefined || commonLength(log, ofLeader) < index) return false
     const own = firstOfTerm(ofLeader, index, term)
-    return own !== undefined && commit(memory, step, memory.said.acknowledging(term, own))
+    return (
+      own !== undefined &&
+      canCommit(checkerState, step, checkerState.history.acknowledging(term, own))
+    )
   })
 
-/** Whether each server is known to be in one state. */
-const areAllKnown = ({ states, scene }: CheckerState): boolean =>
-  !scene.inFlightUnknown && [...states.values()].every(({ length }) => length === 1)
+/** Returns true if every server has one possible state and no messages predate the trace. */
+const areAllKnown = ({ states, context }: CheckerState): boolean =>
+  !context.inFlightUnknown && [...states.values()].every(({ length }) => length === 1)
 
-const knowsCommitted: Keeps = (memory, step) => {
+/** A server treats an entry as committed only if some leader has committed that entry. */
+const knowsCommitted: SafetyRule = (checkerState, step) => {
   const { at, before, after, logs } = step
-  // A commitIndex beyond the log says nothing of an entry that the server has.
+  // Ignore any part of commitIndex beyond the end of the log, which refers to no stored entry.
   const upTo = Math.max(logs.after.length, step.line.state?.lastApplied ?? 0)
   const index = Math.min(lastCommitted(step), upTo)
   const isSame = index <= before.commitIndex && logs.before === logs.after
-  const isCertain = memory.showsLog.has(step.server) && areAllKnown(memory)
-  if (isSame || commitsMore(step) || !isCertain) return 'idle'
-  const known = commonLength(logs.after, memory.properties.committed())
-  const byItself = leads(after) && isAcknowledged(memory, step, index)
-  return index <= known || byItself || mayBeCommitted(memory, step, logs.after, index)
-    ? 'holds'
-    : {
-        because: `${at.server} takes ${index} entries for committed; of its log ${known} are`,
-      }
+  const isCertain = checkerState.logEndKnown.has(step.server) && areAllKnown(checkerState)
+  if (isSame || advancesCommit(step) || !isCertain) return 'notApplicable'
+  const known = commonLength(logs.after, checkerState.properties.committed())
+  const committedAsLeader = isLeader(after) && isAcknowledged(checkerState, step, index)
+  if (index <= known || committedAsLeader || mayBeCommitted(checkerState, step, logs.after, index))
+    return 'holds'
+  const isSetHere = index > before.commitIndex && index === step.line.state?.commitIndex
+  const claim = isSetHere ? `set commitIndex to ${index}` : `treats index ${index} as committed`
+  const truth =
+    known === 0
+      ? 'no entry in its log is known to be committed'
+      : `its log is known to be committed only through index ${known}`
+  return { because: `${at.server} ${claim}, but ${truth}` }
 }
 
-const promises = {
+const safetyRules = {
   TermNeverFalls: termNeverFalls,
   OneVote: oneVote,
   VoteBinds: voteBinds,
@@ -334,24 +395,28 @@ const promises = {
   OneChangeAtATime: oneChangeAtATime,
   QuorumsMeet: quorumsMeet,
   OwnTermFirst: ownTermFirst,
-} as const satisfies Readonly<Record<string, Keeps>>
+} as const satisfies Readonly<Record<string, SafetyRule>>
 
-export type PromiseName = keyof typeof promises
-export const promiseNames = Object.keys(promises) as readonly PromiseName[]
+export type SafetyRuleName = keyof typeof safetyRules
+export const safetyRuleNames = Object.keys(safetyRules) as readonly SafetyRuleName[]
 
-/** The promises that a step was held against and keeps, and the first that it breaks. */
-export interface Held {
-  readonly kept: readonly PromiseName[]
-  readonly broken?: Violation
+/** The safety rules that a step satisfied, up to the first violation, and that violation. */
+export interface SafetyRuleResults {
+  readonly satisfied: readonly SafetyRuleName[]
+  readonly violation?: PropertyViolation
 }
 
-export const heldAgainst = (memory: CheckerState, step: Step): Held => {
-  const kept: PromiseName[] = []
-  for (const promise of promiseNames) {
-    const judgement = promises[promise](memory, step)
-    if (judgement === 'idle') continue
-    if (judgement !== 'holds') return { kept, broken: { property: promise, ...judgement } }
-    kept.push(promise)
+/** Checks the safety rules on a step in order, stopping at the first violation. */
+export const checkSafetyRules = (
+  checkerState: CheckerState,
+  step: ServerStep,
+): SafetyRuleResults => {
+  const satisfied: SafetyRuleName[] = []
+  for (const rule of safetyRuleNames) {
+    const result = safetyRules[rule](checkerState, step)
+    if (result === 'notApplicable') continue
+    if (result !== 'holds') return { satisfied, violation: { property: rule, ...result } }
+    satisfied.push(rule)
   }
-  return { kept }
+  return { satisfied }
 }

@@ -1,4 +1,4 @@
-/** The three promises of a leader that changes the membership. */
+/** The three safety rules for membership changes (§6, dissertation §4.1). */
 import {
   at as entryAt,
   commonLength,
@@ -8,53 +8,61 @@ import {
 } from '../../tla/Embedding.ts'
 import type { Value } from '../../tla/Tla.ts'
 import type { CheckerState } from '../known/Memory.ts'
-import { endOf, field } from '../observed/Records.ts'
-import { goesOnLeading, names, type Keeps, type Step } from './Step.ts'
+import { logEndOf, field } from '../observed/Records.ts'
+import { remainsLeader, formatServers, type SafetyRule, type ServerStep } from './Step.ts'
 
-/** A configuration that a leader makes, and the one that it had before. */
-interface ChangeOfMembers {
+/** A configuration that a leader appended at `index`, and the previous one at `oldIndex`. */
+interface MembershipChange {
   readonly index: number
-  readonly oldIndex: number
-  readonly old: Value
-  readonly made: Value
+  readonly previousIndex: number
+  readonly previous: Value
+  readonly next: Value
 }
 
-const changesMade = ({ machine }: CheckerState, step: Step): readonly ChangeOfMembers[] => {
+const appendedChanges = ({ spec }: CheckerState, step: ServerStep): readonly MembershipChange[] => {
   const { server, state, logs } = step
-  if (!goesOnLeading(step) || logs.before === logs.after) return []
-  const changes: ChangeOfMembers[] = []
+  if (!remainsLeader(step) || logs.before === logs.after) return []
+  const changes: MembershipChange[] = []
   for (let k = commonLength(logs.before, logs.after) + 1; k <= logs.after.length; k++) {
-    const made = field(entryAt(logs.after, k) as FunctionValue, 'configuration')
-    if (made === undefined) continue
-    const [old, oldIndex] = ['LatestConfiguration', 'LatestConfigurationIndex'].map((name) =>
-      machine.evaluate(name, [server, k - 1], state),
+    const next = field(entryAt(logs.after, k) as FunctionValue, 'configuration')
+    if (next === undefined) continue
+    const [previous, previousIndex] = ['LatestConfiguration', 'LatestConfigurationIndex'].map(
+      (name) => spec.evaluate(name, [server, k - 1], state),
     ) as [Value, number]
-    changes.push({ index: k, oldIndex, old, made })
+    changes.push({ index: k, previousIndex, previous, next })
   }
   return changes
 }
 
-/** Whether no change that the step makes is wrong. */
-const eachChange =
+/** Builds a safety rule from a function that returns an error message for an unsafe change. */
+const forEachChange =
   (
-    wrong: (memory: CheckerState, step: Step, change: ChangeOfMembers) => string | undefined,
-  ): Keeps =>
-  (memory, step) => {
-    const changes = changesMade(memory, step)
+    errorOf: (
+      checkerState: CheckerState,
+      step: ServerStep,
+      change: MembershipChange,
+    ) => string | undefined,
+  ): SafetyRule =>
+  (checkerState, step) => {
+    const changes = appendedChanges(checkerState, step)
     for (const change of changes) {
-      const because = wrong(memory, step, change)
+      const because = errorOf(checkerState, step, change)
       if (because !== undefined) return { because }
     }
-    return changes.length === 0 ? 'idle' : 'holds'
+    return changes.length === 0 ? 'notApplicable' : 'holds'
   }
 
-export const oneChangeAtATime = eachChange((_, { at: { server }, after }, { index, oldIndex }) =>
-  oldIndex <= after.commitIndex
-    ? undefined
-    : `${server} makes a configuration at index ${index}, and the one at ${oldIndex} is not committed`,
+/**
+ * A leader appends a configuration only after the previous one is committed (dissertation §4.1).
+ */
+export const oneChangeAtATime = forEachChange(
+  (_, { at: { server }, after }, { index, previousIndex }) =>
+    previousIndex <= after.commitIndex
+      ? undefined
+      : `Leader ${server} appended a configuration at index ${index}, but the previous configuration, at index ${previousIndex}, is not committed yet`,
 )
 
-/** Every set of these servers, with the others. */
+/** Yields every subset of `servers` together with its complement. */
 function* splits(servers: readonly Value[]): Iterable<readonly [Value[], Value[]]> {
   for (let chosen = 0; chosen < 1 << servers.length; chosen++) {
     const isChosen = (_: Value, k: number): boolean => ((chosen >> k) & 1) === 1
@@ -62,54 +70,59 @@ function* splits(servers: readonly Value[]): Iterable<readonly [Value[], Value[]
   }
 }
 
-/** The sets of voters are enumerated, of so many at most. */
-const MOST_VOTERS = 12
+/** Quorums are compared by enumerating subsets, so the comparison is skipped above this size. */
+const MAX_VOTERS = 12
 
 const quorums = (
-  { machine, scene }: CheckerState,
-  { state }: Step,
-  { old, made }: ChangeOfMembers,
+  { spec, context }: CheckerState,
+  { state }: ServerStep,
+  { previous, next }: MembershipChange,
 ) => {
-  const { interner } = machine
+  const { interner } = spec
   const isQuorum = (servers: readonly Value[], configuration: Value): boolean =>
-    machine.evaluate('IsQuorum', [interner.set(servers), configuration], state) === true
+    spec.evaluate('IsQuorum', [interner.set(servers), configuration], state) === true
   const votes = new Set(
-    [old, made].flatMap((one) => (machine.evaluate('Voters', [one], state) as SetValue).items),
+    [previous, next].flatMap((one) => (spec.evaluate('Voters', [one], state) as SetValue).items),
   )
-  const voters = scene.vocabulary.servers.filter((server) => votes.has(server))
+  const voters = context.vocabulary.servers.filter((server) => votes.has(server))
   return {
-    all: voters.length > MOST_VOTERS ? [] : [...splits(voters)],
-    isOld: (servers: readonly Value[]) => isQuorum(servers, old),
-    isNew: (servers: readonly Value[]) => isQuorum(servers, made),
+    all: voters.length > MAX_VOTERS ? [] : [...splits(voters)],
+    isOld: (servers: readonly Value[]) => isQuorum(servers, previous),
+    isNew: (servers: readonly Value[]) => isQuorum(servers, next),
   }
 }
 
-export const quorumsMeet = eachChange((memory, step, change) => {
-  const { all, isOld, isNew } = quorums(memory, step, change)
-  const apart = all.find(([some, others]) => isOld(some) && isNew(others))
+/** Every quorum of a new configuration overlaps every quorum of the previous configuration. */
+export const quorumsMeet = forEachChange((checkerState, step, change) => {
+  const { all, isOld, isNew } = quorums(checkerState, step, change)
+  const disjoint = all.find(([some, others]) => isOld(some) && isNew(others))
   return (
-    apart &&
-    `${step.at.server} makes a configuration at index ${change.index} in which ${names(apart[1])} decide, while ${names(apart[0])} can decide in the one before`
+    disjoint &&
+    `Leader ${step.at.server} appended a configuration at index ${change.index} whose quorum {${formatServers(disjoint[1])}} does not overlap the previous configuration's quorum {${formatServers(disjoint[0])}}`
   )
 })
 
-export const ownTermFirst = eachChange((memory, step, change) => {
+/**
+ * A leader commits an entry from its own term before it changes the configuration, unless the
+ * change creates no new quorums. A joint configuration may be followed only by its new voters.
+ */
+export const ownTermFirst = forEachChange((checkerState, step, change) => {
   const { at: place, after, logs, state } = step
-  const { old, made, index } = change
-  const ask = (name: string, configuration: Value): Value =>
-    memory.machine.evaluate(name, [configuration], state)
-  if (ask('IsJoint', old) === true) {
+  const { previous, next, index } = change
+  const evaluate = (name: string, configuration: Value): Value =>
+    checkerState.spec.evaluate(name, [configuration], state)
+  if (evaluate('IsJoint', previous) === true) {
     const isCompleted =
-      field(made as FunctionValue, 'voters') === field(old as FunctionValue, 'newVoters') &&
-      ask('IsJoint', made) === false
+      field(next as FunctionValue, 'voters') === field(previous as FunctionValue, 'newVoters') &&
+      evaluate('IsJoint', next) === false
     return isCompleted
       ? undefined
-      : `${place.server} makes a configuration at index ${index} that does not complete the joint one before`
+      : `Leader ${place.server} appended a configuration at index ${index}, but the previous configuration is joint, so the next one must consist of exactly its new voters`
   }
   const { commitIndex, currentTerm } = after
-  if (endOf(prefix(logs.after, commitIndex))[0] === currentTerm) return undefined
-  const { all, isOld, isNew } = quorums(memory, step, change)
+  if (logEndOf(prefix(logs.after, commitIndex))[0] === currentTerm) return undefined
+  const { all, isOld, isNew } = quorums(checkerState, step, change)
   return all.every(([some]) => !isNew(some) || isOld(some))
     ? undefined
-    : `${place.server} makes a configuration at index ${index}, and no entry of term ${currentTerm} is committed`
+    : `Leader ${place.server} appended a configuration at index ${index} before committing an entry from its current term, ${currentTerm}`
 })

@@ -1,50 +1,68 @@
 /**
- * What a line that differs does not show is taken to be as the paper would have it. It may as well have stayed
- * as it was: a server that refuses a vote has not given it. That state is followed as a spare, and steps in
- * where a later line fits it alone, which so is no second difference. It is not among the states that fit,
- * since properties are evaluated only where one is left.
+ * After a deviating line, the checker assumes that unlogged variables changed as in the closest
+ * valid step. They may instead have stayed the same. For example, a server that denies a vote that
+ * the specification would grant has not set votedFor.
+ *
+ * The checker tracks that alternative as the server's fallback state, and switches to it if a later
+ * line matches only the fallback. This avoids reporting a second deviation. The fallback is kept
+ * out of the set of possible states because properties are checked only when that set has one
+ * element.
  */
 import { sameState } from '../../tla/Embedding.ts'
 import type { State } from '../../tla/Tla.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
-import { wholeAfter, type CheckerState } from '../known/Memory.ts'
+import { fullLogAfter, type CheckerState } from '../known/Memory.ts'
 import type { SearchNode } from '../search/Path.ts'
-import { search, type Found } from '../search/Search.ts'
+import { searchLine, type LineSearchResult } from '../search/Search.ts'
 
-/** The ways to explain a line from the spare of its server, if there are any. */
-export const bySpare = (
-  { scene, spares, limits }: CheckerState,
+/** Searches for a line from its server's fallback state. Returns undefined if nothing matches. */
+export const searchFromFallback = (
+  { context, fallbackStates, limits }: CheckerState,
   line: TraceLine,
-): Found | undefined => {
-  const spare = spares.get(line.server)
-  const found = spare && search(scene, [spare], line, limits.perLine)
-  return found?.points.length === 0 ? undefined : found
+): LineSearchResult | undefined => {
+  const fallbackState = fallbackStates.get(line.server)
+  const found = fallbackState && searchLine(context, [fallbackState], line, limits.perLine)
+  return found?.nodes.length === 0 ? undefined : found
 }
 
-/** Keeps a state as the spare of the line's server, unless the line has led to it anyway. */
-export const keepSpare = (
-  { spares }: CheckerState,
+/**
+ * Sets the fallback state of the line's server, or clears it if it is undefined or in `reached`.
+ */
+export const setFallbackState = (
+  { fallbackStates }: CheckerState,
   { server }: TraceLine,
-  spare: State | undefined,
+  fallbackState: State | undefined,
   reached: readonly SearchNode[],
 ): void => {
-  if (spare === undefined || reached.some(({ state }) => sameState(state, spare)))
-    spares.delete(server)
-  else spares.set(server, spare)
+  if (fallbackState === undefined || reached.some(({ state }) => sameState(state, fallbackState)))
+    fallbackStates.delete(server)
+  else fallbackStates.set(server, fallbackState)
 }
 
-/** Takes the spare through a line that is explained in these ways. */
-export const followSpare = (
-  memory: CheckerState,
+/**
+ * Advances the fallback state past a matched line, or drops it if it does not fit the line.
+ *
+ * @param reached the search results that matched the line
+ */
+export const advanceFallbackState = (
+  checkerState: CheckerState,
   line: TraceLine,
   reached: readonly SearchNode[],
 ): void => {
-  const spare = memory.spares.get(line.server)
+  const fallbackState = checkerState.fallbackStates.get(line.server)
   const [first] = reached
-  if (spare === undefined || first === undefined) return
-  if (first.start === spare) {
-    const view = memory.scene.viewOf(spare, first.server)
-    memory.recorded.set(first.server, { view, log: wholeAfter(memory, first.server, view) })
+  if (fallbackState === undefined || first === undefined) return
+  if (first.start === fallbackState) {
+    const view = checkerState.context.viewOf(fallbackState, first.server)
+    checkerState.recorded.set(first.server, {
+      view,
+      log: fullLogAfter(checkerState, first.server, view),
+    })
   }
-  keepSpare(memory, line, bySpare(memory, line)?.points[0]?.state, reached)
+  setFallbackState(
+    checkerState,
+    line,
+    searchFromFallback(checkerState, line)?.nodes[0]?.state,
+    reached,
+  )
 }

@@ -1,28 +1,28 @@
-/** What a promise is held against. */
+/** Types and helpers shared by the safety rules. */
 import type { FunctionValue } from '../../tla/Embedding.ts'
 import type { State, Value } from '../../tla/Tla.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
 import type { CheckerState } from '../known/Memory.ts'
-import type { Change, Judgement } from '../known/Properties.ts'
+import type { ServerTransition, RuleResult } from '../known/Properties.ts'
 import { textOf } from '../observed/Records.ts'
 
-/** One step of a server. */
-export interface Step extends Change {
+/** One server's step, as passed to a safety rule. */
+export interface ServerStep extends ServerTransition {
   readonly server: Value
   readonly line: TraceLine
-  /** The state behind it. */
+  /** The specification state after the step. */
   readonly state: State
-  /** What the server has sent for certain. */
+  /** The messages that the server sent in the step. */
   readonly sent: readonly FunctionValue[]
 }
 
-export type Keeps = (memory: CheckerState, step: Step) => Judgement
+export type SafetyRule = (checkerState: CheckerState, step: ServerStep) => RuleResult
 
-export const leads = ({ role }: Step['after']): boolean => textOf(role) === 'Leader'
+export const isLeader = ({ role }: ServerStep['after']): boolean => textOf(role) === 'Leader'
 
-/** Leads, and led the same term before. */
-export const goesOnLeading = ({ before, after }: Step): boolean =>
-  leads(before) && leads(after) && before.currentTerm === after.currentTerm
+/** Returns true if the server is leader of the same term before and after the step. */
+export const remainsLeader = ({ before, after }: ServerStep): boolean =>
+  isLeader(before) && isLeader(after) && before.currentTerm === after.currentTerm
 
-export const names = (servers: readonly Value[]): string =>
-  servers.length === 0 ? 'nobody' : servers.map((server) => textOf(server)).join(', ')
+export const formatServers = (servers: readonly Value[]): string =>
+  servers.length === 0 ? 'no server' : servers.map((server) => textOf(server)).join(', ')

@@ -1,135 +1,164 @@
-/** What a check knows more once a line is explained. */
+/** Updates the checker's state after a trace line has been matched. */
 import type { ActionName } from '../../raft/Actions.ts'
 import { type FunctionValue, sameState } from '../../tla/Embedding.ts'
 import type { State, Value } from '../../tla/Tla.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
-import { endOf, field, fieldOf } from '../observed/Records.ts'
+import { logEndOf, field, fieldOf } from '../observed/Records.ts'
 import { durableIndex, lastIncluded, type ServerView } from '../observed/ServerView.ts'
-import { leads } from '../search/Moves.ts'
+import { isLeader } from '../search/Moves.ts'
 import type { SearchNode } from '../search/Path.ts'
-import { huntFor } from '../search/Scene.ts'
-import type { Found } from '../search/Search.ts'
-import { mayHaveSent, withOtherCommit } from '../search/UnloggedSends.ts'
-import { noteUnknown } from './BeforeFirstLine.ts'
-import { isBehindLostLines, statesOf, wholeAt, wholeLogOf, type CheckerState } from './Memory.ts'
-import { noteOpenTerm } from './OpenTerms.ts'
+import { createLineSearch } from '../search/Scene.ts'
+import type { LineSearchResult } from '../search/Search.ts'
+import { recordPossibleSends, sendsWithHigherCommit } from '../search/UnloggedSends.ts'
+import { registerUnknownCommands } from './BeforeFirstLine.ts'
+import {
+  mayFollowLostLines,
+  statesOf,
+  fullLogAt,
+  fullLogOrPlaceholders,
+  type CheckerState,
+} from './Memory.ts'
+import { updateAmbiguousTerms } from './OpenTerms.ts'
 import type { Certainty, VoteAndAckHistory } from './Said.ts'
 
-/** Takes what the line received. What it grants or acknowledges was said, whoever logged that. */
-const takeReceived = (
-  memory: CheckerState,
+/**
+ * Records the message that a line received. A received vote or acknowledgment was certainly sent,
+ * even if the sender did not log it.
+ */
+const recordReceived = (
+  checkerState: CheckerState,
   { message, server }: TraceLine,
   number: number,
-  { received, unchecked }: Found,
+  { received, unchecked }: LineSearchResult,
 ): void => {
-  memory.scene.links?.received(received, number)
-  if (unchecked) memory.unchecked++
-  memory.isAllSaid &&= !unchecked
+  checkerState.context.links?.received(received, number)
+  if (unchecked) checkerState.unchecked++
+  checkerState.allSendsLogged &&= !unchecked
   if (message === undefined) return
-  memory.scene.showMessages.add(server)
-  const [heard, another] = received
-  if (memory.isAllSaid || heard === undefined || another !== undefined) return
-  if ('voteGranted' in message || 'matchIndex' in message) memory.said.note(heard, 'sure')
+  checkerState.context.logsMessages.add(server)
+  const [only, another] = received
+  if (checkerState.allSendsLogged || only === undefined || another !== undefined) return
+  if ('voteGranted' in message || 'matchIndex' in message)
+    checkerState.history.record(only, 'certain')
 }
 
-/** Takes the vote that a line shows, where it is certain in which term. */
-const takeVote = (
-  { said }: CheckerState,
+/** Records a line's logged votedFor as a certain vote, if all possible states agree on the term. */
+const recordLoggedVote = (
+  { history }: CheckerState,
   { state }: TraceLine,
-  points: readonly SearchNode[],
+  nodes: readonly SearchNode[],
 ): void => {
-  const first = points[0]
+  const first = nodes[0]
   if (first === undefined || (state?.votedFor ?? null) === null) return
   const { server, view } = first
-  if (points.every((other) => other.view.currentTerm === view.currentTerm))
-    said.vote({ voter: server, candidate: view.votedFor, certainty: 'sure' }, view.currentTerm)
+  if (nodes.every((other) => other.view.currentTerm === view.currentTerm))
+    history.vote(
+      { voter: server, candidate: view.votedFor, certainty: 'certain' },
+      view.currentTerm,
+    )
 }
 
 /**
- * Takes what a server said. A refusal of entries may tell where its log ends, as RabbitMQ's does: if with an
- * entry of this term, the leader knows that all of it is as its own.
+ * Records the vote or acknowledgment in a sent message.
+ *
+ * A rejection can also act as an acknowledgment. In RabbitMQ, it reports the follower's last entry.
+ * If that entry is from the current term, the leader knows that the follower's entire log matches.
  */
-const takeSaid = (
-  said: VoteAndAckHistory,
+const recordInHistory = (
+  history: VoteAndAckHistory,
   view: ServerView,
   message: FunctionValue,
   certainty: Certainty,
 ): void => {
-  said.note(message, certainty)
-  if (field(message, 'success') === false && endOf(view.log)[0] === view.currentTerm)
-    said.mayAcknowledge(fieldOf(message, 'source'), view.currentTerm, durableIndex(view))
+  history.record(message, certainty)
+  if (field(message, 'success') === false && logEndOf(view.log)[0] === view.currentTerm)
+    history.mayAcknowledge(fieldOf(message, 'source'), view.currentTerm, durableIndex(view))
 }
 
-/** Takes what a line that differs shows that its server has sent. */
-export const takeShown = (
-  { scene, said }: CheckerState,
+/** Records the messages that a deviating line logs as sent. */
+export const recordLoggedSends = (
+  { context, history }: CheckerState,
   number: number,
   view: ServerView,
   sent: readonly FunctionValue[],
 ): void => {
   for (const message of sent) {
-    if (!scene.sent.has(message)) scene.sent.addForeign(message)
-    scene.links?.sent(message, number)
-    takeSaid(said, view, message, 'sure')
+    if (!context.sent.has(message)) context.sent.addDivergent(message)
+    context.links?.sent(message, number)
+    recordInHistory(history, view, message, 'certain')
   }
 }
 
-/** Takes what the server sent, or may have sent; false if not all of that can be told within the limit. */
-const takeSent = (
-  memory: CheckerState,
+/**
+ * Records the messages that a line sent or, if it does not log its sends, could have sent. Returns
+ * false if the search budget ran out before all of them were recorded.
+ */
+const recordSent = (
+  checkerState: CheckerState,
   line: TraceLine,
   number: number,
-  points: readonly SearchNode[],
+  nodes: readonly SearchNode[],
 ): boolean => {
-  const { scene, limits, said } = memory
-  const { links, sent, vocabulary } = scene
+  const { context, limits, history } = checkerState
+  const { links, sent, vocabulary } = context
   const i = vocabulary.server(line.server)
-  const certainty = line.sent === undefined || points.length > 1 ? 'possible' : 'sure'
-  if (certainty === 'possible') memory.isAllSaid = false
-  if (line.sent === undefined) links?.silent(i, number)
-  const limit = limits.perLine * points.length
-  for (const point of points) {
-    const log = wholeLogOf(memory, point)
+  const certainty = line.sent === undefined || nodes.length > 1 ? 'possible' : 'certain'
+  if (certainty === 'possible') checkerState.allSendsLogged = false
+  if (line.sent === undefined) links?.markUnlogged(i, number)
+  const limit = limits.perLine * nodes.length
+  for (const node of nodes) {
+    const log = fullLogOrPlaceholders(checkerState, node)
     const take = (message: FunctionValue): void => {
       sent.add(message, log)
       links?.sent(message, number)
-      takeSaid(said, point.view, message, certainty)
+      recordInHistory(history, node.view, message, certainty)
     }
-    point.sent.forEach(take)
-    withOtherCommit(scene, line, point, limit).forEach(take)
+    node.sent.forEach(take)
+    sendsWithHigherCommit(context, line, node, limit).forEach(take)
   }
-  // From a state in which the server was before it can send nothing else.
-  const before = memory.allSent.has(i) ? statesOf(memory, line.server) : []
-  if (line.sent === undefined && line.state?.commitIndex === undefined) memory.allSent.add(i)
-  else memory.allSent.delete(i)
+  // Skip states whose possible sends were already recorded on the server's previous line.
+  const before = checkerState.unloggedSendsRecorded.has(i)
+    ? statesOf(checkerState, line.server)
+    : []
+  if (line.sent === undefined && line.state?.commitIndex === undefined)
+    checkerState.unloggedSendsRecorded.add(i)
+  else checkerState.unloggedSendsRecorded.delete(i)
   if (line.sent !== undefined) return true
-  const hunt = huntFor(scene, line, limit)
-  const others = points.filter(({ state }) => !before.some((known) => sameState(known, state)))
-  mayHaveSent(hunt, others, (point) => wholeLogOf(memory, point))
-  for (const point of points)
-    if (leads(point)) sent.keepLog(i, point.view.currentTerm, wholeLogOf(memory, point))
-  return hunt.effort.left > 0
+  const search = createLineSearch(context, line, limit)
+  const others = nodes.filter(({ state }) => !before.some((known) => sameState(known, state)))
+  recordPossibleSends(search, others, (node) => fullLogOrPlaceholders(checkerState, node))
+  for (const node of nodes)
+    if (isLeader(node))
+      sent.keepLog(i, node.view.currentTerm, fullLogOrPlaceholders(checkerState, node))
+  return search.budget.left > 0
 }
 
-/** Logs that begin with their first entry are whole as they are. */
-const keepWholeLogs = (memory: CheckerState, i: Value, points: readonly SearchNode[]): void => {
-  const { wholeLogs } = memory
-  const compacted = points.filter(({ view }) => lastIncluded(view) > 0)
-  if (compacted.length === 0 && !wholeLogs.has(i)) return
-  const logs = compacted.flatMap((point) => {
-    const log = wholeAt(memory, point)
-    return log === undefined ? [] : [[point.state, log] as const]
+/** Stores the full log for each possible state in which the server has compacted its log. */
+const storeFullLogs = (
+  checkerState: CheckerState,
+  i: Value,
+  nodes: readonly SearchNode[],
+): void => {
+  const { fullLogs } = checkerState
+  const compacted = nodes.filter(({ view }) => lastIncluded(view) > 0)
+  if (compacted.length === 0 && !fullLogs.has(i)) return
+  const logs = compacted.flatMap((node) => {
+    const log = fullLogAt(checkerState, node)
+    return log === undefined ? [] : [[node.state, log] as const]
   })
-  wholeLogs.set(i, new Map(logs))
+  fullLogs.set(i, new Map(logs))
 }
 
-/** Notes the term that a line shows its server in; what is sent for a pre-vote has the next. */
-const noteShownTerm = (
-  { shownTerms }: CheckerState,
+/**
+ * Records the highest term that a line logs for its server. Pre-vote messages are ignored because
+ * they can carry a term that the server has not adopted.
+ */
+const recordLoggedTerm = (
+  { loggedTerms }: CheckerState,
   i: Value,
   { state, sent = [] }: TraceLine,
 ): void => {
-  const known = shownTerms.get(i) ?? 0
+  const known = loggedTerms.get(i) ?? 0
   const latest = sent.reduce(
     (term, message) =>
       'type' in message && message.type.startsWith('PreVote')
@@ -137,65 +166,69 @@ const noteShownTerm = (
         : Math.max(term, message.term ?? 0),
     Math.max(known, state?.currentTerm ?? 0),
   )
-  if (latest > known) shownTerms.set(i, latest)
+  if (latest > known) loggedTerms.set(i, latest)
 }
 
-/** Not behind a line that shows another entry than the request made. */
-const hasCommandLast = ({ log }: ServerView): boolean =>
+/** Returns true if the last entry is a command. A deviating line may have replaced that entry. */
+const endsWithCommand = ({ log }: ServerView): boolean =>
   log.length > 0 && field(log.last as FunctionValue, 'value') !== undefined
 
 /**
- * The actions of the first way to explain a line. Those of the others count once a later line shows that
- * they were the ones.
+ * Returns the actions to count in the coverage report: those of the first matching sequence.
+ * Actions that occur only in other sequences are deferred until a later line selects their end
+ * state.
  */
-const taken = (
-  { alsoTaken }: CheckerState,
+const actionsToCount = (
+  { uncountedActions }: CheckerState,
   i: Value,
-  points: readonly SearchNode[],
+  nodes: readonly SearchNode[],
 ): readonly ActionName[] => {
-  const before = alsoTaken.get(i)
-  if (before === undefined && points.length === 1) return points[0]?.actions ?? []
-  const open = new Map<State, readonly ActionName[]>()
+  const before = uncountedActions.get(i)
+  if (before === undefined && nodes.length === 1) return nodes[0]?.actions ?? []
+  const deferred = new Map<State, readonly ActionName[]>()
   let counted: readonly ActionName[] | undefined
-  for (const { start, state, actions } of points) {
+  for (const { start, state, actions } of nodes) {
     const leading = before?.get(start)?.concat(actions) ?? actions
     const first = (counted ??= leading)
     const more = leading.filter((name, k) => !first.includes(name) && leading.indexOf(name) === k)
-    if (more.length > 0) open.set(state, more)
+    if (more.length > 0) deferred.set(state, more)
   }
-  if (open.size > 0) alsoTaken.set(i, open)
-  else alsoTaken.delete(i)
+  if (deferred.size > 0) uncountedActions.set(i, deferred)
+  else uncountedActions.delete(i)
   return counted ?? []
 }
 
-/** Takes a line for explained; false if not all that it may have sent can be told within the limit. */
-export const accept = (
-  memory: CheckerState,
+/**
+ * Advances the checker past a line: the states in `found` become the server's possible states.
+ * Returns false if the search budget ran out while recording the messages that it may have sent.
+ */
+export const acceptLine = (
+  checkerState: CheckerState,
   line: TraceLine,
   number: number,
-  found: Found,
+  found: LineSearchResult,
 ): boolean => {
-  const { points } = found
-  const i = memory.scene.vocabulary.server(line.server)
-  if (memory.foundAhead.size > 0) memory.foundAhead.clear()
-  takeReceived(memory, line, number, found)
-  noteShownTerm(memory, i, line)
-  takeVote(memory, line, points)
-  const isAllTold = takeSent(memory, line, number, points)
-  for (const { view, actions } of points) {
-    if (actions.includes('ClientRequest') && hasCommandLast(view))
-      memory.unknownCommands.note(view.log, lastIncluded(view))
-    if (isBehindLostLines(memory, line)) noteUnknown(memory, view)
-    if (actions.includes('Restart')) memory.mayHaveRestarted.add(i)
+  const { nodes } = found
+  const i = checkerState.context.vocabulary.server(line.server)
+  if (checkerState.lookaheadCache.size > 0) checkerState.lookaheadCache.clear()
+  recordReceived(checkerState, line, number, found)
+  recordLoggedTerm(checkerState, i, line)
+  recordLoggedVote(checkerState, line, nodes)
+  const isComplete = recordSent(checkerState, line, number, nodes)
+  for (const { view, actions } of nodes) {
+    if (actions.includes('ClientRequest') && endsWithCommand(view))
+      checkerState.unknownCommands.record(view.log, lastIncluded(view))
+    if (mayFollowLostLines(checkerState, line)) registerUnknownCommands(checkerState, view)
+    if (actions.includes('Restart')) checkerState.mayHaveRestarted.add(i)
   }
-  noteOpenTerm(memory, points)
-  keepWholeLogs(memory, i, points)
-  memory.states.set(
+  updateAmbiguousTerms(checkerState, nodes)
+  storeFullLogs(checkerState, i, nodes)
+  checkerState.states.set(
     i,
-    points.map(({ state }) => state),
+    nodes.map(({ state }) => state),
   )
-  memory.mostStates = Math.max(memory.mostStates, points.length)
-  memory.coverage.line(line, taken(memory, i, points))
-  memory.explained = points
-  return isAllTold
+  checkerState.mostStates = Math.max(checkerState.mostStates, nodes.length)
+  checkerState.coverage.line(line, actionsToCount(checkerState, i, nodes))
+  checkerState.lastMatches = nodes
+  return isComplete
 }

@@ -1,24 +1,24 @@
 /**
- * What state machines hold, as far as a digest tells: after the same entries it is the same on all servers
- * (State Machine Safety). The specification need not know how the digest is made.
+ * Checks State Machine Safety (Figure 3) by comparing logged state machine digests. All servers
+ * must report the same digest at the same lastApplied. Digests are opaque strings.
  */
-import type { Place, TraceLine } from '../../trace/RaftTrace.ts'
-import { inTurn, savedMaps, type Restore } from '../Restore.ts'
-import type { Violation } from './Properties.ts'
+import type { LineLocation, TraceLine } from '../../trace/RaftTrace.ts'
+import { restoreAll, saveMaps, type Restore } from '../Restore.ts'
+import type { PropertyViolation } from './Properties.ts'
 
-/** How many indexes are remembered: the oldest are let go. */
-const MOST = 100_000
+/** The maximum number of stored digests. The oldest digest is evicted first. */
+const MAX_DIGESTS = 100_000
 
 export interface Digests {
-  /** Remembers the digest of a line, or says which earlier one it contradicts. */
-  readonly violated: (at: Place, line: TraceLine) => Violation | undefined
-  /** How many digests were held against an earlier one. */
+  /** Records a line's digest. Returns a violation if an earlier digest at that index differs. */
+  readonly violated: (at: LineLocation, line: TraceLine) => PropertyViolation | undefined
+  /** Returns the number of digests that were compared with an earlier digest. */
   readonly compared: () => number
   readonly save: () => Restore
 }
 
 export const createDigests = (): Digests => {
-  const known = new Map<number, { readonly digest: string; readonly at: Place }>()
+  const known = new Map<number, { readonly digest: string; readonly at: LineLocation }>()
   let compared = 0
   return {
     compared: () => compared,
@@ -29,7 +29,7 @@ export const createDigests = (): Digests => {
       if (earlier === undefined) {
         known.set(index, { digest, at })
         const [oldest] = known.keys()
-        if (known.size > MOST && oldest !== undefined) known.delete(oldest)
+        if (known.size > MAX_DIGESTS && oldest !== undefined) known.delete(oldest)
         return undefined
       }
       compared++
@@ -37,12 +37,12 @@ export const createDigests = (): Digests => {
       return {
         property: 'StateMachineSafety',
         earlier: earlier.at,
-        because: `with ${index} entries applied the state machine of ${at.server} has the digest ${JSON.stringify(digest)}, and that of ${earlier.at.server} had ${JSON.stringify(earlier.digest)}`,
+        because: `${at.server} has state machine digest ${JSON.stringify(digest)} at lastApplied = ${index}, but ${earlier.at.server} had digest ${JSON.stringify(earlier.digest)} at the same index`,
       }
     },
     save: () => {
       const before = compared
-      return inTurn(savedMaps(known), () => void (compared = before))
+      return restoreAll(saveMaps(known), () => void (compared = before))
     },
   }
 }

@@ -1,6 +1,6 @@
 /**
- * The states that a trace may start in: the initial state, or what its header says of each server.
- * What the header leaves out is whatever fits the rest, and every such state is kept.
+ * Builds the possible initial states of each server that the trace header lists under `initial`. If
+ * the header omits a variable such as votedFor, there is one state for each consistent value.
  */
 import type { ServerId } from '../../raft/Server.ts'
 import {
@@ -19,51 +19,52 @@ import { includedTerm, lastIncluded, type ServerView } from '../observed/ServerV
 import { isCompleteEntry, type Vocabulary } from '../observed/Vocabulary.ts'
 import type { CheckContext } from '../search/Scene.ts'
 
-/** One server at the start. */
-export interface StartedServer {
+/** A server's entry in the trace header and the initial states built from it. */
+export interface ServerInitialStates {
   readonly id: ServerId
   readonly server: Value
   readonly start: ServerStart
-  /** Alike but for votedFor, commitIndex and leadershipTransfer. */
+  /** The states differ only in votedFor, commitIndex, and leadershipTransfer. */
   readonly states: readonly State[]
 }
 
-interface Setting {
-  readonly machine: CompiledSpec
-  readonly scene: CheckContext
-  /** More states of a server than this are not made: so many leave the trace undecided. */
-  readonly most: number
-  /** The entry of a term at an index, as far as any server's log at the start tells it. */
+interface StartContext {
+  readonly spec: CompiledSpec
+  readonly context: CheckContext
+  /** The limit on possible states per server. Exceeding it makes the trace inconclusive. */
+  readonly maxStates: number
+  /** Returns the entry with this term and index from any initial log, or a placeholder. */
   readonly entryAt: (term: number, index: number) => Value
 }
 
 const coveredBy = (start: ServerStart): number => start.snapshot.lastIncludedIndex
 
-const isTold = (entry: ObservedEntry): boolean =>
+const isFullyLogged = (entry: ObservedEntry): boolean =>
   isCompleteEntry(entry) || entry.configuration !== undefined
 
 /**
- * What an entry is that a server did not tell in full: servers that have an entry of one term at one
- * index have the same (Log Matching).
+ * Returns a lookup of initial entries by term and index. An entry that one server's log gives only
+ * in part can be completed from another server's log, by the Log Matching Property (§5.3).
  */
-const entriesIn = (vocabulary: Vocabulary, starts: readonly ServerStart[]) => {
-  const told = new Map<string, Value>()
+const createEntryLookup = (vocabulary: Vocabulary, starts: readonly ServerStart[]) => {
+  const declared = new Map<string, Value>()
   for (const start of starts)
     start.log.forEach((entry, k) => {
-      if (isTold(entry))
-        told.set(`${entry.term}/${coveredBy(start) + k + 1}`, vocabulary.observedEntry(entry))
+      if (isFullyLogged(entry))
+        declared.set(`${entry.term}/${coveredBy(start) + k + 1}`, vocabulary.observedEntry(entry))
     })
   return (term: number, index: number): Value =>
-    told.get(`${term}/${index}`) ?? vocabulary.entry(term, vocabulary.unknownCommand(term, index))
+    declared.get(`${term}/${index}`) ??
+    vocabulary.entry(term, vocabulary.unknownCommand(term, index))
 }
 
 const snapshotAt = (
   vocabulary: Vocabulary,
-  { snapshot, log, told }: ServerStart,
+  { snapshot, log, declared }: ServerStart,
   initial: FunctionValue,
 ): Value => {
   const fromLog = log.some(({ configuration }) => configuration !== undefined)
-  const configuration = snapshot.configuration ?? (fromLog ? undefined : told.configuration)
+  const configuration = snapshot.configuration ?? (fromLog ? undefined : declared.configuration)
   return vocabulary.interner.record([
     ['lastIncludedIndex', snapshot.lastIncludedIndex],
     ['lastIncludedTerm', snapshot.lastIncludedTerm],
@@ -77,60 +78,62 @@ const snapshotAt = (
   ])
 }
 
-/** For whom it can have voted in its term: the one that was told, if that is one of them. */
-const votes = (
+/** Returns the possible initial values of votedFor, given the server's term, role, and header. */
+const possibleVotes = (
   { vocabulary }: CheckContext,
   i: Value,
-  { currentTerm, role, told }: ServerStart,
+  { currentTerm, role, declared }: ServerStart,
 ): readonly Value[] => {
   const { nil, server, servers } = vocabulary
   if (currentTerm === 0) return [nil]
   if (role === 'Candidate' || role === 'Leader') return [i]
-  if (told.votedFor === undefined) return [nil, ...servers]
-  return [told.votedFor === null ? nil : server(told.votedFor)]
+  if (declared.votedFor === undefined) return [nil, ...servers]
+  return [declared.votedFor === null ? nil : server(declared.votedFor)]
 }
 
-const commitIndexes = (
-  { most }: Setting,
-  { snapshot, log, told }: ServerStart,
+const possibleCommitIndexes = (
+  { maxStates }: StartContext,
+  { snapshot, log, declared }: ServerStart,
 ): readonly number[] => {
   const { lastIncludedIndex } = snapshot
-  return told.commitIndex === undefined
-    ? Array.from({ length: Math.min(log.length, most) + 1 }, (_, k) => lastIncludedIndex + k)
-    : [told.commitIndex]
+  return declared.commitIndex === undefined
+    ? Array.from({ length: Math.min(log.length, maxStates) + 1 }, (_, k) => lastIncludedIndex + k)
+    : [declared.commitIndex]
 }
 
-/** Applied from the first entry on, so that the sessions are those that the log opened. */
-const applied = ({ machine }: Setting, i: Value, start: State, count: number): State => {
+/** Applies the first `count` entries, which rebuilds the client sessions from the log. */
+const applied = ({ spec }: StartContext, i: Value, start: State, count: number): State => {
   let state = start
-  for (let k = 0; k < count; k++) state = machine.action('ApplyEntry').run([i], state)[0] ?? state
+  for (let k = 0; k < count; k++) state = spec.action('ApplyEntry').run([i], state)[0] ?? state
   return state
 }
 
-/** What is not written yet may be written entry by entry. */
+/**
+ * Returns the durable log, followed by one pending write for each entry that is not yet durable.
+ */
 const storedStates = (log: SequenceValue, written: number): readonly SequenceValue[] =>
   Array.from({ length: log.length - written + 1 }, (_, k) => prefix(log, written + k))
 
 const statesOf = (
-  setting: Setting,
+  startContext: StartContext,
   i: Value,
   start: ServerStart,
   initial: State,
 ): readonly State[] => {
-  const { scene, entryAt } = setting
-  const { vocabulary, options } = scene
+  const { context, entryAt } = startContext
+  const { vocabulary, options } = context
   const { interner } = vocabulary
-  const view = scene.viewOf(initial, i)
+  const view = context.viewOf(initial, i)
   const covered = coveredBy(start)
-  const lastApplied = start.told.lastApplied ?? covered
+  const lastApplied = start.declared.lastApplied ?? covered
   const log = interner.sequence(
     start.log.map((entry, k) =>
-      isTold(entry) ? vocabulary.observedEntry(entry) : entryAt(entry.term, covered + k + 1),
+      isFullyLogged(entry) ? vocabulary.observedEntry(entry) : entryAt(entry.term, covered + k + 1),
     ),
   )
-  const mayHaveHeard = start.told.heardFromLeader ?? (options.PreVote || options.CheckQuorum)
-  const common = scene.put(initial, i, {
-    ...vocabulary.withShown(view, start.told),
+  const mayHaveHeard = start.declared.heardFromLeader ?? (options.PreVote || options.CheckQuorum)
+  const common = context.put(initial, i, {
+    ...vocabulary.withObserved(view, start.declared),
     heardFromLeader: start.role === 'Follower' && mayHaveHeard,
     log,
     stored: interner.sequence(
@@ -141,76 +144,77 @@ const statesOf = (
   })
   const transferred =
     options.LeadershipTransfer && start.role === 'Candidate' ? [false, true] : [false]
-  return votes(scene, i, start).flatMap((votedFor) =>
-    commitIndexes(setting, start).flatMap((commitIndex) =>
+  return possibleVotes(context, i, start).flatMap((votedFor) =>
+    possibleCommitIndexes(startContext, start).flatMap((commitIndex) =>
       transferred.map((leadershipTransfer) => {
-        const state = scene.put(common, i, { votedFor, commitIndex, leadershipTransfer })
-        return options.ClientSessions ? applied(setting, i, state, lastApplied) : state
+        const state = context.put(common, i, { votedFor, commitIndex, leadershipTransfer })
+        return options.ClientSessions ? applied(startContext, i, state, lastApplied) : state
       }),
     ),
   )
 }
 
 /**
- * The servers of which the header says where they start.
+ * Returns the possible initial states of each server that the header lists under `initial`.
  *
- * @param header as it was read, so that what it must say is there
- * @param most states of one server that are allowed; of more, no more than show it are made
+ * @param header a validated header. Throws if an initial state lacks a required field.
+ * @param maxStates the limit on states per server. Enumeration stops soon after exceeding it.
  */
-export const startedServers = (
-  machine: CompiledSpec,
-  scene: CheckContext,
+export const initialStatesFromHeader = (
+  spec: CompiledSpec,
+  context: CheckContext,
   header: TraceHeader,
-  most: number,
-): readonly StartedServer[] => {
-  const [initial = []] = machine.initialStates()
+  maxStates: number,
+): readonly ServerInitialStates[] => {
+  const [initial = []] = spec.initialStates()
   const starts = header.servers.flatMap((id) => {
     const start = startOf(header, id)
     if (start._tag === 'Left') throw new Error(start.left)
     return start.right === undefined ? [] : [{ id, start: start.right }]
   })
-  const setting: Setting = {
-    machine,
-    scene,
-    most,
-    entryAt: entriesIn(
-      scene.vocabulary,
+  const startContext: StartContext = {
+    spec,
+    context,
+    maxStates,
+    entryAt: createEntryLookup(
+      context.vocabulary,
       starts.map(({ start }) => start),
     ),
   }
   return starts.map(({ id, start }) => {
-    const server = scene.vocabulary.server(id)
-    return { id, server, start, states: statesOf(setting, server, start, initial) }
+    const server = context.vocabulary.server(id)
+    return { id, server, start, states: statesOf(startContext, server, start, initial) }
   })
 }
 
 /**
- * The whole log of each server at the start, with what its snapshot covers: as another server has it
- * that has the snapshot's last entry. Of entries that no server has any more, something stands for
- * each; where one may still have some of them, the log is not known.
+ * Returns each server's initial full log. A compacted prefix is copied from another server whose
+ * log has the snapshot's last entry. If no server has any of the compacted entries, placeholders
+ * are used instead. A server is omitted if other servers may have only some of its compacted
+ * entries.
  *
- * @param behindForgotten the log of a server, the covered entries of which no server has
+ * @param withPlaceholderPrefix returns a server's log with placeholders for its compacted entries
  */
-export const wholeStarts = (
+export const initialFullLogs = (
   interner: Interner,
-  behindForgotten: (view: ServerView) => SequenceValue,
+  withPlaceholderPrefix: (view: ServerView) => SequenceValue,
   views: ReadonlyMap<Value, ServerView>,
 ): ReadonlyMap<Value, SequenceValue> => {
-  const whole = new Map<Value, SequenceValue>()
-  const open = [...views].sort(([, a], [, b]) => lastIncluded(a) - lastIncluded(b))
-  const wholeOf = (view: ServerView): SequenceValue | undefined => {
+  const fullLogs = new Map<Value, SequenceValue>()
+  const byCompactedLength = [...views].sort(([, a], [, b]) => lastIncluded(a) - lastIncluded(b))
+  const fullLogOf = (view: ServerView): SequenceValue | undefined => {
     const index = lastIncluded(view)
     if (index === 0) return view.log
-    const known = [...whole.values()].find(
+    const known = [...fullLogs.values()].find(
       (log) => log.length >= index && termAt(log, index) === includedTerm(view),
     )
     if (known !== undefined) return items(view.log).reduce(interner.append, prefix(known, index))
-    const mayBeKnown = [...whole.values()].some(({ length }) => length > 0)
-    return mayBeKnown ? undefined : behindForgotten(view)
+    const mayBeKnown = [...fullLogs.values()].some(({ length }) => length > 0)
+    return mayBeKnown ? undefined : withPlaceholderPrefix(view)
   }
-  for (const [server, view] of open) {
-    const log = wholeOf(view)
-    if (log !== undefined) whole.set(server, log)
+  for (const [server, view] of byCompactedLength) {
+    const log = fullLogOf(view)
+    if (log !== undefined) fullLogs.set(server, log)
   }
-  return whole
+  return fullLogs
 }

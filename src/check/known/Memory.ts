@@ -1,327 +1,382 @@
-/** All that a check remembers of a trace, and what of it can be let go or gone back to. */
+/** The checker's mutable state, with garbage collection and checkpoints for backtracking. */
 import { items, type SequenceValue } from '../../tla/Embedding.ts'
 import type { CompiledSpec, State, Value } from '../../tla/Tla.ts'
 import type { ActionName } from '../../raft/Actions.ts'
 import type { ServerId } from '../../raft/Server.ts'
-import { namesOf, type Place, type TraceHeader, type TraceLine } from '../../trace/RaftTrace.ts'
-import { createCoverage, type Coverage } from '../observed/Coverage.ts'
-import type { Attempt, SearchNode } from '../search/Path.ts'
-import type { Found } from '../search/Search.ts'
+import {
+  namesOf,
+  type LineLocation,
+  type TraceHeader,
+  type TraceLine,
+} from '../../trace/RaftTrace.ts'
+import { createCoverageTracker, type CoverageTracker } from '../observed/Coverage.ts'
+import type { ActionAttempt, SearchNode } from '../search/Path.ts'
+import type { LineSearchResult } from '../search/Search.ts'
 import { createDigests, type Digests } from './Digests.ts'
-import { createProperties, type Properties } from './Properties.ts'
-import { inTurn, savedMaps, savedSet, type Restore } from '../Restore.ts'
-import { createSaid, type VoteAndAckHistory } from './Said.ts'
-import { createScene, type CheckContext } from '../search/Scene.ts'
-import { startedServers, type StartedServer } from './InitialStates.ts'
+import { createPropertyMonitor, type PropertyMonitor, type ServerTransition } from './Properties.ts'
+import { restoreAll, saveMaps, saveSet, type Restore } from '../Restore.ts'
+import { createVoteAndAckHistory, type VoteAndAckHistory } from './Said.ts'
+import { createCheckContext, type CheckContext } from '../search/Scene.ts'
+import { initialStatesFromHeader, type ServerInitialStates } from './InitialStates.ts'
 import { lastIncluded, type ServerView } from '../observed/ServerView.ts'
 import {
   createUnknownCommands,
-  rewriting,
-  type Learnt,
+  createRewrite,
+  type LearnedCommand,
   type UnknownCommands,
 } from './UnknownCommands.ts'
-import { createForgotten, type Whole, wholeLog } from './WholeLogs.ts'
+import { createPlaceholderLogs, type ViewWithFullLog, reconstructFullLog } from './WholeLogs.ts'
 
 export interface CheckLimits {
-  /** Action instances evaluated for one line. */
+  /** The maximum number of action instances to evaluate for one trace line. */
   readonly perLine: number
-  /** States that fit what was observed of one server. */
+  /** The maximum number of possible states per server. */
   readonly states: number
-  /** Values kept before those that nothing refers to are dropped. */
+  /** The number of interned TLA+ values that triggers the first garbage collection. */
   readonly values: number
 }
 
 export const defaultLimits: CheckLimits = { perLine: 10_000, states: 1_000, values: 8_000 }
 
-/** Lines in which leaders sent from elsewhere than nextIndex, where they may. */
-export interface MovesOfNextIndex {
+/** The count and first occurrence of lines on which a leader did not send from nextIndex. */
+export interface NextIndexDeviations {
   readonly lines: number
-  readonly first: Place & { readonly event: number }
+  readonly first: LineLocation & { readonly event: number }
 }
 
-/** All that a check remembers of a trace. */
+/**
+ * Everything that the checker knows about a trace so far. Maps and sets of `Value` are keyed by
+ * server. A full log is a server's log with its compacted prefix restored.
+ */
 export interface CheckerState {
-  readonly machine: CompiledSpec
-  /** Steps before a Restart may be missing. */
+  readonly spec: CompiledSpec
+  /** True if a crash may have lost the trace lines before a Restart (`logMayLoseTail`). */
   readonly mayLoseTail: boolean
-  /** The servers that the header lets start in another than the initial state. */
-  readonly started: readonly StartedServer[]
+  /** The servers whose initial state is given in the trace header. */
+  readonly serverStarts: readonly ServerInitialStates[]
   readonly limits: CheckLimits
-  readonly scene: CheckContext
+  readonly context: CheckContext
   readonly initial: readonly State[]
-  /** By server, the states that fit what was observed of it. */
+  /** Each server's possible states: those that fit its trace lines so far. */
   readonly states: Map<Value, readonly State[]>
-  /** By server, another state that it may be in behind a line that differed: see `Spare`. */
-  readonly spares: Map<ServerId, State>
-  /** By server, in each of the states that fit, its log with what its snapshot covers, where that is known. */
-  readonly wholeLogs: Map<Value, ReadonlyMap<State, SequenceValue>>
-  /** By server, its part of the last state that was the only one, with its whole log. */
-  readonly recorded: Map<Value, Whole>
+  /** Each server's alternative state after a deviation (see `searchFromFallback`). */
+  readonly fallbackStates: Map<ServerId, State>
+  /** For servers that have compacted their logs, the full log in each possible state, if known. */
+  readonly fullLogs: Map<Value, ReadonlyMap<State, SequenceValue>>
+  /** Each server's variables and full log at the last time it had exactly one possible state. */
+  readonly recorded: Map<Value, ViewWithFullLog>
   readonly unknownCommands: UnknownCommands
-  /** The whole log of a server, where nobody tells any more what its snapshot covers. */
-  readonly behindForgotten: (view: ServerView) => SequenceValue
-  /** Servers that may have restarted since, in a line that does not say so. */
+  /** Returns a server's log with placeholders for compacted entries that are unknown. */
+  readonly withPlaceholderPrefix: (view: ServerView) => SequenceValue
+  /** Servers that may have restarted since their entry in `recorded` was last updated. */
   readonly mayHaveRestarted: Set<Value>
-  /** Terms whose leader may have appended one of several entries: of its log one is kept. */
-  readonly openTerms: Set<number>
-  /** Terms in which a server may have received other entries than those of the log that was kept. */
+  /** Terms whose leader currently has several possible logs that conflict with each other. */
+  readonly ambiguousTerms: Set<number>
+  /** Terms in which the leader's entries were guessed, so followers may have received others. */
   readonly guessedTerms: Set<number>
-  readonly properties: Properties
+  readonly properties: PropertyMonitor
   readonly digests: Digests
-  readonly said: VoteAndAckHistory
-  /** By server, the latest term that a line has shown it in. */
-  readonly shownTerms: Map<Value, number>
-  /** Every line has shown for certain what its server said: to receive it tells nothing more. */
-  isAllSaid: boolean
-  /** Servers of whose states all is taken that they may have sent there, whatever they committed. */
-  readonly allSent: Set<Value>
-  /** Servers of whose log the last step of the paper, or a line behind it, has told the end. */
-  readonly showsLog: Set<Value>
-  readonly coverage: Coverage
-  /** By server, what else was done on the way to a state, if that is the one that it is in. */
-  readonly alsoTaken: Map<Value, ReadonlyMap<State, readonly ActionName[]>>
-  /** What may be gone back to holds these values. */
-  readonly heldBySaved: Set<readonly Value[]>
-  /** What was found for lines looked at ahead, which holds until another line is taken. */
-  readonly foundAhead: Map<TraceLine, Found>
-  /** The ways in which the last line was explained. */
-  explained: readonly SearchNode[]
-  /** What was tried in vain for the last line, if that diverges. */
-  refused: readonly Attempt[]
+  readonly history: VoteAndAckHistory
+  /** The highest term that each server has explicitly logged. */
+  readonly loggedTerms: Map<Value, number>
+  /** True while all sends are known for certain, so receives reveal no new votes or acks. */
+  allSendsLogged: boolean
+  /** Cache: servers whose possible unlogged sends are already recorded for their current states. */
+  readonly unloggedSendsRecorded: Set<Value>
+  /** Servers whose last log index is known, not guessed after a deviation. */
+  readonly logEndKnown: Set<Value>
+  readonly coverage: CoverageTracker
+  /** For each possible state, the actions that led to it but are not yet counted in `coverage`. */
+  readonly uncountedActions: Map<Value, ReadonlyMap<State, readonly ActionName[]>>
+  /** The values that live checkpoints refer to, which garbage collection must keep. */
+  readonly checkpointRoots: Set<readonly Value[]>
+  /** Search results from `lookAhead`. They are valid until the checker's state next changes. */
+  readonly lookaheadCache: Map<TraceLine, LineSearchResult>
+  /** The search results for the last matched line, one per possible state. */
+  lastMatches: readonly SearchNode[]
+  /** The actions that were tried for the last line, if no action sequence matched it. */
+  failedAttempts: readonly ActionAttempt[]
   events: number
-  /** A line was no step of the paper, and the check went on. */
-  wentOn: boolean
-  movesOfNextIndex: MovesOfNextIndex | undefined
+  /** True once the checker has resynchronized after a deviating line. */
+  hasResynchronized: boolean
+  movesOfNextIndex: NextIndexDeviations | undefined
   unchecked: number
   mostStates: number
-  sweepAbove: number
+  sweepThreshold: number
 }
 
-const logsAreWhole = ({ options = [], initial = {} }: TraceHeader): boolean =>
+const logsStartAtOne = ({ options = [], initial = {} }: TraceHeader): boolean =>
   !options.includes('Compaction') &&
   Object.values(initial).every(({ snapshot }) => (snapshot?.lastIncludedIndex ?? 0) === 0)
 
-/** What was said before the trace: a leader knows what its peers have acknowledged. */
-const saidBefore = (
+/** Returns the initial history, in which each leader's matchIndex counts as acknowledgments. */
+const initialHistory = (
   { vocabulary }: CheckContext,
-  started: readonly StartedServer[],
+  serverStarts: readonly ServerInitialStates[],
 ): VoteAndAckHistory => {
-  const said = createSaid()
-  for (const { start } of started)
-    for (const [peer, index] of Object.entries(start.told.matchIndex ?? {}))
-      said.mayAcknowledge(vocabulary.server(peer), start.currentTerm, index)
-  return said
+  const history = createVoteAndAckHistory()
+  for (const { start } of serverStarts)
+    for (const [peer, index] of Object.entries(start.declared.matchIndex ?? {}))
+      history.mayAcknowledge(vocabulary.server(peer), start.currentTerm, index)
+  return history
 }
 
-export const createMemory = (
-  machine: CompiledSpec,
+/** Returns the state before the first line. `loadInitialStates` must then validate it. */
+export const createCheckerState = (
+  spec: CompiledSpec,
   header: TraceHeader,
   limits: CheckLimits,
 ): CheckerState => {
-  const { interner } = machine
-  const scene = createScene(machine, header)
-  const { vocabulary } = scene
-  const initial = machine.initialStates()
-  const started = startedServers(machine, scene, header, limits.states)
+  const { interner } = spec
+  const context = createCheckContext(spec, header)
+  const { vocabulary } = context
+  const initial = spec.initialStates()
+  const serverStarts = initialStatesFromHeader(spec, context, header, limits.states)
   return {
-    machine,
+    spec,
     mayLoseTail: header.logMayLoseTail === true,
-    started,
+    serverStarts,
     limits,
-    scene,
+    context,
     initial,
     states: new Map<Value, readonly State[]>([
       ...vocabulary.servers.map((i) => [i, initial] as const),
-      ...started.map(({ server, states }) => [server, states] as const),
+      ...serverStarts.map(({ server, states }) => [server, states] as const),
     ]),
-    spares: new Map(),
-    wholeLogs: new Map(),
+    fallbackStates: new Map(),
+    fullLogs: new Map(),
     recorded: new Map(),
-    unknownCommands: createUnknownCommands(vocabulary, logsAreWhole(header)),
-    behindForgotten: createForgotten(interner, vocabulary),
+    unknownCommands: createUnknownCommands(vocabulary, logsStartAtOne(header)),
+    withPlaceholderPrefix: createPlaceholderLogs(interner, vocabulary),
     mayHaveRestarted: new Set(),
-    openTerms: new Set(),
+    ambiguousTerms: new Set(),
     guessedTerms: new Set(),
     digests: createDigests(),
-    properties: createProperties(interner.empty, interner.string('Leader')),
-    said: saidBefore(scene, started),
-    shownTerms: new Map(started.map(({ server, start }) => [server, start.currentTerm])),
-    isAllSaid: true,
-    allSent: new Set(),
-    showsLog: new Set(scene.vocabulary.servers),
-    coverage: createCoverage(scene.options),
-    alsoTaken: new Map(),
-    heldBySaved: new Set(),
-    foundAhead: new Map(),
-    explained: [],
-    refused: [],
+    properties: createPropertyMonitor(interner.empty, interner.string('Leader')),
+    history: initialHistory(context, serverStarts),
+    loggedTerms: new Map(serverStarts.map(({ server, start }) => [server, start.currentTerm])),
+    allSendsLogged: true,
+    unloggedSendsRecorded: new Set(),
+    logEndKnown: new Set(context.vocabulary.servers),
+    coverage: createCoverageTracker(context.options),
+    uncountedActions: new Map(),
+    checkpointRoots: new Set(),
+    lookaheadCache: new Map(),
+    lastMatches: [],
+    failedAttempts: [],
     events: 0,
-    wentOn: false,
+    hasResynchronized: false,
     movesOfNextIndex: undefined,
     unchecked: 0,
     mostStates: 1,
-    sweepAbove: limits.values,
+    sweepThreshold: limits.values,
   }
 }
 
-export const recordedOf = ({ recorded, scene, initial, machine }: CheckerState, i: Value): Whole =>
-  recorded.get(i) ?? { view: scene.viewOf(initial[0] ?? [], i), log: machine.interner.empty }
+/** Returns a server's last uniquely known variables and full log, or the initial values. */
+export const recordedOf = (
+  { recorded, context, initial, spec }: CheckerState,
+  i: Value,
+): ViewWithFullLog =>
+  recorded.get(i) ?? { view: context.viewOf(initial[0] ?? [], i), log: spec.interner.empty }
 
-export const wholeAfter = (
-  memory: CheckerState,
+/** Returns the full log for `view`, based on the server's recorded state. Undefined if unknown. */
+export const fullLogAfter = (
+  checkerState: CheckerState,
   i: Value,
   view: ServerView,
 ): SequenceValue | undefined =>
-  wholeLog(memory.machine.interner, recordedOf(memory, i), view, memory.properties.committed())
+  reconstructFullLog(
+    checkerState.spec.interner,
+    recordedOf(checkerState, i),
+    view,
+    checkerState.properties.committed(),
+  )
 
-/** The log of a server at a point of its path, with what its snapshot covers; undefined as above. */
-export const wholeAt = (
-  memory: CheckerState,
+/** Returns the full log at a search node, or undefined if its compacted entries are unknown. */
+export const fullLogAt = (
+  checkerState: CheckerState,
   { server, start, view }: SearchNode,
 ): SequenceValue | undefined => {
   if (lastIncluded(view) === 0) return view.log
-  const { scene, machine, wholeLogs, properties } = memory
-  const before = scene.viewOf(start, server)
-  const log = lastIncluded(before) === 0 ? before.log : wholeLogs.get(server)?.get(start)
+  const { context, spec, fullLogs, properties } = checkerState
+  const before = context.viewOf(start, server)
+  const log = lastIncluded(before) === 0 ? before.log : fullLogs.get(server)?.get(start)
   return (
-    wholeLog(machine.interner, { view: before, log }, view, properties.committed()) ??
-    wholeAfter(memory, server, view)
+    reconstructFullLog(spec.interner, { view: before, log }, view, properties.committed()) ??
+    fullLogAfter(checkerState, server, view)
   )
 }
 
-/** The whole log of a server at a point; something stands for what nobody tells any more. */
-export const wholeLogOf = (memory: CheckerState, point: SearchNode): SequenceValue =>
-  wholeAt(memory, point) ?? memory.behindForgotten(point.view)
+/** Returns the full log at a search node, with placeholders for unknown compacted entries. */
+export const fullLogOrPlaceholders = (
+  checkerState: CheckerState,
+  node: SearchNode,
+): SequenceValue => fullLogAt(checkerState, node) ?? checkerState.withPlaceholderPrefix(node.view)
 
+/** Returns a server's possible states. */
 export const statesOf = (
-  { scene, states, initial }: CheckerState,
+  { context, states, initial }: CheckerState,
   server: ServerId,
-): readonly State[] => states.get(scene.vocabulary.server(server)) ?? initial
+): readonly State[] => states.get(context.vocabulary.server(server)) ?? initial
 
-/** What is known of a server now: one view for each state that fits. */
-export const viewsOf = (memory: CheckerState, server: ServerId): readonly ServerView[] => {
-  const { viewOf, vocabulary } = memory.scene
-  return statesOf(memory, server).map((state) => viewOf(state, vocabulary.server(server)))
+/** Returns a server's transition to `after`, or undefined if its compacted entries are unknown. */
+export const transitionOf = (
+  checkerState: CheckerState,
+  at: LineLocation,
+  after: ServerView,
+  restarted: boolean,
+  node?: SearchNode,
+): ServerTransition | undefined => {
+  const i = checkerState.context.vocabulary.server(at.server)
+  const { view, log } = recordedOf(checkerState, i)
+  const fullLog = fullLogAfter(checkerState, i, after) ?? (node && fullLogAt(checkerState, node))
+  if (fullLog === undefined) return undefined
+  return { at, before: view, after, logs: { before: log ?? fullLog, after: fullLog }, restarted }
 }
 
-const valuesHeldBy = (memory: CheckerState): readonly Value[] => {
-  const { initial, states, wholeLogs, recorded, scene, unknownCommands, properties } = memory
+/** Returns a server's variables in the first of its possible states. */
+export const currentView = (checkerState: CheckerState, server: ServerId): ServerView => {
+  const { viewOf, vocabulary } = checkerState.context
+  return viewOf(statesOf(checkerState, server)[0] ?? [], vocabulary.server(server))
+}
+
+/** Returns a server's variables in each of its possible states. */
+export const viewsOf = (checkerState: CheckerState, server: ServerId): readonly ServerView[] => {
+  const { viewOf, vocabulary } = checkerState.context
+  return statesOf(checkerState, server).map((state) => viewOf(state, vocabulary.server(server)))
+}
+
+const rootsOf = (checkerState: CheckerState): readonly Value[] => {
+  const { initial, states, fullLogs, recorded, context, unknownCommands, properties } = checkerState
   return [
     ...initial.flat(),
     ...[...states.values()].flat(2),
-    ...[...memory.spares.values()].flat(),
-    ...[...wholeLogs.values()].flatMap((ofServer) => [...ofServer.values()]),
+    ...[...checkerState.fallbackStates.values()].flat(),
+    ...[...fullLogs.values()].flatMap((ofServer) => [...ofServer.values()]),
     ...[...recorded.values()].flatMap(({ view, log }) => [
       ...Object.values<Value>({ ...view }),
       ...(log === undefined ? [] : [log]),
     ]),
-    ...scene.sent.roots(),
+    ...context.sent.roots(),
     ...unknownCommands.roots(),
     ...properties.roots(),
   ]
 }
 
-/** Drops the values that nothing here refers to; nothing else refers to any. */
-export const sweep = (memory: CheckerState): void => {
-  const { machine, limits, heldBySaved } = memory
-  const { interner } = machine
-  if (interner.size() < memory.sweepAbove) return
-  interner.sweep([...valuesHeldBy(memory), ...[...heldBySaved].flat()])
-  memory.sweepAbove = Math.max(limits.values, 2 * interner.size())
+/**
+ * Garbage-collects interned values once their number reaches the threshold. The checker's state and
+ * its checkpoints are the only roots.
+ */
+export const sweep = (checkerState: CheckerState): void => {
+  const { spec, limits, checkpointRoots } = checkerState
+  const { interner } = spec
+  if (interner.size() < checkerState.sweepThreshold) return
+  interner.sweep([...rootsOf(checkerState), ...[...checkpointRoots].flat()])
+  checkerState.sweepThreshold = Math.max(limits.values, 2 * interner.size())
 }
 
-/** Puts the commands that were learnt into every log in which they were unknown. */
-const takeIn = (memory: CheckerState, learnt: readonly Learnt[]): void => {
-  const { machine, states, wholeLogs, recorded, scene, properties } = memory
-  const { interner } = machine
-  const rewrite = rewriting(interner, learnt)
-  /** The logs of a server with the commands; undefined where they lack none. */
+/** Replaces placeholders with newly learned commands in the logs that the checker stores. */
+const fillInCommands = (checkerState: CheckerState, learned: readonly LearnedCommand[]): void => {
+  const { spec, states, fullLogs, recorded, context, properties } = checkerState
+  const { interner } = spec
+  const rewrite = createRewrite(interner, learned)
+  /** Returns a server's logs with the commands filled in, or undefined if nothing changes. */
   const logsOf = (view: ServerView): Pick<ServerView, 'log' | 'stored'> | undefined => {
     const known = (one: Value) => rewrite(one as SequenceValue, lastIncluded(view))
     const [log, stored] = [known(view.log), interner.sequence(items(view.stored).map(known))]
     return log === view.log && stored === view.stored ? undefined : { log, stored }
   }
   for (const [i, ofServer] of states) {
-    const known = wholeLogs.get(i)
-    const whole = new Map<State, SequenceValue>()
+    const known = fullLogs.get(i)
+    const rewritten = new Map<State, SequenceValue>()
     const changed = ofServer.map((before) => {
-      const logs = logsOf(scene.viewOf(before, i))
-      const state = logs === undefined ? before : scene.put(before, i, logs)
+      const logs = logsOf(context.viewOf(before, i))
+      const state = logs === undefined ? before : context.put(before, i, logs)
       const log = known?.get(before)
-      if (log !== undefined) whole.set(state, rewrite(log))
+      if (log !== undefined) rewritten.set(state, rewrite(log))
       return state
     })
     states.set(i, changed)
-    if (known !== undefined) wholeLogs.set(i, whole)
+    if (known !== undefined) fullLogs.set(i, rewritten)
   }
   for (const [i, { view, log }] of recorded) {
     const logs = logsOf(view)
     recorded.set(i, { view: logs ? { ...view, ...logs } : view, log: log && rewrite(log) })
   }
-  const firstTerm = learnt.reduce((least, { term }) => Math.min(least, term), Infinity)
-  scene.sent.rewriteLogs(firstTerm, rewrite)
+  const firstTerm = learned.reduce((least, { term }) => Math.min(least, term), Infinity)
+  context.sent.rewriteLogs(firstTerm, rewrite)
   properties.rewriteLogs(firstTerm, rewrite)
 }
 
-/** Whether steps may be missing before a line, since its server stopped without writing them. */
-export const isBehindLostLines = ({ mayLoseTail }: CheckerState, line: TraceLine): boolean =>
+/** Returns true if the line is a Restart and the crash may have lost the lines before it. */
+export const mayFollowLostLines = ({ mayLoseTail }: CheckerState, line: TraceLine): boolean =>
   mayLoseTail && namesOf(line).includes('Restart')
 
-export const learnCommands = (memory: CheckerState, line: TraceLine): void => {
-  const learnt = memory.unknownCommands.learn(line)
-  if (learnt.length === 0) return
-  takeIn(memory, learnt)
-  memory.foundAhead.clear()
+/** Resolves the placeholder commands whose values a line reveals. */
+export const learnCommands = (checkerState: CheckerState, line: TraceLine): void => {
+  const learned = checkerState.unknownCommands.learn(line)
+  if (learned.length === 0) return
+  fillInCommands(checkerState, learned)
+  checkerState.lookaheadCache.clear()
 }
 
-export interface Saved {
-  /** Goes back, as often as that is asked for; then nothing that was saved since is of use any more. */
+export interface CheckerCheckpoint {
+  /** Rolls back to the checkpoint and invalidates later checkpoints. Can be called repeatedly. */
   readonly restore: Restore
-  /** Lets go of what is kept for it. */
+  /** Allows the checkpoint's values to be garbage-collected. */
   readonly release: () => void
 }
 
-export const save = (memory: CheckerState): Saved => {
+/** Takes a checkpoint of the checker's state. Call `release` once it is no longer needed. */
+export const save = (checkerState: CheckerState): CheckerCheckpoint => {
   const {
-    scene,
+    context,
     states,
-    wholeLogs,
+    fullLogs,
     recorded,
     unknownCommands,
     mayHaveRestarted,
     properties,
     coverage,
-  } = memory
-  const { events, wentOn, movesOfNextIndex, unchecked, mostStates, heldBySaved } = memory
-  const { isNextIndexFree } = scene
-  const held = valuesHeldBy(memory)
-  heldBySaved.add(held)
-  const restore = inTurn(
-    savedMaps(states),
-    savedMaps(memory.spares),
-    savedMaps(wholeLogs),
-    savedMaps(recorded),
-    savedMaps(memory.alsoTaken),
-    savedSet(mayHaveRestarted),
-    savedSet(memory.openTerms),
-    savedSet(memory.guessedTerms),
-    savedSet(scene.showMessages),
-    scene.sent.save(),
-    ...(scene.links === undefined ? [] : [scene.links.save()]),
+  } = checkerState
+  const { events, hasResynchronized, movesOfNextIndex, unchecked, mostStates, checkpointRoots } =
+    checkerState
+  const { isNextIndexFree } = context
+  const roots = rootsOf(checkerState)
+  checkpointRoots.add(roots)
+  const restore = restoreAll(
+    saveMaps(states),
+    saveMaps(checkerState.fallbackStates),
+    saveMaps(fullLogs),
+    saveMaps(recorded),
+    saveMaps(checkerState.uncountedActions),
+    saveSet(mayHaveRestarted),
+    saveSet(checkerState.ambiguousTerms),
+    saveSet(checkerState.guessedTerms),
+    saveSet(context.logsMessages),
+    context.sent.save(),
+    ...(context.links === undefined ? [] : [context.links.save()]),
     unknownCommands.save(),
     properties.save(),
-    memory.said.save(),
-    savedMaps(memory.shownTerms),
-    memory.digests.save(),
-    savedSet(memory.showsLog),
-    savedSet(memory.allSent),
+    checkerState.history.save(),
+    saveMaps(checkerState.loggedTerms),
+    checkerState.digests.save(),
+    saveSet(checkerState.logEndKnown),
+    saveSet(checkerState.unloggedSendsRecorded),
     coverage.save(),
     () => {
-      memory.foundAhead.clear()
-      scene.heartbeats.length = 0
-      Object.assign(memory, { events, wentOn, movesOfNextIndex, unchecked, mostStates })
-      scene.isNextIndexFree = isNextIndexFree
+      checkerState.lookaheadCache.clear()
+      context.heartbeats.length = 0
+      Object.assign(checkerState, {
+        events,
+        hasResynchronized,
+        movesOfNextIndex,
+        unchecked,
+        mostStates,
+      })
+      context.isNextIndexFree = isNextIndexFree
     },
   )
-  return { restore, release: () => void heldBySaved.delete(held) }
+  return { restore, release: () => void checkpointRoots.delete(roots) }
 }

@@ -1,6 +1,7 @@
 /**
- * A leader's line that names no action may have appended one of several entries. What it sends is taken from
- * one of the logs that it may then have, until a follower receives what only another has.
+ * Handles leaders whose log is ambiguous. If a leader's line names no action, it may have appended
+ * one of several entries, such as a command or a session registration. The checker derives the
+ * leader's messages from one possible log, and switches logs if a follower receives other entries.
  */
 import { commonLength, prefix, type SequenceValue } from '../../tla/Embedding.ts'
 import type { State } from '../../tla/Tla.ts'
@@ -8,71 +9,77 @@ import type { TraceLine } from '../../trace/RaftTrace.ts'
 import { endsWith } from '../observed/Observation.ts'
 import { lastIndex } from '../observed/ServerView.ts'
 import { isCompleteEntry } from '../observed/Vocabulary.ts'
-import { leads } from '../search/Moves.ts'
+import { isLeader } from '../search/Moves.ts'
 import type { SearchNode } from '../search/Path.ts'
-import { huntFor, pointAt } from '../search/Scene.ts'
-import { statesOf, wholeLogOf, type CheckerState } from './Memory.ts'
+import { createLineSearch, rootNode } from '../search/Scene.ts'
+import { statesOf, fullLogOrPlaceholders, type CheckerState } from './Memory.ts'
 
-/** Notes whether the server leads, and which of several logs it has is not known. */
-export const noteOpenTerm = (memory: CheckerState, points: readonly SearchNode[]): void => {
-  const { openTerms } = memory
-  if (points.length === 1 && openTerms.size === 0) return
-  const leading = points.filter(leads)
+/** Marks a leader's term as ambiguous if its possible logs conflict, and unmarks it otherwise. */
+export const updateAmbiguousTerms = (
+  checkerState: CheckerState,
+  nodes: readonly SearchNode[],
+): void => {
+  const { ambiguousTerms } = checkerState
+  if (nodes.length === 1 && ambiguousTerms.size === 0) return
+  const leading = nodes.filter(isLeader)
   const [longest, ...others] = leading
-    .map((point) => wholeLogOf(memory, point))
+    .map((node) => fullLogOrPlaceholders(checkerState, node))
     .toSorted((a, b) => b.length - a.length)
   const term = leading[0]?.view.currentTerm
   if (longest === undefined || term === undefined) return
-  // Of logs that only differ in how far they go, the longest has them all.
+  // Logs that are prefixes of the longest log do not conflict with it.
   if (others.some((log) => commonLength(longest, log) < log.length)) {
-    openTerms.add(term)
-    memory.guessedTerms.add(term)
-  } else openTerms.delete(term)
+    ambiguousTerms.add(term)
+    checkerState.guessedTerms.add(term)
+  } else ambiguousTerms.delete(term)
 }
 
 /**
- * Whether the server goes by what a leader may have sent, of whose possible logs one was kept. That a term
- * does not fall rests on no log.
+ * Returns true if a line may depend on leader entries that the checker guessed, in which case a
+ * mismatch is inconclusive. Returns false if the line lowers the term, which no guess could
+ * explain.
  *
- * @param states those that the server may have been in before the line
+ * @param states the server's possible states before the line
  */
-export const mayBeOfOtherLog = (
-  memory: CheckerState,
+export const mayDependOnGuessedLog = (
+  checkerState: CheckerState,
   { message, server, state }: TraceLine,
-  states = statesOf(memory, server),
+  states = statesOf(checkerState, server),
 ): boolean => {
-  const { guessedTerms, scene } = memory
+  const { guessedTerms, context } = checkerState
   if (guessedTerms.size === 0) return false
-  const terms = states.map((one) => scene.viewOf(one, scene.vocabulary.server(server)).currentTerm)
+  const terms = states.map(
+    (one) => context.viewOf(one, context.vocabulary.server(server)).currentTerm,
+  )
   if (terms.every((term) => term > (state?.currentTerm ?? Infinity))) return false
   return [...terms, message?.term ?? 0].some((term) => guessedTerms.has(term))
 }
 
 /**
- * Takes what a line shows of the entries that it received for true of their leader, who only appends: states in
- * which it has others there are dropped, and a log that has them is the one kept.
+ * Narrows an ambiguous leader's possible states to those whose logs agree with the entries that a
+ * follower received. This is sound because a leader never overwrites its entries (Figure 3).
  */
-export const learnOfLeader = (memory: CheckerState, { message }: TraceLine): void => {
-  const { scene, openTerms, states, foundAhead } = memory
-  if (openTerms.size === 0 || message === undefined || !('prevLogIndex' in message)) return
+export const narrowLeaderStates = (checkerState: CheckerState, { message }: TraceLine): void => {
+  const { context, ambiguousTerms, states, lookaheadCache } = checkerState
+  if (ambiguousTerms.size === 0 || message === undefined || !('prevLogIndex' in message)) return
   const { source, term = 0, prevLogIndex = 0, entries = [] } = message
-  if (source === undefined || !openTerms.has(term)) return
+  if (source === undefined || !ambiguousTerms.has(term)) return
   if (entries.length === 0 || !entries.every(isCompleteEntry)) return
   const end = prevLogIndex + entries.length
-  const leader = huntFor(scene, { server: source }, 0)
-  const logUpToThem = (state: State): SequenceValue | undefined => {
-    const point = pointAt(leader, state)
-    const isTheirs = leads(point) && point.view.currentTerm === term && lastIndex(point.view) >= end
-    return isTheirs ? wholeLogOf(memory, point) : undefined
+  const leader = createLineSearch(context, { server: source }, 0)
+  const logWithEntries = (state: State): SequenceValue | undefined => {
+    const node = rootNode(leader, state)
+    const isSender = isLeader(node) && node.view.currentTerm === term && lastIndex(node.view) >= end
+    return isSender ? fullLogOrPlaceholders(checkerState, node) : undefined
   }
-  const before = statesOf(memory, source)
+  const before = statesOf(checkerState, source)
   const fitting = before.filter((state) => {
-    const log = logUpToThem(state)
+    const log = logWithEntries(state)
     return log === undefined || endsWith(prefix(log, end), entries)
   })
-  const logs = fitting.flatMap((state) => logUpToThem(state) ?? [])
+  const logs = fitting.flatMap((state) => logWithEntries(state) ?? [])
   if (logs.length === 0 || fitting.length === before.length) return
   states.set(leader.i, fitting)
-  for (const log of logs) scene.sent.keepLog(leader.i, term, log)
-  foundAhead.clear()
+  for (const log of logs) context.sent.keepLog(leader.i, term, log)
+  lookaheadCache.clear()
 }

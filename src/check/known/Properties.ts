@@ -1,15 +1,16 @@
 /**
- * Figure 3 of the paper, evaluated along a trace: the same five properties as `spec/Safety.tla`,
- * under the same names, with the two records that it keeps, who led each term and what was
- * committed in which term. Both only grow, so they do not depend on how the servers' lines are
- * interleaved. A line costs O(log n) in the length of the logs, since equal sequences are identical
- * and so are their equal prefixes.
+ * Checks the five properties of Figure 3 along a trace, using the names in `spec/Safety.tla`, plus
+ * three auxiliary invariants on commitIndex, matchIndex, and nextIndex.
+ *
+ * Like the specification's history variables, the monitor records the leader of each term and the
+ * term in which each entry was committed. These records only grow, so they do not depend on how the
+ * servers' lines are interleaved. Logs are interned, so equal prefixes are compared by identity.
  */
 import { commonLength, prefix, type SequenceValue } from '../../tla/Embedding.ts'
 import type { Value } from '../../tla/Tla.ts'
 import type { ServerId } from '../../raft/Server.ts'
-import type { Place } from '../../trace/RaftTrace.ts'
-import { inTurn, savedMaps, type Restore } from '../Restore.ts'
+import type { LineLocation } from '../../trace/RaftTrace.ts'
+import { restoreAll, saveMaps, type Restore } from '../Restore.ts'
 import type { ServerView } from '../observed/ServerView.ts'
 import { termAt } from '../observed/Records.ts'
 
@@ -26,66 +27,74 @@ export const propertyNames = [
 
 export type PropertyName = (typeof propertyNames)[number]
 
-/** What the paper's Raft rests on besides Figure 3, and another can do without. */
-const free: readonly string[] = [
+/** Invariants of basic Raft that safety does not require. Breaking one is only a deviation. */
+const auxiliary: readonly string[] = [
   'CommitIndexMonotonic',
   'MatchIndexMonotonic',
   'NextIndexAboveMatchIndex',
 ] satisfies readonly PropertyName[]
 
-export const isFree = ({ property }: Violation): boolean => free.includes(property)
+/** Returns true if the violated property is an auxiliary invariant, not a safety requirement. */
+export const isAuxiliary = ({ property }: PropertyViolation): boolean =>
+  auxiliary.includes(property)
 
-/** A property that does not hold after a line. */
-export interface Violation {
-  /** Of Figure 3, or a promise. */
+/** A property or safety rule that does not hold after a trace line. */
+export interface PropertyViolation {
+  /** The name of the property or safety rule. */
   readonly property: string
-  /** The earlier line that it contradicts, where there is one. */
-  readonly earlier?: Place
-  /** One sentence with the servers, terms and indexes concerned. */
+  /** The earlier trace line that this line contradicts, if any. */
+  readonly earlier?: LineLocation
+  /** An explanation in one sentence with no final period. Reports append the `earlier` location. */
   readonly because: string
 }
 
-/** One server before and after a line. */
-export interface Change {
-  readonly at: Place
+/** One server's variables before and after a trace line. */
+export interface ServerTransition {
+  readonly at: LineLocation
   readonly before: ServerView
   readonly after: ServerView
-  /** Its log, with what its snapshot covers. */
+  /** The server's full logs, including compacted entries. */
   readonly logs: { readonly before: SequenceValue; readonly after: SequenceValue }
   readonly restarted: boolean
 }
 
-/** Committed entries up to index `upTo`, first seen committed at a line, in term `committedIn`. */
+/**
+ * The entries through index `upTo`, which line `at` first showed committed in term `committedIn`.
+ */
 interface CommittedRange {
   readonly upTo: number
   readonly committedIn: number
-  readonly at: Place
+  readonly at: LineLocation
 }
 
-export interface Properties {
-  /** The first property that the change breaks; nothing is recorded then. */
-  readonly violated: (change: Change) => Violation | undefined
-  /** Takes the change into the records. */
-  readonly record: (change: Change) => void
-  /** How often each property was evaluated on something that could have broken it. */
+/** Checks each transition against the history of earlier transitions. */
+export interface PropertyMonitor {
+  /** Returns the first property that a transition violates, if any, without recording it. */
+  readonly violated: (transition: ServerTransition) => PropertyViolation | undefined
+  /** Adds a transition's leader, log, and committed entries to the history. */
+  readonly record: (transition: ServerTransition) => void
+  /** Returns, for each property, the number of transitions to which it applied. */
   readonly evaluations: () => Readonly<Record<string, number>>
-  /** Puts other logs in the place of those that the records hold on to, of leaders from a term on. */
+  /** Rewrites the recorded logs, skipping the election-time logs of terms before `fromTerm`. */
   readonly rewriteLogs: (fromTerm: number, rewrite: (log: SequenceValue) => SequenceValue) => void
-  /** The terms that somebody is known to have led, and who led one. */
+  /** Returns the terms that are known to have had a leader. */
   readonly terms: () => readonly number[]
   readonly leaderOf: (term: number) => ServerId | undefined
-  /** All entries that are known to be committed. */
+  /** Returns all entries that are known to be committed. */
   readonly committed: () => SequenceValue
   readonly save: () => Restore
-  /** The values that the records hold on to. */
+  /** Returns the values that garbage collection must keep. */
   readonly roots: () => readonly Value[]
 }
 
 const name = (server: Value): string =>
   typeof server === 'object' && server.kind === 'String' ? server.text : 'a server'
 
-/** An index at which two logs have an entry of one term but differ up to it; 0 if there is none. */
-const mismatch = (log: SequenceValue, other: SequenceValue, from: number): number => {
+/**
+ * Returns the highest index, `from` or later, at which two logs have entries with the same term, if
+ * the logs differ at or before that index. Otherwise, returns 0.
+ */
+const logMatchingConflict = (log: SequenceValue, other: SequenceValue, from: number): number => {
   for (let k = Math.min(log.length, other.length); k >= from; k--) {
     if (termAt(log, k) !== termAt(other, k)) continue
     return prefix(log, k) === prefix(other, k) ? 0 : k
@@ -93,143 +102,149 @@ const mismatch = (log: SequenceValue, other: SequenceValue, from: number): numbe
   return 0
 }
 
-/** Not concerned by the change, not broken by it, or broken. */
-export type Judgement = 'idle' | 'holds' | Omit<Violation, 'property'>
+/** The result of checking one property or safety rule on one step. An object is a violation. */
+export type RuleResult = 'notApplicable' | 'holds' | Omit<PropertyViolation, 'property'>
 
-/** A log, and the line that it is known from. */
-interface Seen {
+/** A full log and the trace line at which it was recorded. */
+interface RecordedLog {
   readonly log: SequenceValue
-  readonly at: Place
+  readonly at: LineLocation
 }
 
-/** The two records, and each server's log as it was last seen. */
-interface Records {
-  /** By term, the first line after which somebody led it. */
-  readonly leaders: Map<number, Seen>
-  /** The last of these terms. */
+/** The history against which the properties are checked. */
+interface History {
+  /**
+   * For each term, the line on which its leader first appeared and the leader's log at that line.
+   */
+  readonly leaders: Map<number, RecordedLog>
+  /** The highest term in `leaders`. */
   latestTerm: number
-  readonly logs: Map<ServerId, Seen>
+  readonly logs: Map<ServerId, RecordedLog>
   readonly ranges: CommittedRange[]
-  /** Of the ranges in a row that were committed in one term, the last; few, where ranges are many. */
+  /** The last range of each run of `ranges` committed in the same term. Much shorter to search. */
   readonly ends: CommittedRange[]
   committed: SequenceValue
-  /** The value of `role` at a leader. */
+  /** The interned TLA+ string "Leader". */
   readonly leader: Value
 }
 
-type Check = (records: Records, change: Change) => Judgement
+type Check = (history: History, transition: ServerTransition) => RuleResult
 
-const stillLeads = ({ leader }: Records, { before, after }: Change): boolean =>
+const remainsLeader = ({ leader }: History, { before, after }: ServerTransition): boolean =>
   before.role === leader && after.role === leader && before.currentTerm === after.currentTerm
 
-const committedAt = ({ ranges }: Records, index: number): CommittedRange | undefined =>
+const committedAt = ({ ranges }: History, index: number): CommittedRange | undefined =>
   ranges.find(({ upTo }) => upTo >= index)
 
 const electionSafety: Check = ({ leaders, leader }, { at: { server }, after }) => {
-  if (after.role !== leader) return 'idle'
+  if (after.role !== leader) return 'notApplicable'
   const earlier = leaders.get(after.currentTerm)?.at
   if (earlier === undefined || earlier.server === server) return 'holds'
   return {
     earlier,
-    because: `${server} leads term ${after.currentTerm}, which ${earlier.server} has led`,
+    because: `${server} is leader of term ${after.currentTerm}, but ${earlier.server} was already leader of that term`,
   }
 }
 
-const leaderAppendOnly: Check = (records, change) => {
-  const { at, after, logs } = change
-  if (!stillLeads(records, change) || logs.before === logs.after) return 'idle'
+const leaderAppendOnly: Check = (history, transition) => {
+  const { at, after, logs } = transition
+  if (!remainsLeader(history, transition) || logs.before === logs.after) return 'notApplicable'
   const kept = commonLength(logs.before, logs.after)
   if (kept === logs.before.length) return 'holds'
   return {
-    because: `${at.server}, leader of term ${after.currentTerm}, overwrites or deletes its entry ${kept + 1}`,
+    because: `Leader ${at.server} overwrote or deleted its entry at index ${kept + 1} in term ${after.currentTerm}, but a leader may only append to its log`,
   }
 }
 
-const logMatching: Check = (records, { at: { server }, logs }) => {
-  if (logs.before === logs.after) return 'idle'
+const logMatching: Check = (history, { at: { server }, logs }) => {
+  if (logs.before === logs.after) return 'notApplicable'
   const from = commonLength(logs.before, logs.after) + 1
-  for (const [other, { log, at: earlier }] of records.logs) {
-    const index = other === server ? 0 : mismatch(logs.after, log, from)
+  for (const [other, { log, at: earlier }] of history.logs) {
+    const index = other === server ? 0 : logMatchingConflict(logs.after, log, from)
     if (index > 0)
       return {
         earlier,
-        because: `${server} and ${other} have an entry of one term at index ${index}, but not the same log up to it`,
+        because: `${server} and ${other} both have an entry with term ${termAt(log, index) as number} at index ${index}, but their logs differ at or before that index`,
       }
   }
   return 'holds'
 }
 
-/** Where several logs are merged, a leader may be known before what was committed in an earlier term. */
-const laterLeadersHave: Check = (records, { at, after, logs }) => {
-  const { leaders, latestTerm, committed } = records
+/**
+ * Checks that leaders of higher terms have the entries that this transition commits. A later leader
+ * can appear in the trace before a commit from an earlier term, as when trace files are merged.
+ */
+const laterLeadersHaveCommitted: Check = (history, { at, after, logs }) => {
+  const { leaders, latestTerm, committed } = history
   const upTo = Math.min(after.commitIndex, logs.after.length)
-  if (latestTerm <= after.currentTerm || upTo <= committed.length) return 'idle'
+  if (latestTerm <= after.currentTerm || upTo <= committed.length) return 'notApplicable'
   for (const [term, { log, at: earlier }] of leaders) {
     const shared = term > after.currentTerm ? commonLength(log, logs.after) : upTo
     if (shared < upTo)
       return {
         earlier,
-        because: `${at.server} commits the entry at index ${shared + 1} in term ${after.currentTerm}, without which ${earlier.server} leads term ${term}`,
+        because: `${at.server} committed the entry at index ${shared + 1} in term ${after.currentTerm}, but ${earlier.server} became leader of term ${term} without that entry`,
       }
   }
   return 'holds'
 }
 
-const leaderCompleteness: Check = (records, change) => {
-  const { at, after, logs } = change
-  const { ends, committed, leader } = records
-  const ofOthers = laterLeadersHave(records, change)
-  if (typeof ofOthers === 'object') return ofOthers
-  if (after.role !== leader) return ofOthers
+const leaderCompleteness: Check = (history, transition) => {
+  const { at, after, logs } = transition
+  const { ends, committed, leader } = history
+  const laterLeaders = laterLeadersHaveCommitted(history, transition)
+  if (typeof laterLeaders === 'object') return laterLeaders
+  if (after.role !== leader) return laterLeaders
   const range = ends.findLast(({ committedIn }) => committedIn < after.currentTerm)
-  if (range === undefined) return ofOthers
+  if (range === undefined) return laterLeaders
   const { upTo } = range
   if (logs.after.length >= upTo && prefix(logs.after, upTo) === prefix(committed, upTo))
     return 'holds'
   const shared = commonLength(logs.after, committed)
-  const missing = committedAt(records, shared + 1) ?? range
+  const missing = committedAt(history, shared + 1) ?? range
   return {
     earlier: missing.at,
-    because: `${at.server} leads term ${after.currentTerm} without the entry at index ${shared + 1} that was committed in term ${missing.committedIn}`,
+    because: `${at.server} is leader of term ${after.currentTerm}, but its log lacks the entry at index ${shared + 1} that was committed in term ${missing.committedIn}`,
   }
 }
 
-const stateMachineSafety: Check = (records, { at, before, after, logs }) => {
-  const { committed } = records
+const stateMachineSafety: Check = (history, { at, before, after, logs }) => {
+  const { committed } = history
   const applied = Math.min(after.lastApplied, logs.after.length, committed.length)
-  if (after.lastApplied <= before.lastApplied || applied === 0) return 'idle'
+  if (after.lastApplied <= before.lastApplied || applied === 0) return 'notApplicable'
   if (prefix(logs.after, applied) === prefix(committed, applied)) return 'holds'
   const index = commonLength(logs.after, committed) + 1
-  const range = committedAt(records, index)
+  const range = committedAt(history, index)
   return {
     ...(range && { earlier: range.at }),
-    because: `${at.server} applies another entry at index ${index} than the one that was committed there`,
+    because: `${at.server} applied an entry at index ${index} that differs from the entry committed at that index`,
   }
 }
 
 const commitIndexMonotonic: Check = (_, { at, before, after, restarted }) => {
-  if (restarted || before.commitIndex === after.commitIndex) return 'idle'
+  if (restarted || before.commitIndex === after.commitIndex) return 'notApplicable'
   if (after.commitIndex > before.commitIndex) return 'holds'
   return {
-    because: `commitIndex of ${at.server} goes back from ${before.commitIndex} to ${after.commitIndex}`,
+    because: `${at.server} decreased commitIndex from ${before.commitIndex} to ${after.commitIndex}, but commitIndex may decrease only on a restart`,
   }
 }
 
-/** The indexes that a leader keeps of its peers; a cluster of one server has none. */
+/** Converts nextIndex or matchIndex to a map by peer. The map is empty in a one-server cluster. */
 const peerIndexes = (value: Value): ReadonlyMap<Value, number> =>
   typeof value === 'object' && value.kind === 'Function'
     ? new Map(value.domain.items.map((peer, k) => [peer, Number(value.values[k])]))
     : new Map<Value, number>()
 
-const matchIndexMonotonic: Check = (records, change) => {
-  const { at, before, after } = change
-  if (!stillLeads(records, change) || before.matchIndex === after.matchIndex) return 'idle'
+const matchIndexMonotonic: Check = (history, transition) => {
+  const { at, before, after } = transition
+  if (!remainsLeader(history, transition) || before.matchIndex === after.matchIndex)
+    return 'notApplicable'
   const past = peerIndexes(before.matchIndex)
   for (const [peer, known] of peerIndexes(after.matchIndex)) {
-    const was = past.get(peer) ?? 0
-    if (known < was)
+    const previous = past.get(peer) ?? 0
+    if (known < previous)
       return {
-        because: `matchIndex of ${name(peer)} at ${at.server} goes back from ${was} to ${known}`,
+        because: `Leader ${at.server} decreased matchIndex[${name(peer)}] from ${previous} to ${known}, but matchIndex must not decrease within a term`,
       }
   }
   return 'holds'
@@ -237,13 +252,13 @@ const matchIndexMonotonic: Check = (records, change) => {
 
 const nextIndexAboveMatchIndex: Check = ({ leader }, { at, before, after }) => {
   const same = before.matchIndex === after.matchIndex && before.nextIndex === after.nextIndex
-  if (after.role !== leader || same) return 'idle'
+  if (after.role !== leader || same) return 'notApplicable'
   const next = peerIndexes(after.nextIndex)
   for (const [peer, known] of peerIndexes(after.matchIndex)) {
-    const goesOn = next.get(peer) ?? 0
-    if (goesOn <= known)
+    const nextIndex = next.get(peer) ?? 0
+    if (nextIndex <= known)
       return {
-        because: `nextIndex of ${name(peer)} at ${at.server} is ${goesOn}, not above its matchIndex ${known}`,
+        because: `Leader ${at.server} has nextIndex[${name(peer)}] = ${nextIndex} and matchIndex[${name(peer)}] = ${known}, but nextIndex must be greater than matchIndex`,
       }
   }
   return 'holds'
@@ -260,34 +275,34 @@ const checks: Readonly<Record<PropertyName, Check>> = {
   NextIndexAboveMatchIndex: nextIndexAboveMatchIndex,
 }
 
-const record = (records: Records, { at, after, logs }: Change): void => {
-  if (after.role === records.leader && !records.leaders.has(after.currentTerm))
-    records.leaders.set(after.currentTerm, { at, log: logs.after })
-  if (after.role === records.leader)
-    records.latestTerm = Math.max(records.latestTerm, after.currentTerm)
-  records.logs.set(at.server, { log: logs.after, at })
+const record = (history: History, { at, after, logs }: ServerTransition): void => {
+  if (after.role === history.leader && !history.leaders.has(after.currentTerm))
+    history.leaders.set(after.currentTerm, { at, log: logs.after })
+  if (after.role === history.leader)
+    history.latestTerm = Math.max(history.latestTerm, after.currentTerm)
+  history.logs.set(at.server, { log: logs.after, at })
   const upTo = Math.min(after.commitIndex, logs.after.length)
-  if (upTo <= records.committed.length) return
-  records.committed = prefix(logs.after, upTo)
+  if (upTo <= history.committed.length) return
+  history.committed = prefix(logs.after, upTo)
   const range = { upTo, committedIn: after.currentTerm, at }
-  records.ranges.push(range)
-  if (records.ends.at(-1)?.committedIn === range.committedIn) records.ends.pop()
-  records.ends.push(range)
+  history.ranges.push(range)
+  if (history.ends.at(-1)?.committedIn === range.committedIn) history.ends.pop()
+  history.ends.push(range)
 }
 
-const saveRecords = (records: Records): Restore => {
-  const { leaders, latestTerm, logs, ranges, ends, committed } = records
+const saveHistory = (history: History): Restore => {
+  const { leaders, latestTerm, logs, ranges, ends, committed } = history
   const [rangeCount, lastRanges] = [ranges.length, [...ends]]
-  return inTurn(savedMaps(leaders), savedMaps(logs), () => {
+  return restoreAll(saveMaps(leaders), saveMaps(logs), () => {
     ranges.length = rangeCount
     ends.splice(0, ends.length, ...lastRanges)
-    Object.assign(records, { latestTerm, committed })
+    Object.assign(history, { latestTerm, committed })
   })
 }
 
-/** @param leader the value of `role` at a leader */
-export const createProperties = (empty: SequenceValue, leader: Value): Properties => {
-  const records: Records = {
+/** Creates a monitor with no history, given the interned empty sequence and string "Leader". */
+export const createPropertyMonitor = (empty: SequenceValue, leader: Value): PropertyMonitor => {
+  const history: History = {
     leaders: new Map(),
     latestTerm: 0,
     logs: new Map(),
@@ -298,34 +313,34 @@ export const createProperties = (empty: SequenceValue, leader: Value): Propertie
   }
   const counts = new Map<PropertyName, number>()
   return {
-    violated: (change) => {
+    violated: (transition) => {
       for (const property of propertyNames) {
-        const judgement = checks[property](records, change)
-        if (judgement === 'idle') continue
+        const result = checks[property](history, transition)
+        if (result === 'notApplicable') continue
         counts.set(property, (counts.get(property) ?? 0) + 1)
-        if (judgement !== 'holds') return { property, ...judgement }
+        if (result !== 'holds') return { property, ...result }
       }
       return undefined
     },
-    record: (change) => {
-      record(records, change)
+    record: (transition) => {
+      record(history, transition)
     },
     evaluations: () =>
       Object.fromEntries(propertyNames.map((property) => [property, counts.get(property) ?? 0])),
     rewriteLogs: (fromTerm, rewrite) => {
-      records.committed = rewrite(records.committed)
-      for (const { log, at } of records.logs.values())
-        records.logs.set(at.server, { log: rewrite(log), at })
-      for (const [term, { log, at }] of records.leaders)
-        if (term >= fromTerm) records.leaders.set(term, { log: rewrite(log), at })
+      history.committed = rewrite(history.committed)
+      for (const { log, at } of history.logs.values())
+        history.logs.set(at.server, { log: rewrite(log), at })
+      for (const [term, { log, at }] of history.leaders)
+        if (term >= fromTerm) history.leaders.set(term, { log: rewrite(log), at })
     },
-    terms: () => [...records.leaders.keys()],
-    leaderOf: (term) => records.leaders.get(term)?.at.server,
-    committed: () => records.committed,
-    save: () => inTurn(savedMaps(counts), saveRecords(records)),
+    terms: () => [...history.leaders.keys()],
+    leaderOf: (term) => history.leaders.get(term)?.at.server,
+    committed: () => history.committed,
+    save: () => restoreAll(saveMaps(counts), saveHistory(history)),
     roots: () => [
-      records.committed,
-      ...[...records.logs.values(), ...records.leaders.values()].map(({ log }) => log),
+      history.committed,
+      ...[...history.logs.values(), ...history.leaders.values()].map(({ log }) => log),
     ],
   }
 }

@@ -1,95 +1,99 @@
 /**
- * What the servers have said, by which `spec/Promises.tla` binds them: the votes that they gave, and how
- * much of a leader's log they acknowledged. It stays said, whatever becomes of the messages.
+ * The history of votes and acknowledgments that the safety rules refer to (`spec/Promises.tla`). A
+ * vote or acknowledgment binds its sender even if the message is lost or the sender restarts.
  */
 import type { FunctionValue } from '../../tla/Embedding.ts'
 import type { Value } from '../../tla/Tla.ts'
 import { fieldOf, textOf } from '../observed/Records.ts'
-import { inTurn, savedMaps, type Restore } from '../Restore.ts'
+import { restoreAll, saveMaps, type Restore } from '../Restore.ts'
 
-/** Whether a server has said something for certain, or only may have, since nobody logged it. */
-export type Certainty = 'sure' | 'possible'
+/**
+ * `certain` if the trace shows a vote or acknowledgment, and `possible` if it merely allows one.
+ */
+export type Certainty = 'certain' | 'possible'
 
-export interface Vote {
+export interface RecordedVote {
   readonly voter: Value
   readonly candidate: Value
   readonly certainty: Certainty
 }
 
 export interface VoteAndAckHistory {
-  /** Takes a message that a server sent, or may have sent. */
-  readonly note: (message: FunctionValue, certainty: Certainty) => void
-  /** Takes a vote that a server shows, or may have given. */
-  readonly vote: (vote: Vote, term: number) => void
-  /** Takes it that a server may have acknowledged the log of a term's leader up to an index. */
+  /**
+   * Records the vote or acknowledgment in a message, if any. A vote request is a vote for oneself.
+   */
+  readonly record: (message: FunctionValue, certainty: Certainty) => void
+  /** Records a vote in `term`. A certain vote replaces an identical possible one. */
+  readonly vote: (vote: RecordedVote, term: number) => void
+  /**
+   * Records that a server may have acknowledged entries through `index` to the leader of `term`.
+   */
   readonly mayAcknowledge: (server: Value, term: number, index: number) => void
-  /** For whom a server has voted in a term, if that is certain. */
+  /** Returns the candidate that a server certainly voted for in `term`, or undefined. */
   readonly voteOf: (voter: Value, term: number) => Value | undefined
-  /** Who may have voted for a candidate in a term. */
+  /** Returns the servers that may have voted for a candidate in `term`. */
   readonly votersFor: (candidate: Value, term: number) => readonly Value[]
-  /** Who may have acknowledged the log of a term's leader up to an index. */
+  /** Returns the servers that may have acknowledged entries through `index` in `term`. */
   readonly acknowledging: (term: number, index: number) => readonly Value[]
-  /** By term, up to where a server has acknowledged the log of the leader. */
+  /** Returns, for each term, the highest indexes that a server acknowledged to the leader. */
   readonly acknowledgedBy: (server: Value) => ReadonlyMap<number, Acknowledged>
   readonly save: () => Restore
 }
 
-/** Up to where a server has acknowledged the log of a term's leader. */
+/**
+ * The highest index that a server certainly acknowledged in a term, and the highest it may have.
+ */
 interface Acknowledged {
-  readonly sure: number
+  readonly certain: number
   readonly possible: number
 }
 
-export const createSaid = (): VoteAndAckHistory => {
-  const votes = new Map<number, readonly Vote[]>()
-  /** By server and term. */
+export const createVoteAndAckHistory = (): VoteAndAckHistory => {
+  const votes = new Map<number, readonly RecordedVote[]>()
+  /** Keyed by server, then by term. */
   const acknowledged = new Map<Value, Map<number, Acknowledged>>()
-  const noteVote = (vote: Vote, term: number): void => {
+  const recordVote = (vote: RecordedVote, term: number): void => {
     const known = votes.get(term) ?? []
     const same = known.find(
       ({ voter, candidate }) => voter === vote.voter && candidate === vote.candidate,
     )
-    if (same?.certainty === 'sure' || same?.certainty === vote.certainty) return
+    if (same?.certainty === 'certain' || same?.certainty === vote.certainty) return
     votes.set(term, [...known.filter((one) => one !== same), vote])
   }
-  const noteAcknowledged = (
-    server: Value,
-    term: number,
-    index: number,
-    certainty: Certainty,
-  ): void => {
+  const recordAck = (server: Value, term: number, index: number, certainty: Certainty): void => {
     const ofServer = acknowledged.get(server) ?? new Map<number, Acknowledged>()
-    const { sure, possible } = ofServer.get(term) ?? { sure: 0, possible: 0 }
-    // Heartbeats acknowledge the same again and again.
-    if (index <= (certainty === 'sure' ? sure : possible)) return
+    const { certain, possible } = ofServer.get(term) ?? { certain: 0, possible: 0 }
+    // Responses to heartbeats repeat the same index, so most acknowledgments change nothing.
+    if (index <= (certainty === 'certain' ? certain : possible)) return
     acknowledged.set(server, ofServer)
     ofServer.set(term, {
       possible: Math.max(possible, index),
-      sure: certainty === 'sure' ? index : sure,
+      certain: certainty === 'certain' ? index : certain,
     })
   }
   return {
-    note: (message, certainty) => {
-      const of = (name: string): Value => fieldOf(message, name)
+    record: (message, certainty) => {
+      const get = (name: string): Value => fieldOf(message, name)
       const votesFor = (candidate: Value): void => {
-        noteVote({ voter: of('source'), candidate, certainty }, of('term') as number)
+        recordVote({ voter: get('source'), candidate, certainty }, get('term') as number)
       }
       const acknowledges = (index: Value): void => {
-        noteAcknowledged(of('source'), of('term') as number, index as number, certainty)
+        recordAck(get('source'), get('term') as number, index as number, certainty)
       }
-      const type = textOf(of('type'))
-      if (type === 'RequestVoteRequest') votesFor(of('source'))
-      if (type === 'RequestVoteResponse' && of('voteGranted') === true) votesFor(of('dest'))
-      if (type === 'AppendEntriesResponse' && of('success') === true) acknowledges(of('matchIndex'))
-      if (type === 'InstallSnapshotResponse' && of('done') === true)
-        acknowledges(of('lastIncludedIndex'))
+      const type = textOf(get('type'))
+      if (type === 'RequestVoteRequest') votesFor(get('source'))
+      if (type === 'RequestVoteResponse' && get('voteGranted') === true) votesFor(get('dest'))
+      if (type === 'AppendEntriesResponse' && get('success') === true)
+        acknowledges(get('matchIndex'))
+      if (type === 'InstallSnapshotResponse' && get('done') === true)
+        acknowledges(get('lastIncludedIndex'))
     },
-    vote: noteVote,
+    vote: recordVote,
     mayAcknowledge: (server, term, index) => {
-      noteAcknowledged(server, term, index, 'possible')
+      recordAck(server, term, index, 'possible')
     },
     voteOf: (server, term) =>
-      votes.get(term)?.find(({ voter, certainty }) => voter === server && certainty === 'sure')
+      votes.get(term)?.find(({ voter, certainty }) => voter === server && certainty === 'certain')
         ?.candidate,
     votersFor: (server, term) =>
       (votes.get(term) ?? [])
@@ -101,6 +105,6 @@ export const createSaid = (): VoteAndAckHistory => {
         .map(([server]) => server),
     acknowledgedBy: (server) => acknowledged.get(server) ?? new Map(),
     save: () =>
-      inTurn(savedMaps(votes), savedMaps(acknowledged), savedMaps(...acknowledged.values())),
+      restoreAll(saveMaps(votes), saveMaps(acknowledged), saveMaps(...acknowledged.values())),
   }
 }

@@ -1,21 +1,21 @@
-/** What elections depend on, of a server as a check knows it. */
+/** Extracts the variables that determine elections from a server's possible states. */
 import { type Configuration, serverSet } from '../../raft/Configuration.ts'
 import type { Index, ServerId, Term } from '../../raft/Server.ts'
 import type { FunctionValue } from '../../tla/Embedding.ts'
 import type { Value } from '../../tla/Tla.ts'
-import type { RoleName } from '../../trace/Variables.ts'
-import { endOf, field, type End, textOf } from '../observed/Records.ts'
+import type { RoleTag } from '../../trace/Variables.ts'
+import { logEndOf, field, type LogEnd, textOf } from '../observed/Records.ts'
 import { includedTerm, lastIndex } from '../observed/ServerView.ts'
 import { type CheckerState, statesOf } from './Memory.ts'
 
 export interface ElectionView {
-  readonly role: RoleName
+  readonly role: RoleTag
   readonly currentTerm: Term
   readonly votedFor: ServerId | null
   readonly heardFromLeader: boolean
-  /** The term and the index of its last entry. */
+  /** The term and index of the server's last entry, which may be in its snapshot. */
   readonly end: readonly [Term, Index]
-  /** By which it goes. */
+  /** The server's effective configuration. */
   readonly configuration: Configuration
 }
 
@@ -25,17 +25,20 @@ const serversIn = (configuration: Value, name: keyof Configuration): readonly Se
   return serverSet(items.flatMap((item) => textOf(item) ?? []))
 }
 
-/** One for each state that fits what was observed of the server. */
-export const standingsOf = (memory: CheckerState, id: ServerId): readonly ElectionView[] => {
-  const { viewOf, vocabulary, configurations } = memory.scene
+/** Returns one `ElectionView` for each of the server's possible states. */
+export const electionViewsOf = (
+  checkerState: CheckerState,
+  id: ServerId,
+): readonly ElectionView[] => {
+  const { viewOf, vocabulary, configurations } = checkerState.context
   const server = vocabulary.server(id)
-  return statesOf(memory, id).map((state) => {
+  return statesOf(checkerState, id).map((state) => {
     const view = viewOf(state, server)
-    const [term] = endOf(view.log)
+    const [term] = logEndOf(view.log)
     const configuration = configurations.of({ server, state })
-    const end: End = [view.log.length > 0 ? term : (includedTerm(view) as Term), lastIndex(view)]
+    const end: LogEnd = [view.log.length > 0 ? term : (includedTerm(view) as Term), lastIndex(view)]
     return {
-      role: textOf(view.role) as RoleName,
+      role: textOf(view.role) as RoleTag,
       currentTerm: view.currentTerm,
       votedFor: textOf(view.votedFor) ?? null,
       heardFromLeader: view.heardFromLeader === true,

@@ -1,8 +1,7 @@
 /**
- * Commands that entered a log unseen: a line says that a leader took a client's request, but not what
- * was asked for, which only a later line shows. Until then an unknown stands in the entry. Which
- * command it is follows from the entry's term and index alone (Log Matching), so the first line that
- * shows a value for both tells it, whatever server the line is of.
+ * Tracks log entries whose commands are not known yet. If a line shows a client request but not its
+ * command, the new entry holds a placeholder. Term and index identify an entry (Log Matching,
+ * §5.3), so the first line from any server that shows the entry's value resolves the placeholder.
  */
 import {
   at,
@@ -14,12 +13,18 @@ import {
 import type { Value } from '../../tla/Tla.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
 import { field, fieldOf } from '../observed/Records.ts'
-import { inTurn, savedMaps, savedSet, type Restore } from '../Restore.ts'
+import { restoreAll, saveMaps, saveSet, type Restore } from '../Restore.ts'
 import type { Vocabulary } from '../observed/Vocabulary.ts'
-import { commandsShown, valuesShown, type ShownOrNothing } from '../observed/Commands.ts'
+import {
+  observedCommands,
+  observedEntryValues,
+  type ObservedEntryValue,
+} from '../observed/Commands.ts'
 
-/** An entry whose command is unknown, and the same once the command was shown. */
-export interface Learnt {
+/**
+ * A resolved placeholder: the entry with the unknown command and the same entry with the real one.
+ */
+export interface LearnedCommand {
   readonly term: number
   readonly index: number
   readonly unknown: Value
@@ -28,80 +33,91 @@ export interface Learnt {
 
 export interface UnknownCommands {
   /**
-   * Takes a log whose last entry is a client's request, be its command known or not; a configuration
-   * that the leader appended by itself may follow.
+   * Registers the log's last entry if its command is a placeholder. If the last entry has no
+   * command, as when the leader has just appended a configuration, uses the entry before it.
    *
-   * @param before the index before the first entry of the log
-   * @param mayBeNothing whether the entry may be no request after all, but hold nothing
+   * @param before the index that precedes the log's first entry
+   * @param mayBeNoOp true if the entry could be a no-op instead of a client command
    */
-  readonly note: (log: SequenceValue, before: number, mayBeNothing?: boolean) => void
-  /** What the line tells of entries whose command was unknown; it is known from now on. */
-  readonly learn: (line: TraceLine) => readonly Learnt[]
-  /** Whether the line shows a command that may be an unknown one, but not where it stands. */
-  readonly isUnsure: (line: TraceLine) => boolean
+  readonly record: (log: SequenceValue, before: number, mayBeNoOp?: boolean) => void
+  /** Returns the placeholders that a line resolves, and stops tracking them. */
+  readonly learn: (line: TraceLine) => readonly LearnedCommand[]
+  /**
+   * Returns true if a line shows a command that may resolve a placeholder but lacks term or index.
+   */
+  readonly isAmbiguous: (line: TraceLine) => boolean
   readonly save: () => Restore
-  /** The values that are held on to. */
+  /** Returns the values that garbage collection must keep. */
   readonly roots: () => readonly Value[]
 }
 
 const keyOf = (term: number, index: number): string => `${term}/${index}`
 
-/** @param logsAreWhole whether no snapshot takes the place of entries */
+/**
+ * Creates an empty tracker.
+ *
+ * @param logsStartAtOne true if no log is ever compacted, so that a logged `log` starts at index 1
+ */
 export const createUnknownCommands = (
   { entry, command, isUnknownCommand }: Vocabulary,
-  logsAreWhole: boolean,
+  logsStartAtOne: boolean,
 ): UnknownCommands => {
-  const covered = logsAreWhole ? 0 : undefined
+  const covered = logsStartAtOne ? 0 : undefined
   const unknown = new Map<string, Value>()
-  /** The keys of those that may hold nothing. */
-  const perhapsNothing = new Set<string>()
-  const learnt = ({ term, index, value }: ShownOrNothing): Learnt | undefined => {
+  /** The keys of the placeholder entries that could be no-ops. */
+  const possibleNoOps = new Set<string>()
+  const learned = ({ term, index, value }: ObservedEntryValue): LearnedCommand | undefined => {
     if (term === undefined || index === undefined) return undefined
     const key = keyOf(term, index)
     const found = unknown.get(key)
-    if (found === undefined || (value === null && !perhapsNothing.has(key))) return undefined
+    if (found === undefined || (value === null && !possibleNoOps.has(key))) return undefined
     unknown.delete(key)
     return { term, index, unknown: found, known: entry(term, command(value)) }
   }
   return {
-    note: (log, before, mayBeNothing = false) => {
+    record: (log, before, mayBeNoOp = false) => {
       const request = field(log.last as FunctionValue, 'value') === undefined ? log.parent : log
       const last = request.last as FunctionValue
       if (!isUnknownCommand(fieldOf(last, 'value'))) return
       const key = keyOf(fieldOf(last, 'term') as number, before + request.length)
       unknown.set(key, last)
-      if (mayBeNothing) perhapsNothing.add(key)
+      if (mayBeNoOp) possibleNoOps.add(key)
     },
     learn: (line) =>
       unknown.size === 0
         ? []
-        : valuesShown(line, covered)
-            .map(learnt)
+        : observedEntryValues(line, covered)
+            .map(learned)
             .filter((one) => one !== undefined),
-    isUnsure: (line) =>
+    isAmbiguous: (line) =>
       unknown.size > 0 &&
-      (perhapsNothing.size > 0 ? valuesShown : commandsShown)(line, covered).some(
+      (possibleNoOps.size > 0 ? observedEntryValues : observedCommands)(line, covered).some(
         ({ term, index }) => term === undefined || index === undefined,
       ),
-    save: () => inTurn(savedMaps(unknown), savedSet(perhapsNothing)),
+    save: () => restoreAll(saveMaps(unknown), saveSet(possibleNoOps)),
     roots: () => [...unknown.values()],
   }
 }
 
-/** Puts the commands that were learnt into a log, whose first entry comes after the index `before`. */
+/** Returns a log with its placeholders resolved. The log's first entry has index `before + 1`. */
 export type Rewrite = (log: SequenceValue, before?: number) => SequenceValue
 
-/** In time of what follows the first of these commands. */
-export const rewriting = ({ append }: Interner, learnt: readonly Learnt[]): Rewrite => {
-  const known = new Map(learnt.map((one) => [one.unknown, one.known]))
+/**
+ * Returns a memoized `Rewrite`, which rebuilds a log only from its first resolved placeholder on.
+ */
+export const createRewrite = (
+  { append }: Interner,
+  learned: readonly LearnedCommand[],
+): Rewrite => {
+  const known = new Map(learned.map((one) => [one.unknown, one.known]))
   const done = new Map<SequenceValue, SequenceValue>()
   const rewrite = (log: SequenceValue, before: number): SequenceValue => {
-    const here = learnt.map(({ index, unknown }) => ({ index: index - before, unknown }))
-    const concerned = here.filter(
+    const here = learned.map(({ index, unknown }) => ({ index: index - before, unknown }))
+    const affected = here.filter(
       ({ index, unknown }) => index >= 1 && index <= log.length && at(log, index) === unknown,
     )
-    if (concerned.length === 0) return log
-    const first = concerned.reduce((least, { index }) => Math.min(least, index), log.length)
+    if (affected.length === 0) return log
+    const first = affected.reduce((least, { index }) => Math.min(least, index), log.length)
     let rewritten = prefix(log, first - 1)
     for (let k = first; k <= log.length; k++) {
       const entry = at(log, k)

@@ -1,7 +1,7 @@
 /**
- * The logs of servers with what their snapshots cover, as Figure 3 speaks of them. A snapshot covers
- * committed entries alone, so what a server itself no longer has stands in the record of what was
- * committed.
+ * Reconstructs a server's full log, including the prefix that its snapshot replaced, because the
+ * Figure 3 properties are stated over full logs. A snapshot covers only committed entries, so the
+ * prefix can usually be copied from the checker's record of committed entries.
  */
 import {
   commonLength,
@@ -15,13 +15,13 @@ import { termAt } from '../observed/Records.ts'
 import { includedTerm, lastIncluded, type ServerView } from '../observed/ServerView.ts'
 import type { Vocabulary } from '../observed/Vocabulary.ts'
 
-/** A server's variables and its whole log; undefined where the record lacks what was discarded. */
-export interface Whole {
+/** A server's variables and its full log, which is undefined if the compacted prefix is unknown. */
+export interface ViewWithFullLog {
   readonly view: ServerView
   readonly log: SequenceValue | undefined
 }
 
-/** A log with the entries of another behind its first `from` ones. */
+/** Returns `log` extended with all but the first `from` elements of `entries`. */
 const appended = (
   { append }: Interner,
   log: SequenceValue,
@@ -34,11 +34,12 @@ const appended = (
 }
 
 /**
- * What a snapshot covers: what is known to be committed, or, where the line itself commits it, what
- * the server had up to the same entry.
+ * Returns the entries that the snapshot in `after` covers, or undefined if they are unknown. They
+ * come from the committed entries or, if this same line commits them, from the server's previous
+ * log.
  */
-const covered = (
-  { log }: Whole,
+const compactedPrefix = (
+  { log }: ViewWithFullLog,
   after: ServerView,
   committed: SequenceValue,
 ): SequenceValue | undefined => {
@@ -50,14 +51,14 @@ const covered = (
 }
 
 /**
- * The whole log of a server after a line.
+ * Returns a server's full log after a line, or undefined if its compacted prefix is unknown.
  *
- * @param before the same server before it
+ * @param before the server's variables and full log before the line
  * @param committed all entries that are known to be committed
  */
-export const wholeLog = (
+export const reconstructFullLog = (
   interner: Interner,
-  before: Whole,
+  before: ViewWithFullLog,
   after: ServerView,
   committed: SequenceValue,
 ): SequenceValue | undefined => {
@@ -68,21 +69,21 @@ export const wholeLog = (
     const shared = commonLength(view.log, after.log)
     return appended(interner, prefix(log, lastIncluded(view) + shared), after.log, shared)
   }
-  const start = covered(before, after, committed)
+  const start = compactedPrefix(before, after, committed)
   return start && appended(interner, start, after.log, 0)
 }
 
 /**
- * The logs of servers whose snapshots cover what nobody tells any more: something stands for each of
- * those entries. It is made once for all, since a snapshot may cover a million of them.
+ * Returns a function that builds a full log with a placeholder for each compacted entry. All logs
+ * share one placeholder prefix, because a snapshot can cover up to a million entries.
  */
-export const createForgotten = (
+export const createPlaceholderLogs = (
   interner: Interner,
   { unknownCommand }: Pick<Vocabulary, 'unknownCommand'>,
 ): ((view: ServerView) => SequenceValue) => {
   const entry = unknownCommand(-1, 0)
   let longest = interner.empty
-  const forgotten = (length: number): SequenceValue => {
+  const placeholders = (length: number): SequenceValue => {
     if (longest.length < length) {
       while (longest.length < length) longest = interner.append(longest, entry)
       interner.pin(longest)
@@ -92,6 +93,6 @@ export const createForgotten = (
   return (view) => {
     const index = lastIncluded(view)
     const last = unknownCommand(includedTerm(view) as number, index)
-    return items(view.log).reduce(interner.append, interner.append(forgotten(index - 1), last))
+    return items(view.log).reduce(interner.append, interner.append(placeholders(index - 1), last))
   }
 }

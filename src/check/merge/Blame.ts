@@ -1,86 +1,103 @@
-/** Why the logs of one run have no order in which each message is received after it was sent. */
+/**
+ * Decides which line to report when the per-server logs cannot be merged, that is, when no
+ * interleaving lets every message be received after it was sent.
+ */
 import type { ServerId } from '../../raft/Server.ts'
 import type { ObservedMessage } from '../../trace/Observed.ts'
-import { namesOf, type Place, type TraceLine } from '../../trace/RaftTrace.ts'
+import { namesOf, type LineLocation, type TraceLine } from '../../trace/RaftTrace.ts'
 import type { NumberedLine } from '../../trace/read.ts'
 import { sameStructure } from '../../mapping/sameStructure.ts'
-import type { Reason, Wait } from '../reasons/Divergence.ts'
+import type { Reason, BlockedReceive } from '../reasons/Divergence.ts'
 
-/** A server whose next line cannot be explained by what was sent before. */
-export interface Stuck {
+/** A server whose next line does not match the specification, given the messages sent so far. */
+export interface BlockedServer {
   readonly server: string
   readonly line: NumberedLine
-  /** The lowest term that the server may be in. */
+  /** The lowest currentTerm among the server's candidate states. */
   readonly term: number
-  /** The lines after that one, as far as they are looked at, and whether these are all. */
+  /** The lines after `line`, up to the lookahead limit. `reachedEnd` is true if no more follow. */
   readonly later: readonly NumberedLine[]
-  readonly isAll: boolean
-  /** A message that was sent can be the one received. */
+  readonly reachedEnd: boolean
+  /** True if a message that was already sent matches the one that the line received. */
   readonly wasSent: boolean
-  /** Why that does not explain the line; or why it cannot be sent, as far as that is known. */
+  /**
+   * If `wasSent`, the reasons why the line still does not match. Otherwise, the reasons why the
+   * sender cannot send the message, if any are known.
+   */
   readonly reasons: readonly Reason[]
 }
 
 export interface Blame {
-  /** The server whose line diverges. */
+  /** The server whose next line is reported as divergent. */
   readonly server: string
-  /** Each waits for the next, and the last for the first; empty if the line alone is to blame. */
-  readonly circle: readonly Wait[]
+  /**
+   * The wait-for cycle, in which each line waits for the next and the last waits for the first.
+   * Empty if a single line is at fault.
+   */
+  readonly cycle: readonly BlockedReceive[]
 }
 
-/** Whether what a line sent can be what another received, as far as both say. */
-export const agree = (sent: ObservedMessage, received: ObservedMessage): boolean =>
+/** Returns true if two partially logged messages agree on every field that both of them include. */
+export const messagesAgree = (sent: ObservedMessage, received: ObservedMessage): boolean =>
   Object.entries(received).every(([field, value]) => {
     const given = Object.entries(sent).find(([name]) => name === field)
     return given === undefined || sameStructure(given[1], value)
   })
 
-const isAnswer = (message: ObservedMessage = {}): boolean =>
+const isResponse = (message: ObservedMessage = {}): boolean =>
   'type' in message && message.type.endsWith('Response')
 
-/** Whether a line answers a request of the server, as far as it tells. */
-const mayAnswer = (line: TraceLine, server: ServerId): boolean => {
+/** Returns true if `line` could be a step that handles a request from `server`. */
+const mayRespondTo = (line: TraceLine, server: ServerId): boolean => {
   const names = namesOf(line)
   if (line.message !== undefined) return (line.message.source ?? server) === server
   return names.length === 0 || names.some((name) => name.startsWith('Handle'))
 }
 
-type Sending = Place | 'never' | 'unknown'
+type SendLookup = LineLocation | 'never' | 'unknown'
 
-/** Whether the sender of a message says later that it sends it. */
-const sending = (sender: Stuck | undefined, message: ObservedMessage): Sending => {
+/**
+ * Looks ahead in the sender's log for the line that sends `message`. Returns the location of that
+ * line, 'never' if no remaining line can send the message, or 'unknown' if the log is not detailed
+ * enough or continues past the lookahead limit.
+ */
+const findSend = (sender: BlockedServer | undefined, message: ObservedMessage): SendLookup => {
   if (sender === undefined) return 'never'
   const lines = [sender.line, ...sender.later]
-  const found = lines.find(({ line }) => line.sent?.some((sent) => agree(sent, message)))
+  const found = lines.find(({ line }) => line.sent?.some((sent) => messagesAgree(sent, message)))
   if (found !== undefined) return { server: sender.server, line: found.number }
   const { dest, term } = message
-  if (isAnswer(message) && term !== undefined && term < sender.term) return 'never'
-  // A pre-vote is granted in the term that was asked for; any other answer has that of its sender.
+  if (isResponse(message) && term !== undefined && term < sender.term) return 'never'
+  // A response carries its sender's term, except that a granted pre-vote carries the requested
+  // term.
   const inTerm = 'type' in message && message.type === 'PreVoteResponse' ? undefined : term
-  const answers = (line: TraceLine): boolean =>
-    (dest === undefined || mayAnswer(line, dest)) &&
+  const responds = (line: TraceLine): boolean =>
+    (dest === undefined || mayRespondTo(line, dest)) &&
     (inTerm === undefined || (line.state?.currentTerm ?? inTerm) === inTerm)
   const maySend = ({ line }: NumberedLine): boolean =>
-    line.sent === undefined && (!isAnswer(message) || answers(line))
-  return sender.isAll && !lines.some(maySend) ? 'never' : 'unknown'
+    line.sent === undefined && (!isResponse(message) || responds(line))
+  return sender.reachedEnd && !lines.some(maySend) ? 'never' : 'unknown'
 }
 
 /**
- * What is to blame: a line that received what nobody sends, or else a line that no message explains,
- * or else a circle of lines that wait for each other.
+ * Chooses the line to report when every server with lines left is blocked. In order of preference:
  *
- * @param stuck at least one
+ * 1. A line that receives a message that is never sent, or that names no sender.
+ * 2. A single line that is responsible for a wait-for cycle.
+ * 3. The entire wait-for cycle.
+ *
+ * @param blocked The blocked servers. Must not be empty.
  */
-export const blameOf = (stuck: readonly Stuck[]): Blame => {
-  const senderOf = ({ line }: Stuck): Stuck | undefined =>
-    stuck.find(({ server }) => server === line.line.message?.source)
-  const blamed = ({ server }: Stuck): Blame => ({ server, circle: [] })
-  const waits = new Map<Stuck, Wait>()
-  for (const one of stuck) {
+export const assignBlame = (blocked: readonly BlockedServer[]): Blame => {
+  const senderOf = ({ line }: BlockedServer): BlockedServer | undefined =>
+    blocked.find(({ server }) => server === line.line.message?.source)
+  const blamed = ({ server }: BlockedServer): Blame => ({ server, cycle: [] })
+  const waits = new Map<BlockedServer, BlockedReceive>()
+  for (const one of blocked) {
     const { message } = one.line.line
     if (message?.source === undefined) return blamed(one)
     const sender = senderOf(one)
-    const sent = sending(sender, message)
+    const sent = findSend(sender, message)
     if (sent === 'never' || sender === undefined) return blamed(one)
     waits.set(one, {
       server: one.server,
@@ -92,19 +109,21 @@ export const blameOf = (stuck: readonly Stuck[]): Blame => {
       reasons: one.reasons,
     })
   }
-  const path: Stuck[] = []
-  let at = stuck[0]
+  const path: BlockedServer[] = []
+  let at = blocked[0]
   for (; at !== undefined && !path.includes(at); at = senderOf(at)) path.push(at)
-  const circle = path.slice(path.findIndex((one) => one === at))
-  // Where one alone received what was sent, the others wait for what it cannot do.
-  const [wrong, another] = circle.filter(({ wasSent }) => wasSent)
+  const cycle = path.slice(path.findIndex((one) => one === at))
+  // If only one line in the cycle already has its message, that line is blocking all the others.
+  const [wrong, another] = cycle.filter(({ wasSent }) => wasSent)
   if (wrong !== undefined && another === undefined) return blamed(wrong)
-  // Who waits for an answer waits for the request; if its sender could lead, it has sent another.
-  const [request, besides] = circle.filter(({ line }) => !isAnswer(line.line.message))
+  // Suppose that only one line waits for a request, and the others wait for responses. If nothing
+  // prevents the sender from sending requests, but no later line logs this request, then the sender
+  // most likely sent a different one.
+  const [request, otherRequest] = cycle.filter(({ line }) => !isResponse(line.line.message))
   const isSent = request !== undefined && waits.get(request)?.sentAt !== undefined
-  if (request?.reasons.length === 0 && besides === undefined && !isSent) return blamed(request)
+  if (request?.reasons.length === 0 && otherRequest === undefined && !isSent) return blamed(request)
   return {
-    server: circle[0]?.server ?? '',
-    circle: circle.flatMap((one) => waits.get(one) ?? []),
+    server: cycle[0]?.server ?? '',
+    cycle: cycle.flatMap((one) => waits.get(one) ?? []),
   }
 }

@@ -1,102 +1,118 @@
 /**
- * Checks the logs of one run of which each server wrote its own, without a clock. They are merged
- * while they are checked, since what was sent is often known by evaluating alone: each server's lines
- * stay in their order, and a message is received after it was sent.
+ * Checks a run in which each server wrote its own log, with no shared clock. The logs are merged
+ * into an interleaving that preserves each server's order and delivers every message after it was
+ * sent. Merging and checking happen together, because unlogged sends only become known by
+ * evaluating the specification.
  *
- * Where lines show whole messages any such order will do: what was sent stays sent, so whoever can go
- * on goes on, and no line is looked at twice but when its sender has gone on. A line that may have
- * received one of several messages waits until nobody else can go on. If several wait so, one of them
- * is tried with what was sent so far; if that fails, it is taken back, and waits for another message.
+ * If lines log complete messages, any such interleaving gives the same result, because a sent
+ * message remains receivable. Each server then advances greedily, and a blocked line is retried
+ * only after its sender has advanced.
  *
- * Where all ways fail, that is to blame at which the one ended that got furthest. From there the check
- * can go on.
+ * A line that could have received one of several messages waits until no other server can advance.
+ * If several lines are waiting, the merge picks one and checks it against the messages sent so far.
+ * If that choice leads to a divergence, the merge backtracks and postpones the line until another
+ * matching message has been sent.
+ *
+ * If every interleaving fails, the merge reports the divergence from the one that matched the most
+ * lines. Checking can then continue after that line.
  */
 import type { NumberedLine } from '../../trace/read.ts'
-import type { Checker, Verdict } from '../Checker.ts'
-import type { GoingOn } from '../differences/GoingOn.ts'
+import type { Checker } from '../Checker.ts'
+import type { Verdict } from '../Verdict.ts'
+import type { TolerantChecker } from '../differences/GoingOn.ts'
 import type { Divergence, Reason } from '../reasons/Divergence.ts'
-import { blameOf, type Stuck } from './Blame.ts'
+import { assignBlame, type BlockedServer } from './Blame.ts'
 import { textOf } from '../observed/Records.ts'
-import type { Saved } from '../known/Memory.ts'
-import { createTurns, type Turns } from './Turns.ts'
+import type { CheckerCheckpoint } from '../known/Memory.ts'
+import { createMergeHeuristic, type MergeHeuristic } from './Turns.ts'
 
-/** The log of one server, which is read when it is needed. */
+/** One server's log, read lazily. */
 export interface ServerLog {
   readonly server: string
-  /** The next line; undefined behind the last. A log that grows may have one when it is asked again. */
+  /**
+   * Returns the next line, or undefined at the end. A log that is still being written may return
+   * more lines on later calls.
+   */
   readonly next: () => Promise<NumberedLine | undefined>
 }
 
 export interface MergeLimits {
-  /** How often lines are taken back, from one line that differs to the next. */
+  /** Maximum number of backtracks. The count restarts after each divergent line. */
   readonly retries: number
-  /** How many lines can be taken back at once. */
+  /** Maximum number of lines that one backtrack can undo. Also limits the lookahead in each log. */
   readonly lines: number
 }
 
 export const mergeLimits: MergeLimits = { retries: 1_000, lines: 10_000 }
 
-interface Track {
+interface LogCursor {
   readonly log: ServerLog
-  /** Lines that were read and not checked, the next one last. */
+  /** A stack of the lines that were read but not yet checked, with the next line on top. */
   readonly ahead: NumberedLine[]
-  /** How many of its lines were checked. */
+  /** The number of lines of this log that have been checked. */
   checked: number
-  waiting: { readonly line: NumberedLine; readonly sender: Track | undefined; since: number } | null
+  waiting: {
+    readonly line: NumberedLine
+    readonly sender: LogCursor | undefined
+    since: number
+  } | null
 }
 
-/** A line that was tried with the messages sent so far, though others could have gone on. */
-interface Choice {
-  readonly track: Track
+/** A backtracking point, where one line was checked although another server could also advance. */
+interface ChoicePoint {
+  readonly cursor: LogCursor
   readonly messages: number
-  readonly saved: Saved
-  /** How many lines were checked before. */
+  readonly saved: CheckerCheckpoint
+  /** The total number of lines checked before this choice. */
   readonly at: number
-  readonly postponed: ReadonlyMap<Track, number>
+  readonly postponed: ReadonlyMap<LogCursor, number>
 }
 
-/** Behind which lines that differ the check goes on. */
-type Differences = Pick<GoingOn, 'beyond' | 'accepts'>
+/** Decides whether checking continues after a divergent line. */
+type Tolerance = Pick<TolerantChecker, 'continueAfter' | 'accepts'>
 
-const none: Differences = { beyond: (_line, _number, verdict) => verdict, accepts: () => false }
+const noTolerance: Tolerance = {
+  continueAfter: (_line, _number, verdict) => verdict,
+  accepts: () => false,
+}
 
-/** Where a way to merge the logs ended. */
-interface Ended {
+/** The divergence that ended one attempted interleaving. */
+interface FailedInterleaving {
   readonly divergence: Divergence
   readonly line: NumberedLine
-  /** Whose lines were checked since the first of the choices, this one the last. */
-  readonly way: readonly Track[]
+  /** The log of each line checked since the first choice point, ending with the divergent line. */
+  readonly order: readonly LogCursor[]
 }
 
-interface Run {
+interface MergeState {
   readonly checker: Checker
-  readonly differences: Differences
-  readonly tracks: readonly Track[]
+  readonly tolerance: Tolerance
+  readonly cursors: readonly LogCursor[]
   readonly limits: MergeLimits
-  readonly turns: Turns
-  /** Those that can be made otherwise. */
-  readonly choices: Choice[]
-  /** The first choice that was made, to go back to once all else was tried. */
-  first: Choice | undefined
-  /** The lines checked since the first of the choices. */
-  readonly taken: { readonly track: Track; readonly line: NumberedLine }[]
+  readonly heuristic: MergeHeuristic
+  /** The stack of choice points that still have untried alternatives. */
+  readonly choices: ChoicePoint[]
+  /** The oldest choice point, from which the best interleaving is replayed if all of them fail. */
+  first: ChoicePoint | undefined
+  /** The lines checked since the first choice point. */
+  readonly taken: { readonly cursor: LogCursor; readonly line: NumberedLine }[]
   checked: number
-  /** Those that wait until there are more messages for them than so many. */
-  postponed: Map<Track, number>
+  /** For each postponed log, the number of matching messages that its next line must exceed. */
+  postponed: Map<LogCursor, number>
   retries: number
-  /** A choice became too old to be taken back. */
+  /** True if a choice point was dropped because it was more than `limits.lines` lines old. */
   forgotten: boolean
-  /** The way on which most lines were explained. */
-  furthest: Ended | undefined
+  /** The failed interleaving that matched the most lines. */
+  furthest: FailedInterleaving | undefined
 }
 
-const readHead = async ({ log, ahead }: Track): Promise<NumberedLine | undefined> => {
+const readHead = async ({ log, ahead }: LogCursor): Promise<NumberedLine | undefined> => {
   const read = await log.next()
   if (read !== undefined) ahead.push(read)
   return read
 }
 
-const forgetOldest = (run: Run): void => {
+const forgetOldest = (run: MergeState): void => {
   const { choices, taken } = run
   const begin = run.checked - taken.length
   run.first?.saved.release()
@@ -104,7 +120,7 @@ const forgetOldest = (run: Run): void => {
     choices.shift()
     run.forgotten = true
   } else {
-    // All that was tried instead has failed long before this line.
+    // The alternatives at this choice point failed long before the current line, so discard them.
     run.furthest = undefined
     run.postponed = new Map()
   }
@@ -112,66 +128,76 @@ const forgetOldest = (run: Run): void => {
   taken.splice(0, (run.first?.at ?? run.checked) - begin)
 }
 
-const checkHead = (run: Run, track: Track): Verdict | undefined => {
+const checkHead = (run: MergeState, cursor: LogCursor): Verdict | undefined => {
   const { checker, taken, limits } = run
-  const line = track.ahead.pop()
+  const line = cursor.ahead.pop()
   if (line === undefined) return undefined
-  track.checked++
+  cursor.checked++
   run.checked++
-  run.turns.take(line.line)
-  if (run.first !== undefined) taken.push({ track, line })
+  run.heuristic.record(line.line)
+  if (run.first !== undefined) taken.push({ cursor, line })
   if (taken.length > limits.lines) forgetOldest(run)
   const verdict = checker.line(line.line, line.number)
   if (verdict?.verdict !== 'diverges') return verdict
   const { divergence } = verdict
   if (run.furthest === undefined || run.furthest.divergence.event < divergence.event)
-    run.furthest = { divergence, line, way: taken.map((one) => one.track) }
+    run.furthest = { divergence, line, order: taken.map((one) => one.cursor) }
   return verdict
 }
 
-/** Whether the next line of a server need not wait; asked again only when its sender has gone on. */
-const isReady = ({ checker, tracks }: Run, track: Track, line: NumberedLine): boolean => {
-  const { waiting } = track
+/**
+ * Returns true if a server's next line can be checked now, regardless of the other logs. A blocked
+ * line is reevaluated only after its sender has advanced.
+ */
+const isReady = (
+  { checker, cursors }: MergeState,
+  cursor: LogCursor,
+  line: NumberedLine,
+): boolean => {
+  const { waiting } = cursor
   if (waiting?.line === line && waiting.since === (waiting.sender?.checked ?? 0)) return false
   const readiness = checker.readiness(line.line)
   if (readiness === 'Ready') return true
   const source = readiness === 'Open' ? undefined : line.line.message?.source
-  const sender = tracks.find(({ log }) => log.server === source)
-  track.waiting = { line, sender, since: sender?.checked ?? 0 }
+  const sender = cursors.find(({ log }) => log.server === source)
+  cursor.waiting = { line, sender, since: sender?.checked ?? 0 }
   return false
 }
 
 /**
- * Lets every server go on as far as it need not wait; the verdict if one does what it may not. The last
- * round reads no line: so where logs grow, each has ended after the lines that wait were written.
+ * Advances every server until it blocks. Returns the verdict of the first line that has one, or
+ * undefined once no server can advance.
+ *
+ * The loop ends only after a full pass that reads no new line. If the logs are still being written,
+ * each log has therefore been read to its end after the blocked lines were written.
  */
-const goOn = async (run: Run): Promise<Verdict | undefined> => {
-  const read = (): number => run.tracks.reduce((sum, { ahead }) => sum + ahead.length, run.checked)
+const advanceAll = async (run: MergeState): Promise<Verdict | undefined> => {
+  const read = (): number => run.cursors.reduce((sum, { ahead }) => sum + ahead.length, run.checked)
   for (let before = -1; before < run.checked + read();) {
     before = run.checked + read()
-    for (const track of run.tracks)
+    for (const cursor of run.cursors)
       for (;;) {
-        const line = track.ahead.at(-1) ?? (await readHead(track))
-        if (line === undefined || !isReady(run, track, line)) break
-        const failed = checkHead(run, track)
+        const line = cursor.ahead.at(-1) ?? (await readHead(cursor))
+        if (line === undefined || !isReady(run, cursor, line)) break
+        const failed = checkHead(run, cursor)
         if (failed !== undefined) return failed
       }
   }
   return undefined
 }
 
-/** The servers whose next line can be explained by what was sent so far, whose turn it is first. */
-const able = ({ checker, tracks, postponed, turns }: Run) => {
+/** Returns the logs whose next line matches given the messages sent so far, best guess first. */
+const rankCandidates = ({ checker, cursors, postponed, heuristic }: MergeState) => {
   const next = (server: string) =>
-    tracks.find(({ log }) => log.server === server)?.ahead.at(-1)?.line
-  return tracks
-    .flatMap((track) => {
-      const line = track.ahead.at(-1)
+    cursors.find(({ log }) => log.server === server)?.ahead.at(-1)?.line
+  return cursors
+    .flatMap((cursor) => {
+      const line = cursor.ahead.at(-1)
       if (line === undefined) return []
-      const { explained, messages, unchecked } = checker.outlook(line.line)
-      const waits = messages <= (postponed.get(track) ?? -1)
-      const rank = turns.rank(line.line, next)
-      return explained && !waits ? [{ track, messages, unchecked, rank }] : []
+      const { explained, messages, unchecked } = checker.lookAhead(line.line)
+      const waits = messages <= (postponed.get(cursor) ?? -1)
+      const rank = heuristic.rank(line.line, next)
+      return explained && !waits ? [{ cursor, messages, unchecked, rank }] : []
     })
     .toSorted(
       (a, b) =>
@@ -179,15 +205,21 @@ const able = ({ checker, tracks, postponed, turns }: Run) => {
     )
 }
 
-/** Where all wait, one is tried; of the only one that can go on, the true message was sent before. */
-const tryOne = (run: Run): 'stuck' | Verdict | undefined => {
-  if (run.tracks.every(({ ahead }) => ahead.length === 0)) return { verdict: 'conforms' }
-  const [first, another] = able(run)
+/**
+ * Checks one of the waiting lines after every server has blocked. Returns 'stuck' if none of them
+ * matches, 'conforms' if no lines remain, and otherwise the result of checking the line.
+ *
+ * Records a choice point unless only one server can advance. In that case, the message that the
+ * server really received must already have been sent.
+ */
+const tryBestCandidate = (run: MergeState): 'stuck' | Verdict | undefined => {
+  if (run.cursors.every(({ ahead }) => ahead.length === 0)) return { verdict: 'conforms' }
+  const [first, another] = rankCandidates(run)
   if (first === undefined) return 'stuck'
-  const { track, messages } = first
+  const { cursor, messages } = first
   if (another !== undefined) {
     const choice = {
-      track,
+      cursor,
       messages,
       saved: run.checker.save(),
       at: run.checked,
@@ -196,93 +228,108 @@ const tryOne = (run: Run): 'stuck' | Verdict | undefined => {
     run.first ??= choice
     run.choices.push(choice)
   }
-  run.postponed.delete(track)
-  return checkHead(run, track)
+  run.postponed.delete(cursor)
+  return checkHead(run, cursor)
 }
 
-/** Why the sender of an AppendEntries is no leader, if it cannot be one. */
-const whyNoLeader = (checker: Checker, { line }: NumberedLine): readonly Reason[] => {
+/**
+ * Returns the reasons why the sender of an AppendEntries request cannot become leader. Returns an
+ * empty list if the sender is or can become leader, or if the line receives no such request.
+ */
+const whyNotLeader = (checker: Checker, { line }: NumberedLine): readonly Reason[] => {
   const { message } = line
   if (message?.source === undefined || !('type' in message)) return []
   if (message.type !== 'AppendEntriesRequest') return []
   if (textOf(checker.view(message.source).role) === 'Leader') return []
-  const elected = checker.outlook({ server: message.source, action: 'BecomeLeader' })
+  const elected = checker.lookAhead({ server: message.source, action: 'BecomeLeader' })
   return elected.explained ? [] : elected.reasons()
 }
 
-/** Reads on in a log, without checking anything. */
+/**
+ * Describes a blocked server, reading ahead up to `maxLines` lines without checking them. Returns
+ * undefined if the log has no lines left.
+ */
 const lookAhead = async (
   checker: Checker,
-  track: Track,
-  most: number,
-): Promise<Stuck | undefined> => {
-  const { log, ahead } = track
+  cursor: LogCursor,
+  maxLines: number,
+): Promise<BlockedServer | undefined> => {
+  const { log, ahead } = cursor
   const line = ahead.at(-1)
   if (line === undefined) return undefined
   const read: NumberedLine[] = []
   let next: NumberedLine | undefined = line
-  while (ahead.length + read.length < most && next !== undefined) {
+  while (ahead.length + read.length < maxLines && next !== undefined) {
     next = await log.next()
     if (next !== undefined) read.push(next)
   }
   ahead.unshift(...read.reverse())
-  const { messages, reasons } = checker.outlook(line.line)
+  const { messages, reasons } = checker.lookAhead(line.line)
   const wasSent = messages > 0
   return {
     server: log.server,
     line,
     term: Math.min(...checker.views(log.server).map(({ currentTerm }) => currentTerm)),
     later: ahead.slice(0, -1).reverse(),
-    isAll: next === undefined,
+    reachedEnd: next === undefined,
     wasSent,
-    reasons: wasSent ? reasons() : whyNoLeader(checker, line),
+    reasons: wasSent ? reasons() : whyNotLeader(checker, line),
   }
 }
 
-/** Checks the line that is to blame where nobody can go on. */
-const blame = async (run: Run): Promise<Verdict> => {
-  const { checker, tracks, limits } = run
-  const looked = await Promise.all(tracks.map((track) => lookAhead(checker, track, limits.lines)))
-  const { server, circle } = blameOf(looked.flatMap((stuck) => stuck ?? []))
-  const track = tracks.find(({ log }) => log.server === server)
+/** Chooses the line at fault when no server can advance, checks it, and returns its verdict. */
+const blame = async (run: MergeState): Promise<Verdict> => {
+  const { checker, cursors, limits } = run
+  const looked = await Promise.all(
+    cursors.map((cursor) => lookAhead(checker, cursor, limits.lines)),
+  )
+  const { server, cycle } = assignBlame(looked.flatMap((stuck) => stuck ?? []))
+  const cursor = cursors.find(({ log }) => log.server === server)
   const before = run.furthest
-  const verdict = track && checkHead(run, track)
-  if (verdict === undefined) throw new Error('a line that nothing explains was explained')
+  const verdict = cursor && checkHead(run, cursor)
+  if (verdict === undefined)
+    throw new Error('internal error: a blocked line unexpectedly matched the specification')
   const { furthest } = run
-  if (circle.length > 0 && furthest !== undefined && furthest !== before) {
-    const reasons = [{ _tag: 'Circle', waits: circle }] as const
+  if (cycle.length > 0 && furthest !== undefined && furthest !== before) {
+    const reasons = [{ _tag: 'Circle', waits: cycle }] as const
     run.furthest = { ...furthest, divergence: { ...furthest.divergence, reasons } }
   }
   return verdict
 }
 
-const goBackTo = (run: Run, { saved, at }: Choice): void => {
-  const { taken, tracks } = run
+const rollBackTo = (run: MergeState, { saved, at }: ChoicePoint): void => {
+  const { taken, cursors } = run
   saved.restore()
   const lines = taken.splice(taken.length - (run.checked - at))
-  for (const { track, line } of lines.reverse()) {
-    track.ahead.push(line)
-    track.checked--
-    run.turns.takeBack(line.line)
+  for (const { cursor, line } of lines.reverse()) {
+    cursor.ahead.push(line)
+    cursor.checked--
+    run.heuristic.undo(line.line)
   }
-  for (const track of tracks) track.waiting = null
+  for (const cursor of cursors) cursor.waiting = null
   run.checked = at
 }
 
-/** Takes back the latest choice: its line waits for another message. */
-const takeBack = (run: Run, choice: Choice): void => {
-  goBackTo(run, choice)
+/** Undoes a choice and postpones its line until another matching message has been sent. */
+const backtrack = (run: MergeState, choice: ChoicePoint): void => {
+  rollBackTo(run, choice)
   if (choice !== run.first) choice.saved.release()
-  run.postponed = new Map(choice.postponed).set(choice.track, choice.messages)
+  run.postponed = new Map(choice.postponed).set(choice.cursor, choice.messages)
   run.retries++
 }
 
-/** Goes on behind the line at which the way ended that got furthest; its verdict if that may not be. */
-const goBeyond = (run: Run, { divergence, line, way }: Ended): Verdict | undefined => {
+/**
+ * Replays the interleaving that matched the most lines and tries to continue after its divergent
+ * line. Returns undefined if checking continues, and the final verdict otherwise.
+ */
+const continueAfterBest = (
+  run: MergeState,
+  { divergence, line, order }: FailedInterleaving,
+): Verdict | undefined => {
   const { first, taken } = run
   if (first !== undefined) {
-    goBackTo(run, first)
-    for (const track of way) checkHead(run, track)
+    rollBackTo(run, first)
+    for (const cursor of order) checkHead(run, cursor)
     first.saved.release()
     taken.length = 0
   }
@@ -291,63 +338,71 @@ const goBeyond = (run: Run, { divergence, line, way }: Ended): Verdict | undefin
   run.first = undefined
   run.furthest = undefined
   run.postponed = new Map()
-  for (const track of run.tracks) track.waiting = null
-  return run.differences.beyond(line.line, line.number, { verdict: 'diverges', divergence })
+  for (const cursor of run.cursors) cursor.waiting = null
+  return run.tolerance.continueAfter(line.line, line.number, { verdict: 'diverges', divergence })
 }
 
-/** Some ways to tell which messages were received are left untried. */
-const undecided = ({ limits, forgotten }: Run, nearest: Divergence): Verdict => ({
+/** Returns the inconclusive verdict for a merge that reached a limit with interleavings untried. */
+const inconclusive = ({ limits, forgotten }: MergeState, nearest: Divergence): Verdict => ({
   verdict: 'undecided',
   server: nearest.server,
   line: nearest.line,
   limit: forgotten
-    ? `${limits.lines} lines taken back to tell which messages were received`
-    : `${limits.retries} ways to tell which messages were received`,
-  remedy: 'show the messages whole, or write one file for all servers',
+    ? `reached the limit of ${limits.lines} lines of backtracking to identify received messages`
+    : `reached the limit of ${limits.retries} backtracking attempts to identify received messages`,
+  remedy: 'log every field of each message, or write a single trace file for all servers',
   nearest,
 })
 
-/** What follows from a failure: another way is tried, or the check goes on behind it, or it has a verdict. */
-const failed = async (run: Run, failure: Verdict | 'stuck'): Promise<Verdict | undefined> => {
+/**
+ * Handles a failed interleaving. Returns undefined if the merge backtracks or continues after the
+ * divergent line, and the final verdict otherwise.
+ */
+const handleFailure = async (
+  run: MergeState,
+  failure: Verdict | 'stuck',
+): Promise<Verdict | undefined> => {
   const { choices, postponed, limits } = run
-  // That nobody can go on while a line is held back says nothing.
-  const isHeldBack = failure === 'stuck' && postponed.size > 0
-  const verdict = failure === 'stuck' && !isHeldBack ? await blame(run) : failure
+  // A deadlock is not a divergence while a line is postponed, since postponing may have caused it.
+  const isPostponed = failure === 'stuck' && postponed.size > 0
+  const verdict = failure === 'stuck' && !isPostponed ? await blame(run) : failure
   if (verdict !== 'stuck' && verdict.verdict !== 'diverges') return verdict
   const { furthest } = run
-  if (furthest === undefined) throw new Error('a line was held back before anything failed')
+  if (furthest === undefined)
+    throw new Error('internal error: a line was postponed before any interleaving failed')
   const choice = run.retries < limits.retries ? choices.pop() : undefined
   if (choice !== undefined) {
-    takeBack(run, choice)
+    backtrack(run, choice)
     return undefined
   }
-  // Whether another way would have done without a difference that is accepted need not be known.
-  const isAccepted = run.differences.accepts(furthest.line.line, furthest.divergence)
+  // For an accepted deviation, it does not matter whether an untried interleaving would avoid it.
+  const isAccepted = run.tolerance.accepts(furthest.line.line, furthest.divergence)
   return run.forgotten || (choices.length > 0 && !isAccepted)
-    ? undecided(run, furthest.divergence)
-    : goBeyond(run, furthest)
+    ? inconclusive(run, furthest.divergence)
+    : continueAfterBest(run, furthest)
 }
 
 /**
- * Reads and checks all logs of one run.
+ * Merges and checks the per-server logs of one run, and returns the verdict. The verdict is
+ * inconclusive if backtracking reaches one of `limits` without finding a conforming interleaving.
  *
- * @param logs one for each server that has taken a step
- * @param differences tells behind which lines the check goes on; behind none, if it is left out
- * @param grows asked when all lines are checked: whether to look for more
+ * @param logs One log for each server that has taken a step.
+ * @param tolerance Decides whether to continue after a divergent line. By default, checking stops.
+ * @param waitForMore Called once all lines are checked. Resolves to true to read the logs again.
  */
 export const checkLogs = async (
   checker: Checker,
   logs: readonly ServerLog[],
   limits: MergeLimits = mergeLimits,
-  differences = none,
-  grows?: () => Promise<boolean>,
+  tolerance = noTolerance,
+  waitForMore?: () => Promise<boolean>,
 ): Promise<Verdict> => {
-  const run: Run = {
+  const run: MergeState = {
     checker,
-    differences,
-    tracks: logs.map((log) => ({ log, ahead: [], checked: 0, waiting: null })),
+    tolerance,
+    cursors: logs.map((log) => ({ log, ahead: [], checked: 0, waiting: null })),
     limits,
-    turns: createTurns(),
+    heuristic: createMergeHeuristic(),
     choices: [],
     first: undefined,
     taken: [],
@@ -358,9 +413,9 @@ export const checkLogs = async (
     furthest: undefined,
   }
   for (;;) {
-    const failure = (await goOn(run)) ?? tryOne(run)
-    const verdict = failure === undefined ? undefined : await failed(run, failure)
-    if (verdict?.verdict === 'conforms' && (await grows?.())) continue
+    const failure = (await advanceAll(run)) ?? tryBestCandidate(run)
+    const verdict = failure === undefined ? undefined : await handleFailure(run, failure)
+    if (verdict?.verdict === 'conforms' && (await waitForMore?.())) continue
     if (verdict !== undefined) return verdict
   }
 }

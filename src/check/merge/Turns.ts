@@ -1,19 +1,22 @@
 /**
- * Whose line is tried first where several can go on, each of which may have received one of several
- * messages. Most Rafts answer each request once, so a leader goes on as long as it receives what it
- * is owed, and a follower takes no more requests than were answered. That is a guess, and only saves
- * trying: the later a line is looked at, the more of what it may have received has been sent.
+ * A heuristic for which line the merge tries first when several lines with ambiguous messages are
+ * waiting. It assumes, as is true of most implementations, that each request gets one response. A
+ * server therefore receives its outstanding responses first, and a request is preferably handled
+ * when its sender is waiting for the response.
+ *
+ * The heuristic only reduces backtracking. The later a line is checked, the more likely it is that
+ * the message it really received has been sent.
  */
 import type { ServerId } from '../../raft/Server.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
 import { receivedBy } from '../search/Received.ts'
 
-/** A request that a line received, or an answer. */
+/** The receipt of a request or response by a trace line. */
 interface Receive {
-  readonly isAnswer: boolean
-  /** Who else sent it. */
+  readonly isResponse: boolean
+  /** The sender of the message. */
   readonly source: ServerId
-  /** Who asks, and who answers. */
+  /** A key made of the requester's ID and the responder's ID. */
   readonly pair: string
 }
 
@@ -21,45 +24,50 @@ const receiveOf = (line: TraceLine): Receive | undefined => {
   const message = receivedBy(line)
   if (message?.source === undefined || !('type' in message)) return undefined
   const { source } = message
-  const isAnswer = message.type.endsWith('Response')
-  const [asks, answers] = isAnswer ? [line.server, source] : [source, line.server]
-  return { isAnswer, source, pair: `${asks} ${answers}` }
+  const isResponse = message.type.endsWith('Response')
+  const [requester, responder] = isResponse ? [line.server, source] : [source, line.server]
+  return { isResponse, source, pair: `${requester} ${responder}` }
 }
 
-export interface Turns {
-  readonly take: (line: TraceLine) => void
-  readonly takeBack: (line: TraceLine) => void
+export interface MergeHeuristic {
+  readonly record: (line: TraceLine) => void
+  readonly undo: (line: TraceLine) => void
   /**
-   * The lower, the sooner the line is tried.
+   * Returns the line's priority. Lower ranks are tried first:
    *
-   * @param next the next line of a server
+   * - 0: receives an outstanding response, or no message with a known sender and type.
+   * - 1: receives a request whose sender is waiting for this server's response.
+   * - 2: receives any other request.
+   * - 3: receives a response although none is outstanding.
+   *
+   * @param next Returns a server's next unchecked line.
    */
   readonly rank: (line: TraceLine, next: (server: ServerId) => TraceLine | undefined) => number
 }
 
-export const createTurns = (): Turns => {
-  /** By who asks and who answers: requests that were handled, less the answers that were received. */
-  const owed = new Map<string, number>()
+export const createMergeHeuristic = (): MergeHeuristic => {
+  /** For each requester and responder, the number of requests handled minus responses received. */
+  const outstanding = new Map<string, number>()
   const add = (line: TraceLine, n: number): void => {
     const receive = receiveOf(line)
     if (receive === undefined) return
-    const { pair, isAnswer } = receive
-    owed.set(pair, (owed.get(pair) ?? 0) + (isAnswer ? -n : n))
+    const { pair, isResponse } = receive
+    outstanding.set(pair, (outstanding.get(pair) ?? 0) + (isResponse ? -n : n))
   }
   return {
-    take: (line) => {
+    record: (line) => {
       add(line, 1)
     },
-    takeBack: (line) => {
+    undo: (line) => {
       add(line, -1)
     },
     rank: (line, next) => {
       const receive = receiveOf(line)
       if (receive === undefined) return 0
-      if (receive.isAnswer) return (owed.get(receive.pair) ?? 0) > 0 ? 0 : 3
+      if (receive.isResponse) return (outstanding.get(receive.pair) ?? 0) > 0 ? 0 : 3
       const nextOfSender = next(receive.source)
       const awaited = nextOfSender && receiveOf(nextOfSender)
-      return awaited?.isAnswer === true && awaited.pair === receive.pair ? 1 : 2
+      return awaited?.isResponse === true && awaited.pair === receive.pair ? 1 : 2
     },
   }
 }

@@ -1,33 +1,34 @@
-/** Which commands a line shows, and where in a log they stand. */
+/** Extracts the client commands that appear in a trace line, along with their log positions. */
 import type { ObservedEntry, ObservedMessage } from '../../trace/Observed.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
 
-/** A command that a line shows, with the place of its entry as far as the line tells it. */
-export interface Shown {
+/** A command in a trace line, with its entry's term and index if the line determines them. */
+export interface ObservedCommand {
   readonly term: number | undefined
   readonly index: number | undefined
-  /** Not nil: no client asks for that. */
+  /** Never null, because a null value marks a no-op entry rather than a client command. */
   readonly value: string
 }
 
-/** The same where an entry may hold nothing. */
-export type ShownOrNothing = Omit<Shown, 'value'> & { readonly value: string | null }
+/** An entry's value in a trace line: either a command, or null for a no-op entry. */
+export type ObservedEntryValue = Omit<ObservedCommand, 'value'> & { readonly value: string | null }
 
 /**
- * Every value that a line shows in the state after it, or in a message.
+ * Returns the value of every entry in a line's state, received message and sent messages. Skips
+ * entries that belong to a client session.
  *
- * @param covered where the log begins behind a snapshot that the line does not show; undefined if
- *   that is not known
+ * @param covered The snapshot's last index, used if the line does not log it. If undefined, the
+ *   indexes of the entries in `state.log` may be unknown.
  */
-export const valuesShown = (
+export const observedEntryValues = (
   { state, message, sent }: TraceLine,
   covered: number | undefined,
-): readonly ShownOrNothing[] => {
-  const shown: ShownOrNothing[] = []
+): readonly ObservedEntryValue[] => {
+  const observed: ObservedEntryValue[] = []
   const take = (entries: readonly ObservedEntry[] | undefined, before: number | undefined): void =>
     entries?.forEach(({ term, value, clientId }, k) => {
       if (value !== undefined && clientId === undefined)
-        shown.push({ term, index: before === undefined ? before : before + 1 + k, value })
+        observed.push({ term, index: before === undefined ? before : before + 1 + k, value })
     })
   const takeMessage = (one: ObservedMessage): void => {
     if ('entries' in one) take(one.entries, one.prevLogIndex)
@@ -36,33 +37,39 @@ export const valuesShown = (
   if (state?.logTail !== undefined) take(state.logTail.entries, state.logTail.from - 1)
   if (message !== undefined) takeMessage(message)
   sent?.forEach(takeMessage)
-  return shown
+  return observed
 }
 
-const isCommand = (shown: ShownOrNothing): shown is Shown => shown.value !== null
+const isCommand = (observed: ObservedEntryValue): observed is ObservedCommand =>
+  observed.value !== null
 
-/** Every command that a line shows in the state after it, or in a message. */
-export const commandsShown = (line: TraceLine, covered: number | undefined): readonly Shown[] =>
-  valuesShown(line, covered).filter(isCommand)
+/** Returns the commands in a line's state and messages, excluding no-op and session entries. */
+export const observedCommands = (
+  line: TraceLine,
+  covered: number | undefined,
+): readonly ObservedCommand[] => observedEntryValues(line, covered).filter(isCommand)
 
-/** A request of a session that a line shows whole. */
-export interface SessionRequestShown {
+/** A client session request whose fields all appear in a trace line. */
+export interface ObservedSessionRequest {
   readonly clientId: number
   readonly sequenceNum: number
   readonly value: string
 }
 
-/** Every request of a session that a line shows in its server's log, or in what it sent; each once. */
-export const requestsShown = ({ state, sent }: TraceLine): readonly SessionRequestShown[] => {
+/** Returns the distinct, fully logged session requests in a line's log and sent messages. */
+export const observedSessionRequests = ({
+  state,
+  sent,
+}: TraceLine): readonly ObservedSessionRequest[] => {
   const entries = [
     ...(state?.log ?? []),
     ...(state?.logTail?.entries ?? []),
     ...(sent ?? []).flatMap((message) => ('entries' in message ? (message.entries ?? []) : [])),
   ]
-  const shown = entries.flatMap(({ clientId, sequenceNum, value }) =>
+  const observed = entries.flatMap(({ clientId, sequenceNum, value }) =>
     clientId === undefined || sequenceNum === undefined || typeof value !== 'string'
       ? []
       : [{ clientId, sequenceNum, value }],
   )
-  return [...new Map(shown.map((request) => [JSON.stringify(request), request])).values()]
+  return [...new Map(observed.map((request) => [JSON.stringify(request), request])).values()]
 }

@@ -1,4 +1,4 @@
-/** What a check really compared: how often each field and each action, and what never. */
+/** Counts how often a check compared each field and took each action, and lists the unused ones. */
 import type { ActionName } from '../../raft/Actions.ts'
 import type { Options } from '../../raft/Server.ts'
 import type { ObservedMessage, ObservedState } from '../../trace/Observed.ts'
@@ -7,19 +7,19 @@ import { ACTIONS } from '../../trace/RaftTrace.ts'
 import { allMessageFields } from '../../trace/Variables.ts'
 import { isPossible } from '../../mapping/Correspondence.ts'
 import { stateFields } from './Observation.ts'
-import { savedMaps, type Restore } from '../Restore.ts'
+import { saveMaps, type Restore } from '../Restore.ts'
 
 export interface CoverageReport {
-  /** Comparisons by field: `state.<field>`, `message.<field>`, `sent.<field>`. */
+  /** The number of comparisons, keyed by `state.<field>`, `message.<field>` or `sent.<field>`. */
   readonly fields: Readonly<Record<string, number>>
-  /** How often each action was part of the way in which a line was explained. */
+  /** How often each action occurred in an action sequence that matched a line. */
   readonly actions: Readonly<Record<string, number>>
   readonly fieldsNeverObserved: readonly string[]
-  /** Of those that the options of the trace allow. */
+  /** The actions that never occurred although the trace's options allow them. */
   readonly actionsNeverTaken: readonly string[]
 }
 
-export interface Coverage {
+export interface CoverageTracker {
   readonly line: (line: TraceLine, actions: readonly ActionName[]) => void
   readonly report: () => CoverageReport
   readonly save: () => Restore
@@ -38,7 +38,7 @@ const countKeys = (counts: Counts, of: ObservedState | ObservedMessage | undefin
   for (const key in of) counts.set(key, (counts.get(key) ?? 0) + 1)
 }
 
-export const createCoverage = (options: Options): Coverage => {
+export const createCoverageTracker = (options: Options): CoverageTracker => {
   const state: Counts = new Map()
   const message: Counts = new Map()
   const sent: Counts = new Map()
@@ -54,7 +54,7 @@ export const createCoverage = (options: Options): Coverage => {
       for (const observed of line.sent ?? []) countKeys(sent, observed)
       for (const action of taken) actions.set(action, (actions.get(action) ?? 0) + 1)
     },
-    save: () => savedMaps(state, message, sent, actions),
+    save: () => saveMaps(state, message, sent, actions),
     report: () => ({
       fields: Object.fromEntries(
         allFields.filter((name) => fieldCount(name) > 0).map((name) => [name, fieldCount(name)]),

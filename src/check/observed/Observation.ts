@@ -1,18 +1,18 @@
 /**
- * Comparing what a line observed with what the specification has: each field that is given must
- * hold exactly, what is absent is not compared.
+ * Compares the values logged in a trace line with the values in the specification. Every logged
+ * field must match exactly, and fields that were not logged are ignored.
  */
 import type {
   LogTail,
   ObservedConfiguration,
   ObservedEntry,
   ObservedMessage,
-  ObservedPiece,
+  ObservedChunk,
   ObservedSession,
   ObservedSnapshot,
   ObservedState,
 } from '../../trace/Observed.ts'
-import { allMessageFields, forEachKind, type Kind, variables } from '../../trace/Variables.ts'
+import { allMessageFields, forEachKind, type ValueKind, variables } from '../../trace/Variables.ts'
 import {
   at as entryAt,
   type FunctionValue,
@@ -25,8 +25,8 @@ import { numberMappingOf } from '../../mapping/readValue.ts'
 import { field, textOf } from './Records.ts'
 import { lastIndex, type ServerView, durableIndex } from './ServerView.ts'
 
-/** A field in which a line and the specification differ; both sides as text. */
-export interface Difference {
+/** A field whose logged value differs from the specification's, with both values as strings. */
+export interface FieldDifference {
   readonly field: string
   readonly expected: string
   readonly observed: string
@@ -34,74 +34,81 @@ export interface Difference {
 
 type Scalar = string | number | boolean | null
 
-/** Whether a value of the specification is what JSON says: null is Nil. */
-const isScalar = (value: Value | undefined, given: Scalar): boolean => {
+/** Returns true if a TLA+ value equals a JSON scalar. JSON null corresponds to Nil. */
+const matchesScalar = (value: Value | undefined, given: Scalar): boolean => {
   if (given === null) return typeof value === 'object' && value.kind === 'ModelValue'
   return typeof given === 'string' ? textOf(value) === given : value === given
 }
 
-/** Whether a set of servers is what JSON lists, in any order. */
-const isSet = (value: Value | undefined, given: readonly string[]): boolean => {
+/** Returns true if a TLA+ set contains exactly the listed servers, in any order. */
+const matchesSet = (value: Value | undefined, given: readonly string[]): boolean => {
   const items = typeof value === 'object' && value.kind === 'Set' ? value.items : []
   return items.length === given.length && items.every((item) => given.includes(textOf(item) ?? ''))
 }
 
-const isConfiguration = (value: Value | undefined, given: ObservedConfiguration): boolean => {
+const matchesConfiguration = (value: Value | undefined, given: ObservedConfiguration): boolean => {
   if (value === undefined) return false
   for (const name in given) {
     const listed = given[name as keyof ObservedConfiguration]
-    if (listed !== undefined && !isSet(field(value as FunctionValue, name), listed)) return false
+    if (listed !== undefined && !matchesSet(field(value as FunctionValue, name), listed))
+      return false
   }
   return true
 }
 
-const isEntry = (value: Value, given: ObservedEntry): boolean => {
+const matchesEntry = (value: Value, given: ObservedEntry): boolean => {
   const entry = value as FunctionValue
   return (
     (given.term === undefined || field(entry, 'term') === given.term) &&
-    (given.value === undefined || isScalar(field(entry, 'value'), given.value)) &&
+    (given.value === undefined || matchesScalar(field(entry, 'value'), given.value)) &&
     (given.clientId === undefined || field(entry, 'clientId') === given.clientId) &&
     (given.sequenceNum === undefined || field(entry, 'sequenceNum') === given.sequenceNum) &&
     (given.registration === undefined || field(entry, 'registration') === given.registration) &&
     (given.configuration === undefined ||
-      isConfiguration(field(entry, 'configuration'), given.configuration))
+      matchesConfiguration(field(entry, 'configuration'), given.configuration))
   )
 }
 
-/** Whether `given` are the last entries of a sequence; from its end, in time of their number. */
+/** Returns true if the last entries of `sequence` match `given`. Takes O(given.length) time. */
 export const endsWith = (sequence: SequenceValue, given: readonly ObservedEntry[]): boolean => {
   if (sequence.length < given.length) return false
   let s = sequence
   for (let k = given.length - 1; k >= 0; k--, s = s.parent)
-    if (!isEntry(s.last, given[k] ?? {})) return false
+    if (!matchesEntry(s.last, given[k] ?? {})) return false
   return true
 }
 
-const isSequence = (value: Value | undefined, given: readonly ObservedEntry[]): boolean =>
+const matchesEntries = (value: Value | undefined, given: readonly ObservedEntry[]): boolean =>
   typeof value === 'object' &&
   value.kind === 'Sequence' &&
   value.length === given.length &&
   endsWith(value, given)
 
-/** By its first entry, the last whole log that was as shown: lines share entries (`sharingLogs`). */
-const lastShown = new WeakMap<ObservedEntry, readonly [SequenceValue, readonly ObservedEntry[]]>()
+/**
+ * Caches the most recent successful comparison of a full log, keyed by the first logged entry. This
+ * works because consecutive lines share their entry objects.
+ */
+const lastMatchedLog = new WeakMap<
+  ObservedEntry,
+  readonly [SequenceValue, readonly ObservedEntry[]]
+>()
 
-/** As `isSequence`, without comparing again what is the very same on both sides. */
-const isLog = (value: Value, given: readonly ObservedEntry[]): boolean => {
+/** Compares a full log like `matchesEntries`, but skips any prefix that has already matched. */
+const matchesLog = (value: Value, given: readonly ObservedEntry[]): boolean => {
   const [log, first] = [value as SequenceValue, given[0]]
   if (first === undefined || log.length !== given.length) return log.length === given.length
-  const [logBefore, givenBefore] = lastShown.get(first) ?? [log, []]
+  const [logBefore, givenBefore] = lastMatchedLog.get(first) ?? [log, []]
   const both = Math.min(log.length, logBefore.length)
   const shared = prefix(log, both) === prefix(logBefore, both) ? both : 0
   let same = 0
   while (same < shared && given[same] === givenBefore[same]) same++
   if (!endsWith(log, given.slice(same))) return false
-  lastShown.set(first, [log, given])
+  lastMatchedLog.set(first, [log, given])
   return true
 }
 
-/** A function of the peers; a cluster of one server has none. */
-const isMapPart = (value: Value, given: Readonly<Record<string, number>>): boolean =>
+/** Returns true if a per-peer function, such as nextIndex, matches for every logged peer. */
+const matchesPerPeer = (value: Value, given: Readonly<Record<string, number>>): boolean =>
   Object.entries(given).every(([peer, index]) => field(value as FunctionValue, peer) === index)
 
 const lastTerm = ({ log, snapshot }: ServerView): Value =>
@@ -109,7 +116,7 @@ const lastTerm = ({ log, snapshot }: ServerView): Value =>
     ? field(snapshot as FunctionValue, 'lastIncludedTerm')
     : field(log.last as FunctionValue, 'term')) ?? 0
 
-const isSnapshot = (value: Value | undefined, given: ObservedSnapshot): boolean => {
+const matchesSnapshot = (value: Value | undefined, given: ObservedSnapshot): boolean => {
   const { lastIncludedIndex, lastIncludedTerm, configuration } = given
   const snapshot = value as FunctionValue
   return (
@@ -117,16 +124,19 @@ const isSnapshot = (value: Value | undefined, given: ObservedSnapshot): boolean 
       field(snapshot, 'lastIncludedIndex') === lastIncludedIndex) &&
     (lastIncludedTerm === undefined || field(snapshot, 'lastIncludedTerm') === lastIncludedTerm) &&
     (configuration === undefined ||
-      isConfiguration(field(snapshot, 'configuration'), configuration))
+      matchesConfiguration(field(snapshot, 'configuration'), configuration))
   )
 }
 
-/** A state machine that is not executed may be in any state, and answer anything: both are Nil. */
-const isUnknownOr = (value: Value | undefined, given: Scalar): boolean =>
-  isScalar(value, null) || isScalar(value, given)
+/**
+ * Returns true if `value` is Nil or equals `given`. The checker does not execute the state machine,
+ * so Nil stands for any state or response.
+ */
+const isUnknownOrMatches = (value: Value | undefined, given: Scalar): boolean =>
+  matchesScalar(value, null) || matchesScalar(value, given)
 
-/** One of the sessions, which of a function are its pairs. */
-const isSession = (
+/** Returns true if a (clientId, session) pair matches every logged field. */
+const matchesSession = (
   [clientId, session]: readonly [number, Value],
   given: ObservedSession,
 ): boolean => {
@@ -135,92 +145,96 @@ const isSession = (
   return (
     (given.clientId === undefined || given.clientId === clientId) &&
     (sequenceNum === undefined || field(record, 'sequenceNum') === sequenceNum) &&
-    (response === undefined || isUnknownOr(field(record, 'response'), response)) &&
+    (response === undefined || isUnknownOrMatches(field(record, 'response'), response)) &&
     (lastIndex === undefined || field(record, 'lastIndex') === lastIndex)
   )
 }
 
-/** Whether as many sessions are known as are given, and each given one is one of them. */
-const areSessions = (value: Value | undefined, given: readonly ObservedSession[]): boolean => {
+/** Returns true if the session counts are equal and each logged session matches a known one. */
+const matchesSessions = (value: Value | undefined, given: readonly ObservedSession[]): boolean => {
   if (value === undefined) return false
   const { domain, images } = numberMappingOf(value)
   const known = domain.map((clientId, k) => [clientId, images[k] as Value] as const)
   return (
     known.length === given.length &&
-    given.every((one) => known.some((session) => isSession(session, one)))
+    given.every((one) => known.some((session) => matchesSession(session, one)))
   )
 }
 
-/** Whether a piece of a snapshot is what JSON says. */
-const isPiece = (value: Value, { sessions, state }: ObservedPiece): boolean => {
-  const piece = value as FunctionValue
-  const known = field(piece, 'state')
+/** Returns true if a snapshot chunk matches every logged field. */
+const matchesChunk = (value: Value, { sessions, state }: ObservedChunk): boolean => {
+  const chunk = value as FunctionValue
+  const known = field(chunk, 'state')
   return (
-    (sessions === undefined || areSessions(field(piece, 'sessions'), sessions)) &&
-    (state === undefined || (known !== undefined && isUnknownOr(known, state)))
+    (sessions === undefined || matchesSessions(field(chunk, 'sessions'), sessions)) &&
+    (state === undefined || (known !== undefined && isUnknownOrMatches(known, state)))
   )
 }
 
-const isData = (value: Value | undefined, given: readonly ObservedPiece[]): boolean => {
+const matchesChunks = (value: Value | undefined, given: readonly ObservedChunk[]): boolean => {
   const data = value as SequenceValue
   return (
-    data.length === given.length && given.every((piece, k) => isPiece(entryAt(data, k + 1), piece))
+    data.length === given.length &&
+    given.every((chunk, k) => matchesChunk(entryAt(data, k + 1), chunk))
   )
 }
 
-type Holds = (value: Value, given: never) => boolean
+type Matcher = (value: Value, given: never) => boolean
 
-/** How what is observed of each kind is compared. */
-const holdsOf: Readonly<Record<Kind<unknown>['kind'], Holds>> = {
-  number: isScalar,
-  flag: isScalar,
-  name: isScalar,
-  server: isScalar,
-  servers: isSet,
-  perPeer: isMapPart,
-  entries: isSequence,
-  configuration: isConfiguration,
-  data: isData,
+/** The comparison function for each kind of field. */
+const matcherOf: Readonly<Record<ValueKind<unknown>['kind'], Matcher>> = {
+  number: matchesScalar,
+  flag: matchesScalar,
+  name: matchesScalar,
+  server: matchesScalar,
+  servers: matchesSet,
+  perPeer: matchesPerPeer,
+  entries: matchesEntries,
+  configuration: matchesConfiguration,
+  data: matchesChunks,
 }
 
-/** What of a server can be observed: its variables, and the configuration that it goes by. */
+/** The parts of a server that a line can log: its variables and its effective configuration. */
 export interface Observable {
   readonly view: ServerView
   readonly configuration: () => Value
 }
 
-/** How one key of `state` is compared. */
+/** Reads and compares one field of a line's `state`. */
 interface Comparison {
   readonly expected: (of: Observable) => Value
-  readonly holds: (of: Observable, given: unknown) => boolean
+  readonly matches: (of: Observable, given: unknown) => boolean
 }
 
-const compare = (expected: (of: Observable) => Value, holds: Holds = isScalar): Comparison => ({
+const compare = (
+  expected: (of: Observable) => Value,
+  matches: Matcher = matchesScalar,
+): Comparison => ({
   expected,
-  holds: (of, given) => holds(expected(of), given as never),
+  matches: (of, given) => matches(expected(of), given as never),
 })
 
-const { currentTerm, votedFor, role, commitIndex, lastApplied, ...ofRoles } = forEachKind(
+const { currentTerm, votedFor, role, commitIndex, lastApplied, ...roleComparisons } = forEachKind(
   variables,
-  ({ kind }, name) => compare(({ view }) => view[name], holdsOf[kind]),
+  ({ kind }, name) => compare(({ view }) => view[name], matcherOf[kind]),
 )
 
-const log = compare(({ view }) => view.log, isLog)
+const log = compare(({ view }) => view.log, matchesLog)
 const length = compare(({ view }) => lastIndex(view))
 
-/** Every key that `state` of a line may have. */
+/** The comparison for every field that a line's `state` can contain. */
 const comparisons: Readonly<Record<keyof ObservedState, Comparison>> = {
   currentTerm,
   votedFor,
   log,
   logTail: {
     expected: log.expected,
-    holds: ({ view }, given) => {
+    matches: ({ view }, given) => {
       const { from, entries } = given as LogTail
       return lastIndex(view) === from - 1 + entries.length && endsWith(view.log, entries)
     },
   },
-  snapshot: compare(({ view }) => view.snapshot, isSnapshot),
+  snapshot: compare(({ view }) => view.snapshot, matchesSnapshot),
   logLength: length,
   lastLogIndex: length,
   lastLogTerm: compare(({ view }) => lastTerm(view)),
@@ -228,38 +242,47 @@ const comparisons: Readonly<Record<keyof ObservedState, Comparison>> = {
   role,
   commitIndex,
   lastApplied,
-  configuration: compare(({ configuration }) => configuration(), isConfiguration),
-  ...ofRoles,
+  configuration: compare(({ configuration }) => configuration(), matchesConfiguration),
+  ...roleComparisons,
 }
 
 export const stateFields = Object.keys(comparisons) as readonly (keyof ObservedState)[]
 
-const holdsInState = (of: Observable, state: ObservedState, key: keyof ObservedState): boolean =>
-  state[key] === undefined || comparisons[key].holds(of, state[key])
+const matchesStateField = (
+  of: Observable,
+  state: ObservedState,
+  key: keyof ObservedState,
+): boolean => state[key] === undefined || comparisons[key].matches(of, state[key])
 
+/** Returns true if the server matches every field of the logged state. */
 export const matchesState = (of: Observable, state: ObservedState): boolean => {
-  for (const key in state) if (!holdsInState(of, state, key as keyof ObservedState)) return false
+  for (const key in state)
+    if (!matchesStateField(of, state, key as keyof ObservedState)) return false
   return true
 }
 
-/** How many entries of a long log a report shows. */
-const shownEntries = 8
+/** Reports abbreviate a longer log to this many entries from its end. */
+const maxReportedEntries = 8
 
 const showLog = (log: SequenceValue): string => {
-  if (log.length <= shownEntries) return show(log)
+  if (log.length <= maxReportedEntries) return show(log)
   const tail: string[] = []
   let s = log
-  for (; tail.length < shownEntries; s = s.parent) tail.unshift(show(s.last))
+  for (; tail.length < maxReportedEntries; s = s.parent) tail.unshift(show(s.last))
   return `<<... ${s.length} entries, ${tail.join(', ')}>>`
 }
 
-/** A value as a report shows it: as TLA+ writes it, a long log by its end. */
+/** Formats a value in TLA+ syntax for a report. A long log is abbreviated to its last entries. */
 export const showValue = (value: Value): string =>
   typeof value === 'object' && value.kind === 'Sequence' ? showLog(value) : show(value)
 
-export const stateDifferences = (of: Observable, state: ObservedState): readonly Difference[] =>
+/** Returns the logged state fields that differ from the server, or an empty list if all match. */
+export const stateDifferences = (
+  of: Observable,
+  state: ObservedState,
+): readonly FieldDifference[] =>
   stateFields
-    .filter((key) => !holdsInState(of, state, key))
+    .filter((key) => !matchesStateField(of, state, key))
     .map((key) => ({
       field: key,
       expected: showValue(comparisons[key].expected(of)),
@@ -268,29 +291,31 @@ export const stateDifferences = (of: Observable, state: ObservedState): readonly
 
 type MessageFields = Readonly<Record<string, unknown>>
 
-const messageHolds = new Map<string, Holds>(
-  Object.entries(allMessageFields).map(([name, { kind }]) => [name, holdsOf[kind]]),
+const messageMatchers = new Map<string, Matcher>(
+  Object.entries(allMessageFields).map(([name, { kind }]) => [name, matcherOf[kind]]),
 )
 
-const holdsInMessage = (message: FunctionValue, key: string, given: unknown): boolean => {
+const matchesMessageField = (message: FunctionValue, key: string, given: unknown): boolean => {
   if (given === undefined) return true
   const value = field(message, key)
-  // What is of no kind is of the envelope: names and a number.
-  return value !== undefined && (messageHolds.get(key) ?? isScalar)(value, given as never)
+  // The envelope fields (type, source, dest and term) have no kind and are compared as scalars.
+  return value !== undefined && (messageMatchers.get(key) ?? matchesScalar)(value, given as never)
 }
 
+/** Returns true if the message matches every field of a partially logged message. */
 export const matchesMessage = (message: FunctionValue, observed: ObservedMessage): boolean => {
   const fields = observed as MessageFields
-  for (const key in fields) if (!holdsInMessage(message, key, fields[key])) return false
+  for (const key in fields) if (!matchesMessageField(message, key, fields[key])) return false
   return true
 }
 
+/** Returns the logged fields that differ from the message, or an empty list if all match. */
 export const messageDifferences = (
   message: FunctionValue,
   observed: ObservedMessage,
-): readonly Difference[] =>
+): readonly FieldDifference[] =>
   Object.entries(observed as MessageFields)
-    .filter(([key, given]) => !holdsInMessage(message, key, given))
+    .filter(([key, given]) => !matchesMessageField(message, key, given))
     .map(([key, given]) => {
       const expected = field(message, key)
       return {

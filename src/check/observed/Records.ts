@@ -1,8 +1,8 @@
-/** Reading the records of the specification: messages and log entries. */
+/** Accessors for the specification's messages, log entries and logs. */
 import { at, type FunctionValue, type SequenceValue } from '../../tla/Embedding.ts'
 import type { Value } from '../../tla/Tla.ts'
 
-/** The value of a record's field; undefined if it has none of that name. */
+/** Returns the value of a record's field, or undefined if the record has no such field. */
 export const field = (record: FunctionValue, name: string): Value | undefined => {
   const { items } = record.domain
   for (let k = 0; k < items.length; k++) {
@@ -13,26 +13,30 @@ export const field = (record: FunctionValue, name: string): Value | undefined =>
   return undefined
 }
 
-/** The same where the specification says that the field is there. */
+/** Returns the value of a record's field. Throws if the record has no such field. */
 export const fieldOf = (record: FunctionValue, name: string): Value => {
   const value = field(record, name)
-  if (value === undefined) throw new Error(`a record of the specification lacks the field ${name}`)
+  if (value === undefined) throw new Error(`internal error: a TLA+ record has no field ${name}`)
   return value
 }
 
+/** Returns the contents of a TLA+ string, or undefined for any other value. */
 export const textOf = (value: Value | undefined): string | undefined =>
   typeof value === 'object' && value.kind === 'String' ? value.text : undefined
 
-/** The term of an entry of a log that begins with the first. */
+/** Returns the term of the entry at `index` in a log that starts at index 1. */
 export const termAt = (log: SequenceValue, index: number): Value =>
   fieldOf(at(log, index) as FunctionValue, 'term')
 
-/** Where a log ends: the term and the index of its last entry, 0 if it has none. */
-export type End = readonly [term: number, index: number]
+/** The term and index of a log's last entry. Both are 0 if the log is empty. */
+export type LogEnd = readonly [term: number, index: number]
 
-export const endOf = (log: SequenceValue): End =>
+export const logEndOf = (log: SequenceValue): LogEnd =>
   log.length === 0 ? [0, 0] : [termAt(log, log.length) as number, log.length]
 
-/** Whether a log that ends so is at least as up to date as another (section 5.4.1). */
-export const isUpToDate = (end: End, other: End): boolean =>
+/**
+ * Returns true if a log ending at `end` is at least as up-to-date as one ending at `other`
+ * (§5.4.1).
+ */
+export const isUpToDate = (end: LogEnd, other: LogEnd): boolean =>
   end[0] > other[0] || (end[0] === other[0] && end[1] >= other[1])

@@ -1,6 +1,6 @@
 /**
- * One server's share of a state of the specification: the value at that server of each variable
- * but `messages`, under the variable's name.
+ * A view is the projection of a specification state onto one server. It holds that server's value
+ * of every variable except `messages`, keyed by variable name.
  */
 import { serverNames, serverValues, type ServerValues } from '../../mapping/Projection.ts'
 import {
@@ -14,7 +14,7 @@ import type { CompiledSpec, Specification, State, Value } from '../../tla/Tla.ts
 import type { Variables } from '../../trace/Variables.ts'
 import { fieldOf } from './Records.ts'
 
-/** What TypeOK gives a variable that the core holds as A. */
+/** The TLA+ value type, according to TypeOK, of a variable that has type `A` in the Raft core. */
 type InSpecification<A> = A extends number
   ? number
   : A extends readonly unknown[]
@@ -25,27 +25,27 @@ export type ServerView = Omit<ServerValues, keyof Variables> & {
   readonly [V in keyof Variables]: InSpecification<Variables[V]>
 } & {
   readonly log: SequenceValue
-  /** Logs. */
+  /** With AsynchronousStorage, the log on disk followed by the log after each pending write. */
   readonly stored: SequenceValue
 }
 
-/** The same values, under the types that the specification's TypeOK gives them. */
+/** Casts a server's values to the types that the specification's TypeOK guarantees. */
 export const viewOfValues = (values: ServerValues): ServerView => values as ServerView
 
-/** The last index that the server's snapshot covers, or 0. */
+/** Returns the last index that the server's snapshot covers, or 0 if it has no snapshot. */
 export const lastIncluded = ({ snapshot }: ServerView): number =>
   fieldOf(snapshot as FunctionValue, 'lastIncludedIndex') as number
 
-/** The term of the last entry that the snapshot covers, or 0. */
+/** Returns the term of the last entry that the server's snapshot covers, or 0 if it has none. */
 export const includedTerm = ({ snapshot }: ServerView): Value =>
   fieldOf(snapshot as FunctionValue, 'lastIncludedTerm')
 
-/** The index of the last entry of the server's log. */
+/** Returns the index of the server's last log entry, counting the entries in its snapshot. */
 export const lastIndex = (view: ServerView): number => lastIncluded(view) + view.log.length
 
 /**
- * The index up to which a log is on stable storage and stays there; its last one where it is written
- * before anything else happens.
+ * Returns the highest index through which the log is on stable storage and cannot be overwritten by
+ * a pending write. With synchronous storage, this is the last log index.
  */
 export const durableIndex = (view: ServerView): number =>
   lastIncluded(view) +
@@ -54,7 +54,7 @@ export const durableIndex = (view: ServerView): number =>
     view.log.length,
   )
 
-/** Reads the share of a server. */
+/** Returns the projection of a specification state onto one server. */
 export type ViewOf = (state: State, server: Value) => ServerView
 
 export const createView = ({ variables }: Specification): ViewOf => {
@@ -63,17 +63,17 @@ export const createView = ({ variables }: Specification): ViewOf => {
     serverNames,
   )
   return (state, server) => {
-    const place = (state[positions.role] as FunctionValue).domain.items.indexOf(server)
+    const index = (state[positions.role] as FunctionValue).domain.items.indexOf(server)
     return viewOfValues(
       serverValues(
-        (position) => (state[position] as FunctionValue).values[place] as Value,
+        (position) => (state[position] as FunctionValue).values[index] as Value,
         positions,
       ),
     )
   }
 }
 
-/** The state with other values of some of a server's variables. */
+/** Returns a copy of `state` in which the given variables of one server are replaced. */
 export type Put = (state: State, server: Value, values: Partial<ServerValues>) => State
 
 export const createPut = ({ interner, specification }: CompiledSpec): Put => {
@@ -82,9 +82,9 @@ export const createPut = ({ interner, specification }: CompiledSpec): Put => {
     const changed = state.slice()
     for (const [name, value] of Object.entries(values)) {
       const position = positions.get(name) as number
-      const ofServers = state[position] as FunctionValue
-      const place = ofServers.domain.items.indexOf(server)
-      changed[position] = interner.replace(ofServers, place, value)
+      const perServer = state[position] as FunctionValue
+      const index = perServer.domain.items.indexOf(server)
+      changed[position] = interner.replace(perServer, index, value)
     }
     return changed
   }

@@ -1,4 +1,4 @@
-/** The words of a trace as values of the specification: server ids, commands, messages. */
+/** Converts the server IDs, commands, entries and messages in a trace to TLA+ values. */
 import type { Configuration } from '../../raft/Configuration.ts'
 import type { Entry } from '../../raft/Log.ts'
 import { optionsNamed, type Options } from '../../raft/Server.ts'
@@ -8,14 +8,14 @@ import type {
   ObservedConfiguration,
   ObservedEntry,
   ObservedMessage,
-  ObservedPiece,
+  ObservedChunk,
   ObservedSession,
   ObservedState,
 } from '../../trace/Observed.ts'
 import {
   allMessageFields,
   forEachKind,
-  type Kind,
+  type ValueKind,
   messageFields,
   type MessageType,
   messageTypes,
@@ -37,29 +37,36 @@ export interface Vocabulary {
   readonly peersOf: (server: Value) => readonly Value[]
   readonly command: (text: string | null) => Value
   readonly serverSet: (ids: readonly string[]) => Value
-  /** Stands for the command of an entry as long as no line shows it; equal to no command. */
+  /** Returns a placeholder for an entry's unlogged command. It differs from every real command. */
   readonly unknownCommand: (term: number, index: number) => Value
   readonly isUnknownCommand: (command: Value) => boolean
   readonly entry: (term: number, command: Value) => Value
-  /** Its lists that were not observed are empty. */
+  /** Converts a configuration. Server lists that were not logged are treated as empty. */
   readonly configuration: (observed: ObservedConfiguration) => Value
-  /** An entry of which every field was observed, but perhaps some lists of its configuration. */
+  /** Converts an entry. Every field must be logged, except for a configuration's server lists. */
   readonly observedEntry: (observed: ObservedEntry) => Value
-  /** A message of which every field was observed, as a value. */
+  /** Converts a message. Every field must be logged or implied by the options. */
   readonly message: (observed: ObservedMessage) => FunctionValue
   /**
-   * The same if every field was observed, or has one value under the options; undefined if not.
+   * Converts a message, or returns undefined if a field is neither logged nor implied by the
+   * options.
    *
-   * @param more what else is known of it
+   * @param more Inferred values for fields that were not logged.
    */
-  readonly whole: (observed: ObservedMessage, more?: Fields) => FunctionValue | undefined
-  /** A message with what was observed in its place, if all of that is known that differs. */
-  readonly messageLike: (
+  readonly completeMessage: (observed: ObservedMessage, more?: Fields) => FunctionValue | undefined
+  /**
+   * Returns `message` with its fields replaced by the logged ones. Returns undefined if the type or
+   * source differs, or if a differing field was only partially logged.
+   */
+  readonly withObservedFields: (
     message: FunctionValue,
     observed: ObservedMessage,
   ) => FunctionValue | undefined
-  /** The variables of a server with what was shown of them in their place, of a peer or of all. */
-  readonly withShown: (view: ServerView, shown: ObservedState) => VariableValues
+  /**
+   * Returns a server's variables with the logged values substituted. Per-peer variables, such as
+   * nextIndex, change only for the peers that were logged.
+   */
+  readonly withObserved: (view: ServerView, logged: ObservedState) => VariableValues
 }
 
 type Fields = Readonly<Record<string, unknown>>
@@ -71,7 +78,10 @@ const isCompleteConfiguration = (observed: ObservedConfiguration): boolean =>
   observed.newVoters !== undefined &&
   observed.learners !== undefined
 
-/** Whether every field of an entry was observed; one without a session's fields is of none. */
+/**
+ * Returns true if every field of an entry was logged. An entry with neither clientId nor
+ * sequenceNum is assumed not to belong to a session.
+ */
 export const isCompleteEntry = (observed: ObservedEntry): boolean => {
   const { term, value, clientId, sequenceNum, configuration, registration } = observed
   if (term === undefined) return false
@@ -86,35 +96,35 @@ const isCompleteSession = (observed: ObservedSession): boolean =>
   observed.response !== undefined &&
   observed.lastIndex !== undefined
 
-const isCompletePiece = ({ sessions, state }: ObservedPiece): boolean =>
+const isCompleteChunk = ({ sessions, state }: ObservedChunk): boolean =>
   sessions === undefined ? state !== undefined : sessions.every(isCompleteSession)
 
-/** Whether all of a field was observed that is there. */
-const isWhole = ({ kind }: Kind<unknown>, given: unknown): boolean => {
+/** Returns true if a logged field includes all of its nested fields. */
+const isCompleteField = ({ kind }: ValueKind<unknown>, given: unknown): boolean => {
   if (kind === 'entries') return (given as readonly ObservedEntry[]).every(isCompleteEntry)
-  if (kind === 'data') return (given as readonly ObservedPiece[]).every(isCompletePiece)
+  if (kind === 'data') return (given as readonly ObservedChunk[]).every(isCompleteChunk)
   return kind !== 'configuration' || isCompleteConfiguration(given as ObservedConfiguration)
 }
 
 const kindsOf = new Map(
-  messageTypes.map((type) => [type, Object.entries<Kind<unknown>>(messageFields[type])]),
+  messageTypes.map((type) => [type, Object.entries<ValueKind<unknown>>(messageFields[type])]),
 )
 
-/** Those of the envelope, which every message has, and of all that some have. */
-const allKinds = new Map<string, Kind<unknown>>([
-  ['dest', { kind: 'server', nothing: () => null }],
-  ['term', { kind: 'number', nothing: () => 0 }],
-  ...Object.entries<Kind<unknown>>(allMessageFields),
+/** The kind of every message field except `type` and `source`. */
+const allKinds = new Map<string, ValueKind<unknown>>([
+  ['dest', { kind: 'server', defaultValue: () => null }],
+  ['term', { kind: 'number', defaultValue: () => 0 }],
+  ...Object.entries<ValueKind<unknown>>(allMessageFields),
 ])
 
-/** Whether every field of a message was observed. */
+/** Returns true if every field of a message was logged, including nested fields. */
 export const isComplete = (observed: ObservedMessage): boolean => {
   const fields = observed as Readonly<Record<string, unknown>>
   if (!('type' in observed)) return false
   const { type, source, dest, term } = observed
   if (source === undefined || dest === undefined || term === undefined) return false
   return (kindsOf.get(type) ?? []).every(
-    ([name, kind]) => fields[name] !== undefined && isWhole(kind, fields[name]),
+    ([name, kind]) => fields[name] !== undefined && isCompleteField(kind, fields[name]),
   )
 }
 
@@ -123,17 +133,20 @@ const withAllLists = (observed: ObservedConfiguration): Configuration => ({
   ...observed,
 })
 
-/** Each line asks for this, some several times: one pass over the fields, and no copy of the message. */
-const createWhole = (
+/**
+ * Builds `Vocabulary.completeMessage`. That function runs at least once for most lines, so it makes
+ * a single pass over the fields and does not copy the message.
+ */
+const createCompleteMessage = (
   interner: Interner,
   { ofKind }: KindProjection,
   options: Options,
-): Vocabulary['whole'] => {
+): Vocabulary['completeMessage'] => {
   const partOf = (name: string, kind = allKinds.get(name)) => ({
     name,
     kind,
     alpha: (kind === undefined ? interner.string : ofKind(kind).alpha) as (given: unknown) => Value,
-    implied: kind?.option === undefined || options[kind.option] ? undefined : kind.nothing(),
+    implied: kind?.option === undefined || options[kind.option] ? undefined : kind.defaultValue(),
   })
   const layouts = new Map(
     Array.from(kindsOf, ([type, fields]) => {
@@ -155,7 +168,8 @@ const createWhole = (
     const values: Value[] = []
     for (const { name, kind, alpha, implied } of layout.parts) {
       const given = fields[name] ?? implied ?? more?.[name]
-      if (given === undefined || (kind !== undefined && !isWhole(kind, given))) return undefined
+      if (given === undefined || (kind !== undefined && !isCompleteField(kind, given)))
+        return undefined
       values.push(alpha(given))
     }
     return interner.fn(layout.domain, values) as FunctionValue
@@ -169,12 +183,12 @@ export const createVocabulary = (
 ): Vocabulary => {
   const names = namesInTraces(interner)
   const kinds = kindProjection(names, interner)
-  const whole = createWhole(interner, kinds, options)
+  const completeMessage = createCompleteMessage(interner, kinds, options)
   const servers: readonly Value[] = ids.map(interner.string)
   const peers = new Map(servers.map((i) => [i, servers.filter((j) => j !== i)]))
-  const withShown = (view: ServerView, shown: ObservedState): VariableValues =>
+  const withObserved = (view: ServerView, logged: ObservedState): VariableValues =>
     forEachKind(variables, (kind, name) => {
-      const given = shown[name]
+      const given = logged[name]
       if (given === undefined) return view[name]
       const { alpha, gamma } = kinds.ofKind(kind)
       return alpha(kind.kind === 'perPeer' ? Object.assign({}, gamma(view[name]), given) : given)
@@ -204,9 +218,9 @@ export const createVocabulary = (
       const listed = configuration && { ...observed, configuration: withAllLists(configuration) }
       return kinds.entry.alpha((listed ?? observed) as Entry)
     },
-    message: (observed) => whole(observed) as FunctionValue,
-    whole,
-    messageLike: (message, observed) => {
+    message: (observed) => completeMessage(observed) as FunctionValue,
+    completeMessage,
+    withObservedFields: (message, observed) => {
       const differing = messageDifferences(message, observed).map(({ field }) => field)
       const given: Readonly<Record<string, unknown>> = { ...observed }
       const values = message.domain.items.map((key, k): Value | undefined => {
@@ -214,11 +228,13 @@ export const createVocabulary = (
         if (!differing.includes(name)) return message.values[k]
         const kind = allKinds.get(name)
         if (kind === undefined) return undefined
-        return isWhole(kind, given[name]) ? kinds.ofKind(kind).alpha(given[name]) : undefined
+        return isCompleteField(kind, given[name])
+          ? kinds.ofKind(kind).alpha(given[name])
+          : undefined
       })
       const isKnown = values.every((value) => value !== undefined)
       return isKnown ? (interner.fn(message.domain, values) as FunctionValue) : undefined
     },
-    withShown,
+    withObserved,
   }
 }

@@ -1,4 +1,4 @@
-/** Why a line is no behaviour of the specification, in terms of its actions. */
+/** Explains why a trace line matches no action sequence of the specification. */
 import { type ActionName, actions } from '../../raft/Actions.ts'
 import {
   explainDisabled,
@@ -8,16 +8,16 @@ import {
 } from '../../tla/Embedding.ts'
 import type { CompiledSpec, Span, State, Value } from '../../tla/Tla.ts'
 import type { ObservedMessage, ObservedState } from '../../trace/Observed.ts'
-import { namesOf, type Place, type TraceLine } from '../../trace/RaftTrace.ts'
+import { namesOf, type LineLocation, type TraceLine } from '../../trace/RaftTrace.ts'
 import {
   messageDifferences,
   showValue,
   stateDifferences,
-  type Difference,
+  type FieldDifference,
 } from '../observed/Observation.ts'
 import type { Overtaken } from '../sent/Links.ts'
 import type { Mismatch } from '../search/Path.ts'
-import type { Violation } from '../known/Properties.ts'
+import type { PropertyViolation } from '../known/Properties.ts'
 import { field, fieldOf, textOf } from '../observed/Records.ts'
 import { serverVariables } from '../../mapping/Projection.ts'
 import {
@@ -28,27 +28,29 @@ import {
 } from '../observed/ServerView.ts'
 import { isCompleteEntry, type Vocabulary } from '../observed/Vocabulary.ts'
 
-/** A conjunct that is false, with what is in it, all as text. */
-export interface FalseConjunct {
+/** A false conjunct of an action, with the values of its subexpressions rendered as strings. */
+export interface RenderedConjunct {
   readonly text: string
   readonly span: Span
   readonly values: readonly { readonly text: string; readonly shown: string }[]
-  /** The conjunct could not be evaluated: why. */
+  /** The error message, if the conjunct could not be evaluated. */
   readonly error?: string
 }
 
-/** One thing that the line could have been, and why it was not. */
+/** The reason why one attempt to match a trace line failed. */
 export type Reason =
   | {
       readonly _tag: 'NotEnabled'
       readonly action: string
-      /** The first false conjunct of each way in which the action can be taken. */
-      readonly conjuncts: readonly FalseConjunct[]
+      /** The first false conjunct on each branch of the action, up to `MAX_CONJUNCTS`. */
+      readonly conjuncts: readonly RenderedConjunct[]
     }
   | {
       readonly _tag: 'NotAllowed'
       readonly action: ActionName
-      /** The options and deviations of which it needs one; or the one with which it does not occur. */
+      /**
+       * The action requires one of the options in `under`, and is disabled by the option `unless`.
+       */
       readonly under: readonly string[]
       readonly unless?: string
     }
@@ -56,8 +58,8 @@ export type Reason =
   | {
       readonly _tag: 'NeverSent'
       readonly message: ObservedMessage
-      /** Where it differs from what the same server did send; absent if that sent nothing of the kind. */
-      readonly differences?: readonly Difference[]
+      /** The fields that differ from the sender's most similar message. Absent if there is none. */
+      readonly differences?: readonly FieldDifference[]
     }
   | ({ readonly _tag: 'Overtaken'; readonly message: ObservedMessage } & Overtaken)
   | {
@@ -69,93 +71,98 @@ export type Reason =
       readonly _tag: 'SendsOther'
       readonly action: string
       readonly type: string
-      /** What the action sends. */
+      /** The message that the specification's action sends, in TLA+ syntax. */
       readonly message: string
-      /** Where the nearest observed message differs from it; empty if the line has none left. */
-      readonly differences: readonly Difference[]
-      /** Why the action refuses what was observed to be granted. */
-      readonly because: readonly FalseConjunct[]
+      /**
+       * The fields that differ from the closest logged message. Empty if there is no such message.
+       */
+      readonly differences: readonly FieldDifference[]
+      /**
+       * The false conjuncts that make the action reject a request that the line shows as granted.
+       */
+      readonly because: readonly RenderedConjunct[]
     }
   | {
       readonly _tag: 'SendsMore'
       readonly actions: readonly string[]
       readonly observed: readonly ObservedMessage[]
     }
-  /** The logs of one run have no order: each of these lines waits for the next. */
-  | { readonly _tag: 'Circle'; readonly waits: readonly Wait[] }
+  /** The per-server trace files cannot be merged, because their receives depend on each other. */
+  | { readonly _tag: 'Circle'; readonly waits: readonly BlockedReceive[] }
   | {
       readonly _tag: 'OtherState'
       readonly actions: readonly string[]
-      readonly differences: readonly Difference[]
+      readonly differences: readonly FieldDifference[]
     }
 
-/** A line that received what its sender has not sent before a line that waits itself. */
-export interface Wait extends Place {
+/** A receive that cannot be matched yet because the sender is itself blocked on another receive. */
+export interface BlockedReceive extends LineLocation {
   readonly message: ObservedMessage
-  /** The line of the sender that sends it, if a later one says so. */
-  readonly sentAt?: Place
-  /** The line at which the sender waits. */
-  readonly senderWaitsAt: Place
-  /** Its sender had sent such a message, and yet the line is not explained. */
+  /** The sender's later line that logs sending the message, if there is one. */
+  readonly sentAt?: LineLocation
+  /** The line at which the sender is blocked. */
+  readonly senderWaitsAt: LineLocation
+  /** True if the sender had already sent such a message, but the line still does not match. */
   readonly wasSent: boolean
-  /** Why not; or else why its sender could not send it, as far as that is known. */
+  /** The reasons why the line does not match or why the sender could not send, if known. */
   readonly reasons: readonly Reason[]
 }
 
-export interface Divergence extends Place {
-  /** Which event of the trace it is, from 1: one more than the longest prefix that conforms. */
+/** A trace line that matches no action sequence or that violates a property, and the evidence. */
+export interface Divergence extends LineLocation {
+  /** The 1-based position of the line among the checked events, or 0 for the header. */
   readonly event: number
-  /** The server's variables before the line, as TLA+ writes them; none where the header itself diverges. */
+  /** The server's variables before the line, in TLA+ syntax. Empty if the header diverges. */
   readonly before: readonly (readonly [variable: string, value: string])[]
-  /** How many states fit what was known of the server: `before` shows the first of them. */
+  /** The number of possible states before the line. `before` shows the first of them. */
   readonly fitting: number
-  /** Which of these still have the value that every server starts with. */
+  /** The variables in `before` that still have the specification's initial value. */
   readonly asAtStart: readonly string[]
   readonly reasons: readonly Reason[]
-  /** The property of Figure 3 that what was observed would break, if it breaks one. */
-  readonly property?: Violation
+  /** The property or safety rule that the logged values violate, if any. */
+  readonly property?: PropertyViolation
 }
 
-/** Most reasons that are worth reading. */
-const mostReasons = 6
-const mostConjuncts = 3
+/** Limits that keep a report short enough to read. */
+const MAX_REASONS = 6
+const MAX_CONJUNCTS = 3
 
-const isToAnother = (differences: readonly Difference[]): boolean =>
+const differsInDest = (differences: readonly FieldDifference[]): boolean =>
   differences.some(({ field }) => field === 'dest')
 
-/** The message of `observed` that differs least from the one that the action sends. */
-const nearest = (
+/** Returns the fields in which `message` differs from the most similar message in `observed`. */
+const closestDifferences = (
   message: FunctionValue,
   observed: readonly ObservedMessage[],
-): readonly Difference[] => {
+): readonly FieldDifference[] => {
   const type = textOf(field(message, 'type'))
   const compared = observed
     .filter((candidate) => !('type' in candidate) || candidate.type === type)
     .map((candidate) => messageDifferences(message, candidate))
-    // One to another server is another message, whatever else they have in common.
-    .sort((a, b) => Number(isToAnother(a)) - Number(isToAnother(b)) || a.length - b.length)
+    // Prefer a message to the same recipient, however many other fields differ.
+    .sort((a, b) => Number(differsInDest(a)) - Number(differsInDest(b)) || a.length - b.length)
   return compared[0] ?? []
 }
 
 const showArgument = (value: Value): string =>
   typeof value === 'object' && value.kind === 'Function' ? 'm' : showValue(value)
 
-/** What of an action, or of a condition, is false in a state. */
-interface Asked {
+/** An action or predicate of the specification, with the arguments and state to evaluate it in. */
+interface Instance {
   readonly action: string
   readonly args: readonly Value[]
   readonly state: State
 }
 
-/** The conjunct on the branch that got furthest, then those of the other branches. */
+/** Returns the first false conjunct of each branch, starting with the branch that got furthest. */
 const conjunctsOf = (
-  machine: CompiledSpec,
-  { action, args, state }: Asked,
-): readonly FalseConjunct[] => {
-  const disabled = explainDisabled(machine, action, args, state)
+  spec: CompiledSpec,
+  { action, args, state }: Instance,
+): readonly RenderedConjunct[] => {
+  const disabled = explainDisabled(spec, action, args, state)
   if (disabled === undefined) return []
   return [disabled.conjunct, ...disabled.others]
-    .slice(0, mostConjuncts)
+    .slice(0, MAX_CONJUNCTS)
     .map(({ text, span, values, error }) => ({
       text,
       span,
@@ -164,95 +171,104 @@ const conjunctsOf = (
     }))
 }
 
-/** By action, the condition under which it grants what it is asked for: an operator of the specification. */
-const grants: Partial<Record<ActionName, readonly [field: string, condition: string]>> = {
+/**
+ * For each request handler, the response field that grants the request and the TLA+ guard for it.
+ */
+const grantGuards: Partial<Record<ActionName, readonly [field: string, condition: string]>> = {
   HandleRequestVoteRequest: ['voteGranted', 'GrantsVote'],
   HandlePreVoteRequest: ['voteGranted', 'GrantsPreVote'],
   HandleAppendEntriesRequest: ['success', 'LogMatches'],
 }
 
-/** Why an action refuses what the line grants. */
-const refusal = (
-  machine: CompiledSpec,
+/**
+ * Returns the false conjuncts that make an action reject a request that the line shows as granted.
+ */
+const rejectionCauses = (
+  spec: CompiledSpec,
   { action, args, state, message }: Extract<Mismatch, { readonly _tag: 'SendsOther' }>,
-  differences: readonly Difference[],
-): readonly FalseConjunct[] => {
-  const [granted = '', condition = ''] = grants[action] ?? []
-  const isRefused =
+  differences: readonly FieldDifference[],
+): readonly RenderedConjunct[] => {
+  const [granted = '', condition = ''] = grantGuards[action] ?? []
+  const isRejected =
     differences.some(({ field }) => field === granted) && field(message, granted) === false
   const [m] = args
-  if (!isRefused || m === undefined) return []
-  const asked = [m, fieldOf(m as FunctionValue, 'dest')]
-  return conjunctsOf(machine, { action: condition, args: asked, state })
+  if (!isRejected || m === undefined) return []
+  const guardArgs = [m, fieldOf(m as FunctionValue, 'dest')]
+  return conjunctsOf(spec, { action: condition, args: guardArgs, state })
 }
 
-const reasonOf = (machine: CompiledSpec, obstacle: Mismatch, line: TraceLine): Reason => {
-  switch (obstacle._tag) {
+const reasonOf = (spec: CompiledSpec, mismatch: Mismatch, line: TraceLine): Reason => {
+  switch (mismatch._tag) {
     case 'NotEnabled':
       return {
         _tag: 'NotEnabled',
-        action: `${obstacle.action}(${obstacle.args.map(showArgument).join(', ')})`,
-        conjuncts: conjunctsOf(machine, obstacle),
+        action: `${mismatch.action}(${mismatch.args.map(showArgument).join(', ')})`,
+        conjuncts: conjunctsOf(spec, mismatch),
       }
     case 'SendsOther': {
-      const differences = nearest(obstacle.message, obstacle.observed)
+      const differences = closestDifferences(mismatch.message, mismatch.observed)
       return {
         _tag: 'SendsOther',
-        action: obstacle.action,
-        type: textOf(field(obstacle.message, 'type')) ?? '',
-        message: showValue(obstacle.message),
+        action: mismatch.action,
+        type: textOf(field(mismatch.message, 'type')) ?? '',
+        message: showValue(mismatch.message),
         differences,
-        because: refusal(machine, obstacle, differences),
+        because: rejectionCauses(spec, mismatch, differences),
       }
     }
     case 'OtherState':
       return {
         _tag: 'OtherState',
-        actions: obstacle.actions,
-        differences: stateDifferences(obstacle.of, line.state ?? {}),
+        actions: mismatch.actions,
+        differences: stateDifferences(mismatch.of, line.state ?? {}),
       }
     case 'NeverSent': {
-      const { _tag, message, nearest: nearestSent } = obstacle
+      const { _tag, message, nearest: nearestSent } = mismatch
       const differences = nearestSent()
       return { _tag, message, ...(differences === undefined ? {} : { differences }) }
     }
     case 'NotAllowed': {
-      const { under = [], unless } = actions[obstacle.action]
-      return { ...obstacle, under, ...(unless !== undefined && { unless }) }
+      const { requires: under = [], unless } = actions[mismatch.action]
+      return { ...mismatch, under, ...(unless !== undefined && { unless }) }
     }
     case 'Overtaken':
     case 'NotAddressed':
     case 'NotHandled':
     case 'SendsMore':
-      return obstacle
+      return mismatch
   }
 }
 
-/** How near a reason is to an explanation: what was enabled comes first. */
+/**
+ * Returns how far an attempt was from matching. Enabled actions rank by their mismatched fields.
+ */
 const distance = (reason: Reason): number =>
   reason._tag === 'OtherState' || reason._tag === 'SendsOther' ? reason.differences.length : 100
 
 /**
- * The reasons, each once: in the order in which the paths met them where the line says what it did,
- * otherwise the nearest first.
+ * Returns up to `MAX_REASONS` distinct reasons why a line did not match. They are in search order
+ * if the line names its actions. Otherwise, the attempts that came closest are first.
  */
 export const reasonsFor = (
-  machine: CompiledSpec,
-  obstacles: readonly Mismatch[],
+  spec: CompiledSpec,
+  mismatches: readonly Mismatch[],
   line: TraceLine,
 ): readonly Reason[] => {
   const reasons = new Map<string, Reason>()
-  for (const obstacle of obstacles) {
-    const reason = reasonOf(machine, obstacle, line)
+  for (const mismatch of mismatches) {
+    const reason = reasonOf(spec, mismatch, line)
     const key = JSON.stringify(reason)
     if (!reasons.has(key)) reasons.set(key, reason)
-    if (reasons.size === mostReasons) break
+    if (reasons.size === MAX_REASONS) break
   }
   const all = [...reasons.values()]
   return namesOf(line).length > 0 ? all : all.toSorted((a, b) => distance(a) - distance(b))
 }
 
-/** Of what is stored, only how far the log is: the rest would be whole logs. */
+/**
+ * Returns a server's variables as name-value pairs in TLA+ syntax. `stored` holds entire logs, so
+ * it is summarized as `durableIndex`.
+ */
 export const showView = (view: ServerView): readonly (readonly [string, string])[] => [
   ...serverVariables
     .filter((name) => name !== 'stored')
@@ -260,7 +276,7 @@ export const showView = (view: ServerView): readonly (readonly [string, string])
   ...(view.stored.length === 0 ? [] : [['durableIndex', `${durableIndex(view)}`] as const]),
 ]
 
-/** The log that a line observed; undefined where it did not, or not all of its entries. */
+/** Returns the log that a line shows, or undefined if the line does not determine every entry. */
 const observedLog = (
   view: ServerView,
   state: ObservedState,
@@ -278,7 +294,7 @@ const observedLog = (
   )
 }
 
-/** A server's variables with what a line observed in their place, to hold Figure 3 against. */
+/** Returns a server's variables with the logged values substituted, for checking the properties. */
 export const overlay = (
   view: ServerView,
   state: ObservedState,
@@ -286,6 +302,6 @@ export const overlay = (
 ): ServerView =>
   viewOfValues({
     ...view,
-    ...vocabulary.withShown(view, state),
+    ...vocabulary.withObserved(view, state),
     log: observedLog(view, state, vocabulary) ?? view.log,
   })

@@ -1,59 +1,67 @@
-/** Why a line can leave a trace undecided: what a report names as the limit that was reached, and what helps. */
+/** The reasons why a trace can be inconclusive, each with its message and a suggested remedy. */
 import type { CheckLimits } from '../known/Memory.ts'
 
-interface Reached {
+interface InconclusiveMessage {
   readonly limit: (limits: CheckLimits, detail: string) => string
-  /** What to log, or to ask for, so that the next run is decided. */
+  /** The field to log or the option to pass in order to get a conclusive verdict. */
   readonly remedy: string
 }
 
-const action = 'name the action of each line'
+const counted = (n: number, noun: string): string => `${n} ${noun}${n === 1 ? '' : 's'}`
 
-export const doubts = {
-  // Of the ways to explain a line some are missing, with which a later line could have conformed.
-  manyInstances: {
-    limit: ({ perLine }) => `${perLine} action instances for one line`,
-    remedy: `${action} and all of its messages, or give a higher --per-line`,
+const logActions = 'log the action on each line'
+
+export const inconclusiveReasons = {
+  // The search was cut short, so it may have missed states or messages that a later line needs.
+  tooManyInstances: {
+    limit: ({ perLine }) => `reached the limit of ${counted(perLine, 'action instance')} per line`,
+    remedy: `${logActions} along with all of its messages, or raise --per-line`,
   },
-  manySends: {
-    limit: ({ perLine }) => `${perLine} action instances that one line may have sent with`,
-    remedy: 'log what each line sent, or give a higher --per-line',
+  tooManySends: {
+    limit: ({ perLine }) =>
+      `reached the limit of ${counted(perLine, 'action instance')} while listing the messages that this line may have sent`,
+    remedy: 'log "sent" on each line, or raise --per-line',
   },
-  manyStates: {
-    limit: ({ states }) => `${states} states of one server`,
-    remedy: `${action}, or give a higher --states`,
+  tooManyStates: {
+    limit: ({ states }) => `reached the limit of ${counted(states, 'possible state')} per server`,
+    remedy: `${logActions}, or raise --states`,
   },
-  manyStarts: {
-    limit: ({ states }, server) => `${states} states that ${server} may start in`,
-    remedy: 'say commitIndex and votedFor in "initial"',
+  tooManyInitialStates: {
+    limit: ({ states }, server) =>
+      `reached the limit of ${counted(states, 'possible initial state')} for ${server}`,
+    remedy: 'add commitIndex and votedFor to "initial" in the header',
   },
 
-  // Nothing that is known explains the line, but something may that nobody told.
+  // The trace lacks information that is needed to match the line.
   lostSteps: {
-    limit: (_, untold) => `what a Restart line without ${untold} tells of steps lost before it`,
-    remedy: 'show it in the line of each Restart',
+    limit: (_, missingField) =>
+      `this Restart line omits ${missingField}, so the steps lost in the crash cannot be reconstructed`,
+    remedy: 'log all persistent state on each Restart line',
   },
-  commandWithoutPlace: {
-    limit: () => 'what a command shown without its term and index can tell',
-    remedy: 'show entries with their terms, in log or logTail',
+  commandWithoutIndex: {
+    limit: () =>
+      'this line shows a command without its term or index, so the command cannot be matched to a log entry',
+    remedy: 'log entries with their terms in "log" or "logTail"',
   },
-  messageFromBefore: {
-    limit: () => 'what a message from before the trace can tell that is shown in part',
-    remedy: 'show messages whole, or begin the trace when the servers start',
+  preTraceMessage: {
+    limit: () =>
+      "this line may have received a message from before the trace began, but it logs only some of the message's fields",
+    remedy: 'log every field of each message, or begin the trace when the servers start',
   },
-  snapshotFromBefore: {
-    limit: () => 'what of a snapshot had arrived before the trace',
+  preTraceSnapshot: {
+    limit: () => 'this line may continue a snapshot transfer that started before the trace began',
     remedy: 'begin the trace before the snapshot is sent',
   },
-  entryOfLeader: {
-    limit: () => 'what a leader can have appended in a line without an action',
-    remedy: `${action}, and show what a leader appends in log or logTail`,
+  guessedEntry: {
+    limit: () => 'this line may depend on entries that a leader appended but did not log',
+    remedy: `${logActions}, and log each entry that a leader appends in "log" or "logTail"`,
   },
-  // A property is broken, but perhaps in a log alone that the leader never had.
-  logOfLeader: {
-    limit: () => 'what a leader can have appended, of whose log several ends are possible',
-    remedy: `${action}, and show what a leader appends in log or logTail`,
+  // A property is violated, but possibly only because the checker guessed the leader's log wrong.
+  guessedLog: {
+    limit: () =>
+      'a property may be violated, but the trace does not show which entries the leader appended',
+    remedy: `${logActions}, and log each entry that a leader appends in "log" or "logTail"`,
   },
-} as const satisfies Readonly<Record<string, Reached>>
+} as const satisfies Readonly<Record<string, InconclusiveMessage>>
 
-export type InconclusiveReason = keyof typeof doubts
+export type InconclusiveReason = keyof typeof inconclusiveReasons

@@ -1,13 +1,18 @@
-/** States that are the same, but for some variables. */
+/** Groups specification states that are equal except for a given set of variables. */
 import type { FunctionValue } from '../../tla/Embedding.ts'
 import type { Specification, State } from '../../tla/Tla.ts'
 import type { ServerVariable } from '../../mapping/Projection.ts'
 
-/** Sorts into groups whose states differ in nothing but some variables; all stays in its order. */
-export type Alike = <A extends { readonly state: State }>(all: readonly A[]) => readonly A[][]
+/** Groups the items whose states differ only in the ignored variables, preserving their order. */
+export type GroupStates = <A extends { readonly state: State }>(all: readonly A[]) => readonly A[][]
 
-export const alikeBut = ({ variables }: Specification, free: readonly ServerVariable[]): Alike => {
-  const compared = variables.flatMap(({ name }, k) => (free.some((one) => one === name) ? [] : [k]))
+export const groupIgnoring = (
+  { variables }: Specification,
+  ignored: readonly ServerVariable[],
+): GroupStates => {
+  const compared = variables.flatMap(({ name }, k) =>
+    ignored.some((one) => one === name) ? [] : [k],
+  )
   const hashOf = (state: State): number =>
     compared.reduce((hash, k) => (Math.imul(hash, 31) + (state[k] as FunctionValue).hash) | 0, 0)
   const differ = (a: State, b: State | undefined): boolean =>

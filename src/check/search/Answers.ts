@@ -1,6 +1,7 @@
 /**
- * Answers to AppendEntries of which a line does not show how much they acknowledge. Every answer ever
- * sent may be the one received, thousands in a long run; yet a leader does the same with most of them.
+ * Narrows down the candidates for an AppendEntries response that was logged without its matchIndex.
+ * In a long run, thousands of earlier responses can match such a line. Most of them acknowledge
+ * nothing new and have the same effect on the leader, so one can represent them all.
  */
 import type { ObservedMessage } from '../../trace/Observed.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
@@ -9,18 +10,22 @@ import { field, fieldOf, textOf } from '../observed/Records.ts'
 import { lastIndex, type ServerView } from '../observed/ServerView.ts'
 import type { CheckContext } from './Scene.ts'
 
-/** The matchIndex of the sender that an answer has to exceed for its receiver to learn from it. */
-const knownTo = (view: ServerView, source: string, term: number): number => {
+/**
+ * Returns the matchIndex that a response from `source` must exceed to give the receiver new
+ * information. Returns Infinity if the receiver is a follower or is in a different term.
+ */
+const knownMatchIndex = (view: ServerView, source: string, term: number): number => {
   const role = textOf(view.role)
   if (role === 'Follower' || view.currentTerm !== term) return Infinity
   return role === 'Leader' ? (fieldOf(view.matchIndex as FunctionValue, source) as number) : 0
 }
 
 /**
- * Up to which index an answer without a matchIndex tells its receiver nothing new, whichever of the
- * states that fit it is in; undefined where the message is none, or shows too little for that.
+ * Returns the highest matchIndex that gives the receiver no new information in any of its candidate
+ * states. Returns undefined unless `observed` is a possibly successful AppendEntries response that
+ * has a source and a term but no matchIndex.
  */
-export const acknowledgedBefore = (
+export const staleAckThreshold = (
   observed: ObservedMessage,
   views: readonly ServerView[],
 ): number | undefined => {
@@ -28,27 +33,28 @@ export const acknowledgedBefore = (
   const { source, term, success, matchIndex } = observed
   if (source === undefined || term === undefined) return undefined
   if (success === false || matchIndex !== undefined) return undefined
-  return Math.min(...views.map((view) => knownTo(view, source, term)))
+  return Math.min(...views.map((view) => knownMatchIndex(view, source, term)))
 }
 
-/** How many of the last indexes of a log are tried one by one. */
-const mostIndexes = 100
+/** How far back from the end of the log to probe for responses, one matchIndex at a time. */
+const maxProbedIndexes = 100
 
 /**
- * The answers that an observed one can be of which matchIndex alone is missing: all that tell the receiver
- * something new, and one that does not. Undefined where more is missing, or they are not found so.
+ * Returns the sent responses that match one logged with every field except matchIndex. The result
+ * has every response that acknowledges something new, plus one that does not. Returns undefined if
+ * other fields are missing or the probe finds no stale response, so the caller must scan instead.
  */
-export const answersLike = (
+export const matchingResponses = (
   { sent, vocabulary }: CheckContext,
   observed: ObservedMessage,
   views: readonly ServerView[],
 ): readonly FunctionValue[] | undefined => {
-  const known = acknowledgedBefore(observed, views)
+  const known = staleAckThreshold(observed, views)
   if (known === undefined || !('success' in observed)) return undefined
   const found: FunctionValue[] = []
   const last = Math.max(0, ...views.map(lastIndex))
-  for (let index = last; index >= Math.max(0, last - mostIndexes); index--) {
-    const message = vocabulary.whole(observed, { matchIndex: index })
+  for (let index = last; index >= Math.max(0, last - maxProbedIndexes); index--) {
+    const message = vocabulary.completeMessage(observed, { matchIndex: index })
     if (message === undefined) return undefined
     if (!sent.has(message)) continue
     found.push(message)
@@ -58,8 +64,9 @@ export const answersLike = (
 }
 
 /**
- * Whether an answer acknowledges more than its leader has. Where a line leaves open both how long the log is and
- * which answer came, such a one belongs to another of the logs, unless its sender differs from the paper.
+ * Returns true if a response acknowledges an index past the end of the leader's log. When both the
+ * log length and the response are ambiguous, such a response belongs to a different candidate
+ * state. Returns false for a response that was sent by a divergent line.
  */
 export const exceedsLog = (
   { sent }: CheckContext,
@@ -69,16 +76,19 @@ export const exceedsLog = (
   textOf(view.role) === 'Leader' &&
   fieldOf(message, 'term') === view.currentTerm &&
   ((field(message, 'matchIndex') ?? 0) as number) > lastIndex(view) &&
-  !sent.isForeign(message)
+  !sent.isDivergent(message)
 
-/** What an answer acknowledged, where the line shows that it moved the leader's matchIndex there. */
-export const acknowledgedIn = (
+/**
+ * Infers a response's `success` and `matchIndex` from a line that logs an increase in the leader's
+ * matchIndex for the sender. Returns undefined if there is nothing to infer.
+ */
+export const inferAcknowledgment = (
   observed: ObservedMessage,
   { state }: TraceLine,
   views: () => readonly ServerView[],
 ) => {
   const matchIndex = state?.matchIndex?.[observed.source ?? '']
   if (matchIndex === undefined || 'matchIndex' in observed) return undefined
-  const known = acknowledgedBefore(observed, views()) ?? Infinity
+  const known = staleAckThreshold(observed, views()) ?? Infinity
   return matchIndex > known ? { success: true, matchIndex } : undefined
 }

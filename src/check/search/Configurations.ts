@@ -1,18 +1,18 @@
-/** What the specification itself says of configurations, asked where a line depends on it. */
+/** Queries about cluster configurations, computed by evaluating the specification's operators. */
 import type { CompiledSpec, Value } from '../../tla/Tla.ts'
 import type { SearchNode } from './Path.ts'
 import { lastIndex } from '../observed/ServerView.ts'
 
 export interface Configurations {
-  /** The configuration that the server of a point goes by. */
-  readonly of: (point: Pick<SearchNode, 'server' | 'state'>) => Value
-  /** Whether these servers are a quorum of that. */
+  /** Returns the effective configuration of the node's server. */
+  readonly of: (node: Pick<SearchNode, 'server' | 'state'>) => Value
+  /** Returns true if `servers` is a quorum in the effective configuration of the node's server. */
   readonly isQuorum: (
-    point: Pick<SearchNode, 'server' | 'state'>,
+    node: Pick<SearchNode, 'server' | 'state'>,
     servers: readonly Value[],
   ) => boolean
-  /** Whether the latest configuration that the server's log has is joint: a change is under way. */
-  readonly isJointIn: (point: Pick<SearchNode, 'server' | 'state' | 'view'>) => boolean
+  /** Returns true if the latest configuration in the server's log is a joint configuration (§6). */
+  readonly isJointIn: (node: Pick<SearchNode, 'server' | 'state' | 'view'>) => boolean
 }
 
 export const createConfigurations = ({ evaluate, interner }: CompiledSpec): Configurations => ({

@@ -1,110 +1,130 @@
-/** Whether a server can take an input: asked before the input is given, not after it was logged. */
+/** Determines whether an input is enabled on a server, before the input is delivered and logged. */
 import type { ActionName } from '../../raft/Actions.ts'
 import type { ServerId } from '../../raft/Server.ts'
 import type { FunctionValue } from '../../tla/Embedding.ts'
 import type { State } from '../../tla/Tla.ts'
 import type { ObservedState } from '../../trace/Observed.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
-import { named } from './Inputs.ts'
-import { chain, commitAnything } from './Moves.ts'
+import { takeNamedAction } from './Inputs.ts'
+import { chain, commitEachIndex } from './Moves.ts'
 import { matchesState } from '../observed/Observation.ts'
 import type { SearchNode } from './Path.ts'
-import { candidates, handlerOf, typeOf } from './Received.ts'
-import { attempt, huntFor, pointAt, receive, type LineSearch, type CheckContext } from './Scene.ts'
-import { closure, contacts } from './InternalActions.ts'
+import { candidateMessages, handlerOf, typeOf } from './Received.ts'
+import {
+  attempt,
+  createLineSearch,
+  rootNode,
+  receive,
+  type LineSearch,
+  type CheckContext,
+} from './Scene.ts'
+import { closure, contactVariants } from './InternalActions.ts'
 
-/** In all states that fit what was observed of the server, in some of them, or in none. */
+/** Whether an input is enabled in all, some or none of a server's candidate states. */
 export type Enabledness = 'always' | 'sometimes' | 'never'
 
-/** An input as a line names it before the step: without what comes of it. */
-export type Wanted = Pick<TraceLine, 'server' | 'args' | 'message'> & {
+/** An input, described like a trace line but without the resulting state and sent messages. */
+export type ProposedInput = Pick<TraceLine, 'server' | 'args' | 'message'> & {
   readonly action: ActionName
 }
 
-/** A later term is taken first, unless the message is disregarded, term and all. */
-const receives = (
-  hunt: LineSearch,
-  point: SearchNode,
+/**
+ * Returns the nodes reached by delivering `m`. If the implementation runs UpdateTerm automatically,
+ * it first adopts a higher term, unless it must disregard the message.
+ */
+const deliver = (
+  search: LineSearch,
+  node: SearchNode,
   m: FunctionValue,
   name: ActionName,
-  { does }: Asking,
+  { automaticActions }: InputContext,
 ): readonly SearchNode[] => {
-  const taken = receive(hunt, point, 'UpdateTerm', m)
+  const taken = receive(search, node, 'UpdateTerm', m)
   if (name === 'UpdateTerm') return taken
-  const begins = does.has('UpdateTerm') && taken.length > 0 ? taken : [point]
-  return chain(begins, (at) => receive(hunt, at, handlerOf(typeOf(m)), m))
+  const begins = automaticActions.has('UpdateTerm') && taken.length > 0 ? taken : [node]
+  return chain(begins, (at) => receive(search, at, handlerOf(typeOf(m)), m))
 }
 
-/** What reads or replaces the applied entries, and may wait for more of them to be applied. */
-const restsOnApplied: ReadonlySet<ActionName> = new Set([
+/** Actions that depend on lastApplied and may have to wait until more entries are applied. */
+const dependsOnApplied: ReadonlySet<ActionName> = new Set([
   'TakeSnapshot',
   'ServeRead',
   'ServeLeaseRead',
 ])
 
-/** How an input is asked for. */
-export interface Asking {
-  /** What the server showed of itself last, behind which it has done nothing. */
-  readonly shown: ObservedState
-  /** The actions that it takes by itself within a step. */
-  readonly does: ReadonlySet<ActionName>
-}
-
-/** An election timeout is longer than contact lasts: who counts that by itself has lost it. */
-const withoutContact = (
-  hunt: LineSearch,
-  point: SearchNode,
-  { does }: Asking,
-): readonly SearchNode[] =>
-  does.has('LeaderContactLapsed') ? contacts(hunt, point, undefined) : [point]
-
-/** Whether the point itself can take the input; `sometimes`: if it has applied more than is known. */
-const canTake = (
-  hunt: LineSearch,
-  start: SearchNode,
-  { action }: Wanted,
-  m: FunctionValue | undefined,
-  asking: Asking,
-): Enabledness => {
-  const byName = (point: SearchNode) => named(hunt, point, action, m).length > 0
-  if (m !== undefined)
-    return receives(hunt, start, m, action, asking).length > 0 ? 'always' : 'never'
-  if (!restsOnApplied.has(action))
-    return withoutContact(hunt, start, asking).some(byName) ? 'always' : 'never'
-  if (attempt(hunt, start, action).length > 0) return 'always'
-  return asking.shown.lastApplied === undefined && byName(start) ? 'sometimes' : 'never'
+/** The facts about a server that are needed to decide whether an input is enabled. */
+export interface InputContext {
+  /** The state that the server reported most recently. The server has taken no step since then. */
+  readonly reportedState: ObservedState
+  /** The actions that the implementation takes automatically as part of a step. */
+  readonly automaticActions: ReadonlySet<ActionName>
 }
 
 /**
- * @param states those that fit what was observed of the server so far
+ * Returns the node and, if the implementation expires leader contact automatically, the node after
+ * that expiry. Leader contact always expires before an election timeout fires.
  */
-export const enabledness = (
-  scene: CheckContext,
-  states: readonly State[],
-  wanted: Wanted,
-  asking: Asking,
-  limit: number,
+const withExpiredContact = (
+  search: LineSearch,
+  node: SearchNode,
+  { automaticActions }: InputContext,
+): readonly SearchNode[] =>
+  automaticActions.has('LeaderContactLapsed') ? contactVariants(search, node, undefined) : [node]
+
+/**
+ * Returns whether the input is enabled at one node. The result is 'sometimes' if the input depends
+ * on entries that the server may have applied without reporting lastApplied.
+ */
+const canTake = (
+  search: LineSearch,
+  start: SearchNode,
+  { action }: ProposedInput,
+  m: FunctionValue | undefined,
+  inputContext: InputContext,
 ): Enabledness => {
-  const hunt = huntFor(scene, wanted, limit)
-  const [m] =
-    wanted.message === undefined
-      ? []
-      : candidates(hunt, wanted.message, []).map(({ message }) => message)
-  if (wanted.message !== undefined && m === undefined) return 'never'
-  const points = states
-    .flatMap((state) => closure(hunt, pointAt(hunt, state)))
-    .filter((point) => {
-      const configuration = () => scene.configurations.of(point)
-      return matchesState({ view: point.view, configuration }, asking.shown)
-    })
-  const answers = new Set(points.map((point) => canTake(hunt, point, wanted, m, asking)))
-  const [only] = answers
-  if (only === undefined) return 'never'
-  return answers.size === 1 && hunt.effort.left > 0 ? only : 'sometimes'
+  const byName = (node: SearchNode) => takeNamedAction(search, node, action, m).length > 0
+  if (m !== undefined)
+    return deliver(search, start, m, action, inputContext).length > 0 ? 'always' : 'never'
+  if (!dependsOnApplied.has(action))
+    return withExpiredContact(search, start, inputContext).some(byName) ? 'always' : 'never'
+  if (attempt(search, start, action).length > 0) return 'always'
+  return inputContext.reportedState.lastApplied === undefined && byName(start)
+    ? 'sometimes'
+    : 'never'
 }
 
-/** By internal action, the variables of which one tells whether it was taken. */
-const tellingOf: Partial<Record<ActionName, readonly (keyof ObservedState)[]>> = {
+/**
+ * Returns whether an input is enabled in all, some or none of a server's candidate states, after
+ * any internal actions that are consistent with the reported state. Returns 'sometimes' rather than
+ * a definite result if the search exhausts `limit`.
+ */
+export const enabledness = (
+  context: CheckContext,
+  states: readonly State[],
+  input: ProposedInput,
+  inputContext: InputContext,
+  limit: number,
+): Enabledness => {
+  const search = createLineSearch(context, input, limit)
+  const [m] =
+    input.message === undefined
+      ? []
+      : candidateMessages(search, input.message, []).map(({ message }) => message)
+  if (input.message !== undefined && m === undefined) return 'never'
+  const nodes = states
+    .flatMap((state) => closure(search, rootNode(search, state)))
+    .filter((node) => {
+      const configuration = () => context.configurations.of(node)
+      return matchesState({ view: node.view, configuration }, inputContext.reportedState)
+    })
+  const results = new Set(nodes.map((node) => canTake(search, node, input, m, inputContext)))
+  const [only] = results
+  if (only === undefined) return 'never'
+  return results.size === 1 && search.budget.left > 0 ? only : 'sometimes'
+}
+
+/** For each internal action, the fields that reveal whether it ran. Any one of them is enough. */
+const revealingFields: Partial<Record<ActionName, readonly (keyof ObservedState)[]>> = {
   BecomeCandidate: ['role'],
   BecomeLeader: ['role'],
   StepDown: ['role'],
@@ -114,23 +134,30 @@ const tellingOf: Partial<Record<ActionName, readonly (keyof ObservedState)[]>> =
   ServeRead: ['readIndex'],
 }
 
-const takes = (hunt: LineSearch, point: SearchNode, name: ActionName): readonly SearchNode[] =>
-  name === 'AdvanceCommitIndex' ? commitAnything(hunt, point) : attempt(hunt, point, name)
+const takeInternal = (
+  search: LineSearch,
+  node: SearchNode,
+  name: ActionName,
+): readonly SearchNode[] =>
+  name === 'AdvanceCommitIndex' ? commitEachIndex(search, node) : attempt(search, node, name)
 
 /**
- * The internal actions that a server does by itself, could still take in every state that fits, and
- * showed that it has not.
+ * Returns the internal actions that the implementation should have taken automatically but did not.
+ * Such an action is still enabled in every candidate state, and the server reported a field that
+ * the action would have changed.
  */
-export const leftUndone = (
-  scene: CheckContext,
+export const pendingInternalActions = (
+  context: CheckContext,
   states: readonly State[],
   server: ServerId,
-  { shown, does }: Asking,
+  { reportedState, automaticActions }: InputContext,
   limit: number,
 ): readonly ActionName[] => {
-  const hunt = huntFor(scene, { server }, limit)
-  const points = states.map((state) => pointAt(hunt, state))
-  return [...does]
-    .filter((name) => tellingOf[name]?.some((variable) => shown[variable] !== undefined))
-    .filter((name) => points.every((point) => takes(hunt, point, name).length > 0))
+  const search = createLineSearch(context, { server }, limit)
+  const nodes = states.map((state) => rootNode(search, state))
+  return [...automaticActions]
+    .filter((name) =>
+      revealingFields[name]?.some((variable) => reportedState[variable] !== undefined),
+    )
+    .filter((name) => nodes.every((node) => takeInternal(search, node, name).length > 0))
 }

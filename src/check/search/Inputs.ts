@@ -1,4 +1,4 @@
-/** The inputs of a server: what a line names, and what it may stand for where it names nothing. */
+/** Applies a line's input: the action that it names, or every possible input if it names none. */
 import { type ActionName, actions } from '../../raft/Actions.ts'
 import type { Options } from '../../raft/Server.ts'
 import type { FunctionValue } from '../../tla/Embedding.ts'
@@ -9,162 +9,177 @@ import {
   advanceCommitIndex,
   applyEntries,
   chain,
-  commitAnything,
-  leads,
+  commitEachIndex,
+  isLeader,
   sendsBy,
   takeSnapshot,
-  type Move,
+  type SearchMove,
 } from './Moves.ts'
 import type { SearchNode } from './Path.ts'
 import { attempt, receive, type LineSearch } from './Scene.ts'
 import { lastIncluded, lastIndex } from '../observed/ServerView.ts'
 import type { Vocabulary } from '../observed/Vocabulary.ts'
-import { commandsShown, requestsShown, type SessionRequestShown } from '../observed/Commands.ts'
+import {
+  observedCommands,
+  observedSessionRequests,
+  type ObservedSessionRequest,
+} from '../observed/Commands.ts'
 
 /**
- * The commands that a client can have sent, as far as the line tells: by its arguments, by the log
- * after it, or by the entries that the leader sent on. What is shown without an index may be that of
- * an earlier entry, so the command may be an unknown one all the same.
+ * Returns the commands that a ClientRequest could have appended, based on the line's arguments, log
+ * and sent entries. A command logged without an index may belong to an earlier entry, so the result
+ * includes the unknown-command placeholder unless the new entry's command is certain.
  */
-const commandsOf = (
-  { scene, line, shownBy }: LineSearch,
+const possibleCommands = (
+  { context, line, commandSource }: LineSearch,
   { view }: SearchNode,
 ): readonly Value[] => {
-  const { command, unknownCommand } = scene.vocabulary
+  const { command, unknownCommand } = context.vocabulary
   if (line.args?.v !== undefined) return [command(line.args.v)]
   const index = lastIndex(view) + 1
-  const shown = commandsShown(shownBy, lastIncluded(view))
-  const here = shown.find(
+  const observed = observedCommands(commandSource, lastIncluded(view))
+  const here = observed.find(
     (one) => one.index === index && (one.term ?? view.currentTerm) === view.currentTerm,
   )
   if (here !== undefined) return [command(here.value)]
-  const somewhere = shown.filter((one) => one.index === undefined).map(({ value }) => value)
-  return [...[...new Set(somewhere)].map(command), unknownCommand(view.currentTerm, index)]
+  const unindexed = observed.filter((one) => one.index === undefined).map(({ value }) => value)
+  return [...[...new Set(unindexed)].map(command), unknownCommand(view.currentTerm, index)]
 }
 
-const oneRequest: Move = (hunt, point) =>
-  chain(commandsOf(hunt, point), (v) => attempt(hunt, point, 'ClientRequest', v))
+const oneRequest: SearchMove = (search, node) =>
+  chain(possibleCommands(search, node), (v) => attempt(search, node, 'ClientRequest', v))
 
-/** Where the log ends after the line, if that shows it. */
-const shownEnd = ({ line }: LineSearch, { view }: SearchNode): number | undefined => {
+/** Returns the last log index after the line, or undefined if the line does not reveal it. */
+const observedLastIndex = ({ line }: LineSearch, { view }: SearchNode): number | undefined => {
   const { lastLogIndex, logLength, logTail, log } = line.state ?? {}
   if (logTail !== undefined) return logTail.from - 1 + logTail.entries.length
   return lastLogIndex ?? logLength ?? (log && lastIncluded(view) + log.length)
 }
 
-/** A request, or as many as the log shows: many systems write several at once. */
-const clientRequest: Move = (hunt, point) => {
-  const missing = (shownEnd(hunt, point) ?? 0) - lastIndex(point.view)
-  const isBatch = hunt.line.args?.v === undefined && missing <= hunt.effort.left
-  let reached = oneRequest(hunt, point)
+/**
+ * Takes ClientRequest until the log reaches its logged length, and at least once. Many
+ * implementations append a batch of commands in one step.
+ */
+const clientRequest: SearchMove = (search, node) => {
+  const missing = (observedLastIndex(search, node) ?? 0) - lastIndex(node.view)
+  const isBatch = search.line.args?.v === undefined && missing <= search.budget.left
+  let reached = oneRequest(search, node)
   for (let n = 1; isBatch && n < missing && reached.length > 0; n++)
-    reached = chain(reached, (next) => oneRequest(hunt, next))
+    reached = chain(reached, (next) => oneRequest(search, next))
   return reached
 }
 
 /**
- * What was asked for in a session, as far as the line tells: by its arguments, or by an entry that it
- * shows, which then has to be shown whole.
+ * Returns the session requests that are consistent with the line. They come from its arguments if
+ * those are complete, and otherwise from its fully logged entries.
  */
-const requestsOf = ({ line, shownBy }: LineSearch): readonly SessionRequestShown[] => {
+const possibleSessionRequests = ({
+  line,
+  commandSource,
+}: LineSearch): readonly ObservedSessionRequest[] => {
   const { c, n, v } = line.args ?? {}
   if (c !== undefined && n !== undefined && v !== undefined)
     return [{ clientId: c, sequenceNum: n, value: v }]
-  return requestsShown(shownBy).filter(
+  return observedSessionRequests(commandSource).filter(
     ({ clientId, sequenceNum, value }) =>
       (c ?? clientId) === clientId && (n ?? sequenceNum) === sequenceNum && (v ?? value) === value,
   )
 }
 
-const sessionRequest: Move = (hunt, point) =>
-  chain(requestsOf(hunt), ({ clientId, sequenceNum, value }) =>
+const sessionRequest: SearchMove = (search, node) =>
+  chain(possibleSessionRequests(search), ({ clientId, sequenceNum, value }) =>
     attempt(
-      hunt,
-      point,
+      search,
+      node,
       'SessionRequest',
       clientId,
       sequenceNum,
-      hunt.scene.vocabulary.command(value),
+      search.context.vocabulary.command(value),
     ),
   )
 
-/** With the server that the arguments give, or with each. */
+/** Takes an action with the line's argument `j`, or with every server if `j` was not logged. */
 const withServer = (
-  hunt: LineSearch,
-  point: SearchNode,
+  search: LineSearch,
+  node: SearchNode,
   name: ActionName,
 ): readonly SearchNode[] => {
-  const { scene, line } = hunt
-  const { vocabulary } = scene
+  const { context, line } = search
+  const { vocabulary } = context
   const j = line.args?.j
   const servers = j === undefined ? vocabulary.servers : [vocabulary.server(j)]
-  return chain(servers, (server) => attempt(hunt, point, name, server))
+  return chain(servers, (server) => attempt(search, node, name, server))
 }
 
-/** Every set of servers but the empty one, one at a time: there may be very many. */
+/** Yields every nonempty set of servers. A generator, because there are exponentially many. */
 function* serverSets({ interner, servers }: Vocabulary): Iterable<Value> {
   for (let members = 1; members < 2 ** servers.length; members++)
     yield interner.set(servers.filter((_, k) => Math.floor(members / 2 ** k) % 2 === 1))
 }
 
-/** With the voters that the arguments give, or with any. */
-const changeConfiguration: Move = (hunt, point) => {
-  const { scene, line, effort } = hunt
-  const { vocabulary } = scene
-  const told = line.args?.newVoters
+/** Takes ChangeConfiguration with the logged newVoters, or with every possible set of voters. */
+const changeConfiguration: SearchMove = (search, node) => {
+  const { context, line, budget } = search
+  const { vocabulary } = context
+  const logged = line.args?.newVoters
   const reached: SearchNode[] = []
-  for (const voters of told === undefined ? serverSets(vocabulary) : [vocabulary.serverSet(told)]) {
-    if (effort.left <= 0) break
-    reached.push(...attempt(hunt, point, 'ChangeConfiguration', voters))
+  for (const voters of logged === undefined
+    ? serverSets(vocabulary)
+    : [vocabulary.serverSet(logged)]) {
+    if (budget.left <= 0) break
+    reached.push(...attempt(search, node, 'ChangeConfiguration', voters))
   }
   return reached
 }
 
-/** Reads are answered from what is applied, which nobody may have logged yet. */
+/** Serves a read, first applying any entries that it needs. ApplyEntry may not have been logged. */
 const serve = (
-  hunt: LineSearch,
-  point: SearchNode,
+  search: LineSearch,
+  node: SearchNode,
   name: 'ServeRead' | 'ServeLeaseRead',
 ): readonly SearchNode[] => {
-  const { lastApplied, readIndex, commitIndex } = point.view
+  const { lastApplied, readIndex, commitIndex } = node.view
   const needed = name === 'ServeRead' ? readIndex : commitIndex
-  const points = lastApplied < needed ? applyEntries(hunt, point) : [point]
-  return chain(points, (applied) => attempt(hunt, applied, name))
+  const nodes = lastApplied < needed ? applyEntries(search, node) : [node]
+  return chain(nodes, (applied) => attempt(search, applied, name))
 }
 
-/** One action that the line names. `m` is the message received, for an action that handles one. */
-export const named = (
-  hunt: LineSearch,
-  point: SearchNode,
+/**
+ * Returns the nodes reached by taking the action `name`, with parameters inferred from the line.
+ * For an action that handles a message, `m` is that message.
+ */
+export const takeNamedAction = (
+  search: LineSearch,
+  node: SearchNode,
   name: ActionName,
   m: FunctionValue | undefined,
 ): readonly SearchNode[] => {
-  if (isSend(name)) return sendsBy(hunt, point, name)
+  if (isSend(name)) return sendsBy(search, node, name)
   switch (name) {
     case 'TakeSnapshot':
-      return takeSnapshot(hunt, point)
+      return takeSnapshot(search, node)
     case 'ServeRead':
     case 'ServeLeaseRead':
-      return serve(hunt, point, name)
+      return serve(search, node, name)
     case 'ClientRequest':
-      return clientRequest(hunt, point)
+      return clientRequest(search, node)
     case 'SessionRequest':
-      return sessionRequest(hunt, point)
+      return sessionRequest(search, node)
     case 'ChangeConfiguration':
-      return changeConfiguration(hunt, point)
+      return changeConfiguration(search, node)
     case 'AdvanceCommitIndex':
-      return advanceCommitIndex(hunt, point)
+      return advanceCommitIndex(search, node)
     default: {
       const { parameters } = actions[name]
-      if (parameters.includes('m')) return m === undefined ? [] : receive(hunt, point, name, m)
-      if (parameters.includes('j')) return withServer(hunt, point, name)
-      return attempt(hunt, point, name)
+      if (parameters.includes('m')) return m === undefined ? [] : receive(search, node, name, m)
+      if (parameters.includes('j')) return withServer(search, node, name)
+      return attempt(search, node, name)
     }
   }
 }
 
-/** What may happen to any server. */
-const ofAnyServer: readonly ActionName[] = [
+/** The inputs that the search tries on a server in any role. */
+const anyRoleInputs: readonly ActionName[] = [
   'Timeout',
   'BecomePreCandidate',
   'ClientRequest',
@@ -173,49 +188,65 @@ const ofAnyServer: readonly ActionName[] = [
   'CompleteWrite',
 ]
 
-/** What is looked for whatever a line names; and a read, which changes nothing. */
-const soughtElsewhere: readonly ActionName[] = ['LeaderContactLapsed', 'ServeLeaseRead']
+/**
+ * Actions that are never guessed as inputs. LeaderContactLapsed is tried separately for every line
+ * that depends on it, and ServeLeaseRead does not change the state.
+ */
+const excludedInputs: readonly ActionName[] = ['LeaderContactLapsed', 'ServeLeaseRead']
 
-/** What else clients, an administrator or a clock may make a leader do. */
-const ofALeader = ACTIONS.filter(
+/** The remaining inputs, which clients, administrators or timers can give only to a leader. */
+const leaderInputs = ACTIONS.filter(
   (name) =>
     kindOf(name) === 'rule' &&
     !isSend(name) &&
     !actions[name].parameters.includes('m') &&
-    !ofAnyServer.includes(name) &&
-    !soughtElsewhere.includes(name),
+    !anyRoleInputs.includes(name) &&
+    !excludedInputs.includes(name),
 )
 
-/** What is asked of a leader may wait until it has committed what it can, which no line need say. */
-const asked = (hunt: LineSearch, point: SearchNode, name: ActionName): readonly SearchNode[] => {
-  const reached = named(hunt, point, name, undefined)
+/**
+ * Takes an input on a leader. If the input is not enabled, retries after advancing commitIndex as
+ * far as possible, because AdvanceCommitIndex need not be logged.
+ */
+const takeLeaderInput = (
+  search: LineSearch,
+  node: SearchNode,
+  name: ActionName,
+): readonly SearchNode[] => {
+  const reached = takeNamedAction(search, node, name, undefined)
   if (reached.length > 0) return reached
-  const [committed] = commitAnything(hunt, point)
-  return committed === undefined ? [] : named(hunt, committed, name, undefined)
+  const [committed] = commitEachIndex(search, node)
+  return committed === undefined ? [] : takeNamedAction(search, committed, name, undefined)
 }
 
 const byOptions = new WeakMap<Options, readonly ActionName[]>()
 
-/** Those of both lists that can occur under some options. */
-const inputsUnder = (options: Options): readonly ActionName[] => {
+/** Returns the inputs, other than messages, that the given options allow. */
+const allowedInputs = (options: Options): readonly ActionName[] => {
   const known = byOptions.get(options)
   if (known !== undefined) return known
-  const possible = [...ofAnyServer, ...ofALeader].filter((name) => isPossible(name, options))
+  const possible = [...anyRoleInputs, ...leaderInputs].filter((name) => isPossible(name, options))
   byOptions.set(options, possible)
   return possible
 }
 
-/** A restart, the costliest input to try, makes a follower, whose log is no longer than one that it wrote. */
-const showsNoRestart = (hunt: LineSearch, point: SearchNode): boolean =>
-  hunt.line.state?.role === 'Leader' ||
-  (point.view.stored.length < 2 && (shownEnd(hunt, point) ?? 0) > lastIndex(point.view))
+/**
+ * Returns true if the line rules out Restart, which is the most expensive input to try. A restart
+ * never produces a leader, and it cannot lengthen the log unless a write is pending.
+ */
+const rulesOutRestart = (search: LineSearch, node: SearchNode): boolean =>
+  search.line.state?.role === 'Leader' ||
+  (node.view.stored.length < 2 && (observedLastIndex(search, node) ?? 0) > lastIndex(node.view))
 
-/** Every input but a message that a line can stand for which does not name one, or none. */
-export const anyInput: Move = (hunt, point) => [
-  point,
-  ...chain(inputsUnder(hunt.scene.options), (name) => {
-    if (name === 'Restart' && showsNoRestart(hunt, point)) return []
-    if (ofAnyServer.includes(name)) return named(hunt, point, name, undefined)
-    return leads(point) ? asked(hunt, point, name) : []
+/**
+ * Returns the successors for a line that names no action and receives no message: the node itself
+ * (a stuttering step) and the result of every possible input.
+ */
+export const anyInput: SearchMove = (search, node) => [
+  node,
+  ...chain(allowedInputs(search.context.options), (name) => {
+    if (name === 'Restart' && rulesOutRestart(search, node)) return []
+    if (anyRoleInputs.includes(name)) return takeNamedAction(search, node, name, undefined)
+    return isLeader(node) ? takeLeaderInput(search, node, name) : []
   }),
 ]

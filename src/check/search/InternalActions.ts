@@ -1,7 +1,7 @@
 /**
- * What happens to a server between the lines that it logs: internal actions, writes that are done,
- * and that its contact with the leader lapses. Most of it can wait until something observed asks for it; what cannot is
- * said here.
+ * Handles the steps that a server can take without logging them: internal actions, completed disk
+ * writes and the expiry of leader contact. The search defers these steps until a logged value
+ * requires them. This module identifies the cases in which they cannot be deferred.
  */
 import { type FunctionValue, sameState } from '../../tla/Embedding.ts'
 import type { ActionName } from '../../raft/Actions.ts'
@@ -10,10 +10,10 @@ import { isPossible } from '../../mapping/Correspondence.ts'
 import {
   applyNextChange,
   applyOne,
-  campaigns,
-  commitAnything,
-  leads,
-  preCampaigns,
+  isCandidate,
+  commitEachIndex,
+  isLeader,
+  isPreCandidate,
 } from './Moves.ts'
 import type { SearchNode } from './Path.ts'
 import { attempt, type LineSearch } from './Scene.ts'
@@ -22,89 +22,104 @@ import { fieldOf, textOf } from '../observed/Records.ts'
 
 type Message = FunctionValue | undefined
 
-/** Reads that wait until more is applied. */
-const readsWait = ({ view }: SearchNode): boolean => view.lastApplied < view.readIndex
+/** Returns true if pending reads are waiting for more entries to be applied. */
+const hasWaitingReads = ({ view }: SearchNode): boolean => view.lastApplied < view.readIndex
 
-/** The server with none, one and more of its writes done, up to all that are under way. */
-const completions = (hunt: LineSearch, start: SearchNode): readonly SearchNode[] => {
+/** Returns the nodes reached by completing zero or more of the pending writes, in order. */
+const completions = (search: LineSearch, start: SearchNode): readonly SearchNode[] => {
   const reached = [start]
-  for (const point of reached) reached.push(...completeOne(hunt, point))
+  for (const node of reached) reached.push(...completeOne(search, node))
   return reached
 }
 
-/** All writes that are left are listed anew with each that is done: of more, all together fill the memory. */
-const MOST_WRITES = 2_000
+/**
+ * With more pending writes than this, the search gives up and the line is inconclusive. Each
+ * completed write copies the list of remaining writes, so memory use is quadratic.
+ */
+const MAX_PENDING_WRITES = 2_000
 
-const completeOne = (hunt: LineSearch, point: SearchNode): readonly SearchNode[] => {
-  const { length } = point.view.stored
-  if (length > MOST_WRITES) hunt.effort.left = 0
-  return length > 1 ? attempt(hunt, point, 'CompleteWrite') : []
+const completeOne = (search: LineSearch, node: SearchNode): readonly SearchNode[] => {
+  const { length } = node.view.stored
+  if (length > MAX_PENDING_WRITES) search.budget.left = 0
+  return length > 1 ? attempt(search, node, 'CompleteWrite') : []
 }
 
-/** By role, what else a server does by itself. */
-const byItself: Readonly<Partial<Record<string, readonly ActionName[]>>> = {
+/** The internal actions that take no parameters and are specific to each role. */
+const internalActionsByRole: Readonly<Partial<Record<string, readonly ActionName[]>>> = {
   PreCandidate: ['BecomeCandidate'],
   Candidate: ['BecomeLeader'],
   Leader: ['AppendNewConfiguration', 'StepDown', 'ServeRead'],
 }
 
-const internalActions = (hunt: LineSearch, point: SearchNode): readonly SearchNode[] => [
-  ...(leads(point) ? commitAnything(hunt, point) : []),
-  ...(byItself[textOf(point.view.role) ?? ''] ?? [])
-    .filter((name) => isPossible(name, hunt.scene.options))
-    .flatMap((name) => attempt(hunt, point, name)),
-  ...completeOne(hunt, point),
-  ...(hunt.scene.options.ConfigurationAppliedLate ? applyNextChange(hunt, point) : []),
-  ...(readsWait(point) ? applyOne(hunt, point) : []),
+const internalActions = (search: LineSearch, node: SearchNode): readonly SearchNode[] => [
+  ...(isLeader(node) ? commitEachIndex(search, node) : []),
+  ...(internalActionsByRole[textOf(node.view.role) ?? ''] ?? [])
+    .filter((name) => isPossible(name, search.context.options))
+    .flatMap((name) => attempt(search, node, name)),
+  ...completeOne(search, node),
+  ...(search.context.options.ConfigurationAppliedLate ? applyNextChange(search, node) : []),
+  ...(hasWaitingReads(node) ? applyOne(search, node) : []),
 ]
 
-/** Every point that internal actions lead to. Applying can wait, unless it or a read counts on it. */
-export const closure = (hunt: LineSearch, start: SearchNode): readonly SearchNode[] => {
-  const { obstacles } = hunt.effort
-  const before = obstacles.length
+/**
+ * Returns every node reachable from `start` by internal actions, including `start` (the epsilon
+ * closure). Entries are applied only if a pending read or ConfigurationAppliedLate depends on them.
+ */
+export const closure = (search: LineSearch, start: SearchNode): readonly SearchNode[] => {
+  const { mismatches } = search.budget
+  const before = mismatches.length
   const reached = [start]
-  for (const point of reached)
-    for (const next of internalActions(hunt, point))
+  for (const node of reached)
+    for (const next of internalActions(search, node))
       if (!reached.some((known) => sameState(known.state, next.state))) reached.push(next)
-  // Nothing asked for what was tried here, so that it was not possible explains nothing.
-  obstacles.splice(before)
+  // These actions were speculative, so their failures do not explain why a line diverges.
+  mismatches.splice(before)
   return reached
 }
 
-/** PreVoteRequests, and PreVoteResponses that grant, are of a term that nobody has begun. */
-const isOfNoTerm = (m: FunctionValue): boolean => {
+/**
+ * Returns true for a PreVote request or a granted PreVote response. These messages carry a term
+ * that has not started yet (dissertation §9.6).
+ */
+const hasProspectiveTerm = (m: FunctionValue): boolean => {
   const type = typeOf(m)
   return (
     type === 'PreVoteRequest' || (type === 'PreVoteResponse' && fieldOf(m, 'voteGranted') === true)
   )
 }
 
-/** The message is of a later term, which its receiver takes unless it disregards it. */
-export const isNewer = (m: FunctionValue, { view }: Pick<SearchNode, 'view'>): boolean =>
-  (fieldOf(m, 'term') as number) > view.currentTerm && !isOfNoTerm(m)
+/** Returns true if `m` has a higher term, which the receiver adopts unless it disregards `m`. */
+export const hasHigherTerm = (m: FunctionValue, { view }: Pick<SearchNode, 'view'>): boolean =>
+  (fieldOf(m, 'term') as number) > view.currentTerm && !hasProspectiveTerm(m)
 
-const endings: ReadonlySet<string> = new Set([
+const roleEndingActions: ReadonlySet<string> = new Set([
   'Timeout',
   'BecomePreCandidate',
   'QuorumContactLapsed',
   'Restart',
 ])
 
-/** Whether what the line does ends a role, so that what was left undone stays so. */
-const endsRole = (hunt: LineSearch, point: SearchNode, m: Message): boolean => {
-  if (!leads(point) && !campaigns(point)) return false
+/**
+ * Returns true if the line's input may end a leadership or candidacy. Any deferred internal actions
+ * of that role must be tried first, because they are disabled afterward.
+ */
+const endsRole = (search: LineSearch, node: SearchNode, m: Message): boolean => {
+  if (!isLeader(node) && !isCandidate(node)) return false
   return m === undefined
-    ? namesOf(hunt.line).some((name) => endings.has(name))
-    : isNewer(m, point) || typeOf(m) === 'TimeoutNowRequest'
+    ? namesOf(search.line).some((name) => roleEndingActions.has(name))
+    : hasHigherTerm(m, node) || typeOf(m) === 'TimeoutNowRequest'
 }
 
-/** Whether what the server has left to do by itself decides what it sends and how it answers. */
-const isUnsettled = ({ scene }: LineSearch, point: SearchNode): boolean =>
-  scene.options.ConfigurationAppliedLate ||
-  preCampaigns(point) ||
-  (scene.options.JointConsensus && leads(point) && scene.configurations.isJointIn(point))
+/** Returns true if deferred internal actions can change the server's messages and responses. */
+const dependsOnInternalActions = ({ context }: LineSearch, node: SearchNode): boolean =>
+  context.options.ConfigurationAppliedLate ||
+  isPreCandidate(node) ||
+  (context.options.JointConsensus && isLeader(node) && context.configurations.isJointIn(node))
 
-/** Whether what is written when the line begins shows after it, or in an answer that is not shown whole. */
+/**
+ * Returns true if the line's outcome can depend on which pending writes have completed. This
+ * applies to a possible restart, and to an AppendEntries response whose matchIndex is not logged.
+ */
 const dependsOnWrites = ({ line }: LineSearch, m: Message): boolean => {
   const { sent } = line
   const isHidden = sent === undefined || sent.some((one) => !('matchIndex' in one))
@@ -113,27 +128,33 @@ const dependsOnWrites = ({ line }: LineSearch, m: Message): boolean => {
   return names.length === 0 || names.includes('Restart')
 }
 
-/** The line's server before its input, where what happens by itself cannot wait. */
+/**
+ * Returns the nodes from which to try the line's input, after any steps that cannot be deferred.
+ */
 export const beforeInput = (
-  hunt: LineSearch,
-  point: SearchNode,
+  search: LineSearch,
+  node: SearchNode,
   m: Message,
 ): readonly SearchNode[] => {
-  if (isUnsettled(hunt, point) || endsRole(hunt, point, m)) return closure(hunt, point)
-  return dependsOnWrites(hunt, m) ? completions(hunt, point) : [point]
+  if (dependsOnInternalActions(search, node) || endsRole(search, node, m))
+    return closure(search, node)
+  return dependsOnWrites(search, m) ? completions(search, node) : [node]
 }
 
 /**
- * The line's server at its end. Where its sends were not observed, what it may have sent depends on
- * how far it went by itself.
+ * Returns the nodes at which the line can end. If the line logs neither its sends nor its actions,
+ * internal actions such as BecomeLeader determine which messages it may have sent, so they are
+ * explored here.
  */
-export const afterSends = (hunt: LineSearch, point: SearchNode): readonly SearchNode[] => {
-  const { sent, actions } = hunt.line
-  if (sent !== undefined || actions !== undefined) return [point]
-  return campaigns(point) || isUnsettled(hunt, point) ? closure(hunt, point) : [point]
+export const afterSends = (search: LineSearch, node: SearchNode): readonly SearchNode[] => {
+  const { sent, actions } = search.line
+  if (sent !== undefined || actions !== undefined) return [node]
+  return isCandidate(node) || dependsOnInternalActions(search, node)
+    ? closure(search, node)
+    : [node]
 }
 
-/** Whether the line can tell that the contact with the leader has lapsed before it. */
+/** Returns true if the line's outcome can depend on whether leader contact has expired. */
 const dependsOnContact = ({ line }: LineSearch, m: Message): boolean => {
   if (line.state?.heardFromLeader === false) return true
   if (m !== undefined) return ['RequestVoteRequest', 'PreVoteRequest'].includes(typeOf(m))
@@ -142,10 +163,14 @@ const dependsOnContact = ({ line }: LineSearch, m: Message): boolean => {
 }
 
 /**
- * The line's server before it, and also without contact, where that makes a difference: an election
- * timeout is seldom logged apart from the election.
+ * Returns the node and, if it could affect the line, the node after leader contact expires.
+ * Implementations rarely log that expiry as a separate step.
  */
-export const contacts = (hunt: LineSearch, point: SearchNode, m: Message): readonly SearchNode[] =>
-  point.view.heardFromLeader === true && dependsOnContact(hunt, m)
-    ? [point, ...attempt(hunt, point, 'LeaderContactLapsed')]
-    : [point]
+export const contactVariants = (
+  search: LineSearch,
+  node: SearchNode,
+  m: Message,
+): readonly SearchNode[] =>
+  node.view.heardFromLeader === true && dependsOnContact(search, m)
+    ? [node, ...attempt(search, node, 'LeaderContactLapsed')]
+    : [node]

@@ -1,26 +1,29 @@
 /**
- * Steps that nobody logged, since the logger crashed with its server (`"logMayLoseTail": true`). They
- * are looked for where a line says `Restart`, one more at a time, until what was on disk then fits.
- * Whatever they were, nothing else is left of them: their messages were not sent, because a line is
- * written before its sends.
+ * Reconstructs steps whose lines were lost because the logger crashed along with its server
+ * (`"logMayLoseTail": true`). At a Restart line, a breadth-first search adds unlogged steps until
+ * the persistent state matches the line. Lost steps leave no other trace: a line is written before
+ * its messages are sent, so their messages were never sent.
  */
 import { at, type FunctionValue, sameState, type SequenceValue } from '../../tla/Embedding.ts'
 import type { State, Value } from '../../tla/Tla.ts'
 import type { ObservedState } from '../../trace/Observed.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
-import { leads } from './Moves.ts'
+import { isLeader } from './Moves.ts'
 import type { SearchNode } from './Path.ts'
 import { typeOf } from './Received.ts'
 import { fieldOf, textOf } from '../observed/Records.ts'
 import type { CheckContext } from './Scene.ts'
-import { search, type Found } from './Search.ts'
+import { searchLine, type LineSearchResult } from './Search.ts'
 import { lastIncluded, lastIndex, type ServerView } from '../observed/ServerView.ts'
-import { isNewer } from './InternalActions.ts'
+import { hasHigherTerm } from './InternalActions.ts'
 
-/** What a Restart line must tell, so that it does not matter which steps were lost. */
-export const untold = ({ options }: CheckContext, state: ObservedState = {}) => {
+/**
+ * Returns the name of the first required field that a Restart line omits, or undefined if it has
+ * them all. These fields determine the recovered state, regardless of which steps were lost.
+ */
+export const missingRestartField = ({ options }: CheckContext, state: ObservedState = {}) => {
   const { log, logTail, logLength, lastLogIndex, lastLogTerm } = state
-  const appliedCounts = options.ConfigurationAppliedLate
+  const needsApplied = options.ConfigurationAppliedLate
   const endsKnown =
     log !== undefined ||
     logTail !== undefined ||
@@ -30,14 +33,14 @@ export const untold = ({ options }: CheckContext, state: ObservedState = {}) => 
     ['votedFor', state.votedFor !== undefined],
     ['lastLogIndex and lastLogTerm', endsKnown],
     ['snapshot', !options.Compaction || state.snapshot?.lastIncludedIndex !== undefined],
-    ['commitIndex', !appliedCounts || state.commitIndex !== undefined],
-    ['lastApplied', !appliedCounts || state.lastApplied !== undefined],
+    ['commitIndex', !needsApplied || state.commitIndex !== undefined],
+    ['lastApplied', !needsApplied || state.lastApplied !== undefined],
   ]
-  return needed.find(([, told]) => !told)?.[0]
+  return needed.find(([, logged]) => !logged)?.[0]
 }
 
-/** The index of the last entry, as a line tells it that says enough. */
-export const lastTold = ({
+/** Returns the last log index according to a logged state, which must reveal where the log ends. */
+export const loggedLastIndex = ({
   log,
   logTail,
   logLength,
@@ -50,19 +53,23 @@ export const lastTold = ({
     ? (snapshot?.lastIncludedIndex ?? 0) + (log?.length ?? 0)
     : logTail.from - 1 + logTail.entries.length)
 
-/** Whether a server may still come to what was told: terms and snapshots only go on, votes stay. */
-const mayLeadTo = (point: SearchNode, told: ObservedState): boolean => {
-  const { view } = point
-  const { currentTerm = 0, votedFor } = told
+/**
+ * Returns false if the logged state is unreachable from the node. Terms never decrease, a vote
+ * never changes within a term, and a leader never shortens its log.
+ */
+const mayLeadTo = (node: SearchNode, logged: ObservedState): boolean => {
+  const { view } = node
+  const { currentTerm = 0, votedFor } = logged
   if (view.currentTerm !== currentTerm) return view.currentTerm < currentTerm
   const vote = textOf(view.votedFor) ?? null
   return (
-    (vote === null || vote === votedFor) && (!leads(point) || lastIndex(view) <= lastTold(told))
+    (vote === null || vote === votedFor) &&
+    (!isLeader(node) || lastIndex(view) <= loggedLastIndex(logged))
   )
 }
 
-/** Whether an AppendEntries may change the log of its receiver. */
-const bringsMore = (view: ServerView, m: FunctionValue): boolean => {
+/** Returns true if an AppendEntries request can change the receiver's log. */
+const canChangeLog = (view: ServerView, m: FunctionValue): boolean => {
   const entries = fieldOf(m, 'entries') as SequenceValue
   const end = (fieldOf(m, 'prevLogIndex') as number) + entries.length
   if (entries.length === 0 || end <= lastIncluded(view)) return false
@@ -70,68 +77,77 @@ const bringsMore = (view: ServerView, m: FunctionValue): boolean => {
 }
 
 /**
- * Whether a message can have changed what is on disk, or who the server is. What is committed is on
- * disk as well where a snapshot may have been taken of it, or what is applied counts; and a leader
- * changes the membership behind what it has committed.
+ * Returns true if a message can affect the receiver's persistent state or role. With Compaction or
+ * ConfigurationAppliedLate, commitIndex affects persistent state, so every message from the current
+ * term counts. With membership changes, AppendEntries responses count because a leader must commit
+ * entries before it appends a new configuration.
  */
-const matters = ({ options }: CheckContext, view: ServerView, m: FunctionValue): boolean => {
-  if (isNewer(m, { view })) return true
+const affectsRecovery = (
+  { options }: CheckContext,
+  view: ServerView,
+  m: FunctionValue,
+): boolean => {
+  if (hasHigherTerm(m, { view })) return true
   if ((fieldOf(m, 'term') as number) < view.currentTerm) return false
   const type = typeOf(m)
   if (options.Compaction || options.ConfigurationAppliedLate) return true
-  if (type === 'AppendEntriesRequest') return bringsMore(view, m)
+  if (type === 'AppendEntriesRequest') return canChangeLog(view, m)
   return type !== 'AppendEntriesResponse' || options.JointConsensus || options.SingleServerChanges
 }
 
-/** Every state that one step more leads to, and what is left of the effort. */
-const oneStepMore = (
-  scene: CheckContext,
+/** Returns the nodes reachable from `state` by one unlogged step, and the remaining budget. */
+const expandLostStep = (
+  context: CheckContext,
   i: Value,
   state: State,
   restart: TraceLine,
   limit: number,
-): Found => {
-  const view = scene.viewOf(state, i)
-  const messages = scene.sent.snapshotsTo(i).filter((m) => matters(scene, view, m))
+): LineSearchResult => {
+  const view = context.viewOf(state, i)
+  const messages = context.sent.snapshotsTo(i).filter((m) => affectsRecovery(context, view, m))
   let left = limit
-  scene.sent.to(i, (m) => {
-    if (matters(scene, view, m)) messages.push(m)
+  context.sent.forEachTo(i, (m) => {
+    if (affectsRecovery(context, view, m)) messages.push(m)
     return --left > 0
   })
-  return search(scene, [state], { server: restart.server }, left, { messages, shownBy: restart })
+  return searchLine(context, [state], { server: restart.server }, left, {
+    messages,
+    commandSource: restart,
+  })
 }
 
 /**
- * The ways to explain a Restart line that no logged step leads to.
+ * Searches for paths that match a Restart line, allowing lost steps before the restart. Returns the
+ * matches found with the fewest lost steps.
  *
- * @param states those that the server may have been in at its last line
- * @param limit action instances and messages that may be tried
+ * @param states The server's candidate states after its last logged line.
+ * @param limit The maximum number of action instances and messages to try.
  */
 export const searchLostLines = (
-  scene: CheckContext,
+  context: CheckContext,
   states: readonly State[],
   restart: TraceLine,
   limit: number,
-): Found => {
-  const i = scene.vocabulary.server(restart.server)
-  const told = restart.state ?? {}
+): LineSearchResult => {
+  const i = context.vocabulary.server(restart.server)
+  const logged = restart.state ?? {}
   const reached = [...states]
-  let found: Found = search(scene, states, restart, limit)
+  let found: LineSearchResult = searchLine(context, states, restart, limit)
   let left = found.left
-  // What is reached on the way is looked at in turn, so the shortest tails come first.
+  // `reached` grows during the loop and acts as the queue of a breadth-first search.
   for (const state of reached) {
-    if (found.points.length > 0 || left <= 0) break
-    const step = oneStepMore(scene, i, state, restart, left)
+    if (found.nodes.length > 0 || left <= 0) break
+    const step = expandLostStep(context, i, state, restart, left)
     left = step.left
-    const fresh = step.points
-      .filter((point) => mayLeadTo(point, told))
-      .map((point) => point.state)
+    const fresh = step.nodes
+      .filter((node) => mayLeadTo(node, logged))
+      .map((node) => node.state)
       .filter((next) => !reached.some((known) => sameState(known, next)))
     reached.push(...fresh)
     if (fresh.length === 0) continue
-    const tried = search(scene, fresh, restart, left)
+    const tried = searchLine(context, fresh, restart, left)
     left = tried.left
-    if (tried.points.length > 0) found = tried
+    if (tried.nodes.length > 0) found = tried
   }
-  return { ...found, left, limitReached: found.points.length === 0 && left <= 0 }
+  return { ...found, left, limitReached: found.nodes.length === 0 && left <= 0 }
 }

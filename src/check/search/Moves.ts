@@ -1,4 +1,4 @@
-/** Single actions of the server whose line is searched, their parameters taken from what was observed. */
+/** The moves of the search. Each takes an action with parameters inferred from the trace line. */
 import type { ActionName } from '../../raft/Actions.ts'
 import type { ObservedMessage } from '../../trace/Observed.ts'
 import {
@@ -11,7 +11,7 @@ import {
   sentBy,
 } from '../../trace/RaftTrace.ts'
 import { mappingOf } from '../../mapping/readValue.ts'
-import { changeToApply } from './MembershipChanges.ts'
+import { nextUnappliedChange } from './MembershipChanges.ts'
 import { beforeEntries, beforeSnapshot } from './NextIndex.ts'
 import type { SearchNode } from './Path.ts'
 import { attempt, type LineSearch } from './Scene.ts'
@@ -19,9 +19,10 @@ import { textOf } from '../observed/Records.ts'
 import { lastIncluded, lastIndex, durableIndex } from '../observed/ServerView.ts'
 import type { MessageType } from '../../trace/Variables.ts'
 
-export type Move = (hunt: LineSearch, point: SearchNode) => readonly SearchNode[]
+/** Returns the successors of a node, or no nodes if the move is not possible. */
+export type SearchMove = (search: LineSearch, node: SearchNode) => readonly SearchNode[]
 
-/** `flatMap`, in a fraction of its time; a list of one element, as most are, costs no copy. */
+/** A faster `flatMap`. It avoids a copy in the common case of a single input element. */
 export const chain = <A, B>(from: readonly A[], next: (item: A) => readonly B[]): readonly B[] => {
   if (from.length === 1) return next(from[0] as A)
   const all: B[] = []
@@ -29,147 +30,158 @@ export const chain = <A, B>(from: readonly A[], next: (item: A) => readonly B[])
   return all
 }
 
-export const leads = ({ view }: SearchNode): boolean => textOf(view.role) === 'Leader'
-export const campaigns = ({ view }: SearchNode): boolean => textOf(view.role) === 'Candidate'
-export const preCampaigns = ({ view }: SearchNode): boolean => textOf(view.role) === 'PreCandidate'
+export const isLeader = ({ view }: SearchNode): boolean => textOf(view.role) === 'Leader'
+export const isCandidate = ({ view }: SearchNode): boolean => textOf(view.role) === 'Candidate'
+export const isPreCandidate = ({ view }: SearchNode): boolean =>
+  textOf(view.role) === 'PreCandidate'
 
-const commit = (hunt: LineSearch, point: SearchNode, N: number): readonly SearchNode[] =>
-  attempt(hunt, point, 'AdvanceCommitIndex', N)
+const commit = (search: LineSearch, node: SearchNode, N: number): readonly SearchNode[] =>
+  attempt(search, node, 'AdvanceCommitIndex', N)
 
-/** Whether the line can have no Restart, the only action after which commitIndex may be lower. */
-const onlyRises = ({ line }: LineSearch): boolean => {
+/** Returns true if the line names its actions and none is Restart, which can lower commitIndex. */
+const excludesRestart = ({ line }: LineSearch): boolean => {
   const names = namesOf(line)
   return names.length > 0 && !names.includes('Restart')
 }
 
 /**
- * The leader that has committed all that it can. Who holds an entry changes only where the log of the
- * leader is written, and at each matchIndex, so no other index need be tried.
+ * Advances the leader's commitIndex as far as possible. Returns the resulting node, or no nodes if
+ * nothing more can be committed. The set of servers that store an entry changes only at the
+ * leader's durable index and at each matchIndex, so only those indexes and `maxIndex` are tried.
  *
- * @param most an index that commitIndex does not pass
+ * @param maxIndex An upper bound for the new commitIndex.
  */
-export const commitAll = (
-  hunt: LineSearch,
-  point: SearchNode,
-  most: number,
+export const commitFurthest = (
+  search: LineSearch,
+  node: SearchNode,
+  maxIndex: number,
 ): readonly SearchNode[] => {
-  const { commitIndex, matchIndex } = point.view
-  if (most <= commitIndex) return []
-  const held = [durableIndex(point.view), ...mappingOf(matchIndex).images.map(Number)]
+  const { commitIndex, matchIndex } = node.view
+  if (maxIndex <= commitIndex) return []
+  const replicated = [durableIndex(node.view), ...mappingOf(matchIndex).images.map(Number)]
   const below = (bound: number): number =>
-    held.reduce((highest, N) => (N < bound && N > highest ? N : highest), 0)
-  for (let N = most; N > commitIndex; N = below(N)) {
-    const committed = commit(hunt, point, N)
+    replicated.reduce((highest, N) => (N < bound && N > highest ? N : highest), 0)
+  for (let N = maxIndex; N > commitIndex; N = below(N)) {
+    const committed = commit(search, node, N)
     if (committed.length > 0) return committed
   }
   return []
 }
 
-/** Commits up to each index that is possible, and that the line does not exclude. */
-export const commitAnything: Move = (hunt, point) => {
-  const shown = onlyRises(hunt) ? hunt.line.state?.commitIndex : undefined
-  const most = Math.min(lastIndex(point.view), shown ?? Infinity)
-  const [furthest] = commitAll(hunt, point, most)
+/**
+ * Returns a node for each commitIndex that the leader can reach and the line allows, highest first.
+ */
+export const commitEachIndex: SearchMove = (search, node) => {
+  const observed = excludesRestart(search) ? search.line.state?.commitIndex : undefined
+  const maxIndex = Math.min(lastIndex(node.view), observed ?? Infinity)
+  const [furthest] = commitFurthest(search, node, maxIndex)
   if (furthest === undefined) return []
-  const { commitIndex } = point.view
+  const { commitIndex } = node.view
   const before = Array.from(
     { length: furthest.view.commitIndex - commitIndex - 1 },
     (_, k) => furthest.view.commitIndex - 1 - k,
   )
-  return [furthest, ...chain(before, (N) => commit(hunt, point, N))]
+  return [furthest, ...chain(before, (N) => commit(search, node, N))]
 }
 
-/** Whether the line lists an action twice, so that what it gives is not of each of them. */
-const isNamedAgain = ({ line: { actions = [] } }: LineSearch, name: ActionName): boolean =>
+/**
+ * Returns true if the line lists an action more than once. The logged values then do not describe
+ * every occurrence of the action.
+ */
+const isListedTwice = ({ line: { actions = [] } }: LineSearch, name: ActionName): boolean =>
   actions.indexOf(name) < actions.lastIndexOf(name)
 
-/** Commits up to the index that the line gives, or up to each that is possible. */
-export const advanceCommitIndex: Move = (hunt, point) => {
-  const { args, state } = hunt.line
+/** Advances commitIndex to the logged value, or to every possible value if that is unknown. */
+export const advanceCommitIndex: SearchMove = (search, node) => {
+  const { args, state } = search.line
   const given = args?.N ?? state?.commitIndex
-  return given === undefined || isNamedAgain(hunt, 'AdvanceCommitIndex')
-    ? commitAnything(hunt, point)
-    : commit(hunt, point, given)
+  return given === undefined || isListedTwice(search, 'AdvanceCommitIndex')
+    ? commitEachIndex(search, node)
+    : commit(search, node, given)
 }
 
-export const applyOne: Move = (hunt, point) =>
-  point.view.lastApplied < point.view.commitIndex ? attempt(hunt, point, 'ApplyEntry') : []
+export const applyOne: SearchMove = (search, node) =>
+  node.view.lastApplied < node.view.commitIndex ? attempt(search, node, 'ApplyEntry') : []
 
 /**
- * Entries applied up to the index observed, or all of them, but at least one. Of a long row only the
- * first and the last are evaluated: a server that restarts applies its whole log, ApplyEntry reads
- * nothing but lastApplied and commitIndex, and what is enabled at both ends is so between them.
+ * Applies entries through the logged lastApplied, or through commitIndex if it is not logged.
+ * Applies at least one entry, and returns no nodes if ApplyEntry is not enabled.
  */
-export const applyEntries: Move = (hunt, start) => {
-  const goal = hunt.line.state?.lastApplied ?? start.view.commitIndex
-  const [first] = attempt(hunt, start, 'ApplyEntry')
+export const applyEntries: SearchMove = (search, start) => {
+  const goal = search.line.state?.lastApplied ?? start.view.commitIndex
+  const [first] = attempt(search, start, 'ApplyEntry')
   if (first === undefined) return []
-  if (isNamedAgain(hunt, 'ApplyEntry')) {
+  if (isListedTwice(search, 'ApplyEntry')) {
     const reached = [first]
-    for (const point of reached) reached.push(...applyOne(hunt, point))
+    for (const node of reached) reached.push(...applyOne(search, node))
     return reached
   }
-  return applyUpTo(hunt, first, goal)
+  return applyUpTo(search, first, goal)
 }
 
 /**
- * From one or more entries applied on, all up to `goal`; with sessions one by one, since what each
- * makes of them counts.
+ * Applies the remaining entries through index `goal`, from a node that has just applied an entry.
+ *
+ * A restarted server reapplies its entire log, so only the last ApplyEntry is evaluated. This is
+ * sound because the action is enabled whenever lastApplied < commitIndex, and the checker does not
+ * execute commands. With ClientSessions, each entry can update the session table, so all are
+ * evaluated.
  */
-const applyUpTo = (hunt: LineSearch, first: SearchNode, goal: number): readonly SearchNode[] => {
+const applyUpTo = (search: LineSearch, first: SearchNode, goal: number): readonly SearchNode[] => {
   if (goal <= first.view.lastApplied) return [first]
-  if (!hunt.scene.options.ClientSessions)
-    return attempt(hunt, hunt.scene.assign(first, 'lastApplied', goal - 1), 'ApplyEntry')
+  if (!search.context.options.ClientSessions)
+    return attempt(search, search.context.assign(first, 'lastApplied', goal - 1), 'ApplyEntry')
   let reached: readonly SearchNode[] = [first]
   for (let index = first.view.lastApplied; index < goal; index++)
-    reached = chain(reached, (point) => attempt(hunt, point, 'ApplyEntry'))
+    reached = chain(reached, (node) => attempt(search, node, 'ApplyEntry'))
   return reached
 }
 
 /**
- * The indexes that a snapshot taken here may end with: the one observed, or any that may be applied; a
- * leader may have committed more than it was seen to.
+ * Returns the possible last indexes of a new snapshot: the logged one, or else every index that the
+ * server could have applied. A leader may have committed more entries than it has logged.
  */
-const snapshotEnds = ({ line }: LineSearch, point: SearchNode): readonly number[] => {
-  const { view } = point
-  const told = line.state?.snapshot?.lastIncludedIndex
-  if (told !== undefined) return [told]
+const snapshotEnds = ({ line }: LineSearch, node: SearchNode): readonly number[] => {
+  const { view } = node
+  const logged = line.state?.snapshot?.lastIncludedIndex
+  if (logged !== undefined) return [logged]
   const first = Math.max(view.lastApplied, lastIncluded(view) + 1)
-  const last = leads(point) ? lastIndex(view) : view.commitIndex
+  const last = isLeader(node) ? lastIndex(view) : view.commitIndex
   return Array.from({ length: Math.max(0, last + 1 - first) }, (_, k) => first + k)
 }
 
-/** Applies up to the next entry that changes the membership: on what lies between nothing rests. */
-export const applyNextChange: Move = (hunt, point) => {
-  const index = changeToApply(point.view)
+/** Applies entries through the next configuration entry, without branching on those in between. */
+export const applyNextChange: SearchMove = (search, node) => {
+  const index = nextUnappliedChange(node.view)
   return index === undefined
     ? []
-    : chain(applyOne(hunt, point), (first) => applyUpTo(hunt, first, index))
+    : chain(applyOne(search, node), (first) => applyUpTo(search, first, index))
 }
 
 /**
- * One or more entries applied, as a line says that names ApplyEntry. Where the configuration is taken
- * from what is applied, it may have been any of those on the way.
+ * Applies one or more entries for a line that lists ApplyEntry. With ConfigurationAppliedLate and
+ * no logged lastApplied, the result includes a node for each configuration entry along the way.
  */
-export const applyInARow: Move = (hunt, start) => {
-  const isShown = hunt.line.state?.lastApplied !== undefined
-  if (isShown || !hunt.scene.options.ConfigurationAppliedLate) return applyEntries(hunt, start)
-  const reached = [...applyOne(hunt, start)]
-  for (const point of reached) reached.push(...applyNextChange(hunt, point))
+export const applyListedEntries: SearchMove = (search, start) => {
+  const isLogged = search.line.state?.lastApplied !== undefined
+  if (isLogged || !search.context.options.ConfigurationAppliedLate)
+    return applyEntries(search, start)
+  const reached = [...applyOne(search, start)]
+  for (const node of reached) reached.push(...applyNextChange(search, node))
   return reached
 }
 
-/** A snapshot covers what is applied, so what is to be covered is committed and applied before. */
-export const takeSnapshot: Move = (hunt, start) =>
-  chain(snapshotEnds(hunt, start), (end) => {
+/** Takes a snapshot, after committing and applying the entries that it must cover (§7). */
+export const takeSnapshot: SearchMove = (search, start) =>
+  chain(snapshotEnds(search, start), (end) => {
     const committed =
-      end > start.view.commitIndex && leads(start)
-        ? commitAnything(hunt, start).filter(({ view }) => view.commitIndex >= end)
+      end > start.view.commitIndex && isLeader(start)
+        ? commitEachIndex(search, start).filter(({ view }) => view.commitIndex >= end)
         : [start]
-    return chain(committed, (point) => {
-      const applied = end > point.view.lastApplied ? applyOne(hunt, point) : [point]
+    return chain(committed, (node) => {
+      const applied = end > node.view.lastApplied ? applyOne(search, node) : [node]
       return chain(applied, (first) =>
-        chain(applyUpTo(hunt, first, end), (ready) => attempt(hunt, ready, 'TakeSnapshot')),
+        chain(applyUpTo(search, first, end), (ready) => attempt(search, ready, 'TakeSnapshot')),
       )
     })
   })
@@ -177,94 +189,106 @@ export const takeSnapshot: Move = (hunt, start) =>
 const typeIn = (message: ObservedMessage): MessageType | undefined =>
   'type' in message ? message.type : undefined
 
-/** The observed send that an action may explain: the first of its type; anything if none was observed. */
-const target = ({ unexplained }: SearchNode, type: MessageType): ObservedMessage | undefined =>
-  unexplained === undefined
+/**
+ * Returns the first unmatched send that can have the given type, or undefined if there is none. If
+ * the line does not log its sends, returns a pattern that matches any message of that type.
+ */
+const nextSendOfType = (
+  { unmatchedSends }: SearchNode,
+  type: MessageType,
+): ObservedMessage | undefined =>
+  unmatchedSends === undefined
     ? { type }
-    : unexplained.find((m) => typeIn(m) === undefined || typeIn(m) === type)
+    : unmatchedSends.find((m) => typeIn(m) === undefined || typeIn(m) === type)
 
-/** Where the arguments say, or else where the observed send goes. */
-const destinations = ({ scene, line, i }: LineSearch, { dest }: ObservedMessage) => {
-  const { vocabulary } = scene
+/** Returns the destination from the line's arguments or the logged send, or else every peer. */
+const destinations = ({ context, line, i }: LineSearch, { dest }: ObservedMessage) => {
+  const { vocabulary } = context
   const to = sendsTo(line) ?? dest
   return to === undefined ? vocabulary.peersOf(i) : [vocabulary.server(to)]
 }
 
-/** How many entries an AppendEntries may carry; without an observed send it does not matter. */
-const counts = (
+/**
+ * Returns the entry counts to try for an AppendEntries request. If sends are not logged, a
+ * heartbeat is enough because `recordPossibleSends` later accounts for every count.
+ */
+const entryCounts = (
   { line }: LineSearch,
-  point: SearchNode,
+  node: SearchNode,
   to: ObservedMessage,
 ): readonly number[] => {
-  const told = sendCount(line) ?? to.entries?.length
-  if (told !== undefined) return [told]
-  return point.unexplained === undefined
+  const logged = sendCount(line) ?? to.entries?.length
+  if (logged !== undefined) return [logged]
+  return node.unmatchedSends === undefined
     ? [0]
-    : Array.from({ length: point.view.log.length + 1 }, (_, n) => n)
+    : Array.from({ length: node.view.log.length + 1 }, (_, n) => n)
 }
 
-/** How many pieces the specification's snapshots have: its sessions, and its state machine. */
-export const allPieces = [1, 2]
+/**
+ * The possible chunk counts of an InstallSnapshot request. A snapshot in the specification has two
+ * chunks: the sessions and the state machine.
+ */
+export const allChunkCounts = [1, 2]
 
-const pieces = ({ line }: LineSearch, to: ObservedMessage): readonly number[] => {
-  const told = sendCount(line) ?? to.data?.length
-  return told === undefined ? allPieces : [told]
+const chunkCounts = ({ line }: LineSearch, to: ObservedMessage): readonly number[] => {
+  const logged = sendCount(line) ?? to.data?.length
+  return logged === undefined ? allChunkCounts : [logged]
 }
 
-/** What an action can send of which so much was observed. */
-const sendsLike = (
-  hunt: LineSearch,
-  point: SearchNode,
+/** Takes a send action with every parameter value that is consistent with the logged send `to`. */
+const sendMatching = (
+  search: LineSearch,
+  node: SearchNode,
   name: SendName,
   to: ObservedMessage | undefined,
 ): readonly SearchNode[] => {
   if (to === undefined) return []
-  if (name === 'TimeoutNow') return attempt(hunt, point, name)
-  return chain(destinations(hunt, to), (j) => {
+  if (name === 'TimeoutNow') return attempt(search, node, name)
+  return chain(destinations(search, to), (j) => {
     switch (name) {
       case 'AppendEntries':
-        return chain(beforeEntries(hunt, point, j, to), (before) =>
-          chain(counts(hunt, before, to), (n) => attempt(hunt, before, name, j, n)),
+        return chain(beforeEntries(search, node, j, to), (before) =>
+          chain(entryCounts(search, before, to), (n) => attempt(search, before, name, j, n)),
         )
       case 'InstallSnapshot':
-        return chain(beforeSnapshot(hunt, point, j), (before) =>
-          chain(pieces(hunt, to), (n) => attempt(hunt, before, name, j, n)),
+        return chain(beforeSnapshot(search, node, j), (before) =>
+          chain(chunkCounts(search, to), (n) => attempt(search, before, name, j, n)),
         )
       default:
-        return attempt(hunt, point, name, j)
+        return attempt(search, node, name, j)
     }
   })
 }
 
-/** What an action can send of the observed sends that are left. */
+/** Takes the send action `name` to match the first unmatched send of the corresponding type. */
 export const sendsBy = (
-  hunt: LineSearch,
-  point: SearchNode,
+  search: LineSearch,
+  node: SearchNode,
   name: SendName,
-): readonly SearchNode[] => sendsLike(hunt, point, name, target(point, sentBy[name]))
+): readonly SearchNode[] => sendMatching(search, node, name, nextSendOfType(node, sentBy[name]))
 
 const senders = ACTIONS.filter(isSend)
 
-/** What can be sent of a type of message, or of any type where that was not observed. */
+/** Takes every action that sends a message of the given type, or of any type if it is undefined. */
 export const sendsOf = (
-  hunt: LineSearch,
-  point: SearchNode,
+  search: LineSearch,
+  node: SearchNode,
   type: MessageType | undefined,
 ): readonly SearchNode[] =>
   chain(senders, (name) =>
-    type === undefined || sentBy[name] === type ? sendsBy(hunt, point, name) : [],
+    type === undefined || sentBy[name] === type ? sendsBy(search, node, name) : [],
   )
 
 /**
- * The send that a line names, of which it must show one. Where it shows none, what the action would
- * have sent is tried all the same, for the sake of the explanation.
+ * Takes the send action that a line names. If the line logs no send of that type, the action is
+ * still tried with minimal parameters so that the report can show the missing message.
  */
 export const namedSend = (
-  hunt: LineSearch,
-  point: SearchNode,
+  search: LineSearch,
+  node: SearchNode,
   name: SendName,
 ): readonly SearchNode[] => {
-  const [peer = hunt.i] = hunt.scene.vocabulary.peersOf(hunt.i)
-  const least = { dest: textOf(peer) ?? '', entries: [], data: [{}] }
-  return sendsLike(hunt, point, name, target(point, sentBy[name]) ?? least)
+  const [peer = search.i] = search.context.vocabulary.peersOf(search.i)
+  const minimal = { dest: textOf(peer) ?? '', entries: [], data: [{}] }
+  return sendMatching(search, node, name, nextSendOfType(node, sentBy[name]) ?? minimal)
 }

@@ -1,6 +1,7 @@
 /**
- * nextIndex of a leader that sends from wherever it likes, without an answer, as nearly every Raft does
- * (dissertation, 10.2.2). No line says so: what is sent, and nextIndex where a line shows it, tell.
+ * Models leaders that change nextIndex without waiting for a response, as implementations that
+ * pipeline requests do (dissertation §10.2.2). These changes are not logged as actions. They are
+ * inferred from the requests sent and from any logged nextIndex.
  */
 import type { FunctionValue } from '../../tla/Embedding.ts'
 import type { Value } from '../../tla/Tla.ts'
@@ -10,85 +11,101 @@ import type { LineSearch } from './Scene.ts'
 import { fieldOf, textOf } from '../observed/Records.ts'
 import { lastIncluded, lastIndex } from '../observed/ServerView.ts'
 
-/** What a leader's nextIndex or matchIndex says of a peer. */
-export const indexOf = (ofPeers: Value, j: Value): number =>
+/** Returns the value for peer `j` in a leader's nextIndex or matchIndex. */
+export const peerIndex = (ofPeers: Value, j: Value): number =>
   fieldOf(ofPeers as FunctionValue, textOf(j) ?? '') as number
 
-/** The point with another nextIndex for a peer; none where that may not be. */
-const moved = (
-  { scene }: LineSearch,
-  point: SearchNode,
+/**
+ * Returns the node with nextIndex[j] set to `N`, or no nodes if that would move it outside the
+ * range from matchIndex[j] + 1 to the last log index + 1.
+ */
+const moveNextIndex = (
+  { context }: LineSearch,
+  node: SearchNode,
   j: Value,
   N: number,
 ): readonly SearchNode[] => {
-  const { view } = point
-  if (N === indexOf(view.nextIndex, j)) return [point]
-  if (N <= indexOf(view.matchIndex, j) || N > lastIndex(view) + 1) return []
+  const { view } = node
+  if (N === peerIndex(view.nextIndex, j)) return [node]
+  if (N <= peerIndex(view.matchIndex, j) || N > lastIndex(view) + 1) return []
   const nextIndex = view.nextIndex as FunctionValue
   const place = nextIndex.domain.items.indexOf(j)
-  const changed = scene.vocabulary.interner.replace(nextIndex, place, N)
-  return [{ ...scene.assign(point, 'nextIndex', changed), movesNextIndex: true }]
+  const changed = context.vocabulary.interner.replace(nextIndex, place, N)
+  return [{ ...context.assign(node, 'nextIndex', changed), movesNextIndex: true }]
 }
 
-/** Only of its peers does a leader have one. */
-const isFree = ({ scene, i }: LineSearch, { view }: SearchNode, j?: Value): boolean =>
-  scene.isNextIndexFree && textOf(view.role) === 'Leader' && j !== i
+/**
+ * Returns true if the deviation is allowed, the server is the leader, and `j` is not the server
+ * itself.
+ */
+const canMoveNextIndex = ({ context, i }: LineSearch, { view }: SearchNode, j?: Value): boolean =>
+  context.isNextIndexFree && textOf(view.role) === 'Leader' && j !== i
 
-/** The leader with each nextIndex for a peer that it may have. */
-const anyNextIndex = (hunt: LineSearch, point: SearchNode, j: Value): readonly SearchNode[] => {
-  if (!isFree(hunt, point, j)) return [point]
-  const first = indexOf(point.view.matchIndex, j) + 1
-  const all = Array.from({ length: lastIndex(point.view) + 2 - first }, (_, k) => first + k)
-  return all.flatMap((N) => moved(hunt, point, j, N))
+/** Returns a node for every value that nextIndex[j] may have. */
+const anyNextIndex = (search: LineSearch, node: SearchNode, j: Value): readonly SearchNode[] => {
+  if (!canMoveNextIndex(search, node, j)) return [node]
+  const first = peerIndex(node.view.matchIndex, j) + 1
+  const all = Array.from({ length: lastIndex(node.view) + 2 - first }, (_, k) => first + k)
+  return all.flatMap((N) => moveNextIndex(search, node, j, N))
 }
 
-/** The leader with the lowest nextIndex for a peer from which it can send entries. */
+/** Returns the node with the lowest nextIndex[j] from which the leader can send entries. */
 export const lowestNextIndex = (
-  hunt: LineSearch,
-  point: SearchNode,
+  search: LineSearch,
+  node: SearchNode,
   j: Value,
 ): readonly SearchNode[] => {
-  if (!isFree(hunt, point, j)) return [point]
-  const { view } = point
-  return moved(hunt, point, j, Math.max(indexOf(view.matchIndex, j), lastIncluded(view)) + 1)
+  if (!canMoveNextIndex(search, node, j)) return [node]
+  const { view } = node
+  return moveNextIndex(
+    search,
+    node,
+    j,
+    Math.max(peerIndex(view.matchIndex, j), lastIncluded(view)) + 1,
+  )
 }
 
-/** The leader where it can send a peer an AppendEntries of which this was observed. */
+/** Returns the nodes whose nextIndex[j] lets the leader send the logged AppendEntries request. */
 export const beforeEntries = (
-  hunt: LineSearch,
-  point: SearchNode,
+  search: LineSearch,
+  node: SearchNode,
   j: Value,
   to: ObservedMessage,
 ): readonly SearchNode[] => {
-  if (!isFree(hunt, point, j)) return [point]
+  if (!canMoveNextIndex(search, node, j)) return [node]
   const before = 'prevLogIndex' in to ? to.prevLogIndex : undefined
   if (before !== undefined) {
-    const there = moved(hunt, point, j, before + 1)
-    // From where no leader sends, what it can send tells what differs.
-    return there.length === 0 ? [point] : there
+    const there = moveNextIndex(search, node, j, before + 1)
+    // If prevLogIndex is out of range, keep nextIndex so that the report shows the expected
+    // request.
+    return there.length === 0 ? [node] : there
   }
-  // Where sends were not observed, all that may have been sent is taken as sent.
-  return point.unexplained === undefined ? [point] : anyNextIndex(hunt, point, j)
+  // Unlogged sends need no branching here, because every possible send is recorded later.
+  return node.unmatchedSends === undefined ? [node] : anyNextIndex(search, node, j)
 }
 
-/** The leader where it can send a peer its snapshot. */
+/**
+ * Returns the node with nextIndex[j] lowered, if allowed, so that the leader can send its snapshot.
+ */
 export const beforeSnapshot = (
-  hunt: LineSearch,
-  point: SearchNode,
+  search: LineSearch,
+  node: SearchNode,
   j: Value,
 ): readonly SearchNode[] => {
-  const covered = lastIncluded(point.view)
-  return isFree(hunt, point, j) && covered > 0 && indexOf(point.view.nextIndex, j) > covered
-    ? moved(hunt, point, j, covered)
-    : [point]
+  const covered = lastIncluded(node.view)
+  return canMoveNextIndex(search, node, j) &&
+    covered > 0 &&
+    peerIndex(node.view.nextIndex, j) > covered
+    ? moveNextIndex(search, node, j, covered)
+    : [node]
 }
 
-/** The leader as a line shows it, as far as it may be so: the peers, each with its nextIndex. */
+/** Returns the node with each logged (peer, nextIndex) pair applied, skipping disallowed values. */
 export const withNextIndex = (
-  hunt: LineSearch,
+  search: LineSearch,
   start: SearchNode,
-  shown: readonly (readonly [Value, number])[],
+  observed: readonly (readonly [Value, number])[],
 ): SearchNode =>
-  isFree(hunt, start)
-    ? shown.reduce((point, [j, N]) => moved(hunt, point, j, N)[0] ?? point, start)
+  canMoveNextIndex(search, start)
+    ? observed.reduce((node, [j, N]) => moveNextIndex(search, node, j, N)[0] ?? node, start)
     : start

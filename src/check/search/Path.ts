@@ -1,122 +1,131 @@
 /**
- * Paths of actions of one server: what a line of a trace can stand for. A point of a path is a
- * state of the specification in which the network is empty, since what was sent is kept apart
- * (`SentMessages`): of an action it holds the sends alone (`spec/CheckedRaft.tla`).
+ * Search nodes and the transitions between them. A path is a sequence of actions by one server that
+ * may match a trace line.
+ *
+ * The state in a node always has an empty `messages` set, because sent messages are stored
+ * separately in `SentMessages`. After an action is evaluated, `messages` therefore holds exactly
+ * the messages that the action sent (see spec/CheckedRaft.tla).
  */
 import type { ActionName } from '../../raft/Actions.ts'
 import { type FunctionValue, sameState, type SetValue, TlaError } from '../../tla/Embedding.ts'
 import type { Action, CompiledSpec, State, Value } from '../../tla/Tla.ts'
 import type { ObservedMessage } from '../../trace/Observed.ts'
 import type { Overtaken } from '../sent/Links.ts'
-import { matchesMessage, type Difference, type Observable } from '../observed/Observation.ts'
+import { matchesMessage, type FieldDifference, type Observable } from '../observed/Observation.ts'
 import type { ServerVariable } from '../../mapping/Projection.ts'
 import type { ServerView, ViewOf } from '../observed/ServerView.ts'
 
-/** An action with its parameters bound, and where it was tried. */
-export interface Attempt {
+/** An action with its arguments, and the state in which it was evaluated. */
+export interface ActionAttempt {
   readonly action: ActionName
   readonly args: readonly Value[]
   readonly state: State
 }
 
-/** An action that was taken, behind others. */
-export interface Taken extends Attempt {
-  readonly before: Taken | undefined
+/** An action on a path, linked to the action before it. */
+export interface PathStep extends ActionAttempt {
+  readonly before: PathStep | undefined
 }
 
 export interface SearchNode {
-  /** Whose path it is. */
+  /** The server that takes the actions. */
   readonly server: Value
-  /** Where it began. */
+  /** The candidate state in which the path began. */
   readonly start: State
   readonly state: State
-  /** The server's share of the state. */
+  /** The projection of `state` onto the server. */
   readonly view: ServerView
-  /** What was sent on the way here. */
+  /** The messages sent along the path. */
   readonly sent: readonly FunctionValue[]
-  /** Observed sends that no action explains yet; undefined if sends were not observed. */
-  readonly unexplained: readonly ObservedMessage[] | undefined
-  /** The actions taken, one in a row named once. */
+  /** The logged sends that no action has matched yet. Undefined if the line does not log sends. */
+  readonly unmatchedSends: readonly ObservedMessage[] | undefined
+  /** The names of the actions taken, with consecutive repeats collapsed. */
   readonly actions: readonly ActionName[]
-  /** The last of them; one for each time that it was evaluated. */
-  readonly last: Taken | undefined
-  /** On the way a leader sent from elsewhere than its nextIndex. */
+  /** The last step of the path. The linked list includes every repeat of an action. */
+  readonly last: PathStep | undefined
+  /** True if a leader changed nextIndex along the path without receiving a response. */
   readonly movesNextIndex: boolean
 }
 
-/** Why a path ended before it explained its line. */
+/** The reason why a path failed to match its trace line. */
 export type Mismatch =
-  /** The line names an action that the options of the trace do not allow. */
+  /** The line names an action that the trace's options do not allow. */
   | { readonly _tag: 'NotAllowed'; readonly action: ActionName }
-  | ({ readonly _tag: 'NotEnabled' } & Attempt)
+  | ({ readonly _tag: 'NotEnabled' } & ActionAttempt)
   | {
       readonly _tag: 'NeverSent'
       readonly message: ObservedMessage
-      /** Where the message that was sent and is most like it differs; undefined if there is none. */
-      readonly nearest: () => readonly Difference[] | undefined
+      /**
+       * Returns the differences from the most similar sent message, or undefined if there is none.
+       */
+      readonly nearest: () => readonly FieldDifference[] | undefined
     }
-  /** The link keeps its order, and a later message has arrived on it. */
+  /** The network is ordered, and the message was already delivered or a later one overtook it. */
   | ({ readonly _tag: 'Overtaken'; readonly message: ObservedMessage } & Overtaken)
-  /** The message received is to another server. */
+  /** The received message is addressed to a different server. */
   | { readonly _tag: 'NotAddressed'; readonly message: ObservedMessage }
-  /** What the line names handles no message of this type. */
+  /** None of the actions that the line names can handle a message of this type. */
   | {
       readonly _tag: 'NotHandled'
       readonly actions: readonly ActionName[]
       readonly message: ObservedMessage
     }
-  /** The action sends what the line does not have. */
+  /** The action sends a message that the line does not log. */
   | ({
       readonly _tag: 'SendsOther'
       readonly message: FunctionValue
       readonly observed: readonly ObservedMessage[]
-    } & Attempt)
-  /** The line has sends that no action of the path explains. */
+    } & ActionAttempt)
+  /** The line logs messages that no action on the path sends. */
   | {
       readonly _tag: 'SendsMore'
       readonly actions: readonly ActionName[]
       readonly observed: readonly ObservedMessage[]
     }
-  /** Everything is enabled, but leads to another state. */
+  /** Every action is enabled, but the resulting state differs from the logged state. */
   | {
       readonly _tag: 'OtherState'
       readonly actions: readonly ActionName[]
-      readonly last: Taken | undefined
+      readonly last: PathStep | undefined
       readonly of: Observable
     }
 
-/** The actions that led to a point, in their order. */
-export const wayTo = ({ last }: Pick<SearchNode, 'last'>): readonly Attempt[] => {
-  const way: Attempt[] = []
-  for (let one = last; one !== undefined; one = one.before) way.push(one)
-  return way.reverse()
-}
-
-/** What was tried before a path ended. */
-export const triedBefore = (obstacle: Mismatch): readonly Attempt[] => {
-  if (obstacle._tag === 'OtherState') return wayTo(obstacle)
-  return 'state' in obstacle ? [obstacle] : []
-}
-
-/** The evaluations that a line may still cost, and what stood in the way so far. */
-export interface Budget {
-  left: number
-  readonly obstacles: Mismatch[]
+/** Returns the actions that lead to a node, from first to last. */
+export const pathTo = ({ last }: Pick<SearchNode, 'last'>): readonly ActionAttempt[] => {
+  const path: ActionAttempt[] = []
+  for (let one = last; one !== undefined; one = one.before) path.push(one)
+  return path.reverse()
 }
 
 /**
- * Takes one action with its parameters bound: the point behind it, or none where it is not enabled or
- * sends what was not observed.
+ * Returns the actions involved in a mismatch: the entire path for a state mismatch, the failing
+ * action if there is one, and otherwise none.
  */
-export type Take = (
-  point: SearchNode,
+export const attemptsOf = (mismatch: Mismatch): readonly ActionAttempt[] => {
+  if (mismatch._tag === 'OtherState') return pathTo(mismatch)
+  return 'state' in mismatch ? [mismatch] : []
+}
+
+/** The number of evaluations left for a line, and the mismatches found so far. */
+export interface Budget {
+  left: number
+  readonly mismatches: Mismatch[]
+}
+
+/**
+ * Evaluates one action instance and charges it to the budget. Returns the successor node, or no
+ * nodes if the budget is exhausted, the action is not enabled, or it sends a message that is
+ * missing from the logged sends. The last two cases record a mismatch.
+ */
+export type TakeAction = (
+  node: SearchNode,
   name: ActionName,
   args: readonly Value[],
-  effort: Budget,
+  budget: Budget,
 ) => readonly SearchNode[]
 
-/** `observed` without the first element that fits the message; undefined if none does. */
-const without = (
+/** Returns `observed` without its first match for `message`, or undefined if nothing matches. */
+const removeMatch = (
   observed: readonly ObservedMessage[],
   message: FunctionValue,
 ): readonly ObservedMessage[] | undefined => {
@@ -125,8 +134,9 @@ const without = (
 }
 
 /**
- * Where the action leads; nowhere where it cannot be evaluated. No server gets into such a state, but
- * a guess at what it received may: a line that shows little of a message can stand for several.
+ * Returns the state after an action, or undefined if the action is not enabled or raises a TLA+
+ * evaluation error. A real server never causes such an error, but a wrong guess about a partially
+ * logged message can.
  */
 const successor = (action: Action, args: readonly Value[], state: State): State | undefined => {
   try {
@@ -137,7 +147,7 @@ const successor = (action: Action, args: readonly Value[], state: State): State 
   }
 }
 
-export const createTake = (machine: CompiledSpec, viewOf: ViewOf): Take => {
+export const createTake = (machine: CompiledSpec, viewOf: ViewOf): TakeAction => {
   const { emptySet } = machine.interner
   const compiled = new Map<ActionName, Action>()
   const messages = machine.specification.variables.findIndex(({ name }) => name === 'messages')
@@ -148,28 +158,31 @@ export const createTake = (machine: CompiledSpec, viewOf: ViewOf): Take => {
     compiled.set(name, action)
     return action
   }
-  /** The very same state where the action only sends, as most do; `next` is the action's own copy. */
+  /**
+   * Clears `messages` in `next`, which is safe to mutate because it is the action's own copy.
+   * Returns `before` itself if nothing else changed, so that callers can reuse its view.
+   */
   const withoutSends = (next: Value[], before: State): State => {
     next[messages] = emptySet
     return sameState(next, before) ? before : next
   }
-  return (point, name, args, effort) => {
-    if (effort.left <= 0) return []
-    effort.left--
-    const { state } = point
+  return (node, name, args, budget) => {
+    if (budget.left <= 0) return []
+    budget.left--
+    const { state } = node
     const next = successor(actionOf(name), args, state)
     if (next === undefined) {
-      effort.obstacles.push({ _tag: 'NotEnabled', action: name, args, state })
+      budget.mismatches.push({ _tag: 'NotEnabled', action: name, args, state })
       return []
     }
     const sends = (next[messages] as SetValue).items as readonly FunctionValue[]
-    let unexplained = point.unexplained
+    let unmatchedSends = node.unmatchedSends
     for (const send of sends) {
-      if (unexplained === undefined) break
-      const rest = without(unexplained, send)
+      if (unmatchedSends === undefined) break
+      const rest = removeMatch(unmatchedSends, send)
       if (rest === undefined) {
-        const observed = unexplained
-        effort.obstacles.push({
+        const observed = unmatchedSends
+        budget.mismatches.push({
           _tag: 'SendsOther',
           action: name,
           args,
@@ -179,18 +192,18 @@ export const createTake = (machine: CompiledSpec, viewOf: ViewOf): Take => {
         })
         return []
       }
-      unexplained = rest
+      unmatchedSends = rest
     }
     const reached = withoutSends(next as Value[], state)
-    const { server, start, sent, actions, last, movesNextIndex } = point
+    const { server, start, sent, actions, last, movesNextIndex } = node
     return [
       {
         server,
         start,
         state: reached,
-        view: reached === state ? point.view : viewOf(reached, server),
+        view: reached === state ? node.view : viewOf(reached, server),
         sent: sends.length === 0 ? sent : [...sent, ...sends],
-        unexplained,
+        unmatchedSends,
         actions: actions.at(-1) === name ? actions : [...actions, name],
         last: { action: name, args, state, before: last },
         movesNextIndex,
@@ -199,14 +212,14 @@ export const createTake = (machine: CompiledSpec, viewOf: ViewOf): Take => {
   }
 }
 
-/** The point with another value of a variable of its server, where no action needs to be evaluated. */
+/** Returns the node with one of its server's variables replaced, without evaluating an action. */
 export type Assign = (
-  point: SearchNode,
+  node: SearchNode,
   variable: Extract<ServerVariable, 'lastApplied' | 'stored' | 'nextIndex'>,
   value: Value,
 ) => SearchNode
 
-/** Rows of entries are applied with it, so it takes no more than it must. */
+/** Creates an `Assign` function. Variable positions are precomputed because this is a hot path. */
 export const createAssign = ({ interner, specification }: CompiledSpec, viewOf: ViewOf): Assign => {
   const positionOf = (variable: string): number =>
     specification.variables.findIndex(({ name }) => name === variable)
@@ -215,11 +228,11 @@ export const createAssign = ({ interner, specification }: CompiledSpec, viewOf: 
     nextIndex: positionOf('nextIndex'),
     stored: positionOf('stored'),
   }
-  return (point, variable, value) => {
+  return (node, variable, value) => {
     const position = positions[variable]
-    const ofServers = point.state[position] as FunctionValue
-    const place = ofServers.domain.items.indexOf(point.server)
-    const state = point.state.with(position, interner.replace(ofServers, place, value))
-    return { ...point, state, view: viewOf(state, point.server) }
+    const ofServers = node.state[position] as FunctionValue
+    const place = ofServers.domain.items.indexOf(node.server)
+    const state = node.state.with(position, interner.replace(ofServers, place, value))
+    return { ...node, state, view: viewOf(state, node.server) }
   }
 }

@@ -1,15 +1,19 @@
-/** Which message a line received: the one that it shows, or all that fit what it shows. */
+/** Finds the sent messages that match a line's received message, which may be partially logged. */
 import type { ActionName } from '../../raft/Actions.ts'
 import type { FunctionValue } from '../../tla/Embedding.ts'
 import type { Value } from '../../tla/Tla.ts'
 import type { ObservedMessage } from '../../trace/Observed.ts'
 import { namesOf, type TraceLine } from '../../trace/RaftTrace.ts'
-import { determined } from '../observed/ImpliedFields.ts'
-import { matchesMessage, messageDifferences, type Difference } from '../observed/Observation.ts'
+import { withImpliedFields } from '../observed/ImpliedFields.ts'
+import {
+  matchesMessage,
+  messageDifferences,
+  type FieldDifference,
+} from '../observed/Observation.ts'
 import type { Mismatch } from './Path.ts'
 import { fieldOf, textOf } from '../observed/Records.ts'
 import type { ServerView } from '../observed/ServerView.ts'
-import { acknowledgedBefore, acknowledgedIn, answersLike } from './Answers.ts'
+import { staleAckThreshold, inferAcknowledgment, matchingResponses } from './Answers.ts'
 import type { LineSearch, CheckContext } from './Scene.ts'
 import type { SentMessages } from '../sent/SentMessages.ts'
 import { type MessageType, messageTypes } from '../../trace/Variables.ts'
@@ -17,34 +21,38 @@ import { type MessageType, messageTypes } from '../../trace/Variables.ts'
 const handledBy = new Map(
   messageTypes.map((type): readonly [ActionName, MessageType] => [`Handle${type}`, type]),
 )
-/** Made once: a text that is put together anew takes long to be found in a table. */
+/** Precomputed because table lookups with a freshly concatenated string are slow. */
 const handlers = new Map(Array.from(handledBy, ([name, type]) => [type, name]))
+
+/** Returns the name of the action that handles messages of the given type. */
 export const handlerOf = (type: MessageType): ActionName => handlers.get(type) as ActionName
 
-/** A received message, and whether it is accepted without a known send. */
-export interface Received {
+/** A message that a line may have received. `unchecked` is true if no send of it is known. */
+export interface CandidateMessage {
   readonly message: FunctionValue
   readonly unchecked: boolean
 }
 
 /**
- * Whether a line may have received a message from before the trace which it does not show in full, so
- * that what that message held is unknown.
+ * Returns true if the line may have received a message that was sent before the trace began and is
+ * not fully logged. The contents of such a message cannot be determined.
  */
-export const mayBeFromBefore = (
+export const mayReceivePreTraceMessage = (
   { inFlightUnknown, vocabulary }: CheckContext,
   line: TraceLine,
 ): boolean => {
   const observed = receivedBy(line)
   return (
     inFlightUnknown &&
-    (observed === undefined ? namesOf(line).length === 0 : vocabulary.whole(observed) === undefined)
+    (observed === undefined
+      ? namesOf(line).length === 0
+      : vocabulary.completeMessage(observed) === undefined)
   )
 }
 
 /**
- * Whether a line received a later part of a snapshot of which the trace has not sent the first: how much
- * of it had arrived before, no header tells.
+ * Returns true if the line receives a later chunk of a snapshot whose first chunk may predate the
+ * trace. The header cannot describe a partially received snapshot.
  */
 export const mayContinueSnapshot = (
   { inFlightUnknown, vocabulary, sent }: CheckContext,
@@ -61,7 +69,11 @@ export const mayContinueSnapshot = (
     )
 }
 
-/** What the line received, as far as it says; undefined if it received nothing. */
+/**
+ * Returns the known fields of the message that a line receives, inferring `type` from the action
+ * and `dest` from the server. Returns undefined if the line has neither a message nor an action
+ * that receives one.
+ */
 export const receivedBy = (line: TraceLine): ObservedMessage | undefined => {
   const { message, server } = line
   if (message?.dest !== undefined && 'type' in message) return message
@@ -71,37 +83,45 @@ export const receivedBy = (line: TraceLine): ObservedMessage | undefined => {
   return { ...(type === undefined ? {} : { type }), dest: server, ...message }
 }
 
-/** Whether the line may have received a message of which it says nothing at all. */
-export const mayHideMessage = ({ showMessages }: CheckContext, line: TraceLine): boolean =>
-  line.message === undefined && namesOf(line).length === 0 && !showMessages.has(line.server)
+/**
+ * Returns true if the line may have received a message without logging it. This requires that the
+ * line names no action and that its server has never logged a received message.
+ */
+export const mayOmitMessage = ({ logsMessages }: CheckContext, line: TraceLine): boolean =>
+  line.message === undefined && namesOf(line).length === 0 && !logsMessages.has(line.server)
 
 export const typeOf = (message: FunctionValue): MessageType =>
   textOf(fieldOf(message, 'type')) as MessageType
 
-/** Whether what the line names can be the handling of a message of a type. */
+/**
+ * Returns true if the line names no action, or names one that can receive the given message type.
+ */
 const canHandle = (line: TraceLine, type: MessageType): boolean => {
   const names = namesOf(line)
   return names.length === 0 || names.includes('UpdateTerm') || names.includes(handlerOf(type))
 }
 
-/** Why no message at all can be what the line received. */
-const misfit = (line: TraceLine, observed: ObservedMessage): Mismatch | undefined => {
+/** Returns a mismatch if the line's server or actions rule out receiving the message. */
+const envelopeMismatch = (line: TraceLine, observed: ObservedMessage): Mismatch | undefined => {
   if (observed.dest !== line.server) return { _tag: 'NotAddressed', message: observed }
   return 'type' in observed && !canHandle(line, observed.type)
     ? { _tag: 'NotHandled', actions: namesOf(line), message: observed }
     : undefined
 }
 
-/** How many messages are compared with one that was never sent. */
-const mostCompared = 10_000
+/** The maximum number of sent messages to examine when looking for the most similar one. */
+const maxCompared = 10_000
 
 interface Nearest {
   readonly message: FunctionValue
-  /** Where it differs from what was received. */
-  readonly differences: readonly Difference[]
+  /** The fields in which `message` differs from the received message. */
+  readonly differences: readonly FieldDifference[]
 }
 
-/** Of what the same server sent, of its type, the message that differs least, and the latest. */
+/**
+ * Returns the sent message with the same type, source and destination that differs from `observed`
+ * in the fewest fields, preferring the most recent. Returns undefined if there is none.
+ */
 export const nearestSent = (
   { vocabulary, sent }: CheckContext,
   observed: ObservedMessage,
@@ -109,130 +129,141 @@ export const nearestSent = (
   const { type, source, dest } = { type: undefined, ...observed }
   const kind = { ...(type && { type }), ...(source && { source }) } as ObservedMessage
   let nearest: Nearest | undefined
-  let left = mostCompared
+  let left = maxCompared
   const compare = (message: FunctionValue): boolean => {
     const differences = messageDifferences(message, observed)
-    const isOfItsKind = !differences.some(({ field }) => field === 'type' || field === 'source')
-    if (isOfItsKind && differences.length < (nearest?.differences.length ?? Infinity))
+    const isSameKind = !differences.some(({ field }) => field === 'type' || field === 'source')
+    if (isSameKind && differences.length < (nearest?.differences.length ?? Infinity))
       nearest = { message, differences }
     return nearest?.differences.length !== 1 && --left > 0
   }
-  sent.to(vocabulary.server(dest ?? ''), compare, kind)
+  sent.forEachTo(vocabulary.server(dest ?? ''), compare, kind)
   return nearest
 }
 
-const neverSent = (scene: CheckContext, message: ObservedMessage): Mismatch => ({
+const neverSent = (context: CheckContext, message: ObservedMessage): Mismatch => ({
   _tag: 'NeverSent',
   message,
-  nearest: () => nearestSent(scene, message)?.differences,
+  nearest: () => nearestSent(context, message)?.differences,
 })
 
 /**
- * A part of a snapshot, of which a line need not show what is in it: those of one snapshot are the
- * same, whoever sent them.
+ * Returns the InstallSnapshot requests sent to `dest` that match the logged fields. Their data need
+ * not be logged, because every copy of a snapshot has the same contents.
  */
-const snapshotParts = (
+const matchingSnapshotRequests = (
   sent: SentMessages,
   dest: Value,
   observed: ObservedMessage,
-): readonly Received[] =>
+): readonly CandidateMessage[] =>
   sent
     .snapshotsTo(dest)
     .filter((message) => matchesMessage(message, observed))
     .map((message) => ({ message, unchecked: false }))
 
-/** An AppendEntries of which the line shows all but what its entries hold. */
+/**
+ * Looks up a sent AppendEntries request by its scalar fields and number of entries, for a line that
+ * omits the contents of the entries. Returns undefined if none is found.
+ */
 const requestWithIndexes = (
   { vocabulary, sent }: CheckContext,
   observed: ObservedMessage,
 ): FunctionValue | undefined => {
   const { entries } = observed
-  const heartbeat = entries && vocabulary.whole({ ...observed, entries: [] }, { prevLogTerm: 0 })
-  return heartbeat && sent.carrying(heartbeat, entries.length)
+  const heartbeat =
+    entries && vocabulary.completeMessage({ ...observed, entries: [] }, { prevLogTerm: 0 })
+  return heartbeat && sent.findAppend(heartbeat, entries.length)
 }
 
 /**
- * What the line received, where it shows enough to look it up: nothing, if that was never sent. Undefined
- * where it may be any of the messages that fit.
+ * Finds the received message by direct lookup. Returns an empty list if the message was never sent,
+ * or undefined if the line logs too little and the caller must scan the sent messages.
  */
-const lookedUp = (
-  { scene, line }: LineSearch,
+const lookUpMessage = (
+  { context, line }: LineSearch,
   observed: ObservedMessage,
   views: readonly ServerView[],
-): readonly Received[] | undefined => {
-  const { vocabulary, sent, mayBeOlder, options, links } = scene
-  const told = acknowledgedIn(observed, line, () => views)
-  const message = vocabulary.whole(observed, told)
+): readonly CandidateMessage[] | undefined => {
+  const { vocabulary, sent, mayPredateTrace, options, links } = context
+  const inferred = inferAcknowledgment(observed, line, () => views)
+  const message = vocabulary.completeMessage(observed, inferred)
   if (message !== undefined) {
     if (sent.has(message)) return [{ message, unchecked: false }]
-    if (told === undefined && mayBeOlder(message)) return [{ message, unchecked: true }]
-    // An entry need not show that it is of a session.
-    if (told === undefined && !options.ClientSessions) return []
+    if (inferred === undefined && mayPredateTrace(message)) return [{ message, unchecked: true }]
+    // With ClientSessions, a seemingly complete entry may have omitted its session fields.
+    if (inferred === undefined && !options.ClientSessions) return []
   }
-  const byIndexes = requestWithIndexes(scene, observed)
+  const byIndexes = requestWithIndexes(context, observed)
   if (byIndexes !== undefined && matchesMessage(byIndexes, observed))
     return [{ message: byIndexes, unchecked: false }]
-  // In ordered links it matters which of the same answers arrived.
-  const answers = links === undefined ? answersLike(scene, observed, views) : undefined
-  return answers?.map((message) => ({ message, unchecked: false }))
+  // On an ordered network, responses with the same effect still differ in their send order.
+  const responses = links === undefined ? matchingResponses(context, observed, views) : undefined
+  return responses?.map((message) => ({ message, unchecked: false }))
 }
 
-/** The messages that the line shows, in whatever order they were sent. */
-const fitting = (
-  hunt: LineSearch,
+/** Returns the messages that match the logged fields, ignoring the network's delivery order. */
+const matchingMessages = (
+  search: LineSearch,
   observed: ObservedMessage,
   views: readonly ServerView[],
-): readonly Received[] => {
-  const { scene, line, i, effort } = hunt
-  const { vocabulary, sent, mayBeOlder, options, links } = scene
-  const wrong = misfit(line, observed)
+): readonly CandidateMessage[] => {
+  const { context, line, i, budget } = search
+  const { vocabulary, sent, mayPredateTrace, options, links } = context
+  const wrong = envelopeMismatch(line, observed)
   if (wrong !== undefined) {
-    effort.obstacles.push(wrong)
+    budget.mismatches.push(wrong)
     return []
   }
   if ('type' in observed && observed.type === 'InstallSnapshotRequest') {
-    const parts = snapshotParts(sent, i, observed)
-    const message = vocabulary.whole(observed)
-    if (parts.length === 0 && message !== undefined && mayBeOlder(message))
+    const requests = matchingSnapshotRequests(sent, i, observed)
+    const message = vocabulary.completeMessage(observed)
+    if (requests.length === 0 && message !== undefined && mayPredateTrace(message))
       return [{ message, unchecked: true }]
-    if (parts.length === 0) effort.obstacles.push(neverSent(scene, observed))
-    return parts
+    if (requests.length === 0) budget.mismatches.push(neverSent(context, observed))
+    return requests
   }
-  const certain = lookedUp(hunt, observed, views)
-  if (certain?.length === 0) effort.obstacles.push(neverSent(scene, observed))
+  const certain = lookUpMessage(search, observed, views)
+  if (certain?.length === 0) budget.mismatches.push(neverSent(context, observed))
   if (certain !== undefined) return certain
-  const known = determined(options, observed)
-  const found: Received[] = []
+  const known = withImpliedFields(options, observed)
+  const found: CandidateMessage[] = []
   const tried = (message: FunctionValue): boolean => {
-    if (effort.left <= 0) return false
-    effort.left--
+    if (budget.left <= 0) return false
+    budget.left--
     if (matchesMessage(message, known) && canHandle(line, typeOf(message)))
       found.push({ message, unchecked: false })
     return true
   }
-  sent.to(i, tried, known, links === undefined ? acknowledgedBefore(observed, views) : undefined)
-  if (!('type' in observed)) found.push(...snapshotParts(sent, i, observed))
-  if (found.length === 0) effort.obstacles.push(neverSent(scene, observed))
+  sent.forEachTo(
+    i,
+    tried,
+    known,
+    links === undefined ? staleAckThreshold(observed, views) : undefined,
+  )
+  if (!('type' in observed)) found.push(...matchingSnapshotRequests(sent, i, observed))
+  if (found.length === 0) budget.mismatches.push(neverSent(context, observed))
   return found
 }
 
 /**
- * The messages that can be what the line received.
+ * Returns the messages that the line could have received. If there are none, records a mismatch. On
+ * an ordered network, messages that can no longer be delivered are excluded.
  *
- * @param views the states that its server may be in: of answers that are all the same in them, one is left
+ * @param views The server's candidate states. Responses that have the same effect in all of these
+ *   states may be reduced to a single representative.
  */
-export const candidates = (
-  hunt: LineSearch,
+export const candidateMessages = (
+  search: LineSearch,
   observed: ObservedMessage,
   views: readonly ServerView[],
-): readonly Received[] => {
-  const found = fitting(hunt, observed, views)
-  const { links } = hunt.scene
+): readonly CandidateMessage[] => {
+  const found = matchingMessages(search, observed, views)
+  const { links } = search.context
   if (links === undefined) return found
   const late = found.map(({ message }) => links.overtaken(message))
-  const inTime = found.filter((_, k) => late[k] === undefined)
+  const deliverable = found.filter((_, k) => late[k] === undefined)
   const first = late.find((overtaken) => overtaken !== undefined)
-  if (inTime.length === 0 && first !== undefined)
-    hunt.effort.obstacles.push({ _tag: 'Overtaken', message: observed, ...first })
-  return inTime
+  if (deliverable.length === 0 && first !== undefined)
+    search.budget.mismatches.push({ _tag: 'Overtaken', message: observed, ...first })
+  return deliverable
 }

@@ -1,4 +1,4 @@
-/** What every line of a trace is explained in, and a line whose explanation is looked for. */
+/** The context shared by all lines of a trace, and the state of the search for a single line. */
 import type { ActionName } from '../../raft/Actions.ts'
 import { optionsNamed, type Options } from '../../raft/Server.ts'
 import type { CompiledSpec, State, Value } from '../../tla/Tla.ts'
@@ -11,10 +11,10 @@ import {
   type ViewOf,
 } from '../observed/ServerView.ts'
 import { createVocabulary, type Vocabulary } from '../observed/Vocabulary.ts'
-import { olderMessages, type MayBeOlder } from '../sent/InFlight.ts'
+import { preTraceMessages, type MayPredateTrace } from '../sent/InFlight.ts'
 import { createLinks, type Links } from '../sent/Links.ts'
 import { createSentMessages, type SentMessages } from '../sent/SentMessages.ts'
-import { alikeBut, type Alike } from './Alike.ts'
+import { groupIgnoring, type GroupStates } from './Alike.ts'
 import { createConfigurations, type Configurations } from './Configurations.ts'
 import {
   createAssign,
@@ -22,126 +22,139 @@ import {
   type Assign,
   type Budget,
   type SearchNode,
-  type Take,
+  type TakeAction,
 } from './Path.ts'
 
-/** The kind of difference that a leader is of which that is true. */
-export const otherNextIndex = 'AppendEntries.nextIndex'
+/** The deviation reported when a leader sends from an index other than nextIndex. */
+export const nextIndexDeviation = 'AppendEntries.nextIndex'
 
 export const isMembershipFixed = (options: Options): boolean =>
   !options.JointConsensus && !options.SingleServerChanges
 
-/** All that a heartbeat from i to j depends on. */
+/** The values that determine a heartbeat from leader `i` to peer `j`. */
 interface Heartbeat {
   readonly i: Value
   readonly j: Value
   readonly view: ServerView
-  /** The log before nextIndex. */
+  /** The prefix of the leader's log before nextIndex[j]. */
   readonly before: Value
 }
 
 export interface CheckContext {
   readonly options: Options
-  /** Leaders send from any index behind matchIndex, whatever was answered: accepted, or seen before. */
+  /**
+   * True if leaders may send from any index above matchIndex, regardless of nextIndex. Set when the
+   * header accepts this deviation, or once the deviation has been reported.
+   */
   isNextIndexFree: boolean
   readonly vocabulary: Vocabulary
   readonly viewOf: ViewOf
   readonly put: Put
-  readonly take: Take
+  readonly take: TakeAction
   readonly assign: Assign
-  /** By all but what may still happen unseen, so that a server that is behind in it may catch up. */
-  readonly alikeForGood: Alike
+  /**
+   * Groups states that differ only in `heardFromLeader` and `stored`, which can change unlogged.
+   */
+  readonly groupForSubsumption: GroupStates
   readonly configurations: Configurations
   readonly sent: SentMessages
-  /** The last heartbeats that `sent` was told of; may be emptied at any time. */
+  /** A cache of the heartbeats most recently recorded in `sent`. It may be cleared at any time. */
   readonly heartbeats: Heartbeat[]
-  /** No server is ever a quorum by itself. */
+  /** True if no server can ever form a quorum by itself. */
   readonly needsPeers: boolean
-  /** Where links keep the order of what is sent (`"network": "ordered"`). */
+  /** Tracks delivery order. Undefined unless the header has `"network": "ordered"`. */
   readonly links: Links | undefined
-  /** Messages from before the trace may be received (`"inFlight": "unknown"`). */
+  /** True if messages sent before the trace began may be received (`"inFlight": "unknown"`). */
   readonly inFlightUnknown: boolean
-  readonly mayBeOlder: MayBeOlder
-  /** Servers that have shown a message that they received: they then show every one. */
-  readonly showMessages: Set<string>
+  readonly mayPredateTrace: MayPredateTrace
+  /** The servers that have logged a received message. They are assumed to log all later ones. */
+  readonly logsMessages: Set<string>
 }
 
-export const createScene = (machine: CompiledSpec, header: TraceHeader): CheckContext => {
+export const createCheckContext = (machine: CompiledSpec, header: TraceHeader): CheckContext => {
   const { interner, specification } = machine
   const options = optionsNamed(header.options ?? [])
   const vocabulary = createVocabulary(interner, header.servers, options)
   const viewOf = createView(specification)
   const sent = createSentMessages(interner, vocabulary.servers)
-  const mayBeOlder = olderMessages(header)
+  const mayPredateTrace = preTraceMessages(header)
   return {
     options,
-    isNextIndexFree: header.accept?.includes(otherNextIndex) === true,
+    isNextIndexFree: header.accept?.includes(nextIndexDeviation) === true,
     vocabulary,
     viewOf,
     put: createPut(machine),
     take: createTake(machine, viewOf),
     assign: createAssign(machine, viewOf),
-    alikeForGood: alikeBut(specification, ['heardFromLeader', 'stored']),
+    groupForSubsumption: groupIgnoring(specification, ['heardFromLeader', 'stored']),
     configurations: createConfigurations(machine),
     sent,
     heartbeats: [],
     needsPeers: isMembershipFixed(options) && (header.initialVoters ?? header.servers).length > 1,
-    links: header.network === 'ordered' ? createLinks(sent.numberOf, mayBeOlder) : undefined,
+    links: header.network === 'ordered' ? createLinks(sent.numberOf, mayPredateTrace) : undefined,
     inFlightUnknown: header.inFlight === 'unknown',
-    mayBeOlder,
-    showMessages: new Set(),
+    mayPredateTrace,
+    logsMessages: new Set(),
   }
 }
 
 export interface LineSearch {
-  readonly scene: CheckContext
+  readonly context: CheckContext
   readonly line: TraceLine
-  /** The line that shows which commands the step took: this one, or a later one of the server. */
-  readonly shownBy: TraceLine
-  /** The server of the line. */
+  /**
+   * The line from which client commands are read: `line`, or a later line if this step was lost.
+   */
+  readonly commandSource: TraceLine
+  /** The server that logged the line. */
   readonly i: Value
-  readonly effort: Budget
+  readonly budget: Budget
 }
 
-/** @param limit action instances and messages that may be tried */
-export const huntFor = (
-  scene: CheckContext,
+/**
+ * Creates the search state for one trace line.
+ *
+ * @param limit The maximum number of action instances and messages to try.
+ */
+export const createLineSearch = (
+  context: CheckContext,
   line: TraceLine,
   limit: number,
-  shownBy = line,
+  commandSource = line,
 ): LineSearch => ({
-  scene,
+  context,
   line,
-  shownBy,
-  i: scene.vocabulary.server(line.server),
-  effort: { left: limit, obstacles: [] },
+  commandSource,
+  i: context.vocabulary.server(line.server),
+  budget: { left: limit, mismatches: [] },
 })
 
-/** Where a path begins that explains the line. */
-export const pointAt = ({ scene, i, line }: LineSearch, state: State): SearchNode => ({
+/** Returns the node from which the search starts in the candidate state `state`. */
+export const rootNode = ({ context, i, line }: LineSearch, state: State): SearchNode => ({
   server: i,
   start: state,
   state,
-  view: scene.viewOf(state, i),
+  view: context.viewOf(state, i),
   sent: [],
-  unexplained: line.sent,
+  unmatchedSends: line.sent,
   actions: [],
   last: undefined,
   movesNextIndex: false,
 })
 
-/** One instance of an action of the line's server: no point, or one. */
+/** Takes an action on the line's server. Returns the successor node, or no nodes on failure. */
 export const attempt = (
-  { scene, i, effort }: LineSearch,
-  point: SearchNode,
+  { context, i, budget }: LineSearch,
+  node: SearchNode,
   name: ActionName,
   ...args: readonly Value[]
-): readonly SearchNode[] => scene.take(point, name, [i, ...args], effort)
+): readonly SearchNode[] => context.take(node, name, [i, ...args], budget)
 
-/** The same of an action that takes a message in. */
+/**
+ * Takes an action that receives message `m`. Returns the successor node, or no nodes on failure.
+ */
 export const receive = (
-  { scene, effort }: LineSearch,
-  point: SearchNode,
+  { context, budget }: LineSearch,
+  node: SearchNode,
   name: ActionName,
   m: Value,
-): readonly SearchNode[] => scene.take(point, name, [m], effort)
+): readonly SearchNode[] => context.take(node, name, [m], budget)

@@ -1,12 +1,19 @@
 /**
- * Which behaviours of the specification a line can stand for.
+ * Searches for the action sequences that match one trace line. The specification is a
+ * nondeterministic automaton and a line shows only part of a step, so the checker runs a subset
+ * construction. This module computes its transition function, from a server's candidate states
+ * before a line to the candidate states after it.
  *
- * A line is a path of actions of one server: internal actions that nobody logged, at most one input
- * (a message handled after its term was taken, a timeout, a client's request, a restart), internal
- * actions again, then sends. Where the line gives `actions`, the path from the input on is exactly
- * that, each of them once or more in a row. What was observed directs the search: an internal
- * action is taken when an observation asks for it, and only if no path is found that way are all of
- * them tried.
+ * A line corresponds to a path of actions by one server:
+ *
+ * 1. Unlogged internal actions.
+ * 2. At most one input, such as a message (after UpdateTerm), timeout, command or restart.
+ * 3. More internal actions.
+ * 4. Sends.
+ *
+ * If the line has an `actions` list, steps 2 to 4 follow that list, and sends and ApplyEntry may
+ * repeat. The search first takes only the internal actions that the logged values require. It falls
+ * back to trying all internal actions if that finds no match.
  */
 import type { ActionName } from '../../raft/Actions.ts'
 import type { FunctionValue, SequenceValue } from '../../tla/Embedding.ts'
@@ -15,46 +22,59 @@ import type { ObservedMessage } from '../../trace/Observed.ts'
 import { isPossible } from '../../mapping/Correspondence.ts'
 import { isSend, namesOf, type TraceLine } from '../../trace/RaftTrace.ts'
 import { exceedsLog } from './Answers.ts'
-import { anyInput, named } from './Inputs.ts'
+import { anyInput, takeNamedAction } from './Inputs.ts'
 import {
   advanceCommitIndex,
   applyEntries,
-  applyInARow,
-  campaigns,
+  applyListedEntries,
+  isCandidate,
   chain,
-  leads,
+  isLeader,
   namedSend,
-  preCampaigns,
+  isPreCandidate,
   sendsOf,
 } from './Moves.ts'
 import { withNextIndex } from './NextIndex.ts'
 import { matchesState } from '../observed/Observation.ts'
 import type { Mismatch, SearchNode } from './Path.ts'
-import { candidates, handlerOf, mayHideMessage, receivedBy, typeOf } from './Received.ts'
-import { attempt, huntFor, pointAt, receive, type LineSearch, type CheckContext } from './Scene.ts'
+import { candidateMessages, handlerOf, mayOmitMessage, receivedBy, typeOf } from './Received.ts'
+import {
+  attempt,
+  createLineSearch,
+  rootNode,
+  receive,
+  type LineSearch,
+  type CheckContext,
+} from './Scene.ts'
 import type { MessageType } from '../../trace/Variables.ts'
-import { afterSends, beforeInput, closure, contacts, isNewer } from './InternalActions.ts'
+import {
+  afterSends,
+  beforeInput,
+  closure,
+  contactVariants,
+  hasHigherTerm,
+} from './InternalActions.ts'
 
-export interface Found {
-  /** The ways to explain the line, one for each state that they lead to. */
-  readonly points: readonly SearchNode[]
-  /** The message that was received is not known to have been sent. */
+export interface LineSearchResult {
+  /** The end nodes of the matching paths, one per resulting state. Subsumed states are omitted. */
+  readonly nodes: readonly SearchNode[]
+  /** True if the received message was accepted without a known send. */
   readonly unchecked: boolean
-  /** What stood in the way of the paths that were tried. */
-  readonly obstacles: readonly Mismatch[]
+  /** The reasons why paths failed to match. */
+  readonly mismatches: readonly Mismatch[]
   readonly limitReached: boolean
-  /** How many action instances could still have been tried. */
+  /** The unused part of the budget, in action instances and messages. */
   readonly left: number
-  /** How many of the messages sent can be the one received. */
+  /** The number of messages sent so far that the line could have received. */
   readonly messages: number
-  /** The messages that can be the one received, if the line received any for certain. */
+  /** The candidates for the received message. Empty unless the line definitely receives one. */
   readonly received: readonly FunctionValue[]
 }
 
-export const nothingFound: Found = {
-  points: [],
+export const emptySearchResult: LineSearchResult = {
+  nodes: [],
   unchecked: false,
-  obstacles: [],
+  mismatches: [],
   limitReached: false,
   left: 0,
   messages: 0,
@@ -63,225 +83,245 @@ export const nothingFound: Found = {
 
 type Message = FunctionValue | undefined
 
-const sendsAny = ({ unexplained = [] }: SearchNode, type: MessageType): boolean =>
-  unexplained.some((m) => 'type' in m && m.type === type)
+const hasUnmatchedSend = ({ unmatchedSends = [] }: SearchNode, type: MessageType): boolean =>
+  unmatchedSends.some((m) => 'type' in m && m.type === type)
 
-/** A candidate leads where the line says so, or sends what only a leader sends. */
-const becomesLeader = (hunt: LineSearch, point: SearchNode): SearchNode => {
-  if (!campaigns(point)) return point
-  const role = hunt.line.state?.role
+/** Takes BecomeLeader if the line logs the role Leader, or sends AppendEntries and logs no role. */
+const inferLeadership = (search: LineSearch, node: SearchNode): SearchNode => {
+  if (!isCandidate(node)) return node
+  const role = search.line.state?.role
   const wanted =
-    role === 'Leader' || (role === undefined && sendsAny(point, 'AppendEntriesRequest'))
-  const [leader] = wanted ? attempt(hunt, point, 'BecomeLeader') : []
-  return leader ?? point
+    role === 'Leader' || (role === undefined && hasUnmatchedSend(node, 'AppendEntriesRequest'))
+  const [leader] = wanted ? attempt(search, node, 'BecomeLeader') : []
+  return leader ?? node
 }
 
-/** The same of a pre-candidate that begins its election. */
-const becomes = (hunt: LineSearch, point: SearchNode): SearchNode => {
+/** Takes BecomeCandidate and then BecomeLeader, each if the line's role or sends require it. */
+const inferRoleChanges = (search: LineSearch, node: SearchNode): SearchNode => {
   const wanted =
-    preCampaigns(point) &&
-    (hunt.line.state?.role === 'Candidate' || sendsAny(point, 'RequestVoteRequest'))
-  const [candidate] = wanted ? attempt(hunt, point, 'BecomeCandidate') : []
-  return becomesLeader(hunt, candidate ?? point)
+    isPreCandidate(node) &&
+    (search.line.state?.role === 'Candidate' || hasUnmatchedSend(node, 'RequestVoteRequest'))
+  const [candidate] = wanted ? attempt(search, node, 'BecomeCandidate') : []
+  return inferLeadership(search, candidate ?? node)
 }
 
-/** A leader commits where commitIndex, lastApplied or a message that it sends says so. */
-const commits = (hunt: LineSearch, point: SearchNode): readonly SearchNode[] => {
-  if (!leads(point)) return [point]
-  const { commitIndex, lastApplied = 0 } = hunt.line.state ?? {}
-  const told = (point.unexplained ?? []).map((m) =>
+/** Advances a leader's commitIndex to fit the logged commitIndex, lastApplied or leaderCommit. */
+const inferCommit = (search: LineSearch, node: SearchNode): readonly SearchNode[] => {
+  if (!isLeader(node)) return [node]
+  const { commitIndex, lastApplied = 0 } = search.line.state ?? {}
+  const sentCommits = (node.unmatchedSends ?? []).map((m) =>
     'leaderCommit' in m ? (m.leaderCommit ?? 0) : 0,
   )
-  const goal = commitIndex ?? Math.max(0, ...told)
-  if (goal > point.view.commitIndex) {
-    const [committed] = attempt(hunt, point, 'AdvanceCommitIndex', goal)
-    return [committed ?? point]
+  const goal = commitIndex ?? Math.max(0, ...sentCommits)
+  if (goal > node.view.commitIndex) {
+    const [committed] = attempt(search, node, 'AdvanceCommitIndex', goal)
+    return [committed ?? node]
   }
-  if (commitIndex !== undefined || lastApplied <= point.view.commitIndex) return [point]
-  return advanceCommitIndex(hunt, point).filter(({ view }) => view.commitIndex >= lastApplied)
+  if (commitIndex !== undefined || lastApplied <= node.view.commitIndex) return [node]
+  return advanceCommitIndex(search, node).filter(({ view }) => view.commitIndex >= lastApplied)
 }
 
-const applies = (hunt: LineSearch, point: SearchNode): SearchNode => {
-  const goal = hunt.line.state?.lastApplied ?? 0
-  const [applied] = goal > point.view.lastApplied ? applyEntries(hunt, point) : []
-  return applied ?? point
+const inferApply = (search: LineSearch, node: SearchNode): SearchNode => {
+  const goal = search.line.state?.lastApplied ?? 0
+  const [applied] = goal > node.view.lastApplied ? applyEntries(search, node) : []
+  return applied ?? node
 }
 
-/** Reads are answered where the line shows that none waits. */
-const serves = (hunt: LineSearch, point: SearchNode): SearchNode => {
+/** Takes ServeRead if reads are pending but the line logs a readIndex of 0. */
+const inferServeRead = (search: LineSearch, node: SearchNode): SearchNode => {
   const [served] =
-    hunt.line.state?.readIndex === 0 && point.view.readIndex > 0
-      ? named(hunt, point, 'ServeRead', undefined)
+    search.line.state?.readIndex === 0 && node.view.readIndex > 0
+      ? takeNamedAction(search, node, 'ServeRead', undefined)
       : []
-  return served ?? point
+  return served ?? node
 }
 
-/** Takes the internal actions that an observation asks for. */
-const settle = (hunt: LineSearch, point: SearchNode): readonly SearchNode[] =>
-  commits(hunt, becomes(hunt, point)).map((committed) => serves(hunt, applies(hunt, committed)))
+/** Takes the internal actions that the logged values require. */
+const inferInternalActions = (search: LineSearch, node: SearchNode): readonly SearchNode[] =>
+  inferCommit(search, inferRoleChanges(search, node)).map((committed) =>
+    inferServeRead(search, inferApply(search, committed)),
+  )
 
-const sendsMore = (hunt: LineSearch, { actions, unexplained = [] }: SearchNode): void => {
-  hunt.effort.obstacles.push({ _tag: 'SendsMore', actions, observed: unexplained })
+const recordUnmatchedSends = (
+  search: LineSearch,
+  { actions, unmatchedSends = [] }: SearchNode,
+): void => {
+  search.budget.mismatches.push({ _tag: 'SendsMore', actions, observed: unmatchedSends })
 }
 
-/** One action more, which explains the next observed send. */
-const sendsNext = (
-  hunt: LineSearch,
-  point: SearchNode,
+/** Takes one action to match the next logged send. Records a mismatch if no action can send it. */
+const matchNextSend = (
+  search: LineSearch,
+  node: SearchNode,
   next: ObservedMessage,
 ): readonly SearchNode[] => {
   const type = 'type' in next ? next.type : undefined
-  const before = hunt.effort.obstacles.length
-  const reached = sendsOf(hunt, point, type)
-  if (reached.length === 0 && hunt.effort.obstacles.length === before) sendsMore(hunt, point)
+  const before = search.budget.mismatches.length
+  const reached = sendsOf(search, node, type)
+  if (reached.length === 0 && search.budget.mismatches.length === before)
+    recordUnmatchedSends(search, node)
   return reached
 }
 
 /**
- * Explains every observed send that is left. One after the other, not one within the other: a line
- * may have more of them than calls fit on the stack.
+ * Returns the nodes at which every logged send is matched. The depth-first search uses an explicit
+ * stack because a line can have enough sends to overflow the call stack.
  */
-const sends = (
-  hunt: LineSearch,
+const matchSends = (
+  search: LineSearch,
   start: SearchNode,
-  before: (point: SearchNode) => readonly SearchNode[] = (point) => [point],
+  before: (node: SearchNode) => readonly SearchNode[] = (node) => [node],
 ): readonly SearchNode[] => {
   const done: SearchNode[] = []
   const open = [start]
-  for (let point = open.pop(); point !== undefined; point = open.pop()) {
-    const [next] = point.unexplained ?? []
-    if (next === undefined) done.push(point)
+  for (let node = open.pop(); node !== undefined; node = open.pop()) {
+    const [next] = node.unmatchedSends ?? []
+    if (next === undefined) done.push(node)
     else
-      for (const ready of before(point).toReversed())
-        for (const reached of sendsNext(hunt, ready, next).toReversed()) open.push(reached)
+      for (const ready of before(node).toReversed())
+        for (const reached of matchNextSend(search, ready, next).toReversed()) open.push(reached)
   }
   return done
 }
 
-/** Whether the sends of the line tell that the leader went on by itself between them. */
+/** Returns true if the line's sends have different leaderCommit values. */
 const committedBetweenSends = ({ line }: LineSearch): boolean =>
   new Set((line.sent ?? []).flatMap((m) => ('leaderCommit' in m ? (m.leaderCommit ?? []) : [])))
     .size > 1
 
-/** A step that sends, goes on by itself, and sends again: what it does behind the input comes in any order. */
-const sendsInTurns = (hunt: LineSearch, start: SearchNode): readonly SearchNode[] => {
-  const { obstacles } = hunt.effort
-  const met = obstacles.length
-  const sent = sends(hunt, start, (point) => closure(hunt, point))
-  const settled = chain(sent, (point) => settle(hunt, point))
-  obstacles.splice(met)
+/** Matches the logged sends while allowing internal actions between them. */
+const matchInterleavedSends = (search: LineSearch, start: SearchNode): readonly SearchNode[] => {
+  const { mismatches } = search.budget
+  const mismatchCount = mismatches.length
+  const sent = matchSends(search, start, (node) => closure(search, node))
+  const settled = chain(sent, (node) => inferInternalActions(search, node))
+  mismatches.splice(mismatchCount)
   return settled
 }
 
-/** The point with the nextIndex that the line shows, where a leader may have moved it there. */
-const asObserved = (hunt: LineSearch, point: SearchNode): SearchNode => {
-  if (!hunt.scene.isNextIndexFree) return point
-  const shown = Object.entries(hunt.line.state?.nextIndex ?? {})
+/** Returns the node with the logged nextIndex values, if leaders may change nextIndex freely. */
+const withObservedNextIndex = (search: LineSearch, node: SearchNode): SearchNode => {
+  if (!search.context.isNextIndexFree) return node
+  const logged = Object.entries(search.line.state?.nextIndex ?? {})
   return withNextIndex(
-    hunt,
-    point,
-    shown.map(([j, N]) => [hunt.scene.vocabulary.server(j), N]),
+    search,
+    node,
+    logged.map(([j, N]) => [search.context.vocabulary.server(j), N]),
   )
 }
 
-/** Whether the path explains the whole of the line. */
-const fits = (hunt: LineSearch, point: SearchNode): boolean => {
-  if ((point.unexplained ?? []).length > 0) {
-    sendsMore(hunt, point)
+/** Returns true if the node matches the line's sends and state. Otherwise, records a mismatch. */
+const matchesLine = (search: LineSearch, node: SearchNode): boolean => {
+  if ((node.unmatchedSends ?? []).length > 0) {
+    recordUnmatchedSends(search, node)
     return false
   }
-  const of = { view: point.view, configuration: () => hunt.scene.configurations.of(point) }
-  if (matchesState(of, hunt.line.state ?? {})) return true
-  const { actions, last } = point
-  hunt.effort.obstacles.push({ _tag: 'OtherState', actions, last, of })
+  const of = { view: node.view, configuration: () => search.context.configurations.of(node) }
+  if (matchesState(of, search.line.state ?? {})) return true
+  const { actions, last } = node
+  search.budget.mismatches.push({ _tag: 'OtherState', actions, last, of })
   return false
 }
 
-/** One or more of an action in a row: a list of actions names it once. */
-const repeated = (
-  hunt: LineSearch,
+/** Takes one action from a line's `actions` list. A send or ApplyEntry may repeat several times. */
+const takeRepeatedly = (
+  search: LineSearch,
   start: SearchNode,
   name: ActionName,
   m: Message,
 ): readonly SearchNode[] => {
-  if (name === 'ApplyEntry') return applyInARow(hunt, start)
-  const reached = [...named(hunt, start, name, m)]
-  if (isSend(name) && start.unexplained !== undefined)
-    for (const point of reached) reached.push(...named(hunt, point, name, m))
+  if (name === 'ApplyEntry') return applyListedEntries(search, start)
+  const reached = [...takeNamedAction(search, start, name, m)]
+  if (isSend(name) && start.unmatchedSends !== undefined)
+    for (const node of reached) reached.push(...takeNamedAction(search, node, name, m))
   return reached
 }
 
-/** What was applied before a line that shows it, but does not list it. */
-const appliedBefore = (hunt: LineSearch, start: SearchNode): SearchNode => {
-  const { actions = [], state } = hunt.line
+/** Applies entries up front if the logged lastApplied requires it but ApplyEntry is not listed. */
+const inferEarlierApply = (search: LineSearch, start: SearchNode): SearchNode => {
+  const { actions = [], state } = search.line
   const isBefore = !actions.includes('ApplyEntry')
   return isBefore && (state?.lastApplied ?? 0) <= start.view.commitIndex
-    ? applies(hunt, start)
+    ? inferApply(search, start)
     : start
 }
 
-/** The actions that the line lists. */
-const exactly = (hunt: LineSearch, start: SearchNode, m: Message): readonly SearchNode[] =>
-  (hunt.line.actions ?? []).reduce<readonly SearchNode[]>(
-    (points, name) => chain(points, (point) => repeated(hunt, point, name, m)),
-    [appliedBefore(hunt, start)],
+/** Takes the actions in the line's `actions` list, in order. */
+const takeListedActions = (
+  search: LineSearch,
+  start: SearchNode,
+  m: Message,
+): readonly SearchNode[] =>
+  (search.line.actions ?? []).reduce<readonly SearchNode[]>(
+    (nodes, name) => chain(nodes, (node) => takeRepeatedly(search, node, name, m)),
+    [inferEarlierApply(search, start)],
   )
 
-/** The term of the message is taken first, unless it is none that the receiver heeds. */
-const handled = (hunt: LineSearch, point: SearchNode, m: FunctionValue): readonly SearchNode[] => {
+/** Handles a message, first taking UpdateTerm if the receiver must adopt the message's term. */
+const handleMessage = (
+  search: LineSearch,
+  node: SearchNode,
+  m: FunctionValue,
+): readonly SearchNode[] => {
   const handle = (at: SearchNode): readonly SearchNode[] =>
-    receive(hunt, at, handlerOf(typeOf(m)), m)
-  const isNamed = hunt.line.action === 'UpdateTerm'
-  if (!isNamed && !isNewer(m, point)) return handle(point)
-  const taken = receive(hunt, point, 'UpdateTerm', m)
+    receive(search, at, handlerOf(typeOf(m)), m)
+  const isNamed = search.line.action === 'UpdateTerm'
+  if (!isNamed && !hasHigherTerm(m, node)) return handle(node)
+  const taken = receive(search, node, 'UpdateTerm', m)
   if (isNamed) return taken
-  // A line without a name may stand for that alone: the server stopped behind it.
-  const alone = namesOf(hunt.line).length === 0 ? taken : []
-  return [...chain(taken.length > 0 ? taken : [point], handle), ...alone]
+  // A line that names no action may also represent UpdateTerm alone, without the handler.
+  const alone = namesOf(search.line).length === 0 ? taken : []
+  return [...chain(taken.length > 0 ? taken : [node], handle), ...alone]
 }
 
-/** The line's input, if it has one; without a name for it, all that nothing observed excludes. */
-const input = (hunt: LineSearch, point: SearchNode, m: Message): readonly SearchNode[] => {
-  if (m !== undefined) return handled(hunt, point, m)
-  const { action } = hunt.line
-  if (action === undefined) return anyInput(hunt, point)
-  return isSend(action) ? namedSend(hunt, point, action) : named(hunt, point, action, m)
+/** Takes the line's input: its message, its named action, or else every possible input. */
+const takeInput = (search: LineSearch, node: SearchNode, m: Message): readonly SearchNode[] => {
+  if (m !== undefined) return handleMessage(search, node, m)
+  const { action } = search.line
+  if (action === undefined) return anyInput(search, node)
+  return isSend(action) ? namedSend(search, node, action) : takeNamedAction(search, node, action, m)
 }
 
-const freely = (
-  hunt: LineSearch,
+const takeInferredActions = (
+  search: LineSearch,
   start: SearchNode,
   m: Message,
   all: boolean,
 ): readonly SearchNode[] => {
-  const begun = input(hunt, start, m)
-  const reached = all ? chain(begun, (point) => closure(hunt, point)) : begun
-  const settled = chain(reached, (point) => settle(hunt, point))
-  const sent = chain(settled, (point) => sends(hunt, point))
-  return all && sent.length === 0 && committedBetweenSends(hunt)
-    ? chain(begun, (point) => sendsInTurns(hunt, point))
+  const afterInput = takeInput(search, start, m)
+  const reached = all ? chain(afterInput, (node) => closure(search, node)) : afterInput
+  const settled = chain(reached, (node) => inferInternalActions(search, node))
+  const sent = chain(settled, (node) => matchSends(search, node))
+  return all && sent.length === 0 && committedBetweenSends(search)
+    ? chain(afterInput, (node) => matchInterleavedSends(search, node))
     : sent
 }
 
-/** @param all tries every internal action, not only those that an observation asks for */
-const paths = (
-  hunt: LineSearch,
+/**
+ * Returns the end nodes of the paths from `start` that match the line and receive `m`, if given.
+ *
+ * @param all If true, tries every internal action rather than only those that the line requires.
+ */
+const matchingPaths = (
+  search: LineSearch,
   start: SearchNode,
   m: Message,
   all: boolean,
 ): readonly SearchNode[] => {
-  const begins = contacts(hunt, start, m)
-  const starts = chain(begins, (point) =>
-    all ? closure(hunt, point) : beforeInput(hunt, point, m),
+  const variants = contactVariants(search, start, m)
+  const starts = chain(variants, (node) =>
+    all ? closure(search, node) : beforeInput(search, node, m),
   )
-  const reached = chain(starts, (point) =>
-    hunt.line.actions === undefined ? freely(hunt, point, m, all) : exactly(hunt, point, m),
+  const reached = chain(starts, (node) =>
+    search.line.actions === undefined
+      ? takeInferredActions(search, node, m, all)
+      : takeListedActions(search, node, m),
   )
-  const ended = chain(reached, (point) => afterSends(hunt, asObserved(hunt, point)))
-  return ended.filter((point) => fits(hunt, point))
+  const ended = chain(reached, (node) => afterSends(search, withObservedNextIndex(search, node)))
+  return ended.filter((node) => matchesLine(search, node))
 }
 
-/** Whether the last writes of one sequence are all of the other. */
+/** Returns true if the sequence of writes `last` is a suffix of `stored`. */
 const endsWithAll = (stored: SequenceValue, last: SequenceValue): boolean => {
   if (stored.length < last.length) return false
   for (let [a, b] = [stored, last]; a !== b && b.length > 0; [a, b] = [a.parent, b.parent])
@@ -290,99 +330,110 @@ const endsWithAll = (stored: SequenceValue, last: SequenceValue): boolean => {
 }
 
 /**
- * Of two points that differ at most in what may still happen unseen: whether all that can follow the other can follow the
- * point, whose contact may lapse later, and whose writes may be done later.
+ * Returns true if the first node can reach the state of `other` through unlogged steps, by letting
+ * leader contact expire or completing writes. `other` is then redundant. The two nodes must differ
+ * at most in `heardFromLeader` and `stored`.
  */
-const covers = ({ view }: SearchNode, other: SearchNode): boolean =>
+const subsumes = ({ view }: SearchNode, other: SearchNode): boolean =>
   (view.heardFromLeader === true || other.view.heardFromLeader === false) &&
   endsWithAll(view.stored, other.view.stored)
 
-const also = (point: SearchNode, other: SearchNode): SearchNode =>
-  other.sent.length === 0 ? point : { ...point, sent: [...point.sent, ...other.sent] }
+const mergeSent = (node: SearchNode, other: SearchNode): SearchNode =>
+  other.sent.length === 0 ? node : { ...node, sent: [...node.sent, ...other.sent] }
 
-/** Of points that differ at most in that, those that no other covers. */
-const uncovered = (alike: readonly SearchNode[]): readonly SearchNode[] => {
+/** Merges each node with the first retained node that subsumes it or that it subsumes. */
+const removeSubsumed = (group: readonly SearchNode[]): readonly SearchNode[] => {
   const kept: SearchNode[] = []
-  for (const point of alike) {
-    const at = kept.findIndex((known) => covers(known, point) || covers(point, known))
+  for (const node of group) {
+    const at = kept.findIndex((known) => subsumes(known, node) || subsumes(node, known))
     const known = at < 0 ? undefined : kept[at]
-    if (known === undefined) kept.push(point)
-    else kept[at] = covers(known, point) ? also(known, point) : also(point, known)
+    if (known === undefined) kept.push(node)
+    else kept[at] = subsumes(known, node) ? mergeSent(known, node) : mergeSent(node, known)
   }
   return kept
 }
 
-/** One point for each state; what any of the ways to it sent was sent. */
-const distinct = (scene: CheckContext, points: readonly SearchNode[]): readonly SearchNode[] =>
-  points.length < 2 ? points : chain(scene.alikeForGood(points), uncovered)
+/** Removes duplicate and subsumed nodes. Each remaining node inherits their sent messages. */
+const distinct = (context: CheckContext, nodes: readonly SearchNode[]): readonly SearchNode[] =>
+  nodes.length < 2 ? nodes : chain(context.groupForSubsumption(nodes), removeSubsumed)
 
-/**
- * Whether a state may be the true one though nothing observed leads from it to the line, and something does
- * from another: no observation asks for a write to be done.
- */
-const mayBeBehind = ({ view }: SearchNode): boolean => view.stored.length > 1
+/** Returns true if writes are pending, which the directed search does not complete on demand. */
+const hasPendingWrites = ({ view }: SearchNode): boolean => view.stored.length > 1
 
-/** A line that does not say what it did can have handled any message, if it may hide one. */
-const hidden = (scene: CheckContext, line: TraceLine, limit: number): readonly Message[] =>
-  mayHideMessage(scene, line)
-    ? candidates(huntFor(scene, line, limit), { dest: line.server }, []).map(
+/** Returns every message sent to the server, if the line may have omitted a received message. */
+const unloggedMessages = (
+  context: CheckContext,
+  line: TraceLine,
+  limit: number,
+): readonly Message[] =>
+  mayOmitMessage(context, line)
+    ? candidateMessages(createLineSearch(context, line, limit), { dest: line.server }, []).map(
         ({ message }) => message,
       )
     : []
 
-/** What a step did that has no line of its own, as far as anything tells. */
-export interface Unlogged {
-  /** The messages that it may have handled. */
+/** Describes a step whose trace line was lost. */
+export interface UnloggedStep {
+  /** The messages that the step may have handled. */
   readonly messages: readonly FunctionValue[]
-  /** A later line, in whose log stands what clients had asked for. */
-  readonly shownBy: TraceLine
+  /** A later line whose log reveals the commands that the step may have appended. */
+  readonly commandSource: TraceLine
 }
 
-/** Every way in which `line` continues one of the states that its server may be in. */
-export const search = (
-  scene: CheckContext,
+/**
+ * Returns the paths that match `line`, starting from any of the server's candidate `states`. If no
+ * path matches, the result has no nodes and its mismatches explain why. The result may be
+ * incomplete if `limitReached` is set.
+ *
+ * @param limit The maximum number of action instances and messages to try.
+ * @param unlogged Given when `line` is a placeholder for a lost line.
+ */
+export const searchLine = (
+  context: CheckContext,
   states: readonly State[],
   line: TraceLine,
   limit: number,
-  unlogged?: Unlogged,
-): Found => {
-  const hunt = huntFor(scene, line, limit, unlogged?.shownBy)
-  const { effort } = hunt
+  unlogged?: UnloggedStep,
+): LineSearchResult => {
+  const search = createLineSearch(context, line, limit, unlogged?.commandSource)
+  const { budget } = search
   const observed = receivedBy(line)
-  const starts = states.map((state) => pointAt(hunt, state))
+  const starts = states.map((state) => rootNode(search, state))
   const views = starts.map(({ view }) => view)
-  const found = observed === undefined ? [] : candidates(hunt, observed, views)
+  const found = observed === undefined ? [] : candidateMessages(search, observed, views)
   const messages: readonly Message[] =
     observed === undefined
-      ? [undefined, ...(unlogged?.messages ?? hidden(scene, line, limit))]
+      ? [undefined, ...(unlogged?.messages ?? unloggedMessages(context, line, limit))]
       : found.map(({ message }) => message)
-  const isGuessed = starts.length > 1 && found.length > 1
+  const isAmbiguous = starts.length > 1 && found.length > 1
   const failed: (readonly [SearchNode, Message])[] = []
-  const direct = chain(starts, (start) =>
+  const directed = chain(starts, (start) =>
     chain(messages, (m) => {
-      const isOfOtherLog = isGuessed && m !== undefined && exceedsLog(scene, m, start.view)
-      // Nothing observed asks for what a step did by itself that nobody logged.
-      const reached = isOfOtherLog ? [] : paths(hunt, start, m, unlogged !== undefined)
+      const isInconsistent = isAmbiguous && m !== undefined && exceedsLog(context, m, start.view)
+      // A lost line has no logged values to direct the search, so try every internal action.
+      const reached = isInconsistent ? [] : matchingPaths(search, start, m, unlogged !== undefined)
       if (reached.length === 0) failed.push([start, m])
       return reached
     }),
   )
-  const strange =
-    direct.length > 0 ? undefined : namesOf(line).find((name) => !isPossible(name, scene.options))
-  const obstacles: readonly Mismatch[] =
-    strange === undefined
-      ? [...effort.obstacles]
-      : [{ _tag: 'NotAllowed', action: strange }, ...effort.obstacles]
-  const indirect = chain(failed, ([start, m]) =>
-    direct.length === 0 || mayBeBehind(start) ? paths(hunt, start, m, true) : [],
+  const disallowed =
+    directed.length > 0
+      ? undefined
+      : namesOf(line).find((name) => !isPossible(name, context.options))
+  const mismatches: readonly Mismatch[] =
+    disallowed === undefined
+      ? [...budget.mismatches]
+      : [{ _tag: 'NotAllowed', action: disallowed }, ...budget.mismatches]
+  const exhaustive = chain(failed, ([start, m]) =>
+    directed.length === 0 || hasPendingWrites(start) ? matchingPaths(search, start, m, true) : [],
   )
   const unchecked = found.filter((received) => received.unchecked)
   return {
-    points: distinct(scene, indirect.length === 0 ? direct : [...direct, ...indirect]),
+    nodes: distinct(context, exhaustive.length === 0 ? directed : [...directed, ...exhaustive]),
     unchecked: unchecked.length > 0,
-    obstacles,
-    limitReached: effort.left <= 0,
-    left: effort.left,
+    mismatches,
+    limitReached: budget.left <= 0,
+    left: budget.left,
     received: found.map(({ message }) => message),
     messages: messages.length - (observed === undefined ? 1 : unchecked.length),
   }

@@ -1,70 +1,82 @@
-/** What a server may have sent without a word from its line. */
+/** Computes the messages that a server may have sent when its line omits some or all sends. */
 import type { ActionName } from '../../raft/Actions.ts'
 import { type FunctionValue, prefix, type SequenceValue } from '../../tla/Embedding.ts'
 import type { Value } from '../../tla/Tla.ts'
-import { allPieces, campaigns, chain, commitAll, leads, preCampaigns } from './Moves.ts'
-import { beforeSnapshot, indexOf, lowestNextIndex } from './NextIndex.ts'
+import {
+  allChunkCounts,
+  isCandidate,
+  chain,
+  commitFurthest,
+  isLeader,
+  isPreCandidate,
+} from './Moves.ts'
+import { beforeSnapshot, peerIndex, lowestNextIndex } from './NextIndex.ts'
 import type { SearchNode } from './Path.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
-import { attempt, huntFor, type LineSearch, type CheckContext } from './Scene.ts'
+import { attempt, createLineSearch, type LineSearch, type CheckContext } from './Scene.ts'
 import { matchesMessage } from '../observed/Observation.ts'
 import { fieldOf, textOf } from '../observed/Records.ts'
 import { lastIndex } from '../observed/ServerView.ts'
 
 /**
- * A leader that has committed all that it can, with all of its writes done, which a line may leave
- * unsaid: the only other leaderCommit that it may have sent.
+ * Returns the leader after it completes all writes and commits as much as possible, or no nodes if
+ * it can commit nothing more. These steps may be unlogged, yet they affect the leaderCommit that it
+ * sends. Intermediate values of commitIndex are not considered.
  */
-const furtherCommitted = (hunt: LineSearch, reached: SearchNode): readonly SearchNode[] => {
-  const { assign, vocabulary, needsPeers } = hunt.scene
+const furtherCommitted = (search: LineSearch, reached: SearchNode): readonly SearchNode[] => {
+  const { assign, vocabulary, needsPeers } = search.context
   const { stored, matchIndex } = reached.view
   const written = () => vocabulary.interner.sequence([stored.last])
-  const point = stored.length > 1 ? assign(reached, 'stored', written()) : reached
-  const most = needsPeers
+  const node = stored.length > 1 ? assign(reached, 'stored', written()) : reached
+  const maxIndex = needsPeers
     ? Math.max(...((matchIndex as FunctionValue).values as number[]))
     : Infinity
-  return commitAll(hunt, point, Math.min(most, lastIndex(point.view)))
+  return commitFurthest(search, node, Math.min(maxIndex, lastIndex(node.view)))
 }
 
 const noMessages: readonly FunctionValue[] = []
 
 /**
- * Of what a line shows of its sends without leaderCommit: the same with the other one that the leader may
- * have had.
+ * Returns copies of the node's AppendEntries requests with the highest leaderCommit that the leader
+ * could have reached. Returns no messages unless the line omits both commitIndex and a request's
+ * leaderCommit.
  */
-export const withOtherCommit = (
-  scene: CheckContext,
+export const sendsWithHigherCommit = (
+  context: CheckContext,
   line: TraceLine,
-  point: SearchNode,
+  node: SearchNode,
   limit: number,
 ): readonly FunctionValue[] => {
-  if (!leads(point) || line.state?.commitIndex !== undefined) return noMessages
-  const isOpen = line.sent?.some(
+  if (!isLeader(node) || line.state?.commitIndex !== undefined) return noMessages
+  const omitsLeaderCommit = line.sent?.some(
     (one) => 'type' in one && one.type === 'AppendEntriesRequest' && one.leaderCommit === undefined,
   )
-  if (isOpen !== true) return noMessages
-  const hunt = huntFor(scene, line, limit)
-  return furtherCommitted(hunt, point).flatMap(({ view: { commitIndex: leaderCommit } }) =>
-    point.sent
+  if (omitsLeaderCommit !== true) return noMessages
+  const search = createLineSearch(context, line, limit)
+  return furtherCommitted(search, node).flatMap(({ view: { commitIndex: leaderCommit } }) =>
+    node.sent
       .filter((message) => textOf(fieldOf(message, 'type')) === 'AppendEntriesRequest')
-      .flatMap((message) => scene.vocabulary.messageLike(message, { leaderCommit }) ?? [])
+      .flatMap((message) => context.vocabulary.withObservedFields(message, { leaderCommit }) ?? [])
       .filter((message) => line.sent?.some((one) => matchesMessage(message, one))),
   )
 }
 
-/** So many heartbeats are remembered: a leader soon sends others. */
-const MOST_HEARTBEATS = 32
+/** The size of the heartbeat cache. It can be small because heartbeats soon become outdated. */
+const MAX_HEARTBEATS = 32
 
-/** Takes the heartbeat that a leader can send to a peer. Most of its states have the same one. */
-const allowHeartbeat = (
-  hunt: LineSearch,
-  point: SearchNode,
+/**
+ * Records that the leader may have sent peer `j` a heartbeat, or the same request with entries.
+ * Most candidate states produce the same heartbeat, so recent ones are cached.
+ */
+const recordPossibleHeartbeat = (
+  search: LineSearch,
+  node: SearchNode,
   j: Value,
   log: SequenceValue,
 ): void => {
-  const { sent, heartbeats, isNextIndexFree } = hunt.scene
-  const { server: i, view } = point
-  const before = prefix(log, Math.max(0, indexOf(view.nextIndex, j) - 1))
+  const { sent, heartbeats, isNextIndexFree } = search.context
+  const { server: i, view } = node
+  const before = prefix(log, Math.max(0, peerIndex(view.nextIndex, j) - 1))
   const isKnown = heartbeats.some(
     (one) =>
       one.before === before &&
@@ -75,42 +87,47 @@ const allowHeartbeat = (
       one.view.readRound === view.readRound,
   )
   if (isKnown) return
-  const heartbeat = attempt(hunt, point, 'AppendEntries', j, 0)[0]?.sent[0]
+  const heartbeat = attempt(search, node, 'AppendEntries', j, 0)[0]?.sent[0]
   if (heartbeat === undefined) return
-  sent.allow(heartbeat, log, isNextIndexFree)
-  if (heartbeats.unshift({ i, j, view, before }) > MOST_HEARTBEATS) heartbeats.pop()
+  sent.addPossible(heartbeat, log, isNextIndexFree)
+  if (heartbeats.unshift({ i, j, view, before }) > MAX_HEARTBEATS) heartbeats.pop()
 }
 
-/** Takes what the server may have sent where its line, which shows no sends, led to. */
-export const mayHaveSent = (
-  hunt: LineSearch,
+/**
+ * Records every request that the server could have sent from the nodes in `reached`. Used for lines
+ * that do not log their sends.
+ *
+ * @param logOf Returns a node's full log, including any compacted entries.
+ */
+export const recordPossibleSends = (
+  search: LineSearch,
   reached: readonly SearchNode[],
-  logOf: (point: SearchNode) => SequenceValue,
+  logOf: (node: SearchNode) => SequenceValue,
 ): void => {
-  const { scene, line, i } = hunt
-  const { sent, vocabulary, options } = scene
+  const { context, line, i } = search
+  const { sent, vocabulary, options } = context
   const further = line.state?.commitIndex === undefined ? furtherCommitted : () => []
-  const points = chain(reached, (one) => {
+  const nodes = chain(reached, (one) => {
     if (textOf(one.view.role) === 'Follower') return []
-    const point: SearchNode = one.sent.length === 0 ? one : { ...one, sent: [] }
-    return leads(point) ? [point, ...further(hunt, point)] : [point]
+    const node: SearchNode = one.sent.length === 0 ? one : { ...one, sent: [] }
+    return isLeader(node) ? [node, ...further(search, node)] : [node]
   })
   const sentAt = (at: SearchNode, name: ActionName, ...args: readonly Value[]) =>
-    chain(attempt(hunt, at, name, ...args), (next) => next.sent)
-  for (const point of points) {
-    const log = logOf(point)
+    chain(attempt(search, at, name, ...args), (next) => next.sent)
+  for (const node of nodes) {
+    const log = logOf(node)
     const add = (messages: readonly FunctionValue[]): void => {
       for (const message of messages) sent.add(message, log)
     }
     for (const j of vocabulary.peersOf(i)) {
-      if (preCampaigns(point)) add(sentAt(point, 'RequestPreVote', j))
-      if (campaigns(point)) add(sentAt(point, 'RequestVote', j))
-      if (!leads(point)) continue
+      if (isPreCandidate(node)) add(sentAt(node, 'RequestPreVote', j))
+      if (isCandidate(node)) add(sentAt(node, 'RequestVote', j))
+      if (!isLeader(node)) continue
       if (options.Compaction)
-        for (const at of beforeSnapshot(hunt, point, j))
-          add(allPieces.flatMap((n) => sentAt(at, 'InstallSnapshot', j, n)))
-      for (const at of lowestNextIndex(hunt, point, j)) allowHeartbeat(hunt, at, j, log)
+        for (const at of beforeSnapshot(search, node, j))
+          add(allChunkCounts.flatMap((n) => sentAt(at, 'InstallSnapshot', j, n)))
+      for (const at of lowestNextIndex(search, node, j)) recordPossibleHeartbeat(search, at, j, log)
     }
-    if (point.view.transferTarget !== vocabulary.nil) add(sentAt(point, 'TimeoutNow'))
+    if (node.view.transferTarget !== vocabulary.nil) add(sentAt(node, 'TimeoutNow'))
   }
 }

@@ -1,22 +1,25 @@
-/** Messages that were sent before the trace began (`"inFlight": "unknown"`). */
+/** Handles messages that were sent before the trace began (`"inFlight": "unknown"`). */
 import type { FunctionValue } from '../../tla/Embedding.ts'
 import type { TraceHeader } from '../../trace/RaftTrace.ts'
 import { fieldOf, textOf } from '../observed/Records.ts'
 
-/** Whether a message can have been sent before the trace began. */
-export type MayBeOlder = (message: FunctionValue) => boolean
+/** Returns true if a message could have been sent before the trace began. */
+export type MayPredateTrace = (message: FunctionValue) => boolean
 
-/** A pre-vote is of a term that its sender need not have. */
-const isOfNoTerm = (type: string | undefined): boolean => type?.startsWith('PreVote') === true
+/** Returns true for PreVote messages, whose term can be higher than the sender's currentTerm. */
+const isPreVote = (type: string | undefined): boolean => type?.startsWith('PreVote') === true
 
-/** A server sends nothing of a later term than its own, which the header tells as it was then. */
-export const olderMessages =
-  ({ inFlight, initial = {} }: TraceHeader): MayBeOlder =>
+/**
+ * Returns a predicate for messages that could predate the trace. Except for PreVote messages, their
+ * term cannot exceed the sender's initial term in the header.
+ */
+export const preTraceMessages =
+  ({ inFlight, initial = {} }: TraceHeader): MayPredateTrace =>
   (message) => {
     if (inFlight !== 'unknown') return false
     const sender = textOf(fieldOf(message, 'source')) ?? ''
     const term = initial[sender]?.currentTerm ?? Infinity
     return (
-      (fieldOf(message, 'term') as number) <= term || isOfNoTerm(textOf(fieldOf(message, 'type')))
+      (fieldOf(message, 'term') as number) <= term || isPreVote(textOf(fieldOf(message, 'type')))
     )
   }

@@ -1,50 +1,54 @@
 /**
- * Links that keep the order of what is sent on them, as a connection does and its successor: messages
- * may be lost, but none is overtaken, and none arrives twice. What one line sends to one server has no
- * order, since a line lists its sends in any.
+ * Checks delivery order on FIFO links, such as a series of TCP connections. A link may drop
+ * messages but never reorders or duplicates them. Messages sent by the same line may arrive in any
+ * order, because a line's `sent` list is unordered.
  */
 import type { FunctionValue } from '../../tla/Embedding.ts'
 import type { Value } from '../../tla/Tla.ts'
-import type { Place } from '../../trace/RaftTrace.ts'
+import type { LineLocation } from '../../trace/RaftTrace.ts'
 import { fieldOf, textOf } from '../observed/Records.ts'
-import type { MayBeOlder } from './InFlight.ts'
-import { inTurn, savedMaps, type Restore } from '../Restore.ts'
+import type { MayPredateTrace } from './InFlight.ts'
+import { restoreAll, saveMaps, type Restore } from '../Restore.ts'
 
-/** Why a message cannot arrive any more. */
+/** Evidence that a message can no longer be delivered on an ordered link. */
 export interface Overtaken {
-  /** The line that sent it; absent if it was sent before the trace. */
-  readonly sentAt?: Place
-  /** The message that arrived last on the link. */
-  readonly by: { readonly sentAt: Place; readonly receivedAt: Place }
+  /** The line that last sent the message. Absent if no line of the trace sent it. */
+  readonly sentAt?: LineLocation
+  /** The lines that sent and received the most recently delivered message on the link. */
+  readonly by: { readonly sentAt: LineLocation; readonly receivedAt: LineLocation }
 }
 
 export interface Links {
-  /** A line sent a message. */
+  /** Records that the given line sent a message. */
   readonly sent: (message: FunctionValue, line: number) => void
-  /** A line of a server did not say what it sent. */
-  readonly silent: (server: Value, line: number) => void
-  /** Why the message cannot arrive now; undefined if it can, for all that is known. */
+  /** Records that the given line of a server did not log its sends. */
+  readonly markUnlogged: (server: Value, line: number) => void
+  /**
+   * Returns evidence that the message can no longer be delivered, or undefined if there is none.
+   */
   readonly overtaken: (message: FunctionValue) => Overtaken | undefined
   /**
-   * A line received one of these messages. Only of a single one, from a server that says what it
-   * sends, is the order known.
+   * Records that a line received one of `messages`. The link advances only if there is exactly one
+   * candidate and its position in the send order is known.
    */
   readonly received: (messages: readonly FunctionValue[], line: number) => void
-  /** How many receives were held against the order, and how many could not be. */
+  /**
+   * Returns how many received messages were checked against the send order, and how many were not.
+   */
   readonly counts: () => { readonly compared: number; readonly notCompared: number }
   readonly bytes: () => number
   readonly save: () => Restore
 }
 
-/** The messages sent on a link: pairs of a message's number and the line that sent it. */
+/** The send history of one link. `pairs` alternates message numbers and sending line numbers. */
 interface Link {
   pairs: Int32Array
   size: number
-  /** Where the sends begin that can still arrive. */
+  /** The position of the first send that may still be delivered. */
   next: number
-  /** Of the sends of the line at `next`, those that have arrived. */
+  /** The positions already delivered among the sends from the same line as the send at `next`. */
   arrived: readonly number[]
-  /** The lines that sent and received what arrived last. */
+  /** The lines that sent and received the most recently delivered message. */
   last: { readonly sentAt: number; readonly receivedAt: number } | undefined
 }
 
@@ -59,14 +63,14 @@ const grown = (pairs: Int32Array): Int32Array => {
 const numberAt = ({ pairs }: Link, at: number): number => pairs[2 * at] as number
 const lineAt = ({ pairs }: Link, at: number): number => pairs[2 * at + 1] as number
 
-/** The first send of the message that can still arrive, or -1. */
-const awaited = (link: Link, message: number): number => {
+/** Returns the position of the first deliverable send of `message`, or -1 if there is none. */
+const firstDeliverable = (link: Link, message: number): number => {
   for (let at = link.next; at < link.size; at++)
     if (numberAt(link, at) === message && !link.arrived.includes(at)) return at
   return -1
 }
 
-const arrive = (link: Link, at: number, line: number): void => {
+const deliver = (link: Link, at: number, line: number): void => {
   const sentAt = lineAt(link, at)
   let next = at
   while (next > link.next && lineAt(link, next - 1) === sentAt) next--
@@ -83,15 +87,18 @@ const lastSend = (link: Link, message: number): number | undefined => {
 }
 
 /**
- * @param numberOf tells messages apart; -1 for one that was never sent
- * @param mayBeOlder whether a message may be from before the trace, though an equal one was sent in it
+ * Creates the order tracking for all links of a cluster.
+ *
+ * @param numberOf Returns a unique number for a message, or -1 if it was never sent.
+ * @param mayPredateTrace Returns true if a message could have been sent before the trace, even if
+ *   an identical message was also sent during it.
  */
 export const createLinks = (
   numberOf: (message: FunctionValue) => number,
-  mayBeOlder: MayBeOlder,
+  mayPredateTrace: MayPredateTrace,
 ): Links => {
   const links = new Map<Value, Map<Value, Link>>()
-  const silentSince = new Map<Value, number>()
+  const lastUnloggedSend = new Map<Value, number>()
   const counts = { compared: 0, notCompared: 0 }
   const linkOf = (message: FunctionValue): Link => {
     const [source, dest] = [fieldOf(message, 'source'), fieldOf(message, 'dest')]
@@ -101,9 +108,11 @@ export const createLinks = (
     links.set(source, ofSource.set(dest, link))
     return link
   }
-  /** Whether the source may have sent since, on this link, what no line tells. */
-  const mayBeSilent = (message: FunctionValue, { last }: Link): boolean =>
-    (silentSince.get(fieldOf(message, 'source')) ?? -1) >= (last?.sentAt ?? 0)
+  /**
+   * Returns true if the source has unlogged sends no older than the link's last delivered message.
+   */
+  const hasUnloggedSends = (message: FunctionValue, { last }: Link): boolean =>
+    (lastUnloggedSend.get(fieldOf(message, 'source')) ?? -1) >= (last?.sentAt ?? 0)
   const all = () => [...links.values()].flatMap((ofSource) => [...ofSource.values()])
   return {
     sent: (message, line) => {
@@ -112,12 +121,12 @@ export const createLinks = (
       link.pairs.set([numberOf(message), line], 2 * link.size)
       link.size++
     },
-    silent: (server, line) => void silentSince.set(server, line),
+    markUnlogged: (server, line) => void lastUnloggedSend.set(server, line),
     overtaken: (message) => {
       const link = linkOf(message)
-      if (link.last === undefined || mayBeSilent(message, link)) return undefined
+      if (link.last === undefined || hasUnloggedSends(message, link)) return undefined
       const number = numberOf(message)
-      if (number >= 0 && awaited(link, number) >= 0) return undefined
+      if (number >= 0 && firstDeliverable(link, number) >= 0) return undefined
       const line = number < 0 ? undefined : lastSend(link, number)
       const source = textOf(fieldOf(message, 'source')) ?? ''
       const dest = textOf(fieldOf(message, 'dest')) ?? ''
@@ -133,13 +142,13 @@ export const createLinks = (
       const [only, another] = messages
       if (only === undefined) return
       const link = linkOf(only)
-      const isOfTrace = link.last !== undefined || !mayBeOlder(only)
-      const isCertain = another === undefined && isOfTrace && !mayBeSilent(only, link)
-      const at = isCertain ? awaited(link, numberOf(only)) : -1
+      const isSentInTrace = link.last !== undefined || !mayPredateTrace(only)
+      const isCertain = another === undefined && isSentInTrace && !hasUnloggedSends(only, link)
+      const at = isCertain ? firstDeliverable(link, numberOf(only)) : -1
       if (at < 0) counts.notCompared++
       else {
         counts.compared++
-        arrive(link, at, line)
+        deliver(link, at, line)
       }
     },
     counts: () => ({ ...counts }),
@@ -147,13 +156,13 @@ export const createLinks = (
     save: () => {
       const saved = all().map((link) => ({ link, was: { ...link } }))
       const before = { ...counts }
-      return inTurn(savedMaps(silentSince), () => {
+      return restoreAll(saveMaps(lastUnloggedSend), () => {
         Object.assign(counts, before)
         const known = new Set(saved.map(({ link }) => link))
         for (const link of all())
           if (!known.has(link))
             Object.assign(link, { size: 0, next: 0, arrived: [], last: undefined })
-        // The pairs are kept as they grew: what was written behind the former size is overwritten.
+        // Keep the current buffer, which may have grown. Later sends overwrite the discarded pairs.
         for (const { link, was } of saved) Object.assign(link, { ...was, pairs: link.pairs })
       })
     },

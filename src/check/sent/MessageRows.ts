@@ -1,4 +1,4 @@
-/** Messages as rows of integers, and back: of entries only the number is kept. */
+/** Encodes messages as fixed-width rows of integers. A row stores only the count of any entries. */
 import type { FunctionValue, Interner, SequenceValue, SetValue } from '../../tla/Embedding.ts'
 import type { Value } from '../../tla/Tla.ts'
 import type { ObservedMessage } from '../../trace/Observed.ts'
@@ -10,7 +10,7 @@ import {
 } from '../../trace/Variables.ts'
 import { fieldOf, textOf } from '../observed/Records.ts'
 
-/** The fields that follow the term, by message type; of `entries` the number is kept. */
+/** For each message type, the fields that follow the term in a row. */
 const ownFields: ReadonlyMap<string | undefined, readonly string[]> = new Map(
   messageTypes.map((type) => [type, Object.keys(messageFields[type])]),
 )
@@ -19,8 +19,8 @@ const booleans: ReadonlySet<string> = new Set(
 )
 
 /**
- * Integers per message: head (type, source, dest), term, and the type's own fields. Parts of snapshots
- * are no rows.
+ * The number of integers per row: a head that packs the type, source and dest, then the term, then
+ * the type's own fields. InstallSnapshot requests are not stored as rows.
  */
 export const width =
   2 +
@@ -32,41 +32,41 @@ export const width =
 
 const slotOf = <T extends MessageType>(type: T, field: keyof (typeof messageFields)[T]): number =>
   2 + Object.keys(messageFields[type]).indexOf(field as string)
-export const beforeSlot = slotOf('AppendEntriesRequest', 'prevLogIndex')
-export const termBeforeSlot = slotOf('AppendEntriesRequest', 'prevLogTerm')
+export const prevLogIndexSlot = slotOf('AppendEntriesRequest', 'prevLogIndex')
+export const prevLogTermSlot = slotOf('AppendEntriesRequest', 'prevLogTerm')
 export const entriesSlot = slotOf('AppendEntriesRequest', 'entries')
 const successSlot = slotOf('AppendEntriesResponse', 'success')
 const matchIndexSlot = slotOf('AppendEntriesResponse', 'matchIndex')
 const readRoundSlot = slotOf('AppendEntriesResponse', 'readRound')
-const answer = messageTypes.indexOf('AppendEntriesResponse')
+const responseType = messageTypes.indexOf('AppendEntriesResponse')
 
-/** Marks a row that stands for a heartbeat and all that it could have carried. */
-export const open = 1 << 30
-/** Marks one that stands for open rows: all that follow an entry behind the one kept for it. */
-export const later = 1 << 29
-export const marks = open | later
+/** Flags a heartbeat row that also represents the same request with any number of entries. */
+export const anyEntriesFlag = 1 << 30
+/** Flags a wildcard row that also represents every prevLogIndex above a separately stored one. */
+export const anyIndexFlag = 1 << 29
+export const wildcardFlags = anyEntriesFlag | anyIndexFlag
 
-/** Sender, receiver and type of the message of a row, as one number. */
-export const kindOf = (row: Int32Array): number => (row[0] as number) & ~marks
+/** Returns the number that encodes a row's source, destination and message type, without flags. */
+export const kindOf = (row: Int32Array): number => (row[0] as number) & ~wildcardFlags
 
-/** Where the values of a message's fields lie in its record. */
+/** The positions of a message's fields in its TLA+ record. */
 interface Layout {
   readonly type: number
   readonly source: number
   readonly dest: number
   readonly term: number
-  /** Of the fields that follow the term, in the order of a row. */
+  /** The positions of the type's own fields, in row order. */
   readonly own: readonly number[]
 }
 
-/** What was put into a table under a key that is known to be there. */
-export const known = <K, V>(table: ReadonlyMap<K, V>, key: K): V => table.get(key) as V
+/** Returns the value for a key that the caller knows to be in the map. */
+export const mustGet = <K, V>(table: ReadonlyMap<K, V>, key: K): V => table.get(key) as V
 
 const createLayout = (message: FunctionValue): Layout => {
   const places = new Map(message.domain.items.map((key, place) => [textOf(key), place]))
   const placeOf = (name: string): number => {
     const place = places.get(name)
-    if (place === undefined) throw new Error(`a message of the specification lacks ${name}`)
+    if (place === undefined) throw new Error(`internal error: a TLA+ message has no field ${name}`)
     return place
   }
   return {
@@ -74,14 +74,17 @@ const createLayout = (message: FunctionValue): Layout => {
     source: placeOf('source'),
     dest: placeOf('dest'),
     term: placeOf('term'),
-    own: known(ownFields, textOf(fieldOf(message, 'type'))).map(placeOf),
+    own: mustGet(ownFields, textOf(fieldOf(message, 'type'))).map(placeOf),
   }
 }
 
-/** Whether a row of such a kind can be that of a message of which a part was observed. */
-export const canBe = (observed: ObservedMessage): ((row: Int32Array) => boolean) => {
+/**
+ * Returns a filter that accepts the rows whose integer and boolean fields match a partially logged
+ * message. The caller must select rows of the right type, source and destination.
+ */
+export const rowFilter = (observed: ObservedMessage): ((row: Int32Array) => boolean) => {
   const type = 'type' in observed ? observed.type : undefined
-  const own = type === undefined ? [] : known(ownFields, type)
+  const own = type === undefined ? [] : mustGet(ownFields, type)
   const given: Readonly<Record<string, unknown>> = { ...observed }
   const numbers = ['term', ...own].flatMap((name, k) => {
     const value = given[name]
@@ -90,9 +93,9 @@ export const canBe = (observed: ObservedMessage): ((row: Int32Array) => boolean)
       : []
   })
   return (row) => {
-    const isLater = ((row[0] as number) & later) !== 0
+    const isAnyIndex = ((row[0] as number) & anyIndexFlag) !== 0
     for (const [slot, value] of numbers) {
-      const isFree = isLater && (slot === beforeSlot || slot === termBeforeSlot)
+      const isFree = isAnyIndex && (slot === prevLogIndexSlot || slot === prevLogTermSlot)
       if (!isFree && row[slot] !== value) return false
     }
     return true
@@ -100,13 +103,14 @@ export const canBe = (observed: ObservedMessage): ((row: Int32Array) => boolean)
 }
 
 /**
- * Tells the answers that acknowledge nothing behind an index, but for the first of each round of reads:
- * one leader does the same with all of them.
+ * Returns a stateful predicate that identifies redundant AppendEntries responses. Successful
+ * responses with a matchIndex of at most `index` all have the same effect on the leader, so only
+ * the first one visited for each readRound is needed.
  */
-export const repeatsUpTo = (index: number): ((row: Int32Array) => boolean) => {
+export const redundantResponses = (index: number): ((row: Int32Array) => boolean) => {
   const rounds = new Set<number>()
   return (row) => {
-    if (kindOf(row) % messageTypes.length !== answer || row[successSlot] !== 1) return false
+    if (kindOf(row) % messageTypes.length !== responseType || row[successSlot] !== 1) return false
     if ((row[matchIndexSlot] as number) > index) return false
     const round = row[readRoundSlot] as number
     const isRepeated = rounds.has(round)
@@ -124,7 +128,7 @@ export const createCodec = (interner: Interner, servers: readonly Value[]) => {
   )
   const scratch = new Int32Array(width)
   const layouts = new Map<SetValue, Layout>()
-  /** All messages of a type have the same fields, and types of the same fields the same layout. */
+  /** Returns the layout of a message. Layouts are cached by the record's set of field names. */
   const layoutOf = (message: FunctionValue): Layout => {
     const { domain } = message
     const found = layouts.get(domain)
@@ -135,15 +139,15 @@ export const createCodec = (interner: Interner, servers: readonly Value[]) => {
     return layout
   }
   const routeOf = (source: Value | undefined, dest: Value | undefined): number =>
-    known(numbers, source) + servers.length * known(numbers, dest)
+    mustGet(numbers, source) + servers.length * mustGet(numbers, dest)
 
-  /** The row of a message; it is overwritten by the next call. */
+  /** Encodes a message into a shared buffer, which the next call overwrites. */
   const encode = (message: FunctionValue): Int32Array => {
     const { type, source, dest, term, own } = layoutOf(message)
     const { values } = message
     const route = routeOf(values[source], values[dest])
     scratch.fill(0)
-    scratch[0] = known(typeNumbers, values[type]) + messageTypes.length * route
+    scratch[0] = mustGet(typeNumbers, values[type]) + messageTypes.length * route
     scratch[1] = values[term] as number
     for (let k = 0; k < own.length; k++) {
       const value = values[own[k] as number]
@@ -152,14 +156,18 @@ export const createCodec = (interner: Interner, servers: readonly Value[]) => {
     return scratch
   }
 
-  /** @param entriesOf the entries of an AppendEntries of this source */
+  /**
+   * Decodes a row into a message.
+   *
+   * @param entriesOf Returns the entries of an AppendEntries request, given its source.
+   */
   const decode = (row: Int32Array, entriesOf: (source: Value) => SequenceValue): FunctionValue => {
     const head = kindOf(row)
     const type = messageTypes[head % messageTypes.length] as string
     const route = Math.floor(head / messageTypes.length)
     const source = servers[route % servers.length] as Value
     const dest = servers[Math.floor(route / servers.length)] as Value
-    const own = known(ownFields, type).map((name, k): readonly [string, Value] => {
+    const own = mustGet(ownFields, type).map((name, k): readonly [string, Value] => {
       const value = row[2 + k] as number
       if (name === 'entries') return [name, entriesOf(source)]
       return [name, booleans.has(name) ? value === 1 : value]
@@ -172,7 +180,7 @@ export const createCodec = (interner: Interner, servers: readonly Value[]) => {
       ...own,
     ]) as FunctionValue
   }
-  /** The kinds of messages to a server, as `kindOf` tells them, of which an observed one can be. */
+  /** Returns the `kindOf` values of all messages to `dest` with the logged type and source. */
   const kindsOf = (dest: Value, observed: ObservedMessage): readonly number[] => {
     const type = 'type' in observed ? observed.type : undefined
     const sources = servers.filter(
@@ -187,4 +195,4 @@ export const createCodec = (interner: Interner, servers: readonly Value[]) => {
   return { encode, decode, kindsOf }
 }
 
-export type Codec = ReturnType<typeof createCodec>
+export type MessageCodec = ReturnType<typeof createCodec>

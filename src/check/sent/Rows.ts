@@ -1,18 +1,21 @@
-/** A growing table of rows of integers, each row once, with a list of the rows of each key. */
-import { savedMaps, type Restore } from '../Restore.ts'
+/**
+ * A set of fixed-width integer rows, stored in typed arrays. An open-addressing hash table with
+ * linear probing finds a row, and a linked list per key supports iteration.
+ */
+import { saveMaps, type Restore } from '../Restore.ts'
 
 const initialCapacity = 16
 
 export interface Rows {
   readonly has: (row: Int32Array) => boolean
-  /** Which row it is, from 0; -1 if there is none like it. */
+  /** Returns the row's zero-based insertion index, or -1 if the row is not in the set. */
   readonly numberOf: (row: Int32Array) => number
   readonly add: (row: Int32Array) => void
-  /** The rows of some keys, the latest first, until `visit` returns false. */
+  /** Visits the rows that have any of the given keys, newest first, until `visit` returns false. */
   readonly each: (keys: readonly number[], visit: (row: Int32Array) => boolean) => void
   readonly size: () => number
   readonly save: () => Restore
-  /** Bytes taken, with the room that is kept for more. */
+  /** Returns the allocated size in bytes, including unused capacity. */
   readonly bytes: () => number
 }
 
@@ -22,7 +25,7 @@ const copied = (from: Int32Array, length: number): Int32Array<ArrayBuffer> => {
   return copy
 }
 
-/** @param width integers in a row */
+/** Creates an empty set of rows with `width` integers each. */
 export const createRows = (width: number, keyOf: (row: Int32Array) => number): Rows => {
   let rows = new Int32Array(initialCapacity * width)
   let previous = new Int32Array(initialCapacity)
@@ -40,7 +43,7 @@ export const createRows = (width: number, keyOf: (row: Int32Array) => number): R
     for (let k = 0; k < width; k++) if (rows[at * width + k] !== row[k]) return false
     return true
   }
-  /** By a quarter, not to twice its size: the rows are most of what a long trace takes. */
+  /** Grows the capacity by only 25%, because the rows dominate memory use on long traces. */
   const growRows = (): void => {
     const capacity = Math.ceil(previous.length * 1.25)
     rows = copied(rows, capacity * width)
@@ -55,7 +58,7 @@ export const createRows = (width: number, keyOf: (row: Int32Array) => number): R
       slots[slot] = at + 1
     }
   }
-  /** The slot that holds the row, or the empty one where it belongs. */
+  /** Returns the hash slot that holds the row, or the empty slot where it would be inserted. */
   const find = (row: Int32Array): number => {
     const mask = slots.length - 1
     let slot = hash(row, 0) & mask
@@ -85,10 +88,12 @@ export const createRows = (width: number, keyOf: (row: Int32Array) => number): R
       }
     },
     size: () => size,
-    /** The last row is taken out first: then no other was put behind it in the slots. */
+    /**
+     * Restoring removes rows newest first, so that clearing a slot never breaks a probe sequence.
+     */
     save: () => {
       const kept = size
-      const restoreLatest = savedMaps(latest)
+      const restoreLatest = saveMaps(latest)
       return () => {
         for (; size > kept; size--) slots[find(rows.slice((size - 1) * width, size * width))] = 0
         restoreLatest()

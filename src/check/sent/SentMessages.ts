@@ -1,8 +1,10 @@
 /**
- * Every message that was sent along a trace: what may be received, once, again or never. It is
- * the one part of a check that grows with the number of lines, so a message takes 28 bytes and its
- * place in two indexes: its fields as integers, and the entries of an AppendEntries as a range of
- * the log of its term's leader, which only appends (Leader Append-Only).
+ * The set of all messages sent during a trace. Any of them may be received any number of times, so
+ * the set only grows and must be compact.
+ *
+ * A message takes a 28-byte row plus its entries in two indexes. The entries of an AppendEntries
+ * request are stored as a range of the sender's log for that term. The range stays valid because a
+ * leader only appends to its log (Leader Append-Only, Figure 3).
  */
 import {
   type FunctionValue,
@@ -13,79 +15,84 @@ import {
 import type { Value } from '../../tla/Tla.ts'
 import type { ObservedMessage } from '../../trace/Observed.ts'
 import {
-  beforeSlot,
-  canBe,
+  prevLogIndexSlot,
+  rowFilter,
   createCodec,
   entriesSlot,
   kindOf,
-  known,
-  later,
-  marks,
-  repeatsUpTo,
-  open,
-  termBeforeSlot,
+  mustGet,
+  anyIndexFlag,
+  wildcardFlags,
+  redundantResponses,
+  anyEntriesFlag,
+  prevLogTermSlot,
   width,
-  type Codec,
+  type MessageCodec,
 } from './MessageRows.ts'
 import { fieldOf, textOf, termAt } from '../observed/Records.ts'
 import { createRows, type Rows } from './Rows.ts'
-import { inTurn, savedMaps, savedSet, type Restore } from '../Restore.ts'
+import { restoreAll, saveMaps, saveSet, type Restore } from '../Restore.ts'
 
 export interface SentMessages {
-  /** Takes a message of the specification; `log` is its sender's log at that time. */
+  /** Records a message that the specification sent. `log` is the sender's full log at that time. */
   readonly add: (message: FunctionValue, log: SequenceValue) => void
   /**
-   * For lines that do not say what was sent: takes a heartbeat of the specification, and with it
-   * every AppendEntries that differs from it only in carrying entries of the sender's log.
+   * Records that a leader may have sent `heartbeat`, or the same request with any number of entries
+   * from `log`. Used for lines that do not log their sends.
    *
-   * @param orLater whether also every one that follows a later entry of that log
+   * @param orLater If true, also includes the requests with any higher prevLogIndex in `log`.
    */
-  readonly allow: (heartbeat: FunctionValue, log: SequenceValue, orLater: boolean) => void
-  /** Takes a message that the specification would not send, as it is. */
-  readonly addForeign: (message: FunctionValue) => void
-  readonly isForeign: (message: FunctionValue) => boolean
+  readonly addPossible: (heartbeat: FunctionValue, log: SequenceValue, orLater: boolean) => void
+  /** Records, verbatim, a message from a divergent line that the specification would not send. */
+  readonly addDivergent: (message: FunctionValue) => void
+  readonly isDivergent: (message: FunctionValue) => boolean
   readonly has: (message: FunctionValue) => boolean
-  /** Tells the messages apart that were added; -1 for any other. */
+  /** Returns a unique number for a message that was added, or -1 for any other message. */
   readonly numberOf: (message: FunctionValue) => number
   /**
-   * The AppendEntries that was sent with the indexes of a heartbeat and so many entries, or undefined.
-   * What it carried, and the term before, are parts of the log of its term's leader.
+   * Returns the sent AppendEntries request that has the same fields as `heartbeat` but carries the
+   * given number of entries, or undefined if there is none. The entries and prevLogTerm are read
+   * from the leader's log.
    */
-  readonly carrying: (heartbeat: FunctionValue, entries: number) => FunctionValue | undefined
+  readonly findAppend: (heartbeat: FunctionValue, entries: number) => FunctionValue | undefined
   /**
-   * Calls `visit` for every message to `dest` but those with a part of a snapshot, the latest first,
-   * until it returns false. Where a part of the message was observed, those with other numbers are left
-   * out, which costs far less than to look at each: not all that are left need fit.
+   * Visits the messages sent to `dest`, except InstallSnapshot requests, until `visit` returns
+   * false. Messages from divergent lines come first, followed by the others from newest to oldest.
    *
-   * @param acknowledged leaves out answers of one sender that acknowledge no more than that, but for one
-   *   of each kind
+   * @param observed A partially logged message, used as a cheap filter. Visited messages may still
+   *   fail to match it.
+   * @param acknowledged Of the successful AppendEntries responses with a matchIndex up to this
+   *   index, only one per readRound is visited. `observed` must then specify the source and term.
    */
-  readonly to: (
+  readonly forEachTo: (
     dest: Value,
     visit: (message: FunctionValue) => boolean,
     observed?: ObservedMessage,
     acknowledged?: number,
   ) => void
-  /** Every message to `dest` with a part of a snapshot, the latest first. */
+  /** Returns the InstallSnapshot requests sent to `dest`, newest first. */
   readonly snapshotsTo: (dest: Value) => readonly FunctionValue[]
-  /** Puts other logs in the place of those that leaders had from a term on. */
+  /** Applies `rewrite` to the stored log of every leader of term `fromTerm` or later. */
   readonly rewriteLogs: (fromTerm: number, rewrite: (log: SequenceValue) => SequenceValue) => void
-  /** Takes the log that a server has as the leader of a term. */
+  /** Records a leader's log for the given term. */
   readonly keepLog: (leader: Value, term: number, log: SequenceValue) => void
-  /** The log that a server had when it last sent entries, or could have, as the leader of a term. */
+  /** Returns the recorded log of a leader in the given term, or undefined if there is none. */
   readonly leaderLog: (leader: Value, term: number) => SequenceValue | undefined
   readonly size: () => number
   readonly save: () => Restore
-  /** Bytes that the messages take, the leaders' logs apart. */
+  /** Returns the size of the rows and indexes in bytes, excluding logs and verbatim messages. */
   readonly bytes: () => number
-  /** The values that are held on to. */
+  /** Returns the TLA+ values that this set references, as garbage collection roots. */
   readonly roots: () => readonly Value[]
 }
 
 const termOf = (message: FunctionValue): number => fieldOf(message, 'term') as number
-const beforeOf = (message: FunctionValue): number => fieldOf(message, 'prevLogIndex') as number
+const prevLogIndexOf = (message: FunctionValue): number =>
+  fieldOf(message, 'prevLogIndex') as number
 
-/** The log of each term's leader, of which the entries of its requests are parts. */
+/**
+ * Creates the store of each leader's log per term, from which request entries are reconstructed.
+ */
 const createLeaderLogs = (interner: Interner) => {
   const logs = new Map<Value, Map<number, SequenceValue>>()
   const logOf = (source: Value, term: number): SequenceValue | undefined =>
@@ -96,14 +103,16 @@ const createLeaderLogs = (interner: Interner) => {
       const ofSource = logs.get(source) ?? new Map<number, SequenceValue>()
       logs.set(source, ofSource)
       const kept = ofSource.get(term)
-      // Of the logs that it may have, one may go on behind another.
+      // One candidate log may be a prefix of another. Keep the longer one.
       if (kept !== undefined && kept.length > log.length && prefix(kept, log.length) === log) return
       ofSource.set(term, log)
     },
-    /** Whether the log of its sender has the entries of an AppendEntries, where it says. */
+    /**
+     * Returns true if the sender's log has the request's entries immediately after prevLogIndex.
+     */
     hasEntriesOf: (message: FunctionValue): boolean => {
       const log = logOf(fieldOf(message, 'source'), termOf(message))
-      const before = beforeOf(message)
+      const before = prevLogIndexOf(message)
       const entries = fieldOf(message, 'entries') as SequenceValue
       if (log === undefined || before + entries.length > log.length) return false
       let kept = prefix(log, before + entries.length)
@@ -111,12 +120,12 @@ const createLeaderLogs = (interner: Interner) => {
         if (rest.last !== kept.last) return false
       return true
     },
-    /** Whether the log of its sender has the entry that an AppendEntries follows. */
+    /** Returns true if the sender's log has an entry at prevLogIndex with term prevLogTerm. */
     hasEntryBefore: (message: FunctionValue): boolean => {
       const log = logOf(fieldOf(message, 'source'), termOf(message)) as SequenceValue
-      return termAt(log, beforeOf(message)) === fieldOf(message, 'prevLogTerm')
+      return termAt(log, prevLogIndexOf(message)) === fieldOf(message, 'prevLogTerm')
     },
-    /** Of a log that was kept. */
+    /** Returns the `count` entries after index `before`. The log must have been recorded. */
     part: (source: Value, term: number, before: number, count: number): SequenceValue => {
       const entries: Value[] = []
       let kept = prefix(logOf(source, term) as SequenceValue, before + count)
@@ -128,14 +137,14 @@ const createLeaderLogs = (interner: Interner) => {
         for (const [term, log] of ofSource) if (term >= fromTerm) ofSource.set(term, change(log))
     },
     roots: (): readonly Value[] => [...logs.values()].flatMap((ofSource) => [...ofSource.values()]),
-    save: (): Restore => inTurn(savedMaps(logs), savedMaps(...logs.values())),
+    save: (): Restore => restoreAll(saveMaps(logs), saveMaps(...logs.values())),
   }
 }
 
 type LeaderLogs = ReturnType<typeof createLeaderLogs>
 
-/** Numbers from here on are those of messages that are kept as they are. */
-const firstWhole = 1 << 30
+/** The first number assigned to messages that are stored verbatim rather than as rows. */
+const firstVerbatimNumber = 1 << 30
 
 const isAppend = (message: FunctionValue): boolean =>
   textOf(fieldOf(message, 'type')) === 'AppendEntriesRequest'
@@ -143,72 +152,79 @@ const isAppend = (message: FunctionValue): boolean =>
 const isSnapshot = (message: FunctionValue): boolean =>
   textOf(fieldOf(message, 'type')) === 'InstallSnapshotRequest'
 
-/** Requests that lines without a word of sends may have sent, many to a row. */
-const createAllowed = (rows: Rows, { encode, decode }: Codec, logs: LeaderLogs) => {
-  /** The row of the heartbeat that stands for a request and all like it. */
-  const openRow = (message: FunctionValue): Int32Array => {
+/**
+ * Manages wildcard rows, each of which represents many possible unlogged AppendEntries requests.
+ */
+const createWildcards = (rows: Rows, { encode, decode }: MessageCodec, logs: LeaderLogs) => {
+  /** Returns the wildcard row that represents the request with any number of entries. */
+  const anyEntriesRow = (message: FunctionValue): Int32Array => {
     const row = encode(message)
-    row[0] = (row[0] as number) | open
+    row[0] = (row[0] as number) | anyEntriesFlag
     row[entriesSlot] = 0
     return row
   }
-  /** The row of all that follow a later entry than that of the heartbeat; by its number, which. */
-  const laterRow = (message: FunctionValue): Int32Array => {
-    const row = openRow(message)
-    row[0] = (row[0] as number) | later
-    row[beforeSlot] = 0
-    row[termBeforeSlot] = 0
+  /** Returns the wildcard row that also leaves prevLogIndex open, above the bound in `earliest`. */
+  const anyIndexRow = (message: FunctionValue): Int32Array => {
+    const row = anyEntriesRow(message)
+    row[0] = (row[0] as number) | anyIndexFlag
+    row[prevLogIndexSlot] = 0
+    row[prevLogTermSlot] = 0
     return row
   }
   /**
-   * Not taken back with the rows: within a term matchIndex only grows, so that a row has its earliest
-   * entry from the line that brought it.
+   * Maps the number of each `anyIndexRow` to the lowest prevLogIndex recorded for it. Backtracking
+   * does not need to restore this map. Within a term, matchIndex only grows, so the line that adds
+   * a row also supplies its lowest bound.
    */
   const earliest = new Map<number, number>()
-  const isLater = (message: FunctionValue): boolean => {
-    const before = earliest.get(rows.numberOf(laterRow(message)))
-    return before !== undefined && beforeOf(message) > before && logs.hasEntryBefore(message)
+  const matchesAnyIndexRow = (message: FunctionValue): boolean => {
+    const before = earliest.get(rows.numberOf(anyIndexRow(message)))
+    return before !== undefined && prevLogIndexOf(message) > before && logs.hasEntryBefore(message)
   }
   const decodeRow = (row: Int32Array): FunctionValue =>
     decode(row, (source) => {
       const [, term, before] = row
       return logs.part(source, term as number, before as number, row[entriesSlot] as number)
     })
-  /** A row, or all that a marked one stands for, until `visit` returns false. */
+  /**
+   * Visits a row, or each row that a wildcard row represents. Returns false as soon as `visit`
+   * does.
+   */
   const everyRow = (row: Int32Array, visit: (row: Int32Array) => boolean): boolean => {
     const head = row[0] as number
-    if ((head & open) === 0) return visit(row)
+    if ((head & anyEntriesFlag) === 0) return visit(row)
     const heartbeat = decodeRow(row)
     const log = logs.logOf(fieldOf(heartbeat, 'source'), termOf(heartbeat)) as SequenceValue
-    if ((head & later) === 0) {
-      const most = log.length - (row[beforeSlot] as number)
-      for (let n = 0; n <= most; n++) if (!visit(row.with(entriesSlot, n))) return false
+    if ((head & anyIndexFlag) === 0) {
+      const maxEntries = log.length - (row[prevLogIndexSlot] as number)
+      for (let n = 0; n <= maxEntries; n++) if (!visit(row.with(entriesSlot, n))) return false
       return true
     }
-    const first = known(earliest, rows.numberOf(row)) + 1
+    const first = mustGet(earliest, rows.numberOf(row)) + 1
     for (let before = first; before <= log.length; before++) {
-      const following = row.with(0, head & ~later).with(beforeSlot, before)
-      following[termBeforeSlot] = termAt(log, before) as number
+      const following = row.with(0, head & ~anyIndexFlag).with(prevLogIndexSlot, before)
+      following[prevLogTermSlot] = termAt(log, before) as number
       if (!everyRow(following, visit)) return false
     }
     return true
   }
-  /** Whether all that an open row stands for is what another one stands for, too. */
+  /** Returns true if an `anyEntriesRow` is already covered by an `anyIndexRow`. */
   const isRepeated = (row: Int32Array): boolean =>
-    ((row[0] as number) & marks) === open && isLater(decodeRow(row))
+    ((row[0] as number) & wildcardFlags) === anyEntriesFlag && matchesAnyIndexRow(decodeRow(row))
   return {
     decodeRow,
     everyRow,
     isRepeated,
-    has: (message: FunctionValue): boolean => rows.has(openRow(message)) || isLater(message),
-    allow: (heartbeat: FunctionValue, orLater: boolean): void => {
-      rows.add(openRow(heartbeat))
+    has: (message: FunctionValue): boolean =>
+      rows.has(anyEntriesRow(message)) || matchesAnyIndexRow(message),
+    addPossible: (heartbeat: FunctionValue, orLater: boolean): void => {
+      rows.add(anyEntriesRow(heartbeat))
       if (!orLater) return
-      const isNew = !rows.has(laterRow(heartbeat))
-      rows.add(laterRow(heartbeat))
-      const row = rows.numberOf(laterRow(heartbeat))
-      const before = beforeOf(heartbeat)
-      earliest.set(row, isNew ? before : Math.min(before, known(earliest, row)))
+      const isNew = !rows.has(anyIndexRow(heartbeat))
+      rows.add(anyIndexRow(heartbeat))
+      const row = rows.numberOf(anyIndexRow(heartbeat))
+      const before = prevLogIndexOf(heartbeat)
+      earliest.set(row, isNew ? before : Math.min(before, mustGet(earliest, row)))
     },
   }
 }
@@ -218,68 +234,68 @@ export const createSentMessages = (interner: Interner, servers: readonly Value[]
   const codec = createCodec(interner, servers)
   const { encode, kindsOf } = codec
   const logs = createLeaderLogs(interner)
-  const allowed = createAllowed(rows, codec, logs)
-  /** Rare, or of many fields: kept as they are. */
-  const whole = new Set<FunctionValue>()
+  const wildcards = createWildcards(rows, codec, logs)
+  /** The messages that are not stored as rows: InstallSnapshot requests and divergent messages. */
+  const verbatim = new Set<FunctionValue>()
   const has = (message: FunctionValue): boolean => {
-    if (whole.has(message)) return true
+    if (verbatim.has(message)) return true
     if (isSnapshot(message)) return false
     if (!isAppend(message)) return rows.has(encode(message))
-    return logs.hasEntriesOf(message) && (rows.has(encode(message)) || allowed.has(message))
+    return logs.hasEntriesOf(message) && (rows.has(encode(message)) || wildcards.has(message))
   }
-  const wholeTo = (dest: Value): readonly FunctionValue[] =>
-    [...whole].filter((message) => fieldOf(message, 'dest') === dest).reverse()
+  const verbatimTo = (dest: Value): readonly FunctionValue[] =>
+    [...verbatim].filter((message) => fieldOf(message, 'dest') === dest).reverse()
   return {
     add: (message, log) => {
       if (isSnapshot(message)) {
-        whole.add(message)
+        verbatim.add(message)
         return
       }
       if (isAppend(message)) logs.keep(fieldOf(message, 'source'), termOf(message), log)
       rows.add(encode(message))
     },
-    addForeign: (message) => void whole.add(message),
-    isForeign: (message) => whole.has(message) && !isSnapshot(message),
-    allow: (heartbeat, log, orLater) => {
+    addDivergent: (message) => void verbatim.add(message),
+    isDivergent: (message) => verbatim.has(message) && !isSnapshot(message),
+    addPossible: (heartbeat, log, orLater) => {
       logs.keep(fieldOf(heartbeat, 'source'), termOf(heartbeat), log)
-      allowed.allow(heartbeat, orLater)
+      wildcards.addPossible(heartbeat, orLater)
     },
     has,
-    carrying: (heartbeat, entries) => {
+    findAppend: (heartbeat, entries) => {
       const log = logs.logOf(fieldOf(heartbeat, 'source'), termOf(heartbeat))
-      const before = beforeOf(heartbeat)
+      const before = prevLogIndexOf(heartbeat)
       if (log === undefined || before + entries > log.length) return undefined
       const row = encode(heartbeat)
-      row[termBeforeSlot] = before === 0 ? 0 : (termAt(log, before) as number)
+      row[prevLogTermSlot] = before === 0 ? 0 : (termAt(log, before) as number)
       row[entriesSlot] = entries
-      const message = allowed.decodeRow(row)
+      const message = wildcards.decodeRow(row)
       return has(message) ? message : undefined
     },
-    to: (dest, visit, observed = {}, acknowledged = -1) => {
-      for (const message of wholeTo(dest)) if (!isSnapshot(message) && !visit(message)) return
-      const fits = canBe(observed)
-      const repeats = repeatsUpTo(acknowledged)
+    forEachTo: (dest, visit, observed = {}, acknowledged = -1) => {
+      for (const message of verbatimTo(dest)) if (!isSnapshot(message) && !visit(message)) return
+      const fits = rowFilter(observed)
+      const repeats = redundantResponses(acknowledged)
       rows.each(
         kindsOf(dest, observed),
         (row) =>
           !fits(row) ||
           repeats(row) ||
-          allowed.isRepeated(row) ||
-          allowed.everyRow(row, (one) => !fits(one) || visit(allowed.decodeRow(one))),
+          wildcards.isRepeated(row) ||
+          wildcards.everyRow(row, (one) => !fits(one) || visit(wildcards.decodeRow(one))),
       )
     },
     numberOf: (message) => {
-      const at = whole.has(message) ? [...whole].indexOf(message) : -1
-      if (at >= 0) return firstWhole + at
+      const at = verbatim.has(message) ? [...verbatim].indexOf(message) : -1
+      if (at >= 0) return firstVerbatimNumber + at
       return isSnapshot(message) ? -1 : rows.numberOf(encode(message))
     },
     rewriteLogs: logs.rewrite,
     keepLog: logs.keep,
     leaderLog: logs.logOf,
-    snapshotsTo: (dest) => wholeTo(dest).filter(isSnapshot),
-    size: () => rows.size() + whole.size,
-    save: () => inTurn(rows.save(), logs.save(), savedSet(whole)),
+    snapshotsTo: (dest) => verbatimTo(dest).filter(isSnapshot),
+    size: () => rows.size() + verbatim.size,
+    save: () => restoreAll(rows.save(), logs.save(), saveSet(verbatim)),
     bytes: rows.bytes,
-    roots: () => [...logs.roots(), ...whole],
+    roots: () => [...logs.roots(), ...verbatim],
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Cuts the end out of a long trace: what came before goes into its header, as the state of each server
- * at the cut. Messages from before may arrive after it.
+ * Builds a header that lets a suffix of a long trace be checked on its own. The header holds each
+ * server's state at the cut, and allows messages sent before the cut to arrive after it.
  */
 import { type FunctionValue, items } from '../../tla/Embedding.ts'
 import type { Value } from '../../tla/Tla.ts'
@@ -13,11 +13,11 @@ import { field } from '../observed/Records.ts'
 import type { ServerView } from '../observed/ServerView.ts'
 import { mappingOf } from '../../mapping/readValue.ts'
 
-/** Most entries of all logs that a header is to bear. */
-const MOST_ENTRIES = 10_000
+/** The maximum number of log entries in a generated header, summed over all servers. */
+const MAX_ENTRIES = 10_000
 
-/** A value as a trace has it. */
-const plain = (value: Value): unknown => {
+/** Converts a TLA+ value to its JSON form in a trace. */
+const toJson = (value: Value): unknown => {
   if (typeof value !== 'object') return value
   switch (value.kind) {
     case 'String':
@@ -25,47 +25,47 @@ const plain = (value: Value): unknown => {
     case 'ModelValue':
       return null
     case 'Set':
-      return value.items.map(plain)
+      return value.items.map(toJson)
     case 'Sequence':
-      return items(value).map(plain)
+      return items(value).map(toJson)
     case 'Function':
       return Object.fromEntries(
-        value.domain.items.map((key, k) => [String(plain(key)), plain(value.values[k] as Value)]),
+        value.domain.items.map((key, k) => [String(toJson(key)), toJson(value.values[k] as Value)]),
       )
     default:
       return undefined
   }
 }
 
-/** Without the command that no line has shown. */
-const plainEntry = (entry: Value): unknown => {
+/** Converts a log entry to JSON, omitting the command if it is an unknown-command placeholder. */
+const entryToJson = (entry: Value): unknown => {
   const command = field(entry as FunctionValue, 'value')
   const isUnknown = typeof command === 'object' && command.kind === 'Function'
-  return isUnknown ? { term: field(entry as FunctionValue, 'term') } : plain(entry)
+  return isUnknown ? { term: field(entry as FunctionValue, 'term') } : toJson(entry)
 }
 
-const stateIn = (view: ServerView): unknown => {
-  const { machine: _machine, ...snapshot } = plain(view.snapshot) as Record<string, unknown>
+const stateToJson = (view: ServerView): unknown => {
+  const { machine: _machine, ...snapshot } = toJson(view.snapshot) as Record<string, unknown>
   return {
     ...forEachKind(variables, ({ kind }, name) =>
-      // A cluster of one server has no peers, and a function of none is the empty sequence.
-      kind === 'perPeer' && mappingOf(view[name]).domain.length === 0 ? {} : plain(view[name]),
+      // A single-server cluster has no peers, and in TLA+ the empty function is the empty sequence.
+      kind === 'perPeer' && mappingOf(view[name]).domain.length === 0 ? {} : toJson(view[name]),
     ),
-    log: items(view.log).map(plainEntry),
+    log: items(view.log).map(entryToJson),
     snapshot,
   }
 }
 
 /**
- * The header of a trace that goes on from what a checker knows; undefined where a header cannot tell
- * it, or would be too long.
+ * Returns a header whose initial state is each server's first candidate state in `checker`. Returns
+ * undefined if the logs are too long or a header cannot express that state.
  */
 export const headerFrom = (header: TraceHeader, checker: Checker): TraceHeader | undefined => {
   const views = header.servers.map((id) => [id, checker.view(id)] as const)
-  if (views.reduce((sum, [, { log }]) => sum + log.length, 0) > MOST_ENTRIES) return undefined
+  if (views.reduce((sum, [, { log }]) => sum + log.length, 0) > MAX_ENTRIES) return undefined
   const initial: Record<string, ObservedState> = {}
   for (const [id, view] of views) {
-    const state = stateIn(view)
+    const state = stateToJson(view)
     if (!ObservedState.is(state)) return undefined
     initial[id] = state
   }

@@ -1,17 +1,18 @@
 /**
- * Remembers in which order the lines of several logs were checked, in two bytes a line, so that they
- * can be read again in that order.
+ * Records the order in which the lines of per-server logs were checked, so that they can be reread
+ * as a single trace. The record takes two bytes per line.
  */
 import type { ServerId } from '../../raft/Server.ts'
 import type { Checker } from '../Checker.ts'
 
 export interface OrderedChecker extends Checker {
-  /** Whose lines were checked, one after the other. */
+  /** Returns the server of each checked line, in the order of checking. */
   readonly order: () => readonly ServerId[]
 }
 
 const initialCapacity = 1024
 
+/** Wraps a checker to record the order of its lines. Backtracking also rewinds the record. */
 export const withOrder = (checker: Checker, servers: readonly ServerId[]): OrderedChecker => {
   const numbers = new Map(servers.map((id, k) => [id, k]))
   let taken = new Uint16Array(initialCapacity)
@@ -27,11 +28,11 @@ export const withOrder = (checker: Checker, servers: readonly ServerId[]): Order
     return checker.line(given, number)
   }
   const save: Checker['save'] = () => {
-    const then = size
+    const savedSize = size
     const saved = checker.save()
     const restore = (): void => {
       saved.restore()
-      size = then
+      size = savedSize
     }
     return { ...saved, restore }
   }

@@ -1,6 +1,7 @@
 /**
- * Makes a trace that diverges small: what is left diverges at its last line for the same reason, and
- * without any one of the other lines it would not.
+ * Minimizes a divergent trace by delta debugging. The result diverges at its last line for the same
+ * reason as the original. Unless the limit is reached, the result is also 1-minimal: removing any
+ * other single line loses that divergence.
  */
 import type { TraceHeader, TraceLine } from '../../trace/RaftTrace.ts'
 import type { Checker } from '../Checker.ts'
@@ -9,25 +10,25 @@ import { causalPast } from './CausalPast.ts'
 import { headerFrom } from './Cut.ts'
 
 export interface ShrinkLimits {
-  /** Lines checked in all attempts together. */
+  /** The maximum number of lines to check, summed over all attempts. */
   readonly checked: number
 }
 
 export const shrinkLimits: ShrinkLimits = { checked: 200_000 }
 
-export interface Shrunk {
-  /** Of a long trace, it may tell the state of each server before the first of the lines. */
+export interface ShrinkResult {
+  /** For a long trace, the header may give each server's state before the first remaining line. */
   readonly header: TraceHeader
-  /** The last one diverges. */
+  /** The remaining lines, ending with the divergent line. */
   readonly lines: readonly TraceLine[]
-  /** Whether some line may still be one too many. */
+  /** True if shrinking stopped early, so that the result may not be minimal. */
   readonly limitReached: boolean
 }
 
 const fieldsOf = (differences: readonly { readonly field: string }[]): readonly string[] =>
   differences.map(({ field }) => field)
 
-/** What a reason says, without the values, which change with the lines before. */
+/** Returns the parts of a reason that identify it, omitting values that depend on earlier lines. */
 const kindOf = (reason: Reason): readonly unknown[] => {
   switch (reason._tag) {
     case 'NotEnabled': {
@@ -43,66 +44,68 @@ const kindOf = (reason: Reason): readonly unknown[] => {
   }
 }
 
-/** Two divergences with the same key have the same reason: a property, or the first thing in the way. */
+/** Returns a key that is equal for divergences with the same violated property and first reason. */
 export const reasonKey = ({ property, reasons: [first] }: Divergence): string =>
   JSON.stringify([property?.property, first?._tag, ...(first === undefined ? [] : kindOf(first))])
 
-/** Where lines are taken out from, the latest first, in pieces of half the length each time. */
-function* pieces(length: () => number): Iterable<readonly [from: number, to: number]> {
+/** Yields the ranges of lines to try removing, from last to first, halving their size each pass. */
+function* removalRanges(length: () => number): Iterable<readonly [from: number, to: number]> {
   for (let size = Math.ceil(length() / 2); size > 0; size = size === 1 ? 0 : Math.ceil(size / 2))
     for (let to = length(); to > 0; to = Math.min(to - size, length()))
       yield [Math.max(0, to - size), to]
 }
 
-/** A trace, the last line of which diverges. */
-interface Diverging {
+/** A trace whose last line diverges. */
+interface DivergentTrace {
   readonly header: TraceHeader
   readonly lines: readonly TraceLine[]
 }
 
-/** A history of so many lines is read from its beginning; of a longer one, an end is tried first. */
-const LONG = 256
-const ENDS: readonly number[] = [16, 128, 1024]
+/** For a trace with more lines than this, shrinking first tries the suffix lengths below. */
+const LONG_TRACE_LINES = 256
+const SUFFIX_LENGTHS: readonly number[] = [16, 128, 1024]
 
-/** The ends of a long trace, the shortest first, each with what was known at its beginning. */
-const endsOf = (
-  begin: (header: TraceHeader) => Checker,
-  { header, lines }: Diverging,
-): readonly Diverging[] => {
-  if (lines.length <= LONG) return []
-  const checker = begin(header)
-  const ends: Diverging[] = []
+/** Returns suffixes of a long trace, shortest first, each with its starting state in the header. */
+const suffixesOf = (
+  newChecker: (header: TraceHeader) => Checker,
+  { header, lines }: DivergentTrace,
+): readonly DivergentTrace[] => {
+  if (lines.length <= LONG_TRACE_LINES) return []
+  const checker = newChecker(header)
+  const suffixes: DivergentTrace[] = []
   lines.forEach((line, k) => {
-    if (k > 0 && ENDS.includes(lines.length - k)) {
+    if (k > 0 && SUFFIX_LENGTHS.includes(lines.length - k)) {
       const cut = headerFrom(header, checker)
-      if (cut !== undefined) ends.unshift({ header: cut, lines: lines.slice(k) })
+      if (cut !== undefined) suffixes.unshift({ header: cut, lines: lines.slice(k) })
     }
     checker.line(line, k + 2)
   })
-  return ends
+  return suffixes
 }
 
 /**
- * @param begin a checker that has seen no line of a trace with this header
- * @param trace the last line of which diverges
- * @param divergence how it does
- * @returns undefined if it does not diverge so when its lines are checked one after the other
+ * Returns a minimized trace that diverges at its last line for the same reason as `trace`. Returns
+ * undefined if checking the lines in order does not reproduce the divergence.
+ *
+ * @param newChecker Creates a fresh checker for a header.
+ * @param trace A trace whose last line diverges.
+ * @param divergence The divergence to preserve.
  */
 export const shrink = (
-  begin: (header: TraceHeader) => Checker,
-  trace: Diverging,
+  newChecker: (header: TraceHeader) => Checker,
+  trace: DivergentTrace,
   divergence: Divergence,
   limits: ShrinkLimits = shrinkLimits,
-): Shrunk | undefined => {
+): ShrinkResult | undefined => {
   const key = reasonKey(divergence)
   let left = limits.checked
-  const stillDiverges = ({ header, lines }: Diverging): boolean => {
-    const checker = begin(header)
+  const stillDiverges = ({ header, lines }: DivergentTrace): boolean => {
+    const checker = newChecker(header)
     for (const [k, line] of lines.entries()) {
       if (left-- <= 0) return false
       const verdict = checker.line(line, k + 2)
       if (verdict === undefined) continue
-      // Event 0 is the header, which may contradict itself once lines are missing.
+      // Compare event numbers, because a header that diverges is reported as event 0 on any line.
       return (
         verdict.verdict === 'diverges' &&
         verdict.divergence.event === lines.length &&
@@ -112,13 +115,13 @@ export const shrink = (
     return false
   }
   const past = { header: trace.header, lines: causalPast(trace.lines) }
-  const enough = [...endsOf(begin, trace), past, trace].find(stillDiverges)
-  if (enough === undefined && left > 0) return undefined
-  const { header, lines } = enough ?? trace
+  const reproducer = [...suffixesOf(newChecker, trace), past, trace].find(stillDiverges)
+  if (reproducer === undefined && left > 0) return undefined
+  const { header, lines } = reproducer ?? trace
   let kept = lines
   for (let before = -1; before !== kept.length && left > 0;) {
     before = kept.length
-    for (const [from, to] of pieces(() => kept.length - 1)) {
+    for (const [from, to] of removalRanges(() => kept.length - 1)) {
       const tried = kept.toSpliced(from, to - from)
       if (stillDiverges({ header, lines: tried })) kept = tried
       if (left <= 0) break

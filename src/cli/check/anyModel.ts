@@ -1,25 +1,25 @@
-/** `check --model`: logs against a specification that need not be Raft's. */
+/** Implements `check --model`, which validates traces against any TLA+ model instead of Raft. */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { left, mapLeft, right } from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import * as TE from 'fp-ts/lib/TaskEither.js'
-import type { Followed } from '../../report/Followed.ts'
+import type { ModelTraceResult } from '../../report/Followed.ts'
 import {
   attempt,
-  beginning,
+  checkedInitialStates,
   follow,
   type JsonInput,
-  type Line,
+  type LoggedTlaStep,
   lineReader,
   show,
 } from '../../tla/Embedding.ts'
 import type { CompiledSpec, State } from '../../tla/Tla.ts'
 import { parseJson } from '../../trace/Json.ts'
 import { linesOf } from '../../trace/lines.ts'
-import { LONGEST_LINE } from '../../trace/read.ts'
+import { MAX_LINE_LENGTH } from '../../trace/read.ts'
 import type { Io } from '../io/Io.ts'
 import { problemOfDiagnostic, showProblem, type Problem } from '../Problem.ts'
-import { filesOfModel, loadMachine } from '../spec/SpecFiles.ts'
+import { filesOfModel, compileModel } from '../spec/SpecFiles.ts'
 
 export interface ModelOptions {
   readonly model?: string
@@ -28,88 +28,99 @@ export interface ModelOptions {
   readonly mapping?: string
 }
 
-interface Model {
-  readonly machine: CompiledSpec
-  readonly read: (json: JsonInput) => Line
+interface CompiledModel {
+  readonly spec: CompiledSpec
+  readonly read: (json: JsonInput) => LoggedTlaStep
   readonly initial: readonly State[]
 }
 
-/** Compiles the model, and says which of its properties no log can decide. */
+/**
+ * Compiles the TLA+ model whose configuration file is `config`. Prints a note listing the model's
+ * temporal properties and postconditions, which trace validation does not check. Returns a problem
+ * if the model fails to load or has no valid initial state.
+ */
 export const loadModel = (
   io: Io,
   config: string,
   options: ModelOptions,
-): Promise<Either<Problem, Model>> =>
+): Promise<Either<Problem, CompiledModel>> =>
   pipe(
     () => filesOfModel(io, config, options),
     TE.flatMap(
-      (files) => () => loadMachine(io, files, (given) => ({ ...given, isSafetyOnly: true })),
+      (files) => () => compileModel(io, files, (given) => ({ ...given, isSafetyOnly: true })),
     ),
-    TE.flatMapEither((machine) => {
-      const { leftOut, postconditions } = machine.specification
+    TE.flatMapEither((spec) => {
+      const { leftOut, postconditions } = spec.specification
       const unchecked = [...leftOut, ...postconditions.map(({ name }) => name)]
-      if (unchecked.length > 0) io.stderr([`note: a log cannot decide ${unchecked.join(', ')}`])
+      if (unchecked.length > 0)
+        io.stderr([`note: these properties cannot be checked on a trace: ${unchecked.join(', ')}`])
       return pipe(
         attempt(() => ({
-          machine,
-          read: lineReader(machine, options.mapping),
-          initial: beginning(machine),
+          spec,
+          read: lineReader(spec, options.mapping),
+          initial: checkedInitialStates(spec),
         })),
         mapLeft((diagnostic): Problem => ({ file: config, ...problemOfDiagnostic(diagnostic) })),
       )
     }),
   )()
 
-const stepOf = ({ action = 'a step', args }: Line): string =>
+const showStep = ({ action = 'the step', args }: LoggedTlaStep): string =>
   args.length === 0 ? action : `${action}(${args.map(show).join(', ')})`
 
-const followLine = ({ machine, read }: Model, states: readonly State[], text: string) => {
+const matchLine = ({ spec, read }: CompiledModel, states: readonly State[], text: string) => {
   const json = parseJson(text)
   if (json._tag === 'Left') return json
   return pipe(
     attempt(() => {
-      const said = read(json.right as JsonInput)
-      return { said, after: follow(machine, states, said) }
+      const step = read(json.right as JsonInput)
+      return { step, after: follow(spec, states, step) }
     }),
     mapLeft((diagnostic) => showProblem(problemOfDiagnostic(diagnostic)).join(' ')),
   )
 }
 
-/** @param most states that may fit a line; with more the log is undecided */
-export const followFile = async (
+/**
+ * Validates one trace file against a TLA+ model by tracking the set of states that match the lines
+ * read so far. Returns the verdict, or a problem if the file is unreadable, malformed, or empty.
+ *
+ * @param maxStates the trace is inconclusive if more states than this match a line
+ */
+export const checkAgainstModel = async (
   io: Io,
-  model: Model,
+  model: CompiledModel,
   file: string,
-  most: number,
-): Promise<Either<Problem, Followed>> => {
+  maxStates: number,
+): Promise<Either<Problem, ModelTraceResult>> => {
   const opened = await io.openFile(file)
   if (opened._tag === 'Left') return opened
-  const subject = { file, module: model.machine.specification.module }
+  const subject = { file, module: model.spec.specification.module }
   let states = model.initial
   let events = 0
-  for await (const batch of linesOf(opened.right, LONGEST_LINE)) {
+  for await (const batch of linesOf(opened.right, MAX_LINE_LENGTH)) {
     if (batch._tag === 'Left') return left({ file, ...batch.left })
     const { lines, tornLine } = batch.right
     for (const { number: line, text } of lines) {
-      const followed = followLine(model, states, text)
-      if (followed._tag === 'Left') return left({ file, line, message: followed.left })
-      const { said, after } = followed.right
+      const matched = matchLine(model, states, text)
+      if (matched._tag === 'Left') return left({ file, line, message: matched.left })
+      const { step, after } = matched.right
       if ('kind' in after)
         return right({
           ...subject,
           verdict: 'diverges',
           line,
-          step: stepOf(said),
+          step: showStep(step),
           departure: after,
         })
-      if (after.length > most)
+      if (after.length > maxStates)
         return right({ ...subject, verdict: 'undecided', line, states: after.length })
       states = after
       events++
     }
-    if (tornLine !== undefined) io.stderr([`note: ${file}:${tornLine} is cut off, and left out`])
+    if (tornLine !== undefined)
+      io.stderr([`note: ${file}:${tornLine} is incomplete and was ignored`])
   }
   return events > 0
     ? right({ ...subject, verdict: 'conforms', events })
-    : left({ file, message: 'no line, expected one JSON object for each step' })
+    : left({ file, message: 'the trace is empty, expected one JSON object per step' })
 }

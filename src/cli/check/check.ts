@@ -1,61 +1,66 @@
-/** `check`: is what an implementation logged a behaviour of the specification? */
+/** The `check` command, which validates traces against the TLA+ specification. */
 import { Option } from 'commander'
 import { isLeft, left } from 'fp-ts/lib/Either.js'
-import type { Verdict } from '../../check/Checker.ts'
+import type { Verdict } from '../../check/Verdict.ts'
 import { defaultLimits } from '../../check/known/Memory.ts'
 import { checkedTraceToJson, showCheckedTrace, type CheckedTrace } from '../../report/Check.ts'
-import { showFollowed } from '../../report/Followed.ts'
-import { FOUND, HOLDS, UNDECIDED, type ExitCode } from '../ExitCode.ts'
+import { count } from '../../report/Figures.ts'
+import { showModelTraceResult } from '../../report/Followed.ts'
+import { EXIT_FAILED, EXIT_OK, EXIT_INCONCLUSIVE, type ExitCode } from '../ExitCode.ts'
 import type { Io } from '../io/Io.ts'
-import { judgeEach, type Judged } from '../judgeEach.ts'
+import { processTraces, type TraceHandler } from '../judgeEach.ts'
 import { acceptOption, itfOptionsOption } from '../raftOptions.ts'
 import { libraryOption, specOption } from '../spec/specOptions.ts'
-import { integer, refuse, subcommand, type Subcommand } from '../Subcommand.ts'
+import { integer, reportProblem, subcommand, type Subcommand } from '../Subcommand.ts'
 import { tracesArgument } from '../traceFiles.ts'
 import type { ModelOptions } from './anyModel.ts'
 import { htmlOption, junitOption, writeReports, type ReportOptions } from './checkReports.ts'
-import { MOST_HELD } from './divergenceFiles.ts'
+import { MAX_BUFFERED_LINES } from './divergenceFiles.ts'
 import { follow } from './follow.ts'
-import { judgedRuns, type JudgeOptions, type Judging } from './judge.ts'
+import { prepareChecks, type CheckRunOptions, type RunCheck } from './judge.ts'
 
-type CheckOptions = JudgeOptions & ReportOptions & { readonly follow?: boolean }
+type CheckOptions = CheckRunOptions & ReportOptions & { readonly follow?: boolean }
 
-const exits: Readonly<Record<Verdict['verdict'], ExitCode>> = {
-  conforms: HOLDS,
-  diverges: FOUND,
-  undecided: UNDECIDED,
+const EXIT_CODES: Readonly<Record<Verdict['verdict'], ExitCode>> = {
+  conforms: EXIT_OK,
+  diverges: EXIT_FAILED,
+  undecided: EXIT_INCONCLUSIVE,
 }
 
-/** Checks traces, and tells of each what is asked for. */
+/**
+ * Groups `files` into runs, checks each run, and prints the results with `presenter`. Returns the
+ * most severe exit code among the runs.
+ */
 export const checkEach = async (
   files: readonly string[],
-  options: JudgeOptions,
+  options: CheckRunOptions,
   io: Io,
-  told: Omit<Judged<CheckedTrace>, 'judge'>,
+  presenter: Omit<TraceHandler<CheckedTrace>, 'run'>,
 ): Promise<ExitCode> => {
-  const runs = await judgedRuns(io, files, options)
-  if (runs._tag === 'Left') return refuse(io, options, runs.left)
-  const judging = runs.right
-  return judgeEach(io, [...judging.keys()], options.json, {
-    judge: async (name) => {
-      const judged = await (judging.get(name) as Judging)()
+  const runs = await prepareChecks(io, files, options)
+  if (runs._tag === 'Left') return reportProblem(io, options, runs.left)
+  const checks = runs.right
+  return processTraces(io, [...checks.keys()], options.json, {
+    run: async (name) => {
+      const result = await (checks.get(name) as RunCheck)()
       const problem = options.following?.problem()
-      return problem === undefined ? judged : left(problem)
+      return problem === undefined ? result : left(problem)
     },
-    ...told,
+    ...presenter,
   })
 }
 
+/** Checks Raft traces, prints the verdicts, writes any reports, and returns the exit code. */
 export const runCheck = (
   files: readonly string[],
   options: CheckOptions,
   io: Io,
 ): Promise<ExitCode> =>
-  checkEach(files, { ...options, ...(options.html !== undefined && { tells: 'steps' }) }, io, {
-    exit: ({ verdict }) => exits[verdict.verdict],
+  checkEach(files, { ...options, ...(options.html !== undefined && { collect: 'steps' }) }, io, {
+    exit: ({ verdict }) => EXIT_CODES[verdict.verdict],
     show: showCheckedTrace,
     toJson: checkedTraceToJson,
-    report: (judged) => writeReports(io, options, judged),
+    report: (results) => writeReports(io, options, results),
   })
 
 const checkWithModel = async (
@@ -64,75 +69,86 @@ const checkWithModel = async (
   io: Io,
 ): Promise<ExitCode> => {
   if (options.model === undefined)
-    return refuse(io, options, { message: '--spec, --library and --mapping need --model' })
-  // It brings the parser and the explorer along, which a check of Raft does without.
-  const { followFile, loadModel } = await import('./anyModel.ts')
+    return reportProblem(io, options, {
+      message: '--spec, --library, and --mapping require --model',
+    })
+  // Imported lazily because checking a Raft trace does not need the TLA+ parser or model checker.
+  const { checkAgainstModel, loadModel } = await import('./anyModel.ts')
   const model = await loadModel(io, options.model, options)
-  if (model._tag === 'Left') return refuse(io, options, model.left)
-  return judgeEach(io, files, options.json, {
-    judge: (file) => followFile(io, model.right, file, options.states),
-    exit: ({ verdict }) => exits[verdict],
-    show: showFollowed,
-    toJson: (followed) => followed,
+  if (model._tag === 'Left') return reportProblem(io, options, model.left)
+  return processTraces(io, files, options.json, {
+    run: (file) => checkAgainstModel(io, model.right, file, options.states),
+    exit: ({ verdict }) => EXIT_CODES[verdict],
+    show: showModelTraceResult,
+    toJson: (result) => result,
   })
 }
 
 const modelOption = (): Option =>
-  new Option('--model <cfg>', 'hold the lines to this TLA+ model instead of Raft').conflicts(
+  new Option('--model <cfg>', 'check the traces against this TLA+ model instead of Raft').conflicts(
     'itfOptions oneRun follow perLine accept explain prefix cause junit html'.split(' '),
   )
 
 const runFollowing: typeof runCheck = async (files, options, io) => {
   const following = await follow(io, files)
   return isLeft(following)
-    ? refuse(io, options, following.left)
+    ? reportProblem(io, options, following.left)
     : runCheck(files, { ...options, following: following.right, oneRun: files.length > 1 }, io)
 }
 
 const prefixOption = (): Option =>
   new Option(
     '--prefix <file>',
-    'where a run diverges, write the lines before, a trace that conforms',
+    'if the trace diverges, write the lines before the divergence to a file',
   )
 
 const causeOption = (): Option =>
   new Option(
     '--cause <file>',
-    `where a run diverges, write the few lines that lead there: those that it can rest on, and of them as many as it takes; of at most ${MOST_HELD} lines`,
+    `if the trace diverges within ${count(MAX_BUFFERED_LINES)} events, write a minimized trace that reproduces the failure`,
   )
 
 const presentation = {
   name: 'check',
-  summary: 'check that traces are behaviours of the specification',
-  description: `Checks that what an implementation of Raft logged (raft-trace, NDJSON) is a behaviour
-of the TLA+ specification, and evaluates the properties of Figure 3 along it. A line
-that diverges is explained: the first false conjunct of each action that it could
-have been, with its place in the specification, or the fields that differ.
+  summary: 'check traces against the TLA+ specification of Raft',
+  description: `Check a trace of a Raft implementation (raft-trace format, one JSON line per step)
+against the TLA+ specification and the safety properties in Figure 3 of the Raft paper. If
+the specification does not allow a step, the report shows the trace line and either the
+condition that is false or the fields whose values are unexpected.
 
-Several files are a run each, with a verdict each; or one run of which each server wrote
-its own log, with one verdict: they are merged by their messages, and no clock is needed.
-The files tell which: one that has lines of one server alone, and messages that it
-received from others, is that server's log. Several such runs need a folder each.
+Each file normally holds one run and gets its own verdict. Servers can also write one file
+each. Such files are detected automatically and merged into one run by matching sent and
+received messages, so no timestamps are needed. To check several such runs at once, put
+each run in its own directory.
 
-In a step of GitHub Actions it also annotates the run and writes a summary of the job;
-nothing needs to be said for that. Each report can be had together with the others.`,
+In GitHub Actions, the command also adds annotations and a job summary automatically.
+The report options can be combined.`,
   exits: {
-    holds: 'every trace conforms, and at least one event of each was checked',
-    found: 'a trace diverges',
-    undecided: 'a trace is undecided: a limit was reached',
+    ok: 'every trace has at least one event and conforms',
+    failed: 'a trace diverges: it violates a safety rule or has an unaccepted deviation',
+    inconclusive: 'a trace is undecided: the checker reached a limit or the trace lacks detail',
   },
   examples: [
-    ['raft-conformance check run.ndjson', 'one trace'],
-    ['raft-conformance check s1.ndjson s2.ndjson s3.ndjson', 'one run, a log for each server'],
-    ['raft-conformance check runs/*.ndjson --json', 'several, as JSON, a verdict for each'],
+    ['raft-conformance check run.ndjson', 'check one trace'],
+    [
+      'raft-conformance check s1.ndjson s2.ndjson s3.ndjson',
+      'check one run in which each server wrote its own file',
+    ],
+    [
+      'raft-conformance check runs/*.ndjson --json',
+      'check several runs and print the verdicts as JSON',
+    ],
     [
       'raft-conformance check run.ndjson --cause cause.ndjson',
-      'with the few lines that lead to a divergence',
+      'write a minimized trace that reproduces a failure',
     ],
-    ['raft-conformance check run.ndjson --junit report.xml', 'with a test report for CI'],
-    ['raft-conformance check run.ndjson --html run.html', 'with a page that shows the run'],
-    ['raft-conformance check --follow run/*.ndjson', 'a cluster, while it runs'],
-    ['my-raft --trace | raft-conformance check -', 'from standard input'],
+    ['raft-conformance check run.ndjson --junit report.xml', 'write a test report for CI'],
+    [
+      'raft-conformance check run.ndjson --html run.html',
+      'write a web page for stepping through the run',
+    ],
+    ['raft-conformance check --follow run/*.ndjson', 'check a cluster while it is running'],
+    ['my-raft --trace | raft-conformance check -', 'read the trace from standard input'],
   ],
 } as const
 
@@ -141,24 +157,24 @@ export const checkCommand: Subcommand = (io, finish) =>
     .argument('<traces...>', tracesArgument)
     .addOption(itfOptionsOption())
     .addOption(
-      new Option('--one-run', 'the files are one run, each the log of one server')
+      new Option('--one-run', 'treat the files as one run, with one file per server')
         .default(false)
         .conflicts('separateRuns'),
     )
-    .addOption(new Option('--separate-runs', 'each file is a run of its own').default(false))
+    .addOption(new Option('--separate-runs', 'treat each file as a separate run').default(false))
     .addOption(
       new Option(
         '--follow',
-        'judge one run while its files grow, until it diverges or Ctrl-C',
+        'check one run as its files grow, until it diverges or you press Ctrl-C',
       ).conflicts('separateRuns'),
     )
     .addOption(
-      new Option('--per-line <n>', 'most action instances evaluated for one line')
+      new Option('--per-line <n>', 'maximum number of action instances to evaluate per line')
         .argParser(integer(1))
         .default(defaultLimits.perLine),
     )
     .addOption(
-      new Option('--states <n>', 'most states kept that fit what was observed of one server')
+      new Option('--states <n>', 'maximum number of possible states to track per server')
         .argParser(integer(1))
         .default(defaultLimits.states),
     )
@@ -166,7 +182,7 @@ export const checkCommand: Subcommand = (io, finish) =>
     .addOption(
       new Option(
         '--explain <line>',
-        'also tell what this line of a trace was taken for, and what of it was compared',
+        'show the actions that matched this line and the fields that were compared',
       ).argParser(integer(2)),
     )
     .addOption(prefixOption())
@@ -176,7 +192,10 @@ export const checkCommand: Subcommand = (io, finish) =>
     .addOption(modelOption())
     .addOption(specOption())
     .addOption(libraryOption())
-    .option('--mapping <operator>', 'of the model: makes [action, args, state] of a line')
+    .option(
+      '--mapping <operator>',
+      'TLA+ operator that converts a trace line to a record with the fields action, args, and state (requires --model)',
+    )
     .action(async (traces: readonly string[], options: CheckOptions & ModelOptions) => {
       const isRaft =
         (options.model ?? options.spec ?? options.mapping ?? options.library?.[0]) === undefined

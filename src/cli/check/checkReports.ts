@@ -1,72 +1,79 @@
-/** What `check` writes beside its text: for CI systems, and for people who look into a run. */
+/** The optional reports of `check`: JUnit XML, an HTML page, and GitHub Actions annotations. */
 import { InvalidArgumentError, Option } from 'commander'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { left, right } from 'fp-ts/lib/Either.js'
 import type { CheckedTrace } from '../../report/Check.ts'
 import { junitOf } from '../../report/Junit.ts'
-import { junitCaseOf, outcomeOf, unusable, type Outcome } from '../../report/Outcome.ts'
-import { tellGitHub } from './gitHubActions.ts'
+import { junitCaseOf, outcomeOf, unusable, type TraceOutcome } from '../../report/Outcome.ts'
+import { reportToGitHub } from './gitHubActions.ts'
 import type { Io } from '../io/Io.ts'
 import type { Problem } from '../Problem.ts'
-import type { Result } from '../judgeEach.ts'
-import { STEPS } from './judge.ts'
+import type { TraceFileResult } from '../judgeEach.ts'
+import { MAX_SHOWN_STEPS } from './judge.ts'
 
 export interface ReportOptions {
   readonly junit?: string
   readonly html?: string
 }
 
-/** A pattern that the shell expands would put a trace where the report is to go. */
-const reportFile = (file: string): string => {
+/**
+ * Rejects a report path that looks like a trace file. Otherwise, a command such as `check --junit
+ * *.ndjson` would overwrite the first trace.
+ */
+const parseReportPath = (file: string): string => {
   if (/\.(ndjson|jsonl?)$/.test(file))
-    throw new InvalidArgumentError('Expected where the report is to go, not a trace.')
+    throw new InvalidArgumentError(
+      'Expected a path for the report, but this looks like a trace file.',
+    )
   return file
 }
 
 export const junitOption = (): Option =>
-  new Option(
-    '--junit <file>',
-    'also write a test report in the XML of JUnit, a case for each trace',
-  ).argParser(reportFile)
+  new Option('--junit <file>', 'write a JUnit XML report with one test case per trace').argParser(
+    parseReportPath,
+  )
 
 export const htmlOption = (): Option =>
   new Option(
     '--html <file>',
-    `also write a page that shows the last ${STEPS} steps of a run, up to where it diverges: of the first trace that does not conform, or else of the first`,
-  ).argParser(reportFile)
+    `write an HTML page showing the last ${MAX_SHOWN_STEPS} steps checked in the first trace that does not conform (or in the first trace, if all conform)`,
+  ).argParser(parseReportPath)
 
-const outcomeOfResult = ({ file, judged }: Result<CheckedTrace>): Outcome =>
-  judged._tag === 'Right'
-    ? outcomeOf(judged.right)
-    : unusable(judged.left.file ?? file, judged.left.line, judged.left.message)
+const outcomeOfResult = ({ file, outcome }: TraceFileResult<CheckedTrace>): TraceOutcome =>
+  outcome._tag === 'Right'
+    ? outcomeOf(outcome.right)
+    : unusable(outcome.left.file ?? file, outcome.left.line, outcome.left.message)
 
-const writePage = async (
+const writeHtmlReport = async (
   io: Io,
   file: string,
-  results: readonly Result<CheckedTrace>[],
+  results: readonly TraceFileResult<CheckedTrace>[],
 ): Promise<Either<Problem, void>> => {
-  const traces = results.flatMap(({ judged }) => (judged._tag === 'Right' ? [judged.right] : []))
+  const traces = results.flatMap(({ outcome }) => (outcome._tag === 'Right' ? [outcome.right] : []))
   const shown = traces.find(({ verdict }) => verdict.verdict !== 'conforms') ?? traces[0]
   if (shown?.recent === undefined)
-    return left({ file, message: 'is not written, since no trace could be checked' })
+    return left({ file, message: 'not written because no trace could be checked' })
   const { runPage } = await import('../../report/run/Page.ts')
   return io.writeText(file, runPage(shown, shown.recent))
 }
 
-/** @returns what could not be written */
+/**
+ * Writes the requested JUnit and HTML reports, and the GitHub Actions report if running in a
+ * workflow. Returns one problem for each report that could not be written.
+ */
 export const writeReports = async (
   io: Io,
   { junit, html }: ReportOptions,
-  results: readonly Result<CheckedTrace>[],
+  results: readonly TraceFileResult<CheckedTrace>[],
 ): Promise<readonly Problem[]> => {
   const outcomes = results.map(outcomeOfResult)
   const cases = outcomes.map(junitCaseOf)
   const written = [
-    await tellGitHub(io, outcomes),
+    await reportToGitHub(io, outcomes),
     junit === undefined
       ? right(undefined)
       : await io.writeText(junit, junitOf('raft-conformance', cases)),
-    html === undefined ? right(undefined) : await writePage(io, html, results),
+    html === undefined ? right(undefined) : await writeHtmlReport(io, html, results),
   ]
-  return written.flatMap((one) => (one._tag === 'Left' ? [one.left] : []))
+  return written.flatMap((result) => (result._tag === 'Left' ? [result.left] : []))
 }

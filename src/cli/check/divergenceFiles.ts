@@ -1,10 +1,12 @@
 /**
- * What `check` writes of a trace that diverges: the lines that conform, and the few that lead to the
- * divergence. The checker keeps no lines, so the files are read once more.
+ * Implements `check --prefix` and `check --cause`, which save the part of a trace before a
+ * divergence and a minimized trace that reproduces the divergence. The checker does not retain
+ * trace lines, so both options read the input files a second time.
  */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { isLeft, map, right } from 'fp-ts/lib/Either.js'
-import type { Checker, Verdict } from '../../check/Checker.ts'
+import type { Checker } from '../../check/Checker.ts'
+import type { Verdict } from '../../check/Verdict.ts'
 import type { Divergence } from '../../check/reasons/Divergence.ts'
 import { defaultLimits } from '../../check/known/Memory.ts'
 import { shrink, shrinkLimits } from '../../check/shrink/Shrink.ts'
@@ -12,7 +14,7 @@ import type { FollowUp, WrittenTrace } from '../../report/FollowUp.ts'
 import type { OptionName, TraceHeader, TraceLine } from '../../trace/RaftTrace.ts'
 import { headerText, lineText } from '../../trace/write.ts'
 import type { FileIo } from '../io/Io.ts'
-import type { LinesAgain } from './linesAgain.ts'
+import type { TraceLineStream } from './linesAgain.ts'
 import type { Problem } from '../Problem.ts'
 
 export interface DivergenceOptions {
@@ -20,81 +22,88 @@ export interface DivergenceOptions {
   readonly cause?: string
 }
 
-/** Most lines before a divergence that are held in memory to be made fewer. */
-export const MOST_HELD = 50_000
+/** The maximum number of trace lines held in memory to minimize or reorder a trace. */
+export const MAX_BUFFERED_LINES = 50_000
 
-/** A run that diverges, as it can be looked at again. */
-export interface Diverged {
+/** A run that diverges, with functions to reread its trace lines and check them again. */
+export interface DivergentRun {
   readonly header: TraceHeader
   readonly divergence: Divergence
-  readonly begin: (header: TraceHeader) => Checker
-  readonly again: () => LinesAgain
+  readonly newChecker: (header: TraceHeader) => Checker
+  readonly reread: () => TraceLineStream
 }
 
-/** What speaks against writing these files, before anything is checked. */
-export const refusal = async (
+/**
+ * Validates `--prefix` and `--cause` before checking starts. Returns a problem if there are several
+ * runs, if the trace comes from standard input, or if an output file already exists or is named
+ * twice. Otherwise, returns undefined.
+ */
+export const validateOutputFiles = async (
   io: FileIo,
   { prefix, cause }: DivergenceOptions,
   files: readonly string[],
   runs: number,
 ): Promise<Problem | undefined> => {
-  const wanted = [prefix, cause].filter((file) => file !== undefined)
+  const outputs = [prefix, cause].filter((file) => file !== undefined)
   const [option] = prefix === undefined ? ['--cause'] : ['--prefix']
-  if (wanted.length === 0) return undefined
+  if (outputs.length === 0) return undefined
   if (runs > 1)
-    return { message: `${option} is for one run, but ${runs} are given; check them one by one` }
+    return {
+      message: `${option} supports only one run, but ${runs} were given; check each run separately`,
+    }
   if (files.includes('-'))
     return {
-      message: `${option} reads the trace again, which standard input does not allow; write it to a file first`,
+      message: `${option} must read the trace twice, so it cannot use standard input; save the trace to a file first`,
     }
-  for (const file of wanted)
+  for (const file of outputs)
     if (await io.isFile(file))
-      return { file, message: 'exists already; move it away, or name another file' }
-  return wanted.length === 2 && prefix === cause
-    ? { message: '--prefix and --cause name the same file; name two' }
+      return { file, message: 'the file already exists; remove it or choose another name' }
+  return outputs.length === 2 && prefix === cause
+    ? { message: '--prefix and --cause name the same file; use a different file for each' }
     : undefined
 }
 
-/** Lines are handed on in pieces of about this many characters. */
-const PIECE = 1 << 16
+/** Output is buffered and written in chunks of about this many characters. */
+const CHUNK_CHARS = 1 << 16
 
-const notWritten = (file: string, why: string): WrittenTrace => ({
+const notWritten = (file: string, reason: string): WrittenTrace => ({
   ...{ file, events: 0 },
-  note: `not written: ${why}`,
+  note: `not written: ${reason}`,
 })
 
 const writePrefix = async (
   io: FileIo,
   file: string,
-  { header, divergence, again }: Diverged,
+  { header, divergence, reread }: DivergentRun,
 ): Promise<Either<Problem, WrittenTrace>> => {
-  if (divergence.event <= 1) return right(notWritten(file, 'no line comes before the divergence'))
+  if (divergence.event <= 1)
+    return right(notWritten(file, 'the trace has no events before the divergence'))
   const sink = await io.createText(file)
   if (isLeft(sink)) return sink
-  let piece = `${headerText(header)}\n`
+  let chunk = `${headerText(header)}\n`
   let events = 0
-  for await (const line of again()) {
+  for await (const line of reread()) {
     if (isLeft(line)) {
       await sink.right.discard()
       return line
     }
-    piece += `${lineText(line.right)}\n`
-    if (piece.length >= PIECE) {
-      await sink.right.write(piece)
-      piece = ''
+    chunk += `${lineText(line.right)}\n`
+    if (chunk.length >= CHUNK_CHARS) {
+      await sink.right.write(chunk)
+      chunk = ''
     }
     if (++events === divergence.event - 1) break
   }
-  await sink.right.write(piece)
+  await sink.right.write(chunk)
   return map((): WrittenTrace => ({ file, events }))(await sink.right.commit())
 }
 
 const readUpTo = async (
-  { again }: Diverged,
+  { reread }: DivergentRun,
   count: number,
 ): Promise<Either<Problem, readonly TraceLine[]>> => {
   const lines: TraceLine[] = []
-  for await (const line of again()) {
+  for await (const line of reread()) {
     if (isLeft(line)) return line
     if (lines.push(line.right) === count) break
   }
@@ -104,28 +113,33 @@ const readUpTo = async (
 const writeCause = async (
   io: FileIo,
   file: string,
-  diverged: Diverged,
+  diverged: DivergentRun,
 ): Promise<Either<Problem, WrittenTrace>> => {
-  const { header, divergence, begin } = diverged
-  if (divergence.event === 0) return right(notWritten(file, 'the header diverges by itself'))
-  if (divergence.event > MOST_HELD)
-    return right(notWritten(file, `there are more than ${MOST_HELD} lines up to the divergence`))
+  const { header, divergence, newChecker } = diverged
+  if (divergence.event === 0)
+    return right(
+      notWritten(file, 'the divergence is in the header, so there are no events to minimize'),
+    )
+  if (divergence.event > MAX_BUFFERED_LINES)
+    return right(notWritten(file, `cannot minimize more than ${MAX_BUFFERED_LINES} events`))
   const lines = await readUpTo(diverged, divergence.event)
   if (lines._tag === 'Left') return lines
-  const shrunk = shrink(begin, { header, lines: lines.right }, divergence)
+  const shrunk = shrink(newChecker, { header, lines: lines.right }, divergence)
   if (shrunk === undefined)
-    return right(notWritten(file, 'read as one log, the lines do not diverge for this reason'))
+    return right(
+      notWritten(file, 'the divergence does not recur when the lines are checked as a single file'),
+    )
   const texts = [headerText(shrunk.header), ...shrunk.lines.map(lineText)]
   const written = await io.writeText(file, `${texts.join('\n')}\n`)
   if (written._tag === 'Left') return written
-  const note = `after ${shrinkLimits.checked} lines were checked for it; fewer may do`
+  const note = `but the trace may not be minimal (minimization stopped after checking ${shrinkLimits.checked} lines)`
   return right({
     ...{ file, events: shrunk.lines.length },
     ...(shrunk.limitReached ? { note } : {}),
   })
 }
 
-/** A command as it can be pasted into a shell. */
+/** Returns a `raft-conformance check` command line with its arguments quoted for a POSIX shell. */
 const commandOf = (...words: readonly string[]): string =>
   ['raft-conformance', 'check', ...words]
     .map((word) => (/^[\w./:=@%+,-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`))
@@ -134,50 +148,54 @@ const commandOf = (...words: readonly string[]): string =>
 const writeAll = async (
   io: FileIo,
   { prefix, cause }: DivergenceOptions,
-  diverged: Diverged,
+  diverged: DivergentRun,
 ): Promise<Either<Problem, Omit<FollowUp, 'command'>>> => {
-  const before = prefix === undefined ? undefined : await writePrefix(io, prefix, diverged)
-  if (before?._tag === 'Left') return before
-  const least = cause === undefined ? undefined : await writeCause(io, cause, diverged)
-  if (least?._tag === 'Left') return least
+  const prefixFile = prefix === undefined ? undefined : await writePrefix(io, prefix, diverged)
+  if (prefixFile?._tag === 'Left') return prefixFile
+  const minimized = cause === undefined ? undefined : await writeCause(io, cause, diverged)
+  if (minimized?._tag === 'Left') return minimized
   return right({
-    ...(before === undefined ? {} : { prefix: before.right }),
-    ...(least === undefined ? {} : { cause: least.right }),
+    ...(prefixFile === undefined ? {} : { prefix: prefixFile.right }),
+    ...(minimized === undefined ? {} : { cause: minimized.right }),
   })
 }
 
-/** What a verdict depends on besides the files. */
+/**
+ * The options for output files, and the options that the command to reproduce a verdict repeats.
+ */
 interface VerdictOptions extends DivergenceOptions {
   readonly perLine: number
   readonly states: number
   readonly itfOptions: readonly OptionName[]
 }
 
-const givenOptions = ({ perLine, states, itfOptions }: VerdictOptions): readonly string[] => [
+const nonDefaultFlags = ({ perLine, states, itfOptions }: VerdictOptions): readonly string[] => [
   ...(perLine === defaultLimits.perLine ? [] : ['--per-line', String(perLine)]),
   ...(states === defaultLimits.states ? [] : ['--states', String(states)]),
   ...(itfOptions.length === 0 ? [] : ['--itf-options', itfOptions.join(',')]),
 ]
 
 /**
- * Writes what was asked for of a run that diverges, and says how to see the divergence again.
+ * If the verdict is `diverges`, writes the files requested by `--prefix` and `--cause` and builds a
+ * command that reproduces the divergence. Returns an empty object for any other verdict, or a
+ * problem if a file cannot be read or written.
  *
- * @param files of the run
+ * @param files the run's trace files
  */
 export const followUpOf = async (
   io: FileIo,
   options: VerdictOptions,
   files: readonly string[],
   verdict: Verdict,
-  run: Omit<Diverged, 'divergence'>,
+  run: Omit<DivergentRun, 'divergence'>,
 ): Promise<Either<Problem, { readonly followUp?: FollowUp }>> => {
   if (verdict.verdict !== 'diverges') return right({})
   const written = await writeAll(io, options, { ...run, divergence: verdict.divergence })
   if (written._tag === 'Left') return written
   const { cause } = written.right
-  const again = cause === undefined || cause.events === 0 ? files : [cause.file]
+  const inputs = cause === undefined || cause.events === 0 ? files : [cause.file]
   const command = files.includes('-')
     ? {}
-    : { command: commandOf(...again, ...givenOptions(options)) }
+    : { command: commandOf(...inputs, ...nonDefaultFlags(options)) }
   return right({ followUp: { ...written.right, ...command } })
 }

@@ -1,15 +1,15 @@
-/** What a step of GitHub Actions is told beside its log. */
+/** Publishes the results of `check` to GitHub Actions as annotations and a job summary. */
 import { relative, resolve, sep } from 'node:path'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { right } from 'fp-ts/lib/Either.js'
 import { annotationOf, summaryOf } from '../../report/GitHub.ts'
-import type { Outcome } from '../../report/Outcome.ts'
+import type { TraceOutcome } from '../../report/Outcome.ts'
 import type { Io } from '../io/Io.ts'
 import type { Problem } from '../Problem.ts'
 
-const isThere = ({ environment }: Io): boolean => environment['GITHUB_ACTIONS'] === 'true'
+const isInGitHubActions = ({ environment }: Io): boolean => environment['GITHUB_ACTIONS'] === 'true'
 
-/** A file's path in the repository, by which GitHub finds it; undefined for standard input. */
+/** Returns a file's path relative to the repository root, or undefined for standard input. */
 const pathInRepository = ({ cwd, environment }: Io, file: string): string | undefined => {
   if (file === '-') return undefined
   const workspace = environment['GITHUB_WORKSPACE'] ?? cwd
@@ -17,16 +17,20 @@ const pathInRepository = ({ cwd, environment }: Io, file: string): string | unde
 }
 
 /**
- * In a step of GitHub Actions, annotates the run and adds to the summary of the job; elsewhere
- * nothing. The annotations go to standard error, where the runner reads them as well: standard
- * output belongs to the results.
+ * Emits annotations and appends to the job summary when running in GitHub Actions, and does nothing
+ * elsewhere. Returns a problem if the summary cannot be written.
+ *
+ * Annotations go to standard error, which the runner also scans, so that standard output contains
+ * only the results.
  */
-export const tellGitHub = async (
+export const reportToGitHub = async (
   io: Io,
-  outcomes: readonly Outcome[],
+  outcomes: readonly TraceOutcome[],
 ): Promise<Either<Problem, void>> => {
-  if (!isThere(io)) return right(undefined)
-  io.control(outcomes.map((one) => annotationOf(one, pathInRepository(io, one.file))).join(''))
+  if (!isInGitHubActions(io)) return right(undefined)
+  io.control(
+    outcomes.map((outcome) => annotationOf(outcome, pathInRepository(io, outcome.file))).join(''),
+  )
   const summary = io.environment['GITHUB_STEP_SUMMARY']
   return summary === undefined || summary === ''
     ? right(undefined)

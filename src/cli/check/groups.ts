@@ -1,25 +1,29 @@
 /**
- * Several Raft groups in one log: each line names its own (`group`), and each group is a run of its own. To
- * read one, the lines of the others are blank, so that all others keep their numbers.
+ * Support for multi-Raft traces, in which each line names its Raft group in a `group` field. Each
+ * group is checked as a separate run. Lines from other groups are replaced by blank lines, so that
+ * reported line numbers match the original file.
  */
 import { isRight, map } from 'fp-ts/lib/Either.js'
 import type { FileIo } from '../io/Io.ts'
 
-/** Each group reads the files again. */
-const MOST_GROUPS = 1_000
+/** The number of Raft groups is limited because the files are reread for every group. */
+const MAX_GROUPS = 1_000
 
 async function* linesIn(bytes: AsyncIterable<Uint8Array>): AsyncIterable<string> {
   const decoder = new TextDecoder()
   let rest = ''
-  for await (const piece of bytes) {
-    const lines = (rest + decoder.decode(piece, { stream: true })).split('\n')
+  for await (const chunk of bytes) {
+    const lines = (rest + decoder.decode(chunk, { stream: true })).split('\n')
     rest = lines.pop() ?? ''
     yield* lines
   }
   yield rest + decoder.decode()
 }
 
-/** The group that a line names; what cannot be read gets its message when it is checked. */
+/**
+ * Returns a line's Raft group, or undefined if it has none. Invalid JSON also returns undefined,
+ * because the checker reports that error later.
+ */
 const groupIn = (line: string): string | undefined => {
   if (!line.includes('"group"')) return undefined
   try {
@@ -30,7 +34,10 @@ const groupIn = (line: string): string | undefined => {
   }
 }
 
-/** The groups whose lines stand in these files; none if the first line behind the header names none. */
+/**
+ * Returns the sorted names of the Raft groups in `files`, or 'too many' if there are more than
+ * `MAX_GROUPS`. Skips pipes, and stops reading a file if its first event has no group.
+ */
 export const groupsIn = async (
   io: FileIo,
   files: readonly string[],
@@ -44,28 +51,28 @@ export const groupsIn = async (
       const group = groupIn(line)
       if (group !== undefined) groups.add(group)
       if (++number === 2 && group === undefined) break
-      if (groups.size > MOST_GROUPS) return 'too many'
+      if (groups.size > MAX_GROUPS) return 'too many'
     }
   }
   return [...groups].toSorted((a, b) => a.localeCompare(b, undefined, { numeric: true }))
 }
 
-async function* ofGroup(
+async function* filterGroup(
   bytes: AsyncIterable<Uint8Array>,
   wanted: string,
 ): AsyncIterable<Uint8Array> {
   const encoder = new TextEncoder()
-  let end = ''
+  let separator = ''
   for await (const line of linesIn(bytes)) {
     const group = groupIn(line)
-    yield encoder.encode(end + (group === undefined || group === wanted ? line : ''))
-    end = '\n'
+    yield encoder.encode(separator + (group === undefined || group === wanted ? line : ''))
+    separator = '\n'
   }
 }
 
-/** The same world, in which files hold the lines of one group. */
-export const readingGroup = (io: FileIo, group: string): FileIo => ({
+/** Wraps `io` so that the lines of every Raft group other than `group` read as blank. */
+export const ioForGroup = (io: FileIo, group: string): FileIo => ({
   ...io,
   openFile: async (path) =>
-    map((bytes: AsyncIterable<Uint8Array>) => ofGroup(bytes, group))(await io.openFile(path)),
+    map((bytes: AsyncIterable<Uint8Array>) => filterGroup(bytes, group))(await io.openFile(path)),
 })

@@ -1,61 +1,65 @@
-/** Judges runs as `check` does. Nothing here needs a process, so that a page can do it too. */
+/**
+ * Runs the checker on trace files. This module must not depend on Node.js, because the website also
+ * runs it in the browser.
+ */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { isLeft, left, map, right } from 'fp-ts/lib/Either.js'
-import { createChecker, placeOf, type Checker, type Verdict } from '../../check/Checker.ts'
-import { goingOn, type GoingOn } from '../../check/differences/GoingOn.ts'
+import { createChecker, type Checker } from '../../check/Checker.ts'
+import { placeOf, type Verdict } from '../../check/Verdict.ts'
+import { tolerating, type TolerantChecker } from '../../check/differences/GoingOn.ts'
 import { defaultLimits } from '../../check/known/Memory.ts'
-import { watchingLeadership } from '../../check/Leadership.ts'
-import { withRecent } from '../../check/Recent.ts'
-import { explaining } from '../../check/TakenLine.ts'
+import { withLeadership } from '../../check/Leadership.ts'
+import { withRecentHistory } from '../../check/Recent.ts'
+import { withLineExplanation } from '../../check/TakenLine.ts'
 import { withOrder } from '../../check/shrink/Order.ts'
-import { raftMachines } from '../../check/RaftMachine.ts'
+import { createSpecCache } from '../../check/RaftMachine.ts'
 import { raftSpecification } from '../../check/raftSpecification.ts'
 import type { CheckedTrace } from '../../report/Check.ts'
 import type { CompiledSpec } from '../../tla/Tla.ts'
 import type { TraceHeader } from '../../trace/RaftTrace.ts'
-import { lackingStart, noEvent } from '../../trace/read.ts'
-import { createShownOptions } from '../../trace/ShownOptions.ts'
+import { checkInitialStates, noEvent } from '../../trace/read.ts'
+import { createInferredOptions } from '../../trace/ShownOptions.ts'
 import type { FileIo } from '../io/Io.ts'
 import type { Problem } from '../Problem.ts'
-import { followUpOf, refusal, type DivergenceOptions } from './divergenceFiles.ts'
-import type { Following } from './follow.ts'
-import { inOrder, lineAfterLine, type LinesAgain } from './linesAgain.ts'
-import { outOfOrder } from './outOfOrder.ts'
-import { nameOf, type OneRun } from './oneRun.ts'
-import { groupsIn, readingGroup } from './groups.ts'
-import { runsOf, type Run, type RunOptions } from './runs.ts'
+import { followUpOf, validateOutputFiles, type DivergenceOptions } from './divergenceFiles.ts'
+import type { FollowSession } from './follow.ts'
+import { readMergedLines, readTraceLines, type TraceLineStream } from './linesAgain.ts'
+import { recheckInCausalOrder } from './outOfOrder.ts'
+import { nameOf, type PerServerRun } from './oneRun.ts'
+import { groupsIn, ioForGroup } from './groups.ts'
+import { groupIntoRuns, type NamedRun, type GroupingOptions } from './runs.ts'
 import { checkServerLogs } from './serverLogs.ts'
 import { openTraceFile, type TraceFile, type TraceOptions } from '../traceFiles.ts'
 
-/** What a verdict, and what is known of it, depend on besides the files. */
-export interface JudgeOptions extends TraceOptions, RunOptions, DivergenceOptions {
+/** The options that control how runs are checked and which details are collected. */
+export interface CheckRunOptions extends TraceOptions, GroupingOptions, DivergenceOptions {
   readonly accept: readonly string[]
   readonly explain?: number
   readonly perLine: number
   readonly states: number
-  /** The last line of a file that is read. */
+  /** The number of the last trace line to check. By default, the entire file is checked. */
   readonly upTo?: number
-  /** What is to be told besides: the last steps, or who leads. */
-  readonly tells?: 'steps' | 'leader'
-  /** Where the files are still being written. */
-  readonly following?: Following
+  /** Extra information to collect: the most recent steps or the cluster's leadership. */
+  readonly collect?: 'steps' | 'leader'
+  /** Set by `--follow`, when the trace files are still being written. */
+  readonly following?: FollowSession
 }
 
-/** Steps that are shown: as many as a person would go through, in a page of some megabyte. */
-export const STEPS = 200
+/** The number of steps in an HTML report. This keeps the page to roughly a megabyte. */
+export const MAX_SHOWN_STEPS = 200
 
-const watched = (
+const withCollectors = (
   checker: Checker,
-  machine: CompiledSpec,
+  spec: CompiledSpec,
   header: TraceHeader,
-  { tells }: JudgeOptions,
+  { collect }: CheckRunOptions,
 ): Checker => {
-  if (tells === 'leader') return watchingLeadership(checker, header)
-  return tells === 'steps' ? withRecent(checker, machine, header, STEPS) : checker
+  if (collect === 'leader') return withLeadership(checker, header)
+  return collect === 'steps' ? withRecentHistory(checker, spec, header, MAX_SHOWN_STEPS) : checker
 }
 
-/** What was seen of a run by its end. */
-const seen = (
+/** Returns the recent steps or leadership information that the checker collected, if any. */
+const collectedDetails = (
   { recent, leadership }: Checker,
   verdict: Verdict,
 ): Pick<CheckedTrace, 'recent' | 'leadership'> => ({
@@ -63,56 +67,65 @@ const seen = (
   ...(leadership && { leadership: leadership() }),
 })
 
-/** The options that the lines of these files show, where the header names none. */
-const shownOptions = async (
+/**
+ * Infers the Raft options from the trace lines if the header does not list them. Returns an empty
+ * object if the header lists them or no line implies any.
+ */
+const inferOptions = async (
   io: FileIo,
   files: readonly string[],
   header: TraceHeader,
 ): Promise<Pick<TraceHeader, 'options'>> => {
   if (header.options !== undefined) return {}
-  const shown = createShownOptions()
+  const inferred = createInferredOptions()
   for (const file of files) {
-    // What can be read only once is not read ahead.
-    const lines = (await io.isFile(file)) ? lineAfterLine(openTraceFile(io, file, [])) : []
-    for await (const line of lines) if (line._tag === 'Right') shown.take(line.right)
+    // A pipe can be read only once, so it cannot be scanned in advance.
+    const lines = (await io.isFile(file)) ? readTraceLines(openTraceFile(io, file, [])) : []
+    for await (const line of lines) if (line._tag === 'Right') inferred.add(line.right)
   }
-  const options = shown.names()
+  const options = inferred.names()
   return options.length === 0 ? {} : { options }
 }
 
-/** The header with what the command line accepts besides, and the options of the run. */
-const completed = async (
+/**
+ * Returns the header extended with the inferred Raft options and the deviations from `--accept`.
+ * Returns a problem if the header's initial states are invalid under those options.
+ */
+const resolveHeader = async (
   io: FileIo,
   files: readonly string[],
   header: TraceHeader,
-  { accept }: JudgeOptions,
+  { accept }: CheckRunOptions,
 ): Promise<Either<Problem, TraceHeader>> => {
-  const whole = {
+  const resolved = {
     ...header,
-    ...(await shownOptions(io, files, header)),
+    ...(await inferOptions(io, files, header)),
     ...(accept.length > 0 && { accept: [...(header.accept ?? []), ...accept] }),
   }
-  const message = lackingStart(whole)
-  return message === undefined ? right(whole) : left({ file: files[0] ?? '', line: 1, message })
+  const message = checkInitialStates(resolved)
+  return message === undefined ? right(resolved) : left({ file: files[0] ?? '', line: 1, message })
 }
 
-type MachineFor = (header: TraceHeader) => CompiledSpec
+type SpecForHeader = (header: TraceHeader) => CompiledSpec
 
 const checkerFor = (
-  machineFor: MachineFor,
+  specFor: SpecForHeader,
   header: TraceHeader,
-  { perLine, states }: JudgeOptions,
-): Checker => createChecker(machineFor(header), header, { ...defaultLimits, perLine, states })
+  { perLine, states }: CheckRunOptions,
+): Checker => createChecker(specFor(header), header, { ...defaultLimits, perLine, states })
 
-const anotherGroup =
-  'group is another than before, expected it in each line or in none; several groups are told apart in files, not in what can be read only once'
+const MIXED_GROUPS =
+  'group differs from the earlier lines; set "group" on every line or on none, and save a trace with several groups to a file instead of piping it'
 
-/** Judges the lines up to the first behind which the check does not go on. */
-const judgeLines = async (
-  checker: GoingOn,
+/**
+ * Feeds trace lines to the checker until it returns a verdict, the file ends, or line `upTo` has
+ * been checked. Returns the verdict and the servers seen, or a problem if the input is invalid.
+ */
+const checkLines = async (
+  checker: TolerantChecker,
   file: string,
   batches: TraceFile['batches'],
-  { upTo = Number.POSITIVE_INFINITY, following }: JudgeOptions,
+  { upTo = Number.POSITIVE_INFINITY, following }: CheckRunOptions,
 ) => {
   const servers = new Set<string>()
   const groups = new Set<string | undefined>()
@@ -124,52 +137,55 @@ const judgeLines = async (
       if (number > upTo) return right({ verdict: checker.end(), servers })
       servers.add(line.server)
       if (groups.add(line.group).size > 1)
-        return left({ file, line: number, message: anotherGroup })
+        return left({ file, line: number, message: MIXED_GROUPS })
       const verdict = checker.line(line, number)
       if (verdict !== undefined) return right({ verdict, servers })
     }
     end = rest
-    following?.tell(checker)
-    if (pauses && (await following?.goesOn(checker)) === false) break
+    following?.reportProgress(checker)
+    if (pauses && (await following?.waitForMore(checker)) === false) break
   }
   if (servers.size === 0) return left({ file, ...noEvent })
   return right({ verdict: checker.end(), servers, ...end })
 }
 
-const notReached = 'no step that was checked stands in this line; expected one up to the verdict'
+const LINE_NOT_CHECKED =
+  'cannot explain this line because it is not an event that the checker processed; choose an event before the line where checking stopped'
 
+/** Checks a run that is stored in a single trace file. */
 const checkFile = async (
   io: FileIo,
   file: string,
-  machineFor: MachineFor,
-  options: JudgeOptions,
+  specFor: SpecForHeader,
+  options: CheckRunOptions,
 ): Promise<Either<Problem, CheckedTrace>> => {
   const started = io.now()
   const opened = await openTraceFile(options.following?.io ?? io, file, options.itfOptions)
   if (isLeft(opened)) return opened
-  const known = await completed(io, [file], opened.right.header, options)
-  if (isLeft(known)) return known
-  const header = known.right
-  const plain = (of: TraceHeader): Checker => checkerFor(machineFor, of, options)
-  const again = (): LinesAgain => lineAfterLine(openTraceFile(io, file, options.itfOptions))
-  const explained = explaining(
-    watched(plain(header), machineFor(header), header, options),
+  const resolvedHeader = await resolveHeader(io, [file], opened.right.header, options)
+  if (isLeft(resolvedHeader)) return resolvedHeader
+  const header = resolvedHeader.right
+  const newChecker = (traceHeader: TraceHeader): Checker =>
+    checkerFor(specFor, traceHeader, options)
+  const reread = (): TraceLineStream => readTraceLines(openTraceFile(io, file, options.itfOptions))
+  const explained = withLineExplanation(
+    withCollectors(newChecker(header), specFor(header), header, options),
     options.explain ?? 0,
   )
-  const checker = goingOn(explained, header.accept)
-  const judged = await judgeLines(checker, file, opened.right.batches, options)
-  if (judged._tag === 'Left') return judged
-  const { verdict, servers, ...end } = judged.right
-  const taken = explained.taken()
+  const checker = tolerating(explained, header.accept)
+  const checked = await checkLines(checker, file, opened.right.batches, options)
+  if (checked._tag === 'Left') return checked
+  const { verdict, servers, ...end } = checked.right
+  const taken = explained.explanation()
   if (options.explain !== undefined && taken === undefined)
-    return left({ file, line: options.explain, message: notReached })
+    return left({ file, line: options.explain, message: LINE_NOT_CHECKED })
   const seconds = (io.now() - started) / 1000
   const [only, another] = servers
-  const early =
-    verdict.verdict === 'diverges' && file !== '-' && options.tells !== 'leader'
-      ? await outOfOrder(() => plain(header), again, verdict.divergence)
+  const reordered =
+    verdict.verdict === 'diverges' && file !== '-' && options.collect !== 'leader'
+      ? await recheckInCausalOrder(() => newChecker(header), reread, verdict.divergence)
       : undefined
-  const about = {
+  const common = {
     file,
     options: header.options ?? [],
     optionsShown: opened.right.header.options === undefined,
@@ -179,66 +195,70 @@ const checkFile = async (
     ...end,
     seconds,
   }
-  if (early !== undefined)
+  if (reordered !== undefined)
     return right({
-      ...about,
+      ...common,
       verdict: { verdict: 'conforms' },
-      report: early.report,
-      outOfOrder: early.order,
+      report: reordered.report,
+      outOfOrder: reordered.order,
     })
   const followUp = await followUpOf(io, options, [file], verdict, {
     header,
-    begin: (of) => checker.again(plain(of)),
-    again,
+    newChecker: (traceHeader) => checker.forRecheck(newChecker(traceHeader)),
+    reread,
   })
   if (isLeft(followUp)) return followUp
   return right({
-    ...about,
+    ...common,
     verdict,
-    differences: checker.differences(),
+    differences: checker.deviations(),
     ...followUp.right,
-    ...seen(checker, verdict),
+    ...collectedDetails(checker, verdict),
   })
 }
 
-/** The file that a verdict speaks of: its server's log, or a header that says where that starts. */
-const fileOf = (run: OneRun, verdict: Verdict): string => {
+/**
+ * Returns the file in which to report a verdict for a run with per-server files. This is the
+ * server's own file, or for an initial state, the file whose header declares that state. If the run
+ * conforms, returns the run's name.
+ */
+const fileOf = (run: PerServerRun, verdict: Verdict): string => {
   const at = placeOf(verdict)
   const log = run.logs.find(({ server }) => server === at?.server)
-  return (at?.line === 1 ? run.starts.get(at.server) : log)?.file ?? nameOf(run)
+  return (at?.line === 1 ? run.initialStates.get(at.server) : log)?.file ?? nameOf(run)
 }
 
-/** Checks the logs of one run, a file for each server. */
-const checkRun = async (
+/** Checks one run that consists of a separate trace file per server. */
+const checkMergedRun = async (
   io: FileIo,
-  run: OneRun,
-  machineFor: MachineFor,
-  options: JudgeOptions,
+  run: PerServerRun,
+  specFor: SpecForHeader,
+  options: CheckRunOptions,
 ): Promise<Either<Problem, CheckedTrace>> => {
   if ((options.explain ?? options.upTo) !== undefined)
     return left({
-      message: `--${options.upTo === undefined ? 'explain' : 'line'} takes a line of one file, and these are several of one run; join them to one file`,
+      message: `--${options.upTo === undefined ? 'explain' : 'line'} requires a single trace file, but this run has one file per server; combine them into one file`,
     })
   const started = io.now()
   const files = run.logs.map(({ file }) => file)
-  const known = await completed(io, files, run.header, options)
-  if (isLeft(known)) return known
-  const header = known.right
-  const ordered = withOrder(checkerFor(machineFor, header, options), header.servers)
-  const checker = watched(ordered, machineFor(header), header, options)
-  const differences = goingOn(checker, header.accept)
+  const resolvedHeader = await resolveHeader(io, files, run.header, options)
+  if (isLeft(resolvedHeader)) return resolvedHeader
+  const header = resolvedHeader.right
+  const ordered = withOrder(checkerFor(specFor, header, options), header.servers)
+  const checker = withCollectors(ordered, specFor(header), header, options)
+  const tolerant = tolerating(checker, header.accept)
   const { following } = options
-  const checked = await checkServerLogs(following?.io ?? io, run, checker, differences, following)
+  const checked = await checkServerLogs(following?.io ?? io, run, checker, tolerant, following)
   if (checked._tag === 'Left') return checked
   const { verdict, torn } = checked.right
   const report = checker.report()
   if (report.events === 0 && verdict.verdict === 'conforms')
-    return left({ message: 'no log has a line after its header; nothing could be checked' })
+    return left({ message: 'the trace files contain only headers, expected at least one event' })
   const seconds = (io.now() - started) / 1000
   const followUp = await followUpOf(io, options, files, verdict, {
     header,
-    begin: (of) => differences.again(checkerFor(machineFor, of, options)),
-    again: () => inOrder(io, run, ordered.order()),
+    newChecker: (traceHeader) => tolerant.forRecheck(checkerFor(specFor, traceHeader, options)),
+    reread: () => readMergedLines(io, run, ordered.order()),
   })
   if (followUp._tag === 'Left') return followUp
   return right({
@@ -247,62 +267,64 @@ const checkRun = async (
     options: header.options ?? [],
     optionsShown: run.header.options === undefined,
     verdict,
-    differences: differences.differences(),
+    differences: tolerant.deviations(),
     report,
     tornLogs: torn,
     ...followUp.right,
     seconds,
-    ...seen(checker, verdict),
+    ...collectedDetails(checker, verdict),
   })
 }
 
-const tooManyGroups =
-  'the log has more than 1,000 groups, and each is checked by itself; give the lines of some'
+const TOO_MANY_GROUPS = 'the trace has more than 1,000 Raft groups; filter it to fewer groups'
 
-export type Judging = () => Promise<Either<Problem, CheckedTrace>>
+/** Checks one run. Resolves to its result, or to a problem if the input is invalid. */
+export type RunCheck = () => Promise<Either<Problem, CheckedTrace>>
 
-/** By name, how to judge each run; where one log has several groups, each by itself. */
-const judgingOf = async (
+/**
+ * Returns a check function for each run, keyed by name. Each Raft group in a multi-Raft trace gets
+ * its own function. Returns undefined if a trace has too many groups.
+ */
+const checksFor = async (
   io: FileIo,
-  runs: readonly Run[],
-  machineFor: MachineFor,
-  options: JudgeOptions,
+  runs: readonly NamedRun[],
+  specFor: SpecForHeader,
+  options: CheckRunOptions,
 ) => {
-  const judged = new Map<string, Judging>()
+  const checks = new Map<string, RunCheck>()
   for (const { name, run } of runs) {
-    const judge = (through: FileIo) => () =>
+    const checkWith = (fileIo: FileIo) => () =>
       run === undefined
-        ? checkFile(through, name, machineFor, options)
-        : checkRun(through, run, machineFor, options)
+        ? checkFile(fileIo, name, specFor, options)
+        : checkMergedRun(fileIo, run, specFor, options)
     const groups = await groupsIn(io, run === undefined ? [name] : run.logs.map(({ file }) => file))
     if (groups === 'too many') return undefined
-    if (groups.length === 0) judged.set(name, judge(io))
+    if (groups.length === 0) checks.set(name, checkWith(io))
     for (const group of groups)
-      judged.set(`${name}, group ${group}`, async () =>
+      checks.set(`${name}, group ${group}`, async () =>
         map((trace: CheckedTrace) => ({ ...trace, file: `${trace.file}, group ${group}` }))(
-          await judge(readingGroup(io, group))(),
+          await checkWith(ioForGroup(io, group))(),
         ),
       )
   }
-  return judged
+  return checks
 }
 
 /**
- * Finds out which runs the files are.
- *
- * @returns by its name, how to judge each; or why they cannot be judged
+ * Groups trace files into runs and returns a function that checks each run, keyed by the run's
+ * name. Returns a problem if the files or options are inconsistent.
  */
-export const judgedRuns = async (
+export const prepareChecks = async (
   io: FileIo,
   files: readonly string[],
-  options: JudgeOptions,
-): Promise<Either<Problem, ReadonlyMap<string, Judging>>> => {
-  const machineFor = raftMachines(await raftSpecification())
-  const runs = await runsOf(io, files, options)
+  options: CheckRunOptions,
+): Promise<Either<Problem, ReadonlyMap<string, RunCheck>>> => {
+  const specFor = createSpecCache(await raftSpecification())
+  const runs = await groupIntoRuns(io, files, options)
   if (isLeft(runs)) return runs
-  const { io: looked, runs: given } = runs.right
-  const reason = await refusal(io, options, files, given.length)
+  const { io: previewIo, runs: grouped } = runs.right
+  const reason = await validateOutputFiles(io, options, files, grouped.length)
   if (reason !== undefined) return left(reason)
-  const judging = await judgingOf(looked, given, machineFor, options)
-  return judging === undefined ? left({ message: tooManyGroups }) : right(judging)
+  const checks = await checksFor(previewIo, grouped, specFor, options)
+  return checks === undefined ? left({ message: TOO_MANY_GROUPS }) : right(checks)
 }

@@ -1,18 +1,20 @@
-/** Reads a run that was checked once more, line by line in the order of the check. */
+/** Rereads the trace lines of a run in the order in which they were checked. */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { isLeft, right } from 'fp-ts/lib/Either.js'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
 import type { FileIo } from '../io/Io.ts'
-import type { OneRun } from './oneRun.ts'
+import type { PerServerRun } from './oneRun.ts'
 import type { Problem } from '../Problem.ts'
 import { linesOfServer, openServerLogs } from './serverLogs.ts'
 import type { TraceFile } from '../traceFiles.ts'
 
-/** Left if the files have changed meanwhile, or are gone. */
-export type LinesAgain = AsyncGenerator<Either<Problem, TraceLine>, void>
+/** A stream of trace lines. It yields a problem if a file is missing or cannot be parsed. */
+export type TraceLineStream = AsyncGenerator<Either<Problem, TraceLine>, void>
 
-/** The lines of one trace. */
-export async function* lineAfterLine(opening: Promise<Either<Problem, TraceFile>>): LinesAgain {
+/** Yields the lines of one trace file, or the problem that prevents reading it. */
+export async function* readTraceLines(
+  opening: Promise<Either<Problem, TraceFile>>,
+): TraceLineStream {
   const trace = await opening
   if (isLeft(trace)) yield trace
   else
@@ -21,8 +23,16 @@ export async function* lineAfterLine(opening: Promise<Either<Problem, TraceFile>
       else for (const { line } of batch.right.lines) yield right(line)
 }
 
-/** @param order whose line comes next, each time */
-export async function* inOrder(io: FileIo, run: OneRun, order: readonly string[]): LinesAgain {
+/**
+ * Yields the lines of a run's per-server files, merged into one sequence.
+ *
+ * @param order for each position in the sequence, the server whose file supplies the next line
+ */
+export async function* readMergedLines(
+  io: FileIo,
+  run: PerServerRun,
+  order: readonly string[],
+): TraceLineStream {
   const opened = await openServerLogs(io, run)
   if (isLeft(opened)) {
     yield opened

@@ -1,7 +1,6 @@
 /**
- * Whether several files are one run, of which each server has written its own log, or a run each. It
- * is told by what stands in them: a file that has the lines of one server alone, and yet messages
- * that it received from others, can only be that server's part of a run. ADR 0009 says why.
+ * Recognizes and validates per-server trace files. If a file has lines from only one server but
+ * shows messages received from other servers, it must be one part of a larger run (ADR 0009).
  */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { left, right } from 'fp-ts/lib/Either.js'
@@ -11,51 +10,56 @@ import type { ObservedState } from '../../trace/Observed.ts'
 import type { TraceHeader, TraceLine } from '../../trace/RaftTrace.ts'
 import type { Problem } from '../Problem.ts'
 
-/** What the first lines of a file show. */
-export interface FirstLines {
+/** A summary of a trace file's header and first lines. */
+export interface TracePreview {
   readonly file: string
   readonly header: TraceHeader
-  /** The servers that have lines there. */
+  /** The servers that logged at least one of the previewed lines. */
   readonly servers: readonly string[]
-  /** Whether one of them received a message of a server that has none. */
-  readonly hearsOthers: boolean
+  /** True if a previewed line receives a message from a server that is not in `servers`. */
+  readonly receivesFromOthers: boolean
 }
 
-export const firstLinesOf = (
+/** Summarizes which servers appear in a trace file's first lines. */
+export const previewOf = (
   file: string,
   header: TraceHeader,
   lines: readonly TraceLine[],
-): FirstLines => {
+): TracePreview => {
   const servers = [...new Set(lines.map(({ server }) => server))]
-  const hearsOthers = lines.some(({ message }) => {
+  const receivesFromOthers = lines.some(({ message }) => {
     const source = message?.source
     return source !== undefined && !servers.includes(source)
   })
-  return { file, header, servers, hearsOthers }
+  return { file, header, servers, receivesFromOthers }
 }
 
-/** The log of one server; of one that did nothing the file has a header only. */
+/** One server's trace file. If the server took no steps, the file contains only a header. */
 export interface ServerFile {
   readonly file: string
   readonly server: string
 }
 
-export interface OneRun {
+/** One run that is stored as a separate trace file per server, with the combined header. */
+export interface PerServerRun {
   readonly header: TraceHeader
   readonly logs: readonly ServerFile[]
-  readonly starts: Starts
+  readonly initialStates: DeclaredStates
 }
 
-/** By server, where it starts, and a file whose header says so: its own log, if that does. */
-type Starts = ReadonlyMap<string, { readonly state: ObservedState; readonly file: string }>
+/**
+ * Each server's declared initial state and the file whose header declares it. If several headers
+ * do, the server's own file is preferred.
+ */
+type DeclaredStates = ReadonlyMap<string, { readonly state: ObservedState; readonly file: string }>
 
-/** What a run is called that several files tell. */
-export const nameOf = ({ logs }: OneRun): string => logs.map(({ file }) => file).join(' + ')
+/** Returns the display name of a run with per-server files, such as `s1.ndjson + s2.ndjson`. */
+export const nameOf = ({ logs }: PerServerRun): string => logs.map(({ file }) => file).join(' + ')
 
-const separately = 'or give --separate-runs if each file is a run of its own'
+const SEPARATE_RUNS_HINT = 'or pass --separate-runs if each file is a separate run'
 
-/** What the logs of one run must say alike, with what a header means that does not say it. */
-const shared = (header: TraceHeader) => ({
+/** Returns the header fields that all files of a run must agree on, with defaults filled in. */
+const sharedFields = (header: TraceHeader) => ({
   servers: header.servers.toSorted(),
   initialVoters: (header.initialVoters ?? header.servers).toSorted(),
   options: (header.options ?? []).toSorted(),
@@ -66,9 +70,9 @@ const shared = (header: TraceHeader) => ({
   seed: header.seed ?? null,
 })
 
-const contradiction = (first: FirstLines, other: FirstLines): Problem | undefined => {
-  const given = Object.entries(shared(other.header))
-  for (const [field, expected] of Object.entries(shared(first.header))) {
+const findHeaderConflict = (first: TracePreview, other: TracePreview): Problem | undefined => {
+  const given = Object.entries(sharedFields(other.header))
+  for (const [field, expected] of Object.entries(sharedFields(first.header))) {
     const [a, b] = [expected, given.find(([name]) => name === field)?.[1]].map((value) =>
       JSON.stringify(value),
     )
@@ -76,14 +80,14 @@ const contradiction = (first: FirstLines, other: FirstLines): Problem | undefine
       return {
         file: other.file,
         line: 1,
-        message: `${field} is ${b ?? ''}, but ${a ?? ''} in ${first.file}, expected the same in all logs of one run; correct it, ${separately}`,
+        message: `${field} is ${b ?? ''} here but ${a ?? ''} in ${first.file}, expected the same value in all files of a run; correct the header, ${SEPARATE_RUNS_HINT}`,
       }
   }
   return undefined
 }
 
-/** A file that is not the log of one server, or the second log of a server. */
-const misfit = (files: readonly FirstLines[]): Problem | undefined => {
+/** Returns a problem if a file has lines from several servers or a server has several files. */
+const findServerConflict = (files: readonly TracePreview[]): Problem | undefined => {
   const seen = new Map<string, string>()
   for (const { file, servers } of files) {
     const [server, another] = servers
@@ -91,72 +95,71 @@ const misfit = (files: readonly FirstLines[]): Problem | undefined => {
     if (another !== undefined)
       return {
         file,
-        message: `the file has lines of ${server} and of ${another}, expected the log of one server beside those of others; write a file for each server, ${separately}`,
+        message: `the file has lines from both ${server} and ${another}, expected one file per server; split the file, ${SEPARATE_RUNS_HINT}`,
       }
     const earlier = seen.get(server)
     if (earlier !== undefined)
       return {
         file,
-        message: `the file is a log of ${server}, as ${earlier} is, expected one file for each server; join the two, put the logs of each run into a folder of its own, ${separately}`,
+        message: `both this file and ${earlier} have lines from ${server}, expected one file per server; concatenate them, put each run in its own directory, ${SEPARATE_RUNS_HINT}`,
       }
     seen.set(server, file)
   }
   return undefined
 }
 
-/** The initial states that any of the headers gives; none may give another than the others. */
-const startsIn = (files: readonly FirstLines[]): Either<Problem, Starts> => {
-  const starts = new Map<string, { readonly state: ObservedState; readonly file: string }>()
+/** Collects the initial states from all headers. Returns a problem if two headers conflict. */
+const collectInitialStates = (files: readonly TracePreview[]): Either<Problem, DeclaredStates> => {
+  const declared = new Map<string, { readonly state: ObservedState; readonly file: string }>()
   for (const { file, header, servers } of files)
     for (const [server, state] of Object.entries(header.initial ?? {})) {
-      const known = starts.get(server)
+      const known = declared.get(server)
       if (known !== undefined && !sameStructure(known.state, state))
         return left({
           file,
           line: 1,
-          message: `initial.${server} is another than in ${known.file}, expected the same or none; correct it, ${separately}`,
+          message: `initial.${server} differs from its value in ${known.file}; make the two match or remove one, ${SEPARATE_RUNS_HINT}`,
         })
-      if (known === undefined || servers.includes(server)) starts.set(server, { state, file })
+      if (known === undefined || servers.includes(server)) declared.set(server, { state, file })
     }
-  return right(starts)
+  return right(declared)
 }
 
-/** The header that all share, with these initial states. */
-const withInitial = (header: TraceHeader, starts: Starts): TraceHeader =>
-  starts.size === 0
+/** Returns the header with its `initial` field set to the states collected from all files. */
+const withInitial = (header: TraceHeader, declared: DeclaredStates): TraceHeader =>
+  declared.size === 0
     ? header
     : {
         ...header,
-        initial: Object.fromEntries(Array.from(starts, ([id, { state }]) => [id, state])),
+        initial: Object.fromEntries(Array.from(declared, ([id, { state }]) => [id, state])),
       }
 
 /**
- * All files as the logs of one run.
- *
- * @returns what contradicts it, if something does
+ * Combines per-server trace files into one run. Returns a problem if the headers conflict or if the
+ * files do not correspond one-to-one to the servers in the header.
  */
-export const asOneRun = (files: readonly FirstLines[]): Either<Problem, OneRun> => {
+export const combineIntoRun = (files: readonly TracePreview[]): Either<Problem, PerServerRun> => {
   const [first, ...others] = files
-  if (first === undefined) return left({ message: 'no file is given' })
+  if (first === undefined) return left({ message: 'no trace files were given' })
   for (const other of others) {
-    const problem = contradiction(first, other)
+    const problem = findHeaderConflict(first, other)
     if (problem !== undefined) return left(problem)
   }
-  const starts = startsIn(files)
-  if (starts._tag === 'Left') return starts
-  const problem = misfit(files)
+  const declared = collectInitialStates(files)
+  if (declared._tag === 'Left') return declared
+  const problem = findServerConflict(files)
   if (problem !== undefined) return left(problem)
   const { servers: ids } = first.header
   const absent = ids.filter((id) => !files.some(({ servers }) => servers.includes(id)))
   const idle = files.filter(({ servers }) => servers.length === 0)
   if (absent.length !== idle.length)
     return left({
-      message: `no file is the log of ${absent.slice(idle.length).join(' or ')}, expected one for each server of the header; give the file, with its header alone if the server did nothing, ${separately}`,
+      message: `no trace file for ${absent.slice(idle.length).join(' or ')}, expected one per server in the header; add the file (a header is enough for an idle server), ${SEPARATE_RUNS_HINT}`,
     })
   const idleServers = absent[Symbol.iterator]()
   return right({
-    header: withInitial(first.header, starts.right),
-    starts: starts.right,
+    header: withInitial(first.header, declared.right),
+    initialStates: declared.right,
     logs: files.map(({ file, servers }) => ({
       file,
       server: servers[0] ?? idleServers.next().value ?? '',
@@ -164,6 +167,6 @@ export const asOneRun = (files: readonly FirstLines[]): Either<Problem, OneRun> 
   })
 }
 
-/** Whether a file can only be the log of one server among others. */
-export const isPart = ({ servers, hearsOthers }: FirstLines): boolean =>
-  servers.length === 1 && hearsOthers
+/** Returns true if the file has lines from only one server and messages received from others. */
+export const isPerServerFile = ({ servers, receivesFromOthers }: TracePreview): boolean =>
+  servers.length === 1 && receivesFromOthers

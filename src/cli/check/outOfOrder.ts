@@ -1,21 +1,24 @@
-/** Whether a run only differs because its lines stand in another order than they were taken in. */
+/** Detects traces that diverge only because their lines were written out of causal order. */
 import { isLeft } from 'fp-ts/lib/Either.js'
 import type { Checker, CheckReport } from '../../check/Checker.ts'
 import { checkLogs } from '../../check/merge/Merge.ts'
 import type { Divergence } from '../../check/reasons/Divergence.ts'
 import type { OutOfOrder } from '../../report/Check.ts'
 import type { NumberedLine } from '../../trace/read.ts'
-import { MOST_HELD } from './divergenceFiles.ts'
-import type { LinesAgain } from './linesAgain.ts'
+import { MAX_BUFFERED_LINES } from './divergenceFiles.ts'
+import type { TraceLineStream } from './linesAgain.ts'
 
-/** By server, its lines in their order; undefined of too many, or if they cannot be read again. */
-const byServer = async (
-  again: LinesAgain,
+/**
+ * Groups trace lines by server, preserving each server's order. Returns undefined if there are more
+ * than `MAX_BUFFERED_LINES` or the trace cannot be reread.
+ */
+const splitByServer = async (
+  stream: TraceLineStream,
 ): Promise<ReadonlyMap<string, NumberedLine[]> | undefined> => {
   const logs = new Map<string, NumberedLine[]>()
   let event = 0
-  for await (const read of again) {
-    if (isLeft(read) || event === MOST_HELD) return undefined
+  for await (const read of stream) {
+    if (isLeft(read) || event === MAX_BUFFERED_LINES) return undefined
     const line = read.right
     const log = logs.get(line.server) ?? []
     logs.set(line.server, log)
@@ -25,40 +28,43 @@ const byServer = async (
 }
 
 /**
- * Several threads or processes that write one file may write what was received before what was sent. So the
- * lines are read as a log for each server.
+ * Rechecks a trace that receives a message that was never sent. When several threads or processes
+ * write to one file, a receive can be logged before the matching send. The lines are therefore
+ * split by server and merged again in causal order.
  *
- * @param begin a checker that has seen no line
- * @returns the line that stands too early, if the run conforms but for the order, and what was compared
+ * Returns the misplaced line and the new report if the reordered trace conforms, and undefined
+ * otherwise.
+ *
+ * @param newChecker creates a checker in its initial state
  */
-export const outOfOrder = async (
-  begin: () => Checker,
-  again: () => LinesAgain,
+export const recheckInCausalOrder = async (
+  newChecker: () => Checker,
+  stream: () => TraceLineStream,
   { event, line, reasons }: Divergence,
 ): Promise<{ readonly order: OutOfOrder; readonly report: CheckReport } | undefined> => {
-  const early = reasons.find((reason) => reason._tag === 'NeverSent')
-  if (early === undefined) return undefined
-  const logs = await byServer(again())
+  const neverSent = reasons.find((reason) => reason._tag === 'NeverSent')
+  if (neverSent === undefined) return undefined
+  const logs = await splitByServer(stream())
   if (logs === undefined || logs.size < 2) return undefined
-  const checker = begin()
+  const checker = newChecker()
   const latest = new Map<string, number>()
   let sentAt: number | undefined
-  const watched: Checker = {
+  const tracking: Checker = {
     ...checker,
-    line: (given, number) => {
-      latest.set(given.server, number)
-      if (number === event) sentAt = latest.get(early.message.source ?? '')
-      return checker.line(given, number)
+    line: (traceLine, number) => {
+      latest.set(traceLine.server, number)
+      if (number === event) sentAt = latest.get(neverSent.message.source ?? '')
+      return checker.line(traceLine, number)
     },
   }
   const { verdict } = await checkLogs(
-    watched,
+    tracking,
     Array.from(logs, ([server, lines]) => {
       const rest = lines.values()
       return { server, next: () => Promise.resolve(rest.next().value) }
     }),
   )
-  // The lines between two of the file are as many as the events between them, but for blank ones.
+  // Converting an event offset to a line offset assumes that there are no blank lines in between.
   return verdict === 'conforms' && sentAt !== undefined
     ? { order: { line, sentAt: line + sentAt - event }, report: checker.report() }
     : undefined

@@ -1,113 +1,127 @@
-/** Which of the files given belong together. */
+/** Groups the trace files on the command line into runs. */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { map, right } from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import * as TE from 'fp-ts/lib/TaskEither.js'
 import type { FileIo } from '../io/Io.ts'
-import { looking, type Looking } from './lookInto.ts'
-import { asOneRun, isPart, nameOf, type FirstLines, type OneRun } from './oneRun.ts'
+import { createPreviewer, type Previewer } from './lookInto.ts'
+import {
+  combineIntoRun,
+  isPerServerFile,
+  nameOf,
+  type TracePreview,
+  type PerServerRun,
+} from './oneRun.ts'
 import type { Problem } from '../Problem.ts'
-import { isRunOfSpec } from '../traceFiles.ts'
+import { isSpecBehavior } from '../traceFiles.ts'
 
-/** What the command line says of it; with neither, the files tell. */
-export interface RunOptions {
+/** Overrides for grouping files into runs. If neither is set, the files' contents decide. */
+export interface GroupingOptions {
   readonly oneRun?: boolean
   readonly separateRuns?: boolean
 }
 
-export interface Run {
-  /** Its file; or its files, where each server has its own log. */
+export interface NamedRun {
+  /** The run's file name, or all of its file names if each server has its own file. */
   readonly name: string
-  readonly run?: OneRun
+  readonly run?: PerServerRun
 }
 
-export interface Runs {
-  /** To read the files through: some may have been looked into. */
+export interface GroupedRuns {
+  /** The file access to use for checking. It replays any bytes that were previewed from pipes. */
   readonly io: FileIo
-  readonly runs: readonly Run[]
+  readonly runs: readonly NamedRun[]
 }
 
 /**
- * What the files begin with, if they are logs of one run, or seem to be; undefined if they are not. Of
- * very many files only the first are opened: one run has no more than there are servers.
+ * Returns previews of the files if they appear to be per-server files of one run, and undefined
+ * otherwise. Stops once there are more files than servers, because they cannot all belong to one
+ * run.
  */
-const seemingParts = async (
-  { lookInto }: Looking,
+const previewPerServerFiles = async (
+  { preview }: Previewer,
   files: readonly string[],
-): Promise<readonly FirstLines[] | undefined> => {
-  const looked: FirstLines[] = []
+): Promise<readonly TracePreview[] | undefined> => {
+  const previews: TracePreview[] = []
   for (const file of files) {
-    const one = await lookInto(file)
-    // A file that cannot be read gets its message beside the verdicts of the others.
-    if (one._tag === 'Left') return undefined
-    looked.push(one.right)
-    const { servers, header } = one.right
-    if (servers.length > 1 && !looked.some(isPart)) return undefined
-    if (looked.length > header.servers.length) break
+    const result = await preview(file)
+    // Treat the files as separate runs, so that an unreadable file does not block the others.
+    if (result._tag === 'Left') return undefined
+    previews.push(result.right)
+    const { servers, header } = result.right
+    if (servers.length > 1 && !previews.some(isPerServerFile)) return undefined
+    if (previews.length > header.servers.length) break
   }
-  return looked.some(isPart) ? looked : undefined
+  return previews.some(isPerServerFile) ? previews : undefined
 }
 
-const each = (files: readonly string[]): readonly Run[] => files.map((name) => ({ name }))
+const asSeparateRuns = (files: readonly string[]): readonly NamedRun[] =>
+  files.map((name) => ({ name }))
 
-const together = (run: OneRun): readonly Run[] => [{ name: nameOf(run), run }]
+const asSingleRun = (run: PerServerRun): readonly NamedRun[] => [{ name: nameOf(run), run }]
 
-const allTogether = (
-  { lookInto }: Looking,
+const forceSingleRun = (
+  { preview }: Previewer,
   files: readonly string[],
-): Promise<Either<Problem, readonly Run[]>> =>
+): Promise<Either<Problem, readonly NamedRun[]>> =>
   pipe(
     files,
-    TE.traverseSeqArray((file) => () => lookInto(file)),
-    TE.flatMapEither(asOneRun),
-    TE.map(together),
+    TE.traverseSeqArray((file) => () => preview(file)),
+    TE.flatMapEither(combineIntoRun),
+    TE.map(asSingleRun),
   )()
 
-/** The runs of some files: one, or a run each. */
+/** Returns one run if the files are per-server files, and otherwise one run per file. */
 const runsAmong = async (
-  looks: Looking,
+  previewer: Previewer,
   files: readonly string[],
-): Promise<Either<Problem, readonly Run[]>> => {
-  const parts = files.length === 1 ? undefined : await seemingParts(looks, files)
-  return parts === undefined ? right(each(files)) : map(together)(asOneRun(parts))
+): Promise<Either<Problem, readonly NamedRun[]>> => {
+  const parts = files.length === 1 ? undefined : await previewPerServerFiles(previewer, files)
+  return parts === undefined
+    ? right(asSeparateRuns(files))
+    : map(asSingleRun)(combineIntoRun(parts))
 }
 
-const byFolder = (files: readonly string[]): readonly (readonly string[])[] => {
-  const folders = new Map<string, string[]>()
+const groupByDirectory = (files: readonly string[]): readonly (readonly string[])[] => {
+  const directories = new Map<string, string[]>()
   for (const file of files) {
-    const folder = file.replace(/^(\.\/)+/, '').replace(/[^\\/]*$/, '')
-    folders.set(folder, [...(folders.get(folder) ?? []), file])
+    const directory = file.replace(/^(\.\/)+/, '').replace(/[^\\/]*$/, '')
+    directories.set(directory, [...(directories.get(directory) ?? []), file])
   }
-  return [...folders.values()]
+  return [...directories.values()]
 }
 
-/** All files as one run, if they are one; otherwise each folder may hold the logs of a run. */
-const runsInFolders = async (
-  looks: Looking,
+/** Returns one run if all files belong together, and otherwise groups them per directory. */
+const runsByDirectory = async (
+  previewer: Previewer,
   files: readonly string[],
-): Promise<Either<Problem, readonly Run[]>> => {
-  const all = await runsAmong(looks, files)
-  const folders = byFolder(files)
+): Promise<Either<Problem, readonly NamedRun[]>> => {
+  const all = await runsAmong(previewer, files)
+  const directories = groupByDirectory(files)
   const isOneRun = all._tag === 'Right' && all.right.length === 1
-  if (isOneRun || folders.length === 1 || folders.every(({ length }) => length === 1)) return all
+  if (isOneRun || directories.length === 1 || directories.every(({ length }) => length === 1))
+    return all
   return pipe(
-    folders,
-    TE.traverseSeqArray((folder) => () => runsAmong(looks, folder)),
+    directories,
+    TE.traverseSeqArray((directory) => () => runsAmong(previewer, directory)),
     TE.map((runs) => runs.flat()),
   )()
 }
 
-/** @returns what is wrong with files that seem to be logs of one run, but contradict each other */
-export const runsOf = async (
-  world: FileIo,
+/**
+ * Groups trace files into runs. Returns a problem if files that appear to belong to one run are
+ * inconsistent with each other.
+ */
+export const groupIntoRuns = async (
+  baseIo: FileIo,
   files: readonly string[],
-  { oneRun = false, separateRuns = false }: RunOptions,
-): Promise<Either<Problem, Runs>> => {
-  const hasDocument = files.some((file) => isRunOfSpec(file))
+  { oneRun = false, separateRuns = false }: GroupingOptions,
+): Promise<Either<Problem, GroupedRuns>> => {
+  const hasDocument = files.some((file) => isSpecBehavior(file))
   if (separateRuns || (!oneRun && (hasDocument || files.length === 1)))
-    return right({ io: world, runs: each(files) })
-  const looks = looking(world)
-  const { io } = looks
-  const runs = await (oneRun ? allTogether(looks, files) : runsInFolders(looks, files))
-  return map((found: readonly Run[]): Runs => ({ io, runs: found }))(runs)
+    return right({ io: baseIo, runs: asSeparateRuns(files) })
+  const previewer = createPreviewer(baseIo)
+  const { io } = previewer
+  const runs = await (oneRun ? forceSingleRun(previewer, files) : runsByDirectory(previewer, files))
+  return map((found: readonly NamedRun[]): GroupedRuns => ({ io, runs: found }))(runs)
 }

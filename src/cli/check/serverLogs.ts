@@ -1,22 +1,23 @@
-/** Checks the logs of one run, a file for each server. */
+/** Checks a run in which each server wrote its own trace file. */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { isLeft, left, right } from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import * as TE from 'fp-ts/lib/TaskEither.js'
-import type { Checker, Verdict } from '../../check/Checker.ts'
-import type { GoingOn } from '../../check/differences/GoingOn.ts'
+import type { Checker } from '../../check/Checker.ts'
+import type { Verdict } from '../../check/Verdict.ts'
+import type { TolerantChecker } from '../../check/differences/GoingOn.ts'
 import { checkLogs, mergeLimits, type ServerLog } from '../../check/merge/Merge.ts'
-import { count } from '../../report/Figures.ts'
+import { plural } from '../../report/Figures.ts'
 import { openTrace, type NumberedLine, type OpenTrace } from '../../trace/read.ts'
 import type { FileIo } from '../io/Io.ts'
-import type { Following } from './follow.ts'
-import type { OneRun, ServerFile } from './oneRun.ts'
+import type { FollowSession } from './follow.ts'
+import type { PerServerRun, ServerFile } from './oneRun.ts'
 import type { Problem } from '../Problem.ts'
 import { progress } from '../progress.ts'
 
 interface OpenLog extends ServerFile {
   readonly trace: OpenTrace
-  /** What ended the reading of it. */
+  /** The error that stopped the file from being read to the end, if any. */
   problem?: Problem
   tornLine?: number
 }
@@ -26,10 +27,13 @@ interface OpenLogs {
   readonly close: () => Promise<void>
 }
 
-/** Opens all logs of a run; one has no lines if the server did nothing. */
+/**
+ * Opens all per-server trace files of a run. If one cannot be opened, closes the others and returns
+ * the problem.
+ */
 export const openServerLogs = async (
   io: FileIo,
-  run: OneRun,
+  run: PerServerRun,
 ): Promise<Either<Problem, OpenLogs>> => {
   const logs: OpenLog[] = []
   const close = async (): Promise<void> => {
@@ -53,15 +57,19 @@ const openLog = (io: FileIo, file: string): Promise<Either<Problem, OpenTrace>> 
     TE.mapLeft((problem) => ({ file, ...problem })),
   )()
 
-const stranger = ({ file, server }: OpenLog, { line, number }: NumberedLine): Problem => ({
+const wrongServerProblem = (
+  { file, server }: OpenLog,
+  { line, number }: NumberedLine,
+): Problem => ({
   file,
   line: number,
-  message: `server is "${line.server}", but the lines before are of ${server}, expected the log of one server; write a file for each`,
+  message: `server is "${line.server}", but the earlier lines are from ${server}; write one file per server`,
 })
 
 /**
- * The lines of one server, up to one that cannot be used: nothing after it can be judged. Where a log
- * that grows has no more just now, there is undefined.
+ * Yields the lines of one server's trace file. Stops at the first invalid line and records the
+ * error in `log.problem`. With `--follow`, yields undefined whenever it reaches the current end of
+ * the file.
  */
 export async function* linesOfServer(log: OpenLog): AsyncGenerator<NumberedLine | undefined, void> {
   for await (const batch of log.trace.batches) {
@@ -73,7 +81,7 @@ export async function* linesOfServer(log: OpenLog): AsyncGenerator<NumberedLine 
     if (pauses) yield undefined
     for (const line of lines) {
       if (line.line.server !== log.server) {
-        log.problem = stranger(log, line)
+        log.problem = wrongServerProblem(log, line)
         return
       }
       yield line
@@ -84,50 +92,54 @@ export async function* linesOfServer(log: OpenLog): AsyncGenerator<NumberedLine 
 
 export interface CheckedLogs {
   readonly verdict: Verdict
-  /** Last lines that were cut off and left out, as `file:line`. */
+  /** The locations, as `file:line`, of incomplete final lines that were ignored. */
   readonly torn: readonly string[]
 }
 
 /**
- * @param checker for the header that the logs share
- * @param differences of its lines from the paper
+ * Merges a run's per-server trace files in causal order and checks them. Returns the verdict, or a
+ * problem if a file cannot be read.
+ *
+ * @param checker a checker for the run's combined header
+ * @param tolerant a wrapper around `checker` that continues after deviations and collects them
  */
 export const checkServerLogs = async (
   io: FileIo,
-  run: OneRun,
+  run: PerServerRun,
   checker: Checker,
-  differences: GoingOn,
-  following?: Following,
+  tolerant: TolerantChecker,
+  following?: FollowSession,
 ): Promise<Either<Problem, CheckedLogs>> => {
   const opened = await openServerLogs(io, run)
   if (isLeft(opened)) return opened
   const { logs, close } = opened.right
-  const shown = progress(io)
+  const status = progress(io)
   let read = 0
   const serverLog = (log: OpenLog): ServerLog => {
     const lines = linesOfServer(log)
     const next = async (): Promise<NumberedLine | undefined> => {
       read++
-      following?.tell(differences)
-      shown.update(() => `${logs.length} logs: ${count(read)} lines read`)
+      following?.reportProgress(tolerant)
+      status.update(() => `${plural(logs.length, 'file')}: ${plural(read, 'line')} read`)
       return (await lines.next()).value ?? undefined
     }
     return { server: log.server, next }
   }
-  const unusable = () => logs.find((log) => log.problem !== undefined)?.problem
-  const grows = following && (async () => unusable() === undefined && following.goesOn(differences))
+  const firstProblem = () => logs.find((log) => log.problem !== undefined)?.problem
+  const waitForMore =
+    following && (async () => firstProblem() === undefined && following.waitForMore(tolerant))
   try {
-    const verdict = differences.end(
-      await checkLogs(checker, logs.map(serverLog), mergeLimits, differences, grows),
+    const verdict = tolerant.end(
+      await checkLogs(checker, logs.map(serverLog), mergeLimits, tolerant, waitForMore),
     )
-    const problem = unusable()
+    const problem = firstProblem()
     if (problem !== undefined) return left(problem)
     const torn = logs.flatMap(({ file, tornLine }) =>
       tornLine === undefined ? [] : [`${file}:${tornLine}`],
     )
     return right({ verdict, torn })
   } finally {
-    shown.clear()
+    status.clear()
     await close()
   }
 }

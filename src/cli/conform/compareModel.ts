@@ -1,8 +1,8 @@
-/** Compares one model of the package, from its files to what speaks against it. */
+/** Loads one of the bundled models and compares the specification with the Raft core on it. */
 import { type Either, isLeft, left, right } from 'fp-ts/lib/Either.js'
-import { actionsLeftOut, withoutReplacedActions } from '../../conform/transitions/leftOut.ts'
+import { excludedActions, withoutReplacedActions } from '../../conform/transitions/leftOut.ts'
 import { memoSpecRunner } from '../../conform/transitions/memoSpecRunner.ts'
-import { plainSpecRunner } from '../../conform/transitions/plainSpecRunner.ts'
+import { directSpecRunner } from '../../conform/transitions/plainSpecRunner.ts'
 import { failuresOf } from '../../conform/transitions/verdict.ts'
 import {
   conform,
@@ -10,41 +10,44 @@ import {
   type ConformProgress,
 } from '../../conform/transitions/conform.ts'
 import { showFalseConjunct } from '../../report/FalseConjunct.ts'
-import type { Compared } from '../../report/Conformance.ts'
+import type { ModelComparison } from '../../report/Conformance.ts'
 import { explainDisabled, parseConfig } from '../../tla/Embedding.ts'
 import type { CompiledSpec } from '../../tla/Tla.ts'
 import type { ConformTask } from './conformPool.ts'
 import type { Io } from '../io/Io.ts'
 import type { Problem } from '../Problem.ts'
-import { loadMachine } from '../spec/SpecFiles.ts'
+import { compileModel } from '../spec/SpecFiles.ts'
 
 const explainWith =
-  (machine: CompiledSpec): NonNullable<ConformModel['explain']> =>
+  (compiled: CompiledSpec): NonNullable<ConformModel['explain']> =>
   (action, args, state) => {
-    const disabled = explainDisabled(machine, action, args, state)
+    const disabled = explainDisabled(compiled, action, args, state)
     return disabled === undefined ? undefined : showFalseConjunct(disabled.conjunct)
   }
 
-/** @returns left for files that cannot be used */
+/**
+ * Returns the result of the comparison, or a `Problem` if the model's files cannot be read or are
+ * invalid.
+ */
 export const compareModel = async (
   io: Io,
   { model, memo }: ConformTask,
   progress: (progress: ConformProgress) => void,
-): Promise<Either<Problem, Compared>> => {
+): Promise<Either<Problem, ModelComparison>> => {
   const started = io.now()
   const { name, config, spec, library } = model
   const text = await io.readText(config)
   if (isLeft(text)) return text
   const files = { config, spec, libraries: [library] }
-  const machine = await loadMachine(io, files, withoutReplacedActions)
-  if (isLeft(machine)) return machine
-  const leavesOut = actionsLeftOut(parseConfig({ file: config, text: text.right }))
+  const compiled = await compileModel(io, files, withoutReplacedActions)
+  if (isLeft(compiled)) return compiled
+  const leavesOut = excludedActions(parseConfig({ file: config, text: text.right }))
   const result = conform(
     {
       name,
-      spec: memo ? memoSpecRunner(machine.right) : plainSpecRunner(machine.right),
+      spec: memo ? memoSpecRunner(compiled.right) : directSpecRunner(compiled.right),
       leavesOut,
-      explain: explainWith(machine.right),
+      explain: explainWith(compiled.right),
     },
     { progress },
   )

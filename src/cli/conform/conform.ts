@@ -1,4 +1,4 @@
-/** `conform`: every transition of the models, in the specification and in the core. */
+/** The `conform` command, which compares the Raft core with the specification on bounded models. */
 import { Argument, Option } from 'commander'
 import { type Either, isLeft, left, right } from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
@@ -6,24 +6,24 @@ import * as TE from 'fp-ts/lib/TaskEither.js'
 import { neverOccurring } from '../../conform/transitions/verdict.ts'
 import type { ConformProgress } from '../../conform/transitions/conform.ts'
 import {
-  type Compared,
+  type ModelComparison,
   conformanceToJson,
-  holds,
+  isPassing,
   showConformance,
 } from '../../report/Conformance.ts'
-import { count, duration, percent } from '../../report/Figures.ts'
+import { count, duration, percent, plural } from '../../report/Figures.ts'
 import { compareModel } from './compareModel.ts'
 import { type RunTask, startPool } from './conformPool.ts'
-import { type ExitCode, FOUND, HOLDS } from '../ExitCode.ts'
+import { type ExitCode, EXIT_FAILED, EXIT_OK } from '../ExitCode.ts'
 import type { Io } from '../io/Io.ts'
-import { type CatalogueModel, readCatalogue } from './modelCatalogue.ts'
+import { type CatalogModel, readCatalog } from './modelCatalogue.ts'
 import type { Problem } from '../Problem.ts'
 import { progress } from '../progress.ts'
 import {
   type CommonOptions,
   integer,
   printJson,
-  refuse,
+  reportProblem,
   type Subcommand,
   subcommand,
 } from '../Subcommand.ts'
@@ -34,32 +34,37 @@ export interface ConformCommandOptions extends CommonOptions {
   readonly workers?: number
 }
 
-/** States of the largest model that is compared unless asked for: in the smaller ones every action occurs. */
-const QUICK = 13_000
+/** The default for `--up-to`, in distinct states. The models up to this size cover every action. */
+const DEFAULT_MAX_STATES = 13_000
 
-/** The models asked for. Those with the most states come first, so that none is left to wait for. */
-const chosen = (
-  catalogue: readonly CatalogueModel[],
+/**
+ * Returns the named models or, if `names` is empty, all models with at most `upTo` distinct states.
+ * The largest models come first, so that a long comparison does not start last and leave the other
+ * workers idle.
+ */
+const selectModels = (
+  catalog: readonly CatalogModel[],
   names: readonly string[],
   upTo: number,
-): Either<Problem, readonly CatalogueModel[]> => {
-  const unknown = names.find((name) => !catalogue.some((model) => model.name === name))
+): Either<Problem, readonly CatalogModel[]> => {
+  const unknown = names.find((name) => !catalog.some((model) => model.name === name))
   if (unknown !== undefined) {
-    const known = catalogue.map(({ name }) => name).join(', ')
-    return left({ message: `no model is called ${unknown}; the models are ${known}` })
+    const known = catalog.map(({ name }) => name).join(', ')
+    return left({ message: `unknown model ${unknown}; expected one of ${known}` })
   }
-  const models = catalogue.filter((model) =>
+  const models = catalog.filter((model) =>
     names.length === 0 ? model.distinct <= upTo : names.includes(model.name),
   )
-  if (models.length === 0) return left({ message: `no model has only ${count(upTo)} states` })
+  if (models.length === 0)
+    return left({ message: `every model has more than ${plural(upTo, 'state')}; increase --up-to` })
   return right(models.toSorted((a, b) => b.generated - a.generated))
 }
 
-/** How far each model is, as one line. */
-const makeProgress = (io: Io, models: readonly CatalogueModel[]) => {
+/** Returns a progress line that sums the progress of all models. */
+const makeProgress = (io: Io, models: readonly CatalogModel[]) => {
   const started = io.now()
   const line = progress(io)
-  const all = models.reduce((sum, { distinct }) => sum + distinct, 0)
+  const totalStates = models.reduce((sum, { distinct }) => sum + distinct, 0)
   const reached = new Map<string, ConformProgress>()
   return {
     update: (model: string, now: ConformProgress): void => {
@@ -69,19 +74,22 @@ const makeProgress = (io: Io, models: readonly CatalogueModel[]) => {
           [...reached.values()].reduce((total, p) => total + of(p), 0)
         const done = sum((p) => p.states + p.replayed)
         const time = duration(io.now() - started)
-        return `conform: ${percent(done, 2 * all)} of ${count(all)} states, ${count(sum((p) => p.transitions))} transitions by rules compared, ${time}`
+        return `conform: ${percent(done, 2 * totalStates)} of ${count(totalStates)} states, ${plural(
+          sum((p) => p.transitions),
+          'transition',
+        )} compared, ${time}`
       })
     },
     clear: line.clear,
   }
 }
 
-/** One after the other in this thread; the first problem ends it. */
-const compareHere = async (
-  models: readonly CatalogueModel[],
+/** Compares the models one at a time in the current thread, stopping at the first `Problem`. */
+const compareSequentially = async (
+  models: readonly CatalogModel[],
   run: RunModel,
-): Promise<readonly Either<Problem, Compared>[]> => {
-  const results: Either<Problem, Compared>[] = []
+): Promise<readonly Either<Problem, ModelComparison>[]> => {
+  const results: Either<Problem, ModelComparison>[] = []
   for (const model of models) {
     const result = await run(model)
     results.push(result)
@@ -90,43 +98,49 @@ const compareHere = async (
   return results
 }
 
-type RunModel = (model: CatalogueModel) => Promise<Either<Problem, Compared>>
+type RunModel = (model: CatalogModel) => Promise<Either<Problem, ModelComparison>>
 
-/** As many at a time as there are workers. */
+/** Compares up to `workers` models in parallel. Returns all results, or the first `Problem`. */
 const compareAll = async (
-  models: readonly CatalogueModel[],
+  models: readonly CatalogModel[],
   memo: boolean,
   workers: number,
   io: Io,
-): Promise<Either<Problem, readonly Compared[]>> => {
-  const shown = makeProgress(io, models)
+): Promise<Either<Problem, readonly ModelComparison[]>> => {
+  const progressLine = makeProgress(io, models)
   const pool = workers === 1 ? undefined : await startPool(workers)
-  const task: RunTask = pool?.run ?? ((given, update) => compareModel(io, given, update))
+  const task: RunTask = pool?.run ?? ((request, update) => compareModel(io, request, update))
   const runModel: RunModel = (model) =>
     task({ model, memo }, (now) => {
-      shown.update(model.name, now)
+      progressLine.update(model.name, now)
     })
   try {
     const results =
       pool === undefined
-        ? await compareHere(models, runModel)
+        ? await compareSequentially(models, runModel)
         : await Promise.all(models.map(runModel))
     const problem = results.find(isLeft)
     if (problem !== undefined) return problem
     return right(results.flatMap((result) => (isLeft(result) ? [] : [result.right])))
   } finally {
-    shown.clear()
+    progressLine.clear()
     await pool?.close()
   }
 }
 
-/** Actions that occur nowhere: not to be told of models that a difference ended. */
-const neverIn = (compared: readonly Compared[]): readonly string[] =>
+/**
+ * Returns the actions that occur in none of the models. Returns an empty list if a mismatch ended
+ * any comparison early, because the counts are then incomplete.
+ */
+const uncoveredActions = (compared: readonly ModelComparison[]): readonly string[] =>
   compared.every(({ result }) => result.complete)
     ? neverOccurring(compared.map(({ result }) => result))
     : []
 
-/** Compares the models with these names, or those up to a size if there are none, and prints the report. */
+/**
+ * Compares the named models, or all models up to the size limit if `names` is empty. Prints the
+ * report and returns the exit code.
+ */
 export const run = async (
   names: readonly string[],
   options: ConformCommandOptions,
@@ -136,57 +150,58 @@ export const run = async (
   const workersFor = ({ length }: readonly unknown[]) =>
     Math.min(options.workers ?? io.cores, length)
   const compared = await pipe(
-    () => readCatalogue(io),
-    TE.flatMapEither((catalogue) => chosen(catalogue, names, options.upTo)),
+    () => readCatalog(io),
+    TE.flatMapEither((catalog) => selectModels(catalog, names, options.upTo)),
     TE.flatMap((models) => () => compareAll(models, options.memo, workersFor(models), io)),
   )()
-  if (isLeft(compared)) return refuse(io, options, compared.left)
+  if (isLeft(compared)) return reportProblem(io, options, compared.left)
   const conformance = {
     models: compared.right,
-    never: names.length === 0 ? neverIn(compared.right) : [],
+    never: names.length === 0 ? uncoveredActions(compared.right) : [],
     seconds: (io.now() - started) / 1000,
     workers: workersFor(compared.right),
   }
   if (options.json) await printJson(io, conformanceToJson(conformance))
   else await io.stdout(showConformance(conformance))
-  return holds(conformance) ? HOLDS : FOUND
+  return isPassing(conformance) ? EXIT_OK : EXIT_FAILED
 }
 
-const presentation = {
+const help = {
   name: 'conform',
-  summary: 'compare specification and core in every transition of the models',
-  description: `Takes every action, with every value of its parameters, at every state of each bounded
-model of spec/models, in the TLA+ specification and in the core: the two must agree on
-whether it is enabled, on the next state and on the messages sent. step and recover are
-compared as well. A difference is printed with a shortest run that leads to it.`,
+  summary: 'verify the built-in Raft core against the specification',
+  description: `Verify this package's Raft core (src/raft) against the TLA+ specification, using the
+bounded models in spec/models. To test your own implementation, use "check" or "replay".
+
+In every reachable state, the command tries every action with every argument value. The core
+and the specification must agree on whether the action is enabled, on the next state, and on
+the messages sent. The core's step and recover functions are checked too. A mismatch is
+reported with a shortest counterexample.`,
   exits: {
-    holds: 'no difference in any transition, and nothing that should occur failed to',
-    found: 'a difference, or a model that compared too little',
-    undecided: 'never: a model is compared whole or not at all',
+    ok: 'the core matches the specification in every transition',
+    failed: 'a mismatch was found, or a model has unexpected state or action counts',
   },
   examples: [
-    ['raft-conformance conform', 'the small models, in which every action occurs'],
-    ['raft-conformance conform --up-to all', 'all models: half an hour and more'],
-    ['raft-conformance conform Figure8 --json', 'one of them, as JSON'],
+    ['raft-conformance conform', 'check the small models, which together cover every action'],
+    ['raft-conformance conform --up-to all', 'check all models (30 minutes or more)'],
+    ['raft-conformance conform Figure8 --json', 'check one model and print JSON'],
   ],
 } as const
 
-/** The subcommand `conform`. */
 export const conformCommand: Subcommand = (io, finish) =>
-  subcommand(presentation)
+  subcommand(help)
     .addArgument(
-      new Argument('[model...]', 'models of spec/models; if none is named, --up-to chooses'),
+      new Argument('[model...]', 'names of the models to check (default: selected by --up-to)'),
     )
     .addOption(
-      new Option('--up-to <states>', 'the models with at most so many states, or "all"')
-        .default(QUICK)
+      new Option('--up-to <states>', 'maximum number of distinct states per model, or "all"')
+        .default(DEFAULT_MAX_STATES)
         .argParser((text) => (text === 'all' ? Infinity : integer(1, 1e9)(text))),
     )
-    .addOption(new Option('--no-memo', 'evaluate every step: the same counts, slower'))
+    .addOption(new Option('--no-memo', 'disable memoization (same results, but slower)'))
     .addOption(
       new Option(
         '--workers <n>',
-        'models compared at a time; as many as there are cores',
+        'number of models to check in parallel (default: number of CPU cores)',
       ).argParser(integer(1, 64)),
     )
     .action(async (names: readonly string[], options: ConformCommandOptions) => {

@@ -1,17 +1,17 @@
-/** Compares models in worker threads: each model whole in one of them, the largest first. */
+/** A pool of worker threads for `conform`. Each model is compared entirely within one worker. */
 import { MessageChannel, type MessagePort } from 'node:worker_threads'
 import type { Either } from 'fp-ts/lib/Either.js'
 import type { ConformProgress } from '../../conform/transitions/conform.ts'
-import type { Compared } from '../../report/Conformance.ts'
-import type { CatalogueModel } from './modelCatalogue.ts'
+import type { ModelComparison } from '../../report/Conformance.ts'
+import type { CatalogModel } from './modelCatalogue.ts'
 import type { Problem } from '../Problem.ts'
 
 export interface ConformTask {
-  readonly model: CatalogueModel
+  readonly model: CatalogModel
   readonly memo: boolean
 }
 
-/** What a worker is given: the task, and where to tell how far it is. */
+/** The message sent to a worker, with the port on which the worker reports its progress. */
 export interface PostedTask {
   readonly task: ConformTask
   readonly port: MessagePort
@@ -20,7 +20,7 @@ export interface PostedTask {
 export type RunTask = (
   task: ConformTask,
   progress: (progress: ConformProgress) => void,
-) => Promise<Either<Problem, Compared>>
+) => Promise<Either<Problem, ModelComparison>>
 
 const isProgress = (message: unknown): message is ConformProgress =>
   typeof message === 'object' && message !== null && 'transitions' in message
@@ -30,9 +30,9 @@ export interface Pool {
   readonly close: () => Promise<void>
 }
 
-/** @param workers how many models are compared at a time */
+/** Starts a pool of `workers` threads. The caller must close the pool. */
 export const startPool = async (workers: number): Promise<Pool> => {
-  // Not before it is needed: the bundle, which shows the help of this command, cannot import.
+  // Import lazily, because the bundle loads this module to print help but cannot import packages.
   const { Tinypool } = await import('tinypool')
   const pool = new Tinypool({
     filename: new URL('./conformWorker.js', import.meta.url).href,
@@ -49,7 +49,7 @@ export const startPool = async (workers: number): Promise<Pool> => {
       const posted: PostedTask = { task, port: port2 }
       try {
         const result: unknown = await pool.run(posted, { transferList: [port2] })
-        return result as Either<Problem, Compared>
+        return result as Either<Problem, ModelComparison>
       } finally {
         port1.close()
       }

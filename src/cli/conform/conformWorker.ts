@@ -1,15 +1,18 @@
-/** The worker's side of `conformPool.ts`. */
+/** The entry point of the worker threads that `conformPool.ts` starts. */
 import type { Either } from 'fp-ts/lib/Either.js'
-import type { Compared } from '../../report/Conformance.ts'
+import type { ModelComparison } from '../../report/Conformance.ts'
 import { compareModel } from './compareModel.ts'
 import type { PostedTask } from './conformPool.ts'
 import { nodeIo } from '../io/nodeIo.ts'
 import type { Problem } from '../Problem.ts'
 
-/** One for all tasks: each listens to the standard streams. */
+/** Shared by all tasks, because each call to `nodeIo` adds listeners to the standard streams. */
 const io = nodeIo()
 
-export const compareInWorker = ({ task, port }: PostedTask): Promise<Either<Problem, Compared>> =>
+export const compareInWorker = ({
+  task,
+  port,
+}: PostedTask): Promise<Either<Problem, ModelComparison>> =>
   compareModel(io, task, (progress) => {
     port.postMessage(progress)
   })

@@ -1,4 +1,4 @@
-/** The models that come with the package: `spec/models/expected.json` and the files that it names. */
+/** Reads the catalog of bundled models from `spec/models/expected.json`. */
 import { join } from 'node:path'
 import { type Either, mapLeft } from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
@@ -8,26 +8,27 @@ import type { Io } from '../io/Io.ts'
 import type { Problem } from '../Problem.ts'
 import { parseJson } from '../../trace/Json.ts'
 
-const Catalogue = t.record(
+const Catalog = t.record(
   t.string,
   t.type({
-    /** The root module, beside the configuration. */
+    /** The path of the root module, relative to `spec/models`. */
     spec: t.string,
     generated: t.number,
     distinct: t.number,
     depth: t.number,
-    /** Each action that the model excludes, with the reason. */
+    /** Maps each action that the model excludes to the reason for excluding it. */
     leavesOut: t.record(t.string, t.string),
   }),
 )
-const EXPECTED = 'expected, for each model, its spec and three counts'
+const INVALID_CATALOG =
+  'invalid model catalog; each model needs spec, generated, distinct, depth, and leavesOut'
 
-export interface CatalogueModel {
+export interface CatalogModel {
   readonly name: string
-  /** Paths of the configuration and of the root module. */
+  /** The paths of the configuration file and the root module. */
   readonly config: string
   readonly spec: string
-  /** Where the modules lie that the root module extends. */
+  /** The directory of the modules that the root module extends. */
   readonly library: string
   readonly generated: number
   readonly distinct: number
@@ -35,26 +36,29 @@ export interface CatalogueModel {
   readonly leavesOut: readonly string[]
 }
 
-/** The root module of the models that `conform` compares: without the history of Safety.tla. */
-const BASE = 'MCRaft.tla'
+/** The root module of the conformance models, which omits the history variables of Safety.tla. */
+const ROOT_MODULE = 'MCRaft.tla'
 
-/** The models that `conform` compares, in the order of the file. */
-export const readCatalogue = (io: Io): Promise<Either<Problem, readonly CatalogueModel[]>> => {
+/**
+ * Returns the conformance models in catalog order, or a `Problem` if the catalog is missing or
+ * invalid.
+ */
+export const readCatalog = (io: Io): Promise<Either<Problem, readonly CatalogModel[]>> => {
   const library = join(io.packageRoot, 'spec')
-  const folder = join(library, 'models')
-  const file = join(folder, 'expected.json')
+  const directory = join(library, 'models')
+  const file = join(directory, 'expected.json')
   const problem = (message: string): Problem => ({ file, message })
   return pipe(
     () => io.readText(file),
     TE.flatMapEither((text) => mapLeft(problem)(parseJson(text))),
-    TE.flatMapEither((json) => mapLeft(() => problem(EXPECTED))(Catalogue.decode(json))),
+    TE.flatMapEither((json) => mapLeft(() => problem(INVALID_CATALOG))(Catalog.decode(json))),
     TE.map((models) =>
       Object.entries(models)
-        .filter(([, { spec }]) => spec === BASE)
+        .filter(([, { spec }]) => spec === ROOT_MODULE)
         .map(([name, { spec, leavesOut, ...counts }]) => ({
           ...{ name, library, ...counts },
-          config: join(folder, 'conformance', `${name}.cfg`),
-          spec: join(folder, spec),
+          config: join(directory, 'conformance', `${name}.cfg`),
+          spec: join(directory, spec),
           leavesOut: Object.keys(leavesOut),
         })),
     ),

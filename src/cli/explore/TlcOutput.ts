@@ -1,8 +1,15 @@
 /**
- * What TLC prints with `-tool`, read into the form of our own explorations. Every message is
- * framed by a code; the codes are those of TLC's `tlc2.output.EC` and are stable across versions.
+ * Parses the output of TLC's `-tool` mode into an `ExplorationOutcome`. In this mode, TLC wraps
+ * each message in a frame that carries a numeric code from `tlc2.output.EC`.
  */
-import type { Diagnostic, Ending, Loop, Outcome, TraceState, Violation } from '../../tla/Tla.ts'
+import type {
+  Diagnostic,
+  Ending,
+  Loop,
+  ExplorationOutcome,
+  TraceState,
+  Violation,
+} from '../../tla/Tla.ts'
 
 type Message = { readonly code: number; readonly isError: boolean; readonly text: string }
 
@@ -25,8 +32,8 @@ const codes = {
   serverReady: 7000,
 } as const
 
-/** Errors that only accompany another one. */
-const accompanying: ReadonlySet<number> = new Set([2103, codes.behavior])
+/** The codes of errors that only add context to another error. */
+const contextCodes: ReadonlySet<number> = new Set([2103, codes.behavior])
 
 const messagesOf = (output: string): readonly Message[] =>
   [
@@ -37,7 +44,10 @@ const messagesOf = (output: string): readonly Message[] =>
     text: text.trim(),
   }))
 
-/** `/\ name = value` per variable, or `name = value` alone; long values span several lines. */
+/**
+ * Parses a state into (name, value) pairs. TLC prints `/\ name = value` for each variable, or `name
+ * = value` if there is only one variable. A long value may span several lines.
+ */
 const variablesOf = (text: string): readonly (readonly [string, string])[] => {
   const parts = text.startsWith('/\\ ') ? text.slice(3).split(/\n\/\\ /) : [text]
   return parts.map((part) => {
@@ -52,7 +62,10 @@ const variablesOf = (text: string): readonly (readonly [string, string])[] => {
   })
 }
 
-/** `3: <Action line 5, col 11 to line 5, col 63 of module M>`, then the variables. */
+/**
+ * Parses one state of a counterexample. The variables follow a heading such as `3: <Action line 5,
+ * col 11 to line 5, col 63 of module M>`.
+ */
 const stateOf = (text: string): TraceState => {
   const [, label = '', rest = ''] = /^\d+: (.*)\n([\s\S]*)$/.exec(text) ?? []
   const action = /^<(?!Initial predicate)(\S+)/.exec(label)?.[1]
@@ -70,16 +83,19 @@ const initialStateIn = ({ text }: Message): TraceState => ({
 const nameIn = ({ text }: Message): string =>
   /^(?:Invariant|Action property|Property) (\S+)/.exec(text)?.[1] ?? ''
 
-const said = (code: string, text: string): Diagnostic => {
+const toDiagnostic = (code: string, text: string): Diagnostic => {
   const [message = '', ...details] = text.split('\n')
   return { code, message, ...(details.length > 0 && { details }) }
 }
 
-/** A message may hold others within it; their frames say nothing to a person. */
+/** Converts a message into a diagnostic, removing the frames of any nested messages. */
 const diagnosticOf = ({ code, text }: Message): Diagnostic =>
-  said(`TLC${code}`, text.replace(/^(: )?@!@!@.*\n?/gm, '').trim())
+  toDiagnostic(`TLC${code}`, text.replace(/^(: )?@!@!@.*\n?/gm, '').trim())
 
-/** `2: Back to state: <Action line ...>`; without it the run stutters. */
+/**
+ * Returns the loop of a liveness counterexample, which TLC prints as `2: Back to state: <Action
+ * line ...>`. If that message is absent, the behavior stutters in its last state.
+ */
 const loopOf = (messages: readonly Message[], trace: readonly TraceState[]): Loop => {
   const text = messages.find(({ code }) => code === codes.backToState)?.text
   if (text === undefined) return { to: trace.length - 1, step: undefined }
@@ -114,8 +130,11 @@ const violationOf = (
   }
 }
 
-/** What the parsers refuse comes without a frame, and a framed message says only that they did. */
-const unframed = (output: string): string =>
+/**
+ * Returns the output outside of message frames, without progress lines and stack traces. TLC prints
+ * the details of a parse error there, while the framed message says only that parsing failed.
+ */
+const unframedOutput = (output: string): string =>
   output
     .replace(/^@!@!@STARTMSG [\s\S]*?^@!@!@ENDMSG \d+ @!@!@\r?\n?/gm, '')
     .split('\n')
@@ -125,7 +144,7 @@ const unframed = (output: string): string =>
 
 const endingOf = (output: string, messages: readonly Message[]): Ending => {
   const trace = messages.filter(({ code }) => code === codes.state).map(({ text }) => stateOf(text))
-  const errors = messages.filter(({ code, isError }) => isError && !accompanying.has(code))
+  const errors = messages.filter(({ code, isError }) => isError && !contextCodes.has(code))
   for (const error of errors) {
     const violation = violationOf(error, trace, messages)
     if (violation !== undefined) return { _tag: 'Violated', violation }
@@ -135,27 +154,32 @@ const endingOf = (output: string, messages: readonly Message[]): Ending => {
     return { _tag: 'EvaluationError', diagnostic: diagnosticOf(first), trace }
   }
   if (messages.some(({ code }) => code === codes.behavior)) {
-    // The run that its server prints lacks states.
-    const text = 'Distributed TLC has found an error, and does not say which; a single process will'
-    return { _tag: 'Violated', violation: { kind: 'unnamed', diagnostic: said('TLC', text) } }
+    // The counterexample that the distributed server prints is incomplete, so omit it.
+    const text =
+      'Distributed TLC found an error but did not identify it; rerun without --distributed'
+    return {
+      _tag: 'Violated',
+      violation: { kind: 'unnamed', diagnostic: toDiagnostic('TLC', text) },
+    }
   }
   if (messages.some(({ code }) => code === codes.success)) return { _tag: 'Complete' }
-  const message = unframed(output) || 'TLC ended without a verdict'
-  return { _tag: 'EvaluationError', diagnostic: said('TLC', message), trace }
+  const message = unframedOutput(output) || 'TLC exited without reporting a result'
+  return { _tag: 'EvaluationError', diagnostic: toDiagnostic('TLC', message), trace }
 }
 
-const numbersIn = (messages: readonly Message[], wanted: number): readonly number[] => {
-  const text = messages.findLast(({ code }) => code === wanted)?.text ?? ''
+const numbersIn = (messages: readonly Message[], messageCode: number): readonly number[] => {
+  const text = messages.findLast(({ code }) => code === messageCode)?.text ?? ''
   return [...text.replaceAll(',', '').matchAll(/\d+/g)].map(([digits]) => Number(digits))
 }
 
 /**
- * The outcome of a run of TLC.
+ * Parses TLC's output. Output that reports neither success nor a violation results in an
+ * `EvaluationError`. Counts that TLC did not print are 0.
  *
- * @param output everything that TLC printed with `-tool`
+ * @param output the complete output of TLC in `-tool` mode
  * @param module the name of the root module
  */
-export const parseTlcOutput = (output: string, module: string): Outcome => {
+export const parseTlcOutput = (output: string, module: string): ExplorationOutcome => {
   const messages = messagesOf(output)
   const [generated = 0, distinct = 0, queued = 0] = numbersIn(messages, codes.counts)
   const [depth = 0] = numbersIn(messages, codes.depth)
@@ -163,9 +187,9 @@ export const parseTlcOutput = (output: string, module: string): Outcome => {
   return { module, engine: 'tlc', ending, generated, distinct, depth, queued, actions: undefined }
 }
 
-/** Of the server of the distributed mode, by what it has printed so far. */
-export const awaitsWorkers = (output: string): boolean =>
+/** Returns true if the output of a distributed TLC server shows that it is ready for workers. */
+export const isServerReady = (output: string): boolean =>
   messagesOf(output).some(({ code }) => code === codes.serverReady)
 
-/** Of a worker, whose exit code does not tell. */
-export const hasDoneItsWork = (output: string): boolean => output.includes('work completed')
+/** Returns true if a TLC worker's output shows that it finished. Its exit code is not reliable. */
+export const workerCompleted = (output: string): boolean => output.includes('work completed')

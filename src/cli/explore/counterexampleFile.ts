@@ -1,4 +1,4 @@
-/** `explore --out`. */
+/** Writes the counterexample file for `explore --out`. */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { left, right } from 'fp-ts/lib/Either.js'
 import {
@@ -9,22 +9,25 @@ import type { Exploration, CompiledSpec } from '../../tla/Tla.ts'
 import { writeItf } from '../../trace/itf.ts'
 import type { Io } from '../io/Io.ts'
 import type { Problem } from '../Problem.ts'
-import { isRunOfSpec } from '../traceFiles.ts'
+import { isSpecBehavior } from '../traceFiles.ts'
 
-/** In the format in which `check` would read a file of that name. */
+/**
+ * Writes the counterexample in the Informal Trace Format (ITF) if `file` ends in `.json`, and as a
+ * raft-trace otherwise. Returns a `Problem` if the conversion or the write fails.
+ */
 export const writeCounterexample = async (
   io: Io,
   file: string,
-  machine: CompiledSpec,
+  compiled: CompiledSpec,
   exploration: Exploration,
 ): Promise<Either<Problem, void>> => {
-  const text = isRunOfSpec(file)
-    ? right(writeItf(itfOfCounterexample(machine, exploration)))
-    : raftTraceOfCounterexample(machine, exploration)
+  const text = isSpecBehavior(file)
+    ? right(writeItf(itfOfCounterexample(compiled, exploration)))
+    : raftTraceOfCounterexample(compiled, exploration)
   return text._tag === 'Right'
     ? io.writeText(file, text.right)
     : left({
         file,
-        message: `no raft-trace can show this run: ${text.left}; name a file *.json, for ITF`,
+        message: `cannot write the counterexample as a raft-trace: ${text.left}; use a .json file name to write ITF instead`,
       })
 }

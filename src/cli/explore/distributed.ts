@@ -1,14 +1,15 @@
-/** What TLC's distributed mode needs to be used safely. */
+/** Safeguards for TLC's distributed mode. */
 import { isIP } from 'node:net'
 import { attempt, parseConfig } from '../../tla/Embedding.ts'
 import type { Io } from '../io/Io.ts'
 import { problemOfDiagnostic, type Problem } from '../Problem.ts'
 
 /**
- * Java that runs the class named first. TLC's server and workers listen on every interface, and ask
- * nobody who they are; behind this they listen only on the address that they announce.
+ * The source of a Java launcher that runs the class named in its first argument. By default, TLC's
+ * server and workers listen on all network interfaces without authentication. The launcher binds
+ * their sockets to the address in `java.rmi.server.hostname`.
  */
-export const BOUND = `import java.io.IOException;
+export const LAUNCHER_SOURCE = `import java.io.IOException;
 import java.net.*;
 
 public class Bound extends java.rmi.server.RMISocketFactory {
@@ -29,11 +30,14 @@ public class Bound extends java.rmi.server.RMISocketFactory {
 `
 
 /**
- * Refuses where distributed TLC says that all is well without having looked: it passes over temporal
- * properties, and under an ACTION_CONSTRAINT it misses states. A VIEW, too, lets one fingerprint
- * stand for successors within the constraints and outside.
+ * Returns a `Problem` if `address` is not an IPv4 address, or if the configuration is invalid or
+ * uses a feature for which distributed TLC can wrongly report success. Otherwise, returns
+ * undefined.
+ *
+ * Distributed TLC skips temporal properties and misses states under an ACTION_CONSTRAINT. With a
+ * VIEW, a state that satisfies the constraints can share a fingerprint with a state that does not.
  */
-export const problemOfDistribution = async (
+export const validateDistributedMode = async (
   io: Io,
   file: string,
   address: string,
@@ -47,6 +51,6 @@ export const problemOfDistribution = async (
   const { properties, postconditions, actionConstraints, view } = config.right
   const [name] = [...properties, ...postconditions, ...actionConstraints, view]
   if (name === undefined) return undefined
-  const message = `Distributed TLC cannot be relied on with ${name.text}: remove PROPERTY, POSTCONDITION, ACTION_CONSTRAINT and VIEW, or leave out --distributed.`
+  const message = `Distributed TLC cannot reliably check a model that uses ${name.text}. Remove PROPERTY, POSTCONDITION, ACTION_CONSTRAINT, and VIEW from the configuration, or omit --distributed.`
   return problemOfDiagnostic({ code: 'CFG115', message, span: name.span })
 }

@@ -1,34 +1,34 @@
-/** `explore`: every reachable state of any TLA+ model, in the built-in engine or in TLC. */
+/** The `explore` command, which checks any TLA+ model with the built-in model checker or TLC. */
 import { runInNewContext } from 'node:vm'
 import { Argument, Option } from 'commander'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { left, right } from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import * as TE from 'fp-ts/lib/TaskEither.js'
-import type { Exploration } from '../../report/Exploration.ts'
+import type { TimedExploration } from '../../report/Exploration.ts'
 import { explorationToJson, showExploration, verdictOf } from '../../report/Exploration.ts'
-import { count } from '../../report/Figures.ts'
+import { count, plural } from '../../report/Figures.ts'
 import {
   explore as exploreMachine,
   type Limits,
-  type Outcome,
+  type ExplorationOutcome,
   type Progress as SearchProgress,
 } from '../../tla/Tla.ts'
 import type { ExitCode } from '../ExitCode.ts'
-import { FOUND, HOLDS, UNDECIDED, UNUSABLE } from '../ExitCode.ts'
+import { EXIT_FAILED, EXIT_OK, EXIT_INCONCLUSIVE, EXIT_INVALID_INPUT } from '../ExitCode.ts'
 import type { Io } from '../io/Io.ts'
 import type { Problem } from '../Problem.ts'
 import { problemOfDiagnostic, showProblem } from '../Problem.ts'
 import { progress } from '../progress.ts'
 import { libraryOption, specOption } from '../spec/specOptions.ts'
 import type { SpecFiles } from '../spec/SpecFiles.ts'
-import { filesOfModel, loadMachine, moduleNameOf } from '../spec/SpecFiles.ts'
+import { filesOfModel, compileModel, moduleNameOf } from '../spec/SpecFiles.ts'
 import type { CommonOptions, Subcommand } from '../Subcommand.ts'
-import { integer, printJson, refuse, subcommand } from '../Subcommand.ts'
-import { problemOfDistribution } from './distributed.ts'
+import { integer, printJson, reportProblem, subcommand } from '../Subcommand.ts'
+import { validateDistributedMode } from './distributed.ts'
 import { findTlcJar, runTlc } from './tlc.ts'
 
-export type ExploreOptions = CommonOptions & {
+export type ExploreCommandOptions = CommonOptions & {
   readonly spec?: string
   readonly library: readonly string[]
   readonly engine: 'builtin' | 'tlc'
@@ -36,10 +36,10 @@ export type ExploreOptions = CommonOptions & {
   readonly workers: number
   readonly distributed?: string
   readonly out?: string
-  /** Absent: as the configuration says. */
+  /** If present, overrides CHECK_DEADLOCK in the configuration file. */
   readonly checkDeadlock?: boolean
   readonly temporal: boolean
-  /** How many random runs. */
+  /** The number of random behaviors to generate. If absent, the search is exhaustive. */
   readonly simulate?: number
   readonly depth?: number
   readonly seed?: number
@@ -49,44 +49,49 @@ export type ExploreOptions = CommonOptions & {
   readonly maxMemory?: number
 }
 
-type Result = { readonly outcome: Outcome; readonly peakMemory: number | undefined }
+type Result = { readonly outcome: ExplorationOutcome; readonly peakMemory: number | undefined }
 
-/** Of a random run, as in TLC. */
-const DEPTH = 100
+/** The default maximum length of a random behavior, which is the same as in TLC. */
+const DEFAULT_DEPTH = 100
 const MEGABYTE = 1_000_000
 
-/** Options of one engine that the other would have to ignore in silence. */
-const conflict = (options: ExploreOptions): Problem | undefined => {
+/** Returns a `Problem` if an option would have no effect with the chosen engine and search mode. */
+const findConflict = (options: ExploreCommandOptions): Problem | undefined => {
   if (options.simulate === undefined && (options.depth ?? options.seed) !== undefined)
-    return { message: '--depth and --seed concern random runs; add --simulate, or leave them out' }
+    return { message: '--depth and --seed apply only to simulation; add --simulate or omit them' }
   const limited = [options.maxStates, options.maxDepth, options.maxSeconds, options.maxMemory]
   if (options.engine === 'tlc') {
     if (limited.some((limit) => limit !== undefined)) {
-      return { message: 'TLC knows no --max-... limits; leave them out, or use --engine builtin' }
+      return {
+        message: 'TLC does not support the --max-* limits; omit them or use --engine builtin',
+      }
     }
-    const given = Object.entries({
+    const unsupported = Object.entries({
       '--no-memo': !options.memo,
       '--no-temporal': !options.temporal,
       '--check-deadlock': options.checkDeadlock,
       '--simulate': options.simulate,
       '--out': options.out,
     }).find(([, value]) => value)
-    return given && { message: `${given[0]} concerns --engine builtin only` }
+    return unsupported && { message: `${unsupported[0]} requires --engine builtin` }
   }
-  if (options.distributed !== undefined) return { message: '--distributed needs --engine tlc' }
+  if (options.distributed !== undefined) return { message: '--distributed requires --engine tlc' }
   return options.workers === 1
     ? undefined
-    : { message: 'the built-in engine uses one worker; leave out --workers, or use --engine tlc' }
+    : {
+        message:
+          'the built-in model checker is single-threaded; omit --workers or use --engine tlc',
+      }
 }
 
-const limitsOf = (options: ExploreOptions, io: Io, started: number): Limits => {
+const limitsOf = (options: ExploreCommandOptions, io: Io, startedMs: number): Limits => {
   const { maxStates, maxDepth, maxSeconds, maxMemory } = options
   const reached = (): string | undefined => {
-    if (maxSeconds !== undefined && io.now() - started > maxSeconds * 1000) {
-      return `${maxSeconds} seconds`
+    if (maxSeconds !== undefined && io.now() - startedMs > maxSeconds * 1000) {
+      return plural(maxSeconds, 'second')
     }
     return maxMemory !== undefined && io.peakMemory() > maxMemory * MEGABYTE
-      ? `${maxMemory} megabytes`
+      ? plural(maxMemory, 'megabyte')
       : undefined
   }
   return {
@@ -97,19 +102,19 @@ const limitsOf = (options: ExploreOptions, io: Io, started: number): Limits => {
 }
 
 const exitCodes: Readonly<Record<ReturnType<typeof verdictOf>, ExitCode>> = {
-  holds: HOLDS,
-  violated: FOUND,
-  undecided: UNDECIDED,
-  unusable: UNUSABLE,
+  holds: EXIT_OK,
+  violated: EXIT_FAILED,
+  undecided: EXIT_INCONCLUSIVE,
+  unusable: EXIT_INVALID_INPUT,
 }
 
 const exploreWithTlc = async (
   files: SpecFiles,
-  { workers, checkDeadlock, distributed }: ExploreOptions,
+  { workers, checkDeadlock, distributed }: ExploreCommandOptions,
   io: Io,
 ): Promise<Either<Problem, Result>> => {
   const problem =
-    distributed !== undefined && (await problemOfDistribution(io, files.config, distributed))
+    distributed !== undefined && (await validateDistributedMode(io, files.config, distributed))
   if (problem) return left(problem)
   const jar = await findTlcJar(io)
   if (jar._tag === 'Left') return jar
@@ -126,77 +131,89 @@ const exploreWithTlc = async (
 const showProgress = ({ generated, distinct, depth, queued }: SearchProgress): string =>
   `${count(generated)} generated, ${count(distinct)} distinct, depth ${depth}, ${count(queued)} queued`
 
-/** What the search itself needs to end at its limit, with the counts of each action. */
+/**
+ * Extra time before the hard timeout, so that the search can stop by itself and report its
+ * per-action counts.
+ */
 const GRACE_MS = 1000
-const LONGEST_MS = 2 ** 32 - 1
-/** The code of the error by which Node ends a script. */
-const OVER = 'ERR_SCRIPT_EXECUTION_TIMEOUT'
+const MAX_TIMEOUT_MS = 2 ** 32 - 1
+/** The code of the error that Node.js throws when a script times out. */
+const TIMEOUT_ERROR_CODE = 'ERR_SCRIPT_EXECUTION_TIMEOUT'
 
-/** Ends work that never looks at the clock; undefined if its time was over first. */
-const within = <A>(milliseconds: number, work: () => A): A | undefined => {
-  const timeout = Math.ceil(Math.min(Math.max(milliseconds, 0) + GRACE_MS, LONGEST_MS))
+/**
+ * Runs synchronous `work` and returns its result, or undefined if it is still running after
+ * `timeoutMs` plus the grace period. This interrupts even an evaluation that never checks a limit.
+ */
+const withTimeout = <A>(timeoutMs: number, work: () => A): A | undefined => {
+  const timeout = Math.ceil(Math.min(Math.max(timeoutMs, 0) + GRACE_MS, MAX_TIMEOUT_MS))
   try {
     return runInNewContext('work()', { work }, { timeout }) as A
   } catch (error) {
-    // An Error of the script's own realm, not of ours.
-    const isOver = typeof error === 'object' && error && 'code' in error && error.code === OVER
-    if (!isOver) throw error
+    // The error comes from another realm, so `instanceof Error` would be false.
+    const timedOut =
+      typeof error === 'object' && error && 'code' in error && error.code === TIMEOUT_ERROR_CODE
+    if (!timedOut) throw error
     return undefined
   }
 }
 
 const exploreBuiltin = async (
   files: SpecFiles,
-  options: ExploreOptions,
+  options: ExploreCommandOptions,
   io: Io,
 ): Promise<Either<Problem, Result>> => {
-  const started = io.now()
-  const machine = await loadMachine(io, files, (config) => ({
+  const startedMs = io.now()
+  const compiled = await compileModel(io, files, (config) => ({
     ...config,
     checkDeadlock: options.checkDeadlock ?? config.checkDeadlock,
     isSafetyOnly: !options.temporal,
   }))
-  if (machine._tag === 'Left') return machine
-  for (const notice of machine.right.specification.notices) {
+  if (compiled._tag === 'Left') return compiled
+  for (const notice of compiled.right.specification.notices) {
     const [first = '', ...rest] = showProblem(problemOfDiagnostic(notice))
     io.stderr([`note: ${first}`, ...rest])
   }
-  const shown = progress(io)
+  const progressLine = progress(io)
   let reached = (): SearchProgress => ({ generated: 0, distinct: 0, depth: 0, queued: 0 })
-  const { simulate: runs, depth = DEPTH, seed = 1 } = options
+  const { simulate: runs, depth = DEFAULT_DEPTH, seed = 1 } = options
   const search = () =>
-    exploreMachine(machine.right, {
+    exploreMachine(compiled.right, {
       memo: options.memo,
       simulation: runs === undefined ? undefined : { runs, depth, seed },
-      limits: limitsOf(options, io, started),
+      limits: limitsOf(options, io, startedMs),
       progress: (now) => {
         reached = now
-        shown.update(() => showProgress(now()))
+        progressLine.update(() => showProgress(now()))
       },
     })
   const { maxSeconds } = options
   const explored =
-    maxSeconds === undefined ? search() : within(maxSeconds * 1000 - (io.now() - started), search)
-  shown.clear()
+    maxSeconds === undefined
+      ? search()
+      : withTimeout(maxSeconds * 1000 - (io.now() - startedMs), search)
+  progressLine.clear()
   if (explored?._tag === 'Left') return left(problemOfDiagnostic(explored.left))
   if (options.out !== undefined && explored !== undefined && explored.right.states.length > 0) {
-    // It brings the codecs of Raft along, which take longer to load than a small model to explore.
+    // Import lazily, because loading the Raft codecs takes longer than checking a small model.
     const { writeCounterexample } = await import('./counterexampleFile.ts')
-    const written = await writeCounterexample(io, options.out, machine.right, explored.right)
+    const written = await writeCounterexample(io, options.out, compiled.right, explored.right)
     if (written._tag === 'Left') return written
   }
-  const outcome: Outcome = explored?.right.outcome ?? {
-    module: machine.right.specification.module,
+  const outcome: ExplorationOutcome = explored?.right.outcome ?? {
+    module: compiled.right.specification.module,
     engine: 'builtin',
-    ending: { _tag: 'LimitReached', limit: `${maxSeconds ?? 0} seconds` },
+    ending: { _tag: 'LimitReached', limit: plural(maxSeconds ?? 0, 'second') },
     ...reached(),
     actions: undefined,
   }
   return right({ outcome, peakMemory: io.peakMemory() })
 }
 
-/** Input that gave nothing to explore is one message, as all bad input is. */
-const withRun =
+/**
+ * Converts an evaluation error that occurred before the first state into a `Problem`, so that it is
+ * reported like any other invalid input.
+ */
+const requireInitialState =
   (config: string) =>
   (result: Result): Either<Problem, Result> => {
     const { ending } = result.outcome
@@ -205,107 +222,131 @@ const withRun =
       : right(result)
   }
 
-const exploreEither = (
+const exploreWithEngine = (
   config: string,
-  options: ExploreOptions,
+  options: ExploreCommandOptions,
   io: Io,
 ): Promise<Either<Problem, Result>> => {
   const explore = options.engine === 'tlc' ? exploreWithTlc : exploreBuiltin
   return pipe(
     () => filesOfModel(io, config, options),
     TE.flatMap((files) => () => explore(files, options, io)),
-    TE.flatMapEither(withRun(config)),
+    TE.flatMapEither(requireInitialState(config)),
   )()
 }
 
-/** Explores the model that `config` describes, and prints the report or the problem. */
-export const exploreAndTell = async (
+/**
+ * Checks the model in the configuration file `config`. Prints and returns either the result or a
+ * `Problem`.
+ */
+export const exploreAndReport = async (
   config: string,
-  options: ExploreOptions,
+  options: ExploreCommandOptions,
   io: Io,
 ): Promise<Either<Problem, Result>> => {
-  const problem = conflict(options)
-  const started = io.now()
-  const result = problem === undefined ? await exploreEither(config, options, io) : left(problem)
-  if (result._tag === 'Left') await refuse(io, options, result.left)
+  const problem = findConflict(options)
+  const startedMs = io.now()
+  const result =
+    problem === undefined ? await exploreWithEngine(config, options, io) : left(problem)
+  if (result._tag === 'Left') await reportProblem(io, options, result.left)
   else {
-    const exploration: Exploration = { ...result.right, seconds: (io.now() - started) / 1000 }
+    const exploration: TimedExploration = {
+      ...result.right,
+      seconds: (io.now() - startedMs) / 1000,
+    }
     if (options.json) await printJson(io, explorationToJson(exploration))
     else await io.stdout(showExploration(exploration))
   }
   return result
 }
 
-export const run = async (config: string, options: ExploreOptions, io: Io): Promise<ExitCode> => {
-  const result = await exploreAndTell(config, options, io)
-  return result._tag === 'Left' ? UNUSABLE : exitCodes[verdictOf(result.right.outcome.ending)]
+/** Runs `explore` and returns its exit code. */
+export const run = async (
+  config: string,
+  options: ExploreCommandOptions,
+  io: Io,
+): Promise<ExitCode> => {
+  const result = await exploreAndReport(config, options, io)
+  return result._tag === 'Left'
+    ? EXIT_INVALID_INPUT
+    : exitCodes[verdictOf(result.right.outcome.ending)]
 }
 
-const presentation = {
+const help = {
   name: 'explore',
-  summary: 'explore every reachable state of a TLA+ model',
+  summary: 'model-check a TLA+ specification',
   description: [
-    'Explores every reachable state of any TLA+ model, breadth first, and counts exactly as TLC does: states generated, distinct states, depth. Stops at the first violated invariant, action property or deadlock, and prints a shortest run to it. Then it checks the temporal properties, and against one prints a run that ends in a loop.',
-    'The specification is X.tla beside X.cfg, or else the only .tla file in that folder. Modules are looked up beside the specification, then in each --library.',
+    'Model-check any TLA+ specification by breadth-first search. The search stops at the first deadlock or violation of an invariant or action property, and prints a shortest counterexample. If it finds none, it checks the temporal properties, whose counterexamples end in a loop. States and depth are counted in the same way as in TLC.',
+    "The specification for X.cfg is X.tla in the same directory, or else the only .tla file there. Other modules are looked up in the specification's directory and then in each --library directory.",
   ].join('\n\n'),
   exits: {
-    holds: 'every reachable state was examined and nothing is violated',
-    found: 'an invariant, a property, an assertion or an ASSUME is violated, or a deadlock reached',
-    undecided: 'a --max-... limit was reached first, or random runs found nothing',
+    ok: 'all reachable states were checked and no violation was found',
+    failed: 'an invariant, property, assertion, or ASSUME fails, or the model deadlocks',
+    inconclusive: 'inconclusive: a --max-* limit was reached, or --simulate found no violation',
   },
   examples: [
     [
       'raft-conformance explore spec/models/conformance/LeaderElection.cfg --spec spec/models/MCRaft.tla --library spec',
-      'elections among three servers',
+      'check leader election with three servers',
     ],
-    ['raft-conformance explore model.cfg --engine tlc', 'the same in TLC, for a second opinion'],
+    [
+      'raft-conformance explore model.cfg --engine tlc',
+      'check a model with TLC instead of the built-in model checker',
+    ],
   ],
 } as const
 
 const LIMITS = [
-  ['--max-states <n>', 'stop, undecided, at this many distinct states'],
-  ['--max-depth <n>', 'stop, undecided, before states at this depth are expanded'],
-  ['--max-seconds <n>', 'stop, undecided, after this time'],
-  ['--max-memory <megabytes>', 'stop, undecided, when the process has held this much'],
+  ['--max-states <n>', 'stop after finding n distinct states'],
+  ['--max-depth <n>', 'stop before expanding the states at depth n'],
+  ['--max-seconds <n>', 'stop after n seconds'],
+  ['--max-memory <megabytes>', 'stop when peak memory use exceeds this size'],
 ] as const
 
-/** The subcommand `explore`. */
 export const exploreCommand: Subcommand = (io, finish) => {
-  const command = subcommand(presentation)
-    .addArgument(new Argument('<cfg>', 'the configuration file, as TLC reads it'))
+  const command = subcommand(help)
+    .addArgument(new Argument('<cfg>', "model configuration file in TLC's format"))
     .addOption(specOption())
     .addOption(libraryOption())
     .addOption(
-      new Option('--engine <engine>', 'which model checker')
+      new Option('--engine <engine>', 'model checker to use')
         .choices(['builtin', 'tlc'])
         .default('builtin'),
     )
     .option(
       '--out <file>',
-      'write the counterexample: as ITF if the name ends in .json, else as a raft-trace',
+      'write the counterexample to a file, in the Informal Trace Format (ITF) if the name ends in .json and as a raft-trace otherwise',
     )
-    .option('--check-deadlock', 'a state without a successor is a violation, whatever the cfg says')
-    .option('--no-check-deadlock', 'it is none')
-    .option('--no-temporal', 'leave temporal properties out; the report names them')
-    .option('--simulate <runs>', 'make random runs instead of exploring all states', integer(1))
-    .option('--depth <n>', `most states of a random run (default: ${DEPTH})`, integer(1))
-    .option('--seed <n>', 'of the random runs (default: 1)', integer(0, 2 ** 32 - 1))
-    .addOption(new Option('--no-memo', 'evaluate every step: the same counts, slower'))
+    .option('--check-deadlock', 'report deadlocks, even if the configuration disables this check')
+    .option('--no-check-deadlock', 'do not report deadlocks')
+    .option('--no-temporal', 'skip temporal properties')
+    .option(
+      '--simulate <runs>',
+      'check this many random behaviors instead of all states',
+      integer(1),
+    )
+    .option(
+      '--depth <n>',
+      `maximum number of states per random behavior (default: ${DEFAULT_DEPTH})`,
+      integer(1),
+    )
+    .option('--seed <n>', 'random seed for --simulate (default: 1)', integer(0, 2 ** 32 - 1))
+    .addOption(new Option('--no-memo', 'disable memoization (same results, but slower)'))
     .addOption(
-      new Option('--workers <n>', 'threads of TLC; the built-in engine uses one')
+      new Option('--workers <n>', 'number of worker threads, with --engine tlc')
         .argParser(integer(1))
         .default(1),
     )
     .addOption(
       new Option(
         '--distributed [address]',
-        'of TLC: let workers on other machines join at this address',
+        'run TLC in distributed mode and accept workers at this IPv4 address',
       ).preset('127.0.0.1'),
     )
   LIMITS.forEach(([flags, text]) =>
     command.addOption(new Option(flags, text).argParser(integer(1))),
   )
-  return command.action(async (config: string, options: ExploreOptions) => {
+  return command.action(async (config: string, options: ExploreCommandOptions) => {
     finish(await run(config, options, io))
   })
 }

@@ -1,4 +1,7 @@
-/** `tlc`: the built-in engine behind TLC's command line and exit codes, for scripts that expect these. */
+/**
+ * The `tlc` command, which runs the built-in model checker with TLC's command line and exit codes,
+ * so that existing scripts can use it instead of TLC.
+ */
 import { dirname, join } from 'node:path'
 import { Command } from 'commander'
 import type { Either } from 'fp-ts/lib/Either.js'
@@ -8,27 +11,30 @@ import type { Io } from '../io/Io.ts'
 import type { Problem } from '../Problem.ts'
 import { libraryOption } from '../spec/specOptions.ts'
 import type { Subcommand } from '../Subcommand.ts'
-import { exploreAndTell } from './explore.ts'
+import { exploreAndReport } from './explore.ts'
 
-type Value = readonly [form: RegExp, inWords: string]
+type ValueFormat = readonly [form: RegExp, inWords: string]
 
-const ANY: Value = [/./, 'a value']
+const ANY: ValueFormat = [/./, 'a value']
 
-/** With the value that each takes. Those from -workers on change no verdict, and are passed over. */
-const FLAGS = new Map<string, Value | undefined>([
+/**
+ * Maps each supported TLC flag to the format of its value, or to undefined if it takes no value.
+ * `-workers` and the flags after it cannot affect the verdict, so they are accepted but ignored.
+ */
+const FLAGS = new Map<string, ValueFormat | undefined>([
   ['-config', ANY],
   ['-deadlock', undefined],
-  ['-simulate', [/^num=[1-9]\d{0,14}$/, 'num=N, the number of runs']],
-  ['-depth', [/^[1-9]\d{0,8}$/, 'a number from 1 on']],
-  ['-seed', [/^-?\d+$/, 'a whole number']],
-  ['-workers', [/^(auto|[1-9]\d*)$/, 'a number, or auto']],
+  ['-simulate', [/^num=[1-9]\d{0,14}$/, 'num=N, where N is the number of behaviors']],
+  ['-depth', [/^[1-9]\d{0,8}$/, 'a positive integer']],
+  ['-seed', [/^-?\d+$/, 'an integer']],
+  ['-workers', [/^(auto|[1-9]\d*)$/, 'a positive integer or auto']],
   ...['-checkpoint', '-fp', '-fpmem', '-lncheck', '-metadir'].map((flag) => [flag, ANY] as const),
   ...['-cleanup', '-difftrace', '-modelcheck', '-noGenerateSpecTE', '-nowarning'].map(
     (flag) => [flag, undefined] as const,
   ),
 ])
 
-const KNOWN = [...FLAGS.keys()].join(' ')
+const SUPPORTED_FLAGS = [...FLAGS.keys()].join(' ')
 
 const parse = (
   args: readonly string[],
@@ -37,20 +43,22 @@ const parse = (
   const modules: string[] = []
   const rest = [...args]
   for (let arg = rest.shift(); arg !== undefined; arg = rest.shift()) {
-    const wanted = FLAGS.get(arg)
-    const value = (wanted && rest.shift()) ?? ''
-    if (wanted && !wanted[0].test(value)) return left(`${arg} takes ${wanted[1]}, not "${value}"`)
+    const format = FLAGS.get(arg)
+    const value = (format && rest.shift()) ?? ''
+    if (format && !format[0].test(value))
+      return left(`invalid value "${value}" for ${arg}; expected ${format[1]}`)
     if (FLAGS.has(arg)) flags.set(arg, value)
-    else if (arg.startsWith('-')) return left(`${arg} is not supported; these are: ${KNOWN}`)
+    else if (arg.startsWith('-'))
+      return left(`${arg} is not supported; the supported options are ${SUPPORTED_FLAGS}`)
     else modules.push(arg.replace(/\.tla$/, ''))
   }
-  const [module, another] = modules
-  return module === undefined || another !== undefined
-    ? left('name one module, as Spec or Spec.tla')
+  const [module, extra] = modules
+  return module === undefined || extra !== undefined
+    ? left('expected exactly one module, such as Spec or Spec.tla')
     : right({ module, flags })
 }
 
-/** The numbers are those of TLC's `tlc2.output.EC.ExitStatus`. */
+/** TLC's exit codes, from `tlc2.output.EC.ExitStatus`. */
 const [USAGE, EVALUATION, MODULE, CONFIGURATION] = [1, 75, 150, 151]
 const VIOLATED: Readonly<Record<Violation['kind'], number>> = {
   assumption: 10,
@@ -64,7 +72,10 @@ const VIOLATED: Readonly<Record<Violation['kind'], number>> = {
   assertion: 14,
 }
 
-/** The only limit here is the number of random runs, and to reach it is a success for TLC. */
+/**
+ * Returns TLC's exit code for the result of a search. The only limit that this command can reach is
+ * the number of random behaviors, which TLC treats as success.
+ */
 const exitOfEnding = (ending: Ending): number => {
   if (ending._tag === 'Violated') return VIOLATED[ending.violation.kind]
   return ending._tag === 'EvaluationError' ? EVALUATION : 0
@@ -87,11 +98,12 @@ const run = async (
   }
   const { module, flags } = parsed.right
   const named = (flags.get('-config') ?? module).replace(/(\.cfg)?$/, '.cfg')
-  const beside = join(dirname(module), named)
-  const config = !(await io.isFile(named)) && (await io.isFile(beside)) ? beside : named
-  if ((flags.get('-workers') ?? '1') !== '1') io.stderr(['note: this engine uses one worker'])
+  const nextToModule = join(dirname(module), named)
+  const config = !(await io.isFile(named)) && (await io.isFile(nextToModule)) ? nextToModule : named
+  if ((flags.get('-workers') ?? '1') !== '1')
+    io.stderr(['note: ignoring -workers because the built-in model checker is single-threaded'])
   const [runs, depth, seed] = ['-simulate', '-depth', '-seed'].map((flag) => flags.get(flag))
-  const result = await exploreAndTell(
+  const result = await exploreAndReport(
     config,
     {
       ...{ spec: `${module}.tla`, library, json: false, debug: false },
@@ -110,25 +122,36 @@ const run = async (
     : exitOfEnding(result.right.outcome.ending)
 }
 
-const AFTER_HELP = `
+const HELP_FOOTER = `
 Exit codes:
-  0 no violation     10 ASSUME or POSTCONDITION    11 deadlock
-  12 invariant       13 other property             14 Assert
-  75 evaluation      150 module    151 configuration    1 command line
+  0    no violation was found
+  1    the command line is invalid
+  10   an ASSUME or POSTCONDITION is false
+  11   the model deadlocks
+  12   an invariant is violated
+  13   another property is violated
+  14   an Assert failed
+  75   an expression cannot be evaluated
+  150  a module is missing or invalid
+  151  the configuration is missing or invalid
 
 Examples:
-  $ raft-conformance tlc -workers auto -config Small.cfg Spec.tla`
+  $ raft-conformance tlc -workers auto -config Small.cfg Spec.tla
+      check Spec.tla with the configuration Small.cfg`
 
 export const tlcCommand: Subcommand = (io, finish) =>
   new Command('tlc')
-    .summary("explore, with TLC's command line and exit codes")
+    .summary("model-check with TLC's command line and exit codes")
     .description(
-      'Stands in for "java tlc2.TLC" in a script. Engine and report are those of explore.',
+      'Run the built-in model checker with TLC\'s command line and exit codes, as a replacement for "java tlc2.TLC" in scripts. The output has the same format as that of "explore".',
     )
-    .argument('[arguments...]', `the module, and of TLC's options ${KNOWN}`)
+    .argument(
+      '[arguments...]',
+      `the module to check and any of these TLC options: ${SUPPORTED_FLAGS}`,
+    )
     .addOption(libraryOption())
     .allowUnknownOption()
-    .addHelpText('after', AFTER_HELP)
+    .addHelpText('after', HELP_FOOTER)
     .action(async (args: readonly string[], { library }: { library: readonly string[] }) => {
       finish(await run(args, library, io))
     })

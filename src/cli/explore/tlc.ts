@@ -1,36 +1,41 @@
-/** Runs TLC, the reference model checker, as a second engine behind `explore`. */
+/** Runs TLC, the reference TLA+ model checker, for `explore --engine tlc`. */
 import { spawn } from 'node:child_process'
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { delimiter, dirname, join, resolve } from 'node:path'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { left, right } from 'fp-ts/lib/Either.js'
-import type { Outcome } from '../../tla/Tla.ts'
+import type { ExplorationOutcome } from '../../tla/Tla.ts'
 import type { Io } from '../io/Io.ts'
 import type { Problem } from '../Problem.ts'
 import type { SpecFiles } from '../spec/SpecFiles.ts'
 import { systemErrorCode } from '../io/systemError.ts'
-import { BOUND } from './distributed.ts'
-import { awaitsWorkers, hasDoneItsWork, parseTlcOutput } from './TlcOutput.ts'
+import { LAUNCHER_SOURCE } from './distributed.ts'
+import { isServerReady, workerCompleted, parseTlcOutput } from './TlcOutput.ts'
 
-export type TlcJob = SpecFiles & {
+export type TlcRequest = SpecFiles & {
   readonly module: string
   readonly workers: number
   readonly allowsDeadlock?: boolean
-  /** The address on which a server waits for workers; one is started beside it. */
+  /**
+   * Enables distributed mode. The server listens on this address, and one local worker joins it.
+   */
   readonly distributed?: string | undefined
 }
 
 export type TlcRun = {
-  readonly outcome: Outcome
-  /** Of the Java process, in bytes; undefined where the system does not tell. */
+  readonly outcome: ExplorationOutcome
+  /** The peak memory use of the Java process in bytes, or undefined if it is not available. */
   readonly peakMemory: number | undefined
 }
 
 const JAR_MISSING =
-  'TLC is not here: point TLA2TOOLS_JAR at a tla2tools.jar, or run "npm run verify -- oracles" once, which fetches one'
+  'cannot find TLC; set TLA2TOOLS_JAR to the path of tla2tools.jar, or run "npm run verify -- oracles" to download it'
 
-/** The jar named by TLA2TOOLS_JAR, or the one that `npm run verify -- oracles` fetched. */
+/**
+ * Returns the path of TLC's jar file. Uses TLA2TOOLS_JAR if it is set, and otherwise the jar that
+ * `npm run verify -- oracles` downloaded. Returns a `Problem` if the file does not exist.
+ */
 export const findTlcJar = async (
   io: Pick<Io, 'environment' | 'isFile' | 'listDirectory' | 'packageRoot'>,
 ): Promise<Either<Problem, string>> => {
@@ -38,17 +43,20 @@ export const findTlcJar = async (
   if (named !== undefined && named !== '') {
     return (await io.isFile(named))
       ? right(named)
-      : left({ file: named, message: 'no such file, though TLA2TOOLS_JAR names it' })
+      : left({ file: named, message: 'no such file; check the value of TLA2TOOLS_JAR' })
   }
-  const folder = join(io.packageRoot, '.judge')
-  const names = await io.listDirectory(folder)
+  const directory = join(io.packageRoot, '.judge')
+  const names = await io.listDirectory(directory)
   const jar = names._tag === 'Right' ? names.right.find((name) => name.endsWith('.jar')) : undefined
-  return jar === undefined ? left({ message: JAR_MISSING }) : right(join(folder, jar))
+  return jar === undefined ? left({ message: JAR_MISSING }) : right(join(directory, jar))
 }
 
 const MEMORY_INTERVAL_MS = 100
 
-/** The high-water mark that Linux keeps for a process; undefined elsewhere. */
+/**
+ * Returns the peak resident set size of a process in bytes. Returns undefined on systems other than
+ * Linux, or if the process has exited.
+ */
 const highWaterMark = async (pid: number): Promise<number | undefined> => {
   try {
     const status = await readFile(`/proc/${pid}/status`, 'utf8')
@@ -59,13 +67,16 @@ const highWaterMark = async (pid: number): Promise<number | undefined> => {
   }
 }
 
-/** Asks for a process's peak memory until stopped: once it has ended, nobody knows it. */
+/**
+ * Polls the peak memory use of a process, which cannot be read after the process exits. Returns a
+ * function that stops polling and returns the last value.
+ */
 const watchMemory = (pid: number | undefined) => {
   const seen: { peak: number | undefined } = { peak: undefined }
-  const look = async (): Promise<void> => {
+  const poll = async (): Promise<void> => {
     if (pid !== undefined) seen.peak = (await highWaterMark(pid)) ?? seen.peak
   }
-  const timer = setInterval(() => void look(), MEMORY_INTERVAL_MS)
+  const timer = setInterval(() => void poll(), MEMORY_INTERVAL_MS)
   return () => {
     clearInterval(timer)
     return seen.peak
@@ -74,11 +85,16 @@ const watchMemory = (pid: number | undefined) => {
 
 type JavaRun = { readonly output: string; readonly peakMemory: number | undefined }
 
-/** @param watch is told all output so far, whenever there is more */
+/**
+ * Runs `java` until it exits or `signal` aborts it. Returns its combined standard output and
+ * standard error, or a `Problem` if Java is not installed.
+ *
+ * @param onOutput called with all output so far whenever more arrives
+ */
 const runJava = (
   args: readonly string[],
   signal?: AbortSignal,
-  watch?: (output: string) => void,
+  onOutput?: (output: string) => void,
 ): Promise<Either<Problem, JavaRun>> =>
   new Promise((done, fail) => {
     const child = spawn('java', args, { stdio: ['ignore', 'pipe', 'pipe'] })
@@ -88,9 +104,9 @@ const runJava = (
     process.once('exit', stop)
     signal?.addEventListener('abort', stop)
     for (const stream of [child.stdout, child.stderr]) {
-      stream.setEncoding('utf8').on('data', (piece: string) => {
-        output += piece
-        watch?.(output)
+      stream.setEncoding('utf8').on('data', (chunk: string) => {
+        output += chunk
+        onOutput?.(output)
       })
     }
     child.on('error', (error) => {
@@ -99,7 +115,7 @@ const runJava = (
       if (systemErrorCode(error) !== 'ENOENT') fail(error)
       done(
         left({
-          message: 'TLC needs Java, and there is no program "java"; install Java 11 or later',
+          message: 'TLC requires Java, but "java" is not on the PATH; install Java 11 or later',
         }),
       )
     })
@@ -109,7 +125,10 @@ const runJava = (
     })
   })
 
-/** TLC unpacks its modules under fixed names: each process gets a temporary folder of its own. */
+/**
+ * Returns the JVM arguments. Each process needs its own temporary directory, because TLC extracts
+ * its standard modules there under fixed names.
+ */
 const javaArguments = (
   jar: string,
   temporary: string,
@@ -124,32 +143,35 @@ const javaArguments = (
   ...['-cp', resolve(cwd, jar)],
 ]
 
-const modelArguments = (work: string, job: TlcJob, cwd: string): readonly string[] => [
+const modelArguments = (workDirectory: string, job: TlcRequest, cwd: string): readonly string[] => [
   '-tool',
-  ...['-metadir', join(work, 'states')],
+  ...['-metadir', join(workDirectory, 'states')],
   ...(job.allowsDeadlock ? ['-deadlock'] : []),
   ...(job.distributed === undefined ? ['-workers', String(job.workers)] : []),
   ...['-config', resolve(cwd, job.config)],
   resolve(cwd, job.spec),
 ]
 
-const runAlone = (jar: string, work: string, job: TlcJob, cwd: string) =>
+const runSingleProcess = (jar: string, workDirectory: string, job: TlcRequest, cwd: string) =>
   runJava([
-    ...javaArguments(jar, join(work, 'tmp'), job.libraries, cwd),
+    ...javaArguments(jar, join(workDirectory, 'tmp'), job.libraries, cwd),
     'tlc2.TLC',
-    ...modelArguments(work, job, cwd),
+    ...modelArguments(workDirectory, job, cwd),
   ])
 
-/** The worker starts once the server has its port, so that it never joins another's. */
+/**
+ * Runs a TLC server and one worker. The worker starts only after the server is listening, so that
+ * it cannot connect to an unrelated server on the same port.
+ */
 const runDistributed = async (
   jar: string,
-  work: string,
-  job: TlcJob,
+  workDirectory: string,
+  job: TlcRequest,
   cwd: string,
 ): Promise<Either<Problem, JavaRun>> => {
   const { distributed: address = '', spec, libraries, workers } = job
-  const launcher = join(work, 'Bound.java')
-  await writeFile(launcher, BOUND)
+  const launcher = join(workDirectory, 'Bound.java')
+  await writeFile(launcher, LAUNCHER_SOURCE)
   const start = (role: string, temporary: string): readonly string[] => [
     ...javaArguments(jar, temporary, [dirname(spec), ...libraries], cwd),
     `-Djava.rmi.server.hostname=${address}`,
@@ -157,22 +179,22 @@ const runDistributed = async (
     ...[launcher, `tlc2.tool.distributed.${role}`],
   ]
   const ended = new AbortController()
-  /** A server without workers would wait for ever. */
+  /** Runs the worker. If the worker fails, stops the server, which would otherwise wait forever. */
   const runWorker = async (): Promise<Problem | undefined> => {
-    const run = await runJava([...start('TLCWorker', work), address], ended.signal)
-    if (ended.signal.aborted || (run._tag === 'Right' && hasDoneItsWork(run.right.output)))
+    const run = await runJava([...start('TLCWorker', workDirectory), address], ended.signal)
+    if (ended.signal.aborted || (run._tag === 'Right' && workerCompleted(run.right.output)))
       return undefined
     ended.abort()
     return run._tag === 'Left'
       ? run.left
-      : { message: "TLC's worker has failed", details: run.right.output.trim().split('\n') }
+      : { message: 'the TLC worker failed', details: run.right.output.trim().split('\n') }
   }
   const worker: { problem?: Promise<Problem | undefined> } = {}
   const server = await runJava(
-    [...start('TLCServer', join(work, 'tmp')), ...modelArguments(work, job, cwd)],
+    [...start('TLCServer', join(workDirectory, 'tmp')), ...modelArguments(workDirectory, job, cwd)],
     ended.signal,
     (output) => {
-      if (awaitsWorkers(output)) worker.problem ??= runWorker()
+      if (isServerReady(output)) worker.problem ??= runWorker()
     },
   )
   ended.abort()
@@ -180,18 +202,21 @@ const runDistributed = async (
   return problem === undefined ? server : left(problem)
 }
 
-/** Runs TLC to its end, in a temporary folder that is removed afterwards. */
+/**
+ * Runs TLC to completion, using a temporary directory that is removed afterward. Returns the parsed
+ * result, or a `Problem` if Java is missing or the distributed worker fails.
+ */
 export const runTlc = async (
   jar: string,
-  job: TlcJob,
+  job: TlcRequest,
   cwd: string,
 ): Promise<Either<Problem, TlcRun>> => {
-  const work = await mkdtemp(join(tmpdir(), 'raft-conformance-tlc-'))
+  const workDirectory = await mkdtemp(join(tmpdir(), 'raft-conformance-tlc-'))
   try {
-    await mkdir(join(work, 'tmp'))
-    const run = await (job.distributed === undefined ? runAlone : runDistributed)(
+    await mkdir(join(workDirectory, 'tmp'))
+    const run = await (job.distributed === undefined ? runSingleProcess : runDistributed)(
       jar,
-      work,
+      workDirectory,
       job,
       cwd,
     )
@@ -199,6 +224,6 @@ export const runTlc = async (
     const { output, peakMemory } = run.right
     return right({ outcome: parseTlcOutput(output, job.module), peakMemory })
   } finally {
-    await rm(work, { recursive: true, force: true })
+    await rm(workDirectory, { recursive: true, force: true })
   }
 }

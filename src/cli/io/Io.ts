@@ -1,88 +1,100 @@
 import type { Either } from 'fp-ts/lib/Either.js'
-import type { Conversation } from './conversation.ts'
+import type { AdapterProcess } from './conversation.ts'
 import type { Problem } from '../Problem.ts'
 
 /**
- * Work with files, and somebody who watches how far it is. A page in a browser has this too.
+ * File access and progress output. This subset of `Io` can also be implemented in a browser.
  *
- * Paths are as the user wrote them, so that messages can repeat them. `-` as a path to read from is
- * standard input.
+ * Paths are passed as the user wrote them, so that error messages can quote them. When reading, the
+ * path `-` means standard input.
  */
 export type FileIo = {
-  /** The whole of a UTF-8 file. */
+  /** Reads an entire UTF-8 file. */
   readonly readText: (path: string) => Promise<Either<Problem, string>>
-  /** A file in pieces, for what may be larger than the memory. */
+  /** Opens a file for reading in chunks, for files that may not fit in memory. */
   readonly openFile: (path: string) => Promise<Either<Problem, AsyncIterable<Uint8Array>>>
   readonly isFile: (path: string) => Promise<boolean>
-  /** All or nothing: the file has its old content, or none, until the new one is complete. */
+  /** Writes a file atomically, so that readers never see partial contents. */
   readonly writeText: (path: string, text: string) => Promise<Either<Problem, void>>
-  /** The same as `writeText` for what is written piece by piece. */
+  /** Opens a file for incremental writing. Like `writeText`, it replaces the file atomically. */
   readonly createText: (path: string) => Promise<Either<Problem, TextSink>>
   /**
-   * Orders to who reads standard error, be it a terminal or the runner of a CI system: this alone goes
-   * out as it is, so whatever is ours not in it must be escaped.
+   * Writes terminal control sequences or CI workflow commands to standard error. Unlike `stdout`
+   * and `stderr`, it does not escape its argument, so the caller must escape any untrusted text.
    */
   readonly control: (text: string) => void
   readonly stderrIsTerminal: boolean
-  /** Columns of the terminal; 80 where there is none. */
+  /** The width of the terminal in columns, or 80 if standard output is not a terminal. */
   readonly width: number
-  /** Milliseconds from some fixed moment; never goes back. */
+  /** Returns the time in milliseconds from a monotonic clock. */
   readonly now: () => number
 }
 
 /**
- * Everything that a command may do to the world. Commands get it as an argument, so that a test
- * runs them without a process: see `test/cli/memoryIo.ts`.
+ * The interface between a command and the operating system. Commands receive it as an argument, so
+ * that tests can run them in memory (see `test/cli/memoryIo.ts`).
  */
 export type Io = FileIo & {
   /**
-   * Results, line by line: see `src/report/Printed.ts`. Resolves when the reader has taken them: await
-   * it, or a long output fills the memory.
+   * Writes results to standard output, escaping control characters (see `src/report/Printed.ts`).
+   * Resolves when the lines have been written. Callers must await it, or long output accumulates in
+   * memory.
    */
   readonly stdout: (lines: readonly string[]) => Promise<void>
-  /** The same for messages; never for results. */
+  /** Writes diagnostics to standard error, escaping control characters. */
   readonly stderr: (lines: readonly string[]) => void
-  /** The names (not paths) in a directory, sorted. */
+  /** Returns the sorted names of the entries in a directory. */
   readonly listDirectory: (path: string) => Promise<Either<Problem, readonly string[]>>
-  /** Creates files where there are none yet, with their folders: all of them, or none. */
+  /**
+   * Creates new files and their directories. Creates nothing if any file exists or any write fails.
+   */
   readonly createFiles: (texts: ReadonlyMap<string, string>) => Promise<Either<Problem, void>>
-  /** For files that others write to as well, as a log. */
+  /** Appends to a file that other processes may also write to. */
   readonly appendText: (path: string, text: string) => Promise<Either<Problem, void>>
-  /** For files that grow. From now on the first Ctrl-C does not end the process: `pause` tells of it. */
+  /**
+   * Starts following files as they grow. After this call, the first Ctrl-C no longer terminates the
+   * process and is reported by `Watch.pause` instead.
+   */
   readonly watch: () => Watch
 
   /**
-   * Starts a command of the user's, as their shell would, to talk to it line by line.
+   * Starts an adapter by running `command` in a shell.
    *
-   * @param longestLine of its answers, in characters
+   * @param maxLineLength the maximum length of a response, in characters
    */
-  readonly converse: (command: string, longestLine: number) => Conversation
+  readonly spawnAdapter: (command: string, maxLineLength: number) => AdapterProcess
 
-  /** How the user calls this program. */
+  /** The command that invokes this program, for use in messages. */
   readonly program: string
   readonly cwd: string
   readonly environment: Readonly<Record<string, string | undefined>>
-  /** Where `spec/`, `traces/` and `build/grammar/` of this package lie: an absolute path. */
+  /** The absolute path of this package, which contains `spec/`, `traces/`, and `build/grammar/`. */
   readonly packageRoot: string
-  /** How many workers pay. */
+  /** The number of available CPU cores. */
   readonly cores: number
-  /** The most memory that the process has held, in bytes. */
+  /** Returns the peak memory use of this process, in bytes. */
   readonly peakMemory: () => number
 }
 
 export type Watch = {
-  /** A file in whole lines, without an end: an empty piece says that there is no more just now. */
+  /**
+   * Reads a file indefinitely, in chunks of complete lines. An empty chunk means that no new line
+   * is available yet.
+   */
   readonly read: (path: string) => AsyncIterable<Uint8Array>
-  /** Waits a little. Left: a file that is being read has done something else than grow. */
+  /**
+   * Waits briefly and reports whether the user has interrupted the program. Returns a `Problem` if
+   * a followed file was removed, replaced, or truncated.
+   */
   readonly pause: () => Promise<Either<Problem, 'waited' | 'interrupted'>>
 }
 
-/** A file being written. Exactly one of `commit` and `discard` ends it. */
+/** A file that is open for writing. The caller must finish with either `commit` or `discard`. */
 export type TextSink = {
-  /** Resolves when the text has been handed to the operating system. */
+  /** Appends text, and resolves when the operating system has accepted it. */
   readonly write: (text: string) => Promise<void>
-  /** Gives the file its name: only now others see it. */
+  /** Moves the file to its final path, which makes it visible to readers. */
   readonly commit: () => Promise<Either<Problem, void>>
-  /** Leaves no trace. */
+  /** Deletes the partially written file. */
   readonly discard: () => Promise<void>
 }

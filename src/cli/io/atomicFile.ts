@@ -8,16 +8,17 @@ import type { TextSink } from './Io.ts'
 import type { Problem } from '../Problem.ts'
 import { problemOfSystemError } from './systemError.ts'
 
-/** Where the text goes first, and what then becomes of it. */
+/** The temporary file that receives the writes, and the path to which it is renamed on commit. */
 type Destination = { readonly temporary: string; readonly final: string }
 
 const SIGNALS = { SIGINT: 130, SIGTERM: 143, SIGHUP: 129 } as const
 
 /**
- * While a file is half written, a signal or the end of the process takes it away. Only then is
- * anything listened for: otherwise Ctrl-C would wait for a computation that never looks up.
+ * Deletes `temporary` if the process exits or receives a termination signal. Returns a function
+ * that removes the handlers. They are installed only while a file is open, because a JavaScript
+ * signal handler delays Ctrl-C until the current synchronous computation ends.
  */
-const removeAtTheEnd = (temporary: string): (() => void) => {
+const removeOnExit = (temporary: string): (() => void) => {
   const remove = (): void => {
     rmSync(temporary, { force: true })
   }
@@ -46,7 +47,10 @@ const kindOf = async (path: string): Promise<'absent' | 'file' | 'directory' | '
   }
 }
 
-/** Beside the file, since a file cannot be renamed across file systems; through links, to keep them. */
+/**
+ * Chooses a temporary path in the target's directory, because a rename cannot cross file systems.
+ * Resolves symbolic links first, so that the rename replaces a link's target and keeps the link.
+ */
 const destination = async (path: string, exists: boolean): Promise<Destination> => {
   const final = exists ? await realpath(path) : path
   return {
@@ -59,7 +63,7 @@ const writeAll = async (handle: FileHandle, text: string): Promise<void> => {
   await handle.appendFile(text, 'utf8')
 }
 
-/** A device or a pipe, `/dev/null` for one, must be written to, never replaced. */
+/** Opens a device or pipe, such as `/dev/null`, for direct writing. It must not be replaced. */
 const specialSink = async (path: string): Promise<TextSink> => {
   const handle = await open(path, 'w')
   return {
@@ -74,7 +78,7 @@ const specialSink = async (path: string): Promise<TextSink> => {
 
 const atomicSink = async (name: string, { temporary, final }: Destination): Promise<TextSink> => {
   const handle = await open(temporary, 'w')
-  const stopListening = removeAtTheEnd(temporary)
+  const stopListening = removeOnExit(temporary)
   const discard = async (): Promise<void> => {
     await handle.close()
     await rm(temporary, { force: true })
@@ -99,10 +103,12 @@ const atomicSink = async (name: string, { temporary, final }: Destination): Prom
 }
 
 /**
- * Begins a file that appears complete or not at all.
+ * Opens a file for atomic writing. The data goes to a temporary file, which is synced and renamed
+ * on commit. Devices and pipes are written directly. Returns a `Problem` if the path is a directory
+ * or cannot be opened.
  *
- * @param name the path as the user wrote it, for messages
- * @param path the same, absolute
+ * @param name the path as the user wrote it, for error messages
+ * @param path the absolute path
  */
 export const createText = async (
   name: string,
@@ -111,7 +117,7 @@ export const createText = async (
   try {
     const kind = await kindOf(path)
     if (kind === 'directory')
-      return left({ file: name, message: 'is a directory, expected a file; name a file in it' })
+      return left({ file: name, message: 'is a directory, expected a file' })
     return right(
       kind === 'special'
         ? await specialSink(path)

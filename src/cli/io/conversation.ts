@@ -1,136 +1,144 @@
-/** A process of the user's that answers each line on its standard input by one on its standard output. */
+/**
+ * Runs an adapter as a child process. The adapter reads one request per line from its standard
+ * input and writes one response per line to its standard output.
+ */
 import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { left, right } from 'fp-ts/lib/Either.js'
 import { show } from '../../trace/explain.ts'
 
-export interface Conversation {
+export interface AdapterProcess {
   /**
-   * Says one line and waits for the next.
-   *
-   * @param seconds how long to wait
-   * @returns the answer, or what the process did instead; then it is ended, and stays so
+   * Sends one line and returns the response line. If the process exits, times out, or writes
+   * invalid output, returns a description of the failure, such as "exited with code 1". After a
+   * failure, the process is killed and every later request returns the same failure.
    */
-  readonly ask: (line: string, seconds: number) => Promise<Either<string, string>>
-  /** The last that it wrote on its standard error. */
-  readonly complaints: () => string
-  /** Closes its standard input; what does not end by itself then is ended. */
+  readonly request: (line: string, timeoutSeconds: number) => Promise<Either<string, string>>
+  /** Returns the most recent output that the process wrote to standard error. */
+  readonly stderrTail: () => string
+  /** Closes the standard input of the process, and kills the process unless it exits promptly. */
   readonly close: () => Promise<void>
 }
 
-/** How much of the standard error is kept, in characters. */
-const keptComplaints = 4000
-/** How long a process may take to end when its standard input does. */
-const graceMs = 1000
-const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
+/** The number of characters of standard error to keep. */
+const STDERR_TAIL_LENGTH = 4000
+/** How long the process has to exit after its standard input is closed. */
+const GRACE_MS = 1000
+const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
 
 /**
- * Ends the whole group: the shell that runs the command, and what it has started. The group is one of
- * its own, so a signal to this program reaches it only through here.
+ * Kills the child's process group when this program exits or receives a termination signal. Returns
+ * a function that kills the group immediately. The child has its own process group, so a signal
+ * such as Ctrl-C would not reach it otherwise.
  */
-const endWithUs = (child: ChildProcessWithoutNullStreams): (() => void) => {
-  const end = (): void => {
+const killOnExit = (child: ChildProcessWithoutNullStreams): (() => void) => {
+  const kill = (): void => {
     try {
       if (child.pid !== undefined) process.kill(-child.pid, 'SIGKILL')
     } catch {
-      // All of it has ended already.
+      // Every process in the group has already exited.
     }
   }
-  const pass = (signal: NodeJS.Signals): void => {
-    end()
-    forget()
+  const forwardSignal = (signal: NodeJS.Signals): void => {
+    kill()
+    removeHandlers()
     process.kill(process.pid, signal)
   }
-  const forget = (): void => {
-    process.off('exit', end)
-    for (const signal of signals) process.off(signal, pass)
+  const removeHandlers = (): void => {
+    process.off('exit', kill)
+    for (const signal of SIGNALS) process.off(signal, forwardSignal)
   }
-  process.on('exit', end)
-  for (const signal of signals) process.on(signal, pass)
-  child.on('close', forget)
-  return end
+  process.on('exit', kill)
+  for (const signal of SIGNALS) process.on(signal, forwardSignal)
+  child.on('close', removeHandlers)
+  return kill
 }
 
-const howEnded = (code: number | null, signal: NodeJS.Signals | null): string =>
-  signal === null ? `ended with exit code ${code ?? 0}` : `was ended by ${signal}`
+const describeExit = (code: number | null, signal: NodeJS.Signals | null): string =>
+  signal === null ? `exited with code ${code ?? 0}` : `was killed by ${signal}`
 
 /**
- * Starts a command as the user's shell would (`sh -c`), with a process group of its own.
+ * Runs `command` with `sh -c` in a new process group.
  *
- * @param longestLine in characters; a longer answer ends the conversation
+ * @param maxLineLength the maximum length of a response in characters; a longer line is a failure
  */
-export const converse = (command: string, longestLine: number): Conversation => {
+export const spawnAdapter = (command: string, maxLineLength: number): AdapterProcess => {
   const child = spawn(command, { shell: true, detached: true, stdio: 'pipe' })
-  const end = endWithUs(child)
+  const kill = killOnExit(child)
   const utf8 = new TextDecoder('utf-8', { fatal: true })
   const state: {
-    complaints: string
-    /** What it did instead of answering; nothing is expected of it any more. */
+    stderrTail: string
+    /** The first failure. Once it is set, no further requests are sent. */
     failure?: string
-    waiting?: (answer: Either<string, string>) => void
-    /** What came behind the last line. */
-    heard: string
-  } = { complaints: '', heard: '' }
+    onResponse?: (response: Either<string, string>) => void
+    /** The output received since the last newline. */
+    partialLine: string
+  } = { stderrTail: '', partialLine: '' }
   const closed = new Promise<void>((done) => child.on('close', () => done()))
 
-  const answer = (given: Either<string, string>): void => {
-    const { waiting } = state
-    delete state.waiting
-    waiting?.(given)
+  const respond = (response: Either<string, string>): void => {
+    const { onResponse } = state
+    delete state.onResponse
+    onResponse?.(response)
   }
   const fail = (failure: string): void => {
     state.failure ??= failure
-    end()
-    answer(left(state.failure))
+    kill()
+    respond(left(state.failure))
   }
-  child.on('error', ({ message }) => fail(`cannot be started: ${message}`))
-  child.on('close', (code, signal) => fail(howEnded(code, signal)))
-  // What it does not read, it will not answer: that is told by its end, or by the time.
+  child.on('error', ({ message }) => fail(`could not be started: ${message}`))
+  child.on('close', (code, signal) => fail(describeExit(code, signal)))
+  // Ignore write errors. If the process stops reading, its exit or the timeout reports the failure.
   child.stdin.on('error', () => undefined)
   child.stderr.setEncoding('utf8').on('data', (text: string) => {
-    state.complaints = `${state.complaints}${text}`.slice(-keptComplaints)
+    state.stderrTail = `${state.stderrTail}${text}`.slice(-STDERR_TAIL_LENGTH)
   })
-  const hear = (text: string): void => {
-    state.heard += text
-    const [line = '', ...others] = text.includes('\n') ? state.heard.split('\n') : [state.heard]
-    if (line.length > longestLine) fail(`wrote a line of more than ${longestLine} characters`)
-    if (line.length > longestLine || others.length === 0) return
-    state.heard = others.pop() ?? ''
-    const unasked = state.waiting === undefined ? line : others[0]
-    if (unasked === undefined) answer(right(line))
-    else fail(`wrote a line that it was not asked for: ${show(unasked)}`)
+  const onOutput = (text: string): void => {
+    state.partialLine += text
+    const [line = '', ...others] = text.includes('\n')
+      ? state.partialLine.split('\n')
+      : [state.partialLine]
+    if (line.length > maxLineLength) fail(`wrote a line longer than ${maxLineLength} characters`)
+    if (line.length > maxLineLength || others.length === 0) return
+    state.partialLine = others.pop() ?? ''
+    const unexpected = state.onResponse === undefined ? line : others[0]
+    if (unexpected === undefined) respond(right(line))
+    else fail(`wrote a line when no request was pending: ${show(unexpected)}`)
   }
   child.stdout.on('data', (bytes: Uint8Array) => {
     try {
-      hear(utf8.decode(bytes, { stream: true }))
+      onOutput(utf8.decode(bytes, { stream: true }))
     } catch {
-      fail('wrote what is not UTF-8')
+      fail('wrote invalid UTF-8')
     }
   })
 
   return {
-    ask: (line, seconds) =>
+    request: (line, timeoutSeconds) =>
       new Promise((done) => {
         if (state.failure !== undefined) {
           done(left(state.failure))
           return
         }
-        const timer = setTimeout(() => fail(`did not answer within ${seconds} s`), 1000 * seconds)
-        state.waiting = (given) => {
+        const timer = setTimeout(
+          () => fail(`did not respond within ${timeoutSeconds} s`),
+          1000 * timeoutSeconds,
+        )
+        state.onResponse = (response) => {
           clearTimeout(timer)
-          done(given)
+          done(response)
         }
         child.stdin.write(`${line}\n`)
       }),
-    complaints: () => state.complaints,
+    stderrTail: () => state.stderrTail,
     close: async () => {
       child.stdin.end()
       const timer = setTimeout(() => {
-        end()
-        // Whoever has left the group may hold them open.
+        kill()
+        // A descendant that left the process group may still hold these pipes open.
         child.stdout.destroy()
         child.stderr.destroy()
-      }, graceMs)
+      }, GRACE_MS)
       await closed
       clearTimeout(timer)
     },

@@ -9,15 +9,17 @@ const problemOf = (file: string, error: unknown): Problem =>
   systemErrorCode(error) === 'EEXIST'
     ? {
         file,
-        message: 'exists already, and nothing was written; move it away, or name another folder',
+        message:
+          'already exists, so nothing was written; move the file or choose another directory',
       }
     : problemOfSystemError(file, error)
 
 /**
- * Creates files, and the folders that they need: all of them, or none.
+ * Creates new files and their parent directories. If a file already exists or a write fails,
+ * removes everything created so far and returns a `Problem`.
  *
- * @param base what relative paths begin from
- * @param texts by path, as the user is to read it
+ * @param base the directory against which relative paths are resolved
+ * @param texts the contents of each file, keyed by the path to show in error messages
  */
 export const createFiles = async (
   base: string,
@@ -27,13 +29,14 @@ export const createFiles = async (
   for (const [file, text] of texts) {
     const path = resolve(base, file)
     try {
-      const folder = await mkdir(dirname(path), { recursive: true })
-      if (folder !== undefined) created.push(folder)
-      // Refuses what exists, in the same moment in which it would create it.
+      const directory = await mkdir(dirname(path), { recursive: true })
+      if (directory !== undefined) created.push(directory)
+      // The `wx` flag makes the existence check and the creation a single atomic operation.
       await writeFile(path, text, { flag: 'wx' })
       created.push(path)
     } catch (error) {
-      for (const made of created.toReversed()) await rm(made, { recursive: true, force: true })
+      for (const createdPath of created.toReversed())
+        await rm(createdPath, { recursive: true, force: true })
       return left(problemOf(file, error))
     }
   }

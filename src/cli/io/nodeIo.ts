@@ -6,20 +6,20 @@ import { fileURLToPath } from 'node:url'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { left, map, mapLeft, right } from 'fp-ts/lib/Either.js'
 import { createText } from './atomicFile.ts'
-import { converse } from './conversation.ts'
+import { spawnAdapter } from './conversation.ts'
 import type { Io } from './Io.ts'
-import { printed } from '../../report/Printed.ts'
-import { UNUSABLE } from '../ExitCode.ts'
+import { sanitizeLines } from '../../report/Printed.ts'
+import { EXIT_INVALID_INPUT } from '../ExitCode.ts'
 import { createFiles } from './newFiles.ts'
 import { showProblem, type Problem } from '../Problem.ts'
 import { problemOfSystemError } from './systemError.ts'
 import { watch } from './watch.ts'
-import { notUtf8, textOfUtf8 } from '../../trace/lines.ts'
+import { notUtf8, decodeUtf8 } from '../../trace/lines.ts'
 
-/** Compiled, this module is `build/src/cli/io/nodeIo.js`. */
+/** Resolved relative to the compiled module, `build/src/cli/io/nodeIo.js`. */
 const packageRoot = fileURLToPath(new URL('../../../../', import.meta.url))
 
-/** Runs an operation on a file; what the operating system refuses becomes a problem. */
+/** Runs a file operation and converts an operating system error into a `Problem`. */
 const attempt = async <A>(file: string, work: () => Promise<A>): Promise<Either<Problem, A>> => {
   try {
     return right(await work())
@@ -30,12 +30,12 @@ const attempt = async <A>(file: string, work: () => Promise<A>): Promise<Either<
 
 const decode = (file: string, bytes: Uint8Array): Either<Problem, string> =>
   mapLeft((before: string) => ({ file, line: before.split('\n').length, message: notUtf8 }))(
-    textOfUtf8(bytes),
+    decodeUtf8(bytes),
   )
 
 const CHUNK_BYTES = 1 << 18
 
-/** Opens first, so that a missing file is known before anything is read. */
+/** Opens a file as a stream of chunks. Throws immediately if it is missing or is a directory. */
 const openChunks = async (path: string): Promise<AsyncIterable<Uint8Array>> => {
   const handle = await open(path)
   if ((await handle.stat()).isDirectory()) {
@@ -48,9 +48,9 @@ const openChunks = async (path: string): Promise<AsyncIterable<Uint8Array>> => {
 const standardInput = (): AsyncIterable<Uint8Array> => process.stdin
 
 const readStandardInput = async (): Promise<Uint8Array> => {
-  const pieces: Uint8Array[] = []
-  for await (const piece of standardInput()) pieces.push(piece)
-  return Buffer.concat(pieces)
+  const chunks: Uint8Array[] = []
+  for await (const chunk of standardInput()) chunks.push(chunk)
+  return Buffer.concat(chunks)
 }
 
 const isFile = async (path: string): Promise<boolean> => {
@@ -61,7 +61,10 @@ const isFile = async (path: string): Promise<boolean> => {
   }
 }
 
-/** What cannot be written is the business of `endUnheard`. */
+/**
+ * Writes to standard output. Never resolves if the write fails, because `exitOnWriteError` then
+ * exits the process.
+ */
 const writeAndWait = (text: string): Promise<void> =>
   new Promise((done) => {
     process.stdout.write(text, (error) => {
@@ -69,19 +72,23 @@ const writeAndWait = (text: string): Promise<void> =>
     })
   })
 
-/** A reader that has gone (`| head`) is no error: the program ends without a word. */
+/** The exit code that a shell reports for a process killed by SIGPIPE (128 + 13). */
 const SIGPIPE_EXIT = 141
-/** Whatever a command finds, nobody would read it: on a full disk that must not look like a verdict. */
-const endUnheard = (name: string, stream: NodeJS.WriteStream): void => {
+/**
+ * Exits the process if a write to `stream` fails. A closed pipe, as with `| head`, exits silently.
+ * Any other error, such as a full disk, exits with code 2 so that it cannot be mistaken for a
+ * verdict.
+ */
+const exitOnWriteError = (name: string, stream: NodeJS.WriteStream): void => {
   stream.on('error', (error: NodeJS.ErrnoException) => {
     if (error.code === 'EPIPE') process.exit(SIGPIPE_EXIT)
     if (stream !== process.stderr)
-      process.stderr.write(printed(showProblem(problemOfSystemError(name, error))))
-    process.exit(UNUSABLE)
+      process.stderr.write(sanitizeLines(showProblem(problemOfSystemError(name, error))))
+    process.exit(EXIT_INVALID_INPUT)
   })
 }
 
-const filesBelow = (cwd: string) => {
+const fileOperations = (cwd: string) => {
   const at = (path: string): string => resolve(cwd, path)
   return {
     readText: async (path: string) => {
@@ -109,16 +116,16 @@ const filesBelow = (cwd: string) => {
   } satisfies Partial<Io>
 }
 
-/** The world as a process of Node sees it. */
+/** Returns the `Io` of the current Node.js process, and installs error handlers on its output. */
 export const nodeIo = (): Io => {
-  endUnheard('standard output', process.stdout)
-  endUnheard('standard error', process.stderr)
+  exitOnWriteError('standard output', process.stdout)
+  exitOnWriteError('standard error', process.stderr)
   return {
-    ...filesBelow(process.cwd()),
-    converse,
+    ...fileOperations(process.cwd()),
+    spawnAdapter,
     watch,
-    stdout: (lines) => writeAndWait(printed(lines)),
-    stderr: (lines) => void process.stderr.write(printed(lines)),
+    stdout: (lines) => writeAndWait(sanitizeLines(lines)),
+    stderr: (lines) => void process.stderr.write(sanitizeLines(lines)),
     control: (text) => void process.stderr.write(text),
     stderrIsTerminal: process.stderr.isTTY,
     width: process.stdout.isTTY ? process.stdout.columns : 80,

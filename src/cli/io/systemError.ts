@@ -1,20 +1,23 @@
 import type { Problem } from '../Problem.ts'
 
-/** What is wrong and what to do, for the refusals that users meet. */
+/** Messages for common operating system errors, keyed by error code. */
 const messages: Readonly<Record<string, string>> = {
   ENOENT: 'no such file or directory; check the path',
-  ENOTDIR: 'a part of the path is a file, not a directory; check the path',
-  EISDIR: 'is a directory, expected a file; name a file in it',
-  EACCES: 'permission denied; check who may read or write it',
-  EPERM: 'permission denied; check who may read or write it',
-  ENOSPC: 'no space left on the device; make room, or write elsewhere',
-  EROFS: 'the file system is read-only; choose another place',
+  ENOTDIR: 'a component of the path is a file, not a directory; check the path',
+  EISDIR: 'is a directory, expected a file',
+  EACCES: 'permission denied; check the file permissions',
+  EPERM: 'permission denied; check the file permissions',
+  ENOSPC: 'no space left on device; free up space or write to another location',
+  EROFS: 'read-only file system; write to another location',
   ELOOP: 'too many symbolic links; check the path',
-  ENAMETOOLONG: 'the name is too long',
-  EMFILE: 'too many files are open; name fewer at once',
+  ENAMETOOLONG: 'file name too long',
+  EMFILE: 'too many open files; pass fewer files at a time',
 }
 
-/** The code of a refusal of the operating system, `ENOENT` for one; undefined for all else. */
+/**
+ * Returns the code of an operating system error, such as `ENOENT`, or undefined for any other
+ * value.
+ */
 export const systemErrorCode = (error: unknown): string | undefined =>
   error instanceof Error &&
   'code' in error &&
@@ -24,13 +27,13 @@ export const systemErrorCode = (error: unknown): string | undefined =>
     : undefined
 
 /**
- * A refusal of the operating system as a problem with the user's file.
+ * Converts an operating system error into a `Problem` that refers to `file`.
  *
- * @throws what is not such a refusal, unchanged: it is a fault of ours
+ * @throws `error` itself if it is not an operating system error, since that indicates a bug
  */
 export const problemOfSystemError = (file: string | undefined, error: unknown): Problem => {
   const code = systemErrorCode(error)
   if (code === undefined) throw error
-  const message = messages[code] ?? `the operating system refuses: ${code}`
+  const message = messages[code] ?? `operating system error ${code}`
   return file === undefined ? { message } : { file, message }
 }

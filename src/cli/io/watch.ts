@@ -1,33 +1,37 @@
-/** Reads files while others write them. */
+/** Follows files while other processes append to them, like `tail -f`. */
 import { open, stat } from 'node:fs/promises'
 import { setTimeout } from 'node:timers/promises'
 import { left, right } from 'fp-ts/lib/Either.js'
-import { LONGEST_LINE } from '../../trace/read.ts'
+import { MAX_LINE_LENGTH } from '../../trace/read.ts'
 import type { Watch } from './Io.ts'
 
 const PAUSE_MS = 50
 const SIGNALS = ['SIGINT', 'SIGTERM'] as const
 
-interface Reading {
+interface FollowedFile {
   readonly file: string
   position: number
   inode?: number
 }
 
-/** Half a line is read again later: its writer may be killed, and cut it off when it restarts. */
-async function* growing(reading: Reading): AsyncIterable<Uint8Array> {
-  const handle = await open(reading.file)
+/**
+ * Yields the complete lines of a growing file in chunks, or an empty chunk if there is no new line.
+ * An incomplete last line is read again later, because its writer may crash and truncate the line
+ * on restart. A line that reaches MAX_LINE_LENGTH is yielded even if it is incomplete.
+ */
+async function* tail(followed: FollowedFile): AsyncIterable<Uint8Array> {
+  const handle = await open(followed.file)
   try {
-    reading.inode = (await handle.stat()).ino
+    followed.inode = (await handle.stat()).ino
     for (let buffer = Buffer.alloc(1 << 18); ;) {
-      const { bytesRead } = await handle.read(buffer, 0, buffer.length, reading.position)
-      const whole = buffer.subarray(0, bytesRead).lastIndexOf('\n') + 1
-      const isTooSmall = whole === 0 && bytesRead === buffer.length
-      if (isTooSmall && bytesRead < LONGEST_LINE) buffer = Buffer.alloc(2 * bytesRead)
+      const { bytesRead } = await handle.read(buffer, 0, buffer.length, followed.position)
+      const completeBytes = buffer.subarray(0, bytesRead).lastIndexOf('\n') + 1
+      const isTooSmall = completeBytes === 0 && bytesRead === buffer.length
+      if (isTooSmall && bytesRead < MAX_LINE_LENGTH) buffer = Buffer.alloc(2 * bytesRead)
       else {
-        const piece = Buffer.from(buffer.subarray(0, isTooSmall ? bytesRead : whole))
-        reading.position += piece.length
-        yield piece
+        const chunk = Buffer.from(buffer.subarray(0, isTooSmall ? bytesRead : completeBytes))
+        followed.position += chunk.length
+        yield chunk
       }
     }
   } finally {
@@ -35,12 +39,14 @@ async function* growing(reading: Reading): AsyncIterable<Uint8Array> {
   }
 }
 
-const message = 'the file was removed, replaced or cut, expected it only to grow; check it anew'
+const FILE_CHANGED =
+  'the file was removed, replaced, or truncated while being followed; restart the check'
 
+/** Returns a `Watch`, and intercepts the first SIGINT or SIGTERM so that `pause` can report it. */
 export const watch = (): Watch => {
-  const readings: Reading[] = []
+  const followedFiles: FollowedFile[] = []
   let isInterrupted = false
-  // A second signal finds no listener, and ends the process at once.
+  // Remove the handlers after the first signal, so that a second signal terminates the process.
   const interrupt = (): void => {
     isInterrupted = true
     for (const signal of SIGNALS) process.off(signal, interrupt)
@@ -48,15 +54,16 @@ export const watch = (): Watch => {
   for (const signal of SIGNALS) process.on(signal, interrupt)
   return {
     read: (file) => {
-      const reading = { file, position: 0 }
-      readings.push(reading)
-      return growing(reading)
+      const followed = { file, position: 0 }
+      followedFiles.push(followed)
+      return tail(followed)
     },
     pause: async () => {
       await setTimeout(PAUSE_MS)
-      for (const { file, position, inode } of readings) {
+      for (const { file, position, inode } of followedFiles) {
         const now = await stat(file).catch(() => undefined)
-        if (now?.ino !== inode || (now?.size ?? 0) < position) return left({ file, message })
+        if (now?.ino !== inode || (now?.size ?? 0) < position)
+          return left({ file, message: FILE_CHANGED })
       }
       return right(isInterrupted ? 'interrupted' : 'waited')
     },

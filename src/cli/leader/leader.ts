@@ -1,9 +1,9 @@
-/** `leader`: who leads, and if nobody does, why? */
+/** The `leader` command, which reports the leader in a trace or explains why there is none. */
 import { Option } from 'commander'
 import { defaultLimits } from '../../check/known/Memory.ts'
 import { showLeadership } from '../../report/Leadership.ts'
 import { checkEach } from '../check/check.ts'
-import { FOUND, HOLDS, UNDECIDED, type ExitCode } from '../ExitCode.ts'
+import { EXIT_FAILED, EXIT_OK, EXIT_INCONCLUSIVE, type ExitCode } from '../ExitCode.ts'
 import type { Io } from '../io/Io.ts'
 import { integer, subcommand, type CommonOptions, type Subcommand } from '../Subcommand.ts'
 import { tracesArgument } from '../traceFiles.ts'
@@ -12,8 +12,12 @@ interface LeaderOptions extends CommonOptions {
   readonly line?: number
 }
 
-const exits = { yes: HOLDS, no: FOUND, unknown: UNDECIDED } as const
+const EXIT_CODES = { yes: EXIT_OK, no: EXIT_FAILED, unknown: EXIT_INCONCLUSIVE } as const
 
+/**
+ * Prints the leadership analysis for each run. Returns exit code 0 if there is a leader, 1 if there
+ * is none, 2 for invalid input, and 3 if the result is unknown or checking stopped early.
+ */
 export const runLeader = (
   files: readonly string[],
   { line, ...common }: LeaderOptions,
@@ -21,13 +25,15 @@ export const runLeader = (
 ): Promise<ExitCode> => {
   const { perLine, states } = defaultLimits
   const options = {
-    ...{ ...common, perLine, states, accept: [], itfOptions: [], tells: 'leader' as const },
+    ...{ ...common, perLine, states, accept: [], itfOptions: [], collect: 'leader' as const },
     ...{ oneRun: false, separateRuns: false },
     ...(line !== undefined && { upTo: line }),
   }
   return checkEach(files, options, io, {
     exit: ({ leadership, differences }) =>
-      differences?.ended === undefined ? exits[leadership?.isLed ?? 'unknown'] : UNDECIDED,
+      differences?.ended === undefined
+        ? EXIT_CODES[leadership?.isLed ?? 'unknown']
+        : EXIT_INCONCLUSIVE,
     show: showLeadership,
     toJson: ({ file, verdict: { verdict }, leadership, differences }) => ({
       ...{ file, verdict, ...leadership },
@@ -38,31 +44,37 @@ export const runLeader = (
 
 const presentation = {
   name: 'leader',
-  summary: 'say who leads in a trace, and if nobody does, why',
-  description: `Says who leads at the end of a trace, or behind one of its lines. If nobody does, it says
-of each server what it is, when it last heard from a leader, and whether it could win an
-election: who would vote for it, and who would not and why.
+  summary: 'show the leader in a trace, or explain why there is none',
+  description: `Show which server is the leader at the end of a trace or after a given line. If there
+is no leader, the report lists each server's role and term, when it last heard from a leader,
+and whether it could win an election, including the reason for each vote it would be denied.
 
-Lines may say little, as for "check"; what they leave open is said to be open. Only lines that
-say what was sent show who is cut off: those of whose heartbeats or requests for votes none
-arrived four times in a row.`,
+As with "check", a trace may omit fields. Anything that cannot be determined is reported as
+unknown. Partitions can be detected only if the trace logs sent messages. A link counts as
+partitioned after it loses four heartbeats or vote requests in a row.`,
   exits: {
-    holds: 'a server leads, in every trace',
-    found: 'nobody leads',
-    undecided: 'the trace does not tell',
+    ok: 'every trace has a leader',
+    failed: 'a trace has no leader',
+    inconclusive: 'a trace does not show whether there is a leader',
   },
   examples: [
-    ['raft-conformance leader run.ndjson', 'at the end'],
-    ['raft-conformance leader run.ndjson --line 412', 'behind line 412'],
-    ['raft-conformance leader s1.ndjson s2.ndjson s3.ndjson', 'one run, a log for each server'],
-    ['raft-conformance simulate --cut s1-s2 | raft-conformance leader -', 'of a simulated run'],
+    ['raft-conformance leader run.ndjson', 'show the leader at the end of the trace'],
+    ['raft-conformance leader run.ndjson --line 412', 'show the leader after line 412'],
+    [
+      'raft-conformance leader s1.ndjson s2.ndjson s3.ndjson',
+      'analyze one run in which each server wrote its own file',
+    ],
+    [
+      'raft-conformance simulate --partition-links s1-s2 | raft-conformance leader -',
+      'analyze a simulated run',
+    ],
   ],
 } as const
 
 export const leaderCommand: Subcommand = (io, finish) =>
   subcommand(presentation)
     .argument('<traces...>', tracesArgument)
-    .addOption(new Option('--line <n>', 'behind this line').argParser(integer(2)))
+    .addOption(new Option('--line <n>', 'report the state after line n').argParser(integer(2)))
     .action(async (traces: readonly string[], options: LeaderOptions) => {
       finish(await runLeader(traces, options, io))
     })

@@ -1,25 +1,28 @@
-/** `replay --adapter`: does an implementation in any language do what the specification does? */
+/**
+ * Implements `replay --adapter`, which sends inputs to an implementation in any language and checks
+ * its responses against the specification (model-based testing).
+ */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { isLeft, left, right } from 'fp-ts/lib/Either.js'
-import { givenTrace } from '../../adapter/GivenTrace.ts'
-import { createRun, type Ending, type Run, type RunReport } from '../../adapter/Run.ts'
+import { recordedSchedule } from '../../adapter/GivenTrace.ts'
+import { createRun, type RunFailure, type AdapterRun, type RunReport } from '../../adapter/Run.ts'
 import type { Schedule } from '../../adapter/Stage.ts'
-import { totalOf, type Total } from '../../adapter/Total.ts'
+import { sumReports, type RunTotals } from '../../adapter/Total.ts'
 import { randomWalk } from '../../adapter/Walk.ts'
-import { raftMachines } from '../../check/RaftMachine.ts'
+import { createSpecCache } from '../../check/RaftMachine.ts'
 import { raftSpecification } from '../../check/raftSpecification.ts'
-import { drivenToJson, showDriven, type EndedRun } from '../../report/Adapter.ts'
-import { plural } from '../../report/Figures.ts'
+import { adapterResultsToJson, showAdapterResults, type FailedRun } from '../../report/Adapter.ts'
+import { count, plural } from '../../report/Figures.ts'
 import { serverIds } from '../../sim/Config.ts'
 import type { CompiledSpec } from '../../tla/Tla.ts'
 import {
   initText,
   inputText,
-  readReady,
-  readTaken,
+  readReadyResponse,
+  readStepResponse,
   resetText,
-  type ClusterAsked,
-  type Ready,
+  type InitRequest,
+  type ReadyResponse,
 } from '../../trace/Adapter.ts'
 import {
   FORMAT,
@@ -28,14 +31,14 @@ import {
   type TraceHeader,
   type TraceLine,
 } from '../../trace/RaftTrace.ts'
-import { contradictionIn } from '../../raft/Combination.ts'
+import { findOptionConflict } from '../../raft/Combination.ts'
 import { headerText, lineText } from '../../trace/write.ts'
-import type { Conversation } from '../io/conversation.ts'
-import { FOUND, HOLDS, UNDECIDED, type ExitCode } from '../ExitCode.ts'
+import type { AdapterProcess } from '../io/conversation.ts'
+import { EXIT_FAILED, EXIT_OK, EXIT_INCONCLUSIVE, type ExitCode } from '../ExitCode.ts'
 import type { Io } from '../io/Io.ts'
 import type { Problem } from '../Problem.ts'
 import { progress } from '../progress.ts'
-import { printJson, refuse } from '../Subcommand.ts'
+import { printJson, reportProblem } from '../Subcommand.ts'
 import { openTraceFile, type TraceOptions } from '../traceFiles.ts'
 
 export interface AdapterOptions extends TraceOptions {
@@ -46,27 +49,29 @@ export interface AdapterOptions extends TraceOptions {
   readonly servers: number
   readonly options: readonly OptionName[]
   readonly accept: readonly string[]
-  readonly startWithin: number
-  readonly answerWithin: number
-  readonly longestLine: number
+  /** The time limit for `init` and `reset` requests, in seconds. */
+  readonly initTimeout: number
+  /** The time limit for all other requests, in seconds. */
+  readonly responseTimeout: number
+  readonly maxLineLength: number
   readonly save?: string
 }
 
-/** A run to be: where its inputs come from, and the cluster that they are for. */
-interface Play {
+/** The plan for one run, consisting of the cluster to create and the source of its inputs. */
+interface RunPlan {
   readonly name: string
-  readonly cluster: ClusterAsked
+  readonly cluster: InitRequest
   readonly schedule: Schedule
 }
 
-/** Most lines of a trace that is played: they are held in memory. */
-const mostLines = 100_000
+/** The maximum number of events in a replayed trace, which must fit in memory. */
+const MAX_EVENTS = 100_000
 
-const playOfFile = async (
+const planFromFile = async (
   io: Io,
   file: string,
   options: AdapterOptions,
-): Promise<Either<Problem, Play>> => {
+): Promise<Either<Problem, RunPlan>> => {
   const opened = await openTraceFile(io, file, options.itfOptions)
   if (isLeft(opened)) return opened
   const { header, batches } = opened.right
@@ -74,11 +79,11 @@ const playOfFile = async (
   for await (const batch of batches) {
     if (isLeft(batch)) return batch
     for (const { line, number } of batch.right.lines)
-      if (lines.push(line) > mostLines)
+      if (lines.push(line) > MAX_EVENTS)
         return left({
           file,
           line: number,
-          message: `an implementation is driven by ${mostLines} lines at most; cut it`,
+          message: `the trace has more than ${count(MAX_EVENTS)} events, the limit for --adapter; shorten the trace`,
         })
   }
   const { servers, initialVoters, maxSessions, options: named } = header
@@ -87,7 +92,7 @@ const playOfFile = async (
       file,
       line: 1,
       message:
-        'the header gives "initial", but an implementation is driven from its initial state; give a trace that starts there',
+        'the header sets "initial", but an adapter always starts in the initial state; use a trace without "initial"',
     })
   return right({
     name: file,
@@ -97,11 +102,11 @@ const playOfFile = async (
       ...(maxSessions && { maxSessions }),
       options: named ?? [],
     },
-    schedule: givenTrace(lines),
+    schedule: recordedSchedule(lines),
   })
 }
 
-const playOfSeed = (seed: number, options: AdapterOptions): Play => ({
+const planFromSeed = (seed: number, options: AdapterOptions): RunPlan => ({
   name: `seed ${seed}`,
   cluster: {
     servers: serverIds(options.servers),
@@ -110,19 +115,19 @@ const playOfSeed = (seed: number, options: AdapterOptions): Play => ({
   schedule: randomWalk(seed, options.steps),
 })
 
-async function* plays(
+async function* runPlans(
   io: Io,
   files: readonly string[],
   options: AdapterOptions,
-): AsyncIterable<Either<Problem, Play>> {
-  for (const file of files) yield await playOfFile(io, file, options)
+): AsyncIterable<Either<Problem, RunPlan>> {
+  for (const file of files) yield await planFromFile(io, file, options)
   if (files.length === 0)
-    for (let k = 0; k < options.walks; k++) yield right(playOfSeed(options.seed + k, options))
+    for (let k = 0; k < options.walks; k++) yield right(planFromSeed(options.seed + k, options))
 }
 
 const headerOf = (
-  cluster: ClusterAsked,
-  ready: Ready,
+  cluster: InitRequest,
+  ready: ReadyResponse,
   { accept }: AdapterOptions,
 ): TraceHeader => ({
   format: FORMAT,
@@ -133,44 +138,52 @@ const headerOf = (
   accept: [...(ready.accept ?? []), ...accept],
 })
 
-/** A question to the process, and what is wrong with what it answers. */
-export const ask = async <A>(
-  conversation: Conversation,
-  question: string,
-  seconds: number,
-  read: (line: string) => Either<string, A>,
-): Promise<Either<string, readonly [answer: A, line: string]>> => {
-  const answered = await conversation.ask(question, seconds)
-  if (answered._tag === 'Left') return left(`it ${answered.left}; it was asked ${question}`)
-  const answer = read(answered.right)
-  return answer._tag === 'Left'
-    ? left(`${answer.left}; it was asked ${question}`)
-    : right([answer.right, answered.right])
+/**
+ * Sends a request to the adapter and parses the response. Returns the parsed response and the raw
+ * line. If the process fails or the response is invalid, returns a message that quotes the request.
+ */
+export const sendRequest = async <A>(
+  adapter: AdapterProcess,
+  request: string,
+  timeoutSeconds: number,
+  parse: (line: string) => Either<string, A>,
+): Promise<Either<string, readonly [response: A, line: string]>> => {
+  const line = await adapter.request(request, timeoutSeconds)
+  if (line._tag === 'Left') return left(`the process ${line.left}; the request was ${request}`)
+  const response = parse(line.right)
+  return response._tag === 'Left'
+    ? left(`${response.left}; the request was ${request}`)
+    : right([response.right, line.right])
 }
 
-interface Played {
+interface CompletedRun {
   readonly header: TraceHeader
-  readonly run: Run
-  readonly ended?: EndedRun
+  readonly run: AdapterRun
+  readonly ended?: FailedRun
 }
 
-/** Asks for one input after the other, until the schedule or the implementation ends the run. */
+/**
+ * Sends inputs until the schedule is finished or the run fails. Returns the failure together with
+ * the request and response that caused it, or undefined if the run conforms. Returns an error
+ * message if the adapter breaks the protocol.
+ */
 const drive = async (
-  conversation: Conversation,
-  { name }: Play,
-  run: Run,
-  seconds: number,
-): Promise<Either<string, EndedRun | undefined>> => {
-  const exchanges: Pick<EndedRun, 'asked' | 'answered'>[] = []
-  let ending: Ending | undefined
+  adapter: AdapterProcess,
+  { name }: RunPlan,
+  run: AdapterRun,
+  timeoutSeconds: number,
+): Promise<Either<string, FailedRun | undefined>> => {
+  const exchanges: Pick<FailedRun, 'asked' | 'answered'>[] = []
+  let ending: RunFailure | undefined
   for (let input = run.next(); input !== undefined; input = run.next()) {
     const asked = inputText(input)
-    const answer = await ask(conversation, asked, seconds, readTaken)
-    if (answer._tag === 'Left') return answer
-    const [taken, answered] = answer.right
-    ending = run.answer(input, taken)
-    // Of what was taken alone there is a line, to which a divergence can refer.
-    if ('state' in taken || ending !== undefined) exchanges.push({ asked, answered })
+    const response = await sendRequest(adapter, asked, timeoutSeconds, readStepResponse)
+    if (response._tag === 'Left') return response
+    const [step, answered] = response.right
+    ending = run.checkReply(input, step)
+    // Only accepted inputs become trace events. Skip the others, unless they end the run, so that a
+    // divergence's event number indexes this list.
+    if ('state' in step || ending !== undefined) exchanges.push({ asked, answered })
     if (ending !== undefined) break
   }
   ending ??= run.end()
@@ -179,53 +192,63 @@ const drive = async (
   return right(ending && exchange && { name, ending, ...exchange })
 }
 
-/** All that the runs of one implementation have in common. */
+/** The state shared by all runs of one adapter. */
 interface Session {
-  readonly conversation: Conversation
-  readonly machineFor: (header: TraceHeader) => CompiledSpec
+  readonly adapter: AdapterProcess
+  readonly specFor: (header: TraceHeader) => CompiledSpec
   readonly options: AdapterOptions
-  /** The cluster that the implementation was given last, as text. */
-  last: string
+  /** The last accepted `init` request. A run on the same cluster sends `reset` instead. */
+  lastInit: string
 }
 
-/** One run; the reason in its place if the implementation does not offer such a cluster. */
-const playOne = async (
+/**
+ * Executes one run. Returns `{ refused }` with the adapter's reason if it does not support the
+ * cluster, or an error message if it breaks the protocol.
+ */
+const executeRun = async (
   session: Session,
-  play: Play,
-): Promise<Either<string, Played | { readonly refused: string }>> => {
-  const { conversation, machineFor, options } = session
-  const init = initText(play.cluster)
-  const question = session.last === init ? resetText : init
-  const begun = await ask(conversation, question, options.startWithin, readReady)
-  if (begun._tag === 'Left') return begun
-  const [ready] = begun.right
-  session.last = 'refused' in ready ? '' : init
+  plan: RunPlan,
+): Promise<Either<string, CompletedRun | { readonly refused: string }>> => {
+  const { adapter, specFor, options } = session
+  const init = initText(plan.cluster)
+  const request = session.lastInit === init ? resetText : init
+  const initialized = await sendRequest(adapter, request, options.initTimeout, readReadyResponse)
+  if (initialized._tag === 'Left') return initialized
+  const [ready] = initialized.right
+  session.lastInit = 'refused' in ready ? '' : init
   if ('refused' in ready) return right(ready)
-  const header = headerOf(play.cluster, ready, options)
-  const wrong = contradictionIn(header.options ?? [])
-  if (wrong !== undefined) return left(`${wrong}; it was asked ${question}`)
-  const run = createRun(machineFor(header), header, ready.does, play.schedule)
-  const ended = await drive(conversation, play, run, options.answerWithin)
+  const header = headerOf(plan.cluster, ready, options)
+  const conflict = findOptionConflict(header.options ?? [])
+  if (conflict !== undefined) return left(`${conflict}; the request was ${request}`)
+  const run = createRun(specFor(header), header, ready.does, plan.schedule)
+  const ended = await drive(adapter, plan, run, options.responseTimeout)
   return ended._tag === 'Left'
     ? ended
     : right({ header, run, ...(ended.right && { ended: ended.right }) })
 }
 
-const save = (io: Io, file: string, { header, run }: Played): Promise<Either<Problem, void>> =>
+const save = (
+  io: Io,
+  file: string,
+  { header, run }: CompletedRun,
+): Promise<Either<Problem, void>> =>
   io.writeText(file, `${[headerText(header), ...run.lines().map(lineText)].join('\n')}\n`)
 
 interface Outcome {
-  /** The last run that was played. */
-  readonly last?: Played
+  /** The last run that the adapter accepted. */
+  readonly last?: CompletedRun
   readonly reports: readonly RunReport[]
-  /** Those that any of the runs had. */
+  /** The Raft options that were enabled in at least one run. */
   readonly options: readonly OptionName[]
-  /** Why the implementation did not offer a cluster, by the name of the run. */
+  /** The runs whose cluster the adapter does not support, each with the adapter's reason. */
   readonly declined: readonly (readonly [name: string, why: string])[]
 }
 
-/** Plays until all is played, the implementation diverges, or something cannot be used. */
-const playAll = async (
+/**
+ * Executes the runs in order and stops after the first that does not conform. Returns a `Problem`
+ * if a trace is invalid or the adapter breaks the protocol.
+ */
+const executeRuns = async (
   io: Io,
   session: Session,
   files: readonly string[],
@@ -234,17 +257,17 @@ const playAll = async (
   const options = new Set<OptionName>()
   const declined: (readonly [string, string])[] = []
   const line = progress(io)
-  let last: Played | undefined
-  for await (const play of plays(io, files, session.options)) {
-    if (play._tag === 'Left') return play
-    const { name } = play.right
-    line.update(() => `${name}, after ${plural(reports.length, 'run')}`)
-    const played = await playOne(session, play.right)
+  let last: CompletedRun | undefined
+  for await (const plan of runPlans(io, files, session.options)) {
+    if (plan._tag === 'Left') return plan
+    const { name } = plan.right
+    line.update(() => `running ${name}, ${plural(reports.length, 'run')} completed`)
+    const result = await executeRun(session, plan.right)
     line.clear()
-    if (played._tag === 'Left') return left({ message: `${name}: ${played.left}` })
-    if ('refused' in played.right) declined.push([name, played.right.refused])
+    if (result._tag === 'Left') return left({ message: `${name}: ${result.left}` })
+    if ('refused' in result.right) declined.push([name, result.right.refused])
     else {
-      last = played.right
+      last = result.right
       reports.push(last.run.report())
       last.header.options?.forEach((option) => options.add(option))
       if (last.ended !== undefined) break
@@ -253,69 +276,74 @@ const playAll = async (
   return right({ reports, options: [...options], declined, ...(last && { last }) })
 }
 
-const exits: Readonly<Record<Ending['verdict'], ExitCode>> = {
-  diverges: FOUND,
-  refused: FOUND,
-  undone: FOUND,
-  undecided: UNDECIDED,
+const exitCodes: Readonly<Record<RunFailure['verdict'], ExitCode>> = {
+  diverges: EXIT_FAILED,
+  refused: EXIT_FAILED,
+  undone: EXIT_FAILED,
+  undecided: EXIT_INCONCLUSIVE,
 }
 
-/** Why what was played says nothing, if it does not. */
-const emptiness = (total: Total): string | undefined => {
+/**
+ * Returns an error message if the runs passed only because nothing was tested, and otherwise
+ * undefined.
+ */
+const vacuityReason = (total: RunTotals): string | undefined => {
   if (total.driven === 0)
-    return 'nothing could be asked for in any run; expected a trace whose inputs the implementation does not take by itself'
+    return 'no input could be sent in any run; use a trace with actions that the implementation does not take automatically'
   const handles = Object.keys(total.coverage.actions).some((name) => name.startsWith('Handle'))
   if (total.lost > 0 && !handles)
-    return 'every message was ignored, so nothing of elections and replication was compared; handle what the servers send'
+    return 'the adapter ignored every message, so elections and log replication were not tested; make it deliver the messages to the servers'
   const compared = Object.keys(total.coverage.fields).some((name) => !name.startsWith('message.'))
   return compared
     ? undefined
-    : 'nothing was compared, since no answer has anything in "state" or "sent"; give what you have'
+    : 'nothing was compared because "state" and "sent" were empty in every response; make the adapter report them'
 }
 
-/** What went wrong with the process, and what it has said of that itself. */
-export const complaint = (message: string, complaints: string): Problem => ({
+/**
+ * Returns a `Problem` for an adapter failure, with the end of its standard error as the details.
+ */
+export const adapterProblem = (message: string, stderrTail: string): Problem => ({
   message,
-  ...(complaints !== '' && {
-    details: ['its standard error ends with:', ...complaints.trimEnd().split('\n')],
+  ...(stderrTail !== '' && {
+    details: ["last lines of the adapter's standard error:", ...stderrTail.trimEnd().split('\n')],
   }),
 })
 
 /**
- * Drives an implementation by the traces that are given, or else by random walks, up to the first
- * run that diverges.
+ * Tests an implementation with the inputs from `files`, or with random walks if `files` is empty.
+ * Stops at the first run that does not conform, prints the report, and returns the exit code.
  */
 export const runAdapter = async (
   files: readonly string[],
   options: AdapterOptions,
   io: Io,
 ): Promise<ExitCode> => {
-  const machineFor = raftMachines(await raftSpecification())
-  const conversation = io.converse(options.adapter, options.longestLine)
-  const played = await playAll(io, { conversation, machineFor, options, last: '' }, files)
-  await conversation.close()
+  const specFor = createSpecCache(await raftSpecification())
+  const adapter = io.spawnAdapter(options.adapter, options.maxLineLength)
+  const result = await executeRuns(io, { adapter, specFor, options, lastInit: '' }, files)
+  await adapter.close()
   const fail = (message: string): Promise<ExitCode> =>
-    refuse(io, options, complaint(message, conversation.complaints()))
-  if (played._tag === 'Left')
-    return played.left.file === undefined
-      ? fail(played.left.message)
-      : refuse(io, options, played.left)
-  const { last, reports, declined } = played.right
-  if (last === undefined) return fail(`no run was accepted: ${declined[0]?.[1] ?? ''}`)
+    reportProblem(io, options, adapterProblem(message, adapter.stderrTail()))
+  if (result._tag === 'Left')
+    return result.left.file === undefined
+      ? fail(result.left.message)
+      : reportProblem(io, options, result.left)
+  const { last, reports, declined } = result.right
+  if (last === undefined) return fail(`the adapter declined every run: ${declined[0]?.[1] ?? ''}`)
   const saved = options.save === undefined ? right(undefined) : await save(io, options.save, last)
-  if (saved._tag === 'Left') return refuse(io, options, saved.left)
-  const total = totalOf(reports)
-  const empty = last.ended === undefined ? emptiness(total) : undefined
-  if (empty !== undefined) return fail(empty)
+  if (saved._tag === 'Left') return reportProblem(io, options, saved.left)
+  const total = sumReports(reports)
+  const reason = last.ended === undefined ? vacuityReason(total) : undefined
+  if (reason !== undefined) return fail(reason)
   const { implementation } = last.header
   const driven = {
     ...(implementation && { implementation }),
-    options: played.right.options,
+    options: result.right.options,
     total,
     declined,
     ...(last.ended && { ended: last.ended }),
   }
-  if (options.json) await printJson(io, drivenToJson(driven))
-  else await io.stdout(showDriven(driven))
-  return last.ended === undefined ? HOLDS : exits[last.ended.ending.verdict]
+  if (options.json) await printJson(io, adapterResultsToJson(driven))
+  else await io.stdout(showAdapterResults(driven))
+  return last.ended === undefined ? EXIT_OK : exitCodes[last.ended.ending.verdict]
 }

@@ -1,61 +1,70 @@
-/** `replay --adapter --bugs`: has an implementation the bugs that others had? */
+/** Implements `replay --adapter --bugs`, which tests an implementation for known Raft bugs. */
 import type { Either } from 'fp-ts/lib/Either.js'
-import { tryBugs, type Subject } from '../../adapter/gallery/Bug.ts'
-import { giveUp } from '../../adapter/gallery/Cluster.ts'
+import { runGallery, type GallerySubject } from '../../adapter/gallery/Bug.ts'
+import { abortRun } from '../../adapter/gallery/Cluster.ts'
 import { gallery } from '../../adapter/gallery/Gallery.ts'
 import { showFindings } from '../../report/Gallery.ts'
-import { initText, inputText, readReady, readTaken, type Ready } from '../../trace/Adapter.ts'
-import { FOUND, HOLDS, UNDECIDED, type ExitCode } from '../ExitCode.ts'
-import type { Conversation } from '../io/conversation.ts'
+import {
+  initText,
+  inputText,
+  readReadyResponse,
+  readStepResponse,
+  type ReadyResponse,
+} from '../../trace/Adapter.ts'
+import { EXIT_FAILED, EXIT_OK, EXIT_INCONCLUSIVE, type ExitCode } from '../ExitCode.ts'
+import type { AdapterProcess } from '../io/conversation.ts'
 import type { Io } from '../io/Io.ts'
 import type { Problem } from '../Problem.ts'
-import { printJson, refuse } from '../Subcommand.ts'
-import { ask, complaint, type AdapterOptions } from './adapter.ts'
+import { printJson, reportProblem } from '../Subcommand.ts'
+import { sendRequest, adapterProblem, type AdapterOptions } from './adapter.ts'
 
 interface Session {
-  conversation?: Conversation | undefined
-  ready?: Ready
-  /** How the process failed first. */
+  adapter?: AdapterProcess | undefined
+  ready?: ReadyResponse
+  /** The first failure of the adapter process. */
   failure?: Problem
-  /** The lines of the last run, each question before its answer. */
-  said: string[]
+  /** The requests and responses of the most recent run, in order. */
+  transcript: string[]
 }
 
-/** A process that fails costs one row: many a library panics where it has a bug. The next run has a new one. */
-const subjectOf = (io: Io, options: AdapterOptions, session: Session): Subject => {
-  const answerTo = async <A>(
-    question: string,
-    seconds: number,
-    read: (line: string) => Either<string, A>,
+/**
+ * Wraps the adapter for the bug gallery. If the process fails, only the current test is aborted,
+ * and the next test starts a new process. Many libraries panic when a test triggers a bug.
+ */
+const subjectOf = (io: Io, options: AdapterOptions, session: Session): GallerySubject => {
+  const exchange = async <A>(
+    request: string,
+    timeoutSeconds: number,
+    parse: (line: string) => Either<string, A>,
   ): Promise<A> => {
-    const conversation = (session.conversation ??= io.converse(
-      options.adapter,
-      options.longestLine,
-    ))
-    session.said.push(question)
-    const answer = await ask(conversation, question, seconds, read)
-    if (answer._tag === 'Right') {
-      session.said.push(answer.right[1])
-      return answer.right[0]
+    const adapter = (session.adapter ??= io.spawnAdapter(options.adapter, options.maxLineLength))
+    session.transcript.push(request)
+    const response = await sendRequest(adapter, request, timeoutSeconds, parse)
+    if (response._tag === 'Right') {
+      session.transcript.push(response.right[1])
+      return response.right[0]
     }
-    await conversation.close()
-    session.conversation = undefined
-    session.failure ??= complaint(answer.left, conversation.complaints())
-    return giveUp(`the adapter failed: ${answer.left}`)
+    await adapter.close()
+    session.adapter = undefined
+    session.failure ??= adapterProblem(response.left, adapter.stderrTail())
+    return abortRun(`the adapter failed: ${response.left}`)
   }
   return {
     begin: async (cluster) => {
-      if (session.failure && !session.ready) giveUp('the adapter does not start')
-      session.said = []
-      const ready = await answerTo(initText(cluster), options.startWithin, readReady)
+      if (session.failure && !session.ready) abortRun('the adapter failed to start')
+      session.transcript = []
+      const ready = await exchange(initText(cluster), options.initTimeout, readReadyResponse)
       if ('ready' in ready) session.ready = ready
       return ready
     },
-    ask: (input) => answerTo(inputText(input), options.answerWithin, readTaken),
+    ask: (input) => exchange(inputText(input), options.responseTimeout, readStepResponse),
   }
 }
 
-/** Tries the implementation for the named bugs of the gallery; without names, for all. */
+/**
+ * Tests the implementation for the named bugs, or for all known bugs if `names` is empty. Returns
+ * exit code 1 if any bug is present, and 3 if the adapter failed or no bug could be tested.
+ */
 export const runBugs = async (
   names: readonly string[],
   options: AdapterOptions,
@@ -63,22 +72,24 @@ export const runBugs = async (
 ): Promise<ExitCode> => {
   const unknown = names.find((name) => !gallery.some((bug) => bug.name === name))
   if (unknown !== undefined)
-    return refuse(io, options, {
-      message: `${unknown} is no bug of the gallery; --bugs without a name lists them all`,
+    return reportProblem(io, options, {
+      message: `unknown bug ${unknown}; run --bugs without names to test and list all known bugs`,
     })
-  const session: Session = { said: [] }
-  const wanted = gallery.filter(({ name }) => names.length === 0 || names.includes(name))
-  const bugs = await tryBugs(wanted, subjectOf(io, options, session))
-  await session.conversation?.close()
-  const { ready, failure, said } = session
-  if (failure && !ready) return refuse(io, options, failure)
+  const session: Session = { transcript: [] }
+  const selected = gallery.filter(({ name }) => names.length === 0 || names.includes(name))
+  const bugs = await runGallery(selected, subjectOf(io, options, session))
+  await session.adapter?.close()
+  const { ready, failure, transcript } = session
+  if (failure && !ready) return reportProblem(io, options, failure)
   if (options.save !== undefined) {
-    const saved = await io.writeText(options.save, `${said.join('\n')}\n`)
-    if (saved._tag === 'Left') return refuse(io, options, saved.left)
+    const saved = await io.writeText(options.save, `${transcript.join('\n')}\n`)
+    if (saved._tag === 'Left') return reportProblem(io, options, saved.left)
   }
   if (options.json) await printJson(io, { implementation: ready?.implementation, bugs })
   else await io.stdout(showFindings(bugs))
   if (failure) io.stderr([`the adapter failed: ${failure.message}`, ...(failure.details ?? [])])
-  if (bugs.some(({ verdict }) => verdict === 'has it')) return FOUND
-  return !failure && bugs.some(({ verdict }) => verdict === 'has not') ? HOLDS : UNDECIDED
+  if (bugs.some(({ verdict }) => verdict === 'affected')) return EXIT_FAILED
+  return !failure && bugs.some(({ verdict }) => verdict === 'not affected')
+    ? EXIT_OK
+    : EXIT_INCONCLUSIVE
 }

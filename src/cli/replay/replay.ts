@@ -1,4 +1,4 @@
-/** `replay`: does the core do what a trace says? */
+/** The `replay` command, which replays traces on the Raft core or on an adapter. */
 import { Option } from 'commander'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { isLeft, left, right } from 'fp-ts/lib/Either.js'
@@ -6,26 +6,30 @@ import { createReplay } from '../../conform/replay/Replay.ts'
 import { replayedTraceToJson, showReplayedTrace } from '../../report/Replay.ts'
 import type { ReplayedTrace } from '../../report/Replay.ts'
 import { OPTIONS } from '../../trace/RaftTrace.ts'
-import { LONGEST_LINE } from '../../trace/read.ts'
+import { MAX_LINE_LENGTH } from '../../trace/read.ts'
 import { runAdapter, type AdapterOptions } from './adapter.ts'
 import { runBugs } from './bugs.ts'
-import { FOUND, HOLDS, type ExitCode } from '../ExitCode.ts'
+import { EXIT_FAILED, EXIT_OK, type ExitCode } from '../ExitCode.ts'
 import type { Io } from '../io/Io.ts'
-import { judgeEach } from '../judgeEach.ts'
+import { processTraces } from '../judgeEach.ts'
 import type { TraceHeader } from '../../trace/RaftTrace.ts'
 import type { Problem } from '../Problem.ts'
 import { acceptOption, itfOptionsOption, raftOptions } from '../raftOptions.ts'
-import { integer, refuse, subcommand, type Subcommand } from '../Subcommand.ts'
+import { integer, reportProblem, subcommand, type Subcommand } from '../Subcommand.ts'
 import { openTraceFile, tracesArgument, type TraceOptions } from '../traceFiles.ts'
 
-/** What a trace of an implementation may have, and the core's own rules cannot be driven by. */
-const notReplayed = ({ initial, network, logMayLoseTail }: TraceHeader): string | undefined => {
+/** Returns an error message if the header uses a feature that `replay` does not support. */
+const unsupportedFeature = ({
+  initial,
+  network,
+  logMayLoseTail,
+}: TraceHeader): string | undefined => {
   if (initial !== undefined)
-    return 'the header gives "initial", but a replay begins in the initial state; check takes it'
+    return 'the header sets "initial", but replay always starts in the initial state; use check instead'
   if (network === 'ordered')
-    return 'the header says "network":"ordered", but a replay does not compare the order of links; check does'
+    return 'the header sets "network":"ordered", but replay does not verify message order; use check instead'
   if (logMayLoseTail === true)
-    return 'the header says "logMayLoseTail", but a replay needs every step; check finds what is missing'
+    return 'the header sets "logMayLoseTail", but replay requires every step; use check instead'
   return undefined
 }
 
@@ -38,7 +42,7 @@ const replayFile = async (
   if (isLeft(opened)) return opened
   const { header, batches } = opened.right
   const replay = createReplay(header)
-  const message = notReplayed(header)
+  const message = unsupportedFeature(header)
   let end: { readonly tornLine?: number } = {}
   for await (const batch of batches) {
     if (message !== undefined) return left({ file, line: 1, message })
@@ -60,82 +64,100 @@ type ReplayOptions = Omit<AdapterOptions, 'adapter'> & {
   readonly bugs?: true
 }
 
+/** Replays each trace on the Raft core, prints the results, and returns the exit code. */
 export const runReplay = (
   files: readonly string[],
   options: TraceOptions,
   io: Io,
 ): Promise<ExitCode> =>
-  judgeEach(io, files, options.json, {
-    judge: (file) => replayFile(io, file, options),
-    exit: ({ mismatch }) => (mismatch === undefined ? HOLDS : FOUND),
+  processTraces(io, files, options.json, {
+    run: (file) => replayFile(io, file, options),
+    exit: ({ mismatch }) => (mismatch === undefined ? EXIT_OK : EXIT_FAILED),
     show: showReplayedTrace,
     toJson: replayedTraceToJson,
   })
 
-const presentation = {
+const help = {
   name: 'replay',
-  summary: 'replay traces on the core, or on any implementation',
-  description: `Runs the actions of a trace by the rules of the core, line by line, and compares the
-state and the messages after each. The traces under traces/ were generated from the
+  summary: 'replay traces or run tests on a Raft implementation',
+  description: `Replay the actions of each trace on this package's Raft core, and compare the state and
+the sent messages after every step. The traces in traces/ include examples generated from the
 specification.
 
-With --adapter the inputs are given to an implementation in any language, which runs as a
-process of its own and says what came of each: those of the traces, or without any trace
-those of random walks of the specification. docs/Adapters.md describes what the two say to
-each other.
+With --adapter, test your own implementation instead. An adapter is a program in any language
+that reads inputs from standard input and reports the resulting state and messages. The inputs
+come from the given traces, or from random walks of the specification if no trace is given.
+See docs/Adapters.md for the protocol.
 
-With --bugs it is tried for the bugs that other implementations had: for all, or for those
-that are named in the place of traces. docs/BugGallery.md lists them.`,
+With --adapter and --bugs, test the implementation for bugs that were found in other Raft
+implementations. Pass bug names instead of traces to run only those tests. See
+docs/BugGallery.md for the list.`,
   exits: {
-    holds: 'the core, or the implementation, does what the specification does',
-    found: 'it differs',
-    undecided:
-      'a limit was reached (only with --adapter); no bug could be tried, or a run broke off',
+    ok: 'the implementation matches the specification, or passed the --bugs tests',
+    failed: 'the implementation does not match the specification, or has a known bug',
+    inconclusive: 'inconclusive: a limit was reached, or --bugs aborted a test or ran none',
   },
   examples: [
-    ['raft-conformance replay traces/LeaderElection/*.ndjson', 'golden runs of section 5.2'],
-    ['raft-conformance simulate | raft-conformance replay -', "the simulator's own run"],
-    ['raft-conformance replay --adapter "python3 my_raft.py"', 'random walks on your own Raft'],
-    ['raft-conformance replay --adapter ./my_raft --bugs', 'has it a known bug?'],
+    [
+      'raft-conformance replay traces/LeaderElection/*.ndjson',
+      'replay the leader election traces (§5.2) on the core',
+    ],
+    ['raft-conformance simulate | raft-conformance replay -', 'replay a simulated run on the core'],
+    [
+      'raft-conformance replay --adapter "python3 my_raft.py"',
+      'test your implementation with random walks',
+    ],
+    [
+      'raft-conformance replay --adapter ./my_raft --bugs',
+      'test your implementation for known bugs',
+    ],
   ],
 } as const
 
-const mostServers = 9
+const MAX_SERVERS = 9
 
 const adapterOptions = (): readonly Option[] => [
-  new Option('--adapter <command>', 'the implementation to drive; your shell runs the command'),
-  new Option('--bugs', 'with --adapter: try it for known bugs, a row each'),
-  new Option('--walks <n>', 'with --adapter, without traces: how many random walks')
+  new Option(
+    '--adapter <command>',
+    'shell command that starts the adapter for your implementation',
+  ),
+  new Option('--bugs', 'test for known bugs (requires --adapter)'),
+  new Option('--walks <n>', 'number of random walks, with --adapter and no traces')
     .argParser(integer(1))
     .default(20),
-  new Option('--steps <n>', 'inputs of each walk').argParser(integer(1, 100_000)).default(200),
-  new Option('--seed <n>', 'seed of the first walk; the next ones count on')
+  new Option('--steps <n>', 'number of inputs per walk')
+    .argParser(integer(1, 100_000))
+    .default(200),
+  new Option('--seed <n>', 'random seed of the first walk, incremented for each later walk')
     .argParser(integer(0))
     .default(1),
-  new Option('--servers <n>', 'servers of the cluster that walks')
-    .argParser(integer(1, mostServers))
+  new Option('--servers <n>', 'number of servers in each walk')
+    .argParser(integer(1, MAX_SERVERS))
     .default(3),
-  new Option('--options <names>', `what the walks leave free to do: ${OPTIONS.join(',')}`)
+  new Option(
+    '--options <names>',
+    `comma-separated Raft options to enable in the walks: ${OPTIONS.join(', ')}`,
+  )
     .argParser(raftOptions)
     .default([], 'none'),
   acceptOption(),
-  new Option('--start-within <s>', 'seconds that the adapter may take to set up a cluster')
+  new Option('--init-timeout <seconds>', 'time limit for the adapter to set up a cluster')
     .argParser(integer(1, 3600))
     .default(60),
-  new Option('--answer-within <s>', 'seconds that it may take for any other answer')
+  new Option('--response-timeout <seconds>', 'time limit for every other response')
     .argParser(integer(1, 3600))
     .default(10),
-  new Option('--longest-line <n>', 'characters that an answer may have')
+  new Option('--max-line-length <n>', 'maximum length of a response, in characters')
     .argParser(integer(1000))
-    .default(LONGEST_LINE),
+    .default(MAX_LINE_LENGTH),
   new Option(
     '--save <file>',
-    'write the last run, which is the one that diverges, as a raft-trace; with --bugs, as it was said',
+    'write the last run (the failing run, if any) as a raft-trace, or with --bugs, as raw requests and responses',
   ),
 ]
 
 export const replayCommand: Subcommand = (io, finish) => {
-  const command = subcommand(presentation)
+  const command = subcommand(help)
     .argument('[traces...]', tracesArgument)
     .addOption(itfOptionsOption())
   for (const option of adapterOptions()) command.addOption(option)
@@ -144,13 +166,11 @@ export const replayCommand: Subcommand = (io, finish) => {
     const run = bugs ? runBugs : runAdapter
     if (adapter !== undefined) finish(await run(traces, { ...options, adapter }, io))
     else if (bugs)
-      finish(
-        await refuse(io, options, { message: '--bugs needs an implementation: add --adapter' }),
-      )
+      finish(await reportProblem(io, options, { message: '--bugs requires --adapter' }))
     else if (traces.length === 0)
       finish(
-        await refuse(io, options, {
-          message: 'name a trace to replay on the core, or an implementation with --adapter',
+        await reportProblem(io, options, {
+          message: 'nothing to replay; specify a trace file or --adapter',
         }),
       )
     else finish(await runReplay(traces, options, io))

@@ -1,11 +1,11 @@
-/** Writes a run as each server would log it: a file for each, all of them or none. */
+/** Writes a simulated run as one trace file per server, for `simulate --per-server`. */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { left, map, right } from 'fp-ts/lib/Either.js'
 import type { Io, TextSink } from '../io/Io.ts'
 import type { Problem } from '../Problem.ts'
 
-/** `run.ndjson` of s1 is `run.s1.ndjson`. */
-const fileOf = (path: string, server: string): string => {
+/** Inserts the server ID before the extension. For s1, `run.ndjson` becomes `run.s1.ndjson`. */
+const serverLogPath = (path: string, server: string): string => {
   const dot = path.lastIndexOf('.')
   return dot > path.lastIndexOf('/') + 1
     ? `${path.slice(0, dot)}.${server}${path.slice(dot)}`
@@ -28,7 +28,7 @@ const createLogFiles = async (
     for (const sink of sinks.values()) await sink.discard()
   }
   for (const server of servers) {
-    const sink = await io.createText(fileOf(path, server))
+    const sink = await io.createText(serverLogPath(path, server))
     if (sink._tag === 'Left') {
       await discard()
       return sink
@@ -53,30 +53,40 @@ const createLogFiles = async (
   })
 }
 
-/** Lines are handed on in pieces of about this many characters. */
-const PIECE = 1 << 16
+/** The approximate size of each buffered write, in characters. */
+const CHUNK_LENGTH = 1 << 16
 
-/** Takes lines of a trace: those of one server, or the header, which is no server's. */
+/**
+ * Writes trace text. With per-server files, `server` selects the file, and text without a server,
+ * such as the header, goes to every file.
+ */
 export type Write = (text: string, server?: string) => Promise<void>
 
-/** Hands on what is written in pieces, those of each server apart if they are told apart. */
-export const inPieces = (write: Write, perServer: boolean) => {
-  const pieces = new Map<string | undefined, string>()
+/**
+ * Returns a writer that batches lines into chunks, with one buffer per server if `perServer` is
+ * true. The caller must call `flush` after the last line.
+ */
+export const bufferedWriter = (write: Write, perServer: boolean) => {
+  const buffers = new Map<string | undefined, string>()
   return {
     add: async (text: string, server: string): Promise<void> => {
       const key = perServer ? server : undefined
-      const piece = `${pieces.get(key) ?? ''}${text}\n`
-      pieces.set(key, piece.length < PIECE ? piece : '')
-      if (piece.length >= PIECE) await write(piece, key)
+      const chunk = `${buffers.get(key) ?? ''}${text}\n`
+      buffers.set(key, chunk.length < CHUNK_LENGTH ? chunk : '')
+      if (chunk.length >= CHUNK_LENGTH) await write(chunk, key)
     },
-    end: async (): Promise<void> => {
-      for (const [server, piece] of pieces) await write(piece, server)
+    flush: async (): Promise<void> => {
+      for (const [server, chunk] of buffers) await write(chunk, server)
     },
   }
 }
 
-/** Runs with a log for each server; the header goes into each. */
-export const intoLogs = async <A>(
+/**
+ * Calls `run` with a writer for the per-server files, then commits the files and returns the result
+ * of `run`. Discards all files if one cannot be created or `run` throws. The files are committed
+ * one at a time, so a failed commit leaves the earlier files in place.
+ */
+export const withServerLogs = async <A>(
   io: Io,
   path: string,
   servers: readonly string[],

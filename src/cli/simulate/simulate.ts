@@ -2,105 +2,143 @@ import { InvalidArgumentError, Option } from 'commander'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { map, right } from 'fp-ts/lib/Either.js'
 import { optionsNamed } from '../../raft/Server.ts'
-import { plural } from '../../report/Figures.ts'
-import { type Config, defaultConfig, serverIds, type Span } from '../../sim/Config.ts'
-import { type Operation, operationText } from '../../sim/History.ts'
+import { count, plural } from '../../report/Figures.ts'
+import { type SimulationConfig, defaultConfig, serverIds, type RangeMs } from '../../sim/Config.ts'
+import { type ClientOperation, formatOperation } from '../../sim/History.ts'
 import { headerOf, type SimulatedStep, simulate } from '../../sim/Simulation.ts'
-import type { Tally } from '../../sim/Tally.ts'
-import { contradictionIn } from '../../raft/Combination.ts'
+import type { SimulationStats } from '../../sim/Tally.ts'
+import { findOptionConflict } from '../../raft/Combination.ts'
 import { OPTIONS } from '../../trace/RaftTrace.ts'
 import { headerText, lineText } from '../../trace/write.ts'
-import { type ExitCode, HOLDS } from '../ExitCode.ts'
+import { type ExitCode, EXIT_OK } from '../ExitCode.ts'
 import type { Io, TextSink } from '../io/Io.ts'
-import { inPieces, intoLogs, type Write } from './logFiles.ts'
+import { bufferedWriter, withServerLogs, type Write } from './logFiles.ts'
 import type { Problem } from '../Problem.ts'
-import { type Progress, progress } from '../progress.ts'
+import { type ProgressLine, progress } from '../progress.ts'
 import { raftOptions } from '../raftOptions.ts'
 import {
   type CommonOptions,
   integer,
-  type Presentation,
+  type CommandHelp,
   printJson,
   probability,
   rate,
-  refuse,
+  reportProblem,
   type Subcommand,
   subcommand,
 } from '../Subcommand.ts'
 import { version } from '../version.ts'
 
-const MOST_SERVERS = 99
-const DAY = 86_400_000
+const MAX_SERVERS = 99
+const DAY_MS = 86_400_000
 
-/** What a run is told by names of its own, or not at all. */
-type ToldOtherwise = 'voters' | 'policy' | 'clientTimeout' | 'think' | 'write' | 'partitionTime'
+/** The simulation parameters that have no command-line option with the same name and type. */
+type UnmappedParameter =
+  | 'requests'
+  | 'changes'
+  | 'reads'
+  | 'transfers'
+  | 'cut'
+  | 'disk'
+  | 'voters'
+  | 'policy'
+  | 'clientTimeout'
+  | 'think'
+  | 'write'
+  | 'partitionTime'
 
-/** What the command line says, under the names of its options. */
+/** The parsed command-line options of `simulate`. */
 export type SimulateOptions = CommonOptions &
-  Omit<Config, ToldOtherwise> & {
+  Omit<SimulationConfig, UnmappedParameter> & {
     readonly voters?: number
     readonly maxEntries: number
+    readonly requestRate: number
+    readonly reconfigRate: number
+    readonly readRate: number
+    readonly transferRate: number
+    readonly partitionLinks: SimulationConfig['cut']
+    readonly diskLatency: RangeMs
     readonly out?: string
     readonly perServer: boolean
     readonly history?: string
   }
 
-const configOf = (given: SimulateOptions): Config => {
-  const { json: _, debug: _debug, out: _out, perServer: _each, history: _history, ...rest } = given
-  const { maxEntries, ...told } = rest
-  return {
-    ...defaultConfig,
-    ...told,
-    voters: given.voters ?? given.servers,
-    policy: { ...defaultConfig.policy, maxEntries },
-  }
-}
+/** Converts the command-line options into simulation parameters, using defaults for the rest. */
+const configOf = ({
+  json: _json,
+  debug: _debug,
+  out: _out,
+  perServer: _perServer,
+  history: _history,
+  voters,
+  maxEntries,
+  requestRate,
+  reconfigRate,
+  readRate,
+  transferRate,
+  partitionLinks,
+  diskLatency,
+  ...parameters
+}: SimulateOptions): SimulationConfig => ({
+  ...defaultConfig,
+  ...parameters,
+  voters: voters ?? parameters.servers,
+  policy: { ...defaultConfig.policy, maxEntries },
+  requests: requestRate,
+  changes: reconfigRate,
+  reads: readRate,
+  transfers: transferRate,
+  cut: partitionLinks,
+  disk: diskLatency,
+})
 
-const span = (text: string): Span => {
+const parseRange = (text: string): RangeMs => {
   const parts = /^(\d+)(?:-(\d+))?$/.exec(text)
   const least = Number(parts?.[1])
   const most = Number(parts?.[2] ?? parts?.[1])
-  if (!(least <= most && most <= DAY))
-    throw new InvalidArgumentError('Expected milliseconds, as 5 or 1-15.')
+  if (!(least <= most && most <= DAY_MS))
+    throw new InvalidArgumentError(
+      'Expected milliseconds as a number or a range, such as 5 or 1-15.',
+    )
   return { least, most }
 }
 
-/** `s1-s3,s2-s4`. */
-const links = (text: string): Config['cut'] =>
+/** Parses a comma-separated list of server pairs, such as `s1-s3,s2-s4`. */
+const parseLinks = (text: string): SimulationConfig['cut'] =>
   text.split(',').map((link) => {
     const [, one, other] = /^(s\d+)-(s\d+)$/.exec(link) ?? []
     if (one === undefined || other === undefined || one === other)
-      throw new InvalidArgumentError('Expected pairs of servers, as s1-s3,s2-s4.')
+      throw new InvalidArgumentError('Expected pairs of different servers, such as s1-s3,s2-s4.')
     return [one, other]
   })
 
 const STEPS_BETWEEN_PROGRESS = 256
 
-/** Writes the trace of a run, and tells what it saw. */
+/** Runs the simulation, writes its trace, and returns its statistics. */
 const writeRun = async (
-  config: Config,
+  config: SimulationConfig,
   write: Write,
   perServer: boolean,
-  shown: Progress,
-  record: (operation: Operation) => void,
-): Promise<Tally> => {
-  const run: Generator<SimulatedStep, Tally, undefined> = simulate(config, {}, record)
+  progressLine: ProgressLine,
+  record: (operation: ClientOperation) => void,
+): Promise<SimulationStats> => {
+  const run: Generator<SimulatedStep, SimulationStats, undefined> = simulate(config, {}, record)
   await write(`${headerText(headerOf(config, { name: 'raft-conformance', version }))}\n`)
-  const pieces = inPieces(write, perServer)
+  const writer = bufferedWriter(write, perServer)
   for (let steps = 1; ; steps += 1) {
     const next = run.next()
     if (next.done === true) {
-      await pieces.end()
+      await writer.flush()
       return next.value
     }
     const { line } = next.value
-    await pieces.add(lineText(line), line.server)
+    await writer.add(lineText(line), line.server)
     if (steps % STEPS_BETWEEN_PROGRESS === 0)
-      shown.update(() => `simulating: step ${steps} of ${config.steps}`)
+      progressLine.update(() => `simulating: step ${steps} of ${config.steps}`)
   }
 }
 
-const intoFile = async <A>(
+const withFile = async <A>(
   io: Io,
   path: string,
   run: (write: TextSink['write']) => Promise<A>,
@@ -116,89 +154,95 @@ const intoFile = async <A>(
   }
 }
 
-/** What clients saw, a line for each operation. */
+/** Writes the client history, one operation per line. */
 const writeHistory = (
   io: Io,
   path: string,
-  history: readonly Operation[],
+  history: readonly ClientOperation[],
 ): Promise<Either<Problem, void>> =>
-  intoFile(io, path, async (write) => {
-    for (const operation of history) await write(`${operationText(operation)}\n`)
+  withFile(io, path, async (write) => {
+    for (const operation of history) await write(`${formatOperation(operation)}\n`)
   })
 
-/** How many operations of clients there were. */
-const operations = (history: readonly Operation[]): readonly string[] => {
-  const open = history.filter((operation) => operation.return === null).length
-  return [`clients     ${history.length - open} operations answered, ${open} without an answer`]
+/** Returns the summary line that counts client operations. */
+const clientSummary = (history: readonly ClientOperation[]): readonly string[] => {
+  const pending = history.filter((operation) => operation.return === null).length
+  return [
+    `clients     ${plural(history.length - pending, 'operation')} completed, ${count(pending)} without a response`,
+  ]
 }
 
-const SECOND = 1000
+const SECOND_MS = 1000
 
-/** What a run was asked to do beside elections and replication. */
-const administration = (
-  { options, transfers, changes }: Config,
-  tally: Tally,
+/** Returns the summary lines for the optional features that were enabled. */
+const featureSummary = (
+  { options, transfers, changes }: SimulationConfig,
+  stats: SimulationStats,
 ): readonly string[] => [
   ...(options.PreVote || options.CheckQuorum
     ? [
-        `contact     ${tally.preVotes} times votes were asked about, ${tally.stepDowns} leaders stepped down`,
+        `leadership  ${plural(stats.preVotes, 'pre-vote round')}, ${plural(stats.stepDowns, 'leader')} stepped down`,
       ]
     : []),
   ...(options.Compaction
-    ? [`snapshots   ${tally.snapshots} taken, ${tally.installed} installed from a leader`]
+    ? [
+        `snapshots   ${count(stats.snapshots)} taken, ${count(stats.installed)} installed from a leader`,
+      ]
     : []),
   ...(options.ReadIndex
     ? [
-        `reads       ${tally.readRounds} rounds begun, ${tally.readsServed} answered, ${tally.leaseReads} reads by lease`,
+        `reads       ${plural(stats.readRounds, 'round')} started, ${count(stats.readsServed)} completed, ${plural(stats.leaseReads, 'lease read')}`,
       ]
     : []),
   ...(changes > 0
     ? [
-        `membership  ${tally.changes} changes begun, ${tally.configurations} configurations committed, ${tally.rounds} rounds of catching up`,
+        `membership  ${plural(stats.changes, 'change')} started, ${plural(stats.configurations, 'configuration')} committed, ${plural(stats.rounds, 'catch-up round')}`,
       ]
     : []),
   ...(transfers > 0
     ? [
-        `transfers   ${tally.transfers} begun, ${tally.successors} leaders by them, ${tally.aborted} given up`,
+        `transfers   ${count(stats.transfers)} started, ${count(stats.successors)} succeeded, ${count(stats.aborted)} aborted`,
       ]
     : []),
 ]
 
-const summary = (config: Config, tally: Tally): readonly string[] => [
-  `${tally.steps} steps of ${config.servers} servers in ${(tally.time / SECOND).toFixed(1)} s of virtual time, seed ${config.seed}`,
-  `elections   ${plural(tally.leaders, 'leader')} in ${plural(tally.terms, 'term')}`,
-  ...administration(config, tally),
-  `log         ${tally.requests} requests taken, ${tally.committed} entries committed, ${tally.applied} applied`,
-  `messages    ${tally.sent} sent, ${tally.received} received, ${tally.lost} lost, ${tally.duplicated} duplicated`,
-  `faults      ${tally.crashes} crashes, ${tally.restarts} restarts, ${tally.partitions} partitions`,
+const summary = (config: SimulationConfig, stats: SimulationStats): readonly string[] => [
+  `${plural(stats.steps, 'step')} on ${plural(config.servers, 'server')} in ${(stats.time / SECOND_MS).toFixed(1)} s of virtual time, seed ${config.seed}`,
+  `elections   ${plural(stats.leaders, 'leader')} in ${plural(stats.terms, 'term')}`,
+  ...featureSummary(config, stats),
+  `log         ${plural(stats.requests, 'request')} accepted, ${plural(stats.committed, 'entry', 'entries')} committed, ${count(stats.applied)} applied`,
+  `messages    ${count(stats.sent)} sent, ${count(stats.received)} received, ${count(stats.lost)} lost, ${count(stats.duplicated)} duplicated`,
+  `faults      ${plural(stats.crashes, 'crash', 'crashes')}, ${plural(stats.restarts, 'restart')}, ${plural(stats.partitions, 'partition')}`,
 ]
 
-const fewer = (config: Config, tally: Tally): readonly string[] =>
-  tally.steps < config.steps
-    ? [`the cluster came to rest after ${tally.steps} steps; give it requests to do more`]
+const idleNotice = (config: SimulationConfig, stats: SimulationStats): readonly string[] =>
+  stats.steps < config.steps
+    ? [
+        `the cluster became idle after ${plural(stats.steps, 'step')}; increase --request-rate for a longer run`,
+      ]
     : []
 
-const BOTH = '--json and the trace would both go to standard output; add --out FILE'
+const STDOUT_CONFLICT = '--json and the trace cannot both use standard output; add --out FILE'
 
-const NO_FILE = '--per-server writes several files; add --out FILE to name them'
+const NO_FILE = '--per-server requires a file name; add --out FILE'
 
-const NO_CLIENTS = '--history has nothing to tell without clients; add --clients N'
+const NO_CLIENTS = '--history requires simulated clients; add --clients N'
 
-/** What of a configuration cannot be, or would do nothing. */
-const contradiction = (config: Config): string | null => {
+/** Returns an error message if the options are inconsistent or one has no effect, or else null. */
+const validateConfig = (config: SimulationConfig): string | null => {
   const { electionTimeout, servers, voters, changes, transfers, cut, options } = config
-  if (electionTimeout.most === 0)
-    return '--election-timeout 0 leaves no time to hear from a leader; expected at least 1 ms'
+  if (electionTimeout.most === 0) return '--election-timeout is 0, expected at least 1 ms'
   const ids = serverIds(servers)
-  const stranger = cut.flat().find((id) => !ids.includes(id))
-  if (stranger !== undefined) return `--cut names ${stranger}; expected some of ${ids.join(', ')}`
+  const unknown = cut.flat().find((id) => !ids.includes(id))
+  if (unknown !== undefined)
+    return `--partition-links has the unknown server ${unknown}; expected one of ${ids.join(', ')}`
   if (voters > servers)
-    return `--voters ${voters} are more than there are servers; expected from 1 to ${servers}, or more --servers`
+    return `--voters ${voters} exceeds the number of servers; use a value from 1 to ${servers} or increase --servers`
   if (changes > 0 && !options.JointConsensus && !options.SingleServerChanges)
-    return '--changes has no effect; add JointConsensus or SingleServerChanges to --options'
+    return '--reconfig-rate has no effect; add JointConsensus or SingleServerChanges to --options'
   if (transfers > 0 && !options.LeadershipTransfer)
-    return '--transfers has no effect; add LeadershipTransfer to --options'
-  return contradictionIn(OPTIONS.filter((name) => options[name])) ?? null
+    return '--transfer-rate has no effect; add LeadershipTransfer to --options'
+  return findOptionConflict(OPTIONS.filter((name) => options[name])) ?? null
 }
 
 const writeTo = async <A>(
@@ -208,140 +252,145 @@ const writeTo = async <A>(
   run: (write: Write) => Promise<A>,
 ): Promise<Either<Problem, A>> => {
   if (out === undefined) return right(await run((text) => io.stdout(text.trimEnd().split('\n'))))
-  return perServer ? intoLogs(io, out, servers, run) : intoFile(io, out, run)
+  return perServer ? withServerLogs(io, out, servers, run) : withFile(io, out, run)
 }
 
-/** Runs a cluster of our cores; the trace goes to `--out`, or to standard output. */
+/**
+ * Runs a simulation and returns the exit code. Writes the trace to `--out` or standard output, and
+ * a summary to standard error.
+ */
 export const runSimulate = async (options: SimulateOptions, io: Io): Promise<ExitCode> => {
   const config = configOf(options)
   const noClients = options.history !== undefined && options.clients === 0 ? NO_CLIENTS : null
-  const both = options.json && options.out === undefined ? BOTH : null
+  const stdoutConflict = options.json && options.out === undefined ? STDOUT_CONFLICT : null
   const noFile = options.perServer && options.out === undefined ? NO_FILE : null
-  const message = contradiction(config) ?? noClients ?? noFile ?? both
-  if (message !== null) return refuse(io, options, { message })
-  const shown = progress(io)
-  const history: Operation[] = []
+  const message = validateConfig(config) ?? noClients ?? noFile ?? stdoutConflict
+  if (message !== null) return reportProblem(io, options, { message })
+  const progressLine = progress(io)
+  const history: ClientOperation[] = []
   const run = (write: Write) =>
-    writeRun(config, write, options.perServer, shown, (operation) => history.push(operation))
+    writeRun(config, write, options.perServer, progressLine, (operation) => history.push(operation))
   const written = await writeTo(io, options, serverIds(config.servers), run)
-  shown.clear()
-  if (written._tag === 'Left') return refuse(io, options, written.left)
+  progressLine.clear()
+  if (written._tag === 'Left') return reportProblem(io, options, written.left)
   if (options.history !== undefined) {
     const saved = await writeHistory(io, options.history, history)
-    if (saved._tag === 'Left') return refuse(io, options, saved.left)
+    if (saved._tag === 'Left') return reportProblem(io, options, saved.left)
   }
   io.stderr([
     ...summary(config, written.right),
-    ...(config.clients > 0 ? operations(history) : []),
-    ...fewer(config, written.right),
+    ...(config.clients > 0 ? clientSummary(history) : []),
+    ...idleNotice(config, written.right),
   ])
   if (options.json) await printJson(io, { verdict: 'simulated', config, tally: written.right })
-  return HOLDS
+  return EXIT_OK
 }
 
-const milliseconds = ({ least, most }: Span): string => `${least}-${most}`
+const formatRange = ({ least, most }: RangeMs): string => `${least}-${most}`
 
-const spanOption = (flags: string, what: string, byDefault: Span): Option =>
-  new Option(flags, `${what}, in milliseconds of virtual time`)
-    .argParser(span)
-    .default(byDefault, milliseconds(byDefault))
+const rangeOption = (flags: string, description: string, defaultValue: RangeMs): Option =>
+  new Option(flags, `${description}, as a number or a range`)
+    .argParser(parseRange)
+    .default(defaultValue, formatRange(defaultValue))
 
-const option = <A>(flags: string, what: string, parse: (text: string) => A, byDefault: A): Option =>
-  new Option(flags, what).argParser(parse).default(byDefault)
+const option = <A>(
+  flags: string,
+  description: string,
+  parse: (text: string) => A,
+  defaultValue: A,
+): Option => new Option(flags, description).argParser(parse).default(defaultValue)
 
 const probabilityOption = (
   flags: string,
-  what: string,
+  description: string,
   key: 'loss' | 'duplicate' | 'crash' | 'partition',
-): Option => option(flags, `probability ${what}`, probability, defaultConfig[key])
+): Option => option(flags, `probability ${description}`, probability, defaultConfig[key])
 
-const presentation: Presentation = {
+const help: CommandHelp = {
   name: 'simulate',
-  summary: 'run a cluster of our own cores with faults, and log it as a raft-trace',
+  summary: 'simulate a Raft cluster with faults and write its trace',
   description:
-    'Runs a cluster of our own cores in virtual time, over a network that loses, duplicates, ' +
-    'delays and reorders messages, with crashes at any point, and writes what every server did ' +
-    'as a raft-trace: a header and one line for each step. The same options give the same bytes.',
+    "Simulate a cluster that runs this package's Raft core, and write the run as a raft-trace " +
+    'with one line per step. Messages can be lost, duplicated, delayed, and reordered, and ' +
+    'servers can crash. The simulation is deterministic, so the same options always produce the same trace. All times and rates refer to virtual time.',
   exits: {
-    holds: 'the trace is written; a summary is on standard error',
-    found: 'never: a simulation judges nothing, "check" does',
-    undecided: 'never',
+    ok: 'the trace was written, and a summary was printed to standard error',
   },
   examples: [
     [
       'raft-conformance simulate --servers 5 --steps 100000 --seed 7 --crash 0.001 --out run.ndjson',
-      'a long run with crashes',
+      'simulate a long run with crashes',
     ],
     [
-      'raft-conformance simulate --servers 7 --voters 3 --changes 1 --options JointConsensus,CatchUp --out changes.ndjson',
-      'servers join and leave',
+      'raft-conformance simulate --servers 7 --voters 3 --reconfig-rate 1 --options JointConsensus,CatchUp --out changes.ndjson',
+      'simulate membership changes',
     ],
     [
       'raft-conformance simulate --steps 1000 --loss 0.1 | raft-conformance check -',
-      'is what our core does a behaviour of the specification?',
+      'check a simulated run against the specification',
     ],
   ],
 }
 
 const CLUSTER: readonly Option[] = [
-  option('--servers <n>', 'how many servers', integer(1, MOST_SERVERS), defaultConfig.servers),
+  option('--servers <n>', 'number of servers', integer(1, MAX_SERVERS), defaultConfig.servers),
   new Option(
     '--voters <n>',
-    'how many of them the cluster starts with; the others may join (all if absent)',
-  ).argParser(integer(1, MOST_SERVERS)),
-  option('--steps <n>', 'how many steps, each a line', integer(1), defaultConfig.steps),
-  option('--seed <n>', 'a whole number; another gives another run', integer(0), defaultConfig.seed),
+    'number of initial voters; the other servers can join later (default: all servers)',
+  ).argParser(integer(1, MAX_SERVERS)),
+  option('--steps <n>', 'number of steps to simulate', integer(1), defaultConfig.steps),
+  option('--seed <n>', 'random seed', integer(0), defaultConfig.seed),
   option(
-    '--requests <n>',
-    'client requests per second of virtual time',
+    '--request-rate <n>',
+    'commands submitted directly to the leader per second',
     integer(0, 1000),
     defaultConfig.requests,
   ),
   option(
     '--clients <n>',
-    'clients of a key-value store, with sessions and reads as --options says',
+    'number of key-value store clients, which use sessions and reads if --options enables them',
     integer(0, 1000),
     defaultConfig.clients,
   ),
   option(
     '--max-sessions <n>',
-    'sessions that a server keeps, with the option ClientSessions',
+    'maximum number of client sessions per server, with ClientSessions',
     integer(1),
     defaultConfig.maxSessions,
   ),
-  new Option('--options <names>', `what the paper leaves free: ${OPTIONS.join(',')}`)
+  new Option('--options <names>', `comma-separated Raft options to enable: ${OPTIONS.join(', ')}`)
     .argParser((text: string) => optionsNamed(raftOptions(text)))
     .default(defaultConfig.options, 'none'),
   option(
     '--max-entries <n>',
-    'entries in one AppendEntries, at most',
+    'maximum number of entries per AppendEntries request',
     integer(1),
     defaultConfig.policy.maxEntries,
   ),
   option(
     '--snapshot-every <n>',
-    'entries that a server applies before it takes a snapshot, with the option Compaction',
+    'number of applied entries between snapshots, with Compaction',
     integer(1),
     defaultConfig.snapshotEvery,
   ),
 ]
 
-const ADMINISTRATION: readonly Option[] = [
+const WORKLOAD: readonly Option[] = [
   option(
-    '--changes <n>',
-    'how often the members are to be others, per second of virtual time',
+    '--reconfig-rate <n>',
+    'membership changes per second, with JointConsensus or SingleServerChanges',
     rate,
     defaultConfig.changes,
   ),
   option(
-    '--reads <n>',
-    'reads that a leader is asked for, per second of virtual time, with the option ReadIndex',
+    '--read-rate <n>',
+    'read-only queries per second, with ReadIndex',
     rate,
     defaultConfig.reads,
   ),
   option(
-    '--transfers <n>',
-    'how often a leader is to hand over, per second of virtual time',
+    '--transfer-rate <n>',
+    'leadership transfers per second, with LeadershipTransfer',
     rate,
     defaultConfig.transfers,
   ),
@@ -349,38 +398,48 @@ const ADMINISTRATION: readonly Option[] = [
 
 const FAULTS: readonly Option[] = [
   probabilityOption('--loss <p>', 'that a message is lost', 'loss'),
-  probabilityOption('--duplicate <p>', 'that a message arrives twice', 'duplicate'),
-  probabilityOption('--crash <p>', 'that a server crashes in a step', 'crash'),
-  probabilityOption('--partition <p>', 'that a partition follows a step', 'partition'),
-  new Option('--cut <links>', 'pairs of servers that never hear each other, as s1-s3,s2-s4')
-    .argParser(links)
+  probabilityOption('--duplicate <p>', 'that a message is duplicated', 'duplicate'),
+  probabilityOption('--crash <p>', 'that a server crashes during a step', 'crash'),
+  probabilityOption('--partition <p>', 'that a network partition starts after a step', 'partition'),
+  new Option(
+    '--partition-links <links>',
+    'pairs of servers that can never communicate directly, such as s1-s3,s2-s4',
+  )
+    .argParser(parseLinks)
     .default(defaultConfig.cut, 'none'),
 ]
 
 const TIMES: readonly Option[] = [
-  spanOption('--delay <ms>', 'how long a message takes', defaultConfig.delay),
-  spanOption('--election-timeout <ms>', 'chosen anew each time', defaultConfig.electionTimeout),
+  rangeOption('--delay <ms>', 'network delay', defaultConfig.delay),
+  rangeOption('--election-timeout <ms>', 'election timeout', defaultConfig.electionTimeout),
   option(
     '--heartbeat <ms>',
-    'between two heartbeats of a leader, in milliseconds',
-    integer(1, DAY),
+    'interval between heartbeats',
+    integer(1, DAY_MS),
     defaultConfig.heartbeat,
   ),
-  spanOption('--disk <ms>', 'how long a server writes before it answers', defaultConfig.disk),
-  spanOption('--downtime <ms>', 'how long a crashed server is down', defaultConfig.downtime),
+  rangeOption('--disk-latency <ms>', 'latency of a synchronous disk write', defaultConfig.disk),
+  rangeOption('--downtime <ms>', 'time until a crashed server restarts', defaultConfig.downtime),
 ]
 
 export const simulateCommand: Subcommand = (io, finish) =>
-  [...CLUSTER, ...ADMINISTRATION, ...FAULTS, ...TIMES]
-    .reduce((command, one) => command.addOption(one), subcommand(presentation))
-    .addOption(new Option('-o, --out <file>', 'where the trace goes (standard output if absent)'))
+  [...CLUSTER, ...WORKLOAD, ...FAULTS, ...TIMES]
+    .reduce((command, one) => command.addOption(one), subcommand(help))
+    .addOption(
+      new Option('-o, --out <file>', 'write the trace to a file instead of standard output'),
+    )
     .addOption(
       new Option(
         '--per-server',
-        'a log for each server: with --out run.ndjson run.s1.ndjson, run.s2.ndjson ...',
+        'write one file per server; --out run.ndjson produces run.s1.ndjson, run.s2.ndjson, and so on',
       ).default(false),
     )
-    .addOption(new Option('--history <file>', 'where what the clients saw goes'))
+    .addOption(
+      new Option(
+        '--history <file>',
+        'write the history of client operations to a file, for linearizability checking',
+      ),
+    )
     .action(async (options: SimulateOptions) => {
       finish(await runSimulate(options, io))
     })

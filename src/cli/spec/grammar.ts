@@ -13,7 +13,7 @@ const load = async (): Promise<Grammar> => {
 let loaded: Promise<Grammar> | undefined
 
 /**
- * The grammar as the build laid it beside the compiled program (`build/grammar/`), and the runtime
- * that comes with web-tree-sitter. Read once: the runtime must not be started twice at a time.
+ * Loads the TLA+ grammar from `build/grammar/` and the runtime from web-tree-sitter. The result is
+ * cached, because the runtime must not be initialized twice concurrently.
  */
 export const readGrammar = (): Promise<Grammar> => (loaded ??= load())

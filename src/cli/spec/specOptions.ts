@@ -1,8 +1,8 @@
-/** The options that say where the modules of a model lie. */
+/** Command-line options that locate the modules of a TLA+ model. */
 import { Option } from 'commander'
 import { repeated } from '../Subcommand.ts'
 
-export const specOption = (): Option => new Option('--spec <file>', 'the root module, if not X.tla beside X.cfg')
+export const specOption = (): Option => new Option('--spec <file>', 'root module of the model (default: X.tla for X.cfg)')
 
 export const libraryOption = (): Option =>
-  new Option('--library <dir>', 'where else modules lie; may be repeated').argParser(repeated).default([], 'none')
+  new Option('--library <dir>', 'additional directory to search for modules; can be repeated').argParser(repeated).default([], 'none')

@@ -1,4 +1,7 @@
-/** What an exploration found, in the formats that other programs read. */
+/**
+ * Exports a counterexample from the model checker as a raft-trace or in the Informal Trace Format
+ * (ITF).
+ */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { flatMap, flatten, map, mapLeft, right } from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
@@ -6,9 +9,9 @@ import { attempt, type FunctionValue, items, labelOf, show } from '../../tla/Emb
 import type { Exploration, Loop, CompiledSpec, State, Value } from '../../tla/Tla.ts'
 import type { ItfState, ItfTrace, ItfValue } from '../../trace/itf.ts'
 import { headerText, lineText } from '../../trace/write.ts'
-import { stepsOfRaft, type Step } from './RaftSteps.ts'
+import { raftSteps, type LabeledState } from './RaftSteps.ts'
 import { runOfItf } from './RunItf.ts'
-import { showRun, type RunTrace } from './RunTrace.ts'
+import { tryTraceOfRun, type RunTrace } from './RunTrace.ts'
 
 const byName = (names: readonly string[], values: readonly Value[]) =>
   Object.fromEntries(values.map((value, k) => [names[k] ?? String(k + 1), itfValue(value)]))
@@ -25,7 +28,7 @@ const itfFunction = ({ domain, values }: FunctionValue): ItfValue => {
       }
 }
 
-/** The format has no model values: their names stand for them. */
+/** Converts a TLA+ value to ITF. ITF has no model values, so a model value becomes its name. */
 const itfValue = (value: Value): ItfValue => {
   if (typeof value !== 'object') return typeof value === 'number' ? BigInt(value) : value
   switch (value.kind) {
@@ -42,16 +45,16 @@ const itfValue = (value: Value): ItfValue => {
   }
 }
 
-const labelled = (machine: CompiledSpec, states: readonly State[]): readonly Step[] =>
+const labeled = (machine: CompiledSpec, states: readonly State[]): readonly LabeledState[] =>
   states.map((state, k) => {
     const before = states[k - 1]
     return { label: before && labelOf(machine, before, state), state }
   })
 
-/** TLA+ has no types to tell. */
+/** Converts a labeled run to an ITF trace. `varTypes` is empty because TLA+ is untyped. */
 const itfOf = (
   { specification }: CompiledSpec,
-  steps: readonly Step[],
+  steps: readonly LabeledState[],
   loop: number | null,
 ): ItfTrace => {
   const { variables, definitions } = specification
@@ -71,11 +74,17 @@ const itfOf = (
 const loopOf = ({ outcome: { ending } }: Exploration): Loop | undefined =>
   ending._tag === 'Violated' && 'loop' in ending.violation ? ending.violation.loop : undefined
 
-/** The run to a violation, or its lasso, in the Informal Trace Format. */
+/**
+ * Converts a counterexample to an ITF trace. For a lasso (an infinite run that ends in a cycle),
+ * `loop` is the index of the state where the cycle begins.
+ */
 export const itfOfCounterexample = (machine: CompiledSpec, found: Exploration): ItfTrace =>
-  itfOf(machine, labelled(machine, found.states), loopOf(found)?.to ?? null)
+  itfOf(machine, labeled(machine, found.states), loopOf(found)?.to ?? null)
 
-/** An empty function is the empty sequence; of the network it is known which of them is meant. */
+/**
+ * Rewrites an empty `messages` bag as an empty map. In TLA+, the empty function equals the empty
+ * sequence, so the generic conversion produces a sequence.
+ */
 const withNetwork = (state: ItfState): ItfState => {
   const { messages } = state.variables
   return typeof messages === 'object' && messages._tag === 'Sequence'
@@ -92,14 +101,17 @@ const raftTraceOf = (machine: CompiledSpec, states: readonly State[]): Either<st
   }
   const initialVoters = strings('InitialVoters')
   return pipe(
-    stepsOfRaft(machine, labelled(machine, states)),
+    raftSteps(machine, labeled(machine, states)),
     map((steps) => itfOf(machine, steps, null)),
     flatMap((itf) => runOfItf({ ...itf, states: itf.states.map(withNetwork) }, strings('Options'))),
-    flatMap((run) => showRun(initialVoters.length > 0 ? { ...run, initialVoters } : run)),
+    flatMap((run) => tryTraceOfRun(initialVoters.length > 0 ? { ...run, initialVoters } : run)),
   )
 }
 
-/** Once round the loop; the header says where that begins. */
+/**
+ * Converts a lasso to a raft-trace that goes through the cycle once. A note in the header gives the
+ * line where the cycle begins.
+ */
 const raftTraceOfLasso = (
   machine: CompiledSpec,
   states: readonly State[],
@@ -107,18 +119,21 @@ const raftTraceOfLasso = (
 ): Either<string, RunTrace> => {
   const stem = raftTraceOf(machine, states.slice(0, to + 1))
   if (stem._tag === 'Left') return stem
-  const whole = raftTraceOf(machine, step ? [...states, ...states.slice(to, to + 1)] : states)
-  if (whole._tag === 'Left') return whole
-  const { header, lines } = whole.right
+  const full = raftTraceOf(machine, step ? [...states, ...states.slice(to, to + 1)] : states)
+  if (full._tag === 'Left') return full
+  const { header, lines } = full.right
   const before = stem.right.lines.length
   const note =
     before < lines.length
-      ? `the actions from line ${before + 2} on are repeated for ever`
-      : 'behind the last line no server does anything'
+      ? `the actions from line ${before + 2} onward repeat forever`
+      : 'no server takes a step after the last line'
   return right({ header: { ...header, note }, lines })
 }
 
-/** The text of the same run as a raft-trace, or why it is no run of `spec/Raft.tla`. */
+/**
+ * Returns the counterexample as the text of a raft-trace, or an error message if it is not a run of
+ * `spec/Raft.tla`.
+ */
 export const raftTraceOfCounterexample = (
   machine: CompiledSpec,
   found: Exploration,

@@ -1,64 +1,78 @@
-/** The steps of Raft within a run of a model that has more variables, as `MCTiming` has its clock. */
+/**
+ * Extracts the Raft steps from a run of a model that has extra variables, such as the clock in
+ * `MCTiming`.
+ */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { left, right } from 'fp-ts/lib/Either.js'
 import { compilerOf, createInstances, sameState } from '../../tla/Embedding.ts'
-import type { Label, CompiledSpec, State, Value } from '../../tla/Tla.ts'
+import type { ActionLabel, CompiledSpec, State, Value } from '../../tla/Tla.ts'
 import { serverVariables } from '../../mapping/Projection.ts'
 
-/** A state, and what led to it. */
-export interface Step {
-  readonly label: Label | undefined
+/** A state and the action that produced it. `label` is undefined for the initial state. */
+export interface LabeledState {
+  readonly label: ActionLabel | undefined
   readonly state: State
 }
 
-/** With `messages`. They come first in a module that extends Raft. */
-const WIDTH = serverVariables.length + 1
+/**
+ * The number of Raft variables, including `messages`. A module that extends Raft lists them first.
+ */
+const RAFT_VARIABLE_COUNT = serverVariables.length + 1
 
 const isMessage = (value: Value): boolean => typeof value === 'object' && value.kind === 'Function'
 
-/** Where terms are counted anew one message is under way at a time, and its terms may differ. */
-const isLike = (a: Label, b: Label): boolean =>
+/**
+ * Returns true if two labels are equal apart from their message arguments, whose terms may have
+ * been renumbered. This is unambiguous because models that renumber terms have only one message in
+ * flight.
+ */
+const equalExceptMessages = (a: ActionLabel, b: ActionLabel): boolean =>
   a.name === b.name && a.args.every((arg, k) => isMessage(arg) || arg === b.args[k])
 
 /**
- * The run under the names of Raft's own actions, without the steps that change nothing of Raft. `Renumber`
- * is left out, too: the actions behind it are taken with terms that go on rising.
+ * Projects a run onto Raft's variables and labels each step with the Raft action that it
+ * corresponds to. Drops steps that leave those variables unchanged. Also drops `Renumber` steps,
+ * which lower the terms to keep a model finite, and replays later actions with the unlowered terms.
  *
- * @returns why not, where any other step is none of Raft
+ * Returns the run unchanged if the model does not extend Raft with extra variables, and an error
+ * message if a step matches no Raft action.
  */
-export const stepsOfRaft = (
+export const raftSteps = (
   machine: CompiledSpec,
-  run: readonly Step[],
-): Either<string, readonly Step[]> => {
+  run: readonly LabeledState[],
+): Either<string, readonly LabeledState[]> => {
   const { variables, definitions } = machine.specification
   const next = definitions.get('Next')?.body
-  const own = variables.slice(0, WIDTH)
+  const own = variables.slice(0, RAFT_VARIABLE_COUNT)
   const extendsRaft = serverVariables.every((name) => own.some((one) => one.name === name))
-  if (!extendsRaft || next === undefined || variables.length === WIDTH) return right(run)
+  if (!extendsRaft || next === undefined || variables.length === RAFT_VARIABLE_COUNT)
+    return right(run)
   const specification = { ...machine.specification, variables: own, next }
   const instances = createInstances({ ...compilerOf(machine), specification })
   const stepsFrom = (from: State) => {
-    const steps: (Step & { readonly label: Label })[] = []
+    const steps: (LabeledState & { readonly label: ActionLabel })[] = []
     for (const { successors } of instances)
       successors(from, (label, state) => steps.push({ label, state }))
     return steps
   }
-  const states = run.map(({ state }) => state.slice(0, WIDTH))
-  const taken: Step[] = states.slice(0, 1).map((state) => ({ label: undefined, state }))
+  const states = run.map(({ state }) => state.slice(0, RAFT_VARIABLE_COUNT))
+  const taken: LabeledState[] = states.slice(0, 1).map((state) => ({ label: undefined, state }))
   for (const [k, to] of states.entries()) {
     const [from, reached] = [states[k - 1], taken.at(-1)?.state ?? []]
     const name = run[k]?.label?.name
     if (from === undefined || sameState(from, to) || name === 'Renumber') continue
-    // An answer that tells nothing new leads to the same state, whether it is handled or lost.
+    // Handling a redundant response and dropping it lead to the same state, so match `Lose` only
+    // with DropMessage.
     const step = stepsFrom(from).find(
       ({ label, state }) =>
         sameState(state, to) && (name !== 'Lose' || label.name === 'DropMessage'),
     )
     const same =
       step && !sameState(from, reached)
-        ? stepsFrom(reached).find(({ label }) => isLike(label, step.label))
+        ? stepsFrom(reached).find(({ label }) => equalExceptMessages(label, step.label))
         : step
-    if (same === undefined) return left(`no action of Raft leads to state ${k + 1}`)
+    if (same === undefined)
+      return left(`no Raft action leads to state ${k + 1} of the counterexample`)
     taken.push(same)
   }
   return right(taken)

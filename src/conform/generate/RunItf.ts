@@ -1,24 +1,24 @@
-/** Runs of the specification in the Informal Trace Format, out and in. */
+/** Converts runs of the specification to and from the Informal Trace Format (ITF). */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { left, right } from 'fp-ts/lib/Either.js'
 import type { ItfState, ItfTrace, ItfValue } from '../../trace/itf.ts'
-import { forEachKind, type Kind, variables } from '../../trace/Variables.ts'
+import { forEachKind, type ValueKind, variables } from '../../trace/Variables.ts'
 import {
   byServer,
   nameOf,
   type SpecJson,
   type JsonObject,
-  type Run,
-  type RunState,
+  type JsonRun,
+  type JsonRunState,
 } from './SpecRun.ts'
 
-/** Nil as text: the format has no value of its own for it. */
+/** ITF has no null value, so Nil is written as this string. */
 const NIL = 'Nil'
 
-/** Fields, of a configuration for one, that are sets: JSON has them as lists too. */
+/** Record fields that hold sets. JSON uses arrays for both sets and sequences. */
 const setFields: ReadonlySet<string> = new Set(['voters', 'newVoters', 'learners'])
 
-/** In the notation of Apalache's type checker. */
+/** The type of each kind of value, in the notation of Apalache's type checker. */
 const typeOf = {
   number: 'Int',
   flag: 'Bool',
@@ -29,7 +29,7 @@ const typeOf = {
   entries: 'Seq(entry)',
   configuration: 'configuration',
   data: 'Seq(piece)',
-} as const satisfies Readonly<Record<Kind<unknown>['kind'], string>>
+} as const satisfies Readonly<Record<ValueKind<unknown>['kind'], string>>
 
 const { currentTerm, votedFor, ...others } = forEachKind(
   variables,
@@ -76,7 +76,7 @@ const serverVariable = (name: string, value: SpecJson): ItfValue =>
     ? mapOf(Object.entries(value).map(([peer, index]) => [peer, toItf(index)]))
     : setOrSequence(varTypes[name] === `Str -> ${typeOf.servers}`, value)
 
-const variablesOf = ({ servers, messages }: RunState): Readonly<Record<string, ItfValue>> => ({
+const variablesOf = ({ servers, messages }: JsonRunState): Readonly<Record<string, ItfValue>> => ({
   messages: {
     _tag: 'Map',
     pairs: messages.map(({ message, copies }) => [toItf(message), BigInt(copies)]),
@@ -96,7 +96,8 @@ const variablesOf = ({ servers, messages }: RunState): Readonly<Record<string, I
   ),
 })
 
-export const itfOfRun = ({ initial, steps }: Run): ItfTrace => ({
+/** Converts a run to an ITF trace with a type annotation for every variable. */
+export const itfOfRun = ({ initial, steps }: JsonRun): ItfTrace => ({
   varTypes,
   vars: Object.keys(varTypes),
   states: [
@@ -136,7 +137,7 @@ const objectOf = (fields: Readonly<Record<string, ItfValue>>): JsonObject =>
 const isMap = (value: ItfValue | undefined): boolean =>
   typeof value === 'object' && value._tag === 'Map'
 
-const stateOf = ({ variables }: ItfState): RunState => {
+const stateOf = ({ variables }: ItfState): JsonRunState => {
   const { messages, ...ofServers } = variables
   const network = typeof messages === 'object' && messages._tag === 'Map' ? messages.pairs : []
   return {
@@ -156,24 +157,27 @@ const stateOf = ({ variables }: ItfState): RunState => {
 }
 
 /**
- * A run of `spec/Raft.tla` that some tool wrote.
+ * Converts an ITF trace to a run of `spec/Raft.tla`. Returns an error message if the trace is
+ * missing a Raft variable, has no states, or does not name the action of a step.
  *
- * @param options the options under which the specification ran, which the format does not tell
- * @returns what is missing, if the trace is none of the specification or names no actions
+ * @param options the options that the specification ran with, which ITF does not record
  */
 export const runOfItf = (
   { states, vars }: ItfTrace,
   options: readonly string[],
-): Either<string, Run> => {
+): Either<string, JsonRun> => {
   const absent = Object.keys(varTypes).filter((name) => !vars.includes(name))
   if (absent.length > 0)
-    return left(`the trace lacks ${absent.join(', ')}, expected the variables of spec/Raft.tla`)
+    return left(
+      `the trace is missing ${absent.join(', ')}, expected all variables of spec/Raft.tla`,
+    )
   const [initial, ...rest] = states
-  if (initial === undefined) return left('the trace has no states')
+  if (initial === undefined)
+    return left('the trace has no states, expected at least the initial state')
   const unnamed = rest.findIndex(({ action }) => action === null)
   if (unnamed >= 0)
     return left(
-      `states[${unnamed + 1}] does not say which action led to it, expected it in #meta.action or mbt::actionTaken`,
+      `states[${unnamed + 1}] has no action name, expected it in #meta.action or mbt::actionTaken`,
     )
   return right({
     options,

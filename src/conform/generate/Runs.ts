@@ -1,6 +1,9 @@
-/** Runs of the specification worth keeping: random ones, and the shortest to each goal. */
+/**
+ * Generates runs of the specification: random walks, and the shortest run to each of a set of
+ * goals.
+ */
 import { sameState } from '../../tla/Embedding.ts'
-import type { Label, CompiledSpec, State } from '../../tla/Tla.ts'
+import type { ActionLabel, CompiledSpec, State } from '../../tla/Tla.ts'
 import type { SpecRun, SpecStep } from './SpecRun.ts'
 
 const withinBounds = (machine: CompiledSpec): ((state: State) => boolean) => {
@@ -17,14 +20,19 @@ const stepsFrom = (machine: CompiledSpec, state: State): readonly SpecStep[] => 
 const initialOf = (machine: CompiledSpec): State => {
   const [initial, another] = machine.initialStates()
   if (initial === undefined || another !== undefined)
-    throw new Error('expected a specification with one initial state')
+    throw new Error('expected a specification with exactly one initial state')
   return initial
 }
 
 /**
- * A random walk of steps that change something. `choose` picks a number below its argument, so that
- * the caller holds the seed. The action is chosen first, or those with many instances would crowd
- * out the rest, and a rare one only once in `rarity` times, or the walk would never get anywhere.
+ * Returns a random walk of up to `length` steps. Every step changes the state and satisfies the
+ * model's state constraints. The walk picks an action first and then one of its instances, so that
+ * actions with many instances do not crowd out the others.
+ *
+ * @param choose returns a random integer from 0 to `bound - 1`
+ * @param rare actions that disrupt progress, such as timeouts and restarts
+ * @param rarity rare actions are eligible in one of `rarity` steps, or when no other action is
+ *   enabled
  */
 export const walk = (
   machine: CompiledSpec,
@@ -64,7 +72,10 @@ const runTo = (initial: State, node: Node): SpecRun => {
   return { initial, steps }
 }
 
-/** Identity of values is equality, so a state is told apart by what its values are. */
+/**
+ * Returns a function that assigns a number to each distinct value. Values are interned, so equal
+ * values are identical and get the same number.
+ */
 const createNumbering = () => {
   const numbers = new Map<unknown, number>()
   return (value: unknown): number => {
@@ -75,20 +86,22 @@ const createNumbering = () => {
   }
 }
 
-/** The names of the goals that a run reaches by its last two actions. */
-export type Goals = (last: Label, before: Label | undefined) => readonly string[]
+/** Returns the names of the goals that a run reaches, given the run's last two actions. */
+export type Goals = (last: ActionLabel, before: ActionLabel | undefined) => readonly string[]
 
 /**
- * The shortest run to each goal, breadth first over pairs of a state and the action that led to it.
+ * Returns the shortest run to each goal that is found, by goal name. Uses breadth-first search over
+ * (state, last action) pairs.
  *
- * @param most how many such pairs are looked at
- * @param wanted how many goals there are, if that is known: all found, the search is over
+ * @param maxVisited the search stops after visiting about this many pairs
+ * @param goalCount the search stops after finding this many goals; Infinity if the number is
+ *   unknown
  */
 export const shortestRuns = (
   machine: CompiledSpec,
   goals: Goals,
-  most: number,
-  wanted: number,
+  maxVisited: number,
+  goalCount: number,
 ): ReadonlyMap<string, SpecRun> => {
   const initial = initialOf(machine)
   const inBounds = withinBounds(machine)
@@ -97,7 +110,7 @@ export const shortestRuns = (
   const found = new Map<string, SpecRun>()
   const queue: (Node | undefined)[] = [undefined]
   for (const from of queue) {
-    if (seen.size >= most || found.size >= wanted) break
+    if (seen.size >= maxVisited || found.size >= goalCount) break
     for (const step of stepsFrom(machine, from?.step.state ?? initial)) {
       const node: Node = { step, from }
       for (const goal of goals(step.label, from?.step.label))

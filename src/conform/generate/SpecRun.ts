@@ -1,43 +1,42 @@
 /**
- * A run of the specification, as data that both a raft-trace and an ITF file can be written from:
- * each variable's value as JSON, a function of the servers as an object, a model value as its name,
- * Nil as null, and the network as a list of messages with their numbers of copies.
+ * A JSON representation of a run of the specification, from which both raft-traces and Informal
+ * Trace Format files are written. A function over servers becomes an object, a model value becomes
+ * its name, and Nil becomes null. The network becomes a list of messages with copy counts.
  */
 import { items } from '../../tla/Embedding.ts'
-import type { Label, Specification, State, Value } from '../../tla/Tla.ts'
+import type { ActionLabel, Specification, State, Value } from '../../tla/Tla.ts'
 
 export type SpecJson =
   string | number | boolean | null | readonly SpecJson[] | { readonly [key: string]: SpecJson }
 
 export type JsonObject = { readonly [key: string]: SpecJson }
 
-export interface RunState {
-  /** By server, each variable of `spec/RaftState.tla` but the network. */
+export interface JsonRunState {
+  /** Each server's value for every variable of `spec/RaftState.tla` except `messages`. */
   readonly servers: { readonly [server: string]: JsonObject }
   readonly messages: readonly { readonly message: JsonObject; readonly copies: number }[]
 }
 
-/** The action that was taken, its parameters by name, and the state that it led to. */
-export interface RunStep {
+/** An action, its arguments by parameter name, and the resulting state. */
+export interface JsonRunStep {
   readonly action: string
   readonly args: JsonObject
-  readonly state: RunState
+  readonly state: JsonRunState
 }
 
-export interface Run {
-  /** The network is not told, so that `messages` is empty whatever was sent. */
+export interface JsonRun {
+  /** True if the run does not record the network, in which case `messages` is always empty. */
   readonly sendsUnknown?: boolean
   readonly options: readonly string[]
-  /** Where there are any. */
-  /** Where they are not all of the servers. */
+  /** Absent if all servers are initial voters. */
   readonly initialVoters?: readonly string[]
-  readonly initial: RunState
-  readonly steps: readonly RunStep[]
+  readonly initial: JsonRunState
+  readonly steps: readonly JsonRunStep[]
 }
 
-/** A step as the engine takes it. */
+/** A step in the model checker's own representation. */
 export interface SpecStep {
-  readonly label: Label
+  readonly label: ActionLabel
   readonly state: State
 }
 
@@ -51,10 +50,10 @@ const isObject = (json: SpecJson): json is JsonObject =>
 
 const object = (json: SpecJson): JsonObject => {
   if (isObject(json)) return json
-  throw new Error('expected a record or a function of the servers')
+  throw new Error('expected a record or a function over the servers')
 }
 
-/** A server, or an index, as the key of an object. */
+/** Converts a function argument, such as a server or an index, to an object key. */
 export const nameOf = (key: SpecJson): string =>
   typeof key === 'string' ? key : JSON.stringify(key)
 
@@ -75,11 +74,11 @@ const toJson = (value: Value): SpecJson => {
       )
     case 'LazySet':
     case 'LazyFunction':
-      throw new Error('a state holds no lazy value')
+      throw new Error('unexpected lazy value in a state')
   }
 }
 
-const bagToJson = (network: Value): RunState['messages'] =>
+const bagToJson = (network: Value): JsonRunState['messages'] =>
   typeof network === 'object' && network.kind === 'Function'
     ? network.domain.items.map((message, k) => ({
         message: object(toJson(message)),
@@ -87,10 +86,10 @@ const bagToJson = (network: Value): RunState['messages'] =>
       }))
     : []
 
-/** Turns functions of the servers, by variable, into variables by server. */
+/** Transposes `variables[name][server]` into `result[server][name]`. */
 export const byServer = (variables: {
   readonly [name: string]: JsonObject
-}): RunState['servers'] => {
+}): JsonRunState['servers'] => {
   const [first] = Object.values(variables)
   return Object.fromEntries(
     Object.keys(first ?? {}).map((server) => [
@@ -102,7 +101,7 @@ export const byServer = (variables: {
   )
 }
 
-const stateToJson = ({ variables }: Specification, state: State): RunState => {
+const stateToJson = ({ variables }: Specification, state: State): JsonRunState => {
   const named = variables.map(({ name }, k) => [name, state[k] as Value] as const)
   const network = named.find(([name]) => name === 'messages')
   return {
@@ -117,7 +116,7 @@ const stateToJson = ({ variables }: Specification, state: State): RunState => {
   }
 }
 
-/** A constant that is a set of strings; the text of another is left out. */
+/** Returns the strings in a set-valued constant, or an empty list if the constant is not a set. */
 const stringsOf = ({ constants }: Specification, constant: string): readonly string[] => {
   const value = constants.find(({ name }) => name === constant)?.value
   return value?.kind === 'Set'
@@ -125,7 +124,7 @@ const stringsOf = ({ constants }: Specification, constant: string): readonly str
     : []
 }
 
-const initialVotersOf = (specification: Specification): Pick<Run, 'initialVoters'> => {
+const initialVotersOf = (specification: Specification): Pick<JsonRun, 'initialVoters'> => {
   const initialVoters = stringsOf(specification, 'InitialVoters')
   const areAll = stringsOf(specification, 'Server').every((server) =>
     initialVoters.includes(server),
@@ -133,8 +132,8 @@ const initialVotersOf = (specification: Specification): Pick<Run, 'initialVoters
   return areAll ? {} : { initialVoters }
 }
 
-/** The run that the engine took, as data. */
-export const runToJson = (specification: Specification, { initial, steps }: SpecRun): Run => ({
+/** Converts a run from the model checker's representation to JSON. */
+export const runToJson = (specification: Specification, { initial, steps }: SpecRun): JsonRun => ({
   options: stringsOf(specification, 'Options'),
   ...initialVotersOf(specification),
   initial: stateToJson(specification, initial),

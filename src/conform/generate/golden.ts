@@ -1,6 +1,7 @@
 /**
- * The golden traces: runs that the specification generated, for whoever writes a Raft. The shortest
- * run to each action and to each pair of consecutive actions, and random walks.
+ * Generates the golden traces, which are runs of the specification that authors of Raft
+ * implementations can test against. They consist of random walks, the shortest run to each action,
+ * and the shortest run to each pair of consecutive actions of basic Raft.
  */
 import type { ActionName } from '../../raft/Actions.ts'
 import { optionsNamed } from '../../raft/Server.ts'
@@ -13,14 +14,14 @@ import { isPossible } from '../../mapping/Correspondence.ts'
 import { itfOfRun } from './RunItf.ts'
 import { shortestRuns, walk, type Goals } from './Runs.ts'
 import { traceOfRun } from './RunTrace.ts'
-import { runToJson, type Run } from './SpecRun.ts'
+import { runToJson, type JsonRun } from './SpecRun.ts'
 
-/** A cluster, and what leaves it free to do, for `spec/models/MCRaft.tla`. */
-interface Setting {
+/** The cluster, options, and bounds for one configuration of `spec/models/MCRaft.tla`. */
+interface ModelSettings {
   readonly servers: readonly string[]
   readonly initialVoters: readonly string[]
   readonly voterSets: readonly (readonly string[])[]
-  /** What the requests of a session bear as its id; absent: there are none. */
+  /** The client IDs that session requests may use. If absent, there are no session requests. */
   readonly clientIds?: readonly number[]
   readonly options: readonly string[]
   readonly bounds: string
@@ -30,7 +31,7 @@ const setOf = (items: readonly string[]): string => `{${items.join(', ')}}`
 const numbers = (items: readonly number[]): string => setOf(items.map(String))
 const strings = (texts: readonly string[]): string => setOf(texts.map((text) => `"${text}"`))
 
-const configuration = (setting: Setting): string =>
+const configuration = (setting: ModelSettings): string =>
   `SPECIFICATION Spec
 CONSTRAINT Bounded
 CONSTANTS
@@ -46,50 +47,59 @@ CONSTANTS
   ${setting.bounds}
 `
 
-/** Two servers and few messages, so that the shortest run to a distant goal is still found. */
-const small = (bounds: string, options: readonly string[]): Setting => ({
+/**
+ * Returns settings for two servers, a model small enough for breadth-first search to reach deep
+ * goals.
+ */
+const twoServers = (bounds: string, options: readonly string[]): ModelSettings => ({
   servers: ['s1', 's2'],
   initialVoters: ['s1', 's2'],
   voterSets: [],
   options,
   bounds,
 })
-const ofTheCore = small('MaxTerm = 2  MaxLog = 1  MaxMessages = 2  MaxCopies = 1', [])
+const basicSettings = twoServers('MaxTerm = 2  MaxLog = 1  MaxMessages = 2  MaxCopies = 1', [])
 
-const entries = (most: number): string =>
-  `MaxTerm = 1  MaxLog = ${String(most)}  MaxMessages = 1  MaxCopies = 1`
+const logBounds = (maxLog: number): string =>
+  `MaxTerm = 1  MaxLog = ${String(maxLog)}  MaxMessages = 1  MaxCopies = 1`
 
-/** Under which every action can happen, each in the first that allows it; who may join waits outside. */
-const ofOptions: readonly Setting[] = [
-  small(entries(2), ['PreVote']),
-  small(entries(2), ['CheckQuorum']),
-  small(entries(2), ['LeadershipTransfer']),
-  { ...small(entries(2), ['JointConsensus']), initialVoters: ['s1'], voterSets: [['s2']] },
-  { ...small(entries(2), ['JointConsensus', 'CatchUp']), initialVoters: ['s1'] },
-  { ...small(entries(3), ['SingleServerChanges']), initialVoters: ['s1'] },
+/**
+ * Settings that together enable every optional action. Each action is generated from the first
+ * entry that allows it. Models with membership changes start with s2 outside the cluster.
+ */
+const optionSettings: readonly ModelSettings[] = [
+  twoServers(logBounds(2), ['PreVote']),
+  twoServers(logBounds(2), ['CheckQuorum']),
+  twoServers(logBounds(2), ['LeadershipTransfer']),
+  { ...twoServers(logBounds(2), ['JointConsensus']), initialVoters: ['s1'], voterSets: [['s2']] },
+  { ...twoServers(logBounds(2), ['JointConsensus', 'CatchUp']), initialVoters: ['s1'] },
+  { ...twoServers(logBounds(3), ['SingleServerChanges']), initialVoters: ['s1'] },
   {
-    ...small(entries(1), ['Compaction']),
+    ...twoServers(logBounds(1), ['Compaction']),
     servers: ['s1', 's2', 's3'],
     initialVoters: ['s1', 's2', 's3'],
   },
-  { ...small(entries(2), ['ClientSessions']), clientIds: [1] },
-  small(entries(2), ['ReadIndex']),
-  small(entries(2), ['ReadIndex', 'LeaseRead', 'CheckQuorum']),
-  small(entries(1), ['AsynchronousStorage']),
+  { ...twoServers(logBounds(2), ['ClientSessions']), clientIds: [1] },
+  twoServers(logBounds(2), ['ReadIndex']),
+  twoServers(logBounds(2), ['ReadIndex', 'LeaseRead', 'CheckQuorum']),
+  twoServers(logBounds(1), ['AsynchronousStorage']),
 ]
 
-const allows = ({ options }: Setting, action: ActionName): boolean =>
+const allows = ({ options }: ModelSettings, action: ActionName): boolean =>
   isPossible(action, optionsNamed(options))
 
-/** The actions that no setting before this one allows. */
-const newIn = (setting: Setting, k: number): readonly ActionName[] =>
+/**
+ * Returns the actions that `optionSettings[k]` allows and that neither basic Raft nor an earlier
+ * entry does.
+ */
+const actionsFirstAllowedBy = (setting: ModelSettings, k: number): readonly ActionName[] =>
   ACTIONS.filter(
     (action) =>
       allows(setting, action) &&
-      ![ofTheCore, ...ofOptions.slice(0, k)].some((earlier) => allows(earlier, action)),
+      ![basicSettings, ...optionSettings.slice(0, k)].some((earlier) => allows(earlier, action)),
   )
 
-const walkSetting = (options: readonly string[]): Setting => ({
+const walkSetting = (options: readonly string[]): ModelSettings => ({
   servers: ['s1', 's2', 's3'],
   initialVoters: ['s1', 's2', 's3'],
   voterSets: options.includes('JointConsensus')
@@ -103,7 +113,7 @@ const walkSetting = (options: readonly string[]): Setting => ({
   bounds: 'MaxTerm = 4  MaxLog = 4  MaxMessages = 4  MaxCopies = 2',
 })
 
-/** The options under which the walks are taken. */
+/** The combinations of options for which random walks are generated. */
 const walkOptions: readonly (readonly string[])[] = [
   [],
   ['ConflictHint'],
@@ -119,11 +129,11 @@ const walkOptions: readonly (readonly string[])[] = [
   ['AsynchronousStorage', 'LeaderNoOp'],
 ]
 
-/** How many pairs of a state and the action that led to it are looked at for the shortest runs. */
-const mostLookedAt = 400_000
+/** The number of (state, last action) pairs after which a search for shortest runs stops. */
+const maxVisited = 400_000
 const walkLength = 100
-const walksEach = 2
-/** What keeps a cluster from getting anywhere is taken about once in so many steps. */
+const walksPerOptionSet = 2
+/** Actions that disrupt progress are eligible in one of this many steps of a random walk. */
 const rarity = 12
 const rare: ReadonlySet<string> = new Set([
   ...['Timeout', 'Restart', 'DropMessage', 'DuplicateMessage'],
@@ -132,12 +142,12 @@ const rare: ReadonlySet<string> = new Set([
 
 const networkActions: ReadonlySet<string> = new Set(['DropMessage', 'DuplicateMessage'])
 
-const ndjson = (run: Run): string => {
+const ndjson = (run: JsonRun): string => {
   const { header, lines } = traceOfRun(run)
   return `${[headerText(header), ...lines.map(lineText)].join('\n')}\n`
 }
 
-const walkWith = (machine: CompiledSpec, seed: number): Run => {
+const walkWith = (machine: CompiledSpec, seed: number): JsonRun => {
   let rng = seeded(seed)
   const choose = (bound: number): number => {
     const [n, next] = draw(rng, Math.max(1, bound))
@@ -147,27 +157,30 @@ const walkWith = (machine: CompiledSpec, seed: number): Run => {
   return runToJson(machine.specification, walk(machine, walkLength, choose, rare, rarity))
 }
 
-/** Each action by itself, of those that are looked for. */
-const among =
+/** Defines one goal for each of the given actions. */
+const actionGoals =
   (wanted: readonly string[]): Goals =>
   ({ name }) =>
     wanted.includes(name) ? [name] : []
 
-/** Each action, and each pair of actions that directly follow one another. */
-const pairs: Goals = ({ name }, before) => {
+/** Defines one goal for each server action and one for each pair of consecutive server actions. */
+const actionPairGoals: Goals = ({ name }, before) => {
   if (networkActions.has(name)) return []
   const pair = before === undefined || networkActions.has(before.name) ? [] : [before.name]
   return [name, ...pair.map((first) => `${first}-${name}`)]
 }
 
-/** The shortest runs, each under the module of the action that it ends in. */
+/**
+ * Returns a (path, content) pair for the shortest run to each goal. The directory is named after
+ * the TLA+ module that defines the run's last action.
+ */
 const shortest = (
   machine: CompiledSpec,
   goals: Goals,
   wanted = Infinity,
 ): readonly (readonly [string, string])[] => {
   const { definitions } = machine.specification
-  return [...shortestRuns(machine, goals, mostLookedAt, wanted)].map(([goal, run]) => {
+  return [...shortestRuns(machine, goals, maxVisited, wanted)].map(([goal, run]) => {
     const action = goal.split('-').at(-1) ?? goal
     const section = definitions.get(action)?.module ?? 'Raft'
     return [`${section}/${goal}.ndjson`, ndjson(runToJson(machine.specification, run))] as const
@@ -175,7 +188,7 @@ const shortest = (
 }
 
 const walks = (machine: CompiledSpec, options: readonly string[], first: number) =>
-  Array.from({ length: walksEach }, (_, k) => first + k).flatMap((seed) => {
+  Array.from({ length: walksPerOptionSet }, (_, k) => first + k).flatMap((seed) => {
     const run = walkWith(machine, seed)
     const name = `walks/${[...options, `seed${String(seed)}`].join('-')}`
     const itf = [`${name}.itf.json`, writeItf(itfOfRun(run))] as const
@@ -183,21 +196,21 @@ const walks = (machine: CompiledSpec, options: readonly string[], first: number)
   })
 
 /**
- * Every golden trace, by its path under `traces/`.
+ * Returns the content of every golden trace, keyed by its path under `traces/`.
  *
- * @param machineFor compiles `spec/models/MCRaft.tla` under a configuration
+ * @param machineFor compiles `spec/models/MCRaft.tla` with the given TLC configuration
  */
 export const goldenTraces = (
   machineFor: (configuration: string) => CompiledSpec,
 ): ReadonlyMap<string, string> => {
   const traces = [
-    ...shortest(machineFor(configuration(ofTheCore)), pairs),
-    ...ofOptions.flatMap((setting, k) => {
-      const wanted = newIn(setting, k)
-      return shortest(machineFor(configuration(setting)), among(wanted), wanted.length)
+    ...shortest(machineFor(configuration(basicSettings)), actionPairGoals),
+    ...optionSettings.flatMap((setting, k) => {
+      const wanted = actionsFirstAllowedBy(setting, k)
+      return shortest(machineFor(configuration(setting)), actionGoals(wanted), wanted.length)
     }),
     ...walkOptions.flatMap((options, k) =>
-      walks(machineFor(configuration(walkSetting(options))), options, 1 + k * walksEach),
+      walks(machineFor(configuration(walkSetting(options))), options, 1 + k * walksPerOptionSet),
     ),
   ]
   return new Map(traces.toSorted(([a], [b]) => (a < b ? -1 : 1)))

@@ -1,7 +1,7 @@
 /**
- * Replays a trace on the core: each action of a line is run by the rule of its name, and what the
- * line says of the state and of the sends must be what the core has. This is the direction from the
- * specification to the core where the trace was generated from the specification.
+ * Replays a trace on the Raft core. For each line, runs the rules named by the line's actions and
+ * compares the resulting state and sent messages with the logged ones. Replaying a trace that was
+ * generated from the specification checks that the core can do everything in that trace.
  */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { left, right } from 'fp-ts/lib/Either.js'
@@ -24,42 +24,46 @@ import {
 } from '../../trace/RaftTrace.ts'
 import { sentIn } from '../../trace/observe.ts'
 import { bind } from '../../mapping/Correspondence.ts'
-import { createCoverage, type CoverageReport } from '../../check/observed/Coverage.ts'
+import { createCoverageTracker, type CoverageReport } from '../../check/observed/Coverage.ts'
 import {
   matchesMessage,
   showValue,
   stateDifferences,
-  type Difference,
+  type FieldDifference,
 } from '../../check/observed/Observation.ts'
 import { isComplete } from '../../check/observed/Vocabulary.ts'
 import { traceProjection } from './TraceProjection.ts'
 
-/** Why a line cannot be replayed: it does not say which instance of an action it is. */
+/** The error for a trace line that does not give all the arguments of its action. */
 interface Underspecified {
   readonly _tag: 'Underspecified'
   readonly message: string
 }
 
-/** What the core does otherwise than the line says. */
+/** A disagreement between the core and a trace line. */
 export type ReplayMismatch =
   | { readonly _tag: 'NotEnabled'; readonly label: Label }
-  | { readonly _tag: 'OtherState'; readonly differences: readonly Difference[] }
+  | { readonly _tag: 'OtherState'; readonly differences: readonly FieldDifference[] }
   | {
       readonly _tag: 'OtherSends'
-      /** What the core sends and the line does not have. */
+      /** Messages that the core sent but the line does not list. */
       readonly extra: readonly string[]
-      /** What the line has and the core does not send. */
+      /** Messages that the line lists but the core did not send. */
       readonly missing: readonly ObservedMessage[]
     }
 
-/** A server, and its log as a value of the specification. */
-interface Reached {
+/** A server's state, together with its log as a TLA+ sequence. */
+interface ServerAndLog {
   readonly server: Server
   readonly log: SequenceValue
 }
 
 export interface Replay {
-  /** undefined if the core does what the line says; a text if the line does not say enough. */
+  /**
+   * Replays one trace line. Returns `right(undefined)` if the core agrees with the line,
+   * `right(mismatch)` if it does not, and `left(message)` if the line has too little detail to
+   * replay.
+   */
   readonly line: (line: TraceLine) => Either<string, ReplayMismatch | undefined>
   readonly report: () => ReplayReport
 }
@@ -69,21 +73,21 @@ export interface ReplayReport {
   readonly coverage: CoverageReport
 }
 
-const lacks = (what: string): Underspecified => ({
+const missingField = (field: string): Underspecified => ({
   _tag: 'Underspecified',
-  message: `the line lacks ${what}, which a replay needs; check finds it by itself`,
+  message: `the line is missing ${field}, which replay requires; add it, or use check, which can infer it`,
 })
 
 const isLabel = (found: Label | Underspecified): found is Label => 'action' in found
 
-/** The message of a line, if it is whole. */
+/** Returns the line's received message, or undefined unless all of its fields were logged. */
 const received = ({ message }: TraceLine): Message | undefined =>
   message !== undefined && isComplete(message) ? (message as Message) : undefined
 
 const sendsOf = (line: TraceLine, type: Message['type']): readonly ObservedMessage[] =>
   (line.sent ?? []).filter((message) => 'type' in message && message.type === type)
 
-const asksForVotes = (
+const voteRequestLabels = (
   line: TraceLine,
   i: ServerId,
   action: 'RequestVote' | 'RequestPreVote',
@@ -92,12 +96,17 @@ const asksForVotes = (
   if (j !== undefined) return [{ action, i, j }]
   const sends = sendsOf(line, sentBy[action])
   return sends.length === 0
-    ? [lacks('args.j')]
-    : sends.map(({ dest }) => (dest === undefined ? lacks('sent.dest') : { action, i, j: dest }))
+    ? [missingField('args.j')]
+    : sends.map(({ dest }) =>
+        dest === undefined ? missingField('sent.dest') : { action, i, j: dest },
+      )
 }
 
-/** What is sent in numbers: entries, or pieces of a snapshot. */
-const sendsSome = (
+/**
+ * Returns a label for each AppendEntries or InstallSnapshot request that the line sends. The
+ * recipient and the number of entries or chunks come from `args`, or else from `sent`.
+ */
+const replicationLabels = (
   line: TraceLine,
   i: ServerId,
   action: 'AppendEntries' | 'InstallSnapshot',
@@ -107,17 +116,20 @@ const sendsSome = (
   if (j !== undefined && n !== undefined) return [{ action, i, j, n }]
   const sends = sendsOf(line, sentBy[action])
   return sends.length === 0
-    ? [lacks('args.j and args.n')]
+    ? [missingField('args.j and args.n')]
     : sends.map((message) => {
         const sent =
           'entries' in message ? message.entries : 'data' in message ? message.data : null
         return message.dest === undefined || !sent
-          ? lacks(`sent.dest or sent.${action === 'AppendEntries' ? 'entries' : 'data'}`)
+          ? missingField(`sent.dest or sent.${action === 'AppendEntries' ? 'entries' : 'data'}`)
           : { action, i, j: message.dest, n: sent.length }
       })
 }
 
-/** The writes that were done, and nobody logged, before a server restarted with the log that it had. */
+/**
+ * Returns the unlogged CompleteWrite steps that must have preceded a restart for the server to
+ * recover the log that the line describes.
+ */
 const writesBefore = ({ state = {} }: TraceLine, { id: i, stored }: Server): readonly Label[] => {
   const { logLength, lastLogTerm } = state
   const done = stored.findIndex(
@@ -127,17 +139,19 @@ const writesBefore = ({ state = {} }: TraceLine, { id: i, stored }: Server): rea
   return Array.from({ length: Math.max(0, done) }, () => ({ action: 'CompleteWrite', i }))
 }
 
-/** The instance that the arguments and the message of a line give. */
+/** Binds an action's parameters to the line's arguments and received message. */
 const labelOf = (line: TraceLine, action: ActionName, i: ServerId): Label | Underspecified => {
   const m = received(line)
   const given = { i, ...line.args, ...(m && { m }) }
   const missing = actions[action].parameters
     .filter((name) => !(name in given))
     .map((name) => (name === 'm' ? 'a message with all its fields' : `args.${name}`))
-  return bind(action, given) ?? lacks(missing.join(' and '))
+  return bind(action, given) ?? missingField(missing.join(' and '))
 }
 
-/** The instances that a line's action stands for, in a state of its server. */
+/**
+ * Expands one action name of a line into the action instances to run from the given server state.
+ */
 const labelsOf = (
   line: TraceLine,
   action: ActionName,
@@ -148,26 +162,30 @@ const labelsOf = (
     case 'Restart':
       return [...writesBefore(line, server), { action, i }]
     case 'ApplyEntry': {
-      const told = line.state?.lastApplied ?? (line.actions === undefined ? 0 : server.commitIndex)
-      const goal = Math.min(told, server.commitIndex)
+      const logged =
+        line.state?.lastApplied ?? (line.actions === undefined ? 0 : server.commitIndex)
+      const goal = Math.min(logged, server.commitIndex)
       return Array.from({ length: Math.max(1, goal - server.lastApplied) }, () => ({ action, i }))
     }
     case 'AdvanceCommitIndex': {
       const N = line.args?.N ?? line.state?.commitIndex
-      return [N === undefined ? lacks('args.N') : { action, i, N }]
+      return [N === undefined ? missingField('args.N') : { action, i, N }]
     }
     case 'RequestVote':
     case 'RequestPreVote':
-      return asksForVotes(line, i, action)
+      return voteRequestLabels(line, i, action)
     case 'AppendEntries':
     case 'InstallSnapshot':
-      return sendsSome(line, i, action)
+      return replicationLabels(line, i, action)
     default:
       return [labelOf(line, action, i)]
   }
 }
 
-/** The instance of AdvanceCommitIndex that goes furthest, of an action that the line names again. */
+/**
+ * Returns the enabled AdvanceCommitIndex instance with the highest index, or a disabled instance if
+ * the server cannot commit anything.
+ */
 const furthestCommit = (rules: Rules, constants: Constants, server: Server): Label => {
   const label = (N: number): Label => ({ action: 'AdvanceCommitIndex', i: server.id, N })
   let N = server.log.length
@@ -175,7 +193,10 @@ const furthestCommit = (rules: Rules, constants: Constants, server: Server): Lab
   return label(N)
 }
 
-/** As many of ApplyEntry as the action behind it needs, where the line names it again later. */
+/**
+ * Returns the shortest non-empty series of ApplyEntry steps after which `mayFollow` holds. If there
+ * is no such series, the last step returned is disabled.
+ */
 const appliesBefore = (
   rules: Rules,
   constants: Constants,
@@ -192,8 +213,11 @@ const appliesBefore = (
   return labels
 }
 
-/** The instances of an action that the line names again later. */
-const labelsBefore = (
+/**
+ * Expands an action name that occurs again later in the same line. The logged commitIndex and
+ * lastApplied describe only the last occurrence, so earlier ones have to be inferred.
+ */
+const labelsOfRepeatedAction = (
   rules: Rules,
   constants: Constants,
   line: TraceLine,
@@ -208,7 +232,9 @@ const labelsBefore = (
   })
 }
 
-/** Runs the line's actions from a state; what stopped it, or the state and the sends. */
+/**
+ * Runs all actions of a line. Returns the final state and the effects, or the reason for stopping.
+ */
 const run = (
   rules: Rules,
   constants: Constants,
@@ -219,14 +245,14 @@ const run = (
   | ReplayMismatch
   | { readonly server: Server; readonly effects: readonly Effect[] } => {
   const names = namesOf(line)
-  if (names.length === 0) return lacks('action')
+  if (names.length === 0) return missingField('action')
   const effects: Effect[] = []
   let at = server
   for (const [k, name] of names.entries()) {
     const next = names[k + 1]
     const labels =
       next !== undefined && names.includes(name, k + 1)
-        ? labelsBefore(rules, constants, line, [name, next], at)
+        ? labelsOfRepeatedAction(rules, constants, line, [name, next], at)
         : labelsOf(line, name, at)
     for (const label of labels) {
       if (!isLabel(label)) return label
@@ -239,13 +265,17 @@ const run = (
   return { server: at, effects }
 }
 
+/**
+ * Starts a replay with every server in its initial state. `rules` replaces some of the core's
+ * rules, for mutation testing.
+ */
 export const createReplay = (header: TraceHeader, rules: Rules = {}): Replay => {
   const constants = constantsOf(header.servers, header)
   const { alphaMessage, observable, logAfter, emptyLog } = traceProjection(constants)
-  const states = new Map<ServerId, Reached>(
+  const states = new Map<ServerId, ServerAndLog>(
     constants.servers.map((id) => [id, { server: initialServer(constants, id), log: emptyLog }]),
   )
-  const coverage = createCoverage(constants.options)
+  const coverage = createCoverageTracker(constants.options)
   let events = 0
 
   const compareSends = (line: TraceLine, sent: readonly Message[]): ReplayMismatch | undefined => {
@@ -263,7 +293,8 @@ export const createReplay = (header: TraceHeader, rules: Rules = {}): Replay => 
   return {
     line: (line) => {
       const before = states.get(line.server)
-      if (before === undefined) return left(lacks('a server of the header').message)
+      if (before === undefined)
+        return left(missingField('a server that is listed in the header').message)
       const ended = run(rules, constants, line, before.server)
       if ('_tag' in ended)
         return ended._tag === 'Underspecified' ? left(ended.message) : right(ended)

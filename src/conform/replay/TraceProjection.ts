@@ -1,14 +1,14 @@
 /**
- * From the core to values of the specification where servers and commands are what a trace calls
- * them. The log is followed through what is persisted, entry by entry, so that a step costs what it
- * appends, however long the log is.
+ * Converts the core's state to TLA+ values for trace replay, where servers and commands are
+ * strings. The log is updated incrementally from storage effects, so the cost of a step depends on
+ * the number of appended entries rather than the length of the log.
  */
 import { emptyLog, toEntries } from '../../raft/Log.ts'
-import { durableIndex } from '../../raft/AsynchronousStorage.ts'
 import { type Effect, logChangeOf } from '../../raft/Effect.ts'
 import type { Message } from '../../raft/Message.ts'
 import type { Constants, Server } from '../../raft/Server.ts'
 import { configurationOf } from '../../raft/ServerConfiguration.ts'
+import { durableIndex } from '../../raft/Storage.ts'
 import {
   createInterner,
   type FunctionValue,
@@ -25,11 +25,16 @@ import { elementsOf } from '../../mapping/readValue.ts'
 
 export interface TraceProjection {
   readonly alphaMessage: (message: Message) => FunctionValue
-  /** `log` is the server's log as a value, as `logAfter` made it. */
+  /**
+   * Returns the server's state for comparison with a trace line. `log` must come from `logAfter`.
+   */
   readonly observable: (server: Server, log: SequenceValue) => Observable
   /**
-   * @param after the server that the effects lead to from one whose log it is
-   * @param restarted from its disk, where other entries may be
+   * Returns the log, as a TLA+ sequence, after applying a step's effects to `log`.
+   *
+   * @param after the server's state after the step
+   * @param restarted true if the server restarted, in which case it may have recovered a different
+   *   log
    */
   readonly logAfter: (
     log: SequenceValue,
@@ -52,7 +57,9 @@ export const traceProjection = (constants: Constants): TraceProjection => {
     for (const entry of elementsOf(entries)) grown = interner.append(grown, entry)
     return grown
   }
-  /** What is stored is shown as the part of the log that it has in common with it. */
+  /**
+   * Approximates `stored` by the durable prefix of the log, since a trace logs only durableIndex.
+   */
   const storedOf = (server: Server, log: SequenceValue): SequenceValue => {
     const durable = durableIndex(server) - server.snapshot.lastIncludedIndex
     return interner.sequence(server.stored.length === 0 ? [] : [prefix(log, durable)])
@@ -71,7 +78,8 @@ export const traceProjection = (constants: Constants): TraceProjection => {
       const takesSnapshot = effects.some(
         (effect) => effect._tag === 'Persist' && effect.change.snapshot !== undefined,
       )
-      // A snapshot takes entries from the beginning, and a value knows its beginning only.
+      // Rebuild the log after compaction or recovery. Sequences share prefixes, so entries cannot
+      // be removed from the front incrementally.
       if (takesSnapshot || (restarted && stored.length > 0))
         return entries.alpha(toEntries(logOfCore)) as SequenceValue
       return effects

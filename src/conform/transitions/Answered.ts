@@ -1,28 +1,34 @@
 /**
- * What is answered to who reads (8). The specification speaks of the rounds alone, so that a core
- * which counts them right but answers before its time, or from another index, would agree with it.
+ * Checks the core's responses to read-only queries (§8). The specification models only read rounds,
+ * so comparing states would not catch a core that responds too early or at the wrong index.
  */
 import { answerRead, type Effect } from '../../raft/Effect.ts'
 import type { Label } from '../../raft/Actions.ts'
 import type { Server } from '../../raft/Server.ts'
 import { sameStructure } from '../../mapping/sameStructure.ts'
 
-/** The answer that a rule must give, if any: the actions that serve reads give one each. */
-const answerOf = (action: Label['action'], { role, lastApplied }: Server): readonly Effect[] => {
+/**
+ * Returns the read responses that an action must emit: one for ServeRead and ServeLeaseRead, and
+ * none for other actions.
+ */
+const expectedReadResponses = (
+  action: Label['action'],
+  { role, lastApplied }: Server,
+): readonly Effect[] => {
   if (role._tag !== 'Leader') return []
   if (action === 'ServeRead') return [answerRead(role.readRound, role.readIndex)]
   return action === 'ServeLeaseRead' ? [answerRead(role.readRound, lastApplied)] : []
 }
 
-/** @returns what is wrong with the answers of a rule; undefined if nothing is */
-export const wronglyAnswered = (
+/** Returns an error message if a rule emitted the wrong read responses, and undefined otherwise. */
+export const checkReadResponses = (
   action: Label['action'],
   before: Server,
   effects: readonly Effect[],
 ): string | undefined => {
-  const answers = effects.filter(({ _tag }) => _tag === 'AnswerRead')
-  const wanted = answerOf(action, before)
-  return sameStructure(answers, wanted)
+  const responses = effects.filter(({ _tag }) => _tag === 'AnswerRead')
+  const expected = expectedReadResponses(action, before)
+  return sameStructure(responses, expected)
     ? undefined
-    : `reads are answered by ${JSON.stringify(answers)}, not by ${JSON.stringify(wanted)}`
+    : `the read responses are ${JSON.stringify(responses)}, expected ${JSON.stringify(expected)}`
 }

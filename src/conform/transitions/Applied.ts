@@ -1,8 +1,8 @@
 /**
- * What is handed to the state machine (5.3). The specification speaks of lastApplied alone, so that
- * a core which counts right but applies the wrong entry would agree with it.
+ * Checks the entries that the core passes to the state machine (§5.3). The specification has no
+ * effects, so comparing states would not catch a core that advances lastApplied correctly but emits
+ * the wrong entry.
  */
-import type { ClientResponse } from '../../raft/ClientSessions.ts'
 import type { Effect } from '../../raft/Effect.ts'
 import {
   type Entry,
@@ -12,6 +12,7 @@ import {
   isSessionRequest,
 } from '../../raft/Log.ts'
 import type { Index, Server } from '../../raft/Server.ts'
+import type { ClientResponse } from '../../raft/StateMachine.ts'
 import { sameStructure } from '../../mapping/sameStructure.ts'
 
 type Apply = Effect & { readonly _tag: 'Apply' }
@@ -19,10 +20,11 @@ type Apply = Effect & { readonly _tag: 'Apply' }
 const isApply = (effect: Effect): effect is Apply => effect._tag === 'Apply'
 
 /**
- * What the client of an entry that was applied by itself is to be answered, read off the machine before and after it, on which
- * both sides agree; the machine of the specification is a register, which answers with its state.
+ * Returns the expected client response for a step that applies exactly one entry, or null if no
+ * response is due. The response is derived from the state machine before and after the step. The
+ * specification's state machine is a register that responds with its previous value.
  */
-const answerDue = (
+const expectedResponse = (
   before: Server,
   after: Server,
   entry: Entry,
@@ -40,35 +42,36 @@ const answerDue = (
 }
 
 /**
- * The Apply effects hand over the entry at each index that lastApplied has passed, once and in
- * order, and nothing else.
- *
- * @returns what is wrong; undefined if nothing is
+ * Checks that a step emits one Apply effect for each index that lastApplied advances over, in order
+ * and with the log's entry at that index. Returns an error message, or undefined if the effects are
+ * correct.
  */
-export const wronglyApplied = (
+export const checkAppliedEntries = (
   before: Server,
   after: Server,
   effects: readonly Effect[],
 ): string | undefined => {
   const applied = effects.filter(isApply)
-  // Installing a snapshot passes entries without applying them.
-  const passed =
+  // Installing a snapshot advances lastApplied without applying entries.
+  const advanced =
     after.snapshot.lastIncludedIndex > before.lastApplied
       ? 0
       : Math.max(0, after.lastApplied - before.lastApplied)
-  if (applied.length !== passed) {
-    return `lastApplied grows by ${String(passed)}, but ${String(applied.length)} entries are applied`
+  if (applied.length !== advanced) {
+    return `lastApplied advanced by ${String(advanced)}, but the number of applied entries is ${String(applied.length)}`
   }
-  for (const [k, { index, entry, answer }] of applied.entries()) {
-    const wanted = before.lastApplied + k + 1
-    if (index !== wanted) return `index ${String(index)} is applied, not ${String(wanted)}`
-    if (index > after.log.length) return `index ${String(index)} is applied, which the log has not`
+  for (const [k, { index, entry, reply }] of applied.entries()) {
+    const expectedIndex = before.lastApplied + k + 1
+    if (index !== expectedIndex)
+      return `the core applied index ${String(index)}, expected index ${String(expectedIndex)}`
+    if (index > after.log.length)
+      return `the core applied index ${String(index)}, which is past the end of the log`
     if (!sameStructure(entry, entryAt(after.log, index))) {
-      return `what is applied at index ${String(index)} is not the entry of the log there`
+      return `the entry applied at index ${String(index)} differs from the entry in the log`
     }
-    const due = passed === 1 ? answerDue(before, after, entry, index) : answer
-    if (!sameStructure(answer, due)) {
-      return `at index ${String(index)} the answer is ${JSON.stringify(answer)}, not ${JSON.stringify(due)}`
+    const expected = advanced === 1 ? expectedResponse(before, after, entry, index) : reply
+    if (!sameStructure(reply, expected)) {
+      return `the client response for index ${String(index)} is ${JSON.stringify(reply)}, expected ${JSON.stringify(expected)}`
     }
   }
   return undefined

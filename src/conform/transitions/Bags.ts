@@ -1,11 +1,11 @@
 /**
- * The contents of the network that occur in a model, and what a step does to them. This is the
- * network as TypeScript sees it, a multiset of messages, computed without the specification.
+ * Models the network as a bag (multiset) of messages, independently of the specification, so that
+ * the two can be compared. Bags, messages, and changes to bags are identified by integer IDs.
  */
 import { makeValueIds } from '../../tla/Embedding.ts'
 import type { Value } from '../../tla/Tla.ts'
 import type { Message } from '../../raft/Message.ts'
-import type { Network, Projection } from '../../mapping/Projection.ts'
+import type { InFlightMessages, SpecProjection } from '../../mapping/Projection.ts'
 import { numberOf, mappingOf } from '../../mapping/readValue.ts'
 import { sameStructure } from '../../mapping/sameStructure.ts'
 import { deepFreeze } from './deepFreeze.ts'
@@ -13,31 +13,36 @@ import { makeIntPairs } from './IntPairs.ts'
 import type { CellIds } from './RowSpace.ts'
 
 export interface Bags {
-  /** The numbers of the different messages in a bag. */
+  /** Returns the IDs of the distinct messages in a bag. */
   readonly messagesOf: (bag: number) => Int32Array
-  /** The core's form of a message, frozen. */
+  /** Returns the message with the given ID, in the core's representation and frozen. */
   readonly message: (number: number) => Message
   readonly messageValue: (number: number) => Value
-  /** @throws Error if gamma(alpha(m)) is not m */
+  /**
+   * Returns the ID of a message, assigning a new ID if necessary.
+   *
+   * @throws Error if the message does not survive a round trip through its TLA+ value
+   */
   readonly numberOf: (message: Message) => number
   /**
-   * A change of bags: one message taken out, or none (-1), and messages put in.
-   *
-   * @returns its number; equal changes have equal numbers
+   * Returns the ID of the change that removes one copy of message `consumed` (-1 for none) and adds
+   * the messages in `sent`. Equal changes have the same ID.
    */
-  readonly change: (taken: number, sent: readonly number[]) => number
-  /** The bag after a change, or -1 if what is to be taken out is not in it. */
+  readonly change: (consumed: number, sent: readonly number[]) => number
+  /**
+   * Returns the bag after a change, or -1 if the bag does not contain the message to be removed.
+   */
   readonly after: (bag: number, change: number) => number
 }
 
 export const NO_CHANGE = 0
 
 interface Change {
-  readonly taken: number
+  readonly consumed: number
   readonly sent: readonly number[]
 }
 
-const makeMessages = (projection: Projection) => {
+const makeMessages = (projection: SpecProjection) => {
   const ids = makeValueIds()
   const messages: Message[] = []
   const valueNumber = (value: Value): number => {
@@ -47,7 +52,7 @@ const makeMessages = (projection: Projection) => {
   }
   const message = (number: number): Message => {
     const found = messages[number]
-    if (found === undefined) throw new Error(`no message has number ${String(number)}`)
+    if (found === undefined) throw new Error(`unknown message ID ${String(number)}`)
     return found
   }
   return {
@@ -57,7 +62,9 @@ const makeMessages = (projection: Projection) => {
     numberOf: (given: Message): number => {
       const number = valueNumber(projection.alphaMessage(given))
       if (!sameStructure(message(number), given)) {
-        throw new Error('gamma(alpha(m)) is not m: a message has a field that no record shows')
+        throw new Error(
+          'gamma(alpha(m)) differs from m: a message has a field that the specification does not model',
+        )
       }
       return number
     },
@@ -66,21 +73,21 @@ const makeMessages = (projection: Projection) => {
 
 const makeChanges = () => {
   const numbers = new Map<string, number>([['-1:', NO_CHANGE]])
-  const changes: Change[] = [{ taken: -1, sent: [] }]
+  const changes: Change[] = [{ consumed: -1, sent: [] }]
   return {
-    number: (taken: number, sent: readonly number[]): number => {
+    number: (consumed: number, sent: readonly number[]): number => {
       const sorted = sent.toSorted((a, b) => a - b)
-      const key = `${String(taken)}:${sorted.join(',')}`
+      const key = `${String(consumed)}:${sorted.join(',')}`
       const known = numbers.get(key)
       if (known !== undefined) return known
       numbers.set(key, changes.length)
-      return changes.push({ taken, sent: sorted }) - 1
+      return changes.push({ consumed, sent: sorted }) - 1
     },
-    at: (number: number): Change => changes[number] ?? { taken: -1, sent: [] },
+    at: (number: number): Change => changes[number] ?? { consumed: -1, sent: [] },
   }
 }
 
-/** Adds to the copies of a message; a message without copies is not in the network. */
+/** Adds `copies`, which may be negative, to a message's count. Deletes the message at count 0. */
 const addCopies = (network: Map<number, number>, message: number, copies: number): void => {
   const count = (network.get(message) ?? 0) + copies
   if (count === 0) network.delete(message)
@@ -89,7 +96,9 @@ const addCopies = (network: Map<number, number>, message: number, copies: number
 
 type Messages = ReturnType<typeof makeMessages>
 
-/** What is in each bag: message numbers and their copies, alternating. */
+/**
+ * Returns a memoized function that lists a bag's contents as alternating message IDs and counts.
+ */
 const makeContents = (bagIds: CellIds, messages: Messages) => {
   const contents: Int32Array[] = []
   return (bag: number): Int32Array => {
@@ -104,15 +113,19 @@ const makeContents = (bagIds: CellIds, messages: Messages) => {
   }
 }
 
-/** The bag with the content of a network. @throws Error if gamma(alpha(network)) is not it */
+/**
+ * Returns the ID of the bag with the given message counts.
+ *
+ * @throws Error if the network does not survive a round trip through its TLA+ value
+ */
 const bagOf = (
   network: ReadonlyMap<number, number>,
   bagIds: CellIds,
-  projection: Projection,
+  projection: SpecProjection,
   messages: Messages,
   contentOf: (bag: number) => Int32Array,
 ): number => {
-  const asNetwork: Network = [...network].map(([number, copies]) => ({
+  const asNetwork: InFlightMessages = [...network].map(([number, copies]) => ({
     message: messages.message(number),
     copies,
   }))
@@ -121,35 +134,37 @@ const bagOf = (
   const isSame =
     back.length === 2 * network.size &&
     back.every((cell, k) => k % 2 === 1 || network.get(cell) === back[k + 1])
-  if (!isSame) throw new Error('gamma(alpha(network)) is not the network')
+  if (!isSame) throw new Error('gamma(alpha(network)) differs from the network')
   return bag
 }
 
-/** A network after a change; undefined where the message to be taken is not in it. */
-const changed = (content: Int32Array, { taken, sent }: Change) => {
+/**
+ * Returns the message counts after a change, or undefined if the message to be removed is absent.
+ */
+const changed = (content: Int32Array, { consumed, sent }: Change) => {
   const network = new Map<number, number>()
   for (let k = 0; k < content.length; k += 2)
     network.set(content[k] as number, content[k + 1] as number)
-  if (taken >= 0 && !network.has(taken)) return undefined
+  if (consumed >= 0 && !network.has(consumed)) return undefined
   sent.forEach((message) => {
     addCopies(network, message, 1)
   })
-  if (taken >= 0) addCopies(network, taken, -1)
+  if (consumed >= 0) addCopies(network, consumed, -1)
   return network
 }
 
-export const makeBags = (bagIds: CellIds, projection: Projection): Bags => {
+export const makeBags = (bagIds: CellIds, projection: SpecProjection): Bags => {
   const messages = makeMessages(projection)
   const changes = makeChanges()
   const contentOf = makeContents(bagIds, messages)
-  const different: Int32Array[] = []
+  const distinctMessages: Int32Array[] = []
   const results = makeIntPairs()
   return {
     messagesOf: (bag) => {
-      const known = different[bag]
+      const known = distinctMessages[bag]
       if (known !== undefined) return known
       const numbers = contentOf(bag).filter((_, k) => k % 2 === 0)
-      different[bag] = numbers
+      distinctMessages[bag] = numbers
       return numbers
     },
     message: messages.message,

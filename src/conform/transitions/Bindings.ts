@@ -1,4 +1,6 @@
-/** The instances of a model, numbered: each action of the correspondence with its parameters bound. */
+/**
+ * Enumerates a model's action instances (actions with all parameters bound) and gives each an ID.
+ */
 import type { Arguments } from '../../raft/Actions.ts'
 import type { Value } from '../../tla/Tla.ts'
 import type { Atoms, Names } from '../../mapping/Atoms.ts'
@@ -9,42 +11,45 @@ import {
   type Domains,
   instancesIn,
   instancesWith,
-  type Kind,
+  type ActionKind,
   kindOf,
   parametersOf,
 } from '../../mapping/Correspondence.ts'
 import type { Bags } from './Bags.ts'
 import type { SpecRunner } from './SpecRunner.ts'
 
-export interface Instance {
+export interface ActionInstance {
   readonly label: BoundAction
-  /** The action's place in the correspondence. */
+  /** The action's index in `boundNames`. */
   readonly action: number
-  readonly kind: Kind
-  /** The place of the server whose action it is; -1 for the network's. */
-  readonly place: number
-  /** The message's number, or -1. */
+  readonly kind: ActionKind
+  /** The index of the server that takes the action, or -1 for a network action. */
+  readonly serverIndex: number
+  /** The ID of the message argument, or -1 if the action has none. */
   readonly message: number
-  /** The message's number if it leaves the network with this action, otherwise -1. */
-  readonly taken: number
-  /** What the specification's side calls it. */
+  /** The ID of the message that the action removes from the network, or -1 if it removes none. */
+  readonly consumed: number
+  /** The handle that `SpecRunner.run` takes for this instance. */
   readonly handle: number
 }
 
 export interface Bindings {
-  /** The instances whose parameters do not depend on the state. */
+  /** The IDs of the instances that have no message argument and therefore apply in every state. */
   readonly fixed: readonly number[]
-  /** The instances that concern a message in the network. */
+  /** Returns the IDs of the instances that take the given message as their argument. */
   readonly ofMessage: (message: number) => readonly number[]
-  readonly instance: (number: number) => Instance
-  /** The values of an instance's parameters, in the order of the specification's. */
-  readonly argumentsOf: (instance: Instance) => readonly Value[]
-  /** The number of any bound action, also one outside the declared ranges or left out. */
+  readonly instance: (number: number) => ActionInstance
+  /** Returns an instance's arguments as TLA+ values, in the specification's parameter order. */
+  readonly argumentsOf: (instance: ActionInstance) => readonly Value[]
+  /** Returns the ID of any instance, even one that is excluded or outside the parameter ranges. */
   readonly numberOf: (label: BoundAction) => number
   readonly count: () => number
 }
 
-/** The values of a bound action's parameters, in the order of the specification's. */
+/**
+ * Converts an action's arguments to TLA+ values, in the specification's parameter order. `message`
+ * is the value to use for parameter `m`.
+ */
 export const alphaArguments = (
   label: BoundAction,
   atoms: Names,
@@ -80,7 +85,7 @@ export const makeBindings = (
   bags: Bags,
   spec: SpecRunner,
 ): Bindings => {
-  const instances: Instance[] = []
+  const instances: ActionInstance[] = []
   const numbers = new Map<string, number>()
   const byMessage: (readonly number[])[] = []
 
@@ -89,16 +94,16 @@ export const makeBindings = (
   const argumentsOf = (label: BoundAction, message: number): readonly Value[] =>
     alphaArguments(label, atoms, message < 0 ? false : bags.messageValue(message))
 
-  const bound = (label: BoundAction, message: number): Instance => {
+  const bound = (label: BoundAction, message: number): ActionInstance => {
     const kind = kindOf(label.action)
     const actor = 'm' in label ? label.m.dest : label.i
     return {
       label,
       action: boundNames.indexOf(label.action),
       kind,
-      place: kind === 'network' ? -1 : atoms.serverIds.indexOf(actor),
+      serverIndex: kind === 'network' ? -1 : atoms.serverIds.indexOf(actor),
       message,
-      taken: consumes(label.action) ? message : -1,
+      consumed: consumes(label.action) ? message : -1,
       handle: spec.bind(label.action, argumentsOf(label, message)),
     }
   }
@@ -124,7 +129,7 @@ export const makeBindings = (
     },
     instance: (number) => {
       const found = instances[number]
-      if (found === undefined) throw new Error(`no instance has number ${String(number)}`)
+      if (found === undefined) throw new Error(`unknown action instance ID ${String(number)}`)
       return found
     },
     argumentsOf: ({ label, message }) => argumentsOf(label, message),

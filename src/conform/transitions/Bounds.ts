@@ -1,11 +1,17 @@
-/** What a model says of states and steps beyond Next, as TLC reads it: its bounds and properties. */
+/**
+ * Evaluates a model's constraints, invariants, and action properties with the same semantics as
+ * TLC.
+ */
 
 export interface Bounds {
-  /** Whether there is any action property: without one, known successors need no evaluation. */
+  /** False if the model has no action properties, so steps to visited states need no evaluation. */
   readonly hasActionProperties: boolean
-  /** Is a state within every constraint, and the step to it? `from` is absent for an initial one. */
+  /**
+   * Returns true if `to` satisfies the state constraints and the step satisfies the action
+   * constraints. `from` is undefined for an initial state.
+   */
   readonly inModel: (from: Int32Array | undefined, to: Int32Array) => boolean
-  /** The name of the first property that a state breaks. */
-  readonly brokenInvariant: (state: Int32Array) => string | undefined
-  readonly brokenActionProperty: (from: Int32Array, to: Int32Array) => string | undefined
+  /** Returns the name of the first invariant that the state violates, or undefined if all hold. */
+  readonly violatedInvariant: (state: Int32Array) => string | undefined
+  readonly violatedActionProperty: (from: Int32Array, to: Int32Array) => string | undefined
 }

@@ -1,54 +1,60 @@
 /**
- * One instance at one state, on both sides: the same enabledness, the same next state, the same
- * messages. The innermost loop of `conform`.
+ * Compares the specification and the core on one action instance in one state. They must agree on
+ * whether the action is enabled, on the next state, and on the messages sent. This is the inner
+ * loop of `conform`.
  */
 import { TlaError } from '../../tla/Embedding.ts'
 import type { Message } from '../../raft/Message.ts'
 import { boundNames } from '../../mapping/Correspondence.ts'
-import { environments } from '../../mapping/Environment.ts'
+import { environmentGuards } from '../../mapping/Environment.ts'
 import type { Bags } from './Bags.ts'
-import type { Bindings, Instance } from './Bindings.ts'
+import type { Bindings, ActionInstance } from './Bindings.ts'
 import type { CoreResult, CoreRules } from './CoreRules.ts'
-import type { Finding } from './Finding.ts'
+import type { ConformFinding } from './Finding.ts'
 import type { ServerStates } from './ServerStates.ts'
 import type { SpecRunner } from './SpecRunner.ts'
 
-/** Everything that takes part in comparing one model. */
+/**
+ * The two sides of a comparison, the specification and the core, and the ID tables that they share.
+ */
 export interface Sides {
   readonly spec: SpecRunner
   readonly states: ServerStates
   readonly bags: Bags
   readonly bindings: Bindings
   readonly core: CoreRules
-  /** The cell of `messages` in a row. */
+  /** The index of the `messages` variable in a row. */
   readonly messagesCell: number
 }
 
-/** The state under comparison. */
-export interface Here {
-  /** Its number among the states found. */
+/** The cluster state that is currently being compared. */
+export interface CurrentState {
+  /** The state's index in the table of visited states. */
   state: number
   readonly row: Int32Array
-  /** The state of each server. */
+  /** The ID of each server's local state. */
   readonly servers: Int32Array
 }
 
-export interface Counts {
-  /** Instances enabled on both sides, per action of the correspondence. */
+export interface InstanceCounts {
+  /** For each action in `boundNames`, the number of instances that were enabled on both sides. */
   readonly occurred: number[]
-  /** Instances enabled on neither side. */
+  /** The number of instances that were disabled on both sides. */
   disabled: number
 }
 
-export const makeCounts = (): Counts => ({ occurred: boundNames.map(() => 0), disabled: 0 })
+export const makeCounts = (): InstanceCounts => ({ occurred: boundNames.map(() => 0), disabled: 0 })
 
 export const cannotEvaluate = (why: string): string =>
   `the specification cannot be evaluated: ${why}`
 
 export const severalSuccessors = (successors: number): string =>
-  `the specification has ${String(successors)} successors for one instance`
+  `the action has ${String(successors)} successor states in the specification, expected at most 1`
 
-/** Runs the specification; an evaluation that fails is told as its message. */
+/**
+ * Runs an action instance in the specification. Returns the number of successor states, or the
+ * error message if evaluation fails.
+ */
 export const runSpec = (spec: SpecRunner, handle: number): number | string => {
   try {
     return spec.run(handle)
@@ -58,17 +64,21 @@ export const runSpec = (spec: SpecRunner, handle: number): number | string => {
   }
 }
 
-/** Writes the row that the core goes to from `here`; false if a message is taken that is not there. */
+/**
+ * Writes the core's successor of the current state into `row`. Returns false if the step consumes a
+ * message that is not in the network.
+ */
 export const writeCoreRow = (
   sides: Sides,
-  here: Here,
-  place: number,
+  current: CurrentState,
+  serverIndex: number,
   to: number,
   change: number,
   row: Int32Array,
 ): boolean => {
-  row.set(here.row)
-  if (place >= 0) sides.states.move(row, place, here.servers[place] as number, to)
+  row.set(current.row)
+  if (serverIndex >= 0)
+    sides.states.move(row, serverIndex, current.servers[serverIndex] as number, to)
   const bag = sides.bags.after(row[sides.messagesCell] as number, change)
   row[sides.messagesCell] = bag
   return bag >= 0
@@ -79,81 +89,89 @@ export const sameRow = (a: Int32Array, b: Int32Array): boolean => {
   return true
 }
 
-const ONLY_SPEC = 'the specification can take it, the core cannot'
-const ONLY_CORE = 'the core can take it, the specification cannot'
+const ONLY_SPEC = 'the action is enabled in the specification but not in the core'
+const ONLY_CORE = 'the action is enabled in the core but not in the specification'
 
-const networkResult = (bags: Bags, { label, message }: Instance): CoreResult => ({
+const networkResult = (bags: Bags, { label, message }: ActionInstance): CoreResult => ({
   _tag: 'Taken',
   to: 0,
   change: label.action === 'DropMessage' ? bags.change(message, []) : bags.change(-1, [message]),
 })
 
-/** Whether the environment keeps an instance from happening at `here`, which no rule can know. */
-export const isPrevented = (
+/**
+ * Returns true if a cluster-wide guard, which a single server cannot evaluate, disables the
+ * instance in the current state.
+ */
+export const isBlockedByEnvironment = (
   { states, bags, messagesCell }: Sides,
-  here: Here,
-  { label }: Instance,
+  current: CurrentState,
+  { label }: ActionInstance,
 ): boolean => {
-  const environment = environments[label.action]
+  const environment = environmentGuards[label.action]
   if (environment === undefined) return false
-  const servers = Array.from(here.servers, states.server)
+  const servers = Array.from(current.servers, states.server)
   const messages = (): readonly Message[] =>
-    Array.from(bags.messagesOf(here.row[messagesCell] as number), bags.message)
+    Array.from(bags.messagesOf(current.row[messagesCell] as number), bags.message)
   return !environment({ servers, messages }, 'm' in label ? label.m.dest : label.i)
 }
 
-interface Shown {
+interface FindingDetails {
   readonly spec?: boolean
   readonly core?: boolean
   readonly explain?: boolean
 }
 
-/** Findings about an instance at `here`, with the rows that the two sides have gone to. */
+/**
+ * Returns a function that builds a finding for the current state, optionally with copies of each
+ * side's successor.
+ */
 const findingAt =
-  (sides: Sides, here: Here, next: Int32Array) =>
-  (what: string, instance: number, shown: Shown = {}): Finding => ({
-    what,
-    state: here.state,
+  (sides: Sides, current: CurrentState, next: Int32Array) =>
+  (description: string, instance: number, details: FindingDetails = {}): ConformFinding => ({
+    description,
+    state: current.state,
     instance,
-    ...(shown.spec === true ? { spec: sides.spec.next.slice() } : {}),
-    ...(shown.core === true ? { core: next.slice() } : {}),
-    ...(shown.explain === true ? { disabledAt: here.row.slice() } : {}),
+    ...(details.spec === true ? { spec: sides.spec.next.slice() } : {}),
+    ...(details.core === true ? { core: next.slice() } : {}),
+    ...(details.explain === true ? { disabledAt: current.row.slice() } : {}),
   })
 
-/** The first thing wrong with an instance that both sides take. */
+/**
+ * Checks an instance that is enabled on both sides. Returns an error message, or undefined if the
+ * sides agree.
+ */
 const disagreement = (
-  { kind }: Instance,
-  here: Int32Array,
+  { kind }: ActionInstance,
+  current: Int32Array,
   core: Int32Array,
   spec: Int32Array,
 ): string | undefined => {
-  if (!sameRow(core, spec)) return 'specification and core go to different states'
-  return kind === 'internal' && sameRow(core, here)
-    ? 'an internal action changes nothing: a fixed point would never end'
+  if (!sameRow(core, spec)) return 'the specification and the core reach different states'
+  return kind === 'internal' && sameRow(core, current)
+    ? 'an internal action leaves the state unchanged, so a server would repeat it forever'
     : undefined
 }
 
 /**
- * Makes the comparison of instances at `here`.
- *
- * @returns a function that compares one instance and leaves the next row in `next`: true if it is
- * enabled, false if it is not, or what was found
+ * Returns a function `compare` and its output buffer `next`. `compare` runs one instance on both
+ * sides in the current state. It returns true if the instance is enabled, with the successor in
+ * `next`, false if it is disabled, and a finding if the sides disagree.
  */
-export const makeComparison = (sides: Sides, here: Here, counts: Counts) => {
+export const makeComparison = (sides: Sides, current: CurrentState, counts: InstanceCounts) => {
   const { spec, bindings, bags, core } = sides
-  const next = new Int32Array(here.row.length)
-  const finding = findingAt(sides, here, next)
+  const next = new Int32Array(current.row.length)
+  const finding = findingAt(sides, current, next)
 
-  const resultOf = (instance: Instance, number: number): CoreResult => {
-    const { place } = instance
-    if (place < 0) return networkResult(bags, instance)
-    if (isPrevented(sides, here, instance)) return { _tag: 'Disabled' }
-    return core.run(number, here.servers[place] as number)
+  const resultOf = (instance: ActionInstance, number: number): CoreResult => {
+    const { serverIndex } = instance
+    if (serverIndex < 0) return networkResult(bags, instance)
+    if (isBlockedByEnvironment(sides, current, instance)) return { _tag: 'Disabled' }
+    return core.run(number, current.servers[serverIndex] as number)
   }
 
-  const compare = (number: number): boolean | Finding => {
+  const compare = (number: number): boolean | ConformFinding => {
     const instance = bindings.instance(number)
-    const { place } = instance
+    const { serverIndex } = instance
     const successors = runSpec(spec, instance.handle)
     if (typeof successors === 'string') {
       return finding(cannotEvaluate(successors), number)
@@ -162,18 +180,18 @@ export const makeComparison = (sides: Sides, here: Here, counts: Counts) => {
       return finding(severalSuccessors(successors), number, { spec: true })
     }
     const result = resultOf(instance, number)
-    if (result._tag === 'Broken') return finding(result.what, number)
+    if (result._tag === 'Failed') return finding(result.description, number)
     if (result._tag === 'Disabled') {
       if (successors > 0) return finding(ONLY_SPEC, number, { spec: true })
       counts.disabled++
       return false
     }
-    if (!writeCoreRow(sides, here, place, result.to, result.change, next)) {
-      return finding('the core takes a message that is not in the network', number)
+    if (!writeCoreRow(sides, current, serverIndex, result.to, result.change, next)) {
+      return finding('the core consumes a message that is not in the network', number)
     }
     if (successors === 0) return finding(ONLY_CORE, number, { core: true, explain: true })
-    const what = disagreement(instance, here.row, next, spec.next)
-    if (what !== undefined) return finding(what, number, { spec: true, core: true })
+    const description = disagreement(instance, current.row, next, spec.next)
+    if (description !== undefined) return finding(description, number, { spec: true, core: true })
     counts.occurred[instance.action] = (counts.occurred[instance.action] as number) + 1
     return true
   }

@@ -1,10 +1,11 @@
 /**
- * What the core makes of an instance, and of an event. A rule is pure and sees one server, so each
- * is run once per server state and argument, and its result compared wherever it applies. What holds
- * of a result by itself is checked here, once: the order of its effects, its disk, what it applies.
+ * Runs the core's rules and its `step` function for `conform`. Rules are pure and see only one
+ * server, so each result is memoized by server state and arguments. Properties that the
+ * specification cannot express are checked here, once per result: the order of effects, the
+ * persisted state, the applied entries, and the read responses.
  */
 import { isNone } from 'fp-ts/lib/Option.js'
-import { crashed, diskAfter, diskOf, recover, written } from '../../raft/Disk.ts'
+import { afterCrash, diskAfter, diskOf, recover, afterWrite } from '../../raft/Disk.ts'
 import type { Effect } from '../../raft/Effect.ts'
 import { type Label, type Rules, runRule } from '../../raft/Actions.ts'
 import type { Event } from '../../raft/Event.ts'
@@ -13,8 +14,8 @@ import type { Constants, Disk, Server } from '../../raft/Server.ts'
 import { step } from '../../raft/step.ts'
 import { hasRule } from '../../mapping/Correspondence.ts'
 import { sameStructure } from '../../mapping/sameStructure.ts'
-import { wronglyAnswered } from './Answered.ts'
-import { wronglyApplied } from './Applied.ts'
+import { checkReadResponses } from './Answered.ts'
+import { checkAppliedEntries } from './Applied.ts'
 import type { Bags } from './Bags.ts'
 import type { Bindings } from './Bindings.ts'
 import { makeIntPairs } from './IntPairs.ts'
@@ -22,29 +23,31 @@ import type { ServerStates } from './ServerStates.ts'
 
 export type CoreResult =
   | { readonly _tag: 'Disabled' }
-  /** The server's next state, and what becomes of the network. */
+  /**
+   * `to` is the ID of the server's next state, and `change` is the ID of the change to the network.
+   */
   | { readonly _tag: 'Taken'; readonly to: number; readonly change: number }
-  /** The core broke a rule of its own. */
-  | { readonly _tag: 'Broken'; readonly what: string }
+  /** The core threw an error or failed one of the checks in this module. */
+  | { readonly _tag: 'Failed'; readonly description: string }
 
 export interface CoreStep {
-  /** The instances that `step` says it took, in order. */
+  /** The IDs of the action instances that `step` reported, in order. */
   readonly labels: readonly number[]
   readonly result: CoreResult
 }
 
 export interface CoreRules {
-  /** @param state of the server whose action it is */
+  /** Runs the rule for an action instance. `state` is the ID of the acting server's local state. */
   readonly run: (instance: number, state: number) => CoreResult
-  /** @param number stands for this event at this server, so that its result is remembered */
-  readonly step: (number: number, event: Event, place: number, state: number) => CoreStep
-  /** How often a rule was really run. */
+  /** Runs `step` on an event. `number` identifies the (event, server) pair for memoization. */
+  readonly step: (number: number, event: Event, serverIndex: number, state: number) => CoreStep
+  /** Returns the number of times that a rule was run, not counting cache hits. */
   readonly applications: () => number
-  /** How often `step` was really run. */
+  /** Returns the number of times that `step` was run, not counting cache hits. */
   readonly steps: () => number
 }
 
-/** What the core's results are computed with. */
+/** The rules under test and the tables needed to run them. */
 export interface CoreSide {
   readonly rules: Rules
   readonly constants: Constants
@@ -54,37 +57,49 @@ export interface CoreSide {
 }
 
 const disabled: CoreResult = { _tag: 'Disabled' }
-const broken = (what: string): CoreResult => ({ _tag: 'Broken', what })
+const failed = (description: string): CoreResult => ({ _tag: 'Failed', description })
 
-/** With what its logs say in the place of their shape. */
-const plain = <A extends Disk>(disk: A) => ({
+/**
+ * Replaces each log with its contents, so that comparisons ignore a log's internal tree structure.
+ */
+const withLogContents = <A extends Disk>(disk: A) => ({
   ...disk,
   log: contentOf(disk.log),
   stored: disk.stored.map(contentOf),
 })
 
-const sameDisk = (a: Disk, b: Disk): boolean => sameStructure(plain(a), plain(b))
+const sameDisk = (a: Disk, b: Disk): boolean =>
+  sameStructure(withLogContents(a), withLogContents(b))
 
-/** The disk when a rule is run: that a write is done, or lost, comes before its server knows of it. */
+/**
+ * Returns the disk as a rule finds it. A write finishes before CompleteWrite runs, and a crash
+ * discards pending writes before Restart runs.
+ */
 const diskBefore = (constants: Constants, before: Server, action: Label['action']): Disk => {
   const disk = diskOf(constants, before)
-  if (action === 'CompleteWrite') return written(disk)
-  return action === 'Restart' ? crashed(disk) : disk
+  if (action === 'CompleteWrite') return afterWrite(disk)
+  return action === 'Restart' ? afterCrash(disk) : disk
 }
 
-/** One Persist at most, and before every send: a crash between two effects must not tear a rule. */
+/**
+ * Returns an error message unless there is at most one Persist effect and it precedes every Send.
+ * This order keeps a rule atomic if the server crashes between two effects.
+ */
 const effectsOutOfOrder = (effects: readonly Effect[]): string | undefined => {
   const persists = effects.filter(({ _tag }) => _tag === 'Persist').length
-  if (persists > 1) return `the rule persists ${String(persists)} times; once is all it may`
+  if (persists > 1) return `the rule emits ${String(persists)} Persist effects, expected at most 1`
   const persist = effects.findIndex(({ _tag }) => _tag === 'Persist')
   const send = effects.findIndex(({ _tag }) => _tag === 'Send')
   return persist >= 0 && send >= 0 && send < persist
-    ? 'the rule sends before it persists'
+    ? 'the rule sends a message before it persists its state'
     : undefined
 }
 
-/** What holds of each application of a rule by itself; undefined if all does. */
-const brokenRule = (
+/**
+ * Checks the effects of one rule application. Returns the first error message, or undefined if all
+ * checks pass.
+ */
+const checkRuleEffects = (
   constants: Constants,
   label: Label,
   before: Server,
@@ -93,16 +108,16 @@ const brokenRule = (
 ): string | undefined => {
   const disk = diskBefore(constants, before, label.action)
   if (!sameDisk(diskAfter(disk, effects), diskOf(constants, after))) {
-    return 'the disk that Persist leaves is not the durable part of the next state'
+    return 'after the effects of the rule, the disk differs from the persistent part of the next state'
   }
   if (label.action === 'Restart') {
     const recovered = recover(constants, before.id, diskOf(constants, before))
-    if (!sameStructure(plain(recovered), plain(after)))
-      return 'recover(disk) is not what Restart makes of the server'
+    if (!sameStructure(withLogContents(recovered), withLogContents(after)))
+      return 'recover(disk) and the Restart rule produce different states'
   }
   return (
-    wronglyApplied(before, after, effects) ??
-    wronglyAnswered(label.action, before, effects) ??
+    checkAppliedEntries(before, after, effects) ??
+    checkReadResponses(label.action, before, effects) ??
     effectsOutOfOrder(effects)
   )
 }
@@ -113,49 +128,59 @@ const sentBy = (effects: readonly Effect[], bags: Bags): readonly number[] =>
 const messageOf = (thrown: unknown): string =>
   thrown instanceof Error ? thrown.message : String(thrown)
 
-/** Whatever the core throws is a finding about the core. */
+/**
+ * Runs `compute` and turns any exception into a failed result, to be reported as a bug in the core.
+ */
 const guarded = (compute: () => CoreResult): CoreResult => {
   try {
     return compute()
   } catch (thrown) {
-    return broken(`the core throws: ${messageOf(thrown)}`)
+    return failed(`the core threw an error: ${messageOf(thrown)}`)
   }
 }
 
-const runOnce = (side: CoreSide, label: Label, taken: number, place: number, state: number) =>
+const runOnce = (
+  side: CoreSide,
+  label: Label,
+  consumed: number,
+  serverIndex: number,
+  state: number,
+) =>
   guarded(() => {
     const before = side.states.server(state)
     const outcome = runRule(side.constants, before, label, side.rules)
     if (isNone(outcome)) return disabled
     const { server, effects } = outcome.value
-    const fault = brokenRule(side.constants, label, before, server, effects)
-    if (fault !== undefined) return broken(fault)
+    const fault = checkRuleEffects(side.constants, label, before, server, effects)
+    if (fault !== undefined) return failed(fault)
     return {
       _tag: 'Taken',
-      to: server === before ? state : side.states.number(place, server),
-      change: side.bags.change(taken, sentBy(effects, side.bags)),
+      to: server === before ? state : side.states.number(serverIndex, server),
+      change: side.bags.change(consumed, sentBy(effects, side.bags)),
     }
   })
 
-const stepOnce = (side: CoreSide, event: Event, place: number, state: number): CoreStep => {
+const stepOnce = (side: CoreSide, event: Event, serverIndex: number, state: number): CoreStep => {
   const labels: number[] = []
   const result = guarded(() => {
     const before = side.states.server(state)
     const outcome = step(side.constants, before, event, undefined, side.rules)
     labels.push(...outcome.labels.map(side.bindings.numberOf))
     const disk = diskOf(side.constants, before)
-    const atEvent = event._tag === 'WriteCompleted' ? written(disk) : disk
+    const atEvent = event._tag === 'WriteCompleted' ? afterWrite(disk) : disk
     if (!sameDisk(diskAfter(atEvent, outcome.effects), diskOf(side.constants, outcome.server))) {
-      return broken('the disk that the effects of step leave is not its state’s durable part')
+      return failed(
+        'after the effects of step(), the disk differs from the persistent part of the next state',
+      )
     }
-    const fault = wronglyApplied(before, outcome.server, outcome.effects)
-    if (fault !== undefined) return broken(fault)
-    const taken = labels.map((label) => side.bindings.instance(label).taken)
+    const fault = checkAppliedEntries(before, outcome.server, outcome.effects)
+    if (fault !== undefined) return failed(fault)
+    const consumed = labels.map((label) => side.bindings.instance(label).consumed)
     return {
       _tag: 'Taken',
-      to: outcome.server === before ? state : side.states.number(place, outcome.server),
+      to: outcome.server === before ? state : side.states.number(serverIndex, outcome.server),
       change: side.bags.change(
-        taken.find((message) => message >= 0) ?? -1,
+        consumed.find((message) => message >= 0) ?? -1,
         sentBy(outcome.effects, side.bags),
       ),
     }
@@ -172,16 +197,17 @@ export const makeCoreRules = (side: CoreSide): CoreRules => {
     run: (number, state) => {
       const known = ruleNumbers.get(number, state)
       if (known >= 0) return ruleResults[known] ?? disabled
-      const { label, taken, place } = side.bindings.instance(number)
-      if (!hasRule(label)) throw new Error(`${label.action} is the network's, not the core's`)
-      const result = runOnce(side, label, taken, place, state)
+      const { label, consumed, serverIndex } = side.bindings.instance(number)
+      if (!hasRule(label))
+        throw new Error(`${label.action} is a network action and has no rule in the core`)
+      const result = runOnce(side, label, consumed, serverIndex, state)
       ruleNumbers.add(number, state, ruleResults.push(result) - 1)
       return result
     },
-    step: (number, event, place, state) => {
+    step: (number, event, serverIndex, state) => {
       const known = stepResults[stepNumbers.get(number, state)]
       if (known !== undefined) return known
-      const result = stepOnce(side, event, place, state)
+      const result = stepOnce(side, event, serverIndex, state)
       stepNumbers.add(number, state, stepResults.push(result) - 1)
       return result
     },

@@ -1,39 +1,50 @@
-/** A finding as a person reads it: the shortest run that leads to it, and both sides beside each other. */
+/**
+ * Turns a finding of `conform` into a readable report, with a shortest counterexample and the
+ * values of both sides.
+ */
 import type { Arguments } from '../../raft/Actions.ts'
 import { show, type StateTable } from '../../tla/Embedding.ts'
 import { type BoundAction, parametersOf } from '../../mapping/Correspondence.ts'
 import { runSpec, sameRow, type Sides } from './Comparison.ts'
-import type { Finding } from './Finding.ts'
+import type { ConformFinding } from './Finding.ts'
 
-/** Variables by name, as TLA+ text. */
-export type ShownState = readonly (readonly [variable: string, value: string])[]
+/** Variable names with their values in TLA+ syntax. */
+export type FormattedState = readonly (readonly [variable: string, value: string])[]
 
-export interface RunStep {
-  /** The instance taken, with its parameters; `Init` at first. */
+export interface MismatchStep {
+  /** The action and its arguments, or `Init` for the first state. */
   readonly action: string
-  readonly state: ShownState
+  readonly state: FormattedState
 }
 
-export interface Difference {
+export interface ConformMismatch {
   readonly what: string
-  /** The instance concerned, if one is. */
+  /** The action instance at which the mismatch occurred, if any. */
   readonly action?: string
   readonly step?: { readonly event: string; readonly labels: readonly string[] }
-  /** Length of the shortest run to the state in which it was met; 1 is an initial state. */
+  /**
+   * The number of states in `run`: 1 for a mismatch at a step from Init, and 0 for one in Init
+   * itself.
+   */
   readonly depth: number
-  readonly run: readonly RunStep[]
-  /** The variables in which the two sides differ, or that the one side that moves changes. */
+  readonly run: readonly MismatchStep[]
+  /**
+   * The variables on which the two sides disagree. If only one side takes the step, the variables
+   * that it changes.
+   */
   readonly variables: readonly {
     readonly name: string
     readonly before: string
     readonly spec: string
     readonly core: string
   }[]
-  /** Why the specification does not go: its first false conjunct. */
+  /** The first false conjunct, if the action is disabled in the specification. */
   readonly why?: readonly string[]
 }
 
-/** `AppendEntries(i = s1, j = s2, n = 0)`; a message as its fields. */
+/**
+ * Formats an action instance as `AppendEntries(i = s1, j = s2, n = 0)`. Messages appear as JSON.
+ */
 export const showAction = (label: BoundAction): string => {
   const given: Partial<Arguments> = label
   const bound = parametersOf(label.action).map((parameter) => {
@@ -43,7 +54,7 @@ export const showAction = (label: BoundAction): string => {
   return `${label.action}(${bound.join(', ')})`
 }
 
-const showRow = ({ spec }: Sides, row: Int32Array): ShownState =>
+const showRow = ({ spec }: Sides, row: Int32Array): FormattedState =>
   spec.space
     .decode(row)
     .map((value, cell) => [spec.space.names[cell] as string, show(value)] as const)
@@ -53,7 +64,10 @@ const rowOf = (table: StateTable, width: number, state: number): Int32Array => {
   return table.chunkOf(state).slice(offset, offset + width)
 }
 
-/** The instance that leads from one row to another: parents are kept, what led from them is not. */
+/**
+ * Finds the action instance that leads from one state to another, or returns `?`. The state table
+ * stores only parent pointers, so the action has to be recomputed.
+ */
 const actionBetween = (sides: Sides, from: Int32Array, to: Int32Array): string => {
   const { spec, bindings, bags } = sides
   const messages = bags.messagesOf(from[sides.messagesCell] as number)
@@ -65,7 +79,7 @@ const actionBetween = (sides: Sides, from: Int32Array, to: Int32Array): string =
   return found === undefined ? '?' : showAction(bindings.instance(found).label)
 }
 
-const runTo = (sides: Sides, table: StateTable, state: number): readonly RunStep[] => {
+const runTo = (sides: Sides, table: StateTable, state: number): readonly MismatchStep[] => {
   const rows: Int32Array[] = []
   for (let at = state; at >= 0; at = table.parentOf(at)) {
     rows.unshift(rowOf(table, sides.spec.space.width, at))
@@ -79,13 +93,13 @@ const runTo = (sides: Sides, table: StateTable, state: number): readonly RunStep
   })
 }
 
-const NOT_TAKEN = '(does not go)'
+const NOT_ENABLED = '(not enabled)'
 
 const differingVariables = (
   sides: Sides,
   before: Int32Array | undefined,
-  { spec, core }: Finding,
-): Difference['variables'] => {
+  { spec, core }: ConformFinding,
+): ConformMismatch['variables'] => {
   const { space } = sides.spec
   const text = (row: Int32Array | undefined, cell: number, absent: string): string =>
     row === undefined ? absent : show(space.ids(cell).valueOf(row[cell] as number))
@@ -99,20 +113,24 @@ const differingVariables = (
           {
             name,
             before: text(before, cell, ''),
-            spec: text(spec, cell, NOT_TAKEN),
-            core: text(core, cell, NOT_TAKEN),
+            spec: text(spec, cell, NOT_ENABLED),
+            core: text(core, cell, NOT_ENABLED),
           },
         ]
   })
 }
 
-/** @param why says why the specification does not take an instance in the state of a row */
-export const differenceOf = (
+/**
+ * Expands a finding into a report, reconstructing the counterexample from the state table.
+ *
+ * @param why explains why an instance is disabled in the specification in the given state
+ */
+export const mismatchOf = (
   sides: Sides,
   table: StateTable,
-  finding: Finding,
+  finding: ConformFinding,
   why: (instance: number, row: Int32Array) => readonly string[] | undefined,
-): Difference => {
+): ConformMismatch => {
   const { spec, bindings } = sides
   const run = finding.state < 0 ? [] : runTo(sides, table, finding.state)
   const before = finding.state < 0 ? undefined : rowOf(table, spec.space.width, finding.state)
@@ -120,7 +138,7 @@ export const differenceOf = (
   const explanation = disabledAt && why(finding.instance, disabledAt)
   const shown = (instance: number): string => showAction(bindings.instance(instance).label)
   return {
-    what: finding.what,
+    what: finding.description,
     ...(finding.instance < 0 ? {} : { action: shown(finding.instance) }),
     ...(finding.step === undefined
       ? {}

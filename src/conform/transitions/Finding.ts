@@ -1,17 +1,22 @@
-/** What ends a comparison: where the two sides part, in the form in which it is met. */
+/** A mismatch between the specification and the core, in raw form with IDs instead of values. */
 
-export interface Finding {
-  /** One sentence. */
-  readonly what: string
-  /** The number of the state in which it was met; -1 at Init. */
+export interface ConformFinding {
+  /** One sentence that describes the mismatch. */
+  readonly description: string
+  /** The index of the state in which the mismatch occurred, or -1 for a mismatch in Init. */
   readonly state: number
-  /** The instance, or that of the step's last label; -1 where none is concerned. */
+  /** The ID of the action instance at which the mismatch occurred, or -1 if there is none. */
   readonly instance: number
-  /** What `step` was given, and the instances that it says it took. */
+  /**
+   * For a mismatch in `step`, the event as JSON and the IDs of the instances that `step` reported.
+   */
   readonly step?: { readonly event: string; readonly labels: readonly number[] }
-  /** The rows that each side goes to; absent where it does not go. */
+  /** The successor state on each side. Absent for a side that did not take the step. */
   readonly spec?: Int32Array
   readonly core?: Int32Array
-  /** The state in which the specification does not take the instance, to say why. */
+  /**
+   * The state in which the instance is disabled in the specification, used to find the false
+   * conjunct.
+   */
   readonly disabledAt?: Int32Array
 }

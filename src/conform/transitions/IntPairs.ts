@@ -1,11 +1,12 @@
 /**
- * A map from pairs of small natural numbers to natural numbers: open addressing in one typed array,
- * without an allocation per entry. Pairs are compared whole, so it is exact.
+ * A hash map from pairs of non-negative 32-bit integers to non-negative integers. It uses linear
+ * probing in a single typed array to avoid an allocation per entry. Keys are stored in full, so
+ * hash collisions cannot produce wrong results.
  */
 export interface IntPairs {
-  /** -1 if there is none. */
+  /** Returns the value for a pair, or -1 if the pair is absent. */
   readonly get: (a: number, b: number) => number
-  /** For a pair that has no value yet. */
+  /** Inserts a value. The pair must not already be in the map. */
   readonly add: (a: number, b: number, value: number) => void
   readonly size: () => number
 }

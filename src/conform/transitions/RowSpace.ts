@@ -1,27 +1,34 @@
-/** The rows of ids in which `conform` keeps states: one cell per variable of the specification. */
+/**
+ * Encodes a state of the specification as a row: an Int32Array with one cell per variable, holding
+ * the ID of that variable's value.
+ */
 import type { ValueIds } from '../../tla/Embedding.ts'
 import type { Specification, Value } from '../../tla/Tla.ts'
 
-/** The ids of the values of one variable. */
+/** Maps the values of one variable to IDs and back. */
 export type CellIds = Pick<ValueIds, 'idOf' | 'valueOf'>
 
 export interface RowSpace {
   readonly width: number
   readonly names: readonly string[]
-  /** @throws Error if the specification has no such variable */
+  /**
+   * Returns the index of a variable's cell.
+   *
+   * @throws Error if the specification has no such variable
+   */
   readonly cellOf: (variable: string) => number
-  /** The ids of one cell. */
+  /** Returns the ID table of the variable in the given cell. */
   readonly ids: (cell: number) => CellIds
   readonly decode: (row: Int32Array) => readonly Value[]
   readonly encode: (values: readonly Value[], row: Int32Array) => void
 }
 
-/** @param ids one for each variable, in the specification's order */
+/** Creates the row encoding. `ids` has one ID table per variable, in declaration order. */
 export const makeRowSpace = (specification: Specification, ids: readonly CellIds[]): RowSpace => {
   const names = specification.variables.map(({ name }) => name)
   const idsOf = (cell: number): CellIds => {
     const found = ids[cell]
-    if (found === undefined) throw new Error(`a row has no cell ${String(cell)}`)
+    if (found === undefined) throw new Error(`cell ${String(cell)} is out of range`)
     return found
   }
   return {

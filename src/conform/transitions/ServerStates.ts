@@ -1,7 +1,7 @@
 /**
- * The states of single servers that occur in a model, numbered. What the core computes depends on
- * one server's state alone, so it is remembered under these numbers, and rows of the whole cluster
- * are taken apart and put together by tables.
+ * Assigns an ID to each local server state that occurs in a model. The core's results depend on
+ * only one server's state, so they are memoized by these IDs. Lookup tables split a cluster state
+ * into server states and join them again.
  */
 import { type Interner, makeValueIds, type ValueIds } from '../../tla/Embedding.ts'
 import type { Value } from '../../tla/Tla.ts'
@@ -10,7 +10,7 @@ import { contentOf } from '../../raft/Log.ts'
 import type { Atoms } from '../../mapping/Atoms.ts'
 import {
   partOf,
-  type Projection,
+  type SpecProjection,
   serverNames,
   serverValues,
   type ServerVariable,
@@ -22,27 +22,34 @@ import { sameStructure } from '../../mapping/sameStructure.ts'
 import type { CellIds, RowSpace } from './RowSpace.ts'
 
 export interface ServerStates {
-  /** The number of the state in which the server at `place` is in a row. */
-  readonly at: (row: Int32Array, offset: number, place: number) => number
-  /** The core's form of a state, frozen. */
+  /** Returns the ID of a server's state within the cluster state that starts at `row[offset]`. */
+  readonly at: (row: Int32Array, offset: number, serverIndex: number) => number
+  /** Returns the server state with the given ID, in the core's representation and frozen. */
   readonly server: (state: number) => Server
-  /** The number of a state that the core computed. @throws Error if gamma(alpha(it)) is not it */
-  readonly number: (place: number, server: Server) => number
-  /** Turns the row in which that server is in state `from` into the one in which it is in `to`. */
-  readonly move: (row: Int32Array, place: number, from: number, to: number) => void
+  /**
+   * Returns the ID of a server state that the core computed.
+   *
+   * @throws Error if the state does not survive a round trip through its TLA+ values
+   */
+  readonly number: (serverIndex: number, server: Server) => number
+  /** Updates `row` in place, changing one server's state from ID `from` to ID `to`. */
+  readonly move: (row: Int32Array, serverIndex: number, from: number, to: number) => void
   readonly count: () => number
 }
 
-/** One variable of the specification that is a function of the server. */
+/** A specification variable that maps each server to a value, such as currentTerm. */
 interface Column {
   readonly name: ServerVariable
-  /** Its cell in a row. */
+  /** The variable's index in a row. */
   readonly cell: number
-  readonly whole: CellIds
+  readonly functions: CellIds
   readonly parts: ValueIds
-  /** The part's id per (whole id * servers + place), -1 where not looked up yet. */
+  /**
+   * Maps `functionId * servers + serverIndex` to the ID of that server's value, or -1 if not
+   * cached.
+   */
   split: Int32Array
-  /** (whole id * servers + place, part id) to the whole with that part replaced. */
+  /** Maps (`functionId * servers + serverIndex`, value ID) to the ID of the updated function. */
   readonly joined: IntPairs
 }
 
@@ -52,25 +59,30 @@ const columnsOf = (space: RowSpace): readonly Column[] =>
     return {
       name,
       cell,
-      whole: space.ids(cell),
+      functions: space.ids(cell),
       parts: makeValueIds(),
       split: new Int32Array(0),
       joined: makeIntPairs(),
     }
   })
 
-const grown = (table: Int32Array, least: number): Int32Array => {
-  const larger = new Int32Array(Math.max(1024, least * 2)).fill(-1)
+const grown = (table: Int32Array, minLength: number): Int32Array => {
+  const larger = new Int32Array(Math.max(1024, minLength * 2)).fill(-1)
   larger.set(table)
   return larger
 }
 
-const splitColumn = (column: Column, servers: number, whole: number, place: number): number => {
-  const key = whole * servers + place
+const splitColumn = (
+  column: Column,
+  servers: number,
+  functionId: number,
+  serverIndex: number,
+): number => {
+  const key = functionId * servers + serverIndex
   if (key >= column.split.length) column.split = grown(column.split, key + 1)
   const known = column.split[key] as number
   if (known >= 0) return known
-  const part = column.parts.idOf(partOf(column.whole.valueOf(whole), place))
+  const part = column.parts.idOf(partOf(column.functions.valueOf(functionId), serverIndex))
   column.split[key] = part
   return part
 }
@@ -79,36 +91,41 @@ const joinColumn = (
   column: Column,
   { serverSet }: Atoms,
   interner: Interner,
-  whole: number,
-  place: number,
+  functionId: number,
+  serverIndex: number,
   part: number,
 ): number => {
   const servers = serverSet.items.length
-  const key = whole * servers + place
+  const key = functionId * servers + serverIndex
   const known = column.joined.get(key, part)
   if (known >= 0) return known
-  const value = column.whole.valueOf(whole)
+  const value = column.functions.valueOf(functionId)
   const images = serverSet.items.map((_, k) =>
-    k === place ? column.parts.valueOf(part) : partOf(value, k),
+    k === serverIndex ? column.parts.valueOf(part) : partOf(value, k),
   )
-  const result = column.whole.idOf(interner.fn(serverSet, images))
+  const result = column.functions.idOf(interner.fn(serverSet, images))
   column.joined.add(key, part, result)
   return result
 }
 
-/** Logs are trees whose shape is the log's own affair: where they start and what they hold is compared. */
+/**
+ * Replaces each log with its contents, so that comparisons ignore a log's internal tree structure.
+ */
 const comparable = (server: Server): unknown => ({
   ...server,
   log: contentOf(server.log),
   stored: server.stored.map(contentOf),
 })
 
-interface Known {
+interface ServerStateRecord {
   readonly server: Server
   readonly parts: Int32Array
 }
 
-/** Numbers for states given by their place and the ids of their parts: a chain of pairs. */
+/**
+ * Returns a function that maps a server index and the IDs of the server's variables to a state ID,
+ * calling `create` for a new state. The keys are stored in a trie.
+ */
 const makeNumbering = (servers: number) => {
   const links = makeIntPairs()
   const states = new Map<number, number>()
@@ -119,8 +136,8 @@ const makeNumbering = (servers: number) => {
     links.add(from, part, ++last)
     return last
   }
-  return (place: number, parts: Int32Array, create: () => number): number => {
-    let link = place
+  return (serverIndex: number, parts: Int32Array, create: () => number): number => {
+    let link = serverIndex
     for (let k = 0; k < parts.length; k++) link = linkOf(link, parts[k] as number)
     const found = states.get(link)
     if (found !== undefined) return found
@@ -134,50 +151,54 @@ export const makeServerStates = (
   space: RowSpace,
   atoms: Atoms,
   interner: Interner,
-  projection: Projection,
+  projection: SpecProjection,
 ): ServerStates => {
   const columns = columnsOf(space)
   const servers = atoms.serverIds.length
   const numbering = makeNumbering(servers)
-  const known: Known[] = []
+  const known: ServerStateRecord[] = []
   const parts = new Int32Array(columns.length)
 
-  const find = (state: number): Known => {
+  const find = (state: number): ServerStateRecord => {
     const found = known[state]
-    if (found === undefined) throw new Error(`no server state has number ${String(state)}`)
+    if (found === undefined) throw new Error(`unknown server state ID ${String(state)}`)
     return found
   }
 
-  /** The number of the state whose parts stand in `parts`. */
-  const numberOf = (place: number): number =>
-    numbering(place, parts, () => {
+  /** Returns the ID of the server state whose variable IDs are in the scratch array `parts`. */
+  const numberOf = (serverIndex: number): number =>
+    numbering(serverIndex, parts, () => {
       const own = parts.slice()
       const byName = new Map(
         columns.map(({ name, parts: ids }, k) => [name, ids.valueOf(own[k] as number)]),
       )
       const values = serverValues((name) => byName.get(name) as Value, serverNames)
-      const server = deepFreeze(projection.gammaServer(atoms.serverIds[place] as string, values))
+      const server = deepFreeze(
+        projection.gammaServer(atoms.serverIds[serverIndex] as string, values),
+      )
       return known.push({ server, parts: own }) - 1
     })
 
   return {
-    at: (row, offset, place) => {
+    at: (row, offset, serverIndex) => {
       for (const [k, column] of columns.entries()) {
-        parts[k] = splitColumn(column, servers, row[offset + column.cell] as number, place)
+        parts[k] = splitColumn(column, servers, row[offset + column.cell] as number, serverIndex)
       }
-      return numberOf(place)
+      return numberOf(serverIndex)
     },
     server: (state) => find(state).server,
-    number: (place, server) => {
+    number: (serverIndex, server) => {
       const values = projection.alphaServer(server)
       for (const [k, column] of columns.entries()) parts[k] = column.parts.idOf(values[column.name])
-      const state = numberOf(place)
+      const state = numberOf(serverIndex)
       if (!sameStructure(comparable(find(state).server), comparable(server))) {
-        throw new Error('gamma(alpha(c)) is not c: a field of the server is shown by no variable')
+        throw new Error(
+          'gamma(alpha(s)) differs from s: a server has a field that the specification does not model',
+        )
       }
       return state
     },
-    move: (row, place, from, to) => {
+    move: (row, serverIndex, from, to) => {
       if (from === to) return
       const before = find(from).parts
       const after = find(to).parts
@@ -190,7 +211,7 @@ export const makeServerStates = (
           atoms,
           interner,
           row[column.cell] as number,
-          place,
+          serverIndex,
           part,
         )
       }

@@ -1,6 +1,6 @@
 /**
- * The specification as `conform` asks it: one action with its parameters bound, at one state. Two
- * implementations, which answer the same: the compiled machine, and the memo layer over it.
+ * The interface through which `conform` evaluates one action instance of the specification in one
+ * state. It has two equivalent implementations, one that evaluates directly and one that memoizes.
  */
 import type { CompiledSpec, Value } from '../../tla/Tla.ts'
 import type { Bounds } from './Bounds.ts'
@@ -10,15 +10,19 @@ export interface SpecRunner {
   readonly machine: CompiledSpec
   readonly space: RowSpace
   readonly bounds: Bounds
-  /** A handle for an action with its parameters bound. @throws TlaError if there is no such action */
+  /**
+   * Binds an action's parameters and returns a handle for `run`.
+   *
+   * @throws TlaError if the specification has no such action
+   */
   readonly bind: (action: string, args: readonly Value[]) => number
-  /** Goes to the state whose row stands in `row`, which must not change meanwhile. */
+  /** Sets the current state. The caller must not modify `row` while it is the current state. */
   readonly goTo: (row: Int32Array) => void
   /**
-   * Takes a bound action in the state gone to, and leaves the first successor's row in `next`.
+   * Runs an action instance in the current state and writes the first successor to `next`.
    *
-   * @returns how many successors there are: 0 where it is not enabled
-   * @throws TlaError where the specification cannot be evaluated
+   * @returns the number of successor states, which is 0 if the action is not enabled
+   * @throws TlaError if evaluation fails
    */
   readonly run: (handle: number) => number
   readonly next: Int32Array

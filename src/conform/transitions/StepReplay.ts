@@ -1,28 +1,28 @@
 /**
- * `step` against the specification: at every state and for every event, the labels that `step`
- * returns, taken one after the other in the specification, lead to the state that `step` reached,
- * with the same messages.
+ * Checks the core's `step` function against the specification. For every state and event, running
+ * the actions that `step` reports in the specification must produce the same state and messages as
+ * `step` did.
  */
 import type { Event } from '../../raft/Event.ts'
 import type { Constants } from '../../raft/Server.ts'
-import { begins, opening } from '../../raft/step.ts'
+import { actionsByEvent, eventActions } from '../../raft/step.ts'
 import { type Domains, isPossible } from '../../mapping/Correspondence.ts'
 import {
   cannotEvaluate,
-  isPrevented,
+  isBlockedByEnvironment,
   runSpec,
   sameRow,
   severalSuccessors,
-  type Here,
+  type CurrentState,
   type Sides,
   writeCoreRow,
 } from './Comparison.ts'
 import type { CoreStep } from './CoreRules.ts'
-import type { Finding } from './Finding.ts'
-import type { SetUp } from './setUp.ts'
+import type { ConformFinding } from './Finding.ts'
+import type { ConformSetup } from './setUp.ts'
 
 interface FixedEvent {
-  readonly place: number
+  readonly serverIndex: number
   readonly event: Event
 }
 
@@ -33,9 +33,11 @@ const sessionRequests = ({ clientIds, sequenceNums, commands }: Domains): readon
     ),
   )
 
-/** The events that can come to a server, but for messages. */
+/** Returns every event that a server can receive in a model, except for message deliveries. */
 export const eventsIn = (domains: Domains): readonly Event[] => [
-  ...(Object.keys(begins) as readonly (keyof typeof begins)[]).map((_tag) => ({ _tag })),
+  ...(Object.keys(actionsByEvent) as readonly (keyof typeof actionsByEvent)[]).map((_tag) => ({
+    _tag,
+  })),
   ...domains.commands.map((value) => ({ _tag: 'ClientRequest', value }) as const),
   ...sessionRequests(domains),
   ...domains.servers.map((to) => ({ _tag: 'TransferLeadership', to }) as const),
@@ -45,73 +47,81 @@ export const eventsIn = (domains: Domains): readonly Event[] => [
   ),
 ]
 
-/** The events of a model that concern no message: those of which a rule is possible in it. */
+/**
+ * Returns each (server, event) pair that involves no message and that the model's options allow.
+ */
 const fixedEvents = (domains: Domains, constants: Constants): readonly FixedEvent[] =>
-  domains.servers.flatMap((i, place) =>
+  domains.servers.flatMap((i, serverIndex) =>
     eventsIn(domains)
       .filter((event) => {
-        const labels = opening(i, event)
+        const labels = eventActions(i, event)
         return (
           labels.length === 0 || labels.some(({ action }) => isPossible(action, constants.options))
         )
       })
-      .map((event) => ({ place, event })),
+      .map((event) => ({ serverIndex, event })),
   )
 
 export interface StepReplay {
-  /** Replays every event at `here`; undefined if all agree. */
-  readonly all: () => Finding | undefined
-  /** Pairs of a state and an event that were compared. */
+  /**
+   * Checks every event in the current state. Returns the first mismatch, or undefined if there is
+   * none.
+   */
+  readonly all: () => ConformFinding | undefined
+  /** Returns the number of (state, event) pairs compared so far. */
   readonly events: () => number
-  /** Labels that were replayed in the specification. */
+  /** Returns the number of action instances replayed in the specification so far. */
   readonly labels: () => number
 }
 
-/** What `step` was asked, and at which server. */
-interface Asked {
+/** An event passed to `step`, and the IDs of the action instances that `step` reported. */
+interface StepCall {
   readonly event: Event
   readonly labels: readonly number[]
 }
 
 const findingOf = (
-  here: Here,
-  { event, labels }: Asked,
-  what: string,
+  current: CurrentState,
+  { event, labels }: StepCall,
+  description: string,
   instance = -1,
-  rows: Pick<Finding, 'spec' | 'core' | 'disabledAt'> = {},
-): Finding => ({
-  what,
-  state: here.state,
+  rows: Pick<ConformFinding, 'spec' | 'core' | 'disabledAt'> = {},
+): ConformFinding => ({
+  description,
+  state: current.state,
   instance,
   step: { event: JSON.stringify(event), labels },
   ...rows,
 })
 
-/** @param successors how many the specification has, or why it cannot be evaluated */
-const notFollowed = (successors: number | string): string => {
+/** Describes why an action could not be replayed, given its successor count or evaluation error. */
+const replayError = (successors: number | string): string => {
   if (typeof successors === 'string') return cannotEvaluate(successors)
   return successors === 0
-    ? 'step says that it took an action that the specification cannot take there'
+    ? 'step() reports an action that is not enabled in the specification'
     : severalSuccessors(successors)
 }
 
-/** Compares one step at `here`, by following its labels in the specification. */
-const makeFollowing = (sides: Sides, here: Here) => {
+/**
+ * Returns a function that checks one result of `step` by replaying its actions in the
+ * specification, along with counters for the work done.
+ */
+const makeStepChecker = (sides: Sides, current: CurrentState) => {
   const { spec, bindings } = sides
-  const expected = new Int32Array(here.row.length)
-  const reached = new Int32Array(here.row.length)
+  const expected = new Int32Array(current.row.length)
+  const reached = new Int32Array(current.row.length)
   const counted = { events: 0, labels: 0 }
 
-  /** Follows the labels from `here` into `reached`, or says where they cannot be followed. */
-  const follow = (asked: Asked): Finding | undefined => {
-    reached.set(here.row)
-    for (const label of asked.labels) {
+  /** Replays the actions from the current state into `reached`. Returns a finding if one fails. */
+  const follow = (call: StepCall): ConformFinding | undefined => {
+    reached.set(current.row)
+    for (const label of call.labels) {
       spec.goTo(reached)
       counted.labels++
       const successors = runSpec(spec, bindings.instance(label).handle)
       if (successors !== 1) {
         const at = successors === 0 ? { disabledAt: reached.slice() } : {}
-        return findingOf(here, asked, notFollowed(successors), label, at)
+        return findingOf(current, call, replayError(successors), label, at)
       }
       reached.set(spec.next)
     }
@@ -121,51 +131,56 @@ const makeFollowing = (sides: Sides, here: Here) => {
   const compare = (
     event: Event,
     { labels, result }: CoreStep,
-    place: number,
-  ): Finding | undefined => {
-    const asked = { event, labels }
+    serverIndex: number,
+  ): ConformFinding | undefined => {
+    const call = { event, labels }
     counted.events++
-    if (result._tag === 'Broken') return findingOf(here, asked, result.what)
-    if (result._tag === 'Disabled') return findingOf(here, asked, 'step returned nothing')
-    const stuck = follow(asked)
+    if (result._tag === 'Failed') return findingOf(current, call, result.description)
+    if (result._tag === 'Disabled') return findingOf(current, call, 'step() returned no result')
+    const stuck = follow(call)
     if (stuck !== undefined) return stuck
-    if (!writeCoreRow(sides, here, place, result.to, result.change, expected)) {
-      return findingOf(here, asked, 'step takes a message that is not in the network')
+    if (!writeCoreRow(sides, current, serverIndex, result.to, result.change, expected)) {
+      return findingOf(current, call, 'step() consumes a message that is not in the network')
     }
     if (sameRow(reached, expected)) return undefined
     const rows = { spec: reached.slice(), core: expected.slice() }
-    return findingOf(here, asked, ELSEWHERE, labels.at(-1), rows)
+    return findingOf(current, call, DIFFERENT_STATE, labels.at(-1), rows)
   }
   return { compare, counted }
 }
 
-const ELSEWHERE = 'the labels of step lead the specification to another state'
+const DIFFERENT_STATE =
+  'the actions that step() reports lead to a different state in the specification'
 
 export const makeStepReplay = (
   sides: Sides,
-  here: Here,
-  { domains, atoms }: Pick<SetUp, 'domains' | 'atoms'>,
+  current: CurrentState,
+  { domains, atoms }: Pick<ConformSetup, 'domains' | 'atoms'>,
 ): StepReplay => {
   const { bags, core } = sides
-  const { compare, counted } = makeFollowing(sides, here)
+  const { compare, counted } = makeStepChecker(sides, current)
   const fixed = fixedEvents(domains, atoms.constants)
 
-  const stepAt = (number: number, event: Event, place: number): Finding | undefined => {
-    const taken = core.step(number, event, place, here.servers[place] as number)
-    // Such an event does not happen here, by the assumption about clocks.
+  const stepAt = (
+    number: number,
+    event: Event,
+    serverIndex: number,
+  ): ConformFinding | undefined => {
+    const taken = core.step(number, event, serverIndex, current.servers[serverIndex] as number)
+    // Skip events that the specification's bound on clock drift rules out in this state.
     const prevented = taken.labels.some((label) =>
-      isPrevented(sides, here, sides.bindings.instance(label)),
+      isBlockedByEnvironment(sides, current, sides.bindings.instance(label)),
     )
-    return prevented ? undefined : compare(event, taken, place)
+    return prevented ? undefined : compare(event, taken, serverIndex)
   }
 
   return {
     all: () => {
-      for (const [number, { place, event }] of fixed.entries()) {
-        const found = stepAt(number, event, place)
+      for (const [number, { serverIndex, event }] of fixed.entries()) {
+        const found = stepAt(number, event, serverIndex)
         if (found !== undefined) return found
       }
-      for (const number of bags.messagesOf(here.row[sides.messagesCell] as number)) {
+      for (const number of bags.messagesOf(current.row[sides.messagesCell] as number)) {
         const message = bags.message(number)
         const event: Event = { _tag: 'Receive', message }
         const found = stepAt(fixed.length + number, event, atoms.serverIds.indexOf(message.dest))

@@ -1,33 +1,41 @@
 /**
- * Every transition of a bounded model, on both sides: at every state of the model, breadth first,
- * each instance of each action is taken by the specification and by the core, and the two must
- * agree. The first difference ends it, so the run that leads to it is a shortest one.
+ * Compares the specification and the core on every transition of a bounded model. A breadth-first
+ * search visits each reachable state and runs every action instance on both sides. The search stops
+ * at the first mismatch, which yields a shortest counterexample.
  */
 import { type Either, isLeft, left, right } from 'fp-ts/lib/Either.js'
 import { initialServer } from '../../raft/Disk.ts'
 import type { Rules } from '../../raft/Actions.ts'
 import { makeStateTable, rowHash, type StateTable } from '../../tla/Embedding.ts'
 import type { State, Value } from '../../tla/Tla.ts'
-import { type Counts, type Here, makeComparison, makeCounts, sameRow } from './Comparison.ts'
-import { type Difference, differenceOf } from './Difference.ts'
-import type { Finding } from './Finding.ts'
-import { setUp, type SetUp } from './setUp.ts'
+import {
+  type InstanceCounts,
+  type CurrentState,
+  makeComparison,
+  makeCounts,
+  sameRow,
+} from './Comparison.ts'
+import { type ConformMismatch, mismatchOf } from './Difference.ts'
+import type { ConformFinding } from './Finding.ts'
+import { setUp, type ConformSetup } from './setUp.ts'
 import type { SpecRunner } from './SpecRunner.ts'
 import { makeStepReplay, type StepReplay } from './StepReplay.ts'
 import {
   type BoundName,
   boundNames,
   isPossible,
-  type Kind,
+  type ActionKind,
   kindOf,
 } from '../../mapping/Correspondence.ts'
 
 export interface ConformModel {
   readonly name: string
   readonly spec: SpecRunner
-  /** Actions that the model excludes: not compared, so not taken either. */
+  /** Actions that the model excludes. The search neither compares nor follows them. */
   readonly leavesOut: readonly string[]
-  /** Says why the specification does not take an action in a state: its first false conjunct. */
+  /**
+   * Explains why an action is disabled in the specification by showing its first false conjunct.
+   */
   readonly explain?: (
     action: string,
     args: readonly Value[],
@@ -36,89 +44,95 @@ export interface ConformModel {
 }
 
 export interface ConformProgress {
-  /** States at which every instance was compared. */
+  /** The number of states in which every action instance has been compared. */
   readonly states: number
-  /** Found and not compared yet. */
+  /** The number of states that have been discovered but not yet compared. */
   readonly queued: number
-  /** Transitions by rules so far. */
+  /** The number of transitions compared so far, excluding network actions. */
   readonly transitions: number
-  /** States from which every step was replayed: that comes last. */
+  /** The number of states in which `step` has been checked. This phase follows the search. */
   readonly replayed: number
 }
 
 export interface ConformOptions {
-  /** In the place of the core's own, to see whether a wrong rule is found. */
+  /** Replacements for some of the core's rules, used in mutation testing. */
   readonly rules?: Rules
   readonly progress?: (progress: ConformProgress) => void
-  /** Ends the comparison, undecided, after this many states. */
+  /** Stops the search after this many states, leaving the result incomplete. */
   readonly maxStates?: number
 }
 
 export interface ActionRow {
   readonly action: BoundName
-  readonly kind: Kind
-  /** Whether it can occur under the options of the model. */
+  readonly kind: ActionKind
+  /** True if the model's options allow the action. */
   readonly possible: boolean
-  /** Instances that occurred: transitions by this action. */
+  /** The number of transitions that took this action. */
   readonly occurred: number
 }
 
 export interface ConformResult {
   readonly model: string
-  /** Whether every state was compared: neither a difference nor the limit ended it before. */
+  /** True if every state was compared, without stopping at a mismatch or at `maxStates`. */
   readonly complete: boolean
-  /** Counts as TLC makes them, to be held to the model's expected ones. */
+  /**
+   * `generated`, `distinct`, and `depth` are counted as in TLC, so the results can be
+   * cross-checked.
+   */
   readonly generated: number
   readonly distinct: number
   readonly depth: number
-  /** Different (state, instance, successor), by whose action it is. */
+  /** The number of transitions taken by the core's rules and by the network. */
   readonly transitions: { readonly rules: number; readonly network: number }
-  /** Instances that neither side can take. */
+  /** The number of (state, action instance) pairs that were disabled on both sides. */
   readonly disabled: number
-  /** Successors beyond the constraint: compared, not followed. */
+  /**
+   * The number of successors outside the model's constraints. They are compared but not explored.
+   */
   readonly outside: number
   readonly actions: readonly ActionRow[]
-  /** Rules really run: once per server state and argument. */
+  /** The number of rule executions, one per distinct server state and arguments. */
   readonly applications: number
-  /** `step`: (state, event) compared, runs of it, labels replayed in the specification. */
+  /** Counts for `step`: (state, event) pairs compared, calls made, and actions replayed. */
   readonly steps: { readonly compared: number; readonly run: number; readonly labels: number }
-  readonly difference?: Difference
+  readonly difference?: ConformMismatch
 }
 
-/** States between two reports of progress. */
-const STRIDE = 1 << 9
+/** The number of states between progress reports. */
+const PROGRESS_INTERVAL = 1 << 9
 
-interface Run {
-  readonly set: SetUp
+interface Search {
+  readonly setup: ConformSetup
   readonly table: StateTable
-  readonly here: Here
-  readonly counts: Counts
+  readonly current: CurrentState
+  readonly counts: InstanceCounts
   readonly comparison: ReturnType<typeof makeComparison>
   readonly replay: StepReplay
   readonly options: ConformOptions
   outside: number
   level: number
   levelEnd: number
-  /** States whose instances were compared, and from which steps were replayed, so far. */
+  /** The number of states finished so far in the search phase and in the `step` phase. */
   compared: number
   replayed: number
 }
 
-const isFinding = (result: boolean | Finding): result is Finding => typeof result === 'object'
+const isFinding = (result: boolean | ConformFinding): result is ConformFinding =>
+  typeof result === 'object'
 
-const plainFinding = (what: string, state: number, instance: number): Finding => ({
-  what,
+const plainFinding = (description: string, state: number, instance: number): ConformFinding => ({
+  description,
   state,
   instance,
 })
 
-/** Init, compared with a cluster of servers that start from empty disks. */
-const compareInit = ({ set, table, here }: Run): Finding | undefined => {
-  const { sides, projection, atoms } = set
+/** Compares Init with a cluster of servers that start from empty disks, and enqueues that state. */
+const compareInit = ({ setup, table, current }: Search): ConformFinding | undefined => {
+  const { sides, projection, atoms } = setup
   const { machine, space, bounds } = sides.spec
   const [initial, ...others] = machine.initialStates()
   if (initial === undefined || others.length > 0) {
-    return plainFinding('Init must have exactly one state', -1, -1)
+    return plainFinding('Init must define exactly one initial state', -1, -1)
   }
   const servers = Object.fromEntries(
     atoms.serverIds.map((id) => [id, initialServer(atoms.constants, id)]),
@@ -129,59 +143,68 @@ const compareInit = ({ set, table, here }: Run): Finding | undefined => {
     space.names.map((name) => projected.get(name) as Value),
     core,
   )
-  space.encode(initial, here.row)
-  if (!sameRow(core, here.row)) {
+  space.encode(initial, current.row)
+  if (!sameRow(core, current.row)) {
     return {
-      ...plainFinding('Init differs from a cluster that has just started', -1, -1),
-      spec: here.row.slice(),
+      ...plainFinding('Init differs from the initial state of the core', -1, -1),
+      spec: current.row.slice(),
       core,
     }
   }
-  if (bounds.inModel(undefined, here.row))
-    table.add(here.row, here.row, rowHash(core, 0, space.width), -1)
-  const broken = bounds.brokenInvariant(here.row)
-  return broken === undefined ? undefined : plainFinding(`Init breaks ${broken}`, -1, -1)
+  if (bounds.inModel(undefined, current.row))
+    table.add(current.row, current.row, rowHash(core, 0, space.width), -1)
+  const violated = bounds.violatedInvariant(current.row)
+  return violated === undefined
+    ? undefined
+    : plainFinding(`the initial state violates ${violated}`, -1, -1)
 }
 
-/** A successor that both sides agree on: what TLC does with it. */
-const visit = (run: Run, instance: number): Finding | undefined => {
-  const { set, table, here, comparison } = run
-  const { bounds } = set.sides.spec
+/**
+ * Processes a successor on which both sides agree, as TLC would. Enqueues the state if it is new
+ * and within the constraints, and checks the invariants and action properties.
+ */
+const visit = (run: Search, instance: number): ConformFinding | undefined => {
+  const { setup, table, current, comparison } = run
+  const { bounds } = setup.sides.spec
   const to = comparison.next
   const hash = rowHash(to, 0, to.length)
   if (!bounds.hasActionProperties && table.find(to, hash) >= 0) return undefined
-  const inModel = bounds.inModel(here.row, to)
+  const inModel = bounds.inModel(current.row, to)
   if (!inModel) run.outside++
-  const isNew = !inModel || table.add(to, to, hash, here.state) >= 0
-  const broken =
-    (isNew ? bounds.brokenInvariant(to) : undefined) ?? bounds.brokenActionProperty(here.row, to)
-  return broken === undefined
+  const isNew = !inModel || table.add(to, to, hash, current.state) >= 0
+  const violated =
+    (isNew ? bounds.violatedInvariant(to) : undefined) ??
+    bounds.violatedActionProperty(current.row, to)
+  return violated === undefined
     ? undefined
-    : { ...plainFinding(`the step breaks ${broken}`, here.state, instance), spec: to.slice() }
+    : {
+        ...plainFinding(`the step violates ${violated}`, current.state, instance),
+        spec: to.slice(),
+      }
 }
 
-const instancesAt = function* (run: Run): Generator<number> {
-  const { bindings, bags, messagesCell } = run.set.sides
+const instancesAt = function* (run: Search): Generator<number> {
+  const { bindings, bags, messagesCell } = run.setup.sides
   yield* bindings.fixed
-  for (const message of bags.messagesOf(run.here.row[messagesCell] as number)) {
+  for (const message of bags.messagesOf(run.current.row[messagesCell] as number)) {
     yield* bindings.ofMessage(message)
   }
 }
 
-/** Goes to a state: its row, and the state of each of its servers. */
-const goTo = ({ set, table, here }: Run, state: number): void => {
-  const { spec, states } = set.sides
+/** Makes the state with the given index the current state on both sides. */
+const goTo = ({ setup, table, current }: Search, state: number): void => {
+  const { spec, states } = setup.sides
   const offset = table.offsetOf(state)
-  here.state = state
-  here.row.set(table.chunkOf(state).subarray(offset, offset + here.row.length))
-  for (let place = 0; place < here.servers.length; place++) {
-    here.servers[place] = states.at(here.row, 0, place)
+  current.state = state
+  current.row.set(table.chunkOf(state).subarray(offset, offset + current.row.length))
+  for (let serverIndex = 0; serverIndex < current.servers.length; serverIndex++) {
+    current.servers[serverIndex] = states.at(current.row, 0, serverIndex)
   }
-  spec.goTo(here.row)
+  spec.goTo(current.row)
 }
 
-/** Compares every instance at one state. */
-const compareAt = (run: Run, state: number): Finding | undefined => {
+/** Compares every action instance in one state. Returns the first mismatch, if any. */
+const compareAt = (run: Search, state: number): ConformFinding | undefined => {
   goTo(run, state)
   for (const instance of instancesAt(run)) {
     const result = run.comparison.compare(instance)
@@ -192,7 +215,7 @@ const compareAt = (run: Run, state: number): Finding | undefined => {
   return undefined
 }
 
-const rulesTaken = ({ counts }: Run): number =>
+const rulesTaken = ({ counts }: Search): number =>
   counts.occurred.reduce((sum, n, k) => (isNetwork(k) ? sum : sum + n), 0)
 
 const isNetwork = (action: number): boolean => {
@@ -200,7 +223,7 @@ const isNetwork = (action: number): boolean => {
   return name !== undefined && kindOf(name) === 'network'
 }
 
-const report = (run: Run): void => {
+const report = (run: Search): void => {
   run.options.progress?.({
     states: run.compared,
     queued: run.table.count() - run.compared,
@@ -209,17 +232,17 @@ const report = (run: Run): void => {
   })
 }
 
-/** Breadth first until all is compared or a difference is met. */
-const compareAll = (run: Run): Finding | undefined => {
+/** Runs the breadth-first search until it finishes, finds a mismatch, or reaches `maxStates`. */
+const compareAll = (run: Search): ConformFinding | undefined => {
   const { table, options } = run
-  const most = options.maxStates ?? Infinity
+  const maxStates = options.maxStates ?? Infinity
   run.levelEnd = table.count()
-  for (let state = 0; state < table.count() && state < most; state++) {
+  for (let state = 0; state < table.count() && state < maxStates; state++) {
     if (state === run.levelEnd) {
       run.level++
       run.levelEnd = table.count()
     }
-    if (state % STRIDE === 0) report(run)
+    if (state % PROGRESS_INTERVAL === 0) report(run)
     const found = compareAt(run, state)
     if (found !== undefined) return found
     run.compared++
@@ -228,12 +251,12 @@ const compareAll = (run: Run): Finding | undefined => {
 }
 
 /**
- * `step`, once the rules that it is made of are known to agree: a rule that differs shows more as
- * itself than as a part of a step.
+ * Checks `step` in every compared state. This runs after the search, because a faulty rule is
+ * easier to diagnose on its own than as part of a step.
  */
-const replayAll = (run: Run): Finding | undefined => {
+const replayAll = (run: Search): ConformFinding | undefined => {
   for (let state = 0; state < run.compared; state++) {
-    if (state % STRIDE === 0) report(run)
+    if (state % PROGRESS_INTERVAL === 0) report(run)
     goTo(run, state)
     const found = run.replay.all()
     if (found !== undefined) return found
@@ -242,8 +265,8 @@ const replayAll = (run: Run): Finding | undefined => {
   return undefined
 }
 
-const resultOf = (model: ConformModel, run: Run): ConformResult => {
-  const { counts, table, set, replay } = run
+const resultOf = (model: ConformModel, run: Search): ConformResult => {
+  const { counts, table, setup, replay } = run
   const rules = rulesTaken(run)
   const all = counts.occurred.reduce((sum, n) => sum + n, 0)
   return {
@@ -258,34 +281,34 @@ const resultOf = (model: ConformModel, run: Run): ConformResult => {
     actions: boundNames.map((action, k) => ({
       action,
       kind: kindOf(action),
-      possible: isPossible(action, set.atoms.constants.options),
+      possible: isPossible(action, setup.atoms.constants.options),
       occurred: counts.occurred[k] as number,
     })),
-    applications: set.sides.core.applications(),
+    applications: setup.sides.core.applications(),
     steps: {
       compared: replay.events(),
-      run: set.sides.core.steps(),
+      run: setup.sides.core.steps(),
       labels: replay.labels(),
     },
   }
 }
 
-const startRun = (model: ConformModel, options: ConformOptions): Run => {
-  const set = setUp(model.spec, model.leavesOut, options.rules ?? {})
+const startRun = (model: ConformModel, options: ConformOptions): Search => {
+  const setup = setUp(model.spec, model.leavesOut, options.rules ?? {})
   const { width } = model.spec.space
-  const here: Here = {
+  const current: CurrentState = {
     state: -1,
     row: new Int32Array(width),
-    servers: new Int32Array(set.atoms.serverIds.length),
+    servers: new Int32Array(setup.atoms.serverIds.length),
   }
   const counts = makeCounts()
   return {
-    set,
+    setup,
     table: makeStateTable(width, width, true),
-    here,
+    current,
     counts,
-    comparison: makeComparison(set.sides, here, counts),
-    replay: makeStepReplay(set.sides, here, set),
+    comparison: makeComparison(setup.sides, current, counts),
+    replay: makeStepReplay(setup.sides, current, setup),
     options,
     outside: 0,
     level: 1,
@@ -299,10 +322,10 @@ const unusable = ({ spec }: ConformModel): string | undefined => {
   const { view, symmetry } = spec.machine.specification
   return view === undefined && symmetry === undefined
     ? undefined
-    : 'conform compares every state: leave VIEW and SYMMETRY out of the model'
+    : 'conform must visit every state; remove VIEW and SYMMETRY from the model'
 }
 
-const startChecked = (model: ConformModel, options: ConformOptions): Either<string, Run> => {
+const startChecked = (model: ConformModel, options: ConformOptions): Either<string, Search> => {
   const reason = unusable(model)
   if (reason !== undefined) return left(reason)
   try {
@@ -314,10 +337,10 @@ const startChecked = (model: ConformModel, options: ConformOptions): Either<stri
 }
 
 /**
- * Compares a model, whole or up to the first difference.
+ * Compares the specification and the core on a model, stopping at the first mismatch.
  *
- * @returns left for a model that cannot be compared, with the reason: a constant without a value,
- * for one
+ * @returns the counts, with `difference` set if there was a mismatch, or an error message if the
+ *   model is unusable (for example, because a required constant is missing)
  */
 export const conform = (
   model: ConformModel,
@@ -329,11 +352,11 @@ export const conform = (
   const finding = compareInit(run) ?? compareAll(run) ?? replayAll(run)
   const result = resultOf(model, run)
   if (finding === undefined) return right(result)
-  const { bindings } = run.set.sides
+  const { bindings } = run.setup.sides
   const why = (number: number, row: Int32Array): readonly string[] | undefined => {
     const instance = bindings.instance(number)
     const { action } = instance.label
     return model.explain?.(action, bindings.argumentsOf(instance), model.spec.space.decode(row))
   }
-  return right({ ...result, difference: differenceOf(run.set.sides, run.table, finding, why) })
+  return right({ ...result, difference: mismatchOf(run.setup.sides, run.table, finding, why) })
 }

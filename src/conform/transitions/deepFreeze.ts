@@ -1,4 +1,4 @@
-/** Freezes a plain value and all it holds, so that a rule that changed it in place would throw. */
+/** Recursively freezes a value and returns it, so that a rule that mutates its input throws. */
 export const deepFreeze = <A>(value: A): A => {
   if (typeof value !== 'object' || value === null || Object.isFrozen(value)) return value
   Object.values(value).forEach(deepFreeze)

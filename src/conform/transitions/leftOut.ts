@@ -1,18 +1,21 @@
-/** What a model leaves out, and the specification with it put back. */
-import type { Config } from '../../tla/Embedding.ts'
+/**
+ * A model excludes an action by overriding it in its configuration, as in `AppendEntries <-
+ * Never3`.
+ */
+import type { ModelConfig } from '../../tla/Embedding.ts'
 import { boundNames } from '../../mapping/Correspondence.ts'
 
 const names: ReadonlySet<string> = new Set(boundNames)
 
-/** The actions that a configuration replaces, so that they never happen. */
-export const actionsLeftOut = (config: Config): readonly string[] =>
+/** Returns the names of the actions that a model's configuration overrides and thereby excludes. */
+export const excludedActions = (config: ModelConfig): readonly string[] =>
   config.replacements.map(({ name }) => name.text).filter((name) => names.has(name))
 
 /**
- * The configuration with these actions as the specification has them. `conform` does not take them
- * in such a model, but `step` may, and is then replayed in the specification as it is.
+ * Returns the configuration without its action overrides. The search skips excluded actions, but
+ * `step` can still take them, and replaying such a step requires their original definitions.
  */
-export const withoutReplacedActions = (config: Config): Config => ({
+export const withoutReplacedActions = (config: ModelConfig): ModelConfig => ({
   ...config,
   replacements: config.replacements.filter(({ name }) => !names.has(name.text)),
 })

@@ -17,7 +17,7 @@ const idsOf = (memo: Memo, variable: number): CellIds => ({
 
 const memoBounds = (memo: Memo): Bounds => {
   const { constraints, actionConstraints, invariants, actionProperties } =
-    memo.machine.specification
+    memo.compiled.specification
   const states = createFormulas(memo, constraints)
   const steps = actionConstraints.map(({ expr }) => memo.stepPredicate(expr))
   const invariantTests = createFormulas(memo, invariants)
@@ -35,9 +35,9 @@ const memoBounds = (memo: Memo): Bounds => {
     inModel: (from, to) =>
       states.firstFalse(to) < 0 &&
       (from === undefined || steps.length === 0 || isAllowed(from, to)),
-    brokenInvariant: (row) =>
+    violatedInvariant: (row) =>
       invariants.length === 0 ? undefined : invariants[invariantTests.firstFalse(row)]?.name,
-    brokenActionProperty: (from, to) =>
+    violatedActionProperty: (from, to) =>
       propertyTests.length === 0
         ? undefined
         : actionProperties[propertyTests.findIndex((holds) => !holds.at(pairOf(from, to), 0))]
@@ -45,7 +45,7 @@ const memoBounds = (memo: Memo): Bounds => {
   }
 }
 
-/** Runs bound actions by what they read, which is remembered. */
+/** Returns a SpecRunner that memoizes each action instance by the values that it reads. */
 export const memoSpecRunner = (machine: CompiledSpec): SpecRunner => {
   const memo = createMemo(machine)
   const { specification } = machine
@@ -55,21 +55,21 @@ export const memoSpecRunner = (machine: CompiledSpec): SpecRunner => {
   )
   const bound: MemoInstance[] = []
   const next = new Int32Array(space.width)
-  let here: Int32Array = next
+  let current: Int32Array = next
   return {
     machine,
     space,
     bounds: memoBounds(memo),
     bind: (name, args) => bound.push(memo.action(name).instance(args)) - 1,
     goTo: (row) => {
-      here = row
+      current = row
     },
     run: (handle) => {
       const instance = bound[handle]
-      if (instance === undefined) throw new Error(`nothing is bound to ${String(handle)}`)
-      const successors = instance.at(here, 0)
+      if (instance === undefined) throw new Error(`unknown action handle ${String(handle)}`)
+      const successors = instance.at(current, 0)
       const [first] = successors
-      if (first !== undefined) writeSuccessor(first, here, 0, next)
+      if (first !== undefined) writeSuccessor(first, current, 0, next)
       return successors.length
     },
     next,

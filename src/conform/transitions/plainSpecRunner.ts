@@ -4,7 +4,7 @@ import type { Bounds } from './Bounds.ts'
 import { makeRowSpace, type RowSpace } from './RowSpace.ts'
 import type { SpecRunner } from './SpecRunner.ts'
 
-const plainBounds = (machine: CompiledSpec, space: RowSpace): Bounds => {
+const directBounds = (machine: CompiledSpec, space: RowSpace): Bounds => {
   const { constraints, actionConstraints, invariants, actionProperties } = machine.specification
   const states = constraints.map((named) => machine.predicate(named))
   const steps = actionConstraints.map((named) => machine.actionPredicate(named))
@@ -20,11 +20,11 @@ const plainBounds = (machine: CompiledSpec, space: RowSpace): Bounds => {
         (from === undefined || steps.length === 0 || isAllowed(space.decode(from), state))
       )
     },
-    brokenInvariant: (row) => {
+    violatedInvariant: (row) => {
       const state = space.decode(row)
       return invariants[invariantTests.findIndex((holds) => !holds(state))]?.name
     },
-    brokenActionProperty: (from, to) => {
+    violatedActionProperty: (from, to) => {
       if (propertyTests.length === 0) return undefined
       const [before, after] = [space.decode(from), space.decode(to)]
       return actionProperties[propertyTests.findIndex((holds) => !holds(before, after))]?.name
@@ -32,8 +32,8 @@ const plainBounds = (machine: CompiledSpec, space: RowSpace): Bounds => {
   }
 }
 
-/** Runs bound actions by evaluating them anew each time. */
-export const plainSpecRunner = (machine: CompiledSpec): SpecRunner => {
+/** Returns a SpecRunner that evaluates an action instance on every call, without memoization. */
+export const directSpecRunner = (machine: CompiledSpec): SpecRunner => {
   const { specification } = machine
   const space = makeRowSpace(specification, specification.variables.map(makeValueIds))
   const actions = new Map<string, Action>()
@@ -52,14 +52,14 @@ export const plainSpecRunner = (machine: CompiledSpec): SpecRunner => {
   return {
     machine,
     space,
-    bounds: plainBounds(machine, space),
+    bounds: directBounds(machine, space),
     bind: (name, args) => bound.push({ action: actionOf(name), args }) - 1,
     goTo: (row) => {
       state = space.decode(row)
     },
     run: (handle) => {
       const instance = bound[handle]
-      if (instance === undefined) throw new Error(`nothing is bound to ${String(handle)}`)
+      if (instance === undefined) throw new Error(`unknown action handle ${String(handle)}`)
       const successors = instance.action.run(instance.args, state)
       const [first] = successors
       if (first !== undefined) space.encode(first, next)

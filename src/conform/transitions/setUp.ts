@@ -1,8 +1,8 @@
-/** Puts the two sides of a model in place. */
+/** Prepares the specification and the core for a comparison on one model. */
 import type { Rules } from '../../raft/Actions.ts'
 import { type Atoms, atomsOf, numberConstant } from '../../mapping/Atoms.ts'
 import type { Domains } from '../../mapping/Correspondence.ts'
-import { type Projection, projectionOf } from '../../mapping/Projection.ts'
+import { type SpecProjection, projectionOf } from '../../mapping/Projection.ts'
 import { makeBags } from './Bags.ts'
 import { makeBindings } from './Bindings.ts'
 import type { Sides } from './Comparison.ts'
@@ -10,26 +10,31 @@ import { makeCoreRules } from './CoreRules.ts'
 import { makeServerStates } from './ServerStates.ts'
 import type { SpecRunner } from './SpecRunner.ts'
 
-export interface SetUp {
+export interface ConformSetup {
   readonly sides: Sides
   readonly atoms: Atoms
-  readonly projection: Projection
+  readonly projection: SpecProjection
   readonly domains: Domains
 }
 
-/** The bound on logs, without which the parameters of AppendEntries would have no range. */
+/** Returns the constant MaxLog, which bounds the index and entry-count parameters of actions. */
 const maxLogOf = (spec: SpecRunner): number => {
   const { specification } = spec.machine
   const bound = numberConstant(specification, 'MaxLog')
   if (bound === undefined) {
     throw new Error(
-      `${specification.module} gives no number to the constant MaxLog; conform needs it to range over entries`,
+      `${specification.module} has no integer constant MaxLog, which conform requires; set it in the model`,
     )
   }
   return bound
 }
 
-export const setUp = (spec: SpecRunner, leavesOut: readonly string[], rules: Rules): SetUp => {
+/** Builds both sides of a comparison. Throws if a required constant or variable is missing. */
+export const setUp = (
+  spec: SpecRunner,
+  leavesOut: readonly string[],
+  rules: Rules,
+): ConformSetup => {
   const { specification, interner } = spec.machine
   const atoms = atomsOf(specification, interner)
   const projection = projectionOf(atoms, interner)

@@ -1,8 +1,11 @@
-/** What speaks against a comparison that met no difference: that it compared too little. */
+/**
+ * Guards against vacuous success by checking that a comparison covered the expected states and
+ * actions.
+ */
 import { type BoundName, boundNames } from '../../mapping/Correspondence.ts'
 import type { ConformResult } from './conform.ts'
 
-/** What is known of a model beforehand, from TLC. */
+/** A model's expected counts, as measured by TLC, and the actions that it excludes. */
 export interface ExpectedCounts {
   readonly generated: number
   readonly distinct: number
@@ -17,24 +20,30 @@ const countFailures = (result: ConformResult, expected: ExpectedCounts): readonl
       : [`${name}: ${String(result[name])}, expected ${String(expected[name])}`],
   )
 
-/** Why a comparison of one model without a difference is not accepted; empty if it is. */
+/**
+ * Returns the reasons to reject a comparison that found no mismatch: an allowed action never
+ * occurred, an excluded or disallowed action occurred, or a count is wrong. Returns an empty list
+ * if the comparison is valid.
+ */
 export const failuresOf = (result: ConformResult, expected: ExpectedCounts): readonly string[] => {
-  const left = new Set(expected.leavesOut)
+  const excluded = new Set(expected.leavesOut)
   const vacuous = result.actions.flatMap(({ action, occurred, possible }) =>
-    occurred === 0 && possible && !left.has(action)
-      ? [`vacuous: ${action} never occurs, and the model does not say that it leaves it out`]
+    occurred === 0 && possible && !excluded.has(action)
+      ? [`vacuous: ${action} never occurs, but the model does not exclude it`]
       : [],
   )
   const surplus = result.actions.flatMap(({ action, occurred }) =>
-    occurred > 0 && left.has(action) ? [`${action} occurs, though the model leaves it out`] : [],
+    occurred > 0 && excluded.has(action) ? [`${action} occurs, but the model excludes it`] : [],
   )
   const impossible = result.actions.flatMap(({ action, occurred, possible }) =>
-    occurred > 0 && !possible ? [`${action} occurs, though no option of the model allows it`] : [],
+    occurred > 0 && !possible
+      ? [`${action} occurs, but the options of the model do not allow it`]
+      : [],
   )
   return [...vacuous, ...surplus, ...impossible, ...countFailures(result, expected)]
 }
 
-/** The actions that occur in none of the models. */
+/** Returns the actions that did not occur in any of the results. */
 export const neverOccurring = (results: readonly ConformResult[]): readonly BoundName[] =>
   boundNames.filter((name) =>
     results.every(({ actions }) =>

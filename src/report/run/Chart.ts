@@ -1,12 +1,13 @@
-/** The run as a message-sequence chart: a lane for each server, time downwards, a row for each step. */
-import type { Recent, RecentMessage } from '../../check/Recent.ts'
+/** Renders the HTML report's message sequence chart, with one row per step from top to bottom. */
+import type { RecentHistory } from '../../check/Recent.ts'
+import { type Downtime, layOutChart } from '../ChartLayout.ts'
 import { element, type Markup } from '../Markup.ts'
 
-/** Pixels; the height of a row is that of the list beside the chart. */
+/** The height in pixels of a row, both in the chart and in the list of steps next to it. */
 export const ROW = 28
 const MARGIN = 34
 
-/** Far enough apart that arrows can be told from one another, near enough for seven servers. */
+/** Returns the distance between lanes in pixels, which shrinks as the cluster grows. */
 export const laneWidth = (servers: number): number => Math.max(44, Math.min(90, 260 / servers))
 
 export const chartWidth = (servers: number): number =>
@@ -14,13 +15,14 @@ export const chartWidth = (servers: number): number =>
 
 export const laneAt = (servers: number, lane: number): number => MARGIN + lane * laneWidth(servers)
 
-const middle = (row: number): number => (row + 0.5) * ROW
+/** Returns the vertical center of a row, or the top edge for a row before the first. */
+const y = (row: number): number => Math.max(0, (row + 0.5) * ROW)
 
-/** So that the styles can mark what belongs to the selected step. */
-const ofSteps = (...steps: readonly (number | undefined)[]): string =>
+/** Returns the classes by which the style sheet highlights the shapes of the selected step. */
+const stepClasses = (...steps: readonly (number | undefined)[]): string =>
   steps.flatMap((step) => (step === undefined ? [] : [` of${step}`])).join('')
 
-/** A line that ends before the dot of the step, so that its head is seen. */
+/** Draws an arrow that stops short of its target, so that the step's dot does not hide its head. */
 const arrow = (x1: number, y1: number, x2: number, y2: number, name: string): Markup => {
   const length = Math.hypot(x2 - x1, y2 - y1)
   const gap = 7
@@ -31,67 +33,50 @@ const arrow = (x1: number, y1: number, x2: number, y2: number, name: string): Ma
   return element('path', { class: name, d: `${line}${head}` })
 }
 
-const message = (x: (server: string) => number, given: RecentMessage): Markup => {
-  const { from, to, sentAt, receivedAt } = given
-  const name = `message${ofSteps(sentAt, receivedAt)}`
-  if (receivedAt !== undefined)
-    return arrow(
-      x(from),
-      sentAt === undefined ? 0 : middle(sentAt),
-      x(to),
-      middle(receivedAt),
-      name,
-    )
-  const y = middle(sentAt ?? 0)
-  const towards = Math.sign(x(to) - x(from))
-  const end = x(from) + towards * 20
-  const cross = `M${end - 3} ${y + 5}l6 6m0 -6l-6 6`
-  return element('path', { class: `${name} lost`, d: `M${x(from)} ${y}L${end} ${y + 8}${cross}` })
+/** Draws a message that was never received as a short line that ends in a cross. */
+const stub = (x1: number, y1: number, direction: number, name: string): Markup => {
+  const end = x1 + direction * 20
+  const cross = `M${end - 3} ${y1 + 5}l6 6m0 -6l-6 6`
+  return element('path', { class: `${name} lost`, d: `M${x1} ${y1}L${end} ${y1 + 8}${cross}` })
 }
 
-/** Where a server was down: from its last step to its restart. */
-const downFrom = ({ steps }: Recent, restart: number): number => {
-  const { server } = steps[restart] ?? {}
-  const last = steps.slice(0, restart).findLastIndex((step) => step.server === server)
-  return last < 0 ? 0 : middle(last)
-}
-
-const lane = (recent: Recent, server: string, x: number): readonly Markup[] => {
-  const restarts = recent.steps.flatMap((step, row) =>
-    step.server === server && step.actions.includes('Restart') ? [row] : [],
-  )
-  const bottom = recent.steps.length * ROW
-  return [
-    element('path', { class: 'lane', d: `M${x} 0V${bottom}` }),
-    ...restarts.map((row) =>
-      element('path', { class: 'down', d: `M${x} ${downFrom(recent, row)}V${middle(row)}` }),
-    ),
-  ]
-}
-
-/** The picture alone: what it says stands beside it in words. */
-export const chart = (recent: Recent): Markup => {
-  const { servers, steps, messages } = recent
-  const x = (server: string): number => laneAt(servers.length, servers.indexOf(server))
-  const dots = steps.map(({ server, after, actions }, row) => {
-    const kind = after === undefined ? 'wrong' : actions.includes('Restart') ? 'restart' : 'dot'
-    return element('circle', {
-      class: `${kind}${ofSteps(row)}`,
-      cx: x(server),
-      cy: middle(row),
-      r: 4,
-    })
+/** Traces do not log crashes, so a downtime spans from a server's previous step to its restart. */
+const downtimesOf = ({ steps }: RecentHistory): readonly Downtime[] =>
+  steps.flatMap(({ server, actions }, end) => {
+    if (!actions.includes('Restart')) return []
+    const start = steps.slice(0, end).findLastIndex((step) => step.server === server)
+    return [{ server, start, end }]
   })
+
+/** Returns the chart as SVG. Screen readers skip it and use the list of steps instead. */
+export const chart = (recent: RecentHistory): Markup => {
+  const { servers, steps, messages } = recent
+  const { lanes, arrows, stubs } = layOutChart(
+    { servers, messages, downtimes: downtimesOf(recent) },
+    { start: 0, end: steps.length },
+  )
+  const x = (lane: number): number => laneAt(servers.length, lane)
+  const height = steps.length * ROW
   return element(
     'svg',
-    {
-      class: 'chart',
-      'aria-hidden': 'true',
-      width: chartWidth(servers.length),
-      height: steps.length * ROW,
-    },
-    ...servers.flatMap((server) => lane(recent, server, x(server))),
-    ...messages.map((one) => message(x, one)),
-    ...dots,
+    { class: 'chart', 'aria-hidden': 'true', width: chartWidth(servers.length), height },
+    ...lanes.flatMap(({ downtimes }, lane) => [
+      element('path', { class: 'lane', d: `M${x(lane)} 0V${height}` }),
+      ...downtimes.map(({ start, end }) =>
+        element('path', { class: 'down', d: `M${x(lane)} ${y(start)}V${y(end)}` }),
+      ),
+    ]),
+    ...arrows.map(({ fromLane, toLane, sentAt, receivedAt, message }) => {
+      const name = `message${stepClasses(message.sentAt, receivedAt)}`
+      return arrow(x(fromLane), y(sentAt), x(toLane), y(receivedAt), name)
+    }),
+    ...stubs.map(({ fromLane, sentAt, direction }) =>
+      stub(x(fromLane), y(sentAt), direction, `message${stepClasses(sentAt)}`),
+    ),
+    ...steps.map(({ server, after, actions }, row) => {
+      const kind = after === undefined ? 'wrong' : actions.includes('Restart') ? 'restart' : 'dot'
+      const center = { cx: x(servers.indexOf(server)), cy: y(row) }
+      return element('circle', { class: `${kind}${stepClasses(row)}`, ...center, r: 4 })
+    }),
   )
 }

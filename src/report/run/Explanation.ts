@@ -1,17 +1,17 @@
-/** Why a line diverges, with the conjunct that is false where the eye falls first. */
+/** Renders the explanation of a divergent or inconclusive verdict for the HTML report. */
 import { match } from 'ts-pattern'
-import type { Divergence, FalseConjunct, Reason } from '../../check/reasons/Divergence.ts'
-import type { Place } from '../../trace/RaftTrace.ts'
+import type { Divergence, RenderedConjunct, Reason } from '../../check/reasons/Divergence.ts'
+import type { LineLocation } from '../../trace/RaftTrace.ts'
 import { sectionOf } from '../../mapping/sections.ts'
 import { showSpan } from '../../tla/Embedding.ts'
 import type { CheckedTrace } from '../Check.ts'
-import { showDifference, showProperty, showReason } from '../Divergence.ts'
+import { showConjunctResult, showDifference, showViolation, showReason } from '../Divergence.ts'
 import { showFollowUp } from '../FollowUp.ts'
-import { inFigure2 } from '../InWords.ts'
+import { showFigure2Rule } from '../InWords.ts'
 import { element, textOf, type Markup } from '../Markup.ts'
 
-const conjunct = ({ text, span, values, error }: FalseConjunct): readonly Markup[] => [
-  element('p', {}, element('code', { class: 'false' }, text), ` is ${error ?? 'false'}`),
+const conjunct = ({ text, span, values, error }: RenderedConjunct): readonly Markup[] => [
+  element('p', {}, element('code', { class: 'false' }, text), ` ${showConjunctResult(error)}`),
   element(
     'table',
     { class: 'values' },
@@ -27,13 +27,13 @@ const conjunct = ({ text, span, values, error }: FalseConjunct): readonly Markup
   element('p', { class: 'place' }, `${showSpan(span)}${sectionOf(span.file)}`),
 ]
 
-const reason = (given: Reason): readonly Markup[] => {
-  if (given._tag === 'NotEnabled')
+const reason = (mismatch: Reason): readonly Markup[] => {
+  if (mismatch._tag === 'NotEnabled')
     return [
-      element('h3', {}, `${given.action} is not enabled`),
-      ...given.conjuncts.flatMap(conjunct),
+      element('h3', {}, `${mismatch.action} is not enabled`),
+      ...mismatch.conjuncts.flatMap(conjunct),
     ]
-  const [first = '', ...rest] = showReason(given)
+  const [first = '', ...rest] = showReason(mismatch)
   return [
     element('h3', {}, first.trim().replace(/:$/, '')),
     element('pre', { class: 'reason' }, textOf(rest.map((line) => line.replace(/^ {6}/, '')))),
@@ -42,23 +42,24 @@ const reason = (given: Reason): readonly Markup[] => {
 
 const explanation = (divergence: Divergence): readonly Markup[] => {
   const { property, reasons } = divergence
-  const inWords =
+  const sentences =
     property === undefined
-      ? inFigure2(divergence)
-      : [`${property.property}: ${showProperty(property).trim()}`]
+      ? showFigure2Rule(divergence)
+      : [`${property.property}: ${showViolation(property).trim()}`]
   return [
-    ...inWords.map((sentence) => element('p', { class: 'property' }, sentence)),
+    ...sentences.map((sentence) => element('p', { class: 'property' }, sentence)),
     ...reasons.flatMap(reason),
   ]
 }
 
-/** The same in a few words, for the row of the step. */
-const inShort = ({ property, reasons }: Divergence): string => {
+/** Returns a one-line summary of a divergence, for the step's row in the HTML report. */
+const summarize = ({ property, reasons }: Divergence): string => {
   const [first] = reasons
   if (first === undefined)
     return property === undefined ? 'diverges' : `breaks ${property.property}`
-  const [false_] = first._tag === 'NotEnabled' ? first.conjuncts : []
-  if (false_ !== undefined) return `${false_.text} is ${false_.error ?? 'false'}`
+  const [falseConjunct] = first._tag === 'NotEnabled' ? first.conjuncts : []
+  if (falseConjunct !== undefined)
+    return `${falseConjunct.text} ${showConjunctResult(falseConjunct.error)}`
   const [difference] = 'differences' in first ? first.differences : []
   if (difference !== undefined) return showDifference(difference).trim()
   return showReason(first)
@@ -66,24 +67,25 @@ const inShort = ({ property, reasons }: Divergence): string => {
     .join(' ')
 }
 
-/** What speaks against a run. */
-export interface Wrong extends Place {
-  /** For the row of the step. */
-  readonly short: string
-  /** For its details. */
+/** The trace line at which a run diverged or became inconclusive, and the reason. */
+export interface PageFailure extends LineLocation {
+  /** A one-line summary, shown in the step's row. */
+  readonly summary: string
+  /** The full explanation, shown in the step's detail panel. */
   readonly explanation: Markup
 }
 
 const box = (...parts: readonly Markup[]): Markup =>
   element('div', { class: 'explanation' }, ...parts)
 
-export const wrongWith = ({ verdict, followUp = {} }: CheckedTrace): Wrong | undefined =>
+/** Returns the location and explanation of a failure, or undefined if the run conforms. */
+export const failureOf = ({ verdict, followUp = {} }: CheckedTrace): PageFailure | undefined =>
   match(verdict)
     .with({ verdict: 'conforms' }, () => undefined)
     .with({ verdict: 'diverges' }, ({ divergence }) => ({
       line: divergence.line,
       server: divergence.server,
-      short: inShort(divergence),
+      summary: summarize(divergence),
       explanation: box(
         ...explanation(divergence),
         ...showFollowUp(followUp).map((line) => element('p', { class: 'place' }, line.trim())),
@@ -92,12 +94,15 @@ export const wrongWith = ({ verdict, followUp = {} }: CheckedTrace): Wrong | und
     .with({ verdict: 'undecided' }, ({ line, limit, server, nearest }) => ({
       line,
       server,
-      short: 'undecided',
+      summary: 'undecided',
       explanation: box(
-        element('p', { class: 'property' }, `Undecided: the limit of ${limit} was reached.`),
+        element('p', { class: 'property' }, `Undecided: ${limit}.`),
         ...(nearest === undefined
           ? []
-          : [element('p', {}, 'Of what was tried, this came furthest:'), ...explanation(nearest)]),
+          : [
+              element('p', {}, 'The merge order that got furthest failed here:'),
+              ...explanation(nearest),
+            ]),
       ),
     }))
     .exhaustive()

@@ -1,24 +1,24 @@
 /**
- * A run around the place where it diverges, as one HTML file that needs nothing else: no network, no
- * server, no script. The steps are a group of radio buttons, so that every browser steps through them
- * with the arrow keys; the styles show what belongs to the one that is selected.
+ * Renders the last steps of a run as a self-contained HTML page that uses no scripts or network
+ * resources (ADR 0011). The steps form a radio button group, so browsers provide arrow key
+ * navigation, and CSS shows the detail panel of the selected step.
  */
-import type { Recent, RecentMessage, RecentStep, ShownServer } from '../../check/Recent.ts'
+import type { RecentHistory, RecentMessage, RecentStep, ServerSummary } from '../../check/Recent.ts'
 import { kindOf } from '../../mapping/Correspondence.ts'
 import type { CheckedTrace } from '../Check.ts'
 import { plural } from '../Figures.ts'
 import { element, textOf, type Markup } from '../Markup.ts'
 import { outcomeOf } from '../Outcome.ts'
 import { chart, chartWidth, laneAt } from './Chart.ts'
-import { wrongWith, type Wrong } from './Explanation.ts'
+import { failureOf, type PageFailure } from './Explanation.ts'
 import { changes, logStrip, panel } from './Panel.ts'
 import { styleFor } from './style.ts'
 
 const received = (message: RecentMessage | undefined): readonly Markup[] =>
   message === undefined ? [] : [element('span', { class: 'received' }, `from ${message.from}`)]
 
-/** What is worth a place in the row, the most telling first, in the words of the picture. */
-const TOLD = new Map<string, (server: ShownServer) => readonly (string | Markup)[]>([
+/** The variables whose changes appear in a step's row, in display order, with their renderers. */
+const ROW_VARIABLES = new Map<string, (server: ServerSummary) => readonly (string | Markup)[]>([
   ['role', ({ role }) => [role]],
   ['currentTerm', ({ currentTerm }) => [`term ${currentTerm}`]],
   ['log', (server) => ['log ', logStrip(server, 3)]],
@@ -27,22 +27,22 @@ const TOLD = new Map<string, (server: ShownServer) => readonly (string | Markup)
 
 const changed = (step: RecentStep): readonly Markup[] => {
   const names = changes(step)
-  return [...TOLD].flatMap(([name, tell]) =>
+  return [...ROW_VARIABLES].flatMap(([name, render]) =>
     names.has(name)
-      ? [element('span', { class: 'change' }, ...tell(step.after ?? step.before))]
+      ? [element('span', { class: 'change' }, ...render(step.after ?? step.before))]
       : [],
   )
 }
 
-/** What follows by itself is told by what it changed. */
+/** Returns a step's actions without the internal ones, unless all of its actions are internal. */
 const mainActions = ({ actions }: RecentStep): readonly string[] => {
   const main = actions.filter((action) => kindOf(action) !== 'internal')
   return main.length === 0 ? actions : main
 }
 
-const row = (recent: Recent, at: number, wrong: string | undefined): readonly Markup[] => {
+const row = (recent: RecentHistory, at: number, failure: string | undefined): readonly Markup[] => {
   const step = recent.steps[at]
-  if (step === undefined) throw new Error(`there is no step ${at}`)
+  if (step === undefined) throw new Error(`no step at index ${at}`)
   const message = recent.messages.find(({ receivedAt }) => receivedAt === at)
   return [
     element('span', { class: 'number' }, String(step.line)),
@@ -50,11 +50,11 @@ const row = (recent: Recent, at: number, wrong: string | undefined): readonly Ma
     element('strong', {}, step.server),
     element('span', { class: 'actions' }, mainActions(step).join(', ')),
     ...received(message),
-    ...(wrong === undefined ? changed(step) : [element('em', {}, `✗ ${wrong}`)]),
+    ...(failure === undefined ? changed(step) : [element('em', {}, `✗ ${failure}`)]),
   ]
 }
 
-const lanes = ({ servers }: Recent): Markup =>
+const lanes = ({ servers }: RecentHistory): Markup =>
   element(
     'div',
     { class: 'lanes', 'aria-hidden': 'true' },
@@ -68,18 +68,25 @@ const lanes = ({ servers }: Recent): Markup =>
     ),
   )
 
-/** Some are of no step that was taken: of the header, or of the order of all lines. */
-const isOfStep = ({ line, server }: Wrong, step: RecentStep | undefined): boolean =>
+/**
+ * Returns true if the failure is at the given step. A failure in the header or in merging
+ * per-server files may belong to none of the displayed steps.
+ */
+const isAtStep = ({ line, server }: PageFailure, step: RecentStep | undefined): boolean =>
   line === step?.line && server === step.server
 
-/** @param wrong what is wrong with the last step, if something is */
-const steps = (recent: Recent, wrong: Wrong | undefined): Markup => {
+/**
+ * Renders the list of steps, with the last step selected.
+ *
+ * @param failure the failure to show on the last step, if any
+ */
+const steps = (recent: RecentHistory, failure: PageFailure | undefined): Markup => {
   const last = recent.steps.length - 1
   return element(
     'ol',
     { class: 'steps' },
     ...recent.steps.map((_, at) => {
-      const here = at === last ? wrong : undefined
+      const here = at === last ? failure : undefined
       return element(
         'li',
         {},
@@ -91,19 +98,19 @@ const steps = (recent: Recent, wrong: Wrong | undefined): Markup => {
           checked: at === last,
           autofocus: at === last,
         }),
-        element('label', { for: `step${at}` }, ...row(recent, at, here?.short)),
+        element('label', { for: `step${at}` }, ...row(recent, at, here?.summary)),
         panel(recent, at, here?.explanation),
       )
     }),
   )
 }
 
-const head = (title: string, recent: Recent): Markup =>
+const head = (title: string, recent: RecentHistory): Markup =>
   element(
     'head',
     {},
     element('meta', { charset: 'utf-8' }),
-    // Nothing may be loaded and nothing run, whatever the trace holds.
+    // Block all scripts and external resources, in case trace content ever escapes into markup.
     element('meta', {
       'http-equiv': 'Content-Security-Policy',
       content: "default-src 'none'; style-src 'unsafe-inline'",
@@ -113,47 +120,48 @@ const head = (title: string, recent: Recent): Markup =>
     styleFor(recent.steps.length, chartWidth(recent.servers.length)),
   )
 
-const KEYS = 'Arrow keys step through the run; Tab leads into the details, Shift+Tab back.'
+const KEYBOARD_HELP =
+  'Use the arrow keys to step through the run, Tab to enter the details panel, and Shift+Tab to go back.'
 
 const LEGEND =
-  '○ restart after a crash; × no line received the message. A log is shown by the terms of its last entries; the committed ones are underlined.'
+  '○ marks a restart, and × marks a message that was not received. Each log shows the terms of its last entries, with committed entries underlined.'
 
 const header = (
   trace: CheckedTrace,
   title: string,
   shown: number,
-  besideSteps: readonly Markup[],
+  headerNotes: readonly Markup[],
 ): Markup => {
-  const left = trace.report.events - shown
-  const earlier = `${plural(left, 'step')} before these are not shown; they conform.`
+  const omitted = trace.report.events - shown
+  const earlier = `${plural(omitted, 'earlier step is', 'earlier steps are')} not shown.`
   return element(
     'header',
     {},
     element('h1', { class: trace.verdict.verdict }, title),
-    element('p', {}, KEYS),
-    ...(left > 0 ? [element('p', {}, earlier)] : []),
-    ...besideSteps,
+    element('p', {}, KEYBOARD_HELP),
+    ...(omitted > 0 ? [element('p', {}, earlier)] : []),
+    ...headerNotes,
   )
 }
 
 const footer = (text: readonly string[]): Markup => {
-  const summary = element('summary', {}, 'What was compared, and what was not')
+  const summary = element('summary', {}, 'Full report')
   const details = element('details', {}, summary, element('pre', {}, textOf(text)))
   return element('footer', {}, element('p', {}, LEGEND), details)
 }
 
-/** @returns the text of an HTML file */
-export const runPage = (trace: CheckedTrace, recent: Recent): string => {
+/** Returns the complete HTML document that shows a checked run's verdict and recent steps. */
+export const runPage = (trace: CheckedTrace, recent: RecentHistory): string => {
   const { file, line, headline, text } = outcomeOf(trace)
   const title = `${line === undefined ? file : `${file}:${line}`} ${headline}`
-  const wrong = wrongWith(trace)
-  const ofStep = wrong && isOfStep(wrong, recent.steps.at(-1)) ? wrong : undefined
-  const besideSteps = wrong === undefined || wrong === ofStep ? [] : [wrong.explanation]
+  const failure = failureOf(trace)
+  const stepFailure = failure && isAtStep(failure, recent.steps.at(-1)) ? failure : undefined
+  const headerNotes = failure === undefined || failure === stepFailure ? [] : [failure.explanation]
   const body = element(
     'body',
     {},
-    header(trace, title, recent.steps.length, besideSteps),
-    element('main', {}, lanes(recent), chart(recent), steps(recent, ofStep)),
+    header(trace, title, recent.steps.length, headerNotes),
+    element('main', {}, lanes(recent), chart(recent), steps(recent, stepFailure)),
     footer(text),
   )
   return `<!doctype html>\n${element('html', { lang: 'en' }, head(title, recent), body).markup}\n`

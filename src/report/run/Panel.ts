@@ -1,27 +1,32 @@
-/** What is known at one step: of the server that took it in full, of all others in short. */
-import { isEssential } from '../essential.ts'
-import type { Recent, RecentStep, ShownServer } from '../../check/Recent.ts'
+/**
+ * Renders the HTML report's detail panel for one step: the acting server's variables and a summary
+ * of every server.
+ */
+import { isAlwaysShown } from '../essential.ts'
+import type { RecentHistory, RecentStep, ServerSummary } from '../../check/Recent.ts'
+import { plural } from '../Figures.ts'
 import { element, textOf, type Markup } from '../Markup.ts'
 
 /**
- * The end of a log: the term of each entry, in that term's colour; what is committed is underlined.
+ * Renders the end of a log as one cell per entry, labeled and colored by term. Committed entries
+ * are underlined, and entries that the trace does not determine appear as "?".
  *
- * @param most how many entries, of those that are known
+ * @param maxEntries the maximum number of entries to show
  */
 export const logStrip = (
-  { lastEntries, entriesBefore, sureUpTo, commitIndex }: ShownServer,
-  most = lastEntries.length,
+  { lastEntries, entriesBefore, sureUpTo, commitIndex }: ServerSummary,
+  maxEntries = lastEntries.length,
 ): Markup => {
-  const left = entriesBefore + Math.max(0, lastEntries.length - most)
+  const omitted = entriesBefore + Math.max(0, lastEntries.length - maxEntries)
   return element(
     'span',
     { class: 'log' },
-    ...(left === 0 ? [] : [element('i', {}, `${left} …`)]),
-    ...lastEntries.slice(left - entriesBefore).map(({ term }, k) => {
-      const isCommitted = left + k < commitIndex
-      const isSure = left + k < sureUpTo
-      const name = isSure ? `t${term % 8}${isCommitted ? ' c' : ''}` : 't0'
-      return element('b', { class: name }, isSure ? String(term) : '?')
+    ...(omitted === 0 ? [] : [element('i', {}, `${omitted} …`)]),
+    ...lastEntries.slice(omitted - entriesBefore).map(({ term }, k) => {
+      const isCommitted = omitted + k < commitIndex
+      const isKnown = omitted + k < sureUpTo
+      const name = isKnown ? `t${term % 8}${isCommitted ? ' c' : ''}` : 't0'
+      return element('b', { class: name }, isKnown ? String(term) : '?')
     }),
   )
 }
@@ -39,7 +44,7 @@ const variableRow = (name: string, value: string, before: string | undefined): M
     ),
   )
 
-/** The variables that a step changed, with their values before. */
+/** Returns the variables that a step changed, each mapped to its previous value. */
 export const changes = ({ before, after = before }: RecentStep): ReadonlyMap<string, string> =>
   new Map(
     Object.entries(before.variables).filter(([name, value]) => after.variables[name] !== value),
@@ -49,7 +54,7 @@ const variables = (step: RecentStep): readonly Markup[] => {
   const { variables: values } = step.after ?? step.before
   const changed = changes(step)
   const all = Object.entries(values)
-  const isShown = (name: string): boolean => isEssential(name) || changed.has(name)
+  const isShown = (name: string): boolean => isAlwaysShown(name) || changed.has(name)
   const others = all.filter(([name]) => !isShown(name))
   return [
     element(
@@ -62,14 +67,17 @@ const variables = (step: RecentStep): readonly Markup[] => {
     element(
       'details',
       {},
-      element('summary', {}, `${others.length} more variables, unchanged`),
+      element('summary', {}, `${plural(others.length, 'unchanged variable')}`),
       element('pre', {}, textOf(others.map(([name, value]) => `${name} = ${value}`))),
     ),
   ]
 }
 
-/** Each server as it is after a step. */
-export const serversAt = (recent: Recent, at: number): ReadonlyMap<string, ShownServer> => {
+/** Returns each server's state after the step at index `at`, keyed by server ID. */
+export const serversAt = (
+  recent: RecentHistory,
+  at: number,
+): ReadonlyMap<string, ServerSummary> => {
   const { servers, steps, now } = recent
   return new Map(
     servers.flatMap((id) => {
@@ -81,10 +89,10 @@ export const serversAt = (recent: Recent, at: number): ReadonlyMap<string, Shown
   )
 }
 
-const serverRow = (id: string, server: ShownServer, acts: boolean): Markup =>
+const serverRow = (id: string, server: ServerSummary, isActing: boolean): Markup =>
   element(
     'tr',
-    { class: acts ? 'acts' : undefined },
+    { class: isActing ? 'acts' : undefined },
     element('th', { scope: 'row' }, id),
     element('td', {}, server.role),
     element('td', { class: 'number' }, String(server.currentTerm)),
@@ -94,25 +102,31 @@ const serverRow = (id: string, server: ShownServer, acts: boolean): Markup =>
 
 const heading = (text: string): Markup => element('th', { scope: 'col' }, text)
 
-const cluster = (recent: Recent, at: number): Markup =>
+const cluster = (recent: RecentHistory, at: number): Markup =>
   element(
     'table',
     { class: 'servers' },
-    element('tr', {}, ...['server', 'role', 'term', 'commit', 'log, by term'].map(heading)),
+    element('tr', {}, ...['server', 'role', 'term', 'commit', 'log (entry terms)'].map(heading)),
     ...[...serversAt(recent, at)].map(([id, server]) =>
       serverRow(id, server, id === recent.steps[at]?.server),
     ),
   )
 
 /**
- * @param explanation what is wrong with the step, if something is
+ * Renders the detail panel for the step at index `at`. Throws if there is no such step.
+ *
+ * @param explanation the explanation of the step's failure, if it failed
  */
-export const panel = (recent: Recent, at: number, explanation: Markup | undefined): Markup => {
+export const panel = (
+  recent: RecentHistory,
+  at: number,
+  explanation: Markup | undefined,
+): Markup => {
   const step = recent.steps[at]
-  if (step === undefined) throw new Error(`there is no step ${at}`)
+  if (step === undefined) throw new Error(`no step at index ${at}`)
   const { line, server, actions, after, states, logged } = step
   const when = after === undefined ? 'before' : 'after'
-  const choice = states > 1 ? ` (one of ${states} states that fit what was logged)` : ''
+  const choice = states > 1 ? ` (one of ${states} possible states)` : ''
   return element(
     'section',
     { class: 'panel', tabindex: 0, 'aria-label': `Line ${line}` },
@@ -122,11 +136,11 @@ export const panel = (recent: Recent, at: number, explanation: Markup | undefine
       `Line ${line}: ${server}${actions.length === 0 ? '' : `, ${actions.join(', ')}`}`,
     ),
     ...(explanation === undefined ? [] : [explanation]),
-    element('h3', {}, `${server} ${when} the line${choice}`),
+    element('h3', {}, `${server} ${when} this line${choice}`),
     ...variables(step),
-    element('h3', {}, `All servers ${when} the line`),
+    element('h3', {}, `All servers ${when} this line`),
     cluster(recent, at),
-    element('h3', {}, 'The line as it was logged'),
+    element('h3', {}, 'Trace line'),
     element('pre', {}, logged),
   )
 }

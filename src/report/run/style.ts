@@ -1,18 +1,18 @@
-/** How the page of a run looks: on paper-white and on black, wide and narrow. */
+/** The HTML report's style sheet, with light and dark themes and wide and narrow layouts. */
 import type { Markup } from '../Markup.ts'
 import { ROW } from './Chart.ts'
 
-const COLOURS = `
+const COLORS = `
 :root {
   color-scheme: light dark;
-  --paper: #fff; --ink: #1f2328; --faint: #59636e; --rule: #d1d9e0; --raised: #f6f8fa;
-  --accent: #0969da; --wrong: #cf222e; --wrong-paper: #ffebe9; --changed: #fff8c5; --selected: #ddf4ff;
+  --background: #fff; --text: #1f2328; --muted: #59636e; --border: #d1d9e0; --raised: #f6f8fa;
+  --accent: #0969da; --error: #cf222e; --error-background: #ffebe9; --changed: #fff8c5; --selected: #ddf4ff;
   --t0: #d8dee4; --t1: #b6e3ff; --t2: #ffd8b5; --t3: #aceebb; --t4: #ecd8ff; --t5: #ffd3eb; --t6: #f5e08c; --t7: #a9e5e0;
 }
 @media (prefers-color-scheme: dark) {
   :root {
-    --paper: #0d1117; --ink: #e6edf3; --faint: #9198a1; --rule: #3d444d; --raised: #151b23;
-    --accent: #58a6ff; --wrong: #ff7b72; --wrong-paper: #3c1618; --changed: #3b2e0a; --selected: #14304f;
+    --background: #0d1117; --text: #e6edf3; --muted: #9198a1; --border: #3d444d; --raised: #151b23;
+    --accent: #58a6ff; --error: #ff7b72; --error-background: #3c1618; --changed: #3b2e0a; --selected: #14304f;
     --t0: #3d444d; --t1: #0c4a80; --t2: #7a3d10; --t3: #14602c; --t4: #55348c; --t5: #7d2457; --t6: #6b5310; --t7: #0f5f5c;
   }
 }`
@@ -20,13 +20,13 @@ const COLOURS = `
 const LAYOUT = `
 * { box-sizing: border-box }
 html { scroll-padding: 90px 0 60px }
-body { margin: 0; background: var(--paper); color: var(--ink); font: 14px/1.45 system-ui, sans-serif }
+body { margin: 0; background: var(--background); color: var(--text); font: 14px/1.45 system-ui, sans-serif }
 header, footer { padding: 12px 20px; max-width: 58vw }
 h1 { font-size: 19px; margin: 0 0 4px; overflow-wrap: anywhere }
-h1.diverges, h1.undecided { color: var(--wrong) }
-header p, footer p { margin: 0; color: var(--faint) }
+h1.diverges, h1.undecided { color: var(--error) }
+header p, footer p { margin: 0; color: var(--muted) }
 h2 { font-size: 16px; margin: 0 0 10px; overflow-wrap: anywhere }
-h3 { font-size: 13px; margin: 16px 0 4px; color: var(--faint) }
+h3 { font-size: 13px; margin: 16px 0 4px; color: var(--muted) }
 code, pre, td, .change, .number { font-family: ui-monospace, SFMono-Regular, Menlo, Consolas, monospace; font-size: 12px }
 pre { white-space: pre-wrap; overflow-wrap: anywhere; margin: 0 }
 table { border-collapse: collapse }
@@ -34,14 +34,14 @@ th { text-align: left; font-weight: 600; vertical-align: top }
 th, td { padding: 2px 10px 2px 0 }
 td { overflow-wrap: anywhere }
 .servers td, .servers th { white-space: nowrap }
-summary { cursor: pointer; color: var(--faint); margin-top: 6px }
+summary { cursor: pointer; color: var(--muted); margin-top: 6px }
 main { position: relative; width: 58vw }`
 
 const rows = (width: number): string => `
-.lanes { position: sticky; top: 0; z-index: 1; height: 30px; background: var(--paper); border-bottom: 1px solid var(--rule) }
+.lanes { position: sticky; top: 0; z-index: 1; height: 30px; background: var(--background); border-bottom: 1px solid var(--border) }
 .lanes > span { position: absolute; top: 5px; font-weight: 600 }
 .lane-name { margin-left: 56px; transform: translateX(-50%); max-width: 92px; overflow: hidden; text-overflow: ellipsis; white-space: nowrap }
-.number { color: var(--faint); text-align: right }
+.number { color: var(--muted); text-align: right }
 .lanes > .number, label > .number { width: 48px; display: inline-block; flex: none }
 .chart { position: absolute; left: 56px; top: 30px; pointer-events: none }
 .steps { list-style: none; margin: 0; padding: 0 }
@@ -49,44 +49,44 @@ const rows = (width: number): string => `
 .steps label { display: flex; gap: 8px; align-items: center; height: ${ROW}px; white-space: nowrap; overflow: hidden; cursor: pointer }
 .gap { flex: none; width: ${width}px }
 .actions { font-weight: 500 }
-.received { color: var(--faint) }
+.received { color: var(--muted) }
 .change { display: inline-flex; gap: 4px; align-items: center; background: var(--changed); border-radius: 4px; padding: 0 5px; max-width: 300px; overflow: hidden; text-overflow: ellipsis; flex: none }
-label em { color: var(--wrong); font-style: normal; font-weight: 600; overflow: hidden; text-overflow: ellipsis }
+label em { color: var(--error); font-style: normal; font-weight: 600; overflow: hidden; text-overflow: ellipsis }
 label:hover { background: var(--raised) }
 input:checked + label { background: var(--selected) }
 input:focus-visible + label { outline: 2px solid var(--accent); outline-offset: -2px }
-.lane { stroke: var(--rule); stroke-width: 2 }
-.down { stroke: var(--paper); stroke-width: 3; stroke-dasharray: 4 4 }
+.lane { stroke: var(--border); stroke-width: 2 }
+.down { stroke: var(--background); stroke-width: 3; stroke-dasharray: 4 4 }
 .message { stroke: var(--accent); stroke-width: 1.2; fill: none; opacity: .75 }
-.lost { stroke: var(--wrong) }
+.lost { stroke: var(--error) }
 .dot { fill: var(--accent) }
-.restart { fill: var(--paper); stroke: var(--accent); stroke-width: 2 }
-.wrong { fill: var(--wrong); stroke: var(--wrong); stroke-width: 3 }`
+.restart { fill: var(--background); stroke: var(--accent); stroke-width: 2 }
+.wrong { fill: var(--error); stroke: var(--error); stroke-width: 3 }`
 
 const PANEL = `
-.panel { display: none; position: fixed; right: 0; top: 0; bottom: 0; width: 41vw; overflow: auto; padding: 16px 20px; background: var(--raised); border-left: 1px solid var(--rule) }
+.panel { display: none; position: fixed; right: 0; top: 0; bottom: 0; width: 41vw; overflow: auto; padding: 16px 20px; background: var(--raised); border-left: 1px solid var(--border) }
 input:checked ~ .panel { display: block }
-.explanation { background: var(--wrong-paper); border-left: 4px solid var(--wrong); padding: 2px 12px 10px }
-.explanation h3 { color: var(--ink); margin-top: 10px }
+.explanation { background: var(--error-background); border-left: 4px solid var(--error); padding: 2px 12px 10px }
+.explanation h3 { color: var(--text); margin-top: 10px }
 .explanation p { margin: 4px 0 }
-.false { font-size: 14px; font-weight: 700; color: var(--wrong) }
+.false { font-size: 14px; font-weight: 700; color: var(--error) }
 .property { font-weight: 600 }
-.place { color: var(--faint) }
+.place { color: var(--muted) }
 .changed td, .changed th { background: var(--changed) }
-small { display: block; color: var(--faint) }
+small { display: block; color: var(--muted) }
 .acts th { color: var(--accent) }
 .log b { display: inline-block; min-width: 18px; padding: 0 3px; margin-right: 2px; text-align: center; border-radius: 3px; font-weight: 500 }
-.log .c { box-shadow: inset 0 -3px var(--ink) }
-.log i { color: var(--faint); font-style: normal; margin-right: 4px }
+.log .c { box-shadow: inset 0 -3px var(--text) }
+.log i { color: var(--muted); font-style: normal; margin-right: 4px }
 ${Array.from({ length: 8 }, (_, k) => `.t${k} { background: var(--t${k}) }`).join('\n')}
 @media (max-width: 900px) {
   header, footer, main { max-width: none; width: auto }
-  .panel { top: auto; left: 0; width: auto; height: 45vh; border-left: 0; border-top: 1px solid var(--rule) }
+  .panel { top: auto; left: 0; width: auto; height: 45vh; border-left: 0; border-top: 1px solid var(--border) }
   body { padding-bottom: 45vh }
   html { scroll-padding-bottom: 50vh }
 }`
 
-/** What belongs to the selected step stands out in the chart. */
+/** Returns CSS rules that highlight the selected step and its messages in the sequence diagram. */
 const selection = (steps: number): string =>
   Array.from(
     { length: steps },
@@ -94,9 +94,11 @@ const selection = (steps: number): string =>
   ).join('\n')
 
 /**
- * @param steps how many the page shows
- * @param width of the chart
+ * Returns the `<style>` element for the HTML report.
+ *
+ * @param steps the number of steps on the page
+ * @param width the width of the sequence diagram in pixels
  */
 export const styleFor = (steps: number, width: number): Markup => ({
-  markup: `<style>${COLOURS}${LAYOUT}${rows(width)}${PANEL}\n${selection(steps)}\n</style>`,
+  markup: `<style>${COLORS}${LAYOUT}${rows(width)}${PANEL}\n${selection(steps)}\n</style>`,
 })

@@ -1,26 +1,26 @@
-/** What a scenario can tell a cluster to do, one command a line. */
+/** The commands of a scenario file, and their parser. */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { left, right } from 'fp-ts/lib/Either.js'
 import type { Event } from '../../raft/Event.ts'
 import {
-  type Command as ClientCommand,
+  type Command as RaftCommand,
   type Constants,
   constantsOf,
   type ServerId,
 } from '../../raft/Server.ts'
 import type { Message } from '../../raft/Message.ts'
-import { contradictionIn } from '../../raft/Combination.ts'
+import { findOptionConflict } from '../../raft/Combination.ts'
 import { OPTIONS } from '../../trace/RaftTrace.ts'
-import { isLineName, type LineName, lines } from './Line.ts'
+import { isStrikableRuleName, type StrikableRuleName, strikableRules } from './Line.ts'
 
-/** Where within a step a server crashes. */
+/** The point within a step at which a server crashes. */
 export type CrashPoint =
   | { readonly _tag: 'BeforePersisting' }
   | { readonly _tag: 'AfterPersisting' }
-  /** After so many of its messages have left. */
+  /** The server crashes after sending `count` messages. */
   | { readonly _tag: 'AfterSending'; readonly count: number }
 
-/** Messages on the way; null: any. */
+/** Selects in-flight messages. A null field matches any value. */
 export interface Selector {
   readonly which: 'first' | 'last' | 'all'
   readonly source: ServerId | null
@@ -28,11 +28,11 @@ export interface Selector {
   readonly type: Message['type'] | null
 }
 
-/** A step that can be cut off by a crash. */
+/** The optional crash suffix of a command that makes a server take a step. */
 type Step = { readonly crash: CrashPoint | null }
 
-/** What a client with a session or an administrator asks of a leader, or its clock. */
-export type Request = Extract<
+/** A request to a leader from a client with a session or from an administrator. */
+export type LeaderRequest = Extract<
   Event,
   {
     readonly _tag:
@@ -48,7 +48,7 @@ export type Request = Extract<
   }
 >
 
-export type Command =
+export type ScenarioCommand =
   | {
       readonly _tag: 'Cluster'
       readonly constants: Constants
@@ -58,17 +58,17 @@ export type Command =
         'Timeout' | 'Heartbeat' | 'Lapse' | 'Abort' | 'Snapshot' | 'Read' | 'Expire' | 'Write'
       readonly id: ServerId
     } & Step)
-  | ({ readonly _tag: 'Ask'; readonly id: ServerId; readonly request: Request } & Step)
-  | ({ readonly _tag: 'Client'; readonly id: ServerId; readonly value: ClientCommand } & Step)
+  | ({ readonly _tag: 'Ask'; readonly id: ServerId; readonly request: LeaderRequest } & Step)
+  | ({ readonly _tag: 'Client'; readonly id: ServerId; readonly value: RaftCommand } & Step)
   | ({ readonly _tag: 'Deliver'; readonly selector: Selector } & Step)
-  /** Everything, and what comes of it, until nothing is on the way. */
+  /** Delivers messages, including any responses, until none is in flight. */
   | { readonly _tag: 'DeliverAll' }
-  /** The same among some servers, while nobody else is heard. */
+  /** Delivers messages between the given servers until none is in flight between them. */
   | { readonly _tag: 'Exchange'; readonly among: readonly ServerId[] }
   | { readonly _tag: 'Drop' | 'Duplicate'; readonly selector: Selector }
   | { readonly _tag: 'Crash' | 'Restart'; readonly id: ServerId }
-  /** Takes a line out of the rules, from now on and for all servers. */
-  | { readonly _tag: 'Strike'; readonly line: LineName }
+  /** Disables a safety rule on all servers for the rest of the run. */
+  | { readonly _tag: 'Strike'; readonly line: StrikableRuleName }
   | { readonly _tag: 'Show'; readonly ids: readonly ServerId[] }
   | { readonly _tag: 'Messages' }
 
@@ -76,26 +76,30 @@ type Parsed<A> = Either<string, A>
 
 const USAGE = `one of:
   cluster ID... [joining ID...] [with OPTION, ...]
-  timeout ID | heartbeat ID | client ID VALUE      [crash before persisting]
-  transfer ID to ID | abort ID | lapse ID          [crash after persisting]
-  snapshot ID
-  change ID to ID... | round ID through ID         [crash after sending N]
-  read ID | expire ID | register ID | write ID
-  request ID SESSION.NUMBER VALUE
-  add [learner] ID through ID
-  remove [learner] ID through ID
+  timeout ID                          expire the election timer
+  heartbeat ID                        send heartbeats
+  lapse ID                            lose contact with the leader, or a leader with its quorum
+  client ID VALUE                     submit a command
+  register ID                         open a session, whose number is the index of its entry
+  request ID SESSION.NUMBER VALUE     submit a command in a session
+  read ID | expire ID                 submit a read-only query, or expire the lease
+  transfer ID to ID | abort ID        start or abort a leadership transfer
+  change ID to ID...                  have a leader change the voters by joint consensus
+  add [learner] ID through ID         have a leader add a server
+  remove [learner] ID through ID      have a leader remove a server
+  round ID through ID                 have a leader start a catch-up round for a learner
+  snapshot ID                         take a snapshot
+  write ID                            complete the oldest background write
   deliver [first|last] FROM TO [TYPE] | deliver
   drop [first|last] FROM TO [TYPE] | duplicate [first|last] FROM TO [TYPE]
-  exchange ID ID...
-  crash ID | restart ID | strike LINE | show [ID...] | messages
-(FROM and TO may be *; several may stand on a line, between them "; "; "quietly " before
-them prints nothing; a leader changes the voters, or others join and leave through it;
-lapse: the leader, or its quorum, has not been heard for an election timeout; read: a
-client asks the leader; expire: the time of its lease is up; register: a client opens a
-session, whose number is the index of its entry; write: the oldest write under way is done;
-strike: from now on the rules lack a line: ${Object.keys(lines).join(', ')})`
+  exchange ID ID...                   deliver all messages between these servers
+  crash ID | restart ID | show [ID...] | messages
+  strike RULE                         disable ${Object.keys(strikableRules).join(', ')}
+FROM and TO can be *. Separate commands on one line with "; ", and start the line with "quietly "
+to suppress its narration. A command that makes a server take a step can end with
+"crash before persisting", "crash after persisting", or "crash after sending N".`
 
-const TYPES: readonly Message['type'][] = [
+const MESSAGE_TYPES: readonly Message['type'][] = [
   'RequestVoteRequest',
   'RequestVoteResponse',
   'PreVoteRequest',
@@ -107,9 +111,9 @@ const TYPES: readonly Message['type'][] = [
   'InstallSnapshotResponse',
 ]
 
-const wrong = (what: string): Parsed<never> => left(`${what}; expected ${USAGE}`)
+const usageError = (message: string): Parsed<never> => left(`${message}; expected ${USAGE}`)
 
-/** The words up to one of them, and those behind it. */
+/** Returns the words before and after the first occurrence of `word`. */
 const splitAt = (
   words: readonly string[],
   word: string,
@@ -118,24 +122,25 @@ const splitAt = (
   return at < 0 ? [words, []] : [words.slice(0, at), words.slice(at + 1)]
 }
 
-const unknownName = (names: readonly string[]): string | null => {
+const optionsError = (names: readonly string[]): string | null => {
   const known: readonly string[] = OPTIONS
   const unknown = names.find((name) => !known.includes(name))
-  if (unknown !== undefined) return `${unknown} is no option; known are ${known.join(', ')}`
-  return contradictionIn(names) ?? null
+  if (unknown !== undefined) return `unknown option ${unknown}; expected one of ${known.join(', ')}`
+  return findOptionConflict(names) ?? null
 }
 
-const cluster = (words: readonly string[]): Parsed<Command> => {
+const parseCluster = (words: readonly string[]): Parsed<ScenarioCommand> => {
   const [ids, listed] = splitAt(words, 'with')
   const names = listed.map((name) => name.replace(/,$/, ''))
   const [initialVoters, joining] = splitAt(ids, 'joining')
   const servers = [...initialVoters, ...joining]
-  const unknown = unknownName(names)
+  const unknown = optionsError(names)
   if (unknown !== null) return left(unknown)
-  const strange = servers.find((id) => !/^\w+$/.test(id))
-  if (strange !== undefined) return left(`${strange} is no server id; expected a word`)
+  const invalidId = servers.find((id) => !/^\w+$/.test(id))
+  if (invalidId !== undefined)
+    return left(`invalid server ID ${invalidId}; use only letters, digits, and underscores`)
   if (initialVoters.length === 0 || new Set(servers).size < servers.length)
-    return wrong('a cluster has servers, none of them twice')
+    return usageError('a cluster needs at least one voter and unique server IDs')
   const constants = constantsOf(servers, { options: names, initialVoters })
   return right({ _tag: 'Cluster', constants })
 }
@@ -145,10 +150,10 @@ const selector = (words: readonly string[]): Parsed<Selector> => {
   const ordinal = first === 'first' || first === 'last'
   const [source, dest, type, ...rest] = ordinal ? others : words
   if (source === undefined || dest === undefined || rest.length > 0)
-    return wrong('messages are chosen by FROM and TO')
-  const known = TYPES.find((one) => one === type)
+    return usageError('select messages with FROM TO [TYPE]')
+  const known = MESSAGE_TYPES.find((candidate) => candidate === type)
   if (type !== undefined && known === undefined)
-    return left(`${type} is no type of message; known are ${TYPES.join(', ')}`)
+    return left(`unknown message type ${type}; expected one of ${MESSAGE_TYPES.join(', ')}`)
   return right({
     which: ordinal ? first : 'all',
     source: source === '*' ? null : source,
@@ -157,28 +162,28 @@ const selector = (words: readonly string[]): Parsed<Selector> => {
   })
 }
 
-const CRASH = / crash (before persisting|after persisting|after sending (\d+))$/
+const CRASH_SUFFIX = / crash (before persisting|after persisting|after sending (\d+))$/
 
 const crashPoint = (text: string): CrashPoint | null => {
-  const [, point, count] = CRASH.exec(text) ?? []
+  const [, point, count] = CRASH_SUFFIX.exec(text) ?? []
   if (point === undefined) return null
   if (count !== undefined) return { _tag: 'AfterSending', count: Number(count) }
   return { _tag: point === 'before persisting' ? 'BeforePersisting' : 'AfterPersisting' }
 }
 
-const selected = (
+const withSelector = (
   words: readonly string[],
-  make: (chosen: Selector) => Command,
-): Parsed<Command> => {
+  make: (chosen: Selector) => ScenarioCommand,
+): Parsed<ScenarioCommand> => {
   const chosen = selector(words)
   return chosen._tag === 'Left' ? chosen : right(make(chosen.right))
 }
 
-/** `add learner s4 through s1`: who is meant, and whether as a learner. */
-const throughLeader = (
+/** Parses the arguments of a command such as `add learner s4 through s1`, or returns null. */
+const parseMembershipRequest = (
   verb: 'add' | 'remove' | 'round',
   words: readonly string[],
-): readonly [leader: ServerId, Request] | null => {
+): readonly [leader: ServerId, LeaderRequest] | null => {
   const isLearner = words[0] === 'learner' && verb !== 'round'
   const [server, through, leader, ...rest] = isLearner ? words.slice(1) : words
   if (server === undefined || through !== 'through' || leader === undefined || rest.length > 0)
@@ -188,8 +193,10 @@ const throughLeader = (
   return [leader, { _tag: verb === 'add' ? 'AddServer' : 'RemoveServer', server }]
 }
 
-/** `request s1 3.2 x`: of session 3 the request number 2, for x. */
-const sessionRequest = (words: readonly string[]): readonly [leader: ServerId, Request] | null => {
+/** Parses the arguments of `request s1 3.2 x`, which is request 2 of session 3, or returns null. */
+const parseSessionRequest = (
+  words: readonly string[],
+): readonly [leader: ServerId, LeaderRequest] | null => {
   const [leader, number = '', value, ...rest] = words
   const [, clientId, sequenceNum] = /^(\d+)[.](\d+)$/.exec(number) ?? []
   if (leader === undefined || value === undefined || rest.length > 0) return null
@@ -201,17 +208,17 @@ const sessionRequest = (words: readonly string[]): readonly [leader: ServerId, R
 const request = (
   verb: string,
   words: readonly string[],
-): readonly [leader: ServerId, Request] | null => {
+): readonly [leader: ServerId, LeaderRequest] | null => {
   const [leader, to, ...ids] = words
   switch (verb) {
     case 'add':
     case 'remove':
     case 'round':
-      return throughLeader(verb, words)
+      return parseMembershipRequest(verb, words)
     case 'register':
       return leader === undefined || to !== undefined ? null : [leader, { _tag: 'RegisterClient' }]
     case 'request':
-      return sessionRequest(words)
+      return parseSessionRequest(words)
     case 'change':
       return leader === undefined || to !== 'to' || ids.length === 0
         ? null
@@ -227,7 +234,7 @@ const request = (
   }
 }
 
-const ALONE = {
+const SINGLE_SERVER_COMMANDS = {
   timeout: 'Timeout',
   heartbeat: 'Heartbeat',
   lapse: 'Lapse',
@@ -238,35 +245,39 @@ const ALONE = {
   write: 'Write',
 } as const
 
-/** Commands that a server's step comes of. */
-const stepCommand = (
+/** Parses a command that makes a server take a step. Returns null for any other input. */
+const parseStepCommand = (
   verb: string,
   words: readonly string[],
   crash: CrashPoint | null,
-): Parsed<Command> | null => {
+): Parsed<ScenarioCommand> | null => {
   const [id, value, ...rest] = words
   if (verb === 'deliver')
     return words.length === 0
       ? right({ _tag: 'DeliverAll' })
-      : selected(words, (chosen) => ({ _tag: 'Deliver', selector: chosen, crash }))
-  const asked = request(verb, words)
-  if (asked !== null) return right({ _tag: 'Ask', id: asked[0], request: asked[1], crash })
+      : withSelector(words, (chosen) => ({ _tag: 'Deliver', selector: chosen, crash }))
+  const leaderRequest = request(verb, words)
+  if (leaderRequest !== null)
+    return right({ _tag: 'Ask', id: leaderRequest[0], request: leaderRequest[1], crash })
   if (id === undefined) return null
   if (verb === 'client' && value !== undefined && rest.length === 0)
     return right({ _tag: 'Client', id, value, crash })
-  const alone = Object.entries(ALONE).find(([name]) => name === verb)
-  return value !== undefined || alone === undefined ? null : right({ _tag: alone[1], id, crash })
+  const entry = Object.entries(SINGLE_SERVER_COMMANDS).find(([name]) => name === verb)
+  return value !== undefined || entry === undefined ? null : right({ _tag: entry[1], id, crash })
 }
 
-const otherCommand = (verb: string, words: readonly string[]): Parsed<Command> | null => {
+const parseOtherCommand = (
+  verb: string,
+  words: readonly string[],
+): Parsed<ScenarioCommand> | null => {
   const [id, other] = words
   switch (verb) {
     case 'cluster':
-      return cluster(words)
+      return parseCluster(words)
     case 'drop':
-      return selected(words, (chosen) => ({ _tag: 'Drop', selector: chosen }))
+      return withSelector(words, (chosen) => ({ _tag: 'Drop', selector: chosen }))
     case 'duplicate':
-      return selected(words, (chosen) => ({ _tag: 'Duplicate', selector: chosen }))
+      return withSelector(words, (chosen) => ({ _tag: 'Duplicate', selector: chosen }))
     case 'exchange':
       return id === undefined || other === undefined
         ? null
@@ -278,10 +289,10 @@ const otherCommand = (verb: string, words: readonly string[]): Parsed<Command> |
     case 'strike':
       return id === undefined || other !== undefined
         ? null
-        : isLineName(id)
+        : isStrikableRuleName(id)
           ? right({ _tag: 'Strike', line: id })
           : left(
-              `${id} is no line that can be struck out; there are ${Object.keys(lines).join(', ')}`,
+              `cannot disable unknown rule ${id}; expected one of ${Object.keys(strikableRules).join(', ')}`,
             )
     case 'show':
       return right({ _tag: 'Show', ids: words })
@@ -292,11 +303,11 @@ const otherCommand = (verb: string, words: readonly string[]): Parsed<Command> |
   }
 }
 
-/** Reads one command. */
-export const parseCommand = (text: string): Parsed<Command> => {
+/** Parses one command. Returns Left with an error message if the command is invalid. */
+export const parseCommand = (text: string): Parsed<ScenarioCommand> => {
   const crash = crashPoint(text)
-  const [verb = '', ...words] = text.replace(CRASH, '').trim().split(/\s+/)
+  const [verb = '', ...words] = text.replace(CRASH_SUFFIX, '').trim().split(/\s+/)
   const command =
-    stepCommand(verb, words, crash) ?? (crash === null ? otherCommand(verb, words) : null)
-  return command ?? wrong(`not a command: ${JSON.stringify(text)}`)
+    parseStepCommand(verb, words, crash) ?? (crash === null ? parseOtherCommand(verb, words) : null)
+  return command ?? usageError(`invalid command ${JSON.stringify(text)}`)
 }

@@ -1,4 +1,4 @@
-/** Lines of the rules that can be struck out, to see what they are for. */
+/** The safety rules that the `strike` command can disable, to show why Raft needs each one. */
 import { map } from 'fp-ts/lib/Option.js'
 import type { Rules } from '../../raft/Actions.ts'
 import { AdvanceCommitIndex } from '../../raft/Commitment.ts'
@@ -7,19 +7,19 @@ import { termAt } from '../../raft/Log.ts'
 import { HandleAppendEntriesRequest } from '../../raft/LogReplication.ts'
 import type { Step } from '../../raft/Rule.ts'
 
-export interface Line {
-  /** The sentence up to the line, which is its condition. */
-  readonly begins: string
-  readonly says: string
-  /** Of the paper. */
+export interface StrikableRule {
+  /** The start of the sentence that states the rule. `condition` completes the sentence. */
+  readonly prefix: string
+  readonly condition: string
+  /** The section of the Raft paper that introduces the rule. */
   readonly section: string
-  /** Where in `docs` it is explained. */
+  /** The page in `docs` that explains the rule. */
   readonly page: string
-  /** The core's rule as if the line were not there. */
+  /** Overrides that make the core ignore the condition. */
   readonly without: Rules
 }
 
-const isVote = ({ effects }: Step): boolean =>
+const grantsVote = ({ effects }: Step): boolean =>
   effects.some(
     (effect) =>
       effect._tag === 'Send' &&
@@ -27,29 +27,32 @@ const isVote = ({ effects }: Step): boolean =>
       effect.message.voteGranted,
   )
 
-const VOTES = 'A server votes for a candidate only if'
+const VOTE_PREFIX = 'A server votes for a candidate only if'
 
-/** By the name that the specification has for each; the last is true there by itself. */
-export const lines = {
+/**
+ * The rules, keyed by the names of their conditions in the specification. StoredFirst has no such
+ * condition, because the specification persists state and sends messages in one atomic action.
+ */
+export const strikableRules = {
   OneVote: {
-    begins: VOTES,
-    says: 'it has voted for nobody else in this term',
+    prefix: VOTE_PREFIX,
+    condition: 'it has not voted for another candidate in this term',
     section: '5.2',
     page: 'LeaderElection',
     without: {
       HandleRequestVoteRequest: (constants, s, received) =>
-        map((step: Step) => (isVote(step) ? step : { ...step, server: s }))(
+        map((step: Step) => (grantsVote(step) ? step : { ...step, server: s }))(
           HandleRequestVoteRequest(constants, { ...s, votedFor: null }, received),
         ),
     },
   },
   UpToDate: {
-    begins: VOTES,
-    says: 'the candidate’s log is at least as up to date as its own',
+    prefix: VOTE_PREFIX,
+    condition: 'the candidate’s log is at least as up-to-date as its own',
     section: '5.4.1',
     page: 'LeaderElection',
     without: {
-      // Of a log whose last term is later than any, nobody can say that it is not up to date.
+      // An infinite lastLogTerm makes the candidate's log more up-to-date than any other log.
       HandleRequestVoteRequest: (constants, s, { m }) =>
         HandleRequestVoteRequest(constants, s, {
           m: m.type === 'RequestVoteRequest' ? { ...m, lastLogTerm: Infinity } : m,
@@ -57,8 +60,8 @@ export const lines = {
     },
   },
   LogMatches: {
-    begins: 'A follower takes entries only if',
-    says: 'the entry before them has the same term in both logs',
+    prefix: 'A follower accepts entries only if',
+    condition: 'the preceding entry has the same term in its log as in the leader’s',
     section: '5.3',
     page: 'LogReplication',
     without: {
@@ -72,8 +75,8 @@ export const lines = {
     },
   },
   CommitsOwnTerm: {
-    begins: 'A leader commits what a majority has only if',
-    says: 'the last of it is of the leader’s own term',
+    prefix: 'A leader commits an entry by counting replicas only if',
+    condition: 'the entry is from the leader’s current term',
     section: '5.4.2',
     page: 'Commitment',
     without: {
@@ -85,8 +88,8 @@ export const lines = {
     },
   },
   StoredFirst: {
-    begins: 'A server sends its vote only if',
-    says: 'that vote is on its disk',
+    prefix: 'A server sends its vote only if',
+    condition: 'the vote is already on disk',
     section: '5.5',
     page: 'Restart',
     without: {
@@ -99,8 +102,9 @@ export const lines = {
         }))(HandleRequestVoteRequest(constants, s, received)),
     },
   },
-} as const satisfies Readonly<Record<string, Line>>
+} as const satisfies Readonly<Record<string, StrikableRule>>
 
-export type LineName = keyof typeof lines
+export type StrikableRuleName = keyof typeof strikableRules
 
-export const isLineName = (name: string): name is LineName => Object.hasOwn(lines, name)
+export const isStrikableRuleName = (name: string): name is StrikableRuleName =>
+  Object.hasOwn(strikableRules, name)

@@ -1,193 +1,244 @@
 /**
- * What a scenario leads to, moment by moment: each message that is delivered is a moment of its own, so that a
- * run can be told, drawn and played.
+ * Executes a scenario as a sequence of moments. Each delivered message gets a moment of its own, so
+ * that a run can be narrated, drawn, and replayed one step at a time.
  */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { left, right } from 'fp-ts/lib/Either.js'
 import type { Message } from '../../raft/Message.ts'
 import type { Constants } from '../../raft/Server.ts'
 import { OPTIONS } from '../../trace/RaftTrace.ts'
-import { nothingYet, type Past, type Property, witness } from '../Figure3.ts'
-import { type Command, parseCommand } from './Command.ts'
+import { emptyHistory, type SafetyHistory, type SafetyProperty, observeStep } from '../Figure3.ts'
+import { type ScenarioCommand, parseCommand } from './Command.ts'
 import { parseScript } from './Script.ts'
-import { newStage, noSuchMessage, type OneThing, perform, select, type Cluster } from './Stage.ts'
+import {
+  newCluster,
+  noSuchMessage,
+  type AtomicCommand,
+  perform,
+  select,
+  type Cluster,
+} from './Stage.ts'
 
-/** Where a command stands, and what its author says. */
-interface Place {
-  /** From 1; 0: in no scenario. */
+/** A command's position in its scenario, and the comment that introduces the command. */
+interface CommandLocation {
+  /** The line number, starting at 1, or 0 if the command is not from a scenario file. */
   readonly line: number
-  /** What stands before it, without the signs that mark it. */
+  /** The comment before the command's block, without the `#` markers. */
   readonly prose: string
-  /** It leads up to where the story begins, without a word. */
+  /** True for a `quietly` command, whose narration is not printed. */
   readonly quiet: boolean
 }
 
-export interface Moment extends Place {
-  /** It does one thing: where a scenario has one for many messages, each is delivered by its own. */
+/** The state of a run after one atomic command. */
+export interface Moment extends CommandLocation {
+  /** The atomic command. A command that delivers several messages is split, one per moment. */
   readonly command: string
-  /** What it did, in the words of the paper. */
-  readonly told: readonly string[]
-  readonly stage: Cluster
-  readonly past: Past
-  /** What has been broken up to now. */
-  readonly broken: readonly Property[]
+  /** The lines that describe the command's effects. */
+  readonly narration: readonly string[]
+  readonly cluster: Cluster
+  readonly history: SafetyHistory
+  /** The safety properties that have been violated so far. */
+  readonly violated: readonly SafetyProperty[]
 }
 
-/** From the first moment on, in which the cluster is there and nothing has happened. */
-export type Run = readonly [Moment, ...(readonly Moment[])]
+/** The moments of a run. In the first moment, the cluster exists but has taken no steps. */
+export type ScenarioRun = readonly [Moment, ...(readonly Moment[])]
 
+/** A command that cannot be parsed or executed, with its location and the reason. */
 export interface ScenarioProblem {
-  /** From 1. */
+  /** The line number, starting at 1. */
   readonly line: number
   readonly command: string
   readonly message: string
 }
 
-export const lastOf = (run: Run): Moment => run.at(-1) ?? run[0]
+/** Returns the latest moment of a run. */
+export const lastOf = (run: ScenarioRun): Moment => run.at(-1) ?? run[0]
 
-/** The run up to a moment, which is where another one begins. */
-export const upTo = ([first, ...others]: Run, at: number): Run => [first, ...others.slice(0, at)]
+/** Returns the run through moment number `at`, from which a different run can branch. */
+export const upTo = ([first, ...others]: ScenarioRun, at: number): ScenarioRun => [
+  first,
+  ...others.slice(0, at),
+]
 
-const nowhere: Place = { line: 0, prose: '', quiet: false }
+const noLocation: CommandLocation = { line: 0, prose: '', quiet: false }
 
-/** A rule that is wrong can lead a server to where the core refuses to go on. */
-const performed = (stage: Cluster, command: OneThing): ReturnType<typeof perform> => {
+/** Executes a command. Returns Left if the core throws, which a disabled safety rule can cause. */
+const tryPerform = (cluster: Cluster, command: AtomicCommand): ReturnType<typeof perform> => {
   try {
-    return perform(stage, command)
+    return perform(cluster, command)
   } catch (error) {
-    const why = error instanceof Error ? error.message : String(error)
-    return left(`a server stops here, since its log makes no sense to it any more: ${why}`)
+    const reason = error instanceof Error ? error.message : String(error)
+    return left(`a server stopped because its state is inconsistent: ${reason}`)
   }
 }
 
-const changedIn = (before: Cluster, after: Cluster) =>
-  Object.entries(after.machines).flatMap(([id, { server }]) =>
-    before.machines[id]?.server === server ? [] : [server],
+const changedServers = (before: Cluster, after: Cluster) =>
+  Object.entries(after.nodes).flatMap(([id, { server }]) =>
+    before.nodes[id]?.server === server ? [] : [server],
   )
 
-/** What a command has led to, with the properties that it breaks. */
+/** Returns the moment after a command, and adds any newly violated property to its narration. */
 export const momentAfter = (
   before: Moment,
   command: string,
-  { stage, told: done }: Pick<Moment, 'stage' | 'told'>,
-  place: Place,
+  { cluster, narration: commandNarration }: Pick<Moment, 'cluster' | 'narration'>,
+  location: CommandLocation,
 ): Moment => {
-  let { past } = before
-  const broken: Property[] = []
-  for (const server of changedIn(before.stage, stage)) {
-    const seen = witness(past, server)
-    past = seen.past
-    const known = [...before.broken, ...broken]
-    broken.push(...seen.broken.filter((property) => !known.includes(property)))
+  let { history } = before
+  const violated: SafetyProperty[] = []
+  for (const server of changedServers(before.cluster, cluster)) {
+    const observed = observeStep(history, server)
+    history = observed.history
+    const known = [...before.violated, ...violated]
+    violated.push(...observed.violated.filter((property) => !known.includes(property)))
   }
-  const told = [...done, ...broken.map((property) => `${property} is broken`)]
-  return { command, told, stage, past, broken: [...before.broken, ...broken], ...place }
-}
-
-/** More moments, or messages at once, than anybody looks at; an address may ask for any number. */
-const MOST = 2000
-
-const next = (run: Run, text: string, command: OneThing, place: Place): Either<string, Run> => {
-  const before = lastOf(run)
-  if (run.length >= MOST) return left(`a run has at most ${MOST} steps`)
-  if (before.stage.onTheWay.length > MOST) return left(`at most ${MOST} messages can be on the way`)
-  const result = performed(before.stage, command)
-  if (result._tag === 'Left') return result
-  return right([...run, momentAfter(before, text, result.right, place)])
-}
-
-const firstOf = ({ source, dest }: Message): string => `deliver first ${source} ${dest}`
-
-/** More than any run needs; a conversation that does not end is a mistake in it. */
-const MOST_DELIVERIES = 1000
-
-const deliverUntilQuiet = (
-  run: Run,
-  isMeant: (m: Message) => boolean,
-  place: Place,
-): Either<string, Run> => {
-  let at = run
-  for (let count = 0; count < MOST_DELIVERIES; count += 1) {
-    const { stage } = lastOf(at)
-    const message = stage.onTheWay.find(isMeant)
-    if (message === undefined) return count === 0 ? left(noSuchMessage(stage)) : right(at)
-    const { source, dest } = message
-    const selector = { which: 'first', source, dest, type: null } as const
-    const command = { _tag: 'Deliver', selector, crash: null } as const
-    const after = next(at, firstOf(message), command, place)
-    if (after._tag === 'Left') return after
-    at = after.right
+  const narration = [...commandNarration, ...violated.map((property) => `${property} is violated`)]
+  return {
+    command,
+    narration,
+    cluster,
+    history,
+    violated: [...before.violated, ...violated],
+    ...location,
   }
-  return left(`messages do not come to an end within ${MOST_DELIVERIES}`)
-}
-
-/** Those that are there now, in their order. */
-const deliverEach = (
-  run: Run,
-  text: string,
-  command: Extract<Command, { readonly _tag: 'Deliver' }>,
-  place: Place,
-): Either<string, Run> => {
-  const { type } = command.selector
-  const ending = `${type === null ? '' : ` ${type}`}${/ crash .*|$/.exec(text)?.[0] ?? ''}`
-  return select(lastOf(run).stage, command.selector).reduce<Either<string, Run>>((so, message) => {
-    const { source, dest } = message
-    const one = { ...command, selector: { which: 'first', source, dest, type } } as const
-    return so._tag === 'Left' ? so : next(so.right, `${firstOf(message)}${ending}`, one, place)
-  }, right(run))
 }
 
 /**
- * What comes of a command.
- *
- * @returns left: why it cannot be read or done
+ * Limits both moments and in-flight messages, because a playground URL can contain any scenario.
  */
-export const follow = (run: Run, text: string, place: Place = nowhere): Either<string, Run> => {
+const MAX_RUN_SIZE = 2000
+
+const appendMoment = (
+  run: ScenarioRun,
+  text: string,
+  command: AtomicCommand,
+  location: CommandLocation,
+): Either<string, ScenarioRun> => {
+  const before = lastOf(run)
+  if (run.length >= MAX_RUN_SIZE) return left(`a run can have at most ${MAX_RUN_SIZE} steps`)
+  if (before.cluster.inFlight.length > MAX_RUN_SIZE)
+    return left(`at most ${MAX_RUN_SIZE} messages can be in flight`)
+  const result = tryPerform(before.cluster, command)
+  if (result._tag === 'Left') return result
+  return right([...run, momentAfter(before, text, result.right, location)])
+}
+
+const deliverFirstCommand = ({ source, dest }: Message): string => `deliver first ${source} ${dest}`
+
+/** Stops servers that exchange messages forever. A correct run needs far fewer deliveries. */
+const MAX_DELIVERIES = 1000
+
+const deliverUntilIdle = (
+  run: ScenarioRun,
+  isSelected: (m: Message) => boolean,
+  location: CommandLocation,
+): Either<string, ScenarioRun> => {
+  let at = run
+  for (let count = 0; count < MAX_DELIVERIES; count += 1) {
+    const { cluster } = lastOf(at)
+    const message = cluster.inFlight.find(isSelected)
+    if (message === undefined) return count === 0 ? left(noSuchMessage(cluster)) : right(at)
+    const { source, dest } = message
+    const selector = { which: 'first', source, dest, type: null } as const
+    const command = { _tag: 'Deliver', selector, crash: null } as const
+    const after = appendMoment(at, deliverFirstCommand(message), command, location)
+    if (after._tag === 'Left') return after
+    at = after.right
+  }
+  return left(`messages are still in flight after ${MAX_DELIVERIES} deliveries`)
+}
+
+/** Delivers the matching messages in send order, excluding any that are sent along the way. */
+const deliverEach = (
+  run: ScenarioRun,
+  text: string,
+  command: Extract<ScenarioCommand, { readonly _tag: 'Deliver' }>,
+  location: CommandLocation,
+): Either<string, ScenarioRun> => {
+  const { type } = command.selector
+  const suffix = `${type === null ? '' : ` ${type}`}${/ crash .*|$/.exec(text)?.[0] ?? ''}`
+  return select(lastOf(run).cluster, command.selector).reduce<Either<string, ScenarioRun>>(
+    (result, message) => {
+      const { source, dest } = message
+      const single = { ...command, selector: { which: 'first', source, dest, type } } as const
+      return result._tag === 'Left'
+        ? result
+        : appendMoment(result.right, `${deliverFirstCommand(message)}${suffix}`, single, location)
+    },
+    right(run),
+  )
+}
+
+/**
+ * Parses and executes one command, and returns the extended run. Returns Left with an error message
+ * if the command cannot be parsed or executed.
+ */
+export const runCommand = (
+  run: ScenarioRun,
+  text: string,
+  location: CommandLocation = noLocation,
+): Either<string, ScenarioRun> => {
   const parsed = parseCommand(text)
   if (parsed._tag === 'Left') return parsed
   const command = parsed.right
   switch (command._tag) {
     case 'Cluster':
-      return left('there is a cluster already')
+      return left('a scenario can have only one cluster command')
     case 'DeliverAll':
-      return deliverUntilQuiet(run, () => true, place)
+      return deliverUntilIdle(run, () => true, location)
     case 'Exchange': {
       const { among } = command
       const isAmong = (m: Message): boolean => among.includes(m.source) && among.includes(m.dest)
-      return deliverUntilQuiet(run, isAmong, place)
+      return deliverUntilIdle(run, isAmong, location)
     }
     case 'Deliver':
       return command.selector.which === 'all' &&
-        select(lastOf(run).stage, command.selector).length > 0
-        ? deliverEach(run, text, command, place)
-        : next(run, text, command, place)
+        select(lastOf(run).cluster, command.selector).length > 0
+        ? deliverEach(run, text, command, location)
+        : appendMoment(run, text, command, location)
     default:
-      return next(run, text, command, place)
+      return appendMoment(run, text, command, location)
   }
 }
 
-const introduction = ({ servers, initialVoters, options }: Constants): string => {
+const describeCluster = ({ servers, initialVoters, options }: Constants): string => {
   const voters = initialVoters.length
   const joining = servers.length - voters
-  const who = `${voters} ${voters === 1 ? 'server' : 'servers'}`
-  const others = joining === 0 ? '' : ` and ${joining} that may join`
   const names = OPTIONS.filter((name) => options[name])
-  const how = names.length === 0 ? '' : ` with ${names.join(', ')}`
-  return `${who}${others}${how}: followers of term 0 with empty logs`
+  return [
+    voters === 1
+      ? '1 server starts as a follower in term 0 with an empty log'
+      : `${voters} servers start as followers in term 0 with empty logs`,
+    ...(joining === 0 ? [] : [`${joining} more can join`]),
+    ...(names.length === 0 ? [] : [`options: ${names.join(', ')}`]),
+  ].join('; ')
 }
 
-export const firstMoment = (command: string, constants: Constants, place: Place): Moment => {
-  const told = [introduction(constants)]
-  return { command, told, stage: newStage(constants), past: nothingYet, broken: [], ...place }
+/** Returns the moment in which a `cluster` command has just created the cluster. */
+export const firstMoment = (
+  command: string,
+  constants: Constants,
+  location: CommandLocation,
+): Moment => {
+  const narration = [describeCluster(constants)]
+  return {
+    command,
+    narration,
+    cluster: newCluster(constants),
+    history: emptyHistory,
+    violated: [],
+    ...location,
+  }
 }
 
-const BEGINNING = 'a scenario begins with: cluster ID...'
+const MISSING_CLUSTER = 'a scenario must start with: cluster ID...'
 
-const begin = (text: string, place: Place): Either<string, Run> => {
+const startRun = (text: string, location: CommandLocation): Either<string, ScenarioRun> => {
   const command = parseCommand(text)
   if (command._tag === 'Left') return command
-  if (command.right._tag !== 'Cluster') return left(BEGINNING)
-  return right([firstMoment(text, command.right.constants, place)])
+  if (command.right._tag !== 'Cluster') return left(MISSING_CLUSTER)
+  return right([firstMoment(text, command.right.constants, location)])
 }
 
 const QUIETLY = 'quietly '
@@ -199,52 +250,54 @@ const paragraph = (lines: readonly string[]): string =>
     .trim()
 
 /**
- * Plays a scenario from its beginning to its end.
- *
- * @returns left: the first command that cannot be read or done
+ * Runs a scenario to its end and returns its moments. Returns Left with the first command that
+ * cannot be parsed or executed.
  */
-export const play = (scenario: string): Either<ScenarioProblem, Run> => {
-  let run: Run | null = null
+export const play = (scenario: string): Either<ScenarioProblem, ScenarioRun> => {
+  let run: ScenarioRun | null = null
   let prose: readonly string[] = []
-  for (const part of parseScript(scenario)) {
-    if (part._tag === 'Prose') {
-      prose = [...prose, part.text]
+  for (const block of parseScript(scenario)) {
+    if (block._tag === 'Prose') {
+      prose = [...prose, block.text]
       continue
     }
-    for (const { line, text } of part.commands) {
+    for (const { line, text } of block.commands) {
       const quiet = text.startsWith(QUIETLY)
-      const place = { line, prose: paragraph(prose), quiet }
-      for (const one of text.slice(quiet ? QUIETLY.length : 0).split('; ')) {
-        const command = one.trim()
-        const after: Either<string, Run> =
-          run === null ? begin(command, place) : follow(run, command, place)
+      const location = { line, prose: paragraph(prose), quiet }
+      for (const single of text.slice(quiet ? QUIETLY.length : 0).split('; ')) {
+        const command = single.trim()
+        const after: Either<string, ScenarioRun> =
+          run === null ? startRun(command, location) : runCommand(run, command, location)
         if (after._tag === 'Left') return left({ line, command, message: after.left })
         run = after.right
       }
     }
     prose = []
   }
-  return run === null ? left({ line: 1, command: '', message: BEGINNING }) : right(run)
+  return run === null ? left({ line: 1, command: '', message: MISSING_CLUSTER }) : right(run)
 }
 
-/** How many moments from one on are those of `deliver`: messages in their order, until none is left. */
-const delivered = (run: Run, from: number): number => {
+/**
+ * Returns the number of moments, starting at `from`, that one `deliver` command would reproduce.
+ * These moments deliver messages in send order until none is left. Returns 0 if there are none.
+ */
+const deliverAllLength = (run: ScenarioRun, from: number): number => {
   for (let k = from; k < run.length; k += 1) {
-    const [message] = run[k - 1]?.stage.onTheWay ?? []
-    if (message === undefined || run[k]?.command !== firstOf(message)) return 0
-    if (run[k]?.stage.onTheWay.length === 0) return k - from + 1
+    const [message] = run[k - 1]?.cluster.inFlight ?? []
+    if (message === undefined || run[k]?.command !== deliverFirstCommand(message)) return 0
+    if (run[k]?.cluster.inFlight.length === 0) return k - from + 1
   }
   return 0
 }
 
-/** The run as a scenario, without what was told. */
-export const scenarioOf = (run: Run): string => {
+/** Returns a scenario that reproduces the run, without comments or narration. */
+export const scenarioOf = (run: ScenarioRun): string => {
   const lines: string[] = []
   for (let k = 0; k < run.length;) {
     const { command = '', quiet = false } = run[k] ?? {}
-    const together = k === 0 ? 0 : delivered(run, k)
-    lines.push(`${quiet ? QUIETLY : ''}${together > 0 ? 'deliver' : command}`)
-    k += Math.max(1, together)
+    const count = k === 0 ? 0 : deliverAllLength(run, k)
+    lines.push(`${quiet ? QUIETLY : ''}${count > 0 ? 'deliver' : command}`)
+    k += Math.max(1, count)
   }
   return lines.join('\n')
 }

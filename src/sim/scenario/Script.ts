@@ -1,17 +1,17 @@
 /**
- * A narrated scenario as text: prose after `#`, commands, `----`, and what they print, up to
- * prose or a blank line. Everything but what is printed stays as it was written, so that a scenario can be
- * regenerated in its place.
+ * The file format of a scenario. A file consists of `#` comments and blocks of commands. A block
+ * can be followed by `----` and its generated narration, which ends at the next comment or blank
+ * line. Everything except the narration is preserved, so a file can be regenerated in place.
  */
 
 export interface CommandLine {
-  /** From 1. */
+  /** The line number, starting at 1. */
   readonly line: number
   readonly text: string
 }
 
-export type Part =
-  /** Prose and blank lines, kept as they are. */
+export type ScriptBlock =
+  /** A comment line or blank line, preserved verbatim. */
   | { readonly _tag: 'Prose'; readonly text: string }
   | { readonly _tag: 'Commands'; readonly commands: readonly CommandLine[] }
 
@@ -19,38 +19,38 @@ const SEPARATOR = '----'
 
 const isProse = (text: string): boolean => text.startsWith('#') || text.trim() === ''
 
-/** What was printed before is dropped. */
-export const parseScript = (text: string): readonly Part[] => {
-  const parts: Part[] = []
+/** Splits a scenario into comment lines and blocks of commands, discarding the old narration. */
+export const parseScript = (text: string): readonly ScriptBlock[] => {
+  const blocks: ScriptBlock[] = []
   let commands: CommandLine[] = []
-  let printed = false
+  let narration = false
   const endCommands = (): void => {
-    if (commands.length > 0) parts.push({ _tag: 'Commands', commands })
+    if (commands.length > 0) blocks.push({ _tag: 'Commands', commands })
     commands = []
-    printed = false
+    narration = false
   }
   text
     .replace(/\n$/, '')
     .split('\n')
     .forEach((line, k) => {
-      if (line === SEPARATOR && commands.length > 0) printed = true
-      else if (printed && !isProse(line)) return
+      if (line === SEPARATOR && commands.length > 0) narration = true
+      else if (narration && !isProse(line)) return
       else if (isProse(line)) {
         endCommands()
-        parts.push({ _tag: 'Prose', text: line })
+        blocks.push({ _tag: 'Prose', text: line })
       } else commands.push({ line: k + 1, text: line })
     })
   endCommands()
-  return parts
+  return blocks
 }
 
-/** A block of commands with what they printed, if anything. */
+/** Formats a block of commands, followed by the separator and the narration if there is any. */
 export const printCommands = (
   commands: readonly CommandLine[],
-  printed: readonly string[],
+  narration: readonly string[],
 ): string =>
   [
     ...commands.map(({ text }) => text),
-    ...(printed.length === 0 ? [] : [SEPARATOR]),
-    ...printed,
+    ...(narration.length === 0 ? [] : [SEPARATOR]),
+    ...narration,
   ].join('\n')

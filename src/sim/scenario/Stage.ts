@@ -1,83 +1,98 @@
 /**
- * A cluster driven by hand: nothing happens but what a scenario commands. Pure: a command gives the
- * next stage, with what is to be told and the lines of the trace.
+ * A cluster that is driven only by scenario commands, with no timers or randomness. Executing a
+ * command is a pure function that returns the next cluster state and the command's narration.
  */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { left, right } from 'fp-ts/lib/Either.js'
-import { durableIndex } from '../../raft/AsynchronousStorage.ts'
-import { crashed, diskAfter, emptyDisk, initialServer, recover, written } from '../../raft/Disk.ts'
+import {
+  afterCrash,
+  diskAfter,
+  emptyDisk,
+  initialServer,
+  recover,
+  afterWrite,
+} from '../../raft/Disk.ts'
 import type { Event } from '../../raft/Event.ts'
 import type { Rules } from '../../raft/Actions.ts'
 import { mayCampaign } from '../../raft/LeaderElection.ts'
 import type { Message } from '../../raft/Message.ts'
 import type { Constants, Disk, Role, Server, ServerId } from '../../raft/Server.ts'
+import { durableIndex } from '../../raft/Storage.ts'
 import { defaultPolicy, type Outcome, step } from '../../raft/step.ts'
 import { lineOf, restartLine, sentIn } from '../../trace/observe.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
 import { boundaries, interrupt } from '../Crash.ts'
-import type { Command, CrashPoint, Request, Selector } from './Command.ts'
-import { type LineName, lines } from './Line.ts'
+import type { ScenarioCommand, CrashPoint, LeaderRequest, Selector } from './Command.ts'
+import { type StrikableRuleName, strikableRules } from './Line.ts'
 import { narrate } from './narrate.ts'
-import { refusal } from './refusal.ts'
+import { noEffectReason } from './refusal.ts'
 import { showLog, showMessage, showServers } from './show.ts'
 
+/** One machine of the cluster: a Raft server and its disk. */
 export interface Node {
   readonly server: Server
   readonly disk: Disk
   readonly up: boolean
-  /** How often its election timer has begun anew. */
-  readonly timer: number
+  /** The number of times that the server's election timer has been reset. */
+  readonly timerResets: number
 }
 
+/** The state of a scenario's servers and network. */
 export interface Cluster {
   readonly constants: Constants
-  readonly machines: Readonly<Record<ServerId, Node>>
-  /** In the order in which they were sent. */
-  readonly onTheWay: readonly Message[]
-  /** The steps taken so far. */
+  readonly nodes: Readonly<Record<ServerId, Node>>
+  /** The messages in flight, in send order. */
+  readonly inFlight: readonly Message[]
+  /** The trace of the steps taken so far. */
   readonly lines: readonly TraceLine[]
-  /** The line that has been struck out of the rules. */
-  readonly struck: LineName | null
+  /** The safety rule that `strike` has disabled, if any. */
+  readonly disabledRule: StrikableRuleName | null
 }
 
-/** What a command leads to; left: why it cannot be done. */
-export type Performed = Either<
+/** The cluster and narration after a command, or Left with the reason that the command failed. */
+export type CommandResult = Either<
   string,
-  { readonly stage: Cluster; readonly told: readonly string[] }
+  { readonly cluster: Cluster; readonly narration: readonly string[] }
 >
 
-const machineOf = (stage: Cluster, id: ServerId): Node | undefined =>
-  Object.hasOwn(stage.machines, id) ? stage.machines[id] : undefined
+const nodeOf = (cluster: Cluster, id: ServerId): Node | undefined =>
+  Object.hasOwn(cluster.nodes, id) ? cluster.nodes[id] : undefined
 
-const withMachine = (stage: Cluster, id: ServerId, machine: Node): Cluster => ({
-  ...stage,
-  machines: { ...stage.machines, [id]: machine },
+const withNode = (cluster: Cluster, id: ServerId, node: Node): Cluster => ({
+  ...cluster,
+  nodes: { ...cluster.nodes, [id]: node },
 })
 
-const done = (stage: Cluster, ...told: readonly string[]): Performed => right({ stage, told })
+const done = (cluster: Cluster, ...narration: readonly string[]): CommandResult =>
+  right({ cluster, narration })
 
-const unknown = (stage: Cluster, id: ServerId): Performed =>
-  left(`there is no server ${id}, only ${stage.constants.servers.join(', ')}`)
+const unknownServer = (cluster: Cluster, id: ServerId): CommandResult =>
+  left(`unknown server ${id}; expected one of ${cluster.constants.servers.join(', ')}`)
 
-/** A cluster whose disks are empty. */
-export const newStage = (constants: Constants): Cluster => ({
+/** Returns a cluster in which every server is running and has an empty disk. */
+export const newCluster = (constants: Constants): Cluster => ({
   constants,
-  machines: Object.fromEntries(
+  nodes: Object.fromEntries(
     constants.servers.map((id) => [
       id,
-      { server: initialServer(constants, id), disk: emptyDisk(constants), up: true, timer: 0 },
+      {
+        server: initialServer(constants, id),
+        disk: emptyDisk(constants),
+        up: true,
+        timerResets: 0,
+      },
     ]),
   ),
-  onTheWay: [],
+  inFlight: [],
   lines: [],
-  struck: null,
+  disabledRule: null,
 })
 
-/** Those that run in the place of the core's own. */
-export const rulesOf = ({ struck }: Cluster): Rules =>
-  struck === null ? {} : lines[struck].without
+/** Returns the overrides that disable the `strike` command's rule, if there is one. */
+export const rulesOf = ({ disabledRule }: Cluster): Rules =>
+  disabledRule === null ? {} : strikableRules[disabledRule].without
 
-/** How many effects on the world are done before one is sent that comes behind `sent` others. */
+/** Returns the number of external effects before the Send that follows `sent` earlier sends. */
 const beforeSending = ({ effects }: Outcome, sent: number): number => {
   let sends = 0
   let done = 0
@@ -89,75 +104,76 @@ const beforeSending = ({ effects }: Outcome, sent: number): number => {
   return done
 }
 
-/** How many effects on the world are done before the crash. */
-const boundaryOf = (whole: Outcome, crash: CrashPoint): number => {
+/** Returns the number of external effects that complete before the crash. */
+const boundaryOf = (outcome: Outcome, crash: CrashPoint): number => {
   switch (crash._tag) {
     case 'BeforePersisting':
       return 0
     case 'AfterPersisting':
-      return beforeSending(whole, 0)
+      return beforeSending(outcome, 0)
     case 'AfterSending':
       return Math.min(
-        crash.count === 0 ? beforeSending(whole, 0) : beforeSending(whole, crash.count - 1) + 1,
-        boundaries(whole) - 1,
+        crash.count === 0 ? beforeSending(outcome, 0) : beforeSending(outcome, crash.count - 1) + 1,
+        boundaries(outcome) - 1,
       )
   }
 }
 
-const CRASHES: Readonly<Record<CrashPoint['_tag'], string>> = {
-  BeforePersisting: 'crashes before it has persisted anything: the step did not happen',
-  AfterPersisting: 'crashes when it has persisted, before it sends',
-  AfterSending: 'crashes while it sends',
+const CRASH_DESCRIPTIONS: Readonly<Record<CrashPoint['_tag'], string>> = {
+  BeforePersisting: 'crashes before persisting anything, so the step has no effect',
+  AfterPersisting: 'crashes after persisting its state, before sending any message',
+  AfterSending: 'crashes while sending its messages',
 }
 
-interface Happening {
+interface StepRequest {
   readonly id: ServerId
   readonly event: Event
   readonly crash: CrashPoint | null
   readonly opening: string
 }
 
-/** A server that is up takes an event, perhaps into a crash. */
-const take = (
-  stage: Cluster,
-  { server: before, disk: known, timer }: Node,
-  { id, event, crash, opening }: Happening,
-): Performed => {
-  const { constants } = stage
-  const rules = rulesOf(stage)
-  const whole = step(constants, before, event, defaultPolicy, rules)
+/** Has a running server handle an event, and crashes the server if the command says so. */
+const takeStep = (
+  cluster: Cluster,
+  { server: before, disk: diskBefore, timerResets }: Node,
+  { id, event, crash, opening }: StepRequest,
+): CommandResult => {
+  const { constants } = cluster
+  const rules = rulesOf(cluster)
+  const outcome = step(constants, before, event, defaultPolicy, rules)
   const message = event._tag === 'Receive' ? event.message : null
-  if (whole.labels.length === 0)
-    return done(stage, `${opening}: ${refusal(constants, before, event)}`)
-  const disk = event._tag === 'WriteCompleted' ? written(known) : known
+  if (outcome.labels.length === 0)
+    return done(cluster, `${opening}, with no effect: ${noEffectReason(constants, before, event)}`)
+  const disk = event._tag === 'WriteCompleted' ? afterWrite(diskBefore) : diskBefore
   const {
-    happened,
+    completed,
     disk: left,
     sent,
   } = crash === null
-    ? { happened: whole, disk: diskAfter(disk, whole.effects), sent: sentIn(whole.effects) }
-    : interrupt(constants, before, disk, whole, boundaryOf(whole, crash), rules)
-  const after = happened?.server ?? before
-  const logged = { before, after, effects: happened?.effects ?? [], labels: happened?.labels ?? [] }
-  const resets = logged.effects.filter(({ _tag }) => _tag === 'ResetElectionTimer').length
-  const machine = { server: after, disk: left, up: crash === null, timer: timer + resets }
+    ? { completed: outcome, disk: diskAfter(disk, outcome.effects), sent: sentIn(outcome.effects) }
+    : interrupt(constants, before, disk, outcome, boundaryOf(outcome, crash), rules)
+  const after = completed?.server ?? before
+  const { effects = [], labels = [] } = completed ?? {}
+  const logged = { before, after, effects, labels }
+  const resets = effects.filter(({ _tag }) => _tag === 'ResetElectionTimer').length
+  const node = { server: after, disk: left, up: crash === null, timerResets: timerResets + resets }
   return done(
     {
-      ...withMachine(stage, id, machine),
-      onTheWay: [...stage.onTheWay, ...sent],
-      lines: happened === null ? stage.lines : [...stage.lines, lineOf(constants, logged)],
+      ...withNode(cluster, id, node),
+      inFlight: [...cluster.inFlight, ...sent],
+      lines: completed === null ? cluster.lines : [...cluster.lines, lineOf(constants, logged)],
     },
-    ...(happened === null ? [opening] : narrate(opening, message, { constants, ...logged, sent })),
-    ...(crash === null ? [] : [`  ${CRASHES[crash._tag]}`]),
+    ...(completed === null ? [opening] : narrate(opening, message, { constants, ...logged, sent })),
+    ...(crash === null ? [] : [`  ${CRASH_DESCRIPTIONS[crash._tag]}`]),
   )
 }
 
-const act = (stage: Cluster, happening: Happening): Performed => {
-  const machine = machineOf(stage, happening.id)
-  if (machine === undefined) return unknown(stage, happening.id)
-  return machine.up
-    ? take(stage, machine, happening)
-    : left(`${happening.id} is down; restart it first`)
+const stepIfUp = (cluster: Cluster, request: StepRequest): CommandResult => {
+  const node = nodeOf(cluster, request.id)
+  if (node === undefined) return unknownServer(cluster, request.id)
+  return node.up
+    ? takeStep(cluster, node, request)
+    : left(`${request.id} is down; restart it first`)
 }
 
 const matches = (m: Message, { source, dest, type }: Selector): boolean =>
@@ -165,61 +181,67 @@ const matches = (m: Message, { source, dest, type }: Selector): boolean =>
   (dest === null || m.dest === dest) &&
   (type === null || m.type === type)
 
-export const select = (stage: Cluster, selector: Selector): readonly Message[] => {
-  const all = stage.onTheWay.filter((m) => matches(m, selector))
+/** Returns the in-flight messages that match the selector, in send order. */
+export const select = (cluster: Cluster, selector: Selector): readonly Message[] => {
+  const all = cluster.inFlight.filter((m) => matches(m, selector))
   if (selector.which === 'all') return all
   return all.slice(...(selector.which === 'first' ? [0, 1] : [-1]))
 }
 
-/** One copy of a message taken off the way. */
-const without = (onTheWay: readonly Message[], m: Message): readonly Message[] => {
-  const at = onTheWay.indexOf(m)
-  return at < 0 ? onTheWay : onTheWay.toSpliced(at, 1)
+/** Returns the in-flight messages without one copy of `m`. */
+const without = (inFlight: readonly Message[], m: Message): readonly Message[] => {
+  const at = inFlight.indexOf(m)
+  return at < 0 ? inFlight : inFlight.toSpliced(at, 1)
 }
 
-const deliver = (stage: Cluster, message: Message, crash: CrashPoint | null): Performed => {
+const deliver = (cluster: Cluster, message: Message, crash: CrashPoint | null): CommandResult => {
   const { source, dest } = message
-  const taken = { ...stage, onTheWay: without(stage.onTheWay, message) }
+  const taken = { ...cluster, inFlight: without(cluster.inFlight, message) }
   const opening = `${dest} receives from ${source}: ${showMessage(message)}`
-  if (machineOf(stage, dest)?.up !== true)
-    return done(taken, `${dest} is down: lost from ${source}: ${showMessage(message)}`)
-  return act(taken, { id: dest, event: { _tag: 'Receive', message }, crash, opening })
+  if (nodeOf(cluster, dest)?.up !== true)
+    return done(
+      taken,
+      `${dest} is down and misses a message from ${source}: ${showMessage(message)}`,
+    )
+  return stepIfUp(taken, { id: dest, event: { _tag: 'Receive', message }, crash, opening })
 }
 
-export const noSuchMessage = (stage: Cluster): string =>
-  `no such message is on the way; there are:\n${messages(stage).join('\n')}`
+/** Returns the error for a selector that matches nothing, listing the messages in flight. */
+export const noSuchMessage = (cluster: Cluster): string =>
+  `no matching message is in flight; the network contains:\n${messages(cluster).join('\n')}`
 
-const messages = ({ onTheWay }: Cluster): readonly string[] =>
-  onTheWay.length === 0
-    ? ['nothing is on the way']
-    : onTheWay.map((m) => `${m.source} -> ${m.dest}: ${showMessage(m)}`)
+const messages = ({ inFlight }: Cluster): readonly string[] =>
+  inFlight.length === 0
+    ? ['no messages in flight']
+    : inFlight.map((m) => `${m.source} -> ${m.dest}: ${showMessage(m)}`)
 
-const restart = (stage: Cluster, id: ServerId): Performed => {
-  const machine = machineOf(stage, id)
-  if (machine === undefined) return unknown(stage, id)
-  const disk = crashed(machine.disk)
-  const server = recover(stage.constants, id, disk)
-  const told = `${id} restarts as a follower, with what is on its disk: term ${server.currentTerm}, voted for ${server.votedFor ?? 'nobody'}, log ${showLog(server.log)}`
+const restart = (cluster: Cluster, id: ServerId): CommandResult => {
+  const node = nodeOf(cluster, id)
+  if (node === undefined) return unknownServer(cluster, id)
+  const disk = afterCrash(node.disk)
+  const server = recover(cluster.constants, id, disk)
+  const narration = `${id} restarts as a follower and recovers currentTerm ${server.currentTerm}, votedFor ${server.votedFor ?? 'none'}, log ${showLog(server.log)}`
   return done(
     {
-      ...withMachine(stage, id, { server, disk, up: true, timer: machine.timer + 1 }),
-      lines: [...stage.lines, restartLine(stage.constants, machine.server, server)],
+      ...withNode(cluster, id, { server, disk, up: true, timerResets: node.timerResets + 1 }),
+      lines: [...cluster.lines, restartLine(cluster.constants, node.server, server)],
     },
-    told,
+    narration,
   )
 }
 
-/** One at a time: two together would not show what either is for. */
-const strike = (stage: Cluster, line: LineName): Performed => {
-  if (stage.struck !== null) return left(`${stage.struck} is struck out already`)
-  const { begins, says } = lines[line]
-  return done({ ...stage, struck: line }, `struck out: ${begins} ${says}`)
+/** Disables a safety rule. Only one can be disabled, so that a violation has a single cause. */
+const strike = (cluster: Cluster, line: StrikableRuleName): CommandResult => {
+  if (cluster.disabledRule !== null)
+    return left(`${cluster.disabledRule} is already disabled; a run can disable only one rule`)
+  const { prefix, condition } = strikableRules[line]
+  return done({ ...cluster, disabledRule: line }, `rule disabled: ${prefix} ${condition}`)
 }
 
-const crash = (stage: Cluster, id: ServerId): Performed => {
-  const machine = machineOf(stage, id)
-  if (machine === undefined) return unknown(stage, id)
-  return done(withMachine(stage, id, { ...machine, up: false }), `${id} crashes`)
+const crash = (cluster: Cluster, id: ServerId): CommandResult => {
+  const node = nodeOf(cluster, id)
+  if (node === undefined) return unknownServer(cluster, id)
+  return done(withNode(cluster, id, { ...node, up: false }), `${id} crashes`)
 }
 
 const ROLES: Readonly<Record<Role['_tag'], string>> = {
@@ -229,17 +251,17 @@ const ROLES: Readonly<Record<Role['_tag'], string>> = {
   Leader: 'leader',
 }
 
-/** Where a log may be ahead of the disk, how much of it is there. */
+/** Describes how much of the log is durable, or returns '' if the server tracks no writes. */
 const onDisk = (server: Server): string =>
-  server.stored.length === 0 ? '' : `, on disk up to ${durableIndex(server)}`
+  server.stored.length === 0 ? '' : `, on disk through index ${durableIndex(server)}`
 
-const show = (stage: Cluster, ids: readonly ServerId[]): Performed => {
-  const chosen = ids.length === 0 ? stage.constants.servers : ids
-  const stranger = chosen.find((id) => machineOf(stage, id) === undefined)
-  if (stranger !== undefined) return unknown(stage, stranger)
+const show = (cluster: Cluster, ids: readonly ServerId[]): CommandResult => {
+  const chosen = ids.length === 0 ? cluster.constants.servers : ids
+  const unknownId = chosen.find((id) => nodeOf(cluster, id) === undefined)
+  if (unknownId !== undefined) return unknownServer(cluster, unknownId)
   const rows = chosen.map((id) => {
-    const machine = machineOf(stage, id)
-    const { server, up } = machine ?? { server: initialServer(stage.constants, id), up: false }
+    const node = nodeOf(cluster, id)
+    const { server, up } = node ?? { server: initialServer(cluster.constants, id), up: false }
     const role = up ? ROLES[server.role._tag] : 'down'
     return [
       id,
@@ -251,61 +273,68 @@ const show = (stage: Cluster, ids: readonly ServerId[]): Performed => {
   })
   const widths = [0, 1, 2, 3].map((k) => Math.max(...rows.map((row) => row[k]?.length ?? 0)))
   return done(
-    stage,
+    cluster,
     ...rows.map((row) => row.map((cell, k) => cell.padEnd(widths[k] ?? 0)).join('  ')),
   )
 }
 
-const tell = (chosen: readonly Message[], what: string): readonly string[] =>
-  chosen.map((m) => `${what} ${m.source} -> ${m.dest}: ${showMessage(m)}`)
+const describeEach = (chosen: readonly Message[], verb: string): readonly string[] =>
+  chosen.map((m) => `${verb} ${m.source} -> ${m.dest}: ${showMessage(m)}`)
 
-/** What happens in one step; the beginning, and what takes several, belong to whoever makes the run. */
-export type OneThing = Exclude<Command, Told<'Cluster' | 'DeliverAll' | 'Exchange'>>
+/** A command that takes one step. Run.ts creates the cluster and expands the other commands. */
+export type AtomicCommand = Exclude<
+  ScenarioCommand,
+  CommandOf<'Cluster' | 'DeliverAll' | 'Exchange'>
+>
 
-type Told<Tag extends Command['_tag']> = Extract<Command, { readonly _tag: Tag }>
+type CommandOf<Tag extends ScenarioCommand['_tag']> = Extract<
+  ScenarioCommand,
+  { readonly _tag: Tag }
+>
 
-const asked = (id: ServerId, request: Request): string => {
+const describeRequest = (id: ServerId, request: LeaderRequest): string => {
   switch (request._tag) {
     case 'RegisterClient':
-      return `${id} is asked by a client to open a session`
+      return `${id} is asked to open a client session`
     case 'SessionRequest':
-      return `${id} gets request ${request.sequenceNum} of session ${request.clientId}: ${request.value}`
+      return `${id} receives command ${request.value} as request ${request.sequenceNum} of session ${request.clientId}`
     case 'TransferLeadership':
-      return `${id} is asked to hand over to ${request.to}`
+      return `${id} is asked to transfer leadership to ${request.to}`
     case 'ChangeConfiguration':
-      return `${id} is asked to make the voters ${showServers(request.newVoters)}`
+      return `${id} is asked to change the voters to ${showServers(request.newVoters)}`
     case 'AddLearner':
-      return `${id} is asked to add the learner ${request.server}`
+      return `${id} is asked to add learner ${request.server}`
     case 'RemoveLearner':
-      return `${id} is asked to remove the learner ${request.server}`
+      return `${id} is asked to remove learner ${request.server}`
     case 'AddServer':
       return `${id} is asked to add ${request.server}`
     case 'RemoveServer':
       return `${id} is asked to remove ${request.server}`
     case 'StartRound':
-      return `${id} begins a round of catching up for ${request.server}`
+      return `${id} is asked to start a catch-up round for ${request.server}`
   }
 }
 
-interface Opened {
+interface Trigger {
   readonly opening: string
   readonly event: Event
 }
 
-const lapse = (id: ServerId, isLeader: boolean): Opened =>
+const contactTimeout = (id: ServerId, isLeader: boolean): Trigger =>
   isLeader
     ? {
-        opening: `${id} was answered by no quorum for an election timeout`,
+        opening: `${id} has not heard from a quorum for an election timeout`,
         event: { _tag: 'QuorumContactTimeout' },
       }
     : {
-        opening: `${id} has heard from no leader for the minimum election timeout`,
+        opening: `${id} has not heard from a leader for the minimum election timeout`,
         event: { _tag: 'LeaderContactTimeout' },
       }
 
-export const opened = (
-  stage: Cluster,
-  command: Told<
+/** Returns the event that a command triggers, and the first line of its narration. */
+export const triggerOf = (
+  cluster: Cluster,
+  command: CommandOf<
     | 'Timeout'
     | 'Heartbeat'
     | 'Lapse'
@@ -317,63 +346,72 @@ export const opened = (
     | 'Client'
     | 'Ask'
   >,
-): Opened => {
+): Trigger => {
   const { id } = command
   switch (command._tag) {
     case 'Timeout': {
-      const server = machineOf(stage, id)?.server
-      const begins =
-        !stage.constants.options.PreVote &&
+      const server = nodeOf(cluster, id)?.server
+      const prefix =
+        !cluster.constants.options.PreVote &&
         server !== undefined &&
         server.role._tag !== 'Leader' &&
-        mayCampaign(stage.constants, server)
-      const opening = `${id} hears from no leader${begins ? ' and begins an election' : ''}`
+        mayCampaign(cluster.constants, server)
+      const opening = `${id} times out${prefix ? ' and starts an election' : ''}`
       return { opening, event: { _tag: 'ElectionTimeout' } }
     }
     case 'Heartbeat':
       return { opening: `${id} sends heartbeats`, event: { _tag: 'HeartbeatTimeout' } }
     case 'Lapse':
-      return lapse(id, machineOf(stage, id)?.server.role._tag === 'Leader')
+      return contactTimeout(id, nodeOf(cluster, id)?.server.role._tag === 'Leader')
     case 'Abort':
       return {
-        opening: `${id} has waited an election timeout for its successor`,
+        opening: `${id} has waited an election timeout for the leadership transfer`,
         event: { _tag: 'TransferTimeout' },
       }
     case 'Snapshot':
       return { opening: `${id} compacts its log`, event: { _tag: 'TakeSnapshot' } }
     case 'Read':
-      return { opening: `${id} is asked what is there`, event: { _tag: 'Read' } }
+      return { opening: `${id} receives a read-only query`, event: { _tag: 'Read' } }
     case 'Write':
-      return { opening: `a write of ${id} is done`, event: { _tag: 'WriteCompleted' } }
+      return { opening: `${id} completes a disk write`, event: { _tag: 'WriteCompleted' } }
     case 'Expire':
-      return { opening: `the time of ${id}'s lease is up`, event: { _tag: 'LeaseTimeout' } }
+      return { opening: `${id} reaches the end of its lease`, event: { _tag: 'LeaseTimeout' } }
     case 'Client': {
-      const opening = `${id} gets a client's request: ${command.value}`
+      const opening = `${id} receives client command ${command.value}`
       return { opening, event: { _tag: 'ClientRequest', value: command.value } }
     }
     case 'Ask':
-      return { opening: asked(id, command.request), event: command.request }
+      return { opening: describeRequest(id, command.request), event: command.request }
   }
 }
 
-/** What a command does to messages on the way that it chooses. */
-const handle = (stage: Cluster, command: Told<'Deliver' | 'Drop' | 'Duplicate'>): Performed => {
-  const chosen = select(stage, command.selector)
+/** Delivers the first of the selected in-flight messages, or drops or duplicates all of them. */
+const handleMessages = (
+  cluster: Cluster,
+  command: CommandOf<'Deliver' | 'Drop' | 'Duplicate'>,
+): CommandResult => {
+  const chosen = select(cluster, command.selector)
   const [first] = chosen
-  if (first === undefined) return left(noSuchMessage(stage))
-  const { onTheWay } = stage
+  if (first === undefined) return left(noSuchMessage(cluster))
+  const { inFlight } = cluster
   switch (command._tag) {
     case 'Deliver':
-      return deliver(stage, first, command.crash)
+      return deliver(cluster, first, command.crash)
     case 'Drop':
-      return done({ ...stage, onTheWay: chosen.reduce(without, onTheWay) }, ...tell(chosen, 'lost'))
+      return done(
+        { ...cluster, inFlight: chosen.reduce(without, inFlight) },
+        ...describeEach(chosen, 'lost'),
+      )
     case 'Duplicate':
-      return done({ ...stage, onTheWay: [...onTheWay, ...chosen] }, ...tell(chosen, 'duplicated'))
+      return done(
+        { ...cluster, inFlight: [...inFlight, ...chosen] },
+        ...describeEach(chosen, 'duplicated'),
+      )
   }
 }
 
-/** Does one thing. */
-export const perform = (stage: Cluster, command: OneThing): Performed => {
+/** Executes one atomic command. Returns Left with an error message if it cannot be executed. */
+export const perform = (cluster: Cluster, command: AtomicCommand): CommandResult => {
   switch (command._tag) {
     case 'Timeout':
     case 'Heartbeat':
@@ -385,20 +423,24 @@ export const perform = (stage: Cluster, command: OneThing): Performed => {
     case 'Write':
     case 'Client':
     case 'Ask':
-      return act(stage, { id: command.id, crash: command.crash, ...opened(stage, command) })
+      return stepIfUp(cluster, {
+        id: command.id,
+        crash: command.crash,
+        ...triggerOf(cluster, command),
+      })
     case 'Deliver':
     case 'Drop':
     case 'Duplicate':
-      return handle(stage, command)
+      return handleMessages(cluster, command)
     case 'Crash':
-      return crash(stage, command.id)
+      return crash(cluster, command.id)
     case 'Restart':
-      return restart(stage, command.id)
+      return restart(cluster, command.id)
     case 'Strike':
-      return strike(stage, command.line)
+      return strike(cluster, command.line)
     case 'Show':
-      return show(stage, command.ids)
+      return show(cluster, command.ids)
     case 'Messages':
-      return done(stage, ...messages(stage))
+      return done(cluster, ...messages(cluster))
   }
 }

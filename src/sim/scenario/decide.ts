@@ -1,4 +1,4 @@
-/** What a handler decided about a message, and why. */
+/** Explains how a server decided on a request, for the narration of a scenario. */
 import { entryAt, type Log, lastTerm } from '../../raft/Log.ts'
 import type {
   AppendEntriesRequest,
@@ -11,56 +11,59 @@ import type {
 import type { Constants, Server } from '../../raft/Server.ts'
 import { hearsFromLeader } from '../../raft/Terms.ts'
 import { mayCampaign, upToDate } from '../../raft/LeaderElection.ts'
-import { ending } from './show.ts'
+import { showLastEntry } from './show.ts'
 
 const moreUpToDate = (log: Log): string =>
-  `it has ${ending(log.length, lastTerm(log))}, which is more up to date`
+  `its own log is more up-to-date (${showLastEntry(log.length, lastTerm(log))})`
 
-const whyNoVote = (s: Server, m: RequestVoteRequest): string => {
-  if (m.term < s.currentTerm) return `its term ${s.currentTerm} is later`
-  if (s.votedFor !== null && s.votedFor !== m.source) return `it has voted for ${s.votedFor}`
+const voteDenialReason = (s: Server, m: RequestVoteRequest): string => {
+  if (m.term < s.currentTerm) return `its own term ${s.currentTerm} is higher`
+  if (s.votedFor !== null && s.votedFor !== m.source) return `it already voted for ${s.votedFor}`
   return moreUpToDate(s.log)
 }
 
-const whyNoPreVote = (s: Server, m: PreVoteRequest): string => {
-  if (m.term < s.currentTerm) return `its term ${s.currentTerm} is later`
-  if (s.role._tag === 'Leader') return 'it leads'
-  if (hearsFromLeader(s)) return 'it hears from a leader'
-  return upToDate(m, s.log) ? `it has voted for ${s.votedFor ?? 'nobody'}` : moreUpToDate(s.log)
+const preVoteDenialReason = (s: Server, m: PreVoteRequest): string => {
+  if (m.term < s.currentTerm) return `its own term ${s.currentTerm} is higher`
+  if (s.role._tag === 'Leader') return 'it is the leader'
+  if (hearsFromLeader(s)) return 'it is in contact with a leader'
+  return upToDate(m, s.log)
+    ? `it already voted for ${s.votedFor ?? 'another server'}`
+    : moreUpToDate(s.log)
 }
 
-const whyNoEntries = (s: Server, m: AppendEntriesRequest): string => {
-  if (m.term < s.currentTerm) return `its term ${s.currentTerm} is later`
+const entriesRejectionReason = (s: Server, m: AppendEntriesRequest): string => {
+  if (m.term < s.currentTerm) return `its own term ${s.currentTerm} is higher`
   return m.prevLogIndex > s.log.length
-    ? `it has only ${ending(s.log.length, lastTerm(s.log))}`
-    : `its entry ${m.prevLogIndex} is of term ${entryAt(s.log, m.prevLogIndex).term}`
+    ? `it has no entry at index ${m.prevLogIndex}`
+    : `its entry ${m.prevLogIndex} has term ${entryAt(s.log, m.prevLogIndex).term}, not ${m.prevLogTerm}`
 }
 
-const whyNoPart = (
+const chunkDecision = (
   s: Server,
   m: InstallSnapshotRequest,
   { offset, done }: InstallSnapshotResponse,
 ): readonly string[] => {
-  if (m.term < s.currentTerm) return [`refuses the part: its term ${s.currentTerm} is later`]
+  if (m.term < s.currentTerm) return [`rejects the chunk: its own term ${s.currentTerm} is higher`]
   if (m.lastIncludedIndex <= s.commitIndex)
-    return ['needs no snapshot: it knows all that it covers to be committed']
+    return [`ignores the snapshot: its commitIndex is already ${s.commitIndex}`]
   return !done && offset !== m.offset + m.data.length
-    ? [`passes over the part: it waits for part ${offset + 1}`]
+    ? [`ignores the chunk: it expects chunk ${offset + 1}`]
     : []
 }
 
-const whyNoElection = (constants: Constants, s: Server, term: number): string => {
-  if (term < s.currentTerm) return `its term ${s.currentTerm} is later`
-  return mayCampaign(constants, s) ? 'it leads already' : 'it is no voter'
+const timeoutNowIgnoredReason = (constants: Constants, s: Server, term: number): string => {
+  if (term < s.currentTerm) return `its own term ${s.currentTerm} is higher`
+  return mayCampaign(constants, s) ? 'it is already the leader' : 'it is not a voter'
 }
 
 /**
- * What a handler decided, where the state alone does not tell.
+ * Returns a line that explains the server's decision on message `m`, or no lines if the state
+ * changes speak for themselves.
  *
- * @param s the server as its handler saw it: a later term has been taken by then
- * @param response what it answered the sender, if it did
+ * @param s the server as the handler saw it, after adopting any higher term
+ * @param response the server's response to the sender, if any
  */
-export const decision = (
+export const describeDecision = (
   constants: Constants,
   s: Server,
   m: Message,
@@ -70,28 +73,30 @@ export const decision = (
     case 'RequestVoteRequest':
       if (response?.type !== 'RequestVoteResponse')
         return [
-          `disregards it, term and all: it ${s.role._tag === 'Leader' ? 'leads' : 'hears from a leader'}`,
+          `disregards the request and keeps its term: it is ${s.role._tag === 'Leader' ? 'the leader' : 'in contact with a leader'}`,
         ]
       return [
-        response.voteGranted ? `votes for ${m.source}` : `refuses its vote: ${whyNoVote(s, m)}`,
+        response.voteGranted
+          ? `votes for ${m.source}`
+          : `denies its vote: ${voteDenialReason(s, m)}`,
       ]
     case 'PreVoteRequest':
       if (response?.type !== 'PreVoteResponse') return []
       return [
         response.voteGranted
-          ? `would vote for ${m.source}`
-          : `would not vote for ${m.source}: ${whyNoPreVote(s, m)}`,
+          ? `grants a pre-vote to ${m.source}`
+          : `denies the pre-vote: ${preVoteDenialReason(s, m)}`,
       ]
     case 'AppendEntriesRequest':
       if (response?.type !== 'AppendEntriesResponse' || response.success) return []
-      return [`refuses the entries: ${whyNoEntries(s, m)}`]
+      return [`rejects the request: ${entriesRejectionReason(s, m)}`]
     case 'InstallSnapshotRequest':
       if (response?.type !== 'InstallSnapshotResponse') return []
-      return whyNoPart(s, m, response)
+      return chunkDecision(s, m, response)
     case 'TimeoutNowRequest':
       return m.term === s.currentTerm && s.role._tag !== 'Leader' && mayCampaign(constants, s)
         ? []
-        : [`does not stand for election: ${whyNoElection(constants, s, m.term)}`]
+        : [`does not start an election: ${timeoutNowIgnoredReason(constants, s, m.term)}`]
     default:
       return []
   }

@@ -1,11 +1,10 @@
-/** What a step did, in the words of the paper. */
+/** Describes a server's step in English, using the terms of the Raft paper. */
 import {
   type Configuration,
   isJoint,
   isVoter,
   sameConfiguration,
 } from '../../raft/Configuration.ts'
-import { durableIndex } from '../../raft/AsynchronousStorage.ts'
 import { type Effect, logChangeOf } from '../../raft/Effect.ts'
 import type { Label } from '../../raft/Actions.ts'
 import { latestConfigurationIndex, type Log, slice, termAt } from '../../raft/Log.ts'
@@ -18,46 +17,48 @@ import {
   type ServerId,
 } from '../../raft/Server.ts'
 import { configurationOf } from '../../raft/ServerConfiguration.ts'
+import { durableIndex } from '../../raft/Storage.ts'
 import { sentIn } from '../../trace/observe.ts'
-import { decision } from './decide.ts'
-import { reads } from './narrateReads.ts'
-import { sessions } from './narrateSessions.ts'
-import { parts, place, range, showConfiguration, showMessage, some } from './show.ts'
+import { describeDecision } from './decide.ts'
+import { narrateReads } from './narrateReads.ts'
+import { narrateSessions } from './narrateSessions.ts'
+import { showChunkCount, showRange, showConfiguration, showMessage, showEntriesAt } from './show.ts'
 
-/** A step of the core, or the part of it that happened. */
-export interface ToldStep {
+/** A step to narrate. If the server crashed, this is only the part that took effect. */
+export interface NarratedStep {
   readonly constants: Constants
   readonly before: Server
   readonly after: Server
   readonly effects: readonly Effect[]
   readonly labels: readonly Label[]
-  /** What really left the server. */
+  /** The messages that were actually sent, which a crash can cut short. */
   readonly sent: readonly Message[]
 }
 
-const took = ({ labels }: ToldStep, action: Label['action']): boolean =>
+const tookAction = ({ labels }: NarratedStep, action: Label['action']): boolean =>
   labels.some((label) => label.action === action)
 
 const when = (condition: boolean, text: string): readonly string[] => (condition ? [text] : [])
 
-/** How a server comes to be a follower, other than by its removal. */
-const roleChange = (step: ToldStep): readonly string[] => {
+/** Describes adopting a higher term and stepping down. `removal` covers a removed leader. */
+const roleChange = (step: NarratedStep): readonly string[] => {
   const { before, after } = step
   const steppedDown = before.role._tag !== 'Follower' && after.role._tag === 'Follower'
   return [
     ...step.labels.flatMap((label) =>
-      label.action === 'UpdateTerm' ? [`takes term ${label.m.term}`] : [],
+      label.action === 'UpdateTerm' ? [`adopts term ${label.m.term}`] : [],
     ),
-    ...when(steppedDown && !took(step, 'StepDown'), 'steps down to follower'),
+    ...when(steppedDown && !tookAction(step, 'StepDown'), 'steps down to follower'),
   ]
 }
 
-const contact = ({ before, after, labels }: ToldStep): readonly string[] => {
+const contact = ({ before, after, labels }: NarratedStep): readonly string[] => {
   const heard = ({ role }: Server): boolean => role._tag === 'Follower' && role.heardFromLeader
-  // What follows says it better.
-  const isSaid = labels.some(({ action }) => /^Become|Timeout/.test(action))
-  if (heard(before) && !heard(after)) return when(!isSaid, 'hears from a leader no longer')
-  return when(!heard(before) && heard(after), 'hears from a leader')
+  // Starting an election already implies that the server has lost contact with the leader.
+  const isImplied = labels.some(({ action }) => /^Become|Timeout/.test(action))
+  if (heard(before) && !heard(after))
+    return when(!isImplied, 'is no longer in contact with a leader')
+  return when(!heard(before) && heard(after), 'is now in contact with a leader')
 }
 
 const logChange = (before: Log, after: Log, effects: readonly Effect[]): readonly string[] => {
@@ -66,65 +67,65 @@ const logChange = (before: Log, after: Log, effects: readonly Effect[]): readonl
     before.length,
   )
   if (before === after) return []
-  const gone = slice(before, keep + 1, before.length)
-  const fresh = slice(after, keep + 1, after.length)
-  const stays = gone.findIndex((entry, k) => fresh[k]?.term !== entry.term)
-  const same = stays < 0 ? gone.length : stays
+  const deleted = slice(before, keep + 1, before.length)
+  const appended = slice(after, keep + 1, after.length)
+  const firstConflict = deleted.findIndex((entry, k) => appended[k]?.term !== entry.term)
+  const same = firstConflict < 0 ? deleted.length : firstConflict
   const from = keep + same + 1
   return [
-    ...(same < gone.length ? [`removes ${some(gone.slice(same), from)}`] : []),
-    ...(same < fresh.length ? [`appends ${some(fresh.slice(same), from)}`] : []),
+    ...(same < deleted.length ? [`deletes ${showEntriesAt(deleted.slice(same), from)}`] : []),
+    ...(same < appended.length ? [`appends ${showEntriesAt(appended.slice(same), from)}`] : []),
   ]
 }
 
-/** A server goes by the latest configuration in its log, and falls back when that is cut. */
-const configurationChange = ({ constants, before, after }: ToldStep): readonly string[] => {
-  const was = configurationOf(constants, before)
-  const is = configurationOf(constants, after)
-  if (sameConfiguration(was, is)) return []
-  const back = latestConfigurationIndex(after.log) < latestConfigurationIndex(before.log)
-  return [`${back ? 'falls back to' : 'goes by'} ${showConfiguration(is)}`]
+/** Describes a change of the effective configuration, which reverts if its entry is deleted. */
+const configurationChange = ({ constants, before, after }: NarratedStep): readonly string[] => {
+  const previous = configurationOf(constants, before)
+  const current = configurationOf(constants, after)
+  if (sameConfiguration(previous, current)) return []
+  const isRevert = latestConfigurationIndex(after.log) < latestConfigurationIndex(before.log)
+  return [`${isRevert ? 'reverts' : 'switches'} to configuration ${showConfiguration(current)}`]
 }
 
 const progress = (
   j: ServerId,
-  { nextIndex: next0, matchIndex: match0, snapshotOffset: offset0 }: Leader,
+  { nextIndex: oldNextIndex, matchIndex: oldMatchIndex, snapshotOffset: oldSnapshotOffset }: Leader,
   { nextIndex, matchIndex, snapshotOffset, roundEnd }: Leader,
 ): readonly string[] => {
   const match = matchIndex[j] ?? 0
-  const known = match0[j] ?? 0
+  const oldMatch = oldMatchIndex[j] ?? 0
   const end = roundEnd[j] ?? 0
-  if (match !== known)
+  if (match !== oldMatch)
     return [
-      `knows that ${j} has all up to entry ${match}`,
-      ...when(known < end && match >= end, `the round of ${j} is complete`),
+      `sets matchIndex[${j}] to ${match}`,
+      ...when(oldMatch < end && match >= end, `completes the catch-up round for ${j}`),
     ]
   const offset = snapshotOffset[j] ?? 0
   return [
-    ...when(nextIndex[j] !== next0[j], `will try ${j} from entry ${nextIndex[j] ?? 0} on`),
-    ...when(offset !== offset0[j], `will send ${j} the snapshot from part ${offset + 1} on`),
+    ...when(nextIndex[j] !== oldNextIndex[j], `sets nextIndex[${j}] to ${nextIndex[j] ?? 0}`),
+    ...when(offset !== oldSnapshotOffset[j], `will send ${j} snapshot chunk ${offset + 1} next`),
   ]
 }
 
-const peerChanges = ({ before, after }: ToldStep): readonly string[] => {
-  const { role: was } = before
-  const { role: is } = after
-  if (was._tag !== 'Leader' || is._tag !== 'Leader') return []
-  return Object.keys(is.nextIndex).flatMap((j) => progress(j, was, is))
+const peerChanges = ({ before, after }: NarratedStep): readonly string[] => {
+  const { role: previous } = before
+  const { role: current } = after
+  if (previous._tag !== 'Leader' || current._tag !== 'Leader') return []
+  return Object.keys(current.nextIndex).flatMap((j) => progress(j, previous, current))
 }
 
-/** What an administrator asked of a leader, or its clock told it. */
-const administration = ({ before, labels, after }: ToldStep): readonly string[] =>
+/** Describes the start or abort of a leadership transfer, and the start of a catch-up round. */
+const administration = ({ before, labels, after }: NarratedStep): readonly string[] =>
   labels.flatMap((label) => {
     switch (label.action) {
       case 'TransferLeadership':
-        return [`hands over to ${label.j}, and takes no requests meanwhile`]
+        return [`starts the transfer to ${label.j} and stops accepting client commands`]
       case 'AbortTransfer': {
         const to = before.role._tag === 'Leader' ? before.role.transferTarget : null
-        return [`goes on leading: ${to ?? 'nobody'} did not take over in time`]
+        return [`aborts the transfer to ${to ?? 'its successor'} and remains leader`]
       }
       case 'StartRound':
-        return [`${label.j} is to have all up to entry ${after.log.length} by the end of the round`]
+        return [`starts a catch-up round that ends when ${label.j} has entry ${after.log.length}`]
       default:
         return []
     }
@@ -133,14 +134,14 @@ const administration = ({ before, labels, after }: ToldStep): readonly string[] 
 const votesOf = ({ role }: Server): readonly ServerId[] =>
   'votesGranted' in role ? role.votesGranted : []
 
-const votes = ({ before, after }: ToldStep): readonly string[] =>
+const votes = ({ before, after }: NarratedStep): readonly string[] =>
   before.role._tag === after.role._tag && before.currentTerm === after.currentTerm
     ? votesOf(after)
         .filter((id) => !votesOf(before).includes(id))
         .map((id) =>
           after.role._tag === 'PreCandidate'
-            ? `${id} would vote for it`
-            : `counts the vote of ${id}`,
+            ? `counts the pre-vote from ${id}`
+            : `counts the vote from ${id}`,
         )
     : []
 
@@ -151,37 +152,40 @@ const commitment = (before: Server, after: Server): readonly string[] =>
   installs(before, after)
     ? []
     : [
-        ...when(after.commitIndex > before.commitIndex, `commits up to entry ${after.commitIndex}`),
+        ...when(
+          after.commitIndex > before.commitIndex,
+          `advances commitIndex to ${after.commitIndex}`,
+        ),
         ...when(
           after.lastApplied > before.lastApplied,
-          `applies ${range(before.lastApplied + 1, after.lastApplied)}`,
+          `applies ${showRange(before.lastApplied + 1, after.lastApplied)}`,
         ),
       ]
 
-/** What a snapshot has taken the place of, and what is left of the log behind it. */
-const snapshotChange = ({ before, after }: ToldStep): readonly string[] => {
+/** Describes taking, receiving, or installing a snapshot, and the effect on the log. */
+const snapshotChange = ({ before, after }: NarratedStep): readonly string[] => {
   const { lastIncludedIndex: last, lastIncludedTerm } = after.snapshot
   if (before.snapshot === after.snapshot)
     return when(
       after.incoming !== before.incoming,
-      `has ${parts(after.incoming?.data.length ?? 0)} of the snapshot`,
+      `now has ${showChunkCount(after.incoming?.data.length ?? 0)} of the snapshot`,
     )
-  const covers = `its snapshot covers all up to ${place(last, lastIncludedTerm)}`
-  if (!installs(before, after)) return [covers]
+  const extent = `up to entry ${last} (term ${lastIncludedTerm})`
+  if (!installs(before, after)) return [`takes a snapshot ${extent}`]
   const kept = after.log.length > last
   const conflicts = last <= before.log.length && termAt(before.log, last) !== lastIncludedTerm
   return [
-    `installs the snapshot: ${covers}`,
-    ...when(kept, `keeps what follows, ${range(last + 1, after.log.length)}`),
-    ...when(conflicts, 'discards its log, which conflicts with it'),
+    `installs the snapshot ${extent}`,
+    ...when(kept, `keeps ${showRange(last + 1, after.log.length)} after the snapshot`),
+    ...when(conflicts, 'discards its log, which conflicts with the snapshot'),
   ]
 }
 
 const quorum = (configuration: Configuration): string =>
-  isJoint(configuration) ? 'a majority of the old voters and of the new' : 'a majority'
+  isJoint(configuration) ? 'separate majorities of the old and new voters' : 'a majority'
 
-/** A server as its handler sees it: a later term has been taken by then, and no vote given in it. */
-const asHandled = ({ constants, before, labels }: ToldStep): Server =>
+/** Returns the server as its message handler saw it, after UpdateTerm adopted any higher term. */
+const asHandled = ({ constants, before, labels }: NarratedStep): Server =>
   labels.reduce<Server>(
     (s, label) =>
       label.action === 'UpdateTerm'
@@ -195,44 +199,49 @@ const asHandled = ({ constants, before, labels }: ToldStep): Server =>
     before,
   )
 
-const candidacy = (step: ToldStep): readonly string[] => {
+const candidacy = (step: NarratedStep): readonly string[] => {
   const { constants, before, after } = step
   const term = after.currentTerm
   const candidate = `becomes a candidate in term ${term} and votes for itself`
-  const obeys = took(step, 'HandleTimeoutNowRequest') && term > asHandled(step).currentTerm
+  const isTransferElection =
+    tookAction(step, 'HandleTimeoutNowRequest') && term > asHandled(step).currentTerm
   const voters = quorum(configurationOf(constants, before))
   return [
     ...when(
-      took(step, 'BecomePreCandidate'),
-      `asks whether it could win term ${after.role._tag === 'PreCandidate' ? term + 1 : term}`,
+      tookAction(step, 'BecomePreCandidate'),
+      `becomes a pre-candidate for term ${after.role._tag === 'PreCandidate' ? term + 1 : term}`,
     ),
-    ...when(took(step, 'BecomeCandidate'), `would have the votes of ${voters}: ${candidate}`),
-    ...when(took(step, 'Timeout') || obeys, candidate),
+    ...when(
+      tookAction(step, 'BecomeCandidate'),
+      `has pre-votes from ${voters}, so it ${candidate}`,
+    ),
+    ...when(tookAction(step, 'Timeout') || isTransferElection, candidate),
   ]
 }
 
-const elected = (step: ToldStep): readonly string[] =>
+const elected = (step: NarratedStep): readonly string[] =>
   when(
-    took(step, 'BecomeLeader'),
-    `has the votes of ${quorum(configurationOf(step.constants, step.before))}: leads term ${step.after.currentTerm}`,
+    tookAction(step, 'BecomeLeader'),
+    `has votes from ${quorum(configurationOf(step.constants, step.before))} and becomes leader of term ${step.after.currentTerm}`,
   )
 
-/** How much of its log a server knows to be on disk, when it is told of a write. */
-const storage = (step: ToldStep): readonly string[] => {
-  if (!took(step, 'CompleteWrite')) return []
+/** Describes how much of the log is durable after a background write completes. */
+const storage = (step: NarratedStep): readonly string[] => {
+  if (!tookAction(step, 'CompleteWrite')) return []
   const index = durableIndex(step.after)
   return index === durableIndex(step.before)
-    ? ['which says nothing of the entries that it has now']
-    : [`has its log on disk up to entry ${index}`]
+    ? [`still has its log on disk through index ${index}`]
+    : [`now has its log on disk through index ${index}`]
 }
 
-const removal = (step: ToldStep): readonly string[] =>
+const removal = (step: NarratedStep): readonly string[] =>
   when(
-    took(step, 'StepDown') && !isVoter(configurationOf(step.constants, step.after), step.after.id),
-    'is no voter any more: steps down to follower',
+    tookAction(step, 'StepDown') &&
+      !isVoter(configurationOf(step.constants, step.after), step.after.id),
+    'steps down to follower because it is no longer a voter',
   )
 
-/** Sends of the same to several servers, on one line. */
+/** Lists the sent messages, with one line for all recipients of the same message. */
 const sends = (sent: readonly Message[]): readonly string[] => {
   const byText = new Map<string, readonly ServerId[]>()
   for (const m of sent) {
@@ -244,40 +253,45 @@ const sends = (sent: readonly Message[]): readonly string[] => {
 
 const indent = (text: string): string => `  ${text}`
 
-const decided = (step: ToldStep, message: Message | null): readonly string[] => {
+const decisionOf = (step: NarratedStep, message: Message | null): readonly string[] => {
   if (message === null || !step.labels.some(({ action }) => action.startsWith('Handle'))) return []
-  const answer = sentIn(step.effects).find(({ dest }) => dest === message.source)
-  return decision(step.constants, asHandled(step), message, answer)
+  const response = sentIn(step.effects).find(({ dest }) => dest === message.source)
+  return describeDecision(step.constants, asHandled(step), message, response)
 }
 
-/** What a server did on its own, or about a message: its sends last. */
+/**
+ * Returns the narration of a step: `opening`, then an indented line for each decision and state
+ * change, and finally the sent messages.
+ *
+ * @param message the message that the server handled, or null if it handled another kind of event
+ */
 export const narrate = (
   opening: string,
   message: Message | null,
-  step: ToldStep,
+  step: NarratedStep,
 ): readonly string[] => {
   const { before, after, effects, sent } = step
   const log = [...logChange(before.log, after.log, effects), ...configurationChange(step)]
   const committed = commitment(before, after)
-  const told = [
+  const lines = [
     ...roleChange(step),
     ...contact(step),
-    ...decided(step, message),
+    ...decisionOf(step, message),
     ...votes(step),
     ...candidacy(step),
     ...elected(step),
     ...administration(step),
     ...snapshotChange(step),
-    ...(took(step, 'AppendNewConfiguration') ? [] : log),
+    ...(tookAction(step, 'AppendNewConfiguration') ? [] : log),
     ...storage(step),
     ...peerChanges(step),
     ...committed,
-    ...sessions(step),
-    ...reads(step),
-    // What is committed is why the new configuration follows.
-    ...(took(step, 'AppendNewConfiguration') ? log : []),
+    ...narrateSessions(step),
+    ...narrateReads(step),
+    // The leader appends C-new because C-old,new was committed, so report the commit first.
+    ...(tookAction(step, 'AppendNewConfiguration') ? log : []),
     ...removal(step),
     ...sends(sent),
   ]
-  return [opening, ...(told.length === 0 ? ['changes nothing'] : told).map(indent)]
+  return [opening, ...(lines.length === 0 ? ['changes nothing'] : lines).map(indent)]
 }

@@ -1,38 +1,39 @@
-/** What a step did about reads, in words. */
-import type { ToldStep } from './narrate.ts'
+/** Narrates the read rounds and leases of a step. */
+import type { NarratedStep } from './narrate.ts'
 
-const acksOf = ({ before, after }: ToldStep): readonly string[] => {
-  const { role: was } = before
-  const { role: is } = after
-  if (was._tag !== 'Leader' || is._tag !== 'Leader') return []
-  return is.readAcks.filter((id) => !was.readAcks.includes(id))
+const newReadAcks = ({ before, after }: NarratedStep): readonly string[] => {
+  const { role: previous } = before
+  const { role: current } = after
+  if (previous._tag !== 'Leader' || current._tag !== 'Leader') return []
+  return current.readAcks.filter((id) => !previous.readAcks.includes(id))
 }
 
-const answers = ({ effects, labels }: ToldStep): readonly string[] =>
+const servedReads = ({ effects, labels }: NarratedStep): readonly string[] =>
   effects.flatMap((effect) => {
     if (effect._tag !== 'AnswerRead') return []
     return labels.some(({ action }) => action === 'ServeLeaseRead')
-      ? [`answers at once from entry ${effect.index}: it holds a lease`]
-      : [`answers the reads of round ${effect.round} from entry ${effect.index}`]
+      ? [`serves the read immediately under its lease, at index ${effect.index}`]
+      : [`serves the reads of round ${effect.round} at index ${effect.index}`]
   })
 
-const rounds = ({ after: { role }, labels }: ToldStep): readonly string[] =>
+const rounds = ({ after: { role }, labels }: NarratedStep): readonly string[] =>
   labels.some(({ action }) => action === 'BeginReadRound') && role._tag === 'Leader'
-    ? [`begins round ${role.readRound} of reads, which need entry ${role.readIndex}`]
+    ? [`starts read round ${role.readRound} with readIndex ${role.readIndex}`]
     : []
 
-const leases = ({ before, after }: ToldStep): readonly string[] => {
+const leases = ({ before, after }: NarratedStep): readonly string[] => {
   if (before.role._tag !== 'Leader' || after.role._tag !== 'Leader') return []
-  const { leaseWindow: was, readRound } = before.role
-  const { leaseWindow: is } = after.role
-  if (was === is) return []
-  if (is === 'GivenUp') return ['gives up leases for the rest of its term']
-  return is === 'Closed' ? [`has no lease of round ${readRound} any more`] : []
+  const { leaseWindow: previous, readRound } = before.role
+  const { leaseWindow: current } = after.role
+  if (previous === current) return []
+  if (current === 'GivenUp') return ['gives up leases for the rest of its term']
+  return current === 'Closed' ? [`no longer holds the lease from read round ${readRound}`] : []
 }
 
-export const reads = (step: ToldStep): readonly string[] => [
+/** Returns a line for each change to the leader's read round or lease, and for each served read. */
+export const narrateReads = (step: NarratedStep): readonly string[] => [
   ...rounds(step),
-  ...acksOf(step).map((id) => `${id} confirms its round of reads`),
+  ...newReadAcks(step).map((id) => `counts the response from ${id} toward the read round`),
   ...leases(step),
-  ...answers(step),
+  ...servedReads(step),
 ]

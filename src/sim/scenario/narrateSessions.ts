@@ -1,41 +1,41 @@
-/** What a step did about the sessions of clients, in words. */
+/** Narrates the effects of a step on client sessions. */
 import type { Index } from '../../raft/Server.ts'
 import type { Json } from '../../raft/StateMachine.ts'
-import type { ToldStep } from './narrate.ts'
+import type { NarratedStep } from './narrate.ts'
 import { isRegistration, isSessionRequest, type SessionRequestEntry } from '../../raft/Log.ts'
 
-const showAnswer = (response: Json): string =>
-  response === null ? 'nothing' : JSON.stringify(response)
-
-const told = (
+const describeRequest = (
   { clientId, sequenceNum, value }: SessionRequestEntry,
   last: number | undefined,
   response: Json,
 ): string => {
-  const which = `request ${sequenceNum} of session ${clientId}`
-  if (last === undefined) return `knows no session ${clientId}: it does not execute ${value}`
+  const request = `request ${sequenceNum} of session ${clientId}`
+  if (last === undefined) return `does not execute ${value}: session ${clientId} is unknown`
   if (sequenceNum > last)
-    return `executes ${which}, ${value}: the answer is ${showAnswer(response)}`
+    return `executes ${request} (${value}), with result ${JSON.stringify(response)}`
   return sequenceNum === last
-    ? `has executed ${which} before: the answer is still ${showAnswer(response)}`
-    : `is past ${which}`
+    ? `skips duplicate ${request} and reuses the cached result ${JSON.stringify(response)}`
+    : `skips ${request}: a later request was already executed`
 }
 
-/** What became of registrations and requests as their entries were applied, one after the other. */
-export const sessions = ({ before, effects }: ToldStep): readonly string[] => {
+/** Returns a line for each registration and session request that the step applied, in log order. */
+export const narrateSessions = ({ before, effects }: NarratedStep): readonly string[] => {
   const last = new Map<Index, number>(
     before.machine.sessions.map(({ clientId, sequenceNum }) => [clientId, sequenceNum]),
   )
   return effects.flatMap((effect) => {
     if (effect._tag !== 'Apply') return []
-    const { entry, index, answer } = effect
+    const { entry, index, reply } = effect
     if (isRegistration(entry)) {
       last.set(index, 0)
       return [`opens session ${index}`]
     }
     if (!isSessionRequest(entry)) return []
-    const known = last.get(entry.clientId)
-    if (known !== undefined) last.set(entry.clientId, Math.max(known, entry.sequenceNum))
-    return [told(entry, known, answer?._tag === 'Executed' ? answer.response : null)]
+    const lastSequenceNum = last.get(entry.clientId)
+    if (lastSequenceNum !== undefined)
+      last.set(entry.clientId, Math.max(lastSequenceNum, entry.sequenceNum))
+    return [
+      describeRequest(entry, lastSequenceNum, reply?._tag === 'Executed' ? reply.response : null),
+    ]
   })
 }

@@ -1,4 +1,4 @@
-/** Why an event leaves a server as it is. */
+/** Explains why an event has no effect on a server. */
 import {
   isJoint,
   isVoter,
@@ -11,84 +11,96 @@ import { hasCaughtUp, latestIsCommitted, mayChange } from '../../raft/Membership
 import type { Constants, Leader, Server, ServerId } from '../../raft/Server.ts'
 import { configurationOf } from '../../raft/ServerConfiguration.ts'
 
-/** What holds of any change of membership. */
-const whyNoChange = (constants: Constants, s: Server): string | null => {
+/** Returns the reason that the server cannot start any membership change, or null if it can. */
+const membershipChangeBlocker = (constants: Constants, s: Server): string | null => {
   const { options } = constants
   if (!options.JointConsensus && !options.SingleServerChanges)
-    return 'the cluster cannot change its members'
-  if (s.role._tag !== 'Leader') return 'it does not lead'
-  if (s.role.transferTarget !== null) return `it is handing over to ${s.role.transferTarget}`
-  if (!isVoter(configurationOf(constants, s), s.id)) return 'it is no voter any more'
+    return 'membership changes require JointConsensus or SingleServerChanges'
+  if (s.role._tag !== 'Leader') return `${s.id} is not the leader`
+  if (s.role.transferTarget !== null)
+    return `${s.id} is transferring leadership to ${s.role.transferTarget}`
+  if (!isVoter(configurationOf(constants, s), s.id)) return `${s.id} is no longer a voter`
   if (isJoint(configurationOf(constants, s)) || !latestIsCommitted(constants, s))
-    return 'another change is under way'
-  return mayChange(constants, s) === null ? 'it has committed no entry of its own term yet' : null
+    return 'another membership change is in progress'
+  return mayChange(constants, s) === null
+    ? `${s.id} has not yet committed an entry from its own term`
+    : null
 }
 
-const notReady = (
+const catchUpBlocker = (
   constants: Constants,
   s: Server,
   leader: Leader,
   joining: readonly ServerId[],
 ): string | null => {
   const configuration = configurationOf(constants, s)
-  const behind = joining.find((id) => !hasCaughtUp(constants, configuration, leader, id))
-  return behind === undefined ? null : `${behind} has not caught up`
+  const lagging = joining.find((id) => !hasCaughtUp(constants, configuration, leader, id))
+  return lagging === undefined ? null : `${lagging} has not caught up`
 }
 
-const whyNoReads = ({ options }: Constants, s: Server): string | null => {
-  if (!options.ReadIndex) return 'it answers no reads without ReadIndex'
-  return s.role._tag === 'Leader' ? 'it has yet to commit an entry of its own term' : null
+const readBlocker = ({ options }: Constants, s: Server): string | null => {
+  if (!options.ReadIndex) return 'read-only queries require ReadIndex'
+  return s.role._tag === 'Leader'
+    ? `${s.id} has not yet committed an entry from its own term`
+    : null
 }
 
-const whyNoRequest = ({ role }: Server): string | null => {
-  if (role._tag !== 'Leader') return 'it does not lead'
-  return role.transferTarget === null ? null : `it is handing over to ${role.transferTarget}`
+const requestBlocker = ({ id, role }: Server): string | null => {
+  if (role._tag !== 'Leader') return `${id} is not the leader`
+  return role.transferTarget === null
+    ? null
+    : `${id} is transferring leadership to ${role.transferTarget}`
 }
 
-const whyNot = (constants: Constants, s: Server, event: Event): string | null => {
+const blockerOf = (constants: Constants, s: Server, event: Event): string | null => {
   switch (event._tag) {
     case 'ElectionTimeout':
-      return s.role._tag === 'Leader' ? 'it leads' : 'it is no voter and may not stand for election'
+      return s.role._tag === 'Leader'
+        ? `${s.id} is already the leader`
+        : `${s.id} is not a voter and cannot start an election`
     case 'TakeSnapshot':
       return constants.options.Compaction
-        ? 'it has applied nothing that is not in its snapshot'
-        : 'the cluster does not compact its logs'
+        ? `${s.id} has applied no entries since its last snapshot`
+        : 'snapshots require Compaction'
     case 'WriteCompleted':
       return constants.options.AsynchronousStorage
-        ? 'no write is under way'
-        : 'it writes before it does anything else'
+        ? 'no write is in progress'
+        : 'background writes require AsynchronousStorage'
     case 'RegisterClient':
     case 'SessionRequest':
-      return constants.options.ClientSessions ? whyNoRequest(s) : 'there are no sessions'
+      return constants.options.ClientSessions
+        ? requestBlocker(s)
+        : 'sessions require ClientSessions'
     case 'ClientRequest':
     case 'HeartbeatTimeout':
     case 'TransferLeadership':
-      return whyNoRequest(s)
+      return requestBlocker(s)
     case 'AddLearner':
     case 'RemoveLearner':
     case 'RemoveServer':
-      return whyNoChange(constants, s)
+      return membershipChangeBlocker(constants, s)
     case 'AddServer':
       return (
-        whyNoChange(constants, s) ??
-        (s.role._tag === 'Leader' ? notReady(constants, s, s.role, [event.server]) : null)
+        membershipChangeBlocker(constants, s) ??
+        (s.role._tag === 'Leader' ? catchUpBlocker(constants, s, s.role, [event.server]) : null)
       )
     case 'ChangeConfiguration': {
       const { voters } = configurationOf(constants, s)
-      if (sameServers(serverSet(event.newVoters), voters)) return 'they are the voters already'
+      if (sameServers(serverSet(event.newVoters), voters))
+        return 'these servers are already the voters'
       const joining = withoutServers(event.newVoters, voters)
       return (
-        whyNoChange(constants, s) ??
-        (s.role._tag === 'Leader' ? notReady(constants, s, s.role, joining) : null)
+        membershipChangeBlocker(constants, s) ??
+        (s.role._tag === 'Leader' ? catchUpBlocker(constants, s, s.role, joining) : null)
       )
     }
     case 'Read':
-      return whyNoReads(constants, s)
+      return readBlocker(constants, s)
     default:
       return null
   }
 }
 
-/** For an event of which no step came. */
-export const refusal = (constants: Constants, s: Server, event: Event): string =>
-  whyNot(constants, s, event) ?? 'it does not concern it'
+/** Returns the reason that an event enabled no action on server `s`. */
+export const noEffectReason = (constants: Constants, s: Server, event: Event): string =>
+  blockerOf(constants, s, event) ?? `this event does not apply to ${s.id} in its current state`

@@ -1,4 +1,4 @@
-/** Logs, configurations and messages in the words of the paper. */
+/** Formats logs, configurations, and messages for narration, with the field names of Figure 2. */
 import { type Configuration, isJoint } from '../../raft/Configuration.ts'
 import {
   type Entry,
@@ -11,13 +11,14 @@ import {
 import type { AppendEntriesRequest, Message } from '../../raft/Message.ts'
 import type { Index, ServerId, Term } from '../../raft/Server.ts'
 
+/** Formats a set of servers as `{s1 s2}`. */
 export const showServers = (servers: readonly ServerId[]): string => `{${servers.join(' ')}}`
 
-/** The voters of a configuration; in a joint one, the old and the new; and its learners. */
+/** Formats a configuration as `{voters}`, or `{old}+{new}` if joint, followed by any learners. */
 export const showConfiguration = (configuration: Configuration): string => {
   const { voters, newVoters, learners } = configuration
   const joint = isJoint(configuration) ? `+${showServers(newVoters)}` : ''
-  return `${showServers(voters)}${joint}${learners.length === 0 ? '' : ` learning ${showServers(learners)}`}`
+  return `${showServers(voters)}${joint}${learners.length === 0 ? '' : ` learners ${showServers(learners)}`}`
 }
 
 const showContent = (entry: Entry): string => {
@@ -31,67 +32,70 @@ const showEntry = (entry: Entry): string => `${entry.term}:${showContent(entry)}
 
 const showEntries = (entries: readonly Entry[]): string => entries.map(showEntry).join(' ')
 
-/** The entries of a log, each as its term and command, behind what a snapshot covers. */
+/** Formats a log as its snapshot, if any, followed by each entry as `term:command`. */
 export const showLog = (log: Log): string => {
   const { index, entries } = contentOf(log)
   const covered = index === 0 ? [] : [`snapshot up to ${index}`]
   return `[${[...covered, ...(entries.length === 0 ? [] : [showEntries(entries)])].join(', ')}]`
 }
 
-export const range = (from: Index, to: Index): string =>
+/** Formats an inclusive range of log indexes as `entry 3` or `entries 3 to 5`. */
+export const showRange = (from: Index, to: Index): string =>
   from === to ? `entry ${from}` : `entries ${from} to ${to}`
 
-export const place = (index: Index, term: Term): string => `entry ${index} of term ${term}`
+/** Formats the index and term of a log's last entry, which elections compare (§5.4.1). */
+export const showLastEntry = (index: Index, term: Term): string =>
+  index === 0 ? 'empty log' : `lastLogIndex ${index}, lastLogTerm ${term}`
 
-export const ending = (index: Index, term: Term): string =>
-  index === 0 ? 'an empty log' : `a log up to ${place(index, term)}`
+const showPrevious = (index: Index, term: Term): string =>
+  index === 0 ? 'prevLogIndex 0' : `prevLogIndex ${index}, prevLogTerm ${term}`
 
-const behind = (index: Index, term: Term): string =>
-  index === 0 ? 'from the start' : `after ${place(index, term)}`
+/** Formats entries that start at index `from`, as in `entries 3 to 4 [1:x 2:y]`. */
+export const showEntriesAt = (entries: readonly Entry[], from: Index): string =>
+  `${showRange(from, from + entries.length - 1)} [${showEntries(entries)}]`
 
-export const some = (entries: readonly Entry[], from: Index): string =>
-  `${range(from, from + entries.length - 1)} [${showEntries(entries)}]`
+const showRequestEntries = ({ entries, prevLogIndex }: AppendEntriesRequest): string =>
+  entries.length === 0 ? 'no entries' : showEntriesAt(entries, prevLogIndex + 1)
 
-const showCarried = ({ entries, prevLogIndex }: AppendEntriesRequest): string =>
-  entries.length === 0 ? 'no entries' : some(entries, prevLogIndex + 1)
+/** Formats a number of snapshot chunks. */
+export const showChunkCount = (count: number): string =>
+  count === 0 ? 'no chunks' : count === 1 ? '1 chunk' : `${count} chunks`
 
-/** So many parts of a snapshot. */
-export const parts = (count: number): string =>
-  count === 0 ? 'no part' : count === 1 ? 'one part' : `${count} parts`
+const showReadRound = (round: number): string => (round === 0 ? '' : `, read round ${round}`)
 
-const ofRound = (round: number): string => (round === 0 ? '' : `, round ${round}`)
-
-/** A message without its source and dest. */
+/** Formats a message on one line, without its sender and recipient. */
 export const showMessage = (m: Message): string => {
   switch (m.type) {
     case 'RequestVoteRequest': {
-      const why = m.leadershipTransfer ? ', to take over from the leader' : ''
-      return `RequestVote, term ${m.term}, with ${ending(m.lastLogIndex, m.lastLogTerm)}${why}`
+      const transfer = m.leadershipTransfer ? ', for a leadership transfer' : ''
+      return `RequestVote, term ${m.term}, ${showLastEntry(m.lastLogIndex, m.lastLogTerm)}${transfer}`
     }
     case 'PreVoteRequest':
-      return `PreVote for term ${m.term}, with ${ending(m.lastLogIndex, m.lastLogTerm)}`
+      return `PreVote for term ${m.term}, ${showLastEntry(m.lastLogIndex, m.lastLogTerm)}`
     case 'PreVoteResponse':
-      return m.voteGranted ? `would vote in term ${m.term}` : `would not vote, is in term ${m.term}`
+      return m.voteGranted
+        ? `pre-vote granted for term ${m.term}`
+        : `pre-vote denied, term ${m.term}`
     case 'TimeoutNowRequest':
       return `TimeoutNow, term ${m.term}`
     case 'RequestVoteResponse':
-      return `vote ${m.voteGranted ? 'granted' : 'refused'}, term ${m.term}`
+      return `vote ${m.voteGranted ? 'granted' : 'denied'}, term ${m.term}`
     case 'AppendEntriesRequest':
-      return `AppendEntries, term ${m.term}, ${behind(m.prevLogIndex, m.prevLogTerm)}, ${showCarried(m)}, commit ${m.leaderCommit}${ofRound(m.readRound)}`
+      return `AppendEntries, term ${m.term}, ${showPrevious(m.prevLogIndex, m.prevLogTerm)}, ${showRequestEntries(m)}, leaderCommit ${m.leaderCommit}${showReadRound(m.readRound)}`
     case 'AppendEntriesResponse': {
-      const what = m.conflictTerm === 0 ? 'nothing' : `entries of term ${m.conflictTerm}`
-      const hint = m.conflictIndex === 0 ? '' : `, has ${what} from ${m.conflictIndex} on`
+      const termHint = m.conflictTerm === 0 ? '' : `, conflictTerm ${m.conflictTerm}`
+      const hint = m.conflictIndex === 0 ? '' : `${termHint}, conflictIndex ${m.conflictIndex}`
       return m.success
-        ? `entries match up to ${m.matchIndex}, term ${m.term}${ofRound(m.readRound)}`
-        : `entries refused, term ${m.term}${hint}${ofRound(m.readRound)}`
+        ? `AppendEntries accepted, term ${m.term}, matchIndex ${m.matchIndex}${showReadRound(m.readRound)}`
+        : `AppendEntries rejected, term ${m.term}${hint}${showReadRound(m.readRound)}`
     }
     case 'InstallSnapshotRequest': {
-      const which = `part ${m.offset + 1}${m.done ? ', the last,' : ''}`
-      return `InstallSnapshot, term ${m.term}, ${which} of all up to ${place(m.lastIncludedIndex, m.lastIncludedTerm)}`
+      const chunk = `chunk ${m.offset + 1}${m.done ? ', done' : ''}`
+      return `InstallSnapshot, term ${m.term}, lastIncludedIndex ${m.lastIncludedIndex}, lastIncludedTerm ${m.lastIncludedTerm}, ${chunk}`
     }
     case 'InstallSnapshotResponse':
       return m.done
-        ? `has all up to entry ${m.lastIncludedIndex}, term ${m.term}`
-        : `has ${parts(m.offset)} of the snapshot up to entry ${m.lastIncludedIndex}, term ${m.term}`
+        ? `InstallSnapshot response, term ${m.term}, lastIncludedIndex ${m.lastIncludedIndex}, done`
+        : `InstallSnapshot response, term ${m.term}, lastIncludedIndex ${m.lastIncludedIndex}, ${showChunkCount(m.offset)} received`
   }
 }

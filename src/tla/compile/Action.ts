@@ -1,65 +1,66 @@
 /**
- * Actions to JavaScript in continuation-passing style: the code of a conjunct runs the code that
- * follows once per way in which it can hold. Next values are slots, assigned on the way down and
- * cleared on the way back. Branching follows the text exactly as TLC's does, since the number of
- * states generated is the number of branches: every disjunction, quantifier and definition in the
- * place of a conjunct is entered, whatever its level; once every variable has its next value, the
- * conjuncts that remain are only tested.
+ * Compiles TLA+ actions to JavaScript in continuation-passing style. The code for a conjunct calls
+ * its continuation once per way to satisfy the conjunct. Next-state values live in an array of
+ * slots, which are assigned before the call and cleared after it.
+ *
+ * Branching must match TLC's exactly, because each branch counts as a generated state. Like TLC,
+ * the compiler expands every disjunction, quantifier, and definition in conjunct position, whatever
+ * its level. Once all variables are assigned, the remaining conjuncts are plain Boolean guards.
  */
-import type { Argument, Binder, Definition, Expr } from '../names/Ir.ts'
+import type { Argument, Binder, OperatorDefinition, Expr } from '../names/Ir.ts'
 import { assignment, unchanged } from './Assignment.ts'
 import { bindPattern, patterns } from './Bounds.ts'
-import type { Place } from './Context.ts'
+import type { CodePlace } from './Context.ts'
 import { functionConjunct } from './Entered.ts'
 import { boolean, value } from './Expression.ts'
-import { argument, bindDefinitions, bodyPlace, lazy, levelIn, resumed, version } from './Names.ts'
+import { argument, bindDefinitions, bodyPlace, lazy, levelIn, inScope, versionOf } from './Names.ts'
 import type { Path } from './Path.ts'
 import { bind, createBlock, lookup } from './Scope.ts'
 import type { Block, Lazy, Ref, Scope } from './Scope.ts'
-import { blurred, isComplete, join, maybeComplete } from './Status.ts'
-import type { Status } from './Status.ts'
+import { widen, isComplete, join, maybeComplete } from './Status.ts'
+import type { AssignmentStatus } from './Status.ts'
 import { isExpr } from './Walk.ts'
 
-/** Statements that run what follows. */
-export type Continue = (status: Status) => string
+/** Generates the statements that run after a conjunct is satisfied. */
+export type Continuation = (status: AssignmentStatus) => string
 
-/** What is being compiled: how slots are filled, and what happens at a leaf. */
+/** Generates the code that reads and writes the slots of the next state. */
 export interface Target {
-  /** JavaScript of the array of slots. */
+  /** The JavaScript expression for the array of slots. */
   readonly slots: string
-  /** JavaScript that tells that no more branches are wanted; all are, without it. */
+  /** A JavaScript condition that ends the search. If omitted, every branch runs. */
   readonly isDone?: string
-  /** Statements that fill a slot with the value of an expression, or leave the variable as it is. */
-  assign: (variable: number, to: Expr | 'unchanged', place: Place) => string
-  /** The same with the JavaScript of an interned value. */
+  /** Returns code that sets a slot to an expression's value or the variable's current value. */
+  assign: (variable: number, to: Expr | 'unchanged', place: CodePlace) => string
+  /** Returns code that sets a slot to `js`, a JavaScript expression for an interned value. */
   assignJs: (variable: number, js: string) => string
   clear: (variable: number) => string
-  /** The value in a slot that is filled. */
+  /** Returns code that reads an assigned slot. */
   read: (variable: number) => string
-  /** A test that the slot equals the value of an expression, or the present value. */
-  equals: (variable: number, to: Expr | 'unchanged', place: Place) => string
-  /** Statements that note which action this branch belongs to. */
-  label: (name: string, args: readonly Argument[], place: Place) => string
+  /** Returns code that compares a slot with an expression or the variable's current value. */
+  equals: (variable: number, to: Expr | 'unchanged', place: CodePlace) => string
+  /** Returns code that records the name and arguments of the current branch's action. */
+  label: (name: string, args: readonly Argument[], place: CodePlace) => string
 }
 
-/** Everything that stays the same while a conjunct is compiled. */
+/** The inputs for compiling one conjunct, including its continuation `then`. */
 export interface Flow {
-  readonly place: Place
+  readonly place: CodePlace
   readonly target: Target
-  readonly status: Status
-  readonly then: Continue
+  readonly status: AssignmentStatus
+  readonly then: Continuation
   readonly path: Path | undefined
-  /** Is this a place that TLC reaches when it splits Next into actions? */
+  /** True if TLC would reach this expression while splitting Next into subactions. */
   readonly isSplit: boolean
-  /** The block of the whole action, and its recursive operators, which are functions. */
+  /** The action's outermost block, which declares the functions for recursive operators. */
   readonly top: Block
   readonly recursions: Map<object, string>
 }
 
-/** A continuation that several branches run becomes one function. */
-export const shared = (flow: Flow, branches: (then: Continue) => string): string => {
+/** Emits the continuation once, as a function, so that several branches do not duplicate it. */
+export const shareContinuation = (flow: Flow, branches: (then: Continuation) => string): string => {
   const name = flow.place.context.fresh('k')
-  let joined: Status | undefined
+  let joined: AssignmentStatus | undefined
   const code = branches((status) => {
     joined = joined === undefined ? status : join(joined, status)
     return `${name}();`
@@ -68,39 +69,40 @@ export const shared = (flow: Flow, branches: (then: Continue) => string): string
   return `{const ${name}=()=>{${flow.then(joined)}};${code}}`
 }
 
-/** Code with declarations of its own. */
+/** Wraps the code from `make` in a JavaScript block with its own declarations. */
 export const block = (flow: Flow, make: (inner: Flow) => string): string => {
   const inner = createBlock()
   const code = make({ ...flow, place: { ...flow.place, block: inner } })
-  const whole = `{${inner.declarations.join('')}${code}}`
-  return flow.target.isDone === undefined ? whole : `{if(!${flow.target.isDone})${whole}}`
+  const braced = `{${inner.declarations.join('')}${code}}`
+  return flow.target.isDone === undefined ? braced : `{if(!${flow.target.isDone})${braced}}`
 }
 
-const mayBranchHere = (expr: Expr, place: Place): boolean => {
+const mayBranchHere = (expr: Expr, place: CodePlace): boolean => {
   const { context } = place
   if (context.mayBranch(expr)) return true
   for (const binder of context.freeBinders(expr)) {
     const ref = lookup(place.scope, binder)
     if (ref?.kind === 'inline operator') return true
-    if (ref?.kind === 'value' && ref.entered !== undefined) return true
+    if (ref?.kind === 'value' && ref.expander !== undefined) return true
     if ((ref?.kind === 'lazy' || ref?.kind === 'inline') && context.mayBranch(ref.expr)) return true
   }
   return false
 }
 
-/** Must the expression be entered, because it assigns or may branch? */
-const isEntered = (expr: Expr, place: Place): boolean =>
+/** Returns true if `expr` may assign a variable or branch, and so is more than a guard. */
+const mustExpand = (expr: Expr, place: CodePlace): boolean =>
   levelIn(expr, place) >= (place.scope.mode === 'initial' ? 1 : 2) || mayBranchHere(expr, place)
 
+/** Compiles `expr` as a Boolean test that runs the continuation at most once. */
 export const guard = (expr: Expr, flow: Flow): string =>
   `if(${boolean(expr, flow.place)}){${flow.then(flow.status)}}`
 
-/** A conjunct after the first: only tested where every variable has its next value already. */
-const later = (expr: Expr, flow: Flow): string => {
+/** Compiles a conjunct after the first. It is only a guard if all variables are assigned. */
+const laterConjunct = (expr: Expr, flow: Flow): string => {
   if (flow.path !== undefined) return conjunct(expr, flow)
   if (isComplete(flow.status)) return guard(expr, flow)
   if (!maybeComplete(flow.status) || !mayBranchHere(expr, flow.place)) return conjunct(expr, flow)
-  return shared(flow, (then) => {
+  return shareContinuation(flow, (then) => {
     const test = guard(expr, { ...flow, then })
     return `if(isFull(${flow.target.slots})){${test}}else{${conjunct(expr, { ...flow, then })}}`
   })
@@ -108,7 +110,7 @@ const later = (expr: Expr, flow: Flow): string => {
 
 const conjunction = (items: readonly Expr[], flow: Flow): string => {
   const { path } = flow
-  const from = (k: number, status: Status): string => {
+  const from = (k: number, status: AssignmentStatus): string => {
     const item = items[k]
     if (item === undefined) return flow.then(status)
     const inner: Flow = {
@@ -117,7 +119,7 @@ const conjunction = (items: readonly Expr[], flow: Flow): string => {
       then: (after) => from(k + 1, after),
       path: path?.kind === 'item' && path.index === k ? path.rest : undefined,
     }
-    return k === 0 ? conjunct(item, inner) : later(item, inner)
+    return k === 0 ? conjunct(item, inner) : laterConjunct(item, inner)
   }
   return from(0, flow.status)
 }
@@ -128,13 +130,13 @@ const disjunction = (items: readonly Expr[], flow: Flow): string => {
     const chosen = items[path.index]
     return chosen === undefined ? '' : conjunct(chosen, { ...flow, path: path.rest })
   }
-  return shared(flow, (then) =>
+  return shareContinuation(flow, (then) =>
     items.map((item) => block(flow, (inner) => conjunct(item, { ...inner, then }))).join(''),
   )
 }
 
-/** The names of a quantifier, bound to the elements that the path has chosen. */
-const chosen = (
+/** Binds a quantifier's variables to the elements that `path` selects. */
+const bindChosenElements = (
   bound: readonly { readonly binders: readonly Binder[] }[],
   path: Path & { kind: 'element' | 'given' },
   outer: Scope,
@@ -152,7 +154,7 @@ const exists = (expr: Expr & { kind: 'Exists' | 'Forall' }, flow: Flow): string 
   const { path } = flow
   const bound = patterns(expr.bounds)
   if (path?.kind === 'element' || path?.kind === 'given') {
-    const scope = chosen(bound, path, flow.place.scope)
+    const scope = bindChosenElements(bound, path, flow.place.scope)
     return conjunct(expr.body, { ...flow, place: { ...flow.place, scope }, path: path.rest })
   }
   const at = context.at(expr.span)
@@ -167,11 +169,11 @@ const exists = (expr: Expr & { kind: 'Exists' | 'Forall' }, flow: Flow): string 
     const body = block({ ...inner, place: { ...inner.place, scope } }, (p) => nest(k + 1, p))
     return `for(const ${parameter} of ${set[0]}){${declarations}${body}}`
   }
-  const held = sets.map(([name, js]) => `const ${name}=elements(${js},${at});`).join('')
-  return `{${held}${nest(0, flow)}}`
+  const domains = sets.map(([name, js]) => `const ${name}=elements(${js},${at});`).join('')
+  return `{${domains}${nest(0, flow)}}`
 }
 
-/** A conjunction over the elements of a set: one after the other, each followed by the rest. */
+/** Compiles `\A` as a conjunction with one conjunct per element of the domain. */
 const forall = (expr: Expr & { kind: 'Exists' | 'Forall' }, flow: Flow): string => {
   const { context } = flow.place
   const at = context.at(expr.span)
@@ -188,12 +190,12 @@ const forall = (expr: Expr & { kind: 'Exists' | 'Forall' }, flow: Flow): string 
     scope = one.scope
     return `const ${one.parameter}=${choice}[${String(k)}];${one.declarations}`
   })
-  const status = blurred(flow.status)
-  const next: Continue = () => `${step}(${index}+1);`
+  const status = widen(flow.status)
+  const next: Continuation = () => `${step}(${index}+1);`
   const body = block({ ...flow, place: { ...flow.place, scope } }, (inner) => {
-    const entered = conjunct(expr.body, { ...inner, status, then: next, path: undefined })
+    const expanded = conjunct(expr.body, { ...inner, status, then: next, path: undefined })
     const tested = guard(expr.body, { ...inner, status, then: next })
-    return `if(${index}>0&&isFull(${flow.target.slots})){${tested}}else{${entered}}`
+    return `if(${index}>0&&isFull(${flow.target.slots})){${tested}}else{${expanded}}`
   })
   const domains = bound.map(({ domain }) => value(domain, flow.place)).join(',')
   return (
@@ -204,7 +206,7 @@ const forall = (expr: Expr & { kind: 'Exists' | 'Forall' }, flow: Flow): string 
 }
 
 const caseOf = (expr: Expr & { kind: 'Case' }, flow: Flow): string =>
-  shared(flow, (then) => {
+  shareContinuation(flow, (then) => {
     const arms = expr.arms.map((arm) => {
       const body = block(flow, (inner) => conjunct(arm.value, { ...inner, then }))
       return `if(${boolean(arm.guard, flow.place)})${body}else `
@@ -217,22 +219,22 @@ const caseOf = (expr: Expr & { kind: 'Case' }, flow: Flow): string =>
     return arms.join('') + last
   })
 
-/** A name that stands for a formula: entered unless its value is known by now, as in TLC. */
+/** Compiles a lazily bound formula. As in TLC, it branches only until its value is cached. */
 const lazyConjunct = (ref: Lazy, expr: Expr, flow: Flow): string => {
   const { place } = flow
-  if (ref.entry === 'never') return guard(expr, flow)
-  const enter = (then: Continue): string =>
-    conjunct(ref.expr, { ...flow, place: resumed(ref.scope, place), then })
-  const { cell } = version(ref, place)
-  if (cell === undefined || ref.entry === 'always') return enter(flow.then)
-  return shared(flow, (then) => {
+  if (ref.branching === 'never') return guard(expr, flow)
+  const enter = (then: Continuation): string =>
+    conjunct(ref.expr, { ...flow, place: inScope(ref.scope, place), then })
+  const { cell } = versionOf(ref, place)
+  if (cell === undefined || ref.branching === 'always') return enter(flow.then)
+  return shareContinuation(flow, (then) => {
     const test = `if(bool(${cell},${place.context.at(expr.span)})){${then(flow.status)}}`
     return `if(${cell}!==undefined){${test}}else{${enter(then)}}`
   })
 }
 
-/** Arguments are evaluated when needed, at most once. */
-const argumentRef = (arg: Argument, place: Place, isSplit: boolean): Ref => {
+/** Binds an operator argument lazily (call by need). */
+const argumentRef = (arg: Argument, place: CodePlace, isSplit: boolean): Ref => {
   if (!isExpr(arg)) return { kind: 'inline operator', operator: arg, scope: place.scope }
   if (arg.kind === 'Local') {
     const ref = lookup(place.scope, arg.binder)
@@ -246,10 +248,10 @@ const apply = (expr: Expr & { kind: 'Apply' }, flow: Flow): string => {
   const { definition, args } = expr
   const ref = lookup(flow.place.scope, definition)
   if (ref?.kind === 'lazy') return lazyConjunct(ref, expr, flow)
-  // A constant: TLC has evaluated it before it begins, so that there is nothing left to enter.
+  // TLC evaluates constant definitions before the search starts, so they never branch.
   const isConstant = ref === undefined && definition.params.length + definition.level === 0
   if (isConstant && flow.path === undefined) return guard(expr, flow)
-  if (definition.recursive) return recursion(expr, ref, flow)
+  if (definition.recursive) return recursiveCall(expr, ref, flow)
   return block(flow, (inner) => {
     let { scope } = inner.place
     definition.params.forEach((param, k) => {
@@ -261,8 +263,12 @@ const apply = (expr: Expr & { kind: 'Apply' }, flow: Flow): string => {
   })
 }
 
-/** A recursive operator cannot be expanded: a function that is handed what follows. */
-const recursion = (expr: Expr & { kind: 'Apply' }, ref: Ref | undefined, flow: Flow): string => {
+/** Calls a recursive operator, which cannot be inlined, with the continuation as an argument. */
+const recursiveCall = (
+  expr: Expr & { kind: 'Apply' },
+  ref: Ref | undefined,
+  flow: Flow,
+): string => {
   const { definition, args } = expr
   const { place, recursions } = flow
   const key = ref?.kind === 'local operator' ? ref.block : definition
@@ -274,10 +280,10 @@ const recursion = (expr: Expr & { kind: 'Apply' }, ref: Ref | undefined, flow: F
     home.declarations.push(`const ${name}=${recursiveFunction(definition, flow)};`)
   }
   const passed = args.map((arg) => argument(arg, false, place))
-  return `${name}(${[...passed, `()=>{${flow.then(blurred(flow.status))}}`].join(',')});`
+  return `${name}(${[...passed, `()=>{${flow.then(widen(flow.status))}}`].join(',')});`
 }
 
-const recursiveFunction = (definition: Definition, flow: Flow): string => {
+const recursiveFunction = (definition: OperatorDefinition, flow: Flow): string => {
   const names = definition.params.map(() => flow.place.context.fresh('p'))
   const then = flow.place.context.fresh('k')
   const code = block(flow, (inner) => {
@@ -307,7 +313,7 @@ const local = (expr: Expr & { kind: 'Local' | 'ApplyLocal' }, flow: Flow): strin
   if (expr.kind === 'Local') {
     if (ref?.kind === 'lazy') return lazyConjunct(ref, expr, flow)
     if (ref?.kind !== 'inline') return guard(expr, flow)
-    return conjunct(ref.expr, { ...flow, place: resumed(ref.scope, flow.place) })
+    return conjunct(ref.expr, { ...flow, place: inScope(ref.scope, flow.place) })
   }
   if (ref?.kind !== 'inline operator') return guard(expr, flow)
   return applyOperator(expr, ref, flow)
@@ -320,9 +326,9 @@ const applyOperator = (
 ): string => {
   const { operator } = ref
   const { args } = expr
-  const there = resumed(ref.scope, flow.place)
+  const closurePlace = inScope(ref.scope, flow.place)
   if (operator.kind === 'BinderRef') {
-    const deeper = lookup(there.scope, operator.binder)
+    const deeper = lookup(closurePlace.scope, operator.binder)
     return deeper?.kind === 'inline operator'
       ? applyOperator(expr, deeper, flow)
       : guard(expr, flow)
@@ -330,7 +336,7 @@ const applyOperator = (
   if (operator.kind === 'BuiltinRef') return guard(expr, flow)
   const params = operator.kind === 'Lambda' ? operator.params : operator.definition.params
   return block(flow, (inner) => {
-    let scope: Scope = there.scope
+    let scope: Scope = closurePlace.scope
     params.forEach((param, k) => {
       const arg = args[k]
       if (arg !== undefined) scope = bind(scope, param, argumentRef(arg, inner.place, false))
@@ -347,7 +353,7 @@ const builtin = (expr: Expr & { kind: 'Builtin' }, flow: Flow): string => {
   if (expr.operator === '=>') {
     const [left, right] = expr.args.filter(isExpr)
     if (left === undefined || right === undefined) return guard(expr, flow)
-    return shared(flow, (then) => {
+    return shareContinuation(flow, (then) => {
       const body = block(flow, (inner) => conjunct(right, { ...inner, then }))
       return `if(${boolean(left, flow.place)})${body}else{${then(flow.status)}}`
     })
@@ -355,8 +361,8 @@ const builtin = (expr: Expr & { kind: 'Builtin' }, flow: Flow): string => {
   return assignment(expr, flow) ?? guard(expr, flow)
 }
 
-/** TLC splits Next through disjunctions, LET, and what constants alone decide. */
-const splits = (expr: Expr): boolean => {
+/** Returns true if TLC keeps splitting Next into subactions inside `expr`. */
+const isSplittable = (expr: Expr): boolean => {
   switch (expr.kind) {
     case 'Or':
     case 'Let':
@@ -370,16 +376,16 @@ const splits = (expr: Expr): boolean => {
   }
 }
 
-/** Statements that run `flow.then` once per way in which the expression holds. */
+/** Returns statements that run the continuation `then` once per way to satisfy `expr`. */
 export const conjunct = (expr: Expr, outer: Flow): string => {
-  const flow = outer.isSplit && !splits(expr) ? { ...outer, isSplit: false } : outer
+  const flow = outer.isSplit && !isSplittable(expr) ? { ...outer, isSplit: false } : outer
   const { path } = flow
   if (path?.kind === 'here') {
     const args = expr.kind === 'Apply' ? expr.args : []
     const label = flow.target.label(path.name, args, flow.place)
     return `${label}${conjunct(expr, { ...flow, path: undefined })}`
   }
-  if (path === undefined && !isEntered(expr, flow.place)) return guard(expr, flow)
+  if (path === undefined && !mustExpand(expr, flow.place)) return guard(expr, flow)
   switch (expr.kind) {
     case 'And':
       return conjunction(expr.items, flow)
@@ -390,7 +396,7 @@ export const conjunct = (expr: Expr, outer: Flow): string => {
     case 'Forall':
       return forall(expr, flow)
     case 'If':
-      return shared(flow, (then) => {
+      return shareContinuation(flow, (then) => {
         const arms = [expr.then, expr.otherwise].map((arm) =>
           block(flow, (inner) => conjunct(arm, { ...inner, then })),
         )
@@ -400,9 +406,9 @@ export const conjunct = (expr: Expr, outer: Flow): string => {
       return caseOf(expr, flow)
     case 'Let':
       return block(flow, (inner) => {
-        const entry = flow.isSplit ? 'always' : 'once'
-        const scope = bindDefinitions(expr.definitions, inner.place, entry)
-        const place: Place = { ...inner.place, scope }
+        const branching = flow.isSplit ? 'always' : 'once'
+        const scope = bindDefinitions(expr.definitions, inner.place, branching)
+        const place: CodePlace = { ...inner.place, scope }
         return conjunct(expr.body, { ...inner, place, path: restOf(path) })
       })
     case 'Apply':
@@ -428,11 +434,11 @@ export const conjunct = (expr: Expr, outer: Flow): string => {
 
 const subscripted = (expr: Expr & { kind: 'BoxAction' | 'AngleAction' }, flow: Flow): string => {
   if (expr.kind === 'AngleAction') {
-    const changed = (status: Status): string =>
+    const changed = (status: AssignmentStatus): string =>
       `if(!${boolean({ ...expr, kind: 'Unchanged', body: expr.subscript }, flow.place)}){${flow.then(status)}}`
     return conjunct(expr.action, { ...flow, then: changed })
   }
-  return shared(flow, (then) => {
+  return shareContinuation(flow, (then) => {
     const step = block(flow, (inner) => conjunct(expr.action, { ...inner, then }))
     return step + block(flow, (inner) => unchanged(expr.subscript, { ...inner, then }))
   })

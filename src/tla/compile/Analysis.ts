@@ -1,5 +1,5 @@
-/** What is known of an expression without evaluating it. Every answer errs on the safe side. */
-import type { Argument, Binder, Definition, Expr } from '../names/Ir.ts'
+/** Conservative static analyses of TLA+ expressions: result type, branching, and strictness. */
+import type { Argument, Binder, OperatorDefinition, Expr } from '../names/Ir.ts'
 import { isExpr, reaches } from './Walk.ts'
 
 const booleanOperators = new Set([
@@ -21,7 +21,7 @@ const booleanOperators = new Set([
   'PrintT',
 ])
 
-/** Is the value certainly a Boolean, so that it needs no check? */
+/** Returns true if `expr` always yields a Boolean, so that it needs no runtime type check. */
 export const isBoolean = (expr: Expr): boolean => {
   switch (expr.kind) {
     case 'Boolean':
@@ -46,7 +46,7 @@ export const isBoolean = (expr: Expr): boolean => {
 
 const branchKinds = new Set<Expr['kind']>(['Or', 'Exists', 'BoxAction', 'AngleAction'])
 
-/** The subexpressions that stand where a conjunct of an action stands if `expr` does. */
+/** Returns the subexpressions that are in conjunct position whenever `expr` is. */
 const conjunctsOf = (expr: Expr): readonly Expr[] => {
   switch (expr.kind) {
     case 'And':
@@ -69,18 +69,19 @@ const conjunctsOf = (expr: Expr): readonly Expr[] => {
 }
 
 /**
- * Can evaluating an expression as a conjunct of an action take more than one branch? TLC descends
- * into every disjunction, quantifier and definition there, whatever the level of the expression.
+ * Returns a function that reports whether an expression can produce more than one branch when it is
+ * a conjunct of an action. TLC expands every disjunction, quantifier, and definition in that
+ * position, whatever its level.
  */
 export const createMayBranch = (): ((expr: Expr) => boolean) => {
-  const known = new Map<Definition, boolean>()
-  const ofDefinition = (definition: Definition): boolean => {
+  const known = new Map<OperatorDefinition, boolean>()
+  const ofDefinition = (definition: OperatorDefinition): boolean => {
     const found = known.get(definition)
     if (found !== undefined) return found
     known.set(definition, false)
-    const answer = mayBranch(definition.body)
-    known.set(definition, answer)
-    return answer
+    const result = mayBranch(definition.body)
+    known.set(definition, result)
+    return result
   }
   const ofArgument = (arg: Argument): boolean =>
     arg.kind === 'Lambda'
@@ -88,7 +89,7 @@ export const createMayBranch = (): ((expr: Expr) => boolean) => {
       : arg.kind !== 'DefinitionRef'
         ? isExpr(arg) && mayBranch(arg)
         : ofDefinition(arg.definition)
-  /** Errs for constant functions, of which TLC enters some (see Entered). */
+  /** Also true for constant functions, although TLC expands only some (FunctionConjunct.ts). */
   const bodyMayBranch = (fn: Expr): boolean => {
     const literal = fn.kind === 'Apply' ? fn.definition.body : fn
     return literal.kind === 'Function' && mayBranch(literal.body)
@@ -104,7 +105,7 @@ export const createMayBranch = (): ((expr: Expr) => boolean) => {
   return mayBranch
 }
 
-/** The children that are evaluated whenever the expression is. */
+/** Returns the children that are evaluated every time `expr` is. */
 const alwaysEvaluated = (expr: Expr): readonly Expr[] => {
   switch (expr.kind) {
     case 'And':
@@ -145,15 +146,15 @@ const alwaysEvaluated = (expr: Expr): readonly Expr[] => {
 }
 
 export interface Strictness {
-  /** Is the parameter evaluated on every path, so that its argument may be evaluated first? */
-  strict: (definition: Definition, param: Binder) => boolean
-  /** Does the definition prime a parameter, so that it can only be expanded in place? */
-  primesParameter: (definition: Definition) => boolean
+  /** Returns true if the body always evaluates `param`, so its argument needs no thunk. */
+  strict: (definition: OperatorDefinition, param: Binder) => boolean
+  /** Returns true if the definition primes a parameter, in which case it must be inlined. */
+  primesParameter: (definition: OperatorDefinition) => boolean
 }
 
 const createPrimesParameter = (): Strictness['primesParameter'] => {
-  const known = new Map<Definition, boolean>()
-  /** Whether something passes the test in a part of the node that is evaluated with other states. */
+  const known = new Map<OperatorDefinition, boolean>()
+  /** Returns true if `test` matches inside a part of `node` that is evaluated in another state. */
   const primes = (node: Expr, test: (node: Expr) => boolean): boolean => {
     switch (node.kind) {
       case 'Prime':
@@ -169,23 +170,24 @@ const createPrimesParameter = (): Strictness['primesParameter'] => {
         return false
     }
   }
-  const primesParameter = (definition: Definition): boolean => {
+  const primesParameter = (definition: OperatorDefinition): boolean => {
     const found = known.get(definition)
     if (found !== undefined) return found
     known.set(definition, false)
     const { params, body, level } = definition
     const mentions = (node: Expr): boolean =>
       (node.kind === 'Local' || node.kind === 'ApplyLocal') && params.includes(node.binder)
-    const answer = params.length > 0 && level > 0 && reaches(body, (node) => primes(node, mentions))
-    known.set(definition, answer)
-    return answer
+    const result = params.length > 0 && level > 0 && reaches(body, (node) => primes(node, mentions))
+    known.set(definition, result)
+    return result
   }
   return primesParameter
 }
 
+/** Returns a memoized strictness analysis for the parameters of definitions. */
 export const createStrictness = (): Strictness => {
-  const known = new Map<Definition, ReadonlySet<Binder>>()
-  const strictParams = (definition: Definition): ReadonlySet<Binder> => {
+  const known = new Map<OperatorDefinition, ReadonlySet<Binder>>()
+  const strictParams = (definition: OperatorDefinition): ReadonlySet<Binder> => {
     const found = known.get(definition)
     if (found !== undefined) return found
     known.set(definition, new Set())

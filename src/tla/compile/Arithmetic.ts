@@ -1,26 +1,30 @@
-/** Integers, Booleans, equality and order at run time. */
+/** Runtime support for arithmetic, comparison, and membership operators. */
 import { equal } from '../values/Compare.ts'
 import { isFinite, member } from '../values/Member.ts'
 import type { LazySet, SetLike, Value } from '../values/Value.ts'
-import { shown } from './Base.ts'
+import { describeOperand } from './Base.ts'
 import type { At, Base } from './Base.ts'
 
-/** Of an integer. */
-export const largest = 2147483647
-const smallest = -2147483648
+/** The largest integer that TLC supports, 2^31 - 1. */
+export const maxInteger = 2147483647
+const minInteger = -2147483648
 
 const createArithmeticOperators = (base: Base) => {
-  /** TLC's integers have 32 bits, and leaving them is an error, not a wrap-around. */
+  /** Returns `n`, or throws if it does not fit in 32 bits. TLC also treats overflow as an error. */
   const checked = (n: number, at: At): number =>
-    n >= smallest && n <= largest
+    n >= minInteger && n <= maxInteger
       ? n
-      : base.fail('range', `${String(n)} is outside the integers of 32 bits`, at)
+      : base.fail('range', `${String(n)} is outside the 32-bit integer range`, at)
   const pair = (a: Value, b: Value, at: At): never =>
-    base.fail('type', `expected two integers, found ${shown(a)} and ${shown(b)}`, at)
+    base.fail(
+      'type',
+      `expected two integers, found ${describeOperand(a)} and ${describeOperand(b)}`,
+      at,
+    )
   const divisor = (b: number, at: At): number =>
     b > 0 ? b : base.fail('argument', `expected a positive divisor, found ${String(b)}`, at)
   const nonZero = (b: number, at: At): number =>
-    b === 0 ? base.fail('argument', 'division by 0', at) : b
+    b === 0 ? base.fail('argument', 'division by zero', at) : b
   const power = (a: number, b: number, at: At): number =>
     b < 0 || (a === 0 && b === 0)
       ? base.fail('argument', `${String(a)}^${String(b)} is not defined`, at)
@@ -30,7 +34,7 @@ const createArithmeticOperators = (base: Base) => {
       typeof a === 'number' && typeof b === 'number' ? checked(a + b, at) : pair(a, b, at),
     subtract: (a: Value, b: Value, at: At): number =>
       typeof a === 'number' && typeof b === 'number' ? checked(a - b, at) : pair(a, b, at),
-    // Adding 0 turns the -0 of JavaScript into 0.
+    // Adding 0 normalizes JavaScript's -0 to 0.
     multiply: (a: Value, b: Value, at: At): number =>
       typeof a === 'number' && typeof b === 'number' ? checked(a * b + 0, at) : pair(a, b, at),
     quotient: (a: Value, b: Value, at: At): number =>
@@ -64,10 +68,15 @@ const createArithmeticOperators = (base: Base) => {
 const isInfinite = (value: Value): boolean =>
   typeof value === 'object' && value.kind === 'LazySet' && !isFinite(value)
 
-/** A primed variable that no conjunct has given a value yet: no Value, whatever its type says. */
+/**
+ * Detects an unassigned primed variable, which is undefined at run time despite its static type.
+ */
 const isUnassigned = (value: Value | undefined): boolean => value === undefined
 
-/** Two strings, or model values of one type: most of what is compared, and identity tells all. */
+/**
+ * Returns true for two strings or two model values of the same type. This is the most common
+ * comparison, and it needs only an identity check.
+ */
 const areNames = (a: Value, b: Value): boolean =>
   typeof a === 'object' &&
   typeof b === 'object' &&
@@ -80,13 +89,17 @@ export const createComparisons = (base: Base) => {
     if (a === b) return true
     if (typeof a === 'number' && typeof b === 'number') return false
     if (areNames(a, b)) return false
-    // Two infinite sets are never compared by their elements.
+    // Exactly one operand is infinite, so they differ. Enumerating that operand would throw.
     if (isInfinite(a) !== isInfinite(b)) return false
     try {
       return equal(base.normal(a, at), base.normal(b, at))
     } catch (error) {
       if (isUnassigned(a) || isUnassigned(b)) {
-        return base.fail('unassigned', `${shown(a)} is compared with ${shown(b)}`, at)
+        return base.fail(
+          'unassigned',
+          `cannot compare ${describeOperand(a)} with ${describeOperand(b)}`,
+          at,
+        )
       }
       throw base.locate(error, at)
     }
@@ -104,13 +117,13 @@ export const createComparisons = (base: Base) => {
     ne: (a: Value, b: Value, at: At): boolean => !eq(a, b, at),
     isIn,
     isNotIn: (value: Value, set: Value, at: At): boolean => !isIn(value, set, at),
-    /** `x \in {a, b}` without making the set. */
+    /** Evaluates `x \in {a, b, ...}` without building the set. */
     isOneOf: (value: Value, items: readonly Value[], at: At): boolean => {
       const x = base.normal(value, at)
       for (const item of items) if (item === x) return true
       return items.some((item) => eq(x, item, at))
     },
-    /** `x \in low..high`. */
+    /** Evaluates `x \in low..high` without building the set. */
     isBetween: (value: Value, low: Value, high: Value, at: At): boolean => {
       const from = base.integer(low, at)
       const to = base.integer(high, at)

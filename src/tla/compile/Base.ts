@@ -1,36 +1,43 @@
-/** What every function of the run-time library needs: values, limits, positions of errors. */
+/** Helpers shared by the runtime library: type checks, set enumeration, and error locations. */
 import { TlaError } from '../syntax/Diagnostic.ts'
 import type { Span } from '../syntax/Span.ts'
 import { describe } from '../values/Compare.ts'
 import { fail } from '../values/Failure.ts'
-import type { Failure } from '../values/Failure.ts'
+import type { FailureKind } from '../values/Failure.ts'
 import type { Interner } from '../values/Interner.ts'
 import { elements } from '../values/Iterate.ts'
 import type { Enumeration } from '../values/Iterate.ts'
 import type { SetLike, SetValue, Value } from '../values/Value.ts'
-import type { Limits } from './Machine.ts'
+import type { EvaluationLimits } from './Machine.ts'
 import type { Registers } from './standard/Registers.ts'
 
-/** An index into the table of spans; compiled code hands it to whatever can fail. */
+/**
+ * An index into the table of source spans, or -1 if the location is unknown. Generated code passes
+ * one to every library function that can fail.
+ */
 export type At = number
 
-/** Library functions may get a thunk where an argument is costly and perhaps not needed. */
+/** A deferred argument, which is evaluated only if the callee needs its value. */
 export type Thunk = () => Value
 
+/** The state and helpers that all runtime library functions of one specification share. */
 export interface Base {
   readonly interner: Interner
-  readonly limits: Limits
+  readonly limits: EvaluationLimits
   readonly enumeration: Enumeration
   readonly spans: Span[]
   readonly registers: Registers
-  /** Throws with the position. */
-  fail: (failure: Failure, message: string, at: At) => never
-  /** Adds the position to an error that has none; what is thrown, whatever was caught. */
+  /** Throws a TlaError located at `at`. */
+  fail: (failure: FailureKind, message: string, at: At) => never
+  /**
+   * Returns the error to rethrow. Adds the location to a TlaError that has none, and converts a
+   * stack overflow to a TlaError. Other errors are returned unchanged.
+   */
   locate: (error: unknown, at: At) => unknown
-  /** Lazy sets and functions enumerated, everything else unchanged. */
+  /** Enumerates and interns a lazy set or lazy function. Returns other values unchanged. */
   normal: (value: Value, at: At) => Value
   set: (value: Value, at: At) => SetLike
-  /** A set as an interned one. */
+  /** Returns the set in interned form. Throws if the value is not an enumerable set. */
   finite: (value: Value, at: At) => SetValue
   elements: (value: Value, at: At) => readonly Value[]
   boolean: (value: Value, at: At) => boolean
@@ -38,28 +45,28 @@ export interface Base {
 }
 
 /**
- * Larger sets are filtered, and recursive functions over them tabulated, only when all elements are
- * asked for: often none but one is.
+ * The largest domain for which filters and recursive functions are evaluated eagerly. Over a larger
+ * domain they stay lazy, because a specification often needs only one element.
  */
-export const eager = 1024
+export const maxEagerSize = 1024
 
-/** A value as an error shows it; a variable that is read too early is undefined at run time. */
-export const shown = (value: Value | undefined): string =>
-  value === undefined ? 'a variable that has no value yet' : describe(value)
+/** Describes a value for an error message. An unassigned variable is undefined at run time. */
+export const describeOperand = (value: Value | undefined): string =>
+  value === undefined ? 'an unassigned variable' : describe(value)
 
-const located = (error: unknown, span: Span | undefined): unknown => {
+const withLocation = (error: unknown, span: Span | undefined): unknown => {
   if (!(error instanceof TlaError) && String(error).includes('call stack')) {
-    const message = 'the recursion is too deep: the limit of depth is that of the JavaScript stack'
+    const message = 'the recursion is too deep and overflowed the JavaScript stack'
     return new TlaError({ code: 'TLA308', message, ...(span ? { span } : {}) })
   }
   if (!(error instanceof TlaError) || error.diagnostic.span !== undefined || !span) return error
   return new TlaError({ ...error.diagnostic, span })
 }
 
-export const createBase = (interner: Interner, limits: Limits, spans: Span[]): Base => {
+export const createBase = (interner: Interner, limits: EvaluationLimits, spans: Span[]): Base => {
   const enumeration: Enumeration = { interner, setSize: limits.setSize }
-  const locate = (error: unknown, at: At): unknown => located(error, spans[at])
-  const failAt = (failure: Failure, message: string, at: At): never => {
+  const locate = (error: unknown, at: At): unknown => withLocation(error, spans[at])
+  const failAt = (failure: FailureKind, message: string, at: At): never => {
     try {
       return fail(failure, message)
     } catch (error) {
@@ -69,7 +76,7 @@ export const createBase = (interner: Interner, limits: Limits, spans: Span[]): B
   const set = (value: Value, at: At): SetLike =>
     typeof value === 'object' && (value.kind === 'Set' || value.kind === 'LazySet')
       ? value
-      : failAt('type', `expected a set, found ${shown(value)}`, at)
+      : failAt('type', `expected a set, found ${describeOperand(value)}`, at)
   const elementsAt = (value: Value, at: At): readonly Value[] => {
     const of = set(value, at)
     if (of.kind === 'Set') return of.items
@@ -111,10 +118,10 @@ export const createBase = (interner: Interner, limits: Limits, spans: Span[]): B
     boolean: (value, at) =>
       typeof value === 'boolean'
         ? value
-        : failAt('type', `expected TRUE or FALSE, found ${shown(value)}`, at),
+        : failAt('type', `expected TRUE or FALSE, found ${describeOperand(value)}`, at),
     integer: (value, at) =>
       typeof value === 'number'
         ? value
-        : failAt('type', `expected an integer, found ${shown(value)}`, at),
+        : failAt('type', `expected an integer, found ${describeOperand(value)}`, at),
   }
 }

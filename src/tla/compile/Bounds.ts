@@ -1,29 +1,32 @@
-/** Constructs that bind names: quantifiers, CHOOSE, comprehensions, functions. */
-import type { Binder, Bound, Expr } from '../names/Ir.ts'
-import type { Place } from './Context.ts'
+/** Compiles expressions that bind variables: quantifiers, CHOOSE, comprehensions, and functions. */
+import type { Binder, QuantifierBound, Expr } from '../names/Ir.ts'
+import type { CodePlace } from './Context.ts'
 import { boolean, value } from './Expression.ts'
 import { arrowBody, bind, createBlock } from './Scope.ts'
 import type { Scope } from './Scope.ts'
 
-/** One domain with what it binds: a name, or a pattern of names. */
+/** A domain with the variable, or the tuple of variables, that ranges over it. */
 interface Pattern {
   readonly binders: readonly Binder[]
   readonly tuple: boolean
   readonly domain: Expr
 }
 
-/** `x, y \in S` binds x and y each to an element of S. */
-export const patterns = (bounds: readonly Bound[]): readonly Pattern[] =>
+/** Flattens bounds into patterns. For example, `x, y \in S` becomes `x \in S` and `y \in S`. */
+export const patterns = (bounds: readonly QuantifierBound[]): readonly Pattern[] =>
   bounds.flatMap(({ binders, tuple, domain }): readonly Pattern[] =>
     tuple
       ? [{ binders, tuple, domain }]
       : binders.map((binder) => ({ binders: [binder], tuple, domain })),
   )
 
-/** Binds a pattern to a fresh JavaScript parameter. */
+/**
+ * Binds a pattern to a fresh JavaScript parameter. Returns the parameter, the extended scope, and
+ * the declarations that destructure a tuple pattern.
+ */
 export const bindPattern = (
   pattern: Pattern,
-  place: Place,
+  place: CodePlace,
 ): { readonly parameter: string; readonly scope: Scope; readonly declarations: string } => {
   const { context } = place
   const parameter = context.fresh('x')
@@ -44,11 +47,11 @@ export const bindPattern = (
   return { parameter, scope, declarations }
 }
 
-/** An arrow function of the bound names. */
+/** Returns an arrow function whose parameters are `before`, followed by one per pattern. */
 const closure = (
   bound: readonly Pattern[],
-  place: Place,
-  body: (inner: Place) => string,
+  place: CodePlace,
+  body: (inner: CodePlace) => string,
   before: readonly string[] = [],
 ): string => {
   const block = createBlock()
@@ -60,35 +63,35 @@ const closure = (
     if (one.declarations !== '') block.declarations.push(one.declarations)
     scope = one.scope
   }
-  const inner: Place = { ...place, scope, block }
+  const inner: CodePlace = { ...place, scope, block }
   const js = body(inner)
   return `(${parameters.join(',')})=>${arrowBody(block, js)}`
 }
 
-const domains = (bound: readonly Pattern[], place: Place): string =>
+const domains = (bound: readonly Pattern[], place: CodePlace): string =>
   `[${bound.map(({ domain }) => value(domain, place)).join(',')}]`
 
-/** All domains are evaluated before the first element is tried, as TLC does. */
-const quantified = (expr: Expr & { kind: 'Exists' | 'Forall' }, place: Place): string => {
+/** Compiles `\E` or `\A`. As in TLC, all domains are evaluated before any element is tried. */
+const quantified = (expr: Expr & { kind: 'Exists' | 'Forall' }, place: CodePlace): string => {
   const { context } = place
   const name = expr.kind === 'Exists' ? 'exists' : 'forall'
   const at = context.at(expr.span)
   const bound = patterns(expr.bounds)
   const sets = bound.map(({ domain }) => value(domain, place))
-  const held = sets.map((set, k) => (k === 0 ? set : context.fresh('d')))
-  const hoisted = held.slice(1).map((cell, k) => {
+  const operands = sets.map((set, k) => (k === 0 ? set : context.fresh('d')))
+  const hoisted = operands.slice(1).map((cell, k) => {
     place.block.declarations.push(`let ${cell};`)
     return `${cell}=${String(sets[k + 1])},`
   })
-  const nest = (k: number, inner: Place): string => {
+  const nest = (k: number, inner: CodePlace): string => {
     const pattern = bound[k]
     if (pattern === undefined) return boolean(expr.body, inner)
-    return `${name}(${String(held[k])},${closure([pattern], inner, (p) => nest(k + 1, p))},${at})`
+    return `${name}(${String(operands[k])},${closure([pattern], inner, (p) => nest(k + 1, p))},${at})`
   }
   return `(${hoisted.join('')}${nest(0, place)})`
 }
 
-const functionOf = (expr: Expr & { kind: 'Function' }, place: Place): string => {
+const functionOf = (expr: Expr & { kind: 'Function' }, place: CodePlace): string => {
   const at = place.context.at(expr.span)
   const bound = patterns(expr.bounds)
   const { self } = expr
@@ -104,13 +107,13 @@ const recursiveFunction = (
   expr: Expr & { kind: 'Function' },
   self: Binder,
   bound: readonly Pattern[],
-  place: Place,
+  place: CodePlace,
 ): string => {
   const { context } = place
   const at = context.at(expr.span)
   const name = context.fresh('x')
   const scope = bind(place.scope, self, { kind: 'value', js: name })
-  const inner: Place = { ...place, scope }
+  const inner: CodePlace = { ...place, scope }
   const first = bound[0]
   if (bound.length === 1 && first !== undefined) {
     const body = closure(bound, inner, (p) => value(expr.body, p), [name])
@@ -125,8 +128,8 @@ type Binding = Expr & {
   kind: 'Exists' | 'Forall' | 'Choose' | 'SetFilter' | 'SetMap' | 'Function'
 }
 
-/** JavaScript of a construct that binds names. */
-export const binding = (expr: Binding, place: Place): string => {
+/** Returns the JavaScript for an expression that binds variables. */
+export const binding = (expr: Binding, place: CodePlace): string => {
   const at = place.context.at(expr.span)
   switch (expr.kind) {
     case 'Exists':
@@ -145,8 +148,8 @@ export const binding = (expr: Binding, place: Place): string => {
   }
 }
 
-/** The domains and the closure of a {e : x \in S}. */
-export const images = (expr: Expr & { kind: 'SetMap' }, place: Place): string => {
+/** Returns the JavaScript arguments for `{e : x \in S}`: the domains and a closure for `e`. */
+export const images = (expr: Expr & { kind: 'SetMap' }, place: CodePlace): string => {
   const bound = patterns(expr.bounds)
   const body = closure(bound, place, (inner) => value(expr.body, inner))
   return `${domains(bound, place)},${body}`

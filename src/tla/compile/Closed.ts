@@ -1,6 +1,6 @@
-/** Operators passed as arguments whose answer depends on nothing but their own arguments. */
+/** Detects closed operators, whose result depends only on their arguments and so can be cached. */
 import type { Argument, Binder, Expr } from '../names/Ir.ts'
-import type { Context } from './Context.ts'
+import type { CodegenContext } from './Context.ts'
 import { nondeterministic } from './Standard.ts'
 import type { ClosedOperator } from './standard/LastIndex.ts'
 import { reaches } from './Walk.ts'
@@ -9,7 +9,7 @@ const isNondeterministic = (argument: Argument): boolean =>
   (argument.kind === 'Builtin' || argument.kind === 'BuiltinRef') &&
   nondeterministic.has(argument.operator)
 
-/** Does the value depend on a state, or not even on that? */
+/** Returns true if `node` reads a state variable or uses a nondeterministic operator. */
 const varies = (node: Expr): boolean => {
   if (node.kind === 'Variable' || isNondeterministic(node)) return true
   return (
@@ -18,14 +18,17 @@ const varies = (node: Expr): boolean => {
   )
 }
 
-export const isClosed = (params: readonly Binder[], body: Expr, context: Context): boolean =>
+/** Returns true if the value of `body` depends only on `params` and constants. */
+export const isClosed = (params: readonly Binder[], body: Expr, context: CodegenContext): boolean =>
   [...context.freeBinders(body)].every((binder) => params.includes(binder)) &&
   !reaches(body, varies)
 
-/** undefined if the operator reads a variable or a name of its surroundings. */
+/**
+ * Returns the LAMBDA or definition that `argument` refers to if it is closed, or else undefined.
+ */
 export const closedOperator = (
   argument: Argument | undefined,
-  context: Context,
+  context: CodegenContext,
 ): ClosedOperator | undefined => {
   switch (argument?.kind) {
     case 'Lambda':

@@ -1,19 +1,20 @@
-/** Compiles a resolved specification into a `Machine`. */
-import type { Definition, Expr, NamedExpr, Specification } from '../names/Ir.ts'
+/** Compiles a resolved specification into a `CompiledSpec`. */
+import type { OperatorDefinition, Expr, NamedExpr, Specification } from '../names/Ir.ts'
 import type { Value } from '../values/Value.ts'
 import type { Base } from './Base.ts'
 import { createCompiler, definitionOf, evaluator } from './Compiler.ts'
 import type { Compiler } from './Compiler.ts'
 import { value } from './Expression.ts'
 import { defaultLimits } from './Machine.ts'
-import type { Action, Emit, Instance, Limits, CompiledSpec, State } from './Machine.ts'
+import type { Action, Emit, Instance, EvaluationLimits, CompiledSpec, State } from './Machine.ts'
 import type { Path } from './Path.ts'
 import { initialStates, runner } from './Runner.ts'
 import { arrowBody, createBlock } from './Scope.ts'
 import { splitNext } from './Split.ts'
-import type { Part } from './Split.ts'
+import type { Subaction } from './Split.ts'
 
-export const splitParts = (compiler: Compiler): readonly Part[] =>
+/** Returns the subactions of Next, evaluating constant quantifier domains at compile time. */
+export const splitSubactions = (compiler: Compiler): readonly Subaction[] =>
   splitNext(compiler.specification, compiler.linker.context, (expr, place) => {
     const evaluate = compiler.linker.link((context) => {
       const block = createBlock()
@@ -23,7 +24,7 @@ export const splitParts = (compiler: Compiler): readonly Part[] =>
     return compiler.base.elements(evaluate(), -1)
   })
 
-/** The static arguments of a part's label, for a table of instances. */
+/** Returns the quantifier elements that `path` fixes at compile time, outermost first. */
 const staticArguments = (path: Path): readonly Value[] => {
   if (path.kind === 'here') return []
   return path.kind === 'element'
@@ -31,8 +32,8 @@ const staticArguments = (path: Path): readonly Value[] => {
     : staticArguments(path.rest)
 }
 
-/** What may go wrong deep in JavaScript is reported as the evaluation error that it is. */
-const guarded = <A extends readonly unknown[], R>(
+/** Wraps `run` so that a JavaScript stack overflow is reported as a TLA+ evaluation error. */
+const catchingOverflow = <A extends readonly unknown[], R>(
   base: Base,
   run: (...args: A) => R,
 ): ((...args: A) => R) => {
@@ -47,7 +48,7 @@ const guarded = <A extends readonly unknown[], R>(
 
 const createAction = (compiler: Compiler, name: string): Action => {
   const definition = definitionOf(compiler.specification, name)
-  const run = guarded(
+  const run = catchingOverflow(
     compiler.base,
     runner(compiler, definition.body, undefined, definition.params),
   )
@@ -61,32 +62,36 @@ const createAction = (compiler: Compiler, name: string): Action => {
       return states
     },
     holds: (args, state, next) => {
-      test ??= guarded(compiler.base, evaluator(compiler, definition.body, definition.params))
+      test ??= catchingOverflow(
+        compiler.base,
+        evaluator(compiler, definition.body, definition.params),
+      )
       return compiler.base.boolean(test(state, next, ...args), -1)
     },
   }
 }
 
-/** `make`, called once for each key. */
-export const memoised = <K, V>(make: (key: K) => V): ((key: K) => V) => {
+/** Returns a function that calls `make` once per key and caches the result. */
+export const memoize = <K, V>(make: (key: K) => V): ((key: K) => V) => {
   const known = new Map<K, V>()
   return (key) => {
     const found = known.get(key)
     if (found !== undefined) return found
-    const made = make(key)
-    known.set(key, made)
-    return made
+    const created = make(key)
+    known.set(key, created)
+    return created
   }
 }
 
+/** Compiles every subaction of Next. Throws a TlaError if one uses an unsupported construct. */
 export const createInstances = (compiler: Compiler): readonly Instance[] =>
-  splitParts(compiler).map((part) => {
+  splitSubactions(compiler).map((part) => {
     const run = runner(compiler, compiler.specification.next, part.path, [])
     return {
       name: part.name,
       args: staticArguments(part.path),
       dynamic: part.dynamic,
-      successors: guarded(compiler.base, (state: State, emit: Emit) => {
+      successors: catchingOverflow(compiler.base, (state: State, emit: Emit) => {
         run(state, emit)
       }),
     }
@@ -94,47 +99,61 @@ export const createInstances = (compiler: Compiler): readonly Instance[] =>
 
 const compilers = new WeakMap<CompiledSpec, Compiler>()
 
-/** The compiler behind a machine: for the layers that compile parts of its specification. */
-export const compilerOf = (machine: CompiledSpec): Compiler => {
-  const compiler = compilers.get(machine)
-  if (compiler === undefined) throw new Error('the machine was not made by createMachine')
+/** Returns the compiler that built `compiled`, for callers that compile further expressions. */
+export const compilerOf = (compiled: CompiledSpec): Compiler => {
+  const compiler = compilers.get(compiled)
+  if (compiler === undefined)
+    throw new Error('the specification was not compiled by compileSpecification')
   return compiler
 }
 
-/** For `TLCGet("level")`: the successors of this state come next; of none, at level 0, the initial ones. */
-export const standAt = (machine: CompiledSpec, from: State | undefined, level: number): void => {
-  const { registers } = compilerOf(machine).base
+/**
+ * Records the state that is about to be expanded and its level, for `TLCGet("level")`. Pass
+ * undefined and level 0 before checking the initial states.
+ */
+export const setCurrentState = (
+  compiled: CompiledSpec,
+  from: State | undefined,
+  level: number,
+): void => {
+  const { registers } = compilerOf(compiled).base
   registers.from = from
   registers.level = level
 }
 
-export const createMachine = (
+/**
+ * Returns the executable form of `specification`. Init is compiled immediately, which can throw a
+ * TlaError. Everything else is compiled on first use.
+ */
+export const compileSpecification = (
   specification: Specification,
-  limits: Limits = defaultLimits,
+  limits: EvaluationLimits = defaultLimits,
 ): CompiledSpec => {
   const compiler = createCompiler(specification, limits)
   const { base } = compiler
   const known: { instances?: readonly Instance[] } = {}
   const instances = (): readonly Instance[] => (known.instances ??= createInstances(compiler))
-  const expression = memoised((expr: Expr) => guarded(base, evaluator(compiler, expr)))
-  const definition = memoised((of: Definition) =>
-    guarded(base, evaluator(compiler, of.body, of.params)),
+  const expression = memoize((expr: Expr) => catchingOverflow(base, evaluator(compiler, expr)))
+  const definition = memoize((of: OperatorDefinition) =>
+    catchingOverflow(base, evaluator(compiler, of.body, of.params)),
   )
-  const test = memoised((expr: Expr) => guarded(base, evaluator(compiler, expr, [], 'boolean')))
+  const test = memoize((expr: Expr) =>
+    catchingOverflow(base, evaluator(compiler, expr, [], 'boolean')),
+  )
   const none: State = []
   const formula = (of: string | NamedExpr): Expr =>
     typeof of === 'string' ? definitionOf(specification, of).body : of.expr
-  const machine: CompiledSpec = {
+  const compiled: CompiledSpec = {
     specification,
     interner: base.interner,
-    initialStates: guarded(base, initialStates(compiler)),
+    initialStates: catchingOverflow(base, initialStates(compiler)),
     get instances() {
       return instances()
     },
     successors: (state, emit) => {
       for (const instance of instances()) instance.successors(state, emit)
     },
-    action: memoised((name: string) => createAction(compiler, name)),
+    action: memoize((name: string) => createAction(compiler, name)),
     predicate: (of) => {
       const holds = test(formula(of))
       return (state) => holds(state, none) as boolean
@@ -149,6 +168,6 @@ export const createMachine = (
       return base.normal(run(state, next, ...args), -1)
     },
   }
-  compilers.set(machine, compiler)
-  return machine
+  compilers.set(compiled, compiler)
+  return compiled
 }

@@ -1,5 +1,5 @@
-/** What compiling one specification needs, and the simplest things made with it. */
-import type { Binder, ConfigValue, Definition, Expr, Specification } from '../names/Ir.ts'
+/** The compiler's per-specification state, and helpers that compile a single expression. */
+import type { Binder, ConfigValue, OperatorDefinition, Expr, Specification } from '../names/Ir.ts'
 import { TlaError } from '../syntax/Diagnostic.ts'
 import { createInterner } from '../values/Interner.ts'
 import type { Interner } from '../values/Interner.ts'
@@ -7,10 +7,10 @@ import type { Value } from '../values/Value.ts'
 import { createBase } from './Base.ts'
 import type { Base } from './Base.ts'
 import { createLinker, plain } from './Context.ts'
-import type { Context, Flavour, Linker, Place } from './Context.ts'
+import type { CodegenContext, Flavor, Linker, CodePlace } from './Context.ts'
 import { boolean, value } from './Expression.ts'
 import { createLibrary } from './Library.ts'
-import type { Limits, State } from './Machine.ts'
+import type { EvaluationLimits, State } from './Machine.ts'
 import { definitionFunction } from './Names.ts'
 import { arrowBody, bind, createBlock } from './Scope.ts'
 import type { Mode, Scope } from './Scope.ts'
@@ -36,7 +36,8 @@ const scopeOf = (mode: Mode): Scope => ({
   mode,
 })
 
-export const placeOf = (context: Context, mode: Mode): Place => ({
+/** Returns a top-level place with no bindings, where `s` is the state and `n` the next state. */
+export const placeOf = (context: CodegenContext, mode: Mode): CodePlace => ({
   context,
   scope: scopeOf(mode),
   block: createBlock(),
@@ -46,17 +47,20 @@ export interface Compiler {
   readonly specification: Specification
   readonly base: Base
   readonly linker: Linker
-  /** A linker of another flavour, with library functions of its own beside the common ones. */
-  withFlavour: (flavour: Flavour, library: Readonly<Record<string, unknown>>) => Linker
+  /** Returns a linker for another code flavor, with `library` added to the runtime library. */
+  withFlavor: (flavor: Flavor, library: Readonly<Record<string, unknown>>) => Linker
 }
 
-export const createCompiler = (specification: Specification, limits: Limits): Compiler => {
+export const createCompiler = (
+  specification: Specification,
+  limits: EvaluationLimits,
+): Compiler => {
   const interner = createInterner()
   const base = createBase(interner, limits, [])
   const constants = specification.constants.map((of) => configValue(of.value, interner))
   for (const constant of constants) interner.pin(constant)
   const variables = specification.variables.map((variable) => variable.name)
-  const compileDefinition = (definition: Definition, context: Context): string =>
+  const compileDefinition = (definition: OperatorDefinition, context: CodegenContext): string =>
     definitionFunction(definition, placeOf(context, 'evaluate'))
   const library = createLibrary(base, variables)
   const shared = { specification, base, constants, library, compileDefinition }
@@ -64,16 +68,16 @@ export const createCompiler = (specification: Specification, limits: Limits): Co
     specification,
     base,
     linker: createLinker(shared, plain),
-    withFlavour: (flavour, more) =>
-      createLinker({ ...shared, library: { ...library, ...more } }, flavour),
+    withFlavor: (flavor, more) =>
+      createLinker({ ...shared, library: { ...library, ...more } }, flavor),
   }
 }
 
-/** Binds parameters to fresh JavaScript names. */
+/** Binds `params` to fresh JavaScript identifiers. Returns the identifiers and the new place. */
 export const bindParameters = (
   params: readonly Binder[],
-  place: Place,
-): { readonly names: readonly string[]; readonly place: Place } => {
+  place: CodePlace,
+): { readonly names: readonly string[]; readonly place: CodePlace } => {
   const names = params.map(() => place.context.fresh('p'))
   let { scope } = place
   params.forEach((param, k) => {
@@ -82,10 +86,13 @@ export const bindParameters = (
   return { names, place: { ...place, scope } }
 }
 
-/** A function of state, next state and the values of parameters. */
+/** A compiled expression. It takes the current state, the next state, and any arguments. */
 export type Evaluator = (state: State, next: State, ...args: readonly Value[]) => Value
 
-/** An expression, or a definition's body with its parameters as arguments, as a function. */
+/**
+ * Compiles `expr` into a function with one argument per entry of `params`. If `kind` is 'boolean',
+ * the function throws a TlaError unless the result is TRUE or FALSE.
+ */
 export const evaluator = (
   compiler: Compiler,
   expr: Expr,
@@ -102,5 +109,6 @@ const unknownName = (name: string, module: string): never => {
   throw new TlaError({ code: 'TLA402', message: `module ${module} defines no operator ${name}` })
 }
 
-export const definitionOf = (specification: Specification, name: string): Definition =>
+/** Returns the named definition of the root module. Throws a TlaError if there is none. */
+export const definitionOf = (specification: Specification, name: string): OperatorDefinition =>
   specification.definitions.get(name) ?? unknownName(name, specification.module)

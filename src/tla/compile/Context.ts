@@ -1,5 +1,5 @@
-/** What is shared by all code compiled for one machine, and by all code of one unit. */
-import type { Binder, Definition, Expr, Specification } from '../names/Ir.ts'
+/** The code generation context, and the linker that turns generated JavaScript into functions. */
+import type { Binder, OperatorDefinition, Expr, Specification } from '../names/Ir.ts'
 import type { Span } from '../syntax/Span.ts'
 import type { Value } from '../values/Value.ts'
 import { createMayBranch, createStrictness } from './Analysis.ts'
@@ -8,66 +8,69 @@ import type { Base } from './Base.ts'
 import type { Block, Scope } from './Scope.ts'
 import { createFreeBinders } from './Walk.ts'
 
-/** Anything that generated code refers to by position instead of by text. */
+/** A constant that generated code reads from a table instead of containing it as source text. */
 export type Embedded = Value | object
 
 /**
- * One flavour of code: `plain`, or `recording`, in which reads of the state are reported as they
- * happen (see ../memo). A definition is compiled once per flavour.
+ * A variant of code generation. The `plain` flavor only evaluates expressions, while the
+ * `recording` flavor also reports every read of the state (see ../memo). Each definition is
+ * compiled once per flavor.
  */
-export interface Flavour {
+export interface Flavor {
   readonly name: string
-  /** May replace the code of an expression; undefined leaves it to the compiler. */
-  intercept: (expr: Expr, place: Place) => string | undefined
-  /** Called before a definition is called as a function; may throw. */
-  checkCall: (definition: Definition, place: Place) => void
+  /** Returns replacement code for `expr`, or undefined to compile it normally. */
+  intercept: (expr: Expr, place: CodePlace) => string | undefined
+  /** Runs before a call to `definition` is generated. Throws if the flavor cannot support it. */
+  checkCall: (definition: OperatorDefinition, place: CodePlace) => void
 }
 
-export const plain: Flavour = {
+export const plain: Flavor = {
   name: 'plain',
   intercept: () => undefined,
   checkCall: () => undefined,
 }
 
-export interface Context {
+/** The analyses and code generation services that one linker provides. */
+export interface CodegenContext {
   readonly specification: Specification
   readonly base: Base
-  readonly flavour: Flavour
+  readonly flavor: Flavor
   readonly freeBinders: (expr: Expr) => ReadonlySet<Binder>
   readonly mayBranch: (expr: Expr) => boolean
   readonly strictness: Strictness
-  /** The values of the declared constants. */
+  /** The values of the declared CONSTANTS, in declaration order. */
   readonly constants: readonly Value[]
-  /** A JavaScript identifier that was never handed out before. */
+  /** Returns a new, unique JavaScript identifier. */
   fresh: (prefix: string) => string
-  /** JavaScript that denotes a constant object. */
+  /** Returns an identifier by which generated code can refer to `value`. */
   embed: (value: Embedded) => string
-  /** JavaScript of the position of an error. */
+  /** Returns the index of `span` in the span table, as JavaScript, for locating runtime errors. */
   at: (span: Span) => string
-  /** JavaScript of a compiled definition: a function of state, next state and arguments. */
-  definition: (definition: Definition) => string
-  /** JavaScript that evaluates a constant expression once and for ever. */
+  /** Returns the name of the definition's function `(state, next, ...args)`, compiled on demand. */
+  definition: (definition: OperatorDefinition) => string
+  /** Returns code that evaluates the constant expression `js` on first use and caches the value. */
   once: (js: string) => string
 }
 
-/** Where code is compiled. */
-export interface Place {
-  readonly context: Context
+/** A point in the generated code, with the names in scope and the block for new declarations. */
+export interface CodePlace {
+  readonly context: CodegenContext
   readonly scope: Scope
   readonly block: Block
 }
 
 export interface Linker {
-  readonly context: Context
+  readonly context: CodegenContext
   /**
-   * Turns the JavaScript that `make` returns, together with all that it refers to, into its value.
-   * If `make` throws, nothing of the attempt stays behind.
+   * Evaluates the JavaScript expression that `make` returns, together with the definitions and
+   * constants that it uses, and returns the result. If `make` throws, any definitions that it
+   * compiled are discarded.
    */
-  link: (make: (context: Context) => string) => unknown
+  link: (make: (context: CodegenContext) => string) => unknown
 }
 
-/** Compiles a definition to the JavaScript of an arrow function. */
-export type CompileDefinition = (definition: Definition, context: Context) => string
+/** Compiles a definition to the source code of a JavaScript arrow function. */
+export type CompileDefinition = (definition: OperatorDefinition, context: CodegenContext) => string
 
 interface Unit {
   readonly lines: string[]
@@ -77,7 +80,7 @@ interface Unit {
 const header = (unit: Unit, embedded: ReadonlyMap<string, number>): string =>
   [...unit.uses].map((name) => `const ${name}=E[${String(embedded.get(name))}];`).join('')
 
-/** The constant objects of a machine under generated names. */
+/** Creates the table of embedded constants, which gives each constant a generated identifier. */
 const createEmbedding = (): {
   readonly objects: Embedded[]
   readonly positions: Map<string, number>
@@ -105,15 +108,16 @@ export interface Shared {
   readonly specification: Specification
   readonly base: Base
   readonly constants: readonly Value[]
-  /** The run-time library by name. */
+  /** The runtime library, keyed by the names that generated code uses. */
   readonly library: Readonly<Record<string, unknown>>
   readonly compileDefinition: CompileDefinition
 }
 
-export const createLinker = (shared: Shared, flavour: Flavour): Linker => {
+/** Creates a linker for one code flavor. Its `link` calls share the compiled definitions. */
+export const createLinker = (shared: Shared, flavor: Flavor): Linker => {
   const embedding = createEmbedding()
   const functions: Record<string, unknown> = Object.create(null) as Record<string, unknown>
-  const names = new Map<Definition, string>()
+  const names = new Map<OperatorDefinition, string>()
   const linked = new Set<string>()
   const spanIndex = new Map<Span, number>()
   let counter = 0
@@ -121,10 +125,10 @@ export const createLinker = (shared: Shared, flavour: Flavour): Linker => {
   const usesFunction = new Set<string>()
 
   const fresh = (prefix: string): string => `${prefix}${String(counter++)}`
-  const context: Context = {
+  const context: CodegenContext = {
     specification: shared.specification,
     base: shared.base,
-    flavour,
+    flavor,
     constants: shared.constants,
     freeBinders: createFreeBinders(),
     mayBranch: createMayBranch(),
@@ -166,7 +170,7 @@ export const createLinker = (shared: Shared, flavour: Flavour): Linker => {
     unit = { lines: [], uses: new Set() }
     usesFunction.clear()
   }
-  const compiled = (make: (context: Context) => string): string => {
+  const compiled = (make: (context: CodegenContext) => string): string => {
     try {
       return make(context)
     } catch (error) {
@@ -175,7 +179,7 @@ export const createLinker = (shared: Shared, flavour: Flavour): Linker => {
       throw error
     }
   }
-  const link = (make: (context: Context) => string): unknown => {
+  const link = (make: (context: CodegenContext) => string): unknown => {
     const js = compiled(make)
     const imports = [...usesFunction].map((name) => `const ${name}=F.${name};`).join('')
     const library = Object.keys(shared.library).join(',')

@@ -1,30 +1,36 @@
 /**
- * ENABLED A: the action is run on slots of its own until one branch comes through. In an
- * instantiated module it asks for next values of that module's variables, whatever stands for them
- * (Specifying Systems, 17.8): these have slots behind those of the specification's own.
+ * Compiles `ENABLED A`, which runs action A on a scratch array of slots until one branch succeeds.
+ *
+ * Inside an instantiated module, ENABLED quantifies over the next values of that module's own
+ * variables, whatever expressions are substituted for them (Specifying Systems, §17.8). Those
+ * variables get extra slots after the specification's variables.
  */
 import type { Expr } from '../names/Ir.ts'
 import { conjunct } from './Action.ts'
-import type { Place } from './Context.ts'
+import type { CodePlace } from './Context.ts'
 import { value } from './Expression.ts'
 import { createBlock } from './Scope.ts'
 import { allUnassigned } from './Status.ts'
 import { plainTarget } from './Target.ts'
 
-/** The slot of a variable of an instantiated module. */
-export const slotOf = (variable: number, { context }: Place): number =>
+/** Returns the slot index for a variable of an instantiated module. */
+export const slotOf = (variable: number, { context }: CodePlace): number =>
   context.specification.variables.length + variable
 
-/** What stands for a variable, unless an ENABLED has given the variable itself a value. */
+/**
+ * Returns code that reads a variable of an instantiated module. The code yields the variable's slot
+ * if an enclosing ENABLED has assigned it, and the substituted expression otherwise.
+ */
 export const mappedVariable = (
   { variable, body }: Expr & { kind: 'Mapped' },
-  place: Place,
+  place: CodePlace,
 ): string => `(${place.scope.state}[${slotOf(variable, place)}]??${value(body, place)})`
 
-export const enabled = ({ body, mapped }: Expr & { kind: 'Enabled' }, place: Place): string => {
+/** Returns a JavaScript expression that is true if the action has at least one successor. */
+export const enabled = ({ body, mapped }: Expr & { kind: 'Enabled' }, place: CodePlace): string => {
   const { context } = place
   const width = slotOf(Math.max(-1, ...mapped) + 1, place)
-  // Embedded, not declared: the code of a LET around it must see them.
+  // The slots are embedded, not declared locally, so that an enclosing LET's code can read them.
   const slots = context.embed(Array.from({ length: width }))
   const isDone = `${context.embed({ isDone: false })}.isDone`
   const block = createBlock()

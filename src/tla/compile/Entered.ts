@@ -1,47 +1,49 @@
 /**
- * Functions applied in the place of a conjunct. TLC enters the body of a function that it has not
- * tabulated, as it enters a definition's: `f[x]` branches as the body does. What is constant it has
- * tabulated before it begins, save for recursive functions of a LET.
+ * Compiles a function application `f[x]` that is a conjunct of an action.
+ *
+ * If TLC has not already evaluated `f`, it expands the function's body like a definition's, so
+ * `f[x]` branches wherever the body does. TLC evaluates constant functions before the search
+ * starts, except for recursive functions defined in a LET.
  */
 import type { Expr } from '../names/Ir.ts'
 import { block, conjunct, guard } from './Action.ts'
 import type { Flow } from './Action.ts'
-import type { Place } from './Context.ts'
+import type { CodePlace } from './Context.ts'
 import { value } from './Expression.ts'
-import { resumed } from './Names.ts'
+import { inScope } from './Names.ts'
 import { bind, lookup } from './Scope.ts'
-import { blurred } from './Status.ts'
+import { widen } from './Status.ts'
 
 type Application = Expr & { kind: 'FunctionApply' }
 type Literal = Expr & { kind: 'Function' }
 
-interface Found {
+interface ScopedLiteral {
   readonly fn: Literal
-  readonly place: Place
+  readonly place: CodePlace
 }
 
-const isTabulated = (fn: Literal): boolean => fn.level === 0 && fn.self === undefined
+const isPrecomputed = (fn: Literal): boolean => fn.level === 0 && fn.self === undefined
 
-/** The function's own text, with the scope that it stands in. */
-const literalOf = ({ fn }: Application, place: Place): Found | undefined => {
+/** Returns the applied function literal and its scope, or undefined if it must not be expanded. */
+const literalOf = ({ fn }: Application, place: CodePlace): ScopedLiteral | undefined => {
   if (fn.kind === 'Function') return { fn, place }
   if (fn.kind !== 'Apply' || fn.definition.params.length > 0) return undefined
   const ref = lookup(place.scope, fn.definition)
   const { body } = fn.definition
   if (body.kind !== 'Function') return undefined
-  if (ref === undefined) return isTabulated(body) ? undefined : { fn: body, place }
-  return ref.kind === 'lazy' ? { fn: body, place: resumed(ref.scope, place) } : undefined
+  if (ref === undefined) return isPrecomputed(body) ? undefined : { fn: body, place }
+  return ref.kind === 'lazy' ? { fn: body, place: inScope(ref.scope, place) } : undefined
 }
 
-/** One name per argument; a pattern of names, or a tuple for several, is left to evaluation. */
-const takes = (fn: Literal, { args }: Application): boolean =>
+/** Returns true if `fn` binds exactly one plain variable per argument, which expansion requires. */
+const canExpand = (fn: Literal, { args }: Application): boolean =>
   fn.bounds.every(({ tuple }) => !tuple) &&
   fn.bounds.flatMap(({ binders }) => binders).length === args.length
 
-/** The function as one of JavaScript that takes the arguments and what follows. */
-const enteredFunction = (
+/** Returns a JavaScript function that takes the arguments and a continuation and runs the body. */
+const expandedFunction = (
   name: string,
-  { fn, place }: Found,
+  { fn, place }: ScopedLiteral,
   expr: Application,
   flow: Flow,
 ): string => {
@@ -54,7 +56,7 @@ const enteredFunction = (
       : bind(place.scope, fn.self, {
           kind: 'value',
           js: value(expr.fn, flow.place),
-          entered: name,
+          expander: name,
         })
   const tests: string[] = []
   const names = fn.bounds.flatMap(({ binders, domain }) =>
@@ -83,21 +85,21 @@ const call = (name: string, { args, span }: Application, flow: Flow): string => 
   const { place } = flow
   const at = place.context.at(span)
   const passed = args.map((arg) => `normal(${value(arg, place)},${at})`)
-  return `${name}(${[...passed, `()=>{${flow.then(blurred(flow.status))}}`].join(',')});`
+  return `${name}(${[...passed, `()=>{${flow.then(widen(flow.status))}}`].join(',')});`
 }
 
-/** Statements that run what follows once per way in which the application holds. */
+/** Returns statements that run the continuation once per way to satisfy the application `expr`. */
 export const functionConjunct = (expr: Application, flow: Flow): string => {
   const { place } = flow
   if (expr.fn.kind === 'Local') {
     const ref = lookup(place.scope, expr.fn.binder)
-    if (ref?.kind === 'value' && ref.entered !== undefined) return call(ref.entered, expr, flow)
+    if (ref?.kind === 'value' && ref.expander !== undefined) return call(ref.expander, expr, flow)
   }
   const found = literalOf(expr, place)
-  if (found === undefined || !takes(found.fn, expr)) return guard(expr, flow)
+  if (found === undefined || !canExpand(found.fn, expr)) return guard(expr, flow)
   const name = place.context.fresh('a')
   return block(flow, (inner) => {
-    const code = enteredFunction(name, found, expr, inner)
+    const code = expandedFunction(name, found, expr, inner)
     return `const ${name}=${code};${call(name, expr, inner)}`
   })
 }

@@ -1,16 +1,16 @@
-/** Evaluating a subexpression where it stands: with the names that are bound around it. */
+/** Evaluates a subexpression on its own, given the bindings that are in scope at its position. */
 import { assignable as assignableIn } from './Assignment.ts'
 import { definitionOf, placeOf } from './Compiler.ts'
 import type { Compiler } from './Compiler.ts'
-import type { Place } from './Context.ts'
+import type { CodePlace } from './Context.ts'
 import { value } from './Expression.ts'
 import type { State } from './Machine.ts'
 import { bindDefinitions, inlineArguments, levelIn } from './Names.ts'
 import { arrowBody, bind } from './Scope.ts'
-import type { Argument, Binder, Definition, Expr, Level } from '../names/Ir.ts'
+import type { Argument, Binder, OperatorDefinition, Expr, Level } from '../names/Ir.ts'
 import type { Value } from '../values/Value.ts'
 
-/** What was bound on the way to an expression, outermost first. */
+/** One binding on the path to an expression. An environment lists these outermost first. */
 type Step =
   | { readonly kind: 'value'; readonly binder: Binder; readonly value: Value }
   | {
@@ -18,29 +18,29 @@ type Step =
       readonly params: readonly Binder[]
       readonly args: readonly Argument[]
     }
-  | { readonly kind: 'let'; readonly definitions: readonly Definition[] }
+  | { readonly kind: 'let'; readonly definitions: readonly OperatorDefinition[] }
 
-export type Environment = readonly Step[]
+export type EvalEnvironment = readonly Step[]
 
-export const withValue = (env: Environment, binder: Binder, value: Value): Environment => [
+export const withValue = (env: EvalEnvironment, binder: Binder, value: Value): EvalEnvironment => [
   ...env,
   { kind: 'value', binder, value },
 ]
 
 export const withArguments = (
-  env: Environment,
+  env: EvalEnvironment,
   params: readonly Binder[],
   args: readonly Argument[],
-): Environment => [...env, { kind: 'arguments', params, args }]
+): EvalEnvironment => [...env, { kind: 'arguments', params, args }]
 
 export const withDefinitions = (
-  env: Environment,
-  definitions: readonly Definition[],
-): Environment => [...env, { kind: 'let', definitions }]
+  env: EvalEnvironment,
+  definitions: readonly OperatorDefinition[],
+): EvalEnvironment => [...env, { kind: 'let', definitions }]
 
-/** The same bindings as a scope of the compiler; values become parameters of the code. */
-const replay = (env: Environment, place: Place): Place =>
-  env.reduce<Place>((inner, step, k) => {
+/** Converts `env` to a compiler scope. The generated code reads bound values from the array `v`. */
+const replay = (env: EvalEnvironment, place: CodePlace): CodePlace =>
+  env.reduce<CodePlace>((inner, step, k) => {
     switch (step.kind) {
       case 'value': {
         const js = `v[${String(k)}]`
@@ -53,29 +53,34 @@ const replay = (env: Environment, place: Place): Place =>
     }
   }, place)
 
-const valuesOf = (env: Environment): readonly Value[] =>
+const valuesOf = (env: EvalEnvironment): readonly Value[] =>
   env.map((step) => (step.kind === 'value' ? step.value : false))
 
-/** The argument that a parameter stands for, and what is bound around that. */
+/**
+ * Returns the argument bound to `param`, if any, and the environment of the argument's call site.
+ */
 export const argumentOf = (
-  env: Environment,
+  env: EvalEnvironment,
   param: Binder,
-): { readonly argument: Argument | undefined; readonly env: Environment } => {
+): { readonly argument: Argument | undefined; readonly env: EvalEnvironment } => {
   const at = env.findLastIndex((step) => step.kind === 'arguments' && step.params.includes(param))
   const step = env[at]
   const argument = step?.kind === 'arguments' ? step.args[step.params.indexOf(param)] : undefined
   return { argument, env: env.slice(0, at) }
 }
 
-/** The level of an expression with what its parameters stand for. */
-export const levelWithin = ({ linker }: Compiler, expr: Expr, env: Environment): Level =>
+/** Returns the level of `expr` after substituting arguments for parameters. */
+export const levelWithin = ({ linker }: Compiler, expr: Expr, env: EvalEnvironment): Level =>
   levelIn(expr, replay(env, placeOf(linker.context, 'evaluate')))
 
-/** An expression as a function of a state and the next values, which throws as evaluation does. */
+/**
+ * Compiles `expr` into a function of the current state and the possibly incomplete next state. The
+ * function throws a TlaError if evaluation fails.
+ */
 export const compileIn = (
   { linker, base }: Compiler,
   expr: Expr,
-  env: Environment,
+  env: EvalEnvironment,
 ): ((state: State, next: readonly (Value | undefined)[]) => Value) => {
   const run = linker.link((context) => {
     const place = replay(env, placeOf(context, 'evaluate'))
@@ -85,20 +90,20 @@ export const compileIn = (
   return (state, next) => base.normal(run(state, next, values), -1)
 }
 
-/** The value of an expression; throws as evaluation does. */
+/** Compiles and evaluates `expr` in `env`. Throws a TlaError if evaluation fails. */
 export const evaluateIn = (
   compiler: Compiler,
   expr: Expr,
-  env: Environment,
+  env: EvalEnvironment,
   state: State,
   next: readonly (Value | undefined)[],
 ): Value => compileIn(compiler, expr, env)(state, next)
 
-/** The variable that `x' = e` or `x' \in S` gives a value to. */
+/** Returns the index of `x` if `expr` is `x'` or a name for it, and undefined otherwise. */
 export const assignedVariable = (
   compiler: Compiler,
   expr: Expr,
-  env: Environment,
+  env: EvalEnvironment,
 ): number | undefined => {
   let found: number | undefined
   compiler.linker.link((context) => {
@@ -109,19 +114,22 @@ export const assignedVariable = (
   return found
 }
 
-/** An action with its parameters bound. Throws a TlaError if the root module defines no such operator. */
+/**
+ * Returns the body of the named action and an environment that binds its parameters to `args`.
+ * Throws a TlaError if the root module does not define the action.
+ */
 export const instanceOf = (
   compiler: Compiler,
   action: string,
   args: readonly Value[],
-): { readonly body: Expr; readonly env: Environment } => {
+): { readonly body: Expr; readonly env: EvalEnvironment } => {
   const { params, body } = definitionOf(compiler.specification, action)
-  const env = params.reduce<Environment>(
+  const env = params.reduce<EvalEnvironment>(
     (outer, param, k) => withValue(outer, param, args[k] as Value),
     [],
   )
   return { body, env }
 }
 
-/** The next values before any conjunct has given one. */
-export const nothingYet = (state: State): readonly undefined[] => state.map(() => undefined)
+/** Returns a next state in which no variable is assigned yet. */
+export const unassignedSlots = (state: State): readonly undefined[] => state.map(() => undefined)

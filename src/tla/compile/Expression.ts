@@ -1,12 +1,12 @@
 /**
- * Expressions to JavaScript. The code of an expression is itself a JavaScript expression; helpers
- * go into the declarations of the enclosing block. Generated identifiers, numbers and positions
- * are the only text: strings and other constants are embedded as objects.
+ * Compiles TLA+ expressions to JavaScript expressions. Helper declarations go into the enclosing
+ * block. Strings and other constants from the specification are embedded as objects and never
+ * appear in the generated source, which rules out code injection.
  */
 import type { Expr } from '../names/Ir.ts'
 import { isBoolean } from './Analysis.ts'
 import { binding } from './Bounds.ts'
-import type { Place } from './Context.ts'
+import type { CodePlace } from './Context.ts'
 import { enabled, mappedVariable } from './Enabled.ts'
 import { createFieldCache } from './Functions.ts'
 import { apply, applyLocal, bindDefinitions, constant, local } from './Names.ts'
@@ -26,8 +26,10 @@ const cheap = new Set<Expr['kind']>([
   'Apply',
 ])
 
-/** A constant expression that costs something: evaluated once and for ever. */
-const isHoistable = (expr: Expr, place: Place): boolean =>
+/**
+ * Returns true if `expr` is a nontrivial constant, so that its value is worth computing only once.
+ */
+const isHoistable = (expr: Expr, place: CodePlace): boolean =>
   expr.level === 0 &&
   !cheap.has(expr.kind) &&
   !(expr.kind === 'Builtin' && expr.args.length === 0) &&
@@ -39,8 +41,9 @@ const isHoistable = (expr: Expr, place: Place): boolean =>
       (node.kind === 'Builtin' && nondeterministic.has(node.operator)),
   )
 
-export const value = (expr: Expr, place: Place): string => {
-  const replaced = place.context.flavour.intercept(expr, place)
+/** Returns a JavaScript expression that computes the value of `expr`. */
+export const value = (expr: Expr, place: CodePlace): string => {
+  const replaced = place.context.flavor.intercept(expr, place)
   if (replaced !== undefined) return replaced
   if (!isHoistable(expr, place)) return inPlace(expr, place)
   const block = createBlock()
@@ -50,30 +53,30 @@ export const value = (expr: Expr, place: Place): string => {
   )
 }
 
-/** The value of an expression that must be TRUE or FALSE. */
-export const boolean = (expr: Expr, place: Place): string =>
+/** Compiles `expr` into code that throws a TlaError unless the result is TRUE or FALSE. */
+export const boolean = (expr: Expr, place: CodePlace): string =>
   isBoolean(expr)
     ? value(expr, place)
     : `bool(${value(expr, place)},${place.context.at(expr.span)})`
 
-const declared = (index: number, expr: Expr, place: Place): string => {
+const declared = (index: number, expr: Expr, place: CodePlace): string => {
   const of = place.context.constants[index]
   return of === undefined
-    ? unsupported('a constant without a value', expr.span)
+    ? unsupported('a constant that has no value', expr.span)
     : constant(of, place.context)
 }
 
-const variable = (index: number, place: Place): string => {
+const variable = (index: number, place: CodePlace): string => {
   const { scope } = place
   const slot = `${scope.state}[${String(index)}]`
   const isSlot = scope.mode === 'initial' || (scope.mode === 'next' && scope.state === scope.next)
   return isSlot ? `assigned(${slot},${String(index)})` : slot
 }
 
-const list = (items: readonly Expr[], place: Place): string =>
+const list = (items: readonly Expr[], place: CodePlace): string =>
   `[${items.map((item) => value(item, place)).join(',')}]`
 
-const record = (expr: Expr & { kind: 'Record' }, place: Place): string => {
+const record = (expr: Expr & { kind: 'Record' }, place: CodePlace): string => {
   const { context } = place
   const { interner } = context.base
   const fields = expr.fields.map(([name, of]) => ({ name: interner.string(name), of }))
@@ -87,14 +90,14 @@ const record = (expr: Expr & { kind: 'Record' }, place: Place): string => {
   return `recordOf(${context.embed(domain)},${values},${context.at(expr.span)})`
 }
 
-const field = (expr: Expr & { kind: 'Field' }, place: Place): string => {
+const field = (expr: Expr & { kind: 'Field' }, place: CodePlace): string => {
   const { context } = place
   const name = context.embed(context.base.interner.string(expr.field))
   const cache = context.embed(createFieldCache())
   return `field(${value(expr.record, place)},${name},${cache},${context.at(expr.span)})`
 }
 
-const functionApply = (expr: Expr & { kind: 'FunctionApply' }, place: Place): string => {
+const functionApply = (expr: Expr & { kind: 'FunctionApply' }, place: CodePlace): string => {
   const at = place.context.at(expr.span)
   const [first] = expr.args
   const argument =
@@ -104,7 +107,7 @@ const functionApply = (expr: Expr & { kind: 'FunctionApply' }, place: Place): st
   return `apply(${value(expr.fn, place)},${argument},${at})`
 }
 
-const except = (expr: Expr & { kind: 'Except' }, place: Place): string => {
+const except = (expr: Expr & { kind: 'Except' }, place: CodePlace): string => {
   const { context } = place
   const at = context.at(expr.span)
   return expr.clauses.reduce(
@@ -131,7 +134,7 @@ const except = (expr: Expr & { kind: 'Except' }, place: Place): string => {
   )
 }
 
-const caseOf = (expr: Expr & { kind: 'Case' }, place: Place): string => {
+const caseOf = (expr: Expr & { kind: 'Case' }, place: CodePlace): string => {
   const otherwise =
     expr.otherwise === undefined
       ? `noCase(${place.context.at(expr.span)})`
@@ -142,8 +145,8 @@ const caseOf = (expr: Expr & { kind: 'Case' }, place: Place): string => {
   )
 }
 
-/** UNCHANGED e, as a test of two given states. */
-export const unchanged = (body: Expr, place: Place): string => {
+/** Compiles `UNCHANGED body` as a comparison of two given states. It assigns no variables. */
+export const unchanged = (body: Expr, place: CodePlace): string => {
   if (body.kind === 'Tuple' && body.items.length > 0) {
     return `(${body.items.map((item) => unchanged(item, place)).join('&&')})`
   }
@@ -151,7 +154,7 @@ export const unchanged = (body: Expr, place: Place): string => {
   return `eq(${value(body, place)},${next},${place.context.at(body.span)})`
 }
 
-const inPlace = (expr: Expr, place: Place): string => {
+const inPlace = (expr: Expr, place: CodePlace): string => {
   const at = place.context.at(expr.span)
   switch (expr.kind) {
     case 'Number':
@@ -201,7 +204,7 @@ const inPlace = (expr: Expr, place: Place): string => {
   }
 }
 
-const compound = (expr: Expr, place: Place): string => {
+const compound = (expr: Expr, place: CodePlace): string => {
   switch (expr.kind) {
     case 'Function':
     case 'SetFilter':

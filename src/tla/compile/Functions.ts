@@ -1,4 +1,4 @@
-/** Functions, records and sequences at run time. */
+/** Runtime support for functions, records, and sequences. */
 import { indexOf, isFinite, member, sizeBound } from '../values/Member.ts'
 import { STRIDE } from '../values/Interner.ts'
 import { at as itemAt, items } from '../values/Sequence.ts'
@@ -11,16 +11,19 @@ import type {
   StringValue,
   Value,
 } from '../values/Value.ts'
-import { eager, shown } from './Base.ts'
+import { maxEagerSize, describeOperand } from './Base.ts'
 import type { At, Base } from './Base.ts'
 
-/** Below this size a scan by identity is faster than a binary search. */
-const scanned = 64
+/** The largest domain for which a linear scan by identity is used instead of binary search. */
+const maxLinearScan = 64
 
-/** In a larger domain an argument that is not found is searched for, which tells if it is ill-typed. */
-const small = 8
+/**
+ * In a domain larger than this, a failed scan is followed by a binary search, which throws if the
+ * argument is not comparable with the domain's elements.
+ */
+const maxUncheckedMiss = 8
 
-/** Where a field was found last: records of one site mostly have one domain. */
+/** An inline cache for one field access, which usually sees records with the same set of fields. */
 export interface FieldCache {
   domain: SetValue | undefined
   index: number
@@ -28,20 +31,27 @@ export interface FieldCache {
 
 export const createFieldCache = (): FieldCache => ({ domain: undefined, index: 0 })
 
-/** Most keys are: code that meets only these kinds of values is faster than `normal`, which meets all. */
+/**
+ * Returns true for a string or model value, the most common kinds of key. This check is faster than
+ * calling `normal`, which has to handle every kind of value.
+ */
 const isName = (key: Value): boolean =>
   typeof key === 'object' && (key.kind === 'String' || key.kind === 'ModelValue')
 
 const positionIn = (domain: SetValue, argument: Value): number => {
   const all = domain.items
-  if (all.length > scanned) return indexOf(domain, argument)
+  if (all.length > maxLinearScan) return indexOf(domain, argument)
   for (let k = 0; k < all.length; k++) if (all[k] === argument) return k
-  return all.length > small ? indexOf(domain, argument) : -1
+  return all.length > maxUncheckedMiss ? indexOf(domain, argument) : -1
 }
 
 const createApplication = (base: Base) => {
   const outside = (fn: Value, argument: Value, at: At): never =>
-    base.fail('domain', `${shown(argument)} is not in the domain of ${shown(fn)}`, at)
+    base.fail(
+      'domain',
+      `${describeOperand(argument)} is not in the domain of ${describeOperand(fn)}`,
+      at,
+    )
   const position = (fn: FunctionValue, argument: Value, at: At): number => {
     try {
       return positionIn(fn.domain, argument)
@@ -51,7 +61,7 @@ const createApplication = (base: Base) => {
   }
   const apply = (fn: Value, x: Value, at: At): Value => {
     if (typeof fn !== 'object') {
-      return base.fail('type', `expected a function or sequence, found ${shown(fn)}`, at)
+      return base.fail('type', `expected a function or sequence, found ${describeOperand(fn)}`, at)
     }
     if (fn.kind === 'Function') {
       const argument = isName(x) ? x : base.normal(x, at)
@@ -62,18 +72,19 @@ const createApplication = (base: Base) => {
       return typeof x === 'number' && x >= 1 && x <= fn.length ? itemAt(fn, x) : outside(fn, x, at)
     }
     if (fn.kind !== 'LazyFunction') {
-      return base.fail('type', `expected a function or sequence, found ${shown(fn)}`, at)
+      return base.fail('type', `expected a function or sequence, found ${describeOperand(fn)}`, at)
     }
     const argument = base.normal(x, at)
     return member(argument, fn.domain) ? fn.image(argument) : outside(fn, argument, at)
   }
   const field = (record: Value, name: StringValue, cache: FieldCache, at: At): Value => {
     if (typeof record !== 'object' || record.kind !== 'Function') {
-      return base.fail('type', `${shown(record)} has no field ${name.text}`, at)
+      return base.fail('type', `${describeOperand(record)} has no field ${name.text}`, at)
     }
     if (record.domain === cache.domain) return record.values[cache.index] as Value
     const k = position(record, name, at)
-    if (k < 0) return base.fail('domain', `${shown(record)} has no field ${name.text}`, at)
+    if (k < 0)
+      return base.fail('domain', `${describeOperand(record)} has no field ${name.text}`, at)
     cache.domain = record.domain
     cache.index = k
     return record.values[k] as Value
@@ -81,7 +92,7 @@ const createApplication = (base: Base) => {
   return { apply, field }
 }
 
-/** One step of the path of an EXCEPT: the key and what to put there, from what was there. */
+/** Computes the new value at one key of an EXCEPT path from the old value. */
 type Change = (old: Value) => Value
 
 const createExcept = (base: Base) => {
@@ -95,7 +106,7 @@ const createExcept = (base: Base) => {
     changed[index - 1] = image
     return interner.sequence(changed)
   }
-  /** `[fn EXCEPT ![key] = change(@)]`; a key outside the domain changes nothing, as in TLC. */
+  /** Evaluates `[fn EXCEPT ![key] = change(@)]`. As in TLC, a key outside the domain is a no-op. */
   const except = (fn: Value, key: Value, change: Change, at: At): Value => {
     const base0 = typeof fn === 'object' && fn.kind === 'Function' ? fn : base.normal(fn, at)
     const argument = isName(key) ? key : base.normal(key, at)
@@ -103,7 +114,7 @@ const createExcept = (base: Base) => {
       return inSequence(base0, argument, (old) => base.normal(change(old), at))
     }
     if (typeof base0 !== 'object' || base0.kind !== 'Function') {
-      return base.fail('type', `EXCEPT expects a function, found ${shown(fn)}`, at)
+      return base.fail('type', `EXCEPT expects a function, found ${describeOperand(fn)}`, at)
     }
     const k = positionIn(base0.domain, argument)
     if (k < 0) return base0
@@ -114,8 +125,8 @@ const createExcept = (base: Base) => {
   return { except }
 }
 
-/** What is tabulated is never freed. */
-const mostTabulated = 64
+/** The most results cached per definition. Cached results are pinned and never freed. */
+const maxCachedResults = 64
 
 const createDefinitions = (base: Base) => {
   const { interner } = base
@@ -123,7 +134,7 @@ const createDefinitions = (base: Base) => {
     if (set.kind === 'LazySet' && set.form === 'Interval' && set.low === 1) {
       const values: Value[] = []
       for (let n = 1; n <= set.high; n++) {
-        if (n % STRIDE === 0) interner.guard.look()
+        if (n % STRIDE === 0) interner.guard.check()
         values.push(base.normal(of(n), at))
       }
       return interner.sequence(values)
@@ -140,7 +151,10 @@ const createDefinitions = (base: Base) => {
   }
   return {
     fnOf,
-    /** A definition that depends on its one argument alone, as `[j \in Peers(i) |-> 0]` does, once for each name. */
+    /**
+     * Adds a cache to a closed, one-argument definition such as `F(i) == [j \in Peers(i) |-> 0]`.
+     * Only calls with a string or model value are cached.
+     */
     tabulated: (of: (state: unknown, next: unknown, x: Value) => Value): typeof of => {
       const known = new Map<Value, Value>()
       return (state, next, x) => {
@@ -151,7 +165,7 @@ const createDefinitions = (base: Base) => {
           isName(x) &&
           typeof value === 'object' &&
           value.kind === 'Function' &&
-          known.size < mostTabulated
+          known.size < maxCachedResults
         ) {
           interner.pin(value)
           known.set(x, value)
@@ -159,7 +173,7 @@ const createDefinitions = (base: Base) => {
         return value
       }
     },
-    /** A function of several arguments: of the tuples of `sets`. */
+    /** Builds a function of several arguments, whose domain is the Cartesian product of `sets`. */
     fnOfTuples: (sets: readonly Value[], of: (...choice: Value[]) => Value, at: At): Value => {
       const product: LazySet = {
         kind: 'LazySet',
@@ -168,7 +182,7 @@ const createDefinitions = (base: Base) => {
       }
       return fnOf(product, (tuple) => of(...items(tuple as SequenceValue)), at)
     },
-    /** A function that may mention itself: images are computed once, when they are needed. */
+    /** Builds a recursive function. Each of its values is computed at most once. */
     recursiveFn: (domain: Value, of: (self: Value, x: Value) => Value, at: At): Value => {
       const known = new Map<Value, Value>()
       const image = (x: Value): Value => {
@@ -180,9 +194,9 @@ const createDefinitions = (base: Base) => {
       }
       const set = base.set(domain, at)
       const self: Value = { kind: 'LazyFunction', domain: set, image }
-      // An interval is tabulated from below, so that the recursion does not get deep.
+      // Evaluating an interval eagerly, in ascending order, keeps the usual recursion shallow.
       const isOrdered = set.kind === 'LazySet' && set.form === 'Interval'
-      return sizeBound(set) > eager && !isOrdered ? self : base.normal(self, at)
+      return sizeBound(set) > maxEagerSize && !isOrdered ? self : base.normal(self, at)
     },
   }
 }
@@ -198,23 +212,29 @@ const createDomains = (base: Base) => {
           : { kind: 'LazySet', form: 'Interval', low: 1, high: fn.length }
       }
     }
-    return base.fail('type', `DOMAIN expects a function, found ${shown(fn)}`, at)
+    return base.fail('type', `DOMAIN expects a function, found ${describeOperand(fn)}`, at)
   }
   return {
     domainOf,
     sequenceOf: (values: readonly Value[], at: At): SequenceValue =>
       interner.sequence(values.map((value) => base.normal(value, at))),
-    /** `values` in the order of the domain's fields. */
+    /** Builds a record. `values` must be in the order of the fields in `domain`. */
     recordOf: (domain: SetValue, values: readonly Value[], at: At): Value =>
       interner.fn(
         domain,
         values.map((value) => base.normal(value, at)),
       ),
-    /** The component of a tuple that a pattern `<<x, y>>` binds. */
+    /**
+     * Returns one component, counted from 1, of a tuple that is matched against `<<x, y, ...>>`.
+     */
     component: (tuple: Value, index: number, of: number, at: At): Value =>
       typeof tuple === 'object' && tuple.kind === 'Sequence' && tuple.length === of
         ? itemAt(tuple, index)
-        : base.fail('type', `expected a tuple of ${String(of)}, found ${shown(tuple)}`, at),
+        : base.fail(
+            'type',
+            `expected a tuple of length ${String(of)}, found ${describeOperand(tuple)}`,
+            at,
+          ),
   }
 }
 

@@ -1,4 +1,4 @@
-/** The run-time library: the functions that compiled code calls, by the names it calls them. */
+/** The runtime library. Generated code calls these functions by their property names. */
 import { TlaError } from '../syntax/Diagnostic.ts'
 import { items } from '../values/Sequence.ts'
 import type { SequenceValue, SetValue, Value } from '../values/Value.ts'
@@ -9,13 +9,13 @@ import { createSets } from './Sets.ts'
 
 const force = (value: Value | Thunk): Value => (typeof value === 'function' ? value() : value)
 
-/** A thunk that evaluates once. */
+/** Wraps `evaluate` so that it runs at most once. */
 const thunk = (evaluate: Thunk): Thunk => {
   let value: Value | undefined
   return () => (value === undefined ? (value = evaluate()) : value)
 }
 
-/** The values of those that can be evaluated. */
+/** Returns the values of `thunks`, omitting those that throw a TlaError. */
 const attempts = (thunks: readonly Thunk[]): readonly Value[] =>
   thunks.flatMap((evaluate) => {
     try {
@@ -27,16 +27,18 @@ const attempts = (thunks: readonly Thunk[]): readonly Value[] =>
   })
 
 const createStates = (base: Base, variables: readonly string[]) => ({
-  /** A slot that is read while states are being put together. */
+  /**
+   * Returns the value of a slot in a state under construction. Throws if the slot is unassigned.
+   */
   assigned: (value: Value | undefined, variable: number, at: At): Value =>
     value === undefined
-      ? base.fail('unassigned', `${String(variables[variable])} is read before it has a value`, at)
+      ? base.fail('unassigned', `${String(variables[variable])} is read before it is assigned`, at)
       : value,
   isFull: (slots: readonly (Value | undefined)[]): boolean => !slots.includes(undefined),
   complete: (slots: readonly (Value | undefined)[], at: At): void => {
     const missing = variables.filter((_, k) => slots[k] === undefined)
     if (missing.length === 0) return
-    base.fail('unassigned', `no value is given to ${missing.join(', ')} in this branch`, at)
+    base.fail('unassigned', `this branch does not assign a value to ${missing.join(', ')}`, at)
   },
 })
 
@@ -62,8 +64,9 @@ export const createLibrary = (base: Base, variables: readonly string[]) => ({
   attempts,
   normal: base.normal,
   sequenceItems: (sequence: SequenceValue): readonly Value[] => items(sequence),
-  noCase: (at: At): never => base.fail('noCase', 'no guard of the CASE is TRUE', at),
-  /** Keeps a value that is computed once and for ever. */
+  noCase: (at: At): never =>
+    base.fail('noCase', 'no CASE guard is TRUE, and there is no OTHER arm', at),
+  /** Protects a cached constant from the interner's sweeps and returns it. */
   pin: (value: Value): Value => {
     base.interner.pin(value)
     return value

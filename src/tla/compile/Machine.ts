@@ -1,12 +1,14 @@
 /**
- * A specification, compiled: the interface between the engine's core and everything that runs
- * specifications (explorer, conformance, trace checking).
+ * The interface to a compiled TLA+ specification. State exploration, conformance testing, and trace
+ * checking all run specifications through it.
  */
 import type { Expr, NamedExpr, Specification } from '../names/Ir.ts'
 import type { Interner } from '../values/Interner.ts'
 import type { Value } from '../values/Value.ts'
 
-/** One value per variable, in the order of `Specification.variables`. */
+/**
+ * A state of the specification: one value per variable, ordered as in `Specification.variables`.
+ */
 export type State = readonly Value[]
 
 export const sameState = (a: State, b: State): boolean => {
@@ -14,68 +16,72 @@ export const sameState = (a: State, b: State): boolean => {
   return true
 }
 
-/** The instance of an action that made a step: the definition's name, its parameters bound. */
-export interface Label {
+/** The name and arguments of the action that produced a step. */
+export interface ActionLabel {
   readonly name: string
   readonly args: readonly Value[]
 }
 
-/** Takes a step: what made it, and where it leads. */
-export type Emit = (label: Label, next: State) => void
+/** A callback that receives one step: the action's label and the resulting state. */
+export type Emit = (label: ActionLabel, next: State) => void
 
 /**
- * A part of Next: Next is split through `\/`, definitions and `\E`. Its static parameters were
- * bound when the machine was built; `dynamic` names those that range over a set which depends on
- * the state, in the order in which they are bound.
+ * One subaction of Next, found by splitting Next at `\/`, `\E`, and definitions. `args` holds the
+ * quantifier elements that were fixed at compile time. `dynamic` names the variables that are bound
+ * at run time, outermost first, typically because their domain depends on the state.
  */
 export interface Instance {
   readonly name: string
   readonly args: readonly Value[]
   readonly dynamic: readonly string[]
-  /** Calls `emit` for every branch, duplicates included. */
+  /** Calls `emit` once per branch, even if several branches lead to the same state. */
   successors: (state: State, emit: Emit) => void
 }
 
-/** One action of the root module, its parameters to be bound by the caller. */
+/** An action defined in the root module. The caller supplies its arguments. */
 export interface Action {
   readonly name: string
   readonly arity: number
-  /** Every successor, duplicates included; empty if the instance is not enabled. */
+  /** Returns all successors, including duplicates. The list is empty if the action is disabled. */
   run: (args: readonly Value[], state: State) => State[]
-  /** Is (state, next) a step of this instance? */
+  /** Returns true if the action with these arguments allows a step from `state` to `next`. */
   holds: (args: readonly Value[], state: State, next: State) => boolean
 }
 
 /**
- * A specification, ready to run. What cannot be evaluated, such as `1 + TRUE`, throws a TlaError
- * when it comes to that; `explore` makes an ending of it.
+ * An executable specification. Its methods throw a TlaError when they reach an expression that
+ * cannot be evaluated, such as `1 + TRUE`. `explore` catches the error and reports it in its
+ * outcome.
  */
 export interface CompiledSpec {
   readonly specification: Specification
-  /** Makes the values: two of one interner are equal exactly if they are `===`. */
+  /** Creates this specification's values. Two interned values are equal only if they are `===`. */
   readonly interner: Interner
-  /** Every branch of Init, duplicates included: TLC counts them as generated. */
+  /** Returns one state per branch of Init. Duplicates are kept because TLC counts them. */
   initialStates: () => State[]
-  /** Compiled when first asked for, which may throw a TlaError: who takes single actions needs none. */
+  /**
+   * The subactions of Next. They are compiled on first access, which can throw a TlaError, so
+   * callers that run only individual actions do not pay for them.
+   */
   readonly instances: readonly Instance[]
-  /** Every branch of Next, duplicates included: what TLC counts as generated. */
+  /** Calls `emit` once per branch of Next. Duplicates are kept because TLC counts them. */
   successors: (state: State, emit: Emit) => void
-  /** Throws a TlaError if the root module defines no such action. */
+  /** Returns the named action. Throws a TlaError if the root module does not define it. */
   action: (name: string) => Action
-  /** Of a definition of the root module, by its name, or of an invariant of the specification. */
+  /** Compiles a state predicate, given as an expression or the name of a root module definition. */
   predicate: (of: string | NamedExpr) => (state: State) => boolean
-  /** The same of two states, as an action property has them. */
+  /** Compiles a predicate on pairs of states, such as an action property. */
   actionPredicate: (of: string | NamedExpr) => (state: State, next: State) => boolean
-  /** Compiled once per expression; `args` are the values of a definition's parameters. */
+  /** Evaluates an expression, or a named definition applied to `args`. Each is compiled once. */
   evaluate: (of: string | Expr, args: readonly Value[], state?: State, next?: State) => Value
 }
 
-/** Where evaluation gives up, always with an error that names the limit. */
-export interface Limits {
-  /** Most elements of a set that is enumerated; TLC's default is the same. */
+/** Resource limits for evaluating expressions. */
+export interface EvaluationLimits {
+  /** The most elements that a set may have when it is enumerated. The default matches TLC's. */
   readonly setSize: number
-  /** Depth of recursive operators and functions. */
+  /** Currently unused. Only the JavaScript stack limits the depth of recursion. */
   readonly depth: number
 }
 
-export const defaultLimits: Limits = { setSize: 1_000_000, depth: 10_000 }
+export const defaultLimits: EvaluationLimits = { setSize: 1_000_000, depth: 10_000 }

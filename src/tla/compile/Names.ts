@@ -1,8 +1,15 @@
-/** Names, applications and arguments: how a call is made, and when an argument is evaluated. */
-import type { Argument, Binder, Definition, Expr, Level, OperatorArgument } from '../names/Ir.ts'
+/** Compiles references to names, operator calls, and their lazily evaluated arguments. */
+import type {
+  Argument,
+  Binder,
+  OperatorDefinition,
+  Expr,
+  Level,
+  OperatorArgument,
+} from '../names/Ir.ts'
 import type { Value } from '../values/Value.ts'
 import { isClosed } from './Closed.ts'
-import type { Context, Place } from './Context.ts'
+import type { CodegenContext, CodePlace } from './Context.ts'
 import { value } from './Expression.ts'
 import { builtinFunction } from './Operators.ts'
 import { arrowBody, bind, createBlock, lookup } from './Scope.ts'
@@ -10,18 +17,22 @@ import type { Lazy, LazyVersion, Ref, Scope } from './Scope.ts'
 import { unsupported } from './Unsupported.ts'
 import { isExpr } from './Walk.ts'
 
-/** Forces what may be a thunk; the result replaces it. */
+/**
+ * Returns code that forces the variable `js` if it holds a thunk, and stores the value back in it.
+ */
 const forced = (js: string): string => `(typeof ${js}==='function'?${js}=${js}():${js})`
 
-/** A scope kept for later, with the states of the place where it is used. */
-export const resumed = (scope: Scope, place: Place): Place => ({
+/**
+ * Returns `place` with the bindings of the captured `scope`. The states remain those of `place`.
+ */
+export const inScope = (scope: Scope, place: CodePlace): CodePlace => ({
   ...place,
   scope: { ...place.scope, bindings: scope.bindings },
 })
 
-/** May the value be kept while the code that surrounds it runs? */
+/** Returns true if the value of `lazy` can be cached, because it reads no slot that may change. */
 const isStable = (lazy: Lazy, scope: Scope): boolean => {
-  // Under an ENABLED it is not known what changes around it.
+  // ENABLED reassigns its own slots, so a value defined outside it cannot be cached inside it.
   if (scope.mapped !== undefined && lazy.scope.next !== scope.next) return false
   switch (scope.mode) {
     case 'evaluate':
@@ -33,19 +44,20 @@ const isStable = (lazy: Lazy, scope: Scope): boolean => {
   }
 }
 
-export const version = (lazy: Lazy, place: Place): LazyVersion => {
+/** Returns the code that evaluates `lazy` in the states of `place`, compiling it on first use. */
+export const versionOf = (lazy: Lazy, place: CodePlace): LazyVersion => {
   const { scope, context } = place
   const found = lazy.versions.get(scope.state + scope.next)
   if (found !== undefined) return found
   const evaluate = context.fresh('g')
   const block = createBlock()
-  const body = value(lazy.expr, { ...resumed(lazy.scope, place), block })
+  const body = value(lazy.expr, { ...inScope(lazy.scope, place), block })
   const arrow = `()=>${arrowBody(block, body)}`
   const { declarations } = lazy.block
-  let made: LazyVersion
+  let created: LazyVersion
   if (!isStable(lazy, scope)) {
     declarations.push(`const ${evaluate}=${arrow};`)
-    made = { force: `${evaluate}()`, cell: undefined, peek: `${evaluate}()` }
+    created = { force: `${evaluate}()`, cell: undefined, peek: `${evaluate}()` }
   } else {
     const cell = context.fresh('c')
     const force = context.fresh('g')
@@ -55,37 +67,42 @@ export const version = (lazy: Lazy, place: Place): LazyVersion => {
     const peek = context.mayBranch(lazy.expr)
       ? `(${cell}===undefined?${evaluate}():${cell})`
       : `${force}()`
-    made = { force: `${force}()`, cell, peek }
+    created = { force: `${force}()`, cell, peek }
   }
-  lazy.versions.set(scope.state + scope.next, made)
-  return made
+  lazy.versions.set(scope.state + scope.next, created)
+  return created
 }
 
-/** The level of an expression with what its free names stand for. */
-export const levelIn = (expr: Expr, place: Place): Level => {
+/** Returns the level of `expr`, including the levels of the expressions bound to its free names. */
+export const levelIn = (expr: Expr, place: CodePlace): Level => {
   let level = expr.level
   for (const binder of place.context.freeBinders(expr)) {
     const ref = lookup(place.scope, binder)
     if (ref?.kind === 'lazy') level = Math.max(level, ref.level) as Level
     if (ref?.kind === 'inline') {
-      level = Math.max(level, levelIn(ref.expr, resumed(ref.scope, place))) as Level
+      level = Math.max(level, levelIn(ref.expr, inScope(ref.scope, place))) as Level
     }
   }
   return level
 }
 
-export const lazy = (expr: Expr, place: Place, entry: Lazy['entry'] = 'once'): Lazy => ({
+/** Returns a lazy binding for `expr` that captures the scope and block of `place`. */
+export const lazy = (
+  expr: Expr,
+  place: CodePlace,
+  branching: Lazy['branching'] = 'once',
+): Lazy => ({
   kind: 'lazy',
   expr,
   scope: place.scope,
   block: place.block,
   level: levelIn(expr, place),
-  entry,
+  branching,
   versions: new Map(),
 })
 
-/** JavaScript of a value that is known. */
-export const constant = (of: Value, context: Context): string => {
+/** Returns the JavaScript for a compile-time constant. Composite values are pinned and embedded. */
+export const constant = (of: Value, context: CodegenContext): string => {
   if (typeof of === 'number') return of < 0 ? `(${String(of)})` : String(of)
   if (typeof of === 'boolean') return String(of)
   context.base.interner.pin(of)
@@ -94,8 +111,8 @@ export const constant = (of: Value, context: Context): string => {
 
 const isValue = (ref: Ref | undefined): boolean => ref?.kind === 'value' || ref?.kind === 'constant'
 
-/** JavaScript of the value of a bound name. */
-export const local = (binder: Binder, expr: Expr, place: Place): string => {
+/** Returns the JavaScript for the value of a bound name. */
+export const local = (binder: Binder, expr: Expr, place: CodePlace): string => {
   const ref = lookup(place.scope, binder)
   switch (ref?.kind) {
     case 'value':
@@ -105,15 +122,15 @@ export const local = (binder: Binder, expr: Expr, place: Place): string => {
     case 'parameter':
       return forced(ref.js)
     case 'lazy':
-      return version(ref, place).force
+      return versionOf(ref, place).force
     case 'inline':
-      return value(ref.expr, resumed(ref.scope, place))
+      return value(ref.expr, inScope(ref.scope, place))
     default:
-      return unsupported(`the name ${binder.name} has no value here`, expr.span)
+      return unsupported(`the name ${binder.name} is not bound in this scope`, expr.span)
   }
 }
 
-/** Does evaluating cost next to nothing, and can it not fail? */
+/** Returns true if evaluating `arg` is cheap and cannot fail, so that it needs no thunk. */
 const isTrivial = (arg: Expr, scope: Scope): boolean => {
   switch (arg.kind) {
     case 'Number':
@@ -130,8 +147,8 @@ const isTrivial = (arg: Expr, scope: Scope): boolean => {
   }
 }
 
-/** An argument as a value if it is trivial, otherwise as a thunk. */
-const thunk = (arg: Expr, place: Place): string => {
+/** Compiles an argument to a thunk, or to a plain value if the argument is trivial. */
+const thunk = (arg: Expr, place: CodePlace): string => {
   if (isTrivial(arg, place.scope)) return value(arg, place)
   if (arg.kind === 'Local') {
     const ref = lookup(place.scope, arg.binder)
@@ -142,17 +159,19 @@ const thunk = (arg: Expr, place: Place): string => {
   return `thunk(()=>${arrowBody(block, js)})`
 }
 
-/** JavaScript of an argument: its value if the parameter is strict, else perhaps a thunk. */
-export const argument = (arg: Argument | undefined, strict: boolean, place: Place): string => {
+/**
+ * Compiles an argument. It is evaluated before the call if `strict` is set, and lazily otherwise.
+ */
+export const argument = (arg: Argument | undefined, strict: boolean, place: CodePlace): string => {
   if (arg === undefined) return 'undefined'
   if (!isExpr(arg)) return operator(arg, place)
   return strict ? value(arg, place) : thunk(arg, place)
 }
 
-const parameterNames = (params: readonly Binder[], place: Place): readonly string[] =>
+const parameterNames = (params: readonly Binder[], place: CodePlace): readonly string[] =>
   params.map(() => place.context.fresh('p'))
 
-const lambda = (params: readonly Binder[], body: Expr, place: Place): string => {
+const lambda = (params: readonly Binder[], body: Expr, place: CodePlace): string => {
   const names = parameterNames(params, place)
   const block = createBlock()
   let { scope } = place
@@ -164,8 +183,8 @@ const lambda = (params: readonly Binder[], body: Expr, place: Place): string => 
   return `(${names.join(',')})=>${arrowBody(block, js)}`
 }
 
-/** JavaScript of a function that takes values or thunks: an operator passed as an argument. */
-export const operator = (arg: OperatorArgument, place: Place): string => {
+/** Compiles an operator argument to a JavaScript function that accepts values or thunks. */
+export const operator = (arg: OperatorArgument, place: CodePlace): string => {
   switch (arg.kind) {
     case 'Lambda':
       return `(${lambda(arg.params, arg.body, place)})`
@@ -173,16 +192,16 @@ export const operator = (arg: OperatorArgument, place: Place): string => {
       const ref = lookup(place.scope, arg.binder)
       if (ref?.kind === 'operator') return ref.js
       if (ref?.kind === 'inline operator') {
-        return operator(ref.operator, resumed(ref.scope, place))
+        return operator(ref.operator, inScope(ref.scope, place))
       }
-      return unsupported(`the operator ${arg.binder.name} has no definition here`, arg.span)
+      return unsupported(`the operator ${arg.binder.name} is not defined in this scope`, arg.span)
     }
     case 'BuiltinRef':
       return builtinFunction(arg.operator, arg.span, place)
     case 'DefinitionRef': {
       const { definition } = arg
       const names = parameterNames(definition.params, place)
-      const call = called(
+      const call = compileCall(
         definition,
         names,
         (k, strict) => {
@@ -196,31 +215,31 @@ export const operator = (arg: OperatorArgument, place: Place): string => {
   }
 }
 
-const localOperator = (ref: Ref & { kind: 'local operator' }, place: Place): string => {
+const localOperator = (ref: Ref & { kind: 'local operator' }, place: CodePlace): string => {
   const states = place.scope.state + place.scope.next
   const found = ref.versions.get(states)
   if (found !== undefined) return found
   const name = place.context.fresh('h')
   ref.versions.set(states, name)
   const { params, body } = ref.definition
-  const js = lambda(params, body, resumed(ref.scope, place))
+  const js = lambda(params, body, inScope(ref.scope, place))
   ref.block.declarations.push(`const ${name}=${js};`)
   return name
 }
 
-/** A call of a definition that is compiled as a function. */
-const called = (
-  definition: Definition,
+/** Returns a call to the JavaScript function that is compiled from `definition`. */
+const compileCall = (
+  definition: OperatorDefinition,
   args: readonly unknown[],
   argumentOf: (index: number, strict: boolean) => string,
-  place: Place,
+  place: CodePlace,
 ): string => {
   const ref = lookup(place.scope, definition)
   if (ref?.kind === 'local operator') {
     return `${localOperator(ref, place)}(${args.map((_, k) => argumentOf(k, false)).join(',')})`
   }
-  const { strictness, flavour } = place.context
-  flavour.checkCall(definition, place)
+  const { strictness, flavor } = place.context
+  flavor.checkCall(definition, place)
   const passed = args.map((_, k) => {
     const param = definition.params[k]
     return argumentOf(k, param !== undefined && strictness.strict(definition, param))
@@ -229,11 +248,11 @@ const called = (
   return `${place.context.definition(definition)}(${[state, next, ...passed].join(',')})`
 }
 
-/** The bindings of a definition's parameters to arguments that are compiled in place. */
+/** Returns a scope in which each parameter is replaced inline by its argument (call by name). */
 export const inlineArguments = (
   params: readonly Binder[],
   args: readonly Argument[],
-  place: Place,
+  place: CodePlace,
 ): Scope => {
   let { scope } = place
   params.forEach((param, k) => {
@@ -247,12 +266,16 @@ export const inlineArguments = (
   return scope
 }
 
-/** The place in which the body of a definition stands when it is expanded where it is used. */
-export const bodyPlace = (definition: Definition, bindings: Scope, place: Place): Place => {
+/** Returns the place for inlining the body of `definition`, with parameters bound by `bindings`. */
+export const bodyPlace = (
+  definition: OperatorDefinition,
+  bindings: Scope,
+  place: CodePlace,
+): CodePlace => {
   const ref = lookup(place.scope, definition)
   if (ref?.kind !== 'local operator') return { ...place, scope: bindings }
-  // Names of the LET's surroundings, then the parameters.
-  let { scope } = resumed(ref.scope, place)
+  // Start from the scope in which the LET defined the operator, then add the parameters.
+  let { scope } = inScope(ref.scope, place)
   for (const param of definition.params) {
     const bound = lookup(bindings, param)
     if (bound !== undefined) scope = bind(scope, param, bound)
@@ -260,54 +283,62 @@ export const bodyPlace = (definition: Definition, bindings: Scope, place: Place)
   return { ...place, scope }
 }
 
-/** Under ENABLED a variable often has no next value, which only code in place looks out for. */
-const readsOpenSlots = (
-  { level, recursive }: Definition,
+/**
+ * Returns true if the definition may read unassigned slots under ENABLED. Such a definition must be
+ * inlined, because only inlined code checks for them.
+ */
+const readsUnassignedSlots = (
+  { level, recursive }: OperatorDefinition,
   { mapped, state, next }: Scope,
 ): boolean => mapped !== undefined && !recursive && level > (state === next ? 0 : 1)
 
-export const apply = (expr: Expr & { kind: 'Apply' }, place: Place): string => {
+/** Compiles an application of a defined operator, as a function call unless it must be inlined. */
+export const apply = (expr: Expr & { kind: 'Apply' }, place: CodePlace): string => {
   const { definition, args } = expr
   const ref = lookup(place.scope, definition)
-  if (ref?.kind === 'lazy') return version(ref, place).force
+  if (ref?.kind === 'lazy') return versionOf(ref, place).force
   if (ref?.kind === 'value') return ref.js
-  if (ref?.kind === 'inline') return value(ref.expr, resumed(ref.scope, place))
+  if (ref?.kind === 'inline') return value(ref.expr, inScope(ref.scope, place))
   if (
     place.context.strictness.primesParameter(definition) ||
-    readsOpenSlots(definition, place.scope)
+    readsUnassignedSlots(definition, place.scope)
   ) {
     if (definition.recursive) {
-      return unsupported(`the recursive operator ${definition.name} primes a parameter`, expr.span)
+      return unsupported(
+        `the recursive operator ${definition.name} primes one of its parameters`,
+        expr.span,
+      )
     }
     const scope = inlineArguments(definition.params, args, place)
     return value(definition.body, bodyPlace(definition, scope, place))
   }
-  return called(definition, args, (k, strict) => argument(args[k], strict, place), place)
+  return compileCall(definition, args, (k, strict) => argument(args[k], strict, place), place)
 }
 
-export const applyLocal = (expr: Expr & { kind: 'ApplyLocal' }, place: Place): string => {
+/** Compiles an application of an operator parameter. */
+export const applyLocal = (expr: Expr & { kind: 'ApplyLocal' }, place: CodePlace): string => {
   const ref = lookup(place.scope, expr.binder)
   if (ref?.kind === 'operator') {
     return `${ref.js}(${expr.args.map((arg) => argument(arg, false, place)).join(',')})`
   }
   if (ref?.kind !== 'inline operator') {
-    return unsupported(`the operator ${expr.binder.name} has no definition here`, expr.span)
+    return unsupported(`the operator ${expr.binder.name} is not defined in this scope`, expr.span)
   }
   const args = expr.args.map((arg) => argument(arg, false, place)).join(',')
-  return `${operator(ref.operator, resumed(ref.scope, place))}(${args})`
+  return `${operator(ref.operator, inScope(ref.scope, place))}(${args})`
 }
 
-/** Binds the definitions of a LET; nothing is compiled until it is used. */
+/** Returns the scope extended with a LET's definitions. Each is compiled only when first used. */
 export const bindDefinitions = (
-  definitions: readonly Definition[],
-  place: Place,
-  entry: Lazy['entry'] = 'once',
+  definitions: readonly OperatorDefinition[],
+  place: CodePlace,
+  branching: Lazy['branching'] = 'once',
 ): Scope => {
   let { scope } = place
   for (const definition of definitions) {
-    const here: Place = { ...place, scope }
+    const here: CodePlace = { ...place, scope }
     if (definition.params.length === 0) {
-      scope = bind(scope, definition, lazy(definition.body, here, entry))
+      scope = bind(scope, definition, lazy(definition.body, here, branching))
       continue
     }
     const tied = {
@@ -318,18 +349,20 @@ export const bindDefinitions = (
       versions: new Map<string, string>(),
     } as const
     const outer = bind(scope, definition, tied)
-    // A recursive local operator must see itself.
+    // Put the operator in its own scope so that it can call itself.
     scope = bind(scope, definition, { ...tied, scope: outer })
   }
   return scope
 }
 
-/** Whether a definition makes a function of its one argument and of constants alone. */
-const isTable = ({ params, body, level }: Definition, context: Context): boolean =>
+/**
+ * Returns true if the definition builds a function from its single parameter and constants only.
+ */
+const isTable = ({ params, body, level }: OperatorDefinition, context: CodegenContext): boolean =>
   body.kind === 'Function' && level === 0 && params.length === 1 && isClosed(params, body, context)
 
-/** The arrow function of a definition: of state, next state and its parameters. */
-export const definitionFunction = (definition: Definition, place: Place): string => {
+/** Compiles a definition to an arrow function `(state, next, ...params)`. */
+export const definitionFunction = (definition: OperatorDefinition, place: CodePlace): string => {
   const { strictness } = place.context
   const names = parameterNames(definition.params, place)
   const block = createBlock()
@@ -341,7 +374,7 @@ export const definitionFunction = (definition: Definition, place: Place): string
     scope = bind(scope, param, { kind, js })
   })
   const isConstant = definition.params.length === 0 && definition.level === 0
-  const inner: Place = { ...place, scope, block }
+  const inner: CodePlace = { ...place, scope, block }
   const js = value(definition.body, inner)
   if (isConstant) return `(s,n)=>${place.context.once(`(()=>${arrowBody(block, js)})()`)}`
   const arrow = `(s,n${names.map((name) => `,${name}`).join('')})=>${arrowBody(block, js)}`

@@ -1,10 +1,10 @@
-/** Applications of builtin operators. */
+/** Compiles applications of built-in operators. */
 import type { Argument, Expr } from '../names/Ir.ts'
 import { registerOperators } from '../names/Standard.ts'
 import type { Span } from '../syntax/Span.ts'
 import { images } from './Bounds.ts'
 import { closedOperator } from './Closed.ts'
-import type { Place } from './Context.ts'
+import type { CodePlace } from './Context.ts'
 import { boolean, value } from './Expression.ts'
 import { operator } from './Names.ts'
 import { standard } from './Standard.ts'
@@ -13,7 +13,7 @@ import { isExpr } from './Walk.ts'
 
 type Application = Expr & { kind: 'Builtin' }
 
-/** Operators of the language and of arithmetic, as functions of the run-time library. */
+/** Maps each core operator that evaluates all its operands to its runtime library function. */
 const strict: ReadonlyMap<string, string> = new Map([
   ['=', 'eq'],
   ['#', 'ne'],
@@ -51,8 +51,8 @@ const nullary: ReadonlyMap<string, string> = new Map([
 
 const exprs = (expr: Application): readonly Expr[] => expr.args.filter(isExpr)
 
-/** `x \in S` where S need not be made to be asked. */
-const membership = (expr: Application, place: Place): string | undefined => {
+/** Compiles `x \in {...}` or `x \in a..b` without building the set, or else returns undefined. */
+const membership = (expr: Application, place: CodePlace): string | undefined => {
   const [element, set] = exprs(expr)
   if (element === undefined || set === undefined || set.level === 0) return undefined
   const at = place.context.at(expr.span)
@@ -68,7 +68,7 @@ const membership = (expr: Application, place: Place): string | undefined => {
   return undefined
 }
 
-const united = (expr: Application, place: Place): string | undefined => {
+const bigUnion = (expr: Application, place: CodePlace): string | undefined => {
   const [set] = exprs(expr)
   const at = place.context.at(expr.span)
   if (set?.kind === 'SetEnum') {
@@ -79,8 +79,8 @@ const united = (expr: Application, place: Place): string | undefined => {
     : undefined
 }
 
-/** Operators whose operands are not simply evaluated. */
-const special = (expr: Application, place: Place): string | undefined => {
+/** Compiles operators that short-circuit or have a fast path. Returns undefined for all others. */
+const special = (expr: Application, place: CodePlace): string | undefined => {
   const [first, second] = exprs(expr)
   switch (expr.operator) {
     case '~':
@@ -99,25 +99,28 @@ const special = (expr: Application, place: Place): string | undefined => {
         `${functionName('TLCGet', expr.span, place)}(${value(first, place)},${place.context.at(expr.span)},${place.scope.state})`
       )
     case 'UNION':
-      return united(expr, place)
+      return bigUnion(expr, place)
     default:
       return undefined
   }
 }
 
-const argument = (arg: Argument, place: Place): string =>
+const argument = (arg: Argument, place: CodePlace): string =>
   isExpr(arg) ? value(arg, place) : operator(arg, place)
 
-/** Operators that remember the answers of a closed test, which they take after the position. */
-const remembering: ReadonlySet<string> = new Set(['SelectLastInSeq'])
+/**
+ * Operators that cache the results of a closed predicate. They take it as an extra last argument.
+ */
+const cachingOperators: ReadonlySet<string> = new Set(['SelectLastInSeq'])
 
-const closedTest = (expr: Application, { context }: Place): readonly string[] => {
-  if (!remembering.has(expr.operator)) return []
+const closedTest = (expr: Application, { context }: CodePlace): readonly string[] => {
+  if (!cachingOperators.has(expr.operator)) return []
   const closed = closedOperator(expr.args[1], context)
   return closed === undefined ? [] : [context.embed(closed)]
 }
 
-export const builtin = (expr: Application, place: Place): string => {
+/** Compiles an application of a built-in operator. Throws a TlaError if it is not implemented. */
+export const builtin = (expr: Application, place: CodePlace): string => {
   const js = special(expr, place)
   if (js !== undefined) return js
   const constant = nullary.get(expr.operator)
@@ -130,20 +133,26 @@ export const builtin = (expr: Application, place: Place): string => {
   return `${functionName(expr.operator, expr.span, place)}(${args.join(',')})`
 }
 
-const functionName = (name: string, span: Span, place: Place): string => {
+const functionName = (name: string, span: Span, place: CodePlace): string => {
   const core = strict.get(name)
   if (core !== undefined) return core
   const found = standard(place.context.base).get(name)
   if (found === undefined) {
-    return unsupported(`the operator ${name} is not implemented by this engine`, span)
+    return unsupported(
+      `the operator ${name} is not implemented by the built-in model checker`,
+      span,
+    )
   }
   return place.context.embed(found)
 }
 
-/** A builtin passed as an argument: a function of values or thunks. */
-export const builtinFunction = (name: string, span: Span, place: Place): string => {
+/**
+ * Compiles a built-in operator passed as an argument to a function of one or two values or thunks.
+ */
+export const builtinFunction = (name: string, span: Span, place: CodePlace): string => {
   const at = place.context.at(span)
-  if (registerOperators.has(name)) unsupported(`${name} as an argument; write a LAMBDA`, span)
+  if (registerOperators.has(name))
+    unsupported(`${name} as an operator argument (wrap it in a LAMBDA)`, span)
   const logical = new Map([
     ['~', `a=>!bool(force(a),${at})`],
     ['=>', `(a,b)=>!bool(force(a),${at})||bool(force(b),${at})`],

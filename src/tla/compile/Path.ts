@@ -1,19 +1,22 @@
 import type { Value } from '../values/Value.ts'
 
 /**
- * A way down from Next to one of its parts: which disjunct, which element of a quantifier. The
- * code of an instance is Next's, compiled along its path: what stands beside it stays.
+ * The path from Next to one of its subactions, as a list of chosen disjuncts and quantifier
+ * elements. A subaction is compiled by compiling Next along its path, which keeps the conjuncts
+ * that surround the subaction and drops the other disjuncts.
  */
 export type Path =
-  /** The part itself, with the name of its action. */
+  /** The end of the path, with the name of the subaction. */
   | { readonly kind: 'here'; readonly name: string }
-  /** One item of a disjunction, or the item of a conjunction in which the path goes on. */
+  /** The chosen disjunct, or the conjunct that contains the subaction. */
   | { readonly kind: 'item'; readonly index: number; readonly rest: Path }
-  /** One element for each name of a quantifier. */
+  /** One fixed element for each variable of a quantifier. */
   | { readonly kind: 'element'; readonly values: readonly Value[]; readonly rest: Path }
-  /** Elements that are handed in at run time, under these JavaScript names. */
+  /**
+   * Quantifier elements that the caller passes at run time, in the JavaScript parameters `names`.
+   */
   | { readonly kind: 'given'; readonly names: readonly string[]; readonly rest: Path }
-  /** Every element of a quantifier whose domain depends on the state. */
+  /** A quantifier whose elements are all enumerated at run time. */
   | { readonly kind: 'every'; readonly rest: Path }
-  /** The body of a definition or of a LET. */
+  /** A step into the body of a definition or LET. */
   | { readonly kind: 'inside'; readonly rest: Path }

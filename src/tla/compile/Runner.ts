@@ -1,33 +1,36 @@
-/** Whole actions as functions: Init, Next along a path, one definition with its parameters. */
+/** Compiles Init, a subaction of Next, or a named action into a function that generates states. */
 import type { Binder, Expr } from '../names/Ir.ts'
 import { conjunct } from './Action.ts'
 import type { Target } from './Action.ts'
 import { bindParameters, placeOf } from './Compiler.ts'
 import type { Compiler } from './Compiler.ts'
-import type { Linker, Place } from './Context.ts'
+import type { Linker, CodePlace } from './Context.ts'
 import type { Emit, State } from './Machine.ts'
 import type { Path } from './Path.ts'
 import { allUnassigned } from './Status.ts'
-import type { Status } from './Status.ts'
+import type { AssignmentStatus } from './Status.ts'
 import { complete, plainTarget } from './Target.ts'
 import type { Value } from '../values/Value.ts'
 
-/** What is to be compiled as an action, and how its branches end. */
-export interface Plan {
+/** An action to compile, together with the code to generate around it. */
+export interface ActionPlan {
   readonly expr: Expr
   readonly params: readonly Binder[]
   readonly path: Path | undefined
   readonly target: Target
-  /** Names of the JavaScript parameters before those of the action. */
+  /** The JavaScript parameters that come before the action's own parameters. */
   readonly before: readonly string[]
-  /** Statements in front. */
+  /** Statements that run before the action. */
   readonly preamble: string
-  /** Statements of a leaf. */
-  leaf: (status: Status, place: Place) => string
+  /** Returns the statements that run at the end of each successful branch. */
+  leaf: (status: AssignmentStatus, place: CodePlace) => string
 }
 
-/** Compiles a plan to a function of `before` and the values of the parameters. */
-export const compileAction = (linker: Linker, plan: Plan, variables: number): unknown =>
+/**
+ * Compiles `plan` to a function. Its parameters are `plan.before`, then the action's parameters,
+ * then any quantifier elements that the path leaves to the caller.
+ */
+export const compileAction = (linker: Linker, plan: ActionPlan, variables: number): unknown =>
   linker.link((context) => {
     const { names, place } = bindParameters(plan.params, placeOf(context, 'next'))
     const given = plan.path === undefined ? [] : givenNames(plan.path)
@@ -50,20 +53,23 @@ const givenNames = (path: Path): readonly string[] => {
   return path.kind === 'given' ? [...path.names, ...givenNames(path.rest)] : givenNames(path.rest)
 }
 
-/** JavaScript of slots without values: a literal is made faster than an array is filled, and has no holes. */
+/** Returns an array literal of empty slots. A literal is faster than `fill` and has no holes. */
 const unassigned = (variables: number): string => `[${'undefined,'.repeat(variables)}]`
 
-export type Run = (state: State, emit: Emit, ...args: readonly Value[]) => void
+export type ActionRunner = (state: State, emit: Emit, ...args: readonly Value[]) => void
 
-/** Next along a path, or a definition: `emit` gets a label, and a copy of the slots. */
+/**
+ * Compiles an action, restricted to `path` if one is given. The resulting function calls `emit`
+ * once per branch with a label and a copy of the next state.
+ */
 export const runner = (
   compiler: Compiler,
   expr: Expr,
   path: Path | undefined,
   params: readonly Binder[],
-): Run => {
+): ActionRunner => {
   const variables = compiler.specification.variables.length
-  const plan: Plan = {
+  const plan: ActionPlan = {
     expr,
     params,
     path,
@@ -72,9 +78,10 @@ export const runner = (
     preamble: `const n=${unassigned(variables)};let label;`,
     leaf: (status, place) => `${complete('n', status, expr, place)}emit(label,n.slice());`,
   }
-  return compileAction(compiler.linker, plan, variables) as Run
+  return compileAction(compiler.linker, plan, variables) as ActionRunner
 }
 
+/** Compiles Init into a function that returns one state per branch, including duplicates. */
 export const initialStates = (compiler: Compiler): (() => State[]) => {
   const { init, variables } = compiler.specification
   const run = compiler.linker.link((context) => {

@@ -1,110 +1,118 @@
 /**
- * What a name stands for while its surroundings are compiled, and where the JavaScript of an
- * expression may declare helpers. No text of a specification ever becomes part of the source.
+ * Compile-time scopes, which map TLA+ names to generated code, and the JavaScript blocks that hold
+ * helper declarations. Names from the specification never appear in the generated source.
  */
-import type { Binder, Definition, Expr, Level, OperatorArgument } from '../names/Ir.ts'
+import type { Binder, OperatorDefinition, Expr, Level, OperatorArgument } from '../names/Ir.ts'
 import type { Value } from '../values/Value.ts'
 
-/** Statements put in front of a function body or block, in order of declaration. */
+/** The declarations at the top of a generated function body or block, in order. */
 export interface Block {
   readonly declarations: string[]
 }
 
 export const createBlock = (): Block => ({ declarations: [] })
 
-/** Wraps the JavaScript of an expression as the body of an arrow function. */
+/**
+ * Returns an arrow function body that runs the declarations of `block` and returns `expression`.
+ */
 export const arrowBody = (block: Block, expression: string): string =>
   block.declarations.length === 0
     ? `(${expression})`
     : `{${block.declarations.join('')}return ${expression}}`
 
-/** An expression that is evaluated when, and if, it is needed: a LET definition or an argument. */
+/** A LET definition or operator argument that is evaluated only when its value is needed. */
 export interface Lazy {
   readonly kind: 'lazy'
   readonly expr: Expr
   readonly scope: Scope
   readonly block: Block
-  /** The level with the arguments for the parameters. */
+  /** The level of `expr` after substituting arguments for parameters. */
   readonly level: Level
   /**
-   * As a conjunct of an action: entered until evaluated (`once`), as TLC does; entered always, as
-   * TLC does with names of a LET that it leaves behind when it splits Next; never entered.
+   * Whether the formula branches when it is used as a conjunct of an action, following TLC:
+   * - `once`: it branches until its value has been cached.
+   * - `always`: it always branches. This applies to a LET that encloses a split of Next.
+   * - `never`: it is only evaluated as a guard.
    */
-  readonly entry: 'once' | 'always' | 'never'
-  /** Per pair of states: the cell and the function that fills it. */
+  readonly branching: 'once' | 'always' | 'never'
+  /** The compiled forms of `expr`, keyed by the state and next-state arrays that they read. */
   readonly versions: Map<string, LazyVersion>
 }
 
 export interface LazyVersion {
-  /** JavaScript that evaluates, through the cell if there is one. */
+  /** Code that returns the value, and caches it in the cell if there is one. */
   readonly force: string
-  /** The variable that holds the value once evaluated; undefined if it must not be kept. */
+  /** The JavaScript variable that caches the value, or undefined if it must not be cached. */
   readonly cell: string | undefined
-  /** JavaScript that evaluates without filling the cell. */
+  /** Like `force`, but leaves the cell empty if caching would stop the formula from branching. */
   readonly peek: string
 }
 
+/** The compile-time meaning of a name. */
 export type Ref =
   /**
-   * JavaScript of a value; of a function that is being entered, also the name of the JavaScript
-   * function by which its applications are entered in turn.
+   * A JavaScript expression for a value. While the body of a recursive function is being expanded,
+   * `expander` names the JavaScript function that expands its recursive applications.
    */
-  | { readonly kind: 'value'; readonly js: string; readonly entered?: string }
-  /** A value known when the code is compiled. */
+  | { readonly kind: 'value'; readonly js: string; readonly expander?: string }
+  /** A value known at compile time. */
   | { readonly kind: 'constant'; readonly value: Value }
-  /** A variable that holds a value or a thunk of it. */
+  /** A JavaScript variable that holds either a value or a thunk. */
   | { readonly kind: 'parameter'; readonly js: string }
   | Lazy
-  /** Compiled in place wherever it is mentioned. */
+  /** An expression that is inlined at every use. */
   | { readonly kind: 'inline'; readonly expr: Expr; readonly scope: Scope }
   | { readonly kind: 'inline operator'; readonly operator: OperatorArgument; readonly scope: Scope }
-  /** A JavaScript function of values or thunks. */
+  /** A JavaScript function that accepts values or thunks. */
   | { readonly kind: 'operator'; readonly js: string }
-  /** A LET definition with parameters, per pair of states a local function. */
+  /** A LET definition with parameters, compiled to one local function per pair of state arrays. */
   | {
       readonly kind: 'local operator'
-      readonly definition: Definition
+      readonly definition: OperatorDefinition
       readonly scope: Scope
       readonly block: Block
       readonly versions: Map<string, string>
     }
-  /** Bound to something that is known only at run time; for splitting Next. */
+  /** A name whose value is not known until run time. Used only by static analyses. */
   | { readonly kind: 'unknown' }
 
 interface Binding {
-  readonly key: Binder | Definition
+  readonly key: Binder | OperatorDefinition
   readonly ref: Ref
   readonly outer: Binding | undefined
 }
 
 /**
- * `evaluate`: states are fixed. `next`: primed variables are slots being assigned. `initial`:
- * unprimed variables are.
+ * Selects which variables the generated code may assign:
+ * - `evaluate`: none, because both states are given.
+ * - `next`: primed variables, as in an action.
+ * - `initial`: unprimed variables, as in the initial predicate.
  */
 export type Mode = 'evaluate' | 'next' | 'initial'
 
 export interface Scope {
   readonly bindings: Binding | undefined
-  /** JavaScript of the array that unprimed variables are read from. */
+  /** The JavaScript expression for the array that holds the unprimed variables. */
   readonly state: string
-  /** JavaScript of the array that primed variables are read from. */
+  /** The JavaScript expression for the array that holds the primed variables. */
   readonly next: string
   readonly mode: Mode
-  /** Under ENABLED: the `Mapped` variables that have slots of their own. */
+  /** Under ENABLED, the variables of an instantiated module that have their own slots. */
   readonly mapped?: readonly number[]
-  /** In recorded code: nothing is evaluated ahead of its place any more, since that failed. */
+  /** Disables speculative evaluation in recording code. Set in the fallback for when it fails. */
   readonly inOrder?: boolean
 }
 
-export const bind = (scope: Scope, key: Binder | Definition, ref: Ref): Scope => ({
+export const bind = (scope: Scope, key: Binder | OperatorDefinition, ref: Ref): Scope => ({
   ...scope,
   bindings: { key, ref, outer: scope.bindings },
 })
 
-export const lookup = (scope: Scope, key: Binder | Definition): Ref | undefined => {
+/** Returns the innermost binding of `key`, or undefined if it is unbound or a global definition. */
+export const lookup = (scope: Scope, key: Binder | OperatorDefinition): Ref | undefined => {
   for (let b = scope.bindings; b !== undefined; b = b.outer) if (b.key === key) return b.ref
   return undefined
 }
 
-/** The scope of a primed expression: variables come from the next state. */
+/** Returns the scope inside a primed expression, where variables are read from the next state. */
 export const primed = (scope: Scope): Scope => ({ ...scope, state: scope.next })

@@ -1,17 +1,17 @@
-/** Sets at run time: constructors, algebra, quantifiers. */
+/** Runtime support for set constructors, set operators, and quantifiers. */
 import { compare } from '../values/Compare.ts'
 import { iterate } from '../values/Iterate.ts'
-import type { Visit } from '../values/Iterate.ts'
+import type { ElementVisitor } from '../values/Iterate.ts'
 import { isFinite, member, sizeBound } from '../values/Member.ts'
 import type { LazySet, SetLike, SetValue, Value } from '../values/Value.ts'
-import { eager, shown } from './Base.ts'
+import { maxEagerSize, describeOperand } from './Base.ts'
 import type { At, Base } from './Base.ts'
 
 type Test = (value: Value) => boolean
 
 const bothFinite = (a: SetLike, b: SetLike): boolean => isFinite(a) && isFinite(b)
 
-/** Merges two ascending arrays. `keep` says what to do with an element of one side or of both. */
+/** Merges two sorted arrays. `keep` selects the elements only in `a`, in both, or only in `b`. */
 const merge = (
   a: readonly Value[],
   b: readonly Value[],
@@ -90,7 +90,7 @@ const createAlgebra = (base: Base) => {
       }
     },
     bigUnion: (x: Value, at: At): SetLike => unionOf(base, base.elements(x, at), at),
-    /** UNION {a, b, ...} and UNION {e : x \in S}: the parts need not be enumerated to be united. */
+    /** Evaluates `UNION {a, b, ...}` or `UNION {e : x \in S}` without enumerating lazy operands. */
     unionOf: (parts: readonly Value[], at: At): SetLike => unionOf(base, parts, at),
   }
 }
@@ -152,7 +152,7 @@ const infiniteOr = (base: Base, domain: Value, at: At): SetLike => {
 
 const createQuantifiers = (base: Base) => {
   const { enumeration } = base
-  const visit = (set: Value, test: Visit, at: At): boolean => {
+  const visit = (set: Value, test: ElementVisitor, at: At): boolean => {
     const of = base.set(set, at)
     if (of.kind === 'Set') {
       for (const item of of.items) if (test(item)) return true
@@ -179,7 +179,11 @@ const createQuantifiers = (base: Base) => {
         at,
       )
       if (!found || witness === undefined) {
-        return base.fail('choose', `no element of ${shown(set)} satisfies the CHOOSE`, at)
+        return base.fail(
+          'choose',
+          `no element of ${describeOperand(set)} satisfies the CHOOSE predicate`,
+          at,
+        )
       }
       return witness
     },
@@ -188,7 +192,7 @@ const createQuantifiers = (base: Base) => {
 
 const createComprehensions = (base: Base) => {
   const { interner } = base
-  /** Every choice from the sets, in order, the last varying fastest. */
+  /** Calls `visit` for each tuple in the Cartesian product of `sets`, in lexicographic order. */
   const combinations = (
     sets: readonly Value[],
     at: At,
@@ -213,7 +217,7 @@ const createComprehensions = (base: Base) => {
     combinations,
     filter: (set: Value, holds: Test, at: At): SetLike => {
       const of = base.set(set, at)
-      if (of.kind === 'LazySet' && sizeBound(of) > eager) {
+      if (of.kind === 'LazySet' && sizeBound(of) > maxEagerSize) {
         return { kind: 'LazySet', form: 'Filter', of, holds, found: undefined }
       }
       return interner.sortedSet(base.elements(of, at).filter((value) => holds(value)))
@@ -226,7 +230,9 @@ const createComprehensions = (base: Base) => {
         throw base.locate(error, at)
       }
     },
-    /** The images as a list: of sets that are then united. */
+    /**
+     * Like `setMap`, but returns an array and leaves lazy sets unenumerated, for use by `unionOf`.
+     */
     imageList: (sets: readonly Value[], of: (...choice: Value[]) => Value, at: At): Value[] => {
       const images: Value[] = []
       combinations(sets, at, (...choice) => images.push(of(...choice)))

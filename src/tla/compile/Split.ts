@@ -1,63 +1,68 @@
 /**
- * Next, split into instances: through disjunctions, definitions and quantifiers, down to the
- * applications that name the actions. A definition whose body only groups others is entered too.
+ * Splits Next into subactions. The split descends through disjunctions, existential quantifiers,
+ * and definitions that only group other actions. It stops at the operator applications that name
+ * the individual actions.
  */
 import type { Expr, Specification } from '../names/Ir.ts'
 import type { Value } from '../values/Value.ts'
 import { patterns } from './Bounds.ts'
-import type { Context, Place } from './Context.ts'
+import type { CodegenContext, CodePlace } from './Context.ts'
 import { inlineArguments, levelIn } from './Names.ts'
 import type { Path } from './Path.ts'
 import { bind, createBlock, lookup } from './Scope.ts'
 import type { Scope } from './Scope.ts'
 import { reaches } from './Walk.ts'
 
-export interface Part {
+/** A subaction of Next, before it is compiled. */
+export interface Subaction {
   readonly name: string
   readonly path: Path
-  /** Names bound at run time. */
+  /** The quantified variables that are bound at run time, outermost first. */
   readonly dynamic: readonly string[]
   /**
-   * The outermost quantifier over such names, if nothing is tested before it: its domains, and the
-   * scope in which they stand.
+   * The outermost quantifier that is enumerated at run time. Undefined if there is none, if it
+   * binds a tuple, or if a guard or LET comes before it.
    */
-  readonly loop: Loop | undefined
+  readonly loop: RuntimeQuantifier | undefined
 }
 
-export interface Loop {
+/** The domains of a quantifier that is enumerated at run time, and their scope. */
+export interface RuntimeQuantifier {
   readonly domains: readonly Expr[]
   readonly scope: Scope
 }
 
-/** More elements than this are enumerated at run time. */
-const mostElements = 1000
+/**
+ * A quantifier with more elements than this is enumerated at run time instead of being unrolled.
+ */
+const maxUnrolledElements = 1000
 
-/** Evaluates an expression whose free names are all known. */
-export type EvaluateStatic = (expr: Expr, place: Place) => readonly Value[]
+/** Returns the elements of a constant set expression at compile time. */
+export type EvaluateStatic = (expr: Expr, place: CodePlace) => readonly Value[]
 
 interface Walk {
   readonly evaluate: EvaluateStatic
-  readonly place: Place
-  /** The definition whose body is being split. */
+  readonly place: CodePlace
+  /** The name of the definition whose body is being split. */
   readonly within: string
   readonly dynamic: readonly string[]
-  readonly loop: Loop | undefined
-  /** Is anything tested before this place? */
+  readonly loop: RuntimeQuantifier | undefined
+  /** True if a guard, a LET, or a runtime quantifier comes before this expression. */
   readonly isGuarded: boolean
-  /** Is this the item of a conjunction in which the actions are? */
-  readonly isCarrier: boolean
-  /** Variables that may have their next values before this place. */
+  /** True if this expression is inside the conjunct that was chosen to be split. */
+  readonly isSplitConjunct: boolean
+  /** The variables that earlier conjuncts may have assigned. */
   readonly assigned: ReadonlySet<number>
 }
 
-/** Does an expression only group applications of actions? */
-const groups = (expr: Expr): boolean => {
+/** Returns true if `expr` consists only of operator applications under `\/`, `\E`, and LET. */
+const onlyGroupsActions = (expr: Expr): boolean => {
   switch (expr.kind) {
     case 'Or':
-      return expr.items.every(groups)
+      return expr.items.every(onlyGroupsActions)
     case 'Exists':
     case 'Let':
-      return groups(expr.body)
+      return onlyGroupsActions(expr.body)
     case 'Apply':
       return true
     default:
@@ -66,24 +71,26 @@ const groups = (expr: Expr): boolean => {
 }
 
 const isGroup = (expr: Expr): boolean =>
-  (expr.kind === 'Or' || expr.kind === 'Exists' || expr.kind === 'Let') && groups(expr)
+  (expr.kind === 'Or' || expr.kind === 'Exists' || expr.kind === 'Let') && onlyGroupsActions(expr)
 
-/** A name for a disjunction: in `Next /\ Record`, Next. */
+/**
+ * Returns true if `expr` names a disjunction or group of actions, like Next in `Next /\ Record`.
+ */
 const isNamedGroup = (expr: Expr): boolean =>
   expr.kind === 'Apply' &&
   expr.level === 2 &&
   !expr.definition.recursive &&
   (isGroup(expr.definition.body) || expr.definition.body.kind === 'Or')
 
-const wrap = (parts: readonly Part[], around: (rest: Path) => Path): readonly Part[] =>
+const wrap = (parts: readonly Subaction[], around: (rest: Path) => Path): readonly Subaction[] =>
   parts.map((part) => ({ ...part, path: around(part.path) }))
 
-const here = (walk: Walk, name: string): readonly Part[] => [
+const here = (walk: Walk, name: string): readonly Subaction[] => [
   { name, path: { kind: 'here', name }, dynamic: walk.dynamic, loop: walk.loop },
 ]
 
-/** The item of a conjunction in which the actions are. */
-const carrier = (items: readonly Expr[]): number => {
+/** Returns the index of the conjunct that contains the subactions, or -1 if there is none. */
+const conjunctToSplit = (items: readonly Expr[]): number => {
   const branching = items.findIndex((item) => item.level === 2 && isGroup(item))
   if (branching >= 0) return branching
   const disjunctive = items.findIndex(
@@ -96,20 +103,20 @@ const carrier = (items: readonly Expr[]): number => {
   return applied.length === 1 ? (applied[0] ?? -1) : -1
 }
 
-/** The variables that an expression mentions, also by names that stand for them. */
-const mentioned = (expr: Expr, scope: Scope): readonly number[] => {
+/** Returns the indexes of the variables that `expr` mentions, directly or through arguments. */
+const mentionedVariables = (expr: Expr, scope: Scope): readonly number[] => {
   const found: number[] = []
   reaches(expr, (node) => {
     const ref = node.kind === 'Local' ? lookup(scope, node.binder) : undefined
-    if (ref?.kind === 'inline') found.push(...mentioned(ref.expr, ref.scope))
+    if (ref?.kind === 'inline') found.push(...mentionedVariables(ref.expr, ref.scope))
     if (node.kind === 'Variable') found.push(node.index)
     return false
   })
   return found
 }
 
-/** Is something that the domain mentions bound only at run time? */
-const isDynamic = (expr: Expr, place: Place): boolean =>
+/** Returns true if `expr` depends on the state or on a name that is bound only at run time. */
+const isDynamic = (expr: Expr, place: CodePlace): boolean =>
   expr.level > 0 ||
   [...place.context.freeBinders(expr)].some((binder) => {
     const ref = lookup(place.scope, binder)
@@ -132,14 +139,17 @@ const staticDomains = (
   try {
     const lists = bound.map(({ domain }) => walk.evaluate(domain, walk.place))
     const count = lists.reduce((product, list) => product * list.length, 1)
-    return count > mostElements ? undefined : lists
+    return count > maxUnrolledElements ? undefined : lists
   } catch {
-    // An error must surface when, and if, the step is taken.
+    // Defer the error to run time, because the search may never evaluate this domain.
     return undefined
   }
 }
 
-const splitExists = (expr: Expr & { kind: 'Exists' | 'Forall' }, walk: Walk): readonly Part[] => {
+const splitExists = (
+  expr: Expr & { kind: 'Exists' | 'Forall' },
+  walk: Walk,
+): readonly Subaction[] => {
   const bound = patterns(expr.bounds)
   const lists = staticDomains(expr, walk)
   if (lists === undefined) {
@@ -165,38 +175,41 @@ const splitExists = (expr: Expr & { kind: 'Exists' | 'Forall' }, walk: Walk): re
   })
 }
 
-const splitApply = (expr: Expr & { kind: 'Apply' }, walk: Walk): readonly Part[] => {
+const splitApply = (expr: Expr & { kind: 'Apply' }, walk: Walk): readonly Subaction[] => {
   const { definition, args } = expr
   const isLocal = lookup(walk.place.scope, definition) !== undefined
-  const isEntered = isGroup(definition.body) || (walk.isCarrier && isNamedGroup(expr))
-  if (isLocal || definition.recursive || !isEntered) {
+  const shouldSplit = isGroup(definition.body) || (walk.isSplitConjunct && isNamedGroup(expr))
+  if (isLocal || definition.recursive || !shouldSplit) {
     return here(walk, definition.name)
   }
   const scope = inlineArguments(definition.params, args, walk.place)
   const place = { ...walk.place, scope }
-  const inner = { ...walk, within: definition.name, place, isCarrier: false }
+  const inner = { ...walk, within: definition.name, place, isSplitConjunct: false }
   return wrap(split(definition.body, inner), (rest) => ({ kind: 'inside', rest }))
 }
 
-const splitAnd = (items: readonly Expr[], walk: Walk): readonly Part[] => {
+const splitAnd = (items: readonly Expr[], walk: Walk): readonly Subaction[] => {
   const { place, assigned } = walk
-  const index = carrier(items)
+  const index = conjunctToSplit(items)
   const item = items[index]
   const before = items.slice(0, index).filter((other) => levelIn(other, place) === 2)
   const inner = {
     ...walk,
     isGuarded: walk.isGuarded || index > 0,
-    isCarrier: true,
-    assigned: new Set([...assigned, ...before.flatMap((other) => mentioned(other, place.scope))]),
+    isSplitConjunct: true,
+    assigned: new Set([
+      ...assigned,
+      ...before.flatMap((other) => mentionedVariables(other, place.scope)),
+    ]),
   }
-  // Where every variable has its next value, what remains is one test, whatever its branches.
+  // Once all variables are assigned, TLC treats the rest as a single guard, so do not split it.
   const isTest = inner.assigned.size === place.context.specification.variables.length
   return item === undefined || isTest
     ? here(walk, walk.within)
     : wrap(split(item, inner), (rest) => ({ kind: 'item', index, rest }))
 }
 
-const split = (expr: Expr, walk: Walk): readonly Part[] => {
+const split = (expr: Expr, walk: Walk): readonly Subaction[] => {
   switch (expr.kind) {
     case 'Or':
       return expr.items.flatMap((item, index) =>
@@ -210,7 +223,7 @@ const split = (expr: Expr, walk: Walk): readonly Part[] => {
       let { scope } = walk.place
       for (const definition of expr.definitions)
         scope = bind(scope, definition, { kind: 'unknown' })
-      // What it defines is known within its code alone, so no loop in it stands by itself.
+      // A quantifier inside a LET may use its definitions, so it cannot be compiled separately.
       const parts = split(expr.body, { ...walk, place: { ...walk.place, scope }, isGuarded: true })
       return wrap(parts, (rest) => ({ kind: 'inside', rest }))
     }
@@ -221,15 +234,18 @@ const split = (expr: Expr, walk: Walk): readonly Part[] => {
   }
 }
 
-/** Next itself is always entered, so that its name is the last resort of a label. */
+/**
+ * Returns the subactions of the next-state action in source order. A subaction that has no name of
+ * its own takes the name of the enclosing definition, which may be Next itself.
+ */
 export const splitNext = (
   specification: Specification,
-  context: Context,
+  context: CodegenContext,
   evaluate: EvaluateStatic,
-): readonly Part[] => {
+): readonly Subaction[] => {
   const { next } = specification
   const scope: Scope = { bindings: undefined, state: 's', next: 'n', mode: 'next' }
-  const place: Place = { context, scope, block: createBlock() }
+  const place: CodePlace = { context, scope, block: createBlock() }
   const walk: Walk = {
     evaluate,
     place,
@@ -237,7 +253,7 @@ export const splitNext = (
     dynamic: [],
     loop: undefined,
     isGuarded: false,
-    isCarrier: false,
+    isSplitConjunct: false,
     assigned: new Set(),
   }
   if (next.kind !== 'Apply' || next.args.length > 0) return split(next, walk)

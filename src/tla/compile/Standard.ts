@@ -1,4 +1,4 @@
-/** Operators of the standard and community modules, by the name that TLA+ writes. */
+/** The implementations of the operators in the TLA+ standard modules and community modules. */
 import type { Expr } from '../names/Ir.ts'
 import { registerOperators } from '../names/Standard.ts'
 import type { Base } from './Base.ts'
@@ -10,7 +10,7 @@ import { createSequences } from './standard/Sequences.ts'
 import { createSubSequences } from './standard/SubSequences.ts'
 import { reaches } from './Walk.ts'
 
-/** Operators that are no functions of their arguments: never hoisted, never memoised. */
+/** Operators that are impure, so their results must never be hoisted or memoized. */
 export const nondeterministic: ReadonlySet<string> = new Set([
   'RandomElement',
   'TLCGet',
@@ -20,13 +20,16 @@ export const nondeterministic: ReadonlySet<string> = new Set([
   'JavaTime',
 ])
 
-/** Whether it matters when, and how often, the expression is evaluated. */
+/** Returns true if `expr` uses TLCGet or TLCSet, so that the order of evaluation matters. */
 export const usesRegisters = (expr: Expr): boolean =>
   reaches(expr, (node) => node.kind === 'Builtin' && registerOperators.has(node.operator))
 
 const tables = new WeakMap<Base, ReadonlyMap<string, object>>()
 
-/** Takes the values of the arguments (JavaScript functions for operators), then the position. */
+/**
+ * Returns the operator implementations, keyed by TLA+ name. Each takes its evaluated arguments
+ * followed by the source location. Operator arguments are passed as JavaScript functions.
+ */
 export const standard = (base: Base): ReadonlyMap<string, object> => {
   const found = tables.get(base)
   if (found !== undefined) return found

@@ -1,26 +1,28 @@
 /**
- * Which variables have a next value at a point of an action, as far as the text tells: one letter
- * per variable, `n` for no, `y` for yes, `m` for maybe.
+ * Compile-time knowledge of which variables are assigned at a point in an action. The string has
+ * one letter per variable: `y` (yes), `n` (no), or `m` (maybe).
  */
-export type Status = string
+export type AssignmentStatus = string
 
-export const allUnassigned = (variables: number): Status => 'n'.repeat(variables)
+export const allUnassigned = (variables: number): AssignmentStatus => 'n'.repeat(variables)
 
-export const isAssigned = (status: Status, variable: number): 'y' | 'n' | 'm' => {
+export const statusOf = (status: AssignmentStatus, variable: number): 'y' | 'n' | 'm' => {
   const letter = status[variable]
   return letter === 'y' || letter === 'n' ? letter : 'm'
 }
 
-export const assigned = (status: Status, variable: number): Status =>
+export const markAssigned = (status: AssignmentStatus, variable: number): AssignmentStatus =>
   `${status.slice(0, variable)}y${status.slice(variable + 1)}`
 
-/** After two paths have met. */
-export const join = (a: Status, b: Status): Status =>
+/** Returns the status where two branches merge. A variable on which they disagree becomes `m`. */
+export const join = (a: AssignmentStatus, b: AssignmentStatus): AssignmentStatus =>
   a === b ? a : Array.from(a, (letter, k) => (letter === b[k] ? letter : 'm')).join('')
 
-/** After code that may have assigned anything. */
-export const blurred = (status: Status): Status => status.replaceAll('n', 'm')
+/** Returns the status after code that may have assigned any variable. */
+export const widen = (status: AssignmentStatus): AssignmentStatus => status.replaceAll('n', 'm')
 
-export const isComplete = (status: Status): boolean => !/[nm]/.test(status)
+/** Returns true if every variable is certain to be assigned. */
+export const isComplete = (status: AssignmentStatus): boolean => !/[nm]/.test(status)
 
-export const maybeComplete = (status: Status): boolean => !status.includes('n')
+/** Returns true if every variable may be assigned. */
+export const maybeComplete = (status: AssignmentStatus): boolean => !status.includes('n')

@@ -1,14 +1,14 @@
-/** The plain target: slots are cells of an array, a leaf hands a copy of it to `emit`. */
+/** The default code generation target, which stores next-state values directly in an array. */
 import type { Argument, Expr } from '../names/Ir.ts'
 import type { Target } from './Action.ts'
-import type { Place } from './Context.ts'
+import type { CodePlace } from './Context.ts'
 import { value } from './Expression.ts'
 import { levelIn } from './Names.ts'
-import type { Status } from './Status.ts'
+import type { AssignmentStatus } from './Status.ts'
 import { isComplete } from './Status.ts'
 import { isExpr } from './Walk.ts'
 
-const harmless = new Set<Expr['kind']>([
+const infallibleKinds = new Set<Expr['kind']>([
   'Number',
   'String',
   'Boolean',
@@ -18,20 +18,21 @@ const harmless = new Set<Expr['kind']>([
 ])
 
 /**
- * JavaScript of a label. An argument that is a formula is no part of it; one that cannot be
- * evaluated, and perhaps never will be, is left out.
+ * Returns code that builds a step's label. The label omits arguments that are actions or may
+ * branch. It also omits arguments whose evaluation fails, since the action may never use them.
  */
-export const labelOf = (name: string, args: readonly Argument[], place: Place): string => {
+export const labelOf = (name: string, args: readonly Argument[], place: CodePlace): string => {
   const shown = args
     .filter(isExpr)
     .filter((arg) => levelIn(arg, place) < 2 && !place.context.mayBranch(arg))
   const values = shown.map((arg) => value(arg, place))
-  const list = shown.every((arg) => harmless.has(arg.kind))
+  const list = shown.every((arg) => infallibleKinds.has(arg.kind))
     ? `[${values.join(',')}]`
     : `attempts([${values.map((js) => `()=>${js}`).join(',')}])`
   return `({name:${place.context.embed({ text: name })}.text,args:${list}})`
 }
 
+/** Returns a target that assigns to the array `slots` and reads current values from `state`. */
 export const plainTarget = (slots: string, state = 's'): Target => {
   const slot = (variable: number): string => `${slots}[${String(variable)}]`
   const present = (variable: number): string => `${state}[${String(variable)}]`
@@ -52,10 +53,17 @@ export const plainTarget = (slots: string, state = 's'): Target => {
   }
 }
 
-/** At a leaf every variable must have its value. */
-export const complete = (slots: string, status: Status, expr: Expr, place: Place): string =>
+/**
+ * Returns code that throws if a branch leaves a variable unassigned, or '' if that cannot happen.
+ */
+export const complete = (
+  slots: string,
+  status: AssignmentStatus,
+  expr: Expr,
+  place: CodePlace,
+): string =>
   isComplete(status) ? '' : `complete(${slots},${place.context.at(bodyOf(expr).span)});`
 
-/** What a name without arguments is defined as: a better place for an error than its use. */
+/** Resolves a parameterless name to its definition's body, a more useful location for an error. */
 const bodyOf = (expr: Expr): Expr =>
   expr.kind === 'Apply' && expr.args.length === 0 ? bodyOf(expr.definition.body) : expr

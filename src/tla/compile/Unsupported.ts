@@ -1,7 +1,7 @@
 import { TlaError } from '../syntax/Diagnostic.ts'
 import type { Span } from '../syntax/Span.ts'
 
-/** Refuses at compile time, by name and position, what the engine cannot evaluate. */
+/** Throws the compile-time error TLA401 for a construct that the model checker does not support. */
 export const unsupported = (what: string, span: Span): never => {
   throw new TlaError({ code: 'TLA401', message: `cannot be compiled: ${what}`, span })
 }

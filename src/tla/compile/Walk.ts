@@ -1,9 +1,9 @@
-/** The children of an expression, and the analyses that are plain walks over them. */
-import type { Argument, Binder, Bound, Definition, Expr } from '../names/Ir.ts'
+/** Traversals of the expression tree, and the analysis of free and bound names. */
+import type { Argument, Binder, QuantifierBound, OperatorDefinition, Expr } from '../names/Ir.ts'
 
 type Visit = (child: Expr) => void
 
-const visitBounds = (bounds: readonly Bound[], visit: Visit): void => {
+const visitBounds = (bounds: readonly QuantifierBound[], visit: Visit): void => {
   for (const bound of bounds) visit(bound.domain)
 }
 
@@ -20,14 +20,14 @@ export const isExpr = (arg: Argument): arg is Expr =>
   arg.kind !== 'BuiltinRef' &&
   arg.kind !== 'BinderRef'
 
-/** Definitions that an expression refers to directly, as applications or as arguments. */
-const visitDefinitions = (expr: Expr, visit: (definition: Definition) => void): void => {
+/** Visits the definitions that `expr` itself applies or passes as operator arguments. */
+const visitDefinitions = (expr: Expr, visit: (definition: OperatorDefinition) => void): void => {
   if (expr.kind === 'Apply') visit(expr.definition)
   if (expr.kind !== 'Apply' && expr.kind !== 'ApplyLocal' && expr.kind !== 'Builtin') return
   for (const arg of expr.args) if (arg.kind === 'DefinitionRef') visit(arg.definition)
 }
 
-/** Direct subexpressions in the order of the text; bodies of LET definitions come first. */
+/** Visits the direct subexpressions of `expr`. A LET's definitions are visited before its body. */
 export const forEachChild = (expr: Expr, visit: Visit): void => {
   switch (expr.kind) {
     case 'Number':
@@ -150,9 +150,9 @@ const forEachPlainChild = (expr: Extract<Expr, { kind: Plain }>, visit: Visit): 
   }
 }
 
-/** Does `test` hold for a node of the expression, entering the definitions that it refers to? */
+/** Returns true if `test` holds for any node of `expr` or of a definition that it uses. */
 export const reaches = (expr: Expr, test: (node: Expr) => boolean): boolean => {
-  const entered = new Set<Definition>()
+  const visited = new Set<OperatorDefinition>()
   const search = (node: Expr): boolean => {
     if (test(node)) return true
     let found = false
@@ -161,8 +161,8 @@ export const reaches = (expr: Expr, test: (node: Expr) => boolean): boolean => {
     }
     forEachChild(node, visit)
     visitDefinitions(node, (definition) => {
-      if (found || entered.has(definition)) return
-      entered.add(definition)
+      if (found || visited.has(definition)) return
+      visited.add(definition)
       visit(definition.body)
     })
     return found
@@ -170,7 +170,7 @@ export const reaches = (expr: Expr, test: (node: Expr) => boolean): boolean => {
   return search(expr)
 }
 
-/** The names that a node binds for (some of) its children. */
+/** Returns the names that `expr` binds in at least one of its children. */
 export const boundIn = (expr: Expr): readonly Binder[] => {
   switch (expr.kind) {
     case 'Function':
@@ -201,20 +201,20 @@ const bindersUsed = (expr: Expr, use: (binder: Binder) => void): void => {
   for (const arg of expr.args) if (arg.kind === 'BinderRef') use(arg.binder)
 }
 
-const collectFree = (expr: Expr, entered: Set<Definition>): Set<Binder> => {
+const collectFree = (expr: Expr, visited: Set<OperatorDefinition>): Set<Binder> => {
   const free = new Set<Binder>()
   const add = (part: Set<Binder>): void => {
     for (const binder of part) free.add(binder)
   }
   bindersUsed(expr, (binder) => free.add(binder))
   forEachChild(expr, (child) => {
-    add(collectFree(child, entered))
+    add(collectFree(child, visited))
   })
   for (const binder of boundIn(expr)) free.delete(binder)
   visitDefinitions(expr, (definition) => {
-    if (entered.has(definition)) return
-    entered.add(definition)
-    const inner = collectFree(definition.body, entered)
+    if (visited.has(definition)) return
+    visited.add(definition)
+    const inner = collectFree(definition.body, visited)
     for (const param of definition.params) inner.delete(param)
     add(inner)
   })
@@ -222,9 +222,10 @@ const collectFree = (expr: Expr, entered: Set<Definition>): Set<Binder> => {
 }
 
 /**
- * The parameters and quantified names free in an expression, those of the definitions that it
- * refers to included: a LET definition may mention names of its surroundings. A definition is
- * entered once; wherever else it is referred to lies in the scope of the same names.
+ * Returns a memoized function that finds the free parameters and quantified variables of an
+ * expression. The result includes those of referenced definitions, because a LET definition can use
+ * names from its enclosing scope. Visiting each definition once is enough, since all references to
+ * it share that scope.
  */
 export const createFreeBinders = (): ((expr: Expr) => ReadonlySet<Binder>) => {
   const known = new Map<Expr, ReadonlySet<Binder>>()

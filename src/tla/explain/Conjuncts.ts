@@ -1,7 +1,4 @@
-/**
- * An action as it was tried in a state, conjunct by conjunct, for who reads the action beside what became
- * of it.
- */
+/** Evaluates an action one conjunct at a time, so that its source can be shown with each result. */
 import { compilerOf } from '../compile/Compile.ts'
 import type { CompiledSpec, State } from '../compile/Machine.ts'
 import type { Expr } from '../names/Ir.ts'
@@ -9,70 +6,73 @@ import type { Span } from '../syntax/Span.ts'
 import type { Value } from '../values/Value.ts'
 import {
   instanceOf,
-  nothingYet,
+  unassignedSlots,
   withDefinitions,
-  type Environment,
+  type EvalEnvironment,
 } from '../compile/Environment.ts'
-import { presentAll, type FalseConjunct } from './Explain.ts'
+import { explainFailures, type ExplainedConjunct } from './Explain.ts'
 import { sourceText } from './SourceText.ts'
 import { valuesIn, type NamedValue } from './ValuesIn.ts'
 import { walk, type Slots } from './Walk.ts'
 
 export interface TriedConjunct {
-  /** As the specification writes it, on one line. */
+  /** The conjunct's source text, collapsed to one line. */
   readonly text: string
   readonly span: Span
   readonly holds: boolean
-  /** What its names and subexpressions are worth; what it gives to a variable stands with a prime. */
+  /** The values of the conjunct's names and subexpressions, including any primed variables. */
   readonly values: readonly NamedValue[]
-  /** Where it does not hold: what in it, or in the definitions that it names, is false. */
-  readonly because: readonly FalseConjunct[]
+  /** The false subformulas, including those inside definitions. Empty if the conjunct holds. */
+  readonly because: readonly ExplainedConjunct[]
 }
 
-/** Of a conjunct that gives variables one of many values, as many are followed. */
-const MOST = { failures: 20, ways: 20 }
+/** Limits on the failed and successful branches that are tracked for each conjunct. */
+const LIMITS = { failures: 20, solutions: 20 }
 
-/** What stands before the conjuncts are the names that they use. */
+/**
+ * Returns the top-level conjuncts of `body`, and `env` extended with any leading LET definitions.
+ */
 const conjunctsIn = (
   body: Expr,
-  env: Environment,
-): { readonly items: readonly Expr[]; readonly env: Environment } => {
+  env: EvalEnvironment,
+): { readonly items: readonly Expr[]; readonly env: EvalEnvironment } => {
   if (body.kind === 'Let') return conjunctsIn(body.body, withDefinitions(env, body.definitions))
   return { items: body.kind === 'And' ? body.items : [body], env }
 }
 
 /**
- * Tries each conjunct, also behind one that does not hold.
+ * Evaluates every top-level conjunct of the named action in `state`, continuing past false ones.
+ * Returns one result per conjunct, in source order.
  *
  * @param args the values of the action's parameters
- * @throws TlaError if there is no such action
+ * @throws TlaError if the root module does not define the action
  */
 export const tryConjuncts = (
-  machine: CompiledSpec,
+  compiled: CompiledSpec,
   action: string,
   args: readonly Value[],
   state: State,
 ): readonly TriedConjunct[] => {
-  const compiler = compilerOf(machine)
+  const compiler = compilerOf(compiled)
   const { body, env: outer } = instanceOf(compiler, action, args)
   const { items, env } = conjunctsIn(body, outer)
-  let before: readonly Slots[] = [nothingYet(state)]
+  let before: readonly Slots[] = [unassignedSlots(state)]
   return items.map((expr) => {
-    const walks = before.map((next) => walk(compiler, expr, env, state, next, MOST))
-    const ways = walks.flatMap((one) => one.ways).slice(0, MOST.ways)
-    const holds = ways.length > 0
-    if (holds) before = ways
+    const walks = before.map((next) => walk(compiler, expr, env, state, next, LIMITS))
+    const solutions = walks.flatMap((one) => one.solutions).slice(0, LIMITS.solutions)
+    const holds = solutions.length > 0
+    if (holds) before = solutions
     const [next = []] = before
     const tried = { expr, env, next, progress: 0, error: undefined }
     return {
-      text: sourceText(machine.specification, expr.span),
+      text: sourceText(compiled.specification, expr.span),
       span: expr.span,
       holds,
-      values: valuesIn(machine, tried, state),
+      values: valuesIn(compiled, tried, state),
       because: holds
         ? []
-        : presentAll(
-            machine,
+        : explainFailures(
+            compiled,
             walks.flatMap(({ failures }) => failures),
             state,
           ),

@@ -1,58 +1,64 @@
 /**
- * Why an instance of an action is not enabled in a state: the first conjunct that is false on the
- * branch that got furthest, with the values in it, and the same for every other branch.
+ * Explains why an action is disabled in a state. The explanation gives the first false conjunct on
+ * each branch and the values in it, starting with the branch that satisfied the most conjuncts.
  */
 import { compilerOf } from '../compile/Compile.ts'
 import type { CompiledSpec, State } from '../compile/Machine.ts'
 import type { Span } from '../syntax/Span.ts'
 import type { Value } from '../values/Value.ts'
-import { instanceOf, nothingYet } from '../compile/Environment.ts'
+import { instanceOf, unassignedSlots } from '../compile/Environment.ts'
 import { walk } from './Walk.ts'
-import type { Failure } from './Walk.ts'
+import type { FailedBranch } from './Walk.ts'
 import { sourceText } from './SourceText.ts'
 import { valuesIn } from './ValuesIn.ts'
 import type { NamedValue } from './ValuesIn.ts'
 
-export interface FalseConjunct {
-  /** The conjunct as the specification writes it, on one line. */
+export interface ExplainedConjunct {
+  /** The conjunct's source text, collapsed to one line. */
   readonly text: string
   readonly span: Span
-  /** What its names and subexpressions are worth. */
+  /** The values of the conjunct's names and subexpressions. */
   readonly values: readonly NamedValue[]
-  /** How many conjuncts held before it on its branch. */
+  /** The number of conjuncts that held before this one on its branch. */
   readonly progress: number
-  /** The conjunct could not be evaluated: why. */
+  /** The error message, if the conjunct could not be evaluated. */
   readonly error: string | undefined
 }
 
 export interface Disabled {
-  readonly conjunct: FalseConjunct
-  /** The first false conjunct of each other branch, those that got further first. */
-  readonly others: readonly FalseConjunct[]
+  readonly conjunct: ExplainedConjunct
+  /** The first false conjunct of each remaining branch, in descending order of `progress`. */
+  readonly others: readonly ExplainedConjunct[]
 }
 
-/** Branches beyond this number are left out of `others`. */
-const mostBranches = 200
+/** The search for an explanation stops after this many failed branches. */
+const maxBranches = 200
 
-const present = (machine: CompiledSpec, failure: Failure, state: State): FalseConjunct => ({
-  text: sourceText(machine.specification, failure.expr.span),
+const explainFailure = (
+  compiled: CompiledSpec,
+  failure: FailedBranch,
+  state: State,
+): ExplainedConjunct => ({
+  text: sourceText(compiled.specification, failure.expr.span),
   span: failure.expr.span,
-  values: valuesIn(machine, failure, state),
+  values: valuesIn(compiled, failure, state),
   progress: failure.progress,
   error: failure.error,
 })
 
-/** Those of the branches that got further first. */
-export const presentAll = (
-  machine: CompiledSpec,
-  failures: readonly Failure[],
+/** Converts failures to explanations, in descending order of `progress` and without duplicates. */
+export const explainFailures = (
+  compiled: CompiledSpec,
+  failures: readonly FailedBranch[],
   state: State,
-): readonly FalseConjunct[] =>
+): readonly ExplainedConjunct[] =>
   distinct(
-    failures.toSorted((a, b) => b.progress - a.progress).map((f) => present(machine, f, state)),
+    failures
+      .toSorted((a, b) => b.progress - a.progress)
+      .map((f) => explainFailure(compiled, f, state)),
   )
 
-const distinct = (conjuncts: readonly FalseConjunct[]): readonly FalseConjunct[] => {
+const distinct = (conjuncts: readonly ExplainedConjunct[]): readonly ExplainedConjunct[] => {
   const seen = new Set<string>()
   return conjuncts.filter(({ span, values }) => {
     const key = `${span.file}:${String(span.line)}:${String(span.column)} ${values.map((v) => `${v.text}=${v.shown}`).join()}`
@@ -62,52 +68,56 @@ const distinct = (conjuncts: readonly FalseConjunct[]): readonly FalseConjunct[]
   })
 }
 
-/** undefined if the instance is enabled. Throws a TlaError if there is no such action. */
+/**
+ * Returns the reasons why the named action is disabled in `state` for these arguments, or undefined
+ * if it is enabled. Throws a TlaError if the root module does not define the action.
+ */
 export const explainDisabled = (
-  machine: CompiledSpec,
+  compiled: CompiledSpec,
   action: string,
   args: readonly Value[],
   state: State,
 ): Disabled | undefined => {
-  const compiler = compilerOf(machine)
+  const compiler = compilerOf(compiled)
   const { body, env } = instanceOf(compiler, action, args)
-  const most = { failures: mostBranches, ways: 1 }
-  const { failures, ways } = walk(compiler, body, env, state, nothingYet(state), most)
-  if (ways.length > 0) return undefined
-  const [conjunct, ...others] = presentAll(machine, failures, state)
+  const limits = { failures: maxBranches, solutions: 1 }
+  const { failures, solutions } = walk(compiler, body, env, state, unassignedSlots(state), limits)
+  if (solutions.length > 0) return undefined
+  const [conjunct, ...others] = explainFailures(compiled, failures, state)
   return conjunct && { conjunct, others }
 }
 
-/** A variable whose next value is not the one that the action gives it. */
-export interface Difference {
+/** A variable whose observed next value differs from the value that the action assigns. */
+export interface VariableMismatch {
   readonly variable: string
   readonly expected: Value
   readonly observed: Value
 }
 
 /**
- * Of the successors of an enabled instance the one closest to `observed`, as the variables that
- * differ; undefined if the instance has no successor. Empty: it is one of them.
+ * Finds the action's successor that is closest to `observed` and returns the variables in which the
+ * two differ. Returns an empty list if `observed` is a successor, and undefined if the action is
+ * disabled.
  */
-export const explainDifference = (
-  machine: CompiledSpec,
+export const explainMismatch = (
+  compiled: CompiledSpec,
   action: string,
   args: readonly Value[],
   state: State,
   observed: State,
-): readonly Difference[] | undefined => {
-  const { variables } = machine.specification
-  const differences = (expected: State): readonly Difference[] =>
+): readonly VariableMismatch[] | undefined => {
+  const { variables } = compiled.specification
+  const differences = (expected: State): readonly VariableMismatch[] =>
     variables.flatMap(({ name }, k) =>
       expected[k] === observed[k]
         ? []
         : [{ variable: name, expected: expected[k] as Value, observed: observed[k] as Value }],
     )
-  return machine
+  return compiled
     .action(action)
     .run(args, state)
     .map(differences)
-    .reduce<readonly Difference[] | undefined>(
+    .reduce<readonly VariableMismatch[] | undefined>(
       (best, found) => (best === undefined || found.length < best.length ? found : best),
       undefined,
     )

@@ -1,7 +1,7 @@
 import type { Specification } from '../names/Ir.ts'
 import type { Span } from '../syntax/Span.ts'
 
-/** The text of a region on one line, comments and indentation left out. */
+/** Returns the source text of `span` as a single line, without indentation or line comments. */
 export const sourceText = (specification: Specification, span: Span): string => {
   const lines = specification.sources.get(span.file)?.split('\n') ?? []
   const region = lines.slice(span.line - 1, span.endLine).map((line, k) => {

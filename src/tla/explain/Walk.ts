@@ -1,12 +1,12 @@
 /**
- * An action taken apart at run time, conjunct by conjunct, in the order in which the compiled code
- * would test them. Slow and plain: it runs only when somebody asks why.
+ * An interpreter that evaluates an action one conjunct at a time, in the same order as the compiled
+ * code, and records where each branch fails. It is slow, so it is used only for diagnostics.
  */
 import type { Compiler } from '../compile/Compiler.ts'
 import { patterns } from '../compile/Bounds.ts'
 import type { State } from '../compile/Machine.ts'
 import { isExpr } from '../compile/Walk.ts'
-import type { Bound, Expr } from '../names/Ir.ts'
+import type { QuantifierBound, Expr } from '../names/Ir.ts'
 import { TlaError } from '../syntax/Diagnostic.ts'
 import { at } from '../values/Sequence.ts'
 import type { Value } from '../values/Value.ts'
@@ -17,59 +17,65 @@ import {
   withDefinitions,
   withValue,
 } from '../compile/Environment.ts'
-import type { Environment } from '../compile/Environment.ts'
+import type { EvalEnvironment } from '../compile/Environment.ts'
 
 export type Slots = readonly (Value | undefined)[]
 
-export interface Failure {
+export interface FailedBranch {
   readonly expr: Expr
-  readonly env: Environment
+  readonly env: EvalEnvironment
   readonly next: Slots
   readonly progress: number
   readonly error: string | undefined
 }
 
-interface Point {
-  readonly env: Environment
+interface BranchState {
+  readonly env: EvalEnvironment
   readonly next: Slots
-  /** Conjuncts passed so far. */
+  /** The number of conjuncts that have held so far on this branch. */
   readonly progress: number
 }
 
-type Then = (next: Slots, progress: number) => void
+type Continuation = (next: Slots, progress: number) => void
 
 interface Walker {
   readonly compiler: Compiler
   readonly state: State
-  readonly failures: Failure[]
-  /** The next values, one for each way in which all conjuncts hold. */
-  readonly ways: Slots[]
-  readonly most: Most
+  readonly failures: FailedBranch[]
+  /** The next-state assignments of the branches on which every conjunct held. */
+  readonly solutions: Slots[]
+  readonly limits: WalkLimits
 }
 
-/** The walk ends with so many. */
-export interface Most {
+/** The interpreter stops as soon as it has found this many failures or this many solutions. */
+export interface WalkLimits {
   readonly failures: number
-  readonly ways: number
+  readonly solutions: number
 }
 
-const value = (walker: Walker, expr: Expr, point: Point): Value =>
+const value = (walker: Walker, expr: Expr, point: BranchState): Value =>
   evaluateIn(walker.compiler, expr, point.env, walker.state, point.next)
 
-const failed = (walker: Walker, expr: Expr, point: Point, error?: string): void => {
-  if (walker.failures.length < walker.most.failures) walker.failures.push({ expr, ...point, error })
+const failed = (walker: Walker, expr: Expr, point: BranchState, error?: string): void => {
+  if (walker.failures.length < walker.limits.failures)
+    walker.failures.push({ expr, ...point, error })
 }
 
-const passed = (point: Point, then: Then, next: Slots = point.next): void => {
+const passed = (point: BranchState, then: Continuation, next: Slots = point.next): void => {
   then(next, point.progress + 1)
 }
 
-const test = (walker: Walker, expr: Expr, point: Point, then: Then): void => {
+const test = (walker: Walker, expr: Expr, point: BranchState, then: Continuation): void => {
   if (value(walker, expr, point) === true) passed(point, then)
   else failed(walker, expr, point)
 }
 
-const all = (walker: Walker, items: readonly Expr[], point: Point, then: Then): void => {
+const all = (
+  walker: Walker,
+  items: readonly Expr[],
+  point: BranchState,
+  then: Continuation,
+): void => {
   const [first, ...rest] = items
   if (first === undefined) {
     then(point.next, point.progress)
@@ -80,9 +86,13 @@ const all = (walker: Walker, items: readonly Expr[], point: Point, then: Then): 
   })
 }
 
-/** The environments of a quantifier's body, one per choice of elements. */
-const choices = (walker: Walker, bounds: readonly Bound[], point: Point): readonly Environment[] =>
-  patterns(bounds).reduce<readonly Environment[]>(
+/** Returns one environment for each combination of elements that a quantifier can bind. */
+const choices = (
+  walker: Walker,
+  bounds: readonly QuantifierBound[],
+  point: BranchState,
+): readonly EvalEnvironment[] =>
+  patterns(bounds).reduce<readonly EvalEnvironment[]>(
     (envs, { binders, tuple, domain }) => {
       const elements = walker.compiler.base.elements(value(walker, domain, point), -1)
       return envs.flatMap((env) =>
@@ -100,8 +110,8 @@ const choices = (walker: Walker, bounds: readonly Bound[], point: Point): readon
 const exists = (
   walker: Walker,
   expr: Expr & { kind: 'Exists' | 'Forall' },
-  point: Point,
-  then: Then,
+  point: BranchState,
+  then: Continuation,
 ): void => {
   const envs = choices(walker, expr.bounds, point)
   if (envs.length === 0) failed(walker, expr, point)
@@ -111,8 +121,8 @@ const exists = (
 const forall = (
   walker: Walker,
   expr: Expr & { kind: 'Exists' | 'Forall' },
-  point: Point,
-  then: Then,
+  point: BranchState,
+  then: Continuation,
 ): void => {
   const envs = choices(walker, expr.bounds, point)
   const from = (k: number, next: Slots, progress: number): void => {
@@ -129,8 +139,8 @@ const put = (next: Slots, variable: number, of: Value): Slots =>
 const assign = (
   walker: Walker,
   expr: Expr & { kind: 'Builtin' },
-  point: Point,
-  then: Then,
+  point: BranchState,
+  then: Continuation,
 ): void => {
   const [left, right] = expr.args.filter(isExpr)
   const variable = left && assignedVariable(walker.compiler, left, point.env)
@@ -147,8 +157,8 @@ const assign = (
 const builtin = (
   walker: Walker,
   expr: Expr & { kind: 'Builtin' },
-  point: Point,
-  then: Then,
+  point: BranchState,
+  then: Continuation,
 ): void => {
   const [left, right] = expr.args.filter(isExpr)
   if (expr.operator === '=>' && left !== undefined && right !== undefined) {
@@ -160,7 +170,7 @@ const builtin = (
   else test(walker, expr, point, then)
 }
 
-const unchanged = (walker: Walker, body: Expr, point: Point, then: Then): void => {
+const unchanged = (walker: Walker, body: Expr, point: BranchState, then: Continuation): void => {
   if (body.kind === 'Variable') {
     const { index } = body
     const present = walker.state[index] as Value
@@ -189,16 +199,17 @@ const unchanged = (walker: Walker, body: Expr, point: Point, then: Then): void =
 const conditional = (
   walker: Walker,
   expr: Expr & { kind: 'Case' },
-  point: Point,
-  then: Then,
+  point: BranchState,
+  then: Continuation,
 ): void => {
   const arm = expr.arms.find(({ guard }) => value(walker, guard, point) === true)
   const chosen = arm?.value ?? expr.otherwise
-  if (chosen === undefined) failed(walker, expr, point, 'no guard of the CASE is TRUE')
+  if (chosen === undefined)
+    failed(walker, expr, point, 'no CASE guard is TRUE, and there is no OTHER arm')
   else visit(walker, chosen, point, then)
 }
 
-const enter = (walker: Walker, expr: Expr, point: Point, then: Then): void => {
+const enter = (walker: Walker, expr: Expr, point: BranchState, then: Continuation): void => {
   const { env } = point
   switch (expr.kind) {
     case 'And':
@@ -234,9 +245,9 @@ const enter = (walker: Walker, expr: Expr, point: Point, then: Then): void => {
   }
 }
 
-const visit = (walker: Walker, expr: Expr, point: Point, then: Then): void => {
-  const { failures, ways, most } = walker
-  if (ways.length >= most.ways || failures.length >= most.failures) return
+const visit = (walker: Walker, expr: Expr, point: BranchState, then: Continuation): void => {
+  const { failures, solutions, limits } = walker
+  if (solutions.length >= limits.solutions || failures.length >= limits.failures) return
   try {
     enter(walker, expr, point, then)
   } catch (error) {
@@ -246,21 +257,22 @@ const visit = (walker: Walker, expr: Expr, point: Point, then: Then): void => {
 }
 
 /**
- * Walks every branch until enough have held or failed.
+ * Evaluates the branches of `expr` until it reaches one of `limits`. Returns the first false
+ * conjunct of each failed branch and the assignments of each successful branch.
  *
- * @param next what conjuncts before have given to the variables
+ * @param next the next-state values that earlier conjuncts have assigned
  */
 export const walk = (
   compiler: Compiler,
   expr: Expr,
-  env: Environment,
+  env: EvalEnvironment,
   state: State,
   next: Slots,
-  most: Most,
-): Pick<Walker, 'failures' | 'ways'> => {
-  const walker: Walker = { compiler, state, failures: [], ways: [], most }
+  limits: WalkLimits,
+): Pick<Walker, 'failures' | 'solutions'> => {
+  const walker: Walker = { compiler, state, failures: [], solutions: [], limits }
   visit(walker, expr, { env, next, progress: 0 }, (reached) => {
-    walker.ways.push(reached)
+    walker.solutions.push(reached)
   })
   return walker
 }

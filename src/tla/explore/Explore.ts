@@ -1,45 +1,54 @@
-/** Explores a compiled specification: assumptions first, then the states, then the explanation. */
-import { compilerOf, standAt } from '../compile/Compile.ts'
+/**
+ * Runs the phases of model checking in order: assumptions, the state search, temporal properties
+ * and postconditions.
+ */
+import { compilerOf, setCurrentState } from '../compile/Compile.ts'
 import type { CompiledSpec, State } from '../compile/Machine.ts'
 import type { Expr, NamedExpr, Specification } from '../names/Ir.ts'
-import { TlaError } from '../syntax/Diagnostic.ts'
+import { plural, TlaError } from '../syntax/Diagnostic.ts'
 import { fail, failures } from '../values/Failure.ts'
 import type { Value } from '../values/Value.ts'
-import { describePath, type Finding } from './Counterexample.ts'
-import { checkLiveness, objectionsOf, type Objection } from './Liveness.ts'
-import type { ActionCount, Ending, Outcome, PropertyKind } from './Outcome.ts'
+import { describePath, type ExplorationFinding } from './Counterexample.ts'
+import { checkLiveness, negateProperties, type NegatedProperty } from './Liveness.ts'
+import type { ActionCount, Ending, ExplorationOutcome, PropertyKind } from './Outcome.ts'
 import { endingOfError, pathTo, search } from './Search.ts'
 import type { Progress, SearchEnding, SearchOptions, SearchResult } from './Search.ts'
 import { createStepLog, type StepLog } from './StateGraph.ts'
 import type { Stepper } from './Stepper.ts'
 
-/** What was found, and the way there. */
+/** The result of `explore`. */
 export interface Exploration {
-  readonly outcome: Outcome
-  /** The states of the counterexample as values; empty if there is none. */
+  /** The state counts and the reason that the search stopped, with any trace in printable form. */
+  readonly outcome: ExplorationOutcome
+  /**
+   * The states of the counterexample as values, or an empty array if there is no counterexample.
+   */
   readonly states: readonly State[]
 }
 
 type Options = Pick<SearchOptions, 'limits' | 'progress' | 'simulation'>
 
-const NOTHING: Progress = { generated: 0, distinct: 0, depth: 0, queued: 0 }
+const NO_PROGRESS: Progress = { generated: 0, distinct: 0, depth: 0, queued: 0 }
 
-const FALSE = {
-  assumption: 'this ASSUME is false; check the constants that the configuration gives',
+const FALSE_MESSAGES = {
+  assumption: 'this ASSUME is false; check the values of the constants in the configuration file',
   postcondition: 'this POSTCONDITION is false',
 }
 
-/** The first of some formulas without variables that is false, or cannot be evaluated. */
-const firstBroken = (
-  machine: CompiledSpec,
-  kind: keyof typeof FALSE,
+/**
+ * Evaluates assumptions or postconditions in order. Returns a finding for the first formula that is
+ * false or fails to evaluate, or undefined if all of them hold.
+ */
+const checkConstantFormulas = (
+  compiled: CompiledSpec,
+  kind: keyof typeof FALSE_MESSAGES,
   formulas: readonly Expr[],
-): Finding | undefined => {
-  standAt(machine, undefined, -1)
+): ExplorationFinding | undefined => {
+  setCurrentState(compiled, undefined, -1)
   try {
-    const broken = formulas.find((formula) => machine.evaluate(formula, []) !== true)
-    if (broken === undefined) return undefined
-    const diagnostic = { code: 'TLA401', message: FALSE[kind], span: broken.span }
+    const failed = formulas.find((formula) => compiled.evaluate(formula, []) !== true)
+    if (failed === undefined) return undefined
+    const diagnostic = { code: 'TLA401', message: FALSE_MESSAGES[kind], span: failed.span }
     return { ending: { _tag: 'Violated', violation: { kind, diagnostic } }, states: [] }
   } catch (error) {
     const ending = endingOfError(error)
@@ -50,7 +59,7 @@ const firstBroken = (
   }
 }
 
-/** What TLCGet tells, by TLC's names. */
+/** Returns the values that TLCGet provides, under TLC's names for them. */
 const namedRegisters = (
   { checkDeadlock }: Specification,
   { simulation }: Options,
@@ -72,12 +81,12 @@ const propertiesOf = (
 })
 
 const endingOf = (
-  machine: CompiledSpec,
+  compiled: CompiledSpec,
   ending: SearchEnding,
   states: readonly State[],
 ): Ending => {
   if (ending._tag === 'Complete' || ending._tag === 'LimitReached') return ending
-  const trace = describePath(machine, states)
+  const trace = describePath(compiled, states)
   if (ending._tag === 'EvaluationError') {
     const { diagnostic } = ending
     return diagnostic.code === failures.assert
@@ -87,7 +96,7 @@ const endingOf = (
   if (ending.kind === 'deadlock')
     return { _tag: 'Violated', violation: { kind: 'deadlock', trace } }
   const { kind, index } = ending
-  const name = propertiesOf(machine.specification)[kind][index]?.name ?? ''
+  const name = propertiesOf(compiled.specification)[kind][index]?.name ?? ''
   return { _tag: 'Violated', violation: { kind, name, trace } }
 }
 
@@ -98,65 +107,75 @@ const actionCounts = (stepper: Stepper<Value>, result: SearchResult): readonly A
     distinct: result.actions[k]?.distinct ?? 0,
   }))
 
-/** What the search has found; if nothing, what temporal properties and postconditions say. */
+/**
+ * Returns the finding for a finished search. If the search was complete, first checks the temporal
+ * properties and then the postconditions.
+ */
 const findingOf = (
-  machine: CompiledSpec,
+  compiled: CompiledSpec,
   stepper: Stepper<Value>,
   result: SearchResult,
-  objections: readonly Objection[],
+  negations: readonly NegatedProperty[],
   steps: StepLog | undefined,
-): Finding => {
-  const found = (ending: SearchEnding, path: readonly Int32Array[]): Finding => {
-    machine.interner.guard.look = () => undefined
+): ExplorationFinding => {
+  const found = (ending: SearchEnding, path: readonly Int32Array[]): ExplorationFinding => {
+    compiled.interner.guard.check = () => undefined
     const states = ending._tag === 'LimitReached' ? [] : path.map((row) => stepper.decode(row, 0))
-    return { ending: endingOf(machine, ending, states), states }
+    return { ending: endingOf(compiled, ending, states), states }
   }
   const { ending, path, table } = result
   if (ending._tag !== 'Complete') return found(ending, path)
-  const postconditions = machine.specification.postconditions.map(({ expr }) => expr)
+  const postconditions = compiled.specification.postconditions.map(({ expr }) => expr)
   let last = -1
   try {
     const lasso =
-      steps && checkLiveness(machine, objections, steps.graph(table), (state) => (last = state))
-    return lasso ?? firstBroken(machine, 'postcondition', postconditions) ?? found(ending, [])
+      steps && checkLiveness(compiled, negations, steps.graph(table), (state) => (last = state))
+    return (
+      lasso ?? checkConstantFormulas(compiled, 'postcondition', postconditions) ?? found(ending, [])
+    )
   } catch (error) {
     return found(endingOfError(error), pathTo(table, last, stepper.width))
   }
 }
 
-const refuseSimulation = ({ name, expr }: NamedExpr): never => {
-  const message = `Random runs cannot check the temporal PROPERTY ${name}: leave it out (--no-temporal), or explore all states.`
+const rejectInSimulation = ({ name, expr }: NamedExpr): never => {
+  const message = `Simulation cannot check the temporal PROPERTY ${name}. Skip it with --no-temporal, or explore all states.`
   throw new TlaError({ code: 'CFG114', message, span: expr.span })
 }
 
 /**
- * Explores every reachable state of a specification, or stops at the first violation or limit.
+ * Explores every reachable state of a specification, stopping at the first violation or limit. An
+ * evaluation error in a state is reported in the result's `ending`.
  *
- * @param stepper built from the same machine: `makePlainStepper`, or the memo layer's
- * @throws a TlaError for a temporal formula that cannot be checked; what fails in a state is an ending
+ * @param stepper a plain or memoizing stepper for the same specification
+ * @throws TlaError if a temporal formula cannot be checked
  */
-export const exploreMachine = (
-  machine: CompiledSpec,
+export const exploreWithStepper = (
+  compiled: CompiledSpec,
   stepper: Stepper<Value>,
   options: Options = {},
 ): Exploration => {
-  const { specification, interner } = machine
+  const { specification, interner } = compiled
   const { module, leftOut } = specification
   const { limits, simulation } = options
-  if (simulation) specification.temporalProperties.forEach(refuseSimulation)
-  // One evaluation alone may take longer than allowed, or more memory.
-  interner.guard.look = () => {
+  if (simulation) specification.temporalProperties.forEach(rejectInSimulation)
+  // Check the limits during evaluation too, because a single evaluation can exceed the time or
+  // memory limit.
+  interner.guard.check = () => {
     const limit = limits?.reached?.()
     if (limit !== undefined) fail('stopped', limit)
   }
-  let now = (): Progress => NOTHING
-  const { registers } = compilerOf(machine).base
+  let now = (): Progress => NO_PROGRESS
+  const { registers } = compilerOf(compiled).base
   registers.numbered.clear()
   registers.named = () => namedRegisters(specification, options, now())
-  const ended = ({ ending, states }: Finding, actions: readonly ActionCount[]): Exploration => {
-    interner.guard.look = () => undefined
+  const finish = (
+    { ending, states }: ExplorationFinding,
+    actions: readonly ActionCount[],
+  ): Exploration => {
+    interner.guard.check = () => undefined
     const { generated, distinct, depth, queued } = now()
-    const how = {
+    const optionalFields = {
       ...(leftOut.length > 0 && { leftOut }),
       ...(simulation && { seed: simulation.seed }),
     }
@@ -170,20 +189,20 @@ export const exploreMachine = (
         depth,
         queued,
         actions,
-        ...how,
+        ...optionalFields,
       },
       states,
     }
   }
-  const broken = firstBroken(machine, 'assumption', specification.assumptions)
-  if (broken !== undefined) return ended(broken, [])
-  const objections = objectionsOf(machine)
-  const steps = objections.length > 0 ? createStepLog(stepper) : undefined
+  const failed = checkConstantFormulas(compiled, 'assumption', specification.assumptions)
+  if (failed !== undefined) return finish(failed, [])
+  const negations = negateProperties(compiled)
+  const steps = negations.length > 0 ? createStepLog(stepper) : undefined
   const result = search(stepper, {
     ...options,
-    progress: (ask) => {
-      now = ask
-      options.progress?.(ask)
+    progress: (getProgress) => {
+      now = getProgress
+      options.progress?.(getProgress)
     },
     onStep: steps?.add,
     checkDeadlock: specification.checkDeadlock,
@@ -192,10 +211,10 @@ export const exploreMachine = (
     actionProperties: specification.actionProperties.length,
   })
   now = () => result
-  const finding = findingOf(machine, stepper, result, objections, steps)
+  const finding = findingOf(compiled, stepper, result, negations, steps)
   const ending: Ending =
     simulation && finding.ending._tag === 'Complete'
-      ? { _tag: 'LimitReached', limit: `${simulation.runs} random runs` }
+      ? { _tag: 'LimitReached', limit: plural(simulation.runs, 'random run') }
       : finding.ending
-  return ended({ ...finding, ending }, actionCounts(stepper, result))
+  return finish({ ...finding, ending }, actionCounts(stepper, result))
 }

@@ -1,7 +1,7 @@
 /**
- * When two states count as one. Without VIEW and SYMMETRY the row itself is the key. With
- * SYMMETRY the key is the row of the smallest image of the state; with VIEW it is the value of the
- * view, taken in that smallest image, as TLC does.
+ * Computes the key by which the search recognizes a state that it has already seen. By default, the
+ * key is the state's row. With SYMMETRY, it is the row of the state's canonical representative.
+ * With VIEW, it is the value of the view in that representative, as in TLC.
  */
 import type { CompiledSpec } from '../compile/Machine.ts'
 import type { Expr } from '../names/Ir.ts'
@@ -10,43 +10,48 @@ import { createSmallestImage, symmetryGroup } from './Symmetry.ts'
 import { makeValueIds, type ValueIds } from './ValueIds.ts'
 
 export interface Keying {
-  /** The row's own array, or one beside it. */
+  /** The buffer for the key. Without VIEW and SYMMETRY, this is the row buffer itself. */
   readonly key: Int32Array
   /**
-   * Writes the key of a state whose row has been written, and returns the hash of the key. Not to
-   * be called for a state outside the model: TLC evaluates no VIEW there.
+   * Fills `key` from the current row and returns the key's hash. Must not be called for a state
+   * that violates a constraint, because TLC does not evaluate VIEW in such a state.
    */
   readonly write: (rowHash: number) => number
 }
 
-/** Tuples are equal where their items are; most views are tuples of variables, whose ids are at hand. */
-const itemsOf = (view: Expr): readonly Expr[] => {
-  if (view.kind === 'Tuple') return view.items.flatMap(itemsOf)
-  return view.kind === 'Apply' && view.args.length === 0 ? itemsOf(view.definition.body) : [view]
+/**
+ * Flattens a view into its tuple components, which can be compared one by one. Most views are
+ * tuples of variables, and a variable's id is available without evaluation.
+ */
+const viewComponents = (view: Expr): readonly Expr[] => {
+  if (view.kind === 'Tuple') return view.items.flatMap(viewComponents)
+  return view.kind === 'Apply' && view.args.length === 0
+    ? viewComponents(view.definition.body)
+    : [view]
 }
 
 /**
- * How the states of a specification are told apart.
+ * Creates the key function for a specification's VIEW and SYMMETRY settings.
  *
- * @param row where the stepper writes the row of the state under visit
- * @param rowIds the ids of that row's cells, one per variable
+ * @param row the buffer in which the stepper writes the state being visited
+ * @param rowIds the table of value ids for each variable
  */
 export const makeKeying = (
-  machine: CompiledSpec,
+  compiled: CompiledSpec,
   row: Int32Array,
   rowIds: readonly ValueIds[],
 ): Keying => {
-  const { view, symmetry } = machine.specification
+  const { view, symmetry } = compiled.specification
   if (view === undefined && symmetry === undefined) return { key: row, write: (hash) => hash }
-  const group = symmetry && symmetryGroup(machine.interner, machine.evaluate(symmetry, []))
+  const group = symmetry && symmetryGroup(compiled.interner, compiled.evaluate(symmetry, []))
   const writeImage = group && createSmallestImage(group, rowIds, view ? 'values' : 'hashes')
   const image = group ? new Int32Array(row.length) : row
-  const cells = (view ? itemsOf(view) : []).map((item): (() => number) => {
+  const cells = (view ? viewComponents(view) : []).map((item): (() => number) => {
     if (item.kind === 'Variable') return () => image[item.index] as number
     const { idOf } = makeValueIds()
     return () =>
       idOf(
-        machine.evaluate(
+        compiled.evaluate(
           item,
           [],
           rowIds.map(({ valueOf }, k) => valueOf(image[k] as number)),

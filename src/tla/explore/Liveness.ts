@@ -1,5 +1,8 @@
-/** Temporal properties on the graph of a complete search: is there a fair behaviour against one? */
-import { compilerOf, memoised } from '../compile/Compile.ts'
+/**
+ * Checks temporal properties on the complete state graph by searching for a fair behavior that
+ * violates one of them.
+ */
+import { compilerOf, memoize } from '../compile/Compile.ts'
 import type { CompiledSpec, State } from '../compile/Machine.ts'
 import { usesRegisters } from '../compile/Standard.ts'
 import { unsupported } from '../compile/Unsupported.ts'
@@ -7,48 +10,59 @@ import { and, itemsOf, not } from '../temporal/Formula.ts'
 import type { Atom, Formula } from '../temporal/Formula.ts'
 import { ground } from '../temporal/Ground.ts'
 import { findLasso } from '../temporal/Lasso.ts'
-import type { Behaviours, Lasso } from '../temporal/Lasso.ts'
+import type { LabeledGraph, Lasso } from '../temporal/Lasso.ts'
 import { describePath } from './Counterexample.ts'
-import type { Finding } from './Counterexample.ts'
+import type { ExplorationFinding } from './Counterexample.ts'
 import type { StateGraph } from './StateGraph.ts'
 
-/** One way in which a fair behaviour would violate the property of this name. */
-export interface Objection {
+/**
+ * One disjunct of a negated temporal property, conjoined with the specification's fairness
+ * conditions. Any behavior that satisfies `formula` violates the property called `name`.
+ */
+export interface NegatedProperty {
   readonly name: string
   readonly formula: Formula
 }
 
-/** Throws a TlaError where a property, or the fairness that it may assume, cannot be compiled. */
-export const objectionsOf = (machine: CompiledSpec): readonly Objection[] => {
-  const { temporalProperties, fairness } = machine.specification
+/**
+ * Negates each temporal property and returns one entry per disjunct of the negation. Throws a
+ * TlaError if a property or a fairness condition cannot be compiled.
+ */
+export const negateProperties = (compiled: CompiledSpec): readonly NegatedProperty[] => {
+  const { temporalProperties, fairness } = compiled.specification
   if (temporalProperties.length === 0) return []
-  const changing = [...fairness, ...temporalProperties.map(({ expr }) => expr)].find(usesRegisters)
-  if (changing) unsupported('TLCGet or TLCSet in a temporal formula', changing.span)
-  const compiler = compilerOf(machine)
+  const withRegisters = [...fairness, ...temporalProperties.map(({ expr }) => expr)].find(
+    usesRegisters,
+  )
+  if (withRegisters) unsupported('TLCGet or TLCSet in a temporal formula', withRegisters.span)
+  const compiler = compilerOf(compiled)
   const fair = fairness.map((expr) => ground(compiler, expr))
   return temporalProperties.flatMap(({ name, expr }) =>
-    itemsOf('or', not(ground(compiler, expr))).map((way) => ({
+    itemsOf('or', not(ground(compiler, expr))).map((disjunct) => ({
       name,
-      formula: and([way, ...fair]),
+      formula: and([disjunct, ...fair]),
     })),
   )
 }
 
-/** Pieces of work between two looks at the limits. */
-const STRIDE = 1 << 10
+/** The number of work units between checks of the time and memory limits. */
+const LIMIT_CHECK_INTERVAL = 1 << 10
 const [UNKNOWN, HOLDS, FAILS] = [0, 1, 2]
 
-/** An atom is evaluated where it is asked about, once; most are asked about in few places. */
-const behavioursOf = (
+/**
+ * Adds atom evaluation to a state graph. Atoms are evaluated on demand and cached, because the
+ * search needs most atoms in only a few states.
+ */
+const withAtomEvaluation = (
   { interner }: CompiledSpec,
   graph: StateGraph,
   evaluating: (state: number) => void,
-): Behaviours => {
+): LabeledGraph => {
   let work = 0
   const tick = (): void => {
-    if (work++ % STRIDE === 0) interner.guard.look()
+    if (work++ % LIMIT_CHECK_INTERVAL === 0) interner.guard.check()
   }
-  const truth = memoised(({ of, holds }: Atom) => {
+  const truth = memoize(({ of, holds }: Atom) => {
     const known = new Uint8Array(of === 'state' ? graph.nodes : graph.steps)
     return (step: number): boolean => {
       if (of === 'change' && graph.stutters(step)) return false
@@ -67,8 +81,11 @@ const behavioursOf = (
   return { ...graph, truth, tick }
 }
 
-/** The same behaviour without stuttering, its loop begun as early as can be and gone round once. */
-const shortened = ({ stutters }: StateGraph, lasso: Lasso): Lasso => {
+/**
+ * Shortens a lasso by removing stuttering steps, reducing the loop to a single period, and starting
+ * the loop as early as possible.
+ */
+const shortenLasso = ({ stutters }: StateGraph, lasso: Lasso): Lasso => {
   const stem = lasso.stem.filter((step) => !stutters(step))
   const rounds = lasso.loop.filter((step) => !stutters(step))
   const period = rounds.findIndex((_, last) =>
@@ -82,29 +99,35 @@ const shortened = ({ stutters }: StateGraph, lasso: Lasso): Lasso => {
   return { stem, loop }
 }
 
-/** Under a VIEW the graph goes on from a state that only looks like `from`; a run must not. */
-const successorLike = (machine: CompiledSpec, from: State, like: State): State => {
-  const { view } = machine.specification
+/**
+ * Returns a successor of `from` that has the same view as `like`, preferring `like` itself. With a
+ * VIEW, the graph may continue from a different state that has the same view as `from`, but a
+ * counterexample must consist of real steps.
+ */
+const successorWithSameView = (compiled: CompiledSpec, from: State, like: State): State => {
+  const { view } = compiled.specification
   if (view === undefined) return like
-  const wanted = machine.evaluate(view, [], like)
-  const alike: State[] = []
-  machine.successors(from, (_, next) => {
-    if (machine.evaluate(view, [], next) === wanted) alike.push(next)
+  const wanted = compiled.evaluate(view, [], like)
+  const candidates: State[] = []
+  compiled.successors(from, (_, next) => {
+    if (compiled.evaluate(view, [], next) === wanted) candidates.push(next)
   })
-  return alike.find((next) => next.every((value, k) => value === like[k])) ?? alike[0] ?? like
+  return (
+    candidates.find((next) => next.every((value, k) => value === like[k])) ?? candidates[0] ?? like
+  )
 }
 
 const findingOf = (
-  machine: CompiledSpec,
+  compiled: CompiledSpec,
   graph: StateGraph,
   name: string,
   lasso: Lasso,
-): Finding => {
-  const { stem, loop } = shortened(graph, lasso)
+): ExplorationFinding => {
+  const { stem, loop } = shortenLasso(graph, lasso)
   const run = [graph.stateAt(graph.sourceOf((lasso.stem[0] ?? lasso.loop[0]) as number))]
   for (const step of [...stem, ...loop])
-    run.push(successorLike(machine, run.at(-1) as State, graph.stateAfter(step)))
-  const described = describePath(machine, run)
+    run.push(successorWithSameView(compiled, run.at(-1) as State, graph.stateAfter(step)))
+  const described = describePath(compiled, run)
   const length = stem.length + Math.max(loop.length, 1)
   const trace = described.slice(0, length)
   const back = { to: stem.length, step: described[length]?.step }
@@ -115,20 +138,21 @@ const findingOf = (
 }
 
 /**
- * The first objection that a behaviour bears out. Throws as evaluation does.
+ * Returns a counterexample for the first negated property that some behavior satisfies, or
+ * undefined if all temporal properties hold. Throws a TlaError if evaluation fails.
  *
- * @param evaluating is told each state before a formula is evaluated in it
+ * @param evaluating called with a state's number before a formula is evaluated in that state
  */
 export const checkLiveness = (
-  machine: CompiledSpec,
-  objections: readonly Objection[],
+  compiled: CompiledSpec,
+  negations: readonly NegatedProperty[],
   graph: StateGraph,
   evaluating: (state: number) => void,
-): Finding | undefined => {
-  const behaviours = behavioursOf(machine, graph, evaluating)
-  for (const { name, formula } of objections) {
-    const lasso = findLasso(behaviours, formula)
-    if (lasso !== undefined) return findingOf(machine, graph, name, lasso)
+): ExplorationFinding | undefined => {
+  const system = withAtomEvaluation(compiled, graph, evaluating)
+  for (const { name, formula } of negations) {
+    const lasso = findLasso(system, formula)
+    if (lasso !== undefined) return findingOf(compiled, graph, name, lasso)
   }
   return undefined
 }

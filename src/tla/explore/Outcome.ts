@@ -1,99 +1,115 @@
-/** What an exploration found: the same form for the built-in engine and for TLC. */
+/** The result of model checking, in a format shared by the built-in model checker and TLC. */
 import type { Diagnostic } from '../syntax/Diagnostic.ts'
 
-/** A step's action: the definition's name and its arguments as TLA+ text. */
+/** The action that produced a step: the name of its definition and its arguments in TLA+ syntax. */
 export interface StepLabel {
   readonly action: string
   readonly args: readonly string[]
 }
 
-/** One state of a counterexample, values as TLA+ text, in the order of the variables. */
+/**
+ * One state of a counterexample. Variables are in declaration order, with values in TLA+ syntax.
+ */
 export interface TraceState {
-  /** What led here; undefined for an initial state. */
+  /** The action that produced this state, or undefined for an initial state. */
   readonly step: StepLabel | undefined
   readonly variables: readonly (readonly [name: string, value: string])[]
 }
 
-/** What a named property is; an action property is a `[][A]_v`. */
+/** The kinds of named safety properties. An action property has the form `[][A]_v`. */
 export type PropertyKind = 'invariant' | 'action property' | 'initial predicate'
 
-/** How a run goes on for ever after its last state. */
+/** The back edge of a liveness counterexample, which returns from the last state to form a loop. */
 export interface Loop {
-  /** The state that comes next, as an index of the trace. */
+  /** The zero-based trace index of the state that follows the last state. */
   readonly to: number
-  /** What leads there; undefined where the run stays in its last state. */
+  /**
+   * The action of the back edge, or undefined if the behavior stutters in its last state forever.
+   */
   readonly step: StepLabel | undefined
 }
 
-/** What does not hold, with a shortest run to where it does not, or with a run that never ends. */
+/**
+ * A violated property and its counterexample. A breadth-first search finds a shortest
+ * counterexample to a safety property. The counterexample to a temporal property is a lasso: a
+ * finite trace that ends in a loop.
+ */
 export type Violation =
   | { readonly kind: PropertyKind; readonly name: string; readonly trace: readonly TraceState[] }
   | {
       readonly kind: 'temporal property'
-      /** Empty from TLC, which does not say it. */
+      /** Empty if the result comes from TLC, which does not report the name. */
       readonly name: string
       readonly trace: readonly TraceState[]
       readonly loop: Loop
     }
   | { readonly kind: 'deadlock'; readonly trace: readonly TraceState[] }
-  /** An Assert of module TLC failed. */
+  /** A call to `Assert` from the TLC module failed. */
   | {
       readonly kind: 'assertion'
       readonly diagnostic: Diagnostic
       readonly trace: readonly TraceState[]
     }
-  /** An ASSUME is false, and nothing was explored; or a POSTCONDITION, after all was. */
+  /** An ASSUME is false before the search, or a POSTCONDITION is false after it. */
   | { readonly kind: 'assumption' | 'postcondition'; readonly diagnostic: Diagnostic }
-  /** All that TLC's distributed mode tells. */
+  /** TLC's distributed mode reported a violation without any details. */
   | { readonly kind: 'unnamed'; readonly diagnostic: Diagnostic }
 
-/** Why the search ended. */
+/** The reason that a search stopped. */
 export type Ending =
-  /** Every reachable state was expanded and every property holds. */
+  /** The search visited every reachable state, and all checked properties hold. */
   | { readonly _tag: 'Complete' }
+  /** A property is violated, or the search found a deadlock. */
   | { readonly _tag: 'Violated'; readonly violation: Violation }
-  /** An expression could not be evaluated; the trace leads to the state in which. */
+  /** An expression failed to evaluate. The trace ends in the state where the error occurred. */
   | {
       readonly _tag: 'EvaluationError'
       readonly diagnostic: Diagnostic
       readonly trace: readonly TraceState[]
     }
-  /** Undecided: `limit` says which limit, in words. */
+  /** The result is inconclusive. `limit` describes the limit, for example "depth 20". */
   | { readonly _tag: 'LimitReached'; readonly limit: string }
 
-/** What one action of Next contributed. */
+/** The state counts for one action of Next. */
 export interface ActionCount {
   readonly action: string
-  /** Successors that the action produced, duplicates included. */
+  /** The number of successors that the action produced, including duplicates. */
   readonly generated: number
-  /** States that it was the first to reach. */
+  /** The number of states that the search first reached through this action. */
   readonly distinct: number
 }
 
-/** What an exploration counted, as TLC counts it, and how it ended. */
-export interface Outcome {
-  /** The root module. */
+/** The state counts of a search, defined as in TLC, and the reason that the search stopped. */
+export interface ExplorationOutcome {
+  /** The name of the root module. */
   readonly module: string
+  /** The model checker that produced the result. */
   readonly engine: 'builtin' | 'tlc'
   readonly ending: Ending
-  /** States, each as often as it was reached. */
+  /** The number of states generated, including duplicates. */
   readonly generated: number
-  /** States, each once. */
+  /** The number of distinct states found. */
   readonly distinct: number
-  /** The length, in states, of the longest of the shortest paths; 1 with initial states only. */
+  /** The number of breadth-first levels reached. The initial states are at depth 1. */
   readonly depth: number
-  /** States found and not yet expanded; 0 after a complete search. */
+  /** The number of states found but not yet expanded, which is 0 after a complete search. */
   readonly queued: number
-  /** One entry per action of Next, in their order; undefined where the engine does not say. */
+  /** The counts for each action, in the order of Next, or undefined if they were not reported. */
   readonly actions: readonly ActionCount[] | undefined
-  /** Properties whose temporal conjuncts were left out, on request. */
+  /** The names of the properties whose temporal conjuncts were skipped at the caller's request. */
   readonly leftOut?: readonly string[]
-  /** Of a simulation: its runs are not shortest ones, and `depth` is that of the longest. */
+  /**
+   * The random seed, present only for a simulation. A simulation's counterexample may not be the
+   * shortest, and its `depth` is the length of its longest run.
+   */
   readonly seed?: number
 }
 
-/** Actions that never produced a successor, if that is known and the search was complete. */
-export const neverOccurring = ({ ending, actions }: Outcome): readonly string[] =>
+/**
+ * Returns the names of the actions that never produced a successor. Returns an empty array if the
+ * search was incomplete or has no per-action counts.
+ */
+export const neverOccurring = ({ ending, actions }: ExplorationOutcome): readonly string[] =>
   ending._tag === 'Complete'
     ? (actions ?? []).filter(({ generated }) => generated === 0).map(({ action }) => action)
     : []

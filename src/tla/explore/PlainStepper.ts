@@ -1,19 +1,19 @@
 /**
- * The compiled machine as a `Stepper`: every successor is computed by evaluation, then turned into
- * a row. The memo layer must count exactly what this counts.
+ * A `Stepper` without memoization. It computes every successor by evaluating the compiled
+ * specification, so it serves as the reference for the counts of the memoizing stepper.
  */
-import { standAt } from '../compile/Compile.ts'
+import { setCurrentState } from '../compile/Compile.ts'
 import type { CompiledSpec, State } from '../compile/Machine.ts'
 import type { NamedExpr } from '../names/Ir.ts'
 import type { Value } from '../values/Value.ts'
 import { makeKeying } from './Keying.ts'
-import { cellHash, rowHash, type Stepper, type Visit } from './Stepper.ts'
+import { cellHash, rowHash, type Stepper, type StateVisitor } from './Stepper.ts'
 import { makeValueIds, type ValueIds } from './ValueIds.ts'
 
 type Predicate = (state: State) => boolean
 type StepPredicate = (state: State, next: State) => boolean
 
-/** What the visitors may ask about while a state is under visit. */
+/** The step being visited, which the property checks read, and whether the visitor has stopped. */
 interface Visited {
   from: State
   to: State
@@ -26,7 +26,10 @@ const firstFalse = (predicates: readonly Predicate[], state: State): number =>
 const firstFalseStep = (predicates: readonly StepPredicate[], from: State, to: State): number =>
   predicates.findIndex((holds) => !holds(from, to))
 
-/** Writes the row of `to`, of which mostly few cells differ from `base`, and returns its hash. */
+/**
+ * Encodes `to` into `row` and returns the row's hash. Most steps change only a few variables, so
+ * the ids and the hash are updated incrementally from the predecessor `base`.
+ */
 const writeRow = (
   ids: readonly ValueIds[],
   row: Int32Array,
@@ -49,18 +52,18 @@ const decodeWith =
   (rows: Int32Array, offset: number): readonly Value[] =>
     ids.map((variable, i) => variable.valueOf(rows[offset + i] ?? 0))
 
-/** Names of actions without repetition, and for each instance the index of its name. */
-const actionIndex = (machine: CompiledSpec): { names: string[]; of: number[] } => {
-  const names = [...new Set(machine.instances.map(({ name }) => name))]
-  return { names, of: machine.instances.map(({ name }) => names.indexOf(name)) }
+/** Returns the distinct action names and, for each action instance, the index of its name. */
+const actionIndex = (compiled: CompiledSpec): { names: string[]; of: number[] } => {
+  const names = [...new Set(compiled.instances.map(({ name }) => name))]
+  return { names, of: compiled.instances.map(({ name }) => names.indexOf(name)) }
 }
 
-const predicatesOf = (machine: CompiledSpec) => {
+const predicatesOf = (compiled: CompiledSpec) => {
   const { invariants, initialPredicates, constraints, actionProperties, actionConstraints } =
-    machine.specification
-  const states = (list: readonly NamedExpr[]): Predicate[] => list.map((e) => machine.predicate(e))
+    compiled.specification
+  const states = (list: readonly NamedExpr[]): Predicate[] => list.map((e) => compiled.predicate(e))
   const steps = (list: readonly NamedExpr[]): StepPredicate[] =>
-    list.map((e) => machine.actionPredicate(e))
+    list.map((e) => compiled.actionPredicate(e))
   return {
     invariants: states(invariants),
     initialPredicates: states(initialPredicates),
@@ -70,51 +73,57 @@ const predicatesOf = (machine: CompiledSpec) => {
   }
 }
 
-/** A stepper over a compiled specification, without any memo. */
-export const makePlainStepper = (machine: CompiledSpec): Stepper<Value> => {
-  const width = machine.specification.variables.length
+/** Creates a stepper that evaluates the specification at every step, without memoization. */
+export const makePlainStepper = (compiled: CompiledSpec): Stepper<Value> => {
+  const width = compiled.specification.variables.length
   const ids = Array.from({ length: width }, makeValueIds)
   const decode = decodeWith(ids)
-  const predicates = predicatesOf(machine)
+  const predicates = predicatesOf(compiled)
   const { constraints, actionConstraints } = predicates
-  const actions = actionIndex(machine)
+  const actions = actionIndex(compiled)
   const row = new Int32Array(width)
-  const keying = makeKeying(machine, row, ids)
+  const keying = makeKeying(compiled, row, ids)
   const visited: Visited = { from: [], to: [], stopped: false }
 
-  const show = (action: number, hash: number, to: State, inModel: boolean, visit: Visit): void => {
+  const visitState = (
+    action: number,
+    hash: number,
+    to: State,
+    inModel: boolean,
+    visit: StateVisitor,
+  ): void => {
     visited.to = to
     visited.stopped = visit(action, inModel ? keying.write(hash) : 0, inModel)
   }
 
   const isStopped = (): boolean => visited.stopped
 
-  const initialStates = (visit: Visit): void => {
+  const initialStates = (visit: StateVisitor): void => {
     visited.stopped = false
-    const states = machine.initialStates()
-    standAt(machine, undefined, 0)
+    const states = compiled.initialStates()
+    setCurrentState(compiled, undefined, 0)
     for (const to of states) {
       for (let i = 0; i < width; i++) row[i] = ids[i]?.idOf(to[i] ?? 0) ?? 0
-      show(0, rowHash(row, 0, width), to, firstFalse(constraints, to) < 0, visit)
+      visitState(0, rowHash(row, 0, width), to, firstFalse(constraints, to) < 0, visit)
       if (isStopped()) return
     }
   }
 
-  const successors = (rows: Int32Array, offset: number, visit: Visit, level = 1): void => {
+  const successors = (rows: Int32Array, offset: number, visit: StateVisitor, level = 1): void => {
     const from = decode(rows, offset)
     const hash = rowHash(rows, offset, width)
     const base = { state: from, row: rows.subarray(offset, offset + width), hash }
-    standAt(machine, from, level)
+    setCurrentState(compiled, from, level)
     visited.from = from
     visited.stopped = false
-    for (const [index, instance] of machine.instances.entries()) {
+    for (const [index, instance] of compiled.instances.entries()) {
       const action = actions.of[index] ?? 0
       instance.successors(from, (_label, to) => {
         if (isStopped()) return
         const toHash = writeRow(ids, row, base, to)
         const inModel =
           firstFalse(constraints, to) < 0 && firstFalseStep(actionConstraints, from, to) < 0
-        show(action, toHash, to, inModel, visit)
+        visitState(action, toHash, to, inModel, visit)
       })
       if (isStopped()) return
     }
@@ -127,9 +136,9 @@ export const makePlainStepper = (machine: CompiledSpec): Stepper<Value> => {
     actions: actions.names,
     initialStates,
     successors,
-    brokenInvariant: () => firstFalse(predicates.invariants, visited.to),
-    brokenInitialPredicate: () => firstFalse(predicates.initialPredicates, visited.to),
-    brokenActionProperty: () =>
+    violatedInvariant: () => firstFalse(predicates.invariants, visited.to),
+    violatedInitialPredicate: () => firstFalse(predicates.initialPredicates, visited.to),
+    violatedActionProperty: () =>
       firstFalseStep(predicates.actionProperties, visited.from, visited.to),
     decode,
   }

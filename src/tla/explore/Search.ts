@@ -1,30 +1,39 @@
 /**
- * Breadth-first search with TLC's exact semantics (one worker), for any `Stepper`:
+ * Breadth-first search over any `Stepper`, with the same semantics as TLC with one worker:
  *
- * - generated counts initial states and every branch of Next, duplicates included;
- * - a successor outside a constraint is counted as generated, its invariants and action properties
- *   are evaluated, and then it is dropped: neither distinct nor expanded;
- * - invariants are evaluated on new states, action properties on every step;
- * - a state without any successor, in or out of the constraints, is a deadlock;
- * - the first violation ends the search, so a counterexample is a shortest one.
+ * - `generated` counts the initial states and every branch of Next, including duplicates.
+ * - A successor that violates a constraint is counted as generated and checked against the
+ *   invariants and action properties. It is then discarded.
+ * - Invariants are checked on each new state, and action properties on every step.
+ * - A state is a deadlock if it has no successors, not even one that violates a constraint.
+ * - The search stops at the first violation, so the counterexample is as short as possible.
  */
 import { TlaError, type Diagnostic } from '../syntax/Diagnostic.ts'
 import { failures } from '../values/Failure.ts'
 import type { PropertyKind } from './Outcome.ts'
 import { makeStateTable, type StateTable } from './StateTable.ts'
-import { cellHash, type Stepper, type Visit } from './Stepper.ts'
+import { cellHash, type Stepper, type StateVisitor } from './Stepper.ts'
+import { plural } from '../syntax/Diagnostic.ts'
 
-/** Reaching a limit ends the search undecided, soon after: limits are looked at now and then. */
+/**
+ * Limits that stop a search with an inconclusive result. Some limits are checked only periodically,
+ * so the search may overshoot them.
+ */
 export interface Limits {
-  /** Distinct states. */
+  /** The maximum number of distinct states. */
   readonly states?: number
-  /** Depth, as reported: the search does not expand states at this depth. */
+  /**
+   * The maximum depth, where initial states have depth 1. States at this depth are not expanded.
+   */
   readonly depth?: number
-  /** Any other limit (time, memory): the name of the one that was reached, or undefined. */
+  /**
+   * Polled to enforce other limits, such as time or memory. Returns a description of the limit that
+   * was reached, or undefined to continue.
+   */
   readonly reached?: () => string | undefined
 }
 
-/** How far a search has come; the counts are those of the outcome. */
+/** The counts of a running search, with the same meanings as in `ExplorationOutcome`. */
 export interface Progress {
   readonly generated: number
   readonly distinct: number
@@ -32,32 +41,45 @@ export interface Progress {
   readonly queued: number
 }
 
-/** Runs by chance instead of a search of all states: they can find a violation, never rule one out. */
+/**
+ * Settings for simulation, which follows random behaviors instead of visiting every state. A
+ * simulation can find a violation but cannot prove that there is none.
+ */
 export interface Simulation {
+  /** The number of random runs, each starting from an initial state. */
   readonly runs: number
-  /** Most states of a run. */
+  /** The maximum number of states in one run. */
   readonly depth: number
-  /** Of 32 bits; the same seed gives the same runs. */
+  /** A 32-bit random seed. The same seed produces the same runs. */
   readonly seed: number
 }
 
 export interface SearchOptions {
   readonly simulation?: Simulation | undefined
   readonly checkDeadlock: boolean
-  /** How many there are: with none, the stepper is never asked. */
+  /** The number of properties of each kind. The search skips the check for a kind that has none. */
   readonly invariants: number
   readonly initialPredicates: number
   readonly actionProperties: number
   readonly limits?: Limits
-  /** Called every few expansions; thinning out by time is the caller's, who may ask at any time. */
+  /**
+   * Called every few expansions. The callback must do its own rate limiting. It may keep `now` and
+   * call it at any time to get the current counts.
+   */
   readonly progress?: (now: () => Progress) => void
-  /** Told each step within the constraints while it is under visit, by the numbers of its states. */
+  /**
+   * Called during the visit of each step that satisfies the constraints, with the numbers of its
+   * source and target states.
+   */
   readonly onStep?: ((from: number, to: number) => void) | undefined
 }
 
-/** Why the search ended; `index` counts in the specification's list of that kind. */
+/**
+ * The reason that a search stopped. For a violation, `index` is the property's position among the
+ * specification's properties of that kind.
+ */
 export type SearchEnding =
-  /** All states are expanded; of a simulation, all runs are made. */
+  /** All states were expanded or, in a simulation, all runs finished. */
   | { readonly _tag: 'Complete' }
   | {
       readonly _tag: 'Violation'
@@ -74,44 +96,50 @@ export interface SearchResult {
   readonly distinct: number
   readonly depth: number
   readonly queued: number
-  /** Per index of `stepper.actions`. */
+  /** The counts for each action, in the order of `stepper.actions`. */
   readonly actions: readonly { readonly generated: number; readonly distinct: number }[]
   /**
-   * The rows that lead to a violation, a deadlock or an evaluation error, from an initial state
-   * on; empty otherwise. The last one may lie outside the constraints.
+   * The rows on the path from an initial state to the violation, deadlock or evaluation error. The
+   * last row may violate a constraint. Empty if the search was complete or reached a limit.
    */
   readonly path: readonly Int32Array[]
   readonly table: StateTable
 }
 
-/** Expansions between two looks at the clock and two reports of progress. */
-const STRIDE = 1 << 4
-/** The same in visits, for initial states and for states with very many successors. */
-const VISIT_STRIDE = 1 << 14
+/** The number of expansions between progress reports and calls to `limits.reached`. */
+const EXPANSION_INTERVAL = 1 << 4
+/**
+ * The number of generated states between additional progress reports and limit checks. These are
+ * needed when there are very many initial states or successors of one state.
+ */
+const VISIT_INTERVAL = 1 << 14
 
-/** What changes during a search. `ending` is set by the visitors and ends it. */
-interface Run {
+/** The mutable state of a search. A visitor stops the search by setting `ending`. */
+interface SearchState {
   readonly table: StateTable
   readonly generatedBy: number[]
   readonly distinctBy: number[]
   generated: number
-  /** The state being expanded; -1 while the initial states are visited. */
+  /** The number of the state being expanded, or -1 while the initial states are being visited. */
   current: number
-  /** States taken from the queue so far: the expanded ones, and `current` once its turn has come. */
+  /** The number of states taken from the queue, including `current` once its expansion begins. */
   dequeued: number
-  /** The level of `current`, initial states being level 1, and the first state beyond it. */
+  /** The level of `current` (1 for an initial state), and the first state of the next level. */
   level: number
   levelEnd: number
-  /** Of a simulation, which has no queue: the states of its longest run. */
+  /** The number of states in the longest simulation run, or undefined in a breadth-first search. */
   deepest: number | undefined
   ending: SearchEnding | undefined
-  /** Whether the state under visit was added: it is queued only once its properties hold. */
+  /**
+   * True if the visited state was added to the table. It counts as queued only if it passes its
+   * checks.
+   */
   isAdded: boolean
-  /** A copy of the row that ended the search, if it is not `current` itself. */
-  culprit: Int32Array | undefined
+  /** A copy of the visited row if a property check on that row stopped the search. */
+  failingRow: Int32Array | undefined
 }
 
-const startRun = <V>(stepper: Stepper<V>): Run => ({
+const createSearchState = <V>(stepper: Stepper<V>): SearchState => ({
   table: makeStateTable(stepper.width, stepper.key.length, stepper.key === stepper.row),
   generatedBy: stepper.actions.map(() => 0),
   distinctBy: stepper.actions.map(() => 0),
@@ -123,25 +151,28 @@ const startRun = <V>(stepper: Stepper<V>): Run => ({
   deepest: undefined,
   ending: undefined,
   isAdded: false,
-  culprit: undefined,
+  failingRow: undefined,
 })
 
-const depthOf = (run: Run): number => {
+const depthOf = (run: SearchState): number => {
   if (run.current < 0) return Math.min(1, run.table.count())
   return run.table.count() > run.levelEnd ? run.level + 1 : run.level
 }
 
-const progressOf = (run: Run): Progress => ({
+const progressOf = (run: SearchState): Progress => ({
   generated: run.generated,
   distinct: run.table.count(),
   depth: run.deepest ?? depthOf(run),
   queued:
     run.deepest !== undefined
       ? 0
-      : run.table.count() - run.dequeued - (run.culprit !== undefined && run.isAdded ? 1 : 0),
+      : run.table.count() - run.dequeued - (run.failingRow !== undefined && run.isAdded ? 1 : 0),
 })
 
-/** Why evaluation was given up; throws what is no error of the specification. */
+/**
+ * Converts a TlaError from evaluation into the reason that the search stopped. Rethrows any other
+ * error.
+ */
 export const endingOfError = (
   error: unknown,
 ): SearchEnding & { _tag: 'EvaluationError' | 'LimitReached' } => {
@@ -153,61 +184,75 @@ export const endingOfError = (
 }
 
 /**
- * Evaluates the properties of one kind on the row under visit and ends the search if one is
- * broken, or if one cannot be evaluated. The stepper will overwrite the row: hence the copies.
+ * Checks the properties of one kind on the visited row. If a property is violated or fails to
+ * evaluate, sets `run.ending` and returns true. Saves a copy of the row, because the stepper reuses
+ * its buffer.
  */
-const isBroken = <V>(
-  run: Run,
+const checkProperties = <V>(
+  run: SearchState,
   stepper: Stepper<V>,
   kind: PropertyKind,
-  firstBroken: () => number,
+  firstViolated: () => number,
 ): boolean => {
   try {
-    const index = firstBroken()
+    const index = firstViolated()
     if (index < 0) return false
     run.ending = { _tag: 'Violation', kind, index }
   } catch (error) {
     run.ending = endingOfError(error)
   }
-  run.culprit = stepper.row.slice()
+  run.failingRow = stepper.row.slice()
   return true
 }
 
-const quantityReached = (run: Run, { states }: Limits): string | undefined =>
-  states !== undefined && run.table.count() >= states
-    ? `${String(states)} distinct states`
-    : undefined
+const stateLimitReached = (run: SearchState, { states }: Limits): string | undefined =>
+  states !== undefined && run.table.count() >= states ? plural(states, 'distinct state') : undefined
 
-/** Counts a generated state; now and then looks whether the search must end undecided. */
-const isStopped = (run: Run, options: SearchOptions): boolean => {
+/**
+ * Counts one generated state and periodically checks the limits. Returns true if the search has
+ * reached a limit.
+ */
+const isStopped = (run: SearchState, options: SearchOptions): boolean => {
   run.generated++
-  if (run.generated % VISIT_STRIDE !== 0) return false
+  if (run.generated % VISIT_INTERVAL !== 0) return false
   options.progress?.(() => progressOf(run))
-  const limit = quantityReached(run, options.limits ?? {}) ?? options.limits?.reached?.()
+  const limit = stateLimitReached(run, options.limits ?? {}) ?? options.limits?.reached?.()
   if (limit === undefined) return false
   run.ending = { _tag: 'LimitReached', limit }
   return true
 }
 
-const visitInitial = <V>(run: Run, stepper: Stepper<V>, options: SearchOptions): Visit => {
+const visitInitial = <V>(
+  run: SearchState,
+  stepper: Stepper<V>,
+  options: SearchOptions,
+): StateVisitor => {
   const { table } = run
   const { invariants, initialPredicates } = options
   return (_action, hash, inModel) => {
     if (isStopped(run, options)) return true
     run.isAdded = inModel && table.add(stepper.row, stepper.key, hash, -1) >= 0
     const isNew = run.isAdded || !inModel
-    if (isNew && invariants > 0 && isBroken(run, stepper, 'invariant', stepper.brokenInvariant)) {
+    if (
+      isNew &&
+      invariants > 0 &&
+      checkProperties(run, stepper, 'invariant', stepper.violatedInvariant)
+    ) {
       return true
     }
     return (
       initialPredicates > 0 &&
-      isBroken(run, stepper, 'initial predicate', stepper.brokenInitialPredicate)
+      checkProperties(run, stepper, 'initial predicate', stepper.violatedInitialPredicate)
     )
   }
 }
 
-/** The innermost loop of the engine: called once per generated state. */
-const visitSuccessor = <V>(run: Run, stepper: Stepper<V>, options: SearchOptions): Visit => {
+/** Returns the visitor for successors. It runs once per generated state, so it is the hot path. */
+const visitSuccessor = <V>(
+  run: SearchState,
+  stepper: Stepper<V>,
+  options: SearchOptions,
+): StateVisitor => {
   const { table, generatedBy, distinctBy } = run
   const { row, key } = stepper
   const { invariants, actionProperties } = options
@@ -217,17 +262,26 @@ const visitSuccessor = <V>(run: Run, stepper: Stepper<V>, options: SearchOptions
     run.isAdded = inModel && table.add(row, key, hash, run.current) >= 0
     if (run.isAdded) distinctBy[action] = (distinctBy[action] ?? 0) + 1
     const isNew = run.isAdded || !inModel
-    if (isNew && invariants > 0 && isBroken(run, stepper, 'invariant', stepper.brokenInvariant)) {
+    if (
+      isNew &&
+      invariants > 0 &&
+      checkProperties(run, stepper, 'invariant', stepper.violatedInvariant)
+    ) {
       return true
     }
     return (
       actionProperties > 0 &&
-      isBroken(run, stepper, 'action property', stepper.brokenActionProperty)
+      checkProperties(run, stepper, 'action property', stepper.violatedActionProperty)
     )
   }
 }
 
-const tellingSteps = (run: Run, key: Int32Array, visit: Visit, { onStep }: SearchOptions): Visit =>
+const withStepReporting = (
+  run: SearchState,
+  key: Int32Array,
+  visit: StateVisitor,
+  { onStep }: SearchOptions,
+): StateVisitor =>
   onStep === undefined
     ? visit
     : (action, hash, inModel) => {
@@ -236,34 +290,42 @@ const tellingSteps = (run: Run, key: Int32Array, visit: Visit, { onStep }: Searc
         return false
       }
 
-const limitReached = (run: Run, limits: Limits): string | undefined => {
+const limitReached = (run: SearchState, limits: Limits): string | undefined => {
   if (run.level === limits.depth) return `depth ${String(limits.depth)}`
   return (
-    quantityReached(run, limits) ?? (run.dequeued % STRIDE === 0 ? limits.reached?.() : undefined)
+    stateLimitReached(run, limits) ??
+    (run.dequeued % EXPANSION_INTERVAL === 0 ? limits.reached?.() : undefined)
   )
 }
 
-/** A function that visits the successors of the current state, and says if that ends the search. */
-const expansion = <V>(run: Run, stepper: Stepper<V>, options: SearchOptions) => {
+/**
+ * Returns a function that visits the successors of `run.current`. That function returns the reason
+ * to stop, or undefined if the search should continue.
+ */
+const createExpander = <V>(run: SearchState, stepper: Stepper<V>, options: SearchOptions) => {
   const { table } = run
   const limits = options.limits ?? {}
-  const visit = tellingSteps(run, stepper.key, visitSuccessor(run, stepper, options), options)
+  const visit = withStepReporting(run, stepper.key, visitSuccessor(run, stepper, options), options)
   return (): SearchEnding | undefined => {
     const limit = limitReached(run, limits)
     if (limit !== undefined) return { _tag: 'LimitReached', limit }
-    if (run.dequeued % STRIDE === 0) options.progress?.(() => progressOf(run))
+    if (run.dequeued % EXPANSION_INTERVAL === 0) options.progress?.(() => progressOf(run))
     run.dequeued++
     const before = run.generated
     stepper.successors(table.chunkOf(run.current), table.offsetOf(run.current), visit, run.level)
-    const isStuck = options.checkDeadlock && run.generated === before
-    return isStuck ? { _tag: 'Violation', kind: 'deadlock' } : run.ending
+    const isDeadlock = options.checkDeadlock && run.generated === before
+    return isDeadlock ? { _tag: 'Violation', kind: 'deadlock' } : run.ending
   }
 }
 
-/** Expands the states in the order of their numbers, which is breadth first. */
-const expandAll = <V>(run: Run, stepper: Stepper<V>, options: SearchOptions): SearchEnding => {
+/** Expands the states in order of discovery, which makes the search breadth first. */
+const expandAll = <V>(
+  run: SearchState,
+  stepper: Stepper<V>,
+  options: SearchOptions,
+): SearchEnding => {
   const { table } = run
-  const expand = expansion(run, stepper, options)
+  const expand = createExpander(run, stepper, options)
   run.levelEnd = table.count()
   for (run.current = 0; run.current < table.count(); run.current++) {
     if (run.current === run.levelEnd) {
@@ -276,16 +338,19 @@ const expandAll = <V>(run: Run, stepper: Stepper<V>, options: SearchOptions): Se
   return { _tag: 'Complete' }
 }
 
-/** All successors of a state are examined, and the run goes on with any one of them. */
+/**
+ * Performs random runs. Each step checks all successors of the current state and then continues
+ * from a randomly chosen successor.
+ */
 const simulate = <V>(
-  run: Run,
+  run: SearchState,
   stepper: Stepper<V>,
   options: SearchOptions,
   { runs, depth, seed }: Simulation,
 ): SearchEnding => {
   const initial = Array.from({ length: run.table.count() }, (_, state) => state)
   let choices = initial
-  const expand = expansion(run, stepper, { ...options, onStep: (_, to) => choices.push(to) })
+  const expand = createExpander(run, stepper, { ...options, onStep: (_, to) => choices.push(to) })
   run.deepest = depthOf(run)
   for (let k = 0; k < runs; k++) {
     choices = initial
@@ -293,14 +358,14 @@ const simulate = <V>(
       run.current = choices[(cellHash(seed, run.dequeued) >>> 0) % choices.length] as number
       choices = []
       const ending = expand()
-      if (choices.length > 0 || run.culprit) run.deepest = Math.max(run.deepest, run.level + 1)
+      if (choices.length > 0 || run.failingRow) run.deepest = Math.max(run.deepest, run.level + 1)
       if (ending !== undefined) return ending
     }
   }
   return { _tag: 'Complete' }
 }
 
-const run = <V>(state: Run, stepper: Stepper<V>, options: SearchOptions): SearchEnding => {
+const run = <V>(state: SearchState, stepper: Stepper<V>, options: SearchOptions): SearchEnding => {
   try {
     stepper.initialStates(visitInitial(state, stepper, options))
     if (state.ending !== undefined) return state.ending
@@ -313,7 +378,10 @@ const run = <V>(state: Run, stepper: Stepper<V>, options: SearchOptions): Search
   }
 }
 
-/** The rows from an initial state to the one with this number; none for -1. */
+/**
+ * Returns the rows on the path from an initial state to state number `last`, or an empty array if
+ * `last` is -1.
+ */
 export const pathTo = (table: StateTable, last: number, width: number): readonly Int32Array[] => {
   const path: Int32Array[] = []
   for (let state = last; state >= 0; state = table.parentOf(state)) {
@@ -323,12 +391,15 @@ export const pathTo = (table: StateTable, last: number, width: number): readonly
   return path.reverse()
 }
 
-/** Searches until every reachable state is expanded, a violation is found or a limit reached. */
+/**
+ * Searches until every reachable state has been expanded, or until it encounters a violation, an
+ * evaluation error or a limit. Returns the counts, the reason for stopping and any counterexample.
+ */
 export const search = <V>(stepper: Stepper<V>, options: SearchOptions): SearchResult => {
-  const state = startRun(stepper)
+  const state = createSearchState(stepper)
   const ending = run(state, stepper, options)
-  const { table, current, culprit } = state
-  const isUneventful = ending._tag === 'Complete' || ending._tag === 'LimitReached'
+  const { table, current, failingRow } = state
+  const hasNoPath = ending._tag === 'Complete' || ending._tag === 'LimitReached'
   return {
     ending,
     ...progressOf(state),
@@ -336,9 +407,9 @@ export const search = <V>(stepper: Stepper<V>, options: SearchOptions): SearchRe
       generated: state.generatedBy[index] ?? 0,
       distinct: state.distinctBy[index] ?? 0,
     })),
-    path: isUneventful
+    path: hasNoPath
       ? []
-      : [...pathTo(table, current, stepper.width), ...(culprit ? [culprit] : [])],
+      : [...pathTo(table, current, stepper.width), ...(failingRow ? [failingRow] : [])],
     table,
   }
 }

@@ -1,49 +1,56 @@
-/** The steps between the states of a search, kept for temporal properties. */
+/** Records the steps between states during a search, for checking temporal properties afterward. */
 import type { State } from '../compile/Machine.ts'
-import { integers, push } from '../temporal/Graph.ts'
-import type { Graph } from '../temporal/Graph.ts'
+import { createIntList, push } from '../temporal/Graph.ts'
+import type { DirectedGraph } from '../temporal/Graph.ts'
 import type { Value } from '../values/Value.ts'
 import { makeStateTable } from './StateTable.ts'
 import type { StateTable } from './StateTable.ts'
 import { rowHash } from './Stepper.ts'
 import type { Stepper } from './Stepper.ts'
 
-/** Each step is there once, and the first step from each state stutters. */
-export interface StateGraph extends Graph {
-  /** The states below this number are initial. */
+/**
+ * A graph whose nodes are states and whose edges are steps, without duplicates. The first edge from
+ * each state is its stuttering step.
+ */
+export interface StateGraph extends DirectedGraph {
+  /** The number of initial states. They have the lowest state numbers. */
   readonly initial: number
   readonly steps: number
   readonly sourceOf: (step: number) => number
   readonly stutters: (step: number) => boolean
   readonly stateAt: (state: number) => State
-  /** Under a VIEW that is not the step's target, which only looks the same. */
+  /**
+   * Returns the state that a step produces. With a VIEW, this can differ from the state stored for
+   * the step's target node, although both have the same view.
+   */
   readonly stateAfter: (step: number) => State
 }
 
 export interface StepLog {
-  /** Notes the step under visit; `from` never falls. */
+  /** Records the step being visited. `from` must not decrease from one call to the next. */
   readonly add: (from: number, to: number) => void
-  /** When all states of the table are expanded. */
+  /** Builds the graph. Call this only after every state in the table has been expanded. */
   readonly graph: (table: StateTable) => StateGraph
 }
 
+/** Creates an empty log that reads each visited step from the stepper's buffers. */
 export const createStepLog = ({ row, key, width, decode }: Stepper<Value>): StepLog => {
-  const [first, source, target] = [integers(), integers(), integers()]
+  const [first, source, target] = [createIntList(), createIntList(), createIntList()]
   const viewed =
-    key === row ? undefined : { rows: makeStateTable(width, width, true), of: integers() }
+    key === row ? undefined : { rows: makeStateTable(width, width, true), of: createIntList() }
   const seen = new Set<number>()
-  const note = (from: number, to: number, exactly: number): void => {
-    if (seen.has(exactly)) return
-    seen.add(exactly)
+  const addEdge = (from: number, to: number, exactTarget: number): void => {
+    if (seen.has(exactTarget)) return
+    seen.add(exactTarget)
     push(source, from)
     push(target, to)
-    if (viewed) push(viewed.of, exactly)
+    if (viewed) push(viewed.of, exactTarget)
   }
   const beginUpTo = (last: number): void => {
     for (let state = first.length; state <= last; state++) {
       push(first, target.length)
       seen.clear()
-      note(state, state, viewed ? -1 : state)
+      addEdge(state, state, viewed ? -1 : state)
     }
   }
   const numberIn = (rows: StateTable): number => {
@@ -58,7 +65,7 @@ export const createStepLog = ({ row, key, width, decode }: Stepper<Value>): Step
   return {
     add: (from, to) => {
       beginUpTo(from)
-      note(from, to, viewed ? numberIn(viewed.rows) : to)
+      addEdge(from, to, viewed ? numberIn(viewed.rows) : to)
     },
     graph: (table) => {
       const nodes = table.count()

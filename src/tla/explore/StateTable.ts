@@ -1,11 +1,11 @@
 /**
- * The set of states found so far, numbered in the order of discovery, which is also the queue of
- * the breadth-first search. Rows are kept whole and compared whole: unlike a table of fingerprints
- * it can never take two states for one.
+ * The set of states found so far. States are numbered in order of discovery, so the table also
+ * serves as the queue of the breadth-first search. It stores and compares full keys, not
+ * fingerprints, so a hash collision cannot cause a state to be missed.
  *
- * Rows live in chunks, so that growth copies nothing and peak memory stays close to what is used.
- * The index is an open-addressing table of (hash, number) pairs: a row is touched only where all
- * 32 bits of the hash agree.
+ * Rows are stored in fixed-size chunks, which avoids copying them as the table grows and keeps peak
+ * memory low. The index is an open-addressing hash table of (hash, state number) pairs. A lookup
+ * reads a stored key only if its 32-bit hash matches.
  */
 
 const CHUNK_BITS = 14
@@ -14,19 +14,19 @@ const CHUNK_MASK = CHUNK_STATES - 1
 const INITIAL_SLOTS = 1 << 12
 
 export interface StateTable {
-  /** Adds a state unless its key is known. Returns its number, or -1 if it was known. */
+  /** Adds a state and returns its number, or returns -1 if the table already contains its key. */
   readonly add: (row: Int32Array, key: Int32Array, hash: number, parent: number) => number
-  /** The number of the state with this key; -1 if there is none. */
+  /** Returns the number of the state with this key, or -1 if there is no such state. */
   readonly find: (key: Int32Array, hash: number) => number
   readonly count: () => number
-  /** The chunk that holds a state's row; the row starts at `offsetOf(state)`. */
+  /** Returns the chunk that contains a state's row. The row starts at `offsetOf(state)`. */
   readonly chunkOf: (state: number) => Int32Array
   readonly offsetOf: (state: number) => number
-  /** The state from which a state was first reached; -1 for an initial state. */
+  /** Returns the state from which `state` was first reached, or -1 for an initial state. */
   readonly parentOf: (state: number) => number
 }
 
-/** Rows of one width in equal chunks. */
+/** Append-only storage for fixed-width rows, allocated in equal chunks. */
 interface Rows {
   readonly chunk: (state: number) => Int32Array
   readonly append: (state: number, row: Int32Array) => void
@@ -48,7 +48,7 @@ const makeRows = (width: number): Rows => {
   }
 }
 
-/** Moves every (hash, number + 1) pair into a table of twice the size. */
+/** Returns an index of twice the size with the same (hash, state number + 1) pairs. */
 const rehash = (slots: Int32Array): Int32Array<ArrayBuffer> => {
   const grown = new Int32Array(slots.length * 2)
   const mask = grown.length - 2
@@ -70,8 +70,8 @@ const sameRow = (rows: Int32Array, offset: number, row: Int32Array, width: numbe
 }
 
 /**
- * An empty table for rows of `width` cells that are told apart by keys of `keyWidth` cells. Where
- * key and row are the same array (no VIEW, no SYMMETRY), they are stored once.
+ * Creates an empty table for rows of `width` cells, identified by keys of `keyWidth` cells. Set
+ * `keyIsRow` if each row is its own key (no VIEW or SYMMETRY), so that it is stored only once.
  */
 export const makeStateTable = (width: number, keyWidth: number, keyIsRow: boolean): StateTable => {
   const rows = makeRows(width)
@@ -109,7 +109,7 @@ export const makeStateTable = (width: number, keyWidth: number, keyIsRow: boolea
       const state = append(row, key, parent)
       slots[slot] = hash
       slots[slot + 1] = state + 1
-      // At most two thirds full: probes stay short, and a table costs 12 to 24 bytes a state.
+      // A load factor of at most 2/3 keeps probes short. The index uses 12 to 24 bytes per state.
       if (count * 3 > slots.length) {
         slots = rehash(slots)
         mask = slots.length - 2

@@ -1,63 +1,73 @@
 /**
- * What breadth-first search asks of a transition system, and nothing more. Two implementations:
- * the plain compiled machine (`PlainStepper.ts`), which visits successors in TLC's order, and the
- * memo layer (`../memo`), which visits the same ones grouped by what they read (under a VIEW in
- * the same order). States, depth and
- * the length of a counterexample do not depend on that order; which action was the first to reach
- * a state, and which of several shortest runs is shown, do.
+ * The interface between the breadth-first search and a transition system. `PlainStepper.ts`
+ * implements it by direct evaluation and visits successors in TLC's order. The memoizing stepper in
+ * `../memo` visits the same successors, but groups them by the values that they read unless the
+ * model has a VIEW.
  *
- * A state is a **row**: one dense id per variable. Ids are handed out by the stepper, so that two
- * states are equal exactly when their rows are. There is no fingerprint that could collide.
+ * The order does not affect the reachable states, the depth or the length of a counterexample. It
+ * does affect which action first reaches a state and which of several shortest counterexamples is
+ * reported.
+ *
+ * A state is encoded as a *row*: an array with one value id per variable. The stepper assigns the
+ * ids so that two states are equal if and only if their rows are equal.
  */
 /**
- * Called once per generated successor, before duplicates are removed. The row is
- * `stepper.row`, to be read during the call and copied if it is to be kept.
+ * A callback for each generated state, including duplicates. The state is in `stepper.row`, which
+ * is valid only during the call.
  *
- * @param action index into `stepper.actions`; 0 and ignored for initial states
- * @param hash   any 32 bits that equal keys share; the sum of `cellHash` over the key by custom
- * @param inModel whether every CONSTRAINT and ACTION_CONSTRAINT holds
- * @returns true to stop: the stepper must return at once
+ * @param action the index into `stepper.actions`, or 0 for an initial state
+ * @param hash a 32-bit hash of `stepper.key`, usually the sum of `cellHash` over its cells
+ * @param inModel true if every CONSTRAINT and ACTION_CONSTRAINT holds
+ * @returns true if the stepper must stop and return immediately
  */
-export type Visit = (action: number, hash: number, inModel: boolean) => boolean
+export type StateVisitor = (action: number, hash: number, inModel: boolean) => boolean
 
-/** `V` is the type of a variable's value. */
+/** Enumerates the initial states and successors of a transition system with values of type `V`. */
 export interface Stepper<V> {
-  /** Cells per row: the number of variables. */
+  /** The number of cells in a row, which equals the number of variables. */
   readonly width: number
-  /** The state being visited. Always the same array; its content is valid during a visit. */
+  /**
+   * The state being visited. The stepper reuses this buffer, so it is valid only during a visit.
+   */
   readonly row: Int32Array
   /**
-   * What decides whether two states count as one: `row` itself, or, under VIEW or SYMMETRY, the
-   * ids of the view of the smallest symmetric state. Always the same array as well.
+   * The key that identifies the visited state, also in a reused buffer. This is `row` itself unless
+   * the model has a VIEW or SYMMETRY (see `Keying.ts`).
    */
   readonly key: Int32Array
-  /** The actions into which Next was split; several instances of one definition share a name. */
+  /** The names of the actions in Next. All instances of one definition share a name. */
   readonly actions: readonly string[]
 
-  /** Visits every initial state, duplicates included. */
-  readonly initialStates: (visit: Visit) => void
+  /** Visits every initial state, including duplicates. */
+  readonly initialStates: (visit: StateVisitor) => void
   /**
-   * Visits every successor of the state that stands in `rows` from `offset` on: one visit per
-   * branch, duplicates and stuttering steps included. `rows` is never written to.
+   * Visits every successor of the state whose row starts at `rows[offset]`, once per branch of
+   * Next. This includes duplicates and any steps of Next that change nothing. Does not modify
+   * `rows`.
    *
-   * @param level of that state: 1 for an initial one
+   * @param level the state's breadth-first level, which is 1 for an initial state
    */
-  readonly successors: (rows: Int32Array, offset: number, visit: Visit, level?: number) => void
+  readonly successors: (
+    rows: Int32Array,
+    offset: number,
+    visit: StateVisitor,
+    level?: number,
+  ) => void
 
-  /** During a visit: the first invariant that `row` breaks, as its index, or -1. */
-  readonly brokenInvariant: () => number
-  /** During a visit from `initialStates`: the first initial predicate that is false, or -1. */
-  readonly brokenInitialPredicate: () => number
-  /** During a visit from `successors`: the first action property that the step breaks, or -1. */
-  readonly brokenActionProperty: () => number
+  /** Returns the index of the first invariant that the visited state violates, or -1. */
+  readonly violatedInvariant: () => number
+  /** Returns the index of the first initial predicate that the visited state violates, or -1. */
+  readonly violatedInitialPredicate: () => number
+  /** Returns the index of the first action property that the visited step violates, or -1. */
+  readonly violatedActionProperty: () => number
 
-  /** The values of the row that stands in `rows` from `offset` on, in the order of the variables. */
+  /** Returns the value of each variable in the row that starts at `rows[offset]`. */
   readonly decode: (rows: Int32Array, offset: number) => readonly V[]
 }
 
 /**
- * The contribution of one cell to the hash of a row. Hashes of rows are plain sums (modulo 2^32)
- * of these, so that a successor's hash costs one subtraction and one addition per changed variable.
+ * Returns one cell's contribution to the hash of a row. A row's hash is the sum of these values
+ * modulo 2^32, so a successor's hash takes one subtraction and one addition per changed variable.
  */
 export const cellHash = (variable: number, id: number): number => {
   const spread = Math.imul(id + 1, 0x9e3779b1) + Math.imul(variable + 1, 0x85ebca6b)
@@ -66,7 +76,7 @@ export const cellHash = (variable: number, id: number): number => {
   return again ^ (again >>> 15)
 }
 
-/** The hash of a whole row, for where none is known to start from. */
+/** Computes the hash of the row that starts at `row[offset]` from all of its cells. */
 export const rowHash = (row: Int32Array, offset: number, width: number): number => {
   let sum = 0
   for (let i = 0; i < width; i++) sum = (sum + cellHash(i, row[offset + i] ?? 0)) | 0

@@ -1,6 +1,7 @@
 /**
- * SYMMETRY: a group of permutations of model values, and the smallest of the images of a state
- * under it. States with the same smallest image count as one.
+ * Symmetry reduction. SYMMETRY defines a group of permutations of model values. The canonical
+ * representative of a state is its smallest image under these permutations, and the search treats
+ * states with the same representative as equal.
  */
 import { fail } from '../values/Failure.ts'
 import { compareAny } from '../values/Compare.ts'
@@ -10,39 +11,41 @@ import { items } from '../values/Sequence.ts'
 import type { FunctionValue, ModelValue, SequenceValue, SetValue, Value } from '../values/Value.ts'
 import type { ValueIds } from './ValueIds.ts'
 
-/** Permutations of model values, numbered; 0 is the identity. */
-export interface Group {
+/** A group of permutations of model values, numbered from 0. Permutation 0 is the identity. */
+export interface PermutationGroup {
   readonly size: number
-  /** Replaces the model values within a value. */
+  /** Applies a permutation to every model value inside `value`. */
   readonly image: (value: Value, permutation: number) => Value
-  /** A hash of each image, for which none of them has to be made. */
+  /**
+   * Returns the hash of the image of `value` under each permutation, without building the images.
+   */
   readonly hashes: (value: Value) => readonly number[]
 }
 
 type Permutation = ReadonlyMap<Value, Value>
 
-const refuse = (): never =>
-  fail('type', 'SYMMETRY must be a set of permutations of model values, as Permutations(S) gives')
+const rejectSymmetry = (): never =>
+  fail('type', 'SYMMETRY must be a set of permutations of model values, such as Permutations(S)')
 
 const isModelValue = (value: Value | undefined): value is Value =>
   typeof value === 'object' && value.kind === 'ModelValue'
 
 const permutationOf = (value: Value): Permutation => {
-  // The permutation of the empty set is the empty function, which is the empty sequence.
+  // The only permutation of the empty set is the empty function, which is stored as `<<>>`.
   if (typeof value === 'object' && value.kind === 'Sequence' && value.length === 0) return new Map()
-  if (typeof value !== 'object' || value.kind !== 'Function') return refuse()
+  if (typeof value !== 'object' || value.kind !== 'Function') return rejectSymmetry()
   const pairs = value.domain.items.map((from, k) => {
     const to = value.values[k]
-    return isModelValue(from) && isModelValue(to) ? ([from, to] as const) : refuse()
+    return isModelValue(from) && isModelValue(to) ? ([from, to] as const) : rejectSymmetry()
   })
   const permutation = new Map(pairs)
   const images = new Set(permutation.values())
   return images.size === pairs.length && pairs.every(([, to]) => permutation.has(to))
     ? permutation
-    : refuse()
+    : rejectSymmetry()
 }
 
-/** `b` after `a`. */
+/** Returns the permutation that applies `a` and then `b`. */
 const compose = (a: Permutation, b: Permutation, moved: readonly Value[]): Permutation =>
   new Map(
     moved.map((value) => {
@@ -51,11 +54,11 @@ const compose = (a: Permutation, b: Permutation, moved: readonly Value[]): Permu
     }),
   )
 
-/** A text that equal permutations share. */
+/** Returns a string key that is equal for equal permutations. */
 const signature = (permutation: Permutation, moved: readonly Value[]): string =>
   moved.map((value) => moved.indexOf(permutation.get(value) ?? value)).join()
 
-/** The permutations of the group that the given ones generate, the identity first. */
+/** Returns all permutations in the group that `generators` generate, starting with the identity. */
 const closure = (generators: readonly Permutation[]): readonly Permutation[] => {
   const moved = [...new Set(generators.flatMap((permutation) => [...permutation.keys()]))]
   const group = new Map<string, Permutation>([[signature(new Map(), moved), new Map()]])
@@ -69,19 +72,28 @@ const closure = (generators: readonly Permutation[]): readonly Permutation[] => 
   return [...group.values()]
 }
 
-type Movable = ModelValue | SetValue | FunctionValue | SequenceValue
+type Permutable = ModelValue | SetValue | FunctionValue | SequenceValue
 
-/** States hold nothing lazy. */
-const isMovable = (value: Value): value is Movable =>
+/**
+ * Returns true if a permutation could change `value`. States never contain lazy values, so every
+ * object other than a string is a model value, set, function or sequence.
+ */
+const isPermutable = (value: Value): value is Permutable =>
   typeof value === 'object' && value.kind !== 'String'
 
-/** Makes room for an id: an array with long gaps becomes a slow one. */
-const upTo = <A>(known: (A | undefined)[], id: number): (A | undefined)[] => {
+/**
+ * Pads `known` so that `id` is a valid index. Assigning far past the end of an array would make it
+ * sparse and slow.
+ */
+const padTo = <A>(known: (A | undefined)[], id: number): (A | undefined)[] => {
   while (known.length <= id) known.push(undefined)
   return known
 }
 
-const createImage = (interner: Interner, group: readonly Permutation[]): Group['image'] => {
+const createImage = (
+  interner: Interner,
+  group: readonly Permutation[],
+): PermutationGroup['image'] => {
   const known: (Value | undefined)[][] = []
   const ofFunction = ({ domain, values }: FunctionValue, p: number): Value => {
     const keys = image(domain, p) as SetValue
@@ -91,7 +103,7 @@ const createImage = (interner: Interner, group: readonly Permutation[]): Group['
     })
     return interner.fn(keys, images)
   }
-  const made = (value: Movable, p: number): Value => {
+  const compute = (value: Permutable, p: number): Value => {
     switch (value.kind) {
       case 'ModelValue':
         return group[p]?.get(value) ?? value
@@ -103,17 +115,17 @@ const createImage = (interner: Interner, group: readonly Permutation[]): Group['
         return ofFunction(value, p)
     }
   }
-  const image: Group['image'] = (value, p) => {
-    if (p === 0 || !isMovable(value)) return value
-    const images = (upTo(known, value.id)[value.id] ??= new Array<undefined>(group.length))
-    return (images[p] ??= made(value, p))
+  const image: PermutationGroup['image'] = (value, p) => {
+    if (p === 0 || !isPermutable(value)) return value
+    const images = (padTo(known, value.id)[value.id] ??= new Array<undefined>(group.length))
+    return (images[p] ??= compute(value, p))
   }
   return image
 }
 
-const createHashes = (group: readonly Permutation[]): Group['hashes'] => {
+const createHashes = (group: readonly Permutation[]): PermutationGroup['hashes'] => {
   const known: (readonly number[])[] = []
-  const made = (value: Movable): readonly number[] => {
+  const compute = (value: Permutable): readonly number[] => {
     if (value.kind === 'ModelValue') return group.map((one) => hashOf(one.get(value) ?? value))
     const sums = group.map(() => 0)
     const add = (key: Value, image: Value): void => {
@@ -126,21 +138,24 @@ const createHashes = (group: readonly Permutation[]): Group['hashes'] => {
     else for (const [k, key] of value.domain.items.entries()) add(key, value.values[k] as Value)
     return sums
   }
-  const hashes: Group['hashes'] = (value) =>
-    isMovable(value)
-      ? (upTo(known, value.id)[value.id] ??= made(value))
+  const hashes: PermutationGroup['hashes'] = (value) =>
+    isPermutable(value)
+      ? (padTo(known, value.id)[value.id] ??= compute(value))
       : group.map(() => hashOf(value))
   return hashes
 }
 
-/** The group that the value of SYMMETRY generates. */
-export const symmetryGroup = (interner: Interner, symmetry: Value): Group => {
-  if (typeof symmetry !== 'object' || symmetry.kind !== 'Set') return refuse()
+/**
+ * Returns the group generated by the value of the SYMMETRY expression. Throws a TlaError if that
+ * value is not a set of permutations of model values.
+ */
+export const symmetryGroup = (interner: Interner, symmetry: Value): PermutationGroup => {
+  if (typeof symmetry !== 'object' || symmetry.kind !== 'Set') return rejectSymmetry()
   const group = closure(symmetry.items.map(permutationOf))
   return { size: group.length, image: createImage(interner, group), hashes: createHashes(group) }
 }
 
-/** The permutations that give a state its smallest image, as far as it has been looked at. */
+/** The permutations that tie for the smallest image of a state on the variables compared so far. */
 interface Tied {
   readonly permutations: Int32Array
   count: number
@@ -159,7 +174,7 @@ const keepLeastHashes = (tied: Tied, hashes: readonly number[]): void => {
   }
 }
 
-const keepLeastImages = (tied: Tied, { image }: Group, value: Value): Value => {
+const keepLeastImages = (tied: Tied, { image }: PermutationGroup, value: Value): Value => {
   const { permutations, count } = tied
   let least = image(value, permutations[0] as number)
   tied.count = 1
@@ -175,12 +190,15 @@ const keepLeastImages = (tied: Tied, { image }: Group, value: Value): Value => {
 }
 
 /**
- * A function that writes the first of a row's images, variable by variable. Any total order gives all
- * images of a state the same first one. The cheapest goes by hashes, and by values only where these are
- * equal. A VIEW sees which image it is, and needs TLC's order, that of the values alone.
+ * Returns a function that writes the smallest image of `row` to `into`, comparing the images one
+ * variable at a time.
+ *
+ * Any total order gives all symmetric states the same representative. The order `'hashes'` is
+ * faster because it compares values only to break ties between hashes. A VIEW can distinguish
+ * between representatives, so it needs the order `'values'`, which matches TLC.
  */
 export const createSmallestImage = (
-  group: Group,
+  group: PermutationGroup,
   ids: readonly ValueIds[],
   order: 'hashes' | 'values',
 ) => {

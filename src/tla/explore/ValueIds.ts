@@ -1,24 +1,27 @@
 import type { Value } from '../values/Value.ts'
 
-/** Dense ids, from 0, for the values that one variable takes, in order of first appearance. */
+/** Assigns consecutive ids from 0 to the values of one variable, in order of first appearance. */
 export interface Ids {
-  /** Several where there are more values than a Map of JavaScript's can hold. */
+  /** The id of each value, split across several Maps if one Map cannot hold them all. */
   readonly of: Map<Value, number>[]
   readonly values: Value[]
 }
 
-/** Most entries of a Map. */
-const MOST = 2 ** 24
+/** The maximum number of entries in a Map in V8. */
+const MAX_MAP_SIZE = 2 ** 24
 
 export const createIds = (): Ids => ({ of: [new Map<Value, number>()], values: [] })
 
-/** Values are hash-consed, so identity is equality. */
-export const idOf = ({ of, values }: Ids, value: Value, most = MOST): number => {
+/**
+ * Returns the id of `value`, assigning the next id if it is new. Values are hash-consed, so a
+ * lookup by identity finds any equal value.
+ */
+export const idOf = ({ of, values }: Ids, value: Value, maxMapSize = MAX_MAP_SIZE): number => {
   for (const part of of) {
     const known = part.get(value)
     if (known !== undefined) return known
   }
-  if (values.length === of.length * most) of.push(new Map())
+  if (values.length === of.length * maxMapSize) of.push(new Map())
   of.at(-1)?.set(value, values.length)
   return values.push(value) - 1
 }
@@ -29,6 +32,7 @@ export interface ValueIds {
   readonly size: () => number
 }
 
+/** Creates an empty two-way mapping between values and consecutive ids. */
 export const makeValueIds = (): ValueIds => {
   const ids = createIds()
   return {

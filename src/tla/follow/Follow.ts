@@ -1,21 +1,24 @@
-/** Follows a log through any specification: all states that its lines so far allow. */
+/**
+ * Trace validation for any TLA+ specification. Tracks the set of states that are consistent with
+ * the trace lines read so far.
+ */
 import type { CompiledSpec, State } from '../compile/Machine.ts'
 import { explainDisabled } from '../explain/Explain.ts'
-import type { FalseConjunct } from '../explain/Explain.ts'
+import type { ExplainedConjunct } from '../explain/Explain.ts'
 import { makeValueIds } from '../explore/ValueIds.ts'
 import { TlaError } from '../syntax/Diagnostic.ts'
 import { fail } from '../values/Failure.ts'
 import { show } from '../values/Show.ts'
 import type { Value } from '../values/Value.ts'
-import { fits } from './Line.ts'
-import type { Line } from './Line.ts'
+import { matchesLogged } from './Line.ts'
+import type { LoggedTlaStep } from './Line.ts'
 
-/** Why a line is no step; values are TLA+ text. */
-export type Departure =
-  | { readonly kind: 'disabled'; readonly conjunct: FalseConjunct | undefined }
-  /** The action is enabled, but Next does not take it with these arguments. */
+/** The reason that a trace line is not a valid step. Values are in TLA+ syntax. */
+export type StepFailure =
+  | { readonly kind: 'disabled'; readonly conjunct: ExplainedConjunct | undefined }
+  /** The action is enabled, but Next does not allow the step with these arguments. */
   | { readonly kind: 'no step of Next' }
-  /** Of the successor that is closest to what the line shows. */
+  /** No successor matches the logged state. Lists the mismatches in the closest successor. */
   | {
       readonly kind: 'different'
       readonly variables: readonly {
@@ -33,45 +36,49 @@ const distinct = (states: readonly State[]): readonly State[] => {
   return [...new Map(states.map((state) => [state.map(idOf).join(), state])).values()]
 }
 
-/** Throws a TlaError if the model itself is at fault: by an ASSUME, or by its initial states. */
-export const beginning = (machine: CompiledSpec): readonly State[] => {
-  const { assumptions, invariants, initialPredicates } = machine.specification
-  const span = assumptions.find((assumption) => machine.evaluate(assumption, []) !== true)?.span
+/**
+ * Returns the distinct initial states of the model. Throws a TlaError if an ASSUME is false, if an
+ * initial state violates an invariant or initial predicate, or if there are no initial states.
+ */
+export const checkedInitialStates = (compiled: CompiledSpec): readonly State[] => {
+  const { assumptions, invariants, initialPredicates } = compiled.specification
+  const span = assumptions.find((assumption) => compiled.evaluate(assumption, []) !== true)?.span
   if (span) throw new TlaError({ code: 'TLA401', message: 'this ASSUME is false', span })
-  const states = distinct(machine.initialStates())
-  const broken = [...invariants, ...initialPredicates].find(
-    (property) => !states.every(machine.predicate(property)),
+  const states = distinct(compiled.initialStates())
+  const violated = [...invariants, ...initialPredicates].find(
+    (property) => !states.every(compiled.predicate(property)),
   )
-  if (broken) fail('argument', `${broken.name} is false in an initial state; explore shows which`)
+  if (violated)
+    fail('argument', `${violated.name} is false in an initial state; run explore to see that state`)
   return states.length > 0 ? states : fail('argument', 'the model has no initial state')
 }
 
 const successorsOf = (
-  machine: CompiledSpec,
+  compiled: CompiledSpec,
   from: State,
-  { action, args }: Line,
+  { action, args }: LoggedTlaStep,
 ): readonly State[] => {
   if (action === undefined) {
     const all = [from]
-    machine.successors(from, (_, to) => all.push(to))
+    compiled.successors(from, (_, to) => all.push(to))
     return all
   }
-  const { arity, run } = machine.action(action)
+  const { arity, run } = compiled.action(action)
   return arity === args.length
     ? run(args, from)
-    : fail('argument', `args has ${args.length} items, expected ${arity} for ${action}`)
+    : fail('argument', `args has length ${args.length}, expected ${arity} for ${action}`)
 }
 
-const closest = (
+const closestMismatch = (
   { specification }: CompiledSpec,
   steps: readonly Step[],
-  { shown }: Line,
-): Departure => ({
+  { logged }: LoggedTlaStep,
+): StepFailure => ({
   kind: 'different',
   variables: steps
     .map(([, to]) =>
-      shown
-        .filter(([variable, value]) => !fits(value, to[variable]))
+      logged
+        .filter(([variable, value]) => !matchesLogged(value, to[variable]))
         .map(([variable, value]) => ({
           name: specification.variables[variable]?.name ?? '',
           logged: show(value),
@@ -81,42 +88,51 @@ const closest = (
     .reduce((best, other) => (other.length < best.length ? other : best)),
 })
 
-/** To explain compiles each conjunct anew: of more states than this it is not asked. */
-const MOST_EXPLAINED = 20
+/**
+ * The maximum number of states in which to explain a disabled action. Each explanation compiles the
+ * action's conjuncts again, which is slow.
+ */
+const MAX_EXPLAINED_STATES = 20
 
 /**
- * The states after a line, at least one, or why there is none. Throws a TlaError where the line
- * names no action of the module, or evaluation fails.
+ * Advances a set of candidate states by one trace line. Returns the nonempty set of successors that
+ * match the line and satisfy the invariants and action properties, or the reason that there are
+ * none.
+ *
+ * Throws a TlaError if the root module does not define the line's action, if the number of
+ * arguments is wrong, or if evaluation fails.
  */
 export const follow = (
-  machine: CompiledSpec,
+  compiled: CompiledSpec,
   states: readonly State[],
-  line: Line,
-): readonly State[] | Departure => {
-  const { next, invariants, actionProperties } = machine.specification
-  const { action, args, shown } = line
+  line: LoggedTlaStep,
+): readonly State[] | StepFailure => {
+  const { next, invariants, actionProperties } = compiled.specification
+  const { action, args, logged } = line
   const steps = states.flatMap((from) =>
-    successorsOf(machine, from, line).map((to): Step => [from, to]),
+    successorsOf(compiled, from, line).map((to): Step => [from, to]),
   )
   if (action !== undefined && steps.length === 0) {
     const conjuncts = states
-      .slice(0, MOST_EXPLAINED)
-      .flatMap((state) => explainDisabled(machine, action, args, state)?.conjunct ?? [])
+      .slice(0, MAX_EXPLAINED_STATES)
+      .flatMap((state) => explainDisabled(compiled, action, args, state)?.conjunct ?? [])
     return { kind: 'disabled', conjunct: conjuncts.sort((a, b) => b.progress - a.progress)[0] }
   }
-  const isNext = machine.actionPredicate({ name: '', expr: next })
+  const isNext = compiled.actionPredicate({ name: '', expr: next })
   const allowed = steps.filter(
     ([from, to]) =>
       action === undefined || from.every((value, k) => value === to[k]) || isNext(from, to),
   )
   if (allowed.length === 0) return { kind: 'no step of Next' }
-  const fitting = allowed.filter(([, to]) => shown.every(([k, value]) => fits(value, to[k])))
-  if (fitting.length === 0) return closest(machine, allowed, line)
-  const broken = fitting.map(
-    ([from, to]) =>
-      invariants.find((property) => !machine.predicate(property)(to)) ??
-      actionProperties.find((property) => !machine.actionPredicate(property)(from, to)),
+  const matching = allowed.filter(([, to]) =>
+    logged.every(([k, value]) => matchesLogged(value, to[k])),
   )
-  const safe = fitting.filter((_, k) => broken[k] === undefined).map(([, to]) => to)
-  return safe.length > 0 ? distinct(safe) : { kind: 'violated', property: broken[0]?.name ?? '' }
+  if (matching.length === 0) return closestMismatch(compiled, allowed, line)
+  const violated = matching.map(
+    ([from, to]) =>
+      invariants.find((property) => !compiled.predicate(property)(to)) ??
+      actionProperties.find((property) => !compiled.actionPredicate(property)(from, to)),
+  )
+  const safe = matching.filter((_, k) => violated[k] === undefined).map(([, to]) => to)
+  return safe.length > 0 ? distinct(safe) : { kind: 'violated', property: violated[0]?.name ?? '' }
 }

@@ -1,4 +1,4 @@
-/** A line of a log, as what it says of a step of any specification. */
+/** Parses a JSON trace line into a step of any TLA+ specification. */
 import type { CompiledSpec } from '../compile/Machine.ts'
 import type { ConfigValue } from '../names/Ir.ts'
 import { describe, isRecord } from '../values/Compare.ts'
@@ -9,43 +9,52 @@ import { items } from '../values/Sequence.ts'
 import { show } from '../values/Show.ts'
 import type { FunctionValue, Value } from '../values/Value.ts'
 
-export interface Line {
-  /** undefined: any one step, or none. */
+export interface LoggedTlaStep {
+  /**
+   * The name of the action. If undefined, the line matches any step of Next or a stuttering step.
+   */
   readonly action: string | undefined
   readonly args: readonly Value[]
-  /** What is shown of the state after it, by the positions of the variables. */
-  readonly shown: readonly (readonly [variable: number, value: Value])[]
+  /** The logged values of variables after the step, each with the variable's index. */
+  readonly logged: readonly (readonly [variable: number, value: Value])[]
 }
 
-/** As the key of an object in JSON has it. */
+/** Returns the string that represents `value` as a key in a JSON object. */
 const nameOf = (value: Value): string =>
   typeof value === 'object' && value.kind === 'String' ? value.text : show(value)
 
 const byName = ({ domain, values }: FunctionValue): ReadonlyMap<string, Value> =>
   new Map(domain.items.map((key, k) => [nameOf(key), values[k] as Value]))
 
-/** A record or function may be shown in part; a list, the only kind that JSON has, may stand for a set. */
-export const fits = (shown: Value, value: Value | undefined): boolean => {
-  if (shown === value) return true
-  if (typeof shown !== 'object' || typeof value !== 'object') return false
-  if (shown.kind === 'Function' && value.kind === 'Function') {
+/**
+ * Returns true if a logged value matches a value of the specification. A logged record or function
+ * may omit fields. A logged array may match a set, because JSON has no sets.
+ */
+export const matchesLogged = (logged: Value, value: Value | undefined): boolean => {
+  if (logged === value) return true
+  if (typeof logged !== 'object' || typeof value !== 'object') return false
+  if (logged.kind === 'Function' && value.kind === 'Function') {
     const images = byName(value)
-    return [...byName(shown)].every(([key, image]) => fits(image, images.get(key)))
+    return [...byName(logged)].every(([key, image]) => matchesLogged(image, images.get(key)))
   }
-  if (shown.kind === 'Function' && value.kind === 'Sequence')
-    return [...byName(shown)].every(([key, image]) => fits(image, items(value)[Number(key) - 1]))
-  if (shown.kind !== 'Sequence') return false
-  const list = items(shown)
+  if (logged.kind === 'Function' && value.kind === 'Sequence')
+    return [...byName(logged)].every(([key, image]) =>
+      matchesLogged(image, items(value)[Number(key) - 1]),
+    )
+  if (logged.kind !== 'Sequence') return false
+  const list = items(logged)
   if (value.kind === 'Sequence')
-    return list.length === value.length && list.every((item, k) => fits(item, items(value)[k]))
+    return (
+      list.length === value.length && list.every((item, k) => matchesLogged(item, items(value)[k]))
+    )
   return (
     value.kind === 'Set' &&
-    list.every((item) => value.items.some((element) => fits(item, element))) &&
-    value.items.every((element) => list.some((item) => fits(item, element)))
+    list.every((item) => value.items.some((element) => matchesLogged(item, element))) &&
+    value.items.every((element) => list.some((item) => matchesLogged(item, element)))
   )
 }
 
-const fieldsOf = (value: Value | undefined, what: string): ReadonlyMap<string, Value> => {
+const fieldsOf = (value: Value | undefined, subject: string): ReadonlyMap<string, Value> => {
   if (
     value === undefined ||
     (typeof value === 'object' && value.kind === 'Sequence' && value.length === 0)
@@ -53,26 +62,26 @@ const fieldsOf = (value: Value | undefined, what: string): ReadonlyMap<string, V
     return new Map()
   return isRecord(value)
     ? byName(value as FunctionValue)
-    : fail('type', `${what} is ${describe(value)}, expected a record`)
+    : fail('type', `${subject} is ${describe(value)}, expected a record`)
 }
 
-const lineOf = ({ specification, interner }: CompiledSpec, record: Value): Line => {
+const toLoggedStep = ({ specification, interner }: CompiledSpec, record: Value): LoggedTlaStep => {
   const fields = fieldsOf(record, 'the line')
   const [named, args = interner.empty] = [fields.get('action'), fields.get('args')]
   if (typeof args !== 'object' || args.kind !== 'Sequence')
-    return fail('type', `args is ${describe(args)}, expected a list`)
+    return fail('type', `args is ${describe(args)}, expected an array`)
   const variables = specification.variables.map(({ name }) => name)
-  const shown = [...fieldsOf(fields.get('state'), 'state')].map(([name, value]) =>
+  const logged = [...fieldsOf(fields.get('state'), 'state')].map(([name, value]) =>
     variables.includes(name)
       ? ([variables.indexOf(name), value] as const)
-      : fail('argument', `${name} is no variable, expected one of ${variables.join(', ')}`),
+      : fail('argument', `${name} is not a variable, expected one of ${variables.join(', ')}`),
   )
-  if (named === undefined && shown.length === 0)
+  if (named === undefined && logged.length === 0)
     fail(
       'argument',
-      'the line has neither action nor state; log these, or name a mapping that makes them',
+      'the line has neither action nor state; log at least one of them, or provide a mapping that produces them',
     )
-  return { action: named === undefined ? undefined : nameOf(named), args: items(args), shown }
+  return { action: named === undefined ? undefined : nameOf(named), args: items(args), logged }
 }
 
 const modelValuesIn = (value: ConfigValue): readonly string[] => {
@@ -81,32 +90,44 @@ const modelValuesIn = (value: ConfigValue): readonly string[] => {
 }
 
 /**
- * A function that reads lines, in which the name of a model value is that value. It throws a TlaError
- * for what is no line.
+ * Returns a function that converts a JSON trace line to a step, reading any string that names a
+ * model value as that model value. The returned function throws a TlaError if the line is
+ * malformed.
  *
- * @param mapping an operator of the root module that makes `[action, args, state]` of a line
+ * @param mapping the name of an operator in the root module that converts a line to a record with
+ *   the fields `action`, `args` and `state`
+ * @throws TlaError if `mapping` is not a constant-level operator with one parameter
  */
 export const lineReader = (
-  machine: CompiledSpec,
+  compiled: CompiledSpec,
   mapping: string | undefined,
-): ((json: JsonInput) => Line) => {
-  const { specification, interner } = machine
+): ((json: JsonInput) => LoggedTlaStep) => {
+  const { specification, interner } = compiled
   if (mapping !== undefined && specification.definitions.get(mapping)?.params.length !== 1)
-    fail('argument', `module ${specification.module} defines no operator ${mapping}(line)`)
+    fail('argument', `module ${specification.module} does not define an operator ${mapping}(line)`)
   if (mapping !== undefined && specification.definitions.get(mapping)?.level !== 0)
-    fail('argument', `${mapping} reads variables; a mapping has only the line and the constants`)
+    fail(
+      'argument',
+      `${mapping} reads variables, but a mapping may use only the line and constants`,
+    )
   const models = new Set(specification.constants.flatMap(({ value }) => modelValuesIn(value)))
-  /** What TLA+ has no value for, such as a time, is text: it must not keep a line from being read. */
-  const prepared = (json: JsonInput): JsonInput => {
+  /**
+   * Tags the names of model values. Converts null and any number that is not a 32-bit integer, such
+   * as a timestamp, to a string, so that these values do not make the line unreadable.
+   */
+  const normalize = (json: JsonInput): JsonInput => {
     if (typeof json === 'string') return models.has(json) ? { '#model': json } : json
     if (json === null || (typeof json === 'number' && json !== (json | 0)))
-      return prepared(String(json))
+      return normalize(String(json))
     if (typeof json !== 'object' || '#model' in json) return json
-    if (Array.isArray(json)) return json.map(prepared)
-    return Object.fromEntries(Object.entries(json).map(([key, item]) => [key, prepared(item)]))
+    if (Array.isArray(json)) return json.map(normalize)
+    return Object.fromEntries(Object.entries(json).map(([key, item]) => [key, normalize(item)]))
   }
   return (json) => {
-    const value = fromJson(prepared(json), interner)
-    return lineOf(machine, mapping === undefined ? value : machine.evaluate(mapping, [value]))
+    const value = fromJson(normalize(json), interner)
+    return toLoggedStep(
+      compiled,
+      mapping === undefined ? value : compiled.evaluate(mapping, [value]),
+    )
   }
 }

@@ -1,32 +1,36 @@
-/** Single actions, their parameters bound by the caller: the instances that conformance compares. */
+/**
+ * Memoized versions of individual actions, which conformance testing compares with the Raft core.
+ */
 import type { Value } from '../values/Value.ts'
 import { definitionOf } from '../compile/Compiler.ts'
-import { createRecorded } from './Recorded.ts'
-import type { Recorded } from './Recorded.ts'
-import { branchAt, createBranch } from './Sites.ts'
+import { createMemoized } from './Recorded.ts'
+import type { Memoized } from './Recorded.ts'
+import { nodeAt, createValueTrie } from './Sites.ts'
 import { plainSuccessor } from './Successors.ts'
 import type { Successor } from './Successors.ts'
 import { compileRecorded } from './Workshop.ts'
 import type { RecordedRun, MemoCompiler } from './Workshop.ts'
 
-/** The successors of one instance, by row. */
-export type MemoInstance = Recorded<readonly Successor[]>
+/** Returns the successors of a state under one action with fixed arguments. */
+export type MemoInstance = Memoized<readonly Successor[]>
 
 export interface MemoAction {
   readonly name: string
   readonly arity: number
-  /** The same object for the same arguments. */
+  /**
+   * Binds the action's parameters. Equal arguments return the same object, and so share a cache.
+   */
   instance: (args: readonly Value[]) => MemoInstance
 }
 
 const createInstance = (
-  workshop: MemoCompiler,
+  memoCompiler: MemoCompiler,
   name: string,
   recorded: RecordedRun | undefined,
   args: readonly Value[],
 ): MemoInstance => {
-  const { recorder, budget, decode, machine, ids } = workshop
-  const action = machine.action(name)
+  const { recorder, budget, decode, compiled, ids } = memoCompiler
+  const action = compiled.action(name)
   const label = { name, args }
   const plain = (rows: Int32Array, offset: number): readonly Successor[] =>
     action
@@ -35,7 +39,7 @@ const createInstance = (
   if (recorded === undefined) {
     return { isPlain: () => true, at: plain }
   }
-  return createRecorded<readonly Successor[]>({
+  return createMemoized<readonly Successor[]>({
     recorder,
     budget,
     decode: (rows, offset) => [decode(rows, offset), []],
@@ -48,19 +52,20 @@ const createInstance = (
   })
 }
 
-export const createActions = (workshop: MemoCompiler): ((name: string) => MemoAction) => {
+/** Returns a function that looks up a memoized action by name, compiling it on first use. */
+export const createActions = (memoCompiler: MemoCompiler): ((name: string) => MemoAction) => {
   const known = new Map<string, MemoAction>()
   const create = (name: string): MemoAction => {
-    const { params, body } = definitionOf(workshop.machine.specification, name)
-    const recorded = compileRecorded(workshop, body, undefined, params)
-    const instances = createBranch<MemoInstance>()
+    const { params, body } = definitionOf(memoCompiler.compiled.specification, name)
+    const recorded = compileRecorded(memoCompiler, body, undefined, params)
+    const instances = createValueTrie<MemoInstance>()
     return {
       name,
       arity: params.length,
       instance: (args) => {
-        const branch = branchAt(instances, args)
-        branch.here ??= createInstance(workshop, name, recorded, args)
-        return branch.here
+        const node = nodeAt(instances, args)
+        node.value ??= createInstance(memoCompiler, name, recorded, args)
+        return node.value
       },
     }
   }

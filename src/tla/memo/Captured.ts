@@ -1,4 +1,7 @@
-/** Captured values as keys: identity must mean equality, which a lazy set does not give by itself. */
+/**
+ * Converts captured values to cache keys. Keys are compared by identity, but lazy sets are not
+ * interned, so each one has to be mapped to a canonical object first.
+ */
 import type { LazySet, SetLike, Value } from '../values/Value.ts'
 
 const part = (set: SetLike): string | undefined =>
@@ -9,7 +12,9 @@ const parts = (name: string, sets: readonly SetLike[]): string | undefined => {
   return keys.includes(undefined) ? undefined : `${name}(${keys.join()})`
 }
 
-/** A text that equal descriptions of sets share; undefined where a predicate is part of one. */
+/**
+ * Returns a string that identifies the structure of `set`, or undefined if it contains a filter.
+ */
 const keyOf = (set: LazySet): string | undefined => {
   switch (set.form) {
     case 'Nat':
@@ -36,7 +41,7 @@ const keyOf = (set: LazySet): string | undefined => {
   }
 }
 
-/** Maps a captured value to the one that stands for it; undefined if it can be no key. */
+/** Returns the canonical object for a value, or undefined if the value cannot be a cache key. */
 export type Canonical = (value: Value) => Value | undefined
 
 export const createCanonical = (): Canonical => {

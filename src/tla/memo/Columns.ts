@@ -1,35 +1,35 @@
 /**
- * Columns: functions of one cell of a row, remembered as tables from the id in the cell to a small
- * number. A **projection** numbers the values that an expression of one variable takes; an
- * **update** gives the id of that variable's next value.
+ * A column is a memoized function of one state variable. It is stored as a table that maps the ID
+ * of the variable's value to a small integer. There are two kinds. A projection numbers the
+ * distinct results of an expression, and an update gives the ID of the variable's next value.
  */
 import { createIds, idOf } from '../explore/ValueIds.ts'
 import type { Ids } from '../explore/ValueIds.ts'
 import { TlaError } from '../syntax/Diagnostic.ts'
 import type { Value } from '../values/Value.ts'
 
-export interface Column {
-  /** The position in the row. */
+export interface MemoColumn {
+  /** The variable's position in a row. */
   readonly cell: number
-  /** Result by id; 0 where it is not known yet. */
+  /** The results, indexed by value ID. An entry is 0 until it has been computed. */
   table: Int32Array
-  /** The result, from 1, for the value in the cell. */
+  /** Computes the result for one value of the variable. Results start at 1. */
   readonly compute: (value: Value) => number
-  /** The ids of the cell's variable. */
+  /** The mapping between the variable's values and their IDs. */
   readonly source: Ids
-  /** The run that noted it last: a second read in one run tells nothing new. */
+  /** The last recording run that read this column, so that each run records the read only once. */
   run: number
-  /** Of an update: more about each result, for whoever applies it (see Steps.ts). */
+  /** For an update, the hash delta and constraint check cached with each result (see Steps.ts). */
   packed: Int32Array
 }
 
 /**
- * That the expression cannot be evaluated is a result like others, since what is read ahead of its
- * place may fail and is then done without.
+ * A column for an expression that reads one variable. An evaluation error is cached like any other
+ * result, because a speculative read may fail without affecting the action.
  */
-export interface Projection extends Column {
+export interface ProjectionColumn extends MemoColumn {
   readonly results: Ids
-  /** The result of values for which evaluation fails; 0 until that happens. */
+  /** The result number that represents an evaluation error, or 0 if no error has occurred yet. */
   failed: number
   readonly evaluate: (value: Value) => Value
 }
@@ -37,18 +37,18 @@ export interface Projection extends Column {
 const empty = new Int32Array(16)
 const none = new Int32Array(0)
 
-/** `ids` are those of the variable in the cell. */
+/** Creates a projection of the variable at position `cell`, whose value IDs come from `source`. */
 export const createProjection = (
   cell: number,
   source: Ids,
   evaluate: (value: Value) => Value,
-): Projection => {
+): ProjectionColumn => {
   const results = createIds()
   const fails = (): number => {
     if (projection.failed === 0) projection.failed = results.values.push(false)
     return projection.failed
   }
-  const projection: Projection = {
+  const projection: ProjectionColumn = {
     cell,
     source,
     results,
@@ -69,11 +69,12 @@ export const createProjection = (
   return projection
 }
 
+/** Creates an update, which maps a value ID to the ID of the next value plus 1. */
 export const createUpdate = (
   cell: number,
   ids: Ids,
   evaluate: (value: Value) => Value,
-): Column => ({
+): MemoColumn => ({
   cell,
   source: ids,
   table: empty.slice(),
@@ -88,15 +89,16 @@ const grown = (table: Int32Array, index: number): Int32Array => {
   return larger
 }
 
-/** The result for an id, computed and remembered if it is new. */
-export const fill = (column: Column, id: number): number => {
+/** Computes, caches, and returns the column's result for value ID `id`. */
+export const fill = (column: MemoColumn, id: number): number => {
   const result = column.compute(column.source.values[id] as Value)
   if (id >= column.table.length) column.table = grown(column.table, id)
   column.table[id] = result
   return result
 }
 
-export const resultFor = (column: Column, id: number): number => {
+/** Returns the column's result for value ID `id`, computing it only on the first call. */
+export const resultFor = (column: MemoColumn, id: number): number => {
   const known = id < column.table.length ? (column.table[id] as number) : 0
   return known === 0 ? fill(column, id) : known
 }

@@ -1,12 +1,12 @@
 /**
- * A formula as conjuncts that read few variables each. Those of a single variable are answered by
- * a table from the variable's id; the others by what they read.
+ * Splits formulas into conjuncts that each read few variables. A conjunct that reads a single
+ * variable can then be checked with one table lookup.
  */
 import type { Expr, NamedExpr } from '../names/Ir.ts'
-import type { Place } from '../compile/Context.ts'
-import { readingOf } from './Reads.ts'
+import type { CodePlace } from '../compile/Context.ts'
+import { readSetOf } from './Reads.ts'
 
-/** `\A x \in S : P /\ Q` says the same as `(\A x \in S : P) /\ (\A x \in S : Q)`. */
+/** Flattens conjunctions, and rewrites `\A x : P /\ Q` as `(\A x : P) /\ (\A x : Q)`. */
 const conjunctsOf = (expr: Expr): readonly Expr[] => {
   if (expr.kind === 'And') return expr.items.flatMap(conjunctsOf)
   if (expr.kind === 'Forall') {
@@ -19,19 +19,22 @@ const conjunctsOf = (expr: Expr): readonly Expr[] => {
   return [expr]
 }
 
-export interface Conjunct {
-  /** Index of the formula in its list. */
-  readonly of: number
+export interface FormulaConjunct {
+  /** The index of the formula that contains this conjunct. */
+  readonly formula: number
   readonly expr: Expr
-  /** The variables read; undefined if that is not known. */
+  /** The variables that the conjunct reads, or undefined if they cannot be determined. */
   readonly variables: readonly number[] | undefined
 }
 
-/** The conjuncts of a list of formulas, in order. */
-export const splitFormulas = (formulas: readonly NamedExpr[], place: Place): readonly Conjunct[] =>
-  formulas.flatMap(({ expr }, of) =>
-    conjunctsOf(expr).map((part): Conjunct => {
-      const reading = readingOf(part, place)
-      return { of, expr: part, variables: reading && [...reading.variables] }
+/** Returns the conjuncts of all `formulas`, in source order. */
+export const splitFormulas = (
+  formulas: readonly NamedExpr[],
+  place: CodePlace,
+): readonly FormulaConjunct[] =>
+  formulas.flatMap(({ expr }, formula) =>
+    conjunctsOf(expr).map((part): FormulaConjunct => {
+      const readSet = readSetOf(part, place)
+      return { formula, expr: part, variables: readSet && [...readSet.variables] }
     }),
   )

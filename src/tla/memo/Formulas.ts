@@ -1,28 +1,37 @@
-/** Lists of formulas (constraints, invariants) on rows. */
+/**
+ * Checks a list of state predicates, such as constraints or invariants, against rows of value IDs.
+ */
 import type { NamedExpr } from '../names/Ir.ts'
 import { compilerOf } from '../compile/Compile.ts'
 import { placeOf } from '../compile/Compiler.ts'
 import { splitFormulas } from './Conjuncts.ts'
-import type { Conjunct } from './Conjuncts.ts'
+import type { FormulaConjunct } from './Conjuncts.ts'
 import type { Memo } from './Memo.ts'
-import type { Recorded } from './Recorded.ts'
+import type { Memoized } from './Recorded.ts'
 
-interface Test extends Conjunct {
-  readonly holds: Recorded<boolean>
+interface Test extends FormulaConjunct {
+  readonly holds: Memoized<boolean>
 }
 
-/** Conjuncts of one variable: per id 0 if unknown, 1 if all hold, 2 if one is false. */
+/**
+ * The conjuncts that read only one variable, with their combined result for each value ID: 0 if not
+ * yet computed, 1 if all hold, and 2 if any is false.
+ */
 interface Flags {
   readonly tests: readonly Test[]
   table: Uint8Array
 }
 
 export interface Formulas {
-  /** Is a formula false because of the value of this variable alone? */
-  breaks: (variable: number, id: number) => boolean
-  /** Do those of several variables hold, given that they held before `changed` changed? */
+  /** Returns true if this value violates a conjunct that reads only this variable. */
+  violates: (variable: number, id: number) => boolean
+  /**
+   * Returns true if the conjuncts that `violates` does not cover all hold. Assumes that they held
+   * in the previous state, and rechecks only those that may read one of the first `count` variables
+   * in `changed`.
+   */
   othersHold: (row: Int32Array, changed: Int32Array, count: number) => boolean
-  /** The first formula that is false, or -1. */
+  /** Returns the index of the first formula that is false in `row`, or -1 if all hold. */
   firstFalse: (row: Int32Array) => number
 }
 
@@ -32,8 +41,8 @@ const larger = (table: Uint8Array, index: number): Uint8Array => {
   return grown
 }
 
-/** `row` need hold nothing but the id of the variable. */
-const ask = (flags: Flags, variable: number, row: Int32Array): boolean => {
+/** Returns true if all conjuncts in `flags` hold. Reads only `row[variable]`. */
+const flagsHold = (flags: Flags, variable: number, row: Int32Array): boolean => {
   const id = row[variable] as number
   const known = id < flags.table.length ? (flags.table[id] as number) : 0
   if (known !== 0) return known === 1
@@ -50,7 +59,7 @@ const isAffected = (test: Test, changed: Int32Array, count: number): boolean =>
 export const createFormulas = (memo: Memo, formulas: readonly NamedExpr[]): Formulas => {
   const conjuncts = splitFormulas(
     formulas,
-    placeOf(compilerOf(memo.machine).linker.context, 'evaluate'),
+    placeOf(compilerOf(memo.compiled).linker.context, 'evaluate'),
   )
   const tests = conjuncts.map((conjunct): Test => ({
     ...conjunct,
@@ -65,21 +74,21 @@ export const createFormulas = (memo: Memo, formulas: readonly NamedExpr[]): Form
   const others = tests.filter(({ variables }) => variables?.length !== 1)
   const scratch = new Int32Array(memo.width)
   const allHold = (row: Int32Array): boolean =>
-    flags.every((flag, variable) => flag === undefined || ask(flag, variable, row)) &&
+    flags.every((flag, variable) => flag === undefined || flagsHold(flag, variable, row)) &&
     others.every((test) => test.holds.at(row, 0))
   return {
-    breaks: (variable, id) => {
+    violates: (variable, id) => {
       const flag = flags[variable]
       if (flag === undefined) return false
       scratch[variable] = id
-      return !ask(flag, variable, scratch)
+      return !flagsHold(flag, variable, scratch)
     },
     othersHold: (row, changed, count) =>
       others.length === 0 ||
       others.every((test) => !isAffected(test, changed, count) || test.holds.at(row, 0)),
     firstFalse: (row) => {
       if (allHold(row)) return -1
-      return tests.find((test) => !test.holds.at(row, 0))?.of ?? -1
+      return tests.find((test) => !test.holds.at(row, 0))?.formula ?? -1
     },
   }
 }

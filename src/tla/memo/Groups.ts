@@ -1,87 +1,93 @@
 /**
- * Next in groups. Instances that start from the same element read much the same, so one walk
- * serves them all: what concerns server s1, or message m. Groups over elements that depend on the
- * state remember which elements there are, and have one evaluation per element.
+ * Partitions the subactions of Next into groups that are memoized together. Subactions for the same
+ * server or message read mostly the same data, so one trie lookup serves the whole group. If a
+ * quantifier's domain depends on the state, its group memoizes the domain and keeps a separate trie
+ * for each element.
  */
 import { runner } from '../compile/Runner.ts'
 import type { Expr } from '../names/Ir.ts'
 import { placeOf } from '../compile/Compiler.ts'
-import { splitParts } from '../compile/Compile.ts'
+import { splitSubactions } from '../compile/Compile.ts'
 import type { Linker } from '../compile/Context.ts'
 import type { Instance, State } from '../compile/Machine.ts'
 import type { Path } from '../compile/Path.ts'
 import { arrowBody, lookup } from '../compile/Scope.ts'
 import type { Scope } from '../compile/Scope.ts'
-import type { Loop, Part } from '../compile/Split.ts'
+import type { RuntimeQuantifier, Subaction } from '../compile/Split.ts'
 import { value } from '../compile/Expression.ts'
 import type { Value } from '../values/Value.ts'
 import { show } from '../values/Show.ts'
-import { createRecorded } from './Recorded.ts'
-import type { Recorded } from './Recorded.ts'
+import { createMemoized } from './Recorded.ts'
+import type { Memoized } from './Recorded.ts'
 import { isNotRecordable } from './Recording.ts'
 import { createShape } from './Shape.ts'
-import { branchAt, createBranch } from './Sites.ts'
+import { nodeAt, createValueTrie } from './Sites.ts'
 import { plainSuccessor } from './Successors.ts'
 import type { Successor } from './Successors.ts'
 import { compileRecorded } from './Workshop.ts'
 import type { RecordedRun, MemoCompiler } from './Workshop.ts'
 
-/** Calls `visit` with the successors of a row, group by group; stops where it returns true. */
-export type Group = (
+/**
+ * Calls `visit` with batches of successors of the row at `offset`. Stops and returns true as soon
+ * as `visit` returns true.
+ */
+export type ActionGroup = (
   rows: Int32Array,
   offset: number,
   visit: (successors: readonly Successor[]) => boolean,
 ) => boolean
 
 interface Member {
-  readonly part: Part
+  readonly subaction: Subaction
   readonly instance: Instance
 }
 
-/** The first element that a path chooses: what its group is named after. */
+/**
+ * Returns the first quantifier element that `path` fixes, which determines the subaction's group.
+ */
 const firstElement = (path: Path): Value | undefined => {
   if (path.kind === 'here') return undefined
   return path.kind === 'element' ? path.values[0] : firstElement(path.rest)
 }
 
-/** The same path, its outermost loop replaced by names that are handed in. */
-const handedIn = (path: Path, names: readonly string[]): Path => {
+/** Returns `path` with its outermost runtime quantifier replaced by the parameters `names`. */
+const parameterize = (path: Path, names: readonly string[]): Path => {
   if (path.kind === 'here') return path
   if (path.kind === 'every') return { kind: 'given', names, rest: path.rest }
-  return { ...path, rest: handedIn(path.rest, names) }
+  return { ...path, rest: parameterize(path.rest, names) }
 }
 
 const plainSuccessors =
-  (workshop: MemoCompiler, instances: readonly Instance[]) =>
+  (memoCompiler: MemoCompiler, instances: readonly Instance[]) =>
   (rows: Int32Array, offset: number): readonly Successor[] => {
-    const state = workshop.decode(rows, offset)
+    const state = memoCompiler.decode(rows, offset)
     const found: Successor[] = []
     for (const instance of instances) {
       instance.successors(state, (label, next) => {
-        found.push(plainSuccessor(label, next, rows, offset, workshop.ids))
+        found.push(plainSuccessor(label, next, rows, offset, memoCompiler.ids))
       })
     }
     return found
   }
 
-const plainGroup = (workshop: MemoCompiler, members: readonly Member[]): Group => {
+const plainGroup = (memoCompiler: MemoCompiler, members: readonly Member[]): ActionGroup => {
   const plain = plainSuccessors(
-    workshop,
+    memoCompiler,
     members.map(({ instance }) => instance),
   )
   return (rows, offset, visit) => visit(plain(rows, offset))
 }
 
 const evaluation = (
-  workshop: MemoCompiler,
+  memoCompiler: MemoCompiler,
   runs: readonly RecordedRun[],
   args: readonly Value[],
   plain: (rows: Int32Array, offset: number) => readonly Successor[],
-): Recorded<readonly Successor[]> =>
-  createRecorded({
-    recorder: workshop.recorder,
-    budget: workshop.budget,
-    decode: (rows, offset) => [workshop.decode(rows, offset), []],
+): Memoized<readonly Successor[]> =>
+  createMemoized({
+    recorder: memoCompiler.recorder,
+    budget: memoCompiler.budget,
+    decode: (rows, offset) => [memoCompiler.decode(rows, offset), []],
     plain,
     recorded: (state) => {
       const found: Successor[] = []
@@ -91,28 +97,30 @@ const evaluation = (
   })
 
 const compileMembers = (
-  workshop: MemoCompiler,
+  memoCompiler: MemoCompiler,
   members: readonly Member[],
-  pathOf: (part: Part) => Path,
+  pathOf: (subaction: Subaction) => Path,
 ): readonly RecordedRun[] | undefined => {
-  const { next } = workshop.machine.specification
-  const runs = members.map(({ part }) => compileRecorded(workshop, next, pathOf(part), []))
-  const made = runs.filter((run) => run !== undefined)
-  return made.length === runs.length ? made : undefined
+  const { next } = memoCompiler.compiled.specification
+  const runs = members.map(({ subaction }) =>
+    compileRecorded(memoCompiler, next, pathOf(subaction), []),
+  )
+  const recordedRuns = runs.filter((run) => run !== undefined)
+  return recordedRuns.length === runs.length ? recordedRuns : undefined
 }
 
-const staticGroup = (workshop: MemoCompiler, members: readonly Member[]): Group => {
-  const runs = compileMembers(workshop, members, (part) => part.path)
-  if (runs === undefined) return plainGroup(workshop, members)
+const staticGroup = (memoCompiler: MemoCompiler, members: readonly Member[]): ActionGroup => {
+  const runs = compileMembers(memoCompiler, members, (subaction) => subaction.path)
+  if (runs === undefined) return plainGroup(memoCompiler, members)
   const plain = plainSuccessors(
-    workshop,
+    memoCompiler,
     members.map(({ instance }) => instance),
   )
-  const whole = evaluation(workshop, runs, [], plain)
-  return (rows, offset, visit) => visit(whole.at(rows, offset))
+  const memoized = evaluation(memoCompiler, runs, [], plain)
+  return (rows, offset, visit) => visit(memoized.at(rows, offset))
 }
 
-type Elements = readonly Recorded<readonly Successor[]>[]
+type Elements = readonly Memoized<readonly Successor[]>[]
 
 const combinations = (lists: readonly (readonly Value[])[]): readonly (readonly Value[])[] =>
   lists.reduce<readonly (readonly Value[])[]>(
@@ -120,13 +128,13 @@ const combinations = (lists: readonly (readonly Value[])[]): readonly (readonly 
     [[]],
   )
 
-/** The elements over which a loop goes, by recorded or plain code. */
+/** Compiles a function that returns every combination of elements from the quantifier's domains. */
 const compileDomains = (
-  workshop: MemoCompiler,
+  memoCompiler: MemoCompiler,
   linker: Linker,
-  loop: Loop,
+  loop: RuntimeQuantifier,
 ): ((state: State) => readonly (readonly Value[])[]) => {
-  const { base } = workshop.compiler
+  const { base } = memoCompiler.compiler
   const run = linker.link((context) => {
     const place = placeOf(context, 'evaluate')
     const inner = { ...place, scope: { ...place.scope, bindings: loop.scope.bindings } }
@@ -136,33 +144,39 @@ const compileDomains = (
   return (state) => combinations(run(state, []).map((set) => base.elements(set, -1)))
 }
 
-const dynamicGroup = (workshop: MemoCompiler, members: readonly Member[], loop: Loop): Group => {
+const dynamicGroup = (
+  memoCompiler: MemoCompiler,
+  members: readonly Member[],
+  loop: RuntimeQuantifier,
+): ActionGroup => {
   const names = loop.domains.map((_, k) => `q${String(k)}`)
-  const runs = compileMembers(workshop, members, (part) => handedIn(part.path, names))
-  if (runs === undefined) return plainGroup(workshop, members)
-  const choices = compileDomains(workshop, workshop.linker, loop)
-  const plainChoices = compileDomains(workshop, workshop.compiler.linker, loop)
-  const known = createBranch<Recorded<readonly Successor[]>>()
-  const { next } = workshop.machine.specification
-  const plainRuns = members.map(({ part }) =>
-    plainRunner(workshop, next, handedIn(part.path, names)),
+  const runs = compileMembers(memoCompiler, members, (subaction) =>
+    parameterize(subaction.path, names),
   )
-  const create = (args: readonly Value[]): Recorded<readonly Successor[]> =>
-    evaluation(workshop, runs, args, (rows, offset) => {
-      const state = workshop.decode(rows, offset)
+  if (runs === undefined) return plainGroup(memoCompiler, members)
+  const choices = compileDomains(memoCompiler, memoCompiler.linker, loop)
+  const plainChoices = compileDomains(memoCompiler, memoCompiler.compiler.linker, loop)
+  const known = createValueTrie<Memoized<readonly Successor[]>>()
+  const { next } = memoCompiler.compiled.specification
+  const plainRuns = members.map(({ subaction }) =>
+    plainRunner(memoCompiler, next, parameterize(subaction.path, names)),
+  )
+  const create = (args: readonly Value[]): Memoized<readonly Successor[]> =>
+    evaluation(memoCompiler, runs, args, (rows, offset) => {
+      const state = memoCompiler.decode(rows, offset)
       return plainRuns.flatMap((run) => run(state, args, rows, offset))
     })
   const elementsOf = (found: readonly (readonly Value[])[]): Elements =>
     found.map((args) => {
-      const branch = branchAt(known, args)
-      branch.here ??= create(args)
-      return branch.here
+      const node = nodeAt(known, args)
+      node.value ??= create(args)
+      return node.value
     })
-  const elements = createRecorded<Elements>({
-    recorder: workshop.recorder,
-    budget: workshop.budget,
-    decode: (rows, offset) => [workshop.decode(rows, offset), []],
-    plain: (rows, offset) => elementsOf(plainChoices(workshop.decode(rows, offset))),
+  const elements = createMemoized<Elements>({
+    recorder: memoCompiler.recorder,
+    budget: memoCompiler.budget,
+    decode: (rows, offset) => [memoCompiler.decode(rows, offset), []],
+    plain: (rows, offset) => elementsOf(plainChoices(memoCompiler.decode(rows, offset))),
     recorded: (state) => elementsOf(choices(state)),
   })
   return (rows, offset, visit) => {
@@ -172,8 +186,8 @@ const dynamicGroup = (workshop: MemoCompiler, members: readonly Member[], loop: 
   }
 }
 
-const plainRunner = (workshop: MemoCompiler, next: Expr, path: Path) => {
-  const run = runner(workshop.compiler, next, path, [])
+const plainRunner = (memoCompiler: MemoCompiler, next: Expr, path: Path) => {
+  const run = runner(memoCompiler.compiler, next, path, [])
   return (
     state: State,
     args: readonly Value[],
@@ -184,7 +198,7 @@ const plainRunner = (workshop: MemoCompiler, next: Expr, path: Path) => {
     run(
       state,
       (label, to) => {
-        found.push(plainSuccessor(label, to, rows, offset, workshop.ids))
+        found.push(plainSuccessor(label, to, rows, offset, memoCompiler.ids))
       },
       ...args,
     )
@@ -192,8 +206,8 @@ const plainRunner = (workshop: MemoCompiler, next: Expr, path: Path) => {
   }
 }
 
-/** undefined if the code cannot be recorded. */
-const recordable = (make: () => Group): Group | undefined => {
+/** Returns the group that `make` builds, or undefined if its code cannot be recorded. */
+const recordable = (make: () => ActionGroup): ActionGroup | undefined => {
   try {
     return make()
   } catch (error) {
@@ -212,49 +226,54 @@ const groupBy = <T>(items: readonly T[], key: (item: T) => unknown): readonly (r
   return [...groups.values()]
 }
 
-/** Largest group that is walked at once. */
-const largest = 12
+/** The most subactions in a group that has no runtime quantifier. */
+const maxGroupSize = 12
 
 const chunks = <T>(items: readonly T[]): readonly (readonly T[])[] =>
-  Array.from({ length: Math.ceil(items.length / largest) }, (_, k) =>
-    items.slice(k * largest, (k + 1) * largest),
+  Array.from({ length: Math.ceil(items.length / maxGroupSize) }, (_, k) =>
+    items.slice(k * maxGroupSize, (k + 1) * maxGroupSize),
   )
 
-/** Members that have the same loop, or none. */
-const groupOf = (workshop: MemoCompiler, members: readonly Member[]): Group => {
-  const loop = members[0]?.part.loop
-  if (loop === undefined) return staticGroup(workshop, members)
-  return recordable(() => dynamicGroup(workshop, members, loop)) ?? plainGroup(workshop, members)
+/** Builds one group. Its members must all have the same runtime quantifier, or none. */
+const groupOf = (memoCompiler: MemoCompiler, members: readonly Member[]): ActionGroup => {
+  const loop = members[0]?.subaction.loop
+  if (loop === undefined) return staticGroup(memoCompiler, members)
+  return (
+    recordable(() => dynamicGroup(memoCompiler, members, loop)) ?? plainGroup(memoCompiler, members)
+  )
 }
 
-export const createGroups = (workshop: MemoCompiler): readonly Group[] => {
-  const { machine, compiler } = workshop
-  const members = splitParts(compiler).map((part, k) => ({
-    part,
-    instance: machine.instances[k] as Instance,
+/** Returns groups that together generate every successor of Next. */
+export const createGroups = (memoCompiler: MemoCompiler): readonly ActionGroup[] => {
+  const { compiled, compiler } = memoCompiler
+  const members = splitSubactions(compiler).map((subaction, k) => ({
+    subaction,
+    instance: compiled.instances[k] as Instance,
   }))
-  // Under a VIEW the first state found stands for all that look alike, so that even the counts
-  // depend on the order of successors: it must stay that of Next.
-  if (machine.specification.view !== undefined)
-    return members.map((member) => groupOf(workshop, [member]))
+  // With a VIEW, the first state found represents all states with the same view. The state counts
+  // then depend on the order of successors, so keep the order of Next.
+  if (compiled.specification.view !== undefined)
+    return members.map((member) => groupOf(memoCompiler, [member]))
   const shape = createShape()
-  const dynamic = members.filter(({ part }) => part.loop !== undefined)
-  const others = members.filter(({ part }) => part.loop === undefined)
+  const dynamic = members.filter(({ subaction }) => subaction.loop !== undefined)
+  const others = members.filter(({ subaction }) => subaction.loop === undefined)
   let operators = 0
-  /** An expression, and what the names in it stand for: loops that share it go over the same. */
-  const meaning = (expr: Expr, scope: Scope): string => {
+  /** Returns a key for `expr` and its bindings. Domains with the same key are the same set. */
+  const domainKey = (expr: Expr, scope: Scope): string => {
     const names = [...compiler.linker.context.freeBinders(expr)].map((binder) => {
       const ref = lookup(scope, binder)
       if (ref?.kind === 'constant') return show(ref.value)
-      return ref?.kind === 'inline' ? meaning(ref.expr, ref.scope) : `#${String(operators++)}`
+      return ref?.kind === 'inline' ? domainKey(ref.expr, ref.scope) : `#${String(operators++)}`
     })
     return `${shape(expr, [], [])}(${names.join()})`
   }
-  const loops = groupBy(dynamic, ({ part: { loop, path } }) => {
-    const domains = loop?.domains.map((domain) => meaning(domain, loop.scope)) ?? []
+  const loops = groupBy(dynamic, ({ subaction: { loop, path } }) => {
+    const domains = loop?.domains.map((domain) => domainKey(domain, loop.scope)) ?? []
     const first = firstElement(path)
     return `${domains.join()} ${first === undefined ? '' : show(first)}`
   })
-  const alike = groupBy(others, ({ part }) => firstElement(part.path)).flatMap(chunks)
-  return [...alike, ...loops].map((group) => groupOf(workshop, group))
+  const staticGroups = groupBy(others, ({ subaction }) => firstElement(subaction.path)).flatMap(
+    chunks,
+  )
+  return [...staticGroups, ...loops].map((group) => groupOf(memoCompiler, group))
 }

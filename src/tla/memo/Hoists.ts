@@ -1,16 +1,16 @@
 /**
- * What of a next value does not depend on the present value of the variable: evaluated, and read,
- * before the update, which is then a function of one variable.
+ * Hoists reads of other variables out of the right side of `x' = e`. With those subexpressions
+ * evaluated first, the rest of `e` is a function of `x` alone and can be memoized as an update.
  */
-import type { Place } from '../compile/Context.ts'
+import type { CodePlace } from '../compile/Context.ts'
 import { bind, lookup } from '../compile/Scope.ts'
 import type { Scope } from '../compile/Scope.ts'
 import { forEachChild } from '../compile/Walk.ts'
 import type { Expr } from '../names/Ir.ts'
-import { mayBeLazy, readingOf } from './Reads.ts'
-import type { Reading } from './Reads.ts'
+import { mayBeLazy, readSetOf } from './Reads.ts'
+import type { ReadSet } from './Reads.ts'
 
-const isFixed = new Set<Expr['kind']>([
+const unhoistableKinds = new Set<Expr['kind']>([
   'Prime',
   'Unchanged',
   'Enabled',
@@ -19,48 +19,51 @@ const isFixed = new Set<Expr['kind']>([
   'AngleAction',
 ])
 
-/** A primed variable is another one, whatever its name. */
-const readsOthers = (reading: Reading, variable: number): boolean =>
-  reading.primed.size > 0 || [...reading.variables].some((other) => other !== variable)
+/** Returns true if the read set has anything besides `variable`. Primed variables always count. */
+const readsOthers = (readSet: ReadSet, variable: number): boolean =>
+  readSet.primed.size > 0 || [...readSet.variables].some((other) => other !== variable)
 
-/** Does the body of a definition read other variables, which then cannot be taken out of it? */
+/**
+ * Returns true if the called definition may itself read other variables, which prevents hoisting.
+ */
 const bodyReadsOthers = (
   expr: Expr & { kind: 'Apply' },
   variable: number,
-  place: Place,
+  place: CodePlace,
 ): boolean => {
   const { definition } = expr
   const ref = lookup(place.scope, definition)
-  // The body of one that is defined inside has been searched with its LET.
+  // A definition from a LET inside the expression was already searched as part of that LET.
   if (ref !== undefined) return ref.kind !== 'unknown'
   if (place.context.strictness.primesParameter(definition)) return true
   let scope: Scope = place.scope
   for (const param of definition.params) scope = bind(scope, param, { kind: 'value', js: '' })
-  const outside: Place = { ...place, scope: { ...scope, bindings: scope.bindings } }
-  const reading = readingOf(definition.body, outside)
-  return reading === undefined || readsOthers(reading, variable)
+  const outside: CodePlace = { ...place, scope: { ...scope, bindings: scope.bindings } }
+  const readSet = readSetOf(definition.body, outside)
+  return readSet === undefined || readsOthers(readSet, variable)
 }
 
 /**
- * The largest subexpressions that read other variables than `variable`, and it not, and mention no
- * name bound inside; undefined if the rest still reads another.
+ * Returns the maximal subexpressions of `expr` that read other variables but not `variable`, and
+ * use no name bound inside `expr`. Returns undefined if the rest of `expr` would still read another
+ * variable.
  */
 export const hoistsOf = (
   expr: Expr,
   variable: number,
-  outer: Place,
+  outer: CodePlace,
 ): readonly Expr[] | undefined => {
   const hoists: Expr[] = []
-  const search = (node: Expr, place: Place): boolean => {
-    const reading = readingOf(node, place)
-    if (reading !== undefined) {
-      if (!readsOthers(reading, variable)) return true
-      if (!reading.variables.has(variable) && !mayBeLazy(node)) {
+  const search = (node: Expr, place: CodePlace): boolean => {
+    const readSet = readSetOf(node, place)
+    if (readSet !== undefined) {
+      if (!readsOthers(readSet, variable)) return true
+      if (!readSet.variables.has(variable) && !mayBeLazy(node)) {
         hoists.push(node)
         return true
       }
     } else if (node.kind === 'Local') return true
-    if (isFixed.has(node.kind)) return false
+    if (unhoistableKinds.has(node.kind)) return false
     if (node.kind === 'Apply' && bodyReadsOthers(node, variable, place)) return false
     let { scope } = place
     if (node.kind === 'Let')

@@ -1,7 +1,7 @@
 /**
- * A machine whose evaluations are remembered. States are rows of ids, one dense id per variable;
- * two states are equal exactly if their rows are. All that is remembered is a cache: the machine
- * alone gives the same answers.
+ * A memoization layer over a compiled specification. It represents a state as a row with one value
+ * ID per variable, so two states are equal if and only if their rows are. The layer is purely a
+ * cache, and the compiled specification gives the same results without it.
  */
 import { compilerOf } from '../compile/Compile.ts'
 import type { CompiledSpec, State } from '../compile/Machine.ts'
@@ -12,9 +12,9 @@ import type { Ids } from '../explore/ValueIds.ts'
 import { createActions } from './Actions.ts'
 import type { MemoAction } from './Actions.ts'
 import { createGroups } from './Groups.ts'
-import type { Group } from './Groups.ts'
+import type { ActionGroup } from './Groups.ts'
 import { createPredicates } from './Predicates.ts'
-import type { Recorded } from './Recorded.ts'
+import type { Memoized } from './Recorded.ts'
 import { createRecorder } from './Recorder.ts'
 import { recording } from './Recording.ts'
 import { createSites } from './Sites.ts'
@@ -22,59 +22,62 @@ import { createSuccessors } from './Successors.ts'
 import type { MemoCompiler } from './Workshop.ts'
 
 export interface Memo {
-  readonly machine: CompiledSpec
-  /** Cells of a row: the number of variables. */
+  readonly compiled: CompiledSpec
+  /** The length of a row, which is the number of variables. */
   readonly width: number
   idOf: (variable: number, value: Value) => number
   valueOf: (variable: number, id: number) => Value
   rowOf: (state: State) => Int32Array
   stateOf: (rows: Int32Array, offset?: number) => State
-  /** One action of the root module; throws a TlaError if there is none of that name. */
+  /** Returns the named action. Throws a TlaError if the root module does not define it. */
   action: (name: string) => MemoAction
-  /** Next, in groups of instances that read alike. */
-  readonly next: readonly Group[]
-  /** A formula of the state. */
-  predicate: (expr: Expr) => Recorded<boolean>
-  /** A formula of a step: its rows are twice as wide, the present state and then the next. */
-  stepPredicate: (expr: Expr) => Recorded<boolean>
+  /** The subactions of Next, in groups that read similar data. */
+  readonly next: readonly ActionGroup[]
+  /** Returns a memoized state predicate. */
+  predicate: (expr: Expr) => Memoized<boolean>
+  /**
+   * Returns a memoized action predicate. It reads two adjacent rows, the state and its successor.
+   */
+  stepPredicate: (expr: Expr) => Memoized<boolean>
 }
 
 export interface MemoOptions {
-  /** Most nodes over all tries; beyond them evaluation is plain. */
+  /** The limit on the total number of trie nodes. Evaluation runs unmemoized beyond this limit. */
   readonly nodes?: number
 }
 
-const mostNodes = 8_000_000
+const defaultMaxNodes = 8_000_000
 
-export const createMemo = (machine: CompiledSpec, options: MemoOptions = {}): Memo => {
-  const compiler = compilerOf(machine)
-  const width = machine.specification.variables.length
+/** Returns a memoization layer for `compiled`, with empty caches. */
+export const createMemo = (compiled: CompiledSpec, options: MemoOptions = {}): Memo => {
+  const compiler = compilerOf(compiled)
+  const width = compiled.specification.variables.length
   const ids: readonly Ids[] = Array.from({ length: width }, createIds)
   const sites = createSites(compiler, ids)
   const recorder = createRecorder(compiler.base, ids, sites)
   const decode = (rows: Int32Array, offset = 0): State =>
     ids.map((variable, k) => variable.values[rows[offset + k] as number] as Value)
-  const workshop: MemoCompiler = {
-    machine,
+  const memoCompiler: MemoCompiler = {
+    compiled,
     compiler,
     ids,
     sites,
     recorder,
     successor: createSuccessors(ids),
-    linker: compiler.withFlavour(recording(sites), recorder.library),
-    budget: { nodes: options.nodes ?? mostNodes },
+    linker: compiler.withFlavor(recording(sites), recorder.library),
+    budget: { nodes: options.nodes ?? defaultMaxNodes },
     decode,
   }
-  const predicates = createPredicates(workshop)
+  const predicates = createPredicates(memoCompiler)
   return {
-    machine,
+    compiled,
     width,
     idOf: (variable, value) => idOf(ids[variable] as Ids, value),
     valueOf: (variable, id) => ids[variable]?.values[id] as Value,
     rowOf: (state) => Int32Array.from(state, (value, k) => idOf(ids[k] as Ids, value)),
     stateOf: decode,
-    action: createActions(workshop),
-    next: createGroups(workshop),
+    action: createActions(memoCompiler),
+    next: createGroups(memoCompiler),
     predicate: predicates.state,
     stepPredicate: predicates.step,
   }

@@ -1,19 +1,19 @@
 /**
- * The memo as a `Stepper`: a successor costs a few table look-ups and, for each variable that it
- * changes, one difference of hashes. It counts exactly what the plain stepper counts.
+ * A `Stepper` backed by the memoization layer. Generating a successor takes a few table lookups and
+ * one hash update per changed variable. The state counts match the plain stepper's exactly.
  */
 import { makeKeying } from '../explore/Keying.ts'
 import { rowHash } from '../explore/Stepper.ts'
-import type { Stepper, Visit } from '../explore/Stepper.ts'
+import type { Stepper, StateVisitor } from '../explore/Stepper.ts'
 import type { ValueIds } from '../explore/ValueIds.ts'
 import type { Value } from '../values/Value.ts'
 import { createFormulas } from './Formulas.ts'
 import type { Formulas } from './Formulas.ts'
 import type { Memo } from './Memo.ts'
-import { applyStep, createApplied } from './Steps.ts'
+import { applyStep, createAppliedStep } from './Steps.ts'
 import type { Successor } from './Successors.ts'
 
-/** The ids of a memo's variable, as the explorer wants them. */
+/** Adapts the memo's value IDs for one variable to the explorer's `ValueIds` interface. */
 const valueIds = (memo: Memo, variable: number): ValueIds => ({
   idOf: (value) => memo.idOf(variable, value),
   valueOf: (id) => memo.valueOf(variable, id),
@@ -26,13 +26,13 @@ interface StepTests {
 
 const createStepTests = (
   memo: Memo,
-  formulas: Memo['machine']['specification']['actionProperties'],
+  formulas: Memo['compiled']['specification']['actionProperties'],
 ): StepTests => {
   const tests = formulas.map(({ expr }) => memo.stepPredicate(expr))
   return { firstFalse: (pair) => tests.findIndex((test) => !test.at(pair, 0)) }
 }
 
-interface Formulae {
+interface ModelFormulas {
   readonly constraints: Formulas
   readonly invariants: Formulas
   readonly initial: Formulas
@@ -41,8 +41,8 @@ interface Formulae {
   readonly hasActionConstraints: boolean
 }
 
-const formulaeOf = (memo: Memo): Formulae => {
-  const { specification } = memo.machine
+const modelFormulasOf = (memo: Memo): ModelFormulas => {
+  const { specification } = memo.compiled
   return {
     constraints: createFormulas(memo, specification.constraints),
     invariants: createFormulas(memo, specification.invariants),
@@ -53,43 +53,47 @@ const formulaeOf = (memo: Memo): Formulae => {
   }
 }
 
-/** A stepper over a memo. */
+/** Returns a stepper that generates successors and checks formulas through `memo`. */
 export const makeMemoStepper = (memo: Memo): Stepper<Value> => {
-  const { machine, width } = memo
+  const { compiled, width } = memo
   const row = new Int32Array(width)
-  /** The state being expanded, then the state under visit: what step predicates read. */
+  /**
+   * The state being expanded, followed by the successor being visited. Input to step predicates.
+   */
   const pair = new Int32Array(2 * width)
   const ids = Array.from({ length: width }, (_, variable) => valueIds(memo, variable))
-  const keying = makeKeying(machine, row, ids)
+  const keying = makeKeying(compiled, row, ids)
   const isKeyed = keying.key !== row
-  const formulae = formulaeOf(memo)
-  const actions = [...new Set(machine.instances.map(({ name }) => name))]
+  const modelFormulas = modelFormulasOf(memo)
+  const actions = [...new Set(compiled.instances.map(({ name }) => name))]
   const indexOf = new Map(actions.map((name, index) => [name, index]))
-  const applied = createApplied(width)
-  const { breaks } = formulae.constraints
-  /** Does nothing ask for the properties of successors outside the model? */
-  const { invariants, actionProperties } = machine.specification
-  const isHasty = invariants.length === 0 && actionProperties.length === 0
+  const applied = createAppliedStep(width)
+  const { violates } = modelFormulas.constraints
+  /**
+   * A successor that violates a constraint must be built in full only if a property will read it.
+   */
+  const { invariants, actionProperties } = compiled.specification
+  const stopEarly = invariants.length === 0 && actionProperties.length === 0
   let baseHash = 0
 
   const writeNext = (): void => {
     pair.set(row, width)
   }
   const isAllowedStep = (): boolean => {
-    if (!formulae.hasActionConstraints) return true
+    if (!modelFormulas.hasActionConstraints) return true
     writeNext()
-    return formulae.actionConstraints.firstFalse(pair) < 0
+    return modelFormulas.actionConstraints.firstFalse(pair) < 0
   }
   const isInModel = (): boolean =>
-    !applied.isBroken &&
-    formulae.constraints.othersHold(row, applied.changed, applied.count) &&
+    !applied.violatesConstraint &&
+    modelFormulas.constraints.othersHold(row, applied.changed, applied.count) &&
     isAllowedStep()
   const actionOf = (successor: Successor): number => {
     if (successor.action < 0) successor.action = indexOf.get(successor.label?.name ?? '') ?? 0
     return successor.action
   }
-  const step = (successor: Successor, visit: Visit): boolean => {
-    applyStep(successor, row, breaks, applied, isHasty)
+  const step = (successor: Successor, visit: StateVisitor): boolean => {
+    applyStep(successor, row, violates, applied, stopEarly)
     const inModel = isInModel()
     const hash = (baseHash + applied.hash) | 0
     const key = isKeyed && inModel ? keying.write(hash) : hash
@@ -98,7 +102,7 @@ export const makeMemoStepper = (memo: Memo): Stepper<Value> => {
     for (let k = 0; k < count; k++) row[changed[k] as number] = pair[changed[k] as number] as number
     return stop
   }
-  const stepAll = (successors: readonly Successor[], visit: Visit): boolean => {
+  const stepAll = (successors: readonly Successor[], visit: StateVisitor): boolean => {
     for (const successor of successors) if (step(successor, visit)) return true
     return false
   }
@@ -109,10 +113,10 @@ export const makeMemoStepper = (memo: Memo): Stepper<Value> => {
     key: keying.key,
     actions,
     initialStates: (visit) => {
-      for (const state of machine.initialStates()) {
+      for (const state of compiled.initialStates()) {
         row.set(memo.rowOf(state))
         const hash = rowHash(row, 0, width)
-        const inModel = formulae.constraints.firstFalse(row) < 0
+        const inModel = modelFormulas.constraints.firstFalse(row) < 0
         if (visit(0, inModel ? keying.write(hash) : hash, inModel)) return
       }
     },
@@ -122,11 +126,11 @@ export const makeMemoStepper = (memo: Memo): Stepper<Value> => {
       const each = (successors: readonly Successor[]): boolean => stepAll(successors, visit)
       for (const group of memo.next) if (group(pair, 0, each)) return
     },
-    brokenInvariant: () => formulae.invariants.firstFalse(row),
-    brokenInitialPredicate: () => formulae.initial.firstFalse(row),
-    brokenActionProperty: () => {
+    violatedInvariant: () => modelFormulas.invariants.firstFalse(row),
+    violatedInitialPredicate: () => modelFormulas.initial.firstFalse(row),
+    violatedActionProperty: () => {
       writeNext()
-      return formulae.actionProperties.firstFalse(pair)
+      return modelFormulas.actionProperties.firstFalse(pair)
     },
     decode: (rows, offset) => memo.stateOf(rows, offset),
   }

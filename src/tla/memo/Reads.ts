@@ -1,48 +1,48 @@
 /**
- * Which variables an expression reads, and what of its surroundings it depends on besides: the
- * questions behind every read that is remembered.
+ * Static analysis of the variables that an expression reads and the names that it captures from its
+ * enclosing scope. A memoized result is keyed by both.
  */
-import type { Place } from '../compile/Context.ts'
+import type { CodePlace } from '../compile/Context.ts'
 import { lookup } from '../compile/Scope.ts'
 import { nondeterministic } from '../compile/Standard.ts'
 import { boundIn, forEachChild, isExpr, reaches } from '../compile/Walk.ts'
-import type { Argument, Binder, Definition, Expr } from '../names/Ir.ts'
+import type { Argument, Binder, OperatorDefinition, Expr } from '../names/Ir.ts'
 
-/** Values from outside an expression: names, and LET definitions without parameters. */
+/** The bound names and parameterless LET definitions that an expression takes from its scope. */
 export interface Captures {
   readonly binders: readonly Binder[]
-  readonly definitions: readonly Definition[]
+  readonly definitions: readonly OperatorDefinition[]
 }
 
-export interface Reading {
-  /** Positions of the variables read, unprimed. */
+export interface ReadSet {
+  /** The indexes of the variables that are read in the current state. */
   readonly variables: ReadonlySet<number>
-  /** Positions of the variables read primed. */
+  /** The indexes of the variables that are read in the next state. */
   readonly primed: ReadonlySet<number>
   readonly captures: Captures
 }
 
 interface Search {
-  readonly place: Place
+  readonly place: CodePlace
   readonly variables: Set<number>
   readonly primed: Set<number>
   readonly binders: Set<Binder>
-  readonly definitions: Set<Definition>
+  readonly definitions: Set<OperatorDefinition>
   readonly bound: Set<Binder>
-  readonly entered: Set<Definition>
-  readonly enteredPrimed: Set<Definition>
-  /** Subexpressions that are left out. */
+  readonly visited: Set<OperatorDefinition>
+  readonly visitedPrimed: Set<OperatorDefinition>
+  /** Subexpressions to skip, because they have been hoisted. */
   readonly without: ReadonlySet<Expr>
-  /** Are we inside a prime? */
+  /** True while the search is inside a primed expression. */
   isPrimed: boolean
-  /** Something was met that no read can be made of. */
+  /** True if the search found a construct whose reads cannot be determined. */
   opaque: boolean
 }
 
-const unmemoisable = new Set<Expr['kind']>(['Unchanged', 'BoxAction', 'AngleAction', 'Enabled'])
+const opaqueKinds = new Set<Expr['kind']>(['Unchanged', 'BoxAction', 'AngleAction', 'Enabled'])
 
-const enterDefinition = (definition: Definition, search: Search): void => {
-  // Inside the definition itself, its parameters are names of the surroundings.
+const visitDefinition = (definition: OperatorDefinition, search: Search): void => {
+  // In a recursive call, the definition's parameters are also bound in the enclosing scope.
   if (definition.params.some((param) => lookup(search.place.scope, param) !== undefined)) {
     search.opaque = true
   }
@@ -52,9 +52,9 @@ const enterDefinition = (definition: Definition, search: Search): void => {
     return
   }
   if (ref !== undefined) search.opaque = true
-  const entered = search.isPrimed ? search.enteredPrimed : search.entered
-  if (entered.has(definition)) return
-  entered.add(definition)
+  const visited = search.isPrimed ? search.visitedPrimed : search.visited
+  if (visited.has(definition)) return
+  visited.add(definition)
   for (const param of definition.params) search.bound.add(param)
   explore(definition.body, search)
 }
@@ -79,17 +79,17 @@ const useBinder = (binder: Binder, search: Search): void => {
 const exploreArguments = (args: readonly Argument[], search: Search): void => {
   for (const arg of args) {
     if (isExpr(arg)) continue
-    if (arg.kind === 'DefinitionRef') enterDefinition(arg.definition, search)
+    if (arg.kind === 'DefinitionRef') visitDefinition(arg.definition, search)
     if (arg.kind === 'BinderRef' && !search.bound.has(arg.binder)) search.opaque = true
   }
 }
 
 const explore = (expr: Expr, search: Search): void => {
   if (search.without.has(expr)) return
-  if (unmemoisable.has(expr.kind)) search.opaque = true
+  if (opaqueKinds.has(expr.kind)) search.opaque = true
   if (expr.kind === 'Builtin' && nondeterministic.has(expr.operator)) search.opaque = true
   if (expr.kind === 'Variable') useVariable(expr.index, search)
-  // Names bound inside come first: binders are unique, so their order does not matter.
+  // Mark the names that this node binds up front. Binders are unique, so none can shadow another.
   for (const binder of boundIn(expr)) search.bound.add(binder)
   if (expr.kind === 'Local') useBinder(expr.binder, search)
   if (expr.kind === 'ApplyLocal' && !search.bound.has(expr.binder)) search.opaque = true
@@ -97,11 +97,11 @@ const explore = (expr: Expr, search: Search): void => {
     exploreArguments(expr.args, search)
   }
   if (expr.kind === 'Apply') {
-    // Its argument is read in the next state, though no prime stands there.
+    // The argument is read in the next state even though the call site has no prime.
     if (search.place.context.strictness.primesParameter(expr.definition)) search.opaque = true
-    enterDefinition(expr.definition, search)
+    visitDefinition(expr.definition, search)
   }
-  if (expr.kind === 'Let') for (const d of expr.definitions) search.entered.add(d)
+  if (expr.kind === 'Let') for (const d of expr.definitions) search.visited.add(d)
   const { isPrimed } = search
   search.isPrimed ||= expr.kind === 'Prime'
   forEachChild(expr, (child) => {
@@ -110,12 +110,15 @@ const explore = (expr: Expr, search: Search): void => {
   search.isPrimed = isPrimed
 }
 
-/** undefined if no read can be made of the expression. */
-export const readingOf = (
+/**
+ * Returns the variables and captured names that `expr` reads, ignoring the subexpressions in
+ * `without`. Returns undefined if they cannot be determined.
+ */
+export const readSetOf = (
   expr: Expr,
-  place: Place,
+  place: CodePlace,
   without: ReadonlySet<Expr> = new Set(),
-): Reading | undefined => {
+): ReadSet | undefined => {
   const search: Search = {
     place,
     variables: new Set(),
@@ -124,8 +127,8 @@ export const readingOf = (
     binders: new Set(),
     definitions: new Set(),
     bound: new Set(),
-    entered: new Set(),
-    enteredPrimed: new Set(),
+    visited: new Set(),
+    visitedPrimed: new Set(),
     without,
     opaque: false,
   }
@@ -157,12 +160,14 @@ const infiniteOperators = new Set(['Nat', 'Int', 'STRING', 'Seq'])
 const isInfinite = (expr: Expr): boolean =>
   reaches(expr, (node) => node.kind === 'Builtin' && infiniteOperators.has(node.operator))
 
-/** May filtering the set have to wait until somebody asks for its elements? */
+/** Returns true if `domain` may be large enough that a filter over it is evaluated lazily. */
 const isLarge = (domain: Expr): boolean =>
   !(domain.kind === 'Builtin' && domain.operator === '..') &&
   (mayBeLazy(domain) || isInfinite(domain))
 
-/** May the value be a set with lazy membership, which must not be enumerated for a read? */
+/**
+ * Returns true if `expr` may yield a lazy set or function, which memoizing would have to enumerate.
+ */
 export const mayBeLazy = (expr: Expr): boolean => {
   if (lazyKinds.has(expr.kind)) return true
   switch (expr.kind) {

@@ -1,53 +1,54 @@
 /**
- * An evaluation whose results are remembered by what it read. Where that does not pay, because
- * rows keep leading to new paths, it gives up and evaluates plainly from then on.
+ * Memoizes an evaluation by the sequence of values that it reads. If the cache misses too often or
+ * the node budget runs out, the evaluation permanently falls back to unmemoized code.
  */
 import type { State } from '../compile/Machine.ts'
-import type { Recorder } from './Recorder.ts'
+import type { ReadRecorder } from './Recorder.ts'
 import { add, createTrie, find } from './Trie.ts'
 
-export interface Recorded<L> {
-  /** The result for the row that stands in `rows` from `offset` on. */
+export interface Memoized<L> {
+  /** Returns the result for the row that starts at `offset` in `rows`. */
   at: (rows: Int32Array, offset: number) => L
   isPlain: () => boolean
 }
 
-/** Shared by all evaluations of a memo. */
+/** The memory budget that all of a memo's evaluations share. */
 export interface MemoBudget {
-  /** Nodes that may still be made, over all tries. */
+  /** The number of trie nodes that may still be allocated. */
   nodes: number
 }
 
 export interface Evaluation<L> {
-  readonly recorder: Recorder
+  readonly recorder: ReadRecorder
   readonly budget: MemoBudget
-  /** The state in a row, and the next one in a row of two. */
+  /** Decodes a row into the current state and, for an action predicate, the next state. */
   readonly decode: (rows: Int32Array, offset: number) => readonly [State, State]
-  /** With recorded code; the result must depend on what is read alone. */
+  /** Evaluates with recording code. The result must depend only on the recorded reads. */
   readonly recorded: (state: State, next: State) => L
-  /** With plain code. */
+  /** Evaluates without recording or caching. */
   readonly plain: (rows: Int32Array, offset: number) => L
 }
 
-/** After this many new paths it is asked whether remembering pays. */
-const trial = 512
-/** It does not where more than one look-up in this many fails. */
-const tolerated = 5
+/** The number of cache misses between checks of the miss rate. */
+const missesPerCheck = 512
+/** Memoization is abandoned if there are fewer lookups than this per cache miss. */
+const minLookupsPerMiss = 5
 
-export const createRecorded = <L>(evaluation: Evaluation<L>): Recorded<L> => {
+/** Returns a memoized form of `evaluation`, backed by its own trie of reads. */
+export const createMemoized = <L>(evaluation: Evaluation<L>): Memoized<L> => {
   const { recorder, budget, decode, recorded, plain } = evaluation
   let trie = createTrie<L>()
   let lookups = 0
   let misses = 0
   let isPlain = false
 
-  const weigh = (): void => {
-    if (budget.nodes <= 0 || (misses >= trial && misses * tolerated > lookups)) {
+  const checkMissRate = (): void => {
+    if (budget.nodes <= 0 || (misses >= missesPerCheck && misses * minLookupsPerMiss > lookups)) {
       isPlain = true
       budget.nodes += trie.nodes
       trie = createTrie()
     }
-    if (misses >= trial) {
+    if (misses >= missesPerCheck) {
       lookups = 0
       misses = 0
     }
@@ -62,7 +63,7 @@ export const createRecorded = <L>(evaluation: Evaluation<L>): Recorded<L> => {
     if (reads !== undefined) add(trie, reads, result as L)
     budget.nodes -= trie.nodes - before
     misses++
-    weigh()
+    checkMissRate()
     return result as L
   }
   return {

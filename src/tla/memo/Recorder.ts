@@ -1,6 +1,6 @@
 /**
- * The run-time side of recorded code: notes each read as it happens, and each next value as what
- * it depends on.
+ * The runtime library for recording code. It logs each read of the state as it happens, and tracks
+ * how each next-state value was computed.
  */
 import type { Base } from '../compile/Base.ts'
 import type { State } from '../compile/Machine.ts'
@@ -9,32 +9,34 @@ import type { Value } from '../values/Value.ts'
 import { createCanonical } from './Captured.ts'
 import { createProjection, resultFor } from './Columns.ts'
 import type { Ids } from '../explore/ValueIds.ts'
-import type { Column, Projection } from './Columns.ts'
+import type { MemoColumn, ProjectionColumn } from './Columns.ts'
 import type { Site, Sites } from './Sites.ts'
 import type { Read } from './Trie.ts'
 
-/** How a variable gets its next value: an update of its present one, a constant, or not at all. */
-export type Write = Column | 'constant' | 'unchanged'
+/** How a variable is assigned: by an update of its current value, to a constant, or unchanged. */
+export type VariableWrite = MemoColumn | 'constant' | 'unchanged'
 
-export interface Recorder {
-  /** Functions that recorded code calls, by name. */
+export interface ReadRecorder {
+  /** The functions that recording code calls, keyed by name. */
   readonly library: Readonly<Record<string, unknown>>
   /**
-   * Runs code on a row and returns what it read; undefined if that does not tell the result. The
-   * states are those of the row, the next one for code that reads both.
+   * Calls `run` and returns the reads that it made from `row`, in order. Returns undefined if those
+   * reads do not determine the result. `states` holds the decoded current and next states.
    */
   record: (
     row: { readonly rows: Int32Array; readonly offset: number },
     states: readonly [State, State],
     run: () => void,
   ) => readonly Read[] | undefined
-  /** The writes of the branch that has just ended, by variable. */
-  readonly writes: readonly Write[]
+  /** The writes of the branch that just completed, indexed by variable. */
+  readonly writes: readonly VariableWrite[]
 }
 
 type Captured = () => readonly Value[]
 
-/** Evaluates what a read needs ahead of its place; undefined if that fails. */
+/**
+ * Evaluates a read's captured values speculatively. Returns undefined if that throws a TlaError.
+ */
 const attempt = (captured: Captured): readonly Value[] | undefined => {
   try {
     return captured()
@@ -44,17 +46,17 @@ const attempt = (captured: Captured): readonly Value[] | undefined => {
   }
 }
 
-/** What one run has read so far, and of which row. */
+/** The row that the current recording run evaluates, and the reads that it has made so far. */
 interface Session {
   rows: Int32Array
   start: number
   state: State
   next: State
-  /** Counts runs, so that a column knows whether it was noted in this one. */
+  /** The number of the current run. Each column stores the last run that read it. */
   run: number
   reads: Read[]
-  /** Something was evaluated that the reads do not tell. */
-  isLost: boolean
+  /** True if the result depends on something that `reads` does not capture. */
+  isUncacheable: boolean
 }
 
 const createSession = (): Session => ({
@@ -64,12 +66,12 @@ const createSession = (): Session => ({
   next: [],
   run: 0,
   reads: [],
-  isLost: false,
+  isUncacheable: false,
 })
 
 const createNotes = (session: Session) => {
   const canonical = createCanonical()
-  const note = (column: Column): number => {
+  const note = (column: MemoColumn): number => {
     const result = resultFor(column, session.rows[session.start + column.cell] as number)
     if (column.run !== session.run) {
       column.run = session.run
@@ -79,18 +81,18 @@ const createNotes = (session: Session) => {
   }
   return {
     note,
-    readOf: (projection: Projection): Value => {
+    readOf: (projection: ProjectionColumn): Value => {
       const result = note(projection)
       if (result !== projection.failed) return projection.results.values[result - 1] as Value
-      // Once more, for the error of this very value.
+      // The column caches only the fact of failure, so evaluate again to throw the actual error.
       const id = session.rows[session.start + projection.cell] as number
       return projection.evaluate(projection.source.values[id] as Value)
     },
-    /** The captured values as keys; undefined if the run cannot be remembered. */
+    /** Returns cache keys for captured values. If one has no key, marks the run as uncacheable. */
     keys: (values: readonly Value[]): readonly Value[] | undefined => {
       const found = values.map(canonical)
       if (!found.includes(undefined)) return found as readonly Value[]
-      session.isLost = true
+      session.isUncacheable = true
       return undefined
     },
   }
@@ -98,7 +100,9 @@ const createNotes = (session: Session) => {
 
 type Notes = ReturnType<typeof createNotes>
 
-/** Reads of given states. */
+/**
+ * Returns the functions that read a given state. `side` is 0 for the current state, 1 for the next.
+ */
 const createReads = (session: Session, notes: Notes, sites: Sites) => {
   const read = (site: Site, side: number, captured: readonly Value[]): Value => {
     const key = notes.keys(captured)
@@ -116,20 +120,23 @@ const createReads = (session: Session, notes: Notes, sites: Sites) => {
 
 type ReadGiven = ReturnType<typeof createReads>['read']
 
-/** Reads of a next state that is being put together: of what each value is made of. */
-const createMadeReads = (
+/**
+ * Returns the functions that read a next state that is still being assigned. Reading an assigned
+ * slot is recorded as a read of the current value from which the slot was computed.
+ */
+const createPendingReads = (
   notes: Notes,
   read: ReadGiven,
   sites: Sites,
-  writes: readonly Write[],
+  writes: readonly VariableWrite[],
   ids: readonly Ids[],
 ) => {
   const width = ids.length
-  /** A whole variable as a projection: of either side of a step. */
-  const whole = Array.from({ length: 2 * width }, (_, cell) =>
+  /** The identity projection of each variable, in the current state and then in the next state. */
+  const identities = Array.from({ length: 2 * width }, (_, cell) =>
     createProjection(cell, ids[cell % width] as Ids, (value) => value),
   )
-  const readMade = (site: Site, slots: State, captured: readonly Value[]): Value => {
+  const readPending = (site: Site, slots: State, captured: readonly Value[]): Value => {
     const write = writes[site.variable]
     if (slots[site.variable] === undefined || write === 'constant' || write === undefined) {
       return site.evaluate(slots, captured)
@@ -138,25 +145,30 @@ const createMadeReads = (
     const key = notes.keys(captured)
     return key === undefined
       ? site.evaluate(slots, captured)
-      : notes.readOf(sites.made(site, key, write))
+      : notes.readOf(sites.pending(site, key, write))
   }
-  const noteWhole = (variable: number): void => {
+  const noteFullValue = (variable: number): void => {
     const write = writes[variable]
-    if (write === 'unchanged') notes.note(whole[variable] as Projection)
+    if (write === 'unchanged') notes.note(identities[variable] as ProjectionColumn)
     else if (write !== 'constant' && write !== undefined) notes.note(write)
   }
   return {
-    readMade,
-    readMadeOr: (site: Site, slots: State, captured: Captured, otherwise: () => Value): Value => {
+    readPending,
+    readPendingOr: (
+      site: Site,
+      slots: State,
+      captured: Captured,
+      otherwise: () => Value,
+    ): Value => {
       const values = attempt(captured)
-      return values === undefined ? otherwise() : readMade(site, slots, values)
+      return values === undefined ? otherwise() : readPending(site, slots, values)
     },
     readSlot: (variable: number, slots: readonly (Value | undefined)[]): Value | undefined => {
-      if (slots[variable] !== undefined) noteWhole(variable)
+      if (slots[variable] !== undefined) noteFullValue(variable)
       return slots[variable]
     },
-    /** An expression of several slots, or of several variables of a given next state. */
-    evaluateWhole: (
+    /** Evaluates an expression over several primed variables, recording each one's full value. */
+    evaluateWithFullReads: (
       site: Site,
       variables: readonly number[],
       isGiven: boolean,
@@ -164,23 +176,23 @@ const createMadeReads = (
       of: State,
     ): Value => {
       for (const v of variables) {
-        if (isGiven) notes.note(whole[v + width] as Projection)
-        else noteWhole(v)
+        if (isGiven) notes.note(identities[v + width] as ProjectionColumn)
+        else noteFullValue(v)
       }
       return site.evaluate(of, captured)
     },
   }
 }
 
-/** Notes of how next values are made. */
+/** Returns the functions that record how each next-state value is computed. */
 const createWrites = (
   session: Session,
   notes: Notes,
   sites: Sites,
-  writes: Write[],
+  writes: VariableWrite[],
   ids: readonly Ids[],
 ) => ({
-  put: (variable: number, write: Write): void => {
+  put: (variable: number, write: VariableWrite): void => {
     writes[variable] = write
   },
   update: (variable: number, site: Site, captured: Captured, otherwise: () => Value): Value => {
@@ -197,28 +209,28 @@ const createWrites = (
   },
 })
 
-const runIn = (session: Session, base: Base): Recorder['record'] => {
+const runIn = (session: Session, base: Base): ReadRecorder['record'] => {
   return ({ rows, offset }, [state, next], evaluate) => {
-    Object.assign(session, { rows, start: offset, state, next, reads: [], isLost: false })
+    Object.assign(session, { rows, start: offset, state, next, reads: [], isUncacheable: false })
     session.run++
     try {
       evaluate()
     } catch (error) {
       throw base.locate(error, -1)
     }
-    return session.isLost ? undefined : session.reads
+    return session.isUncacheable ? undefined : session.reads
   }
 }
 
-export const createRecorder = (base: Base, ids: readonly Ids[], sites: Sites): Recorder => {
+export const createRecorder = (base: Base, ids: readonly Ids[], sites: Sites): ReadRecorder => {
   const session = createSession()
-  const writes = ids.map((): Write => 'unchanged')
+  const writes = ids.map((): VariableWrite => 'unchanged')
   const notes = createNotes(session)
   const reads = createReads(session, notes, sites)
   return {
     library: {
       ...reads,
-      ...createMadeReads(notes, reads.read, sites, writes, ids),
+      ...createPendingReads(notes, reads.read, sites, writes, ids),
       ...createWrites(session, notes, sites, writes, ids),
     },
     writes,

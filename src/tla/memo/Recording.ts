@@ -1,26 +1,26 @@
 /**
- * The recording flavour of compiled code. A maximal expression of exactly one variable becomes a
- * read; the next value of a variable becomes an update where it is made of the present one, of
- * names, and of reads of other variables. What fits neither is compiled as it is, its parts being
- * reads: correct, only less is remembered at once.
+ * The recording flavor of generated code. Each maximal subexpression that reads exactly one
+ * variable compiles to a memoized read. An assignment `x' = e` compiles to a memoized update if `e`
+ * depends only on `x`, bound names, and hoistable reads of other variables. Any other expression
+ * compiles normally, with reads for its subexpressions, which is correct but caches less.
  */
 import type { Target } from '../compile/Action.ts'
-import type { Flavour, Place } from '../compile/Context.ts'
+import type { Flavor, CodePlace } from '../compile/Context.ts'
 import { value } from '../compile/Expression.ts'
-import { constant, lazy, levelIn, version } from '../compile/Names.ts'
+import { constant, lazy, levelIn, versionOf } from '../compile/Names.ts'
 import { arrowBody, bind, createBlock, lookup } from '../compile/Scope.ts'
 import { labelOf } from '../compile/Target.ts'
 import { isExpr } from '../compile/Walk.ts'
-import type { Binder, Definition, Expr } from '../names/Ir.ts'
+import type { Binder, OperatorDefinition, Expr } from '../names/Ir.ts'
 import { hoistsOf } from './Hoists.ts'
-import { mayBeLazy, readingOf } from './Reads.ts'
-import type { Captures, Reading } from './Reads.ts'
-import { handedIn } from './Sites.ts'
+import { mayBeLazy, readSetOf } from './Reads.ts'
+import type { Captures, ReadSet } from './Reads.ts'
+import { passedCaptures } from './Sites.ts'
 import type { Sites } from './Sites.ts'
 
 const notRecordable = 'this code cannot be recorded'
 
-/** Was an attempt to compile recorded code given up? Such code is run plainly. */
+/** Returns true if `error` means that the code cannot be recorded and must run unmemoized. */
 export const isNotRecordable = (error: unknown): boolean =>
   error instanceof Error && error.message === notRecordable
 
@@ -28,8 +28,10 @@ const giveUp = (): never => {
   throw new Error(notRecordable)
 }
 
-/** JavaScript of a captured value, evaluated without leaving a trace in a lazy cell. */
-const captured = (key: Binder | Definition, place: Place): string => {
+/**
+ * Returns code that evaluates a captured name without changing whether that name branches later.
+ */
+const captured = (key: Binder | OperatorDefinition, place: CodePlace): string => {
   const ref = lookup(place.scope, key)
   switch (ref?.kind) {
     case 'value':
@@ -39,40 +41,43 @@ const captured = (key: Binder | Definition, place: Place): string => {
     case 'parameter':
       return `force(${ref.js})`
     case 'lazy':
-      return version(ref, place).peek
+      return versionOf(ref, place).peek
     default:
       return giveUp()
   }
 }
 
-interface Handed {
+interface CaptureCode {
   readonly js: readonly string[]
-  /** Evaluating them may fail, or read. */
-  readonly isEager: boolean
-  /** One is an action's conjunct too, which TLC enters until it has been evaluated: so that must show. */
-  readonly isEntered: boolean
+  /** True if some capture is lazy, so that evaluating it early may fail or read the state. */
+  readonly isSpeculative: boolean
+  /**
+   * True if some capture is a formula that branches until it is first evaluated. A memoized read
+   * would hide that evaluation and change the number of branches.
+   */
+  readonly mayBranchLater: boolean
 }
 
-const handed = (captures: Captures, place: Place): Handed => {
-  const { binders, definitions } = handedIn(captures, place)
+const captureCode = (captures: Captures, place: CodePlace): CaptureCode => {
+  const { binders, definitions } = passedCaptures(captures, place)
   const keys = [...binders, ...definitions]
   return {
     js: keys.map((key) => captured(key, place)),
-    isEager: keys.some((key) => {
+    isSpeculative: keys.some((key) => {
       const kind = lookup(place.scope, key)?.kind
       return kind === 'lazy' || kind === 'parameter'
     }),
-    isEntered: keys.some((key) => {
+    mayBranchLater: keys.some((key) => {
       const ref = lookup(place.scope, key)
-      return ref?.kind === 'lazy' && ref.entry === 'once' && place.context.mayBranch(ref.expr)
+      return ref?.kind === 'lazy' && ref.branching === 'once' && place.context.mayBranch(ref.expr)
     }),
   }
 }
 
-const isPrimed = (place: Place): boolean => place.scope.state === place.scope.next
+const isPrimed = (place: CodePlace): boolean => place.scope.state === place.scope.next
 
-/** The code of an expression where nothing may be evaluated ahead of its place. */
-const inOrder = (expr: Expr, place: Place): string => {
+/** Returns a thunk that evaluates `expr` in source order, with no speculative evaluation. */
+const inOrder = (expr: Expr, place: CodePlace): string => {
   const block = createBlock()
   const js = value(expr, { ...place, block, scope: { ...place.scope, inOrder: true } })
   return `()=>${arrowBody(block, js)}`
@@ -80,53 +85,61 @@ const inOrder = (expr: Expr, place: Place): string => {
 
 const first = (variables: ReadonlySet<number>): number => [...variables][0] ?? 0
 
-/** A read of one variable: as it is, as it is in a next state, or as it is about to be. */
-const readJs = (expr: Expr, reading: Reading, place: Place, sites: Sites): string | undefined => {
-  const { js, isEager, isEntered } = handed(reading.captures, place)
-  const isHasty = isEager && place.scope.inOrder === true
-  if (isHasty || isEntered) return undefined
-  const isNext = reading.primed.size > 0
-  const variable = first(isNext ? reading.primed : reading.variables)
-  const of = place.context.embed(sites.site(expr, variable, reading.captures, place))
-  const isMade = isNext && place.scope.mode === 'next'
-  const from = isMade ? place.scope.next : isNext ? '1' : '0'
-  const name = isMade ? 'readMade' : 'read'
-  if (!isEager) return `${name}(${of},${from},[${js.join(',')}])`
+/**
+ * Returns a memoized read of one variable in the current state, a given next state, or a next state
+ * that is being assigned. Returns undefined if the captured names must not be evaluated early.
+ */
+const readJs = (
+  expr: Expr,
+  readSet: ReadSet,
+  place: CodePlace,
+  sites: Sites,
+): string | undefined => {
+  const { js, isSpeculative, mayBranchLater } = captureCode(readSet.captures, place)
+  const mustNotSpeculate = isSpeculative && place.scope.inOrder === true
+  if (mustNotSpeculate || mayBranchLater) return undefined
+  const isNext = readSet.primed.size > 0
+  const variable = first(isNext ? readSet.primed : readSet.variables)
+  const of = place.context.embed(sites.site(expr, variable, readSet.captures, place))
+  const isPending = isNext && place.scope.mode === 'next'
+  const from = isPending ? place.scope.next : isNext ? '1' : '0'
+  const name = isPending ? 'readPending' : 'read'
+  if (!isSpeculative) return `${name}(${of},${from},[${js.join(',')}])`
   return `${name}Or(${of},${from},()=>[${js.join(',')}],${inOrder(expr, place)})`
 }
 
-/** A call of a definition inside a prime that reads several variables: all of each. */
-const wholeJs = (expr: Expr, reading: Reading, place: Place, sites: Sites): string => {
-  const { js } = handed(reading.captures, place)
-  const variables = [...reading.primed]
-  const site = sites.site(expr, first(reading.primed), reading.captures, place)
+/** Compiles a primed call that reads several variables, recording the full value of each. */
+const fullReadJs = (expr: Expr, readSet: ReadSet, place: CodePlace, sites: Sites): string => {
+  const { js } = captureCode(readSet.captures, place)
+  const variables = [...readSet.primed]
+  const site = sites.site(expr, first(readSet.primed), readSet.captures, place)
   const given = String(place.scope.mode === 'evaluate')
   const args = [place.context.embed(site), `[${variables.join(',')}]`, given]
-  return `evaluateWhole(${[...args, `[${js.join(',')}]`, place.scope.state].join(',')})`
+  return `evaluateWithFullReads(${[...args, `[${js.join(',')}]`, place.scope.state].join(',')})`
 }
 
 const interceptPrimed = (
   expr: Expr,
-  reading: Reading | undefined,
-  place: Place,
+  readSet: ReadSet | undefined,
+  place: CodePlace,
   sites: Sites,
 ): string | undefined => {
   if (expr.kind !== 'Apply' && expr.kind !== 'ApplyLocal') return undefined
-  if (reading === undefined) return giveUp()
-  if (reading.primed.size === 0) return undefined
-  return expr.kind === 'Apply' ? wholeJs(expr, reading, place, sites) : undefined
+  if (readSet === undefined) return giveUp()
+  if (readSet.primed.size === 0) return undefined
+  return expr.kind === 'Apply' ? fullReadJs(expr, readSet, place, sites) : undefined
 }
 
 /**
- * Does a definition read primed variables while they are being given their values? Compiled as a
- * function it would take them from a next state that is given, so it is expanded in place.
+ * Returns true if the definition reads primed variables that are still being assigned. Such a
+ * definition must be inlined, because its compiled function expects a complete next state.
  */
-const primesSlots = (definition: Definition, place: Place): boolean =>
+const primesSlots = (definition: OperatorDefinition, place: CodePlace): boolean =>
   place.scope.mode === 'next' &&
   definition.level >= 2 &&
   lookup(place.scope, definition) === undefined
 
-const expanded = (expr: Expr & { kind: 'Apply' }, place: Place): string => {
+const expanded = (expr: Expr & { kind: 'Apply' }, place: CodePlace): string => {
   const { definition, args } = expr
   if (definition.recursive) return giveUp()
   let { scope } = place
@@ -141,7 +154,7 @@ const expanded = (expr: Expr & { kind: 'Apply' }, place: Place): string => {
   return value(definition.body, { ...place, scope })
 }
 
-export const recording = (sites: Sites): Flavour => ({
+export const recording = (sites: Sites): Flavor => ({
   name: 'recording',
   checkCall: (definition, place) => {
     if (primesSlots(definition, place)) giveUp()
@@ -153,36 +166,41 @@ export const recording = (sites: Sites): Flavour => ({
     if (expr.kind === 'Variable' && isPrimed(place) && place.scope.mode === 'next') {
       return `assigned(readSlot(${String(expr.index)},${place.scope.state}),${String(expr.index)})`
     }
-    const reading = readingOf(expr, place)
+    const readSet = readSetOf(expr, place)
     const read =
-      reading !== undefined &&
-      reading.variables.size + reading.primed.size === 1 &&
+      readSet !== undefined &&
+      readSet.variables.size + readSet.primed.size === 1 &&
       !mayBeLazy(expr) &&
-      readJs(expr, reading, place, sites)
+      readJs(expr, readSet, place, sites)
     if (typeof read === 'string') return read
-    if (isPrimed(place)) return interceptPrimed(expr, reading, place, sites)
+    if (isPrimed(place)) return interceptPrimed(expr, readSet, place, sites)
     return expr.kind === 'Apply' && primesSlots(expr.definition, place)
       ? expanded(expr, place)
       : undefined
   },
 })
 
-/** JavaScript of a next value that is an update of the present one; undefined if it is not. */
-const updateJs = (variable: number, expr: Expr, place: Place, sites: Sites): string | undefined => {
+/** Compiles `expr` as a memoized update of `variable`, or returns undefined if it is not one. */
+const updateJs = (
+  variable: number,
+  expr: Expr,
+  place: CodePlace,
+  sites: Sites,
+): string | undefined => {
   const hoisted = hoistsOf(expr, variable, place)
-  const reading = hoisted && readingOf(expr, place, new Set(hoisted))
-  if (!hoisted || !reading?.variables.has(variable)) return undefined
-  const { js, isEntered } = handed(reading.captures, place)
-  if (isEntered) return undefined
+  const readSet = hoisted && readSetOf(expr, place, new Set(hoisted))
+  if (!hoisted || !readSet?.variables.has(variable)) return undefined
+  const { js, mayBranchLater } = captureCode(readSet.captures, place)
+  if (mayBranchLater) return undefined
   const values = [...js, ...hoisted.map((of) => value(of, place))].join(',')
-  const site = place.context.embed(sites.site(expr, variable, reading.captures, place, hoisted))
+  const site = place.context.embed(sites.site(expr, variable, readSet.captures, place, hoisted))
   return `update(${String(variable)},${site},()=>[${values}],${inOrder(expr, place)})`
 }
 
-/** Slots as in the plain target, with a note of how each got its value. */
+/** Returns a target that assigns slots like `plainTarget` and records how each was computed. */
 export const recordingTarget = (sites: Sites): Target => {
   const slot = (variable: number): string => `n[${String(variable)}]`
-  const normal = (js: string, of: Expr, place: Place): string =>
+  const normal = (js: string, of: Expr, place: CodePlace): string =>
     `normal(${js},${place.context.at(of.span)})`
   return {
     slots: 'n',

@@ -1,5 +1,8 @@
-/** A text that two expressions share exactly if they read the same: positions do not matter. */
-import type { Binder, Definition, Expr } from '../names/Ir.ts'
+/**
+ * Computes a structural key for an expression. Two expressions have the same key if they differ
+ * only in source locations and the names of bound variables.
+ */
+import type { Binder, OperatorDefinition, Expr } from '../names/Ir.ts'
 
 const binderKeys = new Set(['binder', 'at', 'self'])
 
@@ -15,9 +18,11 @@ export const createShape = (): Shape => {
   return (expr, captured, hoisted) => {
     const names = new Map<object, number>(captured.map((key, k) => [key, k]))
     const binder = (of: Binder): string => `b${String(numberOf(names, of))}`
-    const definition = (of: Definition): string => {
-      const captive = captured.indexOf(of)
-      return captive >= 0 ? `c${String(captive)}` : `d${String(numberOf(definitions, of))}`
+    const definition = (of: OperatorDefinition): string => {
+      const capturedIndex = captured.indexOf(of)
+      return capturedIndex >= 0
+        ? `c${String(capturedIndex)}`
+        : `d${String(numberOf(definitions, of))}`
     }
     return JSON.stringify(expr, (key, value: unknown) => {
       const hole = hoisted.indexOf(value as Expr)
@@ -25,8 +30,8 @@ export const createShape = (): Shape => {
       if (key === 'span' || key === 'level') return undefined
       if (binderKeys.has(key) && value !== undefined) return binder(value as Binder)
       if (key === 'binders' || key === 'params') return (value as Binder[]).map(binder)
-      if (key === 'definition') return definition(value as Definition)
-      if (key === 'definitions') return (value as Definition[]).map(definition)
+      if (key === 'definition') return definition(value as OperatorDefinition)
+      if (key === 'definitions') return (value as OperatorDefinition[]).map(definition)
       return value
     })
   }

@@ -1,11 +1,11 @@
 /**
- * Sites: expressions of one variable, compiled apart from where they stand, as functions of that
- * variable's value and of the values captured from their surroundings.
+ * A site is an expression that reads exactly one variable. It is compiled separately, as a function
+ * of that variable and of the values that it captures from its enclosing scope.
  */
 import { placeOf } from '../compile/Compiler.ts'
 import type { Compiler } from '../compile/Compiler.ts'
 import { plain } from '../compile/Context.ts'
-import type { Place } from '../compile/Context.ts'
+import type { CodePlace } from '../compile/Context.ts'
 import { value } from '../compile/Expression.ts'
 import type { State } from '../compile/Machine.ts'
 import { arrowBody, bind, lookup } from '../compile/Scope.ts'
@@ -15,58 +15,61 @@ import type { Value } from '../values/Value.ts'
 import { idOf } from '../explore/ValueIds.ts'
 import { createProjection, createUpdate, resultFor } from './Columns.ts'
 import type { Ids } from '../explore/ValueIds.ts'
-import type { Column, Projection } from './Columns.ts'
+import type { MemoColumn, ProjectionColumn } from './Columns.ts'
 import type { Captures } from './Reads.ts'
 import { createShape } from './Shape.ts'
 
 type Evaluate = (state: State, captured: readonly Value[]) => Value
 
 export interface Site {
-  /** The variable read. */
+  /** The index of the variable that the expression reads. */
   readonly variable: number
-  /** Evaluates in a whole state. */
+  /** Evaluates the expression in a state, without memoization. */
   readonly evaluate: Evaluate
-  readonly projections: Branch<Projection>
-  readonly updates: Branch<Column>
-  /** By the update that makes the value which is read. */
-  readonly made: Map<Column, Branch<Projection>>
+  readonly projections: ValueTrie<ProjectionColumn>
+  readonly updates: ValueTrie<MemoColumn>
+  /** Projections of the variable's next value, keyed by the update that computes that value. */
+  readonly pending: Map<MemoColumn, ValueTrie<ProjectionColumn>>
 }
 
-/** A map with lists of values as keys. */
-export interface Branch<T> {
-  readonly next: Map<Value, Branch<T>>
-  here: T | undefined
+/** A trie that implements a map whose keys are lists of values. */
+export interface ValueTrie<T> {
+  readonly next: Map<Value, ValueTrie<T>>
+  value: T | undefined
 }
 
-export const createBranch = <T>(): Branch<T> => ({ next: new Map(), here: undefined })
+export const createValueTrie = <T>(): ValueTrie<T> => ({ next: new Map(), value: undefined })
 
-export const branchAt = <T>(root: Branch<T>, key: readonly Value[]): Branch<T> => {
-  let branch = root
+/** Returns the trie node for `key`, creating it if necessary. */
+export const nodeAt = <T>(root: ValueTrie<T>, key: readonly Value[]): ValueTrie<T> => {
+  let node = root
   for (const value of key) {
-    let next = branch.next.get(value)
+    let next = node.next.get(value)
     if (next === undefined) {
-      next = createBranch()
-      branch.next.set(value, next)
+      next = createValueTrie()
+      node.next.set(value, next)
     }
-    branch = next
+    node = next
   }
-  return branch
+  return node
 }
 
-/** Names whose values a site needs handed in: all but those that stand for a variable. */
-export const handedIn = (captures: Captures, place: Place): Captures => ({
+/**
+ * Returns the captures that must be passed to a site, which excludes aliases of a state variable.
+ */
+export const passedCaptures = (captures: Captures, place: CodePlace): Captures => ({
   definitions: captures.definitions,
   binders: captures.binders.filter((binder) => lookup(place.scope, binder)?.kind !== 'inline'),
 })
 
-/** The scope of a site: what is handed in under `c[k]`, the rest as it was. */
-const siteScope = (captures: Captures, place: Place, inner: Scope): Scope => {
+/** Returns the scope for compiling a site, in which the captured values are `c[0]`, `c[1]`, etc. */
+const siteScope = (captures: Captures, place: CodePlace, inner: Scope): Scope => {
   let scope = inner
   for (const binder of captures.binders) {
     const ref = lookup(place.scope, binder)
     if (ref?.kind === 'inline') scope = bind(scope, binder, { ...ref, scope: inner })
   }
-  const { binders, definitions } = handedIn(captures, place)
+  const { binders, definitions } = passedCaptures(captures, place)
   const keys = [...binders, ...definitions]
   keys.forEach((key, k) => {
     scope = bind(scope, key, { kind: 'value', js: `c[${String(k)}]` })
@@ -75,40 +78,42 @@ const siteScope = (captures: Captures, place: Place, inner: Scope): Scope => {
 }
 
 export interface Sites {
-  /** `hoisted` are values handed in after the captures, in the place of these subexpressions. */
+  /** Returns the site for `expr`. The values of `hoisted` are passed after the captured values. */
   site: (
     expr: Expr,
     variable: number,
     captures: Captures,
-    place: Place,
+    place: CodePlace,
     hoisted?: readonly Expr[],
   ) => Site
-  projection: (site: Site, side: number, captured: readonly Value[]) => Projection
-  update: (site: Site, captured: readonly Value[]) => Column
-  /** What is read of the value that an update makes, as a function of the present value. */
-  made: (site: Site, captured: readonly Value[], update: Column) => Projection
+  projection: (site: Site, side: number, captured: readonly Value[]) => ProjectionColumn
+  update: (site: Site, captured: readonly Value[]) => MemoColumn
+  /**
+   * Returns the projection that applies `update` to the current value and then evaluates `site`.
+   */
+  pending: (site: Site, captured: readonly Value[], update: MemoColumn) => ProjectionColumn
 }
 
 const compileSite = (
   compiler: Compiler,
   expr: Expr,
   captures: Captures,
-  place: Place,
+  place: CodePlace,
   hoisted: readonly Expr[],
 ): Evaluate =>
   compiler.linker.link((shared) => {
-    const { binders, definitions } = handedIn(captures, place)
+    const { binders, definitions } = passedCaptures(captures, place)
     const first = binders.length + definitions.length
     const substitutes = new Map(hoisted.map((of, k) => [of, `c[${String(first + k)}]`]))
-    const flavour = { ...plain, intercept: (of: Expr) => substitutes.get(of) }
-    const at = placeOf({ ...shared, flavour }, 'evaluate')
-    // Primed or not, the variables are those of the state that is handed in.
+    const flavor = { ...plain, intercept: (of: Expr) => substitutes.get(of) }
+    const at = placeOf({ ...shared, flavor }, 'evaluate')
+    // A site receives a single state, and reads both primed and unprimed variables from it.
     const scope = siteScope(captures, place, { ...at.scope, next: 's' })
     const js = value(expr, { ...at, scope })
     return `(s,c,n)=>${arrowBody(at.block, `normal(${js},${shared.at(expr.span)})`)}`
   }) as Evaluate
 
-/** `ids` are the ids of each variable; sites of the same shape are one. */
+/** Creates the site registry. Structurally identical expressions share a site and its caches. */
 export const createSites = (compiler: Compiler, ids: readonly Ids[]): Sites => {
   const shape = createShape()
   const known = new Map<string, Site>()
@@ -121,8 +126,8 @@ export const createSites = (compiler: Compiler, ids: readonly Ids[]): Sites => {
       return evaluate(scratch, captured)
     }
   }
-  /** Which names stand for which variables. */
-  const describe = (captures: Captures, place: Place): string =>
+  /** Returns a key that records which captured names are aliases of which state variables. */
+  const describe = (captures: Captures, place: CodePlace): string =>
     captures.binders
       .map((binder) => {
         const ref = lookup(place.scope, binder)
@@ -138,36 +143,36 @@ export const createSites = (compiler: Compiler, ids: readonly Ids[]): Sites => {
       const site: Site = {
         variable,
         evaluate: compileSite(compiler, expr, captures, place, hoisted),
-        projections: createBranch(),
-        updates: createBranch(),
-        made: new Map(),
+        projections: createValueTrie(),
+        updates: createValueTrie(),
+        pending: new Map(),
       }
       known.set(key, site)
       return site
     },
     projection: (site, side, captured) => {
-      const branch = branchAt(site.projections, [side, ...captured])
+      const node = nodeAt(site.projections, [side, ...captured])
       const { variable } = site
       const cell = variable + side * width
-      branch.here ??= createProjection(cell, ids[variable] as Ids, evaluateWith(site, captured))
-      return branch.here
+      node.value ??= createProjection(cell, ids[variable] as Ids, evaluateWith(site, captured))
+      return node.value
     },
-    made: (site, captured, update) => {
-      const known = site.made.get(update) ?? createBranch<Projection>()
-      site.made.set(update, known)
-      const branch = branchAt(known, captured)
+    pending: (site, captured, update) => {
+      const known = site.pending.get(update) ?? createValueTrie<ProjectionColumn>()
+      site.pending.set(update, known)
+      const node = nodeAt(known, captured)
       const evaluate = evaluateWith(site, captured)
-      branch.here ??= createProjection(update.cell, update.source, (present) => {
+      node.value ??= createProjection(update.cell, update.source, (present) => {
         const id = resultFor(update, idOf(update.source, present)) - 1
         return evaluate(update.source.values[id] as Value)
       })
-      return branch.here
+      return node.value
     },
     update: (site, captured) => {
-      const branch = branchAt(site.updates, captured)
+      const node = nodeAt(site.updates, captured)
       const { variable } = site
-      branch.here ??= createUpdate(variable, ids[variable] as Ids, evaluateWith(site, captured))
-      return branch.here
+      node.value ??= createUpdate(variable, ids[variable] as Ids, evaluateWith(site, captured))
+      return node.value
     },
   }
 }

@@ -1,21 +1,21 @@
 /**
- * Applying successors to rows, fast. Beside the table of an update stands a packed one: for each
- * present id the next id, the difference that it makes to the hash of the row, and whether the
- * next value breaks a constraint by itself; so that one access to memory tells all.
+ * The hot path that applies a successor's writes to a row. Each update has a packed table, indexed
+ * by the variable's current value ID. An entry holds the next ID, the change to the row's hash, and
+ * whether the new value violates a constraint, so one memory access yields all three.
  */
 import { cellHash } from '../explore/Stepper.ts'
 import { resultFor } from './Columns.ts'
-import type { Column } from './Columns.ts'
+import type { MemoColumn } from './Columns.ts'
 import { writtenId } from './Successors.ts'
 import type { Successor } from './Successors.ts'
 
-/** Integers per present id: next id + 1 (0: unknown), difference of hashes, 1 if it breaks. */
+/** Integers per entry: next ID + 1 (0 if not computed), hash delta, violation flag, and padding. */
 const stride = 4
 
-/** Does a value break a constraint by itself? */
-type Breaks = (variable: number, id: number) => boolean
+/** Returns true if this value violates a constraint that reads only this variable. */
+type Violates = (variable: number, id: number) => boolean
 
-const fill = (column: Column, old: number, breaks: Breaks): void => {
+const fill = (column: MemoColumn, old: number, violates: Violates): void => {
   const at = old * stride
   if (at >= column.packed.length) {
     const grown = new Int32Array(Math.max(64, 2 * column.packed.length, at + stride))
@@ -26,30 +26,30 @@ const fill = (column: Column, old: number, breaks: Breaks): void => {
   const id = resultFor(column, old) - 1
   packed[at] = id + 1
   packed[at + 1] = (cellHash(cell, id) - cellHash(cell, old)) | 0
-  packed[at + 2] = id !== old && breaks(cell, id) ? 1 : 0
+  packed[at + 2] = id !== old && violates(cell, id) ? 1 : 0
 }
 
-export interface Applied {
-  /** What the hash of the row differs by. */
+export interface AppliedStep {
+  /** The amount to add to the hash of the old row to get the hash of the new row. */
   hash: number
-  /** Variables whose value differs; the first `count` entries. */
+  /** The indexes of the changed variables. Only the first `count` entries are valid. */
   readonly changed: Int32Array
   count: number
-  isBroken: boolean
+  violatesConstraint: boolean
 }
 
-export const createApplied = (width: number): Applied => ({
+export const createAppliedStep = (width: number): AppliedStep => ({
   hash: 0,
   changed: new Int32Array(width),
   count: 0,
-  isBroken: false,
+  violatesConstraint: false,
 })
 
 const applyPlain = (
   successor: Successor,
   row: Int32Array,
-  breaks: Breaks,
-  applied: Applied,
+  violates: Violates,
+  applied: AppliedStep,
 ): void => {
   successor.cells.forEach((cell, k) => {
     const old = row[cell] as number
@@ -57,49 +57,49 @@ const applyPlain = (
     if (id === old) return
     row[cell] = id
     applied.hash = (applied.hash + cellHash(cell, id) - cellHash(cell, old)) | 0
-    applied.isBroken ||= breaks(cell, id)
+    applied.violatesConstraint ||= violates(cell, id)
     applied.changed[applied.count++] = cell
   })
 }
 
 /**
- * Turns the row of a state into that of its successor, and says what that changed. With `isHasty`
- * it stops at the first value that breaks a constraint: the row is then of no use.
+ * Applies `successor` to `row` in place and describes the changes in `applied`. If `stopEarly` is
+ * set, it may stop at the first value that violates a constraint, leaving `row` partly updated.
  */
 export const applyStep = (
   successor: Successor,
   row: Int32Array,
-  breaks: Breaks,
-  applied: Applied,
-  isHasty: boolean,
+  violates: Violates,
+  applied: AppliedStep,
+  stopEarly: boolean,
 ): void => {
   applied.hash = 0
   applied.count = 0
-  applied.isBroken = false
+  applied.violatesConstraint = false
   const { updates } = successor
   if (updates.length === 0) {
-    applyPlain(successor, row, breaks, applied)
+    applyPlain(successor, row, violates, applied)
     return
   }
   let hash = 0
-  let broken = 0
+  let violated = 0
   let count = 0
   for (let k = 0; k < updates.length; k++) {
-    const column = updates[k] as Column
+    const column = updates[k] as MemoColumn
     const { cell } = column
     const old = row[cell] as number
     const at = old * stride
-    if (at >= column.packed.length || column.packed[at] === 0) fill(column, old, breaks)
+    if (at >= column.packed.length || column.packed[at] === 0) fill(column, old, violates)
     const { packed } = column
     const id = (packed[at] as number) - 1
     if (id === old) continue
     row[cell] = id
     hash = (hash + (packed[at + 1] as number)) | 0
-    broken |= packed[at + 2] as number
+    violated |= packed[at + 2] as number
     applied.changed[count++] = cell
-    if (isHasty && broken !== 0) break
+    if (stopEarly && violated !== 0) break
   }
   applied.hash = hash
   applied.count = count
-  applied.isBroken = broken !== 0
+  applied.violatesConstraint = violated !== 0
 }

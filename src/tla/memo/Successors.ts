@@ -1,42 +1,45 @@
-/** Successors as writes: what changes, instead of what is. */
-import type { Label, State } from '../compile/Machine.ts'
+/** Represents a successor state as a list of writes to its predecessor's row. */
+import type { ActionLabel, State } from '../compile/Machine.ts'
 import type { Value } from '../values/Value.ts'
 import { idOf } from '../explore/ValueIds.ts'
 import { createUpdate, resultFor } from './Columns.ts'
 import type { Ids } from '../explore/ValueIds.ts'
-import type { Column } from './Columns.ts'
-import type { Write } from './Recorder.ts'
-import { branchAt, createBranch } from './Sites.ts'
+import type { MemoColumn } from './Columns.ts'
+import type { VariableWrite } from './Recorder.ts'
+import { nodeAt, createValueTrie } from './Sites.ts'
 
-/** One branch of an action. Variables that it does not mention stay as they are. */
+/** The writes of one branch of an action. Variables that are not in `cells` keep their values. */
 export interface Successor {
-  readonly label: Label | undefined
-  /** Positions of the variables written. */
+  readonly label: ActionLabel | undefined
+  /** The indexes of the variables that the branch writes. */
   readonly cells: readonly number[]
-  /** What gives each next id from the present one; empty if `constants` gives them. */
-  readonly updates: readonly Column[]
+  /** The update for each of `cells`. Empty if `constants` holds the new value IDs instead. */
+  readonly updates: readonly MemoColumn[]
   readonly constants: readonly number[]
-  /** A note of whoever counts: the number of the label's action. */
+  /** The index of the label's action, cached here by the stepper. It is -1 until first use. */
   action: number
 }
 
 export type MakeSuccessor = (
-  label: Label | undefined,
+  label: ActionLabel | undefined,
   next: State,
-  writes: readonly Write[],
+  writes: readonly VariableWrite[],
 ) => Successor
 
-/** Makes successors of recorded branches; a constant is an update that ignores what was. */
+/**
+ * Returns a function that converts a recorded branch to a `Successor`. A constant write becomes an
+ * update that ignores the current value.
+ */
 export const createSuccessors = (ids: readonly Ids[]): MakeSuccessor => {
-  const constants = createBranch<Column>()
-  const constant = (variable: number, value: Value): Column => {
-    const branch = branchAt(constants, [variable, value])
-    branch.here ??= createUpdate(variable, ids[variable] as Ids, () => value)
-    return branch.here
+  const constants = createValueTrie<MemoColumn>()
+  const constant = (variable: number, value: Value): MemoColumn => {
+    const node = nodeAt(constants, [variable, value])
+    node.value ??= createUpdate(variable, ids[variable] as Ids, () => value)
+    return node.value
   }
   return (label, next, writes) => {
     const cells: number[] = []
-    const updates: Column[] = []
+    const updates: MemoColumn[] = []
     writes.forEach((write, variable) => {
       if (write === 'unchanged') return
       cells.push(variable)
@@ -46,9 +49,11 @@ export const createSuccessors = (ids: readonly Ids[]): MakeSuccessor => {
   }
 }
 
-/** A successor that was computed plainly, as the constants it differs by. */
+/**
+ * Converts a fully evaluated next state to the constant writes by which it differs from the row.
+ */
 export const plainSuccessor = (
-  label: Label | undefined,
+  label: ActionLabel | undefined,
   next: State,
   rows: Int32Array,
   offset: number,
@@ -65,13 +70,13 @@ export const plainSuccessor = (
   return { label, cells, updates: [], constants, action: -1 }
 }
 
-/** The id that the k-th write of a successor puts in the place of `old`. */
+/** Returns the value ID that the successor's k-th write stores, given the current ID `old`. */
 export const writtenId = (successor: Successor, k: number, old: number): number => {
   const update = successor.updates[k]
   return update === undefined ? (successor.constants[k] as number) : resultFor(update, old) - 1
 }
 
-/** Writes the row of a successor into `into`, given its predecessor in `rows`. */
+/** Writes the successor's row to `into`. The predecessor's row starts at `offset` in `rows`. */
 export const writeSuccessor = (
   successor: Successor,
   rows: Int32Array,

@@ -1,14 +1,14 @@
 /**
- * What evaluation reads depends only on what it has read so far, since it is deterministic. So the
- * reads of an evaluation form a path in a trie, and whoever walks that path again may take the
- * result at its end instead of evaluating.
+ * A decision trie of reads. Evaluation is deterministic, so its next read depends only on the
+ * results of its earlier reads. The reads therefore form a path in a trie, and any state that
+ * follows the same path has the result stored at the leaf.
  */
 import { fill } from './Columns.ts'
-import type { Column } from './Columns.ts'
+import type { MemoColumn } from './Columns.ts'
 
 export interface TrieNode<L> {
-  column: Column | undefined
-  /** By the column's result. */
+  column: MemoColumn | undefined
+  /** The subtrees, indexed by the result of reading `column`. */
   children: (TrieNode<L> | undefined)[]
   leaf: L | undefined
 }
@@ -22,7 +22,9 @@ export interface Trie<L> {
 
 export const createTrie = <L>(): Trie<L> => ({ root: createNode(), nodes: 1 })
 
-/** The leaf for the row that stands in `rows` from `offset` on, if it is known. */
+/**
+ * Returns the cached result for the row that starts at `offset` in `rows`, or undefined on a miss.
+ */
 export const find = <L>(trie: Trie<L>, rows: Int32Array, offset: number): L | undefined => {
   let node = trie.root
   for (;;) {
@@ -38,25 +40,29 @@ export const find = <L>(trie: Trie<L>, rows: Int32Array, offset: number): L | un
   }
 }
 
-/** One read of an evaluation. */
+/** A column that an evaluation read, and the result that it saw. */
 export interface Read {
-  readonly column: Column
+  readonly column: MemoColumn
   readonly result: number
 }
 
-/** Adds the reads of one evaluation in their order, and what it came to. */
+/**
+ * Adds a path for `reads` that ends in `leaf`. Throws if the path conflicts with an earlier one.
+ */
 export const add = <L>(trie: Trie<L>, reads: readonly Read[], leaf: L): void => {
   let node = trie.root
   for (const { column, result } of reads) {
     if (node.column === undefined) node.column = column
     if (node.column !== column || node.leaf !== undefined) {
-      throw new Error('an evaluation read differently after the same reads: it is not memoisable')
+      throw new Error(
+        'cannot memoize a nondeterministic evaluation: its reads changed between runs',
+      )
     }
     let child = node.children[result]
     if (child === undefined) {
       child = createNode()
       trie.nodes++
-      // Filled up, since arrays with holes are slow to read.
+      // Pad with undefined, because reading an array with holes is slow.
       while (node.children.length < result) node.children.push(undefined)
       node.children[result] = child
     }

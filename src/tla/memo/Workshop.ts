@@ -1,6 +1,6 @@
 import type { Compiler } from '../compile/Compiler.ts'
 import type { Linker } from '../compile/Context.ts'
-import type { Label, CompiledSpec, State } from '../compile/Machine.ts'
+import type { ActionLabel, CompiledSpec, State } from '../compile/Machine.ts'
 import type { Path } from '../compile/Path.ts'
 import { compileAction } from '../compile/Runner.ts'
 import { complete } from '../compile/Target.ts'
@@ -8,38 +8,38 @@ import type { Binder, Expr } from '../names/Ir.ts'
 import type { Value } from '../values/Value.ts'
 import type { Ids } from '../explore/ValueIds.ts'
 import type { MemoBudget } from './Recorded.ts'
-import type { Recorder } from './Recorder.ts'
+import type { ReadRecorder } from './Recorder.ts'
 import { isNotRecordable, recordingTarget } from './Recording.ts'
 import type { Sites } from './Sites.ts'
 import type { MakeSuccessor, Successor } from './Successors.ts'
 
-/** What the parts of a memo are made with. */
+/** The shared state for compiling a specification's memoized actions and predicates. */
 export interface MemoCompiler {
-  readonly machine: CompiledSpec
+  readonly compiled: CompiledSpec
   readonly compiler: Compiler
   readonly ids: readonly Ids[]
   readonly sites: Sites
-  readonly recorder: Recorder
+  readonly recorder: ReadRecorder
   readonly successor: MakeSuccessor
-  /** Links recorded code. */
+  /** The linker for the recording flavor of code. */
   readonly linker: Linker
   readonly budget: MemoBudget
   readonly decode: (rows: Int32Array, offset?: number) => State
 }
 
-/** Recorded code of an action: adds the successors of a state to a list. */
+/** An action compiled to recording code. It appends the successors of `state` to `found`. */
 export type RecordedRun = (state: State, found: Successor[], ...args: readonly Value[]) => void
 
-type Leaf = (label: Label | undefined, next: State) => void
+type Leaf = (label: ActionLabel | undefined, next: State) => void
 
-/** undefined if the code cannot be recorded. */
+/** Compiles an action to recording code. Returns undefined if the action cannot be recorded. */
 export const compileRecorded = (
-  workshop: MemoCompiler,
+  memoCompiler: MemoCompiler,
   expr: Expr,
   path: Path | undefined,
   params: readonly Binder[],
 ): RecordedRun | undefined => {
-  const { linker, sites, recorder, ids } = workshop
+  const { linker, sites, recorder, ids } = memoCompiler
   const width = ids.length
   const plan = {
     expr,
@@ -59,7 +59,7 @@ export const compileRecorded = (
     ) => void
     return (state, found, ...args) => {
       const leaf: Leaf = (label, next) => {
-        found.push(workshop.successor(label, next, recorder.writes))
+        found.push(memoCompiler.successor(label, next, recorder.writes))
       }
       run(state, leaf, ...args)
     }

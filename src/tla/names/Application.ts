@@ -1,37 +1,36 @@
-/** Names and applications: what a name stands for, with which arguments. */
-import { OTHER_PART } from '../syntax/Ast.ts'
+/** Resolves references to names and applications of operators. */
+import { UNSUPPORTED_SUBEXPRESSION } from '../syntax/Ast.ts'
 import type { ArgumentSyntax, Qualifier, Syntax } from '../syntax/Ast.ts'
 import type { Span } from '../syntax/Span.ts'
-import { refuse } from './Context.ts'
-import type { Context } from './Context.ts'
-import type { Argument, Binder, Definition, Expr, OperatorArgument } from './Ir.ts'
+import { reject } from './Context.ts'
+import type { ResolverContext } from './Context.ts'
+import type { Argument, Binder, OperatorDefinition, Expr, OperatorArgument } from './Ir.ts'
 import { applyBuiltin } from './Builtins.ts'
 import { isExpr, levelOf, levelOfAll, maxLevel } from './Levels.ts'
-import { partAt } from './Parts.ts'
-import { find, handedOn } from './Scope.ts'
-import type { Entry, Env, InstanceEntry, Item } from './Scope.ts'
+import { subexpressionAt } from './Parts.ts'
+import { find, implicitParameters } from './Scope.ts'
+import type { ScopeEntry, Env, InstanceEntry, DefinitionItem } from './Scope.ts'
 import { language } from './Standard.ts'
+import { plural } from '../syntax/Diagnostic.ts'
 
 type Reference = Extract<Syntax, { kind: 'Reference' }>
 
-/** A name found, with the arguments that instances before it (`I(x)!`) were given. */
-interface Found {
-  readonly entry: Entry
+/** The result of a name lookup. `explicit` holds the arguments of instance qualifiers (`I(x)!`). */
+interface LookupResult {
+  readonly entry: ScopeEntry
   readonly explicit: readonly Argument[]
 }
 
-/** How the arguments of an application are resolved once the arities of the parameters are known. */
-type Arguments = (arities: readonly number[], what: string) => readonly Argument[]
-
-const plural = (n: number, what: string): string => `${String(n)} ${what}${n === 1 ? '' : 's'}`
+/** Resolves the arguments of an application, given the arity of each parameter. */
+type Arguments = (arities: readonly number[], operatorName: string) => readonly Argument[]
 
 const argumentsOf =
-  (context: Context, args: readonly ArgumentSyntax[], env: Env, span: Span): Arguments =>
-  (arities, what) => {
+  (context: ResolverContext, args: readonly ArgumentSyntax[], env: Env, span: Span): Arguments =>
+  (arities, operatorName) => {
     if (arities.length !== args.length)
-      refuse(
+      reject(
         'TLA103',
-        `\`${what}\` takes ${plural(arities.length, 'argument')}, but ${String(args.length)} ${args.length === 1 ? 'is' : 'are'} given.`,
+        `\`${operatorName}\` takes ${plural(arities.length, 'argument')}, but ${String(args.length)} ${args.length === 1 ? 'was' : 'were'} given.`,
         span,
       )
     return args.map((a, i) => context.argument(a, arities[i] ?? 0, env))
@@ -44,23 +43,23 @@ export const bindersAsArguments = (binders: readonly Binder[], span: Span): read
       : { kind: 'BinderRef', binder, span },
   )
 
-const instanceAt = (entry: Entry | undefined, name: string, span: Span): InstanceEntry => {
+const instanceAt = (entry: ScopeEntry | undefined, name: string, span: Span): InstanceEntry => {
   if (entry?.kind === 'Instance') return entry
-  return refuse(
+  return reject(
     entry === undefined ? 'TLA101' : 'TLA105',
     entry === undefined
-      ? `\`${name}\` is not defined here: \`${name}!\` needs \`${name} == INSTANCE Module\` before it.`
-      : `\`${name}\` is no instance of a module, so \`${name}!\` cannot stand before a name.`,
+      ? `\`${name}\` is not defined here. Define \`${name} == INSTANCE Module\` before using \`${name}!\`.`
+      : `\`${name}\` is not a module instance, so it cannot be followed by \`!\` and a name.`,
     span,
   )
 }
 
 const undefinedName = (name: string, span: Span): never =>
-  refuse('TLA101', `\`${name}\` is not defined here.${hint(name)}`, span)
+  reject('TLA101', `\`${name}\` is not defined here.${hint(name)}`, span)
 
-/** The module that would define an operator, for the message about its absence. */
+/** Returns a hint to extend the standard module that defines `name`, or '' for an unknown name. */
 const hint = (name: string): string => {
-  const homes = new Map([
+  const definingModules = new Map([
     ...['Nat', '+', '-', '*', '^', '<', '>', '<=', '>=', '%', '\\div', '..'].map(
       (n) => [n, 'Naturals'] as const,
     ),
@@ -71,11 +70,11 @@ const hint = (name: string): string => {
     ...['Cardinality', 'IsFiniteSet'].map((n) => [n, 'FiniteSets'] as const),
     ...[':>', '@@', 'Print', 'PrintT', 'Assert', 'Permutations'].map((n) => [n, 'TLC'] as const),
   ])
-  const home = homes.get(name)
-  return home === undefined ? '' : ` The module ${home} defines it: EXTENDS ${home}.`
+  const definingModule = definingModules.get(name)
+  return definingModule === undefined ? '' : ` Add ${definingModule} to EXTENDS to use it.`
 }
 
-const lookUp = (context: Context, reference: Reference, env: Env): Found => {
+const lookUp = (context: ResolverContext, reference: Reference, env: Env): LookupResult => {
   const { path, name, span } = reference
   const operator = language.operators.get(name)
   const [first, ...rest] = path
@@ -85,11 +84,11 @@ const lookUp = (context: Context, reference: Reference, env: Env): Found => {
   }
   let instance = instanceAt(find(env, first.text), first.text, first.span)
   const explicit: Argument[] = []
-  const take = (args: readonly ArgumentSyntax[], what: string, at: Span): void => {
+  const take = (args: readonly ArgumentSyntax[], operatorName: string, at: Span): void => {
     const arities = instance.params.map((p) => p.arity)
-    explicit.push(...argumentsOf(context, args, env, at)(arities, what))
+    explicit.push(...argumentsOf(context, args, env, at)(arities, operatorName))
   }
-  const member = (text: string): Entry | undefined => {
+  const member = (text: string): ScopeEntry | undefined => {
     const slot = instance.scope.slots.get(text)
     return slot === undefined || slot.local ? undefined : slot.entry
   }
@@ -100,59 +99,71 @@ const lookUp = (context: Context, reference: Reference, env: Env): Found => {
   }
   const entry = member(name) ?? (operator && { kind: 'Builtin', operator })
   if (entry !== undefined) return { entry, explicit }
-  return refuse(
+  return reject(
     'TLA101',
-    `The module ${instance.scope.name}, of which \`${path.map((q) => q.text).join('!')}\` is an instance, does not define \`${name}\`.`,
+    `\`${path.map((q) => q.text).join('!')}\` is an instance of module ${instance.scope.name}, which does not define \`${name}\`.`,
     span,
   )
 }
 
-/** The entry of the root module that the configuration puts in the place of another. */
-const replacement = (context: Context, entry: Extract<Entry, { kind: 'Replaced' }>): Entry => {
+/** Returns the root module's entry for `Y` in the configuration file's replacement `X <- Y`. */
+const replacement = (
+  context: ResolverContext,
+  entry: Extract<ScopeEntry, { kind: 'Replaced' }>,
+): ScopeEntry => {
   const found = context.root().slots.get(entry.target.text)?.entry
   if (found !== undefined) return found
-  return refuse(
+  return reject(
     'CFG104',
-    `\`${entry.target.text}\` is put in the place of an operator here, but the specification does not define it.`,
+    `\`${entry.target.text}\` is used as a replacement, but the specification does not define it.`,
     entry.target.span,
   )
 }
 
-/** What an entry comes down to once the configuration's replacement of it is followed. */
-export const replacedBy = (context: Context, entry: Entry): Entry =>
+/**
+ * Returns the entry that the configuration file substitutes for `entry`, or `entry` itself if it is
+ * not replaced.
+ */
+export const replacedBy = (context: ResolverContext, entry: ScopeEntry): ScopeEntry =>
   entry.kind === 'Replaced' ? replacement(context, entry) : entry
 
-const rootEnv = (context: Context): Env => ({
+const rootEnv = (context: ResolverContext): Env => ({
   scope: context.root(),
   order: Infinity,
   locals: undefined,
   parameters: [],
   at: undefined,
-  sink: undefined,
+  letDefinitions: undefined,
 })
 
-export const definitionOf = (context: Context, item: Item): Definition => {
+/** Returns the definition of an item, first resolving its body if necessary. */
+export const definitionOf = (
+  context: ResolverContext,
+  item: DefinitionItem,
+): OperatorDefinition => {
   context.force(item)
   return item.definition
 }
 
 const applyItem = (
-  context: Context,
-  item: Item,
+  context: ResolverContext,
+  item: DefinitionItem,
   explicit: readonly Argument[],
   args: Arguments,
   env: Env,
   span: Span,
 ): Expr => {
   const definition = definitionOf(context, item)
-  const shared = handedOn(env, item.instantiation, explicit.length)
+  const shared = implicitParameters(env, item.instantiation, explicit.length)
   const own = definition.params.slice(shared.length + explicit.length).map((p) => p.arity)
   const all = [...bindersAsArguments(shared, span), ...explicit, ...args(own, definition.name)]
   const level = maxLevel([definition.level, ...all.map(levelOf)])
   return { kind: 'Apply', definition, args: all, level, span }
 }
 
-/** A LAMBDA put in the place of an operator, applied: it becomes a definition without a name. */
+/**
+ * Applies a LAMBDA that was substituted for an operator, treating it as an anonymous definition.
+ */
 const applyLambda = (
   lambda: Extract<OperatorArgument, { kind: 'Lambda' }>,
   args: Arguments,
@@ -160,7 +171,7 @@ const applyLambda = (
   span: Span,
 ): Expr => {
   const { params, body } = lambda
-  const definition: Definition = {
+  const definition: OperatorDefinition = {
     name: 'LAMBDA',
     params,
     body,
@@ -178,7 +189,7 @@ const applyLambda = (
 }
 
 const applyArgument = (
-  context: Context,
+  context: ResolverContext,
   operator: ArgumentSyntax,
   arity: number,
   args: Arguments,
@@ -189,7 +200,7 @@ const applyArgument = (
     const lambda = context.argument(operator, arity, env)
     return lambda.kind === 'Lambda'
       ? applyLambda(lambda, args, env, span)
-      : refuse('TLA104', 'An operator is expected here.', operator.span)
+      : reject('TLA104', 'Expected an operator.', operator.span)
   }
   const reference = asReference(operator)
   const { entry, explicit } = lookUp(context, reference, env)
@@ -200,16 +211,16 @@ const asReference = (operator: ArgumentSyntax): Reference => {
   if (operator.kind === 'Symbol')
     return { kind: 'Reference', path: [], name: operator.name, args: [], span: operator.span }
   if (operator.kind === 'Reference' && operator.args.length === 0) return operator
-  return refuse(
+  return reject(
     'TLA104',
-    'An operator is expected here: its name without arguments, or a LAMBDA.',
+    'Expected an operator: either a name without arguments or a LAMBDA.',
     operator.span,
   )
 }
 
 const applyEntry = (
-  context: Context,
-  entry: Entry,
+  context: ResolverContext,
+  entry: ScopeEntry,
   explicit: readonly Argument[],
   args: Arguments,
   env: Env,
@@ -240,9 +251,9 @@ const applyEntry = (
       args([], name)
       const value = context.argument(entry.argument, 0, outer)
       if (!isExpr(value))
-        return refuse(
+        return reject(
           'TLA104',
-          `\`${name}\` is no operator, so none can take its place.`,
+          `\`${name}\` is not an operator, so an operator cannot be substituted for it.`,
           value.span,
         )
       const { variable } = entry
@@ -250,11 +261,11 @@ const applyEntry = (
       return variable === undefined ? value : { kind: 'Mapped', variable, body: value, level, span }
     }
     case 'Unassigned':
-      return refuse('TLA106', `The constant \`${name}\` has no value.`, span)
+      return reject('TLA106', `The constant \`${name}\` has no value.`, span)
     case 'Instance':
-      return refuse(
+      return reject(
         'TLA105',
-        `\`${name}\` is an instance of a module; a name is expected after it: \`${name}!Operator\`.`,
+        `\`${name}\` is a module instance, not a value. Select one of its definitions, as in \`${name}!Operator\`.`,
         span,
       )
   }
@@ -267,63 +278,79 @@ const applyBinder = (binder: Binder, args: Arguments, span: Span): Expr => {
     : { kind: 'ApplyLocal', binder, args: all, level: levelOfAll(all), span }
 }
 
-const otherPart = (span: Span): Expr => ({ kind: 'Unsupported', what: OTHER_PART, level: 0, span })
+const unsupportedSubexpression = (span: Span): Expr => ({
+  kind: 'Unsupported',
+  what: UNSUPPORTED_SUBEXPRESSION,
+  level: 0,
+  span,
+})
 
-/** `A!Label` */
-const isPartOfDefinition = ({ path }: Reference, env: Env): boolean => {
+/** Returns true for a reference to a labeled subexpression of a definition, such as `A!Label`. */
+const isLabelReference = ({ path }: Reference, env: Env): boolean => {
   const [first] = path
   return first !== undefined && find(env, first.text)?.kind === 'Definition'
 }
 
-/** A name or an application, resolved. */
-export const resolveReference = (context: Context, reference: Reference, env: Env): Expr => {
-  if (isPartOfDefinition(reference, env)) return otherPart(reference.span)
+/**
+ * Resolves a name or an operator application. Throws a TlaError if the name is undefined or the
+ * arguments do not match its parameters.
+ */
+export const resolveReference = (
+  context: ResolverContext,
+  reference: Reference,
+  env: Env,
+): Expr => {
+  if (isLabelReference(reference, env)) return unsupportedSubexpression(reference.span)
   const { entry, explicit } = lookUp(context, reference, env)
   const args = argumentsOf(context, reference.args, env, reference.span)
   return applyEntry(context, entry, explicit, args, env, reference.span, reference.name)
 }
 
-/** `A(x)!2` applies a definition that has the parameters of A, and that part of its body. */
-export const resolvePart = (
+/**
+ * Resolves a positional subexpression reference such as `A(x)!2`. The result applies a new
+ * definition that has the parameters of A and the selected subexpression as its body.
+ */
+export const resolveSubexpression = (
   { path, positions, span }: Extract<Syntax, { kind: 'Part' }>,
   env: Env,
-  context: Context,
+  context: ResolverContext,
 ): Expr => {
   const { text: name, args } = path.at(-1) as Qualifier
   const reference: Reference = { kind: 'Reference', path: path.slice(0, -1), name, args, span }
-  if (isPartOfDefinition(reference, env)) return otherPart(span)
+  if (isLabelReference(reference, env)) return unsupportedSubexpression(span)
   const { entry, explicit } = lookUp(context, reference, env)
-  if (entry.kind !== 'Definition' || entry.item.unit.kind !== 'Operator') return otherPart(span)
+  if (entry.kind !== 'Definition' || entry.item.unit.kind !== 'Operator')
+    return unsupportedSubexpression(span)
   const { unit, definition } = entry.item
-  const body = partAt(unit.body, positions)
-  if (body === undefined) return otherPart(span)
-  const item: Item = {
+  const body = subexpressionAt(unit.body, positions)
+  if (body === undefined) return unsupportedSubexpression(span)
+  const item: DefinitionItem = {
     ...entry.item,
     unit: { ...unit, body },
     definition: { ...definition, name: [name, ...positions].join('!'), recursive: false, level: 0 },
-    state: 'waiting',
-    anticipated: false,
+    state: 'unresolved',
+    usedRecursively: false,
   }
   return applyItem(context, item, explicit, argumentsOf(context, args, env, span), env, span)
 }
 
 const wrongArity = (name: string, arity: number, takes: number, span: Span): never =>
-  refuse(
+  reject(
     'TLA103',
-    `An operator of ${plural(arity, 'argument')} is expected here, but \`${name}\` takes ${String(takes)}.`,
+    `Expected an operator that takes ${plural(arity, 'argument')}, but \`${name}\` takes ${String(takes)}.`,
     span,
   )
 
 const definitionRef = (
-  context: Context,
-  found: Found,
-  item: Item,
+  context: ResolverContext,
+  found: LookupResult,
+  item: DefinitionItem,
   arity: number,
   env: Env,
   span: Span,
 ): OperatorArgument => {
   const definition = definitionOf(context, item)
-  const shared = handedOn(env, item.instantiation, found.explicit.length)
+  const shared = implicitParameters(env, item.instantiation, found.explicit.length)
   const before = shared.length + found.explicit.length
   const takes = definition.params.length - before
   if (takes !== arity) wrongArity(definition.name, arity, takes, span)
@@ -336,8 +363,8 @@ const definitionRef = (
 }
 
 const operatorFrom = (
-  context: Context,
-  found: Found,
+  context: ResolverContext,
+  found: LookupResult,
   name: string,
   arity: number,
   env: Env,
@@ -368,9 +395,9 @@ const operatorFrom = (
   }
 }
 
-/** An argument for a parameter that is an operator of `arity` arguments. */
+/** Resolves an argument that must be an operator with `arity` parameters. */
 export const resolveOperator = (
-  context: Context,
+  context: ResolverContext,
   operator: ArgumentSyntax,
   arity: number,
   env: Env,

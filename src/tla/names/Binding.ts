@@ -1,51 +1,57 @@
-/** Names that an expression or a definition introduces. */
+/** Creates the binders for parameters and quantified variables. */
 import type { BoundSyntax, Name, Parameter } from '../syntax/Ast.ts'
-import { refuse } from './Context.ts'
-import type { Context } from './Context.ts'
-import type { Binder, Bound } from './Ir.ts'
+import { reject } from './Context.ts'
+import type { ResolverContext } from './Context.ts'
+import type { Binder, QuantifierBound } from './Ir.ts'
 import { bindAll, findSlot } from './Scope.ts'
 import type { Env } from './Scope.ts'
 
-/** TLA+ does not let a name be introduced where it already means something. */
-export const checkNew = (name: Name, env: Env): void => {
+/** Throws a TlaError if `name` is already in scope, because TLA+ does not allow shadowing. */
+export const checkNotShadowing = (name: Name, env: Env): void => {
   const slot = findSlot(env, name.text)
-  if (slot !== undefined && !slot.yields)
-    refuse(
+  if (slot !== undefined && !slot.overridable)
+    reject(
       'TLA102',
-      `\`${name.text}\` already has a meaning here; TLA+ asks for another name.`,
+      `\`${name.text}\` is already defined. TLA+ does not allow shadowing, so choose another name.`,
       name.span,
     )
 }
 
+/** Creates the binder for a parameter. Throws a TlaError if its name is already in scope. */
 export const binderOf = (parameter: Name & Partial<Parameter>, env: Env): Binder => {
-  checkNew(parameter, env)
+  checkNotShadowing(parameter, env)
   return { name: parameter.text, arity: parameter.arity ?? 0 }
 }
 
-export const binderOfAll = (
+/** Creates a binder for each parameter. Throws a TlaError for a duplicate or shadowing name. */
+export const bindersOf = (
   parameters: readonly (Name & Partial<Parameter>)[],
   env: Env,
 ): readonly Binder[] => {
   const seen = new Set<string>()
   return parameters.map((p) => {
-    if (seen.has(p.text)) refuse('TLA102', `\`${p.text}\` stands here twice.`, p.span)
+    if (seen.has(p.text)) reject('TLA102', `Duplicate name \`${p.text}\`.`, p.span)
     seen.add(p.text)
     return binderOf(p, env)
   })
 }
 
-/** Domains are outside the scope of the names that they bind, also those of earlier groups. */
+/**
+ * Resolves the bounds of a quantifier and returns them with the environment for its body. None of
+ * the bound names are in scope in any domain, so `y` cannot range over a set that depends on an
+ * earlier `x`.
+ */
 export const bindBounds = (
   bounds: readonly BoundSyntax[],
   env: Env,
-  context: Context,
-): { readonly bounds: readonly Bound[]; readonly env: Env } => {
-  const names = binderOfAll(
+  context: ResolverContext,
+): { readonly bounds: readonly QuantifierBound[]; readonly env: Env } => {
+  const names = bindersOf(
     bounds.flatMap((b) => b.names),
     env,
   )
   let taken = 0
-  const resolved = bounds.map(({ names: { length }, tuple, domain }): Bound => {
+  const resolved = bounds.map(({ names: { length }, tuple, domain }): QuantifierBound => {
     const binders = names.slice(taken, taken + length)
     taken += length
     return { binders, tuple, domain: context.resolve(domain, env) }

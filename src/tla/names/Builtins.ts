@@ -1,30 +1,30 @@
-/** Applications of the engine's own operators, with the levels that they ask for and have. */
+/** Resolves applications of built-in operators, checking and computing their levels. */
 import type { Span } from '../syntax/Span.ts'
-import { refuse } from './Context.ts'
+import { reject } from './Context.ts'
 import type { Argument, Expr } from './Ir.ts'
-import { atMost, isExpr, levelOfAll, maxLevel } from './Levels.ts'
+import { checkLevel, isExpr, levelOfAll, maxLevel } from './Levels.ts'
 import type { Env } from './Scope.ts'
 import type { StandardOperator } from './Standard.ts'
 
 type Special = (args: readonly Expr[], span: Span, env: Env) => Expr
 
 const first = (args: readonly Expr[], span: Span): Expr =>
-  args[0] ?? refuse('TLA103', 'An argument is missing here.', span)
+  args[0] ?? reject('TLA103', 'Missing argument.', span)
 
 const second = (args: readonly Expr[], span: Span): Expr =>
-  args[1] ?? refuse('TLA103', 'The second argument is missing here.', span)
+  args[1] ?? reject('TLA103', 'Missing second argument.', span)
 
 const always: Special = (args, span) => {
   const body = first(args, span)
   if (body.level === 2 && body.kind !== 'BoxAction')
-    refuse('TLA111', '`[]` before an action needs the form `[][A]_v`.', span)
+    reject('TLA111', '`[]` can be applied to an action only in the form `[][A]_v`.', span)
   return { kind: 'Always', body, level: 3, span }
 }
 
 const eventually: Special = (args, span) => {
   const body = first(args, span)
   if (body.level === 2 && body.kind !== 'AngleAction')
-    refuse('TLA111', '`<>` before an action needs the form `<><<A>>_v`.', span)
+    reject('TLA111', '`<>` can be applied to an action only in the form `<><<A>>_v`.', span)
   return { kind: 'Eventually', body, level: 3, span }
 }
 
@@ -32,13 +32,13 @@ const junction =
   (kind: 'And' | 'Or'): Special =>
   (items, span) => ({ kind, items, level: levelOfAll(items), span })
 
-/** Operators that have a node of their own in the resolved form. */
+/** The operators that have their own node kind in the intermediate representation. */
 const special: ReadonlyMap<string, Special> = new Map<string, Special>([
   [
     "'",
     (args, span) => ({
       kind: 'Prime',
-      body: atMost(first(args, span), 1, "`'`"),
+      body: checkLevel(first(args, span), 1, "The operand of `'`"),
       level: 2,
       span,
     }),
@@ -47,7 +47,7 @@ const special: ReadonlyMap<string, Special> = new Map<string, Special>([
     'UNCHANGED',
     (args, span) => ({
       kind: 'Unchanged',
-      body: atMost(first(args, span), 1, '`UNCHANGED`'),
+      body: checkLevel(first(args, span), 1, 'The operand of `UNCHANGED`'),
       level: 2,
       span,
     }),
@@ -57,7 +57,7 @@ const special: ReadonlyMap<string, Special> = new Map<string, Special>([
     (args, span, env) => ({
       kind: 'Enabled',
       mapped: env.scope.instantiation.mapped,
-      body: atMost(first(args, span), 2, '`ENABLED`'),
+      body: checkLevel(first(args, span), 2, 'The operand of `ENABLED`'),
       level: 1,
       span,
     }),
@@ -79,7 +79,10 @@ const special: ReadonlyMap<string, Special> = new Map<string, Special>([
   ['\\X', (items, span) => ({ kind: 'Product', items, level: levelOfAll(items), span })],
 ])
 
-/** The number and arities of `args` are those of the operator. */
+/**
+ * Returns the expression that applies a built-in operator. The caller must already have checked the
+ * number and arities of `args`.
+ */
 export const applyBuiltin = (
   operator: StandardOperator,
   args: readonly Argument[],

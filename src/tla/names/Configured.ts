@@ -1,9 +1,9 @@
 import type { Name } from '../syntax/Ast.ts'
-import { refuse } from './Context.ts'
-import type { Context, Setting } from './Context.ts'
-import type { Entry, ModuleScope } from './Scope.ts'
+import { reject } from './Context.ts'
+import type { ResolverContext, ConstantSetting } from './Context.ts'
+import type { ScopeEntry, ModuleScope } from './Scope.ts'
 
-const arityOf = (entry: Entry): number => {
+const arityOf = (entry: ScopeEntry): number => {
   switch (entry.kind) {
     case 'Definition':
       return entry.item.definition.params.length
@@ -16,15 +16,22 @@ const arityOf = (entry: Entry): number => {
   }
 }
 
-/** What a setting makes of an entry. */
-const applied = (setting: Setting, name: Name, entry: Entry, context: Context): Entry => {
+/**
+ * Returns the entry that results from applying a setting from the configuration file to `entry`.
+ */
+const applySetting = (
+  setting: ConstantSetting,
+  name: Name,
+  entry: ScopeEntry,
+  context: ResolverContext,
+): ScopeEntry => {
   if (entry.kind === 'Constant' || entry.kind === 'Replaced') return entry
   context.applied.add(setting)
   if (setting.kind === 'Replacement') return { kind: 'Replaced', target: setting.target }
   if (arityOf(entry) > 0)
-    refuse(
+    reject(
       'CFG105',
-      `\`${name.text}\` takes arguments, so \`=\` cannot give it a value: use \`${name.text} <- Operator\`.`,
+      `\`${name.text}\` takes arguments, so it cannot be assigned a value with \`=\`. Use \`${name.text} <- Operator\`.`,
       setting.name.span,
     )
   context.constants.push({ name: name.text, value: setting.value, span: name.span })
@@ -32,28 +39,31 @@ const applied = (setting: Setting, name: Name, entry: Entry, context: Context): 
 }
 
 /**
- * The entry of a name after the configuration. `C = v` and `X <- Y` hold for the root module and
- * what it EXTENDS, for constants and for defined operators alike, and for operators of standard
- * modules everywhere, which TLC has only once.
+ * Returns the entry for `name` after applying any `C = v` or `X <- Y` from the configuration file.
+ * These settings apply to the constants and definitions of the root module and the modules that it
+ * extends. As in TLC, they apply to built-in operators in every module.
  */
-export const configured = (
+export const applyRootSetting = (
   scope: ModuleScope,
   name: Name,
-  entry: Entry,
-  context: Context,
-): Entry => {
+  entry: ScopeEntry,
+  context: ResolverContext,
+): ScopeEntry => {
   const isRoot = scope.instantiation.substitute === undefined || entry.kind === 'Builtin'
   const setting = isRoot ? context.settings.root.get(name.text) : undefined
-  return setting === undefined ? entry : applied(setting, name, entry, context)
+  return setting === undefined ? entry : applySetting(setting, name, entry, context)
 }
 
-/** `X <- [M] Y` and `X = [M] v`: what M itself, and it alone, is to see in the place of `X`. */
-export const configuredInside = (
+/**
+ * Applies a module-specific setting, `X <- [M] Y` or `X = [M] v`. Returns the entry that module M
+ * uses for `X`, or undefined if there is no such setting.
+ */
+export const applyModuleSetting = (
   scope: ModuleScope,
   name: Name,
-  entry: Entry,
-  context: Context,
-): Entry | undefined => {
+  entry: ScopeEntry,
+  context: ResolverContext,
+): ScopeEntry | undefined => {
   const setting = context.settings.modules.get(scope.name)?.get(name.text)
-  return setting === undefined ? undefined : applied(setting, name, entry, context)
+  return setting === undefined ? undefined : applySetting(setting, name, entry, context)
 }

@@ -1,52 +1,56 @@
-import type { ArgumentSyntax, ModuleSyntax, Name, Syntax, Unit } from '../syntax/Ast.ts'
+import type { ArgumentSyntax, ModuleSyntax, Name, Syntax, ModuleUnit } from '../syntax/Ast.ts'
 import { TlaError } from '../syntax/Diagnostic.ts'
 import type { Span } from '../syntax/Span.ts'
 import type { Argument, ConfigValue, Expr, Level } from './Ir.ts'
-import type { Env, Item, ModuleScope } from './Scope.ts'
+import type { Env, DefinitionItem, ModuleScope } from './Scope.ts'
 
-/** `X = v` or `X <- Y` */
-export type Setting =
+/** An assignment `X = v` or a replacement `X <- Y` from the configuration file. */
+export type ConstantSetting =
   | { readonly kind: 'Value'; readonly name: Name; readonly value: ConfigValue }
   | { readonly kind: 'Replacement'; readonly name: Name; readonly target: Name }
 
-/** What the configuration file says about the names of the specification. */
-export interface Settings {
-  /** For the root module and what it EXTENDS. */
-  readonly root: ReadonlyMap<string, Setting>
-  /** By module, then by name: `X <- [M] Y` and `X = [M] v`. */
-  readonly modules: ReadonlyMap<string, ReadonlyMap<string, Setting>>
+/** The assignments and replacements from the configuration file, indexed by name. */
+export interface ConstantSettings {
+  /** The settings for the root module and the modules that it extends. */
+  readonly root: ReadonlyMap<string, ConstantSetting>
+  /** The module-specific settings `X <- [M] Y` and `X = [M] v`, by module and then by name. */
+  readonly modules: ReadonlyMap<string, ReadonlyMap<string, ConstantSetting>>
 }
 
-/** The state of one resolution: what has been met so far, and the functions that call one another. */
-export interface Context {
+/**
+ * The mutable state of one name resolution pass. It also holds the mutually recursive resolver
+ * functions, which avoids import cycles.
+ */
+export interface ResolverContext {
   readonly findModule: (name: string) => ModuleSyntax | undefined
-  readonly settings: Settings
-  /** Settings whose name has been met. */
-  readonly applied: Set<Setting>
+  readonly settings: ConstantSettings
+  /** The settings that have matched a name in the specification. */
+  readonly applied: Set<ConstantSetting>
   readonly variables: { readonly name: string; readonly span: Span }[]
-  /** Variables of instantiated modules for which expressions stand. */
+  /** The variables of instantiated modules that are substituted by expressions. */
   readonly mapped: Name[]
   readonly constants: {
     readonly name: string
     readonly value: ConfigValue
     readonly span: Span
   }[]
-  /** Every definition outside a LET, in an order in which each uses only earlier ones. */
-  readonly items: Item[]
+  /** The definitions outside any LET, in declaration order. */
+  readonly items: DefinitionItem[]
   readonly assumptions: { readonly body: Syntax; readonly env: Env }[]
-  /** Levels of recursive definitions as an earlier round found them. */
-  readonly levels: Map<Unit, Level>
-  /** Recursive definitions whose level was higher than assumed: another round is needed. */
-  readonly unsettled: Set<Unit>
-  /** Modules being declared, outermost first. */
+  /** The levels of recursive definitions, as computed by earlier passes. */
+  readonly levels: Map<ModuleUnit, Level>
+  /** The recursive definitions whose level was higher than assumed, which requires another pass. */
+  readonly raisedLevels: Set<ModuleUnit>
+  /** The stack of modules being declared, outermost first. Used to detect dependency cycles. */
   readonly declaring: ModuleSyntax[]
   readonly root: () => ModuleScope
   readonly resolve: (syntax: Syntax, env: Env) => Expr
   readonly argument: (syntax: ArgumentSyntax, arity: number, env: Env) => Argument
-  /** Resolves the body of a definition unless that is done. */
-  readonly force: (item: Item) => void
+  /** Resolves the body of a definition if it has not been resolved yet. */
+  readonly force: (item: DefinitionItem) => void
 }
 
-export const refuse = (code: string, message: string, span: Span): never => {
+/** Throws a TlaError with the given code, message and location. */
+export const reject = (code: string, message: string, span: Span): never => {
   throw new TlaError({ code, message, span })
 }

@@ -1,40 +1,55 @@
-/** From the syntax of a module to a table of what its names stand for; bodies are resolved later. */
-import type { ModuleSyntax, Name, Parameter, Unit } from '../syntax/Ast.ts'
-import { binderOfAll } from './Binding.ts'
-import { refuse } from './Context.ts'
-import type { Context } from './Context.ts'
-import { configured, configuredInside } from './Configured.ts'
-import type { Definition } from './Ir.ts'
+/** Builds the symbol table of a module. The bodies of definitions are resolved later. */
+import type { ModuleSyntax, Name, Parameter, ModuleUnit } from '../syntax/Ast.ts'
+import { bindersOf } from './Binding.ts'
+import { reject } from './Context.ts'
+import type { ResolverContext } from './Context.ts'
+import { applyRootSetting, applyModuleSetting } from './Configured.ts'
+import type { OperatorDefinition } from './Ir.ts'
 import { substitution } from './Substitution.ts'
-import type { Env, Entry, InstanceEntry, Instantiation, Item, ModuleScope, Slot } from './Scope.ts'
+import type {
+  Env,
+  ScopeEntry,
+  InstanceEntry,
+  Instantiation,
+  DefinitionItem,
+  ModuleScope,
+  Slot,
+} from './Scope.ts'
 import { nativeOperator, standardModules } from './Standard.ts'
 import type { StandardModule } from './Standard.ts'
+import { plural } from '../syntax/Diagnostic.ts'
 
-export type DefinitionUnit = Extract<Unit, { kind: 'Operator' | 'FunctionDefinition' }>
-type InstanceUnit = Extract<Unit, { kind: 'Instance' }>
+export type DefinitionUnit = Extract<ModuleUnit, { kind: 'Operator' | 'FunctionDefinition' }>
+type InstanceUnit = Extract<ModuleUnit, { kind: 'Instance' }>
 
-/** The same definition, or one of another module with the same text, which SANY lets pass as well. */
-const alike = (a: Item, b: Item): boolean => {
-  const text = ({ unit }: Item): string =>
+/**
+ * Returns true for the same definition, or for identical definitions in different modules. SANY,
+ * the standard TLA+ parser, also accepts such duplicates.
+ */
+const isSameDefinition = (a: DefinitionItem, b: DefinitionItem): boolean => {
+  const text = ({ unit }: DefinitionItem): string =>
     JSON.stringify(unit, (key, value: unknown) =>
       ['span', 'bullets', 'isList'].includes(key) ? undefined : value,
     )
   return a.unit === b.unit || (a.definition.module !== b.definition.module && text(a) === text(b))
 }
 
-/** Whether two entries mean the same, as when a module comes in along two ways. */
-const same = (a: Entry, b: Entry): boolean =>
+/**
+ * Returns true if two entries have the same meaning, as when a module is imported along two paths.
+ */
+const isSameEntry = (a: ScopeEntry, b: ScopeEntry): boolean =>
   a === b ||
   (a.kind === 'Builtin' && b.kind === 'Builtin' && a.operator === b.operator) ||
-  (a.kind === 'Definition' && b.kind === 'Definition' && alike(a.item, b.item)) ||
+  (a.kind === 'Definition' && b.kind === 'Definition' && isSameDefinition(a.item, b.item)) ||
   (a.kind === 'Replaced' && b.kind === 'Replaced' && a.target === b.target) ||
   (a.kind === 'Constant' && b.kind === 'Constant' && a.index === b.index)
 
 const add = (scope: ModuleScope, name: Name, slot: Slot): void => {
   const known = scope.slots.get(name.text)
-  if (known === undefined || (known.yields && !slot.yields)) scope.slots.set(name.text, slot)
-  else if (!slot.yields && !same(known.entry, slot.entry))
-    refuse('TLA102', `\`${name.text}\` is defined twice in module ${scope.name}.`, name.span)
+  if (known === undefined || (known.overridable && !slot.overridable))
+    scope.slots.set(name.text, slot)
+  else if (!slot.overridable && !isSameEntry(known.entry, slot.entry))
+    reject('TLA102', `\`${name.text}\` is defined twice in module ${scope.name}.`, name.span)
 }
 
 const newScope = (
@@ -50,30 +65,35 @@ const newScope = (
   outer,
 })
 
-/** The environment of the unit at a position of a module. */
+/** Returns the environment for the unit at position `order` in a module. */
 const envAt = (scope: ModuleScope, order: number): Env => ({
   scope,
   order,
   locals: undefined,
   parameters: scope.instantiation.captured,
   at: undefined,
-  sink: scope.instantiation.sink,
+  letDefinitions: scope.instantiation.letDefinitions,
 })
 
-/** A definition whose body will be resolved when it is asked for. */
-export const itemOf = (
+/** Creates a definition whose body is resolved on first use. */
+export const createItem = (
   unit: DefinitionUnit,
   env: Env,
   instantiation: Instantiation | undefined,
   recursive: boolean,
-  context: Context,
-): Item => {
+  context: ResolverContext,
+): DefinitionItem => {
   const prefix = (instantiation?.parameters ?? []).map(({ text, arity }) => ({ name: text, arity }))
-  const own = unit.kind === 'Operator' ? binderOfAll(unit.params, env) : []
-  const definition: Definition = {
+  const own = unit.kind === 'Operator' ? bindersOf(unit.params, env) : []
+  const definition: OperatorDefinition = {
     name: unit.name.text,
     params: [...prefix, ...own],
-    body: { kind: 'Unsupported', what: 'a definition not yet resolved', level: 0, span: unit.span },
+    body: {
+      kind: 'Unsupported',
+      what: 'a definition that has not been resolved yet',
+      level: 0,
+      span: unit.span,
+    },
     recursive,
     level: context.levels.get(unit) ?? 0,
     module: env.scope.name,
@@ -84,52 +104,56 @@ export const itemOf = (
     definition,
     instantiation,
     env: { ...env, parameters: [...env.parameters, ...prefix] },
-    sink: env.sink,
-    state: 'waiting',
-    anticipated: false,
+    letDefinitions: env.letDefinitions,
+    state: 'unresolved',
+    usedRecursively: false,
   }
 }
 
-/** RECURSIVE says how many arguments its operators take. */
-export const checkArity = (unit: DefinitionUnit, announced: Parameter): void => {
+/** Throws a TlaError if the arity of a definition differs from its RECURSIVE declaration. */
+export const checkArity = (unit: DefinitionUnit, declaration: Parameter): void => {
   const takes = unit.kind === 'Operator' ? unit.params.length : 0
-  if (takes !== announced.arity)
-    refuse(
+  if (takes !== declaration.arity)
+    reject(
       'TLA103',
-      `\`${announced.text}\` is announced with ${String(announced.arity)} parameters, but its definition has ${String(takes)}.`,
+      `RECURSIVE declares \`${declaration.text}\` with ${plural(declaration.arity, 'parameter')}, but its definition has ${String(takes)}.`,
       unit.name.span,
     )
 }
 
-/** What stands at one position of a module. */
-interface Place {
+/** The context for declaring the unit at position `order` in a module. */
+interface UnitContext {
   readonly scope: ModuleScope
   readonly order: number
-  readonly announced: Map<Unit, Item>
-  readonly units: readonly Unit[]
-  readonly context: Context
+  readonly recursiveItems: Map<ModuleUnit, DefinitionItem>
+  readonly units: readonly ModuleUnit[]
+  readonly context: ResolverContext
 }
 
-/** Enters a definition under its name, or what the configuration puts in its place. */
-const enter = (place: Place, name: Name, entry: Entry, local: boolean): void => {
-  const { scope, order, context } = place
+/** Adds a definition to the module's scope, after applying any setting for its name. */
+const enter = (site: UnitContext, name: Name, entry: ScopeEntry, local: boolean): void => {
+  const { scope, order, context } = site
   const found =
-    configuredInside(scope, name, entry, context) ?? configured(scope, name, entry, context)
-  add(scope, name, { entry: found, order, local, yields: false, declared: false })
+    applyModuleSetting(scope, name, entry, context) ?? applyRootSetting(scope, name, entry, context)
+  add(scope, name, { entry: found, order, local, overridable: false, isDeclaration: false })
 }
 
-const declared = (place: Place, parameter: Name & { readonly arity: number }, unit: Unit): void => {
-  const { scope, order, context } = place
+const declareParameter = (
+  site: UnitContext,
+  parameter: Name & { readonly arity: number },
+  unit: ModuleUnit,
+): void => {
+  const { scope, order, context } = site
   const { substitute } = scope.instantiation
-  const fresh = (): Entry => {
+  const fresh = (): ScopeEntry => {
     if (unit.kind !== 'Variables')
       return { kind: 'Unassigned', name: parameter, arity: parameter.arity }
     context.variables.push({ name: parameter.text, span: parameter.span })
     return { kind: 'Variable', index: context.variables.length - 1 }
   }
   if (scope.slots.has(parameter.text))
-    refuse('TLA102', `\`${parameter.text}\` is declared twice.`, parameter.span)
-  const numbered = (entry: Entry): Entry => {
+    reject('TLA102', `\`${parameter.text}\` is declared twice.`, parameter.span)
+  const numbered = (entry: ScopeEntry): ScopeEntry => {
     if (unit.kind !== 'Variables' || entry.kind !== 'Substituted') return entry
     const variable = context.mapped.push(parameter) - 1
     scope.instantiation.mapped.push(variable)
@@ -138,160 +162,194 @@ const declared = (place: Place, parameter: Name & { readonly arity: number }, un
   const entry =
     substitute === undefined ? fresh() : numbered(substitute(parameter, parameter.arity))
   const found =
-    configuredInside(scope, parameter, entry, context) ??
-    configured(scope, parameter, entry, context)
-  add(scope, parameter, { entry: found, order, local: false, yields: false, declared: true })
+    applyModuleSetting(scope, parameter, entry, context) ??
+    applyRootSetting(scope, parameter, entry, context)
+  add(scope, parameter, {
+    entry: found,
+    order,
+    local: false,
+    overridable: false,
+    isDeclaration: true,
+  })
 }
 
-const announce = (place: Place, parameter: Parameter): void => {
-  const { scope, order, context } = place
-  const index = place.units.findIndex(
+const declareRecursive = (site: UnitContext, parameter: Parameter): void => {
+  const { scope, order, context } = site
+  const index = site.units.findIndex(
     (u) =>
       (u.kind === 'Operator' || u.kind === 'FunctionDefinition') && u.name.text === parameter.text,
   )
-  const unit = place.units[index]
+  const unit = site.units[index]
   if (unit?.kind !== 'Operator' && unit?.kind !== 'FunctionDefinition')
-    return refuse('TLA108', `\`${parameter.text}\` is announced but never defined.`, parameter.span)
+    return reject(
+      'TLA108',
+      `\`${parameter.text}\` is declared RECURSIVE but never defined.`,
+      parameter.span,
+    )
   checkArity(unit, parameter)
-  const item = itemOf(unit, envAt(scope, order), scope.instantiation, true, context)
+  const item = createItem(unit, envAt(scope, order), scope.instantiation, true, context)
   item.env = { ...item.env, order: index + 1 }
-  place.announced.set(unit, item)
-  enter(place, parameter, { kind: 'Definition', item }, unit.local)
+  site.recursiveItems.set(unit, item)
+  enter(site, parameter, { kind: 'Definition', item }, unit.local)
 }
 
-/** `eager`: a fault in the body is reported although nobody uses the definition. */
-const define = (place: Place, unit: DefinitionUnit, eager = true): void => {
-  const { scope, order, context } = place
+/**
+ * Declares an operator or function definition. If `eager` is true, its body is resolved even if it
+ * is never used, so that any errors in it are reported.
+ */
+const define = (site: UnitContext, unit: DefinitionUnit, eager = true): void => {
+  const { scope, order, context } = site
   const arity = unit.kind === 'Operator' ? unit.params.length : 0
   const operator = nativeOperator(scope.name, unit.name.text, arity)
   if (operator !== undefined) {
-    enter(place, unit.name, { kind: 'Builtin', operator }, unit.local)
+    enter(site, unit.name, { kind: 'Builtin', operator }, unit.local)
     return
   }
-  const known = place.announced.get(unit)
-  const item = known ?? itemOf(unit, envAt(scope, order), scope.instantiation, false, context)
-  if (eager && scope.instantiation.sink === undefined) context.items.push(item)
-  if (known === undefined) enter(place, unit.name, { kind: 'Definition', item }, unit.local)
+  const known = site.recursiveItems.get(unit)
+  const item = known ?? createItem(unit, envAt(scope, order), scope.instantiation, false, context)
+  if (eager && scope.instantiation.letDefinitions === undefined) context.items.push(item)
+  if (known === undefined) enter(site, unit.name, { kind: 'Definition', item }, unit.local)
 }
 
-/** Names of a module that EXTENDS (declarations too) or INSTANCE brings in. */
+/**
+ * Imports the non-local names of the module `from`. Constants and variables are imported only if
+ * `declarations` is true, which is the case for EXTENDS but not for INSTANCE.
+ */
 const importAll = (
-  place: Place,
+  site: UnitContext,
   from: ModuleScope,
   local: boolean,
   at: Name,
   declarations: boolean,
 ): void => {
-  const { scope, order, context } = place
+  const { scope, order, context } = site
   for (const [text, slot] of from.slots) {
-    if (slot.local || (slot.declared && !declarations)) continue
+    if (slot.local || (slot.isDeclaration && !declarations)) continue
     const name = { ...at, text }
-    const entry = configured(scope, name, slot.entry, context)
-    const inside = configuredInside(scope, name, slot.entry, context)
+    const entry = applyRootSetting(scope, name, slot.entry, context)
+    const inside = applyModuleSetting(scope, name, slot.entry, context)
     if (inside !== undefined) scope.overrides.set(text, inside)
     add(scope, name, { ...slot, entry, order, local })
   }
 }
 
-const instance = (place: Place, unit: InstanceUnit): void => {
-  const entry = instantiate(unit, envAt(place.scope, place.order), false, place.context)
-  if (unit.name === undefined)
-    importAll(place, entry.scope, unit.local, unit.instance.module, false)
-  else enter(place, unit.name, entry, unit.local)
+const instance = (site: UnitContext, unit: InstanceUnit): void => {
+  const entry = instantiate(unit, envAt(site.scope, site.order), false, site.context)
+  if (unit.name === undefined) importAll(site, entry.scope, unit.local, unit.instance.module, false)
+  else enter(site, unit.name, entry, unit.local)
 }
 
 /**
- * `ASSUME P`, and `ASSUME Name == P`, which defines a name as well. As in TLC, what an instantiated
- * module assumes is not checked.
+ * Declares `ASSUME P` or `ASSUME Name == P`, which also defines `Name`. As in TLC, the assumptions
+ * of an instantiated module are not checked.
  */
-const assume = (place: Place, unit: Extract<Unit, { kind: 'Assume' }>): void => {
+const assume = (site: UnitContext, unit: Extract<ModuleUnit, { kind: 'Assume' }>): void => {
   const { name, body, span } = unit
-  if (place.scope.instantiation.substitute === undefined)
-    place.context.assumptions.push({ body, env: envAt(place.scope, place.order) })
+  if (site.scope.instantiation.substitute === undefined)
+    site.context.assumptions.push({ body, env: envAt(site.scope, site.order) })
   if (name !== undefined)
-    define(place, { kind: 'Operator', name, params: [], body, local: false, span })
+    define(site, { kind: 'Operator', name, params: [], body, local: false, span })
 }
 
-const declareUnit = (place: Place, unit: Unit): void => {
+const declareUnit = (site: UnitContext, unit: ModuleUnit): void => {
   switch (unit.kind) {
     case 'Variables':
-      for (const name of unit.names) declared(place, { ...name, arity: 0 }, unit)
+      for (const name of unit.names) declareParameter(site, { ...name, arity: 0 }, unit)
       break
     case 'Constants':
-      for (const param of unit.params) declared(place, param, unit)
+      for (const param of unit.params) declareParameter(site, param, unit)
       break
     case 'Recursive':
-      for (const param of unit.params) announce(place, param)
+      for (const param of unit.params) declareRecursive(site, param)
       break
     case 'Operator':
     case 'FunctionDefinition':
-      define(place, unit)
+      define(site, unit)
       break
     case 'Instance':
-      instance(place, unit)
+      instance(site, unit)
       break
     case 'Assume':
-      assume(place, unit)
+      assume(site, unit)
       break
     case 'Theorem':
-      define(place, { ...unit, kind: 'Operator', params: [], local: false }, false)
+      define(site, { ...unit, kind: 'Operator', params: [], local: false }, false)
       break
     case 'Module':
-      place.scope.modules.set(unit.module.name.text, unit.module)
+      site.scope.modules.set(unit.module.name.text, unit.module)
   }
 }
 
 const standardScope = (
   module: StandardModule,
   instantiation: Instantiation,
-  context: Context,
+  context: ResolverContext,
 ): ModuleScope => {
   const scope = newScope(module.name, instantiation, undefined)
   const span = { file: `${module.name}.tla`, line: 1, column: 1, endLine: 1, endColumn: 1 }
   for (const text of module.extends)
     for (const [name, slot] of scopeOf({ text, span }, instantiation, undefined, context).slots)
-      add(scope, { text: name, span }, { ...slot, yields: slot.yields || module.yields })
+      add(
+        scope,
+        { text: name, span },
+        { ...slot, overridable: slot.overridable || module.overridable },
+      )
   for (const operator of module.operators.values()) {
     const name = { text: operator.name, span }
-    const entry = configured(scope, name, { kind: 'Builtin', operator }, context)
-    add(scope, name, { entry, order: 0, local: false, yields: module.yields, declared: false })
+    const entry = applyRootSetting(scope, name, { kind: 'Builtin', operator }, context)
+    add(scope, name, {
+      entry,
+      order: 0,
+      local: false,
+      overridable: module.overridable,
+      isDeclaration: false,
+    })
   }
   return scope
 }
 
-const cycle = (context: Context, module: ModuleSyntax, name: Name): void => {
+const checkNoCycle = (context: ResolverContext, module: ModuleSyntax, name: Name): void => {
   if (!context.declaring.includes(module)) return
-  const way = [...context.declaring, module].map((m) => m.name.text).join(' -> ')
-  refuse('TLA113', `Modules depend on one another in a circle: ${way}.`, name.span)
+  const chain = [...context.declaring, module].map((m) => m.name.text).join(' -> ')
+  reject('TLA113', `Circular module dependency: ${chain}.`, name.span)
 }
 
-const missing = (name: Name): never =>
-  refuse(
+const moduleNotFound = (name: Name): never =>
+  reject(
     'TLA114',
-    `There is no module \`${name.text}\`: no file ${name.text}.tla was found, and the engine does not bring it along.`,
+    `Cannot find module \`${name.text}\`: there is no file ${name.text}.tla and no built-in module with that name.`,
     name.span,
   )
 
-/** A module in an instantiation, declared once there. */
+/**
+ * Returns the scope of the named module within an instantiation, declaring the module on first use.
+ */
 const scopeOf = (
   name: Name,
   instantiation: Instantiation,
-  standing: Env | undefined,
-  context: Context,
+  useEnv: Env | undefined,
+  context: ResolverContext,
 ): ModuleScope => {
   const known = instantiation.scopes.get(name.text)
   if (known !== undefined) return known
-  const inner = innerModule(standing, name.text)
-  const written = inner?.module ?? context.findModule(name.text)
+  const inner = innerModule(useEnv, name.text)
+  const parsed = inner?.module ?? context.findModule(name.text)
   const scope =
-    written === undefined
-      ? standardScope(standardModules.get(name.text) ?? missing(name), instantiation, context)
-      : declareModule(written, name, instantiation, inner?.env, context)
+    parsed === undefined
+      ? standardScope(
+          standardModules.get(name.text) ?? moduleNotFound(name),
+          instantiation,
+          context,
+        )
+      : declareModule(parsed, name, instantiation, inner?.env, context)
   instantiation.scopes.set(name.text, scope)
   return scope
 }
 
-/** A module defined inside the one where it is used, or around that. */
+/**
+ * Looks up a submodule of the current module or of an enclosing module. Returns undefined if none
+ * has this name.
+ */
 const innerModule = (
   env: Env | undefined,
   name: string,
@@ -303,57 +361,61 @@ const innerModule = (
   return undefined
 }
 
+/** Declares the imports and units of a module in order, and returns its scope. */
 export const declareModule = (
   module: ModuleSyntax,
   name: Name,
   instantiation: Instantiation,
   outer: Env | undefined,
-  context: Context,
+  context: ResolverContext,
 ): ModuleScope => {
-  cycle(context, module, name)
+  checkNoCycle(context, module, name)
   context.declaring.push(module)
   const scope = newScope(module.name.text, instantiation, outer)
-  const announced = new Map<Unit, Item>()
-  const placeAt = (order: number): Place => ({
+  const recursiveItems = new Map<ModuleUnit, DefinitionItem>()
+  const siteAt = (order: number): UnitContext => ({
     scope,
     order,
-    announced,
+    recursiveItems,
     units: module.units,
     context,
   })
   for (const extended of module.extends)
-    importAll(placeAt(0), scopeOf(extended, instantiation, outer, context), false, extended, true)
+    importAll(siteAt(0), scopeOf(extended, instantiation, outer, context), false, extended, true)
   module.units.forEach((unit, i) => {
-    declareUnit(placeAt(i + 1), unit)
+    declareUnit(siteAt(i + 1), unit)
   })
   context.declaring.pop()
   return scope
 }
 
-/** The module of an INSTANCE with its constants and variables replaced. */
+/**
+ * Declares the module named by an INSTANCE, substituting for its constants and variables. Throws a
+ * TlaError if WITH names a constant or variable that the module does not declare.
+ */
 export const instantiate = (
   unit: InstanceUnit,
   env: Env,
   inLet: boolean,
-  context: Context,
+  context: ResolverContext,
 ): InstanceEntry => {
-  const around = env.scope.instantiation
+  const enclosing = env.scope.instantiation
   const { substitute, unused } = substitution(unit, env, inLet)
   const instantiation: Instantiation = {
-    captured: inLet ? env.parameters : around.captured,
-    parameters: inLet ? unit.params : [...around.parameters, ...unit.params],
+    captured: inLet ? env.parameters : enclosing.captured,
+    parameters: inLet ? unit.params : [...enclosing.parameters, ...unit.params],
     scopes: new Map(),
     substitute,
     mapped: [],
-    sink: env.sink,
+    letDefinitions: env.letDefinitions,
   }
   const scope = scopeOf(unit.instance.module, instantiation, env, context)
-  const [left] = unused()
-  if (left !== undefined)
-    refuse(
+  const [undeclared] = unused()
+  if (undeclared !== undefined)
+    reject(
       'TLA109',
-      `Module ${scope.name} declares no constant or variable \`${left.text}\`.`,
-      left.span,
+      `Module ${scope.name} does not declare a constant or variable \`${undeclared.text}\`.`,
+      undeclared.span,
     )
   return { kind: 'Instance', scope, params: unit.params }
 }

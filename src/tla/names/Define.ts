@@ -1,28 +1,28 @@
-/** Resolves the bodies of definitions, in any order, each once. */
+/** Resolves the body of each definition once, on demand. */
 import { bindBounds } from './Binding.ts'
-import { refuse } from './Context.ts'
-import type { Context } from './Context.ts'
-import type { Binder, Bound, Expr } from './Ir.ts'
+import { reject } from './Context.ts'
+import type { ResolverContext } from './Context.ts'
+import type { Binder, QuantifierBound, Expr } from './Ir.ts'
 import { levelOfAll } from './Levels.ts'
 import { mentions } from './Mentions.ts'
 import { bind, bindAll } from './Scope.ts'
-import type { Env, Item } from './Scope.ts'
+import type { Env, DefinitionItem } from './Scope.ts'
 
-/** f[x \in S] == e: a function that may apply itself. */
+/** Resolves a function definition `f[x \in S] == e`, where `e` may refer to `f`. */
 const functionBody = (
-  unit: Extract<Item['unit'], { kind: 'FunctionDefinition' }>,
+  unit: Extract<DefinitionItem['unit'], { kind: 'FunctionDefinition' }>,
   env: Env,
-  context: Context,
+  context: ResolverContext,
 ): Expr => {
   const self: Binder = { name: unit.name.text, arity: 0 }
   const { bounds, env: inner } = bindBounds(unit.bounds, env, context)
   const body = context.resolve(unit.body, bind(inner, self.name, { kind: 'Binder', binder: self }))
-  const level = levelOfAll([...bounds.map((b: Bound) => b.domain), body])
+  const level = levelOfAll([...bounds.map((b: QuantifierBound) => b.domain), body])
   const common = { kind: 'Function', bounds, body, level, span: unit.span } as const
   return mentions(body, self) ? { ...common, self } : common
 }
 
-const bodyOf = (item: Item, context: Context): Expr => {
+const bodyOf = (item: DefinitionItem, context: ResolverContext): Expr => {
   const { unit, env, definition } = item
   if (unit.kind === 'FunctionDefinition') return functionBody(unit, env, context)
   const own = definition.params.slice(definition.params.length - unit.params.length)
@@ -30,30 +30,33 @@ const bodyOf = (item: Item, context: Context): Expr => {
 }
 
 /**
- * Resolves the body of an item. A recursive definition is used before its level is known; where the
- * level turns out higher than assumed, the item is noted as unsettled and another round follows.
+ * Resolves the body of a definition if it has not been resolved yet.
+ *
+ * A recursive definition is used before its level is known. If the level turns out to be higher
+ * than assumed, the definition is added to `context.raisedLevels`, and the caller must run another
+ * pass.
  */
-export const force = (item: Item, context: Context): void => {
+export const force = (item: DefinitionItem, context: ResolverContext): void => {
   const { definition, unit } = item
-  if (item.state === 'done') return
-  if (item.state === 'running') {
+  if (item.state === 'resolved') return
+  if (item.state === 'resolving') {
     if (!definition.recursive)
-      refuse(
+      reject(
         'TLA112',
-        `\`${definition.name}\` is defined by means of itself: what the configuration puts in the place of a name must not use that name.`,
+        `\`${definition.name}\` depends on itself. In a replacement \`X <- Y\` in the configuration file, Y must not use X.`,
         unit.name.span,
       )
-    item.anticipated = true
+    item.usedRecursively = true
     return
   }
-  item.state = 'running'
+  item.state = 'resolving'
   const body = bodyOf(item, context)
   definition.body = body
-  if (item.anticipated && body.level > definition.level) {
+  if (item.usedRecursively && body.level > definition.level) {
     context.levels.set(unit, body.level)
-    context.unsettled.add(unit)
+    context.raisedLevels.add(unit)
   }
   definition.level = body.level > definition.level ? body.level : definition.level
-  item.state = 'done'
-  item.sink?.push(definition)
+  item.state = 'resolved'
+  item.letDefinitions?.push(definition)
 }

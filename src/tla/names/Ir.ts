@@ -1,37 +1,38 @@
 /**
- * The resolved form of a specification: what `names` hands to `compile`, `explore` and `explain`.
- * Every name is bound, every infix operator is an application, every level is known, INSTANCE and
- * the replacements of the configuration file (`<-`) are already carried out. Nothing here knows
- * tree-sitter.
+ * The intermediate representation (IR) of a specification, which `names` produces for `compile`,
+ * `explore` and `explain`. All names are bound and all levels are computed. INSTANCE substitutions
+ * and the configuration file's replacements (`<-`) have already been applied.
  */
 import type { Diagnostic } from '../syntax/Diagnostic.ts'
 import type { Span } from '../syntax/Span.ts'
 
-/** Constant, state, action and temporal level, as in Specifying Systems, 17.2. */
+/** The level of an expression: constant, state, action or temporal (Specifying Systems, §17.2). */
 export type Level = 0 | 1 | 2 | 3
 
-/** A bound name: parameter, quantified variable, LET parameter. Identity is by reference. */
+/** A parameter or a quantified variable. Binders are compared by reference. */
 export interface Binder {
   readonly name: string
-  /** 0 for a value; n > 0 for an operator parameter that takes n arguments. */
+  /** 0 for a value, or n > 0 for an operator parameter that takes n arguments. */
   readonly arity: number
 }
 
-/** `x \in S`, `x, y \in S` (one Bound per group), or `<<x, y>> \in S` (tuple: true). */
-export interface Bound {
+/**
+ * One group of bound variables: `x \in S`, `x, y \in S` or, if `tuple` is true, `<<x, y>> \in S`.
+ */
+export interface QuantifierBound {
   readonly binders: readonly Binder[]
   readonly tuple: boolean
   readonly domain: Expr
 }
 
-/** A defined operator, global or in a LET. Identity is by reference. */
-export interface Definition {
+/** An operator defined in a module or in a LET. Definitions are compared by reference. */
+export interface OperatorDefinition {
   readonly name: string
   readonly params: readonly Binder[]
-  /** Assigned once, right after creation, so that recursive definitions can refer to themselves. */
+  /** Assigned after the definition is created, so that a recursive body can refer to it. */
   body: Expr
   readonly recursive: boolean
-  /** The level of the body where parameters count as constants. */
+  /** The level of the body, treating the parameters as constants. */
   level: Level
   readonly module: string
   readonly span: Span
@@ -44,10 +45,10 @@ export interface Lambda {
   readonly span: Span
 }
 
-/** An operator passed as an argument: a definition, a builtin, an operator parameter or a LAMBDA. */
+/** An operator used as an argument: a definition, a built-in, a parameter or a LAMBDA. */
 export type OperatorArgument =
   | Lambda
-  | { readonly kind: 'DefinitionRef'; readonly definition: Definition; readonly span: Span }
+  | { readonly kind: 'DefinitionRef'; readonly definition: OperatorDefinition; readonly span: Span }
   | { readonly kind: 'BuiltinRef'; readonly operator: Builtin; readonly span: Span }
   | { readonly kind: 'BinderRef'; readonly binder: Binder; readonly span: Span }
 
@@ -58,7 +59,10 @@ export interface CaseArm {
   readonly value: Expr
 }
 
-/** One `![a].b = e` of an EXCEPT; `@` in `value` is a `Local` of the binder `at`. */
+/**
+ * One clause `![a].b = e` of an EXCEPT. In `value`, `@` is a `Local` that refers to the binder
+ * `at`.
+ */
 export interface ExceptClause {
   readonly path: readonly ({ readonly field: string } | { readonly index: Expr })[]
   readonly at: Binder
@@ -76,30 +80,30 @@ export type Expr = Node &
     | { readonly kind: 'Number'; readonly value: number }
     | { readonly kind: 'String'; readonly value: string }
     | { readonly kind: 'Boolean'; readonly value: boolean }
-    /** A declared constant; its value is in `Specification.constants`. */
+    /** A constant, as an index into `Specification.constants`. */
     | { readonly kind: 'Constant'; readonly index: number }
-    /** A variable; its position is that of `Specification.variables`. */
+    /** A variable, as an index into `Specification.variables`. */
     | { readonly kind: 'Variable'; readonly index: number }
     | { readonly kind: 'Local'; readonly binder: Binder }
-    /** Application of a defined operator, also with no arguments. */
+    /** An application of a defined operator to zero or more arguments. */
     | {
         readonly kind: 'Apply'
-        readonly definition: Definition
+        readonly definition: OperatorDefinition
         readonly args: readonly Argument[]
       }
-    /** Application of an operator parameter. */
+    /** An application of an operator parameter. */
     | { readonly kind: 'ApplyLocal'; readonly binder: Binder; readonly args: readonly Argument[] }
     | { readonly kind: 'Builtin'; readonly operator: Builtin; readonly args: readonly Argument[] }
-    /** f[a], f[a, b] (several arguments mean the tuple of them). */
+    /** `f[a]` or `f[a, b]`, which means `f[<<a, b>>]`. */
     | { readonly kind: 'FunctionApply'; readonly fn: Expr; readonly args: readonly Expr[] }
-    /** r.field */
+    /** `r.field` */
     | { readonly kind: 'Field'; readonly record: Expr; readonly field: string }
-    /** [x \in S, y \in T |-> e]; also the body of `f[x \in S] == e`, then with `self`. */
+    /** `[x \in S, y \in T |-> e]`, or the body of a definition `f[x \in S] == e`. */
     | {
         readonly kind: 'Function'
-        readonly bounds: readonly Bound[]
+        readonly bounds: readonly QuantifierBound[]
         readonly body: Expr
-        /** Bound to the function itself in a recursive function definition. */
+        /** The binder for the function itself, present only if its definition is recursive. */
         readonly self?: Binder
       }
     | { readonly kind: 'FunctionSet'; readonly domain: Expr; readonly range: Expr }
@@ -108,34 +112,45 @@ export type Expr = Node &
     | { readonly kind: 'Except'; readonly base: Expr; readonly clauses: readonly ExceptClause[] }
     | { readonly kind: 'Tuple'; readonly items: readonly Expr[] }
     | { readonly kind: 'SetEnum'; readonly items: readonly Expr[] }
-    /** {x \in S : p} */
-    | { readonly kind: 'SetFilter'; readonly bound: Bound; readonly body: Expr }
-    /** {e : x \in S, y \in T} */
-    | { readonly kind: 'SetMap'; readonly bounds: readonly Bound[]; readonly body: Expr }
-    /** S \X T \X U, flattened. */
+    /** `{x \in S : p}` */
+    | { readonly kind: 'SetFilter'; readonly bound: QuantifierBound; readonly body: Expr }
+    /** `{e : x \in S, y \in T}` */
+    | { readonly kind: 'SetMap'; readonly bounds: readonly QuantifierBound[]; readonly body: Expr }
+    /** `S \X T \X U`, with one item per factor. */
     | { readonly kind: 'Product'; readonly items: readonly Expr[] }
-    | { readonly kind: 'Exists' | 'Forall'; readonly bounds: readonly Bound[]; readonly body: Expr }
-    | { readonly kind: 'Choose'; readonly bound: Bound; readonly body: Expr }
+    | {
+        readonly kind: 'Exists' | 'Forall'
+        readonly bounds: readonly QuantifierBound[]
+        readonly body: Expr
+      }
+    | { readonly kind: 'Choose'; readonly bound: QuantifierBound; readonly body: Expr }
     | { readonly kind: 'If'; readonly test: Expr; readonly then: Expr; readonly otherwise: Expr }
     | {
         readonly kind: 'Case'
         readonly arms: readonly CaseArm[]
         readonly otherwise: Expr | undefined
       }
-    | { readonly kind: 'Let'; readonly definitions: readonly Definition[]; readonly body: Expr }
-    /** Conjunction and disjunction, lists and infix alike, flattened: at least two items. */
+    | {
+        readonly kind: 'Let'
+        readonly definitions: readonly OperatorDefinition[]
+        readonly body: Expr
+      }
+    /** A conjunction or disjunction, from either a bulleted list or a chain of infix operators. */
     | { readonly kind: 'And' | 'Or'; readonly items: readonly Expr[] }
     | { readonly kind: 'Prime'; readonly body: Expr }
     | { readonly kind: 'Unchanged'; readonly body: Expr }
-    /** [A]_v and <A>_v. */
+    /** `[A]_v` or `<<A>>_v`. */
     | {
         readonly kind: 'BoxAction' | 'AngleAction'
         readonly action: Expr
         readonly subscript: Expr
       }
-    /** What stands for a variable of an instantiated module; such variables are numbered from 0. */
+    /**
+     * The expression substituted for a variable of an instantiated module. These variables are
+     * numbered from 0, separately from the variables of the root module.
+     */
     | { readonly kind: 'Mapped'; readonly variable: number; readonly body: Expr }
-    /** `mapped`: the variables of the module in which it is written, as far as they are `Mapped`. */
+    /** `ENABLED body`. `mapped` lists the `Mapped` variables of the enclosing module. */
     | { readonly kind: 'Enabled'; readonly body: Expr; readonly mapped: readonly number[] }
     | { readonly kind: 'Always' | 'Eventually'; readonly body: Expr }
     | { readonly kind: 'LeadsTo'; readonly left: Expr; readonly right: Expr }
@@ -143,21 +158,26 @@ export type Expr = Node &
         readonly kind: 'WeakFairness' | 'StrongFairness'
         readonly subscript: Expr
         readonly action: Expr
-        /** As of the ENABLED that it implies. */
+        /**
+         * The `Mapped` variables of the enclosing module, for the implicit ENABLED in WF and SF.
+         */
         readonly mapped: readonly number[]
       }
-    /** What TLA+ has and this engine has not: `what` names it; refused only where it is evaluated. */
+    /**
+     * A TLA+ construct that the model checker does not support, described by `what`. It causes an
+     * error only if it is used.
+     */
     | { readonly kind: 'Unsupported'; readonly what: string }
   )
 
 /**
- * Operators that the engine implements itself: those of the language, and those of the standard
- * modules. Names as TLA+ writes them, one spelling each (`/=` and `#` are both `#`, `\leq` and
- * `=<` both `<=`, `\cup` for `\union`, `\o` for `\circ`, `~` for `\lnot` ...).
+ * The name of an operator that the model checker implements natively, from either the language or a
+ * standard module. Synonyms are normalized to one spelling: `/=` becomes `#`, `\leq` and `=<`
+ * become `<=`, `\union` becomes `\cup`, and so on.
  */
 export type Builtin = string
 
-/** A value given to a constant by the configuration file or by the caller. */
+/** A value assigned to a constant by the configuration file or by the caller. */
 export type ConfigValue =
   | { readonly kind: 'Number'; readonly value: number }
   | { readonly kind: 'String'; readonly value: string }
@@ -170,8 +190,11 @@ export interface NamedExpr {
   readonly expr: Expr
 }
 
-/** A whole specification as its configuration file sets it up, ready to be compiled. */
+/**
+ * A specification with all names resolved and its configuration file applied, ready to be compiled.
+ */
 export interface Specification {
+  /** The name of the root module. */
   readonly module: string
   readonly variables: readonly { readonly name: string; readonly span: Span }[]
   readonly constants: readonly {
@@ -181,29 +204,35 @@ export interface Specification {
   }[]
   readonly init: Expr
   readonly next: Expr
+  /** The INVARIANT formulas, followed by the P of each PROPERTY conjunct of the form `[]P`. */
   readonly invariants: readonly NamedExpr[]
-  /** `[][A]_v` from PROPERTY: `expr` is the BoxAction `[A]_v`. */
+  /** The PROPERTY conjuncts of the form `[][A]_v`. Each `expr` is the action `[A]_v`. */
   readonly actionProperties: readonly NamedExpr[]
-  /** `[]P` and `P` of PROPERTY with P a state predicate are among the invariants resp. here. */
+  /**
+   * The PROPERTY conjuncts that are state predicates, which must hold in every initial state. A
+   * conjunct `[]P` with a state predicate P goes in `invariants`.
+   */
   readonly initialPredicates: readonly NamedExpr[]
-  /** The other conjuncts of PROPERTY: only an infinite behaviour decides them. */
+  /** The remaining PROPERTY conjuncts, which are checked on infinite behaviors. */
   readonly temporalProperties: readonly NamedExpr[]
-  /** The names of the properties whose temporal conjuncts were left out, on request. */
+  /** The names of the properties whose temporal conjuncts were skipped at the caller's request. */
   readonly leftOut: readonly string[]
   readonly constraints: readonly NamedExpr[]
   readonly actionConstraints: readonly NamedExpr[]
   readonly view: Expr | undefined
   readonly symmetry: Expr | undefined
   readonly assumptions: readonly Expr[]
-  /** Evaluated after a search that found nothing. */
+  /** Formulas that are checked after a search finishes without a violation. */
   readonly postconditions: readonly NamedExpr[]
   readonly checkDeadlock: boolean
-  /** WF, SF and their like in SPECIFICATION: what temporal properties may assume. */
+  /** The liveness conjuncts of SPECIFICATION, such as WF and SF, which temporal checks assume. */
   readonly fairness: readonly Expr[]
-  /** What a person should be told although nothing is wrong, for example about fairness. */
+  /**
+   * Warnings that do not prevent model checking, such as one about an unused fairness condition.
+   */
   readonly notices: readonly Diagnostic[]
-  /** Every definition of the root module by name, replacements carried out. */
-  readonly definitions: ReadonlyMap<string, Definition>
-  /** The text of every module that was read, by file name, for explanations. */
+  /** The definitions visible in the root module, by name, with replacements applied. */
+  readonly definitions: ReadonlyMap<string, OperatorDefinition>
+  /** The source text of each module and of the configuration file, by file name. */
   readonly sources: ReadonlyMap<string, string>
 }

@@ -1,62 +1,74 @@
-/** LET: its definitions are seen by later ones and by the body; INSTANCE may stand there too. */
-import type { Syntax, Unit } from '../syntax/Ast.ts'
-import { checkNew } from './Binding.ts'
-import { refuse } from './Context.ts'
-import type { Context } from './Context.ts'
-import { checkArity, instantiate, itemOf } from './Declare.ts'
+/**
+ * Resolves LET expressions. Each definition, which may be a named INSTANCE, is visible in the later
+ * definitions and in the body.
+ */
+import type { Syntax, ModuleUnit } from '../syntax/Ast.ts'
+import { checkNotShadowing } from './Binding.ts'
+import { reject } from './Context.ts'
+import type { ResolverContext } from './Context.ts'
+import { checkArity, instantiate, createItem } from './Declare.ts'
 import type { DefinitionUnit } from './Declare.ts'
-import type { Definition, Expr } from './Ir.ts'
+import type { OperatorDefinition, Expr } from './Ir.ts'
 import { levelOfAll } from './Levels.ts'
 import { bind } from './Scope.ts'
-import type { Env, Item } from './Scope.ts'
+import type { Env, DefinitionItem } from './Scope.ts'
 
-const isDefinition = (unit: Unit): unit is DefinitionUnit =>
+const isDefinition = (unit: ModuleUnit): unit is DefinitionUnit =>
   unit.kind === 'Operator' || unit.kind === 'FunctionDefinition'
 
-/** Definitions that RECURSIVE announces are bound before they are reached. */
-const announce = (
-  unit: Extract<Unit, { kind: 'Recursive' }>,
-  units: readonly Unit[],
-  announced: Map<Unit, Item>,
+/**
+ * Binds the operators of a RECURSIVE declaration, so that they can be used before their
+ * definitions.
+ */
+const declareRecursive = (
+  unit: Extract<ModuleUnit, { kind: 'Recursive' }>,
+  units: readonly ModuleUnit[],
+  recursiveItems: Map<ModuleUnit, DefinitionItem>,
   env: Env,
-  context: Context,
+  context: ResolverContext,
 ): Env =>
   unit.params.reduce((inner, param) => {
     const target = units.filter(isDefinition).find((u) => u.name.text === param.text)
     if (target === undefined)
-      return refuse('TLA108', `\`${param.text}\` is announced but never defined.`, param.span)
+      return reject(
+        'TLA108',
+        `\`${param.text}\` is declared RECURSIVE but never defined.`,
+        param.span,
+      )
     checkArity(target, param)
-    checkNew(param, inner)
-    const item = itemOf(target, inner, undefined, true, context)
-    announced.set(target, item)
+    checkNotShadowing(param, inner)
+    const item = createItem(target, inner, undefined, true, context)
+    recursiveItems.set(target, item)
     return bind(inner, param.text, { kind: 'Definition', item })
   }, env)
 
+/** Resolves the definitions and the body of a LET. The result has the level of the body. */
 export const resolveLet = (
   syntax: Extract<Syntax, { kind: 'Let' }>,
   env: Env,
-  context: Context,
+  context: ResolverContext,
 ): Expr => {
-  const definitions: Definition[] = []
-  const announced = new Map<Unit, Item>()
-  const items: Item[] = []
-  let inner: Env = { ...env, sink: definitions }
+  const definitions: OperatorDefinition[] = []
+  const recursiveItems = new Map<ModuleUnit, DefinitionItem>()
+  const items: DefinitionItem[] = []
+  let inner: Env = { ...env, letDefinitions: definitions }
   for (const unit of syntax.units) {
-    if (unit.kind === 'Recursive') inner = announce(unit, syntax.units, announced, inner, context)
+    if (unit.kind === 'Recursive')
+      inner = declareRecursive(unit, syntax.units, recursiveItems, inner, context)
     else if (unit.kind === 'Instance' && unit.name !== undefined) {
-      checkNew(unit.name, inner)
+      checkNotShadowing(unit.name, inner)
       inner = bind(inner, unit.name.text, instantiate(unit, inner, true, context))
     } else if (isDefinition(unit)) {
-      const known = announced.get(unit)
-      if (known === undefined) checkNew(unit.name, inner)
-      const item = known ?? itemOf(unit, inner, undefined, false, context)
+      const known = recursiveItems.get(unit)
+      if (known === undefined) checkNotShadowing(unit.name, inner)
+      const item = known ?? createItem(unit, inner, undefined, false, context)
       if (known !== undefined) known.env = inner
       else inner = bind(inner, unit.name.text, { kind: 'Definition', item })
       items.push(item)
     }
   }
   for (const item of items) context.force(item)
-  const body = context.resolve(syntax.body, { ...inner, sink: env.sink })
+  const body = context.resolve(syntax.body, { ...inner, letDefinitions: env.letDefinitions })
   const level = levelOfAll([body])
   return { kind: 'Let', definitions, body, level, span: syntax.span }
 }

@@ -1,9 +1,12 @@
-/** Levels of expressions: constant 0, state 1, action 2, temporal 3 (Specifying Systems, 17.2). */
+/**
+ * Computes and checks the levels of expressions: 0 for constant, 1 for state, 2 for action and 3
+ * for temporal (Specifying Systems, §17.2).
+ */
 import type { Span } from '../syntax/Span.ts'
-import { refuse } from './Context.ts'
+import { reject } from './Context.ts'
 import type { Argument, Expr, Level } from './Ir.ts'
 
-const names = ['a constant', 'a state', 'an action', 'a temporal'] as const
+const names = ['constant', 'state', 'action', 'temporal'] as const
 
 export const levelName = (level: Level): string => names[level]
 
@@ -28,20 +31,25 @@ const operatorKinds: ReadonlySet<string> = new Set([
   'BinderRef',
 ])
 
-/** Whether an argument is a value, not an operator. */
+/** Returns true if an argument is an expression rather than an operator. */
 export const isExpr = (argument: Argument): argument is Expr => !operatorKinds.has(argument.kind)
 
 export const maxLevel = (levels: readonly Level[]): Level =>
-  levels.reduce<Level>((most, level) => (level > most ? level : most), 0)
+  levels.reduce<Level>((max, level) => (level > max ? level : max), 0)
 
 export const levelOfAll = (args: readonly Argument[]): Level => maxLevel(args.map(levelOf))
 
-/** Refuses an expression of too high a level: a primed variable under a prime, for instance. */
-export const atMost = (expr: Expr, most: Level, where: string, span: Span = expr.span): Expr =>
-  expr.level <= most
+/**
+ * Returns `expr` if its level is at most `max`, and otherwise throws a TlaError. For example, this
+ * check rejects priming a primed variable.
+ *
+ * @param where the subject of the error message, such as "INVARIANT TypeOK"
+ */
+export const checkLevel = (expr: Expr, max: Level, where: string, span: Span = expr.span): Expr =>
+  expr.level <= max
     ? expr
-    : refuse(
+    : reject(
         'TLA110',
-        `${where} takes at most ${levelName(most)}-level expression, but this is ${levelName(expr.level)}-level one.`,
+        `${where} must have at most ${levelName(max)} level, but it has ${levelName(expr.level)} level.`,
         span,
       )

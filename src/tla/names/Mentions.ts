@@ -1,8 +1,9 @@
 import type { Binder } from './Ir.ts'
 
 /**
- * Whether a binder occurs: a part of an expression that refers to it holds that very object. The
- * definition that an application refers to is not entered; one of a LET is met where the LET is.
+ * Returns true if `binder` occurs in an IR subtree, comparing by reference. Searches the
+ * definitions of a LET inside the subtree, but does not follow an application into the definition
+ * that it applies.
  */
 export const mentions = (part: unknown, binder: Binder): boolean => {
   if (part === binder) return true

@@ -1,4 +1,4 @@
-/** The operands of an expression, as `A!1` counts them (TLA+ Version 2, 6.2). */
+/** Selects subexpressions by position, as in `A!1` (Lamport, TLA+ Version 2, §6.2). */
 import type { ArgumentSyntax, Syntax } from '../syntax/Ast.ts'
 
 const operandsOf = (syntax: Syntax): readonly ArgumentSyntax[] => {
@@ -7,7 +7,7 @@ const operandsOf = (syntax: Syntax): readonly ArgumentSyntax[] => {
     case 'And':
     case 'Or': {
       const { items, isList } = syntax
-      // `a /\ b /\ c` is `(a /\ b) /\ c`.
+      // An infix chain is left-associative, so `a /\ b /\ c` has the operands `a /\ b` and `c`.
       return isList || items.length === 2
         ? items
         : [{ ...syntax, items: items.slice(0, -1) }, ...items.slice(-1)]
@@ -24,8 +24,11 @@ const operandsOf = (syntax: Syntax): readonly ArgumentSyntax[] => {
   }
 }
 
-/** undefined where there is no such operand, or the way to it leads through another construct. */
-export const partAt = (
+/**
+ * Returns the subexpression at a path of one-based operand positions. Returns undefined if an
+ * operand does not exist or the path goes through an unsupported construct.
+ */
+export const subexpressionAt = (
   syntax: Syntax,
   [position, ...rest]: readonly number[],
 ): Syntax | undefined => {
@@ -33,5 +36,5 @@ export const partAt = (
   const operand = operandsOf(syntax)[position - 1]
   return operand === undefined || operand.kind === 'Lambda' || operand.kind === 'Symbol'
     ? undefined
-    : partAt(operand, rest)
+    : subexpressionAt(operand, rest)
 }

@@ -1,30 +1,34 @@
-/** From the syntax of expressions to the resolved form: a function per kind of expression. */
+/**
+ * Translates expressions from the abstract syntax to the IR, with one rule per kind of expression.
+ */
 import type { ArgumentSyntax, BoundSyntax, LambdaSyntax, Syntax } from '../syntax/Ast.ts'
-import { levelOfAll, atMost, maxLevel } from './Levels.ts'
-import { resolveOperator, resolvePart, resolveReference } from './Application.ts'
-import { bindBounds, binderOfAll } from './Binding.ts'
-import { refuse } from './Context.ts'
-import type { Context } from './Context.ts'
+import { levelOfAll, checkLevel, maxLevel } from './Levels.ts'
+import { resolveOperator, resolveSubexpression, resolveReference } from './Application.ts'
+import { bindBounds, bindersOf } from './Binding.ts'
+import { reject } from './Context.ts'
+import type { ResolverContext } from './Context.ts'
 import { resolveLet } from './Let.ts'
-import type { Argument, Binder, Bound, ExceptClause, Expr, Lambda, Level } from './Ir.ts'
+import type { Argument, Binder, QuantifierBound, ExceptClause, Expr, Lambda, Level } from './Ir.ts'
 import { bindAll } from './Scope.ts'
 import type { Env } from './Scope.ts'
+import { plural } from '../syntax/Diagnostic.ts'
 
 type Kind = Syntax['kind']
 type Of<K extends Kind> = Extract<Syntax, { kind: K }>
 type Rules = {
-  readonly [K in Kind]: (syntax: Of<K>, env: Env, context: Context) => Expr
+  readonly [K in Kind]: (syntax: Of<K>, env: Env, context: ResolverContext) => Expr
 }
 
-const levelsOf = (bounds: readonly Bound[]): Level => levelOfAll(bounds.map((b) => b.domain))
+const levelsOf = (bounds: readonly QuantifierBound[]): Level =>
+  levelOfAll(bounds.map((b) => b.domain))
 
-const exprs = (items: readonly Syntax[], env: Env, context: Context): readonly Expr[] =>
+const exprs = (items: readonly Syntax[], env: Env, context: ResolverContext): readonly Expr[] =>
   items.map((item) => context.resolve(item, env))
 
 const list = (
   syntax: Of<'And' | 'Or' | 'Product' | 'Tuple' | 'SetEnum'>,
   env: Env,
-  context: Context,
+  context: ResolverContext,
 ): Expr => {
   const items = exprs(syntax.items, env, context)
   return { kind: syntax.kind, items, level: levelOfAll(items), span: syntax.span }
@@ -33,8 +37,8 @@ const list = (
 const bounded = (
   syntax: { readonly bounds: readonly BoundSyntax[]; readonly body: Syntax },
   env: Env,
-  context: Context,
-): { readonly bounds: readonly Bound[]; readonly body: Expr; readonly level: Level } => {
+  context: ResolverContext,
+): { readonly bounds: readonly QuantifierBound[]; readonly body: Expr; readonly level: Level } => {
   const { bounds, env: inner } = bindBounds(syntax.bounds, env, context)
   const body = context.resolve(syntax.body, inner)
   return { bounds, body, level: maxLevel([levelsOf(bounds), body.level]) }
@@ -43,10 +47,10 @@ const bounded = (
 const quantified = (
   { kind, bounds, body, span }: Of<'Exists' | 'Forall' | 'Function' | 'SetMap'>,
   env: Env,
-  context: Context,
+  context: ResolverContext,
 ): Expr => ({ kind, ...bounded({ bounds, body }, env, context), span })
 
-const chosen = (syntax: Of<'Choose' | 'SetFilter'>, env: Env, context: Context): Expr => {
+const chosen = (syntax: Of<'Choose' | 'SetFilter'>, env: Env, context: ResolverContext): Expr => {
   const { bounds, body, level } = bounded(
     { bounds: [syntax.bound], body: syntax.body },
     env,
@@ -54,11 +58,11 @@ const chosen = (syntax: Of<'Choose' | 'SetFilter'>, env: Env, context: Context):
   )
   const [bound] = bounds
   return bound === undefined
-    ? refuse('TLA101', 'A bound name is expected here.', syntax.span)
+    ? reject('TLA101', 'Expected a bound variable.', syntax.span)
     : { kind: syntax.kind, bound, body, level, span: syntax.span }
 }
 
-const record = (syntax: Of<'Record' | 'RecordSet'>, env: Env, context: Context): Expr => {
+const record = (syntax: Of<'Record' | 'RecordSet'>, env: Env, context: ResolverContext): Expr => {
   const fields = syntax.fields.map(
     ([name, value]) => [name.text, context.resolve(value, env)] as const,
   )
@@ -66,7 +70,7 @@ const record = (syntax: Of<'Record' | 'RecordSet'>, env: Env, context: Context):
   return { kind: syntax.kind, fields, level, span: syntax.span }
 }
 
-/** f[a, b] is f[<<a, b>>]; an EXCEPT has one index per step. */
+/** Combines the indexes of one step in an EXCEPT path, so that `![a, b]` becomes `![<<a, b>>]`. */
 const indexOf = (args: readonly Expr[], span: Syntax['span']): Expr => {
   const [only] = args
   return args.length === 1 && only !== undefined
@@ -74,7 +78,7 @@ const indexOf = (args: readonly Expr[], span: Syntax['span']): Expr => {
     : { kind: 'Tuple', items: args, level: levelOfAll(args), span }
 }
 
-const except = (syntax: Of<'Except'>, env: Env, context: Context): Expr => {
+const except = (syntax: Of<'Except'>, env: Env, context: ResolverContext): Expr => {
   const base = context.resolve(syntax.base, env)
   const clauses = syntax.clauses.map((clause): ExceptClause => {
     const at: Binder = { name: '@', arity: 0 }
@@ -99,7 +103,7 @@ const except = (syntax: Of<'Except'>, env: Env, context: Context): Expr => {
   }
 }
 
-const caseOf = (syntax: Of<'Case'>, env: Env, context: Context): Expr => {
+const caseOf = (syntax: Of<'Case'>, env: Env, context: ResolverContext): Expr => {
   const arms = syntax.arms.map((arm) => ({
     guard: context.resolve(arm.guard, env),
     value: context.resolve(arm.value, env),
@@ -113,10 +117,14 @@ const caseOf = (syntax: Of<'Case'>, env: Env, context: Context): Expr => {
 const step = (
   syntax: Of<'BoxAction' | 'AngleAction' | 'WeakFairness' | 'StrongFairness'>,
   env: Env,
-  context: Context,
+  context: ResolverContext,
 ): Expr => {
-  const action = atMost(context.resolve(syntax.action, env), 2, 'A step')
-  const subscript = atMost(context.resolve(syntax.subscript, env), 1, 'A subscript')
+  const action = checkLevel(
+    context.resolve(syntax.action, env),
+    2,
+    'The action in `[A]_v`, `<<A>>_v`, WF or SF',
+  )
+  const subscript = checkLevel(context.resolve(syntax.subscript, env), 1, 'A subscript')
   const { kind, span } = syntax
   return kind === 'BoxAction' || kind === 'AngleAction'
     ? { kind, action, subscript, level: 2, span }
@@ -128,10 +136,10 @@ const rules: Rules = {
   String: ({ kind, value, span }) => ({ kind, value, level: 0, span }),
   Boolean: ({ kind, value, span }) => ({ kind, value, level: 0, span }),
   Reference: (syntax, env, context) => resolveReference(context, syntax, env),
-  Part: resolvePart,
+  Part: resolveSubexpression,
   At: ({ span }, env) =>
     env.at === undefined
-      ? refuse('TLA107', '`@` has a meaning only on the right of `=` in an EXCEPT.', span)
+      ? reject('TLA107', '`@` can be used only on the right side of `=` in an EXCEPT clause.', span)
       : { kind: 'Local', binder: env.at, level: 0, span },
   And: list,
   Or: list,
@@ -184,35 +192,43 @@ const rules: Rules = {
   Unsupported: ({ what, span }) => ({ kind: 'Unsupported', what, level: 0, span }),
 }
 
-/** Resolves an expression. Throws a TlaError that names what cannot be. */
+/**
+ * Resolves the names in an expression and computes its level. Throws a TlaError for an undefined
+ * name, a wrong arity or a level error.
+ */
 export const resolveExpression = <K extends Kind>(
   syntax: Of<K> & { readonly kind: K },
   env: Env,
-  context: Context,
+  context: ResolverContext,
 ): Expr => rules[syntax.kind](syntax, env, context)
 
-const lambda = (syntax: LambdaSyntax, arity: number, env: Env, context: Context): Lambda => {
+const lambda = (
+  syntax: LambdaSyntax,
+  arity: number,
+  env: Env,
+  context: ResolverContext,
+): Lambda => {
   if (syntax.params.length !== arity)
-    refuse(
+    reject(
       'TLA103',
-      `A LAMBDA of ${String(arity)} parameters is expected here, this one has ${String(syntax.params.length)}.`,
+      `Expected a LAMBDA with ${plural(arity, 'parameter')}, but it has ${String(syntax.params.length)}.`,
       syntax.span,
     )
-  const params = binderOfAll(syntax.params, env)
+  const params = bindersOf(syntax.params, env)
   const body = context.resolve(syntax.body, bindAll(env, params))
   return { kind: 'Lambda', params, body, span: syntax.span }
 }
 
-/** Resolves an argument for a parameter of the given arity: a value (0) or an operator. */
+/** Resolves an argument as an expression if `arity` is 0, and otherwise as an operator. */
 export const resolveArgument = (
   syntax: ArgumentSyntax,
   arity: number,
   env: Env,
-  context: Context,
+  context: ResolverContext,
 ): Argument => {
   if (syntax.kind === 'Lambda' && arity > 0) return lambda(syntax, arity, env, context)
   if (arity > 0) return resolveOperator(context, syntax, arity, env)
   if (syntax.kind === 'Lambda' || syntax.kind === 'Symbol')
-    return refuse('TLA104', 'A value is expected here, not an operator.', syntax.span)
+    return reject('TLA104', 'Expected an expression, but found an operator.', syntax.span)
   return context.resolve(syntax, env)
 }

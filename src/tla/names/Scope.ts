@@ -1,116 +1,131 @@
 /**
- * What a name can stand for, and where it can be seen. A module is a table of slots, each with the
- * position from which on it is visible; inside a definition, bound names lie over it as a list.
- * Dictionaries are Maps throughout: `constructor` and `__proto__` are names like any other.
+ * Symbol tables and environments for name resolution. A module's scope maps each name to a slot,
+ * which records the position of its declaration. Inside a definition, a linked list of local names
+ * is searched first.
+ *
+ * All tables are Maps, because `constructor` and `__proto__` are valid TLA+ identifiers.
  */
-import type { ArgumentSyntax, ModuleSyntax, Name, Parameter, Unit } from '../syntax/Ast.ts'
-import type { Binder, Definition } from './Ir.ts'
+import type { ArgumentSyntax, ModuleSyntax, Name, Parameter, ModuleUnit } from '../syntax/Ast.ts'
+import type { Binder, OperatorDefinition } from './Ir.ts'
 import type { StandardOperator } from './Standard.ts'
 
 /**
- * A module as it was reached: the root and what it EXTENDS, or an INSTANCE with its substitutions.
- * Modules that one instantiation EXTENDS along several ways are declared once in it.
+ * A set of modules that share one substitution: either the root module or the module of an
+ * INSTANCE, together with every module that it extends. Each module is declared once per
+ * instantiation, even if it is extended along several paths.
  */
 export interface Instantiation {
-  /** Parameters of the definition around a LET whose INSTANCE this is; they are in scope anyway. */
+  /** For an INSTANCE in a LET, the enclosing instance parameters, which are already in scope. */
   readonly captured: readonly Binder[]
-  /** Parameters that every definition in it takes before its own: those of `I(x) == INSTANCE M`. */
+  /** The parameters from `I(x) == INSTANCE M`. Every definition takes them before its own. */
   readonly parameters: readonly Parameter[]
   readonly scopes: Map<string, ModuleScope>
-  /** What a declared constant or variable stands for; undefined in the root. */
-  readonly substitute: ((name: Name, arity: number) => Entry) | undefined
-  /** The numbers of its variables for which expressions stand. */
+  /**
+   * Returns the entry substituted for a constant or variable. Undefined in the root instantiation.
+   */
+  readonly substitute: ((name: Name, arity: number) => ScopeEntry) | undefined
+  /** The numbers of this instantiation's variables that are substituted by expressions. */
   readonly mapped: number[]
-  /** Definitions of an INSTANCE inside a LET join those of the LET. */
-  readonly sink: Definition[] | undefined
+  /** For an INSTANCE in a LET, the LET's list of definitions, which receives the instance's too. */
+  readonly letDefinitions: OperatorDefinition[] | undefined
 }
 
 export interface Slot {
-  readonly entry: Entry
-  /** Definitions that stand later than this position see it. */
+  readonly entry: ScopeEntry
+  /** The position of the declaration in its module. The name is visible only at later positions. */
   readonly order: number
   readonly local: boolean
-  /** A definition of the specification's own may replace it without complaint. */
-  readonly yields: boolean
-  /** A declared constant or variable: EXTENDS passes it on, INSTANCE does not. */
-  readonly declared: boolean
+  /** True if the specification may redefine this name without an error. */
+  readonly overridable: boolean
+  /** True for a constant or variable, which EXTENDS imports but INSTANCE does not. */
+  readonly isDeclaration: boolean
 }
 
 export interface ModuleScope {
   readonly name: string
   readonly instantiation: Instantiation
   readonly slots: Map<string, Slot>
-  /** What this module sees in the place of names that it got from others, by configuration. */
-  readonly overrides: Map<string, Entry>
-  /** Modules defined inside this one. */
+  /**
+   * Replacements for imported names that the configuration file applies only inside this module.
+   */
+  readonly overrides: Map<string, ScopeEntry>
+  /** The submodules defined inside this module. */
   readonly modules: Map<string, ModuleSyntax>
-  /** The module around this one, seen from where this one stands. */
+  /** For a submodule, the environment of the enclosing module. */
   readonly outer: Env | undefined
 }
 
-/** A definition on its way from syntax to the resolved form. */
-export interface Item {
-  readonly unit: Extract<Unit, { kind: 'Operator' | 'FunctionDefinition' }>
-  readonly definition: Definition
-  /** Undefined for an operator of a LET. */
+/** A definition together with the state of its resolution. */
+export interface DefinitionItem {
+  readonly unit: Extract<ModuleUnit, { kind: 'Operator' | 'FunctionDefinition' }>
+  readonly definition: OperatorDefinition
+  /** Undefined for an operator defined in a LET. */
   readonly instantiation: Instantiation | undefined
-  /** Set once, when the place of the definition is reached: RECURSIVE may announce it earlier. */
+  /**
+   * The environment for the body. With RECURSIVE, the item is created at the declaration, so this
+   * field is updated to the environment at the definition.
+   */
   env: Env
-  readonly sink: Definition[] | undefined
-  state: 'waiting' | 'running' | 'done'
-  /** Its level was asked for before it was known: it, or one that it uses, is recursive. */
-  anticipated: boolean
+  readonly letDefinitions: OperatorDefinition[] | undefined
+  state: 'unresolved' | 'resolving' | 'resolved'
+  /**
+   * True if the definition was used while its body was being resolved, before its level was known.
+   */
+  usedRecursively: boolean
 }
 
-/** `I == INSTANCE M` or `I(x) == INSTANCE M` */
+/** A named instance: `I == INSTANCE M` or `I(x) == INSTANCE M`. */
 export interface InstanceEntry {
   readonly kind: 'Instance'
   readonly scope: ModuleScope
   readonly params: readonly Parameter[]
 }
 
-export type Entry =
+export type ScopeEntry =
   | { readonly kind: 'Builtin'; readonly operator: StandardOperator }
   | { readonly kind: 'Constant'; readonly index: number }
   | { readonly kind: 'Variable'; readonly index: number }
   | { readonly kind: 'Binder'; readonly binder: Binder }
-  | { readonly kind: 'Definition'; readonly item: Item }
+  | { readonly kind: 'Definition'; readonly item: DefinitionItem }
   | InstanceEntry
-  /** Replaced by the configuration: stands for that name of the root module. */
+  /** A name that the configuration file replaces with `target`, a name in the root module. */
   | { readonly kind: 'Replaced'; readonly target: Name }
-  /** A constant or variable of an instantiated module. */
+  /** A constant or variable of an instantiated module, with the argument substituted for it. */
   | {
       readonly kind: 'Substituted'
       readonly argument: ArgumentSyntax
       readonly arity: number
-      /** Its number, if it is a variable. */
+      /** The number of the `Mapped` variable. Absent for a constant. */
       readonly variable?: number
-      /** Where the INSTANCE stands; given the parameters of the definition that is being resolved. */
+      /**
+       * Returns the environment of the INSTANCE, given the instance parameters of the definition
+       * being resolved.
+       */
       readonly env: (parameters: readonly Binder[]) => Env
     }
-  /** A declared constant without a value; refused where the configuration is applied. */
+  /** A constant that the configuration file does not assign, which `checkSettings` rejects. */
   | { readonly kind: 'Unassigned'; readonly name: Name; readonly arity: number }
 
 interface Local {
   readonly name: string
-  readonly entry: Entry
+  readonly entry: ScopeEntry
   readonly next: Local | undefined
 }
 
-/** What is visible at a place. */
+/** The names that are visible at one point in a module. */
 export interface Env {
   readonly scope: ModuleScope
   readonly order: number
   readonly locals: Local | undefined
-  /** Binders for the parameters of the instantiation, for the definition being resolved. */
+  /** The binders through which the definition being resolved receives its instance parameters. */
   readonly parameters: readonly Binder[]
-  /** The binder that `@` stands for. */
+  /** The binder for `@` inside an EXCEPT clause. */
   readonly at: Binder | undefined
-  /** Where definitions of a LET that is being resolved go. */
-  readonly sink: Definition[] | undefined
+  /** The list that collects the definitions of the LET being resolved. */
+  readonly letDefinitions: OperatorDefinition[] | undefined
 }
 
-export const bind = (env: Env, name: string, entry: Entry): Env => ({
+export const bind = (env: Env, name: string, entry: ScopeEntry): Env => ({
   ...env,
   locals: { name, entry, next: env.locals },
 })
@@ -127,18 +142,24 @@ const inModule = (env: Env, name: string): Slot | undefined => {
   return env.scope.outer === undefined ? undefined : findSlot(env.scope.outer, name)
 }
 
-/** The slot of a name that is visible here; bound names are found first. */
+/**
+ * Returns the slot for `name`, or undefined if the name is not visible. Searches the local names,
+ * then the module, then any enclosing modules.
+ */
 export const findSlot = (env: Env, name: string): Slot | undefined => {
   for (let local = env.locals; local !== undefined; local = local.next)
     if (local.name === name)
-      return { entry: local.entry, order: 0, local: true, yields: false, declared: false }
+      return { entry: local.entry, order: 0, local: true, overridable: false, isDeclaration: false }
   return inModule(env, name)
 }
 
-export const find = (env: Env, name: string): Entry | undefined => findSlot(env, name)?.entry
+export const find = (env: Env, name: string): ScopeEntry | undefined => findSlot(env, name)?.entry
 
-/** The parameters that the definition being resolved hands on to one of `target`. */
-export const handedOn = (
+/**
+ * Returns the instance parameters that the current definition passes implicitly to a definition in
+ * `target`. The last `explicit` parameters are omitted, because a qualifier `I(x)!` supplies them.
+ */
+export const implicitParameters = (
   env: Env,
   target: Instantiation | undefined,
   explicit: number,

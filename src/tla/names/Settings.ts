@@ -1,11 +1,13 @@
-/** The constants of a configuration file, checked against the specification. */
-import type { Config, ValueSyntax } from '../syntax/Config.ts'
+/**
+ * Collects the CONSTANTS section of a configuration file and checks it against the specification.
+ */
+import type { ModelConfig, ValueSyntax } from '../syntax/Config.ts'
 import type { Name } from '../syntax/Ast.ts'
 import type { Diagnostic } from '../syntax/Diagnostic.ts'
-import { refuse } from './Context.ts'
-import type { Context, Setting, Settings } from './Context.ts'
+import { reject } from './Context.ts'
+import type { ResolverContext, ConstantSetting, ConstantSettings } from './Context.ts'
 import type { ConfigValue } from './Ir.ts'
-import type { Entry, ModuleScope } from './Scope.ts'
+import type { ScopeEntry, ModuleScope } from './Scope.ts'
 
 const valueOf = (value: ValueSyntax): ConfigValue => {
   switch (value.kind) {
@@ -22,27 +24,29 @@ const valueOf = (value: ValueSyntax): ConfigValue => {
   }
 }
 
-const enter = (settings: Map<string, Setting>, setting: Setting): void => {
+const enter = (settings: Map<string, ConstantSetting>, setting: ConstantSetting): void => {
   const { name } = setting
   if (settings.has(name.text))
-    refuse('CFG102', `\`${name.text}\` is given a value or replaced twice.`, name.span)
+    reject('CFG102', `\`${name.text}\` is assigned or replaced more than once.`, name.span)
   settings.set(name.text, setting)
 }
 
-/** What the file says about names, by name. */
-export const settingsOf = (config: Config): Settings => {
-  const root = new Map<string, Setting>()
-  const modules = new Map<string, Map<string, Setting>>()
-  const home = (module: Name | undefined): Map<string, Setting> => {
+/**
+ * Indexes the assignments and replacements by module and name. Throws a TlaError for a duplicate.
+ */
+export const settingsOf = (config: ModelConfig): ConstantSettings => {
+  const root = new Map<string, ConstantSetting>()
+  const modules = new Map<string, Map<string, ConstantSetting>>()
+  const settingsFor = (module: Name | undefined): Map<string, ConstantSetting> => {
     if (module === undefined) return root
-    const known = modules.get(module.text) ?? new Map<string, Setting>()
+    const known = modules.get(module.text) ?? new Map<string, ConstantSetting>()
     modules.set(module.text, known)
     return known
   }
   for (const { name, module, value } of config.assignments)
-    enter(home(module), { kind: 'Value', name, value: valueOf(value) })
+    enter(settingsFor(module), { kind: 'Value', name, value: valueOf(value) })
   for (const { name, module, target } of config.replacements)
-    enter(home(module), { kind: 'Replacement', name, target })
+    enter(settingsFor(module), { kind: 'Replacement', name, target })
   return { root, modules }
 }
 
@@ -51,64 +55,79 @@ const modelValues = (value: ValueSyntax): readonly string[] => {
   return value.kind === 'Set' ? value.items.flatMap(modelValues) : []
 }
 
-interface Unmet {
-  readonly kind: Setting['kind']
+interface UnmatchedSetting {
+  readonly kind: ConstantSetting['kind']
   readonly name: Name
   readonly message: string
 }
 
-/** What the file says of names that the specification lacks. */
-const unmet = ({ settings, applied, root }: Context): readonly Unmet[] =>
+/** Returns the settings that did not match any name in the specification. */
+const unmatchedSettings = ({
+  settings,
+  applied,
+  root,
+}: ResolverContext): readonly UnmatchedSetting[] =>
   [[root().name, settings.root] as const, ...settings.modules].flatMap(([module, inModule]) =>
     [...inModule.values()]
       .filter((setting) => !applied.has(setting))
       .map(({ kind, name }) => {
-        const what = kind === 'Value' ? 'given a value' : 'replaced'
-        const message = `\`${name.text}\` is ${what}, but module ${module} neither declares nor defines it.`
+        const verb = kind === 'Value' ? 'assigned a value' : 'replaced'
+        const message = `\`${name.text}\` is ${verb}, but module ${module} neither declares nor defines it.`
         return { kind, name, message }
       }),
   )
 
 /**
- * Values for names that nothing mentions: TLC lets them pass, though most are mistakes. Real files
- * also say `s1 = 1` of what is a model value in `Server = {s1, s2}`.
+ * Returns a warning for each assignment to a name that the specification does not declare. TLC
+ * accepts these assignments, although they are usually mistakes. Names that are used as model
+ * values are exempt, because existing files combine `s1 = 1` with `Server = {s1, s2}`.
  */
-export const unusedValues = (config: Config, context: Context): readonly Diagnostic[] => {
+export const unusedAssignmentNotices = (
+  config: ModelConfig,
+  context: ResolverContext,
+): readonly Diagnostic[] => {
   const used = new Set(config.assignments.flatMap(({ value }) => modelValues(value)))
-  return unmet(context)
+  return unmatchedSettings(context)
     .filter(({ kind, name }) => kind === 'Value' && !used.has(name.text))
     .map(({ name, message }) => ({ code: 'CFG902', message, span: name.span }))
 }
 
-const checkComplete = (config: Config, root: ModuleScope): void => {
+const checkComplete = (config: ModelConfig, root: ModuleScope): void => {
   for (const { entry } of root.slots.values())
     if (entry.kind === 'Unassigned')
-      refuse(
+      reject(
         'TLA106',
-        `The constant \`${entry.name.text}\` has no value: ${config.file} must say \`${entry.name.text} = ...\` or \`${entry.name.text} <- ...\` under CONSTANTS.`,
+        `The constant \`${entry.name.text}\` has no value. Add \`${entry.name.text} = ...\` or \`${entry.name.text} <- ...\` under CONSTANTS in ${config.file}.`,
         entry.name.span,
       )
 }
 
-/** Refuses replacements that lead back to one of the names passed on the way. */
-const checkCircle = (root: ModuleScope, passed: readonly string[], at: Entry | undefined): void => {
+/** Follows a chain of replacements and throws a TlaError if it returns to an earlier name. */
+const checkReplacementCycle = (
+  root: ModuleScope,
+  visited: readonly string[],
+  at: ScopeEntry | undefined,
+): void => {
   if (at?.kind !== 'Replaced') return
   const { text, span } = at.target
-  const way = [...passed, text]
-  if (passed.includes(text))
-    refuse(
+  const chain = [...visited, text]
+  if (visited.includes(text))
+    reject(
       'CFG106',
-      `\`${way.join(' <- ')}\` puts a name in its own place: after \`<-\` a definition is expected that is not replaced itself.`,
+      `Circular replacement \`${chain.join(' <- ')}\`. The chain must end in a definition that is not replaced.`,
       span,
     )
-  checkCircle(root, way, root.slots.get(text)?.entry)
+  checkReplacementCycle(root, chain, root.slots.get(text)?.entry)
 }
 
-/** Refuses to replace what the specification lacks or by itself, and constants without a value. */
-export const checkSettings = (config: Config, context: Context): void => {
-  for (const { kind, name, message } of unmet(context))
-    if (kind === 'Replacement') refuse('CFG103', message, name.span)
+/**
+ * Throws a TlaError if the configuration file replaces an unknown name, has a cycle of
+ * replacements, or leaves a constant without a value.
+ */
+export const checkSettings = (config: ModelConfig, context: ResolverContext): void => {
+  for (const { kind, name, message } of unmatchedSettings(context))
+    if (kind === 'Replacement') reject('CFG103', message, name.span)
   const root = context.root()
-  for (const [name, { entry }] of root.slots) checkCircle(root, [name], entry)
+  for (const [name, { entry }] of root.slots) checkReplacementCycle(root, [name], entry)
   checkComplete(config, root)
 }

@@ -1,33 +1,37 @@
 /**
- * The modules that the engine brings along: their operators with the arity of each parameter. Their
- * definitions are the engine's own (see compile). A file of the same name in a specification's folder
- * wins. The modules that come with TLC, then those of tlaplus/CommunityModules.
+ * The signatures of the operators in the built-in modules, which include TLC's standard modules and
+ * some of tlaplus/CommunityModules. The implementations are in `../compile`. A module supplied by
+ * the caller takes precedence over the built-in module of the same name, except as described at
+ * `nativeOperator`.
  */
 import type { Level } from './Ir.ts'
 
 export interface StandardOperator {
   readonly name: string
-  /** One entry per parameter: 0 for a value, n for an operator of n arguments. */
+  /** The arity of each parameter: 0 for a value, or n for an operator that takes n arguments. */
   readonly params: readonly number[]
   readonly level: Level
 }
 
 export interface StandardModule {
   readonly name: string
-  /** Modules whose operators it exports as well. */
+  /** The modules whose operators this module re-exports. */
   readonly extends: readonly string[]
   readonly operators: ReadonlyMap<string, StandardOperator>
   /**
-   * Of a community module: a definition of the specification's own wins over it, since what these
-   * modules export has grown over the years.
+   * True if a specification may redefine this module's operators. Community modules gain operators
+   * over time, and the new names must not conflict with the definitions in older specifications.
    */
-  readonly yields: boolean
+  readonly overridable: boolean
 }
 
-/** Their values change during a search, so they have the level of a variable, as in TLC. */
+/**
+ * The operators that access TLC's registers. Their results change during a search, so they have
+ * state level, as in TLC.
+ */
 export const registerOperators: ReadonlySet<string> = new Set(['TLCGet', 'TLCSet'])
 
-/** `Name`, `Name 0 0`: the name and one digit per parameter. */
+/** Parses a signature such as `SelectSeq 0 1`: the name followed by the arity of each parameter. */
 const operatorOf = (row: string): StandardOperator => {
   const [name = '', ...params] = row.split(' ')
   return { name, params: params.map(Number), level: registerOperators.has(name) ? 1 : 0 }
@@ -37,17 +41,17 @@ const standard = (
   name: string,
   extended: readonly string[],
   rows: readonly string[],
-  yields = false,
+  overridable = false,
 ): StandardModule => ({
   name,
   extends: extended,
   operators: new Map(rows.map(operatorOf).map((o) => [o.name, o])),
-  yields,
+  overridable,
 })
 
 const infix = (names: string): readonly string[] => names.split(' ').map((n) => `${n} 0 0`)
 
-/** The operators of the language itself, known in every module. */
+/** The operators of the TLA+ language, which are available in every module. */
 export const language: StandardModule = standard(
   '',
   [],
@@ -122,7 +126,8 @@ const modules: readonly StandardModule[] = [
     ],
   ),
   standard('Randomization', [], ['RandomSubset 0 0', 'RandomSetOfSubsets 0 0 0']),
-  // What these define stands in proofs only, or in files of the modules above, and is not read.
+  // These modules are needed only by proofs or by the source files of the standard modules, so
+  // their own definitions are omitted.
   ...theorems('TLAPS ProtoReals', []),
   ...theorems(
     `FiniteSetTheorems FunctionTheorems SequenceTheorems BagsTheorems SequencesExtTheorems
@@ -161,13 +166,16 @@ export const standardModules: ReadonlyMap<string, StandardModule> = new Map(
   modules.map((m) => [m.name, m]),
 )
 
-/** An operator that TLC has in Java, so that it wins over what a file of that module defines. */
+/**
+ * Returns the built-in operator that overrides a definition in a caller-supplied copy of a standard
+ * module, or undefined if there is none. TLC overrides these definitions with Java code too.
+ */
 export const nativeOperator = (
   module: string,
   name: string,
   arity: number,
 ): StandardOperator | undefined => {
   const found = standardModules.get(module)
-  const operator = found?.yields === false ? found.operators.get(name) : undefined
+  const operator = found?.overridable === false ? found.operators.get(name) : undefined
   return operator?.params.length === arity ? operator : undefined
 }

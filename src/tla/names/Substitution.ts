@@ -1,18 +1,21 @@
-import type { ArgumentSyntax, Name, Unit } from '../syntax/Ast.ts'
-import { refuse } from './Context.ts'
+import type { ArgumentSyntax, Name, ModuleUnit } from '../syntax/Ast.ts'
+import { reject } from './Context.ts'
 import { bindAll, find } from './Scope.ts'
-import type { Entry, Env, Instantiation } from './Scope.ts'
+import type { ScopeEntry, Env, Instantiation } from './Scope.ts'
 
-type InstanceUnit = Extract<Unit, { kind: 'Instance' }>
+type InstanceUnit = Extract<ModuleUnit, { kind: 'Instance' }>
 
 export interface Substitution {
   readonly substitute: NonNullable<Instantiation['substitute']>
-  /** Names on the left of `<-` that the module turned out not to declare. */
+  /** Returns the names on the left of `<-` that the instantiated module does not declare. */
   readonly unused: () => readonly Name[]
 }
 
-/** What a plain name stands for, if that does not depend on where it is used. */
-const direct = (argument: ArgumentSyntax, env: Env): Entry | undefined => {
+/**
+ * Returns the entry for an argument that simply names a constant, a variable or a replaced name.
+ * Returns undefined for any other argument, which must be resolved at each use.
+ */
+const direct = (argument: ArgumentSyntax, env: Env): ScopeEntry | undefined => {
   if (argument.kind !== 'Reference' || argument.path.length + argument.args.length > 0)
     return undefined
   const entry = find(env, argument.name)
@@ -22,17 +25,20 @@ const direct = (argument: ArgumentSyntax, env: Env): Entry | undefined => {
 }
 
 /**
- * `INSTANCE M WITH a <- e`: what stands for the constants and variables that M declares; a name
- * without a substitution of its own stands for the same name where the INSTANCE stands.
+ * Builds the substitution for `INSTANCE M WITH a <- e`. A constant or variable `x` of M that WITH
+ * does not mention gets the implicit substitution `x <- x`.
  */
 export const substitution = (unit: InstanceUnit, env: Env, inLet: boolean): Substitution => {
-  const { captured, parameters: around } = env.scope.instantiation
-  const depth = inLet ? env.parameters.length : captured.length + around.length
+  const { captured, parameters: enclosing } = env.scope.instantiation
+  const depth = inLet ? env.parameters.length : captured.length + enclosing.length
   const given = new Map(unit.instance.substitutions.map(([name, value]) => [name.text, value]))
   const used = new Set<string>()
-  /** Two variables for which the same one stands remain two under ENABLED. */
-  const taken = new Set<Entry>()
-  const outer: Extract<Entry, { kind: 'Substituted' }>['env'] = (parameters) => {
+  /**
+   * The variables already substituted directly. If two variables of M map to the same variable,
+   * ENABLED must still treat them as distinct, so only the first is substituted directly.
+   */
+  const taken = new Set<ScopeEntry>()
+  const outer: Extract<ScopeEntry, { kind: 'Substituted' }>['env'] = (parameters) => {
     const own = parameters.slice(depth, depth + unit.params.length)
     return bindAll({ ...env, parameters: parameters.slice(0, depth) }, own)
   }
@@ -40,9 +46,9 @@ export const substitution = (unit: InstanceUnit, env: Env, inLet: boolean): Subs
     const { module } = unit.instance
     const isParameter = unit.params.some((p) => p.text === name.text)
     if (!isParameter && find(env, name.text) === undefined)
-      refuse(
+      reject(
         'TLA109',
-        `Module ${module.text} declares \`${name.text}\`, which has no meaning here: say what stands for it, \`INSTANCE ${module.text} WITH ${name.text} <- ...\`.`,
+        `Module ${module.text} declares \`${name.text}\`, which is not defined here. Add a substitution: \`INSTANCE ${module.text} WITH ${name.text} <- ...\`.`,
         module.span,
       )
     return { kind: 'Reference', path: [], name: name.text, args: [], span: module.span }
@@ -50,11 +56,11 @@ export const substitution = (unit: InstanceUnit, env: Env, inLet: boolean): Subs
   const substitute: Substitution['substitute'] = (name, arity) => {
     used.add(name.text)
     const argument = given.get(name.text) ?? implicit(name)
-    const plain = unit.params.length > 0 ? undefined : direct(argument, env)
-    if (plain === undefined || taken.has(plain))
+    const directEntry = unit.params.length > 0 ? undefined : direct(argument, env)
+    if (directEntry === undefined || taken.has(directEntry))
       return { kind: 'Substituted', argument, arity, env: outer }
-    if (plain.kind === 'Variable') taken.add(plain)
-    return plain
+    if (directEntry.kind === 'Variable') taken.add(directEntry)
+    return directEntry
   }
   const unused = (): readonly Name[] =>
     unit.instance.substitutions.map(([name]) => name).filter((name) => !used.has(name.text))

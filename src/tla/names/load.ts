@@ -1,45 +1,45 @@
-/** From texts to a specification that is ready to be compiled. */
+/** Loads a specification from source text, producing the IR for the compiler. */
 import { reaches } from '../compile/Walk.ts'
 import type { Name } from '../syntax/Ast.ts'
 import { parseConfig } from '../syntax/Config.ts'
-import type { Config } from '../syntax/Config.ts'
+import type { ModelConfig } from '../syntax/Config.ts'
 import { TlaError } from '../syntax/Diagnostic.ts'
 import type { Diagnostic } from '../syntax/Diagnostic.ts'
 import type { Grammar } from '../syntax/Grammar.ts'
 import { expandTabs } from '../syntax/Source.ts'
 import type { SourceText } from '../syntax/Span.ts'
 import { replacedBy, resolveReference } from './Application.ts'
-import { behaviourOf, propertiesOf } from './Behaviour.ts'
-import type { Behaviour, Properties } from './Behaviour.ts'
-import { refuse } from './Context.ts'
-import type { Context } from './Context.ts'
+import { splitSpecification, splitProperty } from './Behaviour.ts'
+import type { BehaviorSpec, PropertyGroups } from './Behaviour.ts'
+import { reject } from './Context.ts'
+import type { ResolverContext } from './Context.ts'
 import { declareModule } from './Declare.ts'
 import { force } from './Define.ts'
-import type { Definition, Expr, Level, NamedExpr, Specification } from './Ir.ts'
-import { atMost } from './Levels.ts'
+import type { OperatorDefinition, Expr, Level, NamedExpr, Specification } from './Ir.ts'
+import { checkLevel } from './Levels.ts'
 import { modulesOf } from './Modules.ts'
 import type { Modules, ReadModule } from './Modules.ts'
 import { resolveArgument, resolveExpression } from './Resolve.ts'
 import type { Env, Instantiation, ModuleScope } from './Scope.ts'
-import { checkSettings, settingsOf, unusedValues } from './Settings.ts'
+import { checkSettings, settingsOf, unusedAssignmentNotices } from './Settings.ts'
 
-/** What a specification is read from. */
+/** The sources of a model: its TLA+ modules and its configuration file. */
 export interface SpecificationText {
-  /** Not needed where `read` gives the syntax of every module. */
+  /** The parser from `loadGrammar`. May be omitted if `read` supplies `syntax` for every module. */
   readonly grammar?: Grammar
-  /** Finds a module by its name: first here, then among those that the engine brings along. */
+  /** Looks up a module by name. The built-in modules are used only if this lookup finds nothing. */
   readonly read: ReadModule
-  /** The name of the module to begin with. */
+  /** The name of the root module, without the `.tla` extension. */
   readonly root: string
-  /** A configuration file as TLC reads it. */
+  /** A configuration file in TLC's `.cfg` format. */
   readonly config: SourceText
-  /** Changes what the configuration says, for a caller that needs a variant of the model. */
-  readonly adjust?: (config: Config) => Config
+  /** Transforms the parsed configuration before it is applied, to check a variant of the model. */
+  readonly adjust?: (config: ModelConfig) => ModelConfig
 }
 
-/** The root module with every definition resolved, and what was met on the way. */
+/** The result of resolving the root module and all of its definitions. */
 interface Resolved {
-  readonly context: Context
+  readonly context: ResolverContext
   readonly env: Env
   readonly assumptions: readonly Expr[]
 }
@@ -47,9 +47,9 @@ interface Resolved {
 const newContext = (
   modules: Modules,
   name: string,
-  config: Config,
-  levels: Context['levels'],
-): Context => {
+  config: ModelConfig,
+  levels: ResolverContext['levels'],
+): ResolverContext => {
   let root: ModuleScope | undefined
   const instantiation: Instantiation = {
     captured: [],
@@ -57,9 +57,9 @@ const newContext = (
     scopes: new Map(),
     substitute: undefined,
     mapped: [],
-    sink: undefined,
+    letDefinitions: undefined,
   }
-  const context: Context = {
+  const context: ResolverContext = {
     findModule: modules.find,
     settings: settingsOf(config),
     applied: new Set(),
@@ -69,7 +69,7 @@ const newContext = (
     items: [],
     assumptions: [],
     levels,
-    unsettled: new Set(),
+    raisedLevels: new Set(),
     declaring: [],
     root: () => {
       const module = modules.root(name)
@@ -85,22 +85,28 @@ const newContext = (
   return context
 }
 
-/** Refuses what needs a state; TLCGet and TLCSet do not, in spite of their level. */
-const stateless = (expr: Expr, where: string): Expr =>
+/**
+ * Returns `expr` if it does not depend on a state, and otherwise throws a TlaError. TLCGet and
+ * TLCSet are allowed even though they have state level.
+ */
+const checkStateless = (expr: Expr, where: string): Expr =>
   expr.level === 1 && !reaches(expr, ({ kind }) => kind === 'Variable')
     ? expr
-    : atMost(expr, 0, where)
+    : checkLevel(expr, 0, where)
 
-/** Levels of recursive definitions only rise from round to round, so the rounds come to an end. */
-const resolveRoot = (modules: Modules, root: string, config: Config): Resolved => {
-  const levels: Context['levels'] = new Map()
+/**
+ * Resolves the root module, repeating until the levels of recursive definitions reach a fixed
+ * point. The loop terminates because levels only increase.
+ */
+const resolveRoot = (modules: Modules, root: string, config: ModelConfig): Resolved => {
+  const levels: ResolverContext['levels'] = new Map()
   for (;;) {
     const context = newContext(modules, root, config, levels)
     const scope = context.root()
     checkSettings(config, context)
     for (const item of context.items) context.force(item)
     const assumptions = context.assumptions.map(({ body, env }) =>
-      stateless(context.resolve(body, env), 'ASSUME'),
+      checkStateless(context.resolve(body, env), 'ASSUME'),
     )
     const env: Env = {
       scope,
@@ -108,67 +114,81 @@ const resolveRoot = (modules: Modules, root: string, config: Config): Resolved =
       locals: undefined,
       parameters: [],
       at: undefined,
-      sink: undefined,
+      letDefinitions: undefined,
     }
-    if (context.unsettled.size === 0) return { context, env, assumptions }
+    if (context.raisedLevels.size === 0) return { context, env, assumptions }
   }
 }
 
-/** An operator without arguments that the configuration file names. */
-const named = ({ context, env }: Resolved, name: Name, role: string, most: Level): Expr => {
+/**
+ * Resolves an operator that the configuration file names after the keyword `role`. Throws a
+ * TlaError if the operator is undefined, takes arguments, or has a level above `max`.
+ */
+const resolveConfigName = (
+  { context, env }: Resolved,
+  name: Name,
+  role: string,
+  max: Level,
+): Expr => {
   if (!env.scope.slots.has(name.text))
-    refuse(
-      'CFG101',
-      `${role} ${name.text}: module ${env.scope.name} does not define it.`,
-      name.span,
-    )
+    reject('CFG101', `${role} ${name.text} is not defined in module ${env.scope.name}.`, name.span)
   const expr = resolveReference(
     context,
     { kind: 'Reference', path: [], name: name.text, args: [], span: name.span },
     env,
   )
-  return atMost(expr, most, `${role} ${name.text}`)
+  return checkLevel(expr, max, `${role} ${name.text}`)
 }
 
-/** Of a module without variables: nothing but its assumptions is evaluated. */
-const noBehaviour = ({ file }: Config): Behaviour => {
+/**
+ * Returns a behavior specification with no states, for a module that has no variables. Such a model
+ * is used only to evaluate constant formulas such as assumptions.
+ */
+const emptyBehavior = ({ file }: ModelConfig): BehaviorSpec => {
   const span = { file, line: 1, column: 1, endLine: 1, endColumn: 1 }
   const never: Expr = { kind: 'Or', items: [], level: 0, span }
   return { init: never, next: never, fairness: [] }
 }
 
-const behaviour = (resolved: Resolved, config: Config): Behaviour => {
+const resolveBehavior = (resolved: Resolved, config: ModelConfig): BehaviorSpec => {
   const { specification, init, next } = config
   if (specification !== undefined) {
     const other = init ?? next
     if (other !== undefined)
-      refuse('CFG112', 'SPECIFICATION excludes INIT and NEXT: keep one of them.', other.span)
-    return behaviourOf(named(resolved, specification, 'SPECIFICATION', 3), specification)
+      reject(
+        'CFG112',
+        'SPECIFICATION cannot be combined with INIT or NEXT. Use either SPECIFICATION or INIT and NEXT.',
+        other.span,
+      )
+    return splitSpecification(
+      resolveConfigName(resolved, specification, 'SPECIFICATION', 3),
+      specification,
+    )
   }
   if (init === undefined && next === undefined && resolved.context.variables.length === 0)
-    return noBehaviour(config)
+    return emptyBehavior(config)
   if (init === undefined || next === undefined)
     throw new TlaError({
       code: 'CFG112',
-      message: `${config.file} names no behaviour: it needs SPECIFICATION, or INIT and NEXT.`,
+      message: `${config.file} does not specify a behavior. Add either SPECIFICATION or both INIT and NEXT.`,
     })
   return {
-    init: named(resolved, init, 'INIT', 1),
-    next: named(resolved, next, 'NEXT', 2),
+    init: resolveConfigName(resolved, init, 'INIT', 1),
+    next: resolveConfigName(resolved, next, 'NEXT', 2),
     fairness: [],
   }
 }
 
-const properties = (
+const resolveProperties = (
   resolved: Resolved,
-  config: Config,
-): Properties & Pick<Specification, 'leftOut'> => {
+  config: ModelConfig,
+): PropertyGroups & Pick<Specification, 'leftOut'> => {
   const parts = config.properties.map((name) =>
-    propertiesOf(named(resolved, name, 'PROPERTY', 3), name),
+    splitProperty(resolveConfigName(resolved, name, 'PROPERTY', 3), name),
   )
   const invariants = config.invariants.map((name): NamedExpr => ({
     name: name.text,
-    expr: named(resolved, name, 'INVARIANT', 1),
+    expr: resolveConfigName(resolved, name, 'INVARIANT', 1),
   }))
   const temporal = parts.flatMap((p) => p.temporalProperties)
   return {
@@ -180,48 +200,52 @@ const properties = (
   }
 }
 
-const definitionsOf = ({ context, env }: Resolved): ReadonlyMap<string, Definition> => {
-  const definitions = new Map<string, Definition>()
+const definitionsOf = ({ context, env }: Resolved): ReadonlyMap<string, OperatorDefinition> => {
+  const definitions = new Map<string, OperatorDefinition>()
   for (const [name, slot] of env.scope.slots) {
     const entry = replacedBy(context, slot.entry)
     const item = entry.kind === 'Definition' ? entry.item : undefined
-    if (item?.state === 'done') definitions.set(name, item.definition)
+    if (item?.state === 'resolved') definitions.set(name, item.definition)
   }
   return definitions
 }
 
-/** What may surprise about fairness and temporal properties. Refuses them under SYMMETRY. */
+/**
+ * Returns warnings about unused fairness conditions and about constraints that can make a temporal
+ * property hold vacuously. Throws a TlaError if a temporal property is combined with SYMMETRY.
+ */
 const temporalNotices = (
-  { symmetry, constraints, actionConstraints }: Config,
-  { fairness }: Behaviour,
+  { symmetry, constraints, actionConstraints }: ModelConfig,
+  { fairness }: BehaviorSpec,
   [first]: readonly NamedExpr[],
 ): readonly Diagnostic[] => {
   if (first === undefined) {
-    const message = 'This fairness condition is not needed: only safety is checked.'
+    const message =
+      'This fairness condition has no effect because only safety properties are checked.'
     return fairness.map(({ span }) => ({ code: 'TLA901', message, span }))
   }
   if (symmetry !== undefined)
-    refuse(
+    reject(
       'CFG113',
-      `PROPERTY ${first.name} cannot be checked under SYMMETRY: a cycle of states that only look alike need not be a behaviour. Remove one of the two.`,
+      `PROPERTY ${first.name} cannot be checked with SYMMETRY, because a cycle of symmetric states may not be a real behavior. Remove either the property or SYMMETRY.`,
       symmetry.span,
     )
   return [...constraints, ...actionConstraints].map(({ text, span }) => ({
     code: 'CFG903',
-    message: `Temporal properties are checked only on behaviours that stay within ${text} for ever; where fairness leads out of it, they hold for lack of any.`,
+    message: `Temporal properties are checked only on behaviors that always satisfy the constraint ${text}. If fairness forces every behavior to violate the constraint, the properties hold vacuously.`,
     span,
   }))
 }
 
-const aliasNotices = ({ alias }: Config): readonly Diagnostic[] => {
+const aliasNotices = ({ alias }: ModelConfig): readonly Diagnostic[] => {
   if (alias === undefined) return []
-  const message = `ALIAS ${alias.text} is not applied: states are printed as they are.`
+  const message = `ALIAS ${alias.text} is ignored. States are printed with their original variables.`
   return [{ code: 'CFG901', message, span: alias.span }]
 }
 
 /**
- * Reads the root module, everything it needs, and the configuration, and resolves every name.
- * Throws a TlaError that says where and why, if that cannot be done.
+ * Parses the configuration file, the root module and its dependencies, and resolves every name.
+ * Returns the IR of the specification. Throws a TlaError for the first problem found.
  */
 export const loadSpecification = (text: SpecificationText): Specification => {
   const asWritten = parseConfig(text.config)
@@ -229,30 +253,30 @@ export const loadSpecification = (text: SpecificationText): Specification => {
   const modules = modulesOf(text.grammar, text.read)
   const resolved = resolveRoot(modules, text.root, config)
   const { context, env, assumptions } = resolved
-  const all = (names: readonly Name[], role: string, most: Level): readonly NamedExpr[] =>
-    names.map((name) => ({ name: name.text, expr: named(resolved, name, role, most) }))
+  const all = (names: readonly Name[], role: string, max: Level): readonly NamedExpr[] =>
+    names.map((name) => ({ name: name.text, expr: resolveConfigName(resolved, name, role, max) }))
   const { view, symmetry } = config
-  const behaves = behaviour(resolved, config)
-  const demanded = properties(resolved, config)
+  const behavior = resolveBehavior(resolved, config)
+  const groups = resolveProperties(resolved, config)
   return {
     module: env.scope.name,
     variables: context.variables,
     constants: context.constants,
-    ...behaves,
-    ...demanded,
+    ...behavior,
+    ...groups,
     constraints: all(config.constraints, 'CONSTRAINT', 1),
     actionConstraints: all(config.actionConstraints, 'ACTION_CONSTRAINT', 2),
-    view: view && named(resolved, view, 'VIEW', 1),
-    symmetry: symmetry && named(resolved, symmetry, 'SYMMETRY', 0),
+    view: view && resolveConfigName(resolved, view, 'VIEW', 1),
+    symmetry: symmetry && resolveConfigName(resolved, symmetry, 'SYMMETRY', 0),
     assumptions,
     postconditions: all(config.postconditions, 'POSTCONDITION', 3).map(({ name, expr }) => ({
       name,
-      expr: stateless(expr, `POSTCONDITION ${name}`),
+      expr: checkStateless(expr, `POSTCONDITION ${name}`),
     })),
     checkDeadlock: config.checkDeadlock,
     notices: [
-      ...unusedValues(config, context),
-      ...temporalNotices(config, behaves, demanded.temporalProperties),
+      ...unusedAssignmentNotices(config, context),
+      ...temporalNotices(config, behavior, groups.temporalProperties),
       ...aliasNotices(config),
     ],
     definitions: definitionsOf(resolved),

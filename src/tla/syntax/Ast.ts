@@ -1,6 +1,7 @@
 /**
- * The abstract syntax of a module, before names are resolved: one spelling per operator, lists of
- * junctions flattened, parentheses, labels and proofs gone. Nothing here knows tree-sitter.
+ * The abstract syntax tree (AST) of a module, before name resolution. Operator synonyms are
+ * normalized, chains of conjunctions and disjunctions are flattened, and parentheses, labels and
+ * proofs are dropped. The AST does not depend on tree-sitter.
  */
 import type { Span } from './Span.ts'
 
@@ -9,12 +10,12 @@ export interface Name {
   readonly span: Span
 }
 
-/** A parameter or a declaration: `x` (arity 0), `F(_, _)`, `_ + _`. */
+/** A parameter or a declared operator, such as `x` (arity 0), `F(_, _)` or `_ + _`. */
 export interface Parameter extends Name {
   readonly arity: number
 }
 
-/** `x, y \in S` or `<<x, y>> \in S`. */
+/** One group of bound variables: `x, y \in S` or `<<x, y>> \in S`. */
 export interface BoundSyntax {
   readonly names: readonly Name[]
   readonly tuple: boolean
@@ -28,13 +29,13 @@ export interface LambdaSyntax {
   readonly span: Span
 }
 
-/** An operator as an argument, where only an operator can stand: `+`, `LAMBDA x : x`. */
+/** An argument that can only be an operator, such as `+` or `LAMBDA x : x`. */
 export type OperatorSyntax =
   LambdaSyntax | { readonly kind: 'Symbol'; readonly name: string; readonly span: Span }
 
 export type ArgumentSyntax = Syntax | OperatorSyntax
 
-/** `I!` or `I(x)!` before a name. */
+/** The qualifier `I!` or `I(x)!` before a name. */
 export interface Qualifier extends Name {
   readonly args: readonly ArgumentSyntax[]
 }
@@ -50,28 +51,35 @@ export interface ExceptSyntax {
 
 export type FieldSyntax = readonly [Name, Syntax]
 
-/** What is unsupported of references like `Part`. */
-export const OTHER_PART = 'a reference into a definition, other than `A!:` or to an operand, `A!1`'
+/** Describes the unsupported subexpression references in error messages. */
+export const UNSUPPORTED_SUBEXPRESSION =
+  'a subexpression reference other than `A!:` or an operand position such as `A!1`'
 
-interface Written {
+interface SyntaxBase {
   readonly span: Span
-  /** How many lists of a single item stand around it: `A!1` counts them. */
+  /**
+   * The number of enclosing single-item bulleted lists. The AST drops these lists, but a positional
+   * reference such as `A!1` must still count them.
+   */
   readonly bullets?: number
 }
 
-export type Syntax = Written &
+/** An expression. */
+export type Syntax = SyntaxBase &
   (
     | { readonly kind: 'Number'; readonly value: number }
     | { readonly kind: 'String'; readonly value: string }
     | { readonly kind: 'Boolean'; readonly value: boolean }
-    /** A name or an application, `a + b` included: there `name` is `+`. */
+    /**
+     * A name or an operator application. For an infix application such as `a + b`, `name` is `+`.
+     */
     | {
         readonly kind: 'Reference'
         readonly path: readonly Qualifier[]
         readonly name: string
         readonly args: readonly ArgumentSyntax[]
       }
-    /** `A!2!1` has the positions 2 and 1, `A!:` none. */
+    /** A subexpression reference. `positions` is [2, 1] for `A!2!1` and empty for `A!:`. */
     | {
         readonly kind: 'Part'
         readonly path: readonly Qualifier[]
@@ -112,8 +120,10 @@ export type Syntax = Written &
         readonly arms: readonly { readonly guard: Syntax; readonly value: Syntax }[]
         readonly otherwise: Syntax | undefined
       }
-    | { readonly kind: 'Let'; readonly units: readonly Unit[]; readonly body: Syntax }
-    /** What TLA+ has and this engine has not; refused where it is used. */
+    | { readonly kind: 'Let'; readonly units: readonly ModuleUnit[]; readonly body: Syntax }
+    /**
+     * A TLA+ construct that the model checker does not support. It causes an error only if used.
+     */
     | { readonly kind: 'Unsupported'; readonly what: string }
   )
 
@@ -122,7 +132,8 @@ export interface InstanceSyntax {
   readonly substitutions: readonly (readonly [Name, ArgumentSyntax])[]
 }
 
-export type Unit = { readonly span: Span } & (
+/** A declaration, definition or other top-level element of a module, or a definition in a LET. */
+export type ModuleUnit = { readonly span: Span } & (
   | { readonly kind: 'Variables'; readonly names: readonly Name[] }
   | { readonly kind: 'Constants'; readonly params: readonly Parameter[] }
   | { readonly kind: 'Recursive'; readonly params: readonly Parameter[] }
@@ -133,7 +144,7 @@ export type Unit = { readonly span: Span } & (
       readonly body: Syntax
       readonly local: boolean
     }
-  /** f[x \in S] == e */
+  /** `f[x \in S] == e` */
   | {
       readonly kind: 'FunctionDefinition'
       readonly name: Name
@@ -141,7 +152,7 @@ export type Unit = { readonly span: Span } & (
       readonly body: Syntax
       readonly local: boolean
     }
-  /** INSTANCE M, or I == INSTANCE M, or I(x) == INSTANCE M */
+  /** `INSTANCE M`, `I == INSTANCE M` or `I(x) == INSTANCE M` */
   | {
       readonly kind: 'Instance'
       readonly name: Name | undefined
@@ -150,7 +161,7 @@ export type Unit = { readonly span: Span } & (
       readonly local: boolean
     }
   | { readonly kind: 'Assume'; readonly name: Name | undefined; readonly body: Syntax }
-  /** A theorem with a name, which may be used as an operator; others are read over. */
+  /** A named theorem, which can be used as an operator. Unnamed theorems are dropped. */
   | { readonly kind: 'Theorem'; readonly name: Name; readonly body: Syntax }
   | { readonly kind: 'Module'; readonly module: ModuleSyntax }
 )
@@ -159,5 +170,5 @@ export interface ModuleSyntax {
   readonly name: Name
   readonly file: string
   readonly extends: readonly Name[]
-  readonly units: readonly Unit[]
+  readonly units: readonly ModuleUnit[]
 }

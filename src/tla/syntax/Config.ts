@@ -1,9 +1,9 @@
 /**
- * The language of TLC's configuration files, read by hand: statements begin with a keyword, what
- * follows may stand on the same line or on later ones, and a section may be empty.
+ * A recursive descent parser for TLC's configuration (`.cfg`) files. Each section begins with a
+ * keyword and may span several lines. A section that takes a list may be empty.
  */
 import type { Name } from './Ast.ts'
-import { tokensOf } from './ConfigTokens.ts'
+import { tokenize } from './ConfigTokens.ts'
 import type { Token } from './ConfigTokens.ts'
 import { TlaError } from './Diagnostic.ts'
 import { maximumDepth } from './Limits.ts'
@@ -19,22 +19,22 @@ export type ValueSyntax = { readonly span: Span } & (
   | { readonly kind: 'Set'; readonly items: readonly ValueSyntax[] }
 )
 
-/** `C = 3`, or `C = [Module] 3` for the constant of that module only. */
+/** `C = 3`, or `C = [Module] 3` to assign the constant in that module only. */
 export interface Assignment {
   readonly name: Name
   readonly module: Name | undefined
   readonly value: ValueSyntax
 }
 
-/** `Op <- Other`, or `Op <- [Module] Other` for the operator of that module only. */
+/** `Op <- Other`, or `Op <- [Module] Other` to replace the operator in that module only. */
 export interface Replacement {
   readonly name: Name
   readonly module: Name | undefined
   readonly target: Name
 }
 
-/** Names as they stand in the file; nothing is looked up yet. */
-export interface Config {
+/** A parsed configuration file. Its names have not been resolved yet. */
+export interface ModelConfig {
   readonly file: string
   readonly assignments: readonly Assignment[]
   readonly replacements: readonly Replacement[]
@@ -47,11 +47,13 @@ export interface Config {
   readonly actionConstraints: readonly Name[]
   readonly view: Name | undefined
   readonly symmetry: Name | undefined
-  /** Changes only how TLC prints a trace. */
+  /** The ALIAS operator, which affects only how TLC prints a trace. */
   readonly alias: Name | undefined
   readonly postconditions: readonly Name[]
   readonly checkDeadlock: boolean
-  /** No file says this: what only an infinite behaviour decides of the properties is left out. */
+  /**
+   * If true, the temporal conjuncts of properties are skipped. Set by the caller, not by the file.
+   */
   readonly isSafetyOnly?: boolean
 }
 
@@ -92,7 +94,7 @@ const keywords: ReadonlyMap<string, Section> = new Map<string, Section>([
   ['POSTCONDITIONS', 'postconditions'],
 ])
 
-/** The tokens of a file and how far they have been read. */
+/** The tokens of a file and the index of the next token to read. */
 interface Cursor {
   readonly tokens: readonly Token[]
   at: number
@@ -100,17 +102,17 @@ interface Cursor {
 
 const peek = (cursor: Cursor, ahead = 0): Token | undefined => cursor.tokens[cursor.at + ahead]
 
-const refuse = (token: Token, message: string): never => {
+const reject = (token: Token, message: string): never => {
   throw new TlaError({ code: 'CFG001', message, span: token.span })
 }
 
-const expected = (cursor: Cursor, what: string): never => {
+const expected = (cursor: Cursor, description: string): never => {
   const token = peek(cursor)
   const last = cursor.tokens.at(-1)
   if (token !== undefined)
-    return refuse(token, `\`${token.text}\` is unexpected here. Expected: ${what}.`)
-  if (last !== undefined) return refuse(last, `The file ends after this. Expected: ${what}.`)
-  throw new TlaError({ code: 'CFG001', message: `Expected: ${what}.` })
+    return reject(token, `Unexpected \`${token.text}\`. Expected ${description}.`)
+  if (last !== undefined) return reject(last, `Unexpected end of file. Expected ${description}.`)
+  throw new TlaError({ code: 'CFG001', message: `Expected ${description}.` })
 }
 
 const sectionOf = (token: Token | undefined): Section | undefined =>
@@ -119,9 +121,9 @@ const sectionOf = (token: Token | undefined): Section | undefined =>
 const isName = (token: Token | undefined): token is Token =>
   token?.kind === 'word' && !keywords.has(token.text)
 
-const name = (cursor: Cursor, what: string): Name => {
+const name = (cursor: Cursor, description: string): Name => {
   const token = peek(cursor)
-  if (!isName(token)) return expected(cursor, what)
+  if (!isName(token)) return expected(cursor, description)
   cursor.at += 1
   return { text: token.text, span: token.span }
 }
@@ -152,7 +154,7 @@ const valueOf = (cursor: Cursor, depth: number): ValueSyntax => {
   const token = peek(cursor)
   if (token === undefined) return expected(cursor, 'a value')
   if (depth > maximumDepth)
-    return refuse(token, `Sets nest more than ${String(maximumDepth)} deep.`)
+    return reject(token, `Sets are nested more than ${String(maximumDepth)} levels deep.`)
   if (nextIs(cursor, '{')) return setOf(cursor, depth)
   const { span, text } = token
   if (token.kind === 'symbol' || keywords.has(text))
@@ -171,7 +173,7 @@ interface Draft {
   readonly single: Map<Section, Name>
 }
 
-/** `[Module]` */
+/** Parses an optional `[Module]` qualifier. */
 const qualifier = (cursor: Cursor): Name | undefined => {
   if (!nextIs(cursor, '[')) return undefined
   cursor.at += 1
@@ -192,7 +194,7 @@ const constant = (cursor: Cursor, draft: Draft): void => {
 }
 
 const single = (cursor: Cursor, keyword: Token, section: Section, draft: Draft): void => {
-  if (draft.single.has(section)) refuse(keyword, `\`${keyword.text}\` stands here a second time.`)
+  if (draft.single.has(section)) reject(keyword, `\`${keyword.text}\` may appear only once.`)
   draft.single.set(section, name(cursor, 'a name'))
 }
 
@@ -232,9 +234,9 @@ const deadlock = (value: Name | undefined): boolean => {
   })
 }
 
-/** Reads a configuration file. Throws a TlaError that names the line where it is none. */
-export const parseConfig = (source: SourceText): Config => {
-  const cursor: Cursor = { tokens: tokensOf(source), at: 0 }
+/** Parses a configuration file. Throws a TlaError with the location of the first syntax error. */
+export const parseConfig = (source: SourceText): ModelConfig => {
+  const cursor: Cursor = { tokens: tokenize(source), at: 0 }
   const draft: Draft = {
     assignments: [],
     replacements: [],

@@ -25,11 +25,14 @@ const commentEnd = (text: string, start: number): number => {
   return -1
 }
 
-const refuse = (span: Span, message: string): never => {
+const reject = (span: Span, message: string): never => {
   throw new TlaError({ code: 'CFG001', message, span })
 }
 
-/** Tells line and column of offsets that only grow. */
+/**
+ * Returns a function that converts a range of offsets to a span. It scans the text only once, so
+ * the offsets must not decrease between calls.
+ */
 const locator = (source: SourceText): ((from: number, to: number) => Span) => {
   let line = 1
   let start = 0
@@ -50,15 +53,18 @@ const tokenOf = (text: string, groups: Readonly<Record<string, string>>, span: S
   if (groups['number'] !== undefined) return { kind: 'number', text, value: Number(text), span }
   if (groups['word'] !== undefined) return { kind: 'word', text, span }
   if (groups['symbol'] !== undefined) return { kind: 'symbol', text, span }
-  return refuse(span, `\`${text}\` has no meaning in a configuration file.`)
+  return reject(span, `Unexpected character \`${text}\` in the configuration file.`)
 }
 
-/** The tokens of a configuration file, comments left out. */
-export const tokensOf = (given: SourceText): readonly Token[] => {
+/**
+ * Splits a configuration file into tokens, skipping comments. Throws a TlaError for an invalid
+ * character, an unterminated comment, or a file that is too long.
+ */
+export const tokenize = (given: SourceText): readonly Token[] => {
   const source = { file: given.file, text: expandTabs(given.text) }
   const locate = locator(source)
   if (source.text.length > maximumTextLength)
-    refuse(locate(0, 1), `The text has more than ${String(maximumTextLength)} characters.`)
+    reject(locate(0, 1), `The file exceeds the limit of ${String(maximumTextLength)} characters.`)
   const tokens: Token[] = []
   let at = 0
   while (at < source.text.length) {
@@ -66,7 +72,7 @@ export const tokensOf = (given: SourceText): readonly Token[] => {
     const m = pattern.exec(source.text)
     if (m?.groups === undefined) break
     const end = m.groups['comment'] === undefined ? pattern.lastIndex : commentEnd(source.text, at)
-    if (end < 0) refuse(locate(at, at + 2), 'This comment is never closed: `*)` is missing.')
+    if (end < 0) reject(locate(at, at + 2), 'Unterminated comment: `*)` is missing.')
     if (m.groups['blank'] === undefined && m.groups['comment'] === undefined)
       tokens.push(tokenOf(m[0], m.groups, locate(at, end)))
     at = end

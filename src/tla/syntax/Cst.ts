@@ -1,8 +1,9 @@
 import type { Span } from './Span.ts'
 
 /**
- * A node of the concrete syntax tree: what the grammar delivered, copied out of the parser's memory,
- * without comments. `type` is the name of a rule of the official grammar, or the text of a token.
+ * A node of the concrete syntax tree (CST), copied from the parser's WebAssembly memory. The tree
+ * has no comments. `type` is either a rule name from the tree-sitter grammar or the text of a
+ * token.
  */
 export interface CstNode {
   readonly type: string
@@ -18,19 +19,24 @@ export const named = (node: CstNode): readonly CstNode[] => node.children.filter
 export const ofType = (node: CstNode, type: string): readonly CstNode[] =>
   node.children.filter((c) => c.type === type)
 
-/** Named children under a field; the grammar also puts brackets and commas under it. */
+/**
+ * Returns the named children in a field, skipping the brackets and commas that the field includes.
+ */
 export const inField = (node: CstNode, field: string): readonly CstNode[] =>
   node.children.filter((c) => c.named && c.field === field)
 
-/** The child that the grammar guarantees; its absence is a fault of this program, not of the input. */
+/**
+ * Returns the first named child in a required field. The grammar guarantees that this child exists,
+ * so a missing child is an internal error rather than a TlaError.
+ */
 export const childIn = (node: CstNode, field: string): CstNode => {
   const [child] = inField(node, field)
-  if (child === undefined) throw new Error(`${node.type} without ${field}`)
+  if (child === undefined) throw new Error(`syntax node ${node.type} has no ${field} field`)
   return child
 }
 
 export const nth = (nodes: readonly CstNode[], index: number): CstNode => {
   const node = nodes[index]
-  if (node === undefined) throw new Error(`no child ${String(index)}`)
+  if (node === undefined) throw new Error(`syntax node has no child at index ${String(index)}`)
   return node
 }

@@ -1,20 +1,20 @@
 import type { Span } from './Span.ts'
 
-/** Why a specification, a configuration or an evaluation was refused. Never a stack trace. */
+/** An error or warning about a specification, a configuration file or an evaluation. */
 export interface Diagnostic {
-  /** Stable and documented, for example `TLA102`. */
+  /** A stable identifier for the kind of problem, such as `TLA102`. */
   readonly code: string
-  /** What is wrong, what was expected, what to do: one sentence or two. */
+  /** A short, human-readable description of the problem. */
   readonly message: string
-  /** What another program has said of it, line by line. */
+  /** Related lines of output from another program, such as TLC. */
   readonly details?: readonly string[]
-  /** Where; absent only if no source text is concerned. */
+  /** The source location of the problem, if there is one. */
   readonly span?: Span
 }
 
 /**
- * The one exception of the engine. Thrown where a specification cannot be read, resolved or
- * evaluated; the entry points of `Tla.ts` turn it into a `Left`.
+ * The error that the model checker throws when it cannot parse, resolve or evaluate a
+ * specification. The functions `compile` and `explore` catch it and return its diagnostic.
  */
 export class TlaError extends Error {
   readonly diagnostic: Diagnostic
@@ -23,3 +23,7 @@ export class TlaError extends Error {
     this.diagnostic = diagnostic
   }
 }
+
+/** Formats a count with its noun for a message, such as "1 argument" or "2 arguments". */
+export const plural = (n: number, noun: string): string =>
+  `${String(n)} ${noun}${n === 1 ? '' : 's'}`

@@ -1,4 +1,4 @@
-/** From the concrete syntax of expressions to the abstract one: a function per rule of the grammar. */
+/** Converts expressions from the CST to the AST, with one function per grammar rule. */
 import type {
   ArgumentSyntax,
   BoundSyntax,
@@ -10,7 +10,7 @@ import type {
   Qualifier,
   Syntax,
 } from './Ast.ts'
-import { OTHER_PART } from './Ast.ts'
+import { UNSUPPORTED_SUBEXPRESSION } from './Ast.ts'
 import { childIn, inField, named, nth, ofType } from './Cst.ts'
 import type { CstNode } from './Cst.ts'
 import { TlaError } from './Diagnostic.ts'
@@ -21,10 +21,10 @@ import type { Reader } from './Reader.ts'
 
 type Rule = (node: CstNode, read: Reader) => Syntax
 
-/** An expression that stands inside the one being read. */
+/** Converts a subexpression through the reader, which enforces the nesting limit. */
 const expression: Rule = (node, read) => read.expression(node)
 
-/** The expression of a node, by the rule that the grammar gave it. */
+/** Converts an expression node. An unknown node type becomes an `Unsupported` expression. */
 export const expressionOf: Rule = (node, read) => {
   const rule = rules.get(node.type)
   return rule === undefined ? unsupported(node, node.type) : rule(node, read)
@@ -91,7 +91,7 @@ const setNames: ReadonlyMap<string, string> = new Map([
 
 const namedSet: Rule = (node) => apply(node, setNames.get(node.type) ?? node.text, [])
 
-/** `F(a, b)` and `+(a, b)`. */
+/** Converts an application in prefix form, such as `F(a, b)` or `+(a, b)`. */
 const bound: Rule = (node, read) => {
   if (node.type === 'bound_op') {
     const args = inField(node, 'parameter').map((n) => argument(n, read))
@@ -112,15 +112,16 @@ const qualifier = (node: CstNode, read: Reader): Qualifier | undefined => {
   return { ...nameOf(childIn(inner, 'name')), args }
 }
 
-/** `I!J(x)!Op(y)` */
+/** Converts a qualified reference such as `I!J(x)!Op(y)`. */
 const prefixed: Rule = (node, read) => {
   const path = named(childIn(node, 'prefix')).map((c) => qualifier(c, read))
   const op = expression(childIn(node, 'op'), read)
-  if (op.kind !== 'Reference' || path.includes(undefined)) return unsupported(node, OTHER_PART)
+  if (op.kind !== 'Reference' || path.includes(undefined))
+    return unsupported(node, UNSUPPORTED_SUBEXPRESSION)
   return { ...op, path: path.filter((q) => q !== undefined), span: node.span }
 }
 
-/** `I!Op(x)!2!1`, `Theorem!:` */
+/** Converts a subexpression reference such as `I!Op(x)!2!1` or `Theorem!:`. */
 const part: Rule = (node, read) => {
   const steps = [...named(nth(named(node), 0)), nth(named(node), 1)]
   const path = steps.flatMap((step) => qualifier(step, read) ?? [])
@@ -128,7 +129,7 @@ const part: Rule = (node, read) => {
   const positions = rest.filter((step) => step?.type !== 'colon').map((step) => Number(step?.text))
   return path.length > 0 && positions.every((position) => position > 0)
     ? { kind: 'Part', path, positions, span: node.span }
-    : unsupported(node, OTHER_PART)
+    : unsupported(node, UNSUPPORTED_SUBEXPRESSION)
 }
 
 const prefix: Rule = (node, read) => {
@@ -153,7 +154,7 @@ const flattened: ReadonlyMap<string, 'And' | 'Or' | 'Product'> = new Map([
   ['\\X', 'Product'],
 ])
 
-/** The applications of a chain `a op b op c`, outermost first; the grammar nests them to the left. */
+/** Returns the applications in a left-nested chain `a op b op c`, outermost first. */
 const chain = (node: CstNode, symbol: string): readonly CstNode[] => {
   const links: CstNode[] = []
   let link = node
@@ -170,7 +171,7 @@ const infix: Rule = (node, read) => {
   const name = infixOperators.get(symbol.type)?.name ?? symbol.text
   const links = chain(node, symbol.type)
   const kind = flattened.get(name)
-  // A chain that stays nested counts with its length: what follows recurs into it.
+  // An unflattened chain counts toward the nesting limit, because later passes recurse into it.
   const inner = kind === undefined ? read.deeper(links.length) : read
   const first = expression(childIn(nth(links, links.length - 1), 'lhs'), inner)
   const steps = [...links].reverse()
@@ -189,7 +190,7 @@ const junctions =
       : { kind, items, isList: true, span: node.span }
   }
 
-// Bound names
+// Bound variables
 
 export const boundOf = (node: CstNode, read: Reader): BoundSyntax => {
   const intro = inField(node, 'intro')
@@ -214,12 +215,12 @@ const quantification: Rule = (node, read) => ({
 
 const unbounded: Rule = (node) => {
   const symbol = childIn(node, 'quantifier').text
-  return unsupported(node, `\`${symbol}\` without a set to range over`)
+  return unsupported(node, `unbounded \`${symbol}\``)
 }
 
 const choose: Rule = (node, read) =>
   inField(node, 'set').length === 0
-    ? unsupported(node, '`CHOOSE` without a set to choose from')
+    ? unsupported(node, 'unbounded `CHOOSE`')
     : {
         kind: 'Choose',
         bound: boundOf(node, read),
@@ -270,7 +271,7 @@ const functionSet: Rule = (node, read) => {
   }
 }
 
-/** `a |-> e` or `a : S`: a name, then its expression. */
+/** Converts the fields `a |-> e` of a record or `a : S` of a set of records. */
 const fields = (node: CstNode, read: Reader): readonly FieldSyntax[] => {
   const parts = named(node).filter((n) => n.type !== 'all_map_to')
   const pairs: FieldSyntax[] = []
@@ -281,7 +282,7 @@ const fields = (node: CstNode, read: Reader): readonly FieldSyntax[] => {
     if (seen.has(text))
       throw new TlaError({
         code: 'TLA008',
-        message: `The field \`${text}\` stands here twice.`,
+        message: `Duplicate field \`${text}\`.`,
         span,
       })
     seen.add(text)
@@ -336,7 +337,7 @@ const listOf =
     span: node.span,
   })
 
-// Actions, control
+// Actions and control flow
 
 const step =
   (kind: 'BoxAction' | 'AngleAction'): Rule =>
@@ -406,7 +407,7 @@ const rules: ReadonlyMap<string, Rule> = new Map<string, Rule>([
   ['parentheses', (node, read) => expression(nth(named(node), 0), read)],
   ['label', (node, read) => expression(childIn(node, 'expression'), read)],
   ['subexpression', part],
-  ['proof_step_ref', (node) => unsupported(node, 'a reference to a step of a proof')],
+  ['proof_step_ref', (node) => unsupported(node, 'a reference to a proof step')],
   ['identifier_ref', reference],
   ['bound_op', bound],
   ['bound_nonfix_op', bound],

@@ -1,40 +1,45 @@
 /**
- * The official TLA+ grammar behind a plain function. This module alone knows web-tree-sitter; the
- * bytes of both WebAssembly modules are handed in, so that it runs wherever WebAssembly does.
+ * Wraps the tree-sitter grammar for TLA+. This is the only module that uses web-tree-sitter. The
+ * caller supplies the WebAssembly binaries, so the parser runs in both Node.js and browsers.
  */
 import { Language, Parser } from 'web-tree-sitter'
 import type { Tree, TreeCursor } from 'web-tree-sitter'
 import type { CstNode } from './Cst.ts'
 import { TlaError } from './Diagnostic.ts'
-import { maximumParseTime } from './Limits.ts'
+import { defaultParseTimeoutMs } from './Limits.ts'
 import type { SourceText } from './Span.ts'
 import { lineIndex } from './Span.ts'
 import { syntaxError } from './SyntaxErrors.ts'
 import type { ParserState } from './SyntaxErrors.ts'
 
-/** Two files of WebAssembly. */
+/** The contents of the two WebAssembly files that the parser needs. */
 export interface GrammarBytes {
-  /** `web-tree-sitter/web-tree-sitter.wasm`, the parser's runtime. */
+  /** The parser runtime, `web-tree-sitter/web-tree-sitter.wasm`. */
   readonly runtime: Uint8Array
-  /** `raft-conformance/tree-sitter-tlaplus.wasm`, the grammar. */
+  /** The TLA+ grammar, `raft-conformance/tree-sitter-tlaplus.wasm`. */
   readonly tlaplus: Uint8Array
 }
 
-/** Reads TLA+, for as many specifications as are wanted. */
+/** A TLA+ parser, which can be reused for any number of specifications. */
 export interface Grammar {
-  /** The tree of a prepared text (see Source.ts); throws a TlaError at the first syntax error. */
+  /**
+   * Parses a preprocessed module (see `Source.ts`) and returns its concrete syntax tree. Throws a
+   * TlaError at the first syntax error or if parsing times out.
+   */
   readonly parse: (source: SourceText) => CstNode
 }
 
-/** A node under construction: its children arrive after it. */
-interface Draft extends CstNode {
-  readonly children: Draft[]
+/** A node whose children are still being added. */
+interface MutableNode extends CstNode {
+  readonly children: MutableNode[]
 }
 
-/** Reads the node that a cursor stands on. Each question crosses into WebAssembly, so few are asked. */
-type Drafter = (cursor: TreeCursor) => Draft
+/**
+ * Copies the node at a cursor. Each cursor access calls into WebAssembly, so accesses are kept few.
+ */
+type NodeCopier = (cursor: TreeCursor) => MutableNode
 
-const drafter = (language: Language, source: SourceText): Drafter => {
+const nodeCopier = (language: Language, source: SourceText): NodeCopier => {
   const position = lineIndex(source.text)
   const named = language.types.map((_, type) => language.nodeTypeIsNamed(type))
   return (cursor) => {
@@ -59,13 +64,13 @@ const drafter = (language: Language, source: SourceText): Drafter => {
   }
 }
 
-/** Copies the tree without recursion: its depth is the input's to choose. */
-const copyTree = (tree: Tree, draft: Drafter): CstNode => {
+/** Copies a tree-sitter tree iteratively, so that deeply nested input cannot overflow the stack. */
+const copyTree = (tree: Tree, copyNode: NodeCopier): CstNode => {
   const cursor = tree.walk()
-  const root = draft(cursor)
-  const ancestors: Draft[] = [root]
+  const root = copyNode(cursor)
+  const ancestors: MutableNode[] = [root]
   const add = (): boolean => {
-    const node = draft(cursor)
+    const node = copyNode(cursor)
     ancestors.at(-1)?.children.push(node)
     ancestors.push(node)
     return true
@@ -86,9 +91,12 @@ const copyTree = (tree: Tree, draft: Drafter): CstNode => {
   return root
 }
 
-/** Parses once more with the parser's own log, which says exactly where it was stuck and in what state. */
-const stuckIn = (parser: Parser, text: string): readonly ParserState[] => {
-  const stuck: ParserState[] = []
+/**
+ * Parses the text again with logging enabled, and returns the position and parser state at which
+ * each parse attempt failed. The log locates an error more precisely than the recovered tree.
+ */
+const findParseFailures = (parser: Parser, text: string): readonly ParserState[] => {
+  const failures: ParserState[] = []
   let state: ParserState | undefined
   let resumed = false
   parser.setLogger((message, isLex) => {
@@ -96,13 +104,13 @@ const stuckIn = (parser: Parser, text: string): readonly ParserState[] => {
     const step = /^process .*state:(\d+), row:(\d+), col:(\d+)/.exec(message)
     if (step !== null)
       state = { id: Number(step[1]), line: Number(step[2]) + 1, column: Number(step[3]) / 2 + 1 }
-    if (message.startsWith('detect_error') && state !== undefined) stuck.push(state)
+    if (message.startsWith('detect_error') && state !== undefined) failures.push(state)
     if (message.startsWith('resume') || message.startsWith('recover')) resumed = true
   })
   parser.parse(text, null, { progressCallback: () => resumed })?.delete()
   parser.reset()
   parser.setLogger(null)
-  return stuck
+  return failures
 }
 
 const expectedIn = (language: Language, state: number): readonly string[] => {
@@ -113,40 +121,43 @@ const expectedIn = (language: Language, state: number): readonly string[] => {
   return names
 }
 
-/** Parses within a time; undefined where that was not enough. */
-const parseWithin = (parser: Parser, text: string, milliseconds: number): Tree | undefined => {
-  const end = performance.now() + milliseconds
+/** Parses `text` and returns its tree, or undefined if parsing times out. */
+const parseWithin = (parser: Parser, text: string, limitMs: number): Tree | undefined => {
+  const end = performance.now() + limitMs
   const tree = parser.parse(text, null, { progressCallback: () => performance.now() > end })
   if (tree === null) parser.reset()
   return tree ?? undefined
 }
 
 /**
- * Loads runtime and grammar. Once per process is enough: the runtime keeps what it was given first.
- * A text that takes longer than `patience` milliseconds to parse is refused.
+ * Loads the TLA+ parser for use with `compile`. Call this once per process and reuse the result.
+ * The tree-sitter runtime is initialized only once, so later calls ignore `bytes.runtime`.
+ *
+ * @param timeoutMs the time limit for parsing one module, in milliseconds (default: 30,000). A
+ *   module that takes longer is rejected with code TLA005.
  */
 export const loadGrammar = async (
   bytes: GrammarBytes,
-  patience = maximumParseTime,
+  timeoutMs = defaultParseTimeoutMs,
 ): Promise<Grammar> => {
   await Parser.init({ wasmBinary: bytes.runtime })
   const language = await Language.load(bytes.tlaplus)
   const parser = new Parser()
   parser.setLanguage(language)
   const parse = (source: SourceText): CstNode => {
-    const tree = parseWithin(parser, source.text, patience)
+    const tree = parseWithin(parser, source.text, timeoutMs)
     if (tree === undefined)
       throw new TlaError({
         code: 'TLA005',
-        message: `${source.file} takes longer than ${String(patience / 1000)} s to parse, so it is not read: its expressions nest too deep.`,
+        message: `Parsing ${source.file} timed out after ${String(timeoutMs / 1000)} s. Its expressions may be nested too deeply.`,
       })
     try {
-      if (!tree.rootNode.hasError) return copyTree(tree, drafter(language, source))
+      if (!tree.rootNode.hasError) return copyTree(tree, nodeCopier(language, source))
     } finally {
       tree.delete()
     }
-    const stuck = stuckIn(parser, source.text)
-    throw syntaxError(source, stuck, (state) => expectedIn(language, state))
+    const failures = findParseFailures(parser, source.text)
+    throw syntaxError(source, failures, (state) => expectedIn(language, state))
   }
   return { parse }
 }

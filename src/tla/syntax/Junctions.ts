@@ -1,7 +1,7 @@
 import type { CstNode } from './Cst.ts'
 import { TlaError } from './Diagnostic.ts'
 
-/** A node with the column of the innermost bullet that it stands under; 0 where there is none. */
+/** A node and the column of its innermost enclosing bullet, which is 0 outside a bulleted list. */
 interface Indented {
   readonly node: CstNode
   readonly bullet: number
@@ -13,9 +13,11 @@ const isBullet = (node: CstNode): boolean =>
   node.type === 'bullet_conj' || node.type === 'bullet_disj'
 
 /**
- * Every token of an item stands to the right of its bullet. The grammar's scanner sees to it only
- * where an expression could end; SANY, and so this engine, sees to it everywhere. Without recursion,
- * since the depth of the tree is the input's to choose.
+ * Throws a TlaError unless every token in a bulleted list item is to the right of its bullet. SANY,
+ * the standard TLA+ parser, enforces this rule everywhere, but the tree-sitter scanner enforces it
+ * only where an expression could end.
+ *
+ * The traversal is iterative, so that deeply nested input cannot overflow the stack.
  */
 export const checkIndentation = (root: CstNode): void => {
   const open: Indented[] = [{ node: root, bullet: 0 }]
@@ -25,11 +27,11 @@ export const checkIndentation = (root: CstNode): void => {
     if (node.children.length === 0 && node.span.column <= bullet)
       throw new TlaError({
         code: 'TLA009',
-        message: `\`${node.text}\` belongs to a list whose bullets stand in column ${String(bullet)}, so it must stand further to the right.`,
+        message: `\`${node.text}\` must be indented to the right of its list's bullets, which are in column ${String(bullet)}.`,
         span: node.span,
       })
     const inside = isItem(node) ? node.span.column : bullet
-    // Pushed last to first, so that the first fault of the text is the one that is reported.
+    // Push the children in reverse order, so that the earliest error in the text is reported.
     for (let i = node.children.length - 1; i >= 0; i -= 1) {
       const child = node.children[i]
       if (child !== undefined) open.push({ node: child, bullet: inside })

@@ -1,29 +1,28 @@
 /**
- * Bounds on what is read. A specification may come from anywhere; past these bounds it is refused
- * by name instead of exhausting the stack or the memory. The largest public specifications stay
- * below a tenth of each.
+ * Limits on the size of the input. A specification may come from an untrusted source, so input that
+ * exceeds a limit is rejected before it can exhaust the stack or memory.
  */
 
-/** Characters in one module or configuration file. */
+/** The maximum number of characters in a module or configuration file. */
 export const maximumTextLength = 4_000_000
 
-/** Nesting of expressions, definitions and set values. */
+/** The maximum nesting depth of expressions, definitions and set values. */
 export const maximumDepth = 400
 
-/** Nesting of brackets: `(`, `[`, `{`, `<<`, also those that a fault left open. */
+/** The maximum nesting depth of the brackets `(`, `[`, `{` and `<<`, including unclosed ones. */
 export const maximumBrackets = 400
 
 /**
- * Junctions open at once, counted by their columns. The scanner of the grammar keeps its stack of
- * bulleted lists in a buffer of 1,024 bytes, so more would run over it.
+ * The maximum nesting depth of bulleted lists, estimated from the columns of the bullets. The
+ * grammar's scanner keeps its stack of lists in a 1,024-byte buffer, which must not overflow.
  */
 export const maximumJunctions = 150
 
 /**
- * Milliseconds for one module: the parser's time grows with the square of the depth, and a thousand
- * lines take a tenth of a second.
+ * The default time limit for parsing one module. Parse time is quadratic in the nesting depth. A
+ * typical module of 1,000 lines takes about 100 ms.
  */
-export const maximumParseTime = 30_000
+export const defaultParseTimeoutMs = 30_000
 
-/** Modules of one specification. */
+/** The maximum number of modules that one specification can load. */
 export const maximumModules = 500

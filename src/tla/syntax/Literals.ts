@@ -3,26 +3,28 @@ import { ofType } from './Cst.ts'
 import type { CstNode } from './Cst.ts'
 import { TlaError } from './Diagnostic.ts'
 
-/** Words of the language; the grammar lets some of them pass as names. */
+/** The reserved words of TLA+. The tree-sitter grammar accepts some of them as identifiers. */
 const reserved: ReadonlySet<string> = new Set(
   `ASSUME ASSUMPTION AXIOM CASE CHOOSE CONSTANT CONSTANTS DOMAIN ELSE ENABLED EXCEPT EXTENDS IF IN
    INSTANCE LAMBDA LET LOCAL MODULE OTHER RECURSIVE SUBSET THEN THEOREM UNCHANGED UNION VARIABLE
    VARIABLES WITH STRING BOOLEAN TRUE FALSE`.split(/\s+/),
 )
 
-/** The largest integer of TLC, beyond which it refuses a literal as well. */
+/** The largest integer that TLC supports. TLC also rejects larger literals. */
 const maximumNumber = 2_147_483_647
 
+/** Returns the name in an identifier node. Throws a TlaError if it is a reserved word. */
 export const nameOf = (node: CstNode): Name => {
   if (reserved.has(node.text))
     throw new TlaError({
       code: 'TLA001',
-      message: `\`${node.text}\` is a word of the language; a name is expected here.`,
+      message: `Expected a name, but found the reserved word \`${node.text}\`.`,
       span: node.span,
     })
   return { text: node.text, span: node.span }
 }
 
+/** Returns the value of an integer literal. Throws a TlaError if it exceeds 2^31 - 1. */
 export const numberOf = (node: CstNode): number => {
   const digits = ofType(node, 'value')[0]?.text
   const radix = new Map([
@@ -34,7 +36,7 @@ export const numberOf = (node: CstNode): number => {
   if (value <= maximumNumber) return value
   throw new TlaError({
     code: 'TLA006',
-    message: `${node.text} is larger than ${String(maximumNumber)}, the largest integer of TLC.`,
+    message: `${node.text} exceeds the maximum integer ${String(maximumNumber)}.`,
     span: node.span,
   })
 }
@@ -46,6 +48,6 @@ const escapes: ReadonlyMap<string, string> = new Map([
   ['f', '\f'],
 ])
 
-/** The value of a string literal, quotes included in `text`. */
+/** Returns the value of a string literal. `text` includes the surrounding quotes. */
 export const stringValue = (text: string): string =>
   text.slice(1, -1).replace(/\\(.)/gu, (_, c: string) => escapes.get(c) ?? c)

@@ -1,4 +1,6 @@
-/** Counts what is open at once in a text, so that no input can exhaust the parser. */
+/**
+ * Checks the nesting depth of a module before parsing, to protect the parser from hostile input.
+ */
 import { TlaError } from './Diagnostic.ts'
 import { maximumBrackets, maximumJunctions } from './Limits.ts'
 import { lineIndex, spanAt } from './Span.ts'
@@ -10,36 +12,45 @@ const openers: ReadonlySet<string> = new Set(['(', '[', '{', '<<', '⟨', '〈']
 const closers: ReadonlySet<string> = new Set([')', ']', '}', '>>', '⟩', '〉'])
 const junctions: ReadonlySet<string> = new Set(['/\\', '\\/', '∧', '∨'])
 
-/** After such a token `/\` joins two operands; after a keyword or a symbol it may begin a list. */
+/**
+ * Returns true if a token appears to end an operand, which makes a following `/\` or `\/` an infix
+ * operator. After a keyword or a symbol, `/\` or `\/` may start a bulleted list instead.
+ */
 const endsOperand = (text: string): boolean =>
   closers.has(text) || text.startsWith('"') || (/^\w/.test(text) && !/^[A-Z_]+$/.test(text))
 
-const refuse = (source: SourceText, offset: number, most: number, what: string): never => {
+const reject = (source: SourceText, offset: number, limit: number, construct: string): never => {
   throw new TlaError({
     code: 'TLA005',
-    message: `More than ${String(most)} ${what} are open here; this engine reads no deeper nesting.`,
+    message: `More than ${String(limit)} ${construct} are nested here, which exceeds the limit.`,
     span: spanAt(source.file, source.text, offset),
   })
 }
 
-/** Columns of the lists that may be open, each to the right of the one around it. */
-const enterJunction = (columns: number[], column: number, joins: boolean): void => {
+/**
+ * Updates `columns`, the stack of bullet columns of the lists that may be open, for a `/\` or `\/`
+ * in `column`. An infix operator can close lists but does not open one.
+ */
+const enterJunction = (columns: number[], column: number, isInfix: boolean): void => {
   while ((columns.at(-1) ?? -1) > column) columns.pop()
-  if (!joins && columns.at(-1) !== column) columns.push(column)
+  if (!isInfix && columns.at(-1) !== column) columns.push(column)
 }
 
-/** Refuses a text, free of comments, in which too much is open at once. */
+/**
+ * Throws a TlaError if brackets or bulleted lists are nested too deeply. Comments must already have
+ * been removed from the text.
+ */
 export const checkNesting = (source: SourceText): void => {
   const position = lineIndex(source.text)
   const columns: number[] = []
   let brackets = 0
-  let joins = false
+  let isInfix = false
   for (const { 0: text, index } of source.text.matchAll(token)) {
     if (openers.has(text)) brackets += 1
     else if (closers.has(text)) brackets = Math.max(0, brackets - 1)
-    else if (junctions.has(text)) enterJunction(columns, position(index).column, joins)
-    if (brackets > maximumBrackets) refuse(source, index, maximumBrackets, 'brackets')
-    if (columns.length > maximumJunctions) refuse(source, index, maximumJunctions, 'junctions')
-    joins = endsOperand(text)
+    else if (junctions.has(text)) enterJunction(columns, position(index).column, isInfix)
+    if (brackets > maximumBrackets) reject(source, index, maximumBrackets, 'brackets')
+    if (columns.length > maximumJunctions) reject(source, index, maximumJunctions, 'bulleted lists')
+    isInfix = endsOperand(text)
   }
 }

@@ -1,12 +1,12 @@
 /**
- * The operator symbols of TLA+: how the grammar calls them, how we spell them (one spelling each),
- * and the ranges of precedence of Specifying Systems, page 271, as SANY has them.
+ * An operator symbol with its canonical spelling and its precedence range. The ranges follow
+ * Specifying Systems, page 271, as implemented by SANY, the standard TLA+ parser.
  */
 export interface OperatorSymbol {
   readonly name: string
   readonly low: number
   readonly high: number
-  /** `a op b op c` is allowed and means `(a op b) op c`. */
+  /** True if the operator is left-associative, so that `a op b op c` means `(a op b) op c`. */
   readonly left: boolean
 }
 
@@ -126,11 +126,11 @@ const tableOf = (rows: readonly Row[]): ReadonlyMap<string, OperatorSymbol> =>
     rows.map(([rule, name, low, high, left]) => [rule, { name, low, high, left: left === 'left' }]),
   )
 
-/** By the grammar's name of the symbol. */
+/** The operator symbols, keyed by their rule names in the tree-sitter grammar. */
 export const infixOperators = tableOf(infixRows)
 export const prefixOperators = tableOf(prefixRows)
 export const postfixOperators = tableOf(postfixRows)
 
-/** Whether `inner`, standing unparenthesised beside `outer`, clearly binds tighter. */
+/** Returns true if the precedence range of `inner` is entirely above the range of `outer`. */
 export const bindsTighter = (inner: OperatorSymbol, outer: OperatorSymbol): boolean =>
   inner.low > outer.high

@@ -1,7 +1,9 @@
 /**
- * The grammar gives every infix operator the highest precedence of its range and makes it
- * left-associative. For expressions that TLA+ allows, the tree that results is the right one; here
- * those are refused that TLA+ does not allow, such as `a = b = c` or `A /\ B \/ C`.
+ * Rejects expressions that need parentheses in TLA+, such as `a = b = c` or `A /\ B \/ C`.
+ *
+ * The tree-sitter grammar accepts these expressions, because it makes every infix operator
+ * left-associative and gives it the highest precedence in its range. That simplification produces
+ * the correct tree for every valid expression.
  */
 import { childIn, inField } from './Cst.ts'
 import type { CstNode } from './Cst.ts'
@@ -15,7 +17,9 @@ const tables = new Map([
   ['bound_postfix_op', postfixOperators],
 ])
 
-/** The operator of an unparenthesised application of a symbol. */
+/**
+ * Returns the operator of a prefix, infix or postfix application, or undefined for any other node.
+ */
 const operatorOf = (node: CstNode): OperatorSymbol | undefined => {
   const [symbol] = inField(node, 'symbol')
   if (symbol === undefined) return undefined
@@ -25,7 +29,7 @@ const operatorOf = (node: CstNode): OperatorSymbol | undefined => {
 const conflict = (a: OperatorSymbol, b: OperatorSymbol, node: CstNode): never => {
   throw new TlaError({
     code: 'TLA007',
-    message: `The precedence of \`${a.name}\` and \`${b.name}\` is not defined here: put parentheses.`,
+    message: `The precedence of \`${a.name}\` and \`${b.name}\` is ambiguous here. Add parentheses.`,
     span: childIn(node, 'symbol').span,
   })
 }
@@ -41,7 +45,7 @@ const checkInfix = (node: CstNode, outer: OperatorSymbol): void => {
     conflict(outer, right, node)
 }
 
-/** Throws where the operators of this node and of its operands leave the meaning open. */
+/** Throws a TlaError if a node's operator has a precedence conflict with an operand's operator. */
 export const checkPrecedence = (node: CstNode): void => {
   const outer = operatorOf(node)
   if (outer === undefined) return
@@ -49,7 +53,7 @@ export const checkPrecedence = (node: CstNode): void => {
     checkInfix(node, outer)
     return
   }
-  // Two prefix or two postfix operators in a row can be read in one way only.
+  // Two consecutive prefix operators, or two consecutive postfix operators, are never ambiguous.
   const [operand] = [...inField(node, 'rhs'), ...inField(node, 'lhs')]
   const inner = operand === undefined ? undefined : operatorOf(operand)
   if (inner !== undefined && operand?.type !== node.type && !bindsTighter(inner, outer))

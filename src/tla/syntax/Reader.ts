@@ -1,9 +1,12 @@
-import type { Syntax, Unit } from './Ast.ts'
+import type { Syntax, ModuleUnit } from './Ast.ts'
 import type { CstNode } from './Cst.ts'
 
-/** Hands the rules of expressions and of definitions to one another, and counts how deep they are. */
+/**
+ * Lets the converters for expressions and definitions call each other, and tracks the nesting
+ * depth.
+ */
 export interface Reader {
   readonly expression: (node: CstNode) => Syntax
-  readonly unit: (node: CstNode) => Unit
+  readonly unit: (node: CstNode) => ModuleUnit
   readonly deeper: (levels: number) => Reader
 }

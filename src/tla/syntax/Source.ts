@@ -1,8 +1,9 @@
 /**
- * Prepares a text for the grammar: tabs become spaces and all that is no part of the module
- * becomes blank (what stands before `---- MODULE`, what stands after the closing `====`, comments),
- * so that lines and columns stay. The grammar would read PlusCal inside comments and stumble over
- * quotes in prose; SANY reads none of it. The limits that protect the parser are held here too.
+ * Preprocesses a module for the parser. Expands tabs, checks the size limits, and replaces comments
+ * and any text outside the module with spaces, which preserves line and column numbers.
+ *
+ * SANY, the standard TLA+ parser, ignores this text. The tree-sitter grammar would parse PlusCal
+ * inside comments and fail on quotation marks in prose.
  */
 import { TlaError } from './Diagnostic.ts'
 import { maximumTextLength } from './Limits.ts'
@@ -10,7 +11,9 @@ import { checkNesting } from './Nesting.ts'
 import { spanAt } from './Span.ts'
 import type { SourceText } from './Span.ts'
 
-/** Columns count as SANY counts them: a tab moves to the next column after a multiple of eight. */
+/**
+ * Converts CRLF to LF and expands tabs to spaces. Tab stops are eight columns apart, as in SANY.
+ */
 export const expandTabs = (text: string): string => {
   const unix = text.replaceAll('\r\n', '\n')
   if (!unix.includes('\t')) return unix
@@ -23,7 +26,7 @@ export const expandTabs = (text: string): string => {
 
 const header = /-{4,}[ \t\r\n]*MODULE\b/
 
-/** What opens or closes a comment, a string or a module; anything else is passed over. */
+/** Matches the start of a comment, string or module, or the end of a module. */
 const token = /\(\*|\\\*|"|-{4,}[ \t\r\n]*MODULE\b|={4,}/gu
 
 const blank = (text: string): string => text.replace(/[^\n]/gu, (c) => ' '.repeat(c.length))
@@ -32,7 +35,9 @@ const fail = (code: string, source: SourceText, offset: number, message: string)
   throw new TlaError({ code, message, span: spanAt(source.file, source.text, offset) })
 }
 
-/** The offset just after the block comment that opens at `start`; comments nest. */
+/**
+ * Returns the offset just after the block comment that opens at `start`. Comments can be nested.
+ */
 const endOfComment = (source: SourceText, start: number): number => {
   const bracket = /\(\*|\*\)/g
   bracket.lastIndex = start
@@ -41,10 +46,13 @@ const endOfComment = (source: SourceText, start: number): number => {
     depth += m[0] === '(*' ? 1 : -1
     if (depth === 0) return bracket.lastIndex
   }
-  return fail('TLA003', source, start, 'This comment is never closed: `*)` is missing.')
+  return fail('TLA003', source, start, 'Unterminated comment: `*)` is missing.')
 }
 
-/** The offset just after a string; only the escapes that SANY knows are allowed. */
+/**
+ * Returns the offset just after the string literal that opens at `start`. Throws a TlaError if the
+ * literal is unterminated or has an escape sequence that SANY rejects.
+ */
 const endOfString = (source: SourceText, start: number): number => {
   const body = /"(?:[^"\\\n]|\\[\\"ntfr])*/y
   body.lastIndex = start
@@ -56,12 +64,20 @@ const endOfString = (source: SourceText, start: number): number => {
         'TLA004',
         source,
         end,
-        'A string knows the escapes `\\\\`, `\\"`, `\\n`, `\\t`, `\\f` and `\\r` only.',
+        'Invalid escape sequence. Expected `\\\`, `\"`, `\\n`, `\\t`, `\\f` or `\\r`.',
       )
-    : fail('TLA004', source, start, 'This string is never closed: `"` is missing on its line.')
+    : fail(
+        'TLA004',
+        source,
+        start,
+        'Unterminated string: the closing `"` must be on the same line.',
+      )
 }
 
-/** Appends to `parts` the text with comments blanked, from the header to the closing line. */
+/**
+ * Appends the module that begins at `start` to `parts`, replacing comments with spaces. Returns the
+ * offset just after the module's closing `====`, or the length of the text if there is none.
+ */
 const blankComments = (source: SourceText, start: number, parts: string[]): number => {
   const { text } = source
   let kept = start
@@ -94,12 +110,17 @@ const lineEnd = (text: string, offset: number): number => {
 }
 
 /**
- * The module of a file and nothing else, every character where it was. Throws a TlaError where
- * there is no module, where a comment or string is never closed, or past a limit.
+ * Returns the source with everything except the code of its first module replaced by spaces. Throws
+ * a TlaError if the file has no module, has a malformed comment or string, or exceeds a limit.
  */
 export const moduleText = (source: SourceText): SourceText => {
   if (source.text.length > maximumTextLength)
-    fail('TLA005', source, 0, `The text has more than ${String(maximumTextLength)} characters.`)
+    fail(
+      'TLA005',
+      source,
+      0,
+      `The file exceeds the limit of ${String(maximumTextLength)} characters.`,
+    )
   const expanded = { file: source.file, text: expandTabs(source.text) }
   const found = header.exec(expanded.text)
   if (found === null)
@@ -107,7 +128,7 @@ export const moduleText = (source: SourceText): SourceText => {
       'TLA002',
       expanded,
       0,
-      'There is no module here: a module begins with a line `---- MODULE Name ----`.',
+      'No module found. A module must begin with the line `---- MODULE Name ----`.',
     )
   const parts = [blank(expanded.text.slice(0, found.index))]
   const end = blankComments(expanded, found.index, parts)
@@ -117,7 +138,10 @@ export const moduleText = (source: SourceText): SourceText => {
   return prepared
 }
 
-/** A module that stands behind the first one of a file, with all before it blank: TLC looks there too. */
+/**
+ * Looks for the module `name` after the first module of a file, as TLC does. Returns the source
+ * with all earlier text replaced by spaces, or undefined if there is no such module.
+ */
 export const laterModule = ({ file, text }: SourceText, name: string): SourceText | undefined => {
   const found = [...text.matchAll(/^-{4,} *MODULE +(\w+)/gm)].find(([, named]) => named === name)
   const isLater = found && found.index >= blankComments({ file, text }, text.search(header), [])

@@ -1,10 +1,10 @@
-/** A text and the name under which it is quoted. */
+/** The contents of a source file, and the file name to use in diagnostics. */
 export interface SourceText {
   readonly file: string
   readonly text: string
 }
 
-/** A region of source text. Lines and columns count from 1; the end is exclusive. */
+/** A range of source text. Lines and columns start at 1, and `endColumn` is exclusive. */
 export interface Span {
   readonly file: string
   readonly line: number
@@ -13,11 +13,13 @@ export interface Span {
   readonly endColumn: number
 }
 
-/** Renders a span as `file:line:column`, the form that editors and terminals make clickable. */
+/**
+ * Formats the start of a span as `file:line:column`, which editors and terminals make clickable.
+ */
 export const showSpan = (span: Span): string =>
   `${span.file}:${String(span.line)}:${String(span.column)}`
 
-/** The span of one character, from its offset in the text. */
+/** Returns the span of the character at `offset` in `text`. */
 export const spanAt = (file: string, text: string, offset: number): Span => {
   const before = text.slice(0, offset).split('\n')
   const line = before.length
@@ -25,7 +27,9 @@ export const spanAt = (file: string, text: string, offset: number): Span => {
   return { file, line, column, endLine: line, endColumn: column + 1 }
 }
 
-/** From the start of one span to the end of another in the same file. */
+/**
+ * Returns the span from the start of `first` to the end of `last`, which must be in the same file.
+ */
 export const spanOver = (first: Span, last: Span): Span => ({
   ...first,
   endLine: last.endLine,
@@ -37,7 +41,7 @@ export interface Position {
   readonly column: number
 }
 
-/** Line and column of any offset of a text. */
+/** Returns a function that converts an offset in `text` to a line and column by binary search. */
 export const lineIndex = (text: string): ((offset: number) => Position) => {
   const starts = [0]
   for (let at = text.indexOf('\n'); at >= 0; at = text.indexOf('\n', at + 1)) starts.push(at + 1)

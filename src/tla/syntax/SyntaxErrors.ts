@@ -1,7 +1,7 @@
 import { TlaError } from './Diagnostic.ts'
 import type { SourceText } from './Span.ts'
 
-/** Where the parser had come to when no rule allowed what follows, and in which of its states. */
+/** The position at which a parse attempt failed, and the id of the parser's state there. */
 export interface ParserState {
   readonly id: number
   readonly line: number
@@ -11,8 +11,8 @@ export interface ParserState {
 const tokens = /[A-Za-z0-9_]+|"[^"\n]*"|\\[A-Za-z]+|[=\-+<>|~:.!$%&*^?@/\\#]+|[^\s]/gu
 
 /**
- * The first token that ends after a position, and where it stands. The parser may be stuck inside
- * what a reader sees as one token: `==` where only `=` could follow.
+ * Returns the first token that ends after a position, with its location. The parser can fail in the
+ * middle of a token, for example in `==` where only `=` is allowed.
  */
 const nextToken = (
   source: SourceText,
@@ -28,7 +28,7 @@ const nextToken = (
   return { text: '', line, column }
 }
 
-/** Names of symbols that say nothing to a reader: parts of tokens and states of the scanner. */
+/** Matches internal grammar symbols, such as token fragments, which are omitted from messages. */
 const hidden = /^(?:_|ERROR$|end$)|_token\d|comment|text|placeholder|^\(\*$/
 
 const readable = (symbols: readonly string[]): readonly string[] => [
@@ -40,42 +40,50 @@ const readable = (symbols: readonly string[]): readonly string[] => [
 const listed = (symbols: readonly string[]): string =>
   symbols.map((s) => (s === 'a name' ? s : `\`${s}\``)).join(', ')
 
-/** An expression is expected where a bracket may open and a quantifier may begin. */
+/**
+ * Returns a sentence that lists the expected tokens, or '' if there are none or more than six. If
+ * both `CHOOSE` and `{` are allowed, the parser expects an arbitrary expression.
+ */
 const expectation = (symbols: readonly string[]): string => {
-  if (symbols.includes('CHOOSE') && symbols.includes('{')) return ' An expression is expected.'
+  if (symbols.includes('CHOOSE') && symbols.includes('{')) return ' Expected an expression.'
   const names = readable(symbols)
-  return names.length > 0 && names.length <= 6 ? ` Expected: ${listed(names)}.` : ''
+  return names.length > 0 && names.length <= 6
+    ? ` Expected ${names.length > 1 ? 'one of ' : ''}${listed(names)}.`
+    : ''
 }
 
-/** Tokens that begin something new, so that what stands before them is the likely culprit. */
-const beginning =
+/**
+ * Matches tokens that start a declaration or end the module. A syntax error at one of these tokens
+ * usually means that the preceding code is incomplete.
+ */
+const unitBoundary =
   /^(?:={4,}|-{4,}|ASSUME|AXIOM|CONSTANTS?|EXTENDS|INSTANCE|LOCAL|RECURSIVE|THEOREM|VARIABLES?)$/
 
-const complaint = (token: string): string => {
-  if (token === '') return 'The text ends too early.'
-  return beginning.test(token)
-    ? `\`${token}\` is unexpected here: what stands before it is not complete.`
-    : `\`${token}\` is unexpected here.`
+const describeUnexpected = (token: string): string => {
+  if (token === '') return 'Unexpected end of file.'
+  return unitBoundary.test(token)
+    ? `Unexpected \`${token}\`. The preceding code is incomplete.`
+    : `Unexpected \`${token}\`.`
 }
 
 const isFarther = (a: ParserState, b: ParserState): boolean =>
   a.line > b.line || (a.line === b.line && a.column >= b.column)
 
 /**
- * The first place where every reading of the text came to an end. Of the readings that the parser
- * followed side by side, the one that got farthest counts.
+ * Builds the error for a failed parse. Tree-sitter tries several parses in parallel, and the error
+ * is reported at the position of the parse that got farthest.
  */
 export const syntaxError = (
   source: SourceText,
-  stuck: readonly ParserState[],
+  failures: readonly ParserState[],
   expectedIn: (state: number) => readonly string[],
 ): TlaError => {
   const start: ParserState = { id: 0, line: 1, column: 1 }
-  const { id, line, column } = stuck.reduce((best, s) => (isFarther(s, best) ? s : best), start)
+  const { id, line, column } = failures.reduce((best, s) => (isFarther(s, best) ? s : best), start)
   const found = nextToken(source, line, column)
   return new TlaError({
     code: 'TLA001',
-    message: complaint(found.text) + expectation(expectedIn(id)),
+    message: describeUnexpected(found.text) + expectation(expectedIn(id)),
     span: {
       file: source.file,
       line: found.line,

@@ -1,12 +1,12 @@
-/** From the concrete syntax of a module and its definitions to the abstract one. */
-import type { InstanceSyntax, ModuleSyntax, Parameter, Unit } from './Ast.ts'
+/** Converts modules, declarations and definitions from the CST to the AST. */
+import type { InstanceSyntax, ModuleSyntax, Parameter, ModuleUnit } from './Ast.ts'
 import { childIn, inField, named, nth, ofType } from './Cst.ts'
 import type { CstNode } from './Cst.ts'
 import { argument, boundsOf, namesOf, symbolName } from './Expressions.ts'
 import { nameOf } from './Literals.ts'
 import type { Reader } from './Reader.ts'
 
-/** `x`, `F(_, _)`, `_ + _`, `-. _` */
+/** Converts a parameter or an operator declaration, such as `x`, `F(_, _)`, `_ + _` or `-. _`. */
 const parameter = (node: CstNode): Parameter =>
   node.type === 'operator_declaration'
     ? {
@@ -29,7 +29,7 @@ const instanceOf = (node: CstNode, read: Reader): InstanceSyntax => ({
   }),
 })
 
-type UnitRule = (node: CstNode, read: Reader, local: boolean) => Unit | undefined
+type UnitRule = (node: CstNode, read: Reader, local: boolean) => ModuleUnit | undefined
 
 const operator: UnitRule = (node, read, local) => ({
   kind: 'Operator',
@@ -67,7 +67,9 @@ const namedInstance: UnitRule = (node, read, local) => ({
   span: node.span,
 })
 
-/** An AXIOM is believed, not checked: TLC takes it as it takes a theorem. */
+/**
+ * Converts an ASSUME or AXIOM. As in TLC, an AXIOM is treated like a theorem and is not checked.
+ */
 const assumption: UnitRule = (node, read) => {
   const parts = named(node)
   const body = read.expression(nth(parts, parts.length - 1))
@@ -87,7 +89,7 @@ const theorem: UnitRule = (node, read) => {
 
 const ignored: UnitRule = () => undefined
 
-/** Proofs and what only proofs use are read over: they change no behaviour. */
+/** The converter for each kind of unit. Proofs are skipped because they do not affect behavior. */
 const rules: ReadonlyMap<string, UnitRule> = new Map<string, UnitRule>([
   [
     'variable_declaration',
@@ -120,19 +122,20 @@ const rules: ReadonlyMap<string, UnitRule> = new Map<string, UnitRule>([
   ['single_line', ignored],
 ])
 
-/** A definition of a module or of a LET. */
-export const unitOf = (node: CstNode, read: Reader, local: boolean): Unit => {
+/** Converts a definition in a module or a LET. */
+export const unitOf = (node: CstNode, read: Reader, local: boolean): ModuleUnit => {
   const unit = maybeUnit(node, read, local)
-  if (unit === undefined) throw new Error(`no definition: ${node.type}`)
+  if (unit === undefined)
+    throw new Error(`expected a definition, but found the syntax node ${node.type}`)
   return unit
 }
 
-const maybeUnit = (node: CstNode, read: Reader, local: boolean): Unit | undefined =>
+const maybeUnit = (node: CstNode, read: Reader, local: boolean): ModuleUnit | undefined =>
   node.type === 'local_definition'
     ? maybeUnit(nth(named(node), 0), read, true)
     : rules.get(node.type)?.(node, read, local)
 
-/** A `module` node of the grammar. */
+/** Converts a `module` node of the CST. */
 export const moduleOf = (node: CstNode, read: Reader): ModuleSyntax => {
   const [extension] = ofType(node, 'extends')
   return {

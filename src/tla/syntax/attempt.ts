@@ -3,20 +3,23 @@ import { left, right } from 'fp-ts/lib/Either.js'
 import type { Diagnostic } from './Diagnostic.ts'
 import { TlaError } from './Diagnostic.ts'
 
-/** A recursion of ours, or the JavaScript parser's over what we generated, ran out of stack. */
-const exhausted: Diagnostic = {
+/** The diagnostic for a stack overflow in the model checker or in code that it generated. */
+const stackOverflow: Diagnostic = {
   code: 'TLA403',
   message:
-    'The specification nests deeper than this engine can follow: its definitions or expressions exhaust the stack.',
+    'Stack overflow: the definitions or expressions in the specification are nested too deeply.',
 }
 
-/** The engine throws one kind of error for what is wrong with its input; here it becomes a value. */
+/**
+ * Runs `work` and returns its result as a `Right`. Returns a `Left` with a diagnostic if it throws
+ * a TlaError or a RangeError, which is treated as a stack overflow. Rethrows any other error.
+ */
 export const attempt = <A>(work: () => A): Either<Diagnostic, A> => {
   try {
     return right(work())
   } catch (error) {
     if (error instanceof TlaError) return left(error.diagnostic)
-    if (error instanceof RangeError) return left(exhausted)
+    if (error instanceof RangeError) return left(stackOverflow)
     throw error
   }
 }

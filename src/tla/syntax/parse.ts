@@ -15,7 +15,7 @@ const checkDepth = (node: CstNode, depth: number): void => {
   if (depth > maximumDepth)
     throw new TlaError({
       code: 'TLA005',
-      message: `Expressions nest more than ${String(maximumDepth)} deep here; this engine reads no deeper.`,
+      message: `Expressions are nested more than ${String(maximumDepth)} levels deep.`,
       span: node.span,
     })
 }
@@ -29,11 +29,14 @@ const readerAt = (depth: number): Reader => ({
   deeper: (levels) => readerAt(depth + levels),
 })
 
-/** Reads the first module of a file. Throws a TlaError with a span where it is none. */
+/**
+ * Parses the first module in a file and returns its AST. Throws a TlaError if the file has no
+ * module, has a syntax error, or exceeds a limit.
+ */
 export const parseModule = (grammar: Grammar, source: SourceText): ModuleSyntax => {
   const [module] = ofType(grammar.parse(moduleText(source)), 'module')
   if (module === undefined)
-    throw new TlaError({ code: 'TLA002', message: `${source.file} holds no module.` })
+    throw new TlaError({ code: 'TLA002', message: `No module found in ${source.file}.` })
   checkIndentation(module)
   return moduleOf(module, readerAt(0))
 }

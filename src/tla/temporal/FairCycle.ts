@@ -1,27 +1,33 @@
-/** Cycles that meet conditions of fairness (Emerson and Lei 1987). */
-import { createSplitter, CUT, edgesFrom } from './Graph.ts'
-import type { Graph } from './Graph.ts'
+/** Finds fair cycles in a graph with the Emerson-Lei algorithm (Emerson and Lei, 1987). */
+import { createSccFinder, REMOVED, edgesFrom } from './Graph.ts'
+import type { DirectedGraph } from './Graph.ts'
 
 export type EdgeTest = (edge: number) => boolean
 
-/** A cycle with an edge that `asks` must have one that `answers`. */
-export interface Condition {
-  readonly asks: EdgeTest
-  readonly answers: EdgeTest
+/**
+ * A Streett fairness condition. A cycle that has an edge for which `triggers` is true must also
+ * have an edge for which `fulfills` is true.
+ */
+export interface StreettCondition {
+  readonly triggers: EdgeTest
+  readonly fulfills: EdgeTest
 }
 
-const isUnmet = ({ asks, answers }: Condition, edges: readonly number[]): boolean =>
-  !edges.some(answers) && edges.some(asks)
+const isUnmet = ({ triggers, fulfills }: StreettCondition, edges: readonly number[]): boolean =>
+  !edges.some(fulfills) && edges.some(triggers)
 
 /**
- * The lowest node on a fair cycle, if there is any. Where a component has no answer, the edges that
- * ask are cut, and what remains is split anew; so the node's component is fair afterwards.
+ * Returns the lowest-numbered node on a fair cycle, or undefined if there is no fair cycle.
+ *
+ * If a strongly connected component cannot fulfill a condition, this function removes the edges
+ * that trigger the condition and decomposes the component again. It modifies `graph`, leaving the
+ * returned node in a component that satisfies every condition.
  */
 export const firstFairNode = (
-  graph: Graph,
-  conditions: readonly Condition[],
+  graph: DirectedGraph,
+  conditions: readonly StreettCondition[],
 ): number | undefined => {
-  const split = createSplitter(graph)
+  const split = createSccFinder(graph)
   const parts: (Int32Array | number[])[] = [new Int32Array(graph.nodes).map((_, node) => node)]
   let best = Infinity
   const examine = (component: number[]): void => {
@@ -31,47 +37,51 @@ export const firstFairNode = (
     const unfair = conditions.find((condition) => isUnmet(condition, edges))
     if (unfair === undefined) best = lowest
     else {
-      const asking = edges.filter(unfair.asks)
-      for (const edge of asking) graph.target[edge] = CUT
-      if (asking.length < edges.length) parts.push(component)
+      const triggering = edges.filter(unfair.triggers)
+      for (const edge of triggering) graph.target[edge] = REMOVED
+      if (triggering.length < edges.length) parts.push(component)
     }
   }
   for (let part = parts.pop(); part !== undefined; part = parts.pop()) split(part, examine)
   return best === Infinity ? undefined : best
 }
 
-/** The edges of a shortest path that ends with a wanted one; there must be such a path. */
-const pathTo = (graph: Graph, start: number, isWanted: EdgeTest): readonly number[] => {
-  type Way = { readonly edge: number; readonly before: Way } | undefined
-  const ways = new Map<number, Way>([[start, undefined]])
-  for (const [node, before] of ways)
+/**
+ * Returns the edges of a shortest path from `start` that ends in an edge for which `isWanted` is
+ * true. Such a path must exist.
+ */
+const pathTo = (graph: DirectedGraph, start: number, isWanted: EdgeTest): readonly number[] => {
+  type PathLink = { readonly edge: number; readonly before: PathLink } | undefined
+  const links = new Map<number, PathLink>([[start, undefined]])
+  for (const [node, before] of links)
     for (const edge of edgesFrom(graph, [node])) {
       const next = graph.target[edge] as number
-      if (!ways.has(next)) ways.set(next, { edge, before })
+      if (!links.has(next)) links.set(next, { edge, before })
       if (!isWanted(edge)) continue
       const path = [edge]
-      for (let way = before; way !== undefined; way = way.before) path.push(way.edge)
+      for (let link = before; link !== undefined; link = link.before) path.push(link.edge)
       return path.reverse()
     }
-  throw new Error('a fair component lacks an edge that it was found to have')
+  throw new Error('internal error: a required edge is unreachable within a fair component')
 }
 
 /**
- * The edges of a fair cycle through the node that `firstFairNode` gave. It goes to the nearest
- * answer that is still owed: short, but to find the shortest is NP-hard (Clarke and others 1995).
+ * Returns the edges of a fair cycle through `start`, which must come from `firstFairNode`. Greedily
+ * extends the path to the nearest edge that fulfills an unmet condition. The cycle may not be the
+ * shortest, because finding the shortest fair cycle is NP-hard (Clarke et al., 1995).
  */
 export const fairCycle = (
-  graph: Graph,
-  conditions: readonly Condition[],
+  graph: DirectedGraph,
+  conditions: readonly StreettCondition[],
   start: number,
 ): readonly number[] => {
   const closes: EdgeTest = (edge) => graph.target[edge] === start
   let cycle = pathTo(graph, start, closes)
   for (;;) {
-    const owed = conditions.filter((condition) => isUnmet(condition, cycle))
+    const unmet = conditions.filter((condition) => isUnmet(condition, cycle))
     const end = graph.target[cycle.at(-1) as number] as number
-    if (owed.length === 0 && end === start) return cycle
-    const pays: EdgeTest = (edge) => owed.some(({ answers }) => answers(edge))
-    cycle = cycle.concat(pathTo(graph, end, owed.length === 0 ? closes : pays))
+    if (unmet.length === 0 && end === start) return cycle
+    const fulfillsUnmet: EdgeTest = (edge) => unmet.some(({ fulfills }) => fulfills(edge))
+    cycle = cycle.concat(pathTo(graph, end, unmet.length === 0 ? closes : fulfillsUnmet))
   }
 }

@@ -1,9 +1,9 @@
-/** Temporal formulas without names or quantifiers, and with negation on atoms only. */
+/** Propositional linear temporal logic (LTL) formulas in negation normal form. */
 import type { State } from '../compile/Machine.ts'
 
-/** A formula of a state or of a step. Identity is by reference. */
+/** A predicate on a state or a step. Atoms are compared by reference. */
 export interface Atom {
-  /** A `change` is a step formula that no stuttering step satisfies. */
+  /** The kind `change` is a step predicate that is false on every stuttering step. */
   readonly of: 'state' | 'step' | 'change'
   readonly holds: (state: State, next: State) => boolean
 }
@@ -13,7 +13,9 @@ export type Formula =
   | { readonly kind: 'and' | 'or'; readonly items: readonly Formula[] }
   | { readonly kind: 'always' | 'eventually'; readonly body: Formula }
 
-/** The conjuncts, or the disjuncts. */
+/**
+ * Returns the conjuncts or disjuncts of a formula, or just the formula if it has a different kind.
+ */
 export const itemsOf = (kind: 'and' | 'or', formula: Formula): readonly Formula[] =>
   formula.kind === kind ? formula.items : [formula]
 
@@ -25,13 +27,14 @@ const junction =
     return decisive ?? (items.length === 1 ? (items[0] as Formula) : { kind, items })
   }
 
-/** TRUE, of none. */
+/** Returns the flattened conjunction of the formulas. The empty conjunction represents TRUE. */
 export const and = junction('and')
-/** FALSE, of none. */
+/** Returns the flattened disjunction of the formulas. The empty disjunction represents FALSE. */
 export const or = junction('or')
 export const always = (body: Formula): Formula => ({ kind: 'always', body })
 export const eventually = (body: Formula): Formula => ({ kind: 'eventually', body })
 
+/** Returns the negation of a formula, pushed inward to the atoms. */
 export const not = (formula: Formula): Formula => {
   switch (formula.kind) {
     case 'atom':

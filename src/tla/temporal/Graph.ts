@@ -1,14 +1,17 @@
-/** Directed graphs in typed arrays, and their strongly connected components. */
+/** Directed graphs stored in typed arrays, and their strongly connected components. */
 
-/** A list of integers that grows outside the heap; `at` is longer than `length`. */
-export interface Integers {
+/**
+ * A growable list of integers, stored off the JavaScript heap. Only the first `length` cells of
+ * `at` are in use.
+ */
+export interface IntList {
   at: Int32Array
   length: number
 }
 
-export const integers = (): Integers => ({ at: new Int32Array(16), length: 0 })
+export const createIntList = (): IntList => ({ at: new Int32Array(16), length: 0 })
 
-export const push = (list: Integers, item: number): void => {
+export const push = (list: IntList, item: number): void => {
   if (list.length === list.at.length) {
     const grown = new Int32Array(2 * list.length)
     grown.set(list.at)
@@ -17,33 +20,37 @@ export const push = (list: Integers, item: number): void => {
   list.at[list.length++] = item
 }
 
-/** Nodes and edges are numbered from 0; those from node n are `first[n]` up to `first[n + 1]`. */
-export interface Graph {
+/**
+ * A graph in compressed sparse row form, with nodes and edges numbered from 0. The edges from node
+ * n have the numbers from `first[n]` up to, but not including, `first[n + 1]`.
+ */
+export interface DirectedGraph {
   readonly nodes: number
   readonly first: Int32Array
-  /** By edge; `CUT` once it is removed. */
+  /** The target node of each edge, or `REMOVED` if the edge has been removed. */
   readonly target: Int32Array
 }
 
-export const CUT = -1
+export const REMOVED = -1
 
-/** The edges that leave the nodes and are not cut. */
-export const edgesFrom = ({ first, target }: Graph, nodes: Iterable<number>): number[] => {
+/** Returns the outgoing edges of `nodes`, except for removed edges. */
+export const edgesFrom = ({ first, target }: DirectedGraph, nodes: Iterable<number>): number[] => {
   const edges: number[] = []
   for (const node of nodes)
     for (let edge = first[node] as number; edge < (first[node + 1] as number); edge++)
-      if (target[edge] !== CUT) edges.push(edge)
+      if (target[edge] !== REMOVED) edges.push(edge)
   return edges
 }
 
 const DONE = 2 ** 31 - 1
 
 /**
- * A function that splits a set of nodes, which no edge leaves, into its strongly connected
- * components, and cuts the edges between them (Tarjan 1972, without recursion).
+ * Returns a function that decomposes a set of nodes into strongly connected components and removes
+ * the edges between components. No edge may leave the set. The function calls `found` for each
+ * component. It is an iterative version of Tarjan's algorithm (Tarjan, 1972).
  */
-export const createSplitter = ({ nodes, first, target }: Graph) => {
-  /** The place on the stack, from 1, of the earliest node that a node is known to reach. */
+export const createSccFinder = ({ nodes, first, target }: DirectedGraph) => {
+  /** Each node's lowlink: the lowest one-based stack position that the node is known to reach. */
   const low = new Int32Array(nodes)
   const cursor = new Int32Array(nodes)
   return (part: Int32Array | readonly number[], found: (component: number[]) => void): void => {
@@ -56,20 +63,20 @@ export const createSplitter = ({ nodes, first, target }: Graph) => {
     }
     const leave = (node: number): void => {
       path.pop()
-      const place = (low[node] as number) - 1
-      if (stack[place] !== node) return
-      const component = stack.splice(place)
+      const position = (low[node] as number) - 1
+      if (stack[position] !== node) return
+      const component = stack.splice(position)
       for (const member of component) low[member] = DONE
       found(component)
     }
     const follow = (node: number, edge: number): void => {
       const next = target[edge] as number
-      const reached = next === CUT ? DONE : (low[next] as number)
+      const reached = next === REMOVED ? DONE : (low[next] as number)
       if (reached === 0) {
         enter(next)
         return
       }
-      if (reached === DONE) target[edge] = CUT
+      if (reached === DONE) target[edge] = REMOVED
       low[node] = Math.min(low[node] as number, reached)
       cursor[node] = edge + 1
     }

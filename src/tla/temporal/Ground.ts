@@ -1,4 +1,7 @@
-/** From TLA+ to a `Formula`: definitions expanded, quantifiers written out, the rest compiled. */
+/**
+ * Translates a TLA+ temporal formula to a propositional `Formula`. Expands definitions, unrolls
+ * quantifiers over constant sets, and compiles state predicates and actions to atoms.
+ */
 import { patterns } from '../compile/Bounds.ts'
 import type { Compiler } from '../compile/Compiler.ts'
 import {
@@ -10,24 +13,24 @@ import {
   withDefinitions,
   withValue,
 } from '../compile/Environment.ts'
-import type { Environment } from '../compile/Environment.ts'
+import type { EvalEnvironment } from '../compile/Environment.ts'
 import { unsupported } from '../compile/Unsupported.ts'
 import { isExpr } from '../compile/Walk.ts'
-import type { Bound, Expr } from '../names/Ir.ts'
+import type { QuantifierBound, Expr } from '../names/Ir.ts'
 import { items } from '../values/Sequence.ts'
 import type { Value } from '../values/Value.ts'
 import { always, and, eventually, not, or } from './Formula.ts'
 import type { Atom, Formula } from './Formula.ts'
 
-const unknownForm = ({ span }: Expr): never =>
+const unsupportedForm = ({ span }: Expr): never =>
   unsupported(
-    'a temporal formula of this form; write it with `[]`, `<>`, `~>`, WF, SF, IF, Boolean operators and quantifiers over constant sets',
+    'a temporal formula of this form; use only `[]`, `<>`, `~>`, WF, SF, IF, Boolean operators and quantifiers over constant sets',
     span,
   )
 
 const positionOf = ({ base }: Compiler, { span }: Expr): number => base.spans.push(span) - 1
 
-const atom = (compiler: Compiler, expr: Expr, env: Environment, of: Atom['of']): Formula => {
+const atom = (compiler: Compiler, expr: Expr, env: EvalEnvironment, of: Atom['of']): Formula => {
   const { base } = compiler
   const evaluate = compileIn(compiler, expr, env)
   const at = positionOf(compiler, expr)
@@ -41,21 +44,21 @@ const atom = (compiler: Compiler, expr: Expr, env: Environment, of: Atom['of']):
   return { kind: 'atom', atom: { of, holds }, is: true }
 }
 
-/** Every way to give values to the names of a quantifier. */
+/** Returns one environment for each assignment of values to a quantifier's bound variables. */
 const choices = (
   compiler: Compiler,
-  bounds: readonly Bound[],
-  outer: Environment,
-): readonly Environment[] =>
+  bounds: readonly QuantifierBound[],
+  outer: EvalEnvironment,
+): readonly EvalEnvironment[] =>
   patterns(bounds).reduce(
     (envs, { binders, tuple, domain }) => {
-      if (levelWithin(compiler, domain, outer) > 0) unknownForm(domain)
+      if (levelWithin(compiler, domain, outer) > 0) unsupportedForm(domain)
       const { base } = compiler
       const at = positionOf(compiler, domain)
       const components = (of: Value): readonly Value[] =>
         typeof of === 'object' && of.kind === 'Sequence' && of.length === binders.length
           ? items(of)
-          : base.fail('type', `expected a set of tuples of ${binders.length}`, at)
+          : base.fail('type', `expected a set of tuples of length ${binders.length}`, at)
       const rows = base
         .elements(evaluateIn(compiler, domain, outer, [], []), at)
         .map((element) => (tuple ? components(element) : [element]))
@@ -68,11 +71,11 @@ const choices = (
     [outer],
   )
 
-/** Specifying Systems, 8.4 and 8.6. */
+/** Expands WF or SF according to its definition (Specifying Systems, §8.4 and §8.6). */
 const fairness = (
   compiler: Compiler,
   { kind, action, subscript, mapped, span }: Expr & { kind: 'WeakFairness' | 'StrongFairness' },
-  env: Environment,
+  env: EvalEnvironment,
 ): Formula => {
   const body: Expr = { kind: 'AngleAction', action, subscript, level: 2, span }
   const taken = atom(compiler, body, env, 'change')
@@ -84,7 +87,10 @@ const fairness = (
     : or([eventually(always(disabled)), always(eventually(taken))])
 }
 
-/** What a false constant implies is not looked at: it may be undefined, or never end. */
+/**
+ * Returns `premise => conclusion`. Skips the conclusion if the premise is the constant FALSE,
+ * because the conclusion may then be undefined or recurse forever.
+ */
 const implies = (premise: Formula, conclusion: () => Formula): Formula =>
   premise.kind === 'or' && premise.items.length === 0 ? and([]) : or([not(premise), conclusion()])
 
@@ -92,13 +98,16 @@ const connective = (expr: Expr & { kind: 'Builtin' }, inner: (expr: Expr) => For
   const [left, right] = expr.args as readonly [Expr, Expr]
   if (expr.operator === '~') return not(inner(left))
   if (expr.operator === '=>') return implies(inner(left), () => inner(right))
-  if (expr.operator !== '<=>') return unknownForm(expr)
+  if (expr.operator !== '<=>') return unsupportedForm(expr)
   const both = [inner(left), inner(right)]
   return or([and(both), not(or(both))])
 }
 
-/** Throws a TlaError that names what is no formula of linear time, or cannot be evaluated. */
-export const ground = (compiler: Compiler, expr: Expr, env: Environment = []): Formula => {
+/**
+ * Translates `expr` to a propositional formula. Throws a TlaError if `expr` has an unsupported
+ * temporal form or a constant subexpression fails to evaluate.
+ */
+export const ground = (compiler: Compiler, expr: Expr, env: EvalEnvironment = []): Formula => {
   const level = levelWithin(compiler, expr, env)
   if (level === 0) {
     const value = evaluateIn(compiler, expr, env, [], [])
@@ -146,9 +155,11 @@ export const ground = (compiler: Compiler, expr: Expr, env: Environment = []): F
       )
     case 'Local': {
       const { argument, env: outer } = argumentOf(env, expr.binder)
-      return argument && isExpr(argument) ? ground(compiler, argument, outer) : unknownForm(expr)
+      return argument && isExpr(argument)
+        ? ground(compiler, argument, outer)
+        : unsupportedForm(expr)
     }
     default:
-      return unknownForm(expr)
+      return unsupportedForm(expr)
   }
 }

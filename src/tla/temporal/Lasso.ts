@@ -1,33 +1,39 @@
 /**
- * Whether a graph of states has a behaviour that satisfies a formula. If so, it has one that ends
- * in a loop: a fair cycle in the product of the graph and the formula's tableau.
+ * Searches a state graph for a behavior that satisfies a temporal formula. If such a behavior
+ * exists, there is also one in the shape of a lasso, which corresponds to a fair cycle in the
+ * product of the graph and the formula's tableau.
  */
 import { fairCycle, firstFairNode } from './FairCycle.ts'
-import type { Condition, EdgeTest } from './FairCycle.ts'
+import type { StreettCondition, EdgeTest } from './FairCycle.ts'
 import { and, itemsOf, not, or } from './Formula.ts'
 import type { Formula } from './Formula.ts'
-import { integers, push } from './Graph.ts'
-import type { Graph } from './Graph.ts'
+import { createIntList, push } from './Graph.ts'
+import type { DirectedGraph } from './Graph.ts'
 import { createTableau } from './Tableau.ts'
-import type { Tableau, Truth } from './Tableau.ts'
+import type { Tableau, AtomEvaluator } from './Tableau.ts'
 
-/** States and steps, stuttering among them. */
-export interface Behaviours extends Graph {
-  /** The states below this number are initial. */
+/** A state graph that includes stuttering steps and can evaluate atoms on its edges. */
+export interface LabeledGraph extends DirectedGraph {
+  /** The number of initial states. They have the lowest state numbers. */
   readonly initial: number
-  readonly truth: Truth
-  /** Called for each piece of work; throws to end it. */
+  readonly truth: AtomEvaluator
+  /** Called once per unit of work. It may throw to abort the search. */
   readonly tick: () => void
 }
 
-/** The steps from an initial state on, and those that are then repeated for ever. */
+/**
+ * An infinite behavior as step numbers: a `stem` from an initial state, then a repeating `loop`.
+ */
 export interface Lasso {
   readonly stem: readonly number[]
   readonly loop: readonly number[]
 }
 
-/** undefined if one step does not decide the formula. */
-const testOf = (formula: Formula, truth: Truth): EdgeTest | undefined => {
+/**
+ * Returns a test that evaluates a formula on one step, or undefined if the formula contains a
+ * temporal operator.
+ */
+const testOf = (formula: Formula, truth: AtomEvaluator): EdgeTest | undefined => {
   if ('body' in formula) return undefined
   if (formula.kind === 'atom') {
     const holds = truth(formula.atom)
@@ -40,32 +46,45 @@ const testOf = (formula: Formula, truth: Truth): EdgeTest | undefined => {
     : (step) => tests.some((test) => test(step))
 }
 
-/** F, of `[]<>F`. */
+/** Returns `[F]` if the formula has the form `[]<>F`, and otherwise an empty array. */
 const recurring = (formula: Formula): readonly Formula[] =>
   formula.kind === 'always' && formula.body.kind === 'eventually' ? [formula.body.body] : []
 
-/** `<>[]A \/ []<>B`, or a half of it, speaks of the loop alone; in the tableau each would double it. */
-const conditionOf = (formula: Formula, truth: Truth): Condition | undefined => {
+/**
+ * Converts a formula of the form `<>[]A \/ []<>B`, `<>[]A` or `[]<>B` to a Streett condition, and
+ * returns undefined for any other form. These formulas constrain only the loop of a lasso, and each
+ * one would double the size of the tableau if it were included there.
+ */
+const conditionOf = (formula: Formula, truth: AtomEvaluator): StreettCondition | undefined => {
   const items = itemsOf('or', formula)
-  const asking = items.map(not).flatMap(recurring)
-  const answering = items.flatMap(recurring)
-  if (asking.length > 1 || asking.length + answering.length < items.length) return undefined
-  const asks = testOf(and(asking), truth)
-  const answers = testOf(or(answering), truth)
-  return asks && answers && { asks, answers }
+  const triggering = items.map(not).flatMap(recurring)
+  const fulfilling = items.flatMap(recurring)
+  if (triggering.length > 1 || triggering.length + fulfilling.length < items.length)
+    return undefined
+  const triggers = testOf(and(triggering), truth)
+  const fulfills = testOf(or(fulfilling), truth)
+  return triggers && fulfills && { triggers, fulfills }
 }
 
-/** The pairs of a state and of what is demanded from it on, numbered breadth first. */
-const productOf = (system: Behaviours, tableau: Tableau) => {
-  const [state, demands, parent, arrival] = [integers(), integers(), integers(), integers()]
-  const [first, target, steps] = [integers(), integers(), integers()]
+/**
+ * Builds the product of a state graph and a tableau. Each node pairs a state with the obligations
+ * that must hold from that state on. Nodes are numbered in breadth-first order.
+ */
+const productOf = (system: LabeledGraph, tableau: Tableau) => {
+  const [state, obligations, parent, arrival] = [
+    createIntList(),
+    createIntList(),
+    createIntList(),
+    createIntList(),
+  ]
+  const [first, target, steps] = [createIntList(), createIntList(), createIntList()]
   const numbers: Int32Array[] = []
-  const nodeOf = (to: number, left: number, from: number, step: number): number => {
-    const known = (numbers[left] ??= new Int32Array(system.nodes).fill(-1))
+  const nodeOf = (to: number, remaining: number, from: number, step: number): number => {
+    const known = (numbers[remaining] ??= new Int32Array(system.nodes).fill(-1))
     if (known[to] === -1) {
       known[to] = state.length
       push(state, to)
-      push(demands, left)
+      push(obligations, remaining)
       push(parent, from)
       push(arrival, step)
     }
@@ -77,8 +96,8 @@ const productOf = (system: Behaviours, tableau: Tableau) => {
     system.tick()
     const from = state.at[node] as number
     for (let step = system.first[from] as number; step !== system.first[from + 1]; step++)
-      for (const left of tableau.after(demands.at[node] as number, step)) {
-        push(target, nodeOf(system.target[step] as number, left, node, step))
+      for (const remaining of tableau.after(obligations.at[node] as number, step)) {
+        push(target, nodeOf(system.target[step] as number, remaining, node, step))
         push(steps, step)
       }
     push(first, target.length)
@@ -86,7 +105,7 @@ const productOf = (system: Behaviours, tableau: Tableau) => {
   return {
     graph: { nodes: state.length, first: first.at, target: target.at },
     stepOf: (edge: number) => steps.at[edge] as number,
-    demandsAfter: (edge: number) => demands.at[target.at[edge] as number] as number,
+    obligationsAfter: (edge: number) => obligations.at[target.at[edge] as number] as number,
     stepsTo: (node: number): readonly number[] => {
       const stem: number[] = []
       for (let at = node; at >= system.initial; at = parent.at[at] as number)
@@ -96,22 +115,24 @@ const productOf = (system: Behaviours, tableau: Tableau) => {
   }
 }
 
-/** A behaviour that satisfies the formula; undefined if there is none. */
-export const findLasso = (system: Behaviours, formula: Formula): Lasso | undefined => {
+/**
+ * Returns a lasso that satisfies the formula, or undefined if no behavior of `system` satisfies it.
+ */
+export const findLasso = (system: LabeledGraph, formula: Formula): Lasso | undefined => {
   const conjuncts = itemsOf('and', formula)
   const ofLoop = conjuncts.map((conjunct) => conditionOf(conjunct, system.truth))
   const tableau = createTableau(and(conjuncts.filter((_, k) => !ofLoop[k])), system.truth)
-  const { graph, stepOf, demandsAfter, stepsTo } = productOf(system, tableau)
+  const { graph, stepOf, obligationsAfter, stepsTo } = productOf(system, tableau)
   const conditions = [
-    ...tableau.fulfilments().map((isFree): Condition => ({
-      asks: () => true,
-      answers: (edge) => isFree(demandsAfter(edge)),
+    ...tableau.eventualities().map((isFree): StreettCondition => ({
+      triggers: () => true,
+      fulfills: (edge) => isFree(obligationsAfter(edge)),
     })),
     ...ofLoop
       .filter((condition) => condition !== undefined)
-      .map(({ asks, answers }): Condition => ({
-        asks: (edge) => asks(stepOf(edge)),
-        answers: (edge) => answers(stepOf(edge)),
+      .map(({ triggers, fulfills }): StreettCondition => ({
+        triggers: (edge) => triggers(stepOf(edge)),
+        fulfills: (edge) => fulfills(stepOf(edge)),
       })),
   ]
   const start = firstFairNode(graph, conditions)

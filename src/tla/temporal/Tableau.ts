@@ -1,31 +1,41 @@
 /**
- * What a formula still demands after each step of a behaviour. `[]F` demands F now and itself
- * afterwards; `<>F` demands F now, or is put off. A behaviour satisfies the formula exactly if it
- * can meet all demands and put none off for ever (Manna and Pnueli 1995, chapter 5).
+ * An on-the-fly tableau for temporal formulas (Manna and Pnueli, 1995, chapter 5). It tracks the
+ * *obligations* that remain after each step of a behavior. `[]F` requires F now and `[]F` from the
+ * next step on. `<>F` either requires F now or is postponed to the next step.
+ *
+ * A behavior satisfies the formula if and only if it can meet every obligation without postponing
+ * any `<>F` forever.
  */
 import type { Atom, Formula } from './Formula.ts'
 
-/** Whether an atom holds of the step with this number. */
-export type Truth = (atom: Atom) => (step: number) => boolean
+/** Returns a function that evaluates an atom on the step with a given number. */
+export type AtomEvaluator = (atom: Atom) => (step: number) => boolean
 
-/** Sets of demands are numbered; 0 is the formula itself. */
+/**
+ * A tableau whose nodes are numbered sets of obligations. Set 0 contains only the original formula.
+ */
 export interface Tableau {
-  /** What may remain of a set after a step: several where there is a choice, none if it is broken. */
-  readonly after: (demands: number, step: number) => readonly number[]
-  /** For each `<>F` that has been put off so far: whether a set is free of it. */
-  readonly fulfilments: () => readonly ((demands: number) => boolean)[]
+  /**
+   * Returns the alternative sets of obligations that can remain after a step. The result is empty
+   * if the step violates the current obligations.
+   */
+  readonly after: (obligations: number, step: number) => readonly number[]
+  /**
+   * Returns one test for each `<>F` seen so far, which is true for sets where `<>F` is not pending.
+   */
+  readonly eventualities: () => readonly ((obligations: number) => boolean)[]
 }
 
-/** Alternatives, each a set of formulas as bits. */
-type Ways = readonly bigint[]
+/** Alternative sets of obligations, each represented as a bit set of formulas. */
+type Alternatives = readonly bigint[]
 
-/** An alternative that demands more than another is of no use. */
-const weakest = (ways: Ways): Ways =>
-  [...new Set(ways)].filter(
-    (way, _, all) => !all.some((less) => less !== way && (less & way) === less),
+/** Removes duplicates and every alternative that is a superset of another alternative. */
+const weakest = (alternatives: Alternatives): Alternatives =>
+  [...new Set(alternatives)].filter(
+    (bits, _, all) => !all.some((less) => less !== bits && (less & bits) === less),
   )
 
-/** The atoms that were asked about, as a tree, and at its leaves what came of it. */
+/** A decision tree that caches the results of `after`. An inner node tests one atom. */
 interface Decision {
   test?: (step: number) => boolean
   yes?: Decision
@@ -36,63 +46,66 @@ interface Decision {
 const numberIn = <A>(list: A[], item: A): number =>
   list.includes(item) ? list.indexOf(item) : list.push(item) - 1
 
-const waysOf = (
+const alternativesOf = (
   formula: Formula,
   holds: (atom: Atom) => boolean,
   bit: (of: Formula) => bigint,
-): Ways => {
-  const inner = (part: Formula): Ways => waysOf(part, holds, bit)
+): Alternatives => {
+  const inner = (part: Formula): Alternatives => alternativesOf(part, holds, bit)
   switch (formula.kind) {
     case 'atom':
       return holds(formula.atom) === formula.is ? [0n] : []
     case 'always':
-      return inner(formula.body).map((way) => way | bit(formula))
+      return inner(formula.body).map((bits) => bits | bit(formula))
     case 'eventually':
       return weakest([...inner(formula.body), bit(formula)])
-    // As in TLA+, an item may be undefined where those before it have decided.
+    // Short-circuit as TLC does, because a later operand may be undefined once the result is known.
     case 'or':
-      return formula.items.reduce<Ways>(
-        (ways, item) => (ways[0] === 0n ? ways : weakest([...ways, ...inner(item)])),
+      return formula.items.reduce<Alternatives>(
+        (alternatives, item) =>
+          alternatives[0] === 0n ? alternatives : weakest([...alternatives, ...inner(item)]),
         [],
       )
     case 'and':
-      return formula.items.reduce<Ways>(
-        (ways, item) =>
-          ways.length === 0
-            ? ways
-            : weakest(inner(item).flatMap((one) => ways.map((way) => way | one))),
+      return formula.items.reduce<Alternatives>(
+        (alternatives, item) =>
+          alternatives.length === 0
+            ? alternatives
+            : weakest(inner(item).flatMap((one) => alternatives.map((bits) => bits | one))),
         [0n],
       )
   }
 }
 
-export const createTableau = (formula: Formula, truth: Truth): Tableau => {
+/** Creates the tableau of a formula. Its sets and transitions are computed on demand. */
+export const createTableau = (formula: Formula, truth: AtomEvaluator): Tableau => {
   const formulas: Formula[] = []
   const bit = (of: Formula): bigint => 1n << BigInt(numberIn(formulas, of))
   const sets = [bit(formula)]
-  const has = (demands: number, one: bigint): boolean => ((sets[demands] as bigint) & one) !== 0n
+  const has = (obligations: number, one: bigint): boolean =>
+    ((sets[obligations] as bigint) & one) !== 0n
   const decisions: Decision[] = []
-  const decide = (demands: number, step: number): readonly number[] => {
-    let at = (decisions[demands] ??= {})
+  const decide = (obligations: number, step: number): readonly number[] => {
+    let at = (decisions[obligations] ??= {})
     const holds = (atom: Atom): boolean => {
-      const answer = (at.test = truth(atom))(step)
-      at = answer ? (at.yes ??= {}) : (at.no ??= {})
-      return answer
+      const isTrue = (at.test = truth(atom))(step)
+      at = isTrue ? (at.yes ??= {}) : (at.no ??= {})
+      return isTrue
     }
-    const items = formulas.filter((one) => has(demands, bit(one)))
-    const ways = waysOf({ kind: 'and', items }, holds, bit)
-    return (at.result = ways.map((way) => numberIn(sets, way)))
+    const items = formulas.filter((one) => has(obligations, bit(one)))
+    const alternatives = alternativesOf({ kind: 'and', items }, holds, bit)
+    return (at.result = alternatives.map((bits) => numberIn(sets, bits)))
   }
   return {
-    after: (demands, step) => {
-      let at = decisions[demands]
+    after: (obligations, step) => {
+      let at = decisions[obligations]
       while (at?.test !== undefined) at = at.test(step) ? at.yes : at.no
-      return at?.result ?? decide(demands, step)
+      return at?.result ?? decide(obligations, step)
     },
-    fulfilments: () =>
+    eventualities: () =>
       formulas
         .filter(({ kind }) => kind === 'eventually')
         .map(bit)
-        .map((one) => (demands) => !has(demands, one)),
+        .map((one) => (obligations) => !has(obligations, one)),
   }
 }

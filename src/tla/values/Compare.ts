@@ -1,8 +1,10 @@
 /**
- * The order of values and their equality. The order is TLC's, since CHOOSE picks the first
- * witness in it: model values and strings by first appearance, sets, functions and sequences by
- * size first. Values that TLC refuses to compare are refused here too: to answer FALSE would hide
- * an error of the specification. Only `compareAny` goes on where TLC stops.
+ * Ordering and equality of TLA+ values. The order follows TLC's, because CHOOSE picks the first
+ * witness in that order. Strings and model values are ordered by first appearance. Sets, functions,
+ * and sequences are ordered by size and then by contents.
+ *
+ * As in TLC, comparing incompatible values is an error, since returning FALSE could hide a bug in
+ * the specification. Only `compareAny` accepts every pair of values.
  */
 import { fail } from './Failure.ts'
 import { firstDifference } from './Sequence.ts'
@@ -29,9 +31,10 @@ const kindName = (value: Value): string => {
   }
 }
 
-/** A value's kind and text, for messages: `the set {1, 2}`. */
+/** Returns the value's type and text for an error message, such as `the set {1, 2}`. */
 export const describe = (value: Value): string => `${kindName(value)} ${show(value)}`
 
+/** Returns true if `value` is a function whose first key is a string. */
 export const isRecord = (value: Value): boolean =>
   typeof value === 'object' && value.kind === 'Function' && isString(value.domain.items[0] as Value)
 
@@ -40,94 +43,122 @@ const isString = (value: Value): boolean => typeof value === 'object' && value.k
 const isModel = (value: Value): value is ModelValue =>
   typeof value === 'object' && value.kind === 'ModelValue'
 
-/** What to say of two values that TLC does not compare: an order of their kinds, or an error. */
-type Mixed = (a: Value, b: Value) => number
+/** Handles two values that TLC cannot compare, either by ordering their types or by throwing. */
+type OnIncomparable = (a: Value, b: Value) => number
 
 const incomparable = (a: Value, b: Value): never =>
   fail('comparison', `${describe(a)} cannot be compared with ${describe(b)}`)
 
-/** An untyped model value differs from everything and comes first; a typed one only meets its own. */
-const compareModels = (a: Value, b: Value, mixed: Mixed): number => {
+/**
+ * Compares two values, at least one of which is a model value. An untyped model value is comparable
+ * with everything and sorts before other kinds of values. A typed model value is comparable only
+ * with untyped model values and those of its own type.
+ */
+const compareModels = (a: Value, b: Value, onIncomparable: OnIncomparable): number => {
   if (isModel(a) && isModel(b)) {
-    const areApart = a.type !== b.type && a.type !== '' && b.type !== ''
-    return (areApart ? mixed(a, b) : 0) || a.id - b.id
+    const haveDifferentTypes = a.type !== b.type && a.type !== '' && b.type !== ''
+    return (haveDifferentTypes ? onIncomparable(a, b) : 0) || a.id - b.id
   }
   const model = isModel(a) ? a : (b as ModelValue)
-  return (model.type === '' ? 0 : mixed(a, b)) || (model === a ? -1 : 1)
+  return (model.type === '' ? 0 : onIncomparable(a, b)) || (model === a ? -1 : 1)
 }
 
-/** Of lists of one length. */
-const compareItems = (a: readonly Value[], b: readonly Value[], mixed: Mixed): number => {
+/** Compares two lists of equal length lexicographically. */
+const compareItems = (
+  a: readonly Value[],
+  b: readonly Value[],
+  onIncomparable: OnIncomparable,
+): number => {
   for (let k = 0; k < a.length; k++)
-    if (a[k] !== b[k]) return compareWith(a[k] as Value, b[k] as Value, mixed)
+    if (a[k] !== b[k]) return compareWith(a[k] as Value, b[k] as Value, onIncomparable)
   return 0
 }
 
-const compareFunctions = (a: FunctionValue, b: FunctionValue, mixed: Mixed): number => {
+const compareFunctions = (
+  a: FunctionValue,
+  b: FunctionValue,
+  onIncomparable: OnIncomparable,
+): number => {
   if (a.values.length !== b.values.length) return a.values.length - b.values.length
-  // Equal values are identical, so records of one type are compared at one field only.
-  if (a.domain === b.domain) return compareItems(a.values, b.values, mixed)
+  // Domains are interned, so records with the same fields need no comparison of their keys.
+  if (a.domain === b.domain) return compareItems(a.values, b.values, onIncomparable)
   for (let k = 0; k < a.values.length; k++) {
-    const keys = compareWith(a.domain.items[k] as Value, b.domain.items[k] as Value, mixed)
+    const keys = compareWith(a.domain.items[k] as Value, b.domain.items[k] as Value, onIncomparable)
     if (keys !== 0) return keys
-    const images = compareWith(a.values[k] as Value, b.values[k] as Value, mixed)
+    const images = compareWith(a.values[k] as Value, b.values[k] as Value, onIncomparable)
     if (images !== 0) return images
   }
   return 0
 }
 
-/** A function of as many elements comes after the sequences, unless its domain begins before 1. */
-const compareMixed = (a: FunctionValue, b: SequenceValue, mixed: Mixed): number =>
-  (isRecord(a) && b.length > 0 ? mixed(a, b) : 0) ||
+/**
+ * Compares a function with a sequence by size, then by first key. On a tie, the sequence is first.
+ */
+const compareWithSequence = (
+  a: FunctionValue,
+  b: SequenceValue,
+  onIncomparable: OnIncomparable,
+): number =>
+  (isRecord(a) && b.length > 0 ? onIncomparable(a, b) : 0) ||
   a.values.length - b.length ||
-  compareWith(a.domain.items[0] as Value, 1, mixed) ||
+  compareWith(a.domain.items[0] as Value, 1, onIncomparable) ||
   1
 
-const compareComposites = (a: Composite, b: Composite, mixed: Mixed): number => {
-  if (a.kind === 'Function' && b.kind === 'Function') return compareFunctions(a, b, mixed)
-  if (a.kind === 'ModelValue' || b.kind === 'ModelValue') return compareModels(a, b, mixed)
+const compareComposites = (a: Composite, b: Composite, onIncomparable: OnIncomparable): number => {
+  if (a.kind === 'Function' && b.kind === 'Function') return compareFunctions(a, b, onIncomparable)
+  if (a.kind === 'ModelValue' || b.kind === 'ModelValue') return compareModels(a, b, onIncomparable)
   if (a.kind === 'String' && b.kind === 'String') return a.id - b.id
   if (a.kind === 'Set' && b.kind === 'Set')
-    return a.items.length - b.items.length || compareItems(a.items, b.items, mixed)
+    return a.items.length - b.items.length || compareItems(a.items, b.items, onIncomparable)
   if (a.kind === 'Sequence' && b.kind === 'Sequence') {
     if (a.length !== b.length) return a.length - b.length
     const [x, y] = firstDifference(a, b)
-    return compareWith(x, y, mixed)
+    return compareWith(x, y, onIncomparable)
   }
-  if (a.kind === 'Function' && b.kind === 'Sequence') return compareMixed(a, b, mixed)
-  if (a.kind === 'Sequence' && b.kind === 'Function') return -compareMixed(b, a, mixed)
-  return mixed(a, b)
+  if (a.kind === 'Function' && b.kind === 'Sequence')
+    return compareWithSequence(a, b, onIncomparable)
+  if (a.kind === 'Sequence' && b.kind === 'Function')
+    return -compareWithSequence(b, a, onIncomparable)
+  return onIncomparable(a, b)
 }
 
-const compareWith = (a: Value, b: Value, mixed: Mixed): number => {
+const compareWith = (a: Value, b: Value, onIncomparable: OnIncomparable): number => {
   if (a === b) return 0
   if (typeof a === 'number' && typeof b === 'number') return a - b
-  if (typeof a === 'object' && typeof b === 'object') return compareComposites(a, b, mixed)
+  if (typeof a === 'object' && typeof b === 'object') return compareComposites(a, b, onIncomparable)
   if (typeof a === 'boolean' && typeof b === 'boolean') return a ? 1 : -1
-  return isModel(a) || isModel(b) ? compareModels(a, b, mixed) : mixed(a, b)
+  return isModel(a) || isModel(b) ? compareModels(a, b, onIncomparable) : onIncomparable(a, b)
 }
 
-/** Negative, zero or positive. Throws where TLC would (`1` against `"a"`). */
+/**
+ * Returns a negative number if `a` sorts before `b`, 0 if they are equal, and a positive number
+ * otherwise. Throws a TlaError if they are incomparable, like `1` and `"a"`.
+ */
 export const compare = (a: Value, b: Value): number => compareWith(a, b, incomparable)
 
 const kinds = ['ModelValue', 'number', 'boolean', 'String', 'Set'] as const
 
-/** Functions and sequences come last, as one kind. */
+/**
+ * Returns the sort position of the value's type. Functions and sequences share the last position.
+ */
 const rank = (value: Value): number => {
   const kind = typeof value === 'object' ? value.kind : typeof value
   const found = kinds.findIndex((one) => one === kind)
   return found < 0 ? kinds.length : found
 }
 
-const byKind: Mixed = (a, b) => rank(a) - rank(b)
+const byKind: OnIncomparable = (a, b) => rank(a) - rank(b)
 
 /**
- * A total order of all interned values: that of `compare` wherever it has one, and where it stops
- * the order of the kinds. Zero for equal values only.
+ * Compares any two interned values under a total order. Agrees with `compare` on comparable values
+ * and orders the others by type. Returns 0 only for equal values.
  */
 export const compareAny = (a: Value, b: Value): number => compareWith(a, b, byKind)
 
-/** `a = b`, neither being a lazy set. Identity decides; the walk only finds ill-typed operands. */
+/**
+ * Evaluates `a = b` for values that are not lazy. Identity decides the result, and `compare` is
+ * called only to throw a TlaError if the values are incomparable.
+ */
 export const equal = (a: Value, b: Value): boolean => {
   if (a === b) return true
   if (typeof a === 'number' && typeof b === 'number') return false

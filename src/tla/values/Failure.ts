@@ -1,6 +1,9 @@
 import { TlaError } from '../syntax/Diagnostic.ts'
 
-/** The ways in which evaluation fails; the codes are stable and documented. */
+/**
+ * The error code for each kind of evaluation failure. These codes appear in output, so keep them
+ * stable.
+ */
 export const failures = {
   comparison: 'TLA301',
   range: 'TLA302',
@@ -13,13 +16,15 @@ export const failures = {
   assert: 'TLA309',
   unassigned: 'TLA310',
   argument: 'TLA311',
-  /** Not of the specification: the search ends undecided. */
+  /**
+   * The search was interrupted, so the result is inconclusive. This is not a specification error.
+   */
   stopped: 'TLA312',
 } as const
 
-export type Failure = keyof typeof failures
+export type FailureKind = keyof typeof failures
 
-/** Throws; the compiled code that called adds the position (`locate`). */
-export const fail = (failure: Failure, message: string): never => {
+/** Throws a TlaError without a source location. The caller adds the location with `locate`. */
+export const fail = (failure: FailureKind, message: string): never => {
   throw new TlaError({ code: failures[failure], message })
 }

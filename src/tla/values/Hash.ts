@@ -1,11 +1,13 @@
 /**
- * Structural hashes of 32 bits, equal for equal values of any interner
- * and of any worker. The hash of a set is a sum over its elements, that of a function or sequence
- * a sum over its pairs, so a change of one element changes the hash by a difference.
+ * 32-bit structural hashes. Equal values have equal hashes, even across interners and workers. A
+ * collection's hash is a sum over its elements or key-value pairs, so it can be updated
+ * incrementally when one element changes.
  */
 import type { Value } from './Value.ts'
 
-/** The finalizer of MurmurHash3: every bit of the input changes half of the output's bits. */
+/**
+ * Applies the MurmurHash3 finalizer, so that each input bit flips about half of the output bits.
+ */
 const mix = (hash: number): number => {
   let h = hash
   h = Math.imul(h ^ (h >>> 16), 0x85ebca6b)
@@ -13,19 +15,20 @@ const mix = (hash: number): number => {
   return h ^ (h >>> 16)
 }
 
-/** What is lazy has none; to ask first, with `in`, takes longer than to read. */
+/** Lazy values have no hash. Reading the property is faster than testing for it first with `in`. */
 type Hashed = Partial<Record<'hash', number>>
 
+/** Returns the structural hash of `value`, or 0 for a lazy value. */
 export const hashOf = (value: Value): number => {
   if (typeof value === 'number') return mix(value ^ 0x1b873593)
   if (typeof value === 'boolean') return value ? 0x7f4a7c15 : 0x3c6ef372
   return (value as Hashed).hash ?? 0
 }
 
-/** What an element with this hash adds to that of a set. */
+/** Returns the contribution of an element with this hash to the hash of a set. */
 export const ofElement = (hash: number): number => mix(hash + 0x51ed270b)
 
-/** What `key -> image` adds to the hash of a function or sequence, by their hashes. */
+/** Returns the contribution of one key-value pair to a function's hash, given their two hashes. */
 export const ofPair = (key: number, image: number): number =>
   mix(Math.imul(key, 0x9e3779b1) + image)
 
@@ -37,6 +40,7 @@ export const seeds = {
   model: 0x7c0ac29b,
 } as const
 
+/** Hashes a string with FNV-1a, starting from `seed`, and mixes the result. */
 export const ofText = (seed: number, text: string): number => {
   let h = seed
   for (let i = 0; i < text.length; i++) h = Math.imul(h ^ text.charCodeAt(i), 0x01000193)

@@ -1,6 +1,7 @@
 /**
- * Hash-consing: an interner creates each composite value once, so that equality is identity, a
- * state is an array of small things, and structural hashes are computed once per value.
+ * Hash consing of TLA+ values. An interner creates each distinct composite value only once.
+ * Equality is then a pointer comparison, states share their structure, and each hash is computed
+ * once.
  */
 import { compare } from './Compare.ts'
 import { hashOf, ofElement, ofPair, ofText, seeds } from './Hash.ts'
@@ -17,44 +18,49 @@ import type {
   Value,
 } from './Value.ts'
 
-/** Whoever limits an evaluation puts a function here that throws. */
+/** A hook for interrupting a long evaluation, for example when a time limit is reached. */
 export interface Guard {
-  /** Called now and then while values are made. */
-  look: () => void
+  /** Called periodically while values are being created. It throws to abort the evaluation. */
+  check: () => void
 }
 
-/** New values between two looks. */
+/** The number of new values between calls to the guard. */
 export const STRIDE = 1 << 16
 
 /**
- * Creates values so that equal ones are identical; values of two interners never mix. What goes
- * into a composite must not be a `LazySet`.
+ * Creates values such that equal values are the same object. Values from different interners must
+ * not be mixed, and the elements of a composite value must not be lazy.
  */
 export interface Interner {
   readonly empty: SequenceValue
   readonly emptySet: SetValue
   string: (text: string) => StringValue
   modelValue: (name: string) => ModelValue
-  /** In any order, duplicates allowed; sorts. */
+  /** Returns the set of `items`, which may be unsorted and contain duplicates. */
   set: (items: readonly Value[]) => SetValue
-  /** `items` already ascend and are distinct; the array belongs to the interner from now on. */
+  /**
+   * Returns the set of `items`, which must be sorted and distinct. Takes ownership of the array.
+   */
   sortedSet: (items: readonly Value[]) => SetValue
-  /** `values[k]` is the image of `domain.items[k]`; a domain 1..n gives a sequence. */
+  /** Returns the function from `domain.items[k]` to `values[k]`. Domain 1..n yields a sequence. */
   fn: (domain: SetValue, values: readonly Value[]) => FunctionValue | SequenceValue
-  /** The function with another image of `domain.items[place]`. */
+  /**
+   * Returns the function that equals `of`, except that it maps `domain.items[place]` to `image`.
+   */
   replace: (of: FunctionValue, place: number, image: Value) => FunctionValue
-  /** Field names in any order; they must be distinct. */
+  /** Returns a record. The field names must be distinct but may be in any order. */
   record: (fields: readonly (readonly [string, Value])[]) => FunctionValue | SequenceValue
   sequence: (items: readonly Value[]) => SequenceValue
   append: (sequence: SequenceValue, item: Value) => SequenceValue
-  /** Number of sets, functions and sequences in the tables. */
+  /** Returns the number of interned sets, functions, and sequences. */
   size: () => number
   readonly guard: Guard
-  /** Keeps a value (a constant, say) through every sweep. */
+  /** Protects a value, such as a constant, from all future sweeps. */
   pin: (value: Value) => void
   /**
-   * Frees the sets, functions and sequences that neither `roots` nor pinned values reach. Every
-   * cache that holds other values must be dropped with it, or equality is no longer identity.
+   * Frees the sets, functions, and sequences that are unreachable from `roots` and pinned values.
+   * The caller must also drop any cache that holds freed values, because a freed value is not
+   * identical to an equal value created later.
    */
   sweep: (roots: Iterable<Value>) => void
 }
@@ -70,7 +76,7 @@ interface Tables {
 }
 
 const newId = (tables: Tables): number => {
-  if (tables.nextId % STRIDE === 0) tables.guard.look()
+  if (tables.nextId % STRIDE === 0) tables.guard.check()
   return tables.nextId++
 }
 
@@ -149,7 +155,7 @@ const internAppend = (tables: Tables, parent: SequenceValue, last: Value): Seque
     if (found === undefined) break
     if (found.hash === hash && found.parent === parent && found.last === last) return found
   }
-  // Myers's rule: merge two jumps of equal length into one, or start with a jump of one.
+  // Myers's skew-binary rule: merge two jumps of equal length, or else jump to the parent.
   const { jump } = parent
   const merges = parent.length - jump.length === jump.length - jump.jump.length
   return insert(tables.sequences, {
@@ -164,7 +170,9 @@ const internAppend = (tables: Tables, parent: SequenceValue, last: Value): Seque
   })
 }
 
-/** With the fields of every other sequence, in their order: code that meets few layouts is fast. */
+/**
+ * Creates the empty sequence with the same field layout as the others, to keep access monomorphic.
+ */
 const createEmpty = (id: number): SequenceValue => {
   const empty: Record<keyof SequenceValue, unknown> = {
     kind: 'Sequence',
@@ -184,12 +192,14 @@ const createEmpty = (id: number): SequenceValue => {
 const isOneToN = (domain: SetValue): boolean =>
   domain.items[0] === 1 && domain.items[domain.items.length - 1] === domain.items.length
 
-/** Up to this length insertion is faster than `sort`, above all where one element was added to a set. */
-const SHORT = 48
+/**
+ * The longest array that uses insertion sort, which beats `sort` on short or nearly sorted input.
+ */
+const MAX_INSERTION_SORT = 48
 
 const ascending = (items: readonly Value[]): Value[] => {
   const sorted = items.slice()
-  if (sorted.length > SHORT) return sorted.sort(compare)
+  if (sorted.length > MAX_INSERTION_SORT) return sorted.sort(compare)
   for (let k = 1; k < sorted.length; k++) {
     const item = sorted[k] as Value
     let at = k
@@ -212,7 +222,7 @@ const sortedDistinct = (items: readonly Value[]): Value[] => {
 
 const createTables = (): Tables => ({
   nextId: 1,
-  guard: { look: () => undefined },
+  guard: { check: () => undefined },
   strings: new Map(),
   models: new Map(),
   sets: createTable(),

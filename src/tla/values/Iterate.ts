@@ -1,6 +1,6 @@
 /**
- * Going through a set in the order of its elements, one by one: `\E`, `\A` and CHOOSE stop at the
- * first witness and never build a large set.
+ * Iterates over a set's elements in ascending order. Most lazy sets produce one element at a time,
+ * so `\E`, `\A`, and CHOOSE can stop early without building the set.
  */
 import { describe } from './Compare.ts'
 import { fail } from './Failure.ts'
@@ -8,19 +8,22 @@ import type { Interner } from './Interner.ts'
 import { isFinite, member } from './Member.ts'
 import type { LazySet, SetLike, Value } from './Value.ts'
 
-/** Returns true to stop. */
-export type Visit = (value: Value) => boolean
+/** A callback for each element of a set. It returns true to stop the iteration. */
+export type ElementVisitor = (value: Value) => boolean
 
 export interface Enumeration {
   readonly interner: Interner
-  /** Most elements of one set. */
+  /** The most elements that a set may have when it is enumerated into an array. */
   readonly setSize: number
 }
 
 const tooLarge = (set: SetLike, limit: number): never =>
-  fail('limit', `${describe(set)} has more than ${String(limit)} elements, the limit of set size`)
+  fail('limit', `${describe(set)} exceeds the set size limit of ${String(limit)} elements`)
 
-/** Finite sets as sorted arrays. */
+/**
+ * Returns the elements in ascending order. Throws a TlaError if a lazy set is infinite or too
+ * large.
+ */
 export const elements = (set: SetLike, by: Enumeration): readonly Value[] => {
   if (set.kind === 'Set') return set.items
   const found: Value[] = []
@@ -33,10 +36,10 @@ export const elements = (set: SetLike, by: Enumeration): readonly Value[] => {
 }
 
 /**
- * All choices of one element from each of `sets`, the last varying fastest. `visit` gets an array
- * that is reused.
+ * Visits the Cartesian product of `sets` in lexicographic order until `visit` returns true. The
+ * array passed to `visit` is reused between calls.
  */
-const odometer = (
+const cartesianProduct = (
   sets: readonly (readonly Value[])[],
   visit: (choice: readonly Value[]) => boolean,
 ): boolean => {
@@ -53,8 +56,8 @@ const odometer = (
   return from(0)
 }
 
-/** Subsets by size, then in the order of their elements: the order of sets. */
-const subsets = (items: readonly Value[], by: Enumeration, visit: Visit): boolean => {
+/** Visits the subsets of `items` in the order of `compare`: by size, then lexicographically. */
+const subsets = (items: readonly Value[], by: Enumeration, visit: ElementVisitor): boolean => {
   const chosen: Value[] = []
   const choose = (from: number, missing: number): boolean => {
     if (missing === 0) return visit(by.interner.sortedSet([...chosen]))
@@ -70,13 +73,13 @@ const subsets = (items: readonly Value[], by: Enumeration, visit: Visit): boolea
   return false
 }
 
-const sortedUnion = (sets: readonly SetLike[], by: Enumeration, visit: Visit): boolean => {
+const sortedUnion = (sets: readonly SetLike[], by: Enumeration, visit: ElementVisitor): boolean => {
   const all = sets.flatMap((set) => elements(set, by))
   if (all.length > by.setSize * 2) tooLarge({ kind: 'LazySet', form: 'Union', sets }, by.setSize)
   return by.interner.set(all).items.some(visit)
 }
 
-const interval = (low: number, high: number, visit: Visit): boolean => {
+const interval = (low: number, high: number, visit: ElementVisitor): boolean => {
   for (let n = low; n <= high; n++) if (visit(n)) return true
   return false
 }
@@ -84,20 +87,24 @@ const interval = (low: number, high: number, visit: Visit): boolean => {
 const infinite = (set: LazySet): never =>
   fail('limit', `${describe(set)} is infinite and cannot be enumerated`)
 
-const filtered = (set: SetLike, by: Enumeration, keep: Visit, visit: Visit): boolean =>
-  iterate(set, by, (value) => keep(value) && visit(value))
+const filtered = (
+  set: SetLike,
+  by: Enumeration,
+  keep: ElementVisitor,
+  visit: ElementVisitor,
+): boolean => iterate(set, by, (value) => keep(value) && visit(value))
 
-const products = (set: LazySet, by: Enumeration, visit: Visit): boolean => {
+const products = (set: LazySet, by: Enumeration, visit: ElementVisitor): boolean => {
   const { interner } = by
   const of = (sets: readonly SetLike[]): (readonly Value[])[] => sets.map((s) => elements(s, by))
   if (set.form === 'Product') {
-    return odometer(of(set.sets), (choice) => visit(interner.sequence([...choice])))
+    return cartesianProduct(of(set.sets), (choice) => visit(interner.sequence([...choice])))
   }
   if (set.form === 'Records') {
-    // In the order of the field names, as records compare, not in the order of writing.
+    // Sort the fields in the order that `compare` uses, so that records come out ascending.
     const order = set.fields.map((field, k) => ({ field, of: set.sets[k] as SetLike }))
     order.sort((a, b) => a.field.id - b.field.id)
-    return odometer(of(order.map((entry) => entry.of)), (choice) =>
+    return cartesianProduct(of(order.map((entry) => entry.of)), (choice) =>
       visit(
         interner.record(order.map(({ field }, k) => [field.text, choice[k] as Value] as const)),
       ),
@@ -107,11 +114,14 @@ const products = (set: LazySet, by: Enumeration, visit: Visit): boolean => {
   const domain = interner.sortedSet(elements(set.domain, by))
   const range = elements(set.range, by)
   const sets = domain.items.map(() => range)
-  return odometer(sets, (choice) => visit(interner.fn(domain, [...choice])))
+  return cartesianProduct(sets, (choice) => visit(interner.fn(domain, [...choice])))
 }
 
-/** Calls `visit` on each element in ascending order until it returns true; says whether it did. */
-export const iterate = (set: SetLike, by: Enumeration, visit: Visit): boolean => {
+/**
+ * Calls `visit` on each element in ascending order. Stops and returns true as soon as `visit`
+ * returns true. Throws a TlaError if the set cannot be enumerated.
+ */
+export const iterate = (set: SetLike, by: Enumeration, visit: ElementVisitor): boolean => {
   if (set.kind === 'Set') return set.items.some(visit)
   switch (set.form) {
     case 'Interval':

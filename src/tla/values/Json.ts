@@ -1,6 +1,7 @@
 /**
- * Values as plain data and back. The forms are those of the Informal Trace Format: `#set`, `#tup`,
- * `#map`, `#bigint`; records are objects. A model value, which that format lacks, is `#model`.
+ * Converts between TLA+ values and JSON, using the encoding of the Informal Trace Format (ITF):
+ * `#set`, `#tup`, `#map`, `#bigint`, and plain objects for records. ITF has no model values, so
+ * this module adds the tag `#model`.
  */
 import { fail } from './Failure.ts'
 import type { Interner } from './Interner.ts'
@@ -18,10 +19,11 @@ const functionToJson = (fn: FunctionValue): JsonInput => {
     return { '#map': fn.domain.items.map((key, k) => [toJson(key), images[k] as JsonInput]) }
   }
   const names = fn.domain.items.map((key) => (key as StringValue).text)
-  // Defined as own properties, so that a field named __proto__ is a field like others.
+  // Object.fromEntries defines own properties, so a field named __proto__ is safe.
   return Object.fromEntries(names.map((name, k) => [name, images[k] as JsonInput]))
 }
 
+/** Converts a value to JSON. Throws a TlaError for a lazy set or function. */
 export const toJson = (value: Value): JsonInput => {
   if (typeof value !== 'object') return value
   switch (value.kind) {
@@ -37,26 +39,27 @@ export const toJson = (value: Value): JsonInput => {
       return functionToJson(value)
     case 'LazySet':
     case 'LazyFunction':
-      return fail('type', `${show(value)} cannot be written as plain data`)
+      return fail('type', `${show(value)} cannot be converted to JSON without being enumerated`)
   }
 }
 
 const integer = (value: number, json: JsonInput): number =>
   Number.isSafeInteger(value) && Math.abs(value) <= 2147483648
     ? value
-    : fail('range', `${JSON.stringify(json)} is not an integer of 32 bits`)
+    : fail('range', `${JSON.stringify(json)} is not a 32-bit integer`)
 
 const list = (json: JsonInput | undefined, what: string): readonly JsonInput[] =>
-  Array.isArray(json) ? (json as readonly JsonInput[]) : fail('type', `${what} must hold an array`)
+  Array.isArray(json) ? (json as readonly JsonInput[]) : fail('type', `${what} must be an array`)
 
 const mapFromJson = (json: JsonInput | undefined, interner: Interner): Value => {
   const pairs = list(json, '#map').map((pair) => {
-    const [key, image] = list(pair, 'an entry of #map')
-    if (key === undefined || image === undefined) return fail('type', '#map must hold pairs')
+    const [key, image] = list(pair, 'each entry of #map')
+    if (key === undefined || image === undefined)
+      return fail('type', 'each entry of #map must be a [key, value] pair')
     return [fromJson(key, interner), fromJson(image, interner)] as const
   })
   const images = new Map(pairs)
-  if (images.size !== pairs.length) return fail('type', '#map gives two images to one key')
+  if (images.size !== pairs.length) return fail('type', '#map contains a duplicate key')
   const domain = interner.set([...images.keys()])
   return interner.fn(
     domain,
@@ -82,18 +85,22 @@ const tagged = (
     case '#model':
       return typeof content === 'string'
         ? interner.modelValue(content)
-        : fail('type', '#model must hold a name')
+        : fail('type', '#model must be a string')
     default:
       return undefined
   }
 }
 
-/** Arrays are sequences, objects without a `#` tag are records. Throws on anything else. */
+/**
+ * Converts JSON to an interned value. Arrays become sequences, and objects without a known `#` tag
+ * become records. Throws a TlaError for null, a malformed tag, or a number that is not a 32-bit
+ * integer.
+ */
 export const fromJson = (json: JsonInput, interner: Interner): Value => {
   if (typeof json === 'number') return integer(json, json)
   if (typeof json === 'boolean') return json
   if (typeof json === 'string') return interner.string(json)
-  if (json === null) return fail('type', 'null is no value of TLA+')
+  if (json === null) return fail('type', 'null is not a TLA+ value')
   if (Array.isArray(json)) {
     return interner.sequence((json as readonly JsonInput[]).map((item) => fromJson(item, interner)))
   }

@@ -1,24 +1,24 @@
-/** Membership, without enumerating what need not be enumerated. */
+/** Set membership, finiteness, and size bounds, all computed without enumerating lazy sets. */
 import { compare, describe, equal, isRecord } from './Compare.ts'
 import { fail } from './Failure.ts'
 import { items } from './Sequence.ts'
 import type { FunctionValue, LazySet, SequenceValue, SetLike, SetValue, Value } from './Value.ts'
 
-/** Below this size a scan by identity beats a binary search. */
-const scanned = 8
+/** The largest set for which a linear scan by identity is used instead of binary search. */
+const maxLinearScan = 8
 
 const inInterned = (value: Value, set: SetValue): boolean => {
   const all = set.items
   if (all.length === 0) return false
-  if (all.length <= scanned) {
+  if (all.length <= maxLinearScan) {
     for (const item of all) if (item === value) return true
-    // Absent; one comparison finds an ill-typed question, which is an error.
+    // The value is absent, so this returns false, but it throws if the types are incomparable.
     return equal(value, all[0] as Value)
   }
   return indexOf(set, value) >= 0
 }
 
-/** The position of a value in a set, -1 if it is no element. Throws if they are not comparable. */
+/** Returns the index of `value` in `set.items`, or -1. Throws a TlaError if it is incomparable. */
 export const indexOf = (set: SetValue, value: Value): number => {
   const all = set.items
   let low = 0
@@ -33,7 +33,9 @@ export const indexOf = (set: SetValue, value: Value): number => {
   return -1
 }
 
-/** Whether a set is known to be finite without looking at its elements. */
+/**
+ * Returns true if the structure of `set` shows that it is finite, and false if it may be infinite.
+ */
 export const isFinite = (set: SetLike): boolean => {
   if (set.kind === 'Set') return true
   switch (set.form) {
@@ -66,7 +68,7 @@ const integer = (value: Value, set: LazySet): number => {
   return fail('comparison', `${describe(value)} cannot be an element of ${describe(set)}`)
 }
 
-/** The arguments and images of a function or sequence; undefined for other values. */
+/** Returns the keys and values of a function or sequence, or undefined for any other value. */
 const asFunction = (
   value: Value,
 ): { readonly keys: readonly Value[]; readonly images: readonly Value[] } | undefined => {
@@ -152,11 +154,11 @@ const inLazy = (value: Value, set: LazySet): boolean => {
   }
 }
 
-/** `value \in set`; the value itself is not a lazy set. */
+/** Evaluates `value \in set`. The value must not be lazy. */
 export const member = (value: Value, set: SetLike): boolean =>
   set.kind === 'Set' ? inInterned(value, set) : inLazy(value, set)
 
-/** At least as many as a set has elements, from its description alone; perhaps infinite. */
+/** Returns an upper bound on the size of `set`, possibly Infinity, without enumerating it. */
 export const sizeBound = (set: SetLike): number => {
   if (set.kind === 'Set') return set.items.length
   const product = (sets: readonly SetLike[]): number =>

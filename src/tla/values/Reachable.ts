@@ -1,12 +1,12 @@
 import type { Composite, LazySet, SetLike, Value } from './Value.ts'
 
-/** The composites reached from the values added so far. */
+/** The set of composite values that are reachable from the roots added so far. */
 export interface Reachable {
   add: (value: Value) => void
   has: (value: Composite) => boolean
 }
 
-/** The sets that a lazy set is made of. */
+/** Returns the sets from which a lazy set is constructed. */
 const partsOf = (set: LazySet): readonly SetLike[] => {
   switch (set.form) {
     case 'Nat':
@@ -57,7 +57,10 @@ const children = (value: Composite, visit: (child: Value) => void): void => {
   }
 }
 
-/** With a stack of its own: a sequence is as deep as it is long. */
+/**
+ * Creates an empty reachable set. Marking uses an explicit stack, because recursing through the
+ * parent pointers of a long sequence would overflow the call stack.
+ */
 export const createReachable = (): Reachable => {
   const seen = new Set<Composite>()
   const pending: Composite[] = []

@@ -1,28 +1,28 @@
 /**
- * Reading sequences (Myers, "An applicative random-access stack", 1983): a prefix of a sequence is
- * one of its ancestors, found through jump pointers in logarithmic time.
+ * Read operations on sequences. Each prefix of a sequence is one of its ancestors, which jump
+ * pointers reach in logarithmic time (Myers, "An applicative random-access stack", 1983).
  */
 import type { SequenceValue, Value } from './Value.ts'
 
-/** Up to this length a sequence that is indexed keeps its elements as an array. */
-const longestFlat = 64
+/** The longest sequence that caches its elements in an array when it is read. */
+const maxFlatLength = 64
 
-/** The first `length` elements; `length` must lie in 0..Len(sequence). */
+/** Returns the first `length` elements. `length` must be in 0..Len(sequence). */
 export const prefix = (sequence: SequenceValue, length: number): SequenceValue => {
   let s = sequence
   while (s.length > length) s = s.jump.length >= length ? s.jump : s.parent
   return s
 }
 
-/** The element at `index`, which must lie in 1..Len(sequence). */
+/** Returns the element at `index`, which must be in 1..Len(sequence). */
 export const at = (sequence: SequenceValue, index: number): Value => {
   const flat = sequence.flat
   if (flat !== undefined) return flat[index - 1] as Value
-  if (sequence.length > longestFlat) return prefix(sequence, index).last
+  if (sequence.length > maxFlatLength) return prefix(sequence, index).last
   return items(sequence)[index - 1] as Value
 }
 
-/** All elements as an array, which must not be changed. */
+/** Returns the elements as an array, which the caller must not modify. */
 export const items = (sequence: SequenceValue): readonly Value[] => {
   if (sequence.flat !== undefined) return sequence.flat
   const result = new Array<Value>(sequence.length)
@@ -32,13 +32,13 @@ export const items = (sequence: SequenceValue): readonly Value[] => {
     s = s.parent
   }
   for (let k = 0; k < s.length; k++) result[k] = s.flat[k] as Value
-  if (sequence.length <= longestFlat) sequence.flat = result
+  if (sequence.length <= maxFlatLength) sequence.flat = result
   return result
 }
 
 /**
- * The prefixes of two sequences of the same length up to the first index where they differ; they must
- * not be identical. Jump pointers depend on the length alone, so both are descended in step.
+ * Returns the shortest prefixes in which `a` and `b` differ. The sequences must be distinct and of
+ * equal length. Jump distances depend only on length, so the two can be traversed in lockstep.
  */
 const differing = (a: SequenceValue, b: SequenceValue): readonly [SequenceValue, SequenceValue] => {
   let s = a
@@ -55,13 +55,13 @@ const differing = (a: SequenceValue, b: SequenceValue): readonly [SequenceValue,
   return [s, t]
 }
 
-/** The elements at the first index where two sequences of the same length differ, as they must. */
+/** Returns the first pair of differing elements in two distinct sequences of equal length. */
 export const firstDifference = (a: SequenceValue, b: SequenceValue): readonly [Value, Value] => {
   const [s, t] = differing(a, b)
   return [s.last, t.last]
 }
 
-/** The length of the longest common prefix. */
+/** Returns the length of the longest common prefix of `a` and `b`. */
 export const commonLength = (a: SequenceValue, b: SequenceValue): number => {
   const length = Math.min(a.length, b.length)
   const [s, t] = [prefix(a, length), prefix(b, length)]

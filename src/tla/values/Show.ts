@@ -1,4 +1,4 @@
-/** Values as TLA+ text, which parses back to the same value. */
+/** Formats values in TLA+ syntax. */
 import { items } from './Sequence.ts'
 import type { FunctionValue, LazySet, Value } from './Value.ts'
 
@@ -48,7 +48,7 @@ const showLazy = (set: LazySet): string => {
   }
 }
 
-/** A value as TLA+ writes it. */
+/** Returns `value` as a TLA+ expression. A lazy filter or function shows its body as `...`. */
 export const show = (value: Value): string => {
   if (typeof value === 'number') return String(value)
   if (typeof value === 'boolean') return value ? 'TRUE' : 'FALSE'

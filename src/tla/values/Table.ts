@@ -1,6 +1,6 @@
 /**
- * An open-addressing table of interned values of one kind. It stores no keys: a caller probes with
- * the structural hash and compares the candidate's parts itself.
+ * A hash table of interned values, using open addressing with linear probing. It stores no separate
+ * keys. Callers probe `slots` by structural hash and compare the candidates themselves.
  */
 export interface Table<T extends { readonly hash: number }> {
   slots: (T | undefined)[]
@@ -8,11 +8,11 @@ export interface Table<T extends { readonly hash: number }> {
   count: number
 }
 
-const smallest = 1024
+const minCapacity = 1024
 
 export const createTable = <T extends { readonly hash: number }>(): Table<T> => ({
-  slots: new Array<T | undefined>(smallest).fill(undefined),
-  mask: smallest - 1,
+  slots: new Array<T | undefined>(minCapacity).fill(undefined),
+  mask: minCapacity - 1,
   count: 0,
 })
 
@@ -42,7 +42,7 @@ const rebuild = <T extends { readonly hash: number }>(
   table.mask = capacity - 1
 }
 
-/** Adds a value that is known to be absent. */
+/** Adds and returns `value`, which must not already be in the table. */
 export const insert = <T extends { readonly hash: number }>(table: Table<T>, value: T): T => {
   if (2 * (table.count + 1) > table.slots.length) {
     rebuild(table, 2 * table.slots.length, () => true)
@@ -52,13 +52,15 @@ export const insert = <T extends { readonly hash: number }>(table: Table<T>, val
   return value
 }
 
-/** Drops every value that `keep` refuses. */
+/**
+ * Removes every value for which `keep` returns false, and shrinks the table if it is mostly empty.
+ */
 export const retain = <T extends { readonly hash: number }>(
   table: Table<T>,
   keep: (value: T) => boolean,
 ): void => {
   rebuild(table, table.slots.length, keep)
   let capacity = table.slots.length
-  while (capacity > smallest && 8 * table.count < capacity) capacity /= 2
+  while (capacity > minCapacity && 8 * table.count < capacity) capacity /= 2
   if (capacity !== table.slots.length) rebuild(table, capacity, () => true)
 }

@@ -1,19 +1,18 @@
 /**
- * TLA+ values. Numbers and booleans are JavaScript's; everything else is hash-consed by an
- * `Interner`, so that two values of one interner are equal exactly if they are `===`.
+ * A TLA+ value. Integers and Booleans are JavaScript primitives. All other values, except lazy
+ * ones, are hash-consed by an `Interner`, so they are equal if and only if they are `===`.
  *
- * Canonical forms make TLA+'s equalities hold by identity: a function with domain 1..n is a
- * `Sequence` (so the empty function is `<<>>`), tuples are sequences, and a record is a `Function`
- * whose domain is a set of strings.
+ * Each value has one canonical form. A tuple or a function with domain 1..n is a `Sequence`, so the
+ * empty function is `<<>>`. A record is a `Function` whose domain is a set of strings.
  */
 export type Value = number | boolean | Composite
 
 export type Composite =
   StringValue | ModelValue | SetValue | FunctionValue | SequenceValue | LazySet | LazyFunction
 
-/** What every interned value carries. The hash depends on the structure alone, never on `id`. */
+/** The fields of every interned value. The hash depends only on the structure, never on `id`. */
 interface Interned {
-  /** Dense and unique within the interner, in order of creation. */
+  /** A unique ID within the interner, assigned in order of creation. */
   readonly id: number
   readonly hash: number
 }
@@ -23,20 +22,22 @@ export interface StringValue extends Interned {
   readonly text: string
 }
 
-/** A value equal to itself only. `type` is the letter of a typed model value (`T_a`), or ''. */
+/**
+ * A TLC model value, which equals only itself. `type` is 'T' for the typed value `T_a`, or else ''.
+ */
 export interface ModelValue extends Interned {
   readonly kind: 'ModelValue'
   readonly name: string
   readonly type: string
 }
 
-/** `items` are distinct and ascend in the order of `compare`. */
+/** A finite set. `items` has no duplicates and is sorted by `compare`. */
 export interface SetValue extends Interned {
   readonly kind: 'Set'
   readonly items: readonly Value[]
 }
 
-/** `values[k]` is the image of `domain.items[k]`. Never a sequence: see above. */
+/** A function that maps `domain.items[k]` to `values[k]`. Its domain is never empty or 1..n. */
 export interface FunctionValue extends Interned {
   readonly kind: 'Function'
   readonly domain: SetValue
@@ -44,9 +45,9 @@ export interface FunctionValue extends Interned {
 }
 
 /**
- * A sequence as a stack: `parent` with `last` appended. `jump` is an ancestor chosen as in Myers's
- * applicative random-access stack, so that appending takes constant time and reaching any prefix
- * takes logarithmic time, however long the sequence. The empty sequence is its own parent.
+ * A sequence, represented as `parent` with `last` appended. `jump` points to an ancestor, as in
+ * Myers's applicative random-access stack, so appending takes constant time and finding a prefix
+ * takes logarithmic time. The empty sequence is its own parent.
  */
 export interface SequenceValue extends Interned {
   readonly kind: 'Sequence'
@@ -54,11 +55,11 @@ export interface SequenceValue extends Interned {
   readonly parent: SequenceValue
   readonly last: Value
   readonly jump: SequenceValue
-  /** The elements as an array, made on demand for sequences that are indexed. */
+  /** A cached array of the elements, if one has been built. */
   flat: readonly Value[] | undefined
 }
 
-/** How a set is described that is not, or cannot be, enumerated. */
+/** The symbolic description of a set that has not been enumerated. */
 export type LazyForm =
   | { readonly form: 'Nat' | 'Int' | 'STRING' }
   | { readonly form: 'Interval'; readonly low: number; readonly high: number }
@@ -76,20 +77,20 @@ export type LazyForm =
       readonly form: 'Filter'
       readonly of: SetLike
       readonly holds: (value: Value) => boolean
-      /** The elements, once they have been enumerated. */
+      /** The filtered set, cached once it has been enumerated. */
       found: SetValue | undefined
     }
 
 /**
- * A set with lazy membership. It lives only while an expression is evaluated: where it is stored
- * in a composite or in a variable, or compared, it is enumerated first (`materialise`), under a
- * limit. It is therefore not interned.
+ * A symbolic set that supports membership tests without enumeration. It exists only during
+ * evaluation and is not interned. `Base.normal` enumerates it before it is compared or stored in a
+ * variable or composite value.
  */
 export type LazySet = { readonly kind: 'LazySet' } & LazyForm
 
 /**
- * A function whose images are computed on demand: a recursive function while it is being defined,
- * or one with an infinite domain. As short-lived as a `LazySet`.
+ * A function whose values are computed on demand, because it is recursive or has an infinite
+ * domain. Like a `LazySet`, it exists only during evaluation.
  */
 export interface LazyFunction {
   readonly kind: 'LazyFunction'

@@ -1,18 +1,27 @@
-/** Our own core, right or wrong, as the gallery tries it. */
-import type { Subject } from '../../../src/adapter/gallery/Bug.ts'
-import { type Answer, giveUp } from '../../../src/adapter/gallery/Cluster.ts'
-import { contradictionIn } from '../../../src/raft/Combination.ts'
+/** Connects the core, with or without injected bugs, to the bug gallery. */
+import type { GallerySubject } from '../../../src/adapter/gallery/Bug.ts'
+import { type InputReply, abortRun } from '../../../src/adapter/gallery/Cluster.ts'
+import { findOptionConflict } from '../../../src/raft/Combination.ts'
 import { configurationUpTo } from '../../../src/raft/ServerConfiguration.ts'
-import { type Envelope, initText, inputText, type Ready } from '../../../src/trace/Adapter.ts'
-import { coreAdapter, type CoreAdapter } from '../coreAdapter.ts'
+import {
+  type AdapterEnvelope,
+  initText,
+  inputText,
+  type ReadyResponse,
+} from '../../../src/trace/Adapter.ts'
+import { coreAdapter, type CoreAdapterOptions } from '../coreAdapter.ts'
 import type { OptionName } from '../../../src/trace/RaftTrace.ts'
 
-/** @param always options that it has, whatever is asked for */
+/**
+ * Returns a gallery subject that runs the core in this process.
+ *
+ * @param always Options to enable in addition to those that a run requests.
+ */
 export const coreSubject = (
-  core: Partial<CoreAdapter> = {},
+  core: Partial<CoreAdapterOptions> = {},
   always: readonly OptionName[] = [],
-): Subject => {
-  const answer = coreAdapter({
+): GallerySubject => {
+  const respond = coreAdapter({
     grain: 'step',
     waitsFor: ['ApplyEntry'],
     executes: true,
@@ -22,24 +31,27 @@ export const coreSubject = (
   return {
     begin: (cluster) => {
       const options = [...new Set([...cluster.options, ...always])]
-      const refused = contradictionIn(options)
+      const refused = findOptionConflict(options)
       return Promise.resolve(
         refused === undefined
-          ? { ...(JSON.parse(answer(initText({ ...cluster, options }))) as Ready), options }
+          ? {
+              ...(JSON.parse(respond(initText({ ...cluster, options }))) as ReadyResponse),
+              options,
+            }
           : { refused },
       )
     },
     ask: (input) => {
       try {
-        const { sent, ...rest } = JSON.parse(answer(inputText(input))) as {
-          sent?: Envelope['message'][]
+        const { sent, ...rest } = JSON.parse(respond(inputText(input))) as {
+          sent?: AdapterEnvelope['message'][]
         }
         return Promise.resolve({
           ...rest,
           ...(sent && { sent: sent.map((message) => ({ message })) }),
-        } as Answer)
+        } as InputReply)
       } catch (error) {
-        return giveUp(`it panics: ${String(error)}`)
+        return abortRun(`the core threw an exception: ${String(error)}`)
       }
     },
   }

@@ -1,4 +1,4 @@
-/** Correct systems as they are really built: each differs from the paper in one way, and is no failure. */
+/** Traces of harmless deviations that occur in real Raft implementations. */
 import { readdirSync, readFileSync } from 'node:fs'
 import test from 'ava'
 import { checkTrace } from '../../../src/report/checkTrace.ts'
@@ -33,18 +33,18 @@ const kinds: Readonly<Record<string, readonly string[]>> = {
   'voter-becomes-learner': ['RemoveServer.configuration'],
 }
 
-const folder = 'traces/differences'
+const directory = 'traces/differences'
 
-test('each trace there has a kind here', (t) => {
+test('every trace in the deviations directory has its expected deviations listed', (t) => {
   t.deepEqual(
-    readdirSync(folder),
+    readdirSync(directory),
     Object.keys(kinds).map((name) => `${name}.ndjson`),
   )
 })
 
 for (const [name, found] of Object.entries(kinds))
-  test(`${name}: ${found.join(', ')}, and conforms where that is accepted`, async (t) => {
-    const trace = readFileSync(`${folder}/${name}.ndjson`, 'utf8')
+  test(`${name} deviates in ${found.join(', ')} and conforms once that is accepted`, async (t) => {
+    const trace = readFileSync(`${directory}/${name}.ndjson`, 'utf8')
     const { verdict, explanation } = await checkTrace(trace)
     t.is(verdict, 'diverges')
     const accept = `"accept":${JSON.stringify(found)}`
@@ -56,7 +56,7 @@ for (const [name, found] of Object.entries(kinds))
     t.is((await checkTrace(accepting)).verdict, 'conforms')
   })
 
-test('behind a difference a leader may still commit, and change its quorum, in one line', async (t) => {
+test('after a deviation, a leader may still commit and change its configuration in one line', async (t) => {
   const lines = [
     {
       format: 'raft-trace',

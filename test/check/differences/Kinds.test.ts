@@ -1,4 +1,4 @@
-/** To accept what right systems do is not to accept the bugs that look like it. */
+/** Accepting a harmless deviation must not hide bugs that look similar. */
 import test from 'ava'
 import { checkTrace } from '../../../src/report/checkTrace.ts'
 import { headerOf } from '../../../src/sim/Simulation.ts'
@@ -18,8 +18,8 @@ for (const [name, accepted, reported] of [
   ['EqualLogRefused', 'RequestVoteResponse.voteGranted', 'RequestVoteResponse.Refused'],
   ['CampaignersRefuseOneAnother', 'PreVoteResponse.voteGranted', 'PreVoteResponse.Refused'],
 ] as const)
-  test(`${name} is found though ${accepted} is accepted`, async (t) => {
-    const mutant = mutants.find((one) => one.name === name) ?? t.fail('no such mutant')
+  test(`the bug ${name} is detected even if ${accepted} is accepted`, async (t) => {
+    const mutant = mutants.find((one) => one.name === name) ?? t.fail(`no mutant is named ${name}`)
     const config = configOf(3, mutant)
     const header = { ...headerOf(config, { name }), accept: [accepted] }
     const lines = [header, ...linesOf(config, mutant.replaces)]
@@ -27,7 +27,7 @@ for (const [name, accepted, reported] of [
     t.true(explanation.includes(`"accept":["${reported}"]`), explanation)
   })
 
-test('a pre-vote for a later log, given despite a leader, is not taken for one that is behind', async (t) => {
+test('a pre-vote granted despite a current leader is not blamed on an up-to-date log', async (t) => {
   const asks = { source: 's2', dest: 's1', term: 2, lastLogIndex: 1, lastLogTerm: 1 }
   const heartbeat = {
     source: 's3',
@@ -72,7 +72,7 @@ test('a pre-vote for a later log, given despite a leader, is not taken for one t
   t.true(explanation.includes('"accept":["PreVoteResponse.voteGranted"]'), explanation)
 })
 
-test('a witness conforms if its entries are logged without commands, and is told so', async (t) => {
+test('a witness conforms if it logs entries without commands, and the report suggests doing so', async (t) => {
   const leader = { currentTerm: 1, role: 'Leader', commitIndex: 0, log: [{ term: 1, value: 'x' }] }
   const s1 = { ...leader, nextIndex: { s2: 1 }, matchIndex: { s2: 0 } }
   const request = { source: 's1', term: 1, prevLogIndex: 0, prevLogTerm: 0, leaderCommit: 0 }

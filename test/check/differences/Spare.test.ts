@@ -1,7 +1,7 @@
 import test from 'ava'
 import { checkTrace } from '../../../src/report/checkTrace.ts'
 
-/** s2 refuses a vote that the paper gives, and shows only later for whom it has voted. */
+/** Checks a trace in which s2 denies a vote that it should grant, and later logs `votedFor`. */
 const withVote = (votedFor: string | null) =>
   checkTrace(
     [
@@ -21,14 +21,14 @@ const withVote = (votedFor: string | null) =>
       .join('\n'),
   )
 
-test('what a line that differs does not show may have stayed as it was', async (t) => {
+test('a variable omitted from a deviating line may keep its previous value', async (t) => {
   t.like(await withVote(null), { verdict: 'conforms' })
 })
 
-test('it may have changed as in the paper', async (t) => {
+test('a variable omitted from a deviating line may change as the specification says', async (t) => {
   t.like(await withVote('s1'), { verdict: 'conforms' })
 })
 
-test('anything else is a difference of its own', async (t) => {
+test('any other value of a variable omitted from a deviating line is a new deviation', async (t) => {
   t.like(await withVote('s3'), { verdict: 'diverges', line: 5 })
 })

@@ -5,7 +5,7 @@ const header = '{"format":"raft-trace","version":1,"servers":["s1","s2","s3"]}'
 const shows = (server: string, lastApplied: number, digest: string): string =>
   JSON.stringify({ server, state: { lastApplied }, digest })
 
-test('state machines that applied as many entries hold the same', async (t) => {
+test('servers with the same lastApplied must report the same digest', async (t) => {
   const same = [header, shows('s1', 0, 'a'), shows('s2', 0, 'a')]
   const conforming = await checkTrace(same.join('\n'))
   t.is(conforming.verdict, 'conforms')
@@ -14,12 +14,12 @@ test('state machines that applied as many entries hold the same', async (t) => {
   t.deepEqual([verdict, line], ['diverges', 4])
   t.regex(
     explanation,
-    /: breaks StateMachineSafety at .*\n {2}with 0 entries applied the state machine of s3 has the digest "b", and that of s1 had "a" \(line 2, of s1\)/,
+    /: breaks StateMachineSafety at .*\n {2}s3 has state machine digest "b" at lastApplied = 0, but s1 had digest "a" at the same index \(see line 2, server s1\)/,
   )
 })
 
-test('a digest of nobody knows what is refused', async (t) => {
+test('a digest without lastApplied is rejected as invalid input', async (t) => {
   const { verdict, explanation } = await checkTrace(`${header}\n{"server":"s1","digest":"a"}`)
   t.is(verdict, 'unusable')
-  t.regex(explanation, /digest stands without state\.lastApplied/)
+  t.regex(explanation, /has a digest but no state\.lastApplied/)
 })

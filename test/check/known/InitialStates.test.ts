@@ -1,11 +1,13 @@
-/** A trace may start where its header says; what the header leaves out is never held against it. */
+/**
+ * Traces that start from the states in their header. Omitted fields must not cause a divergence.
+ */
 import test from 'ava'
-import { type Verdict } from '../../../src/check/Checker.ts'
+import type { Verdict } from '../../../src/check/Verdict.ts'
 import type { ObservedState } from '../../../src/trace/Observed.ts'
 import type { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../../src/check/raftSpecification.ts'
-import { checking } from '../corrupted.ts'
-import { changingRun, cutRun, lessOf } from '../partsOfRuns.ts'
+import { createTraceChecker } from '../corrupted.ts'
+import { membershipRun, suffixOfRun, withoutOptionalFields } from '../partsOfRuns.ts'
 
 const header: TraceHeader = { format: 'raft-trace', version: 1, servers: ['s1', 's2', 's3'] }
 
@@ -15,65 +17,72 @@ const everywhere = (state: ObservedState): TraceHeader => ({
 })
 
 const check = async (of: TraceHeader, ...lines: readonly TraceLine[]) =>
-  checking(await raftSpecification())({ header: of, lines })
+  createTraceChecker(await raftSpecification())({ header: of, lines })
 
 const lineOf = (verdict: Verdict): number | string =>
   verdict.verdict === 'diverges' ? verdict.divergence.line : verdict.verdict
 
-test('a trace that was cut out of a run conforms from there on', async (t) => {
-  const checked = checking(await raftSpecification())
+test('a trace that starts in the middle of a run conforms', async (t) => {
+  const checked = createTraceChecker(await raftSpecification())
   for (let seed = 0; seed < 24; seed++) {
     const at = 20 + seed
-    t.deepEqual(checked(cutRun(changingRun(seed), at)), { verdict: 'conforms' }, `seed ${seed}`)
-    const ordered = cutRun(changingRun(seed, 'ordered'), at)
+    t.deepEqual(
+      checked(suffixOfRun(membershipRun(seed), at)),
+      { verdict: 'conforms' },
+      `seed ${seed}`,
+    )
+    const ordered = suffixOfRun(membershipRun(seed, 'ordered'), at)
     t.deepEqual(checked(ordered), { verdict: 'conforms' }, `seed ${seed}, ordered`)
   }
 })
 
-test('it conforms as well where the header tells less', async (t) => {
-  const checked = checking(await raftSpecification())
+test('a trace that starts mid-run conforms even if the header omits optional fields', async (t) => {
+  const checked = createTraceChecker(await raftSpecification())
   for (let seed = 0; seed < 24; seed++)
     t.deepEqual(
-      checked(cutRun(changingRun(seed), 20 + seed, lessOf)),
+      checked(suffixOfRun(membershipRun(seed), 20 + seed, withoutOptionalFields)),
       { verdict: 'conforms' },
       `seed ${seed}`,
     )
 })
 
-test('a cut trace diverges from the initial state', async (t) => {
-  const { header: cut, lines } = cutRun(changingRun(0), 40)
+test('a trace that starts mid-run diverges if the header has no initial states', async (t) => {
+  const { header: cut, lines } = suffixOfRun(membershipRun(0), 40)
   const { initial, ...without } = cut
   t.truthy(initial)
-  t.is(checking(await raftSpecification())({ header: without, lines }).verdict, 'diverges')
+  t.is(
+    createTraceChecker(await raftSpecification())({ header: without, lines }).verdict,
+    'diverges',
+  )
 })
 
-/** As PySyncObj begins: with one entry of term 0. */
+/** PySyncObj starts with one entry from term 0. */
 const withEntry = everywhere({
   ...{ currentTerm: 0, log: [{ term: 0, value: null }], commitIndex: 1, lastApplied: 1 },
 })
-/** As etcd begins: with a snapshot that holds the configuration. */
+/** etcd starts with a snapshot that holds the configuration. */
 const withSnapshot = everywhere({
   ...{ currentTerm: 1, role: 'Follower', votedFor: null, log: [], commitIndex: 1, lastApplied: 1 },
   snapshot: { lastIncludedIndex: 1, lastIncludedTerm: 1 },
 })
 
-const asks = (term: number, lastLogTerm: number): TraceLine => ({
+const requestsVote = (term: number, lastLogTerm: number): TraceLine => ({
   ...{ server: 's1', action: 'RequestVote' },
   sent: [{ type: 'RequestVoteRequest', dest: 's2', term, lastLogIndex: 1, lastLogTerm }],
 })
-const stands: TraceLine = { server: 's1', action: 'Timeout' }
+const campaigns: TraceLine = { server: 's1', action: 'Timeout' }
 
-test('every server may start with an entry, which its requests for votes tell of', async (t) => {
-  t.is((await check(withEntry, stands, asks(1, 0))).verdict, 'conforms')
-  t.is(lineOf(await check(header, stands, asks(1, 0))), 3)
+test('servers may start with a log entry, which their vote requests must reflect', async (t) => {
+  t.is((await check(withEntry, campaigns, requestsVote(1, 0))).verdict, 'conforms')
+  t.is(lineOf(await check(header, campaigns, requestsVote(1, 0))), 3)
 })
 
-test('every server may start with a snapshot, which its requests for votes tell of', async (t) => {
-  t.is((await check(withSnapshot, stands, asks(2, 1))).verdict, 'conforms')
-  t.is(lineOf(await check(withSnapshot, stands, asks(2, 0))), 3)
+test('servers may start with a snapshot, which their vote requests must reflect', async (t) => {
+  t.is((await check(withSnapshot, campaigns, requestsVote(2, 1))).verdict, 'conforms')
+  t.is(lineOf(await check(withSnapshot, campaigns, requestsVote(2, 0))), 3)
 })
 
-test('a vote that the header tells is not given to another', async (t) => {
+test('a server whose initial votedFor is set cannot vote for another candidate in that term', async (t) => {
   const request = {
     ...{ type: 'RequestVoteRequest', source: 's1', dest: 's2', term: 2 },
     ...{ lastLogIndex: 0, lastLogTerm: 0, leadershipTransfer: false },
@@ -88,27 +97,27 @@ test('a vote that the header tells is not given to another', async (t) => {
   t.is(lineOf(await check(cut({ ...follower, votedFor: 's3' }), grants)), 2)
 })
 
-test('two leaders of one term at the start are two leaders of one term', async (t) => {
+test('two initial leaders in the same term violate Election Safety', async (t) => {
   const leader = (votedFor: string, peer: string): ObservedState => ({
     ...{ currentTerm: 2, role: 'Leader', votedFor, log: [], commitIndex: 0 },
     nextIndex: { [peer]: 1, s3: 1 },
     matchIndex: { [peer]: 0, s3: 0 },
   })
   const initial = { s1: leader('s1', 's2'), s2: leader('s2', 's1') }
-  const verdict = await check({ ...header, initial }, stands)
+  const verdict = await check({ ...header, initial }, campaigns)
   t.like(verdict, {
     verdict: 'diverges',
     divergence: { line: 1, event: 0, server: 's2', property: { property: 'ElectionSafety' } },
   })
 })
 
-test('a start that contradicts itself diverges at the header', async (t) => {
+test('an initial configuration that contradicts the initial log diverges at the header', async (t) => {
   const configuration = { voters: ['s1'] }
   const log = [{ term: 1, configuration: { voters: ['s2'], newVoters: [], learners: [] } }]
   const state: ObservedState = {
     ...{ currentTerm: 1, role: 'Follower', log, configuration },
   }
-  const verdict = await check(everywhere(state), stands)
+  const verdict = await check(everywhere(state), campaigns)
   t.like(verdict, {
     verdict: 'diverges',
     divergence: {
@@ -118,9 +127,9 @@ test('a start that contradicts itself diverges at the header', async (t) => {
   })
 })
 
-test('a start that no server can be in diverges at the header', async (t) => {
+test('an unreachable initial state diverges at the header', async (t) => {
   const differing = async (of: TraceHeader) => {
-    const verdict = await check(of, stands)
+    const verdict = await check(of, campaigns)
     if (verdict.verdict !== 'diverges') return verdict.verdict
     return verdict.divergence.reasons.flatMap((reason) =>
       reason._tag === 'OtherState' ? reason.differences.map(({ field }) => field) : [],
@@ -137,20 +146,20 @@ test('a start that no server can be in diverges at the header', async (t) => {
     t.deepEqual(await differing({ ...header, initial: { s1: { ...start, ...wrong } } }), [name])
 })
 
-test('a start that leaves too much open is undecided', async (t) => {
+test('a header that allows too many initial states is inconclusive', async (t) => {
   const log = Array.from({ length: 300 }, () => ({ term: 1, value: 'x' }))
-  const verdict = await check(everywhere({ currentTerm: 1, role: 'Follower', log }), stands)
+  const verdict = await check(everywhere({ currentTerm: 1, role: 'Follower', log }), campaigns)
   t.like(verdict, { verdict: 'undecided', line: 1 })
 })
 
-test('the rest of a snapshot leaves undecided what of it had arrived before the trace', async (t) => {
-  const cut = cutRun(changingRun(4), 40)
+test('a trace that starts in the middle of a snapshot transfer is inconclusive', async (t) => {
+  const cut = suffixOfRun(membershipRun(4), 40)
   t.like(await check(cut.header, ...cut.lines), { verdict: 'undecided', line: 3 })
-  const told = cutRun(changingRun(4), 30)
-  t.is((await check(told.header, ...told.lines)).verdict, 'conforms')
+  const beforeTransfer = suffixOfRun(membershipRun(4), 30)
+  t.is((await check(beforeTransfer.header, ...beforeTransfer.lines)).verdict, 'conforms')
 })
 
-test('a message from before the trace that is shown in part leaves it undecided', async (t) => {
+test('a partially logged message from before the trace began is inconclusive', async (t) => {
   const line: TraceLine = {
     ...{ server: 's2', action: 'HandleRequestVoteRequest', state: { votedFor: 's1' } },
     message: { type: 'RequestVoteRequest', source: 's1' },

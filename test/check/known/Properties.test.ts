@@ -1,5 +1,8 @@
 import test from 'ava'
-import { createProperties, type Change } from '../../../src/check/known/Properties.ts'
+import {
+  createPropertyMonitor,
+  type ServerTransition,
+} from '../../../src/check/known/Properties.ts'
 import { textOf } from '../../../src/check/observed/Records.ts'
 import type { ServerView } from '../../../src/check/observed/ServerView.ts'
 import { createInterner, type SequenceValue } from '../../../src/tla/Embedding.ts'
@@ -12,7 +15,7 @@ const s1 = interner.string('s1')
 const s2 = interner.string('s2')
 const s3 = interner.string('s3')
 
-/** A log by its entries: `2a` is the command a in term 2. */
+/** Builds a log from shorthand entries, where `2a` is command a in term 2. */
 const log = (...entries: readonly string[]): SequenceValue =>
   interner.sequence(
     entries.map((text) =>
@@ -55,12 +58,15 @@ const initial: ServerView = {
   leaseWindow: interner.string('Closed'),
 }
 
-/** Properties, and one server's change after another; the line is the number of the change. */
+/**
+ * Returns a monitor, with `then` to record a transition and `violationOf` to check one. Transitions
+ * get consecutive line numbers, starting at 2.
+ */
 const trace = () => {
-  const properties = createProperties(interner.empty, leader)
+  const properties = createPropertyMonitor(interner.empty, leader)
   const views = new Map<Value, ServerView>()
   let line = 1
-  const change = (server: Value, to: Partial<ServerView>, restarted = false): Change => {
+  const change = (server: Value, to: Partial<ServerView>, restarted = false): ServerTransition => {
     const before = views.get(server) ?? initial
     const after = { ...before, ...to }
     line += 1
@@ -79,99 +85,102 @@ const trace = () => {
       views.set(server, next.after)
       properties.record(next)
     },
-    breaks: (server: Value, to: Partial<ServerView>, restarted = false) =>
+    violationOf: (server: Value, to: Partial<ServerView>, restarted = false) =>
       properties.violated(change(server, to, restarted)),
   }
 }
 
-test('Election Safety: two leaders in one term, also when the first has restarted since', (t) => {
-  const { then, breaks } = trace()
+test('Election Safety rejects a second leader in a term, even after the first steps down', (t) => {
+  const { then, violationOf } = trace()
   then(s1, { currentTerm: 2, role: leader })
   then(s1, { role: follower })
-  t.like(breaks(s2, { currentTerm: 2, role: leader }), {
+  t.like(violationOf(s2, { currentTerm: 2, role: leader }), {
     property: 'ElectionSafety',
     earlier: { line: 2 },
   })
-  t.is(breaks(s2, { currentTerm: 3, role: leader }), undefined)
-  t.is(breaks(s1, { currentTerm: 2, role: leader }), undefined)
+  t.is(violationOf(s2, { currentTerm: 3, role: leader }), undefined)
+  t.is(violationOf(s1, { currentTerm: 2, role: leader }), undefined)
 })
 
-test('Leader Append-Only: a leader that overwrites or deletes; a follower may', (t) => {
-  const { then, breaks } = trace()
+test('Leader Append-Only lets a follower overwrite or delete entries, but not a leader', (t) => {
+  const { then, violationOf } = trace()
   then(s1, { currentTerm: 2, role: leader, log: log('1a', '2b') })
-  t.like(breaks(s1, { log: log('1a', '2c') }), { property: 'LeaderAppendOnly' })
-  t.like(breaks(s1, { log: log('1a') }), { property: 'LeaderAppendOnly' })
-  t.is(breaks(s1, { log: log('1a', '2b', '2c') }), undefined)
-  t.is(breaks(s1, { role: follower, currentTerm: 3, log: log('1a') }), undefined)
+  t.like(violationOf(s1, { log: log('1a', '2c') }), { property: 'LeaderAppendOnly' })
+  t.like(violationOf(s1, { log: log('1a') }), { property: 'LeaderAppendOnly' })
+  t.is(violationOf(s1, { log: log('1a', '2b', '2c') }), undefined)
+  t.is(violationOf(s1, { role: follower, currentTerm: 3, log: log('1a') }), undefined)
 })
 
-test('Log Matching: one index and term, but not the same log up to it', (t) => {
-  const { then, breaks } = trace()
+test('Log Matching rejects logs that share an index and term but differ up to that index', (t) => {
+  const { then, violationOf } = trace()
   then(s1, { log: log('1a', '2b') })
-  t.like(breaks(s2, { log: log('1x', '2b') }), { property: 'LogMatching', earlier: { line: 2 } })
-  t.like(breaks(s2, { log: log('1a', '2c') }), { property: 'LogMatching' })
-  t.is(breaks(s2, { log: log('1a', '3c') }), undefined)
-  t.is(breaks(s2, { log: log('1a', '2b', '3c') }), undefined)
+  t.like(violationOf(s2, { log: log('1x', '2b') }), {
+    property: 'LogMatching',
+    earlier: { line: 2 },
+  })
+  t.like(violationOf(s2, { log: log('1a', '2c') }), { property: 'LogMatching' })
+  t.is(violationOf(s2, { log: log('1a', '3c') }), undefined)
+  t.is(violationOf(s2, { log: log('1a', '2b', '3c') }), undefined)
 })
 
-test('Log Matching: the first entry that a log takes on is compared too', (t) => {
-  const { then, breaks } = trace()
+test('Log Matching also checks the first newly appended entry', (t) => {
+  const { then, violationOf } = trace()
   then(s1, { log: log('1a', '2b') })
   then(s2, { log: log('1a') })
-  t.like(breaks(s2, { log: log('1a', '2c') }), { property: 'LogMatching' })
+  t.like(violationOf(s2, { log: log('1a', '2c') }), { property: 'LogMatching' })
 })
 
-test('Leader Completeness: a leader of a later term without a committed entry', (t) => {
-  const { then, breaks } = trace()
+test('Leader Completeness rejects a later leader that lacks a committed entry', (t) => {
+  const { then, violationOf } = trace()
   then(s1, { currentTerm: 2, role: leader, log: log('2a', '2b'), commitIndex: 2 })
-  t.like(breaks(s2, { currentTerm: 3, role: leader, log: log('2a') }), {
+  t.like(violationOf(s2, { currentTerm: 3, role: leader, log: log('2a') }), {
     property: 'LeaderCompleteness',
     earlier: { line: 2 },
   })
-  t.is(breaks(s2, { currentTerm: 3, role: leader, log: log('2a', '2b') }), undefined)
-  t.like(breaks(s2, { currentTerm: 5, role: leader }), { property: 'LeaderCompleteness' })
+  t.is(violationOf(s2, { currentTerm: 3, role: leader, log: log('2a', '2b') }), undefined)
+  t.like(violationOf(s2, { currentTerm: 5, role: leader }), { property: 'LeaderCompleteness' })
 })
 
-test('Leader Completeness speaks of the term in which an entry was committed, not of its own', (t) => {
-  const { then, breaks } = trace()
+test('Leader Completeness uses the term in which an entry was committed, not created', (t) => {
+  const { then, violationOf } = trace()
   then(s1, { currentTerm: 4, role: leader, log: log('1a'), commitIndex: 1 })
-  t.is(breaks(s2, { currentTerm: 3, role: leader, log: log() }), undefined)
-  t.like(breaks(s2, { currentTerm: 5, role: leader, log: log() }), {
+  t.is(violationOf(s2, { currentTerm: 3, role: leader, log: log() }), undefined)
+  t.like(violationOf(s2, { currentTerm: 5, role: leader, log: log() }), {
     property: 'LeaderCompleteness',
   })
 })
 
-test('State Machine Safety: another entry applied where one was committed', (t) => {
-  const { then, breaks } = trace()
+test('State Machine Safety rejects applying an entry that differs from the committed entry', (t) => {
+  const { then, violationOf } = trace()
   then(s1, { currentTerm: 2, role: leader, log: log('1a', '2b'), commitIndex: 2 })
-  t.like(breaks(s3, { log: log('1a', '3c'), commitIndex: 2, lastApplied: 2 }), {
+  t.like(violationOf(s3, { log: log('1a', '3c'), commitIndex: 2, lastApplied: 2 }), {
     property: 'StateMachineSafety',
     earlier: { line: 2 },
   })
-  t.is(breaks(s3, { log: log('1a', '3c'), commitIndex: 1, lastApplied: 1 }), undefined)
+  t.is(violationOf(s3, { log: log('1a', '3c'), commitIndex: 1, lastApplied: 1 }), undefined)
 })
 
-test('commitIndex goes back only at a restart', (t) => {
-  const { then, breaks } = trace()
+test('commitIndex may decrease only on a restart', (t) => {
+  const { then, violationOf } = trace()
   then(s1, { log: log('1a'), commitIndex: 1 })
-  t.like(breaks(s1, { commitIndex: 0 }), { property: 'CommitIndexMonotonic' })
-  t.is(breaks(s1, { commitIndex: 0 }, true), undefined)
+  t.like(violationOf(s1, { commitIndex: 0 }), { property: 'CommitIndexMonotonic' })
+  t.is(violationOf(s1, { commitIndex: 0 }, true), undefined)
 })
 
-test('matchIndex does not go back within a leadership, and nextIndex stays above it', (t) => {
-  const { then, breaks } = trace()
+test("a leader's matchIndex never decreases within a term and stays below nextIndex", (t) => {
+  const { then, violationOf } = trace()
   const leads = { currentTerm: 2, role: leader, log: log('2a', '2b') }
   then(s1, { ...leads, matchIndex: byPeer(1, 0), nextIndex: byPeer(2, 1) })
-  t.like(breaks(s1, { matchIndex: byPeer(0, 0) }), { property: 'MatchIndexMonotonic' })
-  t.like(breaks(s1, { matchIndex: byPeer(2, 0) }), { property: 'NextIndexAboveMatchIndex' })
-  t.is(breaks(s1, { matchIndex: byPeer(2, 0), nextIndex: byPeer(3, 1) }), undefined)
+  t.like(violationOf(s1, { matchIndex: byPeer(0, 0) }), { property: 'MatchIndexMonotonic' })
+  t.like(violationOf(s1, { matchIndex: byPeer(2, 0) }), { property: 'NextIndexAboveMatchIndex' })
+  t.is(violationOf(s1, { matchIndex: byPeer(2, 0), nextIndex: byPeer(3, 1) }), undefined)
 })
 
-test('each property says how often it was evaluated, and none counts on nothing', (t) => {
-  const { properties, then, breaks } = trace()
+test('a property is counted as evaluated only on transitions to which it applies', (t) => {
+  const { properties, then, violationOf } = trace()
   t.true(Object.values(properties.evaluations()).every((n) => n === 0))
   then(s1, { currentTerm: 2, role: leader, log: log('2a'), commitIndex: 1 })
-  breaks(s2, { currentTerm: 3, role: leader, log: log('2a'), lastApplied: 1, commitIndex: 1 })
+  violationOf(s2, { currentTerm: 3, role: leader, log: log('2a'), lastApplied: 1, commitIndex: 1 })
   t.like(properties.evaluations(), {
     ElectionSafety: 1,
     LogMatching: 1,

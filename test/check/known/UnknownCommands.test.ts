@@ -1,9 +1,9 @@
-/** A client's command that is first seen on a later line than the one where it entered the log. */
+/** Traces that first show a client's command after the line that appended it to the log. */
 import test from 'ava'
 import type { ObservedMessage } from '../../../src/trace/Observed.ts'
 import type { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../../src/check/raftSpecification.ts'
-import { checking, validTrace } from '../corrupted.ts'
+import { createTraceChecker, validTrace } from '../corrupted.ts'
 
 const header: TraceHeader = { format: 'raft-trace', version: 1, servers: ['s1', 's2', 's3'] }
 
@@ -12,8 +12,8 @@ const vote = {
   ...{ lastLogIndex: 0, lastLogTerm: 0 },
 } as const
 
-/** s1 leads term 1, and two clients' requests enter its log unseen: lines 2 to 6. */
-const unseen: readonly TraceLine[] = [
+/** Lines 2 to 6: s1 wins term 1 and appends two commands without logging their values. */
+const unloggedRequests: readonly TraceLine[] = [
   { server: 's1', action: 'Timeout' },
   { server: 's2', action: 'HandleRequestVoteRequest', message: vote },
   { server: 's1', actions: ['HandleRequestVoteResponse', 'BecomeLeader'] },
@@ -41,9 +41,9 @@ const shows = (server: string, ...values: readonly string[]): TraceLine => ({
   ...{ server, state: { log: entries(...values) } },
 })
 
-/** The verdict, with the line if there is one. */
+/** Returns the verdict as a string, including the line number unless the trace conforms. */
 const verdictOf = async (...lines: readonly TraceLine[]): Promise<string> => {
-  const verdict = checking(await raftSpecification())({ header, lines })
+  const verdict = createTraceChecker(await raftSpecification())({ header, lines })
   switch (verdict.verdict) {
     case 'conforms':
       return 'conforms'
@@ -54,55 +54,72 @@ const verdictOf = async (...lines: readonly TraceLine[]): Promise<string> => {
   }
 }
 
-test('the leader shows its log later', async (t) => {
-  t.is(await verdictOf(...unseen, shows('s1', 'x', 'y')), 'conforms')
+test('a leader may reveal unlogged commands on a later line', async (t) => {
+  t.is(await verdictOf(...unloggedRequests, shows('s1', 'x', 'y')), 'conforms')
 })
 
-test('a follower shows first what it received', async (t) => {
+test('a follower may reveal unlogged commands before the leader does', async (t) => {
   t.is(
-    await verdictOf(...unseen, receives(append('x')), shows('s2', 'x'), shows('s1', 'x', 'y')),
+    await verdictOf(
+      ...unloggedRequests,
+      receives(append('x')),
+      shows('s2', 'x'),
+      shows('s1', 'x', 'y'),
+    ),
     'conforms',
   )
-  t.is(await verdictOf(...unseen, receives(append('x', 'y')), shows('s1', 'x', 'y')), 'conforms')
+  t.is(
+    await verdictOf(...unloggedRequests, receives(append('x', 'y')), shows('s1', 'x', 'y')),
+    'conforms',
+  )
 })
 
-test('what was shown once holds from then on', async (t) => {
-  t.is(await verdictOf(...unseen, receives(append('x')), shows('s1', 'z', 'y')), 'diverges at 8')
-  t.is(await verdictOf(...unseen, shows('s1', 'x', 'y'), receives(append('z'))), 'diverges at 8')
-  t.is(await verdictOf(...unseen, shows('s1', 'x', 'y'), shows('s1', 'x', 'z')), 'diverges at 8')
+test('a command cannot change once a line has revealed it', async (t) => {
+  t.is(
+    await verdictOf(...unloggedRequests, receives(append('x')), shows('s1', 'z', 'y')),
+    'diverges at 8',
+  )
+  t.is(
+    await verdictOf(...unloggedRequests, shows('s1', 'x', 'y'), receives(append('z'))),
+    'diverges at 8',
+  )
+  t.is(
+    await verdictOf(...unloggedRequests, shows('s1', 'x', 'y'), shows('s1', 'x', 'z')),
+    'diverges at 8',
+  )
 })
 
-test('a command can stay unknown to the end', async (t) => {
+test('a command may remain unknown until the end of the trace', async (t) => {
   const message: ObservedMessage = { type: 'AppendEntriesRequest', dest: 's2', prevLogIndex: 0 }
   t.is(
-    await verdictOf(...unseen, receives(message), {
+    await verdictOf(...unloggedRequests, receives(message), {
       ...{ server: 's1', state: { logLength: 2 } },
     }),
     'conforms',
   )
 })
 
-test('no client asks for nil', async (t) => {
+test('an unlogged client command cannot turn out to be a no-op', async (t) => {
   const log = [{ term: 1, value: null }, ...entries('y')]
-  t.is(await verdictOf(...unseen, { server: 's1', state: { log } }), 'diverges at 7')
+  t.is(await verdictOf(...unloggedRequests, { server: 's1', state: { log } }), 'diverges at 7')
 })
 
-test('a command that is shown without its place leaves the trace undecided', async (t) => {
+test('a command logged without its index makes the trace inconclusive', async (t) => {
   const { prevLogIndex: _index, ...message } = {
     ...{ type: 'AppendEntriesRequest', source: 's1', dest: 's2', term: 1, prevLogIndex: 0 },
     ...{ entries: entries('x') },
   } as const
   t.is(
-    await verdictOf(...unseen, receives(message)),
-    'undecided at 7: what a command shown without its term and index can tell',
+    await verdictOf(...unloggedRequests, receives(message)),
+    'undecided at 7: this line shows a command without its term or index, so the command cannot be matched to a log entry',
   )
 })
 
-test('an earlier entry that a request sends on is not the one that it asked for', async (t) => {
+test('an older entry sent on a ClientRequest line is not mistaken for the new command', async (t) => {
   const [first, second] = [append('x'), append('x', 'y')]
   t.is(
     await verdictOf(
-      ...unseen.slice(0, -1),
+      ...unloggedRequests.slice(0, -1),
       { server: 's1', actions: ['ClientRequest', 'AppendEntries'], sent: [first] },
       receives(first),
       { server: 's1', action: 'AppendEntries', sent: [second] },
@@ -112,15 +129,15 @@ test('an earlier entry that a request sends on is not the one that it asked for'
   )
 })
 
-/** What a log tells of a client's request that notes neither its argument nor the log after it. */
+/** Strips a ClientRequest line down to its server and actions, which hides the command. */
 const withoutCommand = (line: TraceLine): TraceLine => {
   const { server, action, actions } = line
   if (action !== 'ClientRequest' && actions?.includes('ClientRequest') !== true) return line
   return { server, ...(action === undefined ? {} : { action }), ...(actions ? { actions } : {}) }
 }
 
-test('simulated runs conform without the commands where they entered the log', async (t) => {
-  const check = checking(await raftSpecification())
+test('simulated runs conform when ClientRequest lines omit their commands', async (t) => {
+  const check = createTraceChecker(await raftSpecification())
   let hidden = 0
   for (let seed = 1; seed <= 10; seed++) {
     const trace = validTrace(seed)

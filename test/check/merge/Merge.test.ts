@@ -1,19 +1,27 @@
-/** The logs of one run, a log for each server, are checked in an order that their messages allow. */
+/**
+ * Tests merging per-server logs into an order in which every message is sent before it is received.
+ */
 import test from 'ava'
-import { createChecker, type Checker, type Verdict } from '../../../src/check/Checker.ts'
-import { goingOn } from '../../../src/check/differences/GoingOn.ts'
+import { createChecker, type Checker } from '../../../src/check/Checker.ts'
+import type { Verdict } from '../../../src/check/Verdict.ts'
+import { tolerating } from '../../../src/check/differences/GoingOn.ts'
 import { checkLogs, mergeLimits, type MergeLimits } from '../../../src/check/merge/Merge.ts'
-import { raftMachines } from '../../../src/check/RaftMachine.ts'
+import { createSpecCache } from '../../../src/check/RaftMachine.ts'
 import type { ObservedMessage } from '../../../src/trace/Observed.ts'
 import type { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../../src/check/raftSpecification.ts'
-import { checking, corruptedTraces, validTrace, type Trace } from '../corrupted.ts'
-import { changingRun, losingRun } from '../partsOfRuns.ts'
+import {
+  createTraceChecker,
+  corruptedTraces,
+  validTrace,
+  type InMemoryTrace,
+} from '../corrupted.ts'
+import { membershipRun, runWithLostLines } from '../partsOfRuns.ts'
 
-const machineFor = raftMachines(await raftSpecification())
+const machineFor = createSpecCache(await raftSpecification())
 
-/** The lines of each server, numbered as in a file of its own. */
-const logsOf = ({ header, lines }: Trace) =>
+/** Splits a trace into per-server logs, numbering the lines as if each log were a separate file. */
+const logsOf = ({ header, lines }: InMemoryTrace) =>
   header.servers.map((server) => {
     const own = lines.filter((line) => line.server === server)
     let read = 0
@@ -27,22 +35,22 @@ const logsOf = ({ header, lines }: Trace) =>
   })
 
 const merged = (
-  trace: Trace,
+  trace: InMemoryTrace,
   limits: MergeLimits = mergeLimits,
   checker: Checker = createChecker(machineFor(trace.header), trace.header),
 ): Promise<Verdict> => checkLogs(checker, logsOf(trace), limits)
 
 const seeds = Array.from({ length: 24 }, (_, seed) => seed)
 
-test('every valid trace conforms, split into a log for each server', async (t) => {
+test('every valid trace conforms when split into per-server logs', async (t) => {
   for (const seed of seeds)
     t.deepEqual(await merged(validTrace(seed)), { verdict: 'conforms' }, `seed ${String(seed)}`)
 })
 
-test('a run on links that keep their order conforms, split into a log for each server', async (t) => {
+test('a run on an ordered network conforms when split into per-server logs', async (t) => {
   const order = { compared: 0, notCompared: 0 }
   for (const seed of seeds) {
-    const { header, steps } = changingRun(seed, 'ordered')
+    const { header, steps } = membershipRun(seed, 'ordered')
     const checker = createChecker(machineFor(header), header)
     const trace = { header, lines: steps.map(({ line }) => line) }
     t.deepEqual(await merged(trace, mergeLimits, checker), { verdict: 'conforms' }, `seed ${seed}`)
@@ -52,8 +60,8 @@ test('a run on links that keep their order conforms, split into a log for each s
   t.true(order.compared > 9 * order.notCompared, JSON.stringify(order))
 })
 
-test('a message that was overtaken is told by the lines of both logs', async (t) => {
-  const { header } = changingRun(0, 'ordered')
+test('a reordered message is reported with line numbers from the logs of both servers', async (t) => {
+  const { header } = membershipRun(0, 'ordered')
   const request = (term: number) =>
     ({
       ...{ type: 'RequestVoteRequest', source: 's1', dest: 's2', term },
@@ -81,10 +89,10 @@ test('a message that was overtaken is told by the lines of both logs', async (t)
   })
 })
 
-test('a run whose logs have lost their tails does not diverge, split into a log for each server', async (t) => {
+test('per-server logs that lost their last lines in a crash do not diverge', async (t) => {
   const seen = { conforms: 0, undecided: 0, diverges: 0 }
   for (const seed of seeds) {
-    const trace = losingRun(changingRun(seed, seed % 2 === 0 ? 'ordered' : undefined))
+    const trace = runWithLostLines(membershipRun(seed, seed % 2 === 0 ? 'ordered' : undefined))
     const { verdict } = await merged(trace)
     t.not(verdict, 'diverges', `seed ${seed}`)
     seen[verdict]++
@@ -92,8 +100,8 @@ test('a run whose logs have lost their tails does not diverge, split into a log 
   t.true(seen.conforms > seen.undecided, JSON.stringify(seen))
 })
 
-test('what is corrupted and conforms in one file conforms in several; most of the rest diverges', async (t) => {
-  const checked = checking(await raftSpecification())
+test('splitting a corrupted trace into per-server logs adds no divergences and preserves most', async (t) => {
+  const checked = createTraceChecker(await raftSpecification())
   const diverges = { inOne: 0, inSeveral: 0 }
   for (const trace of corruptedTraces(120)) {
     const inOne = checked(trace).verdict
@@ -106,8 +114,8 @@ test('what is corrupted and conforms in one file conforms in several; most of th
   t.true(diverges.inSeveral > 0.8 * diverges.inOne, JSON.stringify(diverges))
 })
 
-/** The trace without some fields of the messages received, and without the states. */
-const without = ({ header, lines }: Trace, fields: readonly string[]): Trace => ({
+/** Returns the trace without logged states and without the given fields of received messages. */
+const without = ({ header, lines }: InMemoryTrace, fields: readonly string[]): InMemoryTrace => ({
   header,
   lines: lines.map(({ state: _, message, ...line }) => ({
     ...line,
@@ -121,8 +129,8 @@ const without = ({ header, lines }: Trace, fields: readonly string[]): Trace => 
   })),
 })
 
-/** A checker that counts how often it was taken back. */
-const counting = ({ header }: Trace) => {
+/** Returns a checker and a count of how often the merge restores it while backtracking. */
+const counting = ({ header }: InMemoryTrace) => {
   const checker = createChecker(machineFor(header), header)
   const count = { restored: 0 }
   const save = () => {
@@ -138,17 +146,17 @@ const counting = ({ header }: Trace) => {
   return { checker: { ...checker, save }, count }
 }
 
-/** Here a server first seems to have received another message than it did. */
+/** A trace for which the merge's first guess about a received message is wrong. */
 const ambiguous = without(validTrace(4), ['term', 'source'])
 
-test('where a receive is partly identified, what was tried in vain is taken back', async (t) => {
+test('the merge backtracks after a wrong guess about a partially logged message', async (t) => {
   const { checker, count } = counting(ambiguous)
   t.deepEqual(await merged(ambiguous, mergeLimits, checker), { verdict: 'conforms' })
   t.true(count.restored > 0)
   t.is(checker.report().events, ambiguous.lines.length)
 })
 
-test('receives that are partly identified give no false alarm', async (t) => {
+test('partially logged received messages cause no false divergences', async (t) => {
   for (const fields of [['term', 'source'], ['matchIndex'], ['type', 'success'], ['prevLogIndex']])
     for (const seed of seeds.slice(0, 12))
       t.is(
@@ -158,57 +166,64 @@ test('receives that are partly identified give no false alarm', async (t) => {
       )
 })
 
-test('who may not try again, or not go back so far, is undecided and shows how far it came', async (t) => {
+test('reaching a backtracking limit is inconclusive and reports the furthest divergence', async (t) => {
   const limited = await merged(ambiguous, { ...mergeLimits, retries: 0 })
   t.like(limited, {
     verdict: 'undecided',
-    limit: `0 ways to tell which messages were received`,
+    limit: 'reached the limit of 0 backtracking attempts to identify received messages',
   })
   t.true(limited.verdict === 'undecided' && limited.nearest !== undefined)
   t.like(await merged(ambiguous, { ...mergeLimits, lines: 0 }), {
     verdict: 'undecided',
-    limit: `0 lines taken back to tell which messages were received`,
+    limit: 'reached the limit of 0 lines of backtracking to identify received messages',
   })
 })
 
 const header: TraceHeader = { format: 'raft-trace', version: 1, servers: ['s1', 's2', 's3'] }
-const ask = (source: string, dest: string, term = 1) =>
+const voteRequest = (source: string, dest: string, term = 1) =>
   ({
     ...{ type: 'RequestVoteRequest', source, dest, term },
     ...{ lastLogIndex: 0, lastLogTerm: 0, leadershipTransfer: false },
   }) as const
-const stands = (server: string, dest: string): readonly TraceLine[] => [
+const campaigns = (server: string, dest: string): readonly TraceLine[] => [
   { server, action: 'Timeout', sent: [] },
-  { server, action: 'RequestVote', sent: [ask(server, dest)] },
+  { server, action: 'RequestVote', sent: [voteRequest(server, dest)] },
 ]
-const hears = (source: string, server: string, term = 1): TraceLine => ({
+const deniesVote = (source: string, server: string, term = 1): TraceLine => ({
   server,
   action: 'HandleRequestVoteRequest',
-  message: ask(source, server, term),
+  message: voteRequest(source, server, term),
   sent: [{ type: 'RequestVoteResponse', source: server, dest: source, term, voteGranted: false }],
 })
 
-test('a message that nobody sends is to blame, not the line that waits in vain for its receiver', async (t) => {
+test('the merge blames the line that receives a message that is never sent, not the lines it blocks', async (t) => {
   const lines = [
-    hears('s2', 's1', 7),
-    ...stands('s1', 's2'),
-    hears('s1', 's2'),
-    ...stands('s2', 's1'),
+    deniesVote('s2', 's1', 7),
+    ...campaigns('s1', 's2'),
+    deniesVote('s1', 's2'),
+    ...campaigns('s2', 's1'),
   ]
   const verdict = await merged({ header, lines })
   t.like(verdict.verdict === 'diverges' && verdict.divergence, { line: 2, server: 's1' })
   t.deepEqual(verdict.verdict === 'diverges' && verdict.divergence.reasons, [
-    { _tag: 'NeverSent', message: ask('s2', 's1', 7) },
+    { _tag: 'NeverSent', message: voteRequest('s2', 's1', 7) },
   ])
 })
 
-/** How a server waits for another, which waits itself at its first line. */
+/**
+ * Returns the expected fields of a wait for `server`, which is itself blocked at its first event.
+ */
 const waitsFor = (server: string) => ({
   ...{ senderWaitsAt: { server, line: 2 }, wasSent: false, reasons: [] },
 })
 
-test('servers that wait for each other are named with their lines', async (t) => {
-  const lines = [hears('s2', 's1'), ...stands('s1', 's2'), hears('s1', 's2'), ...stands('s2', 's1')]
+test('a wait-for cycle is reported with each server and line', async (t) => {
+  const lines = [
+    deniesVote('s2', 's1'),
+    ...campaigns('s1', 's2'),
+    deniesVote('s1', 's2'),
+    ...campaigns('s2', 's1'),
+  ]
   const verdict = await merged({ header, lines })
   t.deepEqual(verdict.verdict === 'diverges' && verdict.divergence.reasons, [
     {
@@ -217,14 +232,14 @@ test('servers that wait for each other are named with their lines', async (t) =>
         {
           server: 's1',
           line: 2,
-          message: ask('s2', 's1'),
+          message: voteRequest('s2', 's1'),
           sentAt: { server: 's2', line: 4 },
           ...waitsFor('s2'),
         },
         {
           server: 's2',
           line: 2,
-          message: ask('s1', 's2'),
+          message: voteRequest('s1', 's2'),
           sentAt: { server: 's1', line: 4 },
           ...waitsFor('s1'),
         },
@@ -233,28 +248,28 @@ test('servers that wait for each other are named with their lines', async (t) =>
   ])
 })
 
-test('where lines do not say what was sent, a circle says where each sender waits', async (t) => {
-  const lines = [hears('s2', 's1'), hears('s1', 's2')].map(({ sent: _, ...line }) => line)
+test('a wait-for cycle reports where each sender is blocked if sends are not logged', async (t) => {
+  const lines = [deniesVote('s2', 's1'), deniesVote('s1', 's2')].map(({ sent: _, ...line }) => line)
   const verdict = await merged({ header, lines })
   t.deepEqual(verdict.verdict === 'diverges' && verdict.divergence.reasons, [
     {
       _tag: 'Circle',
       waits: [
-        { server: 's1', line: 2, message: ask('s2', 's1'), ...waitsFor('s2') },
-        { server: 's2', line: 2, message: ask('s1', 's2'), ...waitsFor('s1') },
+        { server: 's1', line: 2, message: voteRequest('s2', 's1'), ...waitsFor('s2') },
+        { server: 's2', line: 2, message: voteRequest('s1', 's2'), ...waitsFor('s1') },
       ],
     },
   ])
 })
 
-/** Lines that show of a message only its kind, and of what was sent nothing. */
-const briefly = (lines: readonly TraceLine[]): readonly TraceLine[] =>
+/** Removes logged sends, and reduces each received message to its type, source, dest and term. */
+const withoutDetails = (lines: readonly TraceLine[]): readonly TraceLine[] =>
   lines.map(({ sent: _, message, ...line }) => {
     if (message === undefined || !('type' in message)) return line
     const { type, source, dest, term } = message
     return { ...line, message: { type, source, dest, term } as ObservedMessage }
   })
-const answers = (source: string, dest: string, voteGranted: boolean): TraceLine => ({
+const receivesVote = (source: string, dest: string, voteGranted: boolean): TraceLine => ({
   server: dest,
   action: 'HandleRequestVoteResponse',
   message: { type: 'RequestVoteResponse', source, dest, term: 1, voteGranted },
@@ -270,21 +285,21 @@ const reasonsOf = async (lines: readonly TraceLine[]) => {
   return { server, line, reasons }
 }
 
-test('who takes a request waits until its sender is answered no more, so that little is tried in vain', async (t) => {
+test('the ordering heuristic merges partially logged messages within 10 backtracks', async (t) => {
   const { header: of, lines } = validTrace(7)
   const brief = lines.map(({ state: _, sent, ...line }) => ({
-    ...briefly([line])[0],
+    ...withoutDetails([line])[0],
     ...(sent === undefined ? {} : { sent }),
   }))
   const trace = { header: of, lines: brief as readonly TraceLine[] }
   t.deepEqual(await merged(trace, { ...mergeLimits, retries: 10 }), { verdict: 'conforms' })
 })
 
-test('who received what was sent is to blame, not who waits for the answer', async (t) => {
-  const votes: TraceLine = { ...hears('s1', 's2'), state: { votedFor: 's3' } }
+test('the merge blames a server that mishandles a request, not the server awaiting its response', async (t) => {
+  const votes: TraceLine = { ...deniesVote('s1', 's2'), state: { votedFor: 's3' } }
   const lines = [
-    ...briefly([{ server: 's1', action: 'Timeout' }, votes]),
-    answers('s2', 's1', true),
+    ...withoutDetails([{ server: 's1', action: 'Timeout' }, votes]),
+    receivesVote('s2', 's1', true),
   ]
   const { server, line, reasons } = await reasonsOf(lines)
   t.deepEqual([server, line], ['s2', 2])
@@ -294,31 +309,31 @@ test('who received what was sent is to blame, not who waits for the answer', asy
   })
 })
 
-test('an answer was never sent if its sender takes no more requests', async (t) => {
-  const votes = briefly([hears('s1', 's2')])
-  const refused = answers('s2', 's1', false)
+test('a response is reported as never sent if its sender handles no further matching request', async (t) => {
+  const votes = withoutDetails([deniesVote('s1', 's2')])
+  const denied = receivesVote('s2', 's1', false)
   const lines: readonly TraceLine[] = [
     { server: 's1', action: 'Timeout' },
     ...votes,
-    ...briefly([hears('s3', 's2')]),
-    refused,
+    ...withoutDetails([deniesVote('s3', 's2')]),
+    denied,
     { server: 's3', message: heartbeat },
   ]
   t.deepEqual(await reasonsOf(lines), {
     ...{ server: 's1', line: 3 },
     reasons: [
       {
-        ...{ _tag: 'NeverSent', message: refused.message },
+        ...{ _tag: 'NeverSent', message: denied.message },
         differences: [{ field: 'voteGranted', expected: 'TRUE', observed: 'false' }],
       },
     ],
   })
 })
 
-test('a circle says why the sender of an AppendEntries cannot lead', async (t) => {
+test('a wait-for cycle reports why the sender of an AppendEntries request cannot be leader', async (t) => {
   const lines: readonly TraceLine[] = [
     { server: 's1', action: 'Timeout' },
-    ...briefly([{ server: 's3', message: heartbeat }]),
+    ...withoutDetails([{ server: 's3', message: heartbeat }]),
     {
       ...{ server: 's1', action: 'HandleAppendEntriesResponse' },
       message: { type: 'AppendEntriesResponse', source: 's3', dest: 's1', term: 1, success: true },
@@ -335,16 +350,16 @@ test('a circle says why the sender of an AppendEntries cannot lead', async (t) =
   )
 })
 
-test('a property that broke names the log in which the earlier line stands', async (t) => {
+test('a safety violation identifies the server log that contains the earlier conflicting line', async (t) => {
   const leads = { role: 'Leader', currentTerm: 1 } as const
   const vote = {
     ...{ type: 'RequestVoteResponse', source: 's2', dest: 's1', term: 1 },
     voteGranted: true,
   } as const
   const lines: readonly TraceLine[] = [
-    ...stands('s1', 's2'),
+    ...campaigns('s1', 's2'),
     { server: 's1', message: vote, state: leads, sent: [heartbeat] },
-    { server: 's2', message: ask('s1', 's2') },
+    { server: 's2', message: voteRequest('s1', 's2') },
     { server: 's3', message: heartbeat, state: leads },
   ]
   const verdict = await merged({ header, lines })
@@ -355,10 +370,10 @@ test('a property that broke names the log in which the earlier line stands', asy
   })
 })
 
-test('an answer with a wrong term is told as that, though its sender waits too', async (t) => {
+test('a response with the wrong term is reported as never sent even if its sender is also blocked', async (t) => {
   const state = { currentTerm: 1 }
   for (const term of [0, 2]) {
-    const answer = answers('s2', 's1', true)
+    const answer = receivesVote('s2', 's1', true)
     const { server, reasons } = await reasonsOf([
       { server: 's1', action: 'Timeout' },
       { server: 's2', action: 'HandleRequestVoteRequest', state },
@@ -370,7 +385,7 @@ test('an answer with a wrong term is told as that, though its sender waits too',
   }
 })
 
-test('ways that are left untried leave a difference undecided, but not one that is accepted', async (t) => {
+test('untried interleavings make a deviation inconclusive unless the deviation is accepted', async (t) => {
   const lines: readonly TraceLine[] = [
     { server: 's1', action: 'Timeout' },
     { server: 's2', action: 'HandleRequestVoteRequest' },
@@ -380,13 +395,13 @@ test('ways that are left untried leave a difference undecided, but not one that 
   const accepting = (kinds: readonly string[]) => {
     const checker = createChecker(machineFor(header), header)
     const limits = { ...mergeLimits, retries: 0 }
-    return checkLogs(checker, logsOf({ header, lines }), limits, goingOn(checker, kinds))
+    return checkLogs(checker, logsOf({ header, lines }), limits, tolerating(checker, kinds))
   }
   t.like(await accepting([]), { verdict: 'undecided' })
   t.like(await accepting(['Restart.currentTerm']), { verdict: 'conforms' })
 })
 
-test('lines that wait for each other end the check, and break no promise', async (t) => {
+test('a wait-for cycle ends the check without reporting a safety violation', async (t) => {
   const entries = [{ term: 1, value: 'x' }]
   const lines: readonly TraceLine[] = [
     {
@@ -397,6 +412,11 @@ test('lines that wait for each other end the check, and break no promise', async
     { server: 's3', message: heartbeat },
   ]
   const checker = createChecker(machineFor(header), header)
-  const verdict = await checkLogs(checker, logsOf({ header, lines }), mergeLimits, goingOn(checker))
+  const verdict = await checkLogs(
+    checker,
+    logsOf({ header, lines }),
+    mergeLimits,
+    tolerating(checker),
+  )
   t.like(verdict, { divergence: { reasons: [{ _tag: 'Circle' }], property: undefined } })
 })

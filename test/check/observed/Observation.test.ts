@@ -1,4 +1,4 @@
-/** What a line may leave out, field by field, and what must not be taken for a match. */
+/** Tests the comparison of partially logged states and messages with the specification's values. */
 import test from 'ava'
 import {
   matchesMessage,
@@ -13,12 +13,12 @@ import { createInterner } from '../../../src/tla/Embedding.ts'
 import type {
   ObservedEntry,
   ObservedMessage,
-  ObservedPiece,
+  ObservedChunk,
   ObservedState,
 } from '../../../src/trace/Observed.ts'
 
 const interner = createInterner()
-const words = createVocabulary(interner, ['s1', 's2', 's3'])
+const vocabulary = createVocabulary(interner, ['s1', 's2', 's3'])
 
 const configuration = { voters: ['s1', 's2'], newVoters: [], learners: ['s3'] }
 const entries: readonly ObservedEntry[] = [
@@ -28,21 +28,21 @@ const entries: readonly ObservedEntry[] = [
 ]
 
 const byPeer = (first: number, second: number) =>
-  interner.fn(interner.set([words.server('s2'), words.server('s3')]), [first, second])
+  interner.fn(interner.set([vocabulary.server('s2'), vocabulary.server('s3')]), [first, second])
 
-/** A leader of term 2 with the three entries in its log. */
+/** A leader in term 2 whose log contains `entries`. */
 const leader: Observable = {
   view: {
     ...viewOfValues({
       currentTerm: 2,
-      votedFor: words.nil,
-      log: interner.sequence(entries.map(words.observedEntry)),
+      votedFor: vocabulary.nil,
+      log: interner.sequence(entries.map(vocabulary.observedEntry)),
       stored: interner.empty,
       role: interner.string('Leader'),
       commitIndex: 1,
       lastApplied: 1,
       snapshot: interner.record([['lastIncludedIndex', 0]]),
-      machine: interner.record([['state', words.nil]]),
+      machine: interner.record([['state', vocabulary.nil]]),
       incoming: interner.record([['lastIncludedIndex', 0]]),
       heardFromLeader: false,
       votesGranted: interner.set([]),
@@ -51,17 +51,17 @@ const leader: Observable = {
       matchIndex: byPeer(3, 0),
       snapshotOffset: byPeer(0, 0),
       roundEnd: byPeer(0, 0),
-      transferTarget: words.server('s2'),
+      transferTarget: vocabulary.server('s2'),
       readRound: 1,
       readIndex: 1,
-      readAcks: interner.set([words.server('s3')]),
+      readAcks: interner.set([vocabulary.server('s3')]),
       leaseWindow: interner.string('Open'),
     }),
   },
-  configuration: () => words.observedEntry({ term: 0, configuration }),
+  configuration: () => vocabulary.observedEntry({ term: 0, configuration }),
 }
 
-const shows: readonly ObservedState[] = [
+const matchingStates: readonly ObservedState[] = [
   {},
   { log: entries },
   { log: [{}, { term: 2 }, { configuration: { learners: ['s3'] } }] },
@@ -71,13 +71,13 @@ const shows: readonly ObservedState[] = [
   { votedFor: null, votesGranted: [], nextIndex: { s2: 4 }, matchIndex: {} },
 ]
 
-for (const state of shows)
-  test(`of a leader, ${JSON.stringify(state)} holds`, (t) => {
+for (const state of matchingStates)
+  test(`the logged state ${JSON.stringify(state)} matches the example leader`, (t) => {
     t.true(matchesState(leader, state))
     t.deepEqual(stateDifferences(leader, state), [])
   })
 
-const differs: readonly (readonly [ObservedState, keyof ObservedState])[] = [
+const mismatchedStates: readonly (readonly [ObservedState, keyof ObservedState])[] = [
   [{ log: entries.slice(1) }, 'log'],
   [{ log: [{}, {}, { value: 'x' }] }, 'log'],
   [{ log: [{}, { configuration }, {}] }, 'log'],
@@ -92,8 +92,8 @@ const differs: readonly (readonly [ObservedState, keyof ObservedState])[] = [
   [{ transferTarget: null }, 'transferTarget'],
 ]
 
-for (const [state, field] of differs)
-  test(`of a leader, ${JSON.stringify(state)} does not hold`, (t) => {
+for (const [state, field] of mismatchedStates)
+  test(`the logged state ${JSON.stringify(state)} does not match the example leader`, (t) => {
     t.false(matchesState(leader, state))
     t.deepEqual(
       stateDifferences(leader, state).map((difference) => difference.field),
@@ -101,7 +101,7 @@ for (const [state, field] of differs)
     )
   })
 
-test('an empty log ends in term 0', (t) => {
+test('an empty log has lastLogTerm 0', (t) => {
   const of = { ...leader, view: { ...leader.view, log: interner.empty } }
   t.true(matchesState(of, { lastLogTerm: 0, logLength: 0, log: [] }))
   t.false(matchesState(of, { logTail: { from: 1, entries: [{}] } }))
@@ -112,8 +112,8 @@ const append: ObservedMessage = {
   ...{ prevLogIndex: 0, prevLogTerm: 0, entries, leaderCommit: 1, readRound: 0 },
 }
 
-test('a message is matched by any part of it', (t) => {
-  const message = words.message(append)
+test('a message matches any subset of its fields', (t) => {
+  const message = vocabulary.message(append)
   t.true(matchesMessage(message, append))
   for (const part of [{}, { dest: 's2' }, { entries: [{}, {}, {}] }, { leaderCommit: 1 }])
     t.true(matchesMessage(message, part), JSON.stringify(part))
@@ -121,17 +121,17 @@ test('a message is matched by any part of it', (t) => {
     t.false(matchesMessage(message, other), JSON.stringify(other))
 })
 
-test('where a message differs is told with both sides, also a field that it does not have', (t) => {
-  t.deepEqual(messageDifferences(words.message(append), { dest: 's3', voteGranted: true }), [
+test('message differences include expected and observed values, even for a nonexistent field', (t) => {
+  t.deepEqual(messageDifferences(vocabulary.message(append), { dest: 's3', voteGranted: true }), [
     { field: 'dest', expected: '"s2"', observed: '"s3"' },
     { field: 'voteGranted', expected: 'no such field', observed: 'true' },
   ])
 })
 
-test('a message is complete when each of its fields and of those of its entries is given', (t) => {
+test('a message is complete only if all of its fields and the fields of its entries are logged', (t) => {
   t.true(isComplete(append))
   const { term: _term, ...withoutTerm } = append
-  const partly: readonly (readonly ObservedEntry[])[] = [
+  const incomplete: readonly (readonly ObservedEntry[])[] = [
     [{ term: 2 }],
     [{ value: 'x' }],
     [{ term: 2, configuration: { voters: ['s1'], newVoters: [] } }],
@@ -140,12 +140,13 @@ test('a message is complete when each of its fields and of those of its entries 
   ]
   t.false(isComplete(withoutTerm))
   t.false(isComplete({ dest: 's2' }))
-  for (const some of partly) t.false(isComplete({ ...append, entries: some }), JSON.stringify(some))
+  for (const some of incomplete)
+    t.false(isComplete({ ...append, entries: some }), JSON.stringify(some))
 })
 
-test('of a part of a snapshot, all of each session has to be given', (t) => {
+test('a snapshot chunk is complete only if every field of each session is logged', (t) => {
   const session = { clientId: 1, sequenceNum: 1, response: null, lastIndex: 2 }
-  const withData = (...data: readonly ObservedPiece[]): ObservedMessage => ({
+  const withData = (...data: readonly ObservedChunk[]): ObservedMessage => ({
     ...{ type: 'InstallSnapshotRequest', source: 's1', dest: 's2', term: 2, configuration, data },
     ...{ lastIncludedIndex: 2, lastIncludedTerm: 1, offset: 0, done: true },
   })
@@ -157,7 +158,7 @@ test('of a part of a snapshot, all of each session has to be given', (t) => {
   t.false(isComplete(withData({})))
 })
 
-test('of a snapshot its term is compared, and each part of its sessions and its state', (t) => {
+test('snapshot comparison covers the term, session fields and state machine state', (t) => {
   const snapshot = interner.record([
     ['lastIncludedIndex', 2],
     ['lastIncludedTerm', 1],
@@ -170,30 +171,36 @@ test('of a snapshot its term is compared, and each part of its sessions and its 
     ...{ type: 'InstallSnapshotRequest', source: 's1', dest: 's2', term: 2, configuration },
     ...{ lastIncludedIndex: 2, lastIncludedTerm: 1, offset: 0, done: true },
   } as const
-  const message = words.message({ ...request, data: [{ sessions: [session] }, { state: 'x' }] })
-  const holds = (given: Partial<typeof session>, state = 'x') =>
+  const message = vocabulary.message({
+    ...request,
+    data: [{ sessions: [session] }, { state: 'x' }],
+  })
+  const matches = (given: Partial<typeof session>, state = 'x') =>
     matchesMessage(message, { data: [{ sessions: [given] }, { state }] })
-  t.true(holds({}))
-  t.true(holds(session))
-  t.false(holds({ lastIndex: 3 }))
-  t.false(holds({ response: 'y' }))
-  t.false(holds({}, 'y'))
+  t.true(matches({}))
+  t.true(matches(session))
+  t.false(matches({ lastIndex: 3 }))
+  t.false(matches({ response: 'y' }))
+  t.false(matches({}, 'y'))
 })
 
-test('lists of a configuration that were not observed are empty', (t) => {
+test('unlogged server lists in a configuration default to empty', (t) => {
   const lists = { newVoters: [], learners: [] }
   t.is(
-    words.observedEntry({ term: 1, configuration: { voters: ['s1'] } }),
-    words.observedEntry({ term: 1, configuration: { voters: ['s1'], ...lists } }),
+    vocabulary.observedEntry({ term: 1, configuration: { voters: ['s1'] } }),
+    vocabulary.observedEntry({ term: 1, configuration: { voters: ['s1'], ...lists } }),
   )
 })
 
-test('a message without a type has no value', (t) => {
-  t.is(words.whole({ dest: 's2' }), undefined)
+test('a message without a type cannot be converted to a TLA+ value', (t) => {
+  t.is(vocabulary.completeMessage({ dest: 's2' }), undefined)
 })
 
-test('a server that the trace does not know has no peers, but a name', (t) => {
-  t.deepEqual(words.peersOf(words.server('s9')), [])
-  t.is(words.server('s9'), interner.string('s9'))
-  t.deepEqual(words.peersOf(words.server('s1')), [words.server('s2'), words.server('s3')])
+test('an unknown server ID converts to a TLA+ string but has no peers', (t) => {
+  t.deepEqual(vocabulary.peersOf(vocabulary.server('s9')), [])
+  t.is(vocabulary.server('s9'), interner.string('s9'))
+  t.deepEqual(vocabulary.peersOf(vocabulary.server('s1')), [
+    vocabulary.server('s2'),
+    vocabulary.server('s3'),
+  ])
 })

@@ -1,16 +1,16 @@
-/** Each kind of reason that a divergence can have, and what it says. */
+/** The reasons that the checker gives for a divergent line. */
 import test from 'ava'
 import { createChecker } from '../../../src/check/Checker.ts'
 import type { Divergence, Reason } from '../../../src/check/reasons/Divergence.ts'
-import { createRaftMachine } from '../../../src/check/RaftMachine.ts'
+import { compileRaftSpec } from '../../../src/check/RaftMachine.ts'
 import type { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../../src/check/raftSpecification.ts'
 
 const header: TraceHeader = { format: 'raft-trace', version: 1, servers: ['s1', 's2', 's3'] }
 
-/** How the last line diverges; those before it conform. */
+/** Returns the divergence of the last line. Throws unless it is the first line with a verdict. */
 const divergenceOf = async (...lines: readonly TraceLine[]): Promise<Divergence> => {
-  const checker = createChecker(createRaftMachine(await raftSpecification(), header), header)
+  const checker = createChecker(compileRaftSpec(await raftSpecification(), header), header)
   for (const [k, line] of lines.entries()) {
     const verdict = checker.line(line, k + 2)
     if (verdict === undefined) continue
@@ -36,7 +36,7 @@ const wins: readonly TraceLine[] = [
   { server: 's1', actions: ['HandleRequestVoteResponse', 'BecomeLeader'] },
 ]
 
-test('an action that is not enabled is named with its arguments and its first false conjunct', async (t) => {
+test('NotEnabled gives the action, its arguments, and its first false conjunct', async (t) => {
   const [reason] = await reasonsOf({ server: 's1', action: 'BecomeLeader' })
   if (reason?._tag !== 'NotEnabled') return t.fail(JSON.stringify(reason))
   t.is(reason.action, 'BecomeLeader("s1")')
@@ -44,20 +44,20 @@ test('an action that is not enabled is named with its arguments and its first fa
   t.deepEqual(reason.conjuncts[0]?.values[0], { text: 'role[i]', shown: '"Follower"' })
 })
 
-test('a message that is not enabled to be handled is called m', async (t) => {
+test('NotEnabled abbreviates a message argument as m', async (t) => {
   const takes: TraceLine = { server: 's2', action: 'UpdateTerm', message: request }
   const reasons = await reasonsOf(campaigns, ...wins.slice(1, 2), takes, takes)
   t.like(reasons[0], { _tag: 'NotEnabled', action: 'UpdateTerm(m)' })
 })
 
-test('a message that nobody sent is said to be such', async (t) => {
+test('receiving a message that no server sent is reported as NeverSent', async (t) => {
   const [reason] = await reasonsOf({
     ...{ server: 's2', action: 'HandleRequestVoteRequest', message: request },
   })
   t.deepEqual(reason, { _tag: 'NeverSent', message: request })
 })
 
-test('a message that nobody sent is held against what its sender did send', async (t) => {
+test('NeverSent lists the fields that differ from a message that the sender did send', async (t) => {
   const later = { ...request, term: 2 }
   const handles: TraceLine = { server: 's2', action: 'HandleRequestVoteRequest', message: later }
   const [reason] = await reasonsOf(...wins.slice(0, 2), handles)
@@ -67,12 +67,12 @@ test('a message that nobody sent is held against what its sender did send', asyn
   })
 })
 
-test('a message to another server is said to be such', async (t) => {
+test('receiving a message addressed to another server is reported as NotAddressed', async (t) => {
   const [reason] = await reasonsOf(...wins.slice(0, 2), { server: 's3', message: request })
   t.deepEqual(reason, { _tag: 'NotAddressed', message: request })
 })
 
-test('an action that handles no message of that type is said to be such', async (t) => {
+test('naming a handler for a different message type is reported as NotHandled', async (t) => {
   const line: TraceLine = { server: 's2', action: 'HandleAppendEntriesRequest', message: request }
   const [reason] = await reasonsOf(...wins.slice(0, 2), line)
   t.deepEqual(reason, {
@@ -80,7 +80,7 @@ test('an action that handles no message of that type is said to be such', async 
   })
 })
 
-test('what an action sends is compared with the observed message that is nearest', async (t) => {
+test('SendsOther compares the expected message with the closest logged message', async (t) => {
   const sent = [
     { ...request, dest: 's3', term: 7 },
     { ...request, term: 9 },
@@ -94,7 +94,7 @@ test('what an action sends is compared with the observed message that is nearest
   })
 })
 
-test('an observed message without a type is compared by the fields that it has', async (t) => {
+test('a logged message without a type is compared on the fields that it has', async (t) => {
   const line: TraceLine = {
     ...{ server: 's1', action: 'RequestVote', args: { j: 's2' } },
     sent: [{ dest: 's2', leaderCommit: 0 }],
@@ -106,17 +106,17 @@ test('an observed message without a type is compared by the fields that it has',
   })
 })
 
-test('a send that the line does not have is said to be sent', async (t) => {
+test('an expected message that is missing from sent is reported as SendsOther', async (t) => {
   const [reason] = await reasonsOf(campaigns, { server: 's1', action: 'RequestVote', sent: [] })
   t.like(reason, { _tag: 'SendsOther', action: 'RequestVote', differences: [] })
 })
 
-test('a send that no action explains is said to be more', async (t) => {
+test('a logged message that no action sends is reported as SendsMore', async (t) => {
   const reasons = await reasonsOf({ server: 's1', actions: ['Timeout'], sent: [request] })
   t.deepEqual(reasons, [{ _tag: 'SendsMore', actions: ['Timeout'], observed: [request] }])
 })
 
-test('another state is told field by field', async (t) => {
+test('OtherState lists each mismatched field', async (t) => {
   const state = { currentTerm: 2, votedFor: null, role: 'Candidate' } as const
   const [reason] = await reasonsOf({ server: 's1', actions: ['Timeout'], state })
   t.deepEqual(reason, {
@@ -129,7 +129,7 @@ test('another state is told field by field', async (t) => {
   })
 })
 
-test('of a line that does not say what it did, the nearest reason comes first', async (t) => {
+test('if a line names no action, the closest match is the first reason', async (t) => {
   const reasons = await reasonsOf({ server: 's1', state: { currentTerm: 1, role: 'Leader' } })
   t.true(reasons.length > 1)
   const sizes = reasons.map((reason) =>
@@ -142,7 +142,7 @@ test('of a line that does not say what it did, the nearest reason comes first', 
   t.is(sizes[0], 1)
 })
 
-test('a long log is shown by its end', async (t) => {
+test('a long log is abbreviated to its last entries', async (t) => {
   const asks: TraceLine = { server: 's1', action: 'ClientRequest', args: { v: 'x' } }
   const grows = Array.from({ length: 9 }, () => asks)
   const { before, reasons } = await divergenceOf(...wins, ...grows, {
@@ -155,7 +155,7 @@ test('a long log is shown by its end', async (t) => {
   t.regex(reason.differences[0]?.expected ?? '', /^<<\.\.\. 2 entries, .*"y"\]>>$/)
 })
 
-test('a property is not held against a log of which not every field was observed', async (t) => {
+test('properties are not checked against a log whose entries are only partly logged', async (t) => {
   const asks: TraceLine = { server: 's1', action: 'ClientRequest', args: { v: 'x' } }
   const cuts = (entries: readonly { readonly term?: number; readonly value?: string }[]) =>
     divergenceOf(...wins, asks, asks, {
@@ -167,7 +167,7 @@ test('a property is not held against a log of which not every field was observed
   t.is((await cuts([{ term: 1, value: 'y' }])).property?.property, 'LeaderAppendOnly')
 })
 
-test('a log that begins behind the end of the known one is no reason to hold a property against', async (t) => {
+test('properties are not checked against a logTail that starts beyond the known log', async (t) => {
   const { property, reasons } = await divergenceOf({
     ...{ server: 's1', actions: ['Timeout'] },
     state: { logTail: { from: 5, entries: [{ term: 1, value: 'x' }] } },

@@ -1,4 +1,6 @@
-/** A grant that the paper refuses: the conjunct of the condition that is false, not only the answer. */
+/**
+ * If a line grants a request that the specification rejects, the report shows the false conjunct.
+ */
 import test from 'ava'
 import { checkTrace } from '../../../src/report/checkTrace.ts'
 
@@ -20,7 +22,7 @@ const grants = {
   sent: [{ type: 'RequestVoteResponse', source: 's2', dest: 's1', term: 2, voteGranted: true }],
 }
 
-test('a vote for a log that is behind: both ends of it', async (t) => {
+test('a vote for an out-of-date log is explained with the last term of both logs', async (t) => {
   const { explanation } = await checkTrace(
     [header, grants].map((line) => JSON.stringify(line)).join('\n'),
   )

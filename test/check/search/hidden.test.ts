@@ -1,7 +1,7 @@
-/** A line that shows no message may hide one, until its server has shown one. */
+/** Tests that a line may omit its received message until its server has logged one. */
 import test from 'ava'
 import { createChecker } from '../../../src/check/Checker.ts'
-import { createRaftMachine } from '../../../src/check/RaftMachine.ts'
+import { compileRaftSpec } from '../../../src/check/RaftMachine.ts'
 import type { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../../src/check/raftSpecification.ts'
 
@@ -11,7 +11,7 @@ const request = (term: number) =>
     ...{ type: 'RequestVoteRequest', source: 's1', dest: 's2', term },
     ...{ lastLogIndex: 0, lastLogTerm: 0, leadershipTransfer: false },
   }) as const
-const stands = (term: number): TraceLine => ({
+const campaigns = (term: number): TraceLine => ({
   server: 's1',
   actions: ['Timeout', 'RequestVote'],
   sent: [request(term)],
@@ -19,18 +19,22 @@ const stands = (term: number): TraceLine => ({
 const voted: TraceLine = { server: 's2', state: { currentTerm: 2, votedFor: 's1' } }
 
 const verdicts = async (lines: readonly TraceLine[]) => {
-  const checker = createChecker(createRaftMachine(await raftSpecification(), header), header)
+  const checker = createChecker(compileRaftSpec(await raftSpecification(), header), header)
   return lines.map((line, k) => checker.line(line, k + 2)?.verdict)
 }
 
-test('a server that shows no messages may have received any', async (t) => {
-  t.deepEqual(await verdicts([stands(1), stands(2), voted]), [undefined, undefined, undefined])
+test('a server that never logs received messages may have received any sent message', async (t) => {
+  t.deepEqual(await verdicts([campaigns(1), campaigns(2), voted]), [
+    undefined,
+    undefined,
+    undefined,
+  ])
 })
 
-test('a server that has shown a message shows every one, or names what handled it', async (t) => {
-  const shown: TraceLine = { server: 's2', message: request(1) }
-  const begun = [stands(1), shown, stands(2)]
-  t.deepEqual(await verdicts([...begun, voted]), [undefined, undefined, undefined, 'diverges'])
+test('once a server logs a received message, later lines must log theirs or name the handler', async (t) => {
+  const logged: TraceLine = { server: 's2', message: request(1) }
+  const prefix = [campaigns(1), logged, campaigns(2)]
+  t.deepEqual(await verdicts([...prefix, voted]), [undefined, undefined, undefined, 'diverges'])
   const named: TraceLine = { ...voted, action: 'HandleRequestVoteRequest' }
-  t.deepEqual(await verdicts([...begun, named]), [undefined, undefined, undefined, undefined])
+  t.deepEqual(await verdicts([...prefix, named]), [undefined, undefined, undefined, undefined])
 })

@@ -1,9 +1,11 @@
-/** What a line names, and its arguments, must hold; what it leaves open must not be held against it. */
+/**
+ * Tests that a line's actions and arguments are enforced, and that unlogged details are inferred.
+ */
 import test from 'ava'
 import type { ObservedState } from '../../../src/trace/Observed.ts'
 import type { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../../src/check/raftSpecification.ts'
-import { checking } from '../corrupted.ts'
+import { createTraceChecker } from '../corrupted.ts'
 
 const header: TraceHeader = { format: 'raft-trace', version: 1, servers: ['s1', 's2', 's3'] }
 
@@ -13,22 +15,22 @@ const request = {
   ...{ lastLogIndex: 0, lastLogTerm: 0 },
 } as const
 
-/** The line of the file at which a trace diverges; null if it conforms. */
+/** Returns the line number at which the trace diverges, or null if it does not diverge. */
 const divergence = async (...lines: readonly TraceLine[]): Promise<number | null> => {
-  const verdict = checking(await raftSpecification())({ header, lines })
+  const verdict = createTraceChecker(await raftSpecification())({ header, lines })
   return verdict.verdict === 'diverges' ? verdict.divergence.line : null
 }
 
-test('a send that is named is made', async (t) => {
+test('a line that names a send action must include the message in its logged sends', async (t) => {
   t.is(await divergence(campaigns, { server: 's1', action: 'RequestVote', sent: [] }), 3)
   t.is(await divergence(campaigns, { server: 's1', action: 'RequestVote', sent: [request] }), null)
 })
 
-test('a send that is named is enabled', async (t) => {
+test('a line that names a send action diverges if the action is not enabled', async (t) => {
   t.is(await divergence(campaigns, { server: 's1', action: 'AppendEntries', sent: [] }), 3)
 })
 
-test('a send goes where the arguments say', async (t) => {
+test('the destination of a sent message must match the argument j', async (t) => {
   const sendTo = (j: string): TraceLine => ({
     ...{ server: 's1', action: 'RequestVote', args: { j }, sent: [request] },
   })
@@ -36,21 +38,21 @@ test('a send goes where the arguments say', async (t) => {
   t.is(await divergence(campaigns, sendTo('s3')), 3)
 })
 
-test('a term that is named as taken is newer', async (t) => {
+test('a line that names UpdateTerm must receive a higher term', async (t) => {
   const takes: TraceLine = { server: 's2', action: 'UpdateTerm', message: request }
   t.is(await divergence(campaigns, takes), null)
   t.is(await divergence(campaigns, takes, takes), 4)
 })
 
-test('a timeout that is named is no receive', async (t) => {
+test('a line that names Timeout cannot receive a message', async (t) => {
   t.is(await divergence(campaigns, { server: 's2', action: 'Timeout', message: request }), 3)
 })
 
-test('a message for another server is not received', async (t) => {
+test('a server cannot receive a message addressed to another server', async (t) => {
   t.is(await divergence(campaigns, { server: 's3', message: request }), 3)
 })
 
-test('a request that nobody saw being sent may have carried entries', async (t) => {
+test('an unlogged AppendEntries request may have carried entries', async (t) => {
   const silent: readonly TraceLine[] = [
     { server: 's1', state: { role: 'Candidate' } },
     { server: 's2', state: { votedFor: 's1' } },
@@ -62,7 +64,7 @@ test('a request that nobody saw being sent may have carried entries', async (t) 
   t.is(await divergence(...silent), null)
 })
 
-test('what a client asked for may be seen only in what the leader sends on', async (t) => {
+test('a client command can be inferred from the entries that the leader sends', async (t) => {
   const entries = [{ term: 1, value: 'x' }]
   t.is(
     await divergence(
@@ -80,7 +82,7 @@ test('what a client asked for may be seen only in what the leader sends on', asy
   )
 })
 
-test('a leader may take several requests at once, as many as its log shows', async (t) => {
+test('a ClientRequest line may append a batch of commands, up to the logged log length', async (t) => {
   const leads: readonly TraceLine[] = [
     campaigns,
     { server: 's2', action: 'HandleRequestVoteRequest', message: request },
@@ -104,7 +106,7 @@ test('a leader may take several requests at once, as many as its log shows', asy
   t.is(await divergence(...leads, takes({ lastLogIndex: 1_000_000 })), 5)
 })
 
-test('a line that says nothing may have handled a message', async (t) => {
+test('a line that logs only its server may have handled a message', async (t) => {
   const silent: readonly TraceLine[] = [
     campaigns,
     { server: 's2' },

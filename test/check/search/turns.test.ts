@@ -1,8 +1,8 @@
-/** One step that sends, commits more, and sends again, as a library does that hands over all at once. */
+/** Tests a step that commits between sends, as in libraries that emit their output in batches. */
 import test from 'ava'
 import type { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../../src/check/raftSpecification.ts'
-import { checking } from '../corrupted.ts'
+import { createTraceChecker } from '../corrupted.ts'
 
 const entries = [
   { term: 1, value: 'x' },
@@ -27,7 +27,7 @@ const heartbeat = (leaderCommit: number) =>
     ...{ prevLogIndex: 2, prevLogTerm: 1, entries: [], leaderCommit, readRound: 0 },
   }) as const
 
-/** s1 learns that s2 has both entries. */
+/** Returns a line in which s2 acknowledges both entries and s1 sends these leaderCommit values. */
 const commits = (...sent: readonly number[]): TraceLine => ({
   ...{ server: 's1', action: 'HandleAppendEntriesResponse', sent: sent.map(heartbeat) },
   message: {
@@ -37,8 +37,8 @@ const commits = (...sent: readonly number[]): TraceLine => ({
   state: { commitIndex: 2 },
 })
 
-test('what a leader sends may tell each commit on the way, and none beyond', async (t) => {
-  const check = checking(await raftSpecification())
+test('sends in one line may carry intermediate commit indexes but none above the final one', async (t) => {
+  const check = createTraceChecker(await raftSpecification())
   const verdictOn = (...sent: readonly number[]) =>
     check({ header, lines: [commits(...sent)] }).verdict
   t.is(verdictOn(2), 'conforms')

@@ -1,10 +1,13 @@
-/** A leader's commit index that no line of its own shows, though its requests carry it. */
+/** Tests leaders that never log commitIndex, although their requests carry it as leaderCommit. */
 import test from 'ava'
 import type { TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../../src/check/raftSpecification.ts'
-import { checking, validTrace } from '../corrupted.ts'
+import { createTraceChecker, validTrace } from '../corrupted.ts'
 
-/** The line without what was sent, and without what the server knew to be committed. */
+/**
+ * Returns the line with at most one action and without sends, arguments, commitIndex or
+ * lastApplied.
+ */
 const withoutCommit = ({ sent: _, args: __, actions, state, ...line }: TraceLine): TraceLine => {
   const { commitIndex: ___, lastApplied: ____, ...others } = state ?? {}
   const named = (actions ?? []).filter((name) => name !== 'LeaderContactLapsed')
@@ -15,8 +18,8 @@ const withoutCommit = ({ sent: _, args: __, actions, state, ...line }: TraceLine
 const carriesCommit = ({ message }: TraceLine): boolean =>
   message !== undefined && 'leaderCommit' in message && (message.leaderCommit ?? 0) > 0
 
-test('simulated runs conform without sends and commit indexes', async (t) => {
-  const check = checking(await raftSpecification())
+test('simulated runs conform when sends and commitIndex are not logged', async (t) => {
+  const check = createTraceChecker(await raftSpecification())
   let carried = 0
   for (let seed = 1; seed <= 10; seed++) {
     const trace = validTrace(seed)
@@ -27,8 +30,8 @@ test('simulated runs conform without sends and commit indexes', async (t) => {
   t.true(carried > 0)
 })
 
-test('a commit index that the leader cannot have reached diverges all the same', async (t) => {
-  const check = checking(await raftSpecification())
+test('a leaderCommit that the leader cannot have reached diverges even if commitIndex is not logged', async (t) => {
+  const check = createTraceChecker(await raftSpecification())
   const trace = validTrace(1)
   const at = trace.lines.findIndex(carriesCommit)
   const lines = trace.lines.map(withoutCommit).map((line, k) => {

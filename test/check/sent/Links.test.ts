@@ -2,11 +2,11 @@ import test from 'ava'
 import fc from 'fast-check'
 import { createLinks } from '../../../src/check/sent/Links.ts'
 import { createInterner, type FunctionValue } from '../../../src/tla/Embedding.ts'
-import type { Place } from '../../../src/trace/RaftTrace.ts'
+import type { LineLocation } from '../../../src/trace/RaftTrace.ts'
 
 const interner = createInterner()
 
-/** Message `number` from s1 to s2. */
+/** Returns a message from s1 to s2 that is identified by `number`. */
 const message = (number: number) =>
   interner.record([
     ['source', interner.string('s1')],
@@ -14,8 +14,8 @@ const message = (number: number) =>
     ['term', number],
   ]) as FunctionValue
 
-const ofS1 = (line: number): Place => ({ server: 's1', line })
-const ofS2 = (line: number): Place => ({ server: 's2', line })
+const ofS1 = (line: number): LineLocation => ({ server: 's1', line })
+const ofS2 = (line: number): LineLocation => ({ server: 's2', line })
 
 const links = () =>
   createLinks(
@@ -23,7 +23,7 @@ const links = () =>
     () => false,
   )
 
-test('what one line sends to a server has no order, what two lines send has', (t) => {
+test('messages from one line may arrive in any order, but messages from different lines may not', (t) => {
   const link = links()
   for (const [number, line] of [
     [1, 2],
@@ -45,7 +45,7 @@ test('what one line sends to a server has no order, what two lines send has', (t
   })
 })
 
-test('any part of what was sent may arrive in its order, and nothing else', (t) => {
+test('an ordered link delivers exactly the subsequences of the sent messages', (t) => {
   const runs = fc.record({
     sent: fc.array(fc.nat(3), { maxLength: 40 }),
     tried: fc.array(fc.nat(3), { maxLength: 40 }),
@@ -59,7 +59,7 @@ test('any part of what was sent may arrive in its order, and nothing else', (t) 
       let rest = sent
       for (const number of tried) {
         const at = rest.indexOf(number)
-        // Before anything has arrived, nothing was overtaken: then only what was sent is asked for.
+        // Before the first delivery, no message counts as overtaken, so skip unsent messages.
         if (rest === sent && at < 0) continue
         t.is(link.overtaken(message(number)) === undefined, at >= 0)
         if (at < 0) continue
@@ -70,7 +70,7 @@ test('any part of what was sent may arrive in its order, and nothing else', (t) 
   )
 })
 
-test('what was learnt of the order can be taken back', (t) => {
+test('restoring a saved link undoes later sends and deliveries', (t) => {
   const link = links()
   link.sent(message(1), 2)
   const restore = link.save()

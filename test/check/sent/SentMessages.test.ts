@@ -11,9 +11,9 @@ import type { Value } from '../../../src/tla/Tla.ts'
 import type { ObservedMessage } from '../../../src/trace/Observed.ts'
 
 const ids = ['s1', 's2', 's3']
-const scene = () => {
+const setUp = () => {
   const interner = createInterner()
-  const words = createVocabulary(interner, ids)
+  const vocabulary = createVocabulary(interner, ids)
   const entry = (term: number, value: string): Value =>
     interner.record([
       ['term', term],
@@ -21,7 +21,7 @@ const scene = () => {
     ])
   const log = (...terms: readonly number[]): SequenceValue =>
     interner.sequence(terms.map((term, k) => entry(term, `v${k + 1}`)))
-  return { interner, words, sent: createSentMessages(interner, words.servers), log }
+  return { interner, vocabulary, sent: createSentMessages(interner, vocabulary.servers), log }
 }
 
 const vote: ObservedMessage = {
@@ -46,11 +46,11 @@ const append = (from: number, count: number, leaderCommit = 0): ObservedMessage 
   readRound: 0,
 })
 
-test('a message is there once it was sent, and no other message is', (t) => {
-  const { words, sent, log } = scene()
-  t.false(sent.has(words.message(vote)))
-  sent.add(words.message(vote), log())
-  t.true(sent.has(words.message(vote)))
+test('the set contains a message only after that exact message was added', (t) => {
+  const { vocabulary, sent, log } = setUp()
+  t.false(sent.has(vocabulary.message(vote)))
+  sent.add(vocabulary.message(vote), log())
+  t.true(sent.has(vocabulary.message(vote)))
   for (const other of [
     { term: 4 },
     { lastLogIndex: 3 },
@@ -58,28 +58,28 @@ test('a message is there once it was sent, and no other message is', (t) => {
     { leadershipTransfer: true },
     { source: 's3' },
   ])
-    t.false(sent.has(words.message({ ...vote, ...other })), JSON.stringify(other))
+    t.false(sent.has(vocabulary.message({ ...vote, ...other })), JSON.stringify(other))
 })
 
-test('messages of the same fields and values are told apart by their type', (t) => {
-  const { words, sent, log } = scene()
+test('messages with identical fields but different types are distinct', (t) => {
+  const { vocabulary, sent, log } = setUp()
   const fields = { source: 's2', dest: 's3', term: 3, voteGranted: true } as const
-  const preVote = words.message({ type: 'PreVoteResponse', ...fields })
-  const granted = words.message({ type: 'RequestVoteResponse', ...fields })
+  const preVote = vocabulary.message({ type: 'PreVoteResponse', ...fields })
+  const granted = vocabulary.message({ type: 'RequestVoteResponse', ...fields })
   sent.add(preVote, log())
   t.true(sent.has(preVote))
   t.false(sent.has(granted))
   sent.add(granted, log())
   const found: FunctionValue[] = []
-  sent.to(words.server('s3'), (message) => found.push(message) < 10)
+  sent.forEachTo(vocabulary.server('s3'), (message) => found.push(message) < 10)
   t.deepEqual(found, [granted, preVote])
 })
 
-test('the entries of an AppendEntries are compared, though only their range is kept', (t) => {
-  const { words, sent, log } = scene()
-  sent.add(words.message(append(1, 2)), log(2, 2, 2))
-  t.true(sent.has(words.message(append(1, 2))))
-  t.false(sent.has(words.message(append(1, 1))))
+test('the entries of an AppendEntries request are compared although only their range is stored', (t) => {
+  const { vocabulary, sent, log } = setUp()
+  sent.add(vocabulary.message(append(1, 2)), log(2, 2, 2))
+  t.true(sent.has(vocabulary.message(append(1, 2))))
+  t.false(sent.has(vocabulary.message(append(1, 1))))
   const forged = {
     ...append(1, 2),
     entries: [
@@ -87,49 +87,50 @@ test('the entries of an AppendEntries are compared, though only their range is k
       { term: 2, value: 'w' },
     ],
   }
-  t.false(sent.has(words.message(forged)))
+  t.false(sent.has(vocabulary.message(forged)))
 })
 
-test('the leader may append after the send', (t) => {
-  const { words, sent, log } = scene()
-  sent.add(words.message(append(0, 1)), log(2))
-  sent.add(words.message(append(1, 2)), log(2, 2, 2))
-  t.true(sent.has(words.message(append(0, 1))))
+test('a request stays in the set after the leader appends more entries', (t) => {
+  const { vocabulary, sent, log } = setUp()
+  sent.add(vocabulary.message(append(0, 1)), log(2))
+  sent.add(vocabulary.message(append(1, 2)), log(2, 2, 2))
+  t.true(sent.has(vocabulary.message(append(0, 1))))
 })
 
-test('an allowed heartbeat stands for all that it could have carried', (t) => {
-  const { words, sent, log } = scene()
-  sent.allow(words.message(append(1, 0, 1)), log(2, 2, 2), false)
-  t.true(sent.has(words.message(append(1, 0, 1))))
-  t.true(sent.has(words.message(append(1, 2, 1))))
-  t.false(sent.has(words.message(append(1, 2, 0))))
-  t.false(sent.has(words.message(append(0, 2, 1))))
+test('a possible heartbeat represents the same request with any number of entries', (t) => {
+  const { vocabulary, sent, log } = setUp()
+  sent.addPossible(vocabulary.message(append(1, 0, 1)), log(2, 2, 2), false)
+  t.true(sent.has(vocabulary.message(append(1, 0, 1))))
+  t.true(sent.has(vocabulary.message(append(1, 2, 1))))
+  t.false(sent.has(vocabulary.message(append(1, 2, 0))))
+  t.false(sent.has(vocabulary.message(append(0, 2, 1))))
 })
 
-test('an allowed heartbeat may stand for those behind every later entry, too', (t) => {
-  const { words, sent, log } = scene()
-  const of = (from: number, count: number, commit = 1) => words.message(append(from, count, commit))
-  sent.allow(of(2, 0), log(2, 2, 2), true)
+test('a possible heartbeat can also represent requests with any higher prevLogIndex', (t) => {
+  const { vocabulary, sent, log } = setUp()
+  const of = (from: number, count: number, commit = 1) =>
+    vocabulary.message(append(from, count, commit))
+  sent.addPossible(of(2, 0), log(2, 2, 2), true)
   t.true(sent.has(of(3, 0)))
   t.false(sent.has(of(1, 1)))
   t.false(sent.has(of(3, 0, 0)))
-  t.false(sent.has(words.message({ ...append(3, 0, 1), prevLogTerm: 1 })))
-  sent.allow(of(1, 0), log(2, 2, 2), true)
+  t.false(sent.has(vocabulary.message({ ...append(3, 0, 1), prevLogTerm: 1 })))
+  sent.addPossible(of(1, 0), log(2, 2, 2), true)
   const all = [of(1, 0), of(1, 1), of(1, 2), of(2, 0), of(2, 1), of(3, 0)]
   t.deepEqual(
     all.map(sent.has),
     all.map(() => true),
   )
   const found: FunctionValue[] = []
-  sent.to(words.server('s3'), (message) => found.push(message) < 10)
+  sent.forEachTo(vocabulary.server('s3'), (message) => found.push(message) < 10)
   t.deepEqual(new Set(found), new Set(all))
-  t.is(found.length, all.length, 'each once')
+  t.is(found.length, all.length, 'each message is visited once')
 })
 
-test('messages to a server come back as they were sent, the latest first', (t) => {
-  const { words, sent, log } = scene()
-  const first = words.message(append(0, 2, 1))
-  const second = words.message({
+test('messages to a server are decoded unchanged and visited newest first', (t) => {
+  const { vocabulary, sent, log } = setUp()
+  const first = vocabulary.message(append(0, 2, 1))
+  const second = vocabulary.message({
     type: 'RequestVoteResponse',
     source: 's2',
     dest: 's3',
@@ -137,26 +138,26 @@ test('messages to a server come back as they were sent, the latest first', (t) =
     voteGranted: true,
   })
   sent.add(first, log(2, 2))
-  sent.add(words.message(vote), log())
+  sent.add(vocabulary.message(vote), log())
   sent.add(second, log())
   const found: FunctionValue[] = []
-  sent.to(words.server('s3'), (message) => found.push(message) < 10)
+  sent.forEachTo(vocabulary.server('s3'), (message) => found.push(message) < 10)
   t.deepEqual(found, [second, first])
 })
 
-test('what was observed of a message leaves out those with other numbers, of other types or senders', (t) => {
-  const { words, sent, log } = scene()
+test('a partially logged message filters the visited messages by type, source and scalar fields', (t) => {
+  const { vocabulary, sent, log } = setUp()
   const granted = { type: 'RequestVoteResponse', dest: 's3', voteGranted: true } as const
   const [first, other, later] = [
-    words.message({ ...granted, source: 's1', term: 3 }),
-    words.message({ ...granted, source: 's2', term: 3 }),
-    words.message({ ...granted, source: 's1', term: 4 }),
+    vocabulary.message({ ...granted, source: 's1', term: 3 }),
+    vocabulary.message({ ...granted, source: 's2', term: 3 }),
+    vocabulary.message({ ...granted, source: 's1', term: 4 }),
   ]
-  const entries = words.message({ ...append(0, 2), term: 3 })
+  const entries = vocabulary.message({ ...append(0, 2), term: 3 })
   for (const message of [first, other, later, entries]) sent.add(message, log(2, 2))
   const visited = (observed: ObservedMessage): readonly FunctionValue[] => {
     const found: FunctionValue[] = []
-    sent.to(words.server('s3'), (message) => found.push(message) < 10, observed)
+    sent.forEachTo(vocabulary.server('s3'), (message) => found.push(message) < 10, observed)
     return found
   }
   t.deepEqual(visited({}), [entries, later, other, first])
@@ -166,7 +167,7 @@ test('what was observed of a message leaves out those with other numbers, of oth
   t.deepEqual(visited({ type: 'RequestVoteResponse', voteGranted: false }), [])
 })
 
-test('any number of messages is kept, each once, in at most 64 bytes', (t) => {
+test('messages are deduplicated and take at most 64 bytes each on average', (t) => {
   const responses = fc.record({
     source: fc.constantFrom(...ids),
     dest: fc.constantFrom(...ids),
@@ -179,9 +180,9 @@ test('any number of messages is kept, each once, in at most 64 bytes', (t) => {
   })
   fc.assert(
     fc.property(fc.array(responses, { minLength: 16, maxLength: 3000 }), (fields) => {
-      const { words, sent, log } = scene()
+      const { vocabulary, sent, log } = setUp()
       const messages = fields.map((rest) =>
-        words.message({ type: 'AppendEntriesResponse', ...rest }),
+        vocabulary.message({ type: 'AppendEntriesResponse', ...rest }),
       )
       for (const message of messages) sent.add(message, log())
       t.true(messages.every(sent.has))

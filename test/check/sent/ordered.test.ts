@@ -1,7 +1,7 @@
-/** On an ordered network, messages may be lost, but none is overtaken and none arrives twice. */
+/** Tests ordered networks, which may drop messages but never reorder or duplicate them. */
 import test from 'ava'
 import { createChecker } from '../../../src/check/Checker.ts'
-import { createRaftMachine } from '../../../src/check/RaftMachine.ts'
+import { compileRaftSpec } from '../../../src/check/RaftMachine.ts'
 import type { ObservedMessage } from '../../../src/trace/Observed.ts'
 import type { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../../src/check/raftSpecification.ts'
@@ -16,13 +16,13 @@ const request = (term: number, dest = 's2') =>
     ...{ lastLogIndex: 0, lastLogTerm: 0, leadershipTransfer: false },
   }) as const
 
-const stands = (term: number, ...sent: readonly ObservedMessage[]): TraceLine => ({
+const campaigns = (term: number, ...sent: readonly ObservedMessage[]): TraceLine => ({
   ...{ server: 's1', action: 'Timeout', state: { currentTerm: term }, sent },
 })
 const receives = (message: ObservedMessage): TraceLine => ({ server: 's2', message })
 const silent: TraceLine = { server: 's1', action: 'Timeout' }
 
-/** Cut out of a run, in which s1 is a candidate of term 1. */
+/** The header of a trace that starts in the middle of a run, with s1 a candidate in term 1. */
 const cut: TraceHeader = {
   ...{ ...header, inFlight: 'unknown' },
   initial: {
@@ -31,22 +31,22 @@ const cut: TraceHeader = {
 }
 
 const check = async (lines: readonly TraceLine[], of: TraceHeader = header) => {
-  const checker = createChecker(createRaftMachine(await raftSpecification(), of), of)
+  const checker = createChecker(compileRaftSpec(await raftSpecification(), of), of)
   const verdicts = lines.map((line, k) => checker.line(line, k + 2))
   return { verdict: verdicts.find((verdict) => verdict !== undefined), report: checker.report() }
 }
 
-test('messages that arrive in the order of their sends conform, also if some are lost', async (t) => {
-  const sends = [1, 2, 3].map((term) => stands(term, request(term)))
+test('messages delivered in send order conform even if some are dropped', async (t) => {
+  const sends = [1, 2, 3].map((term) => campaigns(term, request(term)))
   const { verdict, report } = await check([...sends, receives(request(1)), receives(request(3))])
   t.is(verdict, undefined)
   t.deepEqual(report.order, { compared: 2, notCompared: 0 })
 })
 
-test('a message that was overtaken diverges, with the lines that contradict each other', async (t) => {
+test('a reordered message diverges, and the report names the conflicting lines', async (t) => {
   const lines = [
-    stands(1, request(1)),
-    stands(2, request(2)),
+    campaigns(1, request(1)),
+    campaigns(2, request(2)),
     receives(request(2)),
     receives(request(1)),
   ]
@@ -66,22 +66,22 @@ test('a message that was overtaken diverges, with the lines that contradict each
   t.is((await check(lines, { ...header, network: 'unordered' })).verdict, undefined)
 })
 
-test('a message arrives as often as it was sent', async (t) => {
-  const once = [stands(1, request(1)), receives(request(1))]
+test('a message cannot be delivered more often than it was sent', async (t) => {
+  const once = [campaigns(1, request(1)), receives(request(1))]
   t.is((await check([...once, receives(request(1))])).verdict?.verdict, 'diverges')
   const again: TraceLine = { server: 's1', action: 'RequestVote', sent: [request(1)] }
   t.is((await check([...once, again, receives(request(1))])).verdict, undefined)
 })
 
-test('without its sends nothing is known of the order, and the report says so', async (t) => {
+test('delivery order is reported as not compared if sends are not logged', async (t) => {
   const lines = [silent, silent, receives(request(2)), receives(request(1))]
   const { verdict, report } = await check(lines)
   t.is(verdict, undefined)
   t.deepEqual(report.order, { compared: 0, notCompared: 2 })
 })
 
-test('a message from before the trace does not arrive behind one of the trace', async (t) => {
-  const sends = stands(2, request(2))
+test('a message sent before the trace cannot arrive after one sent during the trace', async (t) => {
+  const sends = campaigns(2, request(2))
   t.is((await check([sends, receives(request(1)), receives(request(2))], cut)).verdict, undefined)
   t.like(await check([sends, receives(request(2)), receives(request(1))], cut), {
     verdict: {
@@ -90,15 +90,15 @@ test('a message from before the trace does not arrive behind one of the trace', 
   })
 })
 
-test('a message that was sent in the trace may have been sent before it as well', async (t) => {
+test('a message sent during the trace may also have been sent before the trace began', async (t) => {
   const again: TraceLine = { server: 's1', action: 'RequestVote', sent: [request(1)] }
-  const sends = [again, stands(2, request(2)), { ...again, sent: [request(2)] }]
+  const sends = [again, campaigns(2, request(2)), { ...again, sent: [request(2)] }]
   const lines = [...sends, receives(request(1)), receives(request(1))]
   t.is((await check(lines, cut)).verdict, undefined)
   t.is((await check(lines, { ...cut, inFlight: 'none' })).verdict?.verdict, 'diverges')
 })
 
-test('a message of a later term than its sender had before the trace is not from there', async (t) => {
+test('a message cannot predate the trace if its term exceeds the initial term of its sender', async (t) => {
   t.is((await check([receives(request(1))], cut)).verdict, undefined)
   t.is((await check([receives(request(2))], cut)).verdict?.verdict, 'diverges')
 })

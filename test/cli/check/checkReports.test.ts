@@ -17,55 +17,55 @@ const inActions = {
   },
 }
 
-test('a trace is not where a report goes, as a pattern that the shell expands would have it', async (t) => {
-  const world = specIo(files)
-  t.is(await main(['check', '--junit', 'good.ndjson', 'bad.ndjson'], world.io), 2)
-  t.regex(world.stderr(), /Expected where the report is to go, not a trace/)
+test('--junit rejects a path that looks like a trace file', async (t) => {
+  const memory = specIo(files)
+  t.is(await main(['check', '--junit', 'good.ndjson', 'bad.ndjson'], memory.io), 2)
+  t.regex(memory.stderr(), /Expected a path for the report, but this looks like a trace file/)
 })
 
-test('--junit writes a case for each trace beside the text, unusable ones too', async (t) => {
-  const world = specIo(files)
+test('--junit writes one test case per trace, including unusable traces', async (t) => {
+  const memory = specIo(files)
   const traces = ['good.ndjson', 'bad.ndjson', 'no.ndjson']
-  t.is(await main(['check', ...traces, '--junit', 'report.xml'], world.io), 2)
-  t.regex(world.stdout(), /^good\.ndjson: conforms/)
-  const report = world.files.get('report.xml') ?? ''
+  t.is(await main(['check', ...traces, '--junit', 'report.xml'], memory.io), 2)
+  t.regex(memory.stdout(), /^good\.ndjson: conforms/)
+  const report = memory.files.get('report.xml') ?? ''
   t.true(report.includes('<testsuites tests="3" failures="1" errors="1" skipped="0">'))
   t.true(report.includes('role[i] = &quot;Candidate&quot; is false'))
 })
 
-test('a report that cannot be written is told, with exit code 2', async (t) => {
-  const problem = { file: 'no/report.xml', message: 'no such directory; make it' }
-  const world = specIo(files, { writeText: () => Promise.resolve(left(problem)) })
-  t.is(await main(['check', 'good.ndjson', '--junit', 'no/report.xml'], world.io), 2)
-  t.is(world.stderr(), 'no/report.xml: no such directory; make it\n')
+test('check exits with 2 if a report cannot be written', async (t) => {
+  const problem = { file: 'no/report.xml', message: 'no such directory; create it' }
+  const memory = specIo(files, { writeText: () => Promise.resolve(left(problem)) })
+  t.is(await main(['check', 'good.ndjson', '--junit', 'no/report.xml'], memory.io), 2)
+  t.is(memory.stderr(), 'no/report.xml: no such directory; create it\n')
 })
 
-test('a step of GitHub Actions gets an annotation and adds to its summary, unasked', async (t) => {
-  const world = specIo({ ...files, '/summary': 'of an earlier command\n' }, inActions)
-  t.is(await main(['check', 'good.ndjson', 'bad.ndjson'], world.io), 1)
+test('in GitHub Actions, check emits an annotation and appends to the job summary', async (t) => {
+  const memory = specIo({ ...files, '/summary': 'earlier summary\n' }, inActions)
+  t.is(await main(['check', 'good.ndjson', 'bad.ndjson'], memory.io), 1)
   t.regex(
-    world.stderr(),
+    memory.stderr(),
     /^::error file=sub\/bad\.ndjson,line=2,title=raft-conformance%3A diverges::bad\.ndjson:2: [^%]* at event 1, on server s1[^%]*%0A.*\n$/,
   )
   t.regex(
-    world.files.get('/summary') ?? '',
-    /^of an earlier command\n### Raft traces: 1 diverges, 1 conforms\n/,
+    memory.files.get('/summary') ?? '',
+    /^earlier summary\n### Raft traces: 1 diverges, 1 conforms\n/,
   )
 })
 
-test('without a summary to write to, and of standard input, the annotation remains', async (t) => {
-  const world = specIo({ '-': files['bad.ndjson'] }, { environment: { GITHUB_ACTIONS: 'true' } })
-  t.is(await main(['check', '-'], world.io), 1)
-  t.true(world.stderr().startsWith('::error title=raft-conformance%3A diverges::'))
+test('in GitHub Actions, a trace from standard input is annotated even without a summary file', async (t) => {
+  const memory = specIo({ '-': files['bad.ndjson'] }, { environment: { GITHUB_ACTIONS: 'true' } })
+  t.is(await main(['check', '-'], memory.io), 1)
+  t.true(memory.stderr().startsWith('::error title=raft-conformance%3A diverges::'))
 })
 
-test('elsewhere there are no annotations', async (t) => {
-  const world = specIo(files)
-  t.is(await main(['check', 'bad.ndjson'], world.io), 1)
-  t.is(world.stderr(), '')
+test('outside GitHub Actions, check emits no annotations', async (t) => {
+  const memory = specIo(files)
+  t.is(await main(['check', 'bad.ndjson'], memory.io), 1)
+  t.is(memory.stderr(), '')
 })
 
-test('--html shows where the first run diverges, and of logs for each server their own lines', async (t) => {
+test('--html shows the first divergent run and uses the line numbers of per-server files', async (t) => {
   const request =
     '{"type":"RequestVoteRequest","source":"s1","dest":"s2","term":1,"lastLogIndex":0,"lastLogTerm":0,"leadershipTransfer":false}'
   const logs = {
@@ -73,19 +73,19 @@ test('--html shows where the first run diverges, and of logs for each server the
     's2.ndjson': `${header}\n{"server":"s2","message":${request}}\n{"server":"s2","action":"BecomeLeader"}\n`,
     's3.ndjson': `${header}\n`,
   }
-  const world = specIo({ ...files, ...logs })
-  t.is(await main(['check', 'good.ndjson', 'bad.ndjson', '--html', 'run.html'], world.io), 1)
-  t.regex(world.files.get('run.html') ?? '', /<h1 class="diverges">bad\.ndjson:2 differs/)
-  t.is(await main(['check', ...Object.keys(logs), '--html', 'run.html'], world.io), 1)
-  const page = world.files.get('run.html') ?? ''
+  const memory = specIo({ ...files, ...logs })
+  t.is(await main(['check', 'good.ndjson', 'bad.ndjson', '--html', 'run.html'], memory.io), 1)
+  t.regex(memory.files.get('run.html') ?? '', /<h1 class="diverges">bad\.ndjson:2 differs/)
+  t.is(await main(['check', ...Object.keys(logs), '--html', 'run.html'], memory.io), 1)
+  const page = memory.files.get('run.html') ?? ''
   t.regex(page, /<h1 class="diverges">s2\.ndjson:3 differs/)
   t.regex(page, /<h2>Line 3: s2, BecomeLeader<\/h2><div class="explanation">/)
-  t.regex(page, /To see it again: /)
+  t.regex(page, /To reproduce: /)
 })
 
-test('without a trace that can be checked there is no page, and that is said', async (t) => {
-  const world = specIo({})
-  t.is(await main(['check', 'no.ndjson', '--html', 'run.html'], world.io), 2)
-  t.regex(world.stderr(), /run\.html: is not written, since no trace could be checked\n$/)
-  t.false(world.files.has('run.html'))
+test('--html reports an error and writes no page if no trace can be checked', async (t) => {
+  const memory = specIo({})
+  t.is(await main(['check', 'no.ndjson', '--html', 'run.html'], memory.io), 2)
+  t.regex(memory.stderr(), /run\.html: not written because no trace could be checked\n$/)
+  t.false(memory.files.has('run.html'))
 })

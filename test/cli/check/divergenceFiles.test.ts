@@ -5,13 +5,13 @@ import { specIo } from '../specIo.ts'
 const header = '{"format":"raft-trace","version":1,"servers":["s1","s2","s3"]}'
 const timeout = (server: string, term: number): string =>
   `{"server":"${server}","action":"Timeout","state":{"currentTerm":${term}},"sent":[]}`
-const wrong = '{"server":"s1","action":"BecomeLeader","sent":[]}'
+const invalidStep = '{"server":"s1","action":"BecomeLeader","sent":[]}'
 
 const textOf = (...lines: readonly string[]): string => lines.map((line) => `${line}\n`).join('')
 
-const run = textOf(header, timeout('s1', 1), timeout('s2', 1), timeout('s1', 2), wrong)
+const run = textOf(header, timeout('s1', 1), timeout('s2', 1), timeout('s1', 2), invalidStep)
 
-/** Checks files; what it ends with, what it says, and how to read what was written. */
+/** Runs `check` and returns the exit code, the output, and a function that reads written files. */
 const check = async (files: Readonly<Record<string, string>>, ...args: readonly string[]) => {
   const { io, stdout, stderr, files: written } = specIo(files)
   const code = await main(['check', ...args], io)
@@ -19,16 +19,16 @@ const check = async (files: Readonly<Record<string, string>>, ...args: readonly 
   return { code, stdout: stdout(), stderr: stderr(), read }
 }
 
-test('the lines before a divergence are a trace that conforms', async (t) => {
+test('--prefix writes the lines before a divergence as a conforming trace', async (t) => {
   const { code, stdout, read } = await check({ 'run.ndjson': run }, 'run.ndjson', '--prefix', 'p')
   t.is(code, 1)
-  t.regex(stdout, /\n {2}p: 3 events before the divergence, which conform\n/)
+  t.regex(stdout, /\n {2}p: wrote 3 events from before the divergence\n/)
   const prefix = read('p')
-  t.is(prefix, run.slice(0, run.indexOf(wrong)))
+  t.is(prefix, run.slice(0, run.indexOf(invalidStep)))
   t.is((await check({ p: prefix }, 'p')).code, 0)
 })
 
-test('the lines that lead to a divergence are as few as it takes, and diverge again', async (t) => {
+test('--cause writes a minimized trace that reproduces the divergence', async (t) => {
   const { stdout, read } = await check(
     { 'run.ndjson': run },
     'run.ndjson',
@@ -36,75 +36,78 @@ test('the lines that lead to a divergence are as few as it takes, and diverge ag
     'c',
     '--json',
   )
-  t.is(read('c'), textOf(header, timeout('s1', 1), wrong))
+  t.is(read('c'), textOf(header, timeout('s1', 1), invalidStep))
   t.like(JSON.parse(stdout), [
     { followUp: { cause: { file: 'c', events: 2 }, command: 'raft-conformance check c' } },
   ])
   const again = await check({ c: read('c') }, 'c')
   t.regex(
     again.stdout,
-    /^c:3: [^\n]* at event 2, on server s1[^\n]*\n {2}Figure 2: a candidate leads.*\n {2}BecomeLeader\("s1"\) is not/,
+    /^c:3: [^\n]* at event 2, on server s1[^\n]*\n {2}Figure 2: a candidate becomes leader.*\n {2}BecomeLeader\("s1"\) is not/,
   )
 })
 
-test('without either, the command that shows the divergence again is told', async (t) => {
+test('the command to reproduce a divergence quotes file names and repeats the limits', async (t) => {
   const { stdout } = await check({ "it's run": run }, "it's run", '--per-line', '500')
-  t.regex(stdout, /\n {2}To see it again: raft-conformance check 'it'\\''s run' --per-line 500\n/)
+  t.regex(stdout, /\n {2}To reproduce: raft-conformance check 'it'\\''s run' --per-line 500\n/)
 })
 
-test('what diverges at once has nothing before it', async (t) => {
-  const files = { 'run.ndjson': textOf(header, wrong) }
+test('--prefix writes nothing if the first event diverges', async (t) => {
+  const files = { 'run.ndjson': textOf(header, invalidStep) }
   const { stdout, read } = await check(files, 'run.ndjson', '--prefix', 'p')
-  t.regex(stdout, /\n {2}p: not written: no line comes before the divergence\n/)
+  t.regex(stdout, /\n {2}p: not written: the trace has no events before the divergence\n/)
   t.is(read('p'), 'not written')
 })
 
-test('a run of which each server has a log becomes one trace', async (t) => {
+test('--prefix and --cause merge per-server files into one trace', async (t) => {
   const message =
     '{"type":"RequestVoteRequest","source":"s1","dest":"s2","term":1,"lastLogIndex":0,"lastLogTerm":0,"leadershipTransfer":false}'
-  const asks = `{"server":"s1","action":"RequestVote","sent":[${message}]}`
-  const answers = `{"server":"s2","action":"HandleRequestVoteRequest","message":${message}`
+  const request = `{"server":"s1","action":"RequestVote","sent":[${message}]}`
+  const response = `{"server":"s2","action":"HandleRequestVoteRequest","message":${message}`
   const files = {
-    s1: textOf(header, timeout('s1', 1), asks),
-    s2: textOf(header, `${answers},"state":{"votedFor":"s3"}}`),
+    s1: textOf(header, timeout('s1', 1), request),
+    s2: textOf(header, `${response},"state":{"votedFor":"s3"}}`),
     s3: textOf(header, timeout('s3', 1)),
   }
   const flags = ['--prefix', 'p', '--cause', 'c'] as const
   const { code, read } = await check(files, 's1', 's2', 's3', ...flags)
   t.is(code, 1)
   t.is((await check({ p: read('p') }, 'p')).code, 0)
-  t.is(read('c'), textOf(header, timeout('s1', 1), asks, `${answers},"state":{"votedFor":"s3"}}`))
+  t.is(
+    read('c'),
+    textOf(header, timeout('s1', 1), request, `${response},"state":{"votedFor":"s3"}}`),
+  )
 })
 
-const refused = test.macro({
+const rejects = test.macro({
   exec: async (t, args: readonly string[], message: string) => {
     const { code, stderr, stdout } = await check({ 'run.ndjson': run, other: run }, ...args)
     t.deepEqual([code, stderr, stdout], [2, `${message}\n`, ''])
   },
-  title: (title = '') => `refused: ${title}`,
+  title: (title = '') => `--prefix and --cause reject ${title}`,
 })
 
 test(
-  'a file that exists',
-  refused,
+  'an existing output file',
+  rejects,
   ['run.ndjson', '--prefix', 'other'],
-  'other: exists already; move it away, or name another file',
+  'other: the file already exists; remove it or choose another name',
 )
 test(
   'several runs',
-  refused,
+  rejects,
   ['run.ndjson', 'other', '--cause', 'c'],
-  '--cause is for one run, but 2 are given; check them one by one',
+  '--cause supports only one run, but 2 were given; check each run separately',
 )
 test(
   'standard input',
-  refused,
+  rejects,
   ['-', '--prefix', 'p'],
-  '--prefix reads the trace again, which standard input does not allow; write it to a file first',
+  '--prefix must read the trace twice, so it cannot use standard input; save the trace to a file first',
 )
 test(
-  'one file for both',
-  refused,
+  'the same output file for both options',
+  rejects,
   ['run.ndjson', '--prefix', 'p', '--cause', 'p'],
-  '--prefix and --cause name the same file; name two',
+  '--prefix and --cause name the same file; use a different file for each',
 )

@@ -1,4 +1,4 @@
-/** `check --follow`, on files that grow whenever the check pauses. */
+/** Tests `check --follow` with files that are modified each time the checker pauses. */
 import { appendFileSync, mkdtempSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -8,9 +8,9 @@ import { nodeIo } from '../../../src/cli/io/nodeIo.ts'
 import { main } from '../../../src/cli/program.ts'
 import { memoryIo } from '../memoryIo.ts'
 
-const folder = mkdtempSync(join(tmpdir(), 'raft-follow-'))
-test.after.always(() => rmSync(folder, { recursive: true }))
-const [s1, s2] = [join(folder, 's1'), join(folder, 's2')]
+const directory = mkdtempSync(join(tmpdir(), 'raft-follow-'))
+test.after.always(() => rmSync(directory, { recursive: true }))
+const [s1, s2] = [join(directory, 's1'), join(directory, 's2')]
 const { openFile, isFile, watch } = nodeIo()
 
 const text = (...lines: readonly object[]): string =>
@@ -25,19 +25,22 @@ const request = {
   lastLogIndex: 0,
   lastLogTerm: 0,
 }
-const asks = { server: 's1', action: 'Timeout', sent: [request] }
-const votes = { server: 's2', action: 'HandleRequestVoteRequest', message: request }
+const sendRequest = { server: 's1', action: 'Timeout', sent: [request] }
+const grantVote = { server: 's2', action: 'HandleRequestVoteRequest', message: request }
 
 test.beforeEach(() => {
   writeFileSync(s1, start('s1'))
   writeFileSync(s2, start('s2'))
 })
 
-const adds = (file: string, line: object) => () => appendFileSync(file, text(line))
+const append = (file: string, line: object) => () => appendFileSync(file, text(line))
 
 /**
- * @param script what happens during each pause; after the last comes Ctrl-C
- * @param atEnd what happens when the end of a file has been read
+ * Runs `check --follow` and returns the exit code, the output, and the number of unused script
+ * steps.
+ *
+ * @param script one function to run during each pause. Ctrl-C is sent after the last.
+ * @param atEnd called whenever the checker reaches the current end of a file
  */
 const follow = async (
   files: readonly string[],
@@ -47,9 +50,9 @@ const follow = async (
   const real = watch()
   const scripted: Watch = {
     async *read(file) {
-      for await (const piece of real.read(file)) {
-        if (piece.length === 0) atEnd?.(file)
-        yield piece
+      for await (const chunk of real.read(file)) {
+        if (chunk.length === 0) atEnd?.(file)
+        yield chunk
       }
     },
     pause: () => {
@@ -68,18 +71,24 @@ const follow = async (
   return { code, stdout: stdout(), stderr: stderr(), left: script.length }
 }
 
-test.serial('lines are judged as they come, up to the last before Ctrl-C', async (t) => {
-  const { code, stdout, stderr } = await follow([s1, s2], [adds(s1, asks), adds(s2, votes)])
-  t.regex(stderr, /so far: conforms, 3 events\n/)
-  t.regex(stdout, /: conforms, 4 events/)
-  t.is(code, 0)
-})
+test.serial(
+  '--follow checks lines as they arrive, including the last line before Ctrl-C',
+  async (t) => {
+    const { code, stdout, stderr } = await follow(
+      [s1, s2],
+      [append(s1, sendRequest), append(s2, grantVote)],
+    )
+    t.regex(stderr, /so far: conforms, 3 events\n/)
+    t.regex(stdout, /: conforms, 4 events/)
+    t.is(code, 0)
+  },
+)
 
 test.serial(
-  "a receive is not accused whose send was written just after its sender's log was read",
+  "--follow accepts a receive whose send is written just after the sender's file was read",
   async (t) => {
     const pending: (() => void)[] = []
-    const arm = (): void => void pending.push(adds(s1, asks), adds(s2, votes))
+    const arm = (): void => void pending.push(append(s1, sendRequest), append(s2, grantVote))
     const { stdout } = await follow([s1, s2], [arm], (file) => {
       if (file === s1) for (const write of pending.splice(0)) write()
     })
@@ -88,76 +97,87 @@ test.serial(
 )
 
 test.serial(
-  'a message from nowhere ends the check by itself, though its sender stays silent',
+  '--follow stops at a message that was never sent, even if its sender logs nothing more',
   async (t) => {
-    t.like(await follow([s1, s2], [adds(s2, votes), adds(s1, asks)]), { code: 1, left: 1 })
+    t.like(await follow([s1, s2], [append(s2, grantVote), append(s1, sendRequest)]), {
+      code: 1,
+      left: 1,
+    })
   },
 )
 
-test.serial('one file is followed too, until a line differs', async (t) => {
+test.serial('--follow on a single file stops at the first deviation', async (t) => {
   const wrong = { server: 's1', action: 'Timeout', state: { currentTerm: 7 } }
-  const followed = await follow([s1], [adds(s1, asks), adds(s1, wrong), adds(s1, votes)])
+  const followed = await follow(
+    [s1],
+    [append(s1, sendRequest), append(s1, wrong), append(s1, grantVote)],
+  )
   t.regex(followed.stdout, /s1:4/)
   t.like(followed, { code: 1, left: 1 })
 })
 
-test.serial('half a line counts for nothing, however long, and may be cut off again', async (t) => {
-  const long = { ...asks, note: 'x'.repeat(600_000) }
+test.serial('--follow ignores a long partial line that is later truncated', async (t) => {
+  const long = { ...sendRequest, note: 'x'.repeat(600_000) }
   const tear = (): void => appendFileSync(s1, text(long).slice(0, 500_000))
-  const mend = (): void => truncateSync(s1, start('s1').length)
-  t.regex((await follow([s1], [tear, mend, adds(s1, long)])).stdout, /: conforms, 2 events/)
+  const repair = (): void => truncateSync(s1, start('s1').length)
+  t.regex((await follow([s1], [tear, repair, append(s1, long)])).stdout, /: conforms, 2 events/)
 })
 
-test.serial('a first line is waited for, and without one there is no verdict', async (t) => {
+test.serial('--follow waits for the first event and gives no verdict without one', async (t) => {
   writeFileSync(s1, text(header))
   t.like(await follow([s1]), { code: 2, stdout: '' })
-  const { code, stderr } = await follow([s1, s2], [adds(s1, asks), adds(s2, votes)])
-  t.regex(stderr, /s1: waiting for the first line/)
+  const { code, stderr } = await follow([s1, s2], [append(s1, sendRequest), append(s2, grantVote)])
+  t.regex(stderr, /s1: waiting for the first event/)
   t.is(code, 0)
 })
 
-const refused = test.macro(async (t, following: () => ReturnType<typeof follow>, why: RegExp) => {
+const rejects = test.macro(async (t, following: () => ReturnType<typeof follow>, why: RegExp) => {
   const { code, stdout, stderr } = await following()
   t.regex(stderr, why)
   t.deepEqual([code, stdout], [2, ''])
 })
-const holding =
+const followFileWith =
   (...lines: readonly object[]) =>
   () => {
     writeFileSync(s1, text(...lines))
     return follow([s1])
   }
 
-test.serial('a pipe is refused', refused, () => follow(['-']), /no pipes/)
-test.serial('an empty file is refused', refused, holding(), /empty/)
+test.serial('--follow rejects a pipe', rejects, () => follow(['-']), /does not support pipes/)
+test.serial('--follow rejects an empty file', rejects, followFileWith(), /empty/)
 test.serial(
-  'a header without options is refused',
-  refused,
-  holding({ ...header, options: undefined }, asks),
-  /s1:1: --follow needs "options"/,
+  '--follow rejects a header without options',
+  rejects,
+  followFileWith({ ...header, options: undefined }, sendRequest),
+  /s1:1: --follow requires "options"/,
 )
-test.serial('groups are refused', refused, holding(header, { ...asks, group: 'a' }), /groups/)
 test.serial(
-  "etcd's log is refused",
-  refused,
+  '--follow rejects Raft groups',
+  rejects,
+  followFileWith(header, { ...sendRequest, group: 'a' }),
+  /"group" fields/,
+)
+test.serial(
+  '--follow rejects an etcd trace log',
+  rejects,
   () => follow(['traces/peers/etcd-3.7.0-trace-log.ndjson']),
-  /read whole/,
+  /must be read in full/,
 )
 test.serial(
-  'a bad line that comes later is refused',
-  refused,
-  () => follow([s1, s2], [adds(s2, { x: 1 })]),
+  '--follow rejects an invalid line that is appended later',
+  rejects,
+  () => follow([s1, s2], [append(s2, { x: 1 })]),
   /s2:3: /,
 )
 test.serial(
-  'a file that shrinks is refused',
-  refused,
+  '--follow fails if a file shrinks',
+  rejects,
   () => follow([s1, s2], [() => truncateSync(s2)]),
-  /s2: .*only to grow/,
+  /s2: .*removed, replaced, or truncated/,
 )
 test.serial(
-  'a file that vanishes is refused',
-  refused,
+  '--follow fails if a file is deleted',
+  rejects,
   () => follow([s1], [() => rmSync(s1)]),
-  /only to grow/,
+  /removed, replaced, or truncated/,
 )

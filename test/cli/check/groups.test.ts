@@ -1,4 +1,4 @@
-/** Several Raft groups in one log: each is a run of its own. */
+/** Tests multi-Raft traces, in which each Raft group is checked as a separate run. */
 import test from 'ava'
 import { main } from '../../../src/cli/program.ts'
 import { specIo } from '../specIo.ts'
@@ -13,7 +13,7 @@ const check = async (lines: readonly string[], file = 'run.ndjson') => {
   return { code, stdout: stdout(), stderr: stderr() }
 }
 
-test('each group is checked by itself, and lines keep their numbers', async (t) => {
+test('each Raft group is checked separately and keeps its original line numbers', async (t) => {
   const lines = [timeout('7', 's1', 1), timeout('12', 's1', 1), timeout('7', 's1', 2)]
   const right = await check(lines)
   t.is(right.code, 0)
@@ -24,11 +24,11 @@ test('each group is checked by itself, and lines keep their numbers', async (t) 
   t.regex(wrong.stdout, /\nrun\.ndjson, group 12:5: [^\n]* at event 2, on server s1/)
 })
 
-test('a line without its group is none of any', async (t) => {
+test('a line without a group is rejected if other lines have one', async (t) => {
   const { code, stderr } = await check([timeout('7', 's1', 1), '{"server":"s1"}'])
   t.is(code, 2)
   t.regex(
     stderr,
-    /^run\.ndjson:3: group is another than before, expected it in each line or in none/,
+    /^run\.ndjson:3: group differs from the earlier lines; set "group" on every line or on none/,
   )
 })

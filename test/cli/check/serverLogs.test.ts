@@ -1,4 +1,4 @@
-/** `check` on several files: one run, a log for each server, or a run each. */
+/** Tests how `check` treats several files as per-server files of one run or as separate runs. */
 import test from 'ava'
 import { main } from '../../../src/cli/program.ts'
 import type { ObservedState } from '../../../src/trace/Observed.ts'
@@ -14,11 +14,11 @@ const vote = {
   ...{ type: 'RequestVoteResponse', source: 's2', dest: 's1', term: 1 },
   voteGranted: true,
 } as const
-const ofS1: readonly TraceLine[] = [
+const s1Lines: readonly TraceLine[] = [
   { server: 's1', action: 'Timeout' },
   { server: 's1', action: 'HandleRequestVoteResponse', message: vote, state: { role: 'Leader' } },
 ]
-const ofS2: readonly TraceLine[] = [
+const s2Lines: readonly TraceLine[] = [
   { server: 's2', action: 'HandleRequestVoteRequest', message: request },
 ]
 
@@ -31,31 +31,34 @@ const check = async (files: Readonly<Record<string, string>>, ...flags: readonly
   return { code, stdout: stdout(), stderr: stderr() }
 }
 
-test('files of one server each that hear of each other are one run, and it is said', async (t) => {
-  const { code, stdout, stderr } = await check({ 's1.ndjson': file(ofS1), 's2.ndjson': file(ofS2) })
+test('per-server files that exchange messages are merged into one run', async (t) => {
+  const { code, stdout, stderr } = await check({
+    's1.ndjson': file(s1Lines),
+    's2.ndjson': file(s2Lines),
+  })
   t.is(stderr, '')
   t.regex(
     stdout,
-    /^s1\.ndjson \+ s2\.ndjson: conforms, 3 events\n {2}one run {9}s1\.ndjson, s2\.ndjson\n/,
+    /^s1\.ndjson \+ s2\.ndjson: conforms, 3 events\n {2}merged files {4}s1\.ndjson, s2\.ndjson\n/,
   )
   t.is(code, 0)
 })
 
-test('files that have the lines of several servers are a run each', async (t) => {
-  const run = file([...ofS1.slice(0, 1), ...ofS2, ...ofS1.slice(1)])
+test('files with lines from several servers are checked as separate runs', async (t) => {
+  const run = file([...s1Lines.slice(0, 1), ...s2Lines, ...s1Lines.slice(1)])
   const { code, stdout } = await check({ 'a.ndjson': run, 'b.ndjson': run })
   t.regex(stdout, /^a\.ndjson: conforms, 3 events\n[^]*^b\.ndjson: conforms, 3 events\n/m)
   t.is(code, 0)
 })
 
-test('where there are several folders, each may hold the logs of a run', async (t) => {
-  const whole = file([...ofS1.slice(0, 1), ...ofS2, ...ofS1.slice(1)])
+test('per-server files are grouped into runs by directory', async (t) => {
+  const combined = file([...s1Lines.slice(0, 1), ...s2Lines, ...s1Lines.slice(1)])
   const { code, stdout } = await check({
-    'sample.ndjson': whole,
-    'a/s1.ndjson': file(ofS1),
-    'a/s2.ndjson': file(ofS2),
-    'b/s1.ndjson': file(ofS1),
-    'b/s2.ndjson': file(ofS2),
+    'sample.ndjson': combined,
+    'a/s1.ndjson': file(s1Lines),
+    'a/s2.ndjson': file(s2Lines),
+    'b/s1.ndjson': file(s1Lines),
+    'b/s2.ndjson': file(s2Lines),
   })
   t.deepEqual(stdout.match(/^\S.*conforms/gm), [
     'sample.ndjson: conforms',
@@ -65,13 +68,13 @@ test('where there are several folders, each may hold the logs of a run', async (
   t.is(code, 0)
 })
 
-test('the logs of one run may each have a folder of their own', async (t) => {
-  const logs = { 's1/log.ndjson': file(ofS1), 's2/log.ndjson': file(ofS2) }
+test('the per-server files of one run may be in different directories', async (t) => {
+  const logs = { 's1/log.ndjson': file(s1Lines), 's2/log.ndjson': file(s2Lines) }
   t.regex((await check(logs)).stdout, /^s1\/log\.ndjson \+ s2\/log\.ndjson: conforms/)
 })
 
-test('the logs of one run may be pipes, which can be read but once', async (t) => {
-  const { io, stdout } = specIo({ 's1.ndjson': file(ofS1), 's2.ndjson': file(ofS2) })
+test('per-server files may be pipes, which are opened only once', async (t) => {
+  const { io, stdout } = specIo({ 's1.ndjson': file(s1Lines), 's2.ndjson': file(s2Lines) })
   const opened = new Set<string>()
   const pipes = {
     ...io,
@@ -86,18 +89,18 @@ test('the logs of one run may be pipes, which can be read but once', async (t) =
   t.regex(stdout(), /^s1\.ndjson \+ s2\.ndjson: conforms/)
 })
 
-test('a folder whose logs are no run is refused', async (t) => {
+test('a directory whose per-server files do not form a run is rejected', async (t) => {
   const { code, stderr } = await check({
-    ...{ 'a/s1.ndjson': file(ofS1), 'a/s2.ndjson': file(ofS2) },
-    ...{ 'b/s1.ndjson': file(ofS1), 'b/old.ndjson': file(ofS1) },
+    ...{ 'a/s1.ndjson': file(s1Lines), 'a/s2.ndjson': file(s2Lines) },
+    ...{ 'b/s1.ndjson': file(s1Lines), 'b/old.ndjson': file(s1Lines) },
   })
-  t.regex(stderr, /^b\/old\.ndjson: the file is a log of s1, as b\/s1\.ndjson is/)
+  t.regex(stderr, /^b\/old\.ndjson: both this file and b\/s1\.ndjson have lines from s1/)
   t.is(code, 2)
 })
 
-test('--one-run and --separate-runs say what the files do not tell', async (t) => {
+test('--one-run and --separate-runs override the automatic grouping of files', async (t) => {
   const silent = {
-    's1.ndjson': file(ofS1.slice(0, 1)),
+    's1.ndjson': file(s1Lines.slice(0, 1)),
     's2.ndjson': file([{ server: 's2', action: 'Timeout' }]),
   }
   t.regex((await check(silent)).stdout, /^s1\.ndjson: conforms, 1 event\n/)
@@ -105,68 +108,71 @@ test('--one-run and --separate-runs say what the files do not tell', async (t) =
     (await check(silent, '--one-run')).stdout,
     /^s1\.ndjson \+ s2\.ndjson: conforms, 2 events\n/,
   )
-  const logs = { 's1.ndjson': file(ofS1), 's2.ndjson': file(ofS2) }
+  const logs = { 's1.ndjson': file(s1Lines), 's2.ndjson': file(s2Lines) }
   const { code, stdout } = await check(logs, '--separate-runs')
   t.regex(stdout, /^s1\.ndjson:3: [^\n]* at event 2[^]*was never sent/)
   t.is(code, 1)
 })
 
-test('a divergence names the file and line, and the run', async (t) => {
-  const wrong = ofS2.map((line) => ({ ...line, state: { currentTerm: 4 } }))
-  const { code, stdout } = await check({ 's1.ndjson': file(ofS1), 's2.ndjson': file(wrong) })
-  t.regex(stdout, /^s2\.ndjson:2: [^\n]* at event 2, on server s2[^]*one run {9}s1\.ndjson, s2/)
+test('a divergence in a merged run names the file, the line, and all merged files', async (t) => {
+  const wrong = s2Lines.map((line) => ({ ...line, state: { currentTerm: 4 } }))
+  const { code, stdout } = await check({ 's1.ndjson': file(s1Lines), 's2.ndjson': file(wrong) })
+  t.regex(
+    stdout,
+    /^s2\.ndjson:2: [^\n]* at event 2, on server s2[^]*merged files {4}s1\.ndjson, s2/,
+  )
   t.is(code, 1)
 })
 
-/** How a leader of term 2 starts. */
+/** Returns the initial state of a leader in term 2 of a two-server cluster. */
 const leaderOf = (server: string, peer: string): ObservedState => ({
   ...{ currentTerm: 2, role: 'Leader', votedFor: server, commitIndex: 0, log: [] },
   ...{ nextIndex: { [peer]: 1 }, matchIndex: { [peer]: 0 } },
 })
 const restarts = (server: string): TraceLine => ({ server, action: 'Restart' })
-const starts = { s1: leaderOf('s1', 's2'), s2: leaderOf('s2', 's1') }
+const initialStates = { s1: leaderOf('s1', 's2'), s2: leaderOf('s2', 's1') }
 
-test('a start that breaks a property is told of the header that says it, in all reports', async (t) => {
+test('every report attributes an invalid initial state to the header that declares it', async (t) => {
   const { io, stdout, stderr, files } = specIo({
-    's1.ndjson': file([restarts('s1')], { initial: { s1: starts.s1 } }),
-    's2.ndjson': file([restarts('s2')], { initial: { s2: starts.s2 } }),
+    's1.ndjson': file([restarts('s1')], { initial: { s1: initialStates.s1 } }),
+    's2.ndjson': file([restarts('s2')], { initial: { s2: initialStates.s2 } }),
   })
   const inGitHub = { ...io, environment: { GITHUB_ACTIONS: 'true' } }
   const options = ['--one-run', '--cause', 'cause.ndjson', '--junit', 'report.xml']
   t.is(await main(['check', 's1.ndjson', 's2.ndjson', ...options], inGitHub), 1)
   t.regex(
     stdout(),
-    /^s2\.ndjson:1: breaks ElectionSafety at the start, on server s2\n {2}s2 leads term 2, which s1 has led \(line 1, of s1\)\.\n/,
+    /^s2\.ndjson:1: breaks ElectionSafety in the initial state, on server s2\n {2}s2 is leader of term 2, but s1 was already leader of that term \(see line 1, server s1\)\.\n/,
   )
   t.regex(stderr(), /^::error file=s2\.ndjson,line=1,/m)
   t.regex(files.get('report.xml') ?? '', /name="s2\.ndjson"/)
-  t.regex(stdout(), /not written: the header diverges by itself/)
+  t.regex(stdout(), /not written: the divergence is in the header/)
 })
 
-test('a start that another log tells is told of that log', async (t) => {
+test("an invalid initial state declared in another server's file is reported in that file", async (t) => {
   const logs = {
-    's1.ndjson': file([restarts('s1')], { initial: starts }),
+    's1.ndjson': file([restarts('s1')], { initial: initialStates }),
     's2.ndjson': file([restarts('s2')]),
   }
   t.regex(
     (await check(logs, '--one-run')).stdout,
-    /^s1\.ndjson:1: [^\n]* at the start, on server s2\n/,
+    /^s1\.ndjson:1: [^\n]* in the initial state, on server s2\n/,
   )
 })
 
-test('a start that leaves too much open is undecided, and told of the log of its server', async (t) => {
+test("too many possible initial states are reported as inconclusive in that server's file", async (t) => {
   const initial = { s2: { currentTerm: 1, role: 'Follower', log: [{ term: 1 }] } } as const
   const logs = {
     's1.ndjson': file([restarts('s1')], { initial }),
     's2.ndjson': file([restarts('s2')], { initial }),
   }
   const { code, stdout } = await check(logs, '--one-run', '--states', '1')
-  t.regex(stdout, /^s2\.ndjson:1: undecided, the limit of 1 states that s2 may start in/)
+  t.regex(stdout, /^s2\.ndjson:1: undecided: reached the limit of 1 possible initial state for s2/)
   t.is(code, 3)
 })
 
-test('a property that the start contradicts names the server that starts so, as JSON too', async (t) => {
-  const initial = { s1: starts.s1 }
+test("--json points to the header when a violation involves another server's initial state", async (t) => {
+  const initial = { s1: initialStates.s1 }
   const leads: TraceLine = { server: 's2', actions: ['Timeout'], state: { currentTerm: 1 } }
   const wins: TraceLine = { server: 's2', state: { role: 'Leader', currentTerm: 2 } }
   const logs = {
@@ -183,8 +189,8 @@ test('a property that the start contradicts names the server that starts so, as 
   })
 })
 
-test('a page of the run names each line by its place in its own log', async (t) => {
-  const { io, files } = specIo({ 's1.ndjson': file(ofS1), 's2.ndjson': file(ofS2) })
+test('--html labels each step with its line number in the per-server file', async (t) => {
+  const { io, files } = specIo({ 's1.ndjson': file(s1Lines), 's2.ndjson': file(s2Lines) })
   t.is(await main(['check', 's1.ndjson', 's2.ndjson', '--html', 'run.html'], io), 0)
   const named = [...(files.get('run.html') ?? '').matchAll(/aria-label="Line (\d+)"/g)]
   t.deepEqual(
@@ -193,100 +199,100 @@ test('a page of the run names each line by its place in its own log', async (t) 
   )
 })
 
-test('who gives the log of one server alone is told to give the others', async (t) => {
-  const { code, stdout } = await check({ 's1.ndjson': file(ofS1) })
+test("checking only one server's file suggests passing the other files", async (t) => {
+  const { code, stdout } = await check({ 's1.ndjson': file(s1Lines) })
   t.is(code, 1)
   t.regex(
     stdout,
-    /\n {2}All lines are of s1: if each server writes its own log, give all of them\.\n/,
+    /\n {2}This file has lines from s1 only\. If each server writes its own file, pass all of the files\.\n/,
   )
 })
 
-test('an idle server has a file with the header alone', async (t) => {
+test("an idle server's file may contain only a header", async (t) => {
   const servers = ['s1', 's2', 's3']
   const { code } = await check({
-    's1.ndjson': file(ofS1, { servers }),
-    's2.ndjson': file(ofS2, { servers }),
+    's1.ndjson': file(s1Lines, { servers }),
+    's2.ndjson': file(s2Lines, { servers }),
     's3.ndjson': file([], { servers }),
   })
   t.is(code, 0)
 })
 
-test('the last line of each log may be cut off', async (t) => {
+test('an incomplete last line in a per-server file is ignored', async (t) => {
   const { code, stdout } = await check({
-    's1.ndjson': `${file(ofS1)}{"server":"s1","act`,
-    's2.ndjson': file(ofS2),
+    's1.ndjson': `${file(s1Lines)}{"server":"s1","act`,
+    's2.ndjson': file(s2Lines),
   })
-  t.regex(stdout, /\n {2}s1\.ndjson:4 is cut off and was left out\n/)
+  t.regex(stdout, /\n {2}s1\.ndjson:4 is incomplete and was ignored\n/)
   t.is(code, 0)
 })
 
-const refused = test.macro({
+const rejects = test.macro({
   exec: async (t, files: Readonly<Record<string, string>>, message: string, flag?: string) => {
     const { code, stdout, stderr } = await check(files, ...(flag === undefined ? [] : [flag]))
     t.deepEqual({ code, stdout, stderr }, { code: 2, stdout: '', stderr: `${message}\n` })
   },
-  title: (title) => `refused, with one message: ${title ?? ''}`,
+  title: (title) => `merging per-server files fails for ${title ?? ''}`,
 })
-const orSeparate = 'or give --separate-runs if each file is a run of its own'
+const orSeparate = 'or pass --separate-runs if each file is a separate run'
 
 test(
-  'headers that contradict each other',
-  refused,
-  { 's1.ndjson': file(ofS1), 's2.ndjson': file(ofS2, { options: ['PreVote'] }) },
-  `s2.ndjson:1: options is ["PreVote"], but [] in s1.ndjson, expected the same in all logs of one run; correct it, ${orSeparate}`,
+  'conflicting headers',
+  rejects,
+  { 's1.ndjson': file(s1Lines), 's2.ndjson': file(s2Lines, { options: ['PreVote'] }) },
+  `s2.ndjson:1: options is ["PreVote"] here but [] in s1.ndjson, expected the same value in all files of a run; correct the header, ${orSeparate}`,
 )
 test(
-  'a server in two files',
-  refused,
-  { 's1.ndjson': file(ofS1), 'old.ndjson': file(ofS1) },
-  `old.ndjson: the file is a log of s1, as s1.ndjson is, expected one file for each server; join the two, put the logs of each run into a folder of its own, ${orSeparate}`,
+  'a server with two files',
+  rejects,
+  { 's1.ndjson': file(s1Lines), 'old.ndjson': file(s1Lines) },
+  `old.ndjson: both this file and s1.ndjson have lines from s1, expected one file per server; concatenate them, put each run in its own directory, ${orSeparate}`,
 )
 test(
-  'a server that no file has',
-  refused,
+  'a server with no file',
+  rejects,
   {
-    's1.ndjson': file(ofS1, { servers: ['s1', 's2', 's3'] }),
-    's2.ndjson': file(ofS2, { servers: ['s1', 's2', 's3'] }),
+    's1.ndjson': file(s1Lines, { servers: ['s1', 's2', 's3'] }),
+    's2.ndjson': file(s2Lines, { servers: ['s1', 's2', 's3'] }),
   },
-  `no file is the log of s3, expected one for each server of the header; give the file, with its header alone if the server did nothing, ${orSeparate}`,
+  `no trace file for s3, expected one per server in the header; add the file (a header is enough for an idle server), ${orSeparate}`,
 )
 test(
-  'the log of one server beside a file of several',
-  refused,
-  { 's1.ndjson': file(ofS1), 'all.ndjson': file([...ofS1, ...ofS2]) },
-  `all.ndjson: the file has lines of s1 and of s2, expected the log of one server beside those of others; write a file for each server, ${orSeparate}`,
+  'a file with lines from several servers',
+  rejects,
+  { 's1.ndjson': file(s1Lines), 'all.ndjson': file([...s1Lines, ...s2Lines]) },
+  `all.ndjson: the file has lines from both s1 and s2, expected one file per server; split the file, ${orSeparate}`,
 )
 test(
-  'a line that cannot be read',
-  refused,
-  { 's1.ndjson': `${file(ofS1)}{"server":"s1","acton":1}\n`, 's2.ndjson': file(ofS2) },
-  's1.ndjson:4: the line has the unknown key "acton", expected only server, group, action, actions, args, message, state, sent, digest, note; correct it, or put it under "note" of the line',
+  'an invalid line',
+  rejects,
+  { 's1.ndjson': `${file(s1Lines)}{"server":"s1","acton":1}\n`, 's2.ndjson': file(s2Lines) },
+  's1.ndjson:4: the line has the unknown key "acton", expected one of server, group, action, actions, args, message, state, sent, digest, note; correct the key, or move custom data to the top-level "note" field',
 )
 test(
-  'logs without a line',
-  refused,
+  'files without events',
+  rejects,
   { 's1.ndjson': file([]), 's2.ndjson': file([]) },
-  'no log has a line after its header; nothing could be checked',
+  'the trace files contain only headers, expected at least one event',
   '--one-run',
 )
 test(
-  'a file that is no trace',
-  refused,
-  { 's1.ndjson': file(ofS1), 's2.ndjson': 'no trace\n' },
-  's2.ndjson:1: broken JSON: "no trace", expected one JSON object on the line; correct or remove it; a trace begins with {"format":"raft-trace","version":1,"servers":[...]}',
+  'a file that is not a trace',
+  rejects,
+  { 's1.ndjson': file(s1Lines), 's2.ndjson': 'no trace\n' },
+  's2.ndjson:1: invalid JSON: "no trace", expected one JSON object per line; correct or remove the line (a trace must begin with a header: {"format":"raft-trace","version":1,"servers":[...]})',
   '--one-run',
 )
 
-test('a line of another server behind the first thousand is found', async (t) => {
+test('a line from another server is detected after the first 1,000 lines of a per-server file', async (t) => {
   const many = Array.from({ length: 1000 }, (): TraceLine => ({ server: 's2', action: 'Restart' }))
   const { code, stderr } = await check({
-    's1.ndjson': file(ofS1),
-    's2.ndjson': file([...ofS2, ...many, ...ofS1]),
+    's1.ndjson': file(s1Lines),
+    's2.ndjson': file([...s2Lines, ...many, ...s1Lines]),
   })
   t.is(code, 2)
   t.is(
     stderr,
-    's2.ndjson:1003: server is "s1", but the lines before are of s2, expected the log of one server; write a file for each\n',
+    's2.ndjson:1003: server is "s1", but the earlier lines are from s2; write one file per server\n',
   )
 })

@@ -1,4 +1,4 @@
-/** The command `conform`, from its command line to its output, on a package with one small model. */
+/** Tests the `conform` command end to end, on an in-memory package with one small model. */
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import test from 'ava'
@@ -9,12 +9,12 @@ import { memoryIo } from '../memoryIo.ts'
 
 const spec = join(nodeIo().packageRoot, 'spec')
 
-const modules = (folder: string, at: string): readonly (readonly [string, string])[] =>
-  readdirSync(folder)
+const modules = (directory: string, at: string): readonly (readonly [string, string])[] =>
+  readdirSync(directory)
     .filter((name) => name.endsWith('.tla'))
-    .map((name) => [`${at}/${name}`, readFileSync(join(folder, name), 'utf8')])
+    .map((name) => [`${at}/${name}`, readFileSync(join(directory, name), 'utf8')])
 
-/** The specification of the package, where the package lies in the memory. */
+/** The real specification's modules, keyed by their paths in the in-memory package. */
 const specification = Object.fromEntries([
   ...modules(spec, '/package/spec'),
   ...modules(join(spec, 'models'), '/package/spec/models'),
@@ -22,12 +22,12 @@ const specification = Object.fromEntries([
 
 const counts = { spec: 'MCRaft.tla', generated: 1275, distinct: 175, depth: 18, leavesOut: {} }
 
-interface Given {
+interface PackageOverrides {
   readonly expected?: unknown
   readonly files?: Readonly<Record<string, string>>
 }
 
-const conformed = async (args: readonly string[], { expected, files }: Given = {}) => {
+const runConform = async (args: readonly string[], { expected, files }: PackageOverrides = {}) => {
   const memory = memoryIo({
     ...specification,
     '/package/spec/models/conformance/Small.cfg': smallModel(),
@@ -38,7 +38,7 @@ const conformed = async (args: readonly string[], { expected, files }: Given = {
   return { code, stdout: memory.stdout(), stderr: memory.stderr() }
 }
 
-const AGREES = `model  verdict  states  by rules  by network  disabled  steps  time
+const CONFORMING_REPORT = `model  verdict  states  by rules  by network  disabled  steps  time
 Small  agrees      175     1,018         256    18,462  1,178  0 ms
 
 action                       kind      occurred  in models
@@ -58,22 +58,29 @@ HandleAppendEntriesResponse  rule            34          1
 DropMessage                  network        128          1
 DuplicateMessage             network        128          1
 
-Specification and core agree in every transition.
-1,018 transitions by rules of src/raft compared (2,160 distinct rule applications executed),
-1,178 steps replayed in the specification (1,026 actions),
-in 0 ms with 1 worker.
+The specification and the core agree on every transition.
+Compared 1,018 transitions of the rules in src/raft (2,160 distinct rule applications).
+Replayed 1,178 steps of the core in the specification (1,026 actions).
+Finished in 0 ms with 1 worker.
 `
 
-test.serial('a model that agrees: a row for it and a row for each action', async (t) => {
-  t.deepEqual(await conformed(['Small']), { code: 0, stdout: AGREES, stderr: '' })
+test.serial(
+  'a conforming model is reported with one row per model and one row per action',
+  async (t) => {
+    t.deepEqual(await runConform(['Small']), { code: 0, stdout: CONFORMING_REPORT, stderr: '' })
+  },
+)
+
+test.serial('--no-memo produces the same counts', async (t) => {
+  t.deepEqual(await runConform(['--no-memo', 'Small']), {
+    code: 0,
+    stdout: CONFORMING_REPORT,
+    stderr: '',
+  })
 })
 
-test.serial('without the memo all counts are the same', async (t) => {
-  t.deepEqual(await conformed(['--no-memo', 'Small']), { code: 0, stdout: AGREES, stderr: '' })
-})
-
-test.serial('as JSON: a verdict, and the figures of each model', async (t) => {
-  const { code, stdout } = await conformed(['Small', '--json'])
+test.serial('--json prints the verdict and the counts of each model', async (t) => {
+  const { code, stdout } = await runConform(['Small', '--json'])
   const document = JSON.parse(stdout) as {
     readonly verdict: string
     readonly models: readonly { readonly model: string; readonly generated: number }[]
@@ -86,29 +93,32 @@ test.serial('as JSON: a verdict, and the figures of each model', async (t) => {
   )
 })
 
-test.serial('a count that is not the expected one: exit code 1', async (t) => {
-  const { code, stdout } = await conformed([], { expected: { Small: { ...counts, distinct: 7 } } })
+test.serial('an unexpected state count causes exit code 1', async (t) => {
+  const { code, stdout } = await runConform([], { expected: { Small: { ...counts, distinct: 7 } } })
   t.is(code, 1)
   t.true(stdout.includes('Small: distinct: 175, expected 7'), stdout)
-  t.true(stdout.includes('NOT shown to agree'), stdout)
+  t.true(
+    stdout.includes('FAILED: could not show that the specification and the core agree'),
+    stdout,
+  )
 })
 
 test.serial(
-  'an action that a model leaves out without saying so is vacuous: exit code 1',
+  'an action that a model disables without declaring it causes exit code 1',
   async (t) => {
     const cfg = `${smallModel()}  Restart <- Never\n`
-    const { code, stdout } = await conformed([], {
+    const { code, stdout } = await runConform([], {
       files: { '/package/spec/models/conformance/Small.cfg': cfg },
     })
     t.is(code, 1)
     t.true(stdout.includes('Small: vacuous: Restart never occurs'), stdout)
-    t.true(stdout.includes('vacuous: Restart occurs in no model'), stdout)
+    t.true(stdout.includes('vacuous: Restart never occurs in any model'), stdout)
   },
 )
 
-const RUN_AND_REASON = `Small: the core can take it, the specification cannot
+const MISMATCH_REPORT = `Small: the action is enabled in the core but not in the specification
   at RequestVote(i = s1, j = s2)
-The shortest run to it, 2 states, changed variables only:
+Shortest counterexample (2 states, showing changed variables only):
   1. Init
        messages = <<>>
        currentTerm = [s1 |-> 0, s2 |-> 0]
@@ -138,92 +148,107 @@ The shortest run to it, 2 states, changed variables only:
        votedFor = [s1 |-> "s1", s2 |-> Nil]
        role = [s1 |-> "Candidate", s2 |-> "Follower"]
        votesGranted = [s1 |-> {"s1"}, s2 |-> {}]
-The two sides, where they differ:
+Variables that differ:
   messages
     before         <<>>
-    specification  (does not go)
+    specification  (not enabled)
     core           ([type |-> "RequestVoteRequest", source |-> "s1", dest |-> "s2", term |-> 1, lastLogIndex |-> 0, lastLogTerm |-> 0, leadershipTransfer |-> FALSE] :> 1)
-Why the specification does not take it:
-    /package/spec/LeaderElection.tla:36:6: role[i] = "Leader"
-      is false, with
+The specification does not enable this action:
+    /package/spec/LeaderElection.tla:44:6: role[i] = "Leader"
+      is false, where
         role[i] = "Candidate"
         i = "s1"
 
-Specification and core are NOT shown to agree.
-6 transitions by rules of src/raft compared (107 distinct rule applications executed),
-0 steps replayed in the specification (0 actions),
-in 0 ms with 1 worker.
+FAILED: could not show that the specification and the core agree.
+Compared 6 transitions of the rules in src/raft (107 distinct rule applications).
+Replayed 0 steps of the core in the specification (0 actions).
+Finished in 0 ms with 1 worker.
 `
 
-const broken = (passage: string, replacement: string) => {
+const withSpecChange = (passage: string, replacement: string) => {
   const file = '/package/spec/LeaderElection.tla'
   const text = specification[file] ?? ''
-  if (!text.includes(passage)) throw new Error(`${file} has no ${passage}`)
+  if (!text.includes(passage)) throw new Error(`${file} does not contain ${passage}`)
   return { files: { [file]: text.replace(passage, replacement) } }
 }
 
-test.serial('a difference: the run, both sides, and the conjunct that is false', async (t) => {
-  const given = broken('/\\ role[i] = "Candidate"\n  /\\ j', '/\\ role[i] = "Leader"\n  /\\ j')
-  const { code, stdout } = await conformed([], given)
-  t.is(code, 1)
-  t.is(stdout.slice(stdout.indexOf('Small: ')), RUN_AND_REASON)
-})
+test.serial(
+  'a mismatch is reported with a counterexample, both results, and the false conjunct',
+  async (t) => {
+    const given = withSpecChange(
+      '/\\ role[i] = "Candidate"\n  /\\ j',
+      '/\\ role[i] = "Leader"\n  /\\ j',
+    )
+    const { code, stdout } = await runConform([], given)
+    t.is(code, 1)
+    t.is(stdout.slice(stdout.indexOf('Small: ')), MISMATCH_REPORT)
+  },
+)
 
-test.serial('without names, the models with at most so many states', async (t) => {
-  const expected = { Small: counts, Large: { ...counts, distinct: 13_001 } }
-  const { stdout } = await conformed(['--json'], { expected })
-  const { models } = JSON.parse(stdout) as { readonly models: readonly { model: string }[] }
-  t.deepEqual(
-    models.map(({ model }) => model),
-    ['Small'],
-  )
-  t.deepEqual(await conformed(['--up-to', '174'], { expected }), {
+test.serial(
+  'without model names, --up-to selects the models by their number of states',
+  async (t) => {
+    const expected = { Small: counts, Large: { ...counts, distinct: 13_001 } }
+    const { stdout } = await runConform(['--json'], { expected })
+    const { models } = JSON.parse(stdout) as { readonly models: readonly { model: string }[] }
+    t.deepEqual(
+      models.map(({ model }) => model),
+      ['Small'],
+    )
+    t.deepEqual(await runConform(['--up-to', '174'], { expected }), {
+      code: 2,
+      stdout: '',
+      stderr: 'every model has more than 174 states; increase --up-to\n',
+    })
+  },
+)
+
+test.serial('an unknown model causes exit code 2 and lists the known models', async (t) => {
+  t.deepEqual(await runConform(['Smal']), {
     code: 2,
     stdout: '',
-    stderr: 'no model has only 174 states\n',
+    stderr: 'unknown model Smal; expected one of Small\n',
   })
 })
 
-test.serial('an unknown model: exit code 2, and the models that there are', async (t) => {
-  t.deepEqual(await conformed(['Smal']), {
-    code: 2,
-    stdout: '',
-    stderr: 'no model is called Smal; the models are Small\n',
-  })
-})
-
-test.serial('a list of models that is no list: exit code 2', async (t) => {
+test.serial('an invalid model catalog causes exit code 2', async (t) => {
   const file = '/package/spec/models/expected.json'
-  const noJson = await conformed([], { files: { [file]: '{' } })
+  const noJson = await runConform([], { files: { [file]: '{' } })
   t.is(noJson.code, 2)
-  t.true(noJson.stderr.startsWith(`${file}: broken JSON: `), noJson.stderr)
-  const noCounts = await conformed([], { expected: { Small: { spec: 'MCRaft.tla' } } })
+  t.true(noJson.stderr.startsWith(`${file}: invalid JSON: `), noJson.stderr)
+  const noCounts = await runConform([], { expected: { Small: { spec: 'MCRaft.tla' } } })
   t.is(noCounts.code, 2)
-  t.is(noCounts.stderr, `${file}: expected, for each model, its spec and three counts\n`)
+  t.is(
+    noCounts.stderr,
+    `${file}: invalid model catalog; each model needs spec, generated, distinct, depth, and leavesOut\n`,
+  )
 })
 
-test.serial('a model without a constant that the ranges need: exit code 2', async (t) => {
+test.serial('a model in which Nil is an integer causes exit code 2', async (t) => {
   const cfg = smallModel().replace('Nil = Nil', 'Nil = 0')
-  const { code, stderr } = await conformed([], {
+  const { code, stderr } = await runConform([], {
     files: { '/package/spec/models/conformance/Small.cfg': cfg },
   })
   t.is(code, 2)
   t.is(
     stderr,
-    '/package/spec/models/conformance/Small.cfg: servers, commands and Nil must be model values or strings\n',
+    '/package/spec/models/conformance/Small.cfg: servers, commands, and Nil must be model values or strings\n',
   )
 })
 
-test.serial('a configuration that cannot be read: exit code 2, with its line', async (t) => {
-  const cfg = `${smallModel()}CONSTANTS = 3\n`
-  const { code, stderr } = await conformed([], {
-    files: { '/package/spec/models/conformance/Small.cfg': cfg },
-  })
-  t.is(code, 2)
-  t.regex(stderr, /^\/package\/spec\/models\/conformance\/Small\.cfg:15:/)
-})
+test.serial(
+  'a syntax error in a configuration causes exit code 2 and reports the line',
+  async (t) => {
+    const cfg = `${smallModel()}CONSTANTS = 3\n`
+    const { code, stderr } = await runConform([], {
+      files: { '/package/spec/models/conformance/Small.cfg': cfg },
+    })
+    t.is(code, 2)
+    t.regex(stderr, /^\/package\/spec\/models\/conformance\/Small\.cfg:15:/)
+  },
+)
 
-test.serial('progress on a terminal, with numbers', async (t) => {
+test.serial('conform shows its progress on a terminal', async (t) => {
   const memory = memoryIo(
     {
       ...specification,
@@ -233,5 +258,5 @@ test.serial('progress on a terminal, with numbers', async (t) => {
     { stderrIsTerminal: true },
   )
   t.is(await main(['conform', 'Small'], memory.io), 0)
-  t.regex(memory.stderr(), /conform: 0\.0 % of 175 states, 0 transitions by rules compared/)
+  t.regex(memory.stderr(), /conform: 0\.0% of 175 states, 0 transitions compared/)
 })

@@ -3,7 +3,7 @@ import { nodeIo } from '../../../src/cli/io/nodeIo.ts'
 import { main } from '../../../src/cli/program.ts'
 import { memoryIo } from '../memoryIo.ts'
 
-test('two models in two workers: the same report as in this thread', async (t) => {
+test('two models pass in two worker threads and are reported largest first', async (t) => {
   const memory = memoryIo({}, { readText: nodeIo().readText, packageRoot: nodeIo().packageRoot })
   const code = await main(['conform', 'AppliedLateMachine', 'LeaderElection', '--json'], memory.io)
   const document = JSON.parse(memory.stdout()) as {

@@ -33,7 +33,7 @@ const trace = [
   },
 ]
 
-test('a complete search: the counts and no violation', (t) => {
+test('parses the state counts of a complete search', (t) => {
   const success = framed(2193, 0, 'Model checking completed. No error has been found.')
   t.deepEqual(parseTlcOutput(preamble + success + counts, 'M'), {
     module: 'M',
@@ -47,7 +47,7 @@ test('a complete search: the counts and no violation', (t) => {
   })
 })
 
-test('a violated invariant: its name and the states that lead to it', (t) => {
+test('parses the name and counterexample of a violated invariant', (t) => {
   const violated = framed(2110, 1, 'Invariant Inv is violated.')
   const behavior = framed(2121, 1, 'The behavior up to this point is:')
   const output = preamble + violated + behavior + initial + second + counts
@@ -57,7 +57,7 @@ test('a violated invariant: its name and the states that lead to it', (t) => {
   })
 })
 
-test('an invariant violated by an initial state, which TLC prints in the message itself', (t) => {
+test('parses an invariant violation in the initial state, which TLC embeds in the message', (t) => {
   const violated = framed(2107, 1, 'Invariant Inv is violated by the initial state:\nx = 0\n')
   t.deepEqual(parseTlcOutput(preamble + violated, 'M').ending, {
     _tag: 'Violated',
@@ -69,7 +69,7 @@ test('an invariant violated by an initial state, which TLC prints in the message
   })
 })
 
-test('an action property, a deadlock and a false ASSUME are told apart', (t) => {
+test('maps each TLC message code to its kind of violation', (t) => {
   const kindOf = (code: number, text: string): unknown => {
     const { ending } = parseTlcOutput(preamble + framed(code, 1, text) + initial, 'M')
     return ending._tag === 'Violated' ? ending.violation.kind : ending._tag
@@ -82,7 +82,7 @@ test('an action property, a deadlock and a false ASSUME are told apart', (t) => 
   t.is(kindOf(2116, 'Temporal properties were violated.'), 'temporal property')
 })
 
-test('any other error is no verdict on the specification', (t) => {
+test('reports any other TLC error as an evaluation error', (t) => {
   const message = 'The next state action Nexxt specified in the configuration file'
   t.deepEqual(
     parseTlcOutput(preamble + framed(2229, 1, `${message}\nis not defined.`), 'M').ending,
@@ -94,7 +94,7 @@ test('any other error is no verdict on the specification', (t) => {
   )
 })
 
-test('output without any verdict is never taken for success', (t) => {
+test('never treats TLC output without a result as success', (t) => {
   const ending = parseTlcOutput('***Parse Error***\nat line 5\n', 'M').ending
   t.deepEqual(ending, {
     _tag: 'EvaluationError',

@@ -2,7 +2,7 @@ import test from 'ava'
 import { main } from '../../../src/cli/program.ts'
 import { specIo } from '../specIo.ts'
 
-test('answers that a deaf leader does not hear are not written as received, though they tell nothing new', async (t) => {
+test('a lost response is not written as received, even if receiving it would change nothing', async (t) => {
   const { io, files, stdout, stderr } = specIo({})
   const model = [
     'spec/models/liveness/DeafLeader.cfg',

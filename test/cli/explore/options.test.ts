@@ -1,4 +1,4 @@
-/** What the command line changes of a model, and what a model asks of the search. */
+/** Tests how the options of `explore` interact with a model's configuration and TLC operators. */
 import test from 'ava'
 import { main } from '../../../src/cli/program.ts'
 import { memoryIo } from '../memoryIo.ts'
@@ -22,27 +22,32 @@ Exit == TLCSet("exit", TRUE)
 Deep == <>(Level = 3)
 ====`
 
-const explored = async (config: string, args: string) => {
+const runExplore = async (config: string, args: string) => {
   const { io, stdout, stderr } = memoryIo({ 'm/M.tla': M, 'm/M.cfg': `INIT Init NEXT ${config}` })
   const code = await main(`explore m/M.cfg ${args}`.trim().split(' '), io)
-  return { code, said: stdout() + stderr() }
+  return { code, output: stdout() + stderr() }
 }
 
-const FREE = '--no-check-deadlock'
+const NO_DEADLOCK = '--no-check-deadlock'
 
 const cases = [
   ['Up', '', 1, /Deadlock/],
-  ['Up', FREE, 0, /No violation/],
+  ['Up', NO_DEADLOCK, 0, /No violation/],
   ['Up CHECK_DEADLOCK FALSE', '--check-deadlock', 1, /Deadlock/],
-  ['Up PROPERTY Ends', FREE, 1, /It stays in state 1 for ever/],
-  ['Up PROPERTY Ends', `${FREE} --no-temporal`, 0, /NOT CHECKED, as asked: .* of Ends/],
-  ['Up PROPERTY Ends', `${FREE} --no-temporal --json`, 0, /"leftOut": \[\s*"Ends"/],
-  ['Counted INVARIANT AtLevel POSTCONDITION Thrice', FREE, 0, /4 distinct/],
-  ['Up POSTCONDITION Thrice', FREE, 1, /M.cfg:1:33: this POSTCONDITION is false/],
-  ['Up POSTCONDITION Small', FREE, 2, /at most a constant-level/],
-  ['Up INVARIANT Unset', '', 2, /comes before any TLCSet/],
-  ['Up INVARIANT Unknown', '', 2, /has no TLCGet\("constructor"\)/],
-  ['Up INVARIANT Exit', '', 2, /has no TLCSet\("exit"/],
+  ['Up PROPERTY Ends', NO_DEADLOCK, 1, /stutters in state 1 forever/],
+  [
+    'Up PROPERTY Ends',
+    `${NO_DEADLOCK} --no-temporal`,
+    0,
+    /NOT CHECKED \(skipped on request\): .* in Ends/,
+  ],
+  ['Up PROPERTY Ends', `${NO_DEADLOCK} --no-temporal --json`, 0, /"leftOut": \[\s*"Ends"/],
+  ['Counted INVARIANT AtLevel POSTCONDITION Thrice', NO_DEADLOCK, 0, /4 distinct/],
+  ['Up POSTCONDITION Thrice', NO_DEADLOCK, 1, /M.cfg:1:33: this POSTCONDITION is false/],
+  ['Up POSTCONDITION Small', NO_DEADLOCK, 2, /at most constant level/],
+  ['Up INVARIANT Unset', '', 2, /was evaluated before TLCSet/],
+  ['Up INVARIANT Unknown', '', 2, /TLCGet\("constructor"\) is not supported/],
+  ['Up INVARIANT Exit', '', 2, /TLCSet\("exit", \.\.\.\) is not supported/],
   ['Up PROPERTY Deep', '', 2, /TLCGet or TLCSet in a temporal formula/],
   [
     'Tree INVARIANT Small',
@@ -50,28 +55,40 @@ const cases = [
     3,
     /200 random runs[^]* 31 distinct, depth 5 \(/,
   ],
-  ['Tree PROPERTY Ends', '--simulate 1', 2, /Random runs cannot check/],
-  ['Tree PROPERTY Ends', '--simulate 1 --no-temporal', 1, /Invariant Ends[^]*A run to it/],
+  ['Tree PROPERTY Ends', '--simulate 1', 2, /Simulation cannot check/],
+  ['Tree PROPERTY Ends', '--simulate 1 --no-temporal', 1, /Invariant Ends[^]*\nCounterexample \(/],
   ['Up', '--simulate 1', 1, /Deadlock/],
-  ['Up', '--distributed', 2, /needs --engine tlc/],
+  ['Up', '--distributed', 2, /requires --engine tlc/],
   ['Up', '--engine tlc --distributed there', 2, /expected an IPv4 address/],
-  ['Up PROPERTY Ends', '--engine tlc --distributed', 2, /cannot be relied on with Ends/],
-  ['Up ACTION_CONSTRAINT Up', '--engine tlc --distributed', 2, /cannot be relied on with Up/],
-  ['Up', '--engine tlc --distributed', 2, /TLC is not here/],
+  [
+    'Up PROPERTY Ends',
+    '--engine tlc --distributed',
+    2,
+    /cannot reliably check a model that uses Ends/,
+  ],
+  [
+    'Up ACTION_CONSTRAINT Up',
+    '--engine tlc --distributed',
+    2,
+    /cannot reliably check a model that uses Up/,
+  ],
+  ['Up', '--engine tlc --distributed', 2, /cannot find TLC/],
   ['Up', '--seed 1', 2, /add --simulate/],
-  ['Up', '--simulate 1 --engine tlc', 2, /--simulate concerns --engine builtin only/],
+  ['Up', '--simulate 1 --engine tlc', 2, /--simulate requires --engine builtin/],
 ] as const
 
-for (const [config, args, exit, words] of cases)
-  test(`NEXT ${config}, with "${args}", ends with ${exit}`, async (t) => {
-    const { code, said } = await explored(config, args)
-    t.regex(said, words)
+for (const [config, args, exit, expected] of cases)
+  test(`NEXT ${config} with options "${args}" exits with code ${exit}`, async (t) => {
+    const { code, output } = await runExplore(config, args)
+    t.regex(output, expected)
     t.is(code, exit)
   })
 
-test('the seed decides a random run', async (t) => {
+test('the seed determines the random behavior', async (t) => {
   const run = async (seed: number) =>
-    (await explored('Tree INVARIANT Small', `--simulate 1 --seed ${seed}`)).said.match(/x = \d+/g)
+    (await runExplore('Tree INVARIANT Small', `--simulate 1 --seed ${seed}`)).output.match(
+      /x = \d+/g,
+    )
   t.deepEqual(await run(5), await run(5))
   t.notDeepEqual(await run(5), await run(6))
 })

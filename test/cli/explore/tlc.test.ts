@@ -3,10 +3,10 @@ import { tmpdir } from 'node:os'
 import { delimiter, join } from 'node:path'
 import test from 'ava'
 import { left, right } from 'fp-ts/lib/Either.js'
-import { findTlcJar, runTlc, type TlcJob } from '../../../src/cli/explore/tlc.ts'
+import { findTlcJar, runTlc, type TlcRequest } from '../../../src/cli/explore/tlc.ts'
 import { memoryIo } from '../memoryIo.ts'
 
-const job: TlcJob = {
+const job: TlcRequest = {
   config: 'models/M.cfg',
   spec: 'models/M.tla',
   module: 'M',
@@ -14,83 +14,86 @@ const job: TlcJob = {
   workers: 2,
 }
 
-/** A stand-in for Java: this test needs none. It prints its arguments and one framed message. */
+/**
+ * A fake `java` that prints its arguments inside one TLC message, so the tests do not need Java.
+ */
 const fakeJava = `#!/bin/sh
 echo "@!@!@STARTMSG 2110:1 @!@!@"
 echo "Invariant $* is violated."
 echo "@!@!@ENDMSG 2110 @!@!@"
 `
 
-/** Runs with nothing but the given programs on the PATH. */
+/** Runs `work` with only the given scripts on the PATH and with a fresh TMPDIR. */
 const withPrograms = async <A>(
   programs: Readonly<Record<string, string>>,
-  work: (folder: string) => Promise<A>,
+  work: (directory: string) => Promise<A>,
 ): Promise<A> => {
-  const folder = await mkdtemp(join(tmpdir(), 'fake-programs-'))
+  const directory = await mkdtemp(join(tmpdir(), 'fake-programs-'))
   const before = { PATH: process.env['PATH'], TMPDIR: process.env['TMPDIR'] }
   try {
-    await mkdir(join(folder, 'tmp'))
+    await mkdir(join(directory, 'tmp'))
     for (const [name, text] of Object.entries(programs)) {
-      await writeFile(join(folder, name), text)
-      await chmod(join(folder, name), 0o755)
+      await writeFile(join(directory, name), text)
+      await chmod(join(directory, name), 0o755)
     }
-    process.env['PATH'] = folder
-    process.env['TMPDIR'] = join(folder, 'tmp')
-    return await work(folder)
+    process.env['PATH'] = directory
+    process.env['TMPDIR'] = join(directory, 'tmp')
+    return await work(directory)
   } finally {
     process.env['PATH'] = before.PATH
     if (before.TMPDIR === undefined) delete process.env['TMPDIR']
     else process.env['TMPDIR'] = before.TMPDIR
-    await rm(folder, { recursive: true })
+    await rm(directory, { recursive: true })
   }
 }
 
+test.serial('runTlc starts Java and parses its output', async (t) => {
+  const run = await withPrograms({ java: fakeJava }, () => runTlc('tla2tools.jar', job, '/project'))
+  if (run._tag === 'Left') return t.fail(run.left.message)
+  const { ending } = run.right.outcome
+  if (ending._tag !== 'Violated' || ending.violation.kind !== 'invariant') return t.fail()
+  t.is(run.right.outcome.module, 'M')
+  t.is(ending.violation.name, '-XX:+UseParallelGC')
+})
+
 test.serial(
-  'TLC is told the model, the libraries and its workers, by absolute paths',
+  'TLC receives the worker count and the absolute paths of the model and libraries',
   async (t) => {
-    const run = await withPrograms({ java: fakeJava }, () =>
-      runTlc('tla2tools.jar', job, '/project'),
-    )
+    const printing = '#!/bin/sh\nfor argument in "$@"; do echo "$argument"; done\n'
+    const run = await withPrograms({ java: printing }, () => runTlc('t.jar', job, '/project'))
     if (run._tag === 'Left') return t.fail(run.left.message)
     const { ending } = run.right.outcome
-    if (ending._tag !== 'Violated' || ending.violation.kind !== 'invariant') return t.fail()
-    t.is(run.right.outcome.module, 'M')
-    t.is(ending.violation.name, '-XX:+UseParallelGC')
+    if (ending._tag !== 'EvaluationError') return t.fail(ending._tag)
+    const given = ending.diagnostic.details ?? []
+    t.true(given.includes(`-DTLA-Library=${['/project/lib', '/other'].join(delimiter)}`))
+    t.deepEqual(given.slice(given.indexOf('-cp'), given.indexOf('-metadir')), [
+      '-cp',
+      '/project/t.jar',
+      'tlc2.TLC',
+      '-tool',
+    ])
+    t.deepEqual(given.slice(given.indexOf('-workers')), [
+      '-workers',
+      '2',
+      '-config',
+      '/project/models/M.cfg',
+      '/project/models/M.tla',
+    ])
   },
 )
 
-test.serial('the arguments that TLC gets', async (t) => {
-  const printing = '#!/bin/sh\nfor argument in "$@"; do echo "$argument"; done\n'
-  const run = await withPrograms({ java: printing }, () => runTlc('t.jar', job, '/project'))
-  if (run._tag === 'Left') return t.fail(run.left.message)
-  const { ending } = run.right.outcome
-  if (ending._tag !== 'EvaluationError') return t.fail(ending._tag)
-  const given = ending.diagnostic.details ?? []
-  t.true(given.includes(`-DTLA-Library=${['/project/lib', '/other'].join(delimiter)}`))
-  t.deepEqual(given.slice(given.indexOf('-cp'), given.indexOf('-metadir')), [
-    '-cp',
-    '/project/t.jar',
-    'tlc2.TLC',
-    '-tool',
-  ])
-  t.deepEqual(given.slice(given.indexOf('-workers')), [
-    '-workers',
-    '2',
-    '-config',
-    '/project/models/M.cfg',
-    '/project/models/M.tla',
-  ])
-})
-
-test.serial('its temporary folder is removed afterwards', async (t) => {
-  const rest = await withPrograms({ java: fakeJava }, async (folder) => {
+test.serial('the temporary directory is removed after TLC exits', async (t) => {
+  const rest = await withPrograms({ java: fakeJava }, async (directory) => {
     await runTlc('t.jar', job, '/project')
-    return readdir(join(folder, 'tmp'))
+    return readdir(join(directory, 'tmp'))
   })
   t.deepEqual(rest, [])
 })
 
-/** A server that is ready, and finds an error once the worker has left a file. */
+/**
+ * Runs distributed TLC with a fake server and the shell command `worker` as the worker. The server
+ * reports an error once the worker has created the file `joined`.
+ */
 const distributed = (worker: string) => {
   const java = `#!/bin/sh
 say() { printf '@!@!@STARTMSG %s @!@!@\\n\\n@!@!@ENDMSG %s @!@!@\\n' "$1:$2" "$1"; }
@@ -102,30 +105,30 @@ esac`
   return withPrograms({ java }, () => runTlc('t.jar', { ...job, distributed: '127.0.0.1' }, '/'))
 }
 
-test.serial('an error that the distributed mode does not name is a violation', async (t) => {
+test.serial('an unidentified error from distributed TLC is reported as a violation', async (t) => {
   t.like(await distributed('echo work completed; : > "$TMPDIR/joined"'), {
     right: { outcome: { ending: { violation: { kind: 'unnamed' } } } },
   })
 })
 
-test.serial('a server does not wait for a worker that has failed', async (t) => {
+test.serial('the TLC server is stopped if its worker fails', async (t) => {
   t.deepEqual(
     await distributed('echo no memory'),
-    left({ message: "TLC's worker has failed", details: ['no memory'] }),
+    left({ message: 'the TLC worker failed', details: ['no memory'] }),
   )
 })
 
-test.serial('without Java the message says what to install', async (t) => {
+test.serial('a missing Java installation is reported with the required version', async (t) => {
   const run = await withPrograms({}, () => runTlc('t.jar', job, '/project'))
   t.deepEqual(
     run,
     left({
-      message: 'TLC needs Java, and there is no program "java"; install Java 11 or later',
+      message: 'TLC requires Java, but "java" is not on the PATH; install Java 11 or later',
     }),
   )
 })
 
-test('the jar is the one that TLA2TOOLS_JAR names, or else the one in .judge', async (t) => {
+test('TLA2TOOLS_JAR takes precedence over the downloaded jar file', async (t) => {
   const environment = { TLA2TOOLS_JAR: '/here/tla2tools.jar' }
   const jars = { '/here/tla2tools.jar': '', '/package/.judge/tlatools.jar': '' }
   t.deepEqual(await findTlcJar(memoryIo(jars, { environment }).io), right('/here/tla2tools.jar'))
@@ -134,7 +137,7 @@ test('the jar is the one that TLA2TOOLS_JAR names, or else the one in .judge', a
     await findTlcJar(memoryIo({}, { environment }).io),
     left({
       file: '/here/tla2tools.jar',
-      message: 'no such file, though TLA2TOOLS_JAR names it',
+      message: 'no such file; check the value of TLA2TOOLS_JAR',
     }),
   )
   const missing = await findTlcJar(memoryIo().io)

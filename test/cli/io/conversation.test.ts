@@ -1,64 +1,69 @@
 import { spawn } from 'node:child_process'
 import { setTimeout as wait } from 'node:timers/promises'
 import test from 'ava'
-import { converse } from '../../../src/cli/io/conversation.ts'
-import { PATIENCE_MS, PATIENCE_S } from '../../patience.ts'
+import { spawnAdapter } from '../../../src/cli/io/conversation.ts'
+import { TEST_TIMEOUT_MS, TEST_TIMEOUT_S } from '../../patience.ts'
 
-const longest = 1000
+const MAX_LINE_LENGTH = 1000
 
-/** What a command answers to some lines, and what it says on its standard error. */
-const talk = async (command: string, lines: readonly string[], seconds = PATIENCE_S) => {
-  const conversation = converse(command, longest)
-  const answers: unknown[] = []
-  for (const line of lines) answers.push(await conversation.ask(line, seconds))
-  await conversation.close()
-  return { answers, complaints: conversation.complaints() }
+/** Sends each line to `command`, and returns the responses and the end of its standard error. */
+const exchange = async (command: string, lines: readonly string[], seconds = TEST_TIMEOUT_S) => {
+  const adapter = spawnAdapter(command, MAX_LINE_LENGTH)
+  const responses: unknown[] = []
+  for (const line of lines) responses.push(await adapter.request(line, seconds))
+  await adapter.close()
+  return { responses, stderrTail: adapter.stderrTail() }
 }
 
 const right = (value: string) => ({ _tag: 'Right', right: value })
 const left = (value: string) => ({ _tag: 'Left', left: value })
 
-test('each line gets the next line that the process writes, and closing ends it', async (t) => {
-  t.deepEqual(await talk('cat', ['one', 'two']), {
-    answers: [right('one'), right('two')],
-    complaints: '',
+test('each request returns the next line that the process writes', async (t) => {
+  t.deepEqual(await exchange('cat', ['one', 'two']), {
+    responses: [right('one'), right('two')],
+    stderrTail: '',
   })
 })
 
-test('the command is run by the shell', async (t) => {
+test('the adapter command runs in a shell', async (t) => {
   const command = 'SUM=$((1 + 1)); while read -r line; do echo "$line $SUM"; done'
-  t.deepEqual(await talk(command, ['a']), { answers: [right('a 2')], complaints: '' })
+  t.deepEqual(await exchange(command, ['a']), { responses: [right('a 2')], stderrTail: '' })
 })
 
-test('a process that ends is told by its exit code, with the last of its standard error', async (t) => {
-  const { answers, complaints } = await talk('yes no | head -n 5000 >&2; exit 7', ['a', 'b'])
-  t.deepEqual(answers, [left('ended with exit code 7'), left('ended with exit code 7')])
-  t.is(complaints.length, 4000)
+test('a process that exits is reported with its exit code and the end of its standard error', async (t) => {
+  const { responses, stderrTail } = await exchange('yes no | head -n 5000 >&2; exit 7', ['a', 'b'])
+  t.deepEqual(responses, [left('exited with code 7'), left('exited with code 7')])
+  t.is(stderrTail.length, 4000)
 })
 
-test('a process that was ended is told by its signal', async (t) => {
-  t.deepEqual((await talk('kill -9 $$', ['a'])).answers, [left('was ended by SIGKILL')])
+test('a process that is killed is reported with the signal', async (t) => {
+  t.deepEqual((await exchange('kill -9 $$', ['a'])).responses, [left('was killed by SIGKILL')])
 })
 
-test('a process that does not answer in time is ended', async (t) => {
-  t.deepEqual((await talk('sleep 600', ['a'], 1)).answers, [left('did not answer within 1 s')])
+test('a process that does not respond in time is killed', async (t) => {
+  t.deepEqual((await exchange('sleep 600', ['a'], 1)).responses, [
+    left('did not respond within 1 s'),
+  ])
 })
 
-test('a line that is too long ends the conversation, complete or not', async (t) => {
-  const refusal = [left('wrote a line of more than 1000 characters')]
-  t.deepEqual((await talk('yes | tr -d "\\n"', ['a'])).answers, refusal)
-  t.deepEqual((await talk('read -r line; printf "%01001d\\n" 1; cat', ['a'])).answers, refusal)
+test('a line over the length limit is a failure, with or without a newline', async (t) => {
+  const tooLong = [left('wrote a line longer than 1000 characters')]
+  t.deepEqual((await exchange('yes | tr -d "\\n"', ['a'])).responses, tooLong)
+  t.deepEqual(
+    (await exchange('read -r line; printf "%01001d\\n" 1; cat', ['a'])).responses,
+    tooLong,
+  )
 })
 
-test('a line that was not asked for ends the conversation', async (t) => {
-  const { answers } = await talk('read -r line; printf "one\\ntwo\\n"; cat', ['a'])
-  t.deepEqual(answers, [left('wrote a line that it was not asked for: "two"')])
+test('a line written when no request is pending is a failure', async (t) => {
+  const { responses } = await exchange('read -r line; printf "one\\ntwo\\n"; cat', ['a'])
+  t.deepEqual(responses, [left('wrote a line when no request was pending: "two"')])
 })
 
-test('what does not end with its standard input is ended', async (t) => {
-  t.deepEqual(await talk('read -r line; echo "$line"; exec sleep 600', ['a']), {
-    answers: [right('a')],
-    complaints: '',
+test('a process that keeps running after its standard input closes is killed', async (t) => {
+  t.deepEqual(await exchange('read -r line; echo "$line"; exec sleep 600', ['a']), {
+    responses: [right('a')],
+    stderrTail: '',
   })
 })
 
@@ -70,13 +75,13 @@ const isAlive = (pid: number): boolean => {
   }
 }
 
-test('a signal to this program ends the process and what it has started', async (t) => {
+test("SIGTERM to the parent also kills the adapter's child processes", async (t) => {
   const module = new URL('../../../src/cli/io/conversation.js', import.meta.url).href
   const program = `
-    import { converse } from ${JSON.stringify(module)}
-    const { ask } = converse('sleep 600 & echo $!; wait', 100)
-    console.log((await ask('', ${String(PATIENCE_S)})).right)
-    await ask('', ${String(PATIENCE_S)})
+    import { spawnAdapter } from ${JSON.stringify(module)}
+    const { request } = spawnAdapter('sleep 600 & echo $!; wait', 100)
+    console.log((await request('', ${String(TEST_TIMEOUT_S)})).right)
+    await request('', ${String(TEST_TIMEOUT_S)})
   `
   const parent = spawn(process.execPath, ['--input-type=module', '-e', program])
   const lines: readonly unknown[] = await parent.stdout.setEncoding('utf8').take(1).toArray()
@@ -85,6 +90,6 @@ test('a signal to this program ends the process and what it has started', async 
   const ended = new Promise((done) => parent.on('exit', (_code, signal) => done(signal)))
   parent.kill('SIGTERM')
   t.is(await ended, 'SIGTERM')
-  for (let ms = 0; ms < PATIENCE_MS && isAlive(grandchild); ms += 50) await wait(50)
+  for (let ms = 0; ms < TEST_TIMEOUT_MS && isAlive(grandchild); ms += 50) await wait(50)
   t.false(isAlive(grandchild))
 })

@@ -16,120 +16,124 @@ import test from 'ava'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { nodeIo } from '../../../src/cli/io/nodeIo.ts'
 import type { Problem } from '../../../src/cli/Problem.ts'
-import { PATIENCE_MS } from '../../patience.ts'
+import { TEST_TIMEOUT_MS } from '../../patience.ts'
 
 const directory = (t: ExecutionContext): string => {
-  const made = mkdtempSync(join(tmpdir(), 'raft-conformance-'))
+  const path = mkdtempSync(join(tmpdir(), 'raft-conformance-'))
   t.teardown(() => {
-    rmSync(made, { recursive: true })
+    rmSync(path, { recursive: true })
   })
-  return made
+  return path
 }
 
 const io = nodeIo()
 
-const refused = (t: ExecutionContext, result: Either<Problem, unknown>, message: RegExp): void => {
-  if (result._tag === 'Right') t.fail('expected a refusal')
+const assertFails = (
+  t: ExecutionContext,
+  result: Either<Problem, unknown>,
+  message: RegExp,
+): void => {
+  if (result._tag === 'Right') t.fail('expected the operation to fail')
   else t.regex(result.left.message, message)
 }
 
-const accepted = <A>(t: ExecutionContext, result: Either<Problem, A>): A => {
-  if (result._tag === 'Left') throw new Error(`refused: ${result.left.message}`)
+const assertSucceeds = <A>(t: ExecutionContext, result: Either<Problem, A>): A => {
+  if (result._tag === 'Left') throw new Error(`the operation failed: ${result.left.message}`)
   t.pass()
   return result.right
 }
 
-test('the root of the package holds package.json', async (t) => {
+test('the package root contains package.json', async (t) => {
   t.true(await io.isFile(join(io.packageRoot, 'package.json')))
 })
 
-test('a missing file, a directory and a path through a file are refused by name', async (t) => {
-  const here = directory(t)
-  writeFileSync(join(here, 'plain'), 'x')
+test('a missing file, a directory, and a path through a file each have their own error', async (t) => {
+  const root = directory(t)
+  writeFileSync(join(root, 'plain'), 'x')
   for (const read of [io.readText, io.openFile]) {
-    refused(t, await read(join(here, 'none')), /no such file/)
-    refused(t, await read(here), /is a directory, expected a file/)
-    refused(t, await read(join(here, 'plain', 'below')), /is a file, not a directory/)
+    assertFails(t, await read(join(root, 'none')), /no such file/)
+    assertFails(t, await read(root), /is a directory, expected a file/)
+    assertFails(t, await read(join(root, 'plain', 'below')), /is a file, not a directory/)
   }
-  refused(t, await io.listDirectory(join(here, 'none')), /no such file or directory/)
-  t.false(await io.isFile(here))
-  t.false(await io.isFile(join(here, 'none')))
+  assertFails(t, await io.listDirectory(join(root, 'none')), /no such file or directory/)
+  t.false(await io.isFile(root))
+  t.false(await io.isFile(join(root, 'none')))
 })
 
-test('a file that is not UTF-8 is refused as such', async (t) => {
+test('invalid UTF-8 is reported with its line number', async (t) => {
   const file = join(directory(t), 'binary')
   writeFileSync(file, new Uint8Array([0x61, 0x0a, 0x62, 0xff, 0x0a]))
   t.like(await io.readText(file), { left: { file, line: 2 } })
-  refused(t, await io.readText(file), /^not UTF-8/)
+  assertFails(t, await io.readText(file), /^invalid UTF-8/)
 })
 
-test('text is read whole or in pieces, whatever characters the cuts fall on', async (t) => {
+test('multibyte text is read correctly, both at once and in chunks', async (t) => {
   const file = join(directory(t), 'text')
   const text = 'a€😀\n'.repeat(100_000)
   writeFileSync(file, text)
-  t.true(accepted(t, await io.readText(file)) === text)
-  const pieces: Uint8Array[] = []
-  for await (const piece of accepted(t, await io.openFile(file))) pieces.push(piece)
-  t.true(pieces.length > 1)
-  t.true(Buffer.concat(pieces).toString() === text)
+  t.true(assertSucceeds(t, await io.readText(file)) === text)
+  const chunks: Uint8Array[] = []
+  for await (const chunk of assertSucceeds(t, await io.openFile(file))) chunks.push(chunk)
+  t.true(chunks.length > 1)
+  t.true(Buffer.concat(chunks).toString() === text)
 })
 
-test('a directory is listed in order', async (t) => {
-  const here = directory(t)
-  for (const name of ['b', 'a', 'c']) writeFileSync(join(here, name), '')
-  t.deepEqual(accepted(t, await io.listDirectory(here)), ['a', 'b', 'c'])
+test('directory entries are sorted', async (t) => {
+  const root = directory(t)
+  for (const name of ['b', 'a', 'c']) writeFileSync(join(root, name), '')
+  t.deepEqual(assertSucceeds(t, await io.listDirectory(root)), ['a', 'b', 'c'])
 })
 
-test('a file that is being written is not seen until it is complete', async (t) => {
-  const here = directory(t)
-  const file = join(here, 'out')
+test('the new contents of a file are not visible until they are committed', async (t) => {
+  const root = directory(t)
+  const file = join(root, 'out')
   writeFileSync(file, 'old')
-  const sink = accepted(t, await io.createText(file))
+  const sink = assertSucceeds(t, await io.createText(file))
   await sink.write('new ')
   await sink.write('text')
   t.is(readFileSync(file, 'utf8'), 'old')
-  accepted(t, await sink.commit())
+  assertSucceeds(t, await sink.commit())
   t.is(readFileSync(file, 'utf8'), 'new text')
-  t.deepEqual(readdirSync(here), ['out'])
+  t.deepEqual(readdirSync(root), ['out'])
 })
 
-test('a discarded file leaves no trace', async (t) => {
-  const here = directory(t)
-  const sink = accepted(t, await io.createText(join(here, 'out')))
+test('discarding a write leaves no file', async (t) => {
+  const root = directory(t)
+  const sink = assertSucceeds(t, await io.createText(join(root, 'out')))
   await sink.write('half')
   await sink.discard()
-  t.deepEqual(readdirSync(here), [])
+  t.deepEqual(readdirSync(root), [])
 })
 
-test('writing through a link keeps the link', async (t) => {
-  const here = directory(t)
-  writeFileSync(join(here, 'target'), 'old')
-  symlinkSync('target', join(here, 'link'))
-  accepted(t, await io.writeText(join(here, 'link'), 'new'))
-  t.is(readFileSync(join(here, 'target'), 'utf8'), 'new')
-  t.deepEqual(readdirSync(here), ['link', 'target'])
+test('writing through a symbolic link preserves the link', async (t) => {
+  const root = directory(t)
+  writeFileSync(join(root, 'target'), 'old')
+  symlinkSync('target', join(root, 'link'))
+  assertSucceeds(t, await io.writeText(join(root, 'link'), 'new'))
+  t.is(readFileSync(join(root, 'target'), 'utf8'), 'new')
+  t.deepEqual(readdirSync(root), ['link', 'target'])
 })
 
-test('a device is written to, never replaced', async (t) => {
-  accepted(t, await io.writeText('/dev/null', 'gone'))
+test('writing to a device does not replace the device', async (t) => {
+  assertSucceeds(t, await io.writeText('/dev/null', 'gone'))
   t.false(await io.isFile('/dev/null'))
-  const sink = accepted(t, await io.createText('/dev/null'))
+  const sink = assertSucceeds(t, await io.createText('/dev/null'))
   await sink.discard()
   t.false(await io.isFile('/dev/null'))
 })
 
-test('a place that cannot be written to is refused before any work is done', async (t) => {
-  const here = directory(t)
-  refused(t, await io.createText(here), /is a directory, expected a file/)
-  refused(t, await io.writeText(join(here, 'none', 'out'), 'x'), /no such file or directory/)
+test('an unwritable path is rejected when the file is opened', async (t) => {
+  const root = directory(t)
+  assertFails(t, await io.createText(root), /is a directory, expected a file/)
+  assertFails(t, await io.writeText(join(root, 'none', 'out'), 'x'), /no such file or directory/)
 })
 
-test('a file that became a directory meanwhile is refused and leaves no trace', async (t) => {
-  const here = directory(t)
-  const sink = accepted(t, await io.createText(join(here, 'out')))
-  mkdirSync(join(here, 'out', 'in the way'), { recursive: true })
-  refused(t, await sink.commit(), /is a directory|refuses/)
-  t.deepEqual(readdirSync(here), ['out'])
+test('a commit fails and removes the temporary file if the target has become a directory', async (t) => {
+  const root = directory(t)
+  const sink = assertSucceeds(t, await io.createText(join(root, 'out')))
+  mkdirSync(join(root, 'out', 'in the way'), { recursive: true })
+  assertFails(t, await sink.commit(), /is a directory|operating system error/)
+  t.deepEqual(readdirSync(root), ['out'])
 })
 
 const moduleAt = (name: string): string =>
@@ -139,17 +143,17 @@ const runScript = (cwd: string, body: string) =>
   spawnSync(process.execPath, ['--input-type=module', '-e', body], {
     cwd,
     encoding: 'utf8',
-    timeout: PATIENCE_MS,
+    timeout: TEST_TIMEOUT_MS,
   })
 
 for (const [signal, status] of [
   ['SIGINT', 130],
   ['SIGTERM', 143],
 ] as const)
-  test(`${signal} while a file is written leaves no trace of it`, (t) => {
-    const here = directory(t)
+  test(`${signal} during a write removes the temporary file`, (t) => {
+    const root = directory(t)
     const ended = runScript(
-      here,
+      root,
       `const { nodeIo } = await import(${moduleAt('nodeIo.js')})
        const sink = await nodeIo().createText('out')
        await sink.right.write('half')
@@ -157,12 +161,12 @@ for (const [signal, status] of [
        setTimeout(() => console.log('still here'), 120000)`,
     )
     t.deepEqual([ended.status, ended.stdout], [status, ''])
-    t.deepEqual(readdirSync(here), [])
+    t.deepEqual(readdirSync(root), [])
   })
 
-test('a reader that has gone ends the program without a word', (t) => {
-  const here = directory(t)
-  const script = join(here, 'run.mjs')
+test('the program exits silently when its output pipe is closed', (t) => {
+  const root = directory(t)
+  const script = join(root, 'run.mjs')
   writeFileSync(
     script,
     `const { nodeIo } = await import(${moduleAt('nodeIo.js')})
@@ -171,24 +175,24 @@ test('a reader that has gone ends the program without a word', (t) => {
   )
   chmodSync(script, 0o644)
   const ended = spawnSync('sh', ['-c', `"${process.execPath}" run.mjs | head -n 1`], {
-    cwd: here,
+    cwd: root,
     encoding: 'utf8',
-    timeout: PATIENCE_MS,
+    timeout: TEST_TIMEOUT_MS,
   })
   t.deepEqual([ended.stdout, ended.stderr], ['line\n', ''])
 })
 
-test('standard input is read as -', (t) => {
-  const here = directory(t)
+test('the path - reads standard input', (t) => {
+  const root = directory(t)
   const body = `const { nodeIo } = await import(${moduleAt('nodeIo.js')})
      const io = nodeIo()
      const text = await io.readText('-')
      await io.stdout([JSON.stringify(text)])`
   const ended = spawnSync(process.execPath, ['--input-type=module', '-e', body], {
-    cwd: here,
+    cwd: root,
     encoding: 'utf8',
     input: 'a\nb',
-    timeout: PATIENCE_MS,
+    timeout: TEST_TIMEOUT_MS,
   })
   t.deepEqual(JSON.parse(ended.stdout), { _tag: 'Right', right: 'a\nb' })
 })

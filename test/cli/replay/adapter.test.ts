@@ -1,14 +1,14 @@
 import test from 'ava'
 import { none } from 'fp-ts/lib/Option.js'
-import { converse } from '../../../src/cli/io/conversation.ts'
+import { spawnAdapter } from '../../../src/cli/io/conversation.ts'
 import { main } from '../../../src/cli/program.ts'
 import { HandleRequestVoteRequest } from '../../../src/raft/LeaderElection.ts'
-import { coreAdapter, type CoreAdapter } from '../../adapter/coreAdapter.ts'
+import { coreAdapter, type CoreAdapterOptions } from '../../adapter/coreAdapter.ts'
 import { specIo } from '../specIo.ts'
 import { replay, replayOn } from './replayOn.ts'
 
-test('a wrong rule diverges, is explained, and what was saved diverges for check too', async (t) => {
-  const wrong: CoreAdapter = {
+test('an incorrect rule is reported as a divergence, and the saved trace also fails check', async (t) => {
+  const wrong: CoreAdapterOptions = {
     grain: 'step',
     rules: {
       HandleRequestVoteRequest: (constants, server, argument) =>
@@ -19,111 +19,114 @@ test('a wrong rule diverges, is explained, and what was saved diverges for check
   t.is(code, 1)
   t.regex(
     stdout,
-    /^seed \d: [^\n]* at event \d+, on server s\d\n {2}Figure 2.*\n.*HandleRequestVoteRequest /,
+    /^seed \d: [^\n]* at event \d+, on server s\d\n {2}Figure 2.*\n.*HandleRequestVoteRequest:/,
   )
-  t.regex(stdout, /\n {2}asked: {4}\{"event":\{[^\n]+\n {2}answered: \{"state":/)
+  t.regex(stdout, /\n {2}last request: {2}\{"event":\{[^\n]+\n {2}last response: \{"state":/)
   t.true(files.has('run.ndjson'))
   t.is(await main(['check', 'run.ndjson'], io), 1)
 })
 
-test('a refusal of what the specification enables is a divergence', async (t) => {
+test('rejecting an input that the specification enables is a failure', async (t) => {
   const { code, stdout } = await replay({
     grain: 'step',
     rules: { ClientRequest: () => none },
   })
   t.is(code, 1)
-  t.regex(stdout, /^seed 1: server s\d refuses ClientRequest, which the specification enables\n/)
-  t.regex(stdout, /\n {2}It says: no rule is enabled\n/)
+  t.regex(stdout, /^seed 1: server s\d rejected ClientRequest, which the specification enables\n/)
+  t.regex(stdout, /\n {2}Reason given: no rule is enabled\n/)
 })
 
-test('what the implementation says that it does by itself has to be done', async (t) => {
+test('omitting an action that the adapter declared as automatic is a failure', async (t) => {
   const { code, stdout } = await replay({
     grain: 'step',
     rules: { AdvanceCommitIndex: () => none },
   })
   t.is(code, 1)
-  t.regex(stdout, /^seed 1: server s\d has not done AdvanceCommitIndex, which it says that it does/)
+  t.regex(
+    stdout,
+    /^seed 1: server s\d did not take AdvanceCommitIndex, which the adapter declares as automatic/,
+  )
 })
 
-test('what a state leaves out leaves open whether a refusal is right, which is then counted', async (t) => {
+test('a rejection is only counted if the reported state cannot show that it is wrong', async (t) => {
   const { code, stdout } = await replay(
     { grain: 'step', show: ({ currentTerm, role }) => ({ currentTerm, role }) },
     ...['--options', 'Compaction'],
   )
   t.is(code, 0, stdout)
-  t.regex(stdout, /\n {2}events +\d+ driven, [1-9]\d* refused\n/)
+  t.regex(stdout, /\n {2}events +\d+ accepted, [1-9]\d* rejected\n/)
 })
 
-/** Answers as the core does, but the lines of one kind otherwise. */
-const otherwise = (kind: 'init' | 'event', answer: string | ((given: string) => string)) => {
+/** Returns an adapter that behaves like the core but replaces its responses to `kind` requests. */
+const withResponse = (kind: 'init' | 'event', respond: string | ((given: string) => string)) => {
   const core = coreAdapter({ grain: 'step' })
   return (line: string): string => {
     if (!line.startsWith(`{"${kind}"`)) return core(line)
-    return typeof answer === 'string' ? answer : answer(core(line))
+    return typeof respond === 'string' ? respond : respond(core(line))
   }
 }
 
-const nonsense: readonly (readonly [
+const invalidResponses: readonly (readonly [
   title: string,
-  answer: (line: string) => string,
+  respond: (line: string) => string,
   message: RegExp,
 ])[] = [
   [
-    'that is no JSON',
-    otherwise('event', 'ok'),
-    /^seed 1: broken JSON: "ok", expected one JSON object; it was asked \{"event"/,
+    'that is not JSON',
+    withResponse('event', 'ok'),
+    /^seed 1: invalid JSON: "ok", expected one JSON object; the request was \{"event"/,
   ],
-  ['without its state', otherwise('event', '{"sent":[]}'), /state is missing/],
+  ['without a state', withResponse('event', '{"sent":[]}'), /state is missing/],
   [
     'with an unknown key',
-    otherwise('event', '{"state":{"term":1},"sent":[]}'),
+    withResponse('event', '{"state":{"term":1},"sent":[]}'),
     /state has the unknown key "term"/,
   ],
   [
-    'that sends no message',
-    otherwise('event', '{"state":{},"sent":[1]}'),
+    'with a sent message that is not an object',
+    withResponse('event', '{"state":{},"sent":[1]}'),
     /sent\[0\] is 1, expected a message/,
   ],
   [
-    'that sends a wrong message',
-    otherwise('event', '{"state":{},"sent":[{"type":"Vote"}]}'),
+    'with an unknown message type',
+    withResponse('event', '{"state":{},"sent":[{"type":"Vote"}]}'),
     /sent\[0\]: type is "Vote", expected one of/,
   ],
   [
-    'that sends to nobody',
-    otherwise('event', '{"state":{},"sent":[{"type":"TimeoutNowRequest"}]}'),
-    /sent\[0\] lacks type or dest/,
+    'with a message that has no destination',
+    withResponse('event', '{"state":{},"sent":[{"type":"TimeoutNowRequest"}]}'),
+    /sent\[0\] is missing type or dest/,
   ],
   [
-    'that is not ready',
-    otherwise('init', '{"does":[]}'),
-    /^seed 1: ready is missing.*; it was asked \{"init"/,
+    'to init without the ready field',
+    withResponse('init', '{"does":[]}'),
+    /^seed 1: ready is missing.*; the request was \{"init"/,
   ],
   [
     'that declines every cluster',
-    otherwise('init', '{"refused":"too many"}'),
-    /^no run was accepted: too many\n$/,
+    withResponse('init', '{"refused":"too many"}'),
+    /^the adapter declined every run: too many\n$/,
   ],
 ]
 
-for (const [title, answer, message] of nonsense)
-  test(`an answer ${title} is reported as such`, async (t) => {
-    const { code, stdout, stderr } = await replayOn(answer)
+for (const [title, respond, message] of invalidResponses)
+  test(`a response ${title} causes exit code 2`, async (t) => {
+    const { code, stdout, stderr } = await replayOn(respond)
     t.deepEqual([code, stdout], [2, ''])
     t.regex(stderr, message)
   })
 
-test('what the implementation says of its options counts, not what was asked for', async (t) => {
+test('the Raft options that the adapter reports override the requested options', async (t) => {
   const { code, stdout } = await replay({ grain: 'step', options: ['LeaderNoOp'] })
   t.is(code, 0, stdout)
   t.regex(stdout, /^the core 1: conforms, 600 events in 3 runs, with the option LeaderNoOp\n/)
 })
 
-test('what a message has under note comes back to its receiver, and is not judged', async (t) => {
+test('the note field of a message is delivered to the recipient and is not checked', async (t) => {
   const core = coreAdapter({ grain: 'step' })
   let sent = 0
   const returned = new Set<unknown>()
-  const answer = (line: string): string => {
+  const respond = (line: string): string => {
     const { event } = JSON.parse(line) as {
       readonly event?: { readonly message?: { note: number } }
     }
@@ -132,7 +135,7 @@ test('what a message has under note comes back to its receiver, and is not judge
     const noted = given.sent?.map((message) => ({ ...message, note: sent++ }))
     return JSON.stringify({ ...given, sent: noted })
   }
-  const { code, stdout } = await replayOn(answer)
+  const { code, stdout } = await replayOn(respond)
   t.is(code, 0, stdout)
   t.true(returned.size > 100)
   t.true([...returned].every((note) => typeof note === 'number' && note < sent))
@@ -140,22 +143,22 @@ test('what a message has under note comes back to its receiver, and is not judge
 
 const header = '{"format":"raft-trace","version":1,"servers":["s1","s2","s3"]}'
 
-test('a trace of which nothing can be asked for is no pass', async (t) => {
+test('a trace that provides no inputs does not pass', async (t) => {
   const trace = `${header}\n{"server":"s1","action":"BecomeLeader"}\n{"server":"s1"}\n`
   const { code, stderr } = await replayOn(coreAdapter({ grain: 'step' }), ['run.ndjson'], {
     'run.ndjson': trace,
   })
   t.is(code, 2)
-  t.regex(stderr, /^nothing could be asked for in any run; expected a trace whose inputs/)
+  t.regex(stderr, /^no input could be sent in any run; use a trace with actions/)
 })
 
-test('answers that say nothing are no pass', async (t) => {
-  const { code, stderr } = await replayOn(otherwise('event', '{"state":{},"sent":[]}'))
+test('an adapter whose responses are all empty does not pass', async (t) => {
+  const { code, stderr } = await replayOn(withResponse('event', '{"state":{},"sent":[]}'))
   t.is(code, 2)
-  t.regex(stderr, /^nothing was compared, since no answer has anything in "state" or "sent"/)
+  t.regex(stderr, /^nothing was compared because "state" and "sent" were empty in every response/)
 })
 
-test('a cluster that is declined is left out and counted', async (t) => {
+test('runs that the adapter declines are skipped and counted', async (t) => {
   const core = coreAdapter({ grain: 'step' })
   const declines = (line: string): string =>
     line.startsWith('{"init"') && line.includes('PreVote') ? '{"refused":"no PreVote"}' : core(line)
@@ -167,7 +170,7 @@ test('a cluster that is declined is left out and counted', async (t) => {
   t.regex(stdout, /^the core 1: conforms, 1 event in 1 run\n {2}declined +2 runs: no PreVote\n/)
 })
 
-test('--json gives one document, of a pass and of a divergence', async (t) => {
+test('--json prints one document for both a passing and a failing run', async (t) => {
   const good = await replay({ grain: 'step' }, '--json')
   t.like(JSON.parse(good.stdout), { verdict: 'conforms', runs: 3, driven: 600, refused: 0 })
   const bad = await replay({ grain: 'step', rules: { Timeout: () => none } }, '--json')
@@ -180,67 +183,69 @@ const tooLong = `${header}\n${'{"server":"s1"}\n'.repeat(100_001)}`
 for (const [title, text, message] of [
   ['is missing', undefined, /^run\.ndjson: no such file/],
   [
-    'starts elsewhere',
+    'sets an initial state',
     `${header.replace('}', ',"initial":{}}')}\n{"server":"s1"}\n`,
-    /^run\.ndjson:1: the header gives "initial", but/,
+    /^run\.ndjson:1: the header sets "initial", but/,
   ],
-  [
-    'is too long to be held',
-    tooLong,
-    /^run\.ndjson:100002: an implementation is driven by 100000 lines at most/,
-  ],
+  ['has too many events', tooLong, /^run\.ndjson:100002: the trace has more than 100,000 events/],
 ] as const)
-  test(`a trace that ${title} is refused by its name`, async (t) => {
+  test(`a trace that ${title} is rejected with its file name`, async (t) => {
     const files = text === undefined ? {} : { 'run.ndjson': text }
     const { code, stderr } = await replayOn(coreAdapter({ grain: 'step' }), ['run.ndjson'], files)
     t.is(code, 2)
     t.regex(stderr, message)
   })
 
-test('without a trace the core has nothing to replay', async (t) => {
+test('replay requires a trace or an adapter', async (t) => {
   const { io, stderr } = specIo({})
   t.is(await main(['replay'], io), 2)
-  t.regex(stderr(), /^name a trace to replay on the core, or an implementation with --adapter\n$/)
+  t.regex(stderr(), /^nothing to replay; specify a trace file or --adapter\n$/)
 })
 
-// Alone: the others keep this process busy, and its clock would run out before it looks.
-test.serial('a process that does not answer is reported with its last words', async (t) => {
-  const { io, stderr } = specIo({}, { converse })
-  const command = 'echo "no such port" >&2; exit 4'
-  t.is(await main(['replay', '--adapter', command], io), 2)
-  t.regex(
-    stderr(),
-    /^seed 1: it ended with exit code 4; it was asked \{"init"[^\n]*\n  its standard error ends with:\n  no such port\n/,
-  )
-})
+// Run serially, because concurrent tests block the event loop and could trigger the timeout.
+test.serial(
+  'an adapter that exits early is reported with the end of its standard error',
+  async (t) => {
+    const { io, stderr } = specIo({}, { spawnAdapter })
+    const command = 'echo "no such port" >&2; exit 4'
+    t.is(await main(['replay', '--adapter', command], io), 2)
+    t.regex(
+      stderr(),
+      /^seed 1: the process exited with code 4; the request was \{"init"[^\n]*\n  last lines of the adapter's standard error:\n  no such port\n/,
+    )
+  },
+)
 
-test('a message may be ignored, as if it were lost, and nothing else', async (t) => {
+test('an adapter may ignore a message as if it were lost, but no other input', async (t) => {
   const core = coreAdapter({ grain: 'step' })
   const ignoring = (part: string) => (line: string) =>
     line.includes(part) ? '{"lost":"it is deaf"}' : core(line)
   const deaf = await replayOn(ignoring('"message":'))
   t.is(deaf.code, 2)
-  t.regex(deaf.stderr, /^every message was ignored, so nothing of elections/)
+  t.regex(deaf.stderr, /^the adapter ignored every message, so elections/)
   const some = await replayOn(ignoring('"AppendEntriesResponse"'))
   t.is(some.code, 0, some.stdout)
-  t.regex(some.stdout, /\n {2}events +\d+ driven, 0 refused, \d+ messages ignored\n/)
+  t.regex(some.stdout, /\n {2}events +\d+ accepted, 0 rejected, \d+ messages ignored\n/)
   const idle = await replayOn((line) =>
     line.includes('"event":') ? '{"lost":"it is idle"}' : core(line),
   )
   t.is(idle.code, 1)
-  t.regex(idle.stdout, /refuses \w+, which the specification enables\n {2}It says: it is idle\n/)
+  t.regex(
+    idle.stdout,
+    /rejected \w+, which the specification enables\n {2}Reason given: it is idle\n/,
+  )
 })
 
-test('options that do not go together drive nothing', async (t) => {
+test('incompatible Raft options are rejected', async (t) => {
   const { code, stderr } = await replay(
     { grain: 'step' },
     ...['--options', 'AsynchronousStorage,ConfigurationAppliedLate'],
   )
   t.is(code, 2)
-  t.regex(stderr, /leave out AsynchronousStorage/)
+  t.regex(stderr, /remove AsynchronousStorage/)
 })
 
-test('the options of all runs are named, not those of the last', async (t) => {
+test('the report lists the Raft options of all runs, not only the last run', async (t) => {
   const step = '{"server":"s1","action":"Timeout"}\n'
   const { stdout } = await replayOn(coreAdapter({ grain: 'step' }), ['a.ndjson', 'b.ndjson'], {
     'a.ndjson': `${header.replace('}', ',"options":["LeaderNoOp"]}')}\n${step}`,

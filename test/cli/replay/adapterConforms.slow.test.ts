@@ -1,4 +1,4 @@
-/** The core as the implementation that is driven: whatever its options, it does as it should. */
+/** Tests the Raft core through the adapter protocol, with various combinations of options. */
 import { readdirSync, readFileSync } from 'node:fs'
 import test from 'ava'
 import { coreAdapter } from '../../adapter/coreAdapter.ts'
@@ -18,11 +18,11 @@ const optionSets = [
 
 for (const grain of ['step', 'rule'] as const)
   for (const options of optionSets)
-    test(`the core conforms on random walks, by ${grain}, with ${options || 'no option'}`, async (t) => {
+    test(`the core conforms on random walks, one ${grain} per input, with ${options || 'no options'}`, async (t) => {
       const { code, stdout, stderr } = await replay({ grain }, '--options', options)
       t.deepEqual([code, stderr], [0, ''], stdout)
       t.regex(stdout, /^the core 1: conforms, 600 events in 3 runs/)
-      t.regex(stdout, /\n {2}events +600 driven, 0 refused\n/)
+      t.regex(stdout, /\n {2}events +600 accepted, 0 rejected\n/)
     })
 
 const golden = Object.fromEntries(
@@ -33,16 +33,16 @@ const golden = Object.fromEntries(
 
 const names = Object.keys(golden)
 
-test('a core that takes one rule at a time takes every input of the golden traces', async (t) => {
+test('a core that runs one rule per input accepts every input of the golden traces', async (t) => {
   const { code, stdout, stderr } = await replayOn(coreAdapter({ grain: 'rule' }), names, golden)
   t.deepEqual([code, stderr], [0, ''], stdout)
   t.true(stdout.startsWith(`the core 1: conforms, `))
   t.true(stdout.includes(` in ${names.length} runs`))
-  t.notRegex(stdout, /left out/)
+  t.notRegex(stdout, /skipped/)
 })
 
-test('one that takes larger steps conforms too, and what it skips is counted', async (t) => {
+test('a core that runs a full step per input conforms, and skipped inputs are counted', async (t) => {
   const { code, stdout, stderr } = await replayOn(coreAdapter({ grain: 'step' }), names, golden)
   t.deepEqual([code, stderr], [0, ''], stdout)
-  t.regex(stdout, /\n {2}left out +\d+ inputs, not enabled where the run had come to\n/)
+  t.regex(stdout, /\n {2}skipped +\d+ inputs \(not enabled when scheduled\)\n/)
 })

@@ -1,36 +1,43 @@
-/** The worked examples of docs/Adapters.md, as processes, each also with the bugs that it offers. */
+/** Runs the example adapters from docs/Adapters.md, with and without their injectable bugs. */
 import { spawnSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import test from 'ava'
-import { converse } from '../../../src/cli/io/conversation.ts'
+import { spawnAdapter } from '../../../src/cli/io/conversation.ts'
 import { main } from '../../../src/cli/program.ts'
-import { PATIENCE_S } from '../../patience.ts'
+import { TEST_TIMEOUT_S } from '../../patience.ts'
 import { specIo } from '../specIo.ts'
 
-/** How each example is run, and by what each of its bugs shows first. */
+/** Maps the command of each example to its injectable bugs and the report expected for each bug. */
 const examples = {
   'python3 examples/adapters/raft.py': {
     VotesTwice: /HandleRequestVoteRequest sends [^]*voteGranted: expected FALSE, observed true/,
     CommitsOldTerm: /AdvanceCommitIndex[^]*TermAt\(i, N\) = currentTerm\[i\] is false/,
-    CutsLog: /HandleAppendEntriesRequest the state differs:\n +log: expected/,
+    CutsLog:
+      /does not match the specification after .*HandleAppendEntriesRequest:\n +log: expected/,
   },
   'node examples/adapters/raft.mjs': {
-    VoteNotOnDisk: /Restart the state differs:\n +votedFor: expected "s\d", observed null/,
+    VoteNotOnDisk:
+      /does not match the specification after .*Restart:\n +votedFor: expected "s\d", observed null/,
     LongestLogWins: /HandleRequestVoteRequest sends [^]*voteGranted: expected/,
     MatchesWholeLog: /HandleAppendEntriesRequest sends [^]*matchIndex: expected \d+, observed \d+/,
   },
 }
 
 const replay = async (command: string, ...flags: readonly string[]) => {
-  const { io, stdout, stderr } = specIo({}, { converse })
-  const patience = ['--answer-within', String(PATIENCE_S), '--start-within', String(PATIENCE_S)]
-  const code = await main(['replay', '--adapter', command, ...patience, ...flags], io)
+  const { io, stdout, stderr } = specIo({}, { spawnAdapter })
+  const timeouts = [
+    '--response-timeout',
+    String(TEST_TIMEOUT_S),
+    '--init-timeout',
+    String(TEST_TIMEOUT_S),
+  ]
+  const code = await main(['replay', '--adapter', command, ...timeouts, ...flags], io)
   return { code, stdout: stdout(), stderr: stderr() }
 }
 
-test.before('python3 is there', (t) => {
+test.before('python3 is installed', (t) => {
   const python = spawnSync('python3', ['--version'])
-  t.is(python.status, 0, 'python3 cannot be run, and an example is written in it; install Python 3')
+  t.is(python.status, 0, 'cannot run python3, which an example adapter requires; install Python 3')
 })
 
 for (const [command, bugs] of Object.entries(examples)) {
@@ -38,12 +45,12 @@ for (const [command, bugs] of Object.entries(examples)) {
     const { code, stdout, stderr } = await replay(command, '--walks', '10')
     t.deepEqual([code, stderr], [0, ''], stdout)
     t.regex(stdout, /^raft\.\w+: conforms, 2,000 events in 10 runs\n/)
-    // Each action that it implements was among them.
+    // The walks must have exercised the main actions.
     for (const action of ['BecomeLeader', 'AdvanceCommitIndex', 'ClientRequest', 'Restart'])
       t.regex(stdout, new RegExp(`\\n {2}actions .*\\b${action} [1-9]`))
   })
 
-  test(`every bug that ${command} offers has a test`, (t) => {
+  test(`every injectable bug in ${command} has a test`, (t) => {
     const text = readFileSync(command.replace(/^\S+ /, ''), 'utf8')
     const [, offered = ''] = /BUGS = \{\n([^}]*)\}/.exec(text) ?? []
     const names = [...offered.matchAll(/^ +"?(\w+)"?:/gm)].map(([, name]) => name)
@@ -51,7 +58,7 @@ for (const [command, bugs] of Object.entries(examples)) {
   })
 
   for (const [bug, reason] of Object.entries(bugs))
-    test(`${command} with the bug ${bug} diverges, for the right reason`, async (t) => {
+    test(`${command} with the bug ${bug} fails for the expected reason`, async (t) => {
       const { code, stdout } = await replay(`RAFT_BUG=${bug} ${command}`)
       t.is(code, 1)
       t.regex(stdout, /^seed \d+: [^\n]* at event \d+, on server s\d\n/)

@@ -1,16 +1,16 @@
 import test from 'ava'
 import { main } from '../../../src/cli/program.ts'
 import { coreAdapter } from '../../adapter/coreAdapter.ts'
-import { wrongCores } from '../../mutants/gallery.ts'
+import { faultyCores } from '../../mutants/gallery.ts'
 import { specIo } from '../specIo.ts'
 import { replay, replayOn } from './replayOn.ts'
 
-const right = { grain: 'step' } as const
-const wrong = { ...right, ...wrongCores.find(({ name }) => name === 'CutsWhatMatches')?.core }
+const correct = { grain: 'step' } as const
+const faulty = { ...correct, ...faultyCores.find(({ name }) => name === 'CutsWhatMatches')?.core }
 
-test('a row each: has not, has it, cannot be tried', async (t) => {
+test('each bug gets a row that says affected, not affected, or not tested', async (t) => {
   const { code, stdout } = await replay(
-    { ...wrong, options: [] },
+    { ...faulty, options: [] },
     '--bugs',
     'TermGoesBack',
     'CutsWhatMatches',
@@ -18,17 +18,17 @@ test('a row each: has not, has it, cannot be tried', async (t) => {
   )
   t.is(code, 1)
   t.deepEqual(stdout.trimEnd().split('\n'), [
-    'bug              section  verdict',
-    'TermGoesBack     5.1      has not',
-    'CutsWhatMatches  5.3      HAS IT: a request that comes again removes the acknowledged entries behind it (as raftos 26, PySyncObj 0.3.17; the run repeats or reorders messages)',
-    'SuffixDropped    7        cannot be tried: it takes Compaction',
-    'Of 3 known bugs it has 1 and has not 1; 1 cannot be tried.',
+    'bug              catalog  section  verdict',
+    'TermGoesBack     51       5.1      not affected',
+    'CutsWhatMatches  15       5.3      AFFECTED: a duplicated request deletes later entries that the follower has acknowledged (source: zhebrak/raftos#26, PySyncObj 0.3.17; the run duplicates or reorders messages)',
+    'SuffixDropped    27       7        not tested: the adapter must support Compaction',
+    '3 known bugs: 1 affected, 1 not affected, 1 not tested.',
   ])
 })
 
-test('the same as JSON, and the run as it was said', async (t) => {
+test('--bugs supports --json, and --save writes the requests and responses', async (t) => {
   const { code, stdout, files } = await replay(
-    right,
+    correct,
     '--bugs',
     'TwoVotesInOneTerm',
     '--json',
@@ -38,7 +38,7 @@ test('the same as JSON, and the run as it was said', async (t) => {
   t.is(code, 0)
   t.like(JSON.parse(stdout), {
     implementation: { name: 'the core' },
-    bugs: [{ name: 'TwoVotesInOneTerm', verdict: 'has not', inputs: 4, reordered: false }],
+    bugs: [{ name: 'TwoVotesInOneTerm', verdict: 'not affected', inputs: 4, reordered: false }],
   })
   t.regex(
     [...files.values()].at(-1) ?? '',
@@ -46,26 +46,26 @@ test('the same as JSON, and the run as it was said', async (t) => {
   )
 })
 
-test('where nothing can be tried, nothing is decided', async (t) => {
+test('--bugs is inconclusive if no bug can be tested', async (t) => {
   t.like(await replayOn(() => '{"refused":"no"}', ['--bugs']), { code: 3 })
 })
 
-test('an adapter that fails in one run is tried for the others, and does not pass', async (t) => {
-  const answer = coreAdapter(right)
+test('if the adapter fails in one test, the other tests still run and the result is inconclusive', async (t) => {
+  const respond = coreAdapter(correct)
   const { code, stdout, stderr } = await replayOn(
-    (line) => (line.includes('ClientRequest') ? 'panic' : answer(line)),
+    (line) => (line.includes('ClientRequest') ? 'panic' : respond(line)),
     ['--bugs', 'TermGoesBack', 'TwoVotesInOneTerm'],
   )
   t.is(code, 3)
   t.regex(
     stdout,
-    /TermGoesBack .* cannot be tried: the adapter failed.*\nTwoVotesInOneTerm .* has not/,
+    /TermGoesBack .* not tested: the adapter failed.*\nTwoVotesInOneTerm .* not affected/,
   )
-  t.regex(stderr, /it was asked .*ClientRequest/)
+  t.regex(stderr, /the request was .*ClientRequest/)
 })
 
-test('an adapter that does not start, none, and a name that is no bug are refused', async (t) => {
+test('--bugs rejects an adapter that fails to start, an unknown bug, and a missing adapter', async (t) => {
   t.like(await replayOn(() => 'panic', ['--bugs']), { code: 2, stdout: '' })
-  t.like(await replay(right, '--bugs', 'Heisenbug'), { code: 2, stdout: '' })
+  t.like(await replay(correct, '--bugs', 'Heisenbug'), { code: 2, stdout: '' })
   t.is(await main(['replay', '--bugs'], specIo({}).io), 2)
 })

@@ -1,17 +1,19 @@
 import { main } from '../../../src/cli/program.ts'
-import { conversationWith, coreAdapter, type CoreAdapter } from '../../adapter/coreAdapter.ts'
+import { inMemoryAdapter, coreAdapter, type CoreAdapterOptions } from '../../adapter/coreAdapter.ts'
 import { specIo } from '../specIo.ts'
 
-/** Replays on what answers each line, with some files beside the specification. */
+/** Runs `replay --adapter` in memory, with the function `respond` as the adapter. */
 export const replayOn = async (
-  answer: (line: string) => string,
+  respond: (line: string) => string,
   flags: readonly string[] = [],
   given: Readonly<Record<string, string>> = {},
 ) => {
-  const { io, stdout, stderr, files } = specIo(given, { converse: () => conversationWith(answer) })
+  const { io, stdout, stderr, files } = specIo(given, {
+    spawnAdapter: () => inMemoryAdapter(respond),
+  })
   const code = await main(['replay', '--adapter', 'core', '--walks', '3', ...flags], io)
   return { code, stdout: stdout(), stderr: stderr(), files, io }
 }
 
-export const replay = (adapter: CoreAdapter, ...flags: readonly string[]) =>
+export const replay = (adapter: CoreAdapterOptions, ...flags: readonly string[]) =>
   replayOn(coreAdapter(adapter), flags)

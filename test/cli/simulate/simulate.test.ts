@@ -1,11 +1,11 @@
-/** The command `simulate`, from its command line to its output, without a process. */
+/** Tests the `simulate` command end to end, in memory. */
 import test from 'ava'
 import { left, right } from 'fp-ts/lib/Either.js'
 import { main } from '../../../src/cli/program.ts'
 import { openTrace } from '../../../src/trace/read.ts'
 import { type MemoryIo, memoryIo } from '../memoryIo.ts'
 
-const simulated = async (args: readonly string[], memory: MemoryIo = memoryIo()) => {
+const runSimulate = async (args: readonly string[], memory: MemoryIo = memoryIo()) => {
   const code = await main(['simulate', ...args], memory.io)
   return { code, stdout: memory.stdout(), stderr: memory.stderr(), files: memory.files }
 }
@@ -16,8 +16,8 @@ async function* once(bytes: Uint8Array): AsyncGenerator<Uint8Array, void> {
   yield await Promise.resolve(bytes)
 }
 
-test('the trace goes to standard output, the summary to standard error', async (t) => {
-  const { code, stdout, stderr } = await simulated(SHORT)
+test('the trace goes to standard output and the summary goes to standard error', async (t) => {
+  const { code, stdout, stderr } = await runSimulate(SHORT)
   t.is(code, 0)
   const lines = stdout.trimEnd().split('\n')
   t.is(lines.length, 41)
@@ -30,11 +30,11 @@ test('the trace goes to standard output, the summary to standard error', async (
     network: 'unordered',
     seed: 7,
   })
-  t.regex(stderr, /^40 steps of 3 servers in \d+\.\d s of virtual time, seed 7\nelections {3}/)
+  t.regex(stderr, /^40 steps on 3 servers in \d+\.\d s of virtual time, seed 7\nelections {3}/)
 })
 
-test('what it writes can be read', async (t) => {
-  const { stdout } = await simulated(['--steps', '500', '--crash', '0.05', '--loss', '0.2'])
+test('the trace reader accepts every line of a simulated trace', async (t) => {
+  const { stdout } = await runSimulate(['--steps', '500', '--crash', '0.05', '--loss', '0.2'])
   const opened = await openTrace(once(new TextEncoder().encode(stdout)))
   if (opened._tag === 'Left') return t.fail(opened.left.message)
   let read = 0
@@ -45,17 +45,17 @@ test('what it writes can be read', async (t) => {
   t.is(read, 500)
 })
 
-test('the same options give the same bytes, into a file as well', async (t) => {
-  const { stdout } = await simulated(SHORT)
-  const { files, code } = await simulated([...SHORT, '--out', 'run.ndjson'])
+test('the same options produce the same trace, on standard output or in a file', async (t) => {
+  const { stdout } = await runSimulate(SHORT)
+  const { files, code } = await runSimulate([...SHORT, '--out', 'run.ndjson'])
   t.is(code, 0)
   t.is(files.get('run.ndjson'), stdout)
-  t.not((await simulated([...SHORT, '--seed', '8'])).stdout, stdout)
+  t.not((await runSimulate([...SHORT, '--seed', '8'])).stdout, stdout)
 })
 
-test('--per-server writes a log for each server, with the lines of one trace', async (t) => {
-  const { stdout } = await simulated(SHORT)
-  const { files, code } = await simulated([...SHORT, '--out', 'logs/run.ndjson', '--per-server'])
+test('--per-server splits the trace into one file per server', async (t) => {
+  const { stdout } = await runSimulate(SHORT)
+  const { files, code } = await runSimulate([...SHORT, '--out', 'logs/run.ndjson', '--per-server'])
   t.is(code, 0)
   t.deepEqual(
     [...files.keys()],
@@ -67,10 +67,10 @@ test('--per-server writes a log for each server, with the lines of one trace', a
       header,
       ...lines.filter((line) => line.startsWith(`{"server":"${id}"`)),
     ])
-  t.regex((await simulated([...SHORT, '--per-server'])).stderr, /add --out FILE/)
+  t.regex((await runSimulate([...SHORT, '--per-server'])).stderr, /add --out FILE/)
 })
 
-test('if one of several logs cannot be created, none is left', async (t) => {
+test('if one per-server file cannot be created, the others are discarded', async (t) => {
   const memory = memoryIo()
   const counted = { discarded: 0 }
   const createText: MemoryIo['io']['createText'] = (path) =>
@@ -90,8 +90,8 @@ test('if one of several logs cannot be created, none is left', async (t) => {
   t.deepEqual([code, memory.stderr(), counted.discarded], [2, 'run.s3: no room\n', 2])
 })
 
-test('--json tells the configuration and the tally, beside a trace in a file', async (t) => {
-  const { stdout, code } = await simulated([...SHORT, '--json', '-o', 'run.ndjson'])
+test('--json prints the configuration and the statistics', async (t) => {
+  const { stdout, code } = await runSimulate([...SHORT, '--json', '-o', 'run.ndjson'])
   t.is(code, 0)
   t.like(JSON.parse(stdout), {
     verdict: 'simulated',
@@ -100,84 +100,108 @@ test('--json tells the configuration and the tally, beside a trace in a file', a
   })
 })
 
-test('options of Raft are told in the header', async (t) => {
-  const { stdout } = await simulated([...SHORT, '--options', 'LeaderNoOp,ConflictHint'])
+test('the trace header lists the enabled Raft options', async (t) => {
+  const { stdout } = await runSimulate([...SHORT, '--options', 'LeaderNoOp,ConflictHint'])
   t.like(JSON.parse(stdout.split('\n')[0] ?? ''), { options: ['ConflictHint', 'LeaderNoOp'] })
 })
 
 const CHANGING = [
-  ...['--servers', '5', '--voters', '3', '--steps', '3000', '--changes', '2', '--transfers', '2'],
+  ...[
+    '--servers',
+    '5',
+    '--voters',
+    '3',
+    '--steps',
+    '3000',
+    '--reconfig-rate',
+    '2',
+    '--transfer-rate',
+    '2',
+  ],
   ...['--options', 'PreVote,CheckQuorum,LeadershipTransfer,JointConsensus,CatchUp'],
 ]
 
-test('servers that may join, and what was asked of the leaders, are told', async (t) => {
-  const { stdout, stderr } = await simulated(CHANGING)
+test('the header lists the initial voters, and the summary counts changes and transfers', async (t) => {
+  const { stdout, stderr } = await runSimulate(CHANGING)
   t.like(JSON.parse(stdout.split('\n')[0] ?? ''), {
     servers: ['s1', 's2', 's3', 's4', 's5'],
     initialVoters: ['s1', 's2', 's3'],
     options: ['PreVote', 'CheckQuorum', 'LeadershipTransfer', 'JointConsensus', 'CatchUp'],
   })
-  t.regex(stderr, /^contact {5}\d+ times votes were asked about, \d+ leaders stepped down$/m)
+  t.regex(stderr, /^leadership {2}\d+ pre-vote rounds?, \d+ leaders? stepped down$/m)
   t.regex(
     stderr,
-    /^membership {2}[1-9]\d* changes begun, [1-9]\d* configurations committed, [1-9]\d* rounds/m,
+    /^membership {2}[1-9]\d* changes? started, [1-9]\d* configurations? committed, [1-9]\d* catch-up round/m,
   )
-  t.regex(stderr, /^transfers {3}[1-9]\d* begun, \d+ leaders by them, \d+ given up$/m)
+  t.regex(stderr, /^transfers {3}[1-9]\d* started, \d+ succeeded, \d+ aborted$/m)
 })
 
-test('of what was not asked for the summary says nothing', async (t) => {
-  const { stderr } = await simulated(SHORT)
-  t.notRegex(stderr, /contact|membership|transfers/)
+test('the summary omits features that are not enabled', async (t) => {
+  const { stderr } = await runSimulate(SHORT)
+  t.notRegex(stderr, /leadership|membership|transfers/)
 })
 
-test('a cluster that comes to rest says so', async (t) => {
-  const { code, stderr } = await simulated(['--servers', '1', '--requests', '0', '--crash', '0'])
+test('the summary reports a cluster that becomes idle', async (t) => {
+  const { code, stderr } = await runSimulate([
+    '--servers',
+    '1',
+    '--request-rate',
+    '0',
+    '--crash',
+    '0',
+  ])
   t.is(code, 0)
-  t.regex(stderr, /the cluster came to rest after 1 steps; give it requests to do more\n$/)
+  t.regex(
+    stderr,
+    /the cluster became idle after 1 step; increase --request-rate for a longer run\n$/,
+  )
 })
 
-const refused: readonly (readonly [args: readonly string[], message: RegExp])[] = [
+const invalidOptions: readonly (readonly [args: readonly string[], message: RegExp])[] = [
   [['--loss', '2'], /--loss <p>' argument '2' is invalid\. Expected a number from 0 to 1/],
-  [['--servers', '0'], /Expected a whole number from 1 to 99/],
-  [['--steps', 'many'], /Expected a whole number, at least 1/],
-  [['--seed', '-1'], /Expected a whole number, at least 0/],
-  [['--delay', '5-1'], /Expected milliseconds, as 5 or 1-15/],
-  [['--delay', 'soon'], /Expected milliseconds, as 5 or 1-15/],
-  [['--options', 'Magic'], /Magic is none; known are ConflictHint, LeaderNoOp/],
+  [['--servers', '0'], /Expected an integer from 1 to 99/],
+  [['--steps', 'many'], /Expected an integer of at least 1/],
+  [['--seed', '-1'], /Expected an integer of at least 0/],
+  [['--delay', '5-1'], /Expected milliseconds as a number or a range, such as 5 or 1-15/],
+  [['--delay', 'soon'], /Expected milliseconds as a number or a range, such as 5 or 1-15/],
+  [['--options', 'Magic'], /Unknown Raft option Magic\. Expected one of ConflictHint, LeaderNoOp/],
   [
     ['--options', 'JointConsensus,SingleServerChanges'],
-    /there is one way to change the membership: JointConsensus or SingleServerChanges/,
+    /JointConsensus and SingleServerChanges are mutually exclusive/,
   ],
-  [['--servers', '3', '--voters', '4'], /--voters 4 are more than there are servers; .* 1 to 3/],
-  [['--changes', '1'], /--changes has no effect; add JointConsensus or SingleServerChanges/],
-  [['--transfers', '1'], /--transfers has no effect; add LeadershipTransfer/],
-  [['--changes', '0.0001'], /Expected 0, or a number from 0\.001 to 1000/],
-  [['--changes', 'often'], /Expected 0, or a number from 0\.001 to 1000/],
-  [['--election-timeout', '0'], /--election-timeout 0 leaves no time to hear from a leader/],
-  [['--json'], /--json and the trace would both go to standard output; add --out FILE/],
-  [['--options', 'LeaseRead'], /LeaseRead needs ReadIndex and CheckQuorum/],
-  [['--options', 'LeaseRead,ReadIndex'], /LeaseRead needs ReadIndex and CheckQuorum/],
+  [['--servers', '3', '--voters', '4'], /--voters 4 exceeds the number of servers; .* 1 to 3/],
+  [
+    ['--reconfig-rate', '1'],
+    /--reconfig-rate has no effect; add JointConsensus or SingleServerChanges/,
+  ],
+  [['--transfer-rate', '1'], /--transfer-rate has no effect; add LeadershipTransfer/],
+  [['--reconfig-rate', '0.0001'], /Expected 0, or a number from 0\.001 to 1000/],
+  [['--reconfig-rate', 'often'], /Expected 0, or a number from 0\.001 to 1000/],
+  [['--election-timeout', '0'], /--election-timeout is 0, expected at least 1 ms/],
+  [['--json'], /--json and the trace cannot both use standard output; add --out FILE/],
+  [['--options', 'LeaseRead'], /LeaseRead requires ReadIndex and CheckQuorum/],
+  [['--options', 'LeaseRead,ReadIndex'], /LeaseRead requires ReadIndex and CheckQuorum/],
   [
     ['--options', 'AsynchronousStorage,ConfigurationAppliedLate'],
-    /what is applied is durable, so its log must be; leave out AsynchronousStorage/,
+    /ConfigurationAppliedLate requires synchronous log writes; remove AsynchronousStorage/,
   ],
-  [['--history', 'h.ndjson'], /--history has nothing to tell without clients; add --clients N/],
+  [['--history', 'h.ndjson'], /--history requires simulated clients; add --clients N/],
   [['--whatever'], /unknown option '--whatever'/],
 ]
 
-test('an option that cannot be used is refused with exit code 2 and one message', async (t) => {
-  for (const [args, message] of refused) {
-    const { code, stderr, files } = await simulated(args)
+test('an invalid option is rejected with exit code 2 and an error message', async (t) => {
+  for (const [args, message] of invalidOptions) {
+    const { code, stderr, files } = await runSimulate(args)
     t.is(code, 2, args.join(' '))
     t.regex(stderr, message)
     t.is(files.size, 0)
   }
 })
 
-test('a file that cannot be written is a problem, and with --json a document', async (t) => {
+test('an unwritable trace file is reported on standard error and in the JSON output', async (t) => {
   const problem = { file: 'x/run.ndjson', message: 'no such file or directory' }
   const memory = memoryIo({}, { createText: () => Promise.resolve(left(problem)) })
-  const { code, stdout, stderr } = await simulated(
+  const { code, stdout, stderr } = await runSimulate(
     [...SHORT, '--json', '--out', 'x/run.ndjson'],
     memory,
   )
@@ -191,36 +215,36 @@ const CLIENTS = [
   ...['--options', 'LeaderNoOp,Compaction,ClientSessions,CheckQuorum,ReadIndex,LeaseRead'],
 ]
 
-test('what clients saw goes into a file, and the summary counts it', async (t) => {
-  const { code, stderr, files } = await simulated([
+test('--history writes one line per client operation, and the summary counts them', async (t) => {
+  const { code, stderr, files } = await runSimulate([
     ...CLIENTS,
     ...['--out', 'run.ndjson', '--history', 'run.history.ndjson'],
   ])
   t.is(code, 0)
   t.regex(stderr, /\nsnapshots {3}\d+ taken, \d+ installed from a leader\n/)
-  t.regex(stderr, /\nreads {7}\d+ rounds begun, \d+ answered, \d+ reads by lease\n/)
-  const [, answered, open] =
-    /clients {5}(\d+) operations answered, (\d+) without/.exec(stderr) ?? []
-  t.true(Number(answered) > 0)
+  t.regex(stderr, /\nreads {7}\d+ rounds? started, \d+ completed, \d+ lease reads?\n/)
+  const [, completed, pending] =
+    /clients {5}(\d+) operations completed, (\d+) without/.exec(stderr) ?? []
+  t.true(Number(completed) > 0)
   const history = files.get('run.history.ndjson')?.trimEnd().split('\n') ?? []
-  t.is(history.length, Number(answered) + Number(open))
+  t.is(history.length, Number(completed) + Number(pending))
 })
 
-test('clients whose history nobody asked for are counted all the same', async (t) => {
-  const { code, stderr } = await simulated([...CLIENTS, '--out', 'run.ndjson'])
+test('the summary counts client operations even without --history', async (t) => {
+  const { code, stderr } = await runSimulate([...CLIENTS, '--out', 'run.ndjson'])
   t.is(code, 0)
-  t.regex(stderr, /clients {5}\d+ operations answered/)
+  t.regex(stderr, /clients {5}\d+ operations completed/)
 })
 
-test('a history that cannot be written is a problem', async (t) => {
+test('an unwritable history file causes exit code 2', async (t) => {
   const problem = { file: 'x/h.ndjson', message: 'no such file or directory' }
   const memory = memoryIo({}, { createText: () => Promise.resolve(left(problem)) })
-  const { code, stderr } = await simulated([...CLIENTS, '--history', 'x/h.ndjson'], memory)
+  const { code, stderr } = await runSimulate([...CLIENTS, '--history', 'x/h.ndjson'], memory)
   t.is(code, 2)
   t.regex(stderr, /x\/h\.ndjson: no such file or directory/)
 })
 
-test('a file that fails while it is written is left as it was', async (t) => {
+test('the output file is discarded if a write fails', async (t) => {
   let discarded = 0
   const sink = {
     write: () => Promise.reject(new Error('disk on fire')),
@@ -228,24 +252,30 @@ test('a file that fails while it is written is left as it was', async (t) => {
     discard: () => Promise.resolve(void (discarded += 1)),
   }
   const memory = memoryIo({}, { createText: () => Promise.resolve({ _tag: 'Right', right: sink }) })
-  const { code, stderr } = await simulated([...SHORT, '--out', 'run.ndjson'], memory)
+  const { code, stderr } = await runSimulate([...SHORT, '--out', 'run.ndjson'], memory)
   t.is(code, 2)
   t.regex(stderr, /disk on fire/)
   t.is(discarded, 1)
 })
 
-test('a long run shows how far it is, on a terminal only', async (t) => {
+test('a long simulation shows its progress only on a terminal', async (t) => {
   let time = 0
   const terminal = memoryIo({}, { stderrIsTerminal: true, now: () => (time += 1000) })
-  t.regex((await simulated(['--steps', '300'], terminal)).stderr, /simulating: step 256 of 300/)
-  t.notRegex((await simulated(['--steps', '300'])).stderr, /simulating/)
+  t.regex((await runSimulate(['--steps', '300'], terminal)).stderr, /simulating: step 256 of 300/)
+  t.notRegex((await runSimulate(['--steps', '300'])).stderr, /simulating/)
 })
 
-test('--cut takes pairs of the servers that there are', async (t) => {
-  const { code, stdout } = await simulated([...SHORT, '--cut', 's1-s2,s1-s3'])
+test('--partition-links blocks the given links and rejects invalid server pairs', async (t) => {
+  const { code, stdout } = await runSimulate([...SHORT, '--partition-links', 's1-s2,s1-s3'])
   t.is(code, 0)
   t.notRegex(stdout, /"message":{[^}]*"source":"s1"/)
-  t.regex((await simulated([...SHORT, '--cut', 's1-s4'])).stderr, /names s4; expected some of s1/)
+  t.regex(
+    (await runSimulate([...SHORT, '--partition-links', 's1-s4'])).stderr,
+    /unknown server s4; expected one of s1/,
+  )
   for (const wrong of ['s1', 's1-s1', 's1,s2'])
-    t.regex((await simulated([...SHORT, '--cut', wrong])).stderr, /Expected pairs of servers/)
+    t.regex(
+      (await runSimulate([...SHORT, '--partition-links', wrong])).stderr,
+      /Expected pairs of different servers/,
+    )
 })

@@ -1,7 +1,7 @@
 import test from 'ava'
 import { right } from 'fp-ts/lib/Either.js'
 import { itfOfRun, runOfItf } from '../../../src/conform/generate/RunItf.ts'
-import type { Run, RunState } from '../../../src/conform/generate/SpecRun.ts'
+import type { JsonRun, JsonRunState } from '../../../src/conform/generate/SpecRun.ts'
 
 const follower = {
   currentTerm: 0,
@@ -27,12 +27,12 @@ const follower = {
   leaseWindow: 'Closed',
 }
 const request = { type: 'RequestVoteRequest', source: 's1', dest: 's2', term: 1 }
-const initial: RunState = { servers: { s1: follower }, messages: [] }
-const candidate: RunState = {
+const initial: JsonRunState = { servers: { s1: follower }, messages: [] }
+const candidate: JsonRunState = {
   servers: { s1: { ...follower, currentTerm: 1, votedFor: 's1', votesGranted: ['s1'] } },
   messages: [{ message: request, copies: 2 }],
 }
-const run: Run = {
+const run: JsonRun = {
   options: ['LeaderNoOp'],
   initial,
   steps: [
@@ -41,11 +41,11 @@ const run: Run = {
   ],
 }
 
-test('a run is read back as it was written', (t) => {
+test('a run survives a round trip through the Informal Trace Format', (t) => {
   t.deepEqual(runOfItf(itfOfRun(run), ['LeaderNoOp']), right(run))
 })
 
-test('the servers of a configuration, and those that a change asks for, are sets', (t) => {
+test('server lists in configurations and in newVoters arguments are written as ITF sets', (t) => {
   const change = { action: 'ChangeConfiguration', args: { i: 's1', newVoters: ['s2'] } }
   const { states } = itfOfRun({ ...run, steps: [{ ...change, state: candidate }] })
   t.deepEqual(states[1]?.picks, { i: 's1', newVoters: { _tag: 'Set', items: ['s2'] } })
@@ -66,7 +66,7 @@ test('the servers of a configuration, and those that a change asks for, are sets
   })
 })
 
-test('sequences may be tuples, and what the writer could not write is its text', (t) => {
+test('reads an ITF tuple as a sequence and an unserializable value as its text', (t) => {
   const trace = itfOfRun(run)
   const [state] = trace.states
   if (state === undefined) throw new Error('no state')
@@ -77,20 +77,22 @@ test('sequences may be tuples, and what the writer could not write is its text',
   t.like(read, { right: { initial: { servers: { s1: { log: [true], role: 'Nat' } } } } })
 })
 
-test('a trace of other variables is refused, and names what is missing', (t) => {
+test('rejects an ITF trace without the Raft variables and lists the missing ones', (t) => {
   t.like(runOfItf({ ...itfOfRun(run), vars: ['messages', 'log', 'role'] }, []), {
-    left: 'the trace lacks currentTerm, votedFor, commitIndex, lastApplied, heardFromLeader, votesGranted, leadershipTransfer, nextIndex, matchIndex, snapshotOffset, roundEnd, transferTarget, readRound, readIndex, readAcks, leaseWindow, expected the variables of spec/Raft.tla',
+    left: 'the trace is missing currentTerm, votedFor, commitIndex, lastApplied, heardFromLeader, votesGranted, leadershipTransfer, nextIndex, matchIndex, snapshotOffset, roundEnd, transferTarget, readRound, readIndex, readAcks, leaseWindow, expected all variables of spec/Raft.tla',
   })
 })
 
-test('a trace without states is refused', (t) => {
-  t.like(runOfItf({ ...itfOfRun(run), states: [] }, []), { left: 'the trace has no states' })
+test('rejects an ITF trace with no states', (t) => {
+  t.like(runOfItf({ ...itfOfRun(run), states: [] }, []), {
+    left: 'the trace has no states, expected at least the initial state',
+  })
 })
 
-test('a state that does not say how it was reached is refused, with its number', (t) => {
+test('rejects an ITF state with no action name and reports its index', (t) => {
   const trace = itfOfRun(run)
   const states = trace.states.map((state, k) => (k === 2 ? { ...state, action: null } : state))
   t.like(runOfItf({ ...trace, states }, []), {
-    left: 'states[2] does not say which action led to it, expected it in #meta.action or mbt::actionTaken',
+    left: 'states[2] has no action name, expected it in #meta.action or mbt::actionTaken',
   })
 })

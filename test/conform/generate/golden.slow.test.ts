@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import test from 'ava'
-import { generated, present } from '../../../scripts/generate.ts'
+import { generated, existingFiles } from '../../../scripts/generate.ts'
 import { specIo } from '../../cli/specIo.ts'
 import { runCheck } from '../../../src/cli/check/check.ts'
 import { runReplay } from '../../../src/cli/replay/replay.ts'
@@ -8,9 +8,11 @@ import { defaultLimits } from '../../../src/check/known/Memory.ts'
 import { ACTIONS } from '../../../src/trace/RaftTrace.ts'
 
 const read = (name: string): string => readFileSync(`traces/${name}`, 'utf8')
-const ndjson = present(generated.golden).filter((name) => name.endsWith('.ndjson'))
+const ndjson = existingFiles(generated.golden).filter((name) => name.endsWith('.ndjson'))
 
-/** Runs a command on the golden traces, with the real specification, and gives its verdicts. */
+/**
+ * Runs a command on the named golden traces with the real specification and returns the verdicts.
+ */
 const verdicts = async (
   names: readonly string[],
   run: typeof runReplay,
@@ -21,7 +23,7 @@ const verdicts = async (
   return documents.map(({ verdict }) => verdict)
 }
 
-test('there is a shortest run to every action', (t) => {
+test('the golden traces include a shortest run to every action', (t) => {
   for (const action of ACTIONS)
     t.true(ndjson.some((name) => name.endsWith(`/${action}.ndjson`) && !name.includes('pairs')))
 })
@@ -32,11 +34,11 @@ test('the core agrees with every golden trace', async (t) => {
   t.deepEqual(new Set(found), new Set(['agrees']))
 })
 
-test('a golden trace is replayed from the Informal Trace Format too', async (t) => {
+test('a golden trace in the Informal Trace Format can be replayed', async (t) => {
   t.deepEqual(await verdicts(['walks/seed1.itf.json'], runReplay), ['agrees'])
 })
 
-test('every golden trace conforms to the specification that it came from', async (t) => {
+test('every golden trace conforms to the specification that generated it', async (t) => {
   const limits = { perLine: defaultLimits.perLine, states: defaultLimits.states, accept: [] }
   const found = await verdicts(ndjson, (names, options, io) =>
     runCheck(names, { ...options, ...limits }, io),

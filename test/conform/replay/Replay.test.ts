@@ -23,9 +23,16 @@ const request = {
   lastLogIndex: 0,
   lastLogTerm: 0,
 } as const
-const asks: TraceLine = { server: 's1', action: 'RequestVote', args: { j: 's2' }, sent: [request] }
+const requestVote: TraceLine = {
+  server: 's1',
+  action: 'RequestVote',
+  args: { j: 's2' },
+  sent: [request],
+}
 
-/** The first mismatch of some lines, or why one cannot be replayed. */
+/**
+ * Replays the lines. Returns the first mismatch or error message, or undefined if all lines agree.
+ */
 const replay = (
   lines: readonly TraceLine[],
   rules: Rules = {},
@@ -39,23 +46,26 @@ const replay = (
   return undefined
 }
 
-test('the core does what the line says', (t) => {
-  t.is(replay([timeout, asks]), undefined)
+test('replay reports no mismatch when the core agrees with the trace', (t) => {
+  t.is(replay([timeout, requestVote]), undefined)
 })
 
-test('a rule that is not enabled is a mismatch', (t) => {
-  t.like(replay([asks]), { _tag: 'NotEnabled', label: { action: 'RequestVote', i: 's1', j: 's2' } })
+test('replay reports a mismatch when a logged action is not enabled', (t) => {
+  t.like(replay([requestVote]), {
+    _tag: 'NotEnabled',
+    label: { action: 'RequestVote', i: 's1', j: 's2' },
+  })
 })
 
-test('another state is a mismatch, with both sides', (t) => {
+test('replay reports a state mismatch with the expected and observed values', (t) => {
   t.deepEqual(replay([{ ...timeout, state: { currentTerm: 2 } }]), {
     _tag: 'OtherState',
     differences: [{ field: 'currentTerm', expected: '1', observed: '2' }],
   })
 })
 
-test('a message more or less is a mismatch', (t) => {
-  t.like(replay([timeout, { ...asks, sent: [] }]), { _tag: 'OtherSends', missing: [] })
+test('replay reports a mismatch for an extra or missing message', (t) => {
+  t.like(replay([timeout, { ...requestVote, sent: [] }]), { _tag: 'OtherSends', missing: [] })
   t.like(replay([{ ...timeout, sent: [request] }]), {
     _tag: 'OtherSends',
     extra: [],
@@ -63,16 +73,16 @@ test('a message more or less is a mismatch', (t) => {
   })
 })
 
-test('a line that does not say which instance it is cannot be replayed', (t) => {
+test('replay rejects a line that omits its action, an argument, or the received message', (t) => {
   t.is(
     replay([{ server: 's1', action: 'ClientRequest' }]),
-    'the line lacks args.v, which a replay needs; check finds it by itself',
+    'the line is missing args.v, which replay requires; add it, or use check, which can infer it',
   )
-  t.regex(JSON.stringify(replay([{ server: 's1' }])), /lacks action/)
-  t.regex(JSON.stringify(replay([{ server: 's1', action: 'UpdateTerm' }])), /lacks a message/)
+  t.regex(JSON.stringify(replay([{ server: 's1' }])), /is missing action/)
+  t.regex(JSON.stringify(replay([{ server: 's1', action: 'UpdateTerm' }])), /is missing a message/)
 })
 
-test('a wrong rule is found by a trace of the right ones', (t) => {
+test('replaying a correct trace detects a faulty rule', (t) => {
   const config = { ...defaultConfig, servers: 3, steps: 300 }
   const lines = [...simulate(config)].map(({ line }) => line)
   t.is(replay(lines), undefined)
@@ -84,7 +94,7 @@ test('a wrong rule is found by a trace of the right ones', (t) => {
   t.like(replay(lines, frozen), { _tag: 'OtherState' })
 })
 
-test('what was compared is counted', (t) => {
+test('the replay report counts the events, actions, and fields that were compared', (t) => {
   const replaying = createReplay(header)
   t.deepEqual(replaying.line(timeout), right(undefined))
   const { events, coverage } = replaying.report()
@@ -105,19 +115,19 @@ const incomplete: readonly (readonly [string, TraceLine])[] = [
     { server: 's1', action: 'AppendEntries', sent: [{ type: 'AppendEntriesRequest', dest: 's2' }] },
   ],
   ['args.N', { server: 's1', action: 'AdvanceCommitIndex' }],
-  ['a server of the header', { server: 's9', action: 'Timeout' }],
+  ['a server that is listed in the header', { server: 's9', action: 'Timeout' }],
 ]
 
-for (const [k, [what, line]] of incomplete.entries()) {
-  test(`a line that lacks ${what} says so (${String(k + 1)})`, (t) => {
+for (const [k, [field, line]] of incomplete.entries()) {
+  test(`replay reports that a line is missing ${field} (${String(k + 1)})`, (t) => {
     t.is(
       replay([timeout, line]),
-      `the line lacks ${what}, which a replay needs; check finds it by itself`,
+      `the line is missing ${field}, which replay requires; add it, or use check, which can infer it`,
     )
   })
 }
 
-test('who is asked for a vote is read from what was sent', (t) => {
+test('replay infers the recipient of RequestVote from the sent messages', (t) => {
   t.is(replay([timeout, { server: 's1', action: 'RequestVote', sent: [request] }]), undefined)
   t.like(
     replay([
@@ -128,11 +138,11 @@ test('who is asked for a vote is read from what was sent', (t) => {
   )
 })
 
-test('sends that were not observed are not compared', (t) => {
+test('replay does not compare messages when the line omits sent', (t) => {
   t.is(replay([timeout, { server: 's1', action: 'RequestVote', args: { j: 's2' } }]), undefined)
 })
 
-test('an entry is applied once, or as far as the line says', (t) => {
+test('replay reports ApplyEntry as not enabled when no entry is committed', (t) => {
   t.like(replay([{ server: 's1', action: 'ApplyEntry' }]), { _tag: 'NotEnabled' })
   t.like(replay([{ server: 's1', action: 'ApplyEntry', state: { lastApplied: 2 } }]), {
     _tag: 'NotEnabled',

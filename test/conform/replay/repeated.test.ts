@@ -1,22 +1,28 @@
-/** A line may list an action more than once; what it says then holds of the last of them alone. */
+/**
+ * Tests replay of lines that list an action more than once. The logged state describes only the
+ * result of the last occurrence.
+ */
 import { right } from 'fp-ts/lib/Either.js'
 import test from 'ava'
 import type { ActionName } from '../../../src/raft/Actions.ts'
 import { createReplay, type ReplayMismatch } from '../../../src/conform/replay/Replay.ts'
 import type { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
 
-const alone: TraceHeader = { format: 'raft-trace', version: 1, servers: ['s1'] }
+const singleServer: TraceHeader = { format: 'raft-trace', version: 1, servers: ['s1'] }
 
-const does = (actions: readonly ActionName[], rest: Partial<TraceLine> = {}): TraceLine => ({
+const lineWith = (actions: readonly ActionName[], rest: Partial<TraceLine> = {}): TraceLine => ({
   server: 's1',
   actions,
   args: { v: 'x' },
   ...rest,
 })
 
-const leads = does(['Timeout', 'BecomeLeader'])
+const becomeLeader = lineWith(['Timeout', 'BecomeLeader'])
 
-/** What the last line comes to; those before it must be what the core does. */
+/**
+ * Replays the lines and returns the last line's mismatch or error message, or null if it agrees.
+ * Throws if an earlier line fails.
+ */
 const outcome = (
   header: TraceHeader,
   ...lines: readonly TraceLine[]
@@ -24,75 +30,95 @@ const outcome = (
   const replaying = createReplay(header)
   const before = lines.slice(0, -1).map(replaying.line)
   if (before.some((each) => each._tag === 'Left' || each.right !== undefined))
-    throw new Error(`expected only the last line to differ: ${JSON.stringify(before)}`)
-  const last = replaying.line(lines.at(-1) ?? leads)
+    throw new Error(`expected all lines before the last to replay: ${JSON.stringify(before)}`)
+  const last = replaying.line(lines.at(-1) ?? becomeLeader)
   return last._tag === 'Left' ? last.left : (last.right ?? null)
 }
 
-test('a commit that the line lists again goes as far as it can', (t) => {
+test('an AdvanceCommitIndex that recurs later in the line commits as far as possible', (t) => {
   const twice: readonly ActionName[] = [
     ...(['ClientRequest', 'AdvanceCommitIndex'] as const),
     ...(['ClientRequest', 'AdvanceCommitIndex'] as const),
   ]
-  t.is(outcome(alone, leads, does(twice, { state: { commitIndex: 2 } })), null)
-  t.like(outcome(alone, leads, does(twice, { state: { commitIndex: 3 } })), {
+  t.is(outcome(singleServer, becomeLeader, lineWith(twice, { state: { commitIndex: 2 } })), null)
+  t.like(outcome(singleServer, becomeLeader, lineWith(twice, { state: { commitIndex: 3 } })), {
     _tag: 'NotEnabled',
     label: { action: 'AdvanceCommitIndex', N: 3 },
   })
 })
 
-test('a commit that is listed again, but is not possible yet, is not enabled', (t) => {
-  const early = does(['AdvanceCommitIndex', 'ClientRequest', 'AdvanceCommitIndex'])
-  t.like(outcome(alone, leads, { ...early, state: { commitIndex: 1 } }), {
+test('a repeated AdvanceCommitIndex is not enabled when there is nothing to commit yet', (t) => {
+  const early = lineWith(['AdvanceCommitIndex', 'ClientRequest', 'AdvanceCommitIndex'])
+  t.like(outcome(singleServer, becomeLeader, { ...early, state: { commitIndex: 1 } }), {
     _tag: 'NotEnabled',
     label: { action: 'AdvanceCommitIndex', N: 0 },
   })
 })
 
-const committed = does(['ClientRequest', 'ClientRequest', 'AdvanceCommitIndex'], {
+const committed = lineWith(['ClientRequest', 'ClientRequest', 'AdvanceCommitIndex'], {
   state: { commitIndex: 2 },
 })
 
-test('entries are applied between other actions, as many as the next one needs', (t) => {
-  const between = does(['ApplyEntry', 'ClientRequest', 'ApplyEntry'])
-  t.is(outcome(alone, leads, committed, { ...between, state: { lastApplied: 2 } }), null)
+test('a repeated ApplyEntry applies as many entries as the next action requires', (t) => {
+  const between = lineWith(['ApplyEntry', 'ClientRequest', 'ApplyEntry'])
+  t.is(
+    outcome(singleServer, becomeLeader, committed, { ...between, state: { lastApplied: 2 } }),
+    null,
+  )
 })
 
-test('where no number of entries lets the next action follow, applying them is refused', (t) => {
-  t.like(outcome(alone, leads, committed, does(['ApplyEntry', 'Timeout', 'ApplyEntry'])), {
+test('a repeated ApplyEntry fails if no number of entries enables the next action', (t) => {
+  t.like(
+    outcome(
+      singleServer,
+      becomeLeader,
+      committed,
+      lineWith(['ApplyEntry', 'Timeout', 'ApplyEntry']),
+    ),
+    {
+      _tag: 'NotEnabled',
+      label: { action: 'ApplyEntry' },
+    },
+  )
+})
+
+test('a repeated ApplyEntry fails if the next action is missing its arguments', (t) => {
+  const { args: _args, ...between } = lineWith(['ApplyEntry', 'ClientRequest', 'ApplyEntry'])
+  t.like(outcome(singleServer, becomeLeader, committed, between), {
     _tag: 'NotEnabled',
     label: { action: 'ApplyEntry' },
   })
 })
 
-test('an action between that does not say which instance it is cannot follow', (t) => {
-  const { args: _args, ...between } = does(['ApplyEntry', 'ClientRequest', 'ApplyEntry'])
-  t.like(outcome(alone, leads, committed, between), {
-    _tag: 'NotEnabled',
-    label: { action: 'ApplyEntry' },
-  })
-})
-
-test('an action that is listed again, and neither commits nor applies, is taken each time', (t) => {
+test('a repeated ClientRequest runs once per occurrence', (t) => {
   const log = [
     { term: 1, value: 'x' },
     { term: 1, value: 'x' },
   ]
-  t.is(outcome(alone, leads, does(['ClientRequest', 'ClientRequest'], { state: { log } })), null)
+  t.is(
+    outcome(
+      singleServer,
+      becomeLeader,
+      lineWith(['ClientRequest', 'ClientRequest'], { state: { log } }),
+    ),
+    null,
+  )
 })
 
-test('a list that names ApplyEntry without a number applies all that is committed', (t) => {
-  const replaying = createReplay(alone)
-  for (const line of [leads, committed, does(['ApplyEntry'])])
+test('ApplyEntry in an action list without lastApplied applies all committed entries', (t) => {
+  const replaying = createReplay(singleServer)
+  for (const line of [becomeLeader, committed, lineWith(['ApplyEntry'])])
     t.deepEqual(replaying.line(line), right(undefined))
   const shows: TraceLine = { server: 's1', action: 'Restart', state: { lastApplied: 0 } }
-  const applies = does(['ApplyEntry'], { state: { lastApplied: 2 } })
-  t.like(outcome(alone, leads, committed, does(['ApplyEntry']), applies), { _tag: 'NotEnabled' })
+  const applies = lineWith(['ApplyEntry'], { state: { lastApplied: 2 } })
+  t.like(outcome(singleServer, becomeLeader, committed, lineWith(['ApplyEntry']), applies), {
+    _tag: 'NotEnabled',
+  })
   t.deepEqual(replaying.line(shows), right(undefined))
 })
 
-test('an AppendEntries is given by whom it goes to and what it carries', (t) => {
-  const header: TraceHeader = { ...alone, servers: ['s1', 's2'], initialVoters: ['s1'] }
+test('replay takes the recipient and entry count of AppendEntries from args', (t) => {
+  const header: TraceHeader = { ...singleServer, servers: ['s1', 's2'], initialVoters: ['s1'] }
   const heartbeat: TraceLine = { server: 's1', action: 'AppendEntries', args: { j: 's2', n: 0 } }
   t.like(outcome(header, heartbeat), {
     _tag: 'NotEnabled',
@@ -100,28 +126,28 @@ test('an AppendEntries is given by whom it goes to and what it carries', (t) => 
   })
 })
 
-const lacks = (what: string): string =>
-  `the line lacks ${what}, which a replay needs; check finds it by itself`
+const missingField = (field: string): string =>
+  `the line is missing ${field}, which replay requires; add it, or use check, which can infer it`
 
 const pair: TraceHeader = {
-  ...alone,
+  ...singleServer,
   servers: ['s1', 's2'],
   initialVoters: ['s1'],
   options: ['JointConsensus', 'LeadershipTransfer'],
 }
 
-test('a request of a change that does not say whom it concerns cannot be replayed', (t) => {
+test('replay rejects a membership change or leadership transfer without its argument', (t) => {
   const change: TraceLine = { server: 's1', action: 'ChangeConfiguration' }
   const transfer: TraceLine = { server: 's1', action: 'TransferLeadership' }
-  t.is(outcome(pair, change), lacks('args.newVoters'))
-  t.is(outcome(pair, transfer), lacks('args.j'))
+  t.is(outcome(pair, change), missingField('args.newVoters'))
+  t.is(outcome(pair, transfer), missingField('args.j'))
 })
 
-test('a change of the membership is replayed with the voters that its line names', (t) => {
+test('replay runs a membership change with the voters from args.newVoters', (t) => {
   const replaying = createReplay(pair)
   const configuration = { voters: ['s1'], newVoters: ['s1', 's2'], learners: [] }
   const lines: readonly TraceLine[] = [
-    leads,
+    becomeLeader,
     { server: 's1', action: 'ClientRequest', args: { v: 'x' } },
     { server: 's1', action: 'AdvanceCommitIndex', args: { N: 1 } },
     {
@@ -132,13 +158,13 @@ test('a change of the membership is replayed with the voters that its line names
   for (const line of lines) t.deepEqual(replaying.line(line), right(undefined), line.action)
 })
 
-test('who is asked for a PreVote is read from what was sent', (t) => {
-  const header: TraceHeader = { ...alone, servers: ['s1', 's2'], options: ['PreVote'] }
+test('replay infers the recipient of RequestPreVote from the sent messages', (t) => {
+  const header: TraceHeader = { ...singleServer, servers: ['s1', 's2'], options: ['PreVote'] }
   const request = { type: 'PreVoteRequest', source: 's1', dest: 's2', term: 1 } as const
-  const asks: TraceLine = { server: 's1', action: 'RequestPreVote', sent: [request] }
+  const requestPreVote: TraceLine = { server: 's1', action: 'RequestPreVote', sent: [request] }
   const begins: TraceLine = { server: 's1', action: 'BecomePreCandidate' }
-  t.is(outcome(header, begins, asks), null)
-  t.like(outcome(header, begins, { ...asks, sent: [{ ...request, term: 2 }] }), {
+  t.is(outcome(header, begins, requestPreVote), null)
+  t.like(outcome(header, begins, { ...requestPreVote, sent: [{ ...request, term: 2 }] }), {
     _tag: 'OtherSends',
   })
 })

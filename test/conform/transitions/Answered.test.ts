@@ -1,43 +1,43 @@
 import test from 'ava'
-import { wronglyAnswered } from '../../../src/conform/transitions/Answered.ts'
+import { checkReadResponses } from '../../../src/conform/transitions/Answered.ts'
 import { answerRead, resetElectionTimer } from '../../../src/raft/Effect.ts'
 import { baseModels } from '../../spec/loadModel.ts'
-import { makeModels, seenByConform } from '../../mutants/kill.ts'
-import { answerMutants } from '../../mutants/ReadIndex.ts'
-import { aFollower, aLeader, fromPlain, leading } from '../../raft/examples.ts'
+import { makeModels, killByConform } from '../../mutants/kill.ts'
+import { readResponseMutants } from '../../mutants/ReadIndex.ts'
+import { aFollower, aLeader, fromPlain, leaderRole } from '../../raft/examples.ts'
 
 const peers = { nextIndex: { s2: 1, s3: 1 }, matchIndex: { s2: 0, s3: 0 } }
 const leader = fromPlain({
   ...aLeader({}, {}, { lastApplied: 0 }),
-  role: leading({ ...peers, readRound: 4, readIndex: 2 }),
+  role: leaderRole({ ...peers, readRound: 4, readIndex: 2 }),
 })
 const follower = fromPlain(aFollower())
 
-test('reads are answered where they are served, of the round and from the index that they need', (t) => {
-  t.is(wronglyAnswered('ServeRead', leader, [answerRead(4, 2), resetElectionTimer]), undefined)
-  t.is(wronglyAnswered('ServeLeaseRead', leader, [answerRead(4, 0)]), undefined)
-  t.is(wronglyAnswered('BeginReadRound', leader, []), undefined)
-  t.is(wronglyAnswered('HandleAppendEntriesRequest', follower, [resetElectionTimer]), undefined)
+test('accepts read responses with the correct round and index from the actions that serve reads', (t) => {
+  t.is(checkReadResponses('ServeRead', leader, [answerRead(4, 2), resetElectionTimer]), undefined)
+  t.is(checkReadResponses('ServeLeaseRead', leader, [answerRead(4, 0)]), undefined)
+  t.is(checkReadResponses('BeginReadRound', leader, []), undefined)
+  t.is(checkReadResponses('HandleAppendEntriesRequest', follower, [resetElectionTimer]), undefined)
 })
 
-test('an answer that is missing, too many, or another one, is told', (t) => {
-  const wrong = /^reads are answered by .*, not by /
-  t.regex(wronglyAnswered('ServeRead', leader, []) ?? '', wrong)
-  t.regex(wronglyAnswered('ServeRead', leader, [answerRead(3, 2)]) ?? '', wrong)
-  t.regex(wronglyAnswered('ServeLeaseRead', leader, [answerRead(4, 2)]) ?? '', wrong)
-  t.regex(wronglyAnswered('BeginReadRound', leader, [answerRead(4, 2)]) ?? '', wrong)
-  t.regex(wronglyAnswered('ServeRead', follower, [answerRead(4, 2)]) ?? '', wrong)
+test('reports a missing, extra, or incorrect read response', (t) => {
+  const wrong = /^the read responses are .*, expected /
+  t.regex(checkReadResponses('ServeRead', leader, []) ?? '', wrong)
+  t.regex(checkReadResponses('ServeRead', leader, [answerRead(3, 2)]) ?? '', wrong)
+  t.regex(checkReadResponses('ServeLeaseRead', leader, [answerRead(4, 2)]) ?? '', wrong)
+  t.regex(checkReadResponses('BeginReadRound', leader, [answerRead(4, 2)]) ?? '', wrong)
+  t.regex(checkReadResponses('ServeRead', follower, [answerRead(4, 2)]) ?? '', wrong)
 })
 
-test('conform tells a core that answers otherwise than it counts', async (t) => {
+test('conform detects mutants that reach the correct state but emit wrong read responses', async (t) => {
   const models = makeModels()
   const small = baseModels().filter(({ name }) =>
     ['LeaseTransfer', 'ReadIndexRestart'].includes(name),
   )
-  for (const { replaces, options } of answerMutants) {
+  for (const { replaces, options } of readResponseMutants) {
     const wanted = { options }
-    const fate = await seenByConform(models, wanted, replaces, small)
-    t.is(fate._tag, 'Killed')
-    t.regex(fate.what, /^reads are answered/)
+    const outcome = await killByConform(models, wanted, replaces, small)
+    t.is(outcome._tag, 'Killed')
+    t.regex(outcome.detail, /^the read responses are /)
   }
 })

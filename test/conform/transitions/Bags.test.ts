@@ -22,13 +22,13 @@ const started = () => {
   return { ids, bags, empty, two, three }
 }
 
-test('what is sent can be received, each message once in the list however many copies', (t) => {
+test('a bag lists each sent message once, regardless of its number of copies', (t) => {
   const { bags, empty, two, three } = started()
   const bag = bags.after(empty, bags.change(-1, [two, three, two]))
   t.deepEqual([...bags.messagesOf(bag)].toSorted(), [two, three].toSorted())
 })
 
-test('the last copy that is taken leaves nothing behind', (t) => {
+test('consuming the last copy of a message removes it from the bag', (t) => {
   const { bags, empty, two } = started()
   const twice = bags.after(empty, bags.change(-1, [two, two]))
   const take = bags.change(two, [])
@@ -37,20 +37,20 @@ test('the last copy that is taken leaves nothing behind', (t) => {
   t.is(bags.after(once, take), empty)
 })
 
-test('a message that is not there cannot be taken', (t) => {
+test('a message that is not in the bag cannot be consumed', (t) => {
   const { bags, empty, two, three } = started()
   t.is(bags.after(empty, bags.change(two, [])), -1)
   t.is(bags.after(empty, bags.change(two, [three])), -1)
 })
 
-test('the order of sends makes no difference, their number does', (t) => {
+test('the ID of a bag change depends on the number of sends but not on their order', (t) => {
   const { bags, two, three } = started()
   t.is(bags.change(-1, [two, three]), bags.change(-1, [three, two]))
   t.not(bags.change(-1, [two]), bags.change(-1, [two, two]))
   t.is(bags.change(-1, []), NO_CHANGE)
 })
 
-test('equal contents are one bag, whatever way led to it', (t) => {
+test('bags with equal contents have the same ID', (t) => {
   const { bags, ids, empty, two, three } = started()
   const both = bags.after(empty, bags.change(-1, [two, three]))
   const other = bags.after(bags.after(empty, bags.change(-1, [three])), bags.change(-1, [two]))

@@ -4,7 +4,7 @@ import { makeIntPairs } from '../../../src/conform/transitions/IntPairs.ts'
 
 const key = (a: number, b: number): string => `${String(a)},${String(b)}`
 
-test('it remembers what a map of pairs remembers, however much it has grown', (t) => {
+test('IntPairs behaves like a Map as it grows', (t) => {
   const natural = fc.nat({ max: 300 })
   fc.assert(
     fc.property(
@@ -26,14 +26,14 @@ test('it remembers what a map of pairs remembers, however much it has grown', (t
   )
 })
 
-test('a pair is not its reverse', (t) => {
+test('IntPairs treats (a, b) and (b, a) as different keys', (t) => {
   const pairs = makeIntPairs()
   pairs.add(1, 2, 7)
   t.is(pairs.get(1, 2), 7)
   t.is(pairs.get(2, 1), -1)
 })
 
-test('zero is a value like any other', (t) => {
+test('IntPairs supports zero as a key and as a value', (t) => {
   const pairs = makeIntPairs()
   pairs.add(0, 0, 0)
   t.is(pairs.get(0, 0), 0)

@@ -3,7 +3,7 @@ import { isLeft } from 'fp-ts/lib/Either.js'
 import { map, none } from 'fp-ts/lib/Option.js'
 import { conform, type ConformResult } from '../../../src/conform/transitions/conform.ts'
 import { memoSpecRunner } from '../../../src/conform/transitions/memoSpecRunner.ts'
-import { plainSpecRunner } from '../../../src/conform/transitions/plainSpecRunner.ts'
+import { directSpecRunner } from '../../../src/conform/transitions/plainSpecRunner.ts'
 import { failuresOf, neverOccurring } from '../../../src/conform/transitions/verdict.ts'
 import { send } from '../../../src/raft/Effect.ts'
 import { ClientRequest } from '../../../src/raft/LogReplication.ts'
@@ -25,22 +25,25 @@ const compared = async ({
   readonly replaced?: Rules
 } = {}): Promise<ConformResult> => {
   const { machine, leavesOut } = await loadModel(config, edit)
-  const model = { name: 'small', spec: plainSpecRunner(machine), leavesOut }
+  const model = { name: 'small', spec: directSpecRunner(machine), leavesOut }
   const result = conform(model, { rules: replaced })
   if (isLeft(result)) throw new Error(result.left)
   return result.right
 }
 
-/** Replaces a passage that must be there. */
+/**
+ * Returns an edit that replaces a passage in a TLA+ module. The edit throws if the passage is
+ * absent.
+ */
 const replacing =
   (module: string, passage: string, replacement: string): Edit =>
   (name, text) => {
     if (name !== module) return text
-    if (!text.includes(passage)) throw new Error(`${module} has no ${passage}`)
+    if (!text.includes(passage)) throw new Error(`${module} does not contain ${passage}`)
     return text.replace(passage, replacement)
   }
 
-test('specification and core agree in a small model, in which every action occurs', async (t) => {
+test('the specification and the core agree on a small model that covers every allowed action', async (t) => {
   const result = await compared()
   t.is(result.difference, undefined)
   t.deepEqual(
@@ -51,7 +54,7 @@ test('specification and core agree in a small model, in which every action occur
   t.true(result.disabled > result.transitions.rules)
 })
 
-test('generated counts Init and every instance that occurred, by rules and by the network', async (t) => {
+test('the generated count includes Init and all rule and network transitions', async (t) => {
   const { generated, transitions, actions } = await compared()
   t.is(generated, 1 + transitions.rules + transitions.network)
   t.is(
@@ -60,26 +63,26 @@ test('generated counts Init and every instance that occurred, by rules and by th
   )
 })
 
-test('each rule runs once per server state and argument, however many transitions it makes', async (t) => {
+test('rule results are memoized by server state and arguments', async (t) => {
   const { applications, transitions, disabled } = await compared()
   t.true(applications < transitions.rules + disabled)
   t.true(applications > 0)
 })
 
-test('a rule that goes elsewhere is found, with the shortest run to it', async (t) => {
+test('detects a rule that produces the wrong next state and reports the differing variables', async (t) => {
   const { difference } = await compared({
     replaced: { Timeout: (c, s, a) => Timeout(c, { ...s, currentTerm: s.currentTerm + 1 }, a) },
   })
   t.is(difference?.action, 'Timeout(i = s1)')
   t.is(difference?.depth, 1)
-  t.regex(difference?.what ?? '', /go to different states/)
+  t.regex(difference?.what ?? '', /reach different states/)
   t.deepEqual(
     difference?.variables.map(({ name, spec, core }) => [name, spec, core]),
     [['currentTerm', '[s1 |-> 1, s2 |-> 0]', '[s1 |-> 2, s2 |-> 0]']],
   )
 })
 
-test('the run to a difference names its steps, and is a shortest one', async (t) => {
+test('a mismatch comes with a shortest counterexample that names each action', async (t) => {
   const found = await compared({ replaced: { ClientRequest: () => none } })
   t.deepEqual(
     found.difference?.run.map(({ action }) => action.replace(/\(.*/, '')),
@@ -93,18 +96,18 @@ test('the run to a difference names its steps, and is a shortest one', async (t)
       'BecomeLeader',
     ],
   )
-  t.is(found.difference?.what, 'the specification can take it, the core cannot')
+  t.is(found.difference?.what, 'the action is enabled in the specification but not in the core')
 })
 
-test('a rule that is enabled where the action is not is found', async (t) => {
+test('detects a rule that is enabled when the action in the specification is not', async (t) => {
   const { difference } = await compared({
     replaced: { RequestVote: (_, s) => taken(s, []) },
   })
-  t.is(difference?.what, 'the core can take it, the specification cannot')
+  t.is(difference?.what, 'the action is enabled in the core but not in the specification')
   t.is(difference?.action, 'RequestVote(i = s1, j = s1)')
 })
 
-test('a message too many is found', async (t) => {
+test('detects a rule that sends an extra message', async (t) => {
   const { difference } = await compared({
     replaced: {
       UpdateTerm: (c, s, a) =>
@@ -120,7 +123,7 @@ test('a message too many is found', async (t) => {
   )
 })
 
-test('a rule that persists twice is found, though the disk is right', async (t) => {
+test('detects a rule that persists twice, even if the disk ends up correct', async (t) => {
   const { difference } = await compared({
     replaced: {
       Timeout: (c, s, a) =>
@@ -129,10 +132,10 @@ test('a rule that persists twice is found, though the disk is right', async (t) 
         ),
     },
   })
-  t.is(difference?.what, 'the rule persists 2 times; once is all it may')
+  t.is(difference?.what, 'the rule emits 2 Persist effects, expected at most 1')
 })
 
-test('a write that never begins is found, though what is on disk is right', async (t) => {
+test('detects a rule that never starts its asynchronous write', async (t) => {
   const { difference } = await compared({
     config: smallModel().replace('Options = {}', 'Options = {"AsynchronousStorage"}'),
     replaced: {
@@ -140,11 +143,14 @@ test('a write that never begins is found, though what is on disk is right', asyn
         map((step: Step) => ({ ...step, effects: [] }))(ClientRequest(c, s, a)),
     },
   })
-  t.is(difference?.what, 'the disk that Persist leaves is not the durable part of the next state')
+  t.is(
+    difference?.what,
+    'after the effects of the rule, the disk differs from the persistent part of the next state',
+  )
 })
 
-test('an internal action that changes nothing is found, though both sides take it', async (t) => {
-  // A few times only: a comparison that does not find it would never end.
+test('detects an internal action that changes nothing, even if both sides agree', async (t) => {
+  // Enable the rule only ten times, so that the test terminates even if the check is broken.
   let times = 0
   const { difference } = await compared({
     edit: replacing(
@@ -156,17 +162,20 @@ test('an internal action that changes nothing is found, though both sides take i
       BecomeLeader: (_, s) => (s.role._tag === 'Follower' && times++ < 10 ? taken(s, []) : none),
     },
   })
-  t.is(difference?.what, 'an internal action changes nothing: a fixed point would never end')
+  t.is(
+    difference?.what,
+    'an internal action leaves the state unchanged, so a server would repeat it forever',
+  )
 })
 
-test('a server that restarts otherwise than from its disk is found', async (t) => {
+test('detects a Restart rule that disagrees with recovery from disk', async (t) => {
   const { difference } = await compared({
     replaced: { Restart: (_, s) => taken({ ...s, commitIndex: s.commitIndex + 1 }, []) },
   })
-  t.is(difference?.what, 'recover(disk) is not what Restart makes of the server')
+  t.is(difference?.what, 'recover(disk) and the Restart rule produce different states')
 })
 
-test('an effect too little is found: the disk is not what the server believes', async (t) => {
+test('detects a rule that omits its Persist effect', async (t) => {
   const { difference } = await compared({
     replaced: {
       Timeout: (c, s, a) => map((step: Step) => ({ ...step, effects: [] }))(Timeout(c, s, a)),
@@ -175,7 +184,7 @@ test('an effect too little is found: the disk is not what the server believes', 
   t.regex(difference?.what ?? '', /disk/)
 })
 
-test('a send before its Persist is found', async (t) => {
+test('detects a rule that sends before it persists', async (t) => {
   const { difference } = await compared({
     replaced: {
       HandleRequestVoteRequest: (c, s, a) =>
@@ -184,10 +193,10 @@ test('a send before its Persist is found', async (t) => {
         ),
     },
   })
-  t.is(difference?.what, 'the rule sends before it persists')
+  t.is(difference?.what, 'the rule sends a message before it persists its state')
 })
 
-test('a rule that changes its argument is found: states are frozen', async (t) => {
+test('detects a rule that mutates its input state', async (t) => {
   const { difference } = await compared({
     replaced: {
       Timeout: (c, s, a) => {
@@ -196,20 +205,20 @@ test('a rule that changes its argument is found: states are frozen', async (t) =
       },
     },
   })
-  t.regex(difference?.what ?? '', /the core throws: .*read only/)
+  t.regex(difference?.what ?? '', /the core threw an error: .*read only/)
 })
 
-test('a field that no variable shows is found', async (t) => {
+test('detects a server field that the specification does not model', async (t) => {
   const { difference } = await compared({
     replaced: {
       Timeout: (c, s, a) =>
         map((step: Step) => ({ ...step, server: { ...step.server, hidden: 1 } }))(Timeout(c, s, a)),
     },
   })
-  t.regex(difference?.what ?? '', /shown by no variable/)
+  t.regex(difference?.what ?? '', /server has a field that the specification does not model/)
 })
 
-test('a field of a message that no record shows is found', async (t) => {
+test('detects a message field that the specification does not model', async (t) => {
   const { difference } = await compared({
     replaced: {
       RequestVote: (c, s, a) =>
@@ -221,17 +230,17 @@ test('a field of a message that no record shows is found', async (t) => {
         }))(RequestVote(c, s, a)),
     },
   })
-  t.regex(difference?.what ?? '', /message has a field that no record shows/)
+  t.regex(difference?.what ?? '', /message has a field that the specification does not model/)
 })
 
-test('a conjunct missing in the specification is found', async (t) => {
+test('detects a missing conjunct in the specification', async (t) => {
   const { difference } = await compared({
     edit: replacing('LeaderElection.tla', '/\\ votedFor[i] \\in {Nil, m.source}', '/\\ TRUE'),
   })
   t.regex(difference?.action ?? '', /^HandleRequestVoteRequest/)
 })
 
-test('an action with two successors for one instance is found', async (t) => {
+test('detects an action instance with two successors in the specification', async (t) => {
   const { difference } = await compared({
     edit: replacing(
       'Commitment.tla',
@@ -239,17 +248,20 @@ test('an action with two successors for one instance is found', async (t) => {
       "\\E n \\in {0, 1} : lastApplied' = [lastApplied EXCEPT ![i] = @ + n]",
     ),
   })
-  t.is(difference?.what, 'the specification has 2 successors for one instance')
+  t.is(
+    difference?.what,
+    'the action has 2 successor states in the specification, expected at most 1',
+  )
 })
 
-test('an action that cannot be evaluated is found', async (t) => {
+test('reports an action that fails to evaluate in the specification', async (t) => {
   const { difference } = await compared({
     edit: replacing('Commitment.tla', 'lastApplied[i] < commitIndex[i]', 'log[i][1].term > 0'),
   })
   t.regex(difference?.what ?? '', /^the specification cannot be evaluated: /)
 })
 
-test('another Init is found', async (t) => {
+test('detects an Init that differs from the initial state of the core', async (t) => {
   const { difference } = await compared({
     edit: replacing(
       'RaftState.tla',
@@ -260,7 +272,7 @@ test('another Init is found', async (t) => {
   t.regex(difference?.what ?? '', /^Init differs/)
 })
 
-test('an action that is left out is not taken, but step may take it', async (t) => {
+test('the search skips an excluded action, but step can still take it', async (t) => {
   const config = smallModel(undefined, 'AppendEntries <- Never3')
   const result = await compared({ config })
   t.is(result.difference, undefined)
@@ -268,20 +280,20 @@ test('an action that is left out is not taken, but step may take it', async (t) 
   t.true(result.steps.labels > 0)
 })
 
-test('an action that does not occur and is not said to be left out is reported as vacuous', async (t) => {
+test('reports a comparison as vacuous if an action neither occurs nor is excluded', async (t) => {
   const result = await compared({
     config: smallModel('MaxTerm = 1 MaxLog = 0 MaxMessages = 1 MaxCopies = 1'),
   })
   const expected = { ...result, leavesOut: [] }
   t.true(
     failuresOf(result, expected).includes(
-      'vacuous: ApplyEntry never occurs, and the model does not say that it leaves it out',
+      'vacuous: ApplyEntry never occurs, but the model does not exclude it',
     ),
   )
   t.true(neverOccurring([result]).includes('ApplyEntry'))
 })
 
-test('counts that are not the expected ones are reported', async (t) => {
+test('reports state counts that differ from the expected counts', async (t) => {
   const result = await compared()
   t.deepEqual(failuresOf(result, { ...result, leavesOut: [] }), [])
   t.deepEqual(failuresOf(result, { ...result, distinct: 7, leavesOut: [] }), [
@@ -289,16 +301,16 @@ test('counts that are not the expected ones are reported', async (t) => {
   ])
 })
 
-test('an action that occurs though it is said to be left out is reported', async (t) => {
+test('reports an excluded action that occurs anyway', async (t) => {
   const result = await compared()
   t.deepEqual(failuresOf(result, { ...result, leavesOut: ['Restart'] }), [
-    'Restart occurs, though the model leaves it out',
+    'Restart occurs, but the model excludes it',
   ])
 })
 
-test('a model without a bound on logs cannot be compared, and says so', async (t) => {
+test('rejects a model without the constant MaxLog', async (t) => {
   const { machine, leavesOut } = await loadModel(smallModel())
-  const spec = plainSpecRunner({
+  const spec = directSpecRunner({
     ...machine,
     specification: {
       ...machine.specification,
@@ -309,12 +321,12 @@ test('a model without a bound on logs cannot be compared, and says so', async (t
   t.true(isLeft(result) && /MaxLog/.test(result.left))
 })
 
-test('its counts are those of explore, and the memo changes none of them', async (t) => {
+test('conform counts the same states as explore, with and without memoization', async (t) => {
   const { machine, leavesOut } = await loadModel(smallModel())
   const explored = explore(machine)
   if (isLeft(explored)) throw new Error(explored.left.message)
   const { generated, distinct, depth } = explored.right.outcome
-  const plain = conform({ name: 'small', spec: plainSpecRunner(machine), leavesOut })
+  const plain = conform({ name: 'small', spec: directSpecRunner(machine), leavesOut })
   const memo = conform({ name: 'small', spec: memoSpecRunner(machine), leavesOut })
   t.deepEqual(memo, plain)
   t.like(memo, { right: { generated, distinct, depth, complete: true } })
@@ -323,87 +335,88 @@ test('its counts are those of explore, and the memo changes none of them', async
 const defining = (definition: string): Edit =>
   replacing('MCRaft.tla', '\nBounded ==', `\n${definition}\n\nBounded ==`)
 
-test('an invariant of the model is evaluated: the step that breaks it is found', async (t) => {
+test('reports the step that violates an invariant of the model', async (t) => {
   const { difference } = await compared({
     config: `${smallModel()}\nINVARIANT NoLeader`,
     edit: defining('NoLeader == \\A i \\in Server : role[i] # "Leader"'),
   })
-  t.is(difference?.what, 'the step breaks NoLeader')
+  t.is(difference?.what, 'the step violates NoLeader')
   t.is(difference?.action, 'BecomeLeader(i = s1)')
   t.is(difference?.depth, 6)
 })
 
-test('an action property of the model is evaluated on every step', async (t) => {
+test('reports the step that violates an action property of the model', async (t) => {
   const { difference } = await compared({
     config: `${smallModel()}\nPROPERTY Silent`,
     edit: defining("Silent == [][messages' = messages]_vars"),
   })
-  t.is(difference?.what, 'the step breaks Silent')
+  t.is(difference?.what, 'the step violates Silent')
   t.is(difference?.depth, 2)
 })
 
-test('a limit ends it undecided: not complete, and so not accepted', async (t) => {
+test('reaching maxStates leaves the result incomplete', async (t) => {
   const { machine, leavesOut } = await loadModel(smallModel())
-  const model = { name: 'small', spec: plainSpecRunner(machine), leavesOut }
+  const model = { name: 'small', spec: directSpecRunner(machine), leavesOut }
   const result = conform(model, { maxStates: 20 })
   t.like(result, { right: { complete: false } })
 })
 
 /**
- * A rule that lies from the second time on that it is asked the same: each instance is compared
- * once at a server state, so that only the replay of `step` can see it.
+ * Returns a rule that behaves like `rule` on the first call with given inputs, and like `faulty` on
+ * later calls. The search runs each rule once per input, so only the check of `step` sees the
+ * fault.
  */
-const secondTime = <A>(rule: Rule<A>, lie: Rule<A>): Rule<A> => {
-  const asked = new Set<string>()
+const faultyOnRepeat = <A>(rule: Rule<A>, faulty: Rule<A>): Rule<A> => {
+  const seen = new Set<string>()
   return (constants, server, argument) => {
-    const question = JSON.stringify([server, argument])
-    if (asked.has(question)) return lie(constants, server, argument)
-    asked.add(question)
+    const key = JSON.stringify([server, argument])
+    if (seen.has(key)) return faulty(constants, server, argument)
+    seen.add(key)
     return rule(constants, server, argument)
   }
 }
 
-test('step is compared by itself: that it goes elsewhere is found', async (t) => {
+test('detects that step reaches a different state than the actions it reports', async (t) => {
   const { difference } = await compared({
     replaced: {
-      Timeout: secondTime(Timeout, (c, s, a) =>
+      Timeout: faultyOnRepeat(Timeout, (c, s, a) =>
         Timeout(c, { ...s, currentTerm: s.currentTerm + 1 }, a),
       ),
     },
   })
-  t.is(difference?.what, 'the labels of step lead the specification to another state')
+  t.is(
+    difference?.what,
+    'the actions that step() reports lead to a different state in the specification',
+  )
   t.is(difference?.step?.event, '{"_tag":"ElectionTimeout"}')
 })
 
-test('what step throws is found', async (t) => {
+test('reports an exception thrown by step', async (t) => {
   const { difference } = await compared({
     replaced: {
-      Timeout: secondTime(Timeout, () => {
+      Timeout: faultyOnRepeat(Timeout, () => {
         throw new Error('out of order')
       }),
     },
   })
-  t.is(difference?.what, 'the core throws: out of order')
+  t.is(difference?.what, 'the core threw an error: out of order')
 })
 
-test('an action that step takes and the specification cannot take is found', async (t) => {
+test('detects that step takes an action that is not enabled in the specification', async (t) => {
   const { difference } = await compared({
-    replaced: { ClientRequest: secondTime(ClientRequest, (_, s) => taken(s, [])) },
+    replaced: { ClientRequest: faultyOnRepeat(ClientRequest, (_, s) => taken(s, [])) },
   })
-  t.is(
-    difference?.what,
-    'step says that it took an action that the specification cannot take there',
-  )
+  t.is(difference?.what, 'step() reports an action that is not enabled in the specification')
   t.regex(difference?.action ?? '', /^ClientRequest/)
 })
 
-test('an effect of step too little is found', async (t) => {
+test('detects that step omits a Persist effect', async (t) => {
   const { difference } = await compared({
     replaced: {
-      Timeout: secondTime(Timeout, (c, s, a) =>
+      Timeout: faultyOnRepeat(Timeout, (c, s, a) =>
         map((step: Step) => ({ ...step, effects: [] }))(Timeout(c, s, a)),
       ),
     },
   })
-  t.regex(difference?.what ?? '', /the disk that the effects of step leave/)
+  t.regex(difference?.what ?? '', /after the effects of step\(\), the disk differs/)
 })

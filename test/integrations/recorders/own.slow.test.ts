@@ -1,15 +1,18 @@
-/** The general recorders write the same run, from the lines that their pages show. */
+/**
+ * Checks that the generic Java, Python, Rust, and TypeScript recorders write identical traces. The
+ * test programs contain the code samples that appear in each recorder's documentation.
+ */
 import { spawnSync } from 'node:child_process'
 import { appendFileSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import test from 'ava'
-import { PATIENCE_MS } from '../../patience.ts'
+import { TEST_TIMEOUT_MS } from '../../patience.ts'
 
-const OWN = resolve('test/integrations/recorders/own')
+const PROGRAMS = resolve('test/integrations/recorders/own')
 const NOTE = 'a "quote", a \\ and\na new line'
 
-/** By language: how its program is built in the present folder, if it has to be, and how it is run. */
+/** For each language, the commands that build (if needed) and run its test program. */
 const programs: Readonly<Record<string, { build?: readonly string[]; run: readonly string[] }>> = {
   Java: {
     build: [
@@ -18,7 +21,7 @@ const programs: Readonly<Record<string, { build?: readonly string[]; run: readon
       '.',
       '-sourcepath',
       resolve('integrations/recorders/java'),
-      `${OWN}/Voter.java`,
+      `${PROGRAMS}/Voter.java`,
     ],
     run: ['java', '-cp', '.', 'Voter'],
   },
@@ -27,27 +30,27 @@ const programs: Readonly<Record<string, { build?: readonly string[]; run: readon
       `PYTHONPATH=${resolve('integrations/recorders/python')}`,
       'python3',
       '-B',
-      `${OWN}/voter.py`,
+      `${PROGRAMS}/voter.py`,
     ],
   },
-  Rust: { build: ['rustc', '--edition=2021', `${OWN}/voter.rs`], run: ['./voter'] },
+  Rust: { build: ['rustc', '--edition=2021', `${PROGRAMS}/voter.rs`], run: ['./voter'] },
   TypeScript: {
     run: [process.execPath, resolve('build/test/integrations/recorders/own/voter.js')],
   },
 }
 
-const linesIn = (folder: string) =>
-  readdirSync(folder).map((file) => {
-    const lines = readFileSync(join(folder, file), 'utf8').trimEnd().split('\n')
+const linesIn = (directory: string) =>
+  readdirSync(directory).map((file) => {
+    const lines = readFileSync(join(directory, file), 'utf8').trimEnd().split('\n')
     return [file, lines.map((line): unknown => JSON.parse(line))]
   })
 
 for (const [language, { build, run }] of Object.entries(programs))
-  test(`${language}: nothing is written unless asked for, and then what was flushed, over a crash`, (t) => {
+  test(`the ${language} recorder writes only if RAFT_TRACE is set, and only flushed lines survive a crash`, (t) => {
     const cwd = mkdtempSync(join(tmpdir(), 'raft-conformance-'))
     t.teardown(() => rmSync(cwd, { recursive: true }))
     const start = (...args: readonly string[]) =>
-      spawnSync('env', args, { cwd, encoding: 'utf8', timeout: PATIENCE_MS })
+      spawnSync('env', args, { cwd, encoding: 'utf8', timeout: TEST_TIMEOUT_MS })
     const succeeds = (...args: readonly string[]): void => {
       const { status, stderr } = start(...args)
       t.is(status, 0, stderr)
@@ -60,7 +63,7 @@ for (const [language, { build, run }] of Object.entries(programs))
     succeeds('RAFT_TRACE=traces/1', ...run, 's1', NOTE)
     appendFileSync(join(cwd, 'traces/1/s2.ndjson'), '{"server":"s2","act')
     succeeds('RAFT_TRACE=traces/1', ...run, 's3', NOTE)
-    t.deepEqual(linesIn(join(cwd, 'traces/1')), linesIn(`${OWN}/run`))
+    t.deepEqual(linesIn(join(cwd, 'traces/1')), linesIn(`${PROGRAMS}/run`))
 
     const { status, stderr } = start('RAFT_TRACE=traces/1/s1.ndjson', ...run, 's1', NOTE)
     t.not(status, 0)

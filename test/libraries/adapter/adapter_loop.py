@@ -1,26 +1,30 @@
-"""What the adapters in Python have in common: the loop of docs/Adapters.md."""
+"""The request loop shared by the Python adapters. See docs/Adapters.md for the protocol."""
 
 import json
 import sys
 
-DOES = ["UpdateTerm", "BecomeLeader", "AdvanceCommitIndex", "ApplyEntry", "RequestVote", "AppendEntries"]
+AUTOMATIC_ACTIONS = ["UpdateTerm", "BecomeLeader", "AdvanceCommitIndex", "ApplyEntry", "RequestVote", "AppendEntries"]
 
 
-def serve(start, implementation, options, **more):
-    """Answers until the input ends.
+def serve(start, implementation, options, **extra):
+    """Responds to adapter requests from standard input until end of file.
 
-    start: makes of the ids of the servers a cluster, whose `take` answers an event
-    options: those that the library always has; no others are offered
-    more: further fields of the answer to init"""
+    Args:
+        start: Creates a cluster from a list of server IDs. The cluster's `handle_event` method
+            returns the response to an event.
+        implementation: The library's name and version.
+        options: The options that the library always uses. Any other option is refused.
+        **extra: Additional fields for the response to `init`.
+    """
     for line in sys.stdin:
-        asked = json.loads(line)
-        if "init" in asked:
-            init = asked["init"]
-        if "event" in asked:
-            answer = cluster.take(asked["event"])
-        elif lacking := [one for one in init["options"] if one not in options]:
-            answer = {"refused": f"the adapter has no {lacking[0]}"}
+        request = json.loads(line)
+        if "init" in request:
+            init = request["init"]
+        if "event" in request:
+            response = cluster.handle_event(request["event"])
+        elif unsupported := [option for option in init["options"] if option not in options]:
+            response = {"refused": f"the adapter does not support {unsupported[0]}"}
         else:
             cluster = start(init["servers"])
-            answer = {"ready": True, "implementation": implementation, "options": options, "does": DOES, **more}
-        print(json.dumps(answer), flush=True)
+            response = {"ready": True, "implementation": implementation, "options": options, "does": AUTOMATIC_ACTIONS, **extra}
+        print(json.dumps(response), flush=True)

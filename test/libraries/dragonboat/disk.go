@@ -7,7 +7,8 @@ import (
 	pb "github.com/lni/dragonboat/v3/raftpb"
 )
 
-// disk is what a server keeps over a crash. Of ILogDB it has what the protocol reads.
+// disk is a server's persistent state. It implements only the ILogDB methods that dragonboat's Raft
+// core calls in these runs.
 type disk struct {
 	raft.ILogDB
 	state   pb.State

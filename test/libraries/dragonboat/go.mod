@@ -1,4 +1,4 @@
-// Go lets only what is named as a part of the library import its protocol, which is internal.
+// The module path is inside dragonboat's so that Go allows importing its internal/raft package.
 module github.com/lni/dragonboat/v3/adapter
 
 go 1.26

@@ -1,4 +1,5 @@
-// The adapter of dragonboat (docs/Adapters.md): its protocol, without the NodeHost around it.
+// This program is the adapter for dragonboat. It drives the library's internal Raft package
+// directly, without a NodeHost. See docs/Adapters.md for the protocol.
 package main
 
 import (
@@ -26,13 +27,14 @@ type cluster struct {
 	servers          map[string]*server
 }
 
-// The library keeps commitIndex on disk, which the second says.
+// ConfigurationAppliedLate is listed only because it lets a server persist commitIndex, as
+// dragonboat does.
 var options = []string{"LeaderNoOp", "ConfigurationAppliedLate"}
 
-func (c *cluster) start() words {
+func (c *cluster) start() object {
 	for _, option := range c.Options {
 		if !slices.Contains(options, option) {
-			return words{"refused": "the adapter has no " + option}
+			return object{"refused": "the adapter does not support " + option}
 		}
 	}
 	members := pb.Membership{Addresses: map[uint64]string{}}
@@ -44,13 +46,13 @@ func (c *cluster) start() words {
 		c.servers[name(id)] = &server{id: id, disk: disk{members: members}}
 		c.servers[name(id)].start()
 	}
-	return words{
-		"ready": true, "implementation": words{"name": "dragonboat", "version": "3.3.8"}, "options": options, "can": []string{"shorten"},
+	return object{
+		"ready": true, "implementation": object{"name": "dragonboat", "version": "3.3.8"}, "options": options, "can": []string{"shorten"},
 		"does": []string{"UpdateTerm", "BecomeLeader", "AdvanceCommitIndex", "ApplyEntry", "RequestVote", "AppendEntries"},
 	}
 }
 
-func (s *server) take(e *event) words {
+func (s *server) handleEvent(e *event) object {
 	switch {
 	case e.Action == "Timeout":
 		for !s.HasUpdate(false) {
@@ -58,8 +60,8 @@ func (s *server) take(e *event) words {
 		}
 	case e.Action == "AppendEntries":
 		s.Tick()
-		for _, answer := range s.withheld {
-			s.Handle(answer)
+		for _, response := range s.withheld {
+			s.Handle(response)
 		}
 		s.withheld = nil
 	case e.Action == "ClientRequest":
@@ -67,44 +69,44 @@ func (s *server) take(e *event) words {
 	case e.Action == "Restart":
 		s.start()
 	case e.Message == nil:
-		return words{"refused": "the adapter has no " + e.Action}
+		return object{"refused": "the adapter does not support " + e.Action}
 	case e.Message.Note.Type == pb.HeartbeatResp:
 		s.withheld = append(s.withheld, e.Message.Note)
-		return words{"lost": "the answer to a heartbeat tells a leader nothing"}
+		return object{"lost": "a heartbeat response does not change the leader's state"}
 	default:
 		m := e.Message.Note
 		m.Entries = m.Entries[:len(e.Message.Entries)]
 		s.Handle(m)
-		if isAnswer := m.Type == pb.RequestVoteResp || m.Type == pb.ReplicateResp; !isAnswer && !s.HasUpdate(false) {
-			return words{"lost": "the server ignores it"}
+		if isResponse := m.Type == pb.RequestVoteResp || m.Type == pb.ReplicateResp; !isResponse && !s.HasUpdate(false) {
+			return object{"lost": "the server ignored the message"}
 		}
 	}
-	sent := []words{}
-	for _, m := range s.settle() {
-		said := s.say(m)
-		said["dest"], said["term"], said["note"] = name(m.To), m.Term, m
-		sent = append(sent, said)
+	sent := []object{}
+	for _, m := range s.processUpdate() {
+		encoded := s.encodeMessage(m)
+		encoded["dest"], encoded["term"], encoded["note"] = name(m.To), m.Term, m
+		sent = append(sent, encoded)
 	}
-	return words{"state": s.variables(), "sent": sent}
+	return object{"state": s.variables(), "sent": sent}
 }
 
 func main() {
 	logger.GetLogger("raft").SetLevel(logger.ERROR)
-	questions, answers := json.NewDecoder(os.Stdin), json.NewEncoder(os.Stdout)
+	decoder, encoder := json.NewDecoder(os.Stdin), json.NewEncoder(os.Stdout)
 	var c cluster
 	for {
-		asked := struct {
+		request := struct {
 			Init  *cluster
 			Event *event
 		}{Init: &c}
-		err := questions.Decode(&asked)
+		err := decoder.Decode(&request)
 		switch {
 		case err == io.EOF:
 			return
-		case err == nil && asked.Event == nil:
-			err = answers.Encode(c.start())
+		case err == nil && request.Event == nil:
+			err = encoder.Encode(c.start())
 		case err == nil:
-			err = answers.Encode(c.servers[asked.Event.Server].take(asked.Event))
+			err = encoder.Encode(c.servers[request.Event.Server].handleEvent(request.Event))
 		}
 		if err != nil {
 			log.Fatal(err)

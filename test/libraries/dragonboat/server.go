@@ -11,7 +11,7 @@ import (
 	pb "github.com/lni/dragonboat/v3/raftpb"
 )
 
-type words = map[string]any
+type object = map[string]any
 
 func name(id uint64) string { return fmt.Sprint("s", id) }
 
@@ -19,7 +19,8 @@ type server struct {
 	*raft.Peer
 	id   uint64
 	disk disk
-	// Answers to heartbeats only make a leader send, so it gets them when it is asked to send.
+	// Heartbeat responses only prompt a leader to send entries, so they are held back until the
+	// driver next requests AppendEntries.
 	withheld []pb.Message
 }
 
@@ -28,8 +29,9 @@ func (s *server) start() {
 	s.Peer = raft.Launch(settings, &s.disk, nil, nil, false, false)
 }
 
-// settle writes and applies what a step has left, and returns what it sends, in an order that is the same in each run.
-func (s *server) settle() []pb.Message {
+// processUpdate persists and applies the results of a step. It returns the outgoing messages,
+// sorted by recipient so that runs are deterministic.
+func (s *server) processUpdate() []pb.Message {
 	update := s.GetUpdate(true, 0)
 	s.disk.save(update)
 	s.Commit(update)
@@ -38,7 +40,7 @@ func (s *server) settle() []pb.Message {
 	return update.Messages
 }
 
-// private reads a variable that the library does not export.
+// private returns an unexported field of the library's raft struct.
 func (s *server) private(field string) reflect.Value {
 	return reflect.ValueOf(s.Peer).Elem().FieldByName("raft").Elem().FieldByName(field)
 }
@@ -49,14 +51,14 @@ func (s *server) progress(peer uint64, field string) uint64 {
 
 func (s *server) role() string { return raft.State(s.private("state").Uint()).String() }
 
-func (s *server) variables() words {
-	kept := s.disk.state
-	state := words{"currentTerm": kept.Term, "votedFor": nil, "role": s.role(), "log": entries(s.disk.log), "commitIndex": kept.Commit}
-	if kept.Vote != 0 {
-		state["votedFor"] = name(kept.Vote)
+func (s *server) variables() object {
+	hardState := s.disk.state
+	state := object{"currentTerm": hardState.Term, "votedFor": nil, "role": s.role(), "log": entries(s.disk.log), "commitIndex": hardState.Commit}
+	if hardState.Vote != 0 {
+		state["votedFor"] = name(hardState.Vote)
 	}
 	if s.role() == "Leader" {
-		next, match := words{}, words{}
+		next, match := object{}, object{}
 		for peer := range s.disk.members.Addresses {
 			if peer != s.id {
 				next[name(peer)], match[name(peer)] = s.progress(peer, "next"), s.progress(peer, "match")
@@ -67,41 +69,43 @@ func (s *server) variables() words {
 	return state
 }
 
-func entries(all []pb.Entry) []words {
-	said := make([]words, len(all))
+func entries(all []pb.Entry) []object {
+	encoded := make([]object, len(all))
 	for k, entry := range all {
-		said[k] = words{"term": entry.Term, "value": nil}
+		encoded[k] = object{"term": entry.Term, "value": nil}
 		if len(entry.Cmd) > 0 {
-			said[k]["value"] = string(entry.Cmd)
+			encoded[k]["value"] = string(entry.Cmd)
 		}
 	}
-	return said
+	return encoded
 }
 
-// say tells a message of this server in the paper's words, but for its ends and its term.
-func (s *server) say(m pb.Message) words {
+// encodeMessage converts an outgoing message to the trace format, without its source, destination,
+// and term.
+func (s *server) encodeMessage(m pb.Message) object {
 	switch m.Type {
 	case pb.RequestVote:
-		return words{"type": "RequestVoteRequest", "lastLogIndex": m.LogIndex, "lastLogTerm": m.LogTerm}
+		return object{"type": "RequestVoteRequest", "lastLogIndex": m.LogIndex, "lastLogTerm": m.LogTerm}
 	case pb.RequestVoteResp:
-		return words{"type": "RequestVoteResponse", "voteGranted": !m.Reject}
+		return object{"type": "RequestVoteResponse", "voteGranted": !m.Reject}
 	case pb.Heartbeat:
-		// It follows what the peer is known to have.
+		// A heartbeat is equivalent to an empty AppendEntries request with prevLogIndex =
+		// matchIndex.
 		m.LogIndex = s.progress(m.To, "match")
 		m.LogTerm, _ = s.disk.Term(m.LogIndex)
 		fallthrough
 	case pb.Replicate:
-		return words{
+		return object{
 			"type": "AppendEntriesRequest", "prevLogIndex": m.LogIndex, "prevLogTerm": m.LogTerm,
 			"entries": entries(m.Entries), "leaderCommit": m.Commit,
 		}
 	case pb.HeartbeatResp:
-		return words{"type": "AppendEntriesResponse", "success": true}
+		return object{"type": "AppendEntriesResponse", "success": true}
 	case pb.ReplicateResp:
 		if m.Reject {
 			m.LogIndex = 0
 		}
-		return words{"type": "AppendEntriesResponse", "success": !m.Reject, "matchIndex": m.LogIndex}
+		return object{"type": "AppendEntriesResponse", "success": !m.Reject, "matchIndex": m.LogIndex}
 	}
-	panic(fmt.Sprint("nobody asks for what sends ", m.Type))
+	panic(fmt.Sprint("unexpected message type ", m.Type))
 }

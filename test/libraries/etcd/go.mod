@@ -1,4 +1,4 @@
-module raft-conformance/peers/etcd
+module raft-conformance/libraries/etcd
 
 go 1.26.0
 

@@ -1,19 +1,19 @@
 /**
- * The adapter of gaggle, with a channel of its own kind, which drops what is overtaken or repeated.
- * The library counts entries from 0, and has -1 for none.
+ * The adapter for gaggle. It uses gaggle's Channel class, which drops reordered and duplicate
+ * messages. Gaggle's log indexes start at 0, and -1 means that there is no entry.
  */
 import { createInterface } from 'node:readline'
 import Channel from 'gaggle/channels/channel-interface.js'
 import Gaggle from 'gaggle/lib/gaggle.js'
 
-// No timer fires by itself: its handle is what it would call.
+// Disable all timers. Each timer's handle is its callback, so the adapter can fire it explicitly.
 globalThis.setTimeout = globalThis.setInterval = (fire) => fire
 
 const ROLES = { FOLLOWER: 'Follower', CANDIDATE: 'Candidate', LEADER: 'Leader' }
 
-const entriesOf = (theirs) => theirs.map(({ term, data }) => ({ term, value: data }))
+const entriesOf = (rawEntries) => rawEntries.map(({ term, data }) => ({ term, value: data }))
 
-const WORDS = {
+const ENCODERS = {
   REQUEST_VOTE: (m) => ({
     type: 'RequestVoteRequest',
     lastLogIndex: m.lastLogIndex + 1,
@@ -44,25 +44,28 @@ const start = (id, ids) => {
   return new Gaggle({ id, channel, clusterSize: ids.length })
 }
 
-/** What a server sends to itself arrives within the step. */
+/**
+ * Drains the outbox and returns the messages for other servers. Messages that a server sends to
+ * itself are delivered immediately, as part of the same step.
+ */
 const sentBy = (server) => {
   const sent = []
   while (outbox.length > 0) {
     const { dest, packet } = outbox.shift()
     const { data } = packet
     if (dest === server.id) server._channel._recieved(dest, packet)
-    else sent.push({ ...WORDS[data.type](data), dest, term: data.term, note: packet })
+    else sent.push({ ...ENCODERS[data.type](data), dest, term: data.term, note: packet })
   }
   return sent
 }
 
-const take = (server, { action, args, message }) => {
+const handleEvent = (server, { action, args, message }) => {
   if (action === 'Timeout') server._electionTimeout()
   else if (action === 'AppendEntries') server._leaderHeartbeatInterval()
   else if (action === 'ClientRequest') server.append(args.v)
-  else if (message === undefined) return { refused: `the library has no ${action}` }
+  else if (message === undefined) return { refused: `the library does not support ${action}` }
   else if (message.note.sequence <= server._channel._lastRecievedMap[message.source])
-    return { lost: 'its links keep the order of messages' }
+    return { lost: "the library's transport drops reordered and duplicate messages" }
   else server._channel._recieved(message.source, message.note)
   const sent = sentBy(server)
   const state = {
@@ -81,20 +84,20 @@ const READY = {
   does: [
     ...['UpdateTerm', 'BecomeLeader', 'AdvanceCommitIndex', 'ApplyEntry'],
     ...['RequestVote', 'AppendEntries'],
-    // So that it is not asked for: the library keeps nothing on disk.
+    // Listing Restart keeps the driver from requesting it, because gaggle persists no state.
     'Restart',
   ],
 }
 
 let cluster, servers
 
-const answer = ({ init = cluster, event }) => {
-  if (event !== undefined) return take(servers.get(event.server), event)
-  if (init.options.length > 0) return { refused: `the adapter has no ${init.options[0]}` }
+const handleRequest = ({ init = cluster, event }) => {
+  if (event !== undefined) return handleEvent(servers.get(event.server), event)
+  if (init.options.length > 0) return { refused: `the adapter does not support ${init.options[0]}` }
   cluster = init
   servers = new Map(init.servers.map((id) => [id, start(id, init.servers)]))
   return READY
 }
 
 for await (const line of createInterface({ input: process.stdin }))
-  console.log(JSON.stringify(answer(JSON.parse(line))))
+  console.log(JSON.stringify(handleRequest(JSON.parse(line))))

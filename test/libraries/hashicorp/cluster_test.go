@@ -1,5 +1,6 @@
-// Clusters of hashicorp/raft, with the recorder that `init --recorder hashicorp` puts beside them. They are tests for
-// the sake of synctest, whose time is virtual: however busy the machine is, a timeout comes when it should.
+// Package hashicorp runs hashicorp/raft clusters with the recorder that `init --recorder hashicorp`
+// installs. The runs are Go tests so that they can use the virtual time of testing/synctest, which
+// makes timeouts independent of the machine's load.
 package hashicorp
 
 import (
@@ -14,14 +15,14 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"raft-conformance/peers/hashicorp/rafttrace"
+	"raft-conformance/libraries/hashicorp/rafttrace"
 )
 
 var (
-	seed      = flag.Uint64("seed", 1, "of the faults; the library's timers and the order of its goroutines have none")
-	steps     = flag.Int("steps", 2000, "about how many lines to record")
-	check     = flag.Bool("check", false, "the test itself asks for the verdict")
-	forgetful = flag.Bool("forgetful", false, "a crash empties the StableStore of s2")
+	seed      = flag.Uint64("seed", 1, "random seed for faults; does not control the library's timers or goroutine scheduling")
+	steps     = flag.Int("steps", 2000, "approximate number of trace lines to record")
+	check     = flag.Bool("check", false, "run the checker at the end of the test")
+	forgetful = flag.Bool("forgetful", false, "erase the StableStore of s2 when it restarts")
 )
 
 type server struct {
@@ -42,23 +43,23 @@ type cluster struct {
 
 func startCluster(t *testing.T, members rafttrace.Hashicorp, configure func(*raft.Config)) *cluster {
 	c := &cluster{network: newNetwork(*seed), t: t, members: members, configure: configure}
-	var founders raft.Configuration
-	for _, id := range members.Founders {
-		founders.Servers = append(founders.Servers, raft.Server{ID: raft.ServerID(id), Address: raft.ServerAddress(id)})
+	var initial raft.Configuration
+	for _, id := range members.InitialVoters {
+		initial.Servers = append(initial.Servers, raft.Server{ID: raft.ServerID(id), Address: raft.ServerAddress(id)})
 	}
-	for _, id := range slices.Concat(members.Founders, members.Joining) {
+	for _, id := range slices.Concat(members.InitialVoters, members.Joining) {
 		s := &server{id: id, logs: raft.NewInmemStore(), stable: raft.NewInmemStore(), snapshots: raft.NewInmemSnapshotStore()}
 		c.servers = append(c.servers, s)
 		c.start(s)
-		if slices.Contains(members.Founders, id) {
-			c.must(s.BootstrapCluster(founders).Error())
+		if slices.Contains(members.InitialVoters, id) {
+			c.must(s.BootstrapCluster(initial).Error())
 		}
 	}
 	t.Cleanup(func() {
 		for _, s := range c.servers {
 			c.must(s.Shutdown().Error())
 		}
-		time.Sleep(time.Minute) // until nothing is under way
+		time.Sleep(time.Minute) // wait for in-flight RPCs to finish
 	})
 	return c
 }
@@ -76,7 +77,7 @@ func (c *cluster) start(s *server) {
 	config.CommitTimeout, config.TrailingLogs, config.ShutdownOnRemove = 500*time.Millisecond, 4, false
 	c.configure(config)
 	var err error
-	s.Raft, err = c.members.NewRaft(config, &raft.MockFSM{}, s.logs, s.stable, s.snapshots, c.plug(s.id))
+	s.Raft, err = c.members.NewRaft(config, &raft.MockFSM{}, s.logs, s.stable, s.snapshots, c.newSocket(s.id))
 	c.must(err)
 }
 
@@ -93,14 +94,14 @@ func (c *cluster) request(s *server) raft.Future {
 	return s.Apply(fmt.Appendf(nil, "x%d", c.commands), 0)
 }
 
-// One thing after the other, each when the cluster has come to rest, and only s1 ever times out: the verdict does not
-// depend on what the library draws by lot.
+// TestScript injects a fixed sequence of faults and lets the cluster stabilize after each one. Only
+// s1 can time out, so the verdict does not depend on the library's random timers.
 func TestScript(t *testing.T) {
 	if *check {
 		rafttrace.Check(t)
 	}
 	synctest.Test(t, func(t *testing.T) {
-		c := startCluster(t, rafttrace.Hashicorp{Founders: []string{"s1", "s2", "s3"}}, func(config *raft.Config) {
+		c := startCluster(t, rafttrace.Hashicorp{InitialVoters: []string{"s1", "s2", "s3"}}, func(config *raft.Config) {
 			if config.LocalID != "s1" {
 				config.HeartbeatTimeout, config.ElectionTimeout = time.Hour, time.Hour
 			}
@@ -109,9 +110,9 @@ func TestScript(t *testing.T) {
 		for _, fault := range []func(){
 			func() {},
 			func() { c.restart(s2) },
-			func() { c.cutOff("s3") },
+			func() { c.isolate("s3") },
 			func() { c.must(s1.Snapshot().Error()) },
-			func() { c.restart(s1); c.cutOff("") },
+			func() { c.restart(s1); c.isolate("") },
 		} {
 			fault()
 			time.Sleep(3 * time.Second)
@@ -123,15 +124,17 @@ func TestScript(t *testing.T) {
 	})
 }
 
-// Messages are lost and late, servers restart and are cut off. The seed also chooses what else happens.
+// TestFaults drops and delays messages, restarts servers, and partitions them at random. Depending
+// on the seed, it also takes snapshots, transfers leadership, or changes the membership.
 func TestFaults(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ids := []string{"s1", "s2", "s3", "s4", "s5"}[:3+*seed%2*2]
 		snapshots, transfers, changes := *seed%5 == 1, *seed%5 == 2, *seed%5 == 3
-		c := startCluster(t, rafttrace.Hashicorp{Founders: ids}, func(config *raft.Config) { config.PreVoteDisabled = *seed%3 == 0 })
+		c := startCluster(t, rafttrace.Hashicorp{InitialVoters: ids}, func(config *raft.Config) { config.PreVoteDisabled = *seed%3 == 0 })
 		c.unreliable.Store(true)
 		random := rand.New(rand.NewPCG(*seed, 1))
-		// A call takes three lines: it is sent, handled, and its answer is.
+		// Each RPC produces about three lines: sending the request, handling it, and handling the
+		// response.
 		for 3*int(c.calls.Load()) < *steps {
 			time.Sleep(time.Duration(random.Int64N(int64(time.Second / 5))))
 			s, other := c.servers[random.IntN(len(ids))], ids[random.IntN(len(ids))]
@@ -139,15 +142,15 @@ func TestFaults(t *testing.T) {
 			case chance < 2:
 				c.restart(s)
 			case chance < 6:
-				c.cutOff(s.id)
+				c.isolate(s.id)
 			case chance < 8:
-				c.cutOff("")
+				c.isolate("")
 			case chance < 20 && snapshots:
-				_ = s.Snapshot().Error() // there may be nothing new
+				_ = s.Snapshot().Error() // fails if there are no new entries
 			case chance < 16 && transfers:
 				s.LeadershipTransfer()
 			case chance < 20 && changes:
-				change(s, raft.ServerID(other))
+				toggleMember(s, raft.ServerID(other))
 			default:
 				c.request(s)
 			}
@@ -156,8 +159,9 @@ func TestFaults(t *testing.T) {
 	})
 }
 
-// Asks for a server to be added, or to be removed if two others stay.
-func change(s *server, id raft.ServerID) {
+// toggleMember asks s to add the server id if it is not a member. Otherwise, it asks s to remove
+// that server, provided that at least two members remain.
+func toggleMember(s *server, id raft.ServerID) {
 	voters := s.GetConfiguration().Configuration().Servers
 	if !slices.ContainsFunc(voters, func(voter raft.Server) bool { return voter.ID == id }) {
 		s.AddVoter(id, raft.ServerAddress(id), 0, time.Millisecond)

@@ -1,4 +1,4 @@
-module raft-conformance/peers/hashicorp
+module raft-conformance/libraries/hashicorp
 
 go 1.26.0
 

@@ -1,6 +1,6 @@
 package hashicorp
 
-// What the general recorder, on which that of the library builds, does where no cluster goes.
+// These tests cover edge cases of the generic Go recorder that the cluster tests do not reach.
 
 import (
 	"fmt"
@@ -9,23 +9,23 @@ import (
 	"strings"
 	"testing"
 
-	"raft-conformance/peers/hashicorp/rafttrace"
+	"raft-conformance/libraries/hashicorp/rafttrace"
 )
 
-func TestRecorderIsOffWithoutAFolder(t *testing.T) {
+func TestRecorderIsDisabledWithoutRaftTrace(t *testing.T) {
 	t.Setenv("RAFT_TRACE", "")
 	trace := rafttrace.Open("a", []string{"a"}, nil)
 	trace.Record(rafttrace.Object{"action": "Timeout"})
 	trace.Flush()
 	if trace != nil || trace.Restarted() {
-		t.Error("it is on")
+		t.Error("expected a nil recorder when RAFT_TRACE is empty")
 	}
 }
 
-func TestRecorderLosesInACrashWhatWasNotWrittenWhole(t *testing.T) {
-	folder := t.TempDir()
-	t.Setenv("RAFT_TRACE", folder)
-	file := filepath.Join(folder, "a_1.ndjson")
+func TestRecorderDiscardsPartialAndUnflushedLinesAfterCrash(t *testing.T) {
+	dir := t.TempDir()
+	t.Setenv("RAFT_TRACE", dir)
+	file := filepath.Join(dir, "a_1.ndjson")
 	if err := os.WriteFile(file, []byte("header\n{\"ser"), 0o666); err != nil {
 		t.Fatal(err)
 	}
@@ -38,28 +38,28 @@ func TestRecorderLosesInACrashWhatWasNotWrittenWhole(t *testing.T) {
 	trace.Flush()
 	const expected = "header\n" + `{"action":"Restart","server":"a:1"}` + "\n"
 	if text, _ := os.ReadFile(file); string(text) != expected || !trace.Restarted() {
-		t.Errorf("restarted: %v, with the file\n%s", trace.Restarted(), text)
+		t.Errorf("Restarted() = %v, want true; trace file:\n%s", trace.Restarted(), text)
 	}
 }
 
-type judged struct {
+type fakeTest struct {
 	*testing.T
 	failure string
 }
 
-func (j *judged) Errorf(format string, args ...any) { j.failure = fmt.Sprintf(format, args...) }
+func (j *fakeTest) Errorf(format string, args ...any) { j.failure = fmt.Sprintf(format, args...) }
 
-func TestRecorderFailsATestThatCannotBeJudged(t *testing.T) {
-	folder := t.TempDir()
-	t.Setenv("RAFT_TRACE", folder)
-	t.Setenv("RAFT_CONFORMANCE", filepath.Join(folder, "missing"))
+func TestCheckRunFailsWithoutTracesOrChecker(t *testing.T) {
+	dir := t.TempDir()
+	t.Setenv("RAFT_TRACE", dir)
+	t.Setenv("RAFT_CONFORMANCE", filepath.Join(dir, "missing"))
 	failsWith := func(expected string) {
-		test := &judged{T: t}
-		if rafttrace.Judge(test, folder); !strings.Contains(test.failure, expected) {
-			t.Errorf("it says %q, expected %q", test.failure, expected)
+		test := &fakeTest{T: t}
+		if rafttrace.CheckRun(test, dir); !strings.Contains(test.failure, expected) {
+			t.Errorf("failure message is %q, want it to contain %q", test.failure, expected)
 		}
 	}
-	failsWith("no server has recorded anything")
+	failsWith("no trace files found")
 	rafttrace.Open("a", []string{"a"}, nil)
 	failsWith("install raft-conformance")
 }

@@ -8,21 +8,23 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 
-/** What a server keeps over a crash: all that it has flushed, and nothing else. */
+/** Simulates a server's stable storage. Only flushed writes survive a crash. */
 final class Disk implements RaftStore {
     private static final RaftModelFactory MODELS = new DefaultRaftModelFactory();
 
     private final List<Runnable> unflushed = new ArrayList<>();
     private final TreeMap<Long, LogEntry> log = new TreeMap<>();
     private RaftEndpointPersistentState self;
-    private RaftGroupMembersView founders;
+    private RaftGroupMembersView initialVoters;
     private RaftTermPersistentState term = MODELS.createRaftTermPersistentStateBuilder().setTerm(0).build();
     private SnapshotEntry snapshot;
 
-    /** Null before the first start. */
+    /**
+     * Discards unflushed writes and returns the persisted state, or null before the first start.
+     */
     RestoredRaftState recover() {
         unflushed.clear();
-        return self == null ? null : new RestoredRaftState(self, founders, term, snapshot, List.copyOf(log.values()));
+        return self == null ? null : new RestoredRaftState(self, initialVoters, term, snapshot, List.copyOf(log.values()));
     }
 
     public void persistAndFlushLocalEndpoint(RaftEndpointPersistentState self) {
@@ -30,8 +32,8 @@ final class Disk implements RaftStore {
         flush();
     }
 
-    public void persistAndFlushInitialGroupMembers(RaftGroupMembersView founders) {
-        this.founders = founders;
+    public void persistAndFlushInitialGroupMembers(RaftGroupMembersView initialVoters) {
+        this.initialVoters = initialVoters;
         flush();
     }
 
@@ -44,13 +46,13 @@ final class Disk implements RaftStore {
         entries.forEach(entry -> unflushed.add(() -> log.put(entry.getIndex(), entry)));
     }
 
-    /** The snapshots of this cluster have one chunk. */
-    public void persistSnapshotChunk(SnapshotChunk only) {
-        unflushed.add(() -> snapshot = MODELS.createSnapshotEntryBuilder().setIndex(only.getIndex()).setTerm(only.getTerm())
-                .setGroupMembersView(only.getGroupMembersView()).setSnapshotChunks(List.of(only)).build());
+    /** Persists an entire snapshot, because every snapshot in these runs has exactly one chunk. */
+    public void persistSnapshotChunk(SnapshotChunk chunk) {
+        unflushed.add(() -> snapshot = MODELS.createSnapshotEntryBuilder().setIndex(chunk.getIndex()).setTerm(chunk.getTerm())
+                .setGroupMembersView(chunk.getGroupMembersView()).setSnapshotChunks(List.of(chunk)).build());
     }
 
-    /** So none is ever left incomplete. */
+    /** Does nothing, because a snapshot with one chunk is never left incomplete. */
     public void deleteSnapshotChunks(long index, int count) {}
 
     public void truncateLogEntriesFrom(long index) {

@@ -1,4 +1,4 @@
-"""The adapter of pysyncobj. Its links keep the order of messages: one that is overtaken, or repeated, is lost."""
+"""The adapter for PySyncObj. Links are FIFO, so reordered and duplicate messages are dropped."""
 
 from pysyncobj.version import VERSION
 
@@ -6,13 +6,14 @@ from adapter_loop import serve
 from cluster import Cluster, log_of
 from pysyncobj_trace import state_of
 
-# In seconds: more than all heartbeats of a run take, and more than a leader waits between two.
-PATIENCE, HEARTBEAT = 1000, 0.11
+# The election timeout is longer than all the heartbeats of a run combined. The heartbeat step is
+# slightly longer than the leader's heartbeat interval.
+ELECTION_TIMEOUT_SECS, HEARTBEAT_SECS = 1000, 0.11
 
 
-class Asked(Cluster):
+class AdaptedCluster(Cluster):
     def __init__(self, ids):
-        super().__init__(ids, ids, PATIENCE, batch=2**16, whole=False, folder=None)
+        super().__init__(ids, ids, ELECTION_TIMEOUT_SECS, batch=2**16, atomic_snapshots=False, directory=None)
         self.count = 0
 
     def tick(self, i, seconds):
@@ -20,46 +21,47 @@ class Asked(Cluster):
         self.servers[i]._onTick(0.0)
 
     def deliver(self, message):
-        """Returns whether the message was still on its way."""
+        """Delivers a message and drops earlier ones. Returns False if it is no longer in flight."""
         i, j = message["source"], message["dest"]
-        notes = [told["note"] for _, [told] in self.links[i, j]]
+        notes = [encoded["note"] for _, [encoded] in self.links[i, j]]
         if message["note"] not in notes:
             return False
         for _ in range(notes.index(message["note"])):
             self.links[i, j].popleft()
         if "entries" in message:
-            [theirs], _ = self.links[i, j][0]
-            del theirs["entries"][len(message["entries"]) :]
+            [raw], _ = self.links[i, j][0]
+            del raw["entries"][len(message["entries"]) :]
         self.receive(i, j)
         if self.servers[j]._isLeader():
-            # It commits when it ticks, and sends what was refused with its next heartbeat.
-            self.tick(j, 0 if message.get("success", True) else HEARTBEAT)
+            # A leader commits only on a tick, and retries a rejected request with its next
+            # heartbeat.
+            self.tick(j, 0 if message.get("success", True) else HEARTBEAT_SECS)
         return True
 
     def variables(self, i):
         state = state_of(self.servers[i])
-        del state["lastApplied"]  # a follower applies when it ticks
+        del state["lastApplied"]  # a follower applies entries only on a tick
         return {**state, "log": terms_of(log_of(self.servers[i]).values())}
 
-    def take(self, event):
+    def handle_event(self, event):
         i = event["server"]
         before = self.variables(i)
         match event["action"]:
             case "Timeout":
-                self.tick(i, 2 * PATIENCE + 1)
+                self.tick(i, 2 * ELECTION_TIMEOUT_SECS + 1)
             case "AppendEntries":
-                self.tick(i, HEARTBEAT)
+                self.tick(i, HEARTBEAT_SECS)
             case "ClientRequest":
-                self.servers[i].take(event["args"]["v"])
+                self.servers[i].submit(event["args"]["v"])
                 self.servers[i]._checkCommandsToApply()
             case "Restart":
                 self.restart(i)
             case _:
                 if not self.deliver(event["message"]):
-                    return {"lost": "its links keep the order of messages"}
+                    return {"lost": "the library's transport drops reordered and duplicate messages"}
                 is_vote = event["action"] == "HandleRequestVoteResponse"
                 if not (is_vote or self.sent) and self.variables(i) == before:
-                    return {"lost": "the server ignores it"}
+                    return {"lost": "the server ignored the message"}
         for message in self.sent:
             self.count += 1
             message["note"] = self.count
@@ -69,8 +71,8 @@ class Asked(Cluster):
 
 
 def terms_of(entries):
-    """The library wraps a command in a call, so it is not the text that was asked for."""
+    """Returns entries with only their terms, because PySyncObj wraps each command in a call."""
     return [{"term": entry["term"]} for entry in entries]
 
 
-serve(Asked, {"name": "pysyncobj", "version": VERSION}, ["LeaderNoOp"], can=["shorten"])
+serve(AdaptedCluster, {"name": "pysyncobj", "version": VERSION}, ["LeaderNoOp"], can=["shorten"])

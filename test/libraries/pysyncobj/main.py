@@ -1,6 +1,6 @@
-"""Runs servers of the released package pysyncobj by a random schedule, and logs what they do.
+"""Runs a PySyncObj cluster on a random schedule and prints its trace to standard output.
 
-The trace goes to standard output, in the format raft-trace. It follows from the arguments alone.
+The same arguments always produce the same trace.
 """
 
 import argparse
@@ -21,40 +21,46 @@ def receive(cluster, i, j):
         return None
     *first, message = messages
     if message["type"] == "TimeoutNowRequest":
-        return tick(cluster, j, told=message)  # where the server does as it is told
-    for one in first:
-        write({"server": j, "action": "Handle" + one["type"], "message": one})
+        return tick(cluster, j, timeout_now=message)  # the election starts on the next tick
+    for m in first:
+        write({"server": j, "action": "Handle" + m["type"], "message": m})
     line = {"server": j, "action": "Handle" + message["type"], "message": message}
     sent = cluster.take_sent()
-    # A request of an earlier term is not answered at all, nor is a vote refused. By the paper both
-    # are, so that is as if the answer were lost: what was sent is left out.
-    unanswered = message["type"].endswith("Request") and not sent
-    return line if unanswered else {**line, "sent": sent}
+    # PySyncObj does not respond to a request from an earlier term or to a vote request that it
+    # denies. The paper responds to both, so omit `sent` to treat the response as lost.
+    has_no_response = message["type"].endswith("Request") and not sent
+    return line if has_no_response else {**line, "sent": sent}
 
 
-def tick(cluster, i, compacts=False, crashes=False, told=None):
-    """What a server does by itself: it stands for election, or commits, applies and sends.
+def tick(cluster, i, compacts=False, crashes=False, timeout_now=None):
+    """Ticks server i, which may start an election, commit, apply entries, or send requests.
 
-    compacts: whether it takes a snapshot if it has applied anything
-    crashes: whether it does not get to the end of that
-    told: the message that tells it to stand for election at once, if one has arrived
+    Args:
+        compacts: Whether the server takes a snapshot if it applies any entries.
+        crashes: Whether the server crashes during that compaction.
+        timeout_now: The TimeoutNow request that the server just received, if any.
+
+    Returns:
+        The trace line without its state, or None if the server did nothing.
     """
     server = cluster.servers[i]
 
-    def known():
+    def progress():
         names = ("raftCurrentTerm", "raftCommitIndex", "raftLastApplied")
         return [private(server, name) for name in names]
 
-    cluster.now += 0.11  # more than a leader waits between two heartbeats
-    before = known()
+    cluster.now += 0.11  # seconds, slightly more than the heartbeat interval
+    before = progress()
     server._onTick(0.0)
-    term, commit, applied = (b - a for a, b in zip(before, known()))
-    # Who knows no leader, or is in a later term, does not obey: the message counts as lost.
-    obeys = told is not None and term > 0 and told["term"] == before[0]
-    # The log keeps the last entry applied, so that one is told as applied behind the snapshot.
+    term, commit, applied = (b - a for a, b in zip(before, progress()))
+    # A server ignores TimeoutNow if it knows no leader or has a higher term. The request then
+    # counts as lost.
+    obeys = timeout_now is not None and term > 0 and timeout_now["term"] == before[0]
+    # Compaction keeps the last applied entry in the log, so the trace shows that entry being
+    # applied after the snapshot.
     compacted = compacts and applied > 0 and cluster.compact(i, crashes)
     sent = cluster.take_sent()
-    types = {one["type"] for one in sent}
+    types = {m["type"] for m in sent}
     happened = {
         "HandleTimeoutNowRequest": obeys,
         "Timeout": term and not obeys,
@@ -67,7 +73,7 @@ def tick(cluster, i, compacts=False, crashes=False, told=None):
     actions = [name for name, did in happened.items() if did]
     if compacted:
         actions += ["TakeSnapshot", "ApplyEntry"]
-    received = {"message": told} if obeys else {}
+    received = {"message": timeout_now} if obeys else {}
     line = {"server": i, "actions": actions, **received, "sent": sent}
     if compacts and applied > 0 and crashes:
         write(line)
@@ -75,9 +81,9 @@ def tick(cluster, i, compacts=False, crashes=False, told=None):
     return line if actions else None
 
 
-def ask(cluster, i, command):
+def client_request(cluster, i, command):
     server = cluster.servers[i]
-    server.take(command)
+    server.submit(command)
     server._checkCommandsToApply()
     sent = cluster.take_sent()
     return {"server": i, "action": "ClientRequest", "sent": sent}
@@ -91,7 +97,7 @@ def change(cluster, i, j, waits):
 
 
 def transfer(cluster, i, j):
-    """A leader goes on leading, and taking commands, whether the other server takes over or not."""
+    """Asks leader i to transfer leadership to j. Leader i keeps accepting commands meanwhile."""
     cluster.servers[i].transferLeadership(Id(j))
     sent = cluster.take_sent()
     actions = ["TransferLeadership", "TimeoutNow", "AbortTransfer"]
@@ -103,35 +109,36 @@ def restart(cluster, i):
     return {"server": i, "action": "Restart", "sent": cluster.take_sent()}
 
 
-def happen(cluster, options, choose, waits, command):
-    """Lets one thing happen. Returns the line that tells it, but for the state; None if no server
-    did anything.
+def random_step(cluster, options, rng, waits, command):
+    """Performs one random event and returns its trace line, without the state.
 
-    waits: whether the membership changes only when the last change is committed"""
+    Returns None if no server took a step. If `waits` is true, a membership change is requested
+    only after the previous change is committed.
+    """
     busy = [link for link, messages in cluster.links.items() if messages]
     leaders = [i for i in cluster.ids if cluster.servers[i]._isLeader()]
-    kind = choose.random()
+    kind = rng.random()
     if kind < 0.6 and busy:
-        return receive(cluster, *choose.choice(busy))
+        return receive(cluster, *rng.choice(busy))
     if kind < 0.9:
-        i = choose.choice(cluster.ids)
+        i = rng.choice(cluster.ids)
         if not cluster.is_member(i):
-            return None  # it would stand for election, although it has not joined yet
-        compacts = options.snapshots and choose.random() < 0.3
-        crashes = compacts and options.restarts and choose.random() < 0.01
+            return None  # a tick could start an election before the server has joined
+        compacts = options.snapshots and rng.random() < 0.3
+        crashes = compacts and options.restarts and rng.random() < 0.01
         return tick(cluster, i, compacts, crashes)
-    if kind < 0.97 and leaders and options.transfers and choose.random() < 0.1:
-        i = choose.choice(leaders)
-        return transfer(cluster, i, choose.choice([j for j in cluster.ids if j != i]))
+    if kind < 0.97 and leaders and options.transfers and rng.random() < 0.1:
+        i = rng.choice(leaders)
+        return transfer(cluster, i, rng.choice([j for j in cluster.ids if j != i]))
     if kind < 0.97 and leaders:
-        changes = options.changes and choose.random() < 0.2
-        i = choose.choice(leaders)
+        changes = options.changes and rng.random() < 0.2
+        i = rng.choice(leaders)
         if changes:
-            return change(cluster, i, choose.choice([j for j in cluster.ids if j != i]), waits)
-        return ask(cluster, i, command)
+            return change(cluster, i, rng.choice([j for j in cluster.ids if j != i]), waits)
+        return client_request(cluster, i, command)
     if kind < 0.98 and options.restarts:
-        return restart(cluster, choose.choice(cluster.ids))
-    i, j = choose.sample(cluster.ids, 2)
+        return restart(cluster, rng.choice(cluster.ids))
+    i, j = rng.sample(cluster.ids, 2)
     (cluster.disconnect if (i, j) in cluster.connected else cluster.connect)(i, j)
     return None
 
@@ -143,21 +150,21 @@ def write(value):
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--seed", type=int, default=1)
-    parser.add_argument("--steps", type=int, default=1000, help="lines of the trace")
+    parser.add_argument("--steps", type=int, default=1000, help="number of trace lines")
     parser.add_argument("--servers", type=int, default=3)
-    parser.add_argument("--batch", type=int, default=150, help="bytes of commands in a message")
-    parser.add_argument("--restarts", action="store_true", help="servers crash and restart, too")
-    parser.add_argument("--snapshots", action="store_true", help="servers compact their logs")
-    parser.add_argument("--files", action="store_true", help="servers keep journals in files")
-    parser.add_argument("--transfers", action="store_true", help="of leadership, as of 0.3.17")
-    parser.add_argument("--changes", action="store_true", help="of the membership, from three on")
+    parser.add_argument("--batch", type=int, default=150, help="maximum command bytes per message")
+    parser.add_argument("--restarts", action="store_true", help="crash and restart servers")
+    parser.add_argument("--snapshots", action="store_true", help="take snapshots and compact logs")
+    parser.add_argument("--files", action="store_true", help="store journals in files")
+    parser.add_argument("--transfers", action="store_true", help="transfer leadership (requires 0.3.17)")
+    parser.add_argument("--changes", action="store_true", help="change membership, starting with 3 voters")
     options = parser.parse_args()
     if options.snapshots and options.restarts and not options.files:
-        parser.error("--snapshots with --restarts needs --files: a snapshot in memory is lost")
+        parser.error("--snapshots with --restarts requires --files, because a restart loses in-memory snapshots")
     if options.changes and options.restarts:
-        parser.error("--changes with --restarts: a server starts with the members that it is told")
+        parser.error("--changes cannot be used with --restarts, because a restarted server uses its initial membership")
     if options.changes and options.servers < 4:
-        parser.error("--changes needs --servers 4 or more: three are members from the start")
+        parser.error("--changes requires --servers 4 or more, because the cluster starts with 3 voters")
     ids = [f"s{k + 1}" for k in range(options.servers)]
     voters = ids[:3] if options.changes else ids
     write(
@@ -179,23 +186,24 @@ def main():
             "note": " ".join(sys.argv[1:]),
         }
     )
-    with TemporaryDirectory() as folder:
-        run(options, ids, voters, folder if options.files else None)
+    with TemporaryDirectory() as directory:
+        run(options, ids, voters, directory if options.files else None)
 
 
-def run(options, ids, voters, folder):
-    random.seed(options.seed)  # pysyncobj draws its election timeouts from it
-    choose = random.Random(options.seed)
-    # Some runs see many leaders, others one whose links break again and again.
-    patience = choose.choice((1, 3, 6))
-    # Mostly a snapshot arrives as a whole, or few runs would get further than to the first one.
-    whole = options.snapshots and choose.random() < 0.8
-    # Mostly whoever changes the membership waits until the last change is committed.
-    waits = options.changes and choose.random() < 0.8
-    cluster = Cluster(ids, voters, patience, options.batch, whole, folder)
+def run(options, ids, voters, directory):
+    random.seed(options.seed)  # PySyncObj uses the global generator for election timeouts
+    rng = random.Random(options.seed)
+    # Short timeouts produce many leaders. Long timeouts keep one leader through many link failures.
+    election_timeout_secs = rng.choice((1, 3, 6))
+    # Usually deliver each snapshot in one step. Otherwise, a known bug with partial chunks would
+    # end most runs at their first snapshot.
+    atomic_snapshots = options.snapshots and rng.random() < 0.8
+    # Usually wait for each membership change to commit before requesting the next.
+    waits = options.changes and rng.random() < 0.8
+    cluster = Cluster(ids, voters, election_timeout_secs, options.batch, atomic_snapshots, directory)
     logged = 0
     while logged < options.steps:
-        line = happen(cluster, options, choose, waits, f"v{logged}")
+        line = random_step(cluster, options, rng, waits, f"v{logged}")
         if line is not None:
             write({**line, "state": cluster.observe(line["server"])})
             logged += 1

@@ -1,7 +1,8 @@
-"""A cluster as users have it: servers of pysyncobj in processes of their own, over TCP, with the recorder.
+"""Tests the PySyncObj recorder in a realistic setup, with one process per server and real TCP.
 
-    recorded.py SEED          three servers; a fourth joins them, and one of them leaves
-    recorded.py SEED NUMBER   one of them
+Usage:
+    recorded.py SEED          Run three servers, add a fourth, and then remove one.
+    recorded.py SEED NUMBER   Run a single server of that cluster.
 """
 
 import random
@@ -13,7 +14,7 @@ from pysyncobj import SyncObj, SyncObjConf, replicated
 
 import pysyncobj_trace
 
-SECONDS = 8
+DURATION_SECS = 8
 
 seed = int(sys.argv[1])
 ids = [f"127.0.0.1:{20000 + 10 * seed + k}" for k in range(4)]
@@ -27,17 +28,17 @@ class Counter(SyncObj):
 
 def serve(number):
     pysyncobj_trace.record(joining=ids[3:])
-    began = time.monotonic()
-    # It starts once it is a member; before that it would stand for election all the same.
+    start_time = time.monotonic()
+    # Start the fourth server after it has been added. Otherwise, it would campaign as a non-member.
     time.sleep(5 if ids[number] in ids[3:] else 0)
-    # Long timeouts: on a busy machine, too, it is the first leader that leads.
+    # Use long timeouts, so that the first leader stays in place even on a busy machine.
     conf = SyncObjConf(dynamicMembershipChange=True, raftMinTimeout=1.0, raftMaxTimeout=2.0)
     server = Counter(ids[number], [other for other in ids[:3] if other != ids[number]], conf)
     changes = [(4, server.addNodeToCluster, ids[3]), (6, server.removeNodeFromCluster, ids[1])]
-    while time.monotonic() < began + SECONDS:
+    while time.monotonic() < start_time + DURATION_SECS:
         time.sleep(random.random() / 10)
         server.add(random.randrange(100))
-        if number == 0 and changes and time.monotonic() > began + changes[0][0]:
+        if number == 0 and changes and time.monotonic() > start_time + changes[0][0]:
             _, change, other = changes.pop(0)
             change(other)
 

@@ -1,4 +1,8 @@
-"""The adapter of raftos: its roles and its files, without its sockets. No timer fires by itself."""
+"""The adapter for raftos.
+
+It uses the library's role classes and file storage, but not its UDP sockets. Timers never fire
+on their own.
+"""
 
 import asyncio
 from importlib.metadata import version
@@ -19,7 +23,7 @@ TYPES = {
     "append_entries_response": "AppendEntriesResponse",
 }
 
-# Where it was up to Python 3.7, for which the library was written.
+# raftos expects this exception in asyncio.futures, where it was defined through Python 3.7.
 asyncio.futures.InvalidStateError = asyncio.InvalidStateError
 
 loop = asyncio.new_event_loop()
@@ -30,8 +34,8 @@ def name_of(address):
     return address and address.removesuffix(":0")
 
 
-def entries_of(theirs):
-    return [{"term": entry["term"], **entry["command"]} for entry in theirs]
+def entries_of(raw_entries):
+    return [{"term": entry["term"], **entry["command"]} for entry in raw_entries]
 
 
 def fields_of(data):
@@ -51,7 +55,7 @@ def fields_of(data):
 
 
 class Server(Node):
-    """Starts with what is in its files."""
+    """A raftos node without a socket. It starts from the state in its files."""
 
     def __init__(self, name, names):
         self.host, self.port, self.loop = name, 0, loop
@@ -61,7 +65,7 @@ class Server(Node):
         self.state.start()
 
     def sent(self):
-        # A command makes a task that makes a task for each message.
+        # A command's task spawns another task per message, so run the event loop several times.
         for _ in range(3):
             loop.run_until_complete(asyncio.sleep(0))
         while not self.requests.empty():
@@ -87,22 +91,24 @@ class Server(Node):
         try:
             self.request_handler({**message["note"], "sender": (message["source"], 0)})
         except (KeyError, IndexError) as error:
-            # The library's own: asyncio would log it, and go on with the next datagram.
+            # These errors come from raftos itself. In production, asyncio would log the error and
+            # continue with the next datagram.
             loop.call_exception_handler({"message": repr(error)})
 
 
 class Cluster:
     def __init__(self, names):
-        self.names, self.folder = names, TemporaryDirectory()
-        raftos.configure({"log_path": self.folder.name, "serializer": JSONSerializer, "heartbeat_interval": NEVER})
+        self.names, self.directory = names, TemporaryDirectory()
+        raftos.configure({"log_path": self.directory.name, "serializer": JSONSerializer, "heartbeat_interval": NEVER})
         self.servers = {name: Server(name, names) for name in names}
 
-    def take(self, event):
+    def handle_event(self, event):
         server = self.servers[event["server"]]
         before, role = server.variables(), server.state.state
         match event["action"]:
             case "Timeout":
-                # A candidate's timer makes it a follower, whose timer begins the next election.
+                # A candidate's timer only makes it a follower. The follower's timer then starts the
+                # next election.
                 if isinstance(role, Candidate):
                     role.election_timer.callback()
                 server.state.state.election_timer.callback()
@@ -116,7 +122,7 @@ class Cluster:
                 server.receive(event["message"])
         sent, state = list(server.sent()), server.variables()
         if event.get("message", {}).get("type", "").endswith("Request") and not sent and state == before:
-            return {"lost": "the server ignores it"}
+            return {"lost": "the server ignored the message"}
         return {"state": state, "sent": sent}
 
 

@@ -1,94 +1,113 @@
-/** A real implementation of Raft under test/libraries, and what is known of it. */
-import type { Section } from './sections.ts'
+/**
+ * Describes the Raft libraries under test: how to run them, and their known bugs and deviations.
+ */
+import type { TableSection } from './sections.ts'
 
-/** This program, as it is built. */
+/** The path of the compiled `raft-conformance` executable. */
 export const PROGRAM = 'build/src/cli/bin.js'
 
-/** What the code of a library says of a bug that a run has shown. */
-export interface Reading {
-  readonly section: Section
-  /** File and lines, in the released package. */
+/** The result of tracking a bug down in the library's source code. */
+export interface BugAnalysis {
+  readonly section: TableSection
+  /** The file and line numbers of the bug in the released package. */
   readonly code: string
-  /** Whether a committed entry can be lost by it, or servers apply different ones. */
+  /** True if the bug can lose a committed entry or make servers apply different entries. */
   readonly losesData: boolean
-  /** A link in Markdown, from `docs`: to the report that there is, or to ours. */
+  /** Markdown for the table's report column, usually a link to an issue or to `docs/reports`. */
   readonly report: string
-  /** Its names in the bug gallery. */
+  /** The names of the matching bugs in the bug gallery. */
   readonly like?: readonly string[]
 }
 
-/** A bug that a released version has. Without `seed` and `schedule`, the gallery has to show it. */
-export interface Bug {
-  /** For the summary, in a few words. */
+/**
+ * A bug in a released version of a library. If it has neither a `seed` nor a `schedule`, the bug
+ * gallery must reproduce it.
+ */
+export interface LibraryBug {
+  /** A short description, for the summary and the tables. */
   readonly what: string
-  /** What the explanation of its divergence contains, in JSON. */
-  readonly shows?: RegExp
-  /** A run that shows it, which is tried however few seeds are asked for. */
+  /** Matches the JSON of a divergence or deviation that the bug causes. */
+  readonly pattern?: RegExp
+  /** A seed that reproduces the bug. It always runs, regardless of `--seeds`. */
   readonly seed?: number
-  /** Or a run that is written down: `test/libraries/NAME.schedule`, for the adapter. */
+  /** A schedule that reproduces the bug through the adapter: `test/libraries/NAME.schedule`. */
   readonly schedule?: string
-  /** The action that a server fails to take in that schedule: no trace is wrong for that, but `replay` tells it. */
-  readonly undone?: string
-  /** Every bug of a library has one. */
-  readonly read?: Reading
+  /**
+   * For a liveness bug, the action that a server fails to take in the schedule. The trace still
+   * conforms, so `replay` has to detect the bug instead of `check`.
+   */
+  readonly missingAction?: string
+  /** Required if the cluster appears in the tables. */
+  readonly analysis?: BugAnalysis
 }
 
-/** The link to a report in `docs/reports`. */
-export const ours = (name: string): string => `[new](reports/${name}.md)`
+/** Returns a Markdown link, relative to `docs`, to one of our bug reports in `docs/reports`. */
+export const reportLink = (name: string): string => `[new](reports/${name}.md)`
 
-/** The link to an issue, or to a pull request. */
-export const issue = (repository: string, number: number): string =>
-  `[${number}](https://github.com/${repository}/issues/${number})`
+/** Returns a Markdown link to a GitHub issue or pull request. */
+export const issueLink = (repository: string, number: number): string =>
+  `[${repository}#${number}](https://github.com/${repository}/issues/${number})`
 
 export interface GoTest {
-  /** The arguments of `env` that run it, for a number of steps. */
+  /** Returns the `env` arguments that run the test for the given number of steps. */
   readonly args: (steps: number) => readonly string[]
   readonly flags: readonly string[]
   readonly passes: boolean
-  /** A text that it prints. */
-  readonly says: string
+  /** A string that the test's output must contain. */
+  readonly expectedOutput: string
 }
 
-/** A row of the tables in `docs/Implementations.md`. */
+/**
+ * One version of a library, which corresponds to one row of the tables in
+ * `docs/Implementations.md`.
+ */
 export interface Library {
   readonly name: string
   readonly version: string
   readonly language: string
-  /** Why it has no adapter. */
+  /** The reason why the library has no adapter. */
   readonly noAdapter?: string
-  /** Its links keep the order of messages, so a run of the gallery that does not says nothing. */
+  /**
+   * True if the library assumes FIFO links. Passing a gallery run that reorders or duplicates
+   * messages then proves nothing.
+   */
   readonly isOrdered?: boolean
-  /** By bug of the gallery, why its symptom is no bug here. */
+  /**
+   * For each gallery bug whose symptom is harmless in this library, the reason why it is harmless.
+   */
   readonly excused?: Readonly<Record<string, string>>
 }
 
-/** A cluster of one version of it. */
+/** A runnable cluster of one library version, with its expected results. */
 export interface LibraryCluster {
-  /** Also the name of its traces. */
+  /** The cluster's name, which is also the name of its trace directory. */
   readonly name: string
-  /** What it counts for in the tables, if it does. */
+  /** The table row that this cluster's results count toward, if any. */
   readonly library?: Library
-  /** Runs it, and leaves its trace in a folder that is empty: one file, or one for each server. */
+  /** Runs the cluster and writes its trace to an empty directory, as one file or one per server. */
   readonly log: (folder: string, seed: number, steps: number) => Promise<unknown>
-  /** The kinds of difference from the paper that it has, beside those that its recorder accepts. */
+  /** The deviations to accept, in addition to those that the recorder lists in the trace header. */
   readonly differs?: readonly string[]
   /**
-   * The bugs that the version is known to have. Each must be found, and nothing else; where there
-   * are none, every trace must conform, but for the kinds above.
+   * The known bugs of this version. Each bug's seed or schedule must reproduce it, and every trace
+   * must either conform or show one of these bugs.
    */
-  readonly bugs?: readonly Bug[]
-  /** Its logs leave nothing open, so that any figure that is changed in them must be found. */
-  readonly showsAll?: boolean
-  /** It is also a test of Go that asks for the verdict itself. */
+  readonly bugs?: readonly LibraryBug[]
+  /** True if the traces record enough state for the checker to detect any corrupted value. */
+  readonly logsFullState?: boolean
+  /**
+   * A Go test that runs the checker itself, which exercises the recorder's `go test` integration.
+   */
   readonly goTest?: GoTest
-  /** Its adapter, as a command line for `replay --adapter`. */
+  /** The command line of the cluster's adapter, for `replay --adapter`. */
   readonly adapter?: string
-  /** The adapter must also pass random walks of the specification. */
+  /** True if the adapter must also pass random walks of the specification. */
   readonly walks?: boolean
 }
 
-export interface Peer {
+/** A group of clusters that can be selected by name on the command line. */
+export interface LibrarySuite {
   readonly name: string
-  /** Builds or installs what it needs. Throws with a text that says what is missing. */
+  /** Builds or installs the library and returns its clusters. Throws if a required tool fails. */
   readonly prepare: () => Promise<readonly LibraryCluster[]>
 }

@@ -1,68 +1,78 @@
-/** What the runs of one version of a library come to: its part of the tables. */
-import type { Finding } from '../../../src/adapter/gallery/Bug.ts'
-import type { Bug, LibraryCluster, Library, Reading } from './Peer.ts'
-import { sectionOf, type Section } from './sections.ts'
-import { explains, type Verdict } from './Verdict.ts'
+/**
+ * Summarizes the results for one library version as a row of the tables in
+ * `docs/Implementations.md`.
+ */
+import type { GalleryFinding } from '../../../src/adapter/gallery/Bug.ts'
+import type { LibraryBug, LibraryCluster, Library, BugAnalysis } from './Peer.ts'
+import { sectionOf, type TableSection } from './sections.ts'
+import { matchesBug, type CheckOutput } from './Verdict.ts'
 
-export interface Tried {
+export interface ClusterResult {
   readonly cluster: Pick<LibraryCluster, 'name' | 'bugs'>
-  readonly verdicts: readonly Verdict[]
+  readonly verdicts: readonly CheckOutput[]
 }
 
-export interface Found extends Reading, Pick<Bug, 'what' | 'seed' | 'schedule'> {
+export interface ConfirmedBug extends BugAnalysis, Pick<LibraryBug, 'what' | 'seed' | 'schedule'> {
   readonly cluster: string
 }
 
 export interface Row extends Library {
-  /** The arguments of `npm run verify -- libraries` that measure it again. */
+  /** The arguments to `npm run verify -- libraries` that reproduce this row. */
   readonly command: string
   readonly runs: number
   readonly events: number
-  /** How often an action of each section was taken. */
-  readonly taken: Partial<Record<Section, number>>
-  /** The kinds of difference that none of its bugs explains. */
+  /** The number of actions taken from each section of the paper. */
+  readonly taken: Partial<Record<TableSection, number>>
+  /** The deviations that are not caused by one of the library's known bugs. */
   readonly differs: readonly string[]
-  readonly bugs: readonly Found[]
-  /** By bug of the gallery `HAS_IT`, `HAS_NOT`, or why it cannot be tried. */
+  readonly bugs: readonly ConfirmedBug[]
+  /** For each gallery run, `AFFECTED`, `NOT_AFFECTED`, or the reason why it was not tested. */
   readonly gallery?: Readonly<Record<string, string>>
 }
 
-export const HAS_IT = 'has it'
-export const HAS_NOT = 'has not'
+export const AFFECTED = 'affected'
+export const NOT_AFFECTED = 'not affected'
 
-const outcomeOf = ({ isOrdered = false }: Library, finding: Finding): string => {
-  if (finding.verdict === 'cannot be tried') return finding.why
-  return isOrdered && finding.reordered && finding.verdict === HAS_NOT
-    ? 'the run repeats or reorders messages, which the links of the library do not'
+const outcomeOf = ({ isOrdered = false }: Library, finding: GalleryFinding): string => {
+  if (finding.verdict === 'not tested') return finding.why
+  return isOrdered && finding.reordered && finding.verdict === NOT_AFFECTED
+    ? "the run duplicates or reorders messages, which the library's transport never does"
     : finding.verdict
 }
 
-/** One for each place in the code, though several clusters show it. */
-const foundIn = (tried: readonly Tried[]): readonly Found[] =>
-  tried
+/** Returns the known bugs, one per source location. Throws if a bug has no analysis. */
+const confirmedBugs = (results: readonly ClusterResult[]): readonly ConfirmedBug[] =>
+  results
     .flatMap(({ cluster: { name, bugs = [] } }) =>
-      bugs.map(({ what, seed, schedule, read }) => {
-        if (read === undefined) throw new Error(`${name}: nobody has read the code for: ${what}`)
+      bugs.map(({ what, seed, schedule, analysis }) => {
+        if (analysis === undefined)
+          throw new Error(
+            `${name}: bug "${what}" has no analysis; find its cause in the source code`,
+          )
         return {
           what,
           cluster: name,
           ...(seed && { seed }),
           ...(schedule && { schedule }),
-          ...read,
+          ...analysis,
         }
       }),
     )
     .filter((bug, k, all) => all.findIndex(({ code }) => code === bug.code) === k)
 
-/** @param findings those of the gallery, if the library has an adapter */
+/**
+ * Returns the table row for a library, combining the results of all its clusters.
+ *
+ * @param findings The bug gallery's results, if the library has an adapter.
+ */
 export const rowOf = (
   library: Library,
   command: string,
-  tried: readonly Tried[],
-  findings?: readonly Finding[],
+  results: readonly ClusterResult[],
+  findings?: readonly GalleryFinding[],
 ): Row => {
-  const verdicts = tried.flatMap((one) => one.verdicts)
-  const bugs = tried.flatMap(({ cluster }) => cluster.bugs ?? [])
+  const verdicts = results.flatMap((one) => one.verdicts)
+  const bugs = results.flatMap(({ cluster }) => cluster.bugs ?? [])
   const taken: Row['taken'] = {}
   for (const [action, count] of verdicts.flatMap(({ coverage }) =>
     Object.entries(coverage.actions),
@@ -72,7 +82,7 @@ export const rowOf = (
   }
   const kinds = verdicts
     .flatMap(({ differences }) => differences.kinds)
-    .filter((one) => !bugs.some((bug) => explains(bug, one)))
+    .filter((one) => !bugs.some((bug) => matchesBug(bug, one)))
   return {
     ...library,
     command,
@@ -80,29 +90,32 @@ export const rowOf = (
     events: verdicts.reduce((sum, { events }) => sum + events, 0),
     taken,
     differs: [...new Set(kinds.map(({ kind }) => kind))].toSorted(),
-    bugs: foundIn(tried),
+    bugs: confirmedBugs(results),
     ...(findings && {
       gallery: Object.fromEntries(findings.map((one) => [one.name, outcomeOf(library, one)])),
     }),
   }
 }
 
-/** Why a row must not be published: an accusation that nobody has read, or one that no run backs. */
-export const unbacked = ({ bugs, gallery = {}, excused = {} }: Row): readonly string[] => {
-  const shown = Object.keys(gallery).filter((name) => gallery[name] === HAS_IT)
-  const read = [...bugs.flatMap(({ like = [] }) => like), ...Object.keys(excused)]
+/**
+ * Returns the reasons why a row must not be published, or an empty list. Every reported bug needs
+ * both a run that reproduces it and an analysis of the library's source code.
+ */
+export const unsupportedClaims = ({ bugs, gallery = {}, excused = {} }: Row): readonly string[] => {
+  const reproduced = Object.keys(gallery).filter((name) => gallery[name] === AFFECTED)
+  const analyzed = [...bugs.flatMap(({ like = [] }) => like), ...Object.keys(excused)]
   return [
-    ...shown
-      .filter((name) => !read.includes(name))
+    ...reproduced
+      .filter((name) => !analyzed.includes(name))
       .map(
         (name) =>
-          `the gallery shows ${name}: read the library's code, and add it to the bugs of the peer`,
+          `the gallery reproduces ${name}: confirm it in the library's source code and add it to the known bugs`,
       ),
     ...bugs
       .filter(
         ({ seed, schedule, like = [] }) =>
-          (seed ?? schedule) === undefined && !like.some((name) => shown.includes(name)),
+          (seed ?? schedule) === undefined && !like.some((name) => reproduced.includes(name)),
       )
-      .map(({ what }) => `the gallery does not show it: ${what}`),
+      .map(({ what }) => `the gallery does not reproduce this known bug: ${what}`),
   ]
 }

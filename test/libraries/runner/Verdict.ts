@@ -1,19 +1,25 @@
-/** What `check --json` says of a run, as far as it is read here. */
-import type { Bug } from './Peer.ts'
+/** The parts of the `check --json` output that the library runner reads. */
+import type { LibraryBug } from './Peer.ts'
 
-export interface Verdict {
+export interface CheckOutput {
   readonly file: string
   readonly verdict: string
   readonly events: number
-  /** Where and why it diverges. */
+  /** The location and cause of the failure, if the trace does not conform. */
   readonly divergence?: object
   readonly differences: { readonly kinds: readonly { readonly kind: string }[] }
   readonly coverage: { readonly actions: Readonly<Record<string, number>> }
 }
 
-export const explains = ({ shows }: Bug, finding: object): boolean =>
-  shows?.test(JSON.stringify(finding)) === true
+/** Returns true if a divergence or deviation matches the bug's pattern. */
+export const matchesBug = ({ pattern }: LibraryBug, finding: object): boolean =>
+  pattern?.test(JSON.stringify(finding)) === true
 
-/** What is accepted, or stands before a promise is broken, shows a bug too. */
-export const isShownBy = (bug: Bug, { divergence = {}, differences }: Verdict): boolean =>
-  [divergence, ...differences.kinds].some((finding) => explains(bug, finding))
+/**
+ * Returns true if a trace shows the bug, either in its final divergence or in any deviation along
+ * the way, including accepted deviations.
+ */
+export const isShownBy = (
+  bug: LibraryBug,
+  { divergence = {}, differences }: CheckOutput,
+): boolean => [divergence, ...differences.kinds].some((finding) => matchesBug(bug, finding))

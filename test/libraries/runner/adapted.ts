@@ -1,31 +1,42 @@
-/** The libraries that have nothing but an adapter. They need Go, Cargo, Python with pip, and npm. */
+/**
+ * Libraries that are tested only through an adapter, without a recorder. Building them requires Go,
+ * Cargo, Python with pip, and npm.
+ */
 import { cpSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { randomWalk } from '../../../src/adapter/Walk.ts'
 import { serverIds } from '../../../src/sim/Config.ts'
 import type { OptionName } from '../../../src/trace/RaftTrace.ts'
 import { drive } from './drive.ts'
-import { lateRefusal } from './etcd.ts'
+import { staleRejection } from './etcd.ts'
 import {
-  issue,
-  ours,
-  type Bug,
+  issueLink,
+  reportLink,
+  type LibraryBug,
   type LibraryCluster,
   type Library,
-  type Peer,
-  type Reading,
+  type LibrarySuite,
+  type BugAnalysis,
 } from './Peer.ts'
-import { BUILT, SOURCES, cargoBuilt, commandLine, must, printed, python } from './tools.ts'
+import {
+  BUILD_ROOT,
+  SOURCES,
+  cargoBuild,
+  commandLine,
+  runOrThrow,
+  printed,
+  python,
+} from './tools.ts'
 
-interface Adapted extends Pick<LibraryCluster, 'differs' | 'bugs' | 'showsAll'> {
+interface AdaptedLibrary extends Pick<LibraryCluster, 'differs' | 'bugs' | 'logsFullState'> {
   readonly library: Library
-  /** Gives the arguments of `env` that run the adapter. */
+  /** Builds the adapter and returns the `env` arguments that run it. */
   readonly build: () => Promise<readonly string[]>
-  /** How many servers a run has, and which options; each seed has the next. */
+  /** The cluster size and options of each run. Successive seeds cycle through this list. */
   readonly runs: readonly (readonly [number, ...OptionName[]])[]
 }
 
-const peerOf = ({ library, build, runs, ...known }: Adapted): Peer => ({
+const suiteOf = ({ library, build, runs, ...known }: AdaptedLibrary): LibrarySuite => ({
   name: library.name,
   prepare: async () => {
     const adapter = commandLine(await build())
@@ -40,34 +51,38 @@ const peerOf = ({ library, build, runs, ...known }: Adapted): Peer => ({
   },
 })
 
-/** A new bug, whose report has the name of its schedule. */
-const scheduled = (schedule: string, bug: Bug, read: Omit<Reading, 'report'>): Bug => ({
+/** Returns a bug that a schedule reproduces, linked to our bug report of the same name. */
+const scheduledBug = (
+  schedule: string,
+  bug: LibraryBug,
+  analysis: Omit<BugAnalysis, 'report'>,
+): LibraryBug => ({
   ...bug,
   schedule,
-  read: { ...read, report: ours(schedule.replace('/', '-')) },
+  analysis: { ...analysis, report: reportLink(schedule.replace('/', '-')) },
 })
 
-const dragonboat: Adapted = {
+const dragonboat: AdaptedLibrary = {
   library: { name: 'dragonboat', version: '3.3.8', language: 'Go' },
   build: async () => {
-    const program = join(BUILT, 'dragonboat', 'program')
-    await must('go', ['-C', join(SOURCES, 'dragonboat'), 'build', '-o', resolve(program)])
+    const program = join(BUILD_ROOT, 'dragonboat', 'program')
+    await runOrThrow('go', ['-C', join(SOURCES, 'dragonboat'), 'build', '-o', resolve(program)])
     return [program]
   },
   runs: [[5], [3]],
-  showsAll: true,
+  logsFullState: true,
   differs: [
     'AppendEntries.nextIndex',
     'AppendEntriesRequest.leaderCommit',
     'AppendEntriesResponse.matchIndex',
     'HandleRequestVoteResponse.role',
   ],
-  bugs: [lateRefusal('internal/raft/remote.go:193', ours('dragonboat-late-refusal'))],
+  bugs: [staleRejection('internal/raft/remote.go:193', reportLink('dragonboat-late-refusal'))],
 }
 
-const raftIo: Adapted = {
+const raftIo: AdaptedLibrary = {
   library: { name: 'raft-io', version: '1.0.0', language: 'Rust' },
-  build: async () => [await cargoBuilt('raft-io', 'raft-io-adapter')],
+  build: async () => [await cargoBuild('raft-io', 'raft-io-adapter')],
   runs: [
     [4, 'PreVote', 'SingleServerChanges'],
     [3, 'PreVote', 'Compaction'],
@@ -81,11 +96,11 @@ const raftIo: Adapted = {
     'HandlePreVoteResponse.currentTerm',
   ],
   bugs: [
-    scheduled(
+    scheduledBug(
       'raft-io/change-too-early',
       {
-        what: 'a leader changes the voters before an entry of its term is committed',
-        shows: /OwnTermFirst/,
+        what: 'a leader changes the membership before committing an entry from its term',
+        pattern: /OwnTermFirst/,
       },
       {
         section: 'membership',
@@ -94,47 +109,47 @@ const raftIo: Adapted = {
         like: ['ChangeBeforeItsTermIsCommitted'],
       },
     ),
-    scheduled(
+    scheduledBug(
       'raft-io/learner-dropped',
-      { what: 'the no-op of a new leader drops the learners', shows: /LogMatching/ },
+      { what: "a new leader's no-op drops the learners", pattern: /LogMatching/ },
       { section: 'membership', code: 'src/node.rs:888', losesData: false },
     ),
     {
-      what: 'a server whose removal is not committed stands for election no more',
-      read: {
+      what: 'a server stops campaigning before its removal is committed',
+      analysis: {
         section: 'membership',
         code: 'src/node.rs:752',
         losesData: false,
-        report: ours('raft-io-stands-no-more'),
+        report: reportLink('raft-io-stands-no-more'),
         like: ['RemovedServerStandsNoMore'],
       },
     },
     {
-      what: 'commitIndex goes back',
-      shows: /CommitIndexMonotonic/,
+      what: 'commitIndex decreases',
+      pattern: /CommitIndexMonotonic/,
       seed: 1,
-      read: {
+      analysis: {
         section: 'replication',
         code: 'src/node.rs:1532, 1582',
         losesData: false,
-        report: ours('raft-io-commit-goes-back'),
+        report: reportLink('raft-io-commit-goes-back'),
         like: ['CommitIndexFallsToTheRequest'],
       },
     },
   ],
 }
 
-const simpleRaft: Adapted = {
+const simpleRaft: AdaptedLibrary = {
   library: {
     name: 'simple-raft',
     version: '0.2.0',
     language: 'Rust',
     excused: {
       RefusalBelowMatchIndex:
-        'after a refusal the library goes back by a whole batch on purpose (src/core.rs:734-754), and only sends more for it',
+        'after a rejection, the library deliberately backs up by a full batch (src/core.rs:734-754), which only resends entries',
     },
   },
-  build: async () => [await cargoBuilt('simple-raft', 'simple-raft-adapter')],
+  build: async () => [await cargoBuild('simple-raft', 'simple-raft-adapter')],
   runs: [[5], [3]],
   differs: [
     'AppendEntries.nextIndex',
@@ -144,26 +159,27 @@ const simpleRaft: Adapted = {
   ],
 }
 
-const raftos: Adapted = {
+const raftos: AdaptedLibrary = {
   library: { name: 'raftos', version: '0.2.6', language: 'Python' },
   build: () => python('raftos', '0.2.6', 'adapter.py'),
   runs: [[5], [3]],
-  // Who steps down for a request does not answer it.
+  // A raftos server that steps down because of a request does not respond to that request.
   differs: ['AppendEntries.nextIndex', 'AppendEntriesResponse.sent', 'RequestVoteResponse.sent'],
   bugs: [
-    scheduled(
+    scheduledBug(
       'raftos/half-is-a-majority',
       {
-        what: 'half of an even cluster is a majority',
-        shows: /LedByVotes.*"s1 leads term 1 by the votes of s1, s2"/,
+        what: 'half of an even-sized cluster counts as a majority',
+        pattern:
+          /LedByVotes.*"s1 acted as leader of term 1 without a quorum: only s1, s2 could have voted for it"/,
       },
       { section: 'elections', code: 'raftos/state.py:548', losesData: true },
     ),
-    scheduled(
+    scheduledBug(
       'raftos/old-vote',
       {
-        what: 'a vote counts though it is of an earlier term, or has come before',
-        shows: /LedByVotes|BecomeLeader.servers/,
+        what: 'a candidate counts stale and duplicate votes',
+        pattern: /LedByVotes|BecomeLeader.servers/,
       },
       {
         section: 'elections',
@@ -172,11 +188,11 @@ const raftos: Adapted = {
         like: ['VoteOfAnEarlierTermCounts', 'VotesCountedByReply'],
       },
     ),
-    scheduled(
+    scheduledBug(
       'raftos/vote-erased',
       {
         what: 'a server that restarts or steps down forgets its vote',
-        shows: /OneVote|"field":"votedFor"[^}]*"observed":"null"/,
+        pattern: /OneVote|"field":"votedFor"[^}]*"observed":"null"/,
       },
       {
         section: 'crashes',
@@ -185,19 +201,19 @@ const raftos: Adapted = {
         like: ['VoteErasedOnSteppingDown', 'VoteForgottenAtRestart'],
       },
     ),
-    scheduled(
+    scheduledBug(
       'raftos/vote-kept',
       {
-        what: 'a follower keeps its vote in a later term',
-        shows: /voteGranted \|-> TRUE|"field":"votedFor","expected":"Nil"/,
+        what: 'a follower keeps its old vote after adopting a higher term',
+        pattern: /voteGranted \|-> TRUE|"field":"votedFor","expected":"Nil"/,
       },
       { section: 'terms', code: 'raftos/state.py:22-27, 440', losesData: false },
     ),
-    scheduled(
+    scheduledBug(
       'raftos/old-answer',
       {
-        what: 'an answer of an earlier term counts',
-        shows: /HandleAppendEntriesResponse.matchIndex/,
+        what: 'a leader counts a response from an earlier term',
+        pattern: /HandleAppendEntriesResponse.matchIndex/,
       },
       {
         section: 'replication',
@@ -207,52 +223,52 @@ const raftos: Adapted = {
       },
     ),
     {
-      what: 'a request removes acknowledged entries',
-      shows: /KeepsAcknowledged/,
+      what: 'a follower truncates entries that it has acknowledged',
+      pattern: /KeepsAcknowledged/,
       seed: 1,
-      read: {
+      analysis: {
         section: 'replication',
         code: 'raftos/state.py:410-413',
         losesData: true,
-        report: issue('zhebrak/raftos', 26),
+        report: issueLink('zhebrak/raftos', 26),
         like: ['CutsWhatMatches'],
       },
     },
     {
-      what: 'matchIndex goes back',
-      shows: /MatchIndexMonotonic/,
-      read: {
+      what: 'matchIndex decreases',
+      pattern: /MatchIndexMonotonic/,
+      analysis: {
         section: 'replication',
         code: 'raftos/state.py:231',
         losesData: false,
-        report: issue('zhebrak/raftos', 25),
+        report: issueLink('zhebrak/raftos', 25),
         like: ['MatchIndexGoesBack'],
       },
     },
     {
-      what: 'nothing is committed behind an entry of an earlier term',
+      what: 'an uncommitted entry from an earlier term blocks all later commits',
       schedule: 'raftos/stalls',
-      undone: 'AdvanceCommitIndex',
-      read: {
+      missingAction: 'AdvanceCommitIndex',
+      analysis: {
         section: 'commitment',
         code: 'raftos/state.py:255',
         losesData: false,
-        report: issue('zhebrak/raftos', 30),
+        report: issueLink('zhebrak/raftos', 30),
         like: ['SearchStopsAtAnOldTerm'],
       },
     },
   ],
 }
 
-const gaggle: Adapted = {
+const gaggle: AdaptedLibrary = {
   library: { name: 'gaggle', version: '2.1.4', language: 'JavaScript', isOrdered: true },
   build: async () => {
-    const folder = join(BUILT, 'gaggle')
-    cpSync(join(SOURCES, 'gaggle'), folder, { recursive: true })
-    await must('npm', ['ci', '--ignore-scripts', '--no-audit', '--prefix', folder])
-    return ['node', join(folder, 'adapter.mjs')]
+    const directory = join(BUILD_ROOT, 'gaggle')
+    cpSync(join(SOURCES, 'gaggle'), directory, { recursive: true })
+    await runOrThrow('npm', ['ci', '--ignore-scripts', '--no-audit', '--prefix', directory])
+    return ['node', join(directory, 'adapter.mjs')]
   },
-  // Of an even number its quorum is the paper's.
+  // Gaggle computes the correct quorum size only for an even number of servers.
   runs: [[4]],
   differs: [
     'AppendEntries.nextIndex',
@@ -261,16 +277,16 @@ const gaggle: Adapted = {
     'AppendEntriesResponse.matchIndex',
   ],
   bugs: [
-    scheduled(
+    scheduledBug(
       'gaggle/needs-all',
-      { what: 'two of three are no majority', undone: 'BecomeLeader' },
+      { what: 'two of three servers do not count as a majority', missingAction: 'BecomeLeader' },
       { section: 'elections', code: 'lib/gaggle.js:222, 529', losesData: false },
     ),
-    scheduled(
+    scheduledBug(
       'gaggle/heartbeat',
       {
-        what: 'a heartbeat makes a follower acknowledge and commit entries of its own',
-        shows: /AcknowledgesWhatItHas|KnowsCommitted|AppendEntriesResponse.Acknowledged/,
+        what: 'a heartbeat makes a follower acknowledge and commit unverified entries',
+        pattern: /AcknowledgesWhatItHas|KnowsCommitted|AppendEntriesResponse.Acknowledged/,
       },
       {
         section: 'commitment',
@@ -279,9 +295,9 @@ const gaggle: Adapted = {
         like: ['AcknowledgesItsLastIndex', 'CommitsWhatItHolds'],
       },
     ),
-    scheduled(
+    scheduledBug(
       'gaggle/conflict',
-      { what: 'entries that conflict stay', shows: /"field":"log"/ },
+      { what: 'a follower keeps conflicting entries', pattern: /"field":"log"/ },
       {
         section: 'replication',
         code: 'lib/gaggle.js:592-604',
@@ -292,4 +308,10 @@ const gaggle: Adapted = {
   ],
 }
 
-export const adapted: readonly Peer[] = [dragonboat, raftIo, simpleRaft, raftos, gaggle].map(peerOf)
+export const adapted: readonly LibrarySuite[] = [
+  dragonboat,
+  raftIo,
+  simpleRaft,
+  raftos,
+  gaggle,
+].map(suiteOf)

@@ -1,14 +1,15 @@
 /**
- * Makes a trace of a library that has an adapter. Unlike `replay --adapter` it does not ask the
- * specification what may happen: so a run goes on behind a bug, and has what a library ought to refuse.
+ * Records a trace by driving a library through its adapter. Unlike `replay --adapter`, this driver
+ * does not consult the specification. A run can therefore continue after a bug, and can include
+ * inputs that the library should reject.
  */
 import { readFileSync } from 'node:fs'
 import type { Either } from 'fp-ts/lib/Either.js'
-import { converse } from '../../../src/cli/io/conversation.ts'
-import { ask } from '../../../src/cli/replay/adapter.ts'
+import { spawnAdapter } from '../../../src/cli/io/conversation.ts'
+import { sendRequest } from '../../../src/cli/replay/adapter.ts'
 import {
   createNetwork,
-  receiving,
+  inputToReceive,
   type Schedule,
   type ScheduleView,
 } from '../../../src/adapter/Stage.ts'
@@ -16,84 +17,101 @@ import { actions, type ActionName } from '../../../src/raft/Actions.ts'
 import {
   initText,
   inputText,
-  readReady,
-  readTaken,
-  type ClusterAsked,
-  type Input,
+  readReadyResponse,
+  readStepResponse,
+  type InitRequest,
+  type AdapterInput,
 } from '../../../src/trace/Adapter.ts'
 import type { ObservedMessage, ObservedState } from '../../../src/trace/Observed.ts'
 import { ACTIONS, FORMAT, VERSION, type OptionName } from '../../../src/trace/RaftTrace.ts'
 import { headerText, lineText } from '../../../src/trace/write.ts'
 
-export interface Play {
-  readonly cluster: ClusterAsked
+/** A cluster configuration and the schedule of inputs to run on it. */
+export interface DriveScript {
+  readonly cluster: InitRequest
   readonly next: Schedule['next']
 }
 
-const ANSWER_WITHIN_SECONDS = 120
-const LONGEST_LINE = 2 ** 24
+const RESPONSE_TIMEOUT_SECONDS = 120
+const MAX_LINE_LENGTH = 2 ** 24
 
 const TIMEOUTS: readonly ActionName[] = ['Timeout', 'BecomePreCandidate', 'LeaderContactLapsed']
 
-/** Whether a host would give a server this input: whether it takes it is the library's affair. */
-const isSensible = (
-  { action, received }: Input,
+/**
+ * Returns true if a host could plausibly give this input to a server in its current role. The
+ * library may still reject the input.
+ */
+const isPlausible = (
+  { action, received }: AdapterInput,
   options: readonly OptionName[],
   { role }: ObservedState = {},
 ): boolean => {
-  const { under, unless } = actions[action]
+  const { requires, unless } = actions[action]
   if (unless !== undefined && options.includes(unless)) return false
-  if (under?.some((option) => options.includes(option)) === false) return false
+  if (requires?.some((option) => options.includes(option)) === false) return false
   if (received !== undefined || action === 'Restart' || action === 'TakeSnapshot') return true
   return TIMEOUTS.includes(action) !== (role === 'Leader')
 }
 
-/** Whether a heartbeat brings entries or a snapshot is for the leader to say. */
-const nameOf = (action: ActionName, sent: readonly ObservedMessage[]): ActionName => {
+/**
+ * Returns the action to record. On a heartbeat timeout, the leader chooses between AppendEntries
+ * and InstallSnapshot, so the action depends on the messages that it sent.
+ */
+const recordedAction = (action: ActionName, sent: readonly ObservedMessage[]): ActionName => {
   if (action !== 'AppendEntries' && action !== 'InstallSnapshot') return action
   return sent.some((message) => 'entries' in message) ? 'AppendEntries' : 'InstallSnapshot'
 }
 
-/** @returns the text of the trace. Throws if the adapter fails, or does not offer the cluster. */
-export const drive = async (adapter: string, { cluster, next }: Play): Promise<string> => {
-  const conversation = converse(adapter, LONGEST_LINE)
-  const answerTo = async <A>(question: string, read: (line: string) => Either<string, A>) => {
-    const answer = await ask(conversation, question, ANSWER_WITHIN_SECONDS, read)
-    if (answer._tag === 'Right') return answer.right[0]
-    throw new Error(`${adapter}: ${answer.left}\n${conversation.complaints()}`)
+/**
+ * Runs a schedule against an adapter and returns the trace as NDJSON. Throws if the adapter fails
+ * or does not support the requested cluster.
+ */
+export const drive = async (adapter: string, { cluster, next }: DriveScript): Promise<string> => {
+  const conversation = spawnAdapter(adapter, MAX_LINE_LENGTH)
+  const request = async <A>(requestLine: string, read: (line: string) => Either<string, A>) => {
+    const response = await sendRequest(conversation, requestLine, RESPONSE_TIMEOUT_SECONDS, read)
+    if (response._tag === 'Right') return response.right[0]
+    throw new Error(`${adapter}: ${response.left}\n${conversation.stderrTail()}`)
   }
   try {
-    const ready = await answerTo(initText(cluster), readReady)
+    const ready = await request(initText(cluster), readReadyResponse)
     if ('refused' in ready) throw new Error(`${adapter}: ${ready.refused}`)
     const { options = cluster.options, implementation = { name: adapter } } = ready
-    const shown = new Map<string, ObservedState>()
-    const stage: ScheduleView = {
+    const lastStates = new Map<string, ObservedState>()
+    const view: ScheduleView = {
       servers: cluster.servers,
       does: new Set(ready.does),
       network: createNetwork(),
-      can: (input) => isSensible(input, options, shown.get(input.server)),
+      isEnabled: (input) => isPlausible(input, options, lastStates.get(input.server)),
     }
     const lines = [
       headerText({ format: FORMAT, version: VERSION, ...cluster, options, implementation }),
     ]
-    for (let input = next(stage); input !== undefined; input = next(stage)) {
+    for (let input = next(view); input !== undefined; input = next(view)) {
       const { server, action, args, received } = input
-      const taken = await answerTo(inputText(input), readTaken)
-      if (!('state' in taken)) continue
-      const { state } = taken
-      const isSame = JSON.stringify(state) === JSON.stringify(shown.get(server) ?? state)
-      shown.set(server, state)
-      // An input that comes to nothing is no step, but a message or a crash may change what is not shown.
-      if (isSame && taken.sent.length === 0 && !received && action !== 'Restart') continue
-      const sent = taken.sent.map((one) => ({
+      const result = await request(inputText(input), readStepResponse)
+      if (!('state' in result)) continue
+      const { state } = result
+      const isSame = JSON.stringify(state) === JSON.stringify(lastStates.get(server) ?? state)
+      lastStates.set(server, state)
+      // Omit an input that had no visible effect. Keep messages and restarts, because they can
+      // change state that the adapter does not report.
+      if (isSame && result.sent.length === 0 && !received && action !== 'Restart') continue
+      const sent = result.sent.map((one) => ({
         ...one,
         message: { ...one.message, source: server },
       }))
-      stage.network.send(sent)
-      const told = { ...(args && { args }), ...(received && { message: received.message }) }
+      view.network.send(sent)
+      const inputFields = { ...(args && { args }), ...(received && { message: received.message }) }
       const messages = sent.map(({ message }) => message)
       lines.push(
-        lineText({ server, action: nameOf(action, messages), ...told, state, sent: messages }),
+        lineText({
+          server,
+          action: recordedAction(action, messages),
+          ...inputFields,
+          state,
+          sent: messages,
+        }),
       )
     }
     return `${lines.join('\n')}\n`
@@ -102,42 +120,48 @@ export const drive = async (adapter: string, { cluster, next }: Play): Promise<s
   }
 }
 
-/** What is under way from each of these servers to the next arrives, in the order in which it was sent. */
-function* arrivals(stage: ScheduleView, path: readonly string[]): Generator<Input, undefined> {
+/**
+ * Yields inputs that deliver all in-flight messages from each server in `path` to the next server,
+ * in the order in which they were sent.
+ */
+function* deliveries(
+  view: ScheduleView,
+  path: readonly string[],
+): Generator<AdapterInput, undefined> {
   for (const [k, source] of path.entries())
-    for (const one of [...stage.network.underWay()]) {
+    for (const one of [...view.network.inFlight()]) {
       const isOnLink = one.message.source === source && one.message.dest === path[k + 1]
-      const input = isOnLink ? receiving(stage, one) : undefined
+      const input = isOnLink ? inputToReceive(view, one) : undefined
       if (input === undefined) continue
-      stage.network.take(one)
+      view.network.remove(one)
       yield input
     }
 }
 
 function* inputsOf(
-  stage: ScheduleView,
+  view: ScheduleView,
   file: string,
   lines: readonly string[],
-): Generator<Input, undefined> {
+): Generator<AdapterInput, undefined> {
   for (const [k, line] of lines.entries()) {
     const [server = '', word, value] = line.split(' ')
     const action = ACTIONS.find((name) => name === word)
     const args = value && (action === 'ClientRequest' ? { v: value } : { j: value })
-    if (action !== undefined && stage.servers.includes(server))
+    if (action !== undefined && view.servers.includes(server))
       yield { server, action, ...(args && { args }) }
-    else if (word === '>') yield* arrivals(stage, line.split(' > '))
-    else if (line === 'lose') stage.network.underWay().slice().forEach(stage.network.take)
+    else if (word === '>') yield* deliveries(view, line.split(' > '))
+    else if (line === 'lose') view.network.inFlight().slice().forEach(view.network.remove)
     else if (line !== '' && server !== '#')
       throw new Error(`${file}:${k + 2}: expected a line such as "s1 Timeout", "s1 > s2" or "lose"`)
   }
 }
 
-/** A run that is written down, as `docs/reports/README.md` explains. */
-export const playOf = (file: string): Play => {
+/** Reads a `.schedule` file. See `docs/reports/README.md` for the format. */
+export const readSchedule = (file: string): DriveScript => {
   const [first = '', ...lines] = readFileSync(file, 'utf8').split('\n')
-  let inputs: Generator<Input, undefined> | undefined
+  let inputs: Generator<AdapterInput, undefined> | undefined
   return {
-    cluster: JSON.parse(first) as ClusterAsked,
-    next: (stage) => (inputs ??= inputsOf(stage, file, lines)).next().value,
+    cluster: JSON.parse(first) as InitRequest,
+    next: (view) => (inputs ??= inputsOf(view, file, lines)).next().value,
   }
 }

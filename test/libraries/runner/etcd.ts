@@ -1,12 +1,12 @@
-/** etcd's Raft, which needs Go. */
+/** Tests etcd's Raft library. Requires Go. */
 import { join } from 'node:path'
-import { compiled, withRecorder } from './go.ts'
-import { issue, type Bug, type LibraryCluster, type Peer } from './Peer.ts'
+import { compileGo, withRecorder } from './go.ts'
+import { issueLink, type LibraryBug, type LibraryCluster, type LibrarySuite } from './Peer.ts'
 import { recorded } from './tools.ts'
 
-const FOLDER = join('test', 'libraries', 'etcd')
+const MODULE_DIRECTORY = join('test', 'libraries', 'etcd')
 
-/** What a run uses of what the library offers; each seed has the next of them. */
+/** The options that each run enables. Successive seeds cycle through this list. */
 const OPTIONS = [
   'JointConsensus,Compaction,LeadershipTransfer',
   'PreVote,CheckQuorum,LeadershipTransfer',
@@ -25,11 +25,11 @@ const logOf = (program: string, options: readonly string[]): LibraryCluster['log
     ...[`-seed=${String(seed)}`, `-steps=${String(steps)}`],
   ])
 
-/** The flaw that the library has passed on to those that were written after it. */
-export const lateRefusal = (code: string, report: string): Bug => ({
-  what: 'a late refusal takes nextIndex back to matchIndex',
-  shows: /NextIndexAboveMatchIndex/,
-  read: {
+/** Returns the bug fixed by etcd-io/raft#149, which raft-rs and dragonboat also have. */
+export const staleRejection = (code: string, report: string): LibraryBug => ({
+  what: 'a stale rejection lowers nextIndex to matchIndex or below',
+  pattern: /NextIndexAboveMatchIndex/,
+  analysis: {
     section: 'replication',
     code,
     losesData: false,
@@ -38,8 +38,11 @@ export const lateRefusal = (code: string, report: string): Bug => ({
   },
 })
 
-/** For the adapter, which has no header. Leaders send ahead of the answers; a heartbeat follows what the peer is known to have. */
-const DIFFERS = [
+/**
+ * The deviations to accept when using the adapter, which has no trace header to list them in. For
+ * example, a leader advances nextIndex optimistically and sends heartbeats from matchIndex.
+ */
+const DEVIATIONS = [
   'AppendEntries.nextIndex',
   'AppendEntries.prevLogIndex',
   'AppendEntriesResponse.matchIndex',
@@ -47,27 +50,29 @@ const DIFFERS = [
   'PreVoteResponse.voteGranted',
 ]
 
-export const etcd: Peer = {
+export const etcd: LibrarySuite = {
   name: 'etcd',
   prepare: async () => {
-    const folder = await withRecorder(FOLDER, 'etcd', '--recorder=etcd')
-    const released = await compiled(folder, 'program', 'v37')
-    const old = await compiled(folder, 'program', 'v35')
+    const directory = await withRecorder(MODULE_DIRECTORY, 'etcd', '--recorder=etcd')
+    const v37 = await compileGo(directory, 'program', 'v37')
+    const v35 = await compileGo(directory, 'program', 'v35')
     return [
       {
         name: 'etcd-3.7.0',
         library: { ...LIBRARY, version: '3.7.0' },
-        log: logOf(released, OPTIONS),
-        showsAll: true,
-        differs: DIFFERS,
-        adapter: `'${released}' -adapter`,
+        log: logOf(v37, OPTIONS),
+        logsFullState: true,
+        differs: DEVIATIONS,
+        adapter: `'${v37}' -adapter`,
         walks: true,
       },
       {
         name: 'etcd-3.5.0',
         library: { ...LIBRARY, version: '3.5.0' },
-        log: logOf(old, ['']),
-        bugs: [{ ...lateRefusal('tracker/progress.go:190', issue('etcd-io/raft', 149)), seed: 5 }],
+        log: logOf(v35, ['']),
+        bugs: [
+          { ...staleRejection('tracker/progress.go:190', issueLink('etcd-io/raft', 149)), seed: 5 },
+        ],
       },
     ]
   },

@@ -1,31 +1,41 @@
-/** What the peers in Go have in common. */
+/** Helpers for building the Go drivers. */
 import { cpSync, rmSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import process from 'node:process'
 import { PROGRAM } from './Peer.ts'
-import { must } from './tools.ts'
+import { runOrThrow } from './tools.ts'
 
-/** Copies a module, and has `init` put a recorder into it, as a user would. Gives the folder. */
+/**
+ * Copies a Go module to the build directory and installs a recorder with `raft-conformance init`,
+ * as a user would. Returns the path of the copy.
+ */
 export const withRecorder = async (
   module: string,
   name: string,
   ...flags: readonly string[]
 ): Promise<string> => {
-  const folder = resolve('build', 'libraries', name)
-  rmSync(folder, { recursive: true, force: true })
-  cpSync(module, folder, { recursive: true })
-  await must(process.execPath, [PROGRAM, 'init', ...flags, folder])
-  return folder
+  const directory = resolve('build', 'libraries', name)
+  rmSync(directory, { recursive: true, force: true })
+  cpSync(module, directory, { recursive: true })
+  await runOrThrow(process.execPath, [PROGRAM, 'init', ...flags, directory])
+  return directory
 }
 
-/** Compiles a package of a module, or its tests. Gives the program. */
-export const compiled = async (
-  folder: string,
-  what: 'program' | 'tests',
+/** Compiles a Go package or its tests, and returns the path of the executable. */
+export const compileGo = async (
+  directory: string,
+  target: 'program' | 'tests',
   source: string,
 ): Promise<string> => {
-  const program = join(folder, source, what)
-  const how = what === 'tests' ? ['test', '-c', '-vet=off'] : ['build']
-  await must('go', ['-C', join(folder, source), ...how, '-ldflags=-s', '-o', program])
+  const program = join(directory, source, target)
+  const subcommand = target === 'tests' ? ['test', '-c', '-vet=off'] : ['build']
+  await runOrThrow('go', [
+    '-C',
+    join(directory, source),
+    ...subcommand,
+    '-ldflags=-s',
+    '-o',
+    program,
+  ])
   return program
 }

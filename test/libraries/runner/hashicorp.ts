@@ -1,11 +1,11 @@
-/** hashicorp/raft, which needs Go. */
+/** Tests hashicorp/raft. Requires Go. */
 import { join } from 'node:path'
-import { compiled, withRecorder } from './go.ts'
-import type { Library, Peer } from './Peer.ts'
+import { compileGo, withRecorder } from './go.ts'
+import type { Library, LibrarySuite } from './Peer.ts'
 import { recorded } from './tools.ts'
 
-const built = async (name: string): Promise<string> =>
-  compiled(
+const build = async (name: string): Promise<string> =>
+  compileGo(
     await withRecorder(join('test', 'libraries', 'hashicorp'), name, '--recorder=hashicorp'),
     'tests',
     '.',
@@ -16,31 +16,31 @@ const library: Library = {
   version: '1.8.0',
   language: 'Go',
   noAdapter:
-    'it has no adapter: the goroutines and random timers of the library take steps that nobody asks for',
+    'the library has no adapter, because its goroutines and random timers take steps that a driver cannot control',
 }
 
-/** A script of faults, whose verdict does not depend on chance. */
-export const hashicorp: Peer = {
+/** Runs hashicorp/raft with a fixed sequence of faults, so the verdict is deterministic. */
+export const hashicorp: LibrarySuite = {
   name: 'hashicorp',
   prepare: async () => {
-    const program = await built('hashicorp')
-    // That test is the peer below.
+    const program = await build('hashicorp')
+    // TestFaults runs separately, in `hashicorpFaults`.
     const args = (seed: number) => [program, '-test.skip=Faults', `-seed=${seed}`]
     const goTest = {
       args: () => args(1),
       flags: ['-check', '-forgetful'],
       passes: false,
-      says: 'breaks TermNeverFalls',
+      expectedOutput: 'breaks TermNeverFalls',
     }
     return [{ name: 'hashicorp-1.8.0', log: recorded(args), goTest }]
   },
 }
 
-/** Random faults. No seed repeats a run of this library. */
-export const hashicorpFaults: Peer = {
+/** Runs hashicorp/raft with random faults. These runs cannot be reproduced from their seeds. */
+export const hashicorpFaults: LibrarySuite = {
   name: 'hashicorp-faults',
   prepare: async () => {
-    const program = await built('hashicorp-faults')
+    const program = await build('hashicorp-faults')
     const log = recorded((seed, steps) => [
       program,
       '-test.run=Faults',

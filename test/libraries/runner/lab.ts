@@ -1,111 +1,113 @@
 /**
- * A Raft as students write it, with the recorder of `init --lab`: a right one, and the same with
- * errors that the tests of such a lab do not find. Needs Go.
+ * Tests the `init --lab` recorder on a sample solution to the course labs. The correct solution
+ * must conform, and the checker must find each injected bug that the lab's own tests miss. Requires
+ * Go.
  */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { compiled, withRecorder } from './go.ts'
-import type { Bug, LibraryCluster, GoTest, Peer } from './Peer.ts'
+import { compileGo, withRecorder } from './go.ts'
+import type { LibraryBug, LibraryCluster, GoTest, LibrarySuite } from './Peer.ts'
 import { recorded } from './tools.ts'
 
 const LAB = join('test', 'integrations', 'recorders', 'lab')
 
-type Replaced = readonly [text: string, by: string]
+type Replacement = readonly [text: string, by: string]
 
-/** What `init --lab` says is left to the author. */
-const RECORDED: readonly Replaced[] = [
+/** The two edits that `init --lab` asks the student to make. */
+const RECORDER_EDITS: readonly Replacement[] = [
   ['mu        sync.Mutex', 'mu        labrpc.Mutex'],
   ['\tgo rf.ticker()', '\trf.mu.Record(rf)\n\tgo rf.ticker()'],
 ]
 
-interface Wrong extends Bug {
+interface InjectedBug extends LibraryBug {
   readonly name: string
-  readonly shows: RegExp
-  readonly errors: readonly Replaced[]
+  readonly pattern: RegExp
+  readonly errors: readonly Replacement[]
 }
 
-const WRONG: readonly Wrong[] = [
+const INJECTED_BUGS: readonly InjectedBug[] = [
   {
     name: 'vote-not-persisted',
-    what: 'the vote is not on disk',
+    what: 'votedFor is not persisted',
     errors: [['{rf.currentTerm, rf.votedFor, rf.log}', '{rf.currentTerm, -1, rf.log}']],
-    shows: /Restart.votedFor/,
+    pattern: /Restart.votedFor/,
     seed: 1,
   },
   {
     name: 'vote-forgotten',
-    what: 'the vote is forgotten when the leader is heard',
+    what: 'a follower clears votedFor when it hears from the leader',
     errors: [['rf.role = Follower\n', 'rf.role, rf.votedFor = Follower, -1\n']],
-    shows: /HandleAppendEntriesRequest.votedFor/,
+    pattern: /HandleAppendEntriesRequest.votedFor/,
     seed: 1,
   },
   {
     name: 'match-kept',
-    what: 'a new leader keeps matchIndex of its last term',
+    what: 'a reelected leader does not reset matchIndex',
     errors: [['\t\t\trf.matchIndex[j] = 0\n', '']],
-    shows: /NextIndexAboveMatchIndex/,
+    pattern: /NextIndexAboveMatchIndex/,
     seed: 25,
   },
   {
     name: 'match-falls',
-    what: 'a late answer lowers matchIndex',
+    what: 'a stale response lowers matchIndex',
     errors: [
       [
         'max(rf.matchIndex[i], args.PrevLogIndex+len(args.Entries))',
         'args.PrevLogIndex + len(args.Entries)',
       ],
     ],
-    shows: /MatchIndexMonotonic/,
+    pattern: /MatchIndexMonotonic/,
     seed: 1,
   },
   {
     name: 'old-term-counted',
-    what: 'an entry of an earlier term is committed by counting',
+    what: 'a leader commits an entry from an earlier term by counting replicas',
     errors: [[' && rf.log[n].Term == rf.currentTerm; n--', '; n--']],
-    shows: /CommitsOwnTerm/,
+    pattern: /CommitsOwnTerm/,
     seed: 25,
   },
   {
     name: 'truncated',
-    what: 'a late request removes what it does not know of',
+    what: 'a stale request truncates newer entries',
     errors: [
       ['Term != entry.Term {', 'Term != entry.Term || index > rf.commitIndex {'],
-      // So that the leader sends it again.
+      // Let nextIndex drop below matchIndex, so that the leader resends the truncated entries.
       [
         'max(rf.matchIndex[i]+1, min(rf.nextIndex[i], args.PrevLogIndex))',
         'max(1, args.PrevLogIndex)',
       ],
     ],
-    shows: /KeepsAcknowledged/,
+    pattern: /KeepsAcknowledged/,
     seed: 1,
   },
 ]
 
-const replaceIn = (file: string, replaced: readonly Replaced[]): void => {
+const replaceIn = (file: string, replacements: readonly Replacement[]): void => {
   const text = readFileSync(file, 'utf8')
-  const missing = replaced.find(([part]) => text.split(part).length !== 2)
-  if (missing !== undefined) throw new Error(`${file} has not once: ${missing[0]}`)
+  const missing = replacements.find(([part]) => text.split(part).length !== 2)
+  if (missing !== undefined)
+    throw new Error(`${file}: expected exactly one occurrence of ${missing[0]}`)
   writeFileSync(
     file,
-    replaced.reduce((now, [part, by]) => now.replace(part, by), text),
+    replacements.reduce((now, [part, by]) => now.replace(part, by), text),
   )
 }
 
-/** The verdict is told though `-run` does not ask for it. */
+/** These flags check that TestConformance runs even when `-run` does not select it. */
 const flags = ['-test.skip=', '-test.run=TestRaft', '-test.v']
 
-/** Makes a lab as a student would, and compiles its tests. */
-const built = async (
+/** Sets up a copy of the lab as a student would, applies the edits, and compiles its tests. */
+const buildLab = async (
   name: string,
-  errors: readonly Replaced[],
-  verdict?: Pick<GoTest, 'passes' | 'says'>,
+  errors: readonly Replacement[],
+  verdict?: Pick<GoTest, 'passes' | 'expectedOutput'>,
 ): Promise<LibraryCluster> => {
-  const folder = await withRecorder(LAB, `lab-${name}`, '--lab')
-  replaceIn(join(folder, 'raft', 'raft.go'), [...RECORDED, ...errors])
-  const program = await compiled(folder, 'tests', 'raft')
+  const directory = await withRecorder(LAB, `lab-${name}`, '--lab')
+  replaceIn(join(directory, 'raft', 'raft.go'), [...RECORDER_EDITS, ...errors])
+  const program = await compileGo(directory, 'tests', 'raft')
   const args = (seed: number, steps: number) => [
     program,
-    // The runs of all seeds are checked together afterwards; `goTest` tries that test.
+    // The traces of all seeds are checked together later. `goTest` covers TestConformance.
     '-test.skip=Conformance',
     `-seed=${String(seed)}`,
     `-rounds=${String(Math.ceil(steps / 50))}`,
@@ -117,14 +119,16 @@ const built = async (
   }
 }
 
-export const lab: Peer = {
+export const lab: LibrarySuite = {
   name: 'lab',
   prepare: async () => {
-    const clusters = [await built('right', [], { passes: true, says: ': conforms' })]
-    for (const { name, errors, ...bug } of WRONG) {
+    const clusters = [await buildLab('right', [], { passes: true, expectedOutput: ': conforms' })]
+    for (const { name, errors, ...bug } of INJECTED_BUGS) {
       const verdict =
-        name === 'vote-forgotten' ? { passes: false, says: bug.shows.source } : undefined
-      clusters.push({ ...(await built(name, errors, verdict)), bugs: [bug] })
+        name === 'vote-forgotten'
+          ? { passes: false, expectedOutput: bug.pattern.source }
+          : undefined
+      clusters.push({ ...(await buildLab(name, errors, verdict)), bugs: [bug] })
     }
     return clusters
   },

@@ -1,13 +1,16 @@
-/** MicroRaft, which needs Java and Maven. */
+/** Tests MicroRaft. Requires Java and Maven. */
 import { delimiter, join } from 'node:path'
 import { mavenJar } from '../../../scripts/running/Maven.ts'
-import { ours, type Bug, type LibraryCluster, type Peer } from './Peer.ts'
-import { BUILT, SOURCES, must, recorded, withTrace } from './tools.ts'
+import { reportLink, type LibraryBug, type LibraryCluster, type LibrarySuite } from './Peer.ts'
+import { BUILD_ROOT, SOURCES, runOrThrow, recorded, withTrace } from './tools.ts'
 
 const DRIVER = join(SOURCES, 'microraft')
-const FOLDER = join(BUILT, 'microraft')
+const BUILD_DIRECTORY = join(BUILD_ROOT, 'microraft')
 
-/** The library needs no more than SLF4J to run; its POM names plugins of its build, too. */
+/**
+ * The SHA-256 checksum of each jar. The jars are fetched individually because MicroRaft needs only
+ * SLF4J at run time, but its POM also lists build plugins as dependencies.
+ */
 const JARS = {
   'io.microraft:microraft:0.7': '6c534d642f3add1eb5d6044d492d5698944e0c57c4f982641ce6c0573520779d',
   'io.microraft:microraft:0.9': '71ab96db6fd34a07c20c6a73ac9458150751631d391116864b9e9430a888bec2',
@@ -16,42 +19,42 @@ const JARS = {
     '57928d6e5a6edeb2abd3770a8f95ba44dce45f3b23b7a9dc2b309c581552a78b',
 }
 
-/** A run is over before Java's second compiler pays. */
-const SHORT_LIVED = '-XX:TieredStopAtLevel=1'
+/** Disables the optimizing JIT compiler, because the runs are too short to benefit from it. */
+const QUICK_JIT_FLAG = '-XX:TieredStopAtLevel=1'
 
-/** How many servers a run has, and what it uses of what the library offers; each seed has the next. */
+/** The cluster size and options of each run. Successive seeds cycle through this list. */
 const RUNS = [
   ['3', ''],
   ['5', 'Compaction,LeadershipTransfer'],
   ['5', 'SingleServerChanges,Compaction'],
 ] as const
 
-/** Compiles a class of the driver. Gives the command that runs a class. */
+/** Compiles a driver class. Returns a `java` command, to which the caller appends a class name. */
 const java = async (
   main: string,
   ...artifacts: readonly (keyof typeof JARS)[]
 ): Promise<readonly string[]> => {
-  const classes = join(FOLDER, main)
+  const classes = join(BUILD_DIRECTORY, main)
   const jars: string[] = []
   for (const artifact of [...artifacts, 'org.slf4j:slf4j-api:1.7.36'] as const)
-    jars.push(await mavenJar(artifact, JARS[artifact], FOLDER))
-  await must('javac', [
-    ...[`-J${SHORT_LIVED}`, '-d', classes, '-cp', jars.join(delimiter)],
+    jars.push(await mavenJar(artifact, JARS[artifact], BUILD_DIRECTORY))
+  await runOrThrow('javac', [
+    ...[`-J${QUICK_JIT_FLAG}`, '-d', classes, '-cp', jars.join(delimiter)],
     ...['-sourcepath', [DRIVER, join('integrations', 'recorders', 'java')].join(delimiter)],
     join(DRIVER, `${main}.java`),
   ])
-  return ['java', SHORT_LIVED, '-cp', [classes, ...jars].join(delimiter)]
+  return ['java', QUICK_JIT_FLAG, '-cp', [classes, ...jars].join(delimiter)]
 }
 
 const excused = {
   AnswerFromBeforeTheRemovalCounts:
-    'the answer is still true, unless a removed server comes back empty under its old id, and the library asks for unique ids',
+    'the response is still accurate unless a removed server rejoins with an empty log and its old ID, and the library requires unique IDs',
 }
 
 const cluster = (
   version: string,
   command: readonly string[],
-  bugs: readonly Bug[],
+  bugs: readonly LibraryBug[],
 ): LibraryCluster => ({
   name: `microraft-${version}`,
   library: { name: 'MicroRaft', version, language: 'Java', excused },
@@ -62,43 +65,47 @@ const cluster = (
   bugs,
 })
 
-const ownVote = (line: number): Bug => ({
+const ownVote = (line: number): LibraryBug => ({
   what: 'a removed server counts its own vote',
-  shows: /"action":"BecomeLeader\(/,
-  read: {
+  pattern: /"action":"BecomeLeader\(/,
+  analysis: {
     section: 'membership',
     code: `RaftState.java:${line}`,
     losesData: true,
-    report: ours('microraft-own-vote'),
+    report: reportLink('microraft-own-vote'),
     like: ['RemovedServerCountsItsOwnVote'],
   },
 })
 
-const mended = { section: 'replication', report: 'mended in 0.9' } as const
+const fixed = { section: 'replication', report: 'fixed in 0.9' } as const
 
-/** The version that the recorder was written for. */
-export const microRaft: Peer = {
+/** Tests MicroRaft 0.7, the version that the recorder targets. */
+export const microRaft: LibrarySuite = {
   name: 'microraft',
   prepare: async () => [
     cluster('0.7', await java('Cluster', 'io.microraft:microraft:0.7'), [
       {
-        what: 'commitIndex goes back',
-        shows: /CommitIndexMonotonic/,
+        what: 'commitIndex decreases',
+        pattern: /CommitIndexMonotonic/,
         seed: 5,
-        read: { ...mended, code: 'AppendEntriesRequestHandler.java:125', losesData: false },
+        analysis: { ...fixed, code: 'AppendEntriesRequestHandler.java:125', losesData: false },
       },
       {
-        what: 'an answer of an earlier term counts',
-        shows: /HandleAppendEntriesResponse.matchIndex/,
+        what: 'a leader counts a response from an earlier term',
+        pattern: /HandleAppendEntriesResponse.matchIndex/,
         seed: 22,
-        read: { ...mended, code: 'AppendEntriesSuccessResponseHandler.java:64', losesData: true },
+        analysis: {
+          ...fixed,
+          code: 'AppendEntriesSuccessResponseHandler.java:64',
+          losesData: true,
+        },
       },
       { ...ownVote(508), seed: 35 },
     ]),
   ],
 }
 
-export const laterMicroRaft: Peer = {
+export const microRaft09: LibrarySuite = {
   name: 'microraft-0.9',
   prepare: async () => {
     const command = await java(

@@ -1,117 +1,169 @@
-/** PySyncObj, which needs Python with pip. */
-import { ours, type Bug, type LibraryCluster, type Peer, type Reading } from './Peer.ts'
-import { commandLine, must, printed, python, recorded } from './tools.ts'
+/** Tests PySyncObj. Requires Python with pip. */
+import {
+  reportLink,
+  type LibraryBug,
+  type LibraryCluster,
+  type LibrarySuite,
+  type BugAnalysis,
+} from './Peer.ts'
+import { commandLine, runOrThrow, printed, python, recorded } from './tools.ts'
 
-/** Earlier versions are here to show that their known bugs are found. */
+/**
+ * The version in the tables. Older versions run only to confirm that their known bugs are found.
+ */
 const library = { name: 'PySyncObj', version: '0.3.17', language: 'Python', isOrdered: true }
 
 const script = (version: string, name: string) => python('pysyncobj', version, name)
 
 const cluster = async (
   version: string,
-  bugs: readonly Bug[],
+  bugs: readonly LibraryBug[],
   flags: readonly string[] = [],
-  what = '',
+  suffix = '',
 ): Promise<LibraryCluster> => {
   const main = await script(version, 'main.py')
   return {
-    name: `pysyncobj-${version}${what}`,
+    name: `pysyncobj-${version}${suffix}`,
     ...(version === library.version && {
       library,
       adapter: commandLine(await script(version, 'adapter.py')),
     }),
     log: printed((seed, steps) =>
-      must('env', [...main, '--seed', String(seed), '--steps', String(steps), ...flags]),
+      runOrThrow('env', [...main, '--seed', String(seed), '--steps', String(steps), ...flags]),
     ),
-    showsAll: true,
-    // It removes what it has acknowledged whenever a request comes again; the rest is checked all the same.
+    logsFullState: true,
+    // PySyncObj truncates acknowledged entries whenever a request is resent. Accept that violation
+    // so that the rest of the trace is still checked.
     differs: ['AppendEntries.nextIndex', 'KeepsAcknowledged'],
     bugs,
   }
 }
 
-/** Data can be lost by each of those that are new. */
-const read = (
-  section: Reading['section'],
+/** Returns the analysis of a newly found PySyncObj bug. All of these bugs can lose data. */
+const newBugAnalysis = (
+  section: BugAnalysis['section'],
   code: string,
   report: string,
   ...like: readonly string[]
-): Reading => ({ section, code, losesData: true, report: ours(`pysyncobj-${report}`), like })
+): BugAnalysis => ({
+  section,
+  code,
+  losesData: true,
+  report: reportLink(`pysyncobj-${report}`),
+  like,
+})
 
-const issue166 = { what: 'commitIndex goes back (166)', shows: /CommitIndexMonotonic/ }
+const issue166 = {
+  what: 'commitIndex decreases (bakwc/PySyncObj#166)',
+  pattern: /CommitIndexMonotonic/,
+}
 const issue167 = {
-  what: 'nextIndex is not above matchIndex (167)',
-  shows: /HandleAppendEntriesResponse.nextIndex/,
+  what: 'nextIndex is not greater than matchIndex (bakwc/PySyncObj#167)',
+  pattern: /HandleAppendEntriesResponse.nextIndex/,
 }
 const issue169 = {
-  what: 'an old term is committed (169)',
-  shows: /TermAt\(i, N\) = currentTerm\[i\]/,
+  what: 'a leader commits an entry from an earlier term (bakwc/PySyncObj#169)',
+  pattern: /TermAt\(i, N\) = currentTerm\[i\]/,
 }
 
-const forgets = {
-  what: 'a request removes acknowledged entries',
-  shows: /KeepsAcknowledged/,
-  read: read('replication', 'syncobj.py:991-1004', 'removed', 'CutsWhatMatches'),
+const truncatesAcknowledged = {
+  what: 'a follower truncates entries that it has acknowledged',
+  pattern: /KeepsAcknowledged/,
+  analysis: newBugAnalysis('replication', 'syncobj.py:991-1004', 'removed', 'CutsWhatMatches'),
 }
-const countsOldAnswer = {
-  what: 'an answer of an earlier term counts',
-  shows: /"field":"matchIndex"/,
-  read: read('replication', 'syncobj.py:1070-1082', 'old-answer', 'ResponseOfAnEarlierTermCounts'),
+const countsStaleResponse = {
+  what: 'a leader counts a response from an earlier term',
+  pattern: /"field":"matchIndex"/,
+  analysis: newBugAnalysis(
+    'replication',
+    'syncobj.py:1070-1082',
+    'old-answer',
+    'ResponseOfAnEarlierTermCounts',
+  ),
 }
 
-/** What comes of `forgets`. */
-const sendsAgain = {
-  ...forgets,
-  what: 'so nextIndex goes back below matchIndex',
-  shows: /NextIndexAboveMatchIndex/,
+/** This bug and the next are consequences of `truncatesAcknowledged`. */
+const nextIndexTooLow = {
+  ...truncatesAcknowledged,
+  what: 'truncating acknowledged entries makes nextIndex drop below matchIndex',
+  pattern: /NextIndexAboveMatchIndex/,
 }
 const losesCommitted = {
-  ...forgets,
-  what: 'so a committed entry is lost',
-  shows: /LeaderCompleteness/,
+  ...truncatesAcknowledged,
+  what: 'truncating acknowledged entries loses a committed entry',
+  pattern: /LeaderCompleteness/,
 }
 
-const commitsUnseen = {
-  what: 'a piece of a snapshot commits what was not compared',
-  shows: /"differences":\[\{"field":"commitIndex"/,
-  read: read('snapshots', 'syncobj.py:1032-1033', 'not-compared', 'ChunkCommits'),
+const chunkCommits = {
+  what: 'a snapshot chunk makes a follower commit unverified entries',
+  pattern: /"differences":\[\{"field":"commitIndex"/,
+  analysis: newBugAnalysis('snapshots', 'syncobj.py:1032-1033', 'not-compared', 'ChunkCommits'),
 }
-const goesBack = {
-  what: 'a snapshot takes committed entries back',
-  shows: /KeepsAcknowledged/,
-  read: read('snapshots', 'syncobj.py:1022-1025', 'taken-back', 'StaleSnapshotInstalled'),
+const installsStaleSnapshot = {
+  what: 'a stale snapshot discards committed entries',
+  pattern: /KeepsAcknowledged/,
+  analysis: newBugAnalysis(
+    'snapshots',
+    'syncobj.py:1022-1025',
+    'taken-back',
+    'StaleSnapshotInstalled',
+  ),
 }
 const losesLog = {
-  what: 'a crash empties the log',
-  shows: /"actions":\["Restart"/,
-  read: read('crashes', 'journal.py:252-256', 'crash', 'CrashInCompactionLosesTheLog'),
+  what: 'a crash during compaction empties the log',
+  pattern: /"actions":\["Restart"/,
+  analysis: newBugAnalysis(
+    'crashes',
+    'journal.py:252-256',
+    'crash',
+    'CrashInCompactionLosesTheLog',
+  ),
 }
-const changesAtOnce = {
-  what: 'a change of the membership begins before the last one is committed',
-  shows: /LatestConfigurationIndex\(i, LastIndex\(i\)\)/,
-  read: read('membership', 'syncobj.py:1361-1369', 'changes-at-once', 'ServerRemovedDuringAChange'),
+const concurrentChanges = {
+  what: 'a membership change starts before the previous change is committed',
+  pattern: /LatestConfigurationIndex\(i, LastIndex\(i\)\)/,
+  analysis: newBugAnalysis(
+    'membership',
+    'syncobj.py:1361-1369',
+    'changes-at-once',
+    'ServerRemovedDuringAChange',
+  ),
 }
-const changesAgain = {
-  what: 'an earlier change takes effect once more when it is applied',
-  shows: /"actions":\["ApplyEntry"/,
-  read: read('membership', 'syncobj.py:887-890', 'changes-again', 'ChangeMadeAgainWhenApplied'),
+const reappliesChange = {
+  what: 'a superseded membership change takes effect again when it is applied',
+  pattern: /"actions":\["ApplyEntry"/,
+  analysis: newBugAnalysis(
+    'membership',
+    'syncobj.py:887-890',
+    'changes-again',
+    'ChangeMadeAgainWhenApplied',
+  ),
 }
-const coversTooMuch = {
-  what: 'a snapshot brings a change that it does not cover',
-  shows: /"HandleAppendEntriesRequest","ApplyEntry"\],"differences":\[\{"field":"configuration"/,
-  read: read('snapshots', 'syncobj.py:1469-1470', 'covers-too-much', 'LatestConfigurationCovered'),
+const wrongSnapshotConfiguration = {
+  what: 'a snapshot includes a membership change from after its last index',
+  pattern: /"HandleAppendEntriesRequest","ApplyEntry"\],"differences":\[\{"field":"configuration"/,
+  analysis: newBugAnalysis(
+    'snapshots',
+    'syncobj.py:1469-1470',
+    'covers-too-much',
+    'LatestConfigurationCovered',
+  ),
 }
 
-/** Processes of their own with the recorder, as users have them. */
+/**
+ * Returns a cluster that uses the recorder as an application would, with one process per server.
+ */
 const processes = async (version: string): Promise<LibraryCluster> => {
   const main = await script(version, 'recorded.py')
   return { name: `pysyncobj-${version}-recorded`, log: recorded((seed) => [...main, String(seed)]) }
 }
 
-/** All that is to be sent goes into one message, so that nothing else is removed. */
-const IN_ONE = ['--batch', '65536']
+/**
+ * Sends all pending entries in one request, so that the truncation bug does not hide other bugs.
+ */
+const SINGLE_BATCH = ['--batch', '65536']
 
-export const pysyncobj: Peer = {
+export const pysyncobj: LibrarySuite = {
   name: 'pysyncobj',
   prepare: async () => [
     await cluster('0.3.11', [
@@ -120,42 +172,42 @@ export const pysyncobj: Peer = {
       { ...issue169, seed: 3 },
     ]),
     await cluster('0.3.12', [
-      { ...forgets, seed: 22 },
-      { ...countsOldAnswer, seed: 18 },
+      { ...truncatesAcknowledged, seed: 22 },
+      { ...countsStaleResponse, seed: 18 },
     ]),
     await cluster(
       '0.3.17',
       [
-        { ...forgets, seed: 230 },
-        { ...countsOldAnswer, seed: 380 },
-        { ...sendsAgain, seed: 271 },
+        { ...truncatesAcknowledged, seed: 230 },
+        { ...countsStaleResponse, seed: 380 },
+        { ...nextIndexTooLow, seed: 271 },
         { ...losesCommitted, seed: 186 },
       ],
-      // With less in a message, more is cut off by the next one.
+      // With small batches, a resent request truncates more entries.
       ['--batch', '60', '--restarts'],
     ),
     await cluster(
       '0.3.17',
       [
-        { ...commitsUnseen, seed: 23 },
-        { ...goesBack, seed: 7 },
+        { ...chunkCommits, seed: 23 },
+        { ...installsStaleSnapshot, seed: 7 },
         { ...losesLog, seed: 41 },
-        { ...countsOldAnswer, seed: 380 },
+        { ...countsStaleResponse, seed: 380 },
       ],
-      ['--snapshots', '--files', '--restarts', '--transfers', ...IN_ONE],
+      ['--snapshots', '--files', '--restarts', '--transfers', ...SINGLE_BATCH],
       '-snapshots',
     ),
     await cluster(
       '0.3.17',
       [
-        { ...changesAtOnce, seed: 49 },
-        { ...changesAgain, seed: 2 },
-        { ...coversTooMuch, seed: 42 },
-        { ...commitsUnseen, seed: 26 },
-        { ...goesBack, seed: 53 },
-        { ...countsOldAnswer, seed: 66 },
+        { ...concurrentChanges, seed: 49 },
+        { ...reappliesChange, seed: 2 },
+        { ...wrongSnapshotConfiguration, seed: 42 },
+        { ...chunkCommits, seed: 26 },
+        { ...installsStaleSnapshot, seed: 53 },
+        { ...countsStaleResponse, seed: 66 },
       ],
-      ['--changes', '--servers', '5', '--snapshots', ...IN_ONE],
+      ['--changes', '--servers', '5', '--snapshots', ...SINGLE_BATCH],
       '-changes',
     ),
     await processes('0.3.17'),

@@ -1,9 +1,9 @@
-/** TiKV's raft-rs, which needs Cargo. */
-import { lateRefusal } from './etcd.ts'
-import { issue, type Peer } from './Peer.ts'
-import { cargoBuilt, recorded, withTrace } from './tools.ts'
+/** Tests TiKV's raft-rs. Requires Cargo. */
+import { staleRejection } from './etcd.ts'
+import { issueLink, type LibrarySuite } from './Peer.ts'
+import { cargoBuild, recorded, withTrace } from './tools.ts'
 
-/** What a run uses of what the library offers; each seed has the next of them. */
+/** The options that each run enables. Successive seeds cycle through this list. */
 const OPTIONS = [
   'PreVote,CheckQuorum,LeadershipTransfer',
   'PreVote',
@@ -11,10 +11,10 @@ const OPTIONS = [
   'SingleServerChanges,Compaction,PreVote',
 ] as const
 
-export const raftRs: Peer = {
+export const raftRs: LibrarySuite = {
   name: 'raft-rs',
   prepare: async () => {
-    const program = await cargoBuilt('raft-rs', 'raft-rs-cluster')
+    const program = await cargoBuild('raft-rs', 'raft-rs-cluster')
     return [
       {
         name: 'raft-rs-0.7.0',
@@ -25,7 +25,10 @@ export const raftRs: Peer = {
         ]),
         adapter: withTrace('raft-rs', [program]),
         bugs: [
-          { ...lateRefusal('src/tracker/progress.rs:194', issue('tikv/raft-rs', 555)), seed: 14 },
+          {
+            ...staleRejection('src/tracker/progress.rs:194', issueLink('tikv/raft-rs', 555)),
+            seed: 14,
+          },
         ],
       },
     ]

@@ -1,24 +1,33 @@
-/** The columns of the table by sections. D is the dissertation. */
+/** Groups actions and deviations by the section of the paper or dissertation that covers them. */
 
-/** Each with the names of actions, messages and variables that belong to it; of several the last counts. */
+/**
+ * Each section's column heading, and a pattern that matches the names of its actions, messages, and
+ * variables. If several patterns match a name, the last one wins.
+ */
 export const SECTIONS = {
-  terms: ['5.1 terms', /Term/],
-  elections: ['5.2, 5.4.1 elections', /Timeout|Vote|BecomeLeader|Contact|role/],
-  replication: ['5.3 replication', /AppendEntries|ClientRequest|MatchIndex|log/],
-  commitment: ['5.4.2 commitment', /commitIndex|ApplyEntry|lastApplied/i],
-  crashes: ['5.5 crashes', /Restart|CompleteWrite/],
-  membership: ['6, D 4 membership', /configuration|\wServer|Learner|StepDown|StartRound/i],
-  snapshots: ['7 snapshots', /snapshot/i],
-  preVotes: ['D 9.6 pre-votes', /PreVote|Candidate/],
-  transfer: ['D 3.10 transfer', /Transfer|TimeoutNow/],
+  terms: ['terms (§5.1)', /Term/],
+  elections: ['elections (§5.2, §5.4.1)', /Timeout|Vote|BecomeLeader|Contact|role/],
+  replication: ['replication (§5.3)', /AppendEntries|ClientRequest|MatchIndex|log/],
+  commitment: ['commitment (§5.4.2)', /commitIndex|ApplyEntry|lastApplied/i],
+  crashes: ['crashes (§5.5)', /Restart|CompleteWrite/],
+  membership: [
+    'membership (§6, dissertation §4)',
+    /configuration|\wServer|Learner|StepDown|StartRound/i,
+  ],
+  snapshots: ['snapshots (§7)', /snapshot/i],
+  preVotes: ['pre-vote (dissertation §9.6)', /PreVote|Candidate/],
+  transfer: ['leadership transfer (dissertation §3.10)', /Transfer|TimeoutNow/],
 } as const
 
-export type Section = keyof typeof SECTIONS
+export type TableSection = keyof typeof SECTIONS
 
-export const sections = Object.keys(SECTIONS) as readonly Section[]
+export const sections = Object.keys(SECTIONS) as readonly TableSection[]
 
-/** Of an action, or of a kind of difference: by the first part of its name that tells one. */
-export const sectionOf = (name: string): Section | undefined =>
+/**
+ * Returns the section for an action or deviation, based on the first dot-separated part of its name
+ * that matches a section. Returns undefined if no part matches.
+ */
+export const sectionOf = (name: string): TableSection | undefined =>
   name
     .split('.')
     .flatMap((part) => sections.findLast((one) => SECTIONS[one][1].test(part)) ?? [])[0]

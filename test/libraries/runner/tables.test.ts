@@ -1,22 +1,22 @@
 import { readFileSync, readdirSync } from 'node:fs'
 import test from 'ava'
-import type { Bug, Library, Reading } from './Peer.ts'
-import { rowOf, unbacked, type Row } from './Row.ts'
+import type { LibraryBug, Library, BugAnalysis } from './Peer.ts'
+import { rowOf, unsupportedClaims, type Row } from './Row.ts'
 import { sectionOf } from './sections.ts'
 import { PAGE, measured, withTables } from './tables.ts'
-import type { Verdict } from './Verdict.ts'
+import type { CheckOutput } from './Verdict.ts'
 
 const library: Library = { name: 'toy', version: '1', language: 'Go' }
-const read: Reading = {
+const analysis: BugAnalysis = {
   section: 'crashes',
   code: 'raft.go:7',
   losesData: true,
   report: '',
   like: ['Forgets'],
 }
-const forgets: Bug = { what: 'it forgets', shows: /Restart.votedFor/, read }
+const forgets: LibraryBug = { what: 'votedFor is lost', pattern: /Restart.votedFor/, analysis }
 
-const verdict: Verdict = {
+const verdict: CheckOutput = {
   file: 'run.ndjson',
   verdict: 'diverges',
   events: 9,
@@ -24,14 +24,19 @@ const verdict: Verdict = {
   coverage: { actions: { Timeout: 2, BecomeLeader: 1, AppendEntries: 5, Restart: 1 } },
 }
 
-const rowWith = (bugs: readonly Bug[], gallery: 'has it' | 'has not', of = library): Row =>
+const rowWith = (
+  bugs: readonly LibraryBug[],
+  gallery: 'affected' | 'not affected',
+  lib = library,
+): Row =>
   rowOf(
-    of,
+    lib,
     'toy',
     [{ cluster: { name: 'toy-1', bugs }, verdicts: [verdict] }],
     [
       {
         name: 'Forgets',
+        catalogNumber: 8,
         section: '5.5',
         seenIn: '',
         symptom: '',
@@ -48,48 +53,53 @@ const cellsOf = (table: string, ...rows: readonly Row[]) =>
     ?.slice(2, -2)
     .split(' | ')
 
-test('a cell says how often its section was exercised, or that it was not', (t) => {
-  t.deepEqual(cellsOf('bySections', rowWith([forgets], 'has it'))?.slice(1, 6), [
-    'not tried',
+test('a table cell shows the grade and action count of a section, or that the section was not tested', (t) => {
+  t.deepEqual(cellsOf('bySections', rowWith([forgets], 'affected'))?.slice(1, 6), [
+    'not tested',
     'conforms (3)',
     'differs (5)',
-    'not tried',
+    'not tested',
     '[**diverges, can lose data**](#the-bugs)',
   ])
 })
 
-test('a library is not cleared of a bug that another run shows, nor by a run that its links forbid', (t) => {
+test('a library is not marked as unaffected if another run shows the bug or the gallery run needs non-FIFO links', (t) => {
   const rows = [
-    rowWith([], 'has not'),
-    rowWith([{ ...forgets, seed: 1 }], 'has not'),
-    rowWith([], 'has not', { ...library, isOrdered: true }),
+    rowWith([], 'not affected'),
+    rowWith([{ ...forgets, seed: 1 }], 'not affected'),
+    rowWith([], 'not affected', { ...library, isOrdered: true }),
   ]
-  t.deepEqual(cellsOf('byBugs', ...rows), ['Forgets', 'has not', '**has it** †', '? (1)'])
+  t.deepEqual(cellsOf('byBugs', ...rows), ['Forgets', 'not affected', '**affected** †', '? (1)'])
 })
 
-test('an accusation needs both a run and a reading of the code', (t) => {
-  t.deepEqual(unbacked(rowWith([forgets], 'has it')), [])
-  t.deepEqual(unbacked(rowWith([forgets], 'has not')), ['the gallery does not show it: it forgets'])
-  t.regex(unbacked(rowWith([], 'has it')).join(), /shows Forgets: read the library's code/)
-  t.throws(() => rowWith([{ what: 'it forgets', seed: 1 }], 'has not'), {
-    message: /nobody has read/,
+test('a reported bug needs both a reproducing run and a source code analysis', (t) => {
+  t.deepEqual(unsupportedClaims(rowWith([forgets], 'affected')), [])
+  t.deepEqual(unsupportedClaims(rowWith([forgets], 'not affected')), [
+    'the gallery does not reproduce this known bug: votedFor is lost',
+  ])
+  t.regex(
+    unsupportedClaims(rowWith([], 'affected')).join(),
+    /reproduces Forgets: confirm it in the library's source code/,
+  )
+  t.throws(() => rowWith([{ what: 'votedFor is lost', seed: 1 }], 'not affected'), {
+    message: /has no analysis/,
   })
 })
 
-test('the page shows what was measured (npm run verify -- libraries --table)', (t) => {
+test('docs/Implementations.md matches the saved results (update with npm run verify -- libraries --table)', (t) => {
   const page = readFileSync(PAGE, 'utf8')
   t.is(withTables(page, measured()), page)
   t.not(withTables(page, []), page)
 })
 
-test('each difference that was measured shows in a cell', (t) => {
+test('every measured deviation belongs to a section that the library was tested on', (t) => {
   const hidden = measured().flatMap(({ differs, taken }) =>
     differs.filter((kind) => !Object.hasOwn(taken, sectionOf(kind) ?? '')),
   )
   t.deepEqual(hidden, [])
 })
 
-test('each new bug has a report, and each report a bug', (t) => {
+test('every new bug has a report in docs/reports, and every report has a bug', (t) => {
   const linked = measured().flatMap(({ bugs }) =>
     bugs.flatMap(({ report }) => /\(reports\/(.+)\)/.exec(report)?.[1] ?? []),
   )

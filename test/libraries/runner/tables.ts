@@ -1,12 +1,18 @@
-/** The tables of `docs/Implementations.md`, each between `<!-- measured NAME -->` and `<!-- /measured -->`. */
+/**
+ * Generates the tables in `docs/Implementations.md`. Each table goes between the markers
+ * `<!-- measured NAME -->` and `<!-- /measured -->`.
+ */
 import { readFileSync } from 'node:fs'
 import { basename } from 'node:path'
 import { count } from '../../../src/report/Figures.ts'
-import { HAS_IT, HAS_NOT, type Found, type Row } from './Row.ts'
-import { SECTIONS, sectionOf, sections, type Section } from './sections.ts'
+import { AFFECTED, NOT_AFFECTED, type ConfirmedBug, type Row } from './Row.ts'
+import { SECTIONS, sectionOf, sections, type TableSection } from './sections.ts'
 
 export const PAGE = 'docs/Implementations.md'
-/** The rows as they were measured last, so that one library can be measured without the tools of all others. */
+/**
+ * The file that stores every library's latest results, so that one library can be measured again
+ * without the toolchains of the others.
+ */
 export const MEASURED = 'traces/peers/measured.json'
 
 export const measured = (): readonly Row[] =>
@@ -14,8 +20,8 @@ export const measured = (): readonly Row[] =>
 
 export const titleOf = ({ name, version }: Row): string => `${name} ${version}`
 
-/** Where the trace of a schedule is kept. */
-export const keptTrace = (cluster: string, schedule: string): string =>
+/** Returns the repository path of the saved trace for a schedule. */
+export const savedTracePath = (cluster: string, schedule: string): string =>
   `traces/peers/${cluster}-${basename(schedule)}.ndjson`
 
 const table = (head: readonly string[], rows: readonly (readonly string[])[]): string =>
@@ -23,12 +29,12 @@ const table = (head: readonly string[], rows: readonly (readonly string[])[]): s
 
 const code = (text: string): string => `\`${text}\``
 
-const gradeOf = ({ bugs, taken, differs }: Row, section: Section): string => {
+const gradeOf = ({ bugs, taken, differs }: Row, section: TableSection): string => {
   const found = bugs.filter((bug) => bug.section === section)
   if (found.some((bug) => bug.losesData)) return '[**diverges, can lose data**](#the-bugs)'
   if (found.length > 0) return '[diverges](#the-bugs)'
   const steps = taken[section]
-  if (steps === undefined) return 'not tried'
+  if (steps === undefined) return 'not tested'
   return `${differs.some((kind) => sectionOf(kind) === section) ? 'differs' : 'conforms'} (${count(steps)})`
 }
 
@@ -43,13 +49,7 @@ const bySections = (rows: readonly Row[]): string =>
 
 const runs = (rows: readonly Row[]): string =>
   table(
-    [
-      'implementation',
-      code('npm run verify -- libraries --'),
-      'runs',
-      'lines checked',
-      'differs in',
-    ],
+    ['implementation', code('npm run verify -- libraries'), 'runs', 'lines checked', 'deviations'],
     rows.map((row) => [
       titleOf(row),
       code(row.command),
@@ -59,17 +59,25 @@ const runs = (rows: readonly Row[]): string =>
     ]),
   )
 
-const runOf = ({ cluster, seed, schedule, like = [] }: Found): string => {
+const runOf = ({ cluster, seed, schedule, like = [] }: ConfirmedBug): string => {
   if (schedule !== undefined)
-    return `[schedule](../test/libraries/${schedule}.schedule), [trace](../${keptTrace(cluster, schedule)})`
+    return `[schedule](../test/libraries/${schedule}.schedule), [trace](../${savedTracePath(cluster, schedule)})`
   return seed === undefined
-    ? `the gallery's ${like.map(code).join(', ')}`
+    ? `gallery run ${like.map(code).join(', ')}`
     : `seed ${seed} of ${cluster}`
 }
 
 const bugs = (rows: readonly Row[]): string =>
   table(
-    ['implementation', 'section', 'bug', 'can lose data', 'their code', 'shown by', 'report'],
+    [
+      'implementation',
+      'section',
+      'bug',
+      'can lose data',
+      'source location',
+      'reproduced by',
+      'report',
+    ],
     rows.flatMap((row) =>
       row.bugs.map((bug) => [
         titleOf(row),
@@ -83,18 +91,21 @@ const bugs = (rows: readonly Row[]): string =>
     ),
   )
 
-/** Reasons stand below the table, each once, and a cell has the number. */
+/** Returns the table of gallery bugs by library. Explanations become numbered notes below it. */
 const byBugs = (all: readonly Row[]): string => {
   const rows = all.filter(({ gallery, noAdapter }) => gallery ?? noAdapter)
   const reasons = new Set<string>()
   const note = (why: string): number => [...reasons.add(why)].indexOf(why) + 1
   const cellOf = (row: Row, name: string): string => {
     const outcome =
-      row.gallery?.[name] ?? row.noAdapter ?? 'it was measured before the gallery had this bug'
+      row.gallery?.[name] ??
+      row.noAdapter ??
+      'this bug was added to the gallery after the library was measured'
     const excuse = row.excused?.[name]
-    if (outcome === HAS_IT) return excuse === undefined ? '**has it**' : `symptom (${note(excuse)})`
-    if (row.bugs.some(({ like }) => like?.includes(name))) return '**has it** †'
-    return outcome === HAS_NOT ? outcome : `? (${note(outcome)})`
+    if (outcome === AFFECTED)
+      return excuse === undefined ? '**affected**' : `symptom (${note(excuse)})`
+    if (row.bugs.some(({ like }) => like?.includes(name))) return '**affected** †'
+    return outcome === NOT_AFFECTED ? outcome : `? (${note(outcome)})`
   }
   const names = new Set(rows.flatMap(({ gallery = {} }) => Object.keys(gallery)))
   const cells = [...names].map((name) => [name, ...rows.map((row) => cellOf(row, name))])
@@ -105,7 +116,7 @@ const byBugs = (all: readonly Row[]): string => {
   ].join('\n')
 }
 
-/** The page with the tables of these rows; what is outside of the marks stays as it is. */
+/** Returns the page with its tables regenerated from `rows`, leaving all other text unchanged. */
 export const withTables = (page: string, rows: readonly Row[]): string =>
   Object.entries({ bySections, runs, bugs, byBugs }).reduce(
     (text, [name, tableOf]) =>

@@ -1,4 +1,6 @@
-/** How peers are built and run. Whatever fails throws, with what the tool has said. */
+/**
+ * Helpers for building and running library drivers. If a tool fails, the error includes its output.
+ */
 import { existsSync, writeFileSync } from 'node:fs'
 import { delimiter, join, resolve } from 'node:path'
 import process from 'node:process'
@@ -6,36 +8,43 @@ import { run } from '../../../scripts/running/Process.ts'
 import { PROGRAM, type LibraryCluster } from './Peer.ts'
 
 export const SOURCES = join('test', 'libraries')
-export const BUILT = join('build', 'libraries')
+export const BUILD_ROOT = join('build', 'libraries')
 
-/** Gives the standard output. */
-export const must = async (command: string, args: readonly string[]): Promise<string> => {
+/** Runs a command and returns its standard output. Throws if the exit code is not 0. */
+export const runOrThrow = async (command: string, args: readonly string[]): Promise<string> => {
   const { status, stdout, output } = await run(command, args)
   if (status !== 0) throw new Error(`${command} ${args.join(' ')}:\n${output.slice(-4000)}`)
   return stdout
 }
 
-/** What a command of our own program says with `--json`, whatever its verdict. */
-export const answerOf = async (args: readonly string[]): Promise<unknown> => {
+/**
+ * Runs `raft-conformance` with `--json` and returns the parsed output, whatever the verdict. Throws
+ * if the command exits with code 2 or prints nothing.
+ */
+export const runJson = async (args: readonly string[]): Promise<unknown> => {
   const { status, stdout, output } = await run(process.execPath, [PROGRAM, ...args, '--json'])
   if (status === 2 || stdout === '') throw new Error(`${args.join(' ')}:\n${output.slice(-2000)}`)
   return JSON.parse(stdout)
 }
 
-/** A program with a recorder. @param args those of `env` that run it */
+/**
+ * Returns a function that runs a program with its recorder enabled.
+ *
+ * @param args Returns the `env` arguments that run the program.
+ */
 export const recorded =
   (args: (seed: number, steps: number) => readonly string[]): LibraryCluster['log'] =>
-  (folder, seed, steps) =>
-    must('env', [`RAFT_TRACE=${resolve(folder)}`, ...args(seed, steps)])
+  (directory, seed, steps) =>
+    runOrThrow('env', [`RAFT_TRACE=${resolve(directory)}`, ...args(seed, steps)])
 
-/** What gives the whole trace as a text. */
+/** Returns a function that saves the string produced by `trace` as the run's only trace file. */
 export const printed =
   (trace: (seed: number, steps: number) => Promise<string>): LibraryCluster['log'] =>
-  async (folder, seed, steps) => {
-    writeFileSync(join(folder, 'run.ndjson'), await trace(seed, steps))
+  async (directory, seed, steps) => {
+    writeFileSync(join(directory, 'run.ndjson'), await trace(seed, steps))
   }
 
-/** Arguments of `env`, for a shell. */
+/** Returns a shell command that runs `env` with the given arguments, quoted as needed. */
 export const commandLine = (args: readonly string[]): string =>
   [
     'env',
@@ -44,35 +53,43 @@ export const commandLine = (args: readonly string[]): string =>
     ),
   ].join(' ')
 
-/** An adapter that answers with what its recorder writes. */
+/** Returns the command line of an adapter that reads its responses from its recorder's trace. */
 export const withTrace = (name: string, args: readonly string[]): string =>
-  commandLine([`RAFT_TRACE=${join(BUILT, `${name}-asked`)}`, ...args])
+  commandLine([`RAFT_TRACE=${join(BUILD_ROOT, `${name}-adapter`)}`, ...args])
 
-/** Gives the program. It is not optimised: that takes longer than all its runs. */
-export const cargoBuilt = async (peer: string, program: string): Promise<string> => {
-  const folder = join(BUILT, 'cargo')
-  await must('cargo', [
-    ...['build', '--locked', '--manifest-path', join(SOURCES, peer, 'Cargo.toml')],
+/**
+ * Builds a Rust driver and returns the path of the executable. Uses a debug build, because
+ * optimizing would take longer than all of the runs.
+ */
+export const cargoBuild = async (library: string, program: string): Promise<string> => {
+  const directory = join(BUILD_ROOT, 'cargo')
+  await runOrThrow('cargo', [
+    ...['build', '--locked', '--manifest-path', join(SOURCES, library, 'Cargo.toml')],
     ...['--config=profile.dev.debug=false', '--config=profile.dev.incremental=false'],
-    ...['--target-dir', folder],
+    ...['--target-dir', directory],
   ])
-  return join(folder, 'debug', program)
+  return join(directory, 'debug', program)
 }
 
-/** Installs a released version, if it is not yet. Gives the arguments of `env` that run a script of the peer. */
+/**
+ * Installs a released version of a Python library, unless it is already installed. Returns the
+ * `env` arguments that run one of the library's driver scripts.
+ */
 export const python = async (
-  peer: string,
+  library: string,
   version: string,
   script: string,
 ): Promise<readonly string[]> => {
-  const folder = join(BUILT, `${peer}-${version}`)
-  if (!existsSync(join(folder, peer)))
-    await must('python3', [
-      ...['-m', 'pip', 'install', '--target', folder, '--no-deps', '--require-hashes'],
-      ...['-r', join(SOURCES, peer, `${version}.txt`)],
+  const directory = join(BUILD_ROOT, `${library}-${version}`)
+  if (!existsSync(join(directory, library)))
+    await runOrThrow('python3', [
+      ...['-m', 'pip', 'install', '--target', directory, '--no-deps', '--require-hashes'],
+      ...['-r', join(SOURCES, library, `${version}.txt`)],
     ])
-  const path = [folder, join('integrations', 'recorders', 'python'), join(SOURCES, 'adapter')].join(
-    delimiter,
-  )
-  return [`PYTHONPATH=${path}`, 'python3', '-B', join(SOURCES, peer, script)]
+  const path = [
+    directory,
+    join('integrations', 'recorders', 'python'),
+    join(SOURCES, 'adapter'),
+  ].join(delimiter)
+  return [`PYTHONPATH=${path}`, 'python3', '-B', join(SOURCES, library, script)]
 }

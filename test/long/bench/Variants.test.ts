@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
 import test from 'ava'
-import { derive, variants } from './Variants.ts'
+import { writeVariant, variants } from './Variants.ts'
 import type { Io } from '../../../src/cli/io/Io.ts'
 import { nodeIo } from '../../../src/cli/io/nodeIo.ts'
 import { main } from '../../../src/cli/program.ts'
@@ -21,12 +21,12 @@ const lines: readonly TraceLine[] = [
 ]
 
 const derived = async (name: string): Promise<Readonly<Record<string, unknown>>> => {
-  const folder = mkdtempSync(join(tmpdir(), 'raft-bench-'))
-  const trace = join(folder, 'trace.ndjson')
+  const directory = mkdtempSync(join(tmpdir(), 'raft-bench-'))
+  const trace = join(directory, 'trace.ndjson')
   writeFileSync(trace, [header, ...lines].map((line) => `${JSON.stringify(line)}\n`).join(''))
-  const variant = variants.find((one) => one.name === name)
-  if (variant === undefined) throw new Error(`no variant is called ${name}`)
-  const { files } = await derive(trace, folder, variant)
+  const variant = variants.find((candidate) => candidate.name === name)
+  if (variant === undefined) throw new Error(`unknown variant: ${name}`)
+  const { files } = await writeVariant(trace, directory, variant)
   return Object.fromEntries(
     files.map((file) => {
       const [first = '', ...rest] = readFileSync(file, 'utf8').trimEnd().split('\n')
@@ -35,13 +35,13 @@ const derived = async (name: string): Promise<Readonly<Record<string, unknown>>>
   )
 }
 
-test('without action, args and sent the message and the state are left', async (t) => {
+test('the variant without action, args, and sent keeps the server and its state', async (t) => {
   t.deepEqual(await derived('without action, args, sent'), {
     'all.ndjson': [header, { server: 's1', state: lines[0]?.state }, { server: 's2' }],
   })
 })
 
-test('of little state three fields are left', async (t) => {
+test('the minimal-state variant drops state fields other than term, role, and commitIndex', async (t) => {
   t.deepEqual(await derived('state: term, role, commitIndex'), {
     'all.ndjson': [
       header,
@@ -51,8 +51,8 @@ test('of little state three fields are left', async (t) => {
   })
 })
 
-test('each server gets its own lines, behind the header', async (t) => {
-  t.deepEqual(await derived('a log for each server'), {
+test('the per-server variant writes the header and the lines of each server to its own file', async (t) => {
+  t.deepEqual(await derived('one file per server'), {
     's1.ndjson': [header, lines[0]],
     's2.ndjson': [header, lines[1]],
   })
@@ -60,24 +60,27 @@ test('each server gets its own lines, behind the header', async (t) => {
 })
 
 const silent: Io = { ...nodeIo(), stdout: () => Promise.resolve(), stderr: () => undefined }
-/** Runs a command line; its exit code. */
+/** Runs a CLI command without printing its output. Returns the exit code. */
 const run = (...args: readonly string[]): Promise<number> => main(args, silent)
 
-test('a right run conforms in every shape, and one in which a term goes back in none', async (t) => {
-  const folder = mkdtempSync(join(tmpdir(), 'raft-shapes-'))
-  const [right, wrong] = ['right', 'wrong'].map((name) => join(folder, `${name}.ndjson`)) as [
+test('every variant of a valid trace conforms, and no variant conforms if a term decreases', async (t) => {
+  const directory = mkdtempSync(join(tmpdir(), 'raft-shapes-'))
+  const [valid, invalid] = ['right', 'wrong'].map((name) => join(directory, `${name}.ndjson`)) as [
     string,
     string,
   ]
   const faults = ['--loss', '0.05', '--crash', '0.001', '--seed', '5']
-  t.is(await run('simulate', '--servers', '3', '--steps', '3000', ...faults, '--out', right), 0)
-  writeFileSync(wrong, `${readFileSync(right, 'utf8')}{"server":"s1","state":{"currentTerm":0}}\n`)
+  t.is(await run('simulate', '--servers', '3', '--steps', '3000', ...faults, '--out', valid), 0)
+  writeFileSync(
+    invalid,
+    `${readFileSync(valid, 'utf8')}{"server":"s1","state":{"currentTerm":0}}\n`,
+  )
   for (const variant of variants)
     for (const [trace, code] of [
-      [right, 0],
-      [wrong, 1],
+      [valid, 0],
+      [invalid, 1],
     ] as const) {
-      const { files } = await derive(trace, folder, variant)
+      const { files } = await writeVariant(trace, directory, variant)
       t.is(await run('check', ...files), code, `${variant.name}, ${basename(trace)}`)
     }
 })

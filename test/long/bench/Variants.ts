@@ -1,4 +1,4 @@
-/** A trace as users would have written it who log less, or otherwise. */
+/** Rewrites a complete trace to imitate implementations that log less or log differently. */
 import { closeSync, createReadStream, openSync, writeSync } from 'node:fs'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
@@ -10,21 +10,23 @@ type Lines = AsyncIterable<TraceLine>
 
 export interface Variant {
   readonly name: string
-  /** Whether each server writes a file of its own. */
+  /** If true, each server's lines go to a separate file. */
   readonly perServer?: true
-  /** How much of the trace, where lines grow with it. */
-  readonly most?: number
+  /** The maximum number of lines to convert, for variants whose lines grow with the trace. */
+  readonly maxLines?: number
   readonly lines: (lines: Lines) => Lines
 }
 
-const each = (change: (line: TraceLine) => TraceLine): Variant['lines'] =>
+const mapLines = (change: (line: TraceLine) => TraceLine): Variant['lines'] =>
   async function* (lines) {
     for await (const line of lines) yield change(line)
   }
 
-/** Some fields of a state, those that it has. */
-const only = (names: readonly (keyof ObservedState)[], state: ObservedState): ObservedState =>
-  Object.fromEntries(Object.entries(state).filter(([name]) => names.some((one) => one === name)))
+/** Returns `state` with only the named fields. */
+const pickFields = (names: readonly (keyof ObservedState)[], state: ObservedState): ObservedState =>
+  Object.fromEntries(
+    Object.entries(state).filter(([name]) => names.some((wanted) => wanted === name)),
+  )
 
 const withWholeLog: Variant['lines'] = async function* (lines) {
   const logs = new Map<string, readonly ObservedEntry[]>()
@@ -38,48 +40,51 @@ const withWholeLog: Variant['lines'] = async function* (lines) {
   }
 }
 
-/** What a log within a mutex has: the state of Figure 2, and of an answer whether it was a success. */
-const studentsLine = ({ server, message, state = {} }: TraceLine): TraceLine => {
-  const shown = { ...message } as Readonly<Record<string, unknown>>
+/**
+ * Imitates a typical student implementation, which logs the received message and some of the Figure
+ * 2 state. Drops the message fields that Figure 2 lacks, including matchIndex in responses.
+ */
+const asStudentLine = ({ server, message, state = {} }: TraceLine): TraceLine => {
+  const fields = { ...message } as Readonly<Record<string, unknown>>
   const {
     readRound: _,
     conflictTerm: _t,
     conflictIndex: _i,
     leadershipTransfer: _l,
     ...rest
-  } = shown
-  const { matchIndex: _m, ...answer } = rest
+  } = fields
+  const { matchIndex: _m, ...response } = rest
   return {
     server,
-    ...(message && { message: 'success' in rest ? answer : rest }),
-    state: only(
+    ...(message && { message: 'success' in rest ? response : rest }),
+    state: pickFields(
       ['currentTerm', 'role', 'votedFor', 'commitIndex', 'lastApplied', 'logTail', 'matchIndex'],
       state,
     ),
   }
 }
 
-/** What a server does by itself once it can. */
-const follows: ReadonlySet<ActionName> = new Set([
+/** Actions that a server takes on its own as a consequence of an earlier input. */
+const FOLLOW_UP_ACTIONS: ReadonlySet<ActionName> = new Set([
   ...(['RequestVote', 'BecomeLeader', 'AppendEntries'] as const),
   ...(['AdvanceCommitIndex', 'ApplyEntry'] as const),
 ])
 
-/** A line for each input, with all that the server does until the next. */
+/** Merges each input with its follow-up actions into one line, like a Ready batch in etcd. */
 const asReady: Variant['lines'] = async function* (lines) {
   const open = new Map<string, TraceLine>()
-  for await (const whole of lines) {
-    const { action: _, actions: _all, args: _args, ...line } = whole
-    const begun = open.get(line.server)
-    if (begun !== undefined && namesOf(whole).every((name) => follows.has(name))) {
-      const state: ObservedState = { ...begun.state, ...line.state }
+  for await (const original of lines) {
+    const { action: _, actions: _all, args: _args, ...line } = original
+    const pending = open.get(line.server)
+    if (pending !== undefined && namesOf(original).every((name) => FOLLOW_UP_ACTIONS.has(name))) {
+      const state: ObservedState = { ...pending.state, ...line.state }
       open.set(line.server, {
-        ...begun,
+        ...pending,
         state,
-        sent: [...(begun.sent ?? []), ...(line.sent ?? [])],
+        sent: [...(pending.sent ?? []), ...(line.sent ?? [])],
       })
     } else {
-      if (begun !== undefined) yield begun
+      if (pending !== undefined) yield pending
       open.set(line.server, line)
     }
   }
@@ -90,35 +95,35 @@ export const variants: readonly Variant[] = [
   { name: 'full', lines: (lines) => lines },
   {
     name: 'without action, args, sent',
-    lines: each(({ action: _, actions: _all, args: _args, sent: _sent, ...line }) => line),
+    lines: mapLines(({ action: _, actions: _all, args: _args, sent: _sent, ...line }) => line),
   },
   {
     name: 'state: term, role, commitIndex',
-    lines: each(({ state = {}, ...line }) => ({
+    lines: mapLines(({ state = {}, ...line }) => ({
       ...line,
-      state: only(['currentTerm', 'role', 'commitIndex'], state),
+      state: pickFields(['currentTerm', 'role', 'commitIndex'], state),
     })),
   },
-  { name: 'the whole log in each line', most: 20_000, lines: withWholeLog },
-  { name: 'a log for each server', perServer: true, lines: (lines) => lines },
-  { name: "a student's Raft", perServer: true, lines: each(studentsLine) },
-  { name: "a library's Ready", perServer: true, lines: asReady },
+  { name: 'whole log in each line', maxLines: 20_000, lines: withWholeLog },
+  { name: 'one file per server', perServer: true, lines: (lines) => lines },
+  { name: 'student implementation', perServer: true, lines: mapLines(asStudentLine) },
+  { name: 'etcd-style Ready batches', perServer: true, lines: asReady },
 ]
 
-/** Text is handed to the disk in pieces of about this many characters. */
-const PIECE = 1 << 20
+/** Output is flushed to the file once the buffer exceeds this many characters. */
+const FLUSH_THRESHOLD = 1 << 20
 
 const createFile = (path: string) => {
   const file = openSync(path, 'w')
-  let piece = ''
+  let buffer = ''
   const flush = (): void => {
-    writeSync(file, piece)
-    piece = ''
+    writeSync(file, buffer)
+    buffer = ''
   }
   return {
     add: (line: string): void => {
-      piece += `${line}\n`
-      if (piece.length > PIECE) flush()
+      buffer += `${line}\n`
+      if (buffer.length > FLUSH_THRESHOLD) flush()
     },
     close: (): void => {
       flush()
@@ -127,34 +132,34 @@ const createFile = (path: string) => {
   }
 }
 
-const firstOf = async function* (texts: AsyncIterator<string>, most = Infinity): Lines {
-  for (let k = 0; k < most; k++) {
-    const next = await texts.next()
+const parseLines = async function* (rawLines: AsyncIterator<string>, maxLines = Infinity): Lines {
+  for (let k = 0; k < maxLines; k++) {
+    const next = await rawLines.next()
     if (next.done === true) return
     yield JSON.parse(next.value) as TraceLine
   }
 }
 
 /**
- * Writes a variant of a trace into a folder.
+ * Writes a variant of the trace file `trace` into `directory`.
  *
- * @returns the paths of its files, and how many lines they have besides their headers
+ * @returns the paths of the new files and their total number of lines, excluding headers
  */
-export const derive = async (
+export const writeVariant = async (
   trace: string,
-  folder: string,
-  { perServer, most, lines }: Variant,
+  directory: string,
+  { perServer, maxLines, lines }: Variant,
 ): Promise<{ readonly files: readonly string[]; readonly lines: number }> => {
   const input = createReadStream(trace)
-  const texts = createInterface({ input })[Symbol.asyncIterator]()
-  const header = String((await texts.next()).value)
+  const rawLines = createInterface({ input })[Symbol.asyncIterator]()
+  const header = String((await rawLines.next()).value)
   const { servers } = JSON.parse(header) as TraceHeader
   const names = perServer === true ? servers : ['all']
-  const paths = names.map((name) => join(folder, `${name}.ndjson`))
+  const paths = names.map((name) => join(directory, `${name}.ndjson`))
   const files = paths.map(createFile)
   let written = 0
   for (const file of files) file.add(header)
-  for await (const line of lines(firstOf(texts, most))) {
+  for await (const line of lines(parseLines(rawLines, maxLines))) {
     files[perServer === true ? servers.indexOf(line.server) : 0]?.add(JSON.stringify(line))
     written++
   }

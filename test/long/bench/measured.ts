@@ -1,4 +1,7 @@
-/** Runs one command line in this process, and tells what it took: `node measured.js check run.ndjson`. */
+/**
+ * Runs a CLI command in this process and prints its output and resource usage as JSON. Example:
+ * `node measured.js check run.ndjson`.
+ */
 import process from 'node:process'
 import { nodeIo } from '../../../src/cli/io/nodeIo.ts'
 import { main } from '../../../src/cli/program.ts'
@@ -8,25 +11,25 @@ export interface Measured {
   readonly code: number
   readonly stdout: string
   readonly seconds: number
-  /** Of the processor, all threads together. */
+  /** User and system CPU time, summed over all threads. */
   readonly cpuSeconds: number
-  /** The most memory that the process has held, in bytes. */
-  readonly peakMemory: number
+  /** The peak resident set size. */
+  readonly peakMemoryBytes: number
 }
 
 setV8Flags()
-const pieces: string[] = []
+const chunks: string[] = []
 const started = performance.now()
 const code = await main(process.argv.slice(2), {
   ...nodeIo(),
-  stdout: (lines) => Promise.resolve(void pieces.push(...lines)),
+  stdout: (lines) => Promise.resolve(void chunks.push(...lines)),
 })
 const { userCPUTime, systemCPUTime, maxRSS } = process.resourceUsage()
 const measured: Measured = {
   code,
-  stdout: pieces.join(''),
+  stdout: chunks.join(''),
   seconds: (performance.now() - started) / 1000,
   cpuSeconds: (userCPUTime + systemCPUTime) / 1_000_000,
-  peakMemory: maxRSS * 1024,
+  peakMemoryBytes: maxRSS * 1024,
 }
 process.stdout.write(JSON.stringify(measured))

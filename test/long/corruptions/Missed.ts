@@ -1,33 +1,37 @@
 /**
- * What `check` misses: valid traces of which one field or one line is changed, logged whole and in
- * part. Not each that it accepts is an error, since a trace may be changed and still be one of Raft.
+ * Counts the corruptions that `check` misses. Each corruption changes one field or one line of a
+ * valid trace. A miss is not necessarily a checker bug, because the changed trace may still be a
+ * valid Raft execution.
  */
-import type { Verdict } from '../../../src/check/Checker.ts'
-import { corruptedTraces, type Logged, type Trace } from '../../check/corrupted.ts'
-import { thinned } from '../../oracles/Thinning.ts'
+import type { Verdict } from '../../../src/check/Verdict.ts'
+import { corruptedTraces, type LoggingFilter, type InMemoryTrace } from '../../check/corrupted.ts'
+import { removeRandomFields } from '../../oracles/Thinning.ts'
 
-/** Where so much is left open, each line takes longer, and the traces are shorter. */
+/** Partially logged traces are cut to this length, because their lines take longer to check. */
 const LINES = 40
 
-/** As systems log that tell less. */
-export const inPart: Logged = ({ header, lines }, seed) =>
-  thinned({ header, lines: lines.slice(0, LINES) }, seed)
+/** Shortens a trace and removes random fields, to imitate an implementation that logs less. */
+export const partiallyLogged: LoggingFilter = ({ header, lines }, seed) =>
+  removeRandomFields({ header, lines: lines.slice(0, LINES) }, seed)
 
-/** How many traces of a kind of corruption had which verdict. */
-export type Tally = Readonly<Record<Verdict['verdict'], number>>
+/** The number of traces that received each verdict. */
+export type CorruptionVerdictCounts = Readonly<Record<Verdict['verdict'], number>>
 
-const nothing: Tally = { conforms: 0, diverges: 0, undecided: 0 }
+const zeroCounts: CorruptionVerdictCounts = { conforms: 0, diverges: 0, undecided: 0 }
 
-/** @param count how many corrupted traces, the kinds in turn */
-export const tallies = (
-  check: (trace: Trace) => Verdict,
+/**
+ * Checks `count` corrupted traces, cycling through the kinds of corruption. Returns the verdict
+ * counts for each kind.
+ */
+export const countVerdictsByKind = (
+  check: (trace: InMemoryTrace) => Verdict,
   count: number,
-  logged?: Logged,
-): ReadonlyMap<string, Tally> => {
-  const found = new Map<string, Tally>()
-  for (const { kind, ...trace } of corruptedTraces(count, logged)) {
+  filter?: LoggingFilter,
+): ReadonlyMap<string, CorruptionVerdictCounts> => {
+  const found = new Map<string, CorruptionVerdictCounts>()
+  for (const { kind, ...trace } of corruptedTraces(count, filter)) {
     const { verdict } = check(trace)
-    const before = found.get(kind) ?? nothing
+    const before = found.get(kind) ?? zeroCounts
     found.set(kind, { ...before, [verdict]: before[verdict] + 1 })
   }
   return found

@@ -1,45 +1,45 @@
-/** `npm run verify -- corruptions`: of each kind of corruption, how many traces `check` takes for valid. */
+/** `npm run verify -- corruptions` counts the corrupted traces that `check` accepts, by kind. */
 import process from 'node:process'
 import { plural } from '../../../src/report/Figures.ts'
 import { showTable, type Column } from '../../../src/report/Table.ts'
-import { checking } from '../../check/corrupted.ts'
+import { createTraceChecker } from '../../check/corrupted.ts'
 import { raftSpecification } from '../../../src/check/raftSpecification.ts'
-import { inPart, tallies, type Tally } from './Missed.ts'
+import { partiallyLogged, countVerdictsByKind, type CorruptionVerdictCounts } from './Missed.ts'
 
 const TRACES = 1_000
 
 const columns: readonly Column[] = [
-  { heading: 'changed', align: 'left' },
-  { heading: 'missed, all logged', align: 'right' },
-  { heading: 'missed, part logged', align: 'right' },
-  { heading: 'undecided', align: 'right' },
+  { heading: 'corruption', align: 'left' },
+  { heading: 'missed (full trace)', align: 'right' },
+  { heading: 'missed (partial trace)', align: 'right' },
+  { heading: 'inconclusive (partial)', align: 'right' },
 ]
 
-const triedIn = ({ conforms, diverges, undecided }: Tally): number =>
+const totalOf = ({ conforms, diverges, undecided }: CorruptionVerdictCounts): number =>
   conforms + diverges + undecided
 
-const missedOf = (tally: Tally | undefined): string =>
-  tally === undefined ? '-' : `${String(tally.conforms)} of ${String(triedIn(tally))}`
+const formatMissed = (tally: CorruptionVerdictCounts | undefined): string =>
+  tally === undefined ? '-' : `${String(tally.conforms)} of ${String(totalOf(tally))}`
 
-const isMissed = (tally: Tally | undefined): boolean =>
+const isMissed = (tally: CorruptionVerdictCounts | undefined): boolean =>
   tally !== undefined && tally.conforms + tally.undecided > 0
 
-/** @returns the exit code */
+/** Prints the table of missed corruptions. Always returns exit code 0. */
 export const main = async (): Promise<number> => {
-  const check = checking(await raftSpecification())
-  const whole = tallies(check, TRACES)
-  const part = tallies(check, TRACES, inPart)
-  const kinds = [...whole.keys()]
-  const missed = kinds.filter((kind) => isMissed(whole.get(kind)) || isMissed(part.get(kind)))
+  const check = createTraceChecker(await raftSpecification())
+  const full = countVerdictsByKind(check, TRACES)
+  const partial = countVerdictsByKind(check, TRACES, partiallyLogged)
+  const kinds = [...full.keys()]
+  const missed = kinds.filter((kind) => isMissed(full.get(kind)) || isMissed(partial.get(kind)))
   const rows = missed.map((kind) => [
     kind,
-    missedOf(whole.get(kind)),
-    missedOf(part.get(kind)),
-    String(part.get(kind)?.undecided ?? 0),
+    formatMissed(full.get(kind)),
+    formatMissed(partial.get(kind)),
+    String(partial.get(kind)?.undecided ?? 0),
   ])
-  const never = kinds.filter((kind) => !missed.includes(kind))
+  const alwaysDetected = kinds.filter((kind) => !missed.includes(kind))
   process.stdout.write(
-    `${showTable(columns, rows).join('\n')}\n\nnever missed: ${never.join(', ')}\n\n${plural(TRACES, 'corrupted trace')} of either kind, each with one change\n`,
+    `${showTable(columns, rows).join('\n')}\n\nalways detected: ${alwaysDetected.join(', ')}\n\n${plural(TRACES, 'full trace')} and ${plural(TRACES, 'partial trace')}, each with one corruption\n`,
   )
   return 0
 }

@@ -1,95 +1,113 @@
 /**
- * `npm run verify -- soak`: many seeds, each simulated with faults, clients and whatever its options bring,
- * then checked, and its history judged. What fails is told with the commands that show it again.
+ * `npm run verify -- soak` simulates many seeds with faults and clients. For each seed, it checks
+ * the trace against the specification and the client history for linearizability.
  */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import process from 'node:process'
 import { parseArgs } from 'node:util'
+import { plural } from '../../../src/report/Figures.ts'
 import { readHistory } from '../../oracles/HistoryFile.ts'
-import { hasGo, porcupine } from '../../oracles/Porcupine.ts'
-import { say, unusable, wholeNumber } from '../../../scripts/running/CommandLine.ts'
-import { inTemporaryFolder, run } from '../../../scripts/running/Process.ts'
-import { argumentsOf } from './Soak.ts'
+import { hasGo, buildPorcupine } from '../../oracles/Porcupine.ts'
+import { printLine, reportError, parseIntegerOption } from '../../../scripts/running/CommandLine.ts'
+import { withTemporaryDirectory, run } from '../../../scripts/running/Process.ts'
+import { simulateArguments } from './Soak.ts'
 
-const USAGE = `npm run verify -- soak [--seeds N] [-- --first N] [-- --steps N]
+const USAGE = `npm run verify -- soak [--seeds N] [--first N] [--steps N]
 
-Simulates clusters with faults, snapshots, changes of membership and clients, checks each trace,
-and has Porcupine judge what the clients saw (with Go installed; without, it says so).
+Simulate clusters with faults, snapshots, membership changes, and clients, and check each trace.
+If Go is installed, also check each client history for linearizability with Porcupine.
 
-  --seeds N   how many seeds (100)
-  --first N   the first of them (1)
-  --steps N   steps of each run (5000)
+  --seeds N   number of seeds (default: 100)
+  --first N   first seed (default: 1)
+  --steps N   steps per seed (default: 5000)
 
-Exit code 0 if all is well, 1 if a seed fails, 2 if nothing could be run.
+Exit code: 0 if every seed passes, 1 if any seed fails, 2 if the test could not run.
 `
 
 const PROGRAM = join('build', 'src', 'cli', 'bin.js')
 
-type Judge = Awaited<ReturnType<typeof porcupine>> | null
+type HistoryChecker = Awaited<ReturnType<typeof buildPorcupine>> | null
 
-/** What is wrong with a seed; null: nothing. */
-const judged = async (seed: number, steps: number, judge: Judge, folder: string) => {
-  const trace = join(folder, 'run.ndjson')
-  const history = join(folder, 'run.history.ndjson')
+/** Simulates and checks one seed. Returns a description of the failure, or null if it passes. */
+const checkSeed = async (
+  seed: number,
+  steps: number,
+  checkHistory: HistoryChecker,
+  directory: string,
+) => {
+  const trace = join(directory, 'run.ndjson')
+  const history = join(directory, 'run.history.ndjson')
   const files = ['--out', trace, '--history', history]
   const simulated = await run(process.execPath, [
-    ...[PROGRAM, 'simulate', ...argumentsOf(seed, steps), ...files],
+    ...[PROGRAM, 'simulate', ...simulateArguments(seed, steps), ...files],
   ])
   if (simulated.status !== 0) return `simulate: ${simulated.output}`
   const checked = await run(process.execPath, [PROGRAM, 'check', trace])
   if (checked.status !== 0) return `check: ${checked.output}`
-  // Read without a judge as well: a history that tells nothing is a failure everywhere.
+  // Parse the history even without Porcupine, so that one with no completed operation fails.
   const operations = readHistory(history, readFileSync(history, 'utf8'))
-  const verdict = judge === null ? 'linearizable' : await judge(operations)
+  const verdict = checkHistory === null ? 'linearizable' : await checkHistory(operations)
   return verdict === 'linearizable' ? null : `Porcupine: ${verdict}`
 }
 
-/** Whatever goes wrong with a seed is told of that seed, and the next one is tried. */
-const problemOf = async (seed: number, steps: number, judge: Judge): Promise<string | null> => {
+/**
+ * Runs one seed and reports any exception as its failure, so that the remaining seeds still run.
+ */
+const runSeed = async (
+  seed: number,
+  steps: number,
+  checkHistory: HistoryChecker,
+): Promise<string | null> => {
   try {
-    return await inTemporaryFolder((folder) => judged(seed, steps, judge, folder))
+    return await withTemporaryDirectory((directory) =>
+      checkSeed(seed, steps, checkHistory, directory),
+    )
   } catch (error) {
     return error instanceof Error ? error.message : String(error)
   }
 }
 
-/** The commands that show a failure again. */
-const again = (seed: number, steps: number): string =>
+/** Returns the shell commands that reproduce a seed's run. */
+const rerunCommand = (seed: number, steps: number): string =>
   [
-    `raft-conformance simulate ${argumentsOf(seed, steps).join(' ')} --out run.ndjson --history run.history.ndjson`,
+    `raft-conformance simulate ${simulateArguments(seed, steps).join(' ')} --out run.ndjson --history run.history.ndjson`,
     'raft-conformance check run.ndjson',
     'npm run verify -- oracles run.history.ndjson',
   ].join(' && ')
 
 /**
- * @param judge of histories; null: none, which is said
- * @param tell takes each line of what is found
- * @returns the exit code
+ * Runs `seeds` consecutive seeds, starting at `first`. Returns 0 if all pass, and 1 otherwise.
+ *
+ * @param checkHistory the linearizability checker, or null to skip that check with a warning
+ * @param print receives each line of output
  */
 export const soak = async (
   first: number,
   seeds: number,
   steps: number,
-  judge: Judge,
-  tell = say,
+  checkHistory: HistoryChecker,
+  print = printLine,
 ): Promise<number> => {
-  if (judge === null) tell('there is no Go here: histories are NOT judged')
+  if (checkHistory === null)
+    print('Go is not installed, so histories are NOT checked for linearizability')
   let failed = 0
   for (let seed = first; seed < first + seeds; seed++) {
-    const problem = await problemOf(seed, steps, judge)
+    const problem = await runSeed(seed, steps, checkHistory)
     if (problem === null) {
-      tell(`✓ seed ${String(seed)}`)
+      print(`✓ seed ${String(seed)}`)
       continue
     }
     failed += 1
-    tell(`✗ seed ${String(seed)}: ${problem}\n  again: ${again(seed, steps)}`)
+    print(`✗ seed ${String(seed)}: ${problem}\n  rerun: ${rerunCommand(seed, steps)}`)
   }
-  tell(`${String(seeds - failed)} seeds of ${String(steps)} steps passed, ${String(failed)} failed`)
+  print(
+    `${plural(seeds - failed, 'seed')} passed, ${String(failed)} failed (${plural(steps, 'step')} per seed)`,
+  )
   return failed === 0 ? 0 : 1
 }
 
-/** @returns the exit code */
+/** Runs the soak test and returns the exit code described in USAGE. */
 export const main = async (args: readonly string[]): Promise<number> => {
   try {
     const { values } = parseArgs({
@@ -102,17 +120,17 @@ export const main = async (args: readonly string[]): Promise<number> => {
       },
     })
     if (values.help === true) {
-      say(USAGE)
+      printLine(USAGE)
       return 0
     }
     const { seeds, first, steps } = values
     const numbers = [
-      wholeNumber('first', first, 0),
-      wholeNumber('seeds', seeds, 1),
-      wholeNumber('steps', steps, 1),
+      parseIntegerOption('first', first, 0),
+      parseIntegerOption('seeds', seeds, 1),
+      parseIntegerOption('steps', steps, 1),
     ] as const
-    return await soak(...numbers, (await hasGo()) ? await porcupine() : null)
+    return await soak(...numbers, (await hasGo()) ? await buildPorcupine() : null)
   } catch (error) {
-    return unusable(error)
+    return reportError(error)
   }
 }

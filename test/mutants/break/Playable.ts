@@ -1,12 +1,15 @@
-/** Writes down the run that a mutant of the specification leads to, for `docs/site/playground/Counterexample.ts`. */
+/**
+ * Serializes the counterexample of a specification mutant in the format that
+ * `docs/site/playground/Counterexample.ts` plays back.
+ */
 import { isDeepStrictEqual } from 'node:util'
 import {
-  boundIn,
-  type Heading,
-  inRaft,
-  take,
-  type Written,
-  type Wrong,
+  bindAction,
+  type CounterexampleHeader,
+  runInCore,
+  applyStep,
+  type CounterexampleStep,
+  type BuggyStep,
 } from '../../../docs/site/playground/Counterexample.ts'
 import { atomsOf } from '../../../src/mapping/Atoms.ts'
 import {
@@ -20,14 +23,14 @@ import {
   projectionOf,
   serverValues,
   serverVariables,
-  type State,
+  type SpecVariables,
 } from '../../../src/mapping/Projection.ts'
 import { mappingOf } from '../../../src/mapping/readValue.ts'
 import type { Label as Rule } from '../../../src/raft/Actions.ts'
 import { toEntries } from '../../../src/raft/Log.ts'
-import { newStage, type Cluster } from '../../../src/sim/scenario/Stage.ts'
+import { newCluster, type Cluster } from '../../../src/sim/scenario/Stage.ts'
 import { items, labelOf, type SequenceValue, show } from '../../../src/tla/Embedding.ts'
-import type { Label, CompiledSpec, Value } from '../../../src/tla/Tla.ts'
+import type { ActionLabel, CompiledSpec, Value } from '../../../src/tla/Tla.ts'
 import { sentIn } from '../../../src/trace/observe.ts'
 import { OPTIONS } from '../../../src/trace/RaftTrace.ts'
 import { exploreMutant } from '../kill.ts'
@@ -36,30 +39,37 @@ import { changes } from './ShortRun.ts'
 
 export const COUNTEREXAMPLES = 'docs/site/counterexamples'
 
-const readingOf = ({ specification, interner }: CompiledSpec) => {
+const projectionFor = ({ specification, interner }: CompiledSpec) => {
   const atoms = atomsOf(specification, interner)
   return { atoms, ...projectionOf(atoms, interner) }
 }
 
-type Reading = ReturnType<typeof readingOf>
+type ModelProjection = ReturnType<typeof projectionFor>
 
-/** Beside each message stands the number of its copies; on links that keep the order, those behind it. */
-const messagesIn = ({ messages }: State): readonly Value[] => {
+/**
+ * Returns all in-flight messages, including duplicates. The `messages` variable maps each message
+ * to its number of copies or, on ordered links, to the messages queued after it.
+ */
+const messagesIn = ({ messages }: SpecVariables): readonly Value[] => {
   const { domain, images } = mappingOf(messages)
   return domain.flatMap((message, k) => {
-    const beside = images[k]
-    return typeof beside === 'number'
-      ? Array<Value>(beside).fill(message)
-      : [message, ...items(beside as SequenceValue)]
+    const copiesOrQueue = images[k]
+    return typeof copiesOrQueue === 'number'
+      ? Array<Value>(copiesOrQueue).fill(message)
+      : [message, ...items(copiesOrQueue as SequenceValue)]
   })
 }
 
-const writtenOf = ({ atoms, alphaMessage }: Reading, stage: Cluster, label: Label): Written => {
+const serializeAction = (
+  { atoms, alphaMessage }: ModelProjection,
+  cluster: Cluster,
+  label: ActionLabel,
+): CounterexampleStep => {
   const action = label.name as BoundName
   const read = {
     ...{ i: atoms.server.gamma, j: atoms.server.gamma, newVoters: atoms.servers.gamma },
     ...{ v: atoms.command.gamma, c: Number, n: Number, N: Number },
-    m: (value: Value) => stage.onTheWay.map(alphaMessage).indexOf(value),
+    m: (value: Value) => cluster.inFlight.map(alphaMessage).indexOf(value),
   }
   const given = parametersOf(action).map(
     (name, k) => [name, read[name](label.args[k] as Value)] as const,
@@ -67,18 +77,26 @@ const writtenOf = ({ atoms, alphaMessage }: Reading, stage: Cluster, label: Labe
   return { action, ...Object.fromEntries(given) }
 }
 
-/** @returns undefined: the core comes to the same state */
-const wrongIn = (reading: Reading, stage: Cluster, rule: Rule, next: State): Wrong | undefined => {
-  const { atoms, alphaMessage, gammaMessage, alphaServer, gammaServer } = reading
-  const { machine, step } = inRaft(stage, rule)
-  const { id } = machine.server
-  const values = serverValues((whole) => partOf(whole, atoms.serverIds.indexOf(id)), next)
+/**
+ * Compares a step of the mutated specification with the same step of the core. Returns the
+ * specification's result and the variables that differ, or undefined if the two agree.
+ */
+const differenceFromCore = (
+  projection: ModelProjection,
+  cluster: Cluster,
+  rule: Rule,
+  next: SpecVariables,
+): BuggyStep | undefined => {
+  const { atoms, alphaMessage, gammaMessage, alphaServer, gammaServer } = projection
+  const { node, step } = runInCore(cluster, rule)
+  const { id } = node.server
+  const values = serverValues((perServer) => partOf(perServer, atoms.serverIds.indexOf(id)), next)
   const taken = 'm' in rule && consumes(rule.action) ? [alphaMessage(rule.m)] : []
-  const sent = stage.onTheWay
+  const sent = cluster.inFlight
     .map(alphaMessage)
     .reduce((all, old) => all.toSpliced(all.indexOf(old), 1), [...taken, ...messagesIn(next)])
     .map(gammaMessage)
-  const right = alphaServer((step ?? machine).server)
+  const right = alphaServer((step ?? node).server)
   const differs = serverVariables.flatMap((name) =>
     changes(name, show(right[name]), show(values[name])),
   )
@@ -88,30 +106,32 @@ const wrongIn = (reading: Reading, stage: Cluster, rule: Rule, next: State): Wro
   return { differs, sent, server: { ...rest, log: toEntries(log), stored: stored.map(toEntries) } }
 }
 
-/** @returns the text of its file */
-export const playable = async (
+/** Finds the mutant's counterexample and returns it as NDJSON: a header, then one line per step. */
+export const serializeCounterexample = async (
   mutant: SpecMutant,
   breaks: NonNullable<SpecMutant['breaks']>,
 ): Promise<string> => {
   const { machine, states } = await exploreMutant(mutant, breaks)
-  const reading = readingOf(machine)
-  const { constants } = reading.atoms
+  const projection = projectionFor(machine)
+  const { constants } = projection.atoms
   const { servers, initialVoters, maxSessions } = constants
-  const heading: Heading = {
+  const heading: CounterexampleHeader = {
     ...{ bug: mutant.describe, breaks: breaks.property, servers, initialVoters, maxSessions },
     options: OPTIONS.filter((name) => constants.options[name]),
   }
-  let stage = newStage(constants)
+  let cluster = newCluster(constants)
   const steps = states.slice(1).map((state, k) => {
     const label = labelOf(machine, states[k] ?? [], state)
-    if (label === undefined) throw new Error(`${mutant.name}: no action leads to state ${k + 2}`)
+    if (label === undefined)
+      throw new Error(`${mutant.name}: no action leads to state ${k + 2} of the counterexample`)
     const named = machine.specification.variables.map(({ name }, at) => [name, state[at]])
-    const written = writtenOf(reading, stage, label)
-    const action = boundIn(stage, written)
+    const written = serializeAction(projection, cluster, label)
+    const action = bindAction(cluster, written)
     const wrong =
-      hasRule(action) && wrongIn(reading, stage, action, Object.fromEntries(named) as State)
+      hasRule(action) &&
+      differenceFromCore(projection, cluster, action, Object.fromEntries(named) as SpecVariables)
     const line = wrong ? { ...written, wrong } : written
-    stage = take(stage, line).stage
+    cluster = applyStep(cluster, line).cluster
     return line
   })
   return [heading, ...steps].map((line) => `${JSON.stringify(line)}\n`).join('')

@@ -7,7 +7,7 @@ const x = '[term |-> 1, value |-> "x"]'
 const request = (fields: string): string =>
   `[type |-> "AppendEntriesRequest", source |-> "s1", dest |-> "s2", term |-> 1, readRound |-> 0, ${fields}]`
 
-test('of each state only what has changed is told, and of messages what matters', (t) => {
+test('each state shows only changed variables, and each message only its relevant fields', (t) => {
   const run = [
     { variables: { role: servers('"Follower"', '"Follower"'), log: servers('<<>>', '<<>>') } },
     {
@@ -38,7 +38,7 @@ test('of each state only what has changed is told, and of messages what matters'
   t.deepEqual(stepsShown('role'), ['State 1: initial state', 'State 2: BecomeLeader(s1)', last])
 })
 
-test('entries are written as in the scenarios', (t) => {
+test('log entries use the same notation as scenarios', (t) => {
   const joint = '[voters |-> {"s1", "s2"}, newVoters |-> {"s3"}, learners |-> {}]'
   const ofClient = '[term |-> 2, value |-> "x", clientId |-> 1, sequenceNum |-> 3]'
   const log = `<<[configuration |-> ${joint}, term |-> 2], [term |-> 2, value |-> Nil], ${ofClient}>>`

@@ -1,20 +1,20 @@
 /**
- * A run of the specification for people: of each state the part of the chosen variables that has
- * changed, entries as in the scenarios (`2:x` is the command x of term 2), and of a message what a
- * reader asks for.
+ * Formats a counterexample compactly. Each state shows only the values that changed, and each
+ * message shows only its relevant fields. Log entries use the notation of scenarios, in which `2:x`
+ * is command x in term 2.
  */
 
-export interface RunState {
+export interface CounterexampleState {
   readonly action?: string
   readonly args?: readonly string[]
-  /** Values in TLA+, by the names of the variables. */
+  /** The value of each variable, in TLA+ syntax. */
   readonly variables: Readonly<Record<string, string>>
 }
 
 type Fields = ReadonlyMap<string, string>
 
-/** The parts between commas that stand in no bracket. */
-const partsOf = (text: string): readonly string[] => {
+/** Splits a string at the commas that are outside all brackets and string literals. */
+const splitTopLevel = (text: string): readonly string[] => {
   let depth = 0
   const parts = ['']
   for (const [token] of text.matchAll(/"[^"]*"|<<|>>|[^]/g)) {
@@ -26,11 +26,13 @@ const partsOf = (text: string): readonly string[] => {
   return parts.map((part) => part.trim())
 }
 
-/** Of a record, or of a function of servers; empty for any other value. */
+/**
+ * Parses the fields of a record or of a function over servers. Returns no fields for other values.
+ */
 const fieldsOf = (value: string): Fields =>
   new Map(
     /^\[\w+ \|-> /.test(value)
-      ? partsOf(value.slice(1, -1)).map((part) => {
+      ? splitTopLevel(value.slice(1, -1)).map((part) => {
           const [name = '', ...rest] = part.split(' |-> ')
           return [name, rest.join(' |-> ')] as const
         })
@@ -40,7 +42,7 @@ const fieldsOf = (value: string): Fields =>
 const CONFIGURATION =
   /\[voters \|-> ({[^}]*}), newVoters \|-> ({[^}]*}), learners \|-> ({[^}]*})\]/g
 
-/** As the scenarios write it. */
+/** Formats a match of CONFIGURATION in the notation of scenarios, such as `{s1 s2}+{s3}`. */
 const configuration = (_: string, voters: string, newVoters: string, learners: string): string =>
   [
     voters,
@@ -57,7 +59,7 @@ const entry = (term: string, content: string): string => `${term}:${NAMES[conten
 const SESSION_REQUEST =
   /\[term \|-> (\d+), value \|-> (\w+), clientId \|-> (\d+), sequenceNum \|-> (\d+)\]/g
 
-const brief = (value: string): string =>
+const abbreviate = (value: string): string =>
   value
     .replace(/"(\w+)"/g, '$1')
     .replace(CONFIGURATION, configuration)
@@ -72,7 +74,10 @@ const brief = (value: string): string =>
 
 const isServer = (name: string): boolean => /^s\d+$/.test(name)
 
-/** Where two values differ, as far down as both have the same fields. */
+/**
+ * Returns a `path = value` line for each difference between two TLA+ values. Descends into records
+ * and functions as long as both values have the same fields.
+ */
 export const changes = (
   path: string,
   before: string | undefined,
@@ -81,47 +86,50 @@ export const changes = (
   if (before === after) return []
   const [was, is] = [fieldsOf(before ?? ''), fieldsOf(after)]
   const isSameShape = is.size > 0 && [...is.keys()].join(' ') === [...was.keys()].join(' ')
-  if (!isSameShape) return [`${path} = ${brief(after)}`]
+  if (!isSameShape) return [`${path} = ${abbreviate(after)}`]
   return [...is].flatMap(([name, value]) =>
     changes(isServer(name) ? `${path}[${name}]` : `${path}.${name}`, was.get(name), value),
   )
 }
 
-/** What all servers begin with is said once. */
-const beginning = (name: string, value: string): string => {
+/** Formats a variable's initial value, printing it only once if all servers have the same value. */
+const showInitial = (name: string, value: string): string => {
   const all = new Set(fieldsOf(value).values())
   const [first = ''] = all
   return all.size === 1 && isServer([...fieldsOf(value).keys()][0] ?? '')
-    ? `${name} = ${brief(first)}, for each server`
-    : `${name} = ${brief(value)}`
+    ? `${name} = ${abbreviate(first)}, for each server`
+    : `${name} = ${abbreviate(value)}`
 }
 
-/** Fields of a message that mean nothing where they have this value. */
-const NOTHING: Readonly<Record<string, string>> = {
+/** Message fields that are omitted when they have these default values. */
+const DEFAULT_FIELDS: Readonly<Record<string, string>> = {
   ...{ leadershipTransfer: 'FALSE', readRound: '0', conflictTerm: '0', conflictIndex: '0' },
   ...{ entries: '<<>>' },
 }
 
-const showStep = ({ action, args = [] }: RunState): readonly string[] => {
+const showStep = ({ action, args = [] }: CounterexampleState): readonly string[] => {
   if (action === undefined) return ['initial state']
   const { type, source, dest, ...rest } = Object.fromEntries(fieldsOf(args[0] ?? ''))
   if (type === undefined || source === undefined || dest === undefined)
-    return [args.length === 0 ? action : `${action}(${args.map(brief).join(', ')})`]
-  const told = Object.entries(rest).filter(
-    ([name, value]) => NOTHING[name] !== value && (action !== 'UpdateTerm' || name === 'term'),
+    return [args.length === 0 ? action : `${action}(${args.map(abbreviate).join(', ')})`]
+  const printed = Object.entries(rest).filter(
+    ([name, value]) =>
+      DEFAULT_FIELDS[name] !== value && (action !== 'UpdateTerm' || name === 'term'),
   )
   return [
-    `${action}, ${brief(source)} to ${brief(dest)}`,
-    `  m: ${[...(action.includes(type.slice(1, -1)) ? [] : [brief(type)]), ...told.map(([name, value]) => `${name} ${brief(value)}`)].join(', ')}`,
+    `${action}, ${abbreviate(source)} to ${abbreviate(dest)}`,
+    `  m: ${[...(action.includes(type.slice(1, -1)) ? [] : [abbreviate(type)]), ...printed.map(([name, value]) => `${name} ${abbreviate(value)}`)].join(', ')}`,
   ]
 }
 
 /**
- * @param shown the names of the variables to be shown; undefined for all
- * @returns lines; states in which none of them changes are left out, but for the last one
+ * Returns the lines of the formatted counterexample. Omits each state in which no selected variable
+ * changes, except for the last state.
+ *
+ * @param shown The variables to print, or undefined for all.
  */
 export const showRun = (
-  run: readonly RunState[],
+  run: readonly CounterexampleState[],
   shown: readonly string[] | undefined,
 ): readonly string[] =>
   run.flatMap((state, k) => {
@@ -129,11 +137,11 @@ export const showRun = (
     const variables = Object.entries(state.variables).filter(
       ([name]) => shown?.includes(name) ?? true,
     )
-    const told =
+    const printed =
       before === undefined
-        ? variables.map(([name, value]) => beginning(name, value))
+        ? variables.map(([name, value]) => showInitial(name, value))
         : variables.flatMap(([name, value]) => changes(name, before[name], value))
-    if (told.length === 0 && k < run.length - 1) return []
+    if (printed.length === 0 && k < run.length - 1) return []
     const [step = '', ...message] = showStep(state)
-    return [`State ${k + 1}: ${step}`, ...message, ...told.map((line) => `  ${line}`)]
+    return [`State ${k + 1}: ${step}`, ...message, ...printed.map((line) => `  ${line}`)]
   })

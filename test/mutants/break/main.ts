@@ -1,7 +1,7 @@
 /**
- * Breaks the specification on purpose and shows what the engine finds: each mutant of
- * `test/mutants/spec.ts` takes out or replaces one passage that a property rests on, and so does
- * every promise of `spec/Promises.tla` that is not kept.
+ * Injects a bug into the specification and prints the counterexample that the model checker finds.
+ * The bug is either a mutant from `test/mutants/spec.ts` or the removal of one safety rule from
+ * `spec/Promises.tla`.
  */
 import { spawnSync } from 'node:child_process'
 import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -12,10 +12,10 @@ import { parseArgs } from 'node:util'
 import type { SpecMutant } from '../SpecMutant.ts'
 import { showTable } from '../../../src/report/Table.ts'
 import { specMutants } from '../spec.ts'
-import { type RunState, showRun } from './ShortRun.ts'
-import { PROMISES, promisesModels, withoutPromise } from '../../oracles/Promises.ts'
+import { type CounterexampleState, showRun } from './ShortRun.ts'
+import { SAFETY_RULE_MODELS, safetyRuleModels, withoutSafetyRule } from '../../oracles/Promises.ts'
 import { writeMutant } from '../../oracles/Variant.ts'
-import { say } from '../../../scripts/running/CommandLine.ts'
+import { printLine } from '../../../scripts/running/CommandLine.ts'
 
 const UNUSABLE = 2
 const SPEC = 'spec'
@@ -28,23 +28,23 @@ const indented = (text: string): string =>
     .join('\n')
 
 const describe = ({ describe, module, passage, replacement }: SpecMutant): void => {
-  say(`The bug: ${describe}.`)
-  say(`spec/${module} ${replacement.trim() === '' ? 'without' : 'with, in place of'}`)
-  say(indented(passage))
+  printLine(`Bug: ${describe}.`)
+  printLine(`${replacement.trim() === '' ? 'Removed from' : 'Replaced in'} spec/${module}:`)
+  printLine(indented(passage))
   if (replacement.trim() === '') return
-  say('this:')
-  say(indented(replacement))
+  printLine('Replacement:')
+  printLine(indented(replacement))
 }
 
-/** What `explore --json` says of a violation. */
-interface Explored {
+/** The fields of the `explore --json` output that this command uses. */
+interface ExploreOutput {
   readonly verdict: string
   readonly violation?: { readonly kind: string; readonly name?: string }
-  readonly trace?: readonly RunState[]
+  readonly trace?: readonly CounterexampleState[]
 }
 
 const explore = (
-  folder: string,
+  directory: string,
   model: string,
   root: string,
 ): { status: number | null; stdout: string } =>
@@ -53,9 +53,9 @@ const explore = (
     [
       'build/src/cli/bin.js',
       'explore',
-      `${folder}/${model}.cfg`,
+      `${directory}/${model}.cfg`,
       '--spec',
-      `${folder}/${root}.tla`,
+      `${directory}/${root}.tla`,
       '--library',
       SPEC,
       '--json',
@@ -63,78 +63,87 @@ const explore = (
     { encoding: 'utf8', stdio: ['ignore', 'pipe', 'inherit'] },
   )
 
-const tell = (answer: string, shown: readonly string[] | undefined): void => {
-  const { verdict, violation, trace = [] } = JSON.parse(answer) as Explored
-  if (violation === undefined) return say(`\nNothing was found: ${verdict}.`)
+const printResult = (json: string, shown: readonly string[] | undefined): void => {
+  const { verdict, violation, trace = [] } = JSON.parse(json) as ExploreOutput
+  if (violation === undefined) return printLine(`\nNo violation was found (verdict: ${verdict}).`)
   const { kind, name = '' } = violation
-  say(`\n${name === '' ? `There is a ${kind}` : `${name} is violated`}.`)
-  say(`The shortest run to it has ${trace.length} states. What changes in them:\n`)
-  say(showRun(trace, shown).join('\n'))
+  printLine(`\n${name === '' ? `The model checker found a ${kind}` : `${name} is violated`}.`)
+  printLine(
+    `The shortest counterexample has ${trace.length} states. Only changed values are shown:\n`,
+  )
+  printLine(showRun(trace, shown).join('\n'))
 }
 
 const listMutants = (): void => {
-  const columns = ['mutant', 'breaks', 'which is'].map(
+  const columns = ['mutant', 'violates', 'bug'].map(
     (heading) => ({ heading, align: 'left' }) as const,
   )
   const rows = specMutants.flatMap(({ name, breaks, describe }) =>
     breaks === undefined ? [] : [[name, breaks.property, describe]],
   )
-  say(showTable(columns, rows).join('\n'))
+  printLine(showTable(columns, rows).join('\n'))
 }
 
-/** Writes what is to be explored into a folder, and says what it is: the model and its root module. */
-type Broken = (folder: string) => { readonly model: string; readonly root: string }
+/**
+ * Writes a faulty specification to a directory and prints a description of its bug. Returns the
+ * names of the model and the root module.
+ */
+type Injection = (directory: string) => { readonly model: string; readonly root: string }
 
-const brokenByMutant = (name: string): Broken | undefined => {
+const injectMutant = (name: string): Injection | undefined => {
   const mutant = specMutants.find((one) => one.name === name)
   if (mutant?.breaks === undefined) return undefined
   const { breaks } = mutant
-  return (folder) => {
-    writeMutant(SPEC, folder, mutant, breaks)
+  return (directory) => {
+    writeMutant(SPEC, directory, mutant, breaks)
     describe(mutant)
     return { model: breaks.model, root: 'MCSafety' }
   }
 }
 
-const withoutOnePromise = (name: string): Broken | undefined => {
-  const found = Object.entries(promisesModels()).find(([, { without }]) => name in without)
-  const [model, unkept] = [found?.[0], found?.[1].without[name]]
-  if (model === undefined || unkept === undefined) return undefined
-  return (folder) => {
-    const config = readFileSync(`${PROMISES}/${model}.cfg`, 'utf8')
-    writeFileSync(`${folder}/${model}.cfg`, withoutPromise(config, name, unkept))
-    copyFileSync(`${PROMISES}/MCPromises.tla`, `${folder}/MCPromises.tla`)
-    say(`Every promise is kept but ${name}.`)
+const removeSafetyRule = (name: string): Injection | undefined => {
+  const found = Object.entries(safetyRuleModels()).find(([, { without }]) => name in without)
+  const [model, disabled] = [found?.[0], found?.[1].without[name]]
+  if (model === undefined || disabled === undefined) return undefined
+  return (directory) => {
+    const config = readFileSync(`${SAFETY_RULE_MODELS}/${model}.cfg`, 'utf8')
+    writeFileSync(`${directory}/${model}.cfg`, withoutSafetyRule(config, name, disabled))
+    copyFileSync(`${SAFETY_RULE_MODELS}/MCPromises.tla`, `${directory}/MCPromises.tla`)
+    printLine(`All safety rules are enforced except ${name}.`)
     return { model, root: 'MCPromises' }
   }
 }
 
 const noSuchMutant = (name: string): number => {
-  say(`no mutant ${name} that breaks a property: npm run demo -- break lists them`)
+  printLine(`no mutant named ${name} violates a property; run "npm run demo -- break" for a list`)
   return UNUSABLE
 }
 
-/** @param names of mutants; none for all */
+/**
+ * Regenerates the playground's counterexamples for the named mutants, or for all if none are named.
+ */
 const update = async (names: readonly string[]): Promise<number> => {
-  const unknown = names.find((name) => brokenByMutant(name) === undefined)
+  const unknown = names.find((name) => injectMutant(name) === undefined)
   if (unknown !== undefined) return noSuchMutant(unknown)
-  // It brings the core and the engine along, which nothing else here needs.
-  const { COUNTEREXAMPLES, playable } = await import('./Playable.ts')
+  // Import lazily, because only this command needs the core and the model checker.
+  const { COUNTEREXAMPLES, serializeCounterexample } = await import('./Playable.ts')
   for (const mutant of specMutants) {
     const { name, breaks } = mutant
     if (breaks === undefined || (names.length > 0 && !names.includes(name))) continue
     const file = `${COUNTEREXAMPLES}/${name}.ndjson`
-    writeFileSync(file, await playable(mutant, breaks))
-    say(`${file}: written`)
+    writeFileSync(file, await serializeCounterexample(mutant, breaks))
+    printLine(`wrote ${file}`)
   }
   return 0
 }
 
 /**
- * @param args the name of a mutant or of a promise, and `--show VARIABLES` (with commas between them)
- *   to be told of these alone; none: lists the mutants and the property that each breaks;
- *   `--update [MUTANT...]` writes their runs down for the playground
- * @returns the exit code of `explore`: 1 where the property is violated
+ * Runs `npm run demo -- break`, which has three forms:
+ * - With no arguments, lists the mutants and the property that each violates.
+ * - `NAME [--show VAR,...]` prints the counterexample for a mutant or a removed safety rule.
+ * - `--update [MUTANT...]` regenerates the playground's counterexamples.
+ *
+ * @returns The exit code: 1 if a property is violated, 2 for an unknown name, and 0 on success.
  */
 export const main = (args: readonly string[]): number | Promise<number> => {
   const { values, positionals } = parseArgs({
@@ -148,15 +157,15 @@ export const main = (args: readonly string[]): number | Promise<number> => {
     listMutants()
     return 0
   }
-  const broken = brokenByMutant(name) ?? withoutOnePromise(name)
-  if (broken === undefined) return noSuchMutant(name)
-  const folder = mkdtempSync(join(tmpdir(), 'break-'))
+  const inject = injectMutant(name) ?? removeSafetyRule(name)
+  if (inject === undefined) return noSuchMutant(name)
+  const directory = mkdtempSync(join(tmpdir(), 'break-'))
   try {
-    const { model, root } = broken(folder)
-    const { status, stdout } = explore(folder, model, root)
-    if (stdout !== '') tell(stdout, values.show?.split(','))
+    const { model, root } = inject(directory)
+    const { status, stdout } = explore(directory, model, root)
+    if (stdout !== '') printResult(stdout, values.show?.split(','))
     return status ?? UNUSABLE
   } finally {
-    rmSync(folder, { recursive: true })
+    rmSync(directory, { recursive: true })
   }
 }

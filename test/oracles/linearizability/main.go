@@ -1,7 +1,8 @@
-// Reads a history of clients of a key-value store and says whether it is linearisable.
+// Command linearizability checks whether a key-value store's client history is linearizable.
 //
-// Each line of standard input is an operation, as docs/Linearizability.md describes it; the verdict
-// goes to standard output as JSON. Exit code 0: there is a verdict; 2: there is none.
+// It reads one operation per line from standard input, in the format described in
+// docs/Linearizability.md, and writes the verdict to standard output as JSON. It exits with code 0
+// for any verdict, and with code 2 if the input is invalid.
 package main
 
 import (
@@ -19,17 +20,17 @@ import (
 
 const timeLimit = 2 * time.Minute
 
-// What a key holds, or that it holds nothing.
+// cell is the state of one key, which either has a value or does not exist.
 type cell struct {
-	holds bool
-	value string
+	exists bool
+	value  string
 }
 
 type input struct {
 	operation, key, value string
 }
 
-// What the key held before, which is what the store answers; unknown where no answer came.
+// output is the store's response: the key's previous state. known is false if no response arrived.
 type output struct {
 	known  bool
 	before cell
@@ -51,12 +52,12 @@ type verdict struct {
 	Completed  int    `json:"completed"`
 }
 
-func after(before cell, asked input) cell {
-	switch asked.operation {
+func apply(before cell, request input) cell {
+	switch request.operation {
 	case "set":
-		return cell{true, asked.value}
+		return cell{true, request.value}
 	case "append":
-		return cell{true, before.value + asked.value}
+		return cell{true, before.value + request.value}
 	case "delete":
 		return cell{}
 	default:
@@ -64,13 +65,13 @@ func after(before cell, asked input) cell {
 	}
 }
 
-// Keys do not touch each other, so each is judged by itself.
+// byKey partitions a history by key. Keys are independent, so each can be checked separately.
 func byKey(history []porcupine.Operation) [][]porcupine.Operation {
 	parts := map[string][]porcupine.Operation{}
 	var keys []string
 	for _, operation := range history {
 		key := operation.Input.(input).key
-		if _, known := parts[key]; !known {
+		if _, seen := parts[key]; !seen {
 			keys = append(keys, key)
 		}
 		parts[key] = append(parts[key], operation)
@@ -85,45 +86,45 @@ func byKey(history []porcupine.Operation) [][]porcupine.Operation {
 var store = porcupine.Model{
 	Partition: byKey,
 	Init:      func() interface{} { return cell{} },
-	Step: func(state, asked, answered interface{}) (bool, interface{}) {
-		before, said := state.(cell), answered.(output)
-		return !said.known || said.before == before, after(before, asked.(input))
+	Step: func(state, request, out interface{}) (bool, interface{}) {
+		before, response := state.(cell), out.(output)
+		return !response.known || response.before == before, apply(before, request.(input))
 	},
 }
 
-func operationOf(text []byte) (porcupine.Operation, error) {
+func parseOperation(text []byte) (porcupine.Operation, error) {
 	var read line
 	if err := json.Unmarshal(text, &read); err != nil {
 		return porcupine.Operation{}, err
 	}
 	if read.Client == nil || read.Invoke == nil || read.Key == "" {
-		return porcupine.Operation{}, errors.New("client, invoke and key are needed")
+		return porcupine.Operation{}, errors.New("client, invoke, and key are required")
 	}
-	asked := input{operation: read.Operation, key: read.Key}
+	request := input{operation: read.Operation, key: read.Key}
 	switch read.Operation {
 	case "get", "delete":
 	case "set", "append":
 		if read.Value == nil {
-			return porcupine.Operation{}, errors.New("set and append need a value")
+			return porcupine.Operation{}, errors.New("set and append require a value")
 		}
-		asked.value = *read.Value
+		request.value = *read.Value
 	default:
 		return porcupine.Operation{}, fmt.Errorf("unknown operation %q", read.Operation)
 	}
-	// An operation without an answer may have taken effect at any time since, or never.
-	operation := porcupine.Operation{ClientId: *read.Client, Input: asked, Call: *read.Invoke, Return: math.MaxInt64, Output: output{}}
+	// An operation with no response may take effect at any time after its invocation, or never.
+	operation := porcupine.Operation{ClientId: *read.Client, Input: request, Call: *read.Invoke, Return: math.MaxInt64, Output: output{}}
 	if read.Return == nil {
 		return operation, nil
 	}
 	if *read.Return < *read.Invoke {
-		return porcupine.Operation{}, errors.New("it returns before it is invoked")
+		return porcupine.Operation{}, errors.New("the return time is before the invoke time")
 	}
 	operation.Return = *read.Return
-	said := output{known: true}
+	response := output{known: true}
 	if read.Result != nil {
-		said.before = cell{true, *read.Result}
+		response.before = cell{true, *read.Result}
 	}
-	operation.Output = said
+	operation.Output = response
 	return operation, nil
 }
 
@@ -131,7 +132,7 @@ func read(from io.Reader) (history []porcupine.Operation, completed int, err err
 	lines := bufio.NewScanner(from)
 	lines.Buffer(nil, 1<<26)
 	for number := 1; lines.Scan(); number++ {
-		operation, err := operationOf(lines.Bytes())
+		operation, err := parseOperation(lines.Bytes())
 		if err != nil {
 			return nil, 0, fmt.Errorf("line %d: %w", number, err)
 		}
@@ -143,13 +144,13 @@ func read(from io.Reader) (history []porcupine.Operation, completed int, err err
 	return history, completed, lines.Err()
 }
 
-func judge(from io.Reader) (verdict, error) {
+func check(from io.Reader) (verdict, error) {
 	history, completed, err := read(from)
 	if err != nil {
 		return verdict{}, err
 	}
 	if completed == 0 {
-		return verdict{}, errors.New("no operation is completed, so there is nothing to judge")
+		return verdict{}, errors.New("nothing to check, because no operation completed")
 	}
 	names := map[porcupine.CheckResult]string{
 		porcupine.Ok:      "linearizable",
@@ -161,9 +162,9 @@ func judge(from io.Reader) (verdict, error) {
 }
 
 func main() {
-	said, err := judge(os.Stdin)
+	result, err := check(os.Stdin)
 	if err == nil {
-		err = json.NewEncoder(os.Stdout).Encode(said)
+		err = json.NewEncoder(os.Stdout).Encode(result)
 	}
 	if err != nil {
 		fmt.Fprintln(os.Stderr, err)

@@ -1,11 +1,11 @@
-/** What stands on the page of a run; how it looks and is gone through is tested in a browser. */
+/** Tests the markup of the HTML report. Browser tests cover its layout and navigation. */
 import test from 'ava'
-import type { Verdict } from '../../../src/check/Checker.ts'
+import type { Verdict } from '../../../src/check/Verdict.ts'
 import type { Divergence, Reason } from '../../../src/check/reasons/Divergence.ts'
-import type { Recent, RecentStep, ShownServer } from '../../../src/check/Recent.ts'
+import type { RecentHistory, RecentStep, ServerSummary } from '../../../src/check/Recent.ts'
 import { runPage } from '../../../src/report/run/Page.ts'
 
-const server: ShownServer = {
+const server: ServerSummary = {
   variables: {
     currentTerm: '1',
     role: '"Follower"',
@@ -18,7 +18,7 @@ const server: ShownServer = {
   commitIndex: 0,
   ...{ votes: 0, lastEntries: [], entriesBefore: 0, unsure: [], sureUpTo: 0 },
 }
-const grown: ShownServer = {
+const grown: ServerSummary = {
   variables: { ...server.variables, log: '<<... 10 entries, e>>', commitIndex: '11' },
   currentTerm: 1,
   role: 'Follower',
@@ -39,15 +39,15 @@ const step = (line: number, id: string, given: Partial<RecentStep> = {}): Recent
   ...given,
 })
 
-const { after: _, ...refused } = step(7, 's1', { actions: ['AdvanceCommitIndex'] })
+const { after: _, ...divergentStep } = step(7, 's1', { actions: ['AdvanceCommitIndex'] })
 
-const recent: Recent = {
+const recent: RecentHistory = {
   servers: ['s1', 's2', 's3'],
   steps: [
     step(4, 's2', { after: grown }),
     step(5, 's1', { actions: ['Restart'], states: 3 }),
     step(6, 's1', { actions: ['BecomeLeader'] }),
-    refused,
+    divergentStep,
   ],
   messages: [
     { type: 'AppendEntriesRequest', from: 's1', to: 's2', receivedAt: 0 },
@@ -77,7 +77,7 @@ const diverges = (given: Partial<Divergence> = {}): Verdict => ({
   divergence: { ...divergence, ...given },
 })
 
-const pageOf = (verdict: Verdict, shown: Recent = recent, events = 106): string =>
+const pageOf = (verdict: Verdict, shown: RecentHistory = recent, events = 106): string =>
   runPage(
     {
       ...{ file: 'run.ndjson', options: [], verdict, seconds: 1 },
@@ -90,7 +90,7 @@ const pageOf = (verdict: Verdict, shown: Recent = recent, events = 106): string 
     shown,
   )
 
-/** The text of each element with this class, without the elements in it. */
+/** Returns the text content of each element that has the given class. */
 const textsOf = (page: string, className: string): readonly string[] =>
   [
     ...page.matchAll(
@@ -98,7 +98,7 @@ const textsOf = (page: string, className: string): readonly string[] =>
     ),
   ].map(([, text = '']) => text.replace(/<[^>]*>/g, ''))
 
-test('the diverging step bears the conjunct that is false, in its row and in its details', (t) => {
+test('the divergent step shows the false conjunct in its row and its detail panel', (t) => {
   const page = pageOf(diverges())
   t.regex(
     page,
@@ -107,12 +107,12 @@ test('the diverging step bears the conjunct that is false, in its row and in its
   t.regex(page, /<em>✗ x &lt; 1 is false<\/em>/)
   t.deepEqual(textsOf(page, 'false'), ['x &lt; 1'])
   t.deepEqual(textsOf(page, 'place'), [
-    'spec/Commitment.tla:13:6 (section 5.3 and 5.4.2 of the paper)',
+    'spec/Commitment.tla:13:6 (sections 5.3 and 5.4.2 of the paper)',
   ])
-  t.regex(page, /102 steps before these are not shown; they conform\./)
+  t.regex(page, /102 earlier steps are not shown\./)
 })
 
-test('a row tells what was done and what it changed, a log by its end', (t) => {
+test("a step's row shows its actions, its changed variables, and the end of a changed log", (t) => {
   const page = pageOf(diverges())
   t.deepEqual(textsOf(page, 'actions'), [
     'HandleAppendEntriesRequest',
@@ -133,7 +133,7 @@ test('a row tells what was done and what it changed, a log by its end', (t) => {
   )
 })
 
-test('the picture has an arrow for what arrived, a stub for what did not, and the time of a crash', (t) => {
+test('the sequence diagram marks delivered messages, lost messages, and downtime', (t) => {
   const page = pageOf(diverges())
   t.deepEqual(
     [...page.matchAll(/<path class="(message[^"]*|down)"/g)].map(([, name]) => name),
@@ -147,7 +147,7 @@ test('the picture has an arrow for what arrived, a stub for what did not, and th
 
 const reasons: readonly (readonly [string, Partial<Divergence>, string])[] = [
   [
-    'a difference',
+    'a mismatched field',
     {
       reasons: [
         {
@@ -160,45 +160,47 @@ const reasons: readonly (readonly [string, Partial<Divergence>, string])[] = [
     'commitIndex: expected 0, observed 1',
   ],
   [
-    'a message',
+    'a message that was never sent',
     { reasons: [{ _tag: 'NeverSent', message: { term: 1 } }] },
-    'The message received was never sent: {&quot;term&quot;:1}',
+    'The received message was never sent: {&quot;term&quot;:1}',
   ],
   [
-    'a broken property',
-    { reasons: [], property: { property: 'ElectionSafety', because: 'two lead' } },
+    'a violated property',
+    { reasons: [], property: { property: 'ElectionSafety', because: 'two leaders' } },
     'breaks ElectionSafety',
   ],
-  ['nothing that is known', { reasons: [] }, 'diverges'],
+  ['a divergence without a reason', { reasons: [] }, 'diverges'],
 ]
-for (const [name, given, said] of reasons)
-  test(`the row of a diverging step says in short: ${name}`, (t) => {
-    t.true(pageOf(diverges(given)).includes(`<em>✗ ${said}</em>`))
+for (const [name, given, summary] of reasons)
+  test(`the row of a divergent step summarizes ${name}`, (t) => {
+    t.true(pageOf(diverges(given)).includes(`<em>✗ ${summary}</em>`))
   })
 
-test('a state that is only one of those that fit is said to be so', (t) => {
+test('the detail panel shows the number of possible states if there are several', (t) => {
   const page = pageOf(diverges())
-  t.is(page.match(/after the line \(one of 3 states that fit what was logged\)/g)?.length, 1)
+  t.is(page.match(/after this line \(one of 3 possible states\)/g)?.length, 1)
 })
 
-test('an undecided run says which limit was reached, and what came nearest', (t) => {
-  const undecided = { verdict: 'undecided', server: 's1', line: 7, limit: '10 states' } as const
-  t.regex(
-    pageOf(undecided),
-    /<em>✗ undecided<\/em>.*Undecided: the limit of 10 states was reached\./s,
-  )
+test('the page for an inconclusive run shows the limit and the furthest merge attempt', (t) => {
+  const undecided = {
+    verdict: 'undecided',
+    server: 's1',
+    line: 7,
+    limit: 'reached the limit of 10 states',
+  } as const
+  t.regex(pageOf(undecided), /<em>✗ undecided<\/em>.*Undecided: reached the limit of 10 states\./s)
   const page = pageOf({ ...undecided, server: 's1', nearest: divergence })
   t.deepEqual(textsOf(page, 'false'), ['x &lt; 1'])
   t.notRegex(pageOf({ ...undecided, server: 's2' }), /<em>/)
 })
 
-test('a divergence that is of no step is told above all steps', (t) => {
+test('a divergence in the header is shown above the list of steps', (t) => {
   const page = pageOf(diverges({ line: 1, event: 0 }), recent, 0)
   t.regex(page, /<div class="explanation">.*<main>/s)
-  t.notRegex(page, /<em>|before these are not shown/)
+  t.notRegex(page, /<em>|earlier steps? \w+ not shown/)
 })
 
-test('of a run that conforms the end is shown, and without any step there is a page as well', (t) => {
+test('the page renders for a conforming run, even if it has no steps', (t) => {
   const conforms = { verdict: 'conforms' } as const
   const page = pageOf(conforms)
   t.regex(page, /<h1 class="conforms">run\.ndjson conforms, 106 events<\/h1>/)
@@ -206,7 +208,7 @@ test('of a run that conforms the end is shown, and without any step there is a p
   t.regex(pageOf(conforms, { ...recent, steps: [], messages: [] }), /<ol class="steps"><\/ol>/)
 })
 
-test('nothing on the page can run or load, and no text becomes markup', (t) => {
+test('the page blocks scripts and external resources and escapes trace content', (t) => {
   const evil = '</style></script><script>alert(1)</script><img src=x onerror=alert(2)>'
   const page = pageOf(diverges({ server: evil }), {
     ...recent,

@@ -2,20 +2,23 @@ import { spawnSync } from 'node:child_process'
 import { readFile } from 'node:fs/promises'
 import test from 'ava'
 import { main } from '../../../scripts/binary.ts'
-import { inTemporaryFolder } from '../../../scripts/running/Process.ts'
-import { PATIENCE_MS } from '../../patience.ts'
+import { withTemporaryDirectory } from '../../../scripts/running/Process.ts'
+import { TEST_TIMEOUT_MS } from '../../patience.ts'
 
-/** Without any environment: no Node is found there. What it says, but for times and memory. */
+/**
+ * Runs a program with an empty environment, so that it cannot find Node on the PATH. Returns its
+ * exit code and output, without measurements of time and memory.
+ */
 const run = (program: string, args: readonly string[]) => {
   const { status, stdout, stderr } = spawnSync(program, args, {
     encoding: 'utf8',
     env: {},
-    timeout: PATIENCE_MS,
+    timeout: TEST_TIMEOUT_MS,
   })
-  return { status, said: `${stdout}${stderr}`.replace(/; \S+ lines\/s|[\d.,]+ (m?s\b|MB)/g, '') }
+  return { status, output: `${stdout}${stderr}`.replace(/; \S+ lines\/s|[\d.,]+ (m?s\b|MB)/g, '') }
 }
 
-test('the executable says without Node what the package says with it', async (t) => {
+test('the standalone executable gives the same results as the npm package', async (t) => {
   t.is(await main(), 0)
   const program = 'build/binary/raft-conformance'
   const commands = [
@@ -29,11 +32,11 @@ test('the executable says without Node what the package says with it', async (t)
     const binary = run(program, args)
     const node = run(process.execPath, ['build/src/cli/bin.js', ...args])
     t.deepEqual(binary, node, args.join(' '))
-    t.is(binary.status, status, binary.said)
+    t.is(binary.status, status, binary.output)
   }
-  const copied = await inTemporaryFolder((folder) => {
-    t.is(run(program, ['init', '--recorder', 'raft-rs', folder]).status, 0)
-    return readFile(`${folder}/raft_trace.rs`, 'utf8')
+  const copied = await withTemporaryDirectory((directory) => {
+    t.is(run(program, ['init', '--recorder', 'raft-rs', directory]).status, 0)
+    return readFile(`${directory}/raft_trace.rs`, 'utf8')
   })
   t.is(copied, await readFile('integrations/recorders/rust/raft_trace.rs', 'utf8'))
 })

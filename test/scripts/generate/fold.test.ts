@@ -1,14 +1,14 @@
 import test from 'ava'
 import { foldAll } from '../../../scripts/generate/fold/Fold.ts'
-import { lawOf } from '../../../scripts/generate/fold/Laws.ts'
-import { narrowed } from '../../../scripts/generate/fold/Layout.ts'
-import { cleanOf } from '../../../scripts/generate/fold/Remarks.ts'
+import { applyIdentity } from '../../../scripts/generate/fold/Laws.ts'
+import { realignColumns } from '../../../scripts/generate/fold/Layout.ts'
+import { commentFilter } from '../../../scripts/generate/fold/Remarks.ts'
 import { childIn, readUnits } from '../../../scripts/generate/fold/Tree.ts'
 import { readGrammar } from '../../../src/cli/spec/grammar.ts'
 
 const grammar = await readGrammar()
 
-/** What Next becomes, and what is known then. */
+/** Folds the definitions with the given value of Option, and returns the tokens of Next. */
 const folded = (definitions: string, option: 'TRUE' | 'FALSE') => {
   const module = `---- MODULE M ----\n${definitions}\n====`
   const units = readUnits(grammar, 'M.tla', module).filter(
@@ -20,8 +20,8 @@ const folded = (definitions: string, option: 'TRUE' | 'FALSE') => {
         const parameters = node.children.filter((one) => one.named && one.field === 'parameter')
         const body = childIn(node, 'definition')
         return [
-          childIn(node, 'name').words,
-          { parameters: parameters.map(({ words }) => words), body },
+          childIn(node, 'name').tokens,
+          { parameters: parameters.map(({ tokens }) => tokens), body },
         ]
       }),
     ),
@@ -29,7 +29,7 @@ const folded = (definitions: string, option: 'TRUE' | 'FALSE') => {
     variables: new Set(['a', 'b']),
     given: new Map([['Option', option]]),
   }
-  return foldAll(specification, 'Init', ['Next']).define('Next')?.body.words
+  return foldAll(specification, 'Init', ['Next']).define('Next')?.body.tokens
 }
 
 const TWO_VARIABLES = `
@@ -43,30 +43,34 @@ Step(i) == /\\ a' = [a EXCEPT ![i] = IF b[i] > 0 THEN 0 ELSE @ + 1]
 Next == \\/ \\E i \\in Server : Count(i)
         \\/ \\E i \\in Server : Step(i)`
 
-test('an action that cannot happen goes, and a variable that nothing else changes', (t) => {
+test('folding removes an action whose option is disabled', (t) => {
   t.is(folded(TWO_VARIABLES, 'FALSE'), '\\E i \\in Server : Step ( i )')
 })
 
-test('with the option both stay', (t) => {
+test('folding keeps an action whose option is enabled', (t) => {
   t.is(
     folded(TWO_VARIABLES, 'TRUE'),
     '\\/ \\E i \\in Server : Count ( i ) \\/ \\E i \\in Server : Step ( i )',
   )
 })
 
-test('the laws know no more than they say', (t) => {
-  t.is(lawOf('land', 'TRUE', 'x'), 'right')
-  t.is(lawOf('eq', '"a"', '"b"'), 'FALSE')
-  t.is(lawOf('eq', 'x', 'y'), undefined)
+test('identities simplify literal operands but not a comparison of two variables', (t) => {
+  t.is(applyIdentity('land', 'TRUE', 'x'), 'right')
+  t.is(applyIdentity('eq', '"a"', '"b"'), 'FALSE')
+  t.is(applyIdentity('eq', 'x', 'y'), undefined)
 })
 
-test('a column is as wide as the widest of what is left in it', (t) => {
-  t.is(narrowed("  /\\ a'       = 1\n  /\\ bcd'     = 2"), "  /\\ a'   = 1\n  /\\ bcd' = 2")
+test('aligned columns shrink to fit their widest remaining item', (t) => {
+  t.is(realignColumns("  /\\ a'       = 1\n  /\\ bcd'     = 2"), "  /\\ a'   = 1\n  /\\ bcd' = 2")
 })
 
-test('a sentence about what is gone goes, and all of a text that begins with one', (t) => {
-  const clean = cleanOf(['IsJoint'])
-  t.is(clean('A vote. With IsJoint there are two. It counts once.'), 'A vote. It counts once.')
-  t.is(clean('A vote of a learner (6). It counts for nothing.'), '')
-  t.is(clean('A majority (5.2). Where isJoint, two.'), 'A majority (5.2).')
+test('comments lose sentences about options, and are dropped if their first sentence is one', (t) => {
+  const filterComment = commentFilter(['IsJoint'])
+  t.is(
+    filterComment('A vote. With IsJoint there are two. It counts once.'),
+    'A vote. It counts once.',
+  )
+  t.is(filterComment('A vote of a learner (§6). It counts for nothing.'), '')
+  t.is(filterComment('A timeout (§5.6). A lease (dissertation §5.1).'), 'A timeout (§5.6).')
+  t.is(filterComment('A majority (§5.2). Where isJoint, two.'), 'A majority (§5.2).')
 })

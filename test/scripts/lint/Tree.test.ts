@@ -16,25 +16,25 @@ for (const text of [
   ["read('/home/", "alice/x')"],
   ['https://registry', '.example.org/x'],
 ])
-  test(`in a source, "${text.join('')}" is found with its line`, (t) => {
+  test(`"${text.join('')}" in a source file is reported with its line number`, (t) => {
     const all = found('src/a.ts', `\n${text.join('')}\n`)
     t.is(all.length, 1)
     t.regex(all[0] ?? '', /^src\/a\.ts:2: ./)
   })
 
-test('ordinary text is left alone', (t) => {
+test('text that only resembles a forbidden pattern is not reported', (t) => {
   t.deepEqual(
     found('src/a.ts', 'todos of a/srv/clone and /srv/clones: https://example.org/registry'),
     [],
   )
 })
 
-test('prose may speak of undone work, but not of machines', (t) => {
+test('Markdown may contain markers of unfinished work, but not local paths', (t) => {
   t.deepEqual(found('README.md', ['FIX', 'ME'].join('')), [])
   t.is(found('README.md', 'cd /srv/clone && npm test').length, 1)
 })
 
-test('a lockfile that npm ci refuses or that names a registry is found', (t) => {
+test('extraneous packages and registry URLs in a lockfile are reported', (t) => {
   const lock = '{\n"extraneous": true\n"resolved": "https://example.org/a.tgz"\n"version": "1"}'
   t.deepEqual(
     inspectLock('package-lock.json', lock).map(({ line }) => line),

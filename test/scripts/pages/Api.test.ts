@@ -4,7 +4,7 @@ import { apiOf } from '../../../scripts/pages/Api.ts'
 
 const files: Readonly<Record<string, string>> = {
   'src/Door.ts': `/**
- * What it is for:
+ * Purpose:
  *
  * 1. *this*
  */
@@ -20,7 +20,7 @@ const secret = 1
  * A shape.
  */
 export interface Shape {
-  /** In metres. */
+  /** In meters. */
   readonly width: number
 }
 `,
@@ -42,10 +42,10 @@ export { nothing } from './Nothing.ts'`,
 
 const api = (file: string) => apiOf(file, (name) => files[name])
 
-test('a module’s own words come first, then what can be called, then the types', (t) => {
+test('the API reference lists the module’s comment, then its values, then its types', (t) => {
   t.deepEqual(
     api('src/Door.ts'),
-    right(`What it is for:
+    right(`Purpose:
 
 1. *this*
 
@@ -63,14 +63,14 @@ A shape.
 
 \`\`\`ts
 export interface Shape {
-  /** In metres. */
+  /** In meters. */
   readonly width: number
 }
 \`\`\``),
   )
 })
 
-test('what a function takes, returns and throws is a list', (t) => {
+test('the param, returns and throws tags become list items', (t) => {
   const text = api('src/Tags.ts')
   t.regex(
     text._tag === 'Right' ? text.right : '',
@@ -78,11 +78,11 @@ test('what a function takes, returns and throws is a list', (t) => {
   )
 })
 
-test('a name without a comment, and one that is not declared, are refused', (t) => {
+test('a missing doc comment, declaration or file is an error', (t) => {
   t.deepEqual(
     api('src/Silent.ts'),
-    left('src/Nothing.ts: nothing has no comment, expected what it is'),
+    left('src/Nothing.ts: nothing is a public export but has no doc comment'),
   )
-  t.deepEqual(api('src/Lost.ts'), left('src/Half.ts declares no third'))
+  t.deepEqual(api('src/Lost.ts'), left('src/Half.ts does not declare third'))
   t.deepEqual(api('src/None.ts'), left('src/None.ts: no such file'))
 })

@@ -1,9 +1,9 @@
 import test from 'ava'
-import { difference } from '../../../scripts/pages/Difference.ts'
+import { diffLines } from '../../../scripts/pages/Difference.ts'
 
 const linesOf = (text: string): string => text.trim().replace(/^ {4}/gm, '')
 
-test('lines that come and go are marked, and not those that are wider or close otherwise', (t) => {
+test('the diff marks added and removed lines, and ignores alignment and closing brackets', (t) => {
   const before = linesOf(`
     Send(m) ==
       /\\ a  |-> 1,
@@ -16,7 +16,7 @@ test('lines that come and go are marked, and not those that are wider or close o
          new |-> 3])
       /\\ UNCHANGED y`)
   t.is(
-    difference(before, after),
+    diffLines(before, after),
     [
       ' Send(m) ==',
       '   /\\ a   |-> 1,',
@@ -28,7 +28,7 @@ test('lines that come and go are marked, and not those that are wider or close o
   )
 })
 
-test('of many lines that stay, those next to a change are shown, and the first', (t) => {
+test('the diff omits unchanged lines except for the first line and the context of a change', (t) => {
   const before = 'A ==\na\nb\nc\nd\ne\nf\ng\nh'
-  t.is(difference(before, before.replace('f', 'x')), ' A ==\n   …\n d\n e\n-f\n+x\n g\n h')
+  t.is(diffLines(before, before.replace('f', 'x')), ' A ==\n   …\n d\n e\n-f\n+x\n g\n h')
 })

@@ -5,16 +5,16 @@ import {
   expandPage,
   shownRegions,
 } from '../../../scripts/pages/Page.ts'
-import type { Answer, Sources } from '../../../scripts/pages/Page.ts'
+import type { ShellResult, PageSources } from '../../../scripts/pages/Page.ts'
 
-const answering = (answer: Answer): Sources => ({
+const sourcesWith = (result: ShellResult): PageSources => ({
   read: (file) => (file === 'M.tla' ? 'A == 1\nB == 2\n' : undefined),
   option: (name) =>
     name === 'Fast' ? { before: 'A == 1\nB == 2\n', after: 'A == 1\nB == 3\nC == 4\n' } : undefined,
-  run: () => answer,
+  run: () => result,
 })
 
-const sources = answering({ exit: 0, output: 'ok in 1.5 s, 120 lines a second\n' })
+const sources = sourcesWith({ exit: 0, output: 'ok in 1.5 s, 120 lines a second\n' })
 
 const page = (mark: string, body: string, close: string): string =>
   ['# Title', '', mark, body, close, '', 'after'].join('\n')
@@ -22,7 +22,7 @@ const page = (mark: string, body: string, close: string): string =>
 const region = (body: string): string => page('<!-- region M.tla A B -->', body, '<!-- /region -->')
 const run = (body: string, mark = '<!-- run: act -->'): string => page(mark, body, '<!-- /run -->')
 
-test('a region is put between its marks, whatever stood there', (t) => {
+test('a region block replaces its previous content, and expanding it again changes nothing', (t) => {
   const expected = { text: region('```tla\nA == 1\n\nB == 2\n```'), problems: [] }
   t.deepEqual(expandPage(region('old\nolder'), sources), expected)
   t.deepEqual(expandPage(expected.text, sources), expected)
@@ -31,30 +31,26 @@ test('a region is put between its marks, whatever stood there', (t) => {
 const adds = (body: string, mark = 'Fast: C B'): string =>
   page(`<!-- adds ${mark} -->`, body, '<!-- /adds -->')
 
-test('what an option adds is shown whole where it is new, else as a difference', (t) => {
+test('an adds block shows new definitions in full and changed definitions as diffs', (t) => {
   const expected = adds('```tla\nC == 4\n```\n```diff\n-B == 2\n+B == 3\n```')
   t.deepEqual(expandPage(adds('old'), sources), { text: expected, problems: [] })
 })
 
-test('an option that adds nothing there, or that is none, is a problem', (t) => {
+test('an adds block reports an unchanged definition, a missing definition or an unknown option', (t) => {
   const problemOf = (mark: string) => expandPage(adds('old', mark), sources).problems
-  t.deepEqual(problemOf('Fast: A'), [
-    '3: Fast adds nothing to A, expected a definition that differs with it',
-  ])
-  t.deepEqual(problemOf('Fast: D'), [
-    '3: Fast adds nothing to D, expected a definition that differs with it',
-  ])
-  t.deepEqual(problemOf('Slow: A'), ['3: Slow is no option'])
+  t.deepEqual(problemOf('Fast: A'), ['3: option Fast does not add or change the definition A'])
+  t.deepEqual(problemOf('Fast: D'), ['3: option Fast does not add or change the definition D'])
+  t.deepEqual(problemOf('Slow: A'), ['3: unknown option Slow'])
 })
 
-test('a command is shown with its answer', (t) => {
+test('a run block shows the command and its output', (t) => {
   t.is(
     expandPage(run(''), sources).text,
     run('```console\n$ act\nok in 1.5 s, 120 lines a second\n```'),
   )
 })
 
-test('of a command that is run unseen the answer is shown alone', (t) => {
+test('a run unseen block shows only the output', (t) => {
   const mark = '<!-- run unseen: act -->'
   t.is(
     expandPage(run('', mark), sources).text,
@@ -62,25 +58,25 @@ test('of a command that is run unseen the answer is shown alone', (t) => {
   )
 })
 
-test('an answer that differs in measurements alone stays as it was', (t) => {
+test('a run block keeps its output if only measurements have changed', (t) => {
   const before = run('```console\n$ act\nok in 27 s, 99.5 lines a second\n```')
   t.is(expandPage(before, sources).text, before)
 })
 
-test('an answer that differs in anything else is replaced', (t) => {
+test('a run block replaces its output if more than the measurements has changed', (t) => {
   const before = run('```console\n$ act\nok in 27 s, 99 words a second\n```')
   t.not(expandPage(before, sources).text, before)
 })
 
-test('an exit code other than the expected one is a problem, and the page stays', (t) => {
-  const failing = answering({ exit: 1, output: 'no' })
+test('an unexpected exit code is reported and leaves the block unchanged', (t) => {
+  const failing = sourcesWith({ exit: 1, output: 'no' })
   const { text, problems } = expandPage(run('old'), failing)
   t.is(text, run('old'))
-  t.deepEqual(problems, ['3: "act" ended with 1, expected 0:\nno'])
+  t.deepEqual(problems, ['3: "act" exited with code 1, expected 0:\nno'])
   t.deepEqual(expandPage(run('', '<!-- run exit=1: act -->'), failing).problems, [])
 })
 
-test('a missing file, a missing region and a missing end are problems with their line', (t) => {
+test('a missing file, region or closing marker is reported with its line number', (t) => {
   const text = [
     '<!-- region N.tla A -->',
     '<!-- /region -->',
@@ -93,25 +89,25 @@ test('a missing file, a missing region and a missing end are problems with their
   ].join('\n')
   t.deepEqual(expandPage(text, sources).problems, [
     '1: N.tla: no such file',
-    '3: M.tla: no "#region C", and no definition of that name',
-    '5: no "<!-- /run -->" after this mark',
-    '8: no "<!-- /run -->" after this mark',
+    '3: M.tla: no definition or "#region" is named C',
+    '5: the block has no closing "<!-- /run -->"',
+    '8: the block has no closing "<!-- /run -->"',
   ])
 })
 
-test('a fence in an answer does not end the block', (t) => {
-  const { text } = expandPage(run(''), answering({ exit: 0, output: '```\nx\n```' }))
+test('a code fence in a command’s output does not end the enclosing code block', (t) => {
+  const { text } = expandPage(run(''), sourcesWith({ exit: 0, output: '```\nx\n```' }))
   t.is(text, run('````console\n$ act\n```\nx\n```\n````'))
 })
 
-test('the regions that a page shows can be listed', (t) => {
+test('shownRegions lists the file and name of each excerpt', (t) => {
   t.deepEqual(shownRegions(region('')), [
     { file: 'M.tla', name: 'A' },
     { file: 'M.tla', name: 'B' },
   ])
 })
 
-test('a command that a reader may type and that nothing runs is found', (t) => {
+test('commandsNotRun finds shell commands that no run block executes', (t) => {
   const text = [
     '<!-- run: act -->',
     '```console',
@@ -130,7 +126,7 @@ test('a command that a reader may type and that nothing runs is found', (t) => {
   t.deepEqual(commandsNotRun(text), ['npm start'])
 })
 
-test('the commands of one section are found, in order', (t) => {
+test('commandsBelow returns the commands under one heading, in order', (t) => {
   const text = [
     '## A',
     '```sh',

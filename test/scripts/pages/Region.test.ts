@@ -48,7 +48,7 @@ for (const [name, expected] of [
   ['inner', '/\\ a\n  /\\ b'],
   ['Last', 'Last == 1'],
 ] as const)
-  test(`of a specification, ${name} is taken whole and nothing else`, (t) => {
+  test(`extracting ${name} from a TLA+ module returns exactly that definition or region`, (t) => {
     t.deepEqual(extractRegion('M.tla', spec, name), right(expected))
   })
 
@@ -58,17 +58,17 @@ for (const [name, expected] of [
   ['f', 'function f() {}'],
   ['two things', 'const x = 1\nconst y = 2'],
 ] as const)
-  test(`of a module, ${name} is taken whole, without the comment above it`, (t) => {
+  test(`extracting ${name} from TypeScript returns its code without the doc comment`, (t) => {
     t.deepEqual(extractRegion('M.ts', code, name), right(expected))
   })
 
-test('what is not there is an error, never the whole file', (t) => {
-  const missing = left('no "#region None", and no definition of that name')
+test('an unknown name is an error in every language', (t) => {
+  const missing = left('no definition or "#region" is named None')
   t.deepEqual(extractRegion('M.tla', spec, 'None'), missing)
   t.deepEqual(extractRegion('M.ts', code, 'None'), missing)
   t.deepEqual(extractRegion('M.cfg', 'None == 1', 'None'), missing)
 })
 
-test('a region without an end is an error', (t) => {
+test('a region without an end marker is an error', (t) => {
   t.deepEqual(extractRegion('M.ts', code, 'open'), left('"#region open" has no "#endregion"'))
 })

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 import test from 'ava'
 import { sideBySide } from '../../../scripts/site/SideBySide.ts'
 
-test('each of the thirteen actions of a server stands beside its rule', (t) => {
+test('each of the 13 server actions in basic Raft is paired with its TypeScript rule', (t) => {
   const page = sideBySide(
     readFileSync('docs/basic/Raft.tla', 'utf8'),
     readFileSync('docs/basic/Raft.ts', 'utf8'),

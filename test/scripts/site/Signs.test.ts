@@ -1,8 +1,8 @@
 import { readFileSync, readdirSync } from 'node:fs'
 import test from 'ava'
-import { highlightDifference, highlightTla } from '../../../scripts/site/Signs.ts'
+import { highlightDiff, highlightTla } from '../../../scripts/site/Signs.ts'
 
-/** What a reader sees of HTML. */
+/** Returns the visible text of an HTML fragment. */
 const textOf = (html: string): string =>
   html
     .replace(/<[^>]*>/g, '')
@@ -11,14 +11,14 @@ const textOf = (html: string): string =>
     .replace(/&quot;/g, '"')
     .replace(/&amp;/g, '&')
 
-const signsOf = (html: string): readonly string[] =>
-  [...html.matchAll(/<span class="tla-sign"[^>]*>(.*?)<\/span>/g)].map(([, sign = '']) =>
+const symbolsOf = (html: string): readonly string[] =>
+  [...html.matchAll(/<span class="tla-symbol"[^>]*>(.*?)<\/span>/g)].map(([, sign = '']) =>
     textOf(sign),
   )
 
-test('the longest sign counts, and a name that begins like one is a name', (t) => {
+test('the highlighter matches the longest symbol and does not match prefixes of identifiers', (t) => {
   const html = highlightTla("x' = [x EXCEPT ![i] = @] /\\ INDEX <= <<1>> /\\ y \\in \\int")
-  t.deepEqual(signsOf(html), [
+  t.deepEqual(symbolsOf(html), [
     "'",
     'EXCEPT',
     '!',
@@ -33,26 +33,26 @@ test('the longest sign counts, and a name that begins like one is a name', (t) =
   ])
 })
 
-test('Tab leads to the first sign of a block alone', (t) => {
+test('only the first symbol in a TLA+ block is a Tab stop', (t) => {
   const html = highlightTla('A == B \\/ C')
   t.is(html.match(/tabindex="0"/g)?.length, 1)
-  t.regex(html, /tabindex="0" data-means="is defined as"/)
+  t.regex(html, /tabindex="0" data-meaning="is defined as"/)
 })
 
-test('a comment and a string have no signs', (t) => {
-  t.deepEqual(signsOf(highlightTla('"a /\\ b" \\* c /\\ d\n(* e \\/ f *)')), [])
+test('symbols inside TLA+ comments and strings get no tooltip', (t) => {
+  t.deepEqual(symbolsOf(highlightTla('"a /\\ b" \\* c /\\ d\n(* e \\/ f *)')), [])
 })
 
-test('the specification can be read as it is written', (t) => {
+test('highlighting preserves the text of every specification module', (t) => {
   for (const file of readdirSync('spec').filter((name) => name.endsWith('.tla'))) {
     const text = readFileSync(`spec/${file}`, 'utf8')
     t.is(textOf(highlightTla(text)), text)
   }
 })
 
-test('in a difference the marks are the lines\u2019, and the signs say what they mean', (t) => {
-  const html = highlightDifference(' A ==\n-  x - 1\n+  x /\\ y')
+test('a highlighted TLA+ diff marks changed lines and keeps the symbol tooltips', (t) => {
+  const html = highlightDiff(' A ==\n-  x - 1\n+  x /\\ y')
   t.is(textOf(html), 'A ==\n  x - 1\n  x /\\ y')
   t.regex(html, /<span class="diff remove"> {2}x - 1<\/span>\n<span class="diff add"> {2}x /)
-  t.deepEqual(signsOf(html), ['==', '/\\'])
+  t.deepEqual(symbolsOf(html), ['==', '/\\'])
 })

@@ -1,26 +1,26 @@
 import { readFileSync } from 'node:fs'
 import test from 'ava'
-import { coverageOf, flawsOf } from '../../../scripts/vectors/Coverage.ts'
-import { changed, FOLDER, published } from '../../../scripts/vectors/Files.ts'
+import { coverageOf, coverageErrors } from '../../../scripts/vectors/Coverage.ts'
+import { changed, VECTORS_DIRECTORY, published } from '../../../scripts/vectors/Files.ts'
 import { goals } from '../../../scripts/vectors/Goals.ts'
-import { agrees, stateShown } from '../../../scripts/vectors/Shown.ts'
+import { agrees, serializeState } from '../../../scripts/vectors/Shown.ts'
 import { settingOf, type VectorOption } from '../../../scripts/vectors/Step.ts'
-import { chosenOf, outcomeUnder } from '../../../scripts/vectors/Vector.ts'
+import { caseOf, outcomeUnder } from '../../../scripts/vectors/Vector.ts'
 import type { JsonSchema } from '../../../src/trace/schema.ts'
 import { accepts } from '../../trace/schemaChecker.ts'
 
 const vectors = published()
 
-test('the core gets by each run to the state before, and does there what the specification did', (t) => {
+test('the core reaches each vector’s starting state and produces its expected outcome', (t) => {
   for (const vector of vectors) {
-    const chosen = chosenOf(vector)
-    t.deepEqual(stateShown(chosen.setting, chosen.before), vector.before, vector.id)
-    t.true(agrees(vector.expect, outcomeUnder(chosen.setting, chosen)), vector.id)
+    const testCase = caseOf(vector)
+    t.deepEqual(serializeState(testCase.setting, testCase.before), vector.before, vector.id)
+    t.true(agrees(vector.expect, outcomeUnder(testCase.setting, testCase)), vector.id)
   }
 })
 
-test('a Raft with many options passes the vectors that `options` and `unless` give it', (t) => {
-  const mine: readonly VectorOption[] = [
+test('a core with many options passes every vector that applies to those options', (t) => {
+  const enabled: readonly VectorOption[] = [
     'ConflictHint',
     'LeaderNoOp',
     'PreVote',
@@ -30,57 +30,61 @@ test('a Raft with many options passes the vectors that `options` and `unless` gi
     'Compaction',
     'ReadIndex',
   ]
-  const has = (option: VectorOption) => mine.includes(option)
-  const given = vectors.filter(({ options, unless }) => options.every(has) && !unless.some(has))
-  t.true(given.length > vectors.length / 3)
-  for (const vector of given)
+  const has = (option: VectorOption) => enabled.includes(option)
+  const applicable = vectors.filter(
+    ({ options, unless }) => options.every(has) && !unless.some(has),
+  )
+  t.true(applicable.length > vectors.length / 3)
+  for (const vector of applicable)
     t.true(
       agrees(
         vector.expect,
-        outcomeUnder(settingOf(mine, vector.servers, vector.initialVoters), chosenOf(vector)),
+        outcomeUnder(settingOf(enabled, vector.servers, vector.initialVoters), caseOf(vector)),
       ),
       vector.id,
     )
 })
 
-test('of a refused input nothing comes', (t) => {
+test('an input that is not enabled changes no state and sends no messages', (t) => {
   for (const { id, before, expect } of vectors.filter(({ refused }) => refused))
     t.deepEqual([expect.after, expect.sent, expect.durable], [before, [], {}], id)
 })
 
-test('the schema takes the vectors, whose ids differ, and refuses a misspelt variable', (t) => {
-  const schema = JSON.parse(readFileSync(`${FOLDER}/v1.schema.json`, 'utf8')) as JsonSchema
+test('the vectors have unique IDs and match the schema, which rejects an unknown variable', (t) => {
+  const schema = JSON.parse(
+    readFileSync(`${VECTORS_DIRECTORY}/v1.schema.json`, 'utf8'),
+  ) as JsonSchema
   t.true(accepts(schema, vectors))
   t.is(new Set(vectors.map(({ id }) => id)).size, vectors.length)
   t.false(accepts(schema, [{ ...vectors[0], before: { term: 1 } }]))
 })
 
-test('without the vectors of Figure 8, its conjunct and its mutant are missed', (t) => {
-  const flawsWith = (shows: boolean) =>
-    flawsOf(
+test('removing the Figure 8 vectors leaves the current-term conjunct and its mutant uncovered', (t) => {
+  const errorsWith = (detectsBug: boolean) =>
+    coverageErrors(
       coverageOf(
         vectors
           .filter(
             ({ section, bugs }) =>
-              section === '5.4.2' && bugs.includes('OldTermCommittedByCounting') === shows,
+              section === '5.4.2' && bugs.includes('OldTermCommittedByCounting') === detectsBug,
           )
-          .map(chosenOf),
+          .map(caseOf),
       ),
-    ).filter((flaw) => /OldTermCommittedByCounting|TermAt\(i, N\).* is false/.test(flaw))
-  t.is(flawsWith(false).length, 2)
-  t.deepEqual(flawsWith(true), [])
+    ).filter((error) => /OldTermCommittedByCounting|TermAt\(i, N\).* is false/.test(error))
+  t.is(errorsWith(false).length, 2)
+  t.deepEqual(errorsWith(true), [])
 })
 
-test('an excuse for what a vector shows is a flaw', (t) => {
-  const shown = new Map(
+test('an exempt goal that a vector covers is reported as an error', (t) => {
+  const covered = new Map(
     goals.filter(({ name }) => name === 'RepetitionAnsweredAnew').map((goal) => [goal, '8/1']),
   )
-  t.deepEqual(flawsOf({ shown, pairs: new Map(), open: [] }), [
-    'has an excuse, though 8/1 shows it: RepetitionAnsweredAnew',
+  t.deepEqual(coverageErrors({ covered, pairs: new Map(), uncovered: [] }), [
+    'goal is exempt, but vector 8/1 covers it: RepetitionAnsweredAnew',
   ])
 })
 
-test('a vector that would say something else, or is gone, is noticed', (t) => {
+test('a removed vector and a vector with a changed meaning are both detected', (t) => {
   const now = vectors
     .slice(1)
     .map((vector, k) => (k === 0 ? { ...vector, refused: !vector.refused } : vector))

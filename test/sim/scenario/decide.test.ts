@@ -4,9 +4,9 @@ import { fromEntries } from '../../../src/raft/Log.ts'
 import type { Message } from '../../../src/raft/Message.ts'
 import { constantsOf, forEachPeer, type Server } from '../../../src/raft/Server.ts'
 import { step } from '../../../src/raft/step.ts'
-import { decision } from '../../../src/sim/scenario/decide.ts'
+import { describeDecision } from '../../../src/sim/scenario/decide.ts'
 import { sentIn } from '../../../src/trace/observe.ts'
-import { leading } from '../../raft/examples.ts'
+import { leaderRole } from '../../raft/examples.ts'
 
 const constants = constantsOf(['s1', 's2', 's3'], {
   initialVoters: ['s1', 's2'],
@@ -22,7 +22,7 @@ const follower: Server = recover(constants, 's1', {
 const leader: Server = {
   ...follower,
   votedFor: 's1',
-  role: leading({
+  role: leaderRole({
     nextIndex: forEachPeer(constants, 's1', 2),
     matchIndex: forEachPeer(constants, 's1', 0),
   }),
@@ -54,48 +54,54 @@ const timeoutNow = (term: number): Message => ({
   term,
 })
 
-/** What the core decided, and why. */
-const told = (server: Server, message: Message): string => {
+/** Delivers a message to the server, and returns the narration of the server's decision. */
+const decisionOn = (server: Server, message: Message): string => {
   const { effects } = step(constants, server, { _tag: 'Receive', message })
-  const answer = sentIn(effects).find(({ type }) => /Response$/.test(type))
-  return decision(constants, server, message, answer).join()
+  const response = sentIn(effects).find(({ type }) => /Response$/.test(type))
+  return describeDecision(constants, server, message, response).join()
 }
 
-test('a server that would not vote says why', (t) => {
-  t.is(told(follower, preVote(4)), 'would vote for s2')
-  t.is(told(follower, preVote(2)), 'would not vote for s2: its term 3 is later')
-  t.is(told(leader, preVote(4)), 'would not vote for s2: it leads')
-  t.is(told(inContact, preVote(4)), 'would not vote for s2: it hears from a leader')
+test('the narration explains why a pre-vote is denied', (t) => {
+  t.is(decisionOn(follower, preVote(4)), 'grants a pre-vote to s2')
+  t.is(decisionOn(follower, preVote(2)), 'denies the pre-vote: its own term 3 is higher')
+  t.is(decisionOn(leader, preVote(4)), 'denies the pre-vote: it is the leader')
+  t.is(decisionOn(inContact, preVote(4)), 'denies the pre-vote: it is in contact with a leader')
   const voted = { ...follower, votedFor: 's3' }
-  t.is(told(voted, preVote(3)), 'would not vote for s2: it has voted for s3')
+  t.is(decisionOn(voted, preVote(3)), 'denies the pre-vote: it already voted for s3')
   t.is(
-    told(follower, preVote(4, 1)),
-    'would not vote for s2: it has a log up to entry 1 of term 2, which is more up to date',
+    decisionOn(follower, preVote(4, 1)),
+    'denies the pre-vote: its own log is more up-to-date (lastLogIndex 1, lastLogTerm 2)',
   )
 })
 
-test('a server that does not vote says why', (t) => {
-  t.is(told(follower, vote(3)), 'votes for s2')
-  t.is(told(follower, vote(2)), 'refuses its vote: its term 3 is later')
-  t.is(told({ ...follower, votedFor: 's3' }, vote(3)), 'refuses its vote: it has voted for s3')
+test('the narration explains why a vote is denied', (t) => {
+  t.is(decisionOn(follower, vote(3)), 'votes for s2')
+  t.is(decisionOn(follower, vote(2)), 'denies its vote: its own term 3 is higher')
   t.is(
-    told(follower, vote(3, 1)),
-    'refuses its vote: it has a log up to entry 1 of term 2, which is more up to date',
+    decisionOn({ ...follower, votedFor: 's3' }, vote(3)),
+    'denies its vote: it already voted for s3',
+  )
+  t.is(
+    decisionOn(follower, vote(3, 1)),
+    'denies its vote: its own log is more up-to-date (lastLogIndex 1, lastLogTerm 2)',
   )
 })
 
-test('a request that is disregarded is told to be so', (t) => {
-  t.is(told(inContact, vote(4)), 'disregards it, term and all: it hears from a leader')
-  t.is(told(leader, vote(4)), 'disregards it, term and all: it leads')
+test('the narration explains why a RequestVote request is disregarded', (t) => {
+  t.is(
+    decisionOn(inContact, vote(4)),
+    'disregards the request and keeps its term: it is in contact with a leader',
+  )
+  t.is(decisionOn(leader, vote(4)), 'disregards the request and keeps its term: it is the leader')
 })
 
-test('a server that is told to stand for election and does not says why', (t) => {
-  t.is(told(follower, timeoutNow(3)), '')
-  t.is(told(follower, timeoutNow(2)), 'does not stand for election: its term 3 is later')
-  t.is(told(leader, timeoutNow(3)), 'does not stand for election: it leads already')
+test('the narration explains why TimeoutNow does not start an election', (t) => {
+  t.is(decisionOn(follower, timeoutNow(3)), '')
+  t.is(decisionOn(follower, timeoutNow(2)), 'does not start an election: its own term 3 is higher')
+  t.is(decisionOn(leader, timeoutNow(3)), 'does not start an election: it is already the leader')
   const learner = { ...follower, id: 's3' }
   t.is(
-    decision(constants, learner, { ...timeoutNow(3), dest: 's3' }, undefined).join(),
-    'does not stand for election: it is no voter',
+    describeDecision(constants, learner, { ...timeoutNow(3), dest: 's3' }, undefined).join(),
+    'does not start an election: it is not a voter',
   )
 })

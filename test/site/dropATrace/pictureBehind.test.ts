@@ -1,59 +1,59 @@
-/** What a trace that diverges looks like, line by line. */
+/** Tests the frames that the trace viewer draws for each line of a checked trace. */
 import { readFileSync } from 'node:fs'
 import test from 'ava'
-import { pictureBehind } from '../../../docs/site/dropATrace/pictureBehind.ts'
+import { traceFrameAt } from '../../../docs/site/dropATrace/pictureBehind.ts'
 import { check } from '../../../docs/site/engine/check.ts'
-import type { Picture } from '../../../docs/site/playground/Picture.ts'
-import type { Explained } from '../../../src/check/Recent.ts'
+import type { ClusterFrame } from '../../../docs/site/playground/Picture.ts'
+import type { ExplainedHistory } from '../../../src/check/Recent.ts'
 
-const checked = async (name: string, text: string): Promise<Explained> => {
+const checkTrace = async (name: string, text: string): Promise<ExplainedHistory> => {
   const [run] = await check([{ name, text }])
   if (run?.recent === undefined) throw new Error(run?.text)
   return run.recent
 }
 
-/** Each server as `s1 leader 3: 1x 2y`, with a star behind what is committed. */
-const facesIn = ({ faces }: Picture<unknown>): readonly string[] =>
-  [...faces].map(([id, { does, term, log }]) => {
-    const boxes = log.map(({ entry, fate }) => {
+/** Formats each server as `s1 leader 3: 1x 2y`, with an asterisk after each committed entry. */
+const serversIn = ({ servers }: ClusterFrame<unknown>): readonly string[] =>
+  [...servers].map(([id, { roleLabel, term, log }]) => {
+    const boxes = log.map(({ entry, status }) => {
       const value = entry !== null && 'value' in entry ? entry.value : ''
-      return `${entry?.term ?? '?'}${value ?? ''}${fate === 'committed' ? '*' : ''}`
+      return `${entry?.term ?? '?'}${value ?? ''}${status === 'committed' ? '*' : ''}`
     })
-    return `${id} ${does} ${term ?? '?'}: ${boxes.join(' ')}`
+    return `${id} ${roleLabel} ${term ?? '?'}: ${boxes.join(' ')}`
   })
 
-const messagesIn = ({ parcels }: Picture<unknown>): readonly string[] =>
-  parcels.map(({ says }) => says)
+const messagesIn = ({ messages }: ClusterFrame<unknown>): readonly string[] =>
+  messages.map(({ description }) => description)
 
-test('a trace that diverges is seen up to the line that no step explains', async (t) => {
+test('the trace viewer shows servers and messages up to the divergent line', async (t) => {
   const file = 'old-term-committed.ndjson'
-  const recent = await checked(file, readFileSync(`traces/examples/${file}`, 'utf8'))
+  const recent = await checkTrace(file, readFileSync(`traces/examples/${file}`, 'utf8'))
   const last = recent.steps.length - 1
-  t.deepEqual(facesIn(pictureBehind(recent, last)), [
+  t.deepEqual(serversIn(traceFrameAt(recent, last)), [
     's1 leader 3: 1x',
     's2 leader 2: 2y',
     's3 follower 3: 1x',
   ])
-  t.deepEqual(messagesIn(pictureBehind(recent, last)), [])
-  t.deepEqual(facesIn(pictureBehind(recent, last - 2)).at(-1), 's3 follower 3: 1x')
-  t.deepEqual(messagesIn(pictureBehind(recent, last - 2)), [
-    's1 → s3: AppendEntries, term 3, from the start, entry 1 [1:x], commit 0',
-    's3 → s1: entries match up to 1, term 3',
+  t.deepEqual(messagesIn(traceFrameAt(recent, last)), [])
+  t.deepEqual(serversIn(traceFrameAt(recent, last - 2)).at(-1), 's3 follower 3: 1x')
+  t.deepEqual(messagesIn(traceFrameAt(recent, last - 2)), [
+    's1 → s3: AppendEntries, term 3, prevLogIndex 0, entry 1 [1:x], leaderCommit 0',
+    's3 → s1: AppendEntries accepted, term 3, matchIndex 1',
   ])
-  t.deepEqual(facesIn(pictureBehind(recent, last - 3)).at(-1), 's3 follower 3: ')
+  t.deepEqual(serversIn(traceFrameAt(recent, last - 3)).at(-1), 's3 follower 3: ')
   t.deepEqual(
     recent.conjuncts(last, 0).flatMap(({ holds, text }) => (holds ? [] : [text])),
     ['TermAt(i, N) = currentTerm[i]'],
   )
 })
 
-const lines = (...given: readonly object[]): string =>
-  given.map((line) => `${JSON.stringify(line)}\n`).join('')
+const lines = (...records: readonly object[]): string =>
+  records.map((line) => `${JSON.stringify(line)}\n`).join('')
 
-test('what a trace does not tell is not known', async (t) => {
+test('the trace viewer marks values that the trace does not determine as unknown', async (t) => {
   const header = { format: 'raft-trace', version: 1, servers: ['s1', 's2', 's3'] }
   const vote = { type: 'RequestVoteResponse', source: 's2', dest: 's1', term: 1, voteGranted: true }
-  const recent = await checked(
+  const recent = await checkTrace(
     'little.ndjson',
     lines(
       header,
@@ -65,9 +65,9 @@ test('what a trace does not tell is not known', async (t) => {
       { server: 's3', action: 'HandleAppendEntriesResponse', message: { source: 's2' } },
     ),
   )
-  t.deepEqual(facesIn(pictureBehind(recent, 3)).at(0), 's1 leader 1: 1?')
-  t.is(facesIn(pictureBehind(recent, 4))[0], 's1 ? 1: 1? ?')
-  t.deepEqual(messagesIn(pictureBehind(recent, 5)), [
-    's2 → s3: AppendEntriesResponse, of which not all is known',
+  t.deepEqual(serversIn(traceFrameAt(recent, 3)).at(0), 's1 leader 1: 1?')
+  t.is(serversIn(traceFrameAt(recent, 4))[0], 's1 ? 1: 1? ?')
+  t.deepEqual(messagesIn(traceFrameAt(recent, 5)), [
+    's2 → s3: AppendEntriesResponse (some fields are unknown)',
   ])
 })

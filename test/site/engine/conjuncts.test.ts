@@ -5,13 +5,13 @@ import { constantsOf } from '../../../src/raft/Server.ts'
 
 const constants = constantsOf(['s1', 's2', 's3'])
 
-/** A cluster that has just started. */
+/** A cluster in its initial state. */
 const cluster = {
   servers: Object.fromEntries(constants.servers.map((id) => [id, initialServer(constants, id)])),
   network: [],
 }
 
-test('a follower does not become leader, since it is no candidate and has no votes', async (t) => {
+test('BecomeLeader on a follower fails the role conjunct and the quorum conjunct', async (t) => {
   const tried = await conjuncts({ constants, cluster, action: { action: 'BecomeLeader', i: 's1' } })
   const failed = tried.filter(({ holds }) => !holds)
   t.deepEqual(
@@ -21,7 +21,7 @@ test('a follower does not become leader, since it is no candidate and has no vot
   t.deepEqual(failed[0]?.values[0], { text: 'role[i]', shown: '"Follower"' })
 })
 
-test('it may time out, and any client may send it any command', async (t) => {
+test('Timeout is enabled on a follower, and ClientRequest fails only on the role for any command', async (t) => {
   const timeout = await conjuncts({ constants, cluster, action: { action: 'Timeout', i: 's1' } })
   t.true(timeout.length > 3 && timeout.every(({ holds }) => holds))
   const action = { action: 'ClientRequest', i: 's1', v: 'anything' } as const

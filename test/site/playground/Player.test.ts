@@ -1,18 +1,18 @@
 import test from 'ava'
-import { choicesOfMessage, choicesOfServer } from '../../../docs/site/playground/Choice.ts'
-import { endOf, patienceLeft } from '../../../docs/site/playground/Film.ts'
+import { messageMenuItems, serverMenuItems } from '../../../docs/site/playground/Choice.ts'
+import { endTimeMs, timeoutFractionLeft } from '../../../docs/site/playground/Film.ts'
 import {
-  act,
-  at,
-  isInThePast,
-  later,
+  executeCommands,
+  seek,
+  isRewound,
+  advance,
   momentOf,
-  numberOf,
-  paused,
+  momentIndexOf,
+  pause,
   type Player,
   playerOf,
-  playing,
-  proseOf,
+  resume,
+  commentOf,
 } from '../../../docs/site/playground/Player.ts'
 import { runOf } from '../../../docs/site/playground/Address.ts'
 import { lastOf } from '../../../src/sim/scenario/Run.ts'
@@ -23,105 +23,108 @@ const playerFor = (scenario: string): Player => {
   return playerOf(run.right)
 }
 
-const atEnd = (player: Player): Player => at(player, player.run.length)
+const atEnd = (player: Player): Player => seek(player, player.run.length)
 
 const after = (player: Player, ...commands: readonly string[]): Player => {
-  const next = act(player, ...commands)
+  const next = executeCommands(player, ...commands)
   if (next._tag === 'Left') throw new Error(next.left)
   return next.right
 }
 
 const leaders = (player: Player): readonly string[] =>
-  Object.values(momentOf(player).stage.machines).flatMap(({ server, up }) =>
+  Object.values(momentOf(player).cluster.nodes).flatMap(({ server, up }) =>
     up && server.role._tag === 'Leader' ? [server.id] : [],
   )
 
 const elected = atEnd(playerFor('cluster s1 s2 s3\ntimeout s1\ndeliver'))
 
-test('left to itself, a cluster elects a leader, and another one when that crashes', (t) => {
-  let player = playing(atEnd(playerFor('cluster s1 s2 s3')))
-  for (let k = 0; k < 50; k += 1) player = later(player, 100)
+test('a free-running cluster elects a leader, and elects another after the leader crashes', (t) => {
+  let player = resume(atEnd(playerFor('cluster s1 s2 s3')))
+  for (let k = 0; k < 50; k += 1) player = advance(player, 100)
   const [leader = ''] = leaders(player)
   t.not(leader, '')
   player = after(player, `crash ${leader}`)
-  for (let k = 0; k < 100; k += 1) player = later(player, 100)
+  for (let k = 0; k < 100; k += 1) player = advance(player, 100)
   t.is(leaders(player).length, 1)
-  const resting = later(paused(player), 10_000)
-  t.false(resting.isPlaying)
+  const stopped = advance(pause(player), 10_000)
+  t.false(stopped.isPlaying)
 })
 
-test('who goes back and acts otherwise begins another run there', (t) => {
-  const past = at(elected, 1)
-  t.true(isInThePast(past))
+test('a command issued after rewinding forks the run at the displayed moment', (t) => {
+  const past = seek(elected, 1)
+  t.true(isRewound(past))
   const other = after(past, 'crash s2')
   t.deepEqual(
     other.run.map(({ command }) => command),
     ['cluster s1 s2 s3', 'timeout s1', 'crash s2'],
   )
-  t.is(act(past, 'crash s9')._tag, 'Left')
+  t.is(executeCommands(past, 'crash s9')._tag, 'Left')
 })
 
-test('what is done while something is under way comes behind it', (t) => {
+test('a command issued during playback is appended to the end of the run', (t) => {
   const first = after(elected, 'heartbeat s1')
   t.is(after(first, 'crash s1').run.length, elected.run.length + 2)
 })
 
-test('a ring runs out when its server begins an election', (t) => {
-  const { film } = elected
-  const [, election = 0] = film.times
-  t.is(patienceLeft(film, 's1', 0), 1)
-  t.true(patienceLeft(film, 's1', election - 1) < 0.01)
-  t.true(patienceLeft(film, 's2', election - 1) > 0.5)
+test('the election timer ring of a server runs out when the server starts an election', (t) => {
+  const { timeline } = elected
+  const [, election = 0] = timeline.timesMs
+  t.is(timeoutFractionLeft(timeline, 's1', 0), 1)
+  t.true(timeoutFractionLeft(timeline, 's1', election - 1) < 0.01)
+  t.true(timeoutFractionLeft(timeline, 's2', election - 1) > 0.5)
 })
 
-test('a story rests where its author says something else', (t) => {
+test('playback pauses before each new scenario comment', (t) => {
   const text = 'cluster s1 s2\n\n# One.\ntimeout s1\ndeliver\n\n# Two.\n\ncrash s1\n'
   const first = playerFor(text)
-  t.is(proseOf(first), 'One.')
-  const rested = later(playing(first), 60_000)
-  t.deepEqual([rested.isPlaying, proseOf(rested)], [false, 'Two.'])
-  t.is(numberOf(rested), rested.run.length - 2)
-  t.is(later(playing(rested), 60_000).time, endOf(rested.film))
+  t.is(commentOf(first), 'One.')
+  const paused = advance(resume(first), 60_000)
+  t.deepEqual([paused.isPlaying, commentOf(paused)], [false, 'Two.'])
+  t.is(momentIndexOf(paused), paused.run.length - 2)
+  t.is(advance(resume(paused), 60_000).timeMs, endTimeMs(paused.timeline))
 })
 
-test('what is quietly done is over when the story begins', (t) => {
+test('quiet commands have already taken effect when playback starts', (t) => {
   const player = playerFor('cluster s1 s2\nquietly timeout s1; deliver\ncrash s1')
   t.deepEqual(leaders(player), ['s1'])
 })
 
-const refusals = (choices: readonly { name: string; refused: string | null }[]) =>
-  Object.fromEntries(choices.map(({ name, refused }) => [name, refused]))
+const disabledReasons = (items: readonly { name: string; disabledReason: string | null }[]) =>
+  Object.fromEntries(items.map(({ name, disabledReason }) => [name, disabledReason]))
 
-test('the core says what a server cannot do, and why', (t) => {
-  t.deepEqual(refusals(choicesOfServer(elected.run, 's1')), {
+test('the server menu gives a reason for each disabled item', (t) => {
+  t.deepEqual(disabledReasons(serverMenuItems(elected.run, 's1')), {
     Write: null,
-    'Time out': 'it leads',
+    'Time out': 's1 is already the leader',
     Heartbeat: null,
     Crash: null,
   })
-  t.deepEqual(refusals(choicesOfServer(elected.run, 's2')), {
-    Write: 'it does not lead',
+  t.deepEqual(disabledReasons(serverMenuItems(elected.run, 's2')), {
+    Write: 's2 is not the leader',
     'Time out': null,
-    Heartbeat: 'it does not lead',
+    Heartbeat: 's2 is not the leader',
     Crash: null,
   })
-  t.deepEqual(refusals(choicesOfServer(after(elected, 'crash s2').run, 's2')), { Restart: null })
+  t.deepEqual(disabledReasons(serverMenuItems(after(elected, 'crash s2').run, 's2')), {
+    Restart: null,
+  })
 })
 
-test('what belongs to an option is there with it', (t) => {
+test('the server menu includes the items for the enabled options', (t) => {
   const { run } = playerFor('cluster s1 s2 with PreVote, CheckQuorum, Compaction')
   t.deepEqual(
-    choicesOfServer(run, 's1').map(({ name }) => name),
-    ['Write', 'Time out', 'Heartbeat', 'Miss the leader', 'Take a snapshot', 'Crash'],
+    serverMenuItems(run, 's1').map(({ name }) => name),
+    ['Write', 'Time out', 'Heartbeat', 'Lose leader contact', 'Take a snapshot', 'Crash'],
   )
 })
 
-test('each message can be delivered, lost and repeated, if a scenario can name it', (t) => {
+test('a message can be delivered, dropped, or duplicated only if a scenario selector identifies it', (t) => {
   const { run } = after(elected, 'heartbeat s1', 'client s1 x', 'client s1 y')
-  const [first, , second] = lastOf(run).stage.onTheWay
-  if (first === undefined || second === undefined) throw new Error('nothing is on the way')
+  const [first, , second] = lastOf(run).cluster.inFlight
+  if (first === undefined || second === undefined)
+    throw new Error('expected at least three in-flight messages')
   t.deepEqual(
-    choicesOfMessage(run, first).map(({ command }) => command),
+    messageMenuItems(run, first).map(({ command }) => command),
     [
       'deliver first s1 s2',
       'deliver first s1 s2 crash after sending 1',
@@ -129,10 +132,10 @@ test('each message can be delivered, lost and repeated, if a scenario can name i
       'duplicate first s1 s2',
     ],
   )
-  t.deepEqual(refusals(choicesOfMessage(run, second)), {
-    Deliver: 'one that was sent before it comes first',
-    'Deliver, and crash': 'one that was sent before it comes first',
-    Lose: 'one that was sent before it comes first',
-    Repeat: 'one that was sent before it comes first',
+  t.deepEqual(disabledReasons(messageMenuItems(run, second)), {
+    Deliver: 'deliver or drop an earlier message on this link first',
+    'Deliver, then crash': 'deliver or drop an earlier message on this link first',
+    Drop: 'deliver or drop an earlier message on this link first',
+    Duplicate: 'deliver or drop an earlier message on this link first',
   })
 })

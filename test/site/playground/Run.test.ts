@@ -2,8 +2,8 @@ import { readdirSync, readFileSync } from 'node:fs'
 import test from 'ava'
 import { type Either, isRight } from 'fp-ts/lib/Either.js'
 import { fragmentOf, runAt, runOf } from '../../../docs/site/playground/Address.ts'
-import { endOf, filmOf, seenAt } from '../../../docs/site/playground/Film.ts'
-import { lastOf, type Run } from '../../../src/sim/scenario/Run.ts'
+import { endTimeMs, timelineOf, visibleMessagesAt } from '../../../docs/site/playground/Film.ts'
+import { lastOf, type ScenarioRun } from '../../../src/sim/scenario/Run.ts'
 import { runScenario } from '../../../src/sim/Scenario.ts'
 
 const traces = new URL('../../../../traces/', import.meta.url)
@@ -12,68 +12,77 @@ const scenarios = readdirSync(traces, { recursive: true, encoding: 'utf8' })
   .filter((name) => name.endsWith('.scenario'))
   .map((name) => [name, readFileSync(new URL(name, traces), 'utf8')] as const)
 
-const nothing = (): Promise<undefined> => Promise.resolve(undefined)
+const loadNothing = (): Promise<undefined> => Promise.resolve(undefined)
 
-const played = (run: Either<string, Run> | null): Run => {
+const unwrap = (run: Either<string, ScenarioRun> | null): ScenarioRun => {
   if (run?._tag !== 'Right') throw new Error(run?.left ?? 'no run')
   return run.right
 }
 
-const why = (scenario: string): string | undefined => {
+const errorOf = (scenario: string): string | undefined => {
   const run = runOf(scenario)
   return isRight(run) ? undefined : run.left.split('\n')[0]
 }
 
-test('every narrated scenario plays here as it does there, and so does a link to it', async (t) => {
+test('every scenario runs the same in the playground, in the scenario runner, and from its URL', async (t) => {
   t.true(scenarios.length >= 30)
   for (const [name, text] of scenarios) {
-    const there = runScenario(text)
-    const here = played(runOf(text))
-    t.deepEqual(lastOf(here).stage.lines, isRight(there) ? there.right.lines : [], name)
-    const linked = played(await runAt(`#${fragmentOf(here)}`, nothing))
-    t.deepEqual(lastOf(linked).stage, lastOf(here).stage, name)
+    const expected = runScenario(text)
+    const actual = unwrap(runOf(text))
+    t.deepEqual(lastOf(actual).cluster.lines, isRight(expected) ? expected.right.lines : [], name)
+    const linked = unwrap(await runAt(`#${fragmentOf(actual)}`, loadNothing))
+    t.deepEqual(lastOf(linked).cluster, lastOf(actual).cluster, name)
   }
 })
 
-test('an address is as short as what was done', async (t) => {
+test('a URL uses a single deliver command where the run delivers all messages in order', async (t) => {
   const address = '#cluster+s1+s2+s3;timeout+s1;deliver;client+s1+x;deliver;crash+s1'
-  const run = played(await runAt(address, nothing))
+  const run = unwrap(await runAt(address, loadNothing))
   t.is(`#${fragmentOf(run)}`, address)
-  const cut = played(await runAt('#cluster+s1+s2;timeout+s1;deliver+s1+s2;crash+s1', nothing))
-  t.is(fragmentOf(cut), 'cluster+s1+s2;timeout+s1;deliver+first+s1+s2;crash+s1')
+  const partial = unwrap(
+    await runAt('#cluster+s1+s2;timeout+s1;deliver+s1+s2;crash+s1', loadNothing),
+  )
+  t.is(fragmentOf(partial), 'cluster+s1+s2;timeout+s1;deliver+first+s1+s2;crash+s1')
 })
 
-test('a property of Figure 3 is broken where a line is struck out, and only there; no message is left in the air', (t) => {
+test('every scenario has a consistent timeline, and violates Figure 3 if and only if it disables a rule', (t) => {
   for (const [name, text] of scenarios) {
-    const run = played(runOf(text))
-    const film = filmOf(run)
-    const { broken, stage } = lastOf(run)
-    t.is(broken.length > 0, stage.struck !== null, name)
+    const run = unwrap(runOf(text))
+    const timeline = timelineOf(run)
+    const { violated, cluster } = lastOf(run)
+    t.is(violated.length > 0, cluster.disabledRule !== null, name)
     t.deepEqual(
-      film.times,
-      film.times.toSorted((a, b) => a - b),
+      timeline.timesMs,
+      timeline.timesMs.toSorted((a, b) => a - b),
       name,
     )
-    t.is(seenAt(film, endOf(film)).length, lastOf(run).stage.onTheWay.length, name)
+    t.is(
+      visibleMessagesAt(timeline, endTimeMs(timeline)).length,
+      lastOf(run).cluster.inFlight.length,
+      name,
+    )
   }
 })
 
-test('a link can name a scenario, or nothing', async (t) => {
-  const shelf = (name: string) => Promise.resolve(name === 'A/B' ? 'cluster s1 s2' : undefined)
-  t.is(played(await runAt('#A/B', shelf)).length, 1)
-  t.is(await runAt('', shelf), null)
-  t.is(await runAt('#a-heading', shelf), null)
-  t.is(await runAt('#%', shelf), null)
+test('a URL fragment can name a scenario, and unrelated fragments are ignored', async (t) => {
+  const load = (name: string) => Promise.resolve(name === 'A/B' ? 'cluster s1 s2' : undefined)
+  t.is(unwrap(await runAt('#A/B', load)).length, 1)
+  t.is(await runAt('', load), null)
+  t.is(await runAt('#a-heading', load), null)
+  t.is(await runAt('#%', load), null)
 })
 
-test('what cannot be played is named, with the reason', (t) => {
-  t.is(why('timeout s1'), 'timeout s1: a scenario begins with: cluster ID...')
-  t.is(why(''), 'a scenario begins with: cluster ID...')
-  t.is(why('cluster s1 s2\ncrash s3'), 'crash s3: there is no server s3, only s1, s2')
-  t.is(why('cluster s1 s2\ncluster s1'), 'cluster s1: there is a cluster already')
-  t.regex(why('cluster s1 s2\nhop') ?? '', /^hop: not a command: "hop"/)
+test('an invalid scenario reports the failing command and the reason', (t) => {
+  t.is(errorOf('timeout s1'), 'timeout s1: a scenario must start with: cluster ID...')
+  t.is(errorOf(''), 'a scenario must start with: cluster ID...')
+  t.is(errorOf('cluster s1 s2\ncrash s3'), 'crash s3: unknown server s3; expected one of s1, s2')
   t.is(
-    why('cluster s1 s2\nstrike Quorum'),
-    'strike Quorum: Quorum is no line that can be struck out; there are OneVote, UpToDate, LogMatches, CommitsOwnTerm, StoredFirst',
+    errorOf('cluster s1 s2\ncluster s1'),
+    'cluster s1: a scenario can have only one cluster command',
+  )
+  t.regex(errorOf('cluster s1 s2\nhop') ?? '', /^hop: invalid command "hop"/)
+  t.is(
+    errorOf('cluster s1 s2\nstrike Quorum'),
+    'strike Quorum: cannot disable unknown rule Quorum; expected one of OneVote, UpToDate, LogMatches, CommitsOwnTerm, StoredFirst',
   )
 })

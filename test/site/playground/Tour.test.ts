@@ -1,64 +1,69 @@
 import test from 'ava'
-import { endOf } from '../../../docs/site/playground/Film.ts'
-import { later, momentOf } from '../../../docs/site/playground/Player.ts'
+import { endTimeMs } from '../../../docs/site/playground/Film.ts'
+import { advance, momentOf } from '../../../docs/site/playground/Player.ts'
 import {
-  goOn,
+  performNextTask,
   newTour,
   nextTask,
-  saying,
+  captionsOf,
   type Tour,
-  wordOf,
+  sanitizeWord,
 } from '../../../docs/site/playground/Tour.ts'
 import { showLog } from '../../../src/sim/scenario/show.ts'
 
-const watched = (tour: Tour): Tour => ({
+const playedToEnd = (tour: Tour): Tour => ({
   ...tour,
-  player: later(tour.player, endOf(tour.player.film)),
+  player: advance(tour.player, endTimeMs(tour.player.timeline)),
 })
 
-/** The tour as somebody sees it who has done so many of its tasks, and has no word to write. */
+/**
+ * Returns the tour after the visitor completes the given number of tasks with the default values.
+ */
 const after = (tasks: number): Tour => {
-  let tour = watched(newTour())
-  for (let k = 0; k < tasks; k += 1) tour = watched(goOn(tour))
+  let tour = playedToEnd(newTour())
+  for (let k = 0; k < tasks; k += 1) tour = playedToEnd(performNextTask(tour))
   return tour
 }
 
 const four = (log: string): readonly string[] => [log, log, log, log]
 
-/** Who leads, and every log. */
-const seen = (tour: Tour): readonly string[] =>
-  Object.values(momentOf(tour.player).stage.machines).map(
+/** Formats each server's log, with a prefix that marks a running leader. */
+const logsOf = (tour: Tour): readonly string[] =>
+  Object.values(momentOf(tour.player).cluster.nodes).map(
     ({ server, up }) =>
-      `${up && server.role._tag === 'Leader' ? 'leads ' : ''}${showLog(server.log)}`,
+      `${up && server.role._tag === 'Leader' ? 'leader ' : ''}${showLog(server.log)}`,
   )
 
-test('a leader is elected before anybody does anything', (t) => {
-  t.deepEqual(seen(after(0)), ['leads []', '[]', '[]', '[]', '[]'])
-  t.is(saying(after(0)).asked, 'Write a word into its log.')
+test('the tour elects a leader before the first user action', (t) => {
+  t.deepEqual(logsOf(after(0)), ['leader []', '[]', '[]', '[]', '[]'])
+  t.is(captionsOf(after(0)).instruction, 'Write a word to the log.')
 })
 
-test('an entry is committed, though two slow servers lack it', (t) => {
-  t.deepEqual(seen(after(1)), ['leads [1:hello]', '[1:hello]', '[1:hello]', '[]', '[]'])
-  t.is(momentOf(after(1).player).past.committed.length, 1)
+test('the tour commits an entry that two of the five servers have not received', (t) => {
+  t.deepEqual(logsOf(after(1)), ['leader [1:hello]', '[1:hello]', '[1:hello]', '[]', '[]'])
+  t.is(momentOf(after(1).player).history.committed.length, 1)
 })
 
-test('when the leader crashes, a slow server is refused, and the entry reaches everybody', (t) => {
-  t.deepEqual(seen(after(3)), ['[1:hello]', '[1:hello]', '[1:hello]', '[]', '[]'])
-  t.deepEqual(seen(after(4)), ['[1:hello]', 'leads [1:hello]', ...four('[1:hello]').slice(1)])
-  t.deepEqual(momentOf(after(4).player).broken, [])
+test('after the leader crashes, a lagging server loses its election and the entry survives', (t) => {
+  t.deepEqual(logsOf(after(3)), ['[1:hello]', '[1:hello]', '[1:hello]', '[]', '[]'])
+  t.deepEqual(logsOf(after(4)), ['[1:hello]', 'leader [1:hello]', ...four('[1:hello]').slice(1)])
+  t.deepEqual(momentOf(after(4).player).violated, [])
 })
 
-test('without one line of the rules, five clicks overwrite it everywhere', (t) => {
-  t.deepEqual(momentOf(after(6).player).broken, [])
-  t.deepEqual(seen(after(7)), ['[1:hello]', '[1:hello]', '[1:hello]', '[]', 'leads []'])
-  t.deepEqual(momentOf(after(7).player).broken, ['Leader Completeness'])
-  t.deepEqual(seen(after(9)), [...four('[2:bye]'), 'leads [2:bye]'])
+test('with the election restriction disabled, the committed entry is overwritten on every server', (t) => {
+  t.deepEqual(momentOf(after(6).player).violated, [])
+  t.deepEqual(logsOf(after(7)), ['[1:hello]', '[1:hello]', '[1:hello]', '[]', 'leader []'])
+  t.deepEqual(momentOf(after(7).player).violated, ['Leader Completeness'])
+  t.deepEqual(logsOf(after(9)), [...four('[2:bye]'), 'leader [2:bye]'])
   t.is(nextTask(after(9)), undefined)
-  t.is(goOn(after(9)).player.run.length, after(9).player.run.length)
+  t.is(performNextTask(after(9)).player.run.length, after(9).player.run.length)
 })
 
-test('any word can be written, as far as the language of scenarios has it', (t) => {
-  t.is(saying(watched(goOn(after(0), 'Grüße'))).told.includes('“Grüße”'), true)
-  t.is(wordOf(' a; crash s1', 'hello'), 'acrashs1')
-  t.is(wordOf(' ; ', 'hello'), 'hello')
+test('the tour accepts Unicode words and strips characters that are scenario syntax', (t) => {
+  t.is(
+    captionsOf(playedToEnd(performNextTask(after(0), 'Grüße'))).outcome.includes('“Grüße”'),
+    true,
+  )
+  t.is(sanitizeWord(' a; crash s1', 'hello'), 'acrashs1')
+  t.is(sanitizeWord(' ; ', 'hello'), 'hello')
 })

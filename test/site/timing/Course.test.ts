@@ -1,14 +1,14 @@
 import test from 'ava'
-import { courseOf } from '../../../docs/site/timing/Course.ts'
+import { simulateFailover } from '../../../docs/site/timing/Course.ts'
 
-const under = (least: number, most: number) =>
-  courseOf({
+const simulate = (least: number, most: number) =>
+  simulateFailover({
     electionTimeout: { least, most },
     ...{ delay: { least: 3, most: 3 }, disk: { least: 6, most: 6 } },
   })
 
-test('nothing is committed between the crash of a leader and the next election, and much around it', (t) => {
-  const { elections, commits, crash } = under(150, 300)
+test('commits stop when the leader crashes and resume after the next election', (t) => {
+  const { elections, commits, crash } = simulate(150, 300)
   const [from, to] = [crash ?? 0, elections.at(-1) ?? 0]
   t.true(to - from > 75)
   t.false(commits.some((time) => time > from && time < to))
@@ -16,8 +16,8 @@ test('nothing is committed between the crash of a leader and the next election, 
   t.true(commits.filter((time) => time > to).length > 20)
 })
 
-test('servers that do not wait for their votes have elections, and nothing else', (t) => {
-  const { elections, ...rest } = under(5, 10)
+test('an election timeout shorter than a vote round trip causes endless elections and no commits', (t) => {
+  const { elections, ...rest } = simulate(5, 10)
   t.true(elections.length > 100)
   t.deepEqual(rest, { commits: [], crash: null })
 })

@@ -1,8 +1,8 @@
-/** `SelectLastInSeq` built in, against its definition in the spec's folder; and what it costs. */
+/** Checks the built-in SelectLastInSeq against spec/SequencesExt.tla, and tests its caching. */
 import { readFileSync } from 'node:fs'
 import test from 'ava'
 import fc from 'fast-check'
-import { createMachine } from '../../../src/tla/compile/Compile.ts'
+import { compileSpecification } from '../../../src/tla/compile/Compile.ts'
 import { standardModules } from '../../../src/tla/names/Standard.ts'
 import type { CompiledSpec } from '../../../src/tla/Tla.ts'
 import type { FunctionValue, SequenceValue, Value } from '../../../src/tla/values/Value.ts'
@@ -10,7 +10,7 @@ import { load, parse } from '../support.ts'
 
 const file = readFileSync('spec/SequencesExt.tla', 'utf8')
 
-/** The file of the spec under a name that the engine does not know, so that it is read. */
+/** The module is renamed so that its TLA+ definition is used instead of the built-in operator. */
 const plain = file.replace('MODULE SequencesExt', 'MODULE Plain')
 
 const spec = `---- MODULE M ----
@@ -31,8 +31,10 @@ WrongTest(s) == SelectLastInSeq(s, LAMBDA item : item)
 ====
 `
 
-const machine: CompiledSpec = createMachine(load({ M: spec, Plain: plain }, 'INIT Init NEXT Next'))
-const { interner } = machine
+const compiled: CompiledSpec = compileSpecification(
+  load({ M: spec, Plain: plain }, 'INIT Init NEXT Next'),
+)
+const { interner } = compiled
 const kinds = ['configuration', 'command', 'no-op']
 
 const entry = (kind: string): FunctionValue =>
@@ -40,7 +42,7 @@ const entry = (kind: string): FunctionValue =>
 
 const logOf = (of: readonly string[]): SequenceValue => interner.sequence(of.map(entry))
 
-test('every operator of the file is one that the engine has built in, with the same arguments', (t) => {
+test('every operator in SequencesExt.tla is built in with the same signature', (t) => {
   const body = file.slice(file.indexOf('\n') + 1, file.lastIndexOf('===='))
   const builtIn = standardModules.get('SequencesExt')
   const operators = parse(body).units.filter((unit) => unit.kind === 'Operator')
@@ -55,7 +57,7 @@ test('every operator of the file is one that the engine has built in, with the s
     )
 })
 
-test('the built-in operator and its definition agree on logs that are appended to and cut', (t) => {
+test('built-in SelectLastInSeq matches its TLA+ definition under random appends and truncations', (t) => {
   const step = fc.oneof(
     { weight: 4, arbitrary: fc.constantFrom(...kinds) },
     { weight: 1, arbitrary: fc.nat(12) },
@@ -66,74 +68,74 @@ test('the built-in operator and its definition agree on logs that are appended t
       for (const next of steps) {
         if (typeof next === 'string') log = interner.append(log, entry(next))
         else while (log.length > next) log = log.parent
-        t.is(machine.evaluate('Latest', [log]), machine.evaluate('LatestPlain', [log]))
+        t.is(compiled.evaluate('Latest', [log]), compiled.evaluate('LatestPlain', [log]))
       }
     }),
     { numRuns: 100 },
   )
 })
 
-test('a test that mentions a name of its surroundings is answered anew for each of its values', (t) => {
+test('SelectLastInSeq reevaluates a predicate that captures a parameter', (t) => {
   const log = logOf(['command', 'configuration', 'command', 'no-op'])
-  const answers = (operator: string): readonly Value[] =>
-    kinds.map((kind) => machine.evaluate(operator, [log, interner.string(kind)]))
-  t.deepEqual(answers('OfKind'), [2, 3, 4])
-  t.deepEqual(answers('OfKindPlain'), [2, 3, 4])
+  const results = (operator: string): readonly Value[] =>
+    kinds.map((kind) => compiled.evaluate(operator, [log, interner.string(kind)]))
+  t.deepEqual(results('OfKind'), [2, 3, 4])
+  t.deepEqual(results('OfKindPlain'), [2, 3, 4])
 })
 
-test('a test that reads a variable is answered anew in each state', (t) => {
+test('SelectLastInSeq reevaluates a predicate that reads a state variable', (t) => {
   const log = logOf(['command', 'configuration', 'command', 'no-op'])
-  const answers = kinds.map((kind) => machine.evaluate('Wanted', [], [log, interner.string(kind)]))
-  t.deepEqual(answers, [2, 3, 4])
+  const results = kinds.map((kind) => compiled.evaluate('Wanted', [], [log, interner.string(kind)]))
+  t.deepEqual(results, [2, 3, 4])
 })
 
-test('an answer outlives a sweep without keeping the log or confusing it with another', (t) => {
+test('SelectLastInSeq returns correct results after the interner frees a cached log', (t) => {
   const log = logOf(['configuration', 'command'])
-  t.is(machine.evaluate('Latest', [log]), 1)
+  t.is(compiled.evaluate('Latest', [log]), 1)
   interner.sweep([])
   t.not(logOf(['configuration', 'command']), log)
-  t.is(machine.evaluate('Latest', [logOf(['configuration', 'command'])]), 1)
-  t.is(machine.evaluate('Latest', [logOf(['command', 'configuration'])]), 2)
+  t.is(compiled.evaluate('Latest', [logOf(['configuration', 'command'])]), 1)
+  t.is(compiled.evaluate('Latest', [logOf(['command', 'configuration'])]), 2)
 })
 
-test('a test that is no Boolean is refused, each time', (t) => {
+test('SelectLastInSeq throws on every call if the predicate is not Boolean', (t) => {
   for (let times = 0; times < 2; times++)
-    t.throws(() => machine.evaluate('WrongTest', [interner.sequence([1])]), {
+    t.throws(() => compiled.evaluate('WrongTest', [interner.sequence([1])]), {
       message: /expected TRUE or FALSE/,
     })
 })
 
-/** An entry that counts how often a test looks into it. */
+/** Returns two log entries and a counter of how many times their fields have been read. */
 const createCounted = () => {
-  let looks = 0
+  let reads = 0
   const counted = (of: FunctionValue): FunctionValue => ({
     ...of,
     get values() {
-      looks++
+      reads++
       return of.values
     },
   })
   const command = counted(entry('command'))
   const configuration = counted(entry('configuration'))
-  return { command, configuration, looks: () => looks }
+  return { command, configuration, reads: () => reads }
 }
 
-test('after each of 20,000 appends the latest configuration costs one look at the new entry', (t) => {
-  const { command, configuration, looks } = createCounted()
+test('SelectLastInSeq reads only the new entry after each of 20,000 appends', (t) => {
+  const { command, configuration, reads } = createCounted()
   let log: SequenceValue = interner.empty
   for (let k = 1; k <= 20_000; k++) {
     log = interner.append(log, k === 2 ? configuration : command)
-    t.true(machine.evaluate('Latest', [log]) === (k < 2 ? 0 : 2))
-    t.true(machine.evaluate('LatestAgain', [log]) === (k < 2 ? 0 : 2))
+    t.true(compiled.evaluate('Latest', [log]) === (k < 2 ? 0 : 2))
+    t.true(compiled.evaluate('LatestAgain', [log]) === (k < 2 ? 0 : 2))
   }
-  t.is(looks(), 20_000)
+  t.is(reads(), 20_000)
 })
 
-test('a log that is cut to a prefix that nobody asked for is looked at once more, not each time', (t) => {
-  const { command, configuration, looks } = createCounted()
+test('SelectLastInSeq does not reread entries after the log is truncated', (t) => {
+  const { command, configuration, reads } = createCounted()
   const list = Array.from({ length: 2_000 }, (_, k) => (k === 0 ? configuration : command))
   let log = interner.sequence(list)
-  t.is(machine.evaluate('Latest', [log]), 1)
-  for (; log.length > 0; log = log.parent) t.true(machine.evaluate('Latest', [log]) === 1)
-  t.is(looks(), 2_000)
+  t.is(compiled.evaluate('Latest', [log]), 1)
+  for (; log.length > 0; log = log.parent) t.true(compiled.evaluate('Latest', [log]) === 1)
+  t.is(reads(), 2_000)
 })

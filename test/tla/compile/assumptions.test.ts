@@ -1,19 +1,19 @@
 /**
- * What operators mean, as assumptions that TLC 2.18 found to be true of its own modules and of
- * those of tlaplus/CommunityModules at a8068a4c (beside each file, with an empty configuration):
+ * Tests operator semantics with ASSUME statements. TLC 2.18 confirmed each one, using its standard
+ * modules, tlaplus/CommunityModules at a8068a4c, and an empty configuration file:
  *
  *   java -cp tlatools-1.1.0.jar tlc2.TLC -config M.cfg M.tla
  *
- * Each is a test of its own: a module with the head of its file and nothing but this assumption.
+ * Each assumption runs as a separate test, in a module that also has its file's definitions.
  */
 import { readFileSync, readdirSync } from 'node:fs'
 import test from 'ava'
-import { machineFrom } from './machineOf.ts'
+import { compileSource } from './machineOf.ts'
 
-const folder = 'test/tla/compile/assumptions'
+const directory = 'test/tla/compile/assumptions'
 
-for (const file of readdirSync(folder)) {
-  const lines = readFileSync(`${folder}/${file}`, 'utf8').split('\n')
+for (const file of readdirSync(directory)) {
+  const lines = readFileSync(`${directory}/${file}`, 'utf8').split('\n')
   const head = lines.filter((line) =>
     /^(EXTENDS|CONSTANTS?|THEOREM| +\/\\) |^\w+(\(.*\))? == /.test(line),
   )
@@ -29,8 +29,8 @@ for (const file of readdirSync(folder)) {
         `Holds == ${assumption}`,
         '====',
       ]
-      const machine = await machineFrom('One', spec.join('\n'), 'INIT Init\nNEXT Next\n')
-      t.true(machine.evaluate('Holds', [], [0]))
+      const compiled = await compileSource('One', spec.join('\n'), 'INIT Init\nNEXT Next\n')
+      t.true(compiled.evaluate('Holds', [], [0]))
     })
   }
 }

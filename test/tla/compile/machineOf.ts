@@ -3,28 +3,28 @@ import { readGrammar } from '../../../src/cli/spec/grammar.ts'
 import { compile } from '../../../src/tla/Tla.ts'
 import type { CompiledSpec } from '../../../src/tla/Tla.ts'
 
-const folder = 'test/tla/compile/models'
+const directory = 'test/tla/compile/models'
 
-/** A machine from texts; throws what the engine says against them. */
-export const machineFrom = async (
+/** Compiles a module and its configuration from source strings. Throws if compilation fails. */
+export const compileSource = async (
   root: string,
   spec: string,
   config: string,
 ): Promise<CompiledSpec> => {
-  const machine = compile({
+  const compiled = compile({
     grammar: await readGrammar(),
     read: (module) => (module === root ? { file: `${module}.tla`, text: spec } : undefined),
     root,
     config: { file: `${root}.cfg`, text: config },
   })
-  if (machine._tag === 'Left') throw new Error(machine.left.message)
-  return machine.right
+  if (compiled._tag === 'Left') throw new Error(compiled.left.message)
+  return compiled.right
 }
 
-/** A machine from the models of this folder. */
-export const machineOf = (name: string): Promise<CompiledSpec> =>
-  machineFrom(
+/** Compiles the named model from test/tla/compile/models. */
+export const compileModel = (name: string): Promise<CompiledSpec> =>
+  compileSource(
     name,
-    readFileSync(`${folder}/${name}.tla`, 'utf8'),
-    readFileSync(`${folder}/${name}.cfg`, 'utf8'),
+    readFileSync(`${directory}/${name}.tla`, 'utf8'),
+    readFileSync(`${directory}/${name}.cfg`, 'utf8'),
   )

@@ -1,6 +1,6 @@
 import test from 'ava'
 import { tryConjuncts } from '../../../src/tla/explain/Conjuncts.ts'
-import { machineFrom } from '../compile/machineOf.ts'
+import { compileSource } from '../compile/machineOf.ts'
 
 const spec = `---- MODULE Votes ----
 EXTENDS Naturals
@@ -17,16 +17,16 @@ Vote(i, t) ==
 Next == \\E i, t \\in 1..2 : Vote(i, t)
 ====`
 
-const machine = machineFrom('Votes', spec, 'INIT Init\nNEXT Next\n')
+const compiled = compileSource('Votes', spec, 'INIT Init\nNEXT Next\n')
 
-/** Whether server 1, which is in term 1, may vote in a term. */
+/** Evaluates each conjunct of Vote(1, term) in a state where server 1 is in term 1. */
 const tried = async (term: number) => {
-  const m = await machine
+  const m = await compiled
   const state = [m.interner.sequence([1, 0]), m.interner.emptySet]
   return tryConjuncts(m, 'Vote', [1, term], state)
 }
 
-test('each conjunct of an action that is enabled holds', async (t) => {
+test('every conjunct of an enabled action holds', async (t) => {
   const conjuncts = await tried(2)
   t.deepEqual(
     conjuncts.map(({ text, holds, because }) => [text, holds, because.length]),
@@ -46,7 +46,7 @@ test('each conjunct of an action that is enabled holds', async (t) => {
   ])
 })
 
-test('of one that does not hold it is told what in it is false, and those behind it are tried as well', async (t) => {
+test('a false conjunct reports its false subformula, and later conjuncts are still evaluated', async (t) => {
   const conjuncts = await tried(1)
   t.deepEqual(
     conjuncts.map(({ holds }) => holds),

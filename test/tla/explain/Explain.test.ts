@@ -1,7 +1,7 @@
 import test from 'ava'
-import { explainDifference, explainDisabled } from '../../../src/tla/explain/Explain.ts'
-import type { FalseConjunct } from '../../../src/tla/explain/Explain.ts'
-import { machineFrom } from '../compile/machineOf.ts'
+import { explainMismatch, explainDisabled } from '../../../src/tla/explain/Explain.ts'
+import type { ExplainedConjunct } from '../../../src/tla/explain/Explain.ts'
+import { compileSource } from '../compile/machineOf.ts'
 
 const spec = `---- MODULE Votes ----
 EXTENDS Naturals
@@ -19,16 +19,16 @@ Vote(i, t) ==
 Next == \\E i, t \\in 1..2 : Vote(i, t)
 ====`
 
-const machine = machineFrom('Votes', spec, 'INIT Init\nNEXT Next\n')
+const compiled = compileSource('Votes', spec, 'INIT Init\nNEXT Next\n')
 
-const brief = ({ text, span, values }: FalseConjunct): readonly unknown[] => [
+const brief = ({ text, span, values }: ExplainedConjunct): readonly unknown[] => [
   text,
   span.line,
   Object.fromEntries(values.map((value) => [value.text, value.shown])),
 ]
 
-test('the first false conjunct is given with its place and the values in it', async (t) => {
-  const m = await machine
+test('explainDisabled reports the first false conjunct with its location and values', async (t) => {
+  const m = await compiled
   const { interner } = m
   const state = [interner.sequence([0, 0]), interner.set([1])]
   const why = explainDisabled(m, 'Vote', [1, 1], state)
@@ -36,8 +36,8 @@ test('the first false conjunct is given with its place and the values in it', as
   t.deepEqual(why?.others, [])
 })
 
-test('of several branches the one that got furthest is explained, the others are listed', async (t) => {
-  const m = await machine
+test('explainDisabled reports the branch with the most progress first, then the others', async (t) => {
+  const m = await compiled
   const { interner } = m
   const why = explainDisabled(m, 'Vote', [1, 2], [interner.sequence([2, 0]), interner.emptySet])
   t.deepEqual(why && brief(why.conjunct), ['k <= n', 5, { k: '2', n: '0' }])
@@ -45,32 +45,32 @@ test('of several branches the one that got furthest is explained, the others are
   t.deepEqual(others, ['k <= n', 'k > half', 'term[i] < t'])
 })
 
-test('the branch of an IF that was taken is explained', async (t) => {
-  const m = await machine
+test('explainDisabled follows the IF branch that the condition selects', async (t) => {
+  const m = await compiled
   const why = explainDisabled(m, 'Vote', [1, 6], [m.interner.sequence([2, 0]), m.interner.emptySet])
   t.is(why?.conjunct.text, 'FALSE')
   t.is(why?.conjunct.span.line, 11)
 })
 
-test('an enabled instance has nothing to explain', async (t) => {
-  const m = await machine
+test('explainDisabled returns undefined for an enabled action', async (t) => {
+  const m = await compiled
   t.is(
     explainDisabled(m, 'Vote', [1, 2], [m.interner.sequence([0, 0]), m.interner.emptySet]),
     undefined,
   )
 })
 
-test('against an observed state the variables that differ are named', async (t) => {
-  const m = await machine
+test('explainMismatch lists the variables that differ from the observed state', async (t) => {
+  const m = await compiled
   const { interner } = m
   const state = [interner.sequence([0, 0]), interner.emptySet]
   const observed = [interner.sequence([2, 2]), interner.set([1])]
-  t.deepEqual(explainDifference(m, 'Vote', [1, 2], state, observed), [
+  t.deepEqual(explainMismatch(m, 'Vote', [1, 2], state, observed), [
     { variable: 'term', expected: interner.sequence([2, 0]), observed: interner.sequence([2, 2]) },
   ])
 })
 
-/** An action of each form; x = 1, y = 2, and every one is disabled but those at the end. */
+/** One action per syntactic form. With x = 1 and y = 2, only the Free actions are enabled. */
 const forms = `---- MODULE Forms ----
 EXTENDS Integers, Sequences
 VARIABLES x, y
@@ -119,22 +119,22 @@ const expectedOfForms: readonly (readonly [string, string, number])[] = [
 ]
 
 for (const [action, text, line] of expectedOfForms) {
-  test(`${action} is not enabled because of ${text}`, async (t) => {
-    const m = await machineFrom('Forms', forms, 'INIT Init\nNEXT Next\n')
+  test(`action ${action} is reported as disabled by ${text}`, async (t) => {
+    const m = await compileSource('Forms', forms, 'INIT Init\nNEXT Next\n')
     const why = explainDisabled(m, action, [], [1, 2])
     t.deepEqual([why?.conjunct.text, why?.conjunct.span.line], [text, line])
   })
 }
 
-test('what cannot be evaluated is explained by its error', async (t) => {
-  const m = await machineFrom('Forms', forms, 'INIT Init\nNEXT Next\n')
+test('explainDisabled reports the error message of a conjunct that cannot be evaluated', async (t) => {
+  const m = await compileSource('Forms', forms, 'INIT Init\nNEXT Next\n')
   t.regex(explainDisabled(m, 'IllTyped', [], [1, 2])?.conjunct.error ?? '', /expected a function/)
-  t.regex(explainDisabled(m, 'NoGuard', [], [1, 2])?.conjunct.error ?? '', /no guard of the CASE/)
+  t.regex(explainDisabled(m, 'NoGuard', [], [1, 2])?.conjunct.error ?? '', /no CASE guard is TRUE/)
 })
 
 for (const action of ['FreeAll', 'FreeImplied', 'FreeKept', 'FreeOption']) {
-  test(`${action} is enabled, by whatever branch`, async (t) => {
-    const m = await machineFrom('Forms', forms, 'INIT Init\nNEXT Next\n')
+  test(`action ${action} is reported as enabled`, async (t) => {
+    const m = await compileSource('Forms', forms, 'INIT Init\nNEXT Next\n')
     t.is(explainDisabled(m, action, [], [1, 2]), undefined)
   })
 }

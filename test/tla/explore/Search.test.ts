@@ -1,9 +1,9 @@
 import test from 'ava'
 import { search, type SearchOptions } from '../../../src/tla/explore/Search.ts'
-import { rowHash, type Stepper, type Visit } from '../../../src/tla/explore/Stepper.ts'
+import { rowHash, type Stepper, type StateVisitor } from '../../../src/tla/explore/Stepper.ts'
 import { TlaError } from '../../../src/tla/syntax/Diagnostic.ts'
 
-/** A toy: one counter per cell. Every action maps a state to its successors. */
+/** A small transition system whose states are arrays of integers. */
 interface Toy {
   readonly initial: readonly (readonly number[])[]
   readonly actions: Readonly<Record<string, (state: readonly number[]) => readonly number[][]>>
@@ -16,7 +16,7 @@ const toyStepper = (toy: Toy): Stepper<number> => {
   const width = toy.initial[0]?.length ?? 0
   const row = new Int32Array(width)
   let from: readonly number[] = []
-  const show = (state: readonly number[], action: number, visit: Visit): boolean => {
+  const show = (state: readonly number[], action: number, visit: StateVisitor): boolean => {
     row.set(state)
     return visit(action, rowHash(row, 0, width), toy.inModel?.(state) ?? true)
   }
@@ -35,9 +35,9 @@ const toyStepper = (toy: Toy): Stepper<number> => {
         for (const to of toy.actions[name]?.(from) ?? []) if (show(to, index, visit)) return
       }
     },
-    brokenInvariant: () => ((toy.invariant?.([...row]) ?? true) ? -1 : 0),
-    brokenInitialPredicate: () => -1,
-    brokenActionProperty: () => ((toy.property?.(from, [...row]) ?? true) ? -1 : 0),
+    violatedInvariant: () => ((toy.invariant?.([...row]) ?? true) ? -1 : 0),
+    violatedInitialPredicate: () => -1,
+    violatedActionProperty: () => ((toy.property?.(from, [...row]) ?? true) ? -1 : 0),
     decode: (rows, offset) => [...rows.subarray(offset, offset + width)],
   }
 }
@@ -59,7 +59,7 @@ const counter: Toy = {
 
 const pathOf = (path: readonly Int32Array[]): number[][] => path.map((row) => [...row])
 
-test('generated counts every branch, distinct every state once, depth the levels', (t) => {
+test('the search reports generated states, distinct states, depth and per-action counts', (t) => {
   const result = search(toyStepper(counter), defaults)
   t.deepEqual(result.ending, { _tag: 'Complete' })
   t.is(result.generated, 3 + 10 + 2 * 11)
@@ -72,7 +72,7 @@ test('generated counts every branch, distinct every state once, depth the levels
   ])
 })
 
-test('successors outside the constraint are generated, never distinct nor expanded', (t) => {
+test('a successor that violates a constraint is counted as generated but is not stored or expanded', (t) => {
   const inModel = ([x = 0]: readonly number[]): boolean => x <= 4
   const result = search(toyStepper({ ...counter, inModel }), defaults)
   t.is(result.generated, 3 + 5 + 2 * 5)
@@ -80,7 +80,7 @@ test('successors outside the constraint are generated, never distinct nor expand
   t.is(result.depth, 4)
 })
 
-test('an invariant is evaluated on successors outside the constraint', (t) => {
+test('invariants are checked on successors that violate a constraint', (t) => {
   const inModel = ([x = 0]: readonly number[]): boolean => x <= 4
   const invariant = ([x = 0]: readonly number[]): boolean => x <= 4
   const toy = toyStepper({ ...counter, inModel, invariant })
@@ -89,7 +89,7 @@ test('an invariant is evaluated on successors outside the constraint', (t) => {
   t.deepEqual(pathOf(result.path), [[1], [2], [3], [4], [5]])
 })
 
-test('an action property is evaluated on every step, also one to a known state', (t) => {
+test('action properties are checked on steps that lead to an already visited state', (t) => {
   const actions = { Increment: ([x = 0]: readonly number[]) => [[(x + 1) % 4]] }
   const property = ([x = 0]: readonly number[], [y = 0]: readonly number[]): boolean => y > x
   const toy = toyStepper({ initial: [[0]], actions, property })
@@ -98,7 +98,7 @@ test('an action property is evaluated on every step, also one to a known state',
   t.deepEqual(pathOf(result.path), [[0], [1], [2], [3], [0]])
 })
 
-test('a state without successors is a deadlock; a stuttering step is a successor', (t) => {
+test('a state without successors is a deadlock, but a state with a stuttering action is not', (t) => {
   const { Increment } = counter.actions
   if (Increment === undefined) return t.fail()
   const options = { ...defaults, checkDeadlock: true }
@@ -108,13 +108,13 @@ test('a state without successors is a deadlock; a stuttering step is a successor
   t.deepEqual(search(toyStepper(counter), options).ending, { _tag: 'Complete' })
 })
 
-test('a state whose only successors lie outside the constraint is no deadlock', (t) => {
+test('a state whose successors all violate a constraint is not a deadlock', (t) => {
   const actions = { Increment: ([x = 0]: readonly number[]) => [[x + 1]] }
   const toy = toyStepper({ initial: [[0]], actions, inModel: ([x = 0]) => x < 3 })
   t.deepEqual(search(toy, { ...defaults, checkDeadlock: true }).ending, { _tag: 'Complete' })
 })
 
-test('the counterexample is a shortest one', (t) => {
+test('the search finds a shortest counterexample', (t) => {
   const grid: Toy = {
     initial: [[0, 0]],
     actions: {
@@ -132,7 +132,7 @@ test('the counterexample is a shortest one', (t) => {
   ])
 })
 
-test('a limit ends the search undecided, by name', (t) => {
+test('the search stops at a limit and reports which limit it reached', (t) => {
   const end = (limits: SearchOptions['limits']): unknown =>
     search(toyStepper(counter), { ...defaults, ...(limits && { limits }) }).ending
   t.deepEqual(end({ states: 5 }), { _tag: 'LimitReached', limit: '5 distinct states' })
@@ -141,7 +141,7 @@ test('a limit ends the search undecided, by name', (t) => {
   t.deepEqual(end({ states: 12, depth: 11 }), { _tag: 'Complete' })
 })
 
-test('a limit ends the search also among the initial states, or the successors of one', (t) => {
+test('the state limit also applies while generating initial states or the successors of one state', (t) => {
   const many = Array.from({ length: 100_000 }, (_, x) => [x])
   const limits = { states: 50_000 }
   const initial = search(toyStepper({ initial: many, actions: {} }), { ...defaults, limits })
@@ -153,7 +153,7 @@ test('a limit ends the search also among the initial states, or the successors o
   t.true(fanned.distinct < 100_000)
 })
 
-test('an expression that cannot be evaluated ends the search with the path to it', (t) => {
+test('an evaluation error stops the search and reports the path to the failing state', (t) => {
   const diagnostic = { code: 'TLA900', message: 'no' }
   const invariant = ([x = 0]: readonly number[]): boolean => {
     if (x === 3) throw new TlaError(diagnostic)

@@ -5,7 +5,7 @@ import { rowHash } from '../../../src/tla/explore/Stepper.ts'
 
 const hashOf = (row: Int32Array): number => rowHash(row, 0, row.length)
 
-test('a state is added once and numbered in the order of discovery', (t) => {
+test('the state table ignores duplicates and numbers states in order of discovery', (t) => {
   const table = makeStateTable(2, 2, true)
   const a = Int32Array.of(1, 2)
   const b = Int32Array.of(2, 1)
@@ -16,9 +16,9 @@ test('a state is added once and numbered in the order of discovery', (t) => {
   t.deepEqual([table.parentOf(0), table.parentOf(1)], [-1, 0])
 })
 
-test('the table holds exactly the rows of a set, whatever their hashes', (t) => {
+test('the state table behaves like a set of rows even when hashes collide', (t) => {
   const rows = fc.array(fc.tuple(fc.nat(30), fc.nat(30), fc.nat(30)), { maxLength: 3000 })
-  // A hash of two bits: nearly every probe meets foreign rows.
+  // The second hash has only two bits, so almost every lookup has collisions.
   const hashes = [hashOf, (row: Int32Array): number => hashOf(row) & 3]
   fc.assert(
     fc.property(rows, fc.constantFrom(...hashes), (list, hash) => {
@@ -45,7 +45,7 @@ test('the table holds exactly the rows of a set, whatever their hashes', (t) => 
   )
 })
 
-test('the table grows through many chunks and forgets nothing', (t) => {
+test('the state table keeps all states as it grows across several chunks', (t) => {
   const table = makeStateTable(1, 1, true)
   const row = new Int32Array(1)
   const addAll = (): number => {
@@ -62,7 +62,7 @@ test('the table grows through many chunks and forgets nothing', (t) => {
   t.is(table.chunkOf(77_777)[table.offsetOf(77_777)], 77_777)
 })
 
-test('with a key apart from the row, states are told apart by the key alone', (t) => {
+test('the state table treats different rows with the same key as one state', (t) => {
   const table = makeStateTable(2, 1, false)
   const key = Int32Array.of(7)
   const first = Int32Array.of(1, 2)

@@ -10,7 +10,7 @@ const values = createInterner()
 const [a, b, c] = [values.modelValue('a'), values.modelValue('b'), values.modelValue('c')]
 const [d, e] = [values.modelValue('d'), values.modelValue('e')]
 
-/** The permutation that maps each of `from` to its partner in `to`. */
+/** Returns the permutation that maps `from[k]` to `to[k]` for each k. */
 const permutation = (from: readonly Value[], to: readonly Value[]): Value => {
   const domain = values.set(from)
   return values.fn(
@@ -23,16 +23,16 @@ const abc = [a, b, c]
 const rotations = values.set([permutation(abc, [b, c, a])])
 const swap = values.set([permutation([d, e], [e, d])])
 
-test('the group is closed: one rotation of three gives both', (t) => {
+test('one rotation of three model values generates a group of three permutations', (t) => {
   t.is(symmetryGroup(values, rotations).size, 3)
 })
 
-test('the union of two sets of permutations generates their product', (t) => {
+test('permutations of disjoint sets generate the direct product of their groups', (t) => {
   const both = values.set([...rotations.items, ...swap.items])
   t.is(symmetryGroup(values, both).size, 3 * 2)
 })
 
-test('all images of a state have the same smallest image, which is one of them', (t) => {
+test('all symmetric images of a state have the same representative, which is one of the images', (t) => {
   const group = symmetryGroup(
     values,
     values.set([permutation(abc, [b, c, a]), permutation(abc, [b, a, c])]),
@@ -78,7 +78,7 @@ test('all images of a state have the same smallest image, which is one of them',
   )
 })
 
-test('what is no set of permutations of model values is refused', (t) => {
+test('symmetryGroup rejects a value that is not a set of permutations of model values', (t) => {
   const notOnto = values.fn(values.set(abc), [a, a, b])
   const numbers = values.fn(values.set([3, 4]), [4, 3])
   for (const wrong of [1, a, values.set([1]), values.set([numbers]), values.set([notOnto])]) {

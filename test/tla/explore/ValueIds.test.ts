@@ -1,7 +1,7 @@
 import test from 'ava'
 import { createIds, idOf } from '../../../src/tla/explore/ValueIds.ts'
 
-test('there may be more values than one Map can hold', (t) => {
+test('value ids stay stable when the values are split across several Maps', (t) => {
   const ids = createIds()
   const values = [5, 3, 8, 1, 9, 2, 7]
   const give = () => values.map((value) => idOf(ids, value, 3))

@@ -1,41 +1,41 @@
-/** What the engine says of a generated specification, with the memo layer and without it. */
+/** Model checks a generated specification with and without memoization and compares the results. */
 import { isDeepStrictEqual } from 'node:util'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { left, right } from 'fp-ts/lib/Either.js'
 import { createFreeBinders, reaches } from '../../../src/tla/compile/Walk.ts'
-import type { Bound, Expr } from '../../../src/tla/names/Ir.ts'
+import type { QuantifierBound, Expr } from '../../../src/tla/names/Ir.ts'
 import type { CompiledSpec } from '../../../src/tla/Tla.ts'
 import { explore } from '../../../src/tla/Tla.ts'
-import { machineFrom } from '../compile/machineOf.ts'
+import { compileSource } from '../compile/machineOf.ts'
 import type { Choices } from './Specifications.ts'
 import { specification } from './Specifications.ts'
 
-export interface Counts {
+export interface GeneratedCounts {
   readonly generated: number
   readonly distinct: number
   readonly depth: number
 }
 
-export interface Answer {
-  /** Within the invariant, so that they tell in which states it holds. */
-  readonly counts: Counts
+export interface GeneratedResult {
+  /** The counts with Safe as a state constraint, so that they also depend on where Safe holds. */
+  readonly counts: GeneratedCounts
   readonly isSafe: boolean
   readonly constructs: readonly string[]
 }
 
-const behaviour = 'INIT Init\nNEXT Next\nCHECK_DEADLOCK FALSE\n'
+const config = 'INIT Init\nNEXT Next\nCHECK_DEADLOCK FALSE\n'
 
-export const constrained = `${behaviour}CONSTRAINT Safe\n`
+export const constrained = `${config}CONSTRAINT Safe\n`
 
-/** Of a quantifier. */
-const boundsOf = (node: Expr): readonly Bound[] =>
+/** Returns the bounds of a quantifier, or an empty list for any other node. */
+const boundsOf = (node: Expr): readonly QuantifierBound[] =>
   node.kind === 'Exists' || node.kind === 'Forall' ? node.bounds : []
 
 const isQuantified = (node: Expr): boolean => boundsOf(node).length > 0
 
 const freeBinders = createFreeBinders()
 
-/** What the engine treats in ways of its own, and what its faults were in. */
+/** Detectors for constructs that the model checker treats specially or has had bugs in. */
 const tests: Readonly<Record<string, (node: Expr) => boolean>> = {
   'quantifiers within quantifiers': (node) =>
     node.kind === 'Exists' && reaches(node.body, isQuantified),
@@ -56,34 +56,39 @@ export const constructs = Object.keys(tests)
 const constructsIn = ({ specification: { next } }: CompiledSpec): readonly string[] =>
   Object.entries(tests).flatMap(([name, test]) => (reaches(next, test) ? [name] : []))
 
-/** The counts, or the length of the run to a state that breaks the invariant. */
-const exploration = (machine: CompiledSpec, memo: boolean): Counts | number => {
-  const result = explore(machine, { memo })
+/** Returns the state counts, or the length of the counterexample if the invariant is violated. */
+const exploration = (compiled: CompiledSpec, memo: boolean): GeneratedCounts | number => {
+  const result = explore(compiled, { memo })
   if (result._tag === 'Left') throw new Error(result.left.message)
   const { ending, generated, distinct, depth } = result.right.outcome
   if (ending._tag === 'EvaluationError') throw new Error(ending.diagnostic.message)
   return ending._tag === 'Complete' ? { generated, distinct, depth } : result.right.states.length
 }
 
-/** The answer, or how the engine contradicts itself. */
-export const answerTo = async (choices: Choices): Promise<Either<string, Answer>> => {
+/**
+ * Generates and model checks a specification. Returns a `Left` with the results and the source text
+ * if the runs disagree or an evaluation fails.
+ */
+export const checkGenerated = async (
+  choices: Choices,
+): Promise<Either<string, GeneratedResult>> => {
   const text = specification(choices)
-  const within = await machineFrom('Generated', text, constrained)
-  const checked = await machineFrom('Generated', text, `${behaviour}INVARIANT Safe\n`)
-  const [remembered = [], plain] = [true, false].map((memo) => {
+  const within = await compileSource('Generated', text, constrained)
+  const checked = await compileSource('Generated', text, `${config}INVARIANT Safe\n`)
+  const [memoized = [], plain] = [true, false].map((memo) => {
     try {
-      return [within, checked].map((machine) => exploration(machine, memo))
+      return [within, checked].map((compiled) => exploration(compiled, memo))
     } catch (error) {
       return [String(error)]
     }
   })
-  const [counts, found] = remembered
+  const [counts, found] = memoized
   const isSafe = typeof found === 'object'
   const isSound =
-    isDeepStrictEqual(remembered, plain) && (!isSafe || isDeepStrictEqual(counts, found))
+    isDeepStrictEqual(memoized, plain) && (!isSafe || isDeepStrictEqual(counts, found))
   if (isSound && typeof counts === 'object')
     return right({ counts, isSafe, constructs: constructsIn(checked) })
   return left(
-    `${JSON.stringify(remembered)}, without the memo layer ${JSON.stringify(plain)}\n${text}`,
+    `with memoization: ${JSON.stringify(memoized)}, without: ${JSON.stringify(plain)}\n${text}`,
   )
 }

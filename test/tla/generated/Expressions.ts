@@ -1,9 +1,9 @@
 /**
- * Small expressions of TLA+, well typed by construction: numbers are 0 to 2, sets hold numbers, and
- * functions go from numbers to numbers, so that nothing fails and nothing grows.
+ * Generates small, well-typed TLA+ expressions. Numbers range over 0..2, sets contain numbers, and
+ * functions map numbers to numbers, so evaluation never fails and the state space stays finite.
  */
 
-/** Draws a number below another one. 0 is the simplest choice everywhere. */
+/** Returns an integer in [0, below). Generators use 0 for the simplest choice, to aid shrinking. */
 export type Draw = (below: number) => number
 
 export type Type = 'number' | 'set' | 'function' | 'boolean'
@@ -15,7 +15,7 @@ export type Variable = keyof typeof variables
 interface Name {
   readonly text: string
   readonly type: Type
-  /** A defined name may hold primes, so that it cannot be primed. */
+  /** True for a LET name or parameter. Its value may contain primes, so it must not be primed. */
   readonly isDefined: boolean
 }
 
@@ -23,68 +23,74 @@ export interface Operator {
   readonly text: string
   readonly params: readonly Type[]
   readonly type: Type
-  /** Of a LET: it may hold primes as well. Others read every variable. */
+  /** True for a LET operator, which may contain primes. Global operators may read any variable. */
   readonly isLocal: boolean
 }
 
-/** What may be mentioned at a place. */
-export interface Scope {
+/** The names, operators, and variables that a generated expression may use. */
+export interface GeneratorScope {
   readonly names: readonly Name[]
   readonly operators: readonly Operator[]
   readonly present: readonly Variable[]
-  /** Variables that have their next value. */
+  /** The variables that are already assigned in the next state. */
   readonly next: readonly Variable[]
-  /** How deep an expression may still nest. */
+  /** The remaining nesting depth. */
   readonly depth: number
 }
 
-/** Names bound before a colon, and what may be mentioned behind it. */
-export interface Bound {
+/** The text of a binding, such as `x \in S`, and the scope of the expression that follows it. */
+export interface BindingText {
   readonly text: string
-  readonly scope: Scope
+  readonly scope: GeneratorScope
 }
 
-/** Definitions that every module has. */
+/** Helper definitions that are included in every generated module. */
 export const helpers = `After(e) == e'
 Twice(G(_), x) == G(G(x))
 RECURSIVE Sum(_)
 Sum(S) == IF S = {} THEN 0 ELSE LET x == CHOOSE x \\in S : TRUE IN x + Sum(S \\ {x})`
 
-export interface Make {
+export interface ExpressionGenerator {
   readonly draw: Draw
   readonly pick: <A>(alternatives: readonly (() => A)[]) => A
   readonly fresh: () => string
-  readonly expression: (type: Type, scope: Scope) => string
-  /** `x, y \in S` and the like; `isSingle`: what a CHOOSE may have. */
-  readonly bound: (scope: Scope, isSingle?: boolean) => Bound
-  /** `LET x == e IN`, with or without a parameter. */
-  readonly define: (scope: Scope) => Bound
+  readonly expression: (type: Type, scope: GeneratorScope) => string
+  /**
+   * Generates bounds like `x, y \in S`. With `isSingle`, generates one bound, as CHOOSE requires.
+   */
+  readonly bound: (scope: GeneratorScope, isSingle?: boolean) => BindingText
+  /** Generates `LET x == e IN`, where `x` may take a parameter. */
+  readonly define: (scope: GeneratorScope) => BindingText
 }
 
 export const types: readonly Type[] = ['number', 'set', 'function', 'boolean']
 
 const withNames = (
-  scope: Scope,
+  scope: GeneratorScope,
   type: Type,
   names: readonly string[],
   isDefined = false,
-): Scope => ({
+): GeneratorScope => ({
   ...scope,
   names: [...names.map((text) => ({ text, type, isDefined })), ...scope.names],
 })
 
-const isComplete = ({ present }: Scope): boolean => present.length === Object.keys(variables).length
+const isComplete = ({ present }: GeneratorScope): boolean =>
+  present.length === Object.keys(variables).length
 
-/** Where no prime may stand, nor a name that may hold one. */
-const unprimed = (scope: Scope): Scope => ({
+/** Returns `scope` without primed variables or any name that may contain a prime. */
+const unprimed = (scope: GeneratorScope): GeneratorScope => ({
   ...scope,
   names: scope.names.filter(({ isDefined }) => !isDefined),
   operators: scope.operators.filter(({ isLocal }) => !isLocal),
   next: [],
 })
 
-/** Inside a prime the next values are the present ones. */
-const primed = (scope: Scope): Scope => ({ ...unprimed(scope), present: scope.next })
+/** Returns the scope inside a prime, where only the assigned variables may be read. */
+const primed = (scope: GeneratorScope): GeneratorScope => ({
+  ...unprimed(scope),
+  present: scope.next,
+})
 
 const literals: Readonly<Record<Type, readonly string[]>> = {
   number: ['0', '1', '2'],
@@ -93,9 +99,13 @@ const literals: Readonly<Record<Type, readonly string[]>> = {
   boolean: ['TRUE', 'FALSE'],
 }
 
-type Forms = (e: (type: Type) => string, scope: Scope, make: Make) => readonly (() => string)[]
+type Forms = (
+  e: (type: Type) => string,
+  scope: GeneratorScope,
+  make: ExpressionGenerator,
+) => readonly (() => string)[]
 
-/** The forms that any type of value has. */
+/** Returns the expression forms that are available for every type: IF, CASE, LET, and CHOOSE. */
 const common =
   (type: Type): Forms =>
   (e, scope, { bound, define, expression }) => [
@@ -135,7 +145,7 @@ const forms: Readonly<Record<Type, Forms>> = {
     () => `(${e('set')} \\cup ${e('set')})`,
     () => `(${e('set')} \\cap ${e('set')})`,
     () => `(${e('set')} \\ ${e('set')})`,
-    // With an interval among the sets, TLC would take an element as often as it occurs.
+    // Avoid intervals as UNION operands, because TLC would then enumerate duplicate elements.
     () => `(UNION {{x : x \\in ${e('set')}}, {x : x \\in ${e('set')}}})`,
     () => {
       const { text, scope: inner } = bound(scope)
@@ -178,8 +188,8 @@ const forms: Readonly<Record<Type, Forms>> = {
   },
 }
 
-/** What has the type and no parts: a name that was bound here, more often than not. */
-const leaf = (type: Type, scope: Scope, { draw, pick }: Make): string => {
+/** Returns a bound name, variable, or literal of the given type, preferring bound names. */
+const leaf = (type: Type, scope: GeneratorScope, { draw, pick }: ExpressionGenerator): string => {
   const names = scope.names.filter((name) => name.type === type)
   const isOfType = (variable: Variable): boolean => variables[variable] === type
   const others = [
@@ -191,18 +201,18 @@ const leaf = (type: Type, scope: Scope, { draw, pick }: Make): string => {
   return pick(known.map((text) => () => text))
 }
 
-/** The domains of names: of numbers, of sets, of functions. */
+/** Returns generators for bounds whose variables range over numbers, sets, functions, or pairs. */
 const domains = (
-  scope: Scope,
-  { expression, fresh }: Make,
+  scope: GeneratorScope,
+  { expression, fresh }: ExpressionGenerator,
   isSingle: boolean,
-): readonly (() => Bound)[] => {
+): readonly (() => BindingText)[] => {
   const set = (): string => expression('set', scope)
-  const one = (type: Type, names: readonly string[], domain: string): Bound => ({
+  const one = (type: Type, names: readonly string[], domain: string): BindingText => ({
     text: `${names.join(', ')} \\in ${domain}`,
     scope: withNames(scope, type, names),
   })
-  const pair = (domain: string): Bound => {
+  const pair = (domain: string): BindingText => {
     const names = [fresh(), fresh()]
     return {
       text: `<<${names.join(', ')}>> \\in ${domain}`,
@@ -249,20 +259,24 @@ const domains = (
   return isSingle ? single : [...single, ...several, ...several]
 }
 
-const call = ({ text, params }: Operator, scope: Scope, expression: Make['expression']): string =>
+const call = (
+  { text, params }: Operator,
+  scope: GeneratorScope,
+  expression: ExpressionGenerator['expression'],
+): string =>
   params.length === 0
     ? text
     : `${text}(${params.map((param) => expression(param, scope)).join(', ')})`
 
-export const makeExpressions = (draw: Draw): Make => {
+export const makeExpressions = (draw: Draw): ExpressionGenerator => {
   let names = 0
   const pick = <A>(alternatives: readonly (() => A)[]): A => {
     const chosen = alternatives[draw(alternatives.length)]
-    if (chosen === undefined) throw new Error('nothing to choose from')
+    if (chosen === undefined) throw new Error('cannot pick from an empty list of alternatives')
     return chosen()
   }
   const fresh = (): string => `x${String(++names)}`
-  const expression = (type: Type, scope: Scope): string => {
+  const expression = (type: Type, scope: GeneratorScope): string => {
     if (scope.depth === 0 && type === 'boolean')
       return `(${expression('number', scope)} <= ${expression('number', scope)})`
     if (scope.depth === 0 || draw(4) === 0) return leaf(type, scope, make)
@@ -282,7 +296,7 @@ export const makeExpressions = (draw: Draw): Make => {
       ...common(type)(e, inner, make),
     ])
   }
-  const make: Make = {
+  const make: ExpressionGenerator = {
     draw,
     pick,
     fresh,

@@ -1,29 +1,46 @@
 /**
- * Small specifications drawn at random: quantifiers within quantifiers, domains that depend on names
- * and on next values, definitions between them. Many of them make one module, in which a variable
- * says whose turn it is, since TLC takes longer to start than to explore one.
+ * Generates small random specifications with nested quantifiers, LET definitions, and domains that
+ * depend on bound or primed variables. TLC takes longer to start than to check one of them, so many
+ * can be joined into one module, with the variable `turn` selecting the specification.
  */
 import fc from 'fast-check'
 import { helpers, makeExpressions, types, variables } from './Expressions.ts'
-import type { Draw, Make, Operator, Scope, Type, Variable } from './Expressions.ts'
+import type {
+  Draw,
+  ExpressionGenerator,
+  Operator,
+  GeneratorScope,
+  Type,
+  Variable,
+} from './Expressions.ts'
 
 const all = Object.keys(variables) as readonly Variable[]
 
-const empty: Scope = { names: [], operators: [], present: all, next: [], depth: 2 }
+const empty: GeneratorScope = { names: [], operators: [], present: all, next: [], depth: 2 }
 
 interface Action {
   readonly text: string
   readonly params: readonly Type[]
 }
 
-interface Steps extends Make {
+interface Steps extends ExpressionGenerator {
   readonly actions: Action[]
-  /** What stands before everything that TLC does not split into actions. */
+  /**
+   * The conjuncts that test and preserve `turn`. They go before each action that TLC cannot split.
+   */
   readonly turn: string
 }
 
-/** A variable gets its next value, perhaps in several ways; `isPlain`: in one. */
-const assignment = (variable: Variable, scope: Scope, steps: Steps, isPlain = false): string => {
+/**
+ * Generates an assignment to `variable`. With `isPlain`, it has no `\/`, IF, `\E`, or LET around
+ * it.
+ */
+const assignment = (
+  variable: Variable,
+  scope: GeneratorScope,
+  steps: Steps,
+  isPlain = false,
+): string => {
   const { pick, expression, bound, define } = steps
   const type = variables[variable]
   const plain = [
@@ -32,7 +49,7 @@ const assignment = (variable: Variable, scope: Scope, steps: Steps, isPlain = fa
     () => `${variable}' \\in {${expression(type, scope)}, ${expression(type, scope)}}`,
   ]
   if (isPlain) return pick(plain)
-  const again = (at: Scope = scope): string => assignment(variable, at, steps, true)
+  const again = (at: GeneratorScope = scope): string => assignment(variable, at, steps, true)
   return pick([
     ...plain,
     () => (type === 'number' ? `${variable}' \\in ${expression('set', scope)}` : again()),
@@ -49,8 +66,8 @@ const assignment = (variable: Variable, scope: Scope, steps: Steps, isPlain = fa
   ])
 }
 
-/** Every variable gets its next value, in any order, with tests between. */
-const assignments = (scope: Scope, steps: Steps): string => {
+/** Generates assignments for all unassigned variables in random order, with occasional guards. */
+const assignments = (scope: GeneratorScope, steps: Steps): string => {
   const { draw, expression } = steps
   const missing = all.filter((variable) => !scope.next.includes(variable))
   const tests = draw(5) === 4 ? [expression('boolean', scope)] : []
@@ -64,13 +81,15 @@ const assignments = (scope: Scope, steps: Steps): string => {
 const times = <A>(count: number, items: readonly A[]): readonly A[] =>
   Array.from({ length: count }, () => items).flat()
 
-/** `isSplit`: TLC splits Next here, as long as constants alone decide. */
-const step = (scope: Scope, isSplit: boolean, steps: Steps): string => {
+/**
+ * Generates an action. `isSplit` is true where TLC would still be splitting Next into subactions.
+ */
+const step = (scope: GeneratorScope, isSplit: boolean, steps: Steps): string => {
   const { pick, expression, bound, define, actions, turn } = steps
   const inner = { ...scope, depth: scope.depth - 1 }
   const constant = { ...inner, present: [], next: [], depth: 1 }
   const here = (make: () => string) => (): string => (isSplit ? `(${turn}${make()})` : make())
-  const called = (at: Scope) =>
+  const called = (at: GeneratorScope) =>
     actions.map(({ text, params }) => (): string => {
       const args = params.map((param) => expression(param, at)).join(', ')
       return params.length === 0 ? text : `${text}(${args})`
@@ -92,7 +111,7 @@ const step = (scope: Scope, isSplit: boolean, steps: Steps): string => {
   ]
   return pick([
     simple,
-    // Most of all one within another.
+    // Favor quantifiers, and especially nested ones.
     ...times(scope.names.length === 0 ? 2 : 5, quantified),
     () => `(${step(inner, isSplit, steps)} \\/ ${step(inner, isSplit, steps)})`,
     () => {
@@ -109,25 +128,27 @@ const step = (scope: Scope, isSplit: boolean, steps: Steps): string => {
   ])
 }
 
-/** The invariant of every specification holds where n is 0. */
+/** The initial predicate. It satisfies every generated invariant, since those all hold if n = 0. */
 const INIT = 'n = 0 /\\ s = {0, 1} /\\ f = [x \\in 0..2 |-> x]'
 
-/** The definitions of one specification, their names ending in a mark of its own. */
-export interface Generated {
+/** The source text of one generated specification. Its definition names carry a unique suffix. */
+export interface GeneratedSpec {
   readonly definitions: string
   readonly next: string
   readonly safe: string
 }
 
-/** What a specification is drawn by: the smaller the numbers, the simpler it is. */
+/**
+ * The random numbers that determine a specification. Smaller numbers give simpler specifications.
+ */
 export type Choices = readonly number[]
 
-/** As many as most specifications have use for. */
-const enough = { minLength: 600, maxLength: 600, size: 'max' } as const
+/** Enough random numbers for most specifications. Any further draws return 0. */
+const choiceCount = { minLength: 600, maxLength: 600, size: 'max' } as const
 
-export const choices: fc.Arbitrary<Choices> = fc.array(fc.nat(9999), enough)
+export const choices: fc.Arbitrary<Choices> = fc.array(fc.nat(9999), choiceCount)
 
-const generate = (choices: Choices, mark: string, turn: string): Generated => {
+const generate = (choices: Choices, suffix: string, turn: string): GeneratedSpec => {
   let at = 0
   const draw: Draw = (below) => (choices[at++] ?? 0) % below
   const make = makeExpressions(draw)
@@ -135,7 +156,11 @@ const generate = (choices: Choices, mark: string, turn: string): Generated => {
   const lines: string[] = []
   const parameters = (): readonly Type[] =>
     Array.from({ length: draw(3) }, () => pick(types.map((type) => () => type)))
-  const define = (name: string, params: readonly Type[], body: (scope: Scope) => string): void => {
+  const define = (
+    name: string,
+    params: readonly Type[],
+    body: (scope: GeneratorScope) => string,
+  ): void => {
     const names = params.map((type) => ({ text: fresh(), type, isDefined: true }))
     const head = names.length === 0 ? name : `${name}(${names.map(({ text }) => text).join(', ')})`
     lines.push(`${head} == ${body({ ...empty, operators, names })}`)
@@ -143,7 +168,7 @@ const generate = (choices: Choices, mark: string, turn: string): Generated => {
   const operators: Operator[] = []
   for (let k = draw(3); k > 0; k--) {
     const [text, params, type] = [
-      `O${mark}_${String(k)}`,
+      `O${suffix}_${String(k)}`,
       parameters(),
       pick(types.map((of) => () => of)),
     ]
@@ -152,7 +177,7 @@ const generate = (choices: Choices, mark: string, turn: string): Generated => {
   }
   const steps: Steps = { ...make, turn, actions: [] }
   for (let k = draw(3); k > 0; k--) {
-    const [text, params] = [`A${mark}_${String(k)}`, parameters()]
+    const [text, params] = [`A${suffix}_${String(k)}`, parameters()]
     define(text, params, (scope) => step(scope, true, steps))
     steps.actions.push({ text, params })
   }
@@ -162,7 +187,7 @@ const generate = (choices: Choices, mark: string, turn: string): Generated => {
   return { definitions: lines.join('\n'), next: next.join(' \\/ '), safe: `(n = 0 \\/ ${safe})` }
 }
 
-/** The module of one specification. */
+/** Returns the source text of a module that contains one generated specification. */
 export const specification = (choices: Choices): string => {
   const { definitions, next, safe } = generate(choices, '', '')
   return `---- MODULE Generated ----
@@ -177,12 +202,12 @@ Safe == ${safe}
 `
 }
 
-/** One module of many specifications, which the variable `turn` tells apart. */
+/** Returns the source text of one module that combines many specifications, selected by `turn`. */
 export const joined = (many: readonly Choices[]): string => {
   const each = many.map((choices, k) =>
     generate(choices, String(k), `turn = ${String(k)} /\\ UNCHANGED turn /\\ `),
   )
-  // TLC refuses a Next in which it finds no action at all.
+  // TLC rejects a Next that contains no actions, so add one that is never enabled.
   const idle = `turn < 0 /\\ UNCHANGED <<turn, ${all.join(', ')}>>`
   return `---- MODULE Generated ----
 EXTENDS Naturals, FiniteSets

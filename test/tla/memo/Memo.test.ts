@@ -1,16 +1,18 @@
 import test from 'ava'
 import { explore } from '../../../src/tla/Tla.ts'
 import type { CompiledSpec, State } from '../../../src/tla/Tla.ts'
-import { exploreMachine } from '../../../src/tla/explore/Explore.ts'
+import { exploreWithStepper } from '../../../src/tla/explore/Explore.ts'
 import { createFormulas } from '../../../src/tla/memo/Formulas.ts'
 import { createMemo } from '../../../src/tla/memo/Memo.ts'
 import type { Memo } from '../../../src/tla/memo/Memo.ts'
 import { makeMemoStepper } from '../../../src/tla/memo/MemoStepper.ts'
 import { writeSuccessor } from '../../../src/tla/memo/Successors.ts'
 import type { Value } from '../../../src/tla/values/Value.ts'
-import { machineFrom } from '../compile/machineOf.ts'
+import { compileSource } from '../compile/machineOf.ts'
 
-/** A bag of messages, logs, and reads of every kind: paths, whole variables, several at once. */
+/**
+ * A specification with a message bag and logs that reads variables in part, in full, and together.
+ */
 const mail = `---- MODULE Mail ----
 EXTENDS Naturals, Sequences, FiniteSets, TLC
 VARIABLES bag, log, term
@@ -39,25 +41,25 @@ Short == \\A p \\in People : Len(log[p]) <= 2 /\\ term[p] <= 1
 Alike == term["a"] = term["b"] \\/ Cardinality(DOMAIN bag) > 0 \\/ log["a"] # << 1 >>
 ====`
 
-const behaviour = 'INIT Init\nNEXT Next\nCHECK_DEADLOCK FALSE\n'
+const config = 'INIT Init\nNEXT Next\nCHECK_DEADLOCK FALSE\n'
 
-/** Every reachable state, found without the memo. */
-const reachable = (machine: CompiledSpec): readonly State[] => {
+/** Returns every reachable state, computed without memoization. */
+const reachable = (compiled: CompiledSpec): readonly State[] => {
   const known = new Map<string, State>()
   const add = (state: State): void => {
     const key = state.map((value) => (typeof value === 'object' ? `#${idOf(value)}` : value)).join()
     if (!known.has(key)) known.set(key, state)
   }
-  machine.initialStates().forEach(add)
-  for (const state of known.values()) machine.successors(state, (_, next) => add(next))
+  compiled.initialStates().forEach(add)
+  for (const state of known.values()) compiled.successors(state, (_, next) => add(next))
   return [...known.values()]
 }
 
 const idOf = (value: Value): string =>
   typeof value === 'object' && 'id' in value ? String(value.id) : ''
 
-const instances = (machine: CompiledSpec): readonly (readonly [string, readonly Value[]])[] => {
-  const [a, b] = [machine.interner.string('a'), machine.interner.string('b')]
+const instances = (compiled: CompiledSpec): readonly (readonly [string, readonly Value[]])[] => {
+  const [a, b] = [compiled.interner.string('a'), compiled.interner.string('b')]
   return [
     ['Bump', [a]],
     ['Bump', [b]],
@@ -67,7 +69,7 @@ const instances = (machine: CompiledSpec): readonly (readonly [string, readonly 
   ]
 }
 
-const remembered = (
+const memoized = (
   memo: Memo,
   name: string,
   args: readonly Value[],
@@ -85,98 +87,98 @@ const remembered = (
     })
 }
 
-test('in every reachable state a remembered instance has the successors of the machine', async (t) => {
-  const machine = await machineFrom('Mail', mail, behaviour)
-  const memo = createMemo(machine)
-  const states = reachable(machine)
+test('a memoized action has the same successors as the compiled action in every reachable state', async (t) => {
+  const compiled = await compileSource('Mail', mail, config)
+  const memo = createMemo(compiled)
+  const states = reachable(compiled)
   t.true(states.length > 100)
   for (const state of states) {
-    for (const [name, args] of instances(machine)) {
-      const plain = machine
+    for (const [name, args] of instances(compiled)) {
+      const plain = compiled
         .action(name)
         .run(args, state)
         .map((next) => memo.rowOf(next).join())
-      t.deepEqual(remembered(memo, name, args, state), plain)
+      t.deepEqual(memoized(memo, name, args, state), plain)
     }
   }
 })
 
-test('an instance is one object for one list of arguments', async (t) => {
-  const machine = await machineFrom('Mail', mail, behaviour)
-  const send = createMemo(machine).action('Send')
-  const [a, b] = [machine.interner.string('a'), machine.interner.string('b')]
+test('a memoized action returns the same instance for the same arguments', async (t) => {
+  const compiled = await compileSource('Mail', mail, config)
+  const send = createMemo(compiled).action('Send')
+  const [a, b] = [compiled.interner.string('a'), compiled.interner.string('b')]
   t.is(send.instance([a, b]), send.instance([a, b]))
   t.not(send.instance([a, b]), send.instance([b, a]))
 })
 
-test('rows are equal exactly where states are', async (t) => {
-  const machine = await machineFrom('Mail', mail, behaviour)
-  const memo = createMemo(machine)
-  const states = reachable(machine)
+test('distinct states have distinct rows, and each row decodes to its state', async (t) => {
+  const compiled = await compileSource('Mail', mail, config)
+  const memo = createMemo(compiled)
+  const states = reachable(compiled)
   t.is(new Set(states.map((state) => memo.rowOf(state).join())).size, states.length)
   for (const state of states) t.deepEqual(memo.stateOf(memo.rowOf(state)), [...state])
 })
 
-test('formulas on rows say what the machine says, conjunct by conjunct and after changes', async (t) => {
-  const machine = await machineFrom('Mail', mail, behaviour)
-  const memo = createMemo(machine)
+test('memoized invariants report the same first violation as the compiled predicates', async (t) => {
+  const compiled = await compileSource('Mail', mail, config)
+  const memo = createMemo(compiled)
   const names = ['Short', 'Alike']
   const formulas = createFormulas(
     memo,
     names.map((name) => {
-      const expr = machine.specification.definitions.get(name)?.body
-      if (expr === undefined) throw new Error(`no definition ${name}`)
+      const expr = compiled.specification.definitions.get(name)?.body
+      if (expr === undefined) throw new Error(`the specification does not define ${name}`)
       return { name, expr }
     }),
   )
   const found = new Set<number>()
-  for (const state of reachable(machine)) {
-    const expected = names.findIndex((name) => !machine.predicate(name)(state))
+  for (const state of reachable(compiled)) {
+    const expected = names.findIndex((name) => !compiled.predicate(name)(state))
     t.is(formulas.firstFalse(memo.rowOf(state)), expected)
     found.add(expected)
   }
   t.deepEqual([...found].sort(), [-1, 1])
 })
 
-test('a name defined within a next value stays within its LET', async (t) => {
+test('memoization does not hoist a name out of its LET in an assignment', async (t) => {
   const spec = `---- MODULE Within ----
 VARIABLES x, y
 Init == x = 0 /\\ y = 1
 Next == \\E z \\in {0, 1} :
           x' = (LET a == IF z = 0 THEN y ELSE z IN LET b == a IN IF x = 0 THEN b ELSE 0) /\\ y' = z
 ====`
-  const machine = await machineFrom('Within', spec, behaviour)
-  const [remembered, plain] = [true, false].map((memo) => explore(machine, { memo }))
-  t.deepEqual(remembered, plain)
-  t.is(remembered?._tag, 'Right')
+  const compiled = await compileSource('Within', spec, config)
+  const [memoized, plain] = [true, false].map((memo) => explore(compiled, { memo }))
+  t.deepEqual(memoized, plain)
+  t.is(memoized?._tag, 'Right')
 })
 
-test('where remembering is given up, the counts stay', async (t) => {
-  const machine = await machineFrom('Mail', mail, behaviour)
-  const plain = explore(machine, { memo: false })
+test('state counts are unchanged when memoization runs out of trie nodes', async (t) => {
+  const compiled = await compileSource('Mail', mail, config)
+  const plain = explore(compiled, { memo: false })
   if (plain._tag === 'Left') throw new Error(plain.left.message)
   const { generated, distinct, depth } = plain.right.outcome
   for (const nodes of [0, 10, 1000]) {
-    const stepper = makeMemoStepper(createMemo(machine, { nodes }))
-    const { outcome } = exploreMachine(machine, stepper)
+    const stepper = makeMemoStepper(createMemo(compiled, { nodes }))
+    const { outcome } = exploreWithStepper(compiled, stepper)
     t.deepEqual([outcome.generated, outcome.distinct, outcome.depth], [generated, distinct, depth])
   }
 })
 
-test('a sweep of the values leaves the machine usable', async (t) => {
-  const machine = await machineFrom('Mail', mail, behaviour)
-  const states = reachable(machine)
+test('a compiled specification still works after the interner is swept', async (t) => {
+  const compiled = await compileSource('Mail', mail, config)
+  const states = reachable(compiled)
   const state = states.at(-1)
-  if (state === undefined) throw new Error('no state')
+  if (state === undefined) throw new Error('no reachable state')
   const successors = (): readonly string[] => {
     const found: string[] = []
-    machine.successors(state, (_, next) => found.push(next.map(idOf).join()))
+    compiled.successors(state, (_, next) => found.push(next.map(idOf).join()))
     return found
   }
   const next: State[] = []
-  machine.successors(state, (_, to) => next.push(to))
+  compiled.successors(state, (_, to) => next.push(to))
   const before = successors()
-  machine.interner.sweep([...state, ...next.flat()])
+  compiled.interner.sweep([...state, ...next.flat()])
   t.deepEqual(successors(), before)
-  t.is(reachable(machine).length, states.length)
+  t.is(reachable(compiled).length, states.length)
 })

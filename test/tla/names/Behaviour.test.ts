@@ -1,6 +1,6 @@
 import test from 'ava'
 import type { NamedExpr, Specification } from '../../../src/tla/names/Ir.ts'
-import { load, moduleM, refusal, showExpr } from '../support.ts'
+import { load, moduleM, errorOf, showExpr } from '../support.ts'
 
 const head = `EXTENDS Naturals
 VARIABLE x
@@ -15,7 +15,7 @@ const withConfig = (lines: string, config: string): Specification =>
 const shown = (specification: Specification, list: readonly NamedExpr[]): readonly string[] =>
   list.map(({ name, expr }) => `${name}: ${showExpr(expr, specification)}`)
 
-test('a specification is taken apart, in any order and through definitions', (t) => {
+test('SPECIFICATION is split into its conjuncts in any order, expanding definitions', (t) => {
   const lines = `Steps == [][Next]_vars
 Live == WF_vars(Next) /\\ \\A y \\in {1, 2} : SF_vars(Next /\\ x = y)
 Spec == Steps /\\ Init /\\ x < 5 /\\ Live /\\ []<>P`
@@ -29,13 +29,13 @@ Spec == Steps /\\ Init /\\ x < 5 /\\ Live /\\ []<>P`
   )
 })
 
-test('INIT and NEXT name the behaviour as well', (t) => {
+test('INIT and NEXT can be used instead of SPECIFICATION', (t) => {
   const specification = withConfig('', 'INIT Init NEXT Next CHECK_DEADLOCK FALSE')
   t.is(showExpr(specification.init, specification), '(M.Init)')
   t.false(specification.checkDeadlock)
 })
 
-test('properties become invariants, step properties and initial predicates', (t) => {
+test('PROPERTY conjuncts are classified as invariants, action properties and initial predicates', (t) => {
   const lines = `Spec == Init /\\ [][Next]_vars
 Safe == P /\\ [](x < 9) /\\ [][x' > x]_x
 Each == \\A y \\in 1..2 : [](x # y) /\\ [][x' # y]_x
@@ -60,7 +60,7 @@ Refined == Init /\\ [][Next]_vars`
   ])
 })
 
-test('assumptions, constraints, view and symmetry', (t) => {
+test('assumptions, constraints, VIEW and SYMMETRY are resolved, and ALIAS produces a warning', (t) => {
   const lines = `ASSUME 1 = 1
 ASSUME Named == 2 = 2
 Perms == {}
@@ -85,45 +85,70 @@ Up == x' > x`
   )
 })
 
-const refused = [
-  ['no behaviour', '', '', 'CFG112'],
+const rejected = [
+  ['a configuration without SPECIFICATION, INIT or NEXT', '', '', 'CFG112'],
   [
-    'INIT beside SPECIFICATION',
+    'INIT combined with SPECIFICATION',
     'Spec == Init /\\ [][Next]_x',
     'SPECIFICATION Spec INIT Init',
     'CFG112 1:25',
   ],
-  ['a specification that is not defined', '', 'SPECIFICATION Spec', 'CFG101 1:15'],
-  ['an invariant that is not defined', '', 'INIT Init NEXT Next\nINVARIANT\n Inv', 'CFG101 3:2'],
-  ['no step', 'Spec == Init', 'SPECIFICATION Spec', 'CFG110 1:15'],
-  ['no initial predicate', 'Spec == [][Next]_x', 'SPECIFICATION Spec', 'CFG110 1:15'],
-  ['two steps', 'Spec == Init /\\ [][Next]_x /\\ [][Next]_x', 'SPECIFICATION Spec', 'CFG110 8:34'],
+  ['an undefined SPECIFICATION', '', 'SPECIFICATION Spec', 'CFG101 1:15'],
+  ['an undefined INVARIANT', '', 'INIT Init NEXT Next\nINVARIANT\n Inv', 'CFG101 3:2'],
   [
-    'an invariant inside',
+    'a SPECIFICATION without a next-state relation',
+    'Spec == Init',
+    'SPECIFICATION Spec',
+    'CFG110 1:15',
+  ],
+  [
+    'a SPECIFICATION without an initial predicate',
+    'Spec == [][Next]_x',
+    'SPECIFICATION Spec',
+    'CFG110 1:15',
+  ],
+  [
+    'a SPECIFICATION with two next-state relations',
+    'Spec == Init /\\ [][Next]_x /\\ [][Next]_x',
+    'SPECIFICATION Spec',
+    'CFG110 8:34',
+  ],
+  [
+    'a SPECIFICATION with an invariant as a conjunct',
     'Spec == Init /\\ [][Next]_x /\\ []P',
     'SPECIFICATION Spec',
     'CFG110 8:31',
   ],
-  ['an action inside', 'Spec == Init /\\ Next /\\ [][Next]_x', 'SPECIFICATION Spec', 'CFG110 5:9'],
   [
-    'liveness under symmetry',
+    'a SPECIFICATION with a bare action as a conjunct',
+    'Spec == Init /\\ Next /\\ [][Next]_x',
+    'SPECIFICATION Spec',
+    'CFG110 5:9',
+  ],
+  [
+    'a temporal property combined with SYMMETRY',
     'L == <>P S == {}',
     'INIT Init NEXT Next PROPERTY L SYMMETRY S',
     'CFG113 1:41',
   ],
-  ['an action as property', '', 'INIT Init NEXT Next PROPERTY Next', 'CFG111 5:9'],
-  ['an operator with arguments', 'L(y) == P', 'INIT Init NEXT Next INVARIANT L', 'TLA103 1:31'],
+  ['a bare action as a PROPERTY', '', 'INIT Init NEXT Next PROPERTY Next', 'CFG111 5:9'],
+  [
+    'an INVARIANT that takes arguments',
+    'L(y) == P',
+    'INIT Init NEXT Next INVARIANT L',
+    'TLA103 1:31',
+  ],
 ] as const
 
-for (const [title, lines, config, place] of refused)
-  test(`refused: ${title}`, (t) => {
+for (const [title, lines, config, location] of rejected)
+  test(`the resolver rejects ${title}`, (t) => {
     t.is(
-      refusal(() => withConfig(lines, config)),
-      place,
+      errorOf(() => withConfig(lines, config)),
+      location,
     )
   })
 
-test('what is left of a property is temporal, and a constraint beside it is warned of', (t) => {
+test('other PROPERTY conjuncts are temporal, and combining them with a constraint produces a warning', (t) => {
   const lines = 'L == []P /\\ <>P /\\ \\A y \\in {1} : [][TRUE]_<<x, y>>'
   const { invariants, temporalProperties, notices } = withConfig(
     lines,
@@ -140,7 +165,7 @@ test('what is left of a property is temporal, and a constraint beside it is warn
   )
 })
 
-test('what the engine cannot evaluate is refused only where it is used', (t) => {
+test('an unused definition may contain an unsupported construct', (t) => {
   const specification = withConfig('B == \\EE y : TRUE\nC == 1.5', 'INIT Init NEXT Next')
   t.is(specification.definitions.get('B')?.body.kind, 'Unsupported')
 })

@@ -3,7 +3,7 @@ import fc from 'fast-check'
 import { TlaError } from '../../../src/tla/syntax/Diagnostic.ts'
 import { loadM, load, moduleM } from '../support.ts'
 
-/** Runs the front end; anything but a specification or a TlaError with a message is a crash. */
+/** Runs `act` and rethrows any error other than a TlaError with a nonempty message. */
 const survives = (act: () => unknown): void => {
   try {
     act()
@@ -29,12 +29,12 @@ const config = 'CONSTANTS Server = {s1} F <- Sum PROPERTY Safe'
 
 const tokens = sample.match(/\w+|\\\w+|\/\\|\\\/|[^\s\w]+|\s+/gu) ?? []
 
-test('the sample itself is understood, but for its liveness', (t) => {
+test('the fuzzing sample loads without errors before it is mutated', (t) => {
   const specification = loadM(sample, 'CONSTANTS Server = {s1} F <- Sum')
   t.true(specification.definitions.has('Rec'))
 })
 
-test('a specification with tokens exchanged, lost or doubled is loaded or refused', (t) => {
+test('the loader does not crash when tokens are replaced, deleted or inserted', (t) => {
   const edit = fc.record({
     at: fc.nat(tokens.length - 1),
     remove: fc.nat(3),
@@ -51,7 +51,7 @@ test('a specification with tokens exchanged, lost or doubled is loaded or refuse
   t.pass()
 })
 
-test('any text is refused or loaded', (t) => {
+test('the loader does not crash on random input', (t) => {
   const soup = fc.array(fc.constantFrom(...tokens), { maxLength: 60 }).map((p) => p.join(' '))
   const noise = fc.string({ unit: 'binary', maxLength: 80 })
   fc.assert(

@@ -1,5 +1,5 @@
 import test from 'ava'
-import { definition, loadM, refusal, resolved, showExpr } from '../support.ts'
+import { definition, loadM, errorOf, resolved, showExpr } from '../support.ts'
 
 const rows = [
   ['LET y == 1 z == y + 1 IN z', '(Let y z (M.z))'],
@@ -15,7 +15,7 @@ for (const [tla, expected] of rows)
     t.is(resolved(loadM(`A == ${tla}`), 'A'), expected)
   })
 
-test('a definition of a LET refers to names bound around it', (t) => {
+test('a LET definition can use parameters and bound variables from outside the LET', (t) => {
   const specification = loadM('A(p) == \\E q \\in {1} : LET y == <<p, q>> IN y')
   const { body } = definition(specification, 'A')
   const inner = body.kind === 'Exists' && body.body.kind === 'Let' ? body.body.definitions : []
@@ -25,24 +25,40 @@ test('a definition of a LET refers to names bound around it', (t) => {
   )
 })
 
-test('the level of a LET is that of its body', (t) => {
+test('a LET has the level of its body', (t) => {
   const specification = loadM("A == LET y == x' IN y\nB == LET y == x' IN 1")
   t.is(definition(specification, 'A').level, 2)
   t.is(definition(specification, 'B').level, 0)
 })
 
-const refused = [
-  ['RECURSIVE without a definition', 'A == LET RECURSIVE F(_) y == 1 IN y', 'TLA108 6:20'],
-  ['RECURSIVE with another arity', 'A == LET RECURSIVE F(_) F == 1 IN F', 'TLA103 6:25'],
-  ['a name that is defined already', 'y == 1\nA == LET y == 2 IN y', 'TLA102 7:10'],
-  ['an instance under a name taken', 'y == 1\nA == LET y == INSTANCE Naturals IN 1', 'TLA102 7:10'],
-  ['an announced name taken', 'y == 1\nA == LET RECURSIVE y y == 2 IN y', 'TLA102 7:20'],
+const rejected = [
+  [
+    'a RECURSIVE declaration without a definition',
+    'A == LET RECURSIVE F(_) y == 1 IN y',
+    'TLA108 6:20',
+  ],
+  [
+    'a RECURSIVE declaration with the wrong arity',
+    'A == LET RECURSIVE F(_) F == 1 IN F',
+    'TLA103 6:25',
+  ],
+  ['a definition that shadows a name', 'y == 1\nA == LET y == 2 IN y', 'TLA102 7:10'],
+  [
+    'an instance that shadows a name',
+    'y == 1\nA == LET y == INSTANCE Naturals IN 1',
+    'TLA102 7:10',
+  ],
+  [
+    'a RECURSIVE declaration that shadows a name',
+    'y == 1\nA == LET RECURSIVE y y == 2 IN y',
+    'TLA102 7:20',
+  ],
 ] as const
 
-for (const [title, lines, place] of refused)
-  test(`refused: ${title}`, (t) => {
+for (const [title, lines, location] of rejected)
+  test(`in a LET, the resolver rejects ${title}`, (t) => {
     t.is(
-      refusal(() => loadM(lines)),
-      place,
+      errorOf(() => loadM(lines)),
+      location,
     )
   })

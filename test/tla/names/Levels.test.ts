@@ -1,7 +1,7 @@
 import test from 'ava'
-import { levels, loadM, refusal } from '../support.ts'
+import { levels, loadM, errorOf } from '../support.ts'
 
-test('levels follow the definitions', (t) => {
+test('the level of a definition is computed from its body', (t) => {
   const specification = loadM(`C == 1
 S == x + C
 A == x' = S
@@ -22,7 +22,7 @@ Param(y) == y`)
   )
 })
 
-test('the level of a recursive operator is that of all it uses', (t) => {
+test('levels propagate through mutually recursive operators', (t) => {
   const specification = loadM(`RECURSIVE A(_), B(_)
 A(y) == IF y = 0 THEN 0 ELSE B(y - 1)
 B(y) == IF y = 0 THEN x ELSE A(y - 1)
@@ -30,22 +30,22 @@ C == A(3)`)
   t.deepEqual(levels(specification, 'A B C'), [1, 1, 1])
 })
 
-const refused = [
+const rejected = [
   ["x''", "A == x''", 'TLA110 6:6'],
-  ["(x + 1)' of an action", "A == (x' + 1)'", 'TLA110 6:7'],
-  ['UNCHANGED of an action', "A == UNCHANGED (x')", 'TLA110 6:17'],
-  ['a step of a step', 'A == [[][x]_x]_x', 'TLA110 6:7'],
-  ['a subscript with a prime', "A == [TRUE]_(x')", 'TLA110 6:14'],
-  ['[] of an action', "A == [](x' = 1)", 'TLA111 6:6'],
-  ['<> of an action', "A == <>(x' = 1)", 'TLA111 6:6'],
-  ['an assumption about a variable', 'ASSUME x = 1', 'TLA110 6:8'],
+  ['a primed action', "A == (x' + 1)'", 'TLA110 6:7'],
+  ['UNCHANGED applied to an action', "A == UNCHANGED (x')", 'TLA110 6:17'],
+  ['a temporal formula as the action in [A]_v', 'A == [[][x]_x]_x', 'TLA110 6:7'],
+  ['a primed subscript', "A == [TRUE]_(x')", 'TLA110 6:14'],
+  ['[] applied to a bare action', "A == [](x' = 1)", 'TLA111 6:6'],
+  ['<> applied to a bare action', "A == <>(x' = 1)", 'TLA111 6:6'],
+  ['an assumption that uses a variable', 'ASSUME x = 1', 'TLA110 6:8'],
 ] as const
 
-for (const [title, lines, place] of refused)
-  test(`refused: ${title}`, (t) => {
+for (const [title, lines, location] of rejected)
+  test(`level checking rejects ${title}`, (t) => {
     t.is(
-      refusal(() => loadM(lines)),
-      place,
+      errorOf(() => loadM(lines)),
+      location,
     )
   })
 
@@ -59,10 +59,10 @@ const roles = [
   ['INVARIANT S', 'accepted'],
 ] as const
 
-for (const [config, place] of roles)
-  test(`the configuration asks for a level: ${config}`, (t) => {
+for (const [config, location] of roles)
+  test(`the level of a configured operator is checked: ${config}`, (t) => {
     t.is(
-      refusal(() => loadM("S == x = 1\nA == x' = 1\nP == []S", `\n${config}`)),
-      place,
+      errorOf(() => loadM("S == x = 1\nA == x' = 1\nP == []S", `\n${config}`)),
+      location,
     )
   })

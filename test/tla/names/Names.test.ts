@@ -1,5 +1,5 @@
 import test from 'ava'
-import { definition, load, loadM, messageOf, moduleM, refusal, resolved } from '../support.ts'
+import { definition, load, loadM, messageOf, moduleM, errorOf, resolved } from '../support.ts'
 
 const rows = (
   title: string,
@@ -11,7 +11,7 @@ const rows = (
     })
 }
 
-rows('A name stands for what is declared, bound or defined', [
+rows('names resolve to their declarations, binders or definitions', [
   ['A == x', 'var:x'],
   ['B == 1\nA == B', '(M.B)'],
   ['B(y, z) == y\nA == B(1, x)', '(M.B 1 var:x)'],
@@ -24,14 +24,14 @@ rows('A name stands for what is declared, bound or defined', [
   ['A == Nat \\cup Int', '(\\cup (Nat) (Int))'],
 ])
 
-rows('Operators of the language apply in any notation', [
+rows('language operators resolve in any notation', [
   ['A == =>(TRUE, x)', '(=> true var:x)'],
   ['B(F(_, _)) == F(TRUE, x)\nA == B(/\\)', '(M.B &/\\)'],
   ['A == [](x = 1) ~> <>(x = 2)', 'LeadsTo'],
   ['A == <><<x = 1>>_x', '(Eventually AngleAction)'],
 ])
 
-rows('Operators are arguments where an operator is expected', [
+rows('operators can be passed as arguments', [
   ['B(F(_)) == F(1)\nC(y) == y\nA == B(C)', '(M.B &M.C)'],
   ['B(F(_, _)) == F(1, 2)\nA == B(\\cup)', '(M.B &\\cup)'],
   ['B(F(_)) == F(1)\nA == B(LAMBDA y : y + x)', '(M.B (lambda y (+ y var:x)))'],
@@ -39,13 +39,13 @@ rows('Operators are arguments where an operator is expected', [
   ['A(F(_, _)) == F(1, x)', '(F 1 var:x)'],
 ])
 
-test('a LAMBDA may use a name that is declared later', (t) => {
+test('a LAMBDA parameter may have the same name as a later declaration', (t) => {
   const lines = 'F(G(_)) == G(1)\nB == F(LAMBDA later : later)\nVARIABLE later\nA == later'
   t.is(resolved(loadM(lines), 'A'), 'var:later')
   t.is(resolved(loadM(lines), 'B'), '(M.F (lambda later later))')
 })
 
-test('names of JavaScript are ordinary names', (t) => {
+test('JavaScript property names such as __proto__ are ordinary TLA+ identifiers', (t) => {
   const lines = `constructor == "__proto__"
 __proto__(toString) == toString
 hasOwnProperty == [valueOf |-> constructor]
@@ -59,7 +59,7 @@ A == __proto__(hasOwnProperty.valueOf)`
   ])
 })
 
-test('a function definition binds its own name where it is recursive', (t) => {
+test('a function definition binds its own name only if it is recursive', (t) => {
   const lines = 'f[y \\in Nat] == IF y = 0 THEN 0 ELSE f[y - 1]\ng[y \\in Nat] == y'
   const { body } = definition(loadM(lines), 'f')
   t.true(body.kind === 'Function' && body.self?.name === 'f')
@@ -75,7 +75,7 @@ test('a recursive operator refers to its own definition', (t) => {
   t.true(body.kind === 'If' && body.otherwise.kind === 'Apply' && body.otherwise.definition === a)
 })
 
-test('operators that call each other are both recursive', (t) => {
+test('mutually recursive operators are both marked as recursive', (t) => {
   const lines = `RECURSIVE Even(_), Odd(_)
 Even(y) == IF y = 0 THEN TRUE ELSE Odd(y - 1)
 Odd(y) == IF y = 0 THEN FALSE ELSE Even(y - 1)`
@@ -83,76 +83,80 @@ Odd(y) == IF y = 0 THEN FALSE ELSE Even(y - 1)`
   t.true(definition(loadM(lines), 'Odd').recursive)
 })
 
-const refused = [
+const rejected = [
   ['an undefined name', 'A == y', 'TLA101 6:6'],
   ['an undefined operator', 'A == 1 + F(2)', 'TLA101 6:10'],
   ['a name used before its definition', 'A == B\nB == 1', 'TLA101 6:6'],
-  ['a definition of itself', 'A == A', 'TLA101 6:6'],
-  ['an infix operator nobody defines', 'A == 1 \\prec 2', 'TLA101 6:6'],
+  ['a self-reference without RECURSIVE', 'A == A', 'TLA101 6:6'],
+  ['an undefined infix operator', 'A == 1 \\prec 2', 'TLA101 6:6'],
   ['too few arguments', 'B(y) == y\nA == B', 'TLA103 7:6'],
   ['too many arguments', 'B(y) == y\nA == B(1, 2)', 'TLA103 7:6'],
-  ['arguments for a variable', 'A == x(1)', 'TLA103 6:6'],
+  ['a variable applied to arguments', 'A == x(1)', 'TLA103 6:6'],
   ['a value where an operator is expected', 'B(F(_)) == F(1)\nA == B(1)', 'TLA104 7:8'],
   ['an operator where a value is expected', 'B(y) == y\nA == B(LAMBDA z : z)', 'TLA104 7:8'],
-  ['an operator of another arity', 'B(F(_)) == F(1)\nC(y, z) == y\nA == B(C)', 'TLA103 8:8'],
-  ['a LAMBDA of another arity', 'B(F(_)) == F(1)\nA == B(LAMBDA y, z : y)', 'TLA103 7:8'],
-  ['a definition twice', 'A == 1\nA == 1', 'TLA102 7:1'],
-  ['a variable twice', 'VARIABLE x', 'TLA102 6:10'],
-  ['a parameter named as a variable', 'A(x) == 1', 'TLA102 6:3'],
-  ['two parameters of one name', 'A(y, y) == 1', 'TLA102 6:6'],
   [
-    'a bound name that is bound already',
+    'an operator argument with the wrong arity',
+    'B(F(_)) == F(1)\nC(y, z) == y\nA == B(C)',
+    'TLA103 8:8',
+  ],
+  ['a LAMBDA with the wrong arity', 'B(F(_)) == F(1)\nA == B(LAMBDA y, z : y)', 'TLA103 7:8'],
+  ['a duplicate definition', 'A == 1\nA == 1', 'TLA102 7:1'],
+  ['a duplicate variable', 'VARIABLE x', 'TLA102 6:10'],
+  ['a parameter that shadows a variable', 'A(x) == 1', 'TLA102 6:3'],
+  ['a duplicate parameter', 'A(y, y) == 1', 'TLA102 6:6'],
+  [
+    'a bound variable that shadows another',
     'A == \\E y \\in {1} : \\A y \\in {1} : TRUE',
     'TLA102 6:24',
   ],
   ['a LET that defines a name twice', 'A == LET y == 1 y == 2 IN y', 'TLA102 6:17'],
-  ['a LET that uses a later name', 'A == LET y == z z == 2 IN y', 'TLA101 6:15'],
+  ['a LET definition that uses a later definition', 'A == LET y == z z == 2 IN y', 'TLA101 6:15'],
   [
-    'a bound name in the domain of the next',
+    'a bound variable in a later domain of the same quantifier',
     'A == \\E y \\in {1}, z \\in {y} : TRUE',
     'TLA101 6:27',
   ],
   ['@ outside of EXCEPT', 'A == @', 'TLA107 6:6'],
-  ['RECURSIVE without a definition', 'RECURSIVE A(_)', 'TLA108 6:11'],
-  ['RECURSIVE with another arity', 'RECURSIVE A(_)\nA == 1', 'TLA103 7:1'],
+  ['a RECURSIVE declaration without a definition', 'RECURSIVE A(_)', 'TLA108 6:11'],
+  ['a RECURSIVE declaration with the wrong arity', 'RECURSIVE A(_)\nA == 1', 'TLA103 7:1'],
 ] as const
 
-for (const [title, lines, place] of refused)
-  test(`refused: ${title}`, (t) => {
+for (const [title, lines, location] of rejected)
+  test(`the resolver rejects ${title}`, (t) => {
     t.is(
-      refusal(() => loadM(lines)),
-      place,
+      errorOf(() => loadM(lines)),
+      location,
     )
   })
 
-test('the message about an operator of a standard module names the module', (t) => {
+test('the error for an undefined standard operator names the module to extend', (t) => {
   t.is(
     messageOf(() => loadM('A == Len(x)')),
-    '`Len` is not defined here. The module Sequences defines it: EXTENDS Sequences.',
+    '`Len` is not defined here. Add Sequences to EXTENDS to use it.',
   )
 })
 
-test('a theorem with a name is an operator for those who use it, and otherwise not looked into', (t) => {
+test('a named theorem can be used as an operator and is resolved only if it is used', (t) => {
   const lines =
     'THEOREM T == x = 1\nTHEOREM Wrong == nowhere\nTHEOREM ASSUME 1 = 1 PROVE TRUE\nA == T'
   t.is(resolved(loadM(lines), 'A'), '(M.T)')
   t.false(loadM(lines).definitions.has('Wrong'))
 })
 
-test('a reference to an operand that a definition lacks is refused where it is used', (t) => {
+test('a reference to a nonexistent operand resolves to an unsupported expression', (t) => {
   t.is(resolved(loadM('B == x = 1 /\\ x = 2\nA == B!3'), 'A'), 'Unsupported')
 })
 
-test('a definition of its own wins over a community module, not over a standard one', (t) => {
+test('a specification may redefine an operator of a community module but not of a standard module', (t) => {
   const max = 'Max(S) == 1\nA == Max({})'
   t.is(resolved(loadM(max, '', 'EXTENDS FiniteSetsExt'), 'A'), '(M.Max (SetEnum))')
   t.is(
-    refusal(() => loadM('Len(s) == 1', '', 'EXTENDS Sequences')),
+    errorOf(() => loadM('Len(s) == 1', '', 'EXTENDS Sequences')),
     'TLA102 6:1',
   )
 })
 
-test('a file beside the specification wins over a module that the engine brings along', (t) => {
+test('a module file takes precedence over the built-in module of the same name', (t) => {
   const specification = load(
     {
       M: moduleM(
@@ -167,7 +171,7 @@ test('a file beside the specification wins over a module that the engine brings 
   t.is(resolved(specification, 'Next'), '(= (Prime var:f) (Sequences.Len var:f var:f))')
 })
 
-test('of a module that comes with TLC, what TLC has in Java wins over such a file', (t) => {
+test('native operators override their definitions in a supplied copy of a standard module', (t) => {
   const sequences = `---- MODULE Sequences ----
 LOCAL P == INSTANCE ProtoReals
 Len(s) == P!Length(s)
@@ -179,7 +183,7 @@ Second(s) == s[2]
   t.is(resolved(specification, 'Next'), '(= (Prime var:q) (Sequences.Second var:q))')
 })
 
-test('what a module EXTENDS comes in once, along however many ways', (t) => {
+test('a module that is extended along several paths is declared only once', (t) => {
   const specification = load(
     {
       M: moduleM('EXTENDS A, B\nInit == c = C\nNext == UNCHANGED c'),
@@ -202,29 +206,29 @@ test('what a module EXTENDS comes in once, along however many ways', (t) => {
 })
 
 const modules = [
-  ['a module that is missing', { M: moduleM('EXTENDS Nowhere') }, 'TLA114 2:9'],
+  ['a missing module', { M: moduleM('EXTENDS Nowhere') }, 'TLA114 2:9'],
   [
-    'modules in a circle',
+    'a dependency cycle through EXTENDS',
     { M: moduleM('EXTENDS A'), A: '---- MODULE A ----\nEXTENDS M\n====' },
     'TLA113 2:9',
   ],
   [
-    'a circle through INSTANCE',
+    'a dependency cycle through INSTANCE',
     { M: moduleM('EXTENDS A'), A: '---- MODULE A ----\nI == INSTANCE M\n====' },
     'TLA113 2:15',
   ],
   [
-    'a file that holds another module',
+    'a file whose module has a different name',
     { M: moduleM('EXTENDS A'), A: '---- MODULE B ----\n====' },
     'TLA115 1:13',
   ],
-  ['no root module', {}, 'TLA114'],
+  ['a missing root module', {}, 'TLA114'],
 ] as const
 
-for (const [title, texts, place] of modules)
-  test(`refused: ${title}`, (t) => {
+for (const [title, texts, location] of modules)
+  test(`the loader rejects ${title}`, (t) => {
     t.is(
-      refusal(() => load(texts, 'INIT Init NEXT Next')),
-      place,
+      errorOf(() => load(texts, 'INIT Init NEXT Next')),
+      location,
     )
   })

@@ -1,6 +1,6 @@
 import test from 'ava'
 import type { ConfigValue, Specification } from '../../../src/tla/names/Ir.ts'
-import { definition, load, messageOf, moduleM, refusal, resolved } from '../support.ts'
+import { definition, load, messageOf, moduleM, errorOf, resolved } from '../support.ts'
 
 const head = `EXTENDS Naturals
 CONSTANTS Server, N, Op(_)
@@ -31,18 +31,18 @@ const show = (value: ConfigValue): string => {
 const values = (specification: Specification): readonly string[] =>
   specification.constants.map(({ name, value }) => `${name} = ${show(value)}`)
 
-test('constants get their values', (t) => {
+test('constants get their values from the configuration file', (t) => {
   t.deepEqual(values(withConfig(base)), ['Server = {model:s1 model:s2}', 'N = 3'])
 })
 
-test('a constant operator is replaced by a definition, wherever that stands', (t) => {
+test('a constant operator can be replaced by a definition, even one that appears after its use', (t) => {
   t.is(resolved(withConfig('Server = {} N = 1 Op <- Id'), 'Next'), '(= (Prime var:x) (M.Id var:x))')
   const later = withConfig('Server = {} N = 1 Op <- Later', 'Later(y) == x + y')
   t.is(resolved(later, 'Next'), '(= (Prime var:x) (M.Later var:x))')
   t.is(definition(later, 'Next').level, 2)
 })
 
-test('definitions are replaced too: an action, Init, an operator of a standard module', (t) => {
+test('defined operators and operators of standard modules can be replaced', (t) => {
   const replaced = withConfig(
     `${base} Other <- Quiet Nat <- Small`,
     "Quiet == x' = x\nA == Other /\\ x \\in Nat",
@@ -51,7 +51,7 @@ test('definitions are replaced too: an action, Init, an operator of a standard m
   t.is(replaced.definitions.get('Other')?.name, 'Quiet')
 })
 
-test('a definition may be given a value', (t) => {
+test('a definition can be overridden with a value', (t) => {
   const specification = withConfig(
     `${base} Nil = Nil`,
     'Nil == CHOOSE y : y \\notin Server\nA == Nil',
@@ -60,21 +60,21 @@ test('a definition may be given a value', (t) => {
   t.true(values(specification).includes('Nil = model:Nil'))
 })
 
-test('names that the specification never declares may stand for model values', (t) => {
+test('assignments to undeclared names do not create constants or affect model values', (t) => {
   t.deepEqual(values(withConfig(`${base} s1 = 1 s2 = 2 s3 = 3`)), [
     'Server = {model:s1 model:s2}',
     'N = 3',
   ])
 })
 
-test('a value for a name that nothing mentions is noted', (t) => {
+test('an assignment to an undeclared name produces a warning unless the name is a model value', (t) => {
   const notes = (constants: string): readonly string[] =>
     withConfig(constants).notices.map(({ code, span }) => `${code} ${String(span?.column)}`)
   t.deepEqual(notes(`${base} Nope = 3`), ['CFG902 34'])
   t.deepEqual(notes(`${base} s1 = s1 s2 = s2`), [])
 })
 
-test('a replacement for one module leaves the others alone', (t) => {
+test('a module-specific replacement does not affect other modules', (t) => {
   const specification = load(
     {
       M: moduleM("EXTENDS A, B\nVARIABLE x\nMine == {0}\nInit == x \\in InA\nNext == x' \\in InB"),
@@ -87,7 +87,7 @@ test('a replacement for one module leaves the others alone', (t) => {
   t.is(resolved(specification, 'InB'), '(Nat)')
 })
 
-test('a value for one module', (t) => {
+test('a module-specific assignment overrides a definition in that module', (t) => {
   const specification = load(
     {
       M: moduleM("EXTENDS A\nVARIABLE x\nInit == x = Nil\nNext == x' = x"),
@@ -99,44 +99,59 @@ test('a value for one module', (t) => {
   t.deepEqual(values(specification), ['Server = "s"', 'Nil = model:Nothing'])
 })
 
-test('a replaced operator may be an argument', (t) => {
+test('a replaced operator can be passed as an argument', (t) => {
   const lines = 'G(F(_)) == F(1)\nA == G(Op)'
   t.is(resolved(withConfig(base, lines), 'A'), '(M.G &M.Id)')
 })
 
-const refused = [
+const rejected = [
   ['a constant without a value', 'Server = {} Op <- Id', '', 'TLA106 3:19'],
-  ['an operator without a replacement', 'Server = {} N = 1', '', 'TLA106 3:22'],
-  ['a value for an operator', 'Server = {} N = 1 Op = 3', '', 'CFG105 3:19'],
-  ['an unknown name replaced', `${base} Nope <- Id`, '', 'CFG103 3:34'],
-  ['an unknown module', `${base} N <- [Nope] Id`, '', 'CFG103 3:34'],
-  ['a replacement that is not defined', 'Server = {} N = 1 Op <- Nope', '', 'CFG104 3:25'],
-  ['a constant twice', `${base} N = 4`, '', 'CFG102 3:34'],
-  ['a replacement by another arity', 'Server = {} N = 1 Op <- Small', '', 'TLA103 9:14'],
+  ['a constant operator without a replacement', 'Server = {} N = 1', '', 'TLA106 3:22'],
+  [
+    'a value assigned to an operator that takes arguments',
+    'Server = {} N = 1 Op = 3',
+    '',
+    'CFG105 3:19',
+  ],
+  ['a replacement of an unknown name', `${base} Nope <- Id`, '', 'CFG103 3:34'],
+  ['a replacement in an unknown module', `${base} N <- [Nope] Id`, '', 'CFG103 3:34'],
+  ['a replacement by an undefined name', 'Server = {} N = 1 Op <- Nope', '', 'CFG104 3:25'],
+  ['a constant that is assigned twice', `${base} N = 4`, '', 'CFG102 3:34'],
+  ['a replacement with the wrong arity', 'Server = {} N = 1 Op <- Small', '', 'TLA103 9:14'],
   ['a constant replaced by itself', 'Server = {} Op <- Id N <- N', '', 'CFG106 3:27'],
   ['a definition replaced by itself', `${base} Small <- Small`, '', 'CFG106 3:43'],
-  ['two that replace each other', `${base} Small <- Big Big <- Small`, 'Big == 1', 'CFG106 3:54'],
-  ['a definition replaced by what uses it', `${base} Small <- Big`, 'Big == Small', 'TLA112 11:1'],
+  [
+    'two definitions that replace each other',
+    `${base} Small <- Big Big <- Small`,
+    'Big == 1',
+    'CFG106 3:54',
+  ],
+  [
+    'a replacement that uses the replaced definition',
+    `${base} Small <- Big`,
+    'Big == Small',
+    'TLA112 11:1',
+  ],
 ] as const
 
-for (const [title, constants, lines, place] of refused)
-  test(`refused: ${title}`, (t) => {
+for (const [title, constants, lines, location] of rejected)
+  test(`the resolver rejects ${title}`, (t) => {
     t.is(
-      refusal(() => withConfig(constants, lines)),
-      place,
+      errorOf(() => withConfig(constants, lines)),
+      location,
     )
   })
 
-test('the message about a missing value says where to put it', (t) => {
+test('the error for a constant without a value explains how to assign one', (t) => {
   t.is(
     messageOf(() => withConfig('Server = {} Op <- Id')),
-    'The constant `N` has no value: M.cfg must say `N = ...` or `N <- ...` under CONSTANTS.',
+    'The constant `N` has no value. Add `N = ...` or `N <- ...` under CONSTANTS in M.cfg.',
   )
 })
 
-test('the message about a circle names all that it goes through, and what was expected', (t) => {
+test('the error for a circular replacement lists every name in the cycle', (t) => {
   t.is(
     messageOf(() => withConfig(`${base} Small <- Big Big <- Small`, 'Big == 1')),
-    '`Small <- Big <- Small` puts a name in its own place: after `<-` a definition is expected that is not replaced itself.',
+    'Circular replacement `Small <- Big <- Small`. The chain must end in a definition that is not replaced.',
   )
 })

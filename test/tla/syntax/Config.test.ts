@@ -1,12 +1,12 @@
 import test from 'ava'
 import fc from 'fast-check'
 import { parseConfig } from '../../../src/tla/syntax/Config.ts'
-import type { Config, ValueSyntax } from '../../../src/tla/syntax/Config.ts'
+import type { ModelConfig, ValueSyntax } from '../../../src/tla/syntax/Config.ts'
 import { TlaError } from '../../../src/tla/syntax/Diagnostic.ts'
 import { maximumDepth } from '../../../src/tla/syntax/Limits.ts'
-import { messageOf, refusal } from '../support.ts'
+import { messageOf, errorOf } from '../support.ts'
 
-const read = (text: string): Config => parseConfig({ file: 'M.cfg', text })
+const read = (text: string): ModelConfig => parseConfig({ file: 'M.cfg', text })
 
 const show = (value: ValueSyntax): string => {
   switch (value.kind) {
@@ -23,15 +23,15 @@ const show = (value: ValueSyntax): string => {
 
 const constants = (text: string): readonly string[] => {
   const { assignments, replacements } = read(text)
-  const home = (module: { readonly text: string } | undefined): string =>
+  const qualifier = (module: { readonly text: string } | undefined): string =>
     module === undefined ? '' : `[${module.text}]`
   return [
-    ...assignments.map((a) => `${a.name.text}=${home(a.module)}${show(a.value)}`),
-    ...replacements.map((r) => `${r.name.text}<-${home(r.module)}${r.target.text}`),
+    ...assignments.map((a) => `${a.name.text}=${qualifier(a.module)}${show(a.value)}`),
+    ...replacements.map((r) => `${r.name.text}<-${qualifier(r.module)}${r.target.text}`),
   ]
 }
 
-test('every section, with names on later lines, commas, comments and an empty one', (t) => {
+test('configuration sections may span lines, contain commas and comments, or be empty', (t) => {
   const config = read(`\\* a comment
 SPECIFICATION
   Spec
@@ -63,14 +63,14 @@ CHECK_DEADLOCK FALSE`)
   t.deepEqual(config.assignments, [])
 })
 
-test('INIT and NEXT; deadlock is checked unless the file says otherwise', (t) => {
+test('INIT and NEXT are parsed, and deadlock checking is on by default', (t) => {
   const config = read('INIT Init NEXT Next')
   t.is(config.init?.text, 'Init')
   t.is(config.next?.text, 'Next')
   t.true(config.checkDeadlock)
 })
 
-test('values of constants', (t) => {
+test('CONSTANTS accepts values of every kind, replacements and module qualifiers', (t) => {
   t.deepEqual(
     constants(`CONSTANT N = 3 M = -1
   Server = {s1, {a}, "str \\"x\\"", 1, TRUE, {}}
@@ -90,47 +90,51 @@ CONSTANTS Op <- MyOp
   )
 })
 
-test('names of JavaScript are names', (t) => {
+test('JavaScript property names such as __proto__ are valid in a configuration file', (t) => {
   t.deepEqual(constants('CONSTANTS constructor = __proto__ toString <- hasOwnProperty'), [
     'constructor=__proto__',
     'toString<-hasOwnProperty',
   ])
 })
 
-test('a value knows its place', (t) => {
+test('an assignment records the source spans of its name and value', (t) => {
   const [first] = read('CONSTANT\n\tN =\n  {1,\n 2}').assignments
   t.deepEqual(first?.name.span, { file: 'M.cfg', line: 2, column: 9, endLine: 2, endColumn: 10 })
   t.deepEqual(first?.value.span, { file: 'M.cfg', line: 3, column: 3, endLine: 4, endColumn: 4 })
 })
 
-const faults = [
-  ['CONSTANT N 3', 'CFG001 1:12', 'Expected: `=` and a value, or `<-` and an operator'],
-  ['CONSTANT N =', 'CFG001 1:12', 'The file ends after this. Expected: a value.'],
-  ['CONSTANT N = {1 2}', 'CFG001 1:17', 'Expected: `,`'],
-  ['CONSTANT N = {1,', 'CFG001 1:16', 'Expected: a value'],
-  ['CONSTANT N <- 3', 'CFG001 1:15', 'Expected: an operator'],
-  ['CONSTANT N = INIT', 'CFG001 1:14', 'Expected: a number'],
-  ['N = 3', 'CFG001 1:1', 'Expected: a keyword such as SPECIFICATION'],
-  ['SPECIFICATION', 'CFG001 1:1', 'The file ends after this'],
-  ['INIT A\nINIT B', 'CFG001 2:1', '`INIT` stands here a second time'],
+const rejected = [
+  ['CONSTANT N 3', 'CFG001 1:12', 'Expected `=` and a value, or `<-` and an operator'],
+  ['CONSTANT N =', 'CFG001 1:12', 'Unexpected end of file. Expected a value.'],
+  ['CONSTANT N = {1 2}', 'CFG001 1:17', 'Expected `,`'],
+  ['CONSTANT N = {1,', 'CFG001 1:16', 'Expected a value'],
+  ['CONSTANT N <- 3', 'CFG001 1:15', 'Expected an operator'],
+  ['CONSTANT N = INIT', 'CFG001 1:14', 'Expected a number'],
+  ['N = 3', 'CFG001 1:1', 'Expected a keyword such as SPECIFICATION'],
+  ['SPECIFICATION', 'CFG001 1:1', 'Unexpected end of file'],
+  ['INIT A\nINIT B', 'CFG001 2:1', '`INIT` may appear only once'],
   ['CHECK_DEADLOCK MAYBE', 'CFG001 1:16', 'CHECK_DEADLOCK takes TRUE or FALSE'],
-  ['INVARIANT A ; B', 'CFG001 1:13', '`;` has no meaning'],
-  ['\n (* open', 'CFG001 2:2', 'never closed'],
-  ['CONSTANT S = "abc', 'CFG001 1:14', '`"` has no meaning'],
-  [`CONSTANT S = ${'{'.repeat(maximumDepth + 2)}`, 'CFG001 1:415', 'nest more than 400 deep'],
+  ['INVARIANT A ; B', 'CFG001 1:13', 'Unexpected character `;`'],
+  ['\n (* open', 'CFG001 2:2', 'Unterminated comment'],
+  ['CONSTANT S = "abc', 'CFG001 1:14', 'Unexpected character `"`'],
+  [
+    `CONSTANT S = ${'{'.repeat(maximumDepth + 2)}`,
+    'CFG001 1:415',
+    'nested more than 400 levels deep',
+  ],
 ] as const
 
-for (const [text, place, message] of faults)
-  test(`refused: ${text.slice(0, 30).replaceAll('\n', ' ')}`, (t) => {
+for (const [text, location, message] of rejected)
+  test(`the configuration parser rejects: ${text.slice(0, 30).replaceAll('\n', ' ')}`, (t) => {
     t.is(
-      refusal(() => read(text)),
-      place,
+      errorOf(() => read(text)),
+      location,
     )
     t.true(messageOf(() => read(text)).includes(message))
   })
 
-test('whatever the text, it is read or refused with a place', (t) => {
-  const piece = fc.constantFrom(
+test('the configuration parser throws only TlaError on random input', (t) => {
+  const token = fc.constantFrom(
     ...'CONSTANT CONSTANTS INIT NEXT INVARIANT SPECIFICATION A B = <- { } [ ] , 1 -2 "s" TRUE (* *) \\*'.split(
       ' ',
     ),
@@ -138,7 +142,7 @@ test('whatever the text, it is read or refused with a place', (t) => {
     '"',
   )
   const text = fc.oneof(
-    fc.array(piece, { maxLength: 40 }).map((parts) => parts.join(' ')),
+    fc.array(token, { maxLength: 40 }).map((parts) => parts.join(' ')),
     fc.string({ unit: 'binary', maxLength: 60 }),
   )
   fc.assert(

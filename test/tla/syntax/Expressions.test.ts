@@ -24,7 +24,7 @@ rows('Literals', [
   ['1.5', '(unsupported: the real number 1.5)'],
 ])
 
-rows('Operators bind as their precedence says', [
+rows('Operator precedence', [
   ['a + b * c', '(+ a (* b c))'],
   ['a - b - c', '(- (- a b) c)'],
   ['a - b + c', '(+ (- a b) c)'],
@@ -40,7 +40,7 @@ rows('Operators bind as their precedence says', [
   ['p /\\ \\E x \\in S : q => r', '(And p (Exists [x S] (=> q r)))'],
 ])
 
-rows('Each operator has one spelling', [
+rows('Operator synonyms are normalized', [
   ['a /= b', '(# a b)'],
   ['a # b', '(# a b)'],
   ['a =< b', '(<= a b)'],
@@ -58,7 +58,7 @@ rows('Each operator has one spelling', [
   ['a \\oplus b', '((+) a b)'],
 ])
 
-rows('Unicode means the same', [
+rows('Unicode symbols parse like their ASCII forms', [
   ['a ∧ b', '(And a b)'],
   ['a ∨ ¬b', '(Or a (~ b))'],
   ['∀ x ∈ S : x ≤ 1', '(Forall [x S] (<= x 1))'],
@@ -69,14 +69,14 @@ rows('Unicode means the same', [
   ['a ⇒ b', '(=> a b)'],
 ])
 
-rows('Chains of /\\, \\/ and \\X are flat, parentheses keep their own', [
+rows('Chains of /\\, \\/ and \\X are flattened unless parenthesized', [
   ['a /\\ b /\\ c', '(And a b c)'],
   ['a /\\ (b /\\ c)', '(And a (And b c))'],
   ['a \\X b \\X c', '(Product a b c)'],
   ['(a \\X b) \\X c', '(Product (Product a b) c)'],
 ])
 
-rows('Lists of junctions', [
+rows('Bulleted lists', [
   ['/\\ a\n     /\\ b', '(And a b)'],
   ['/\\ a', 'a'],
   ['/\\ a\n     /\\ \\/ b\n        \\/ c\n     /\\ d', '(And a (Or b c) d)'],
@@ -100,8 +100,8 @@ rows('Sets, functions, records', [
   ['[f EXCEPT ![1] = @ + 1]', '(Except f ([1] = (+ @ 1)))'],
   ['[f EXCEPT !.a[1, 2].b = 3, ![4] = 5]', '(Except f (.a[1 2].b = 3) ([4] = 5))'],
   ['CHOOSE x \\in S : p', '(Choose [x S] p)'],
-  ['CHOOSE x : p', '(unsupported: `CHOOSE` without a set to choose from)'],
-  ['\\A x : p', '(unsupported: `\\A` without a set to range over)'],
+  ['CHOOSE x : p', '(unsupported: unbounded `CHOOSE`)'],
+  ['\\A x : p', '(unsupported: unbounded `\\A`)'],
 ])
 
 rows('Control', [
@@ -125,20 +125,23 @@ rows('Actions and temporal formulas', [
   ['p ~> q', '(~> p q)'],
 ])
 
-rows('Names of instances', [
+rows('Qualified names', [
   ['I!Op', '(I)!Op'],
   ['I(x)!J!Op(y)', '((I x)!(J)!Op y)'],
   ['I!+(1, 2)', '((I)!+ 1 2)'],
-  ['A!@', '(unsupported: a reference into a definition, other than `A!:` or to an operand, `A!1`)'],
+  [
+    'A!@',
+    '(unsupported: a subexpression reference other than `A!:` or an operand position such as `A!1`)',
+  ],
 ])
 
-test('operators of any form are defined by their symbol', (t) => {
+test('infix, prefix and postfix operators can be defined', (t) => {
   t.is(bodyOf('a ++ b == a'), 'a')
   t.is(bodyOf('-. a == a'), 'a')
   t.is(bodyOf('a ^+ == a'), 'a')
 })
 
-test('theorems and proofs are read over', (t) => {
+test('the parser skips the proof of a theorem', (t) => {
   const proof = 'THEOREM T == 1 = 1\n<1>1. 1 = 1 OBVIOUS\n<1> QED BY <1>1\nA == 2'
   t.is(bodyOf(proof), '2')
 })

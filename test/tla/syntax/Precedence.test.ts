@@ -1,8 +1,8 @@
 import test from 'ava'
-import { parse, refusal } from '../support.ts'
+import { parse, errorOf } from '../support.ts'
 
-/** SANY's verdicts on the same lines. */
-const refused = [
+/** Expressions that SANY, the standard TLA+ parser, also rejects. */
+const rejected = [
   ['a = b = c', 'TLA007 2:12'],
   ['a /\\ b \\/ c', 'TLA007 2:13'],
   ['a => b => c', 'TLA007 2:13'],
@@ -18,10 +18,10 @@ const refused = [
   ["UNCHANGED x'", 'TLA007 2:17'],
 ] as const
 
-for (const [tla, expected] of refused)
-  test(`refused without parentheses: ${tla}`, (t) => {
+for (const [tla, expected] of rejected)
+  test(`the parser requires parentheses in: ${tla}`, (t) => {
     t.is(
-      refusal(() => parse(`A == ${tla}`)),
+      errorOf(() => parse(`A == ${tla}`)),
       expected,
     )
   })
@@ -47,9 +47,9 @@ const accepted = [
 ]
 
 for (const tla of accepted)
-  test(`accepted: ${tla}`, (t) => {
+  test(`the parser needs no further parentheses in: ${tla}`, (t) => {
     t.is(
-      refusal(() => parse(`A == ${tla}`)),
+      errorOf(() => parse(`A == ${tla}`)),
       'accepted',
     )
   })

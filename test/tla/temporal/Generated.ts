@@ -1,18 +1,19 @@
 /**
- * Small specifications with fairness and a temporal property, drawn at random: each as TLA+, and
- * with its meaning written out by the definitions, for behaviours that end in a loop.
+ * Generates small random specifications with fairness conditions and a temporal property. Each case
+ * has TLA+ source and an independent reference implementation of its formulas, which evaluates them
+ * on a lasso directly from the definitions of the temporal operators.
  */
 import fc from 'fast-check'
 
-/** The values of x; after the last comes the one at `loop`. */
-export interface Behaviour {
+/** An infinite behavior as the values of x. The state at index `loop` follows the last state. */
+export interface LassoBehavior {
   readonly states: readonly number[]
   readonly loop: number
 }
 
 interface Formula {
   readonly text: string
-  readonly holds: (behaviour: Behaviour, at: number) => boolean
+  readonly holds: (behavior: LassoBehavior, at: number) => boolean
 }
 
 interface Action {
@@ -22,13 +23,13 @@ interface Action {
 
 export interface Case {
   readonly text: string
-  /** The operators of its property, and of its fairness. */
+  /** The entries of `KINDS` that occur in the property or the fairness conditions. */
   readonly kinds: readonly string[]
   readonly initial: readonly number[]
-  /** But for stuttering. */
+  /** Returns the successors of x, excluding stuttering steps. */
   readonly successors: (x: number) => readonly number[]
-  /** Whether it is fair and violates the property. */
-  readonly isAgainst: (behaviour: Behaviour) => boolean
+  /** Returns true if the behavior satisfies the fairness conditions and violates the property. */
+  readonly isFairViolation: (behavior: LassoBehavior) => boolean
 }
 
 export const CONFIG = 'SPECIFICATION Spec PROPERTY Property CHECK_DEADLOCK FALSE'
@@ -42,24 +43,24 @@ const ofStep = (text: string, test: (x: number, next: number) => boolean): Formu
   holds: ({ states, loop }, at) =>
     test(states[at] as number, (states[at + 1] ?? states[loop]) as number),
 })
-const written = (text: string, { holds }: Formula): Formula => ({ text, holds })
+const withText = (text: string, { holds }: Formula): Formula => ({ text, holds })
 const not = (f: Formula): Formula => ({ text: `~(${f.text})`, holds: (b, at) => !f.holds(b, at) })
 const or = (f: Formula, g: Formula): Formula => ({
   text: `(${f.text}) \\/ (${g.text})`,
   holds: (b, at) => f.holds(b, at) || g.holds(b, at),
 })
 const and = (f: Formula, g: Formula) =>
-  written(`(${f.text}) /\\ (${g.text})`, not(or(not(f), not(g))))
-const implies = (f: Formula, g: Formula) => written(`(${f.text}) => (${g.text})`, or(not(f), g))
+  withText(`(${f.text}) /\\ (${g.text})`, not(or(not(f), not(g))))
+const implies = (f: Formula, g: Formula) => withText(`(${f.text}) => (${g.text})`, or(not(f), g))
 const always = (f: Formula): Formula => ({
   text: `[](${f.text})`,
   holds: (b, at) => b.states.every((_, k) => k < Math.min(at, b.loop) || f.holds(b, k)),
 })
-const eventually = (f: Formula) => written(`<>(${f.text})`, not(always(not(f))))
-const often = (f: Formula) => always(eventually(f))
-const atLast = (f: Formula) => eventually(always(f))
+const eventually = (f: Formula) => withText(`<>(${f.text})`, not(always(not(f))))
+const infinitelyOften = (f: Formula) => always(eventually(f))
+const eventuallyAlways = (f: Formula) => eventually(always(f))
 const leadsTo = (f: Formula, g: Formula) =>
-  written(`(${f.text}) ~> (${g.text})`, always(implies(f, eventually(g))))
+  withText(`(${f.text}) ~> (${g.text})`, always(implies(f, eventually(g))))
 
 const among = (set: readonly number[]) => ofStep(`x \\in {${set.join()}}`, (x) => set.includes(x))
 const targets = ({ steps }: Action, x: number) =>
@@ -68,16 +69,17 @@ const taken = (a: Action) => ofStep(`<<${a.name}>>_x`, (x, next) => targets(a, x
 const only = (a: Action) =>
   ofStep(`[${a.name}]_x`, (x, next) => [x, ...targets(a, x)].includes(next))
 const enabled = (a: Action) => ofStep(`ENABLED <<${a.name}>>_x`, (x) => targets(a, x).length > 0)
-const weak = (a: Action) => written(`WF_x(${a.name})`, implies(atLast(enabled(a)), often(taken(a))))
+const weak = (a: Action) =>
+  withText(`WF_x(${a.name})`, implies(eventuallyAlways(enabled(a)), infinitelyOften(taken(a))))
 const strong = (a: Action) =>
-  written(`SF_x(${a.name})`, implies(often(enabled(a)), often(taken(a))))
+  withText(`SF_x(${a.name})`, implies(infinitelyOften(enabled(a)), infinitelyOften(taken(a))))
 
 const quantified = fc
-  .tuple(fc.boolean(), values, fc.constantFrom(eventually, often, atLast))
+  .tuple(fc.boolean(), values, fc.constantFrom(eventually, infinitelyOften, eventuallyAlways))
   .map(([isAll, set, when]) => {
-    const each = set.map((v) => when(written('x = v', among([v]))))
+    const each = set.map((v) => when(withText('x = v', among([v]))))
     const text = `${isAll ? '\\A' : '\\E'} v \\in {${set.join()}} : ${(each[0] as Formula).text}`
-    return written(text, each.reduce(isAll ? and : or))
+    return withText(text, each.reduce(isAll ? and : or))
   })
 
 const unary = <A>(of: fc.Arbitrary<A>, ...operators: readonly ((a: A) => Formula)[]) =>
@@ -85,12 +87,18 @@ const unary = <A>(of: fc.Arbitrary<A>, ...operators: readonly ((a: A) => Formula
 const binary = (of: fc.Arbitrary<Formula>, ...operators: readonly (typeof or)[]) =>
   fc.tuple(fc.constantFrom(...operators), of, of).map(([operator, f, g]) => operator(f, g))
 
-/** TLC takes actions only as `[]<>` and `<>[]` outside all other temporal operators. */
+/**
+ * Generates fairness conditions and a property. Actions occur only in WF, SF, `[]<>` and `<>[]`,
+ * outside all other temporal operators, because TLC supports only those forms.
+ */
 const formulasOver = (actions: readonly Action[]) => {
   const action = fc.constantFrom(...actions)
   const state = fc.oneof(values.map(among), values.map(among), action.map(enabled))
   const over = (inner: fc.Arbitrary<Formula>) =>
-    fc.oneof(unary(inner, always, eventually, often, atLast), binary(inner, leadsTo))
+    fc.oneof(
+      unary(inner, always, eventually, infinitelyOften, eventuallyAlways),
+      binary(inner, leadsTo),
+    )
   const simple = fc.oneof(state, over(state))
   const fair = unary(action, weak, strong)
   const temporal = fc.oneof(
@@ -101,13 +109,17 @@ const formulasOver = (actions: readonly Action[]) => {
       action,
       weak,
       strong,
-      (a) => often(taken(a)),
-      (a) => atLast(only(a)),
+      (a) => infinitelyOften(taken(a)),
+      (a) => eventuallyAlways(only(a)),
     ),
   )
   return fc.record({
     fairness: fc.array(
-      fc.oneof({ arbitrary: fair, weight: 8 }, binary(state, leadsTo), unary(state, often)),
+      fc.oneof(
+        { arbitrary: fair, weight: 8 },
+        binary(state, leadsTo),
+        unary(state, infinitelyOften),
+      ),
       { maxLength: 3 },
     ),
     property: fc.oneof(temporal, unary(temporal, not), binary(temporal, and, or, implies)),
@@ -137,11 +149,11 @@ const cases = fc.tuple(values, steps, steps, steps).chain(([initial, ...all]) =>
     kinds: KINDS.filter((kind) => [property, ...fairness].some(({ text }) => text.includes(kind))),
     initial,
     successors: (x) => [...new Set(targets(next, x))],
-    isAgainst: (behaviour) =>
-      [not(property), ...fairness].every(({ holds }) => holds(behaviour, 0)),
+    isFairViolation: (behavior) =>
+      [not(property), ...fairness].every(({ holds }) => holds(behavior, 0)),
   }))
 })
 
-/** The same cases for the same seed. */
-export const drawCases = (seed: number, numRuns: number): readonly Case[] =>
+/** Generates `numRuns` random cases. The same seed produces the same cases. */
+export const generateCases = (seed: number, numRuns: number): readonly Case[] =>
   fc.sample(cases, { seed, numRuns, unbiased: true })

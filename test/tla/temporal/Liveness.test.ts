@@ -1,7 +1,10 @@
-/** What generated formulas lack: names, instances, views, errors. */
+/**
+ * Tests the parts of liveness checking that the generated formulas do not cover: definitions,
+ * instances, views and errors.
+ */
 import test from 'ava'
 import type { ExploreOptions } from '../../../src/tla/Tla.ts'
-import { explored } from '../explored.ts'
+import { exploreModules } from '../explored.ts'
 import { moduleM } from '../support.ts'
 
 const { raw } = String
@@ -30,9 +33,16 @@ Spec == [][Flip]_b /\ WF_<<b, c>>(Flip)
 MayDiffer == ENABLED (b' = 0 /\ c' = 1)
 ====`
 
-/** `0 (1 2)` is a lasso. */
-const answer = (lines: string, config = 'SPECIFICATION Spec', options?: ExploreOptions): string => {
-  const { outcome, states } = explored(
+/**
+ * Checks the property P. Returns a lasso in the form `0 (1 2)`, with the loop in parentheses, or
+ * else the reason that the search stopped followed by the states of any counterexample.
+ */
+const checkProperty = (
+  lines: string,
+  config = 'SPECIFICATION Spec',
+  options?: ExploreOptions,
+): string => {
+  const { outcome, states } = exploreModules(
     { M: moduleM(`${RING}\n${lines}`), Bit },
     `${config} PROPERTY P`,
     options,
@@ -64,46 +74,46 @@ const properties = [
   ["[][Then(x) = x']_x", 'Complete'],
   ['WF_vars(x = 0)', 'EvaluationError 0'],
   ['I(x = 1)!Spec', 'Complete'],
-  // No step of ours flips it, and yet a step of Bit is enabled.
+  // `x = 3` is always false, so Flip is never taken, although it is enabled in module Bit.
   ['I(x = 3)!Spec', '(0 1 2)'],
   ['[](Same!MayDiffer)', 'Complete'],
   [raw`<>(4 \div (2 - x) = 0)`, 'EvaluationError 0 1 2'],
 ] as const
 
 for (const [property, expected] of properties)
-  test(`of a fair ring, ${property}: ${expected}`, (t) => {
+  test(`checking ${property} on a fair counter modulo 3 gives ${expected}`, (t) => {
     for (const memo of [true, false])
-      t.is(answer(`P == ${property}`, undefined, { memo }), expected)
+      t.is(checkProperty(`P == ${property}`, undefined, { memo }), expected)
   })
 
-test('without fairness a behaviour may stop anywhere', (t) => {
-  t.is(answer('P == x = 1 ~> x = 2', 'SPECIFICATION Idle'), '0 (1)')
+test('without fairness, a behavior may stutter forever in any state', (t) => {
+  t.is(checkProperty('P == x = 1 ~> x = 2', 'SPECIFICATION Idle'), '0 (1)')
 })
 
-test('ENABLED may guard an action', (t) => {
+test('ENABLED can be used as the guard of an action', (t) => {
   const lines = raw`S == x = 0 /\ [][Go(0) \/ (~ENABLED Go(0) /\ x' = 7)]_x P == [](x < 7)`
-  t.is(answer(lines, 'SPECIFICATION S'), 'Violated 0 1 7')
+  t.is(checkProperty(lines, 'SPECIFICATION S'), 'Violated 0 1 7')
 })
 
-test('under a VIEW steps are those of the specification, and so is the lasso', (t) => {
+test('with a VIEW, properties and lassos use the real steps of the specification', (t) => {
   const lines = raw`Up == x' = x + 1 S == x = 0 /\ [][Up]_x /\ WF_x(Up) V == x % 2`
   const config = 'SPECIFICATION S VIEW V'
-  t.is(answer(`${lines} P == <>[][Up]_x`, config), 'Complete')
-  t.is(answer(`${lines} P == <>[](V = 0)`, config), '(0 1)')
+  t.is(checkProperty(`${lines} P == <>[][Up]_x`, config), 'Complete')
+  t.is(checkProperty(`${lines} P == <>[](V = 0)`, config), '(0 1)')
 })
 
-test('a limit that is reached behind the search leaves the property undecided', (t) => {
+test('reaching a limit during liveness checking makes the result inconclusive', (t) => {
   let generated = (): number => 0
   const options: ExploreOptions = {
     progress: (now) => (generated = () => now().generated),
-    limits: { reached: () => (generated() === 4 ? 'patience' : undefined) },
+    limits: { reached: () => (generated() === 4 ? 'time' : undefined) },
   }
-  t.is(answer('P == Often(x = 2)', undefined, options), 'LimitReached')
+  t.is(checkProperty('P == Often(x = 2)', undefined, options), 'LimitReached')
 })
 
 for (const property of [raw`\A k \in {x} : <>(x = k)`, 'Idle -+-> Spec', 'CASE TRUE -> Spec'])
-  test(`${property} is refused`, (t) => {
-    t.throws(() => answer(`P == ${property}`), {
+  test(`the unsupported temporal formula ${property} is rejected`, (t) => {
+    t.throws(() => checkProperty(`P == ${property}`), {
       message: /^TLA401 .* a temporal formula of this form/,
     })
   })

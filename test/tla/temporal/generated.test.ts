@@ -1,41 +1,44 @@
-/** A sample, held to the definitions; `npm run verify -- oracles temporal` has TLC judge thousands. */
+/**
+ * Checks a sample of generated temporal formulas against their reference implementation.
+ * `npm run verify -- oracles temporal` checks a much larger sample against TLC.
+ */
 import test from 'ava'
-import { explored } from '../explored.ts'
-import { CONFIG, drawCases, KINDS } from './Generated.ts'
-import type { Behaviour, Case } from './Generated.ts'
+import { exploreModules } from '../explored.ts'
+import { CONFIG, generateCases, KINDS } from './Generated.ts'
+import type { LassoBehavior, Case } from './Generated.ts'
 
-const LONGEST = 5
+const MAX_LASSO_LENGTH = 5
 
-const isBehaviour = ({ initial, successors }: Case, { states, loop }: Behaviour): boolean =>
+const isBehavior = ({ initial, successors }: Case, { states, loop }: LassoBehavior): boolean =>
   initial.includes(states[0] as number) &&
   states.every((x, k) => [x, ...successors(x)].includes((states[k + 1] ?? states[loop]) as number))
 
-const isCounterexample = (drawn: Case, behaviour: Behaviour): boolean =>
-  isBehaviour(drawn, behaviour) && drawn.isAgainst(behaviour)
+const isCounterexample = (testCase: Case, behavior: LassoBehavior): boolean =>
+  isBehavior(testCase, behavior) && testCase.isFairViolation(behavior)
 
-const beginsCounterexample = (drawn: Case, states: readonly number[]): boolean =>
-  states.some((_, loop) => isCounterexample(drawn, { states, loop })) ||
-  (states.length < LONGEST &&
-    drawn
+const extendsToCounterexample = (testCase: Case, states: readonly number[]): boolean =>
+  states.some((_, loop) => isCounterexample(testCase, { states, loop })) ||
+  (states.length < MAX_LASSO_LENGTH &&
+    testCase
       .successors(states.at(-1) as number)
-      .some((x) => beginsCounterexample(drawn, [...states, x])))
+      .some((x) => extendsToCounterexample(testCase, [...states, x])))
 
-test('every lasso is a fair behaviour against the property, and what holds has no short one', (t) => {
+test('every reported lasso is a fair counterexample, and a property that holds has no short counterexample', (t) => {
   const seen = new Set<string>()
-  for (const drawn of drawCases(1, 150)) {
-    const { outcome, states } = explored({ M: drawn.text }, CONFIG)
+  for (const testCase of generateCases(1, 150)) {
+    const { outcome, states } = exploreModules({ M: testCase.text }, CONFIG)
     const { ending } = outcome
     if (ending._tag !== 'Violated') {
-      t.is(ending._tag, 'Complete', drawn.text)
+      t.is(ending._tag, 'Complete', testCase.text)
       t.false(
-        drawn.initial.some((x) => beginsCounterexample(drawn, [x])),
-        drawn.text,
+        testCase.initial.some((x) => extendsToCounterexample(testCase, [x])),
+        testCase.text,
       )
     } else if ('loop' in ending.violation) {
       const lasso = { states: states.flat() as number[], loop: ending.violation.loop.to }
-      t.true(isCounterexample(drawn, lasso), drawn.text)
+      t.true(isCounterexample(testCase, lasso), testCase.text)
     } else continue
-    for (const kind of drawn.kinds) seen.add(`${kind} ${ending._tag}`)
+    for (const kind of testCase.kinds) seen.add(`${kind} ${ending._tag}`)
   }
   t.is(seen.size, 2 * KINDS.length)
 })

@@ -1,4 +1,4 @@
-/** The order of values, on values of mixed kinds, nested. */
+/** Property tests for the ordering of nested values of mixed types. */
 import test from 'ava'
 import fc from 'fast-check'
 import { TlaError } from '../../../src/tla/syntax/Diagnostic.ts'
@@ -9,7 +9,7 @@ import type { Value } from '../../../src/tla/values/Value.ts'
 const values = createInterner()
 const { string, modelValue } = values
 
-// Created in no order of kinds, since strings and model values are ordered by first appearance.
+// Strings and model values sort by first appearance, so create them in interleaved order.
 const leaves = [
   string('b'),
   modelValue('m'),
@@ -22,7 +22,7 @@ const leaves = [
   true,
 ]
 
-/** The set of what can stand in one set with the first: the others are left out. */
+/** Builds a set from `list`, skipping each item that is incomparable with an item already kept. */
 const setOf = (list: readonly Value[]): Value => {
   const kept: Value[] = []
   for (const item of list) if (kept.every((other) => isOrdered(item, other))) kept.push(item)
@@ -64,10 +64,10 @@ const { value } = fc.letrec<{ value: Value }>((tie) => {
   }
 })
 
-// Small and near to one another, so that ties and short cycles come up.
+// The values are small and similar, which makes ties and short ordering cycles likely to show up.
 const several = fc.array(value, { minLength: 3, maxLength: 8 })
 
-test('the order of any values is antisymmetric, and two are equal only if they are the same', (t) => {
+test('compareAny is antisymmetric and returns 0 only for identical values', (t) => {
   fc.assert(
     fc.property(value, value, (a, b) => {
       t.is(Math.sign(compareAny(a, b)) + Math.sign(compareAny(b, a)), 0)
@@ -77,7 +77,7 @@ test('the order of any values is antisymmetric, and two are equal only if they a
   )
 })
 
-test('the order of any values is transitive', (t) => {
+test('compareAny is transitive', (t) => {
   fc.assert(
     fc.property(several, (list) => {
       for (const a of list)
@@ -89,7 +89,7 @@ test('the order of any values is transitive', (t) => {
   )
 })
 
-test('values that can be compared have the same order when any can', (t) => {
+test('compareAny agrees with compare on comparable values', (t) => {
   let compared = 0
   fc.assert(
     fc.property(value, value, (a, b) => {
@@ -103,7 +103,7 @@ test('values that can be compared have the same order when any can', (t) => {
   t.true(compared > 100)
 })
 
-test('what is refused in one order is refused in the other', (t) => {
+test('compare rejects incomparable values in either argument order', (t) => {
   fc.assert(
     fc.property(value, value, (a, b) => {
       t.is(isOrdered(a, b), isOrdered(b, a))

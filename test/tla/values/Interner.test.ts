@@ -12,7 +12,7 @@ import type { FunctionValue, SequenceValue, Value } from '../../../src/tla/value
 
 const integers = fc.integer({ min: -50, max: 50 })
 
-/** Plain data in which all members of a set are comparable. */
+/** Generates JSON-encoded values in which the elements of every set are comparable. */
 const json: fc.Arbitrary<JsonInput> = fc.letrec<{ value: JsonInput }>((tie) => ({
   value: fc.oneof(
     { maxDepth: 3 },
@@ -28,7 +28,7 @@ const json: fc.Arbitrary<JsonInput> = fc.letrec<{ value: JsonInput }>((tie) => (
   ),
 })).value
 
-test('a value that is built twice is one object', (t) => {
+test('interning a value twice returns the same object', (t) => {
   const interner = createInterner()
   fc.assert(
     fc.property(json, (data) => {
@@ -37,7 +37,7 @@ test('a value that is built twice is one object', (t) => {
   )
 })
 
-test('plain data survives the way to a value and back, and equal values are identical', (t) => {
+test('converting a value to JSON and back returns the same object', (t) => {
   const interner = createInterner()
   fc.assert(
     fc.property(json, (data) => {
@@ -47,7 +47,7 @@ test('plain data survives the way to a value and back, and equal values are iden
   )
 })
 
-test('a function with one image replaced is the one that is built with it, and hashes alike', (t) => {
+test('replacing one value of a function gives the same object and hash as building it directly', (t) => {
   const [interner, other] = [createInterner(), createInterner()]
   const built = (of: Interner, images: readonly JsonInput[]): FunctionValue => {
     const domain = of.set(images.map((_, k) => of.string(`k${k}`)))
@@ -72,7 +72,7 @@ test('a function with one image replaced is the one that is built with it, and h
   )
 })
 
-test('hashes depend on the structure alone, not on the interner', (t) => {
+test('equal values have the same hash in different interners', (t) => {
   fc.assert(
     fc.property(json, json, (noise, data) => {
       const [one, other] = [createInterner(), createInterner()]
@@ -83,20 +83,20 @@ test('hashes depend on the structure alone, not on the interner', (t) => {
   )
 })
 
-test('the empty function, the empty sequence and the empty record are one value', (t) => {
+test('the empty function, the empty sequence, and the empty record are the same value', (t) => {
   const interner = createInterner()
   t.is(interner.fn(interner.emptySet, []), interner.empty)
   t.is(interner.record([]), interner.empty)
   t.is(interner.sequence([]), interner.empty)
 })
 
-test('a function with domain 1..n is the sequence of its images', (t) => {
+test('a function with domain 1..n is interned as a sequence', (t) => {
   const interner = createInterner()
   const domain = interner.set([3, 1, 2])
   t.is<Value, Value>(interner.fn(domain, [7, 8, 9]), interner.sequence([7, 8, 9]))
 })
 
-test('records are equal whatever the order in which their fields were written', (t) => {
+test('record equality ignores the order of the fields', (t) => {
   const interner = createInterner()
   const one = interner.record([
     ['a', 1],
@@ -111,7 +111,7 @@ test('records are equal whatever the order in which their fields were written', 
   )
 })
 
-test('prefixes, elements and appends of long sequences agree with arrays', (t) => {
+test('appending, indexing, and taking prefixes of sequences match the same operations on arrays', (t) => {
   const interner = createInterner()
   fc.assert(
     fc.property(fc.array(integers, { maxLength: 300 }), fc.nat(300), (list, cut) => {
@@ -124,7 +124,7 @@ test('prefixes, elements and appends of long sequences agree with arrays', (t) =
   )
 })
 
-test('a sequence of 50,000 elements is cut and indexed without walking it', (t) => {
+test('indexing a sequence of 50,000 elements takes fewer than 200 property reads', (t) => {
   const interner = createInterner()
   let sequence = interner.empty
   for (let k = 1; k <= 50_000; k++) sequence = interner.append(sequence, k)
@@ -144,7 +144,7 @@ test('a sequence of 50,000 elements is cut and indexed without walking it', (t) 
   }
 })
 
-test('the order of sequences is by length, then by the first difference', (t) => {
+test('sequences are ordered by length, then by the first differing element', (t) => {
   const interner = createInterner()
   const arrays = fc.array(fc.integer({ min: 0, max: 2 }), { maxLength: 40 })
   fc.assert(
@@ -157,7 +157,7 @@ test('the order of sequences is by length, then by the first difference', (t) =>
   )
 })
 
-test('a sweep frees what no root reaches and keeps identity for the rest', (t) => {
+test('a sweep frees unreachable values and preserves the identity of reachable ones', (t) => {
   const interner = createInterner()
   const kept = interner.sequence([1, interner.set([2, 3])])
   const before = interner.size()
@@ -173,17 +173,17 @@ const illTyped: readonly (readonly [string, (interner: Interner) => readonly [Va
   ['a Boolean and an integer', () => [true, 1]],
   ['a set and a sequence', (i) => [i.set([1]), i.sequence([1])]],
   ['a record and a sequence', (i) => [i.record([['a', 1]]), i.sequence([1])]],
-  ['sets of different kinds', (i) => [i.set([1]), i.set([i.string('a')])]],
+  ['sets with different element types', (i) => [i.set([1]), i.set([i.string('a')])]],
 ]
 
 for (const [what, make] of illTyped) {
-  test(`to compare ${what} is an error, as in TLC`, (t) => {
+  test(`comparing ${what} is an error, as in TLC`, (t) => {
     const [a, b] = make(createInterner())
     t.throws(() => equal(a, b), { message: /cannot be compared/ })
   })
 }
 
-test('a model value equals itself only and comes before every other value', (t) => {
+test('an untyped model value is comparable with integers and strings and sorts before them', (t) => {
   const interner = createInterner()
   const model = interner.modelValue('s1')
   t.false(equal(model, 1))
@@ -191,7 +191,7 @@ test('a model value equals itself only and comes before every other value', (t) 
   t.is(show(interner.set([3, model])), '{s1, 3}')
 })
 
-test('values are shown as TLA+ text', (t) => {
+test('show formats values in TLA+ syntax', (t) => {
   const interner = createInterner()
   const record = interner.record([
     ['log', interner.sequence([1, true])],

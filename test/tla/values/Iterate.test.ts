@@ -11,7 +11,7 @@ const by = { interner, setSize: 10_000 }
 const small = fc.uniqueArray(fc.integer({ min: -3, max: 3 }), { maxLength: 3 })
 const sets = small.map((numbers): SetLike => interner.set(numbers))
 
-/** Field names in an order that is not that of their first appearance. */
+/** Interned out of alphabetical order, because record fields sort by first appearance. */
 const names = ['d', 'b', 'c', 'a'].map((name) => interner.string(name))
 const fields = fc.shuffledSubarray(names, { minLength: 1 })
 
@@ -39,7 +39,7 @@ const lazySets = fc.oneof(
     .map(([left, right]): LazySet => ({ kind: 'LazySet', form: 'Difference', left, right })),
 )
 
-test('the elements of every set come in ascending order, each once', (t) => {
+test('a lazy set enumerates its elements in ascending order without duplicates', (t) => {
   fc.assert(
     fc.property(lazySets, (set) => {
       const all = elements(set, by)

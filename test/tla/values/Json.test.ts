@@ -29,7 +29,7 @@ const forms: readonly (readonly [JsonInput, string])[] = [
 ]
 
 for (const [json, text] of forms) {
-  test(`${JSON.stringify(json)} is ${text}, and is written back as it was read`, (t) => {
+  test(`${JSON.stringify(json)} decodes to ${text} and round-trips through JSON`, (t) => {
     const interner = createInterner()
     const value = fromJson(json, interner)
     t.is(show(value), text)
@@ -37,22 +37,22 @@ for (const [json, text] of forms) {
   })
 }
 
-test('an array is a sequence, #bigint a number', (t) => {
+test('a JSON array decodes to a sequence, and #bigint decodes to an integer', (t) => {
   const interner = createInterner()
   t.is(show(fromJson([1, [2]], interner)), '<<1, <<2>>>>')
   t.is(fromJson({ '#bigint': '-12' }, interner), -12)
 })
 
-const refused: readonly (readonly [JsonInput, RegExp])[] = [
-  [1.5, /1\.5 is not an integer of 32 bits/],
-  [4294967296, /is not an integer of 32 bits/],
-  [{ '#bigint': '99999999999' }, /is not an integer of 32 bits/],
-  [{ '#bigint': 'many' }, /is not an integer of 32 bits/],
-  [null, /null is no value of TLA\+/],
-  [{ '#set': 1 }, /#set must hold an array/],
-  [{ '#tup': {} }, /#tup must hold an array/],
-  [{ '#map': [1] }, /an entry of #map must hold an array/],
-  [{ '#map': [[1]] }, /#map must hold pairs/],
+const invalid: readonly (readonly [JsonInput, RegExp])[] = [
+  [1.5, /1\.5 is not a 32-bit integer/],
+  [4294967296, /is not a 32-bit integer/],
+  [{ '#bigint': '99999999999' }, /is not a 32-bit integer/],
+  [{ '#bigint': 'many' }, /is not a 32-bit integer/],
+  [null, /null is not a TLA\+ value/],
+  [{ '#set': 1 }, /#set must be an array/],
+  [{ '#tup': {} }, /#tup must be an array/],
+  [{ '#map': [1] }, /each entry of #map must be an array/],
+  [{ '#map': [[1]] }, /each entry of #map must be a \[key, value\] pair/],
   [
     {
       '#map': [
@@ -60,18 +60,20 @@ const refused: readonly (readonly [JsonInput, RegExp])[] = [
         [1, 3],
       ],
     },
-    /#map gives two images to one key/,
+    /#map contains a duplicate key/,
   ],
-  [{ '#model': 1 }, /#model must hold a name/],
+  [{ '#model': 1 }, /#model must be a string/],
   [{ '#set': [1, 'a'] }, /cannot be compared/],
 ]
 
-for (const [json, message] of refused) {
-  test(`${JSON.stringify(json)} is refused`, (t) => {
+for (const [json, message] of invalid) {
+  test(`fromJson rejects ${JSON.stringify(json)}`, (t) => {
     t.throws(() => fromJson(json, createInterner()), { instanceOf: TlaError, message })
   })
 }
 
-test('what would have to be enumerated first is not written', (t) => {
-  t.throws(() => toJson({ kind: 'LazySet', form: 'Nat' }), { message: /Nat cannot be written/ })
+test('toJson rejects a lazy set', (t) => {
+  t.throws(() => toJson({ kind: 'LazySet', form: 'Nat' }), {
+    message: /Nat cannot be converted to JSON/,
+  })
 })

@@ -1,4 +1,4 @@
-/** Sets that are described, not listed: what is in them, whether they end, and what they hold on to. */
+/** Tests membership, finiteness, size bounds, and reachability for lazy sets. */
 import test from 'ava'
 import { createInterner } from '../../../src/tla/values/Interner.ts'
 import { isFinite, member, sizeBound } from '../../../src/tla/values/Member.ts'
@@ -21,7 +21,7 @@ interface Case {
   readonly set: SetLike
   readonly has: readonly Value[]
   readonly lacks: readonly Value[]
-  /** No fewer than the elements there are. */
+  /** The expected result of `sizeBound`, which may exceed the actual number of elements. */
   readonly size: number
   readonly finite: boolean
 }
@@ -89,21 +89,21 @@ const cases: Readonly<Record<string, Case>> = {
 }
 
 for (const [text, { set, has, lacks, size, finite }] of Object.entries(cases))
-  test(`what is in ${text} is told from its description`, (t) => {
+  test(`membership, finiteness, and size bound of ${text} are computed without enumeration`, (t) => {
     for (const value of has) t.true(member(value, set))
     for (const value of lacks) t.false(member(value, set))
     t.is(isFinite(set), finite)
     t.is(sizeBound(set), size)
   })
 
-test('what cannot be a number is no question to ask of numbers', (t) => {
+test('testing an integer set for a string throws, but testing for a model value returns false', (t) => {
   t.throws(() => member(a, nat), { message: /cannot be an element of/ })
   t.throws(() => member(a, oneTwo), { message: /cannot be an element of/ })
   t.false(member(interner.modelValue('m'), nat))
 })
 
-/** The sets that a described set is made of, so that a sweep frees none of them. */
-const madeOf: readonly (readonly [LazyForm, readonly Value[]])[] = [
+/** Each lazy form, with the component sets that it must keep alive during a sweep. */
+const components: readonly (readonly [LazyForm, readonly Value[]])[] = [
   [{ form: 'Nat' }, []],
   [{ form: 'Int' }, []],
   [{ form: 'STRING' }, []],
@@ -118,8 +118,8 @@ const madeOf: readonly (readonly [LazyForm, readonly Value[]])[] = [
   [{ form: 'Difference', left: letters, right: numbers }, [letters, numbers]],
 ]
 
-for (const [form, parts] of madeOf)
-  test(`a set of the form ${form.form} holds on to what it is made of`, (t) => {
+for (const [form, parts] of components)
+  test(`a lazy ${form.form} set keeps exactly its component sets reachable`, (t) => {
     const reachable = createReachable()
     const set = lazy(form)
     reachable.add(set)

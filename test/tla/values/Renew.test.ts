@@ -1,8 +1,8 @@
 import test from 'ava'
 import { createInterner } from '../../../src/tla/values/Interner.ts'
-import { renewing } from '../../../src/tla/values/Renew.ts'
+import { createReinterner } from '../../../src/tla/values/Renew.ts'
 
-test('a value that was swept is identical again with what is equal to it', (t) => {
+test('reinterning a swept value returns the current object for that value', (t) => {
   const interner = createInterner()
   const { string, set, record, sequence } = interner
   const make = () =>
@@ -15,7 +15,7 @@ test('a value that was swept is identical again with what is equal to it', (t) =
     ])
   const old = make()
   interner.sweep([])
-  const made = make()
-  t.not(old, made)
-  t.is(renewing(interner)(old), made)
+  const current = make()
+  t.not(old, current)
+  t.is(createReinterner(interner)(old), current)
 })

@@ -8,7 +8,7 @@ const one = interner.set([1])
 const nat: SetLike = { kind: 'LazySet', form: 'Nat' }
 const lazy = (set: LazySet): LazySet => set
 
-/** Sets that no state holds, but an error may have to name: as the specification would write them. */
+/** Lazy sets and their TLA+ text. They never appear in a state, but error messages show them. */
 const shown: readonly (readonly [LazySet, string])[] = [
   [lazy({ kind: 'LazySet', form: 'Int' }), 'Int'],
   [lazy({ kind: 'LazySet', form: 'STRING' }), 'STRING'],
@@ -36,11 +36,11 @@ const shown: readonly (readonly [LazySet, string])[] = [
 ]
 
 for (const [set, text] of shown) {
-  test(`a set that was not enumerated is shown as ${text}`, (t) => {
+  test(`show formats a lazy set as ${text}`, (t) => {
     t.is(show(set), text)
   })
 }
 
-test('a function that was not enumerated is shown by its domain', (t) => {
+test('show formats a lazy function with its domain and an elided body', (t) => {
   t.is(show({ kind: 'LazyFunction', domain: nat, image: (x) => x }), '[x \\in Nat |-> ...]')
 })

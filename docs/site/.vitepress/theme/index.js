@@ -1,19 +1,21 @@
 import { defineAsyncComponent } from 'vue'
 import DefaultTheme from 'vitepress/theme-without-fonts'
-import { explainSigns } from '../../signs/explainSigns.ts'
+import { installSymbolTooltips } from '../../signs/explainSigns.ts'
 import './style.css'
 
-/** @param load gets the name of the page, and loads what is shown there */
-const whenSeen = (load) => async () => (await import('../../whenSeen.ts')).whenSeen(load)
+/**
+ * Returns an async component loader that defers `load(pageName)` until the component is visible.
+ */
+const whenVisible = (load) => async () => (await import('../../whenSeen.ts')).whenVisible(load)
 
-/** What the marks `component NAME` of the pages name; each is loaded by the pages that show it. */
+/** The components that a page can embed with a `component NAME` marker. Each loads on demand. */
 const components = {
   DropATrace: async () => (await import('../../dropATrace/DropATrace.ts')).dropATrace,
-  Goal: whenSeen(async (page) =>
+  Goal: whenVisible(async (page) =>
     (await import('../../playground/view/GoalView.ts')).goalView(page),
   ),
   Playground: async () => (await import('../../playground/view/Playground.ts')).playground,
-  Timing: whenSeen(async () => (await import('../../timing/Timing.ts')).timing),
+  Timing: whenVisible(async () => (await import('../../timing/Timing.ts')).timing),
 }
 
 export default {
@@ -21,6 +23,6 @@ export default {
   enhanceApp: ({ app }) => {
     for (const [name, load] of Object.entries(components))
       app.component(name, defineAsyncComponent(load))
-    if (!import.meta.env.SSR) explainSigns()
+    if (!import.meta.env.SSR) installSymbolTooltips()
   },
 }

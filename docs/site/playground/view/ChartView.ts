@@ -1,54 +1,67 @@
-/** Time from left to right; a lane has the colour of its server's term, and is thick while that server leads. */
+/**
+ * Renders a message sequence chart with time running from left to right. Each lane has the color
+ * of its server's term, and is thick while that server is the leader.
+ */
 import { h, type VNode } from 'vue'
-import { around, type Arrow, type Chart } from '../Chart.ts'
-import { colourOf } from '../Look.ts'
+import { layOutChart } from '../../../../src/report/ChartLayout.ts'
+import { type TermChart, windowAround } from '../Chart.ts'
+import { termColorClass } from '../Look.ts'
 
-/** Pixels. */
-const LANE = 20
+const LANE_PX = 20
 
-/** It is for the eye and the mouse; the slider and the words beside it do the same for everybody. */
+/** Renders the clickable chart. Screen readers skip it and use the slider and narration instead. */
 export const chartView = (
-  { servers, standingAt, arrows }: Chart,
-  { number, last, go }: { number: number; last: number; go: (number: number) => void },
+  chart: TermChart,
+  { index, last, go }: { index: number; last: number; go: (index: number) => void },
 ): VNode => {
-  const shown = around(number, last)
-  const [first = 0] = shown
-  const x = (k: number): string => `${(((k - first + 0.5) / shown.length) * 100).toFixed(2)}%`
-  const y = (id: string): number => (servers.indexOf(id) + 0.5) * LANE
-  const lanes = (k: number): readonly VNode[] =>
-    [...standingAt(k)].map(([id, { role, term }]) =>
-      h('line', {
-        class: ['lane', role, colourOf(term)],
-        ...{ x1: x(k), x2: x(k + 1), y1: y(id), y2: y(id) },
-      }),
-    )
-  const arrow = ({ source, dest, term, sent, received }: Arrow): VNode => {
-    const stump = y(source) + Math.sign(y(dest) - y(source)) * LANE * 0.5
-    const [x2, y2] = received === null ? [x(sent + 0.5), stump] : [x(received), y(dest)]
-    return h('g', { class: ['arrow', colourOf(term)] }, [
-      h('line', { x1: x(sent), y1: y(source), x2, y2 }),
-      received === null ? null : h('circle', { cx: x2, cy: y2, r: 3 }),
-    ])
-  }
+  const range = windowAround(index, last)
+  const { stepCount, lanes, arrows, stubs } = layOutChart(chart, range)
+  const steps = Array.from({ length: stepCount }, (_, k) => k)
+  const x = (step: number): string => `${(((step + 0.5) / stepCount) * 100).toFixed(2)}%`
+  const y = (lane: number): number => (lane + 0.5) * LANE_PX
+  const laneSegments = (k: number): readonly VNode[] =>
+    [...chart.statusAt(range.start + k)].map(([id, { role, term }]) => {
+      const y1 = y(chart.servers.indexOf(id))
+      return h('line', {
+        class: ['lane', role, termColorClass(term)],
+        x1: x(k),
+        x2: x(k + 1),
+        y1,
+        y2: y1,
+      })
+    })
   const column = (k: number): VNode =>
     h('rect', {
-      class: { now: k === number, later: k > number },
-      ...{ x: x(k - 0.5), width: x(first + 0.5), height: '100%' },
+      class: { now: range.start + k === index, later: range.start + k > index },
+      ...{ x: x(k - 0.5), width: x(0.5), height: '100%' },
       onClick: () => {
-        go(k)
+        go(range.start + k)
       },
     })
-  const isSeen = ({ sent, received }: Arrow): boolean =>
-    (received ?? sent) >= first && sent < first + shown.length
-  return h('div', { class: 'chart', style: { lineHeight: `${LANE}px` }, 'aria-hidden': 'true' }, [
+  const style = { lineHeight: `${LANE_PX}px` }
+  return h('div', { class: 'chart', style, 'aria-hidden': 'true' }, [
     h(
       'div',
-      servers.map((id) => h('div', id)),
+      lanes.map(({ server }) => h('div', server)),
     ),
-    h('svg', { height: servers.length * LANE }, [
-      ...shown.flatMap(lanes),
-      ...arrows.filter(isSeen).map(arrow),
-      ...shown.map(column),
+    h('svg', { height: lanes.length * LANE_PX }, [
+      ...steps.flatMap(laneSegments),
+      ...arrows.map(({ fromLane, toLane, sentAt, receivedAt, message }) =>
+        h('g', { class: ['arrow', termColorClass(message.term)] }, [
+          h('line', { x1: x(sentAt), y1: y(fromLane), x2: x(receivedAt), y2: y(toLane) }),
+          h('circle', { cx: x(receivedAt), cy: y(toLane), r: 3 }),
+        ]),
+      ),
+      ...stubs.map(({ fromLane, sentAt, direction, message }) =>
+        h('line', {
+          class: ['arrow', termColorClass(message.term)],
+          x1: x(sentAt),
+          y1: y(fromLane),
+          x2: x(sentAt + 0.5),
+          y2: y(fromLane + direction / 2),
+        }),
+      ),
+      ...steps.map(column),
     ]),
   ])
 }

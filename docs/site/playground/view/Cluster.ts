@@ -1,148 +1,173 @@
-/** The cluster: servers side by side, messages thrown from one to the other, logs below them. */
+/** Draws a cluster as a row of servers, with messages arcing above them and logs below them. */
 import { h, type VNode } from 'vue'
 import type { ServerId } from '../../../../src/raft/Server.ts'
 import type { Flight } from '../Film.ts'
-import { type Box, colourOf, contentOfEntry } from '../Look.ts'
-import { type Face, type Parcel, type Picture, pictureOf } from '../Picture.ts'
+import { type DisplayEntry, termColorClass, entryLabel } from '../Look.ts'
+import { type ServerFrame, type MessageSprite, type ClusterFrame, frameOf } from '../Picture.ts'
 import type { Player } from '../Player.ts'
 import { Focused } from './Focused.ts'
 
-interface Given<Flying> {
-  readonly chosen: ServerId | Flying | null
-  readonly choose: (thing: ServerId | Flying | null) => void
-  /** What stands on a server, below its name. */
-  readonly on?: (id: ServerId) => VNode | null
-  /** What stands beside the thing that is chosen. */
-  readonly beside: VNode | null
+interface ClusterProps<Handle> {
+  readonly selected: ServerId | Handle | null
+  readonly select: (target: ServerId | Handle | null) => void
+  /** Returns extra content to display above a server, such as the tour's next button. */
+  readonly overlay?: (id: ServerId) => VNode | null
+  /** The content to display next to the selected server or message. */
+  readonly popover: VNode | null
 }
 
-interface Drawn<Flying> extends Given<Flying> {
-  readonly picture: Picture<Flying>
+interface FrameProps<Handle> extends ClusterProps<Handle> {
+  readonly frame: ClusterFrame<Handle>
 }
 
-/** Pixels above the servers, where the messages fly. */
-const SKY = 124
+/** The height of the area above the servers in which messages travel. */
+const NETWORK_HEIGHT_PX = 124
 
-/** Where a message is: the wider the throw, the higher it goes, and there and back apart. */
-const placeOf = <Flying>(
-  { faces }: Picture<Flying>,
-  { source, dest, place, strength }: Parcel<Flying>,
+/**
+ * Returns a message's CSS position on a parabolic arc. The arc's height depends on the distance and
+ * the direction, which keeps different links apart. A lost message sinks as it fades.
+ */
+const positionOf = <Handle>(
+  { servers }: ClusterFrame<Handle>,
+  { source, dest, progress, opacity }: MessageSprite<Handle>,
 ) => {
-  const servers = [...faces.keys()]
-  const from = servers.indexOf(source)
-  const to = servers.indexOf(dest)
-  const most = Math.max(1, servers.length - 1)
-  const height = (SKY - 34) * (Math.abs(to - from) / most) + (to > from ? 16 : 2)
+  const ids = [...servers.keys()]
+  const from = ids.indexOf(source)
+  const to = ids.indexOf(dest)
+  const maxDistance = Math.max(1, ids.length - 1)
+  const height =
+    (NETWORK_HEIGHT_PX - 34) * (Math.abs(to - from) / maxDistance) + (to > from ? 16 : 2)
   return {
-    left: `${(((from + (to - from) * place + 0.5) / servers.length) * 100).toFixed(2)}%`,
-    top: `${(SKY - 4 * height * place * (1 - place) + (1 - strength) * 40).toFixed(1)}px`,
+    left: `${(((from + (to - from) * progress + 0.5) / ids.length) * 100).toFixed(2)}%`,
+    top: `${(NETWORK_HEIGHT_PX - 4 * height * progress * (1 - progress) + (1 - opacity) * 40).toFixed(1)}px`,
   }
 }
 
-const message = <Flying>(given: Drawn<Flying>, parcel: Parcel<Flying>): VNode => {
-  const { picture, chosen, choose } = given
-  const { of, term, sign, says, strength, isOpen } = parcel
+const message = <Handle>(props: FrameProps<Handle>, sprite: MessageSprite<Handle>): VNode => {
+  const { frame, selected, select } = props
+  const { handle, term, icon, description, opacity, isInFlight } = sprite
   return h(
     'button',
     {
       class: [
         'message',
-        sign.shape,
-        colourOf(term),
-        { bare: sign.text === '', chosen: chosen === of },
+        icon.shape,
+        termColorClass(term),
+        { bare: icon.text === '', selected: selected === handle },
       ],
-      style: { ...placeOf(picture, parcel), opacity: strength },
-      'aria-label': says,
-      title: says,
-      tabindex: isOpen ? 0 : -1,
+      style: { ...positionOf(frame, sprite), opacity },
+      'aria-label': description,
+      title: description,
+      tabindex: isInFlight ? 0 : -1,
       onClick: () => {
-        choose(chosen === of ? null : of)
+        select(selected === handle ? null : handle)
       },
     },
-    sign.text,
+    icon.text,
   )
 }
 
-const ring = (left: number): VNode =>
+const timerRing = (left: number): VNode =>
   h('svg', { class: 'ring', viewBox: '0 0 60 60', 'aria-hidden': 'true' }, [
-    h('circle', { cx: 30, cy: 30, r: 27, class: 'groove' }),
+    h('circle', { cx: 30, cy: 30, r: 27, class: 'track' }),
     h('circle', {
       cx: 30,
       cy: 30,
       r: 27,
       pathLength: 100,
-      class: 'rest',
+      class: 'remaining',
       'stroke-dasharray': `${(left * 100).toFixed(1)} 100`,
     }),
   ])
 
-const box = ({ entry, fate, instead }: Box): VNode => {
-  if (entry === null) return h('li', { class: 'box unknown', title: 'not known' }, '?')
-  return h('li', { class: ['box', fate, colourOf(entry.term)], title: contentOfEntry(entry) }, [
+const box = ({ entry, status, committedEntry }: DisplayEntry): VNode => {
+  if (entry === null) return h('li', { class: 'box unknown', title: 'unknown entry' }, '?')
+  return h('li', { class: ['box', status, termColorClass(entry.term)], title: entryLabel(entry) }, [
     h('small', { title: `term ${entry.term}` }, entry.term),
-    ...(instead === null ? [] : [h('s', contentOfEntry(instead)), ' ']),
-    h('span', contentOfEntry(entry)),
+    ...(committedEntry === null ? [] : [h('s', entryLabel(committedEntry)), ' ']),
+    h('span', entryLabel(entry)),
   ])
 }
 
-const showFirst = (count: number): string => (count === 1 ? '1' : `1–${count}`)
+const prefixRange = (count: number): string => (count === 1 ? '1' : `1–${count}`)
 
-const server = <Flying>(given: Drawn<Flying>, id: ServerId, face: Face): VNode => {
-  const { chosen, choose, on } = given
-  const { role, does, term, entriesBefore, log, patience } = face
+const server = <Handle>(
+  props: FrameProps<Handle>,
+  id: ServerId,
+  serverFrame: ServerFrame,
+): VNode => {
+  const { selected, select, overlay } = props
+  const { role, roleLabel, term, entriesBefore, log, timeLeft } = serverFrame
   const inTerm = `term ${term ?? '?'}`
   return h('div', { class: 'server', key: id }, [
     h(
       'button',
       {
-        class: ['head', role, colourOf(term), { chosen: chosen === id }],
+        class: ['node', role, termColorClass(term), { selected: selected === id }],
         style: { '--letters': id.length },
-        'aria-label': `${id}, ${does}, ${inTerm}`,
+        'aria-label': `${id}, ${roleLabel}, ${inTerm}`,
         onClick: () => {
-          choose(chosen === id ? null : id)
+          select(selected === id ? null : id)
         },
       },
-      [patience === null ? null : ring(patience), h('b', id)],
+      [timeLeft === null ? null : timerRing(timeLeft), h('b', id)],
     ),
-    h('div', { class: 'role' }, [h('span', does), h('small', inTerm)]),
-    h('div', { class: 'on' }, [on?.(id)]),
+    h('div', { class: 'role' }, [h('span', roleLabel), h('small', inTerm)]),
+    h('div', { class: 'overlay' }, [overlay?.(id)]),
     h('ol', { class: 'log', 'aria-label': `log of ${id}` }, [
-      entriesBefore === 0 ? null : h('li', { class: 'box snapshot' }, showFirst(entriesBefore)),
+      entriesBefore === 0 ? null : h('li', { class: 'box snapshot' }, prefixRange(entriesBefore)),
       ...log.map(box),
     ]),
   ])
 }
 
-/** What stands beside a server stands above it, so that its log is seen; else below the message. */
-const besides = <Flying>({ picture, chosen, beside }: Drawn<Flying>): VNode | null => {
-  if (chosen === null || beside === null) return null
-  if (typeof chosen === 'string') {
-    const servers = [...picture.faces.keys()]
-    const left = `${((servers.indexOf(chosen) + 0.5) / servers.length) * 100}%`
-    return h(Focused, { class: 'beside above', style: { '--left': left } }, () => beside)
+/**
+ * Positions the popover below a selected message, or above a selected server to keep its log
+ * visible.
+ */
+const positionedPopover = <Handle>({
+  frame,
+  selected,
+  popover,
+}: FrameProps<Handle>): VNode | null => {
+  if (selected === null || popover === null) return null
+  if (typeof selected === 'string') {
+    const ids = [...frame.servers.keys()]
+    const left = `${((ids.indexOf(selected) + 0.5) / ids.length) * 100}%`
+    return h(Focused, { class: 'popover above', style: { '--left': left } }, () => popover)
   }
-  const here = picture.parcels.find(({ of }) => of === chosen)
-  if (here === undefined) return null
-  const { left, top } = placeOf(picture, here)
-  return h(Focused, { class: 'beside', style: { '--left': left, top } }, () => beside)
+  const selectedSprite = frame.messages.find(({ handle }) => handle === selected)
+  if (selectedSprite === undefined) return null
+  const { left, top } = positionOf(frame, selectedSprite)
+  return h(Focused, { class: 'popover', style: { '--left': left, top } }, () => popover)
 }
 
-export const drawn = <Flying>(given: Drawn<Flying>): VNode => {
-  const { faces, parcels } = given.picture
-  return h('div', { class: 'cluster', style: { '--servers': faces.size, '--sky': `${SKY}px` } }, [
-    h(
-      'div',
-      { class: 'sky' },
-      parcels.map((one) => message(given, one)),
-    ),
-    h(
-      'div',
-      { class: 'servers' },
-      [...faces].map(([id, face]) => server(given, id, face)),
-    ),
-    besides(given),
-  ])
+export const renderFrame = <Handle>(props: FrameProps<Handle>): VNode => {
+  const { servers, messages } = props.frame
+  return h(
+    'div',
+    {
+      class: 'cluster',
+      style: { '--servers': servers.size, '--network-height': `${NETWORK_HEIGHT_PX}px` },
+    },
+    [
+      h(
+        'div',
+        { class: 'network' },
+        messages.map((sprite) => message(props, sprite)),
+      ),
+      h(
+        'div',
+        { class: 'servers' },
+        [...servers].map(([id, serverFrame]) => server(props, id, serverFrame)),
+      ),
+      positionedPopover(props),
+    ],
+  )
 }
 
-export const cluster = ({ player, ...given }: Given<Flight> & { readonly player: Player }): VNode =>
-  drawn({ ...given, picture: pictureOf(player) })
+export const cluster = ({
+  player,
+  ...props
+}: ClusterProps<Flight> & { readonly player: Player }): VNode =>
+  renderFrame({ ...props, frame: frameOf(player) })

@@ -1,52 +1,52 @@
-/** What the first minute says, and what it asks for where that does not stand on a server. */
+/** The guided tour's header: its captions, and any controls that are not attached to a server. */
 import { h, type VNode } from 'vue'
-import { lines } from '../../../../src/sim/scenario/Line.ts'
+import { strikableRules } from '../../../../src/sim/scenario/Line.ts'
 import { momentOf, type Player } from '../Player.ts'
-import { nextTask, saying, STRUCK, type Tour } from '../Tour.ts'
-import { lineInFull } from './Lines.ts'
-import type { Playground } from './usePlayground.ts'
+import { nextTask, captionsOf, TOUR_RULE, type Tour } from '../Tour.ts'
+import { ruleSentence } from './Lines.ts'
+import type { PlaygroundModel } from './usePlayground.ts'
 import { wordForm } from './wordForm.ts'
 
-const ending = ({ leaveTour }: Playground): VNode =>
+const tourEnding = ({ leaveTour }: PlaygroundModel): VNode =>
   h('div', { class: 'ending' }, [
     h('p', [
-      `The line that you struck out is section ${lines[STRUCK].section}: `,
-      h('a', { href: `./${lines[STRUCK].page}` }, 'read why it is there'),
+      `You disabled a rule from §${strikableRules[TOUR_RULE].section} of the Raft paper. `,
+      h('a', { href: `./${strikableRules[TOUR_RULE].page}` }, 'Read why Raft needs it'),
       '.',
     ]),
-    h('button', { class: 'does', onClick: leaveTour }, 'Now play yourself'),
+    h('button', { class: 'primary', onClick: leaveTour }, 'Explore on your own'),
   ])
 
-const control = (tour: Tour, given: Playground): VNode | null => {
+const control = (tour: Tour, model: PlaygroundModel): VNode | null => {
   const task = nextTask(tour)
-  const { goOnWithTour } = given
+  const { continueTour } = model
   if (tour.player.isPlaying) return null
-  if (task === undefined) return ending(given)
-  if (task.word !== undefined) return wordForm(task.control, task.word, goOnWithTour)
-  if (task.on !== null) return null
+  if (task === undefined) return tourEnding(model)
+  if (task.word !== undefined) return wordForm(task.buttonLabel, task.word, continueTour)
+  if (task.server !== null) return null
   const onClick = (): void => {
-    goOnWithTour()
+    continueTour()
   }
   return h('div', { class: 'line' }, [
-    lineInFull(STRUCK, false),
-    h('button', { class: 'does', onClick }, task.control),
+    ruleSentence(TOUR_RULE, false),
+    h('button', { class: 'primary', onClick }, task.buttonLabel),
   ])
 }
 
-export const firstMinute = (tour: Tour, given: Playground): VNode => {
-  const { told, asked } = saying(tour)
+export const tourHeader = (tour: Tour, model: PlaygroundModel): VNode => {
+  const { outcome, instruction } = captionsOf(tour)
   return h('header', [
     h('h1', ['Five servers, one log. ', h('em', 'Try to lose an entry.')]),
-    h('div', { class: 'says', 'aria-live': 'polite' }, [
-      h('p', { class: 'told' }, told),
-      asked === '' ? null : h('p', { class: 'asked' }, asked),
-      control(tour, given),
+    h('div', { class: 'caption', 'aria-live': 'polite' }, [
+      h('p', { class: 'outcome' }, outcome),
+      instruction === '' ? null : h('p', { class: 'instruction' }, instruction),
+      control(tour, model),
     ]),
   ])
 }
 
-/** That a line is missing is not forgotten while it is. */
-export const reminder = (player: Player): VNode | null => {
-  const { struck } = momentOf(player).stage
-  return struck === null ? null : h('footer', lineInFull(struck, true))
+/** Returns a footer that shows the disabled safety rule, or null if no rule is disabled. */
+export const disabledRuleFooter = (player: Player): VNode | null => {
+  const { disabledRule } = momentOf(player).cluster
+  return disabledRule === null ? null : h('footer', ruleSentence(disabledRule, true))
 }

@@ -1,14 +1,16 @@
 import { defineComponent, h, onBeforeUnmount, onMounted, shallowRef } from 'vue'
 
-/** Has the focus from when it appears, and gives it back: whoever has only keys goes on where they were. */
+/**
+ * A container that takes keyboard focus when mounted and restores the previous focus on removal.
+ */
 export const Focused = defineComponent((_, { slots }) => {
-  const here = shallowRef<HTMLElement>()
-  const before = document.activeElement
+  const container = shallowRef<HTMLElement>()
+  const previous = document.activeElement
   onMounted(() => {
-    here.value?.focus({ preventScroll: true })
+    container.value?.focus({ preventScroll: true })
   })
   onBeforeUnmount(() => {
-    if (before instanceof HTMLElement) before.focus({ preventScroll: true })
+    if (previous instanceof HTMLElement) previous.focus({ preventScroll: true })
   })
-  return () => h('div', { ref: here, tabindex: -1 }, slots['default']?.())
+  return () => h('div', { ref: container, tabindex: -1 }, slots['default']?.())
 })

@@ -1,104 +1,111 @@
-/** What the page of a section asks its reader to do, with the cluster to do it to. */
+/** An interactive exercise embedded in a documentation page. */
 import { defineComponent, h, shallowRef, type VNode } from 'vue'
 import { upTo } from '../../../../src/sim/scenario/Run.ts'
 import { fragmentOf, runAt } from '../Address.ts'
-import { type Beginning, beginningOf, endingOf, type Goal, goals } from '../Goal.ts'
+import { type ExerciseStart, exerciseStart, outcomeOf, type ExerciseGoal, goals } from '../Goal.ts'
 import { majoritiesIn } from '../Look.ts'
 import {
-  at,
-  isInThePast,
+  seek,
+  isRewound,
   momentOf,
-  numberOf,
+  momentIndexOf,
   type Player,
   playerOf,
-  proseOf,
-  toldOf,
+  commentOf,
+  narrationOf,
 } from '../Player.ts'
 import { cluster } from './Cluster.ts'
-import { lineInFull, lineToStrike } from './Lines.ts'
+import { ruleSentence, rulePicker } from './Lines.ts'
 import { HINT, menu } from './Menu.ts'
-import { scenarioNamed } from './scenarios.ts'
+import { loadScenario } from './scenarios.ts'
 import { timeBar } from './TimeBar.ts'
-import { useHands } from './useHands.ts'
+import { useControls } from './useHands.ts'
 import './playground.css'
 
-const begin = async (goal: Goal): Promise<Beginning> => {
-  const run = await runAt(goal.begins, scenarioNamed)
-  if (run?._tag !== 'Right') throw new Error(run?.left ?? `there is no scenario ${goal.begins}`)
-  return beginningOf(goal, run.right)
+const loadExercise = async (goal: ExerciseGoal): Promise<ExerciseStart> => {
+  const run = await runAt(goal.scenario, loadScenario)
+  if (run?._tag !== 'Right') throw new Error(run?.left ?? `unknown scenario ${goal.scenario}`)
+  return exerciseStart(goal, run.right)
 }
 
-/** What has just happened, and whether that is what was asked for. */
-const news = (goal: Goal, player: Player): VNode => {
-  const number = numberOf(player)
-  const ending = player.isPlaying ? null : endingOf(goal, upTo(player.run, number))
-  const prose = proseOf(player)
-  // An author speaks of what is yet to be seen.
-  const said = prose !== '' && isInThePast(player) ? `Next, with ▶: ${prose}` : prose
-  // What a message says stands on it.
-  const told = toldOf(momentOf(player)).map((line) =>
+/**
+ * Renders the exercise's outcome if the goal is reached, and a description of the step otherwise.
+ */
+const statusLine = (goal: ExerciseGoal, player: Player): VNode => {
+  const index = momentIndexOf(player)
+  const outcome = player.isPlaying ? null : outcomeOf(goal, upTo(player.run, index))
+  const prose = commentOf(player)
+  // A scenario comment describes the steps that have not been played yet.
+  const comment = prose !== '' && isRewound(player) ? `Press ▶ to continue: ${prose}` : prose
+  // Drop the message details, which are available on the message itself.
+  const narration = narrationOf(momentOf(player)).map((line) =>
     line.replace(/( receives from \w+): .*/, '$1'),
   )
-  return h('div', { class: 'news', 'aria-live': 'polite' }, [
-    ending === null
-      ? h('p', said || (number === 0 ? HINT : told.join('; ')))
-      : h('p', { class: 'reached' }, `✓ ${ending}`),
+  return h('div', { class: 'status', 'aria-live': 'polite' }, [
+    outcome === null
+      ? h('p', comment || (index === 0 ? HINT : narration.join('; ')))
+      : h('p', { class: 'reached' }, `✓ ${outcome}`),
   ])
 }
 
-/** While a change is under way, two majorities must have the latest entry. */
+/**
+ * Shows which voters have the leader's last entry. Joint consensus needs two separate majorities.
+ */
 const majorities = (player: Player): VNode | null => {
-  const { stage } = momentOf(player)
-  if (!stage.constants.options.JointConsensus) return null
+  const { cluster } = momentOf(player)
+  if (!cluster.constants.options.JointConsensus) return null
   return h('p', { class: 'majorities' }, [
-    'To commit it takes a majority of',
-    ...majoritiesIn(stage).map(({ voters, having }) => {
-      const agree = having.length * 2 > voters.length
+    'Committing requires a majority of',
+    ...majoritiesIn(cluster).map(({ voters, caughtUp }) => {
+      const agree = caughtUp.length * 2 > voters.length
       return h('span', { class: { agree } }, [
-        ...voters.map((id) => h(having.includes(id) ? 'b' : 'span', `${id} `)),
+        ...voters.map((id) => h(caughtUp.includes(id) ? 'b' : 'span', `${id} `)),
         agree ? '✓' : '✕',
       ])
     }),
   ])
 }
 
-/** @param name of the page */
+/**
+ * Loads the exercise for the page `name` and returns its component. Rejects if the page has none.
+ */
 export const goalView = async (name: string) => {
-  const goal: Goal | undefined = Object.entries(goals).find(([page]) => page === name)?.[1]
-  if (goal === undefined) throw new Error(`there is no task for the page ${name}`)
-  const first = await begin(goal)
+  const goal: ExerciseGoal | undefined = Object.entries(goals).find(([page]) => page === name)?.[1]
+  if (goal === undefined)
+    throw new Error(`page ${name} has no exercise; add one to goals in playground/Goal.ts`)
+  const first = await loadExercise(goal)
   return defineComponent(() => {
-    const beginning = shallowRef(first)
-    const hands = useHands(at(playerOf(first.run), 0))
-    const strike = lineToStrike('Strike out another line', (line) => {
-      void begin({ ...goal, begins: `Safety/Without${line}` }).then((next) => {
-        beginning.value = next
-        hands.look(at(playerOf(next.run), 0))
+    const exercise = shallowRef(first)
+    const controls = useControls(seek(playerOf(first.run), 0))
+    const picker = rulePicker('Disable a different rule', (rule) => {
+      void loadExercise({ ...goal, scenario: `Safety/Without${rule}` }).then((next) => {
+        exercise.value = next
+        controls.setPlayer(seek(playerOf(next.run), 0))
       })
     })
     const onKeydown = ({ key }: KeyboardEvent): void => {
-      if (key === 'Escape') hands.choose(null)
+      if (key === 'Escape') controls.select(null)
     }
     return () => {
-      const { player, chosen } = hands.held.value
-      const { struck } = momentOf(player).stage
-      const [start = player.run[0], ...others] = [...beginning.value.before, ...player.run]
-      return h('section', { class: 'playground goal', 'aria-label': 'Play it', onKeydown }, [
-        news(goal, player),
+      const { player, selected } = controls.current.value
+      const { disabledRule } = momentOf(player).cluster
+      const [start = player.run[0], ...others] = [...exercise.value.before, ...player.run]
+      return h('section', { class: 'playground goal', 'aria-label': 'Exercise', onKeydown }, [
+        statusLine(goal, player),
         cluster({
-          ...{ player, chosen, choose: hands.choose },
-          on: () => null,
-          beside: chosen === null ? null : menu(hands, chosen),
+          ...{ player, selected, select: controls.select },
+          overlay: () => null,
+          popover: selected === null ? null : menu(controls, selected),
         }),
         majorities(player),
-        timeBar(player, false, hands.look),
+        timeBar(player, false, controls.setPlayer),
         h('footer', [
-          struck === null ? null : lineInFull(struck, true),
-          name === 'Safety' ? strike : null,
+          disabledRule === null ? null : ruleSentence(disabledRule, true),
+          name === 'Safety' ? picker : null,
           h(
             'a',
             { href: `./Playground#${fragmentOf([start, ...others])}` },
-            'The same with the rules beside it',
+            'Open this run in the playground',
           ),
         ]),
       ])

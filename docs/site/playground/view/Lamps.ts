@@ -1,19 +1,19 @@
-/** The five properties of Figure 3, each a lamp. */
+/** Shows whether each of the five safety properties in Figure 3 holds. */
 import { h, type VNode } from 'vue'
 import { PROPERTIES } from '../../../../src/sim/Figure3.ts'
 import { momentOf, type Player } from '../Player.ts'
 
-export const lamps = (player: Player): VNode => {
-  const { broken } = momentOf(player)
+export const propertyList = (player: Player): VNode => {
+  const { violated } = momentOf(player)
   return h(
     'ul',
-    { class: 'lamps', 'aria-label': 'What Raft promises' },
+    { class: 'properties', 'aria-label': 'Raft’s safety properties' },
     PROPERTIES.map((property) => {
-      const isBroken = broken.includes(property)
-      return h('li', { class: { broken: isBroken } }, [
-        h('i', { 'aria-hidden': 'true' }, isBroken ? '✕' : '✓'),
+      const isViolated = violated.includes(property)
+      return h('li', { class: { violated: isViolated } }, [
+        h('i', { 'aria-hidden': 'true' }, isViolated ? '✕' : '✓'),
         property,
-        h('span', { class: 'unseen' }, isBroken ? ' is broken' : ' holds'),
+        h('span', { class: 'visually-hidden' }, isViolated ? ' is violated' : ' holds'),
       ])
     }),
   )

@@ -1,21 +1,31 @@
-/** The lines of the rules that can be struck out. */
+/** Views of the safety rules that the user can disable. */
 import { h, type VNode } from 'vue'
-import { isLineName, type LineName, lines } from '../../../../src/sim/scenario/Line.ts'
+import {
+  isStrikableRuleName,
+  type StrikableRuleName,
+  strikableRules,
+} from '../../../../src/sim/scenario/Line.ts'
 
-/** Asks for one of them. */
-export const lineToStrike = (asks: string, strike: (name: LineName) => void): VNode => {
+/** Renders a drop-down list of the rules and calls `disable` with the rule that the user picks. */
+export const rulePicker = (prompt: string, disable: (name: StrikableRuleName) => void): VNode => {
   const onChange = ({ target }: Event): void => {
     const { value } = target as HTMLSelectElement
-    if (isLineName(value)) strike(value)
+    if (isStrikableRuleName(value)) disable(value)
   }
-  return h('select', { 'aria-label': asks, onChange }, [
-    h('option', { value: '', selected: true }, `${asks} …`),
-    ...Object.entries(lines).map(([name, { begins, says }]) =>
-      h('option', { value: name }, `${begins} ${says}`),
+  return h('select', { 'aria-label': prompt, onChange }, [
+    h('option', { value: '', selected: true }, `${prompt} …`),
+    ...Object.entries(strikableRules).map(([name, { prefix, condition }]) =>
+      h('option', { value: name }, `${prefix} ${condition}`),
     ),
   ])
 }
 
-/** A line as somebody reads it who may strike it out, or has done so. */
-export const lineInFull = (name: LineName, isStruck: boolean): VNode =>
-  h('p', [`${lines[name].begins} `, h(isStruck ? 's' : 'mark', lines[name].says), '.'])
+/**
+ * Renders a rule as a sentence. Its condition is struck through if disabled, or else underlined.
+ */
+export const ruleSentence = (name: StrikableRuleName, isDisabled: boolean): VNode =>
+  h('p', [
+    `${strikableRules[name].prefix} `,
+    h(isDisabled ? 's' : 'mark', strikableRules[name].condition),
+    '.',
+  ])

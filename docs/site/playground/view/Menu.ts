@@ -1,67 +1,69 @@
-/** What somebody can do to the thing that is chosen, beside it. */
+/** The popover menu for the selected server or message. */
 import { h, type VNode } from 'vue'
 import { showMessage } from '../../../../src/sim/scenario/show.ts'
-import { type Choice, choicesOfMessage, choicesOfServer } from '../Choice.ts'
-import { roleOf } from '../Look.ts'
-import { momentOf, numberOf, type Player } from '../Player.ts'
+import { type MenuItem, messageMenuItems, serverMenuItems } from '../Choice.ts'
+import { roleLabelOf } from '../Look.ts'
+import { momentOf, momentIndexOf, type Player } from '../Player.ts'
 import { upTo } from '../../../../src/sim/scenario/Run.ts'
-import type { Hands, Thing } from './useHands.ts'
+import type { Controls, Selectable } from './useHands.ts'
 import { wordForm } from './wordForm.ts'
 
-/** For whoever has not chosen anything yet. */
-export const HINT = 'Click a server, or a message on its way. ▶ lets time pass.'
+/** The default caption, displayed when there is nothing else to describe. */
+export const HINT = 'Click a server or an in-flight message. Press ▶ to run the cluster.'
 
-const about = (player: Player, thing: Thing): string => {
-  if (typeof thing !== 'string')
-    return `${thing.message.source} → ${thing.message.dest}: ${showMessage(thing.message)}`
-  const { stage } = momentOf(player)
-  const { currentTerm = 0, commitIndex = 0 } = stage.machines[thing]?.server ?? {}
-  return `${thing}: ${roleOf(stage, thing)}, term ${currentTerm}, commitIndex ${commitIndex}`
+const describeTarget = (player: Player, target: Selectable): string => {
+  if (typeof target !== 'string')
+    return `${target.message.source} → ${target.message.dest}: ${showMessage(target.message)}`
+  const { cluster } = momentOf(player)
+  const { currentTerm = 0, commitIndex = 0 } = cluster.nodes[target]?.server ?? {}
+  return `${target}: ${roleLabelOf(cluster, target)}, term ${currentTerm}, commitIndex ${commitIndex}`
 }
 
-const control = (
-  { name, command, refused, asksForWord }: Choice,
-  { take, refuse }: Hands,
+const menuButton = (
+  { name, command, disabledReason, needsValue }: MenuItem,
+  { execute, showError }: Controls,
 ): VNode => {
-  if (asksForWord && refused === null)
+  if (needsValue && disabledReason === null)
     return wordForm(name, 'x', (word) => {
-      take(`${command} ${word}`)
+      execute(`${command} ${word}`)
     })
   const onClick = (): void => {
-    if (refused === null) take(command)
-    else refuse(`Not now: ${refused}.`, asksForWord ? `${command} x` : command)
+    if (disabledReason === null) execute(command)
+    else showError(`Not available: ${disabledReason}.`, needsValue ? `${command} x` : command)
   }
-  return h('button', { 'aria-disabled': refused !== null, onClick }, name)
+  return h('button', { 'aria-disabled': disabledReason !== null, onClick }, name)
 }
 
-/** Stands beside what it is about. */
-export const bubble = (
-  says: string,
+/** Renders a popover dialog with a description and a close button. */
+export const popoverDialog = (
+  description: string,
   close: () => void,
   ...content: readonly (VNode | null)[]
 ): VNode =>
-  h('div', { class: 'menu', role: 'dialog', 'aria-label': says }, [
-    h('p', says),
+  h('div', { class: 'menu', role: 'dialog', 'aria-label': description }, [
+    h('p', description),
     h('button', { class: 'close', 'aria-label': 'close', onClick: close }, '×'),
     ...content,
   ])
 
-export const menu = (given: Hands, thing: Thing): VNode => {
-  const { player, refused } = given.held.value
-  const run = upTo(player.run, numberOf(player))
-  const choices =
-    typeof thing === 'string' ? choicesOfServer(run, thing) : choicesOfMessage(run, thing.message)
+export const menu = (controls: Controls, target: Selectable): VNode => {
+  const { player, error } = controls.current.value
+  const run = upTo(player.run, momentIndexOf(player))
+  const items =
+    typeof target === 'string'
+      ? serverMenuItems(run, target)
+      : messageMenuItems(run, target.message)
   const close = (): void => {
-    given.choose(null)
+    controls.select(null)
   }
-  return bubble(
-    about(player, thing),
+  return popoverDialog(
+    describeTarget(player, target),
     close,
     h(
       'div',
       { class: 'choices' },
-      choices.map((choice) => control(choice, given)),
+      items.map((item) => menuButton(item, controls)),
     ),
-    refused === null ? null : h('p', { class: 'refused', role: 'alert' }, refused),
+    error === null ? null : h('p', { class: 'error', role: 'alert' }, error),
   )
 }

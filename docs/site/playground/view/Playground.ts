@@ -1,59 +1,65 @@
-/** The playground: the first minute, which leads somebody by the hand, and then everything there is. */
+/** The playground page. It starts with a guided tour and then offers the full set of controls. */
 import { defineComponent, h, type VNode } from 'vue'
 import type { ServerId } from '../../../../src/raft/Server.ts'
 import { chartOf } from '../Chart.ts'
-import { at, numberOf } from '../Player.ts'
+import { seek, momentIndexOf } from '../Player.ts'
 import { nextTask } from '../Tour.ts'
 import { chartView } from './ChartView.ts'
 import { cluster } from './Cluster.ts'
-import { firstMinute, reminder } from './FirstMinute.ts'
-import { lamps } from './Lamps.ts'
+import { tourHeader, disabledRuleFooter } from './FirstMinute.ts'
+import { propertyList } from './Lamps.ts'
 import { menu } from './Menu.ts'
-import { prose, story } from './Story.ts'
+import { commentPanel, narrationPanel } from './Story.ts'
 import { timeBar } from './TimeBar.ts'
 import { tools } from './Tools.ts'
-import { type Playground, usePlayground } from './usePlayground.ts'
+import { type PlaygroundModel, usePlayground } from './usePlayground.ts'
 import './playground.css'
 
-/** What the first minute asks for stands on the server that it is about. */
-const onServer = ({ state, goOnWithTour }: Playground, id: ServerId): VNode | null => {
+/**
+ * Returns the button for the tour's next task if it belongs above server `id`, and null otherwise.
+ */
+const tourButtonAt = ({ state, continueTour }: PlaygroundModel, id: ServerId): VNode | null => {
   const { tour, player } = state.value
   const task = tour === null ? undefined : nextTask(tour)
-  if (task?.on !== id || task.word !== undefined || player.isPlaying) return null
+  if (task?.server !== id || task.word !== undefined || player.isPlaying) return null
   const onClick = (): void => {
-    goOnWithTour()
+    continueTour()
   }
-  return h('button', { class: 'does', onClick }, task.control)
+  return h('button', { class: 'primary', onClick }, task.buttonLabel)
 }
 
-const chart = ({ state, look }: Playground): VNode => {
+const chart = ({ state, setPlayer }: PlaygroundModel): VNode => {
   const { player } = state.value
   const go = (to: number): void => {
-    look(at(player, to))
+    setPlayer(seek(player, to))
   }
-  return chartView(chartOf(player), { number: numberOf(player), last: player.run.length - 1, go })
+  return chartView(chartOf(player), {
+    index: momentIndexOf(player),
+    last: player.run.length - 1,
+    go,
+  })
 }
 
 export const playground = defineComponent(() => {
-  const given = usePlayground()
+  const model = usePlayground()
   const onKeydown = ({ key }: KeyboardEvent): void => {
-    if (key === 'Escape') given.choose(null)
+    if (key === 'Escape') model.select(null)
   }
   return () => {
-    const { tour, player, chosen } = given.state.value
+    const { tour, player, selected } = model.state.value
     return h('main', { class: 'playground', onKeydown }, [
-      tour === null ? prose(given.state.value) : firstMinute(tour, given),
+      tour === null ? commentPanel(model.state.value) : tourHeader(tour, model),
       cluster({
         player,
-        chosen,
-        choose: given.choose,
-        on: (id) => onServer(given, id),
-        beside: chosen === null ? null : menu(given, chosen),
+        selected,
+        select: model.select,
+        overlay: (id) => tourButtonAt(model, id),
+        popover: selected === null ? null : menu(model, selected),
       }),
-      timeBar(player, tour !== null, given.look),
-      tour === null ? chart(given) : null,
-      lamps(player),
-      ...(tour === null ? [story(given), tools(given)] : [reminder(player)]),
+      timeBar(player, tour !== null, model.setPlayer),
+      tour === null ? chart(model) : null,
+      propertyList(player),
+      ...(tour === null ? [narrationPanel(model), tools(model)] : [disabledRuleFooter(player)]),
     ])
   }
 })

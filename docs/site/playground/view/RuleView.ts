@@ -1,29 +1,31 @@
-/** An action as it was tried: the specification, each conjunct lit, beside the core. */
+/**
+ * Shows an attempted action's TLA+ conjuncts, marked true or false, next to its TypeScript code.
+ */
 import { defineComponent, h, type PropType, shallowRef, type VNode, watch } from 'vue'
 import { highlightTla } from '../../../../scripts/site/Signs.ts'
-import type { Conjunct, ShownValue } from '../../engine/Engine.ts'
+import type { EvaluatedConjunct, SerializedValue } from '../../engine/Engine.ts'
 import { sourceOf } from './sources.ts'
 
-export interface Rule {
+export interface InspectedAction {
   readonly action: string
-  /** The values of its parameters, where they can be shown in a word. */
+  /** The arguments by parameter name. For an object or null, only the name is displayed. */
   readonly given: Readonly<Record<string, string | number | object | null>>
-  /** Loads the engine when it is first asked. */
-  readonly conjuncts: () => Promise<readonly Conjunct[]>
+  /** Evaluates the conjuncts. The first call may have to start the worker. */
+  readonly conjuncts: () => Promise<readonly EvaluatedConjunct[]>
 }
 
-interface Shown {
-  readonly rule: Rule
-  readonly conjuncts: readonly Conjunct[]
+interface LoadedAction {
+  readonly rule: InspectedAction
+  readonly conjuncts: readonly EvaluatedConjunct[]
   readonly source: string
 }
 
-const shownOf = async (rule: Rule): Promise<Shown> => {
+const loadAction = async (rule: InspectedAction): Promise<LoadedAction> => {
   const [conjuncts, source] = await Promise.all([rule.conjuncts(), sourceOf(rule.action)])
   return { rule, conjuncts, source }
 }
 
-const values = (given: readonly ShownValue[]): VNode | null =>
+const values = (given: readonly SerializedValue[]): VNode | null =>
   given.length === 0
     ? null
     : h(
@@ -31,49 +33,54 @@ const values = (given: readonly ShownValue[]): VNode | null =>
         given.map(({ text, shown }) => h('span', `${text}: ${shown}`)),
       )
 
-/** What is false in a conjunct, unless it is the whole. */
-const reason = (whole: string, { text, values: known }: Conjunct['because'][number]): VNode =>
-  h('div', { class: 'because' }, [text === whole ? null : text, values(known)])
+/** Renders a false subexpression and its values. Omits the text if it is the entire conjunct. */
+const falseSubexpression = (
+  conjunctText: string,
+  { text, values: known }: EvaluatedConjunct['because'][number],
+): VNode => h('div', { class: 'because' }, [text === conjunctText ? null : text, values(known)])
 
-/** Of a condition that holds, what can be read at a glance; what an action changes is seen in the picture. */
-const atAGlance = ({ text, values: known }: Conjunct): VNode | null =>
+/**
+ * Renders the short, nontrivial values of a true conjunct. Returns null for a conjunct that
+ * describes the next state, because the diagram already shows the change.
+ */
+const keyValues = ({ text, values: known }: EvaluatedConjunct): VNode | null =>
   /'|^UNCHANGED/.test(text)
     ? null
     : values(
         known.filter(
-          (one) =>
-            one.text.length > 1 &&
-            one.text !== text &&
-            one.shown.length < 40 &&
-            !text.startsWith(`${one.text} = ${one.shown}`),
+          (value) =>
+            value.text.length > 1 &&
+            value.text !== text &&
+            value.shown.length < 40 &&
+            !text.startsWith(`${value.text} = ${value.shown}`),
         ),
       )
 
-const conjunct = (tried: Conjunct): VNode => {
+const conjunct = (tried: EvaluatedConjunct): VNode => {
   const { text, holds, because } = tried
   return h('li', { class: holds ? 'holds' : 'fails' }, [
     h('i', { 'aria-label': holds ? 'true' : 'false' }, holds ? '✓' : '✕'),
     h('div', [
       h('div', { innerHTML: highlightTla(text.replace(/ +/g, ' ')) }),
-      ...because.map((part) => reason(text, part)),
-      holds ? atAGlance(tried) : null,
+      ...because.map((part) => falseSubexpression(text, part)),
+      holds ? keyValues(tried) : null,
     ]),
   ])
 }
 
-const parametersOf = ({ given }: Rule): string =>
+const parametersOf = ({ given }: InspectedAction): string =>
   Object.entries(given)
     .map(([name, value]) => (typeof value === 'object' ? name : `${name} = ${String(value)}`))
     .join(', ')
 
 export const RuleView = defineComponent({
-  props: { rule: { type: Object as PropType<Rule>, required: true } },
+  props: { rule: { type: Object as PropType<InspectedAction>, required: true } },
   setup: (props) => {
-    const shown = shallowRef<Shown | string>('The specification is being read …')
+    const shown = shallowRef<LoadedAction | string>('Loading the specification …')
     watch(
       () => props.rule,
       (rule) => {
-        shownOf(rule).then(
+        loadAction(rule).then(
           (next) => {
             if (props.rule === rule) shown.value = next
           },
@@ -85,14 +92,14 @@ export const RuleView = defineComponent({
       { immediate: true },
     )
     return () => {
-      const now = shown.value
-      if (typeof now === 'string') return h('p', { class: 'hint' }, now)
+      const current = shown.value
+      if (typeof current === 'string') return h('p', { class: 'hint' }, current)
       return h('div', { class: 'rule' }, [
         h('div', [
-          h('h2', `${now.rule.action}(${parametersOf(now.rule)})`),
-          h('ul', now.conjuncts.map(conjunct)),
+          h('h2', `${current.rule.action}(${parametersOf(current.rule)})`),
+          h('ul', current.conjuncts.map(conjunct)),
         ]),
-        h('div', [h('h2', 'The same in TypeScript'), h('pre', { tabindex: 0 }, now.source)]),
+        h('div', [h('h2', 'TypeScript implementation'), h('pre', { tabindex: 0 }, current.source)]),
       ])
     }
   },

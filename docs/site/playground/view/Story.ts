@@ -1,39 +1,42 @@
-/** What has just happened, in words, and by which rules; and what the author says of what comes next. */
+/** The playground's text panels: the scenario's comments, and the narration of the current step. */
 import { h, type VNode } from 'vue'
-import { momentOf, numberOf, proseOf, toldOf } from '../Player.ts'
-import { takenBetween, type Tried, triedBy } from '../Rule.ts'
+import { momentOf, momentIndexOf, commentOf, narrationOf } from '../Player.ts'
+import { actionsBetween, type AttemptedAction, attemptedActions } from '../Rule.ts'
 import { HINT } from './Menu.ts'
-import { type Rule, RuleView } from './RuleView.ts'
-import type { Playground, State } from './usePlayground.ts'
+import { type InspectedAction, RuleView } from './RuleView.ts'
+import type { PlaygroundModel, PlaygroundState } from './usePlayground.ts'
 
 const paragraphs = (text: string): readonly VNode[] =>
   text.split(/\n\s*\n/).map((paragraph) => h('p', paragraph))
 
-export const prose = ({ player }: State): VNode =>
-  h('header', { class: 'prose' }, [h('h1', 'Playground'), ...paragraphs(proseOf(player) || HINT)])
+export const commentPanel = ({ player }: PlaygroundState): VNode =>
+  h('header', { class: 'prose' }, [h('h1', 'Playground'), ...paragraphs(commentOf(player) || HINT)])
 
-/** One for each name: a leader may send the same to many. */
-const rulesOf = ({ player, asked }: State): readonly Tried[] => {
-  const [before, now] = [player.run[numberOf(player) - 1], momentOf(player)]
-  const taken = before ? takenBetween(before, now) : []
-  const tried = asked === null ? taken : triedBy(now.stage, asked)
+/**
+ * Returns the actions of the current step or rejected command. Keeps one action per name, because a
+ * broadcast repeats the same action for each peer.
+ */
+const actionsOf = ({ player, rejectedCommand }: PlaygroundState): readonly AttemptedAction[] => {
+  const [before, now] = [player.run[momentIndexOf(player) - 1], momentOf(player)]
+  const taken = before ? actionsBetween(before, now) : []
+  const tried = rejectedCommand === null ? taken : attemptedActions(now.cluster, rejectedCommand)
   const names = tried.map(({ action }) => action.action)
   return tried.filter(({ action }, k) => names.indexOf(action.action) === k)
 }
 
-const ruleOf = (tried: Tried): Rule => {
+const inspect = (tried: AttemptedAction): InspectedAction => {
   const { action, ...given } = tried.action
   const conjuncts = async () => (await import('../../engine/Engine.ts')).conjuncts(tried)
   return { action, given, conjuncts }
 }
 
-export const story = ({ state, open }: Playground): VNode => {
-  const { player, refused, rule } = state.value
-  const [first = HINT, ...rest] = refused === null ? toldOf(momentOf(player)) : [refused]
-  const tried = player.isPlaying ? [] : rulesOf(state.value)
-  const shown = tried.find(({ action }) => action.action === rule)
-  return h('div', { class: ['story', { wide: shown }], 'aria-live': 'polite' }, [
-    h('p', { class: { refused } }, first),
+export const narrationPanel = ({ state, setOpenAction }: PlaygroundModel): VNode => {
+  const { player, error, openAction } = state.value
+  const [first = HINT, ...rest] = error === null ? narrationOf(momentOf(player)) : [error]
+  const tried = player.isPlaying ? [] : actionsOf(state.value)
+  const shown = tried.find(({ action }) => action.action === openAction)
+  return h('div', { class: ['narration', { wide: shown }], 'aria-live': 'polite' }, [
+    h('p', { class: { error } }, first),
     h(
       'ul',
       rest.map((line) => h('li', line)),
@@ -45,15 +48,15 @@ export const story = ({ state, open }: Playground): VNode => {
         h(
           'button',
           {
-            'aria-expanded': action === rule,
+            'aria-expanded': action === openAction,
             onClick: () => {
-              open(action === rule ? null : action)
+              setOpenAction(action === openAction ? null : action)
             },
           },
           action,
         ),
       ),
     ),
-    shown === undefined ? null : h(RuleView, { rule: ruleOf(shown) }),
+    shown === undefined ? null : h(RuleView, { rule: inspect(shown) }),
   ])
 }

@@ -1,43 +1,51 @@
-/** The time of a run: back and forth, moment by moment, or as it went. */
+/** Playback controls: step buttons, a play button, and a slider. */
 import { h, type VNode } from 'vue'
-import { at, momentOf, numberOf, paused, type Player, playing, toldOf } from '../Player.ts'
+import {
+  seek,
+  momentOf,
+  momentIndexOf,
+  pause,
+  type Player,
+  resume,
+  narrationOf,
+} from '../Player.ts'
 
-interface Given {
-  /** The moment that is seen, from 0 on. */
-  readonly number: number
+interface SliderProps {
+  /** The zero-based index of the displayed step. */
+  readonly index: number
   readonly last: number
-  /** What it is called. */
-  readonly says: string
-  readonly go: (number: number) => void
-  /** What stands between the two steps. */
-  readonly between?: VNode
+  /** Describes the displayed step for screen readers. */
+  readonly description: string
+  readonly go: (index: number) => void
+  /** A control to place between the previous and next buttons. */
+  readonly playButton?: VNode
 }
 
-export const slider = ({ number, last, says, go, between }: Given): VNode => {
-  const step = (name: string, sign: string, to: number, isOff: boolean): VNode =>
+export const slider = ({ index, last, description, go, playButton }: SliderProps): VNode => {
+  const step = (name: string, icon: string, to: number, disabled: boolean): VNode =>
     h(
       'button',
       {
         'aria-label': name,
         title: name,
-        disabled: isOff,
+        disabled,
         onClick: () => {
           go(to)
         },
       },
-      sign,
+      icon,
     )
   return h('div', { class: 'time' }, [
-    step('one step back', '‹', number - 1, number === 0),
-    between,
-    step('one step on', '›', number + 1, number === last),
+    step('previous step', '‹', index - 1, index === 0),
+    playButton,
+    step('next step', '›', index + 1, index === last),
     h('input', {
       type: 'range',
       min: 0,
       max: last,
-      value: number,
+      value: index,
       'aria-label': 'time',
-      'aria-valuetext': says,
+      'aria-valuetext': description,
       onInput: ({ target }: Event) => {
         go(Number((target as HTMLInputElement).value))
       },
@@ -45,9 +53,12 @@ export const slider = ({ number, last, says, go, between }: Given): VNode => {
   ])
 }
 
-/** @param isStory it ends where it ends, and can be seen again; otherwise the cluster goes on by itself */
-export const timeBar = (player: Player, isStory: boolean, set: (player: Player) => void): VNode => {
-  const number = numberOf(player)
+/**
+ * Renders the playback controls for a player. If `replays` is true, pressing play at the end
+ * restarts the run. Otherwise, it lets the cluster run by itself.
+ */
+export const timeBar = (player: Player, replays: boolean, set: (player: Player) => void): VNode => {
+  const index = momentIndexOf(player)
   const last = player.run.length - 1
   const moment = momentOf(player)
   const play = h(
@@ -58,15 +69,21 @@ export const timeBar = (player: Player, isStory: boolean, set: (player: Player) 
       onClick: () => {
         set(
           player.isPlaying
-            ? paused(player)
-            : playing(isStory && number === last ? at(player, 0) : player),
+            ? pause(player)
+            : resume(replays && index === last ? seek(player, 0) : player),
         )
       },
     },
     player.isPlaying ? '❚❚' : '▶',
   )
   const go = (to: number): void => {
-    set(at(player, to))
+    set(seek(player, to))
   }
-  return slider({ number, last, says: toldOf(moment)[0] ?? moment.command, go, between: play })
+  return slider({
+    index,
+    last,
+    description: narrationOf(moment)[0] ?? moment.command,
+    go,
+    playButton: play,
+  })
 }

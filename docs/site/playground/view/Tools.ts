@@ -1,34 +1,37 @@
-/** What belongs to no server: what to try, other runs, and the line that can be struck out. */
+/** The playground's footer: links to exercises, the scenario picker, and the safety rule picker. */
 import { h, type VNode } from 'vue'
 import { goals } from '../Goal.ts'
 import { momentOf } from '../Player.ts'
-import { lineInFull, lineToStrike } from './Lines.ts'
+import { ruleSentence, rulePicker } from './Lines.ts'
 import { scenarioNames } from './scenarios.ts'
-import type { Playground } from './usePlayground.ts'
+import type { PlaygroundModel } from './usePlayground.ts'
 
-/** `LeaderElection/NobodyWins` as words. */
-const inWords = (name: string): string =>
+/** Converts a name such as `Terms/DeposedLeader` to a title such as "Deposed leader". */
+const titleOf = (name: string): string =>
   name
     .replace(/^.*\//, '')
     .replace(/([a-z])([A-Z0-9])/g, '$1 $2')
     .replace(/ ([A-Z])(?=[a-z])/g, (_, letter: string) => ` ${letter.toLowerCase()}`)
 
-const folders: ReadonlyMap<string, readonly string[]> = scenarioNames.reduce((before, name) => {
-  const folder = name.replace(/\/.*$/, '')
-  return before.set(folder, [...(before.get(folder) ?? []), name])
-}, new Map<string, readonly string[]>())
+const scenariosByDirectory: ReadonlyMap<string, readonly string[]> = scenarioNames.reduce(
+  (before, name) => {
+    const directory = name.replace(/\/.*$/, '')
+    return before.set(directory, [...(before.get(directory) ?? []), name])
+  },
+  new Map<string, readonly string[]>(),
+)
 
-const scenarios = (): VNode => {
+const scenarioPicker = (): VNode => {
   const onChange = ({ target }: Event): void => {
     location.hash = (target as HTMLSelectElement).value
   }
   return h('select', { 'aria-label': 'open a scenario', onChange }, [
     h('option', { value: '', selected: true }, 'Open a scenario …'),
-    ...[...folders].map(([folder, names]) =>
+    ...[...scenariosByDirectory].map(([directory, names]) =>
       h(
         'optgroup',
-        { label: folder === 'break' ? 'Bugs, and the shortest run of each' : folder },
-        names.map((name) => h('option', { value: name }, inWords(name))),
+        { label: directory === 'break' ? 'Bugs and their shortest counterexamples' : directory },
+        names.map((name) => h('option', { value: name }, titleOf(name))),
       ),
     ),
   ])
@@ -36,32 +39,32 @@ const scenarios = (): VNode => {
 
 const button = (text: string, onClick: () => void): VNode => h('button', { onClick }, text)
 
-const line = ({ state, take }: Playground): VNode => {
-  const { struck } = momentOf(state.value.player).stage
-  return struck === null
+const ruleControl = ({ state, execute }: PlaygroundModel): VNode => {
+  const { disabledRule } = momentOf(state.value.player).cluster
+  return disabledRule === null
     ? h('p', [
-        lineToStrike('Strike out a line of the rules', (name) => {
-          take(`strike ${name}`)
+        rulePicker('Disable a safety rule', (name) => {
+          execute(`strike ${name}`)
         }),
       ])
-    : h('div', [lineInFull(struck, true), 'Go back in time to have it again.'])
+    : h('div', [ruleSentence(disabledRule, true), 'Step back in the run to restore this rule.'])
 }
 
-export const tools = (given: Playground): VNode =>
+export const tools = (model: PlaygroundModel): VNode =>
   h('footer', [
     h('p', [
-      'In the page of each section there is something to try: ',
+      'These pages have exercises: ',
       ...Object.keys(goals).flatMap((page, k) => [
         k === 0 ? '' : ', ',
-        h('a', { href: `./${page}#play-it` }, inWords(page)),
+        h('a', { href: `./${page}#play-it` }, titleOf(page)),
       ]),
       '.',
     ]),
-    line(given),
-    h('p', [scenarios(), button('The first minute again', given.beginTour)]),
+    ruleControl(model),
+    h('p', [scenarioPicker(), button('Restart the tour', model.restartTour)]),
     h(
       'p',
       { class: 'hint' },
-      'The address above is this run, up to what you did last: whoever opens it can play on from there.',
+      'The URL records this run up to your last action. Share it to let others continue from there.',
     ),
   ])

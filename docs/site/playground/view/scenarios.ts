@@ -1,4 +1,4 @@
-/** The narrated scenarios of `traces/` and the counterexamples, each loaded when somebody opens it. */
+/** Lazy loaders for the scenarios in `traces/` and for the counterexamples, keyed by file path. */
 const files = import.meta.glob<string>(
   ['../../../../traces/*/*.scenario', '../../counterexamples/*.ndjson'],
   {
@@ -14,5 +14,5 @@ const loaders = new Map(Object.entries(files).map(([file, load]) => [nameOf(file
 
 export const scenarioNames: readonly string[] = [...loaders.keys()].toSorted()
 
-export const scenarioNamed = async (name: string): Promise<string | undefined> =>
+export const loadScenario = async (name: string): Promise<string | undefined> =>
   loaders.get(name)?.()

@@ -1,14 +1,17 @@
-/** The run in the address bar: whoever has a link sees the run, and the way back leads to the one before. */
+/** Keeps the current run in the URL fragment, so that links and the Back button work. */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { onBeforeUnmount, onMounted } from 'vue'
-import type { Run } from '../../../../src/sim/scenario/Run.ts'
+import type { ScenarioRun } from '../../../../src/sim/scenario/Run.ts'
 import { fragmentOf, runAt } from '../Address.ts'
-import { scenarioNamed } from './scenarios.ts'
+import { loadScenario } from './scenarios.ts'
 
-/** @param open gets the run of the address, whenever that names another one; null: it names none */
-export const useAddress = (open: (run: Either<string, Run> | null) => void): void => {
+/**
+ * Calls `open` with the run in the URL, on mount if there is a fragment and whenever the user
+ * navigates to another fragment. The argument is null if the fragment does not describe a run.
+ */
+export const useAddress = (open: (run: Either<string, ScenarioRun> | null) => void): void => {
   const read = (): void => {
-    void runAt(location.hash, scenarioNamed).then(open)
+    void runAt(location.hash, loadScenario).then(open)
   }
   onMounted(() => {
     addEventListener('hashchange', read)
@@ -19,10 +22,10 @@ export const useAddress = (open: (run: Either<string, Run> | null) => void): voi
   })
 }
 
-/** @param isAnother it does not go on with the one before, so that the way back leads there */
-export const writeAddress = (run: Run, isAnother: boolean): void => {
+/** Writes a run to the URL. If `isFork` is true, the Back button returns to the previous run. */
+export const writeAddress = (run: ScenarioRun, isFork: boolean): void => {
   const to = `#${fragmentOf(run)}`
-  if (isAnother) history.pushState(null, '', to)
+  if (isFork) history.pushState(null, '', to)
   else history.replaceState(history.state, '', to)
 }
 

@@ -1,34 +1,38 @@
-/** The one thing here that knows the real time. */
+/** Drives playback from the browser's animation frames. */
 import { onBeforeUnmount, onMounted } from 'vue'
-import { endOf } from '../Film.ts'
-import { later, type Player } from '../Player.ts'
+import { endTimeMs } from '../Film.ts'
+import { advance, type Player } from '../Player.ts'
 
 /**
- * Lets the player's time go by while it plays. Who wants no motion sees at once what comes of it.
+ * Advances the player on each animation frame while it is playing. If the user prefers reduced
+ * motion, jumps straight to the next pause instead.
  *
- * @returns to be called when it may have begun to play
+ * @returns a function that restarts the frame loop, to be called whenever playback may have resumed
  */
 export const useClock = (read: () => Player, show: (player: Player) => void): (() => void) => {
   let frame = 0
-  let last = 0
-  let isStill = false
+  let lastFrameMs = 0
+  let prefersReducedMotion = false
   const tick = (now: number): void => {
     frame = 0
     const player = read()
     if (!player.isPlaying) return
-    // A cluster that goes on by itself has no end. A page that was in the background does not hurry after.
-    const isToJump = isStill && !player.isAlive
-    show(later(player, isToJump ? endOf(player.film) : Math.min(100, now - last)))
-    last = now
+    // A free-running cluster has no end to jump to. The 100 ms cap prevents a jump when the page
+    // returns from the background.
+    const shouldJump = prefersReducedMotion && !player.isFreeRunning
+    show(
+      advance(player, shouldJump ? endTimeMs(player.timeline) : Math.min(100, now - lastFrameMs)),
+    )
+    lastFrameMs = now
     frame = requestAnimationFrame(tick)
   }
   const start = (): void => {
     if (frame !== 0) return
-    last = performance.now()
+    lastFrameMs = performance.now()
     frame = requestAnimationFrame(tick)
   }
   onMounted(() => {
-    isStill = matchMedia('(prefers-reduced-motion: reduce)').matches
+    prefersReducedMotion = matchMedia('(prefers-reduced-motion: reduce)').matches
     start()
   })
   onBeforeUnmount(() => {

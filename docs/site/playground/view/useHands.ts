@@ -1,66 +1,68 @@
-/** What somebody who plays holds, and can do: the same in the playground and in the page of a section. */
+/** The interaction state and handlers that the playground and the embedded exercises share. */
 import { type ShallowRef, shallowRef } from 'vue'
 import type { ServerId } from '../../../../src/raft/Server.ts'
 import type { Flight } from '../Film.ts'
-import { act, type Player } from '../Player.ts'
+import { executeCommands, type Player } from '../Player.ts'
 import { useClock } from './useClock.ts'
 
-/** What somebody has laid the finger on. */
-export type Thing = ServerId | Flight
+/** A server or an in-flight message that the user can select. */
+export type Selectable = ServerId | Flight
 
-export interface Held {
+export interface ControlState {
   readonly player: Player
-  readonly chosen: Thing | null
-  /** What could not be done, and why. */
-  readonly refused: string | null
-  /** The command that was refused. */
-  readonly asked: string | null
+  readonly selected: Selectable | null
+  /** The error message to display for a rejected command or an invalid URL. */
+  readonly error: string | null
+  /** The command that caused `error`, if any. */
+  readonly rejectedCommand: string | null
 }
 
-export interface Hands {
-  readonly held: Readonly<ShallowRef<Held>>
-  /** Another time, another pace, or another run. */
-  readonly look: (player: Player) => void
-  readonly choose: (thing: Thing | null) => void
-  /** Does what a command says. */
-  readonly take: (command: string) => void
-  readonly refuse: (why: string, command: string | null) => void
+export interface Controls {
+  readonly current: Readonly<ShallowRef<ControlState>>
+  /** Replaces the player, for example to seek, pause, or load another run. Clears any error. */
+  readonly setPlayer: (player: Player) => void
+  readonly select: (target: Selectable | null) => void
+  /** Executes a scenario command, or displays an error if the command fails. */
+  readonly execute: (command: string) => void
+  readonly showError: (message: string, command: string | null) => void
 }
 
-const nothing = { chosen: null, refused: null, asked: null }
+const CLEARED = { selected: null, error: null, rejectedCommand: null }
 
-/** @param onTaken gets the player as it was before a command was done, and after */
-export const useHands = (
-  first: Player,
-  onTaken: (before: Player, after: Player) => void = () => undefined,
-): Hands => {
-  const held = shallowRef<Held>({ player: first, ...nothing })
+/**
+ * Creates the controls. `onExecuted` receives the player before and after each successful command.
+ */
+export const useControls = (
+  initial: Player,
+  onExecuted: (before: Player, after: Player) => void = () => undefined,
+): Controls => {
+  const current = shallowRef<ControlState>({ player: initial, ...CLEARED })
   const show = (player: Player): void => {
-    held.value = { ...held.value, player }
+    current.value = { ...current.value, player }
   }
-  const start = useClock(() => held.value.player, show)
-  const look = (player: Player): void => {
-    held.value = { ...held.value, player, refused: null, asked: null }
+  const start = useClock(() => current.value.player, show)
+  const setPlayer = (player: Player): void => {
+    current.value = { ...current.value, player, error: null, rejectedCommand: null }
     start()
   }
-  const choose = (chosen: Thing | null): void => {
-    held.value = { ...held.value, ...nothing, chosen }
+  const select = (selected: Selectable | null): void => {
+    current.value = { ...current.value, ...CLEARED, selected }
   }
-  const refuse = (refused: string, asked: string | null): void => {
-    held.value = { ...held.value, refused, asked }
+  const showError = (error: string, rejectedCommand: string | null): void => {
+    current.value = { ...current.value, error, rejectedCommand }
   }
   return {
-    ...{ held, look, choose, refuse },
-    take: (command) => {
-      const { player } = held.value
-      const next = act(player, command)
+    ...{ current, setPlayer, select, showError },
+    execute: (command) => {
+      const { player } = current.value
+      const next = executeCommands(player, command)
       if (next._tag === 'Left') {
-        refuse(next.left, command)
+        showError(next.left, command)
         return
       }
-      choose(null)
-      onTaken(player, next.right)
-      look(next.right)
+      select(null)
+      onExecuted(player, next.right)
+      setPlayer(next.right)
     },
   }
 }

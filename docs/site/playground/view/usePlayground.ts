@@ -1,70 +1,74 @@
-/** What the playground holds, and all that somebody can do to it. */
+/** The playground page's state and handlers, including the guided tour and URL synchronization. */
 import { type ComputedRef, computed, shallowRef } from 'vue'
-import { isInThePast, playerOf, playing } from '../Player.ts'
-import { goOn, newTour, type Tour } from '../Tour.ts'
+import { isRewound, playerOf, resume } from '../Player.ts'
+import { performNextTask, newTour, type Tour } from '../Tour.ts'
 import { clearAddress, useAddress, writeAddress } from './useAddress.ts'
-import { type Hands, type Held, useHands } from './useHands.ts'
+import { type Controls, type ControlState, useControls } from './useHands.ts'
 
-export interface State extends Held {
-  /** null: everybody does as they like. */
+export interface PlaygroundState extends ControlState {
+  /** Null once the user has left the guided tour. */
   readonly tour: Tour | null
-  /** The rule that is shown, by its name, whenever it is among those that were tried. */
-  readonly rule: string | null
+  /** The name of the action to expand whenever the current step includes that action. */
+  readonly openAction: string | null
 }
 
-export interface Playground extends Hands {
-  readonly state: ComputedRef<State>
-  readonly open: (rule: string | null) => void
-  readonly goOnWithTour: (word?: string) => void
-  readonly beginTour: () => void
+export interface PlaygroundModel extends Controls {
+  readonly state: ComputedRef<PlaygroundState>
+  readonly setOpenAction: (openAction: string | null) => void
+  readonly continueTour: (word?: string) => void
+  readonly restartTour: () => void
   readonly leaveTour: () => void
 }
 
-export const usePlayground = (): Playground => {
+export const usePlayground = (): PlaygroundModel => {
   const first = newTour()
   const tour = shallowRef<Tour | null>(first)
-  const rule = shallowRef<string | null>(null)
-  const hands = useHands(first.player, (before, { run }) => {
+  const openAction = shallowRef<string | null>(null)
+  const controls = useControls(first.player, (before, { run }) => {
     tour.value = null
-    writeAddress(run, isInThePast(before))
+    writeAddress(run, isRewound(before))
   })
-  const state = computed((): State => {
-    const { player } = hands.held.value
-    return { ...hands.held.value, tour: tour.value && { ...tour.value, player }, rule: rule.value }
+  const state = computed((): PlaygroundState => {
+    const { player } = controls.current.value
+    return {
+      ...controls.current.value,
+      tour: tour.value && { ...tour.value, player },
+      openAction: openAction.value,
+    }
   })
-  const follow = (next: Tour): void => {
+  const showTour = (next: Tour): void => {
     tour.value = next
-    hands.choose(null)
-    hands.look(next.player)
+    controls.select(null)
+    controls.setPlayer(next.player)
   }
 
   useAddress((run) => {
     if (run === null) {
-      follow(newTour())
+      showTour(newTour())
       return
     }
     tour.value = null
-    hands.choose(null)
-    if (run._tag === 'Left') hands.refuse(run.left, null)
-    else hands.look(playing(playerOf(run.right)))
+    controls.select(null)
+    if (run._tag === 'Left') controls.showError(run.left, null)
+    else controls.setPlayer(resume(playerOf(run.right)))
   })
 
   return {
-    ...hands,
+    ...controls,
     state,
-    open: (name) => {
-      rule.value = name
+    setOpenAction: (name) => {
+      openAction.value = name
     },
-    goOnWithTour: (word) => {
-      if (state.value.tour !== null) follow(goOn(state.value.tour, word))
+    continueTour: (word) => {
+      if (state.value.tour !== null) showTour(performNextTask(state.value.tour, word))
     },
-    beginTour: () => {
+    restartTour: () => {
       clearAddress()
-      follow(newTour())
+      showTour(newTour())
     },
     leaveTour: () => {
       tour.value = null
-      writeAddress(hands.held.value.player.run, true)
+      writeAddress(controls.current.value.player.run, true)
     },
   }
 }

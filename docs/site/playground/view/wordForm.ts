@@ -1,20 +1,20 @@
 import { h, type VNode } from 'vue'
-import { wordOf } from '../Tour.ts'
+import { sanitizeWord } from '../Tour.ts'
 
-/** Asks for a word to be written into a log; `instead` is written where somebody has none. */
+/** Renders a form that asks for a client command. Submits `fallback` if the input is empty. */
 export const wordForm = (
-  control: string,
-  instead: string,
+  buttonLabel: string,
+  fallback: string,
   write: (word: string) => void,
 ): VNode => {
   const onSubmit = (event: Event): void => {
     event.preventDefault()
-    const typed = new FormData(event.target as HTMLFormElement).get('word')
-    write(wordOf(typeof typed === 'string' ? typed : '', instead))
+    const input = new FormData(event.target as HTMLFormElement).get('word')
+    write(sanitizeWord(typeof input === 'string' ? input : '', fallback))
   }
-  const field = { name: 'word', placeholder: instead, maxlength: 8, autocomplete: 'off' }
+  const field = { name: 'word', placeholder: fallback, maxlength: 8, autocomplete: 'off' }
   return h('form', { onSubmit }, [
-    h('input', { ...field, 'aria-label': 'a word' }),
-    h('button', { class: 'does' }, control),
+    h('input', { ...field, 'aria-label': 'word to write' }),
+    h('button', { class: 'primary' }, buttonLabel),
   ])
 }

@@ -1,10 +1,16 @@
-// This file records what each server of a Raft does, for `raft-conformance check`. It lies in the folder labrpc of the
-// labs, whose network calls it. Two lines of the Raft change: `mu sync.Mutex` becomes `mu labrpc.Mutex`, and Make calls
-// `rf.mu.Record(rf)` when it has read the persister, before it starts its goroutines.
+// This file records the steps of each Raft server in a course lab, for `raft-conformance check`. It
+// belongs in the lab's labrpc package, where it wraps the simulated network. It uses
+// raft_trace_base.go, the generic Go recorder, to write the trace files.
 //
-// RAFT_TRACE names a folder. Each test gets a folder of its own in there, with a file for each server, and in it a line
-// for each time that the server unlocked its mutex and had done something. Without RAFT_TRACE nothing is recorded.
-// The files are written by raft_trace_base.go, which is the general recorder for Go.
+// To record your implementation, change two lines in raft.go:
+//
+//   1. In the Raft struct, replace `mu sync.Mutex` with `mu labrpc.Mutex`.
+//   2. In Make, call `rf.mu.Record(rf)` after reading the persisted state and before starting
+//      any goroutines.
+//
+// Recording is enabled only if the RAFT_TRACE environment variable names a directory. Each test
+// gets a subdirectory with one trace file per server. A server writes a line whenever it unlocks
+// its mutex after changing its state or handling a message.
 
 package labrpc
 
@@ -25,9 +31,10 @@ import (
 	"unsafe"
 )
 
-// How a Raft may call what the paper's Figure 2 names, in small letters or not. Add what yours says; "a.b" is the field
-// b of the field a.
-var names = map[string]string{
+// fieldNames maps each name in Figure 2 of the Raft paper to the names that an implementation may
+// use for it, separated by spaces. If your implementation uses a different name, add it here. Field
+// names are case-insensitive, and "a.b" means field b of field a.
+var fieldNames = map[string]string{
 	"currentTerm": "currentTerm term",
 	"votedFor":    "votedFor voteFor",
 	"role":        "role state status raftState",
@@ -35,13 +42,13 @@ var names = map[string]string{
 	"commitIndex": "commitIndex",
 	"lastApplied": "lastApplied",
 	"matchIndex":  "matchIndex",
-	// of an entry of the log
+	// Fields of a log entry.
 	"entry.term":  "term",
 	"entry.value": "command cmd",
-	// the methods that handle requests, by the end of their names
+	// RPC handlers, matched by the suffix of the method name.
 	"RequestVote":   "RequestVote",
 	"AppendEntries": "AppendEntries AppendEntry",
-	// of requests and answers
+	// Fields of RPC arguments and replies.
 	"term":         "term",
 	"candidateId":  "candidateId",
 	"lastLogIndex": "lastLogIndex",
@@ -55,20 +62,23 @@ var names = map[string]string{
 	"success":      "success",
 }
 
-// Mutex takes the place of sync.Mutex, and of sync.RWMutex, in the struct of the Raft.
+// Mutex replaces sync.Mutex or sync.RWMutex in the Raft struct. After Record has been called, each
+// critical section between Lock and Unlock is recorded as one step.
 type Mutex struct {
 	sync.RWMutex
-	server *server // nil if nothing is recorded
+	server *server // nil if recording is disabled
 }
 
-// Record begins to record a Raft, given as the pointer to its struct.
+// Record starts recording a server. The argument must be a pointer to the server's Raft struct.
+// Record does nothing if RAFT_TRACE is not set.
 func (m *Mutex) Record(raft interface{}) {
 	if recording {
 		m.server = start(reflect.ValueOf(raft).Elem())
 	}
 }
 
-// Unlock writes down what was done since Lock, before anybody else can do more.
+// Unlock records the step taken since Lock and then releases the mutex. Recording under the lock
+// keeps the trace lines in the same order as the steps.
 func (m *Mutex) Unlock() {
 	if m.server != nil {
 		m.server.record()
@@ -76,19 +86,21 @@ func (m *Mutex) Unlock() {
 	m.RWMutex.Unlock()
 }
 
-// A server from its start to its crash. The next one goes on in the same file.
+// server records one Raft server from its start until it crashes. After a restart, a new server
+// value appends to the same trace file.
 type server struct {
-	me      int
-	peers   []*ClientEnd
-	fields  map[string]reflect.Value // of the Raft, by the names of Figure 2
-	dead    reflect.Value            // what Kill sets
-	trace   *Recorder
-	term    int64         // in the last line
-	written string        // the state in the last line, but for the log
-	log     reflect.Value // a copy of the log in the last line
+	me        int
+	peers     []*ClientEnd
+	fields    map[string]reflect.Value // the Raft struct's fields, keyed by their Figure 2 names
+	dead      reflect.Value            // the field that Kill sets
+	trace     *Recorder
+	term      int64         // currentTerm at the last observation
+	lastState string        // the last observed state, excluding the log
+	log       reflect.Value // a copy of the last observed log
 }
 
-// What a goroutine has to handle: a request, or the answer that came from an end.
+// message is an RPC request or reply that a goroutine has received and is about to handle. For a
+// reply, end is the endpoint that was called. For a request, end is nil.
 type message struct {
 	kind        string
 	args, reply reflect.Value
@@ -96,20 +108,21 @@ type message struct {
 }
 
 var (
-	// Runs are the folders of the tests so far.
+	// Runs lists the trace directories of the tests that have run so far.
 	Runs []string
 
 	recording = On()
-	started   int32    // how many servers have called Record
-	received  sync.Map // messages, by goroutine
+	started   int32    // number of calls to Record
+	received  sync.Map // goroutine ID -> the message that the goroutine is handling
 
 	rolesMu sync.Mutex
-	roles   []string // the values of the role, in the order in which they occurred
+	roles   []string // distinct values of the role field, in order of first appearance
 )
 
-// ---- What the network calls
+// Wrappers around the labrpc network.
 
-// MakeNetwork begins a run, if a test calls it.
+// MakeNetwork creates a network. If recording is enabled and the caller is a test or benchmark,
+// MakeNetwork also creates a new trace directory for that test.
 func MakeNetwork() *Network {
 	test := regexp.MustCompile(`\.((?:Test|Benchmark)\w+)`).FindSubmatch(debug.Stack())
 	if recording && test != nil {
@@ -120,43 +133,46 @@ func MakeNetwork() *Network {
 	return makeNetwork()
 }
 
-// MakeService notes each request before the Raft handles it.
+// MakeService creates a service whose RequestVote and AppendEntries handlers save each request for
+// the recorder before they handle it.
 func MakeService(receiver interface{}) *Service {
 	service, found := makeService(receiver), map[string]bool{}
 	for name, method := range service.methods {
-		kind, handle := kindOf(name), method.Func
+		kind, handle := rpcKind(name), method.Func
 		if kind == "" {
 			continue
 		}
 		if atomic.LoadInt32(&started) == 0 {
-			log.Fatal("RAFT_TRACE: nothing is recorded, since Make does not call rf.mu.Record(rf)")
+			log.Fatal("RAFT_TRACE: no server is being recorded; call rf.mu.Record(rf) in Make")
 		}
 		method.Func = reflect.MakeFunc(handle.Type(), func(in []reflect.Value) []reflect.Value {
-			received.Store(goroutine(), message{kind: kind, args: in[1]})
+			received.Store(goroutineID(), message{kind: kind, args: in[1]})
 			return handle.Call(in)
 		})
 		service.methods[name], found[kind] = method, true
 	}
 	if len(found) == 1 {
-		must(errors.New("RequestVote or AppendEntries is not found: say in raft_trace.go what the Raft calls it"))
+		must(errors.New("cannot find the RequestVote or AppendEntries handler; add its name to fieldNames in raft_trace.go"))
 	}
 	return service
 }
 
-// Call notes the answer, which the same goroutine handles.
+// Call sends an RPC and reports whether a reply arrived. It saves the reply for the recorder, which
+// assumes that the calling goroutine also handles the reply.
 func (e *ClientEnd) Call(method string, args interface{}, reply interface{}) bool {
-	answered := e.call(method, args, reply)
-	if kind := kindOf(method); kind != "" && answered {
-		received.Store(goroutine(), message{kind, reflect.ValueOf(args), reflect.ValueOf(reply), e})
+	ok := e.call(method, args, reply)
+	if kind := rpcKind(method); kind != "" && ok {
+		received.Store(goroutineID(), message{kind, reflect.ValueOf(args), reflect.ValueOf(reply), e})
 	}
-	return answered
+	return ok
 }
 
-// DeleteServer is a crash. What the server does from now on does not reach its file.
+// DeleteServer removes a server from the network, which simulates a crash. Steps that the server's
+// goroutines take afterward are left out of the trace.
 func (rn *Network) DeleteServer(name interface{}) {
 	if recording {
-		words := strings.Split(fmt.Sprint(name), "-")
-		path := pathOf("s" + words[len(words)-1])
+		parts := strings.Split(fmt.Sprint(name), "-")
+		path := tracePath("s" + parts[len(parts)-1])
 		closeFile(path)
 		if file, err := os.Stat(path); err == nil {
 			must(os.Setenv("RAFT_TRACE_"+path, strconv.FormatInt(file.Size(), 10)))
@@ -165,10 +181,11 @@ func (rn *Network) DeleteServer(name interface{}) {
 	rn.deleteServer(name)
 }
 
-// The RPC of the paper that a method is, if it is one and is recorded.
-func kindOf(method string) string {
+// rpcKind returns "RequestVote" or "AppendEntries" if method names one of these RPCs. It returns ""
+// for any other method, including pre-votes, and if recording is disabled.
+func rpcKind(method string) string {
 	for _, kind := range []string{"RequestVote", "AppendEntries"} {
-		for _, name := range strings.Fields(names[kind]) {
+		for _, name := range strings.Fields(fieldNames[kind]) {
 			if recording && strings.HasSuffix(method, name) && !strings.Contains(method, "Pre") {
 				return kind
 			}
@@ -177,29 +194,30 @@ func kindOf(method string) string {
 	return ""
 }
 
-func goroutine() string {
+func goroutineID() string {
 	text := make([]byte, 32)
 	return strings.Fields(string(text[:runtime.Stack(text, false)]))[1]
 }
 
-// ---- Files
+// Trace files.
 
-func id(i int) string { return "s" + strconv.Itoa(i) }
+func serverID(i int) string { return "s" + strconv.Itoa(i) }
 
-// Begins the file of a server, or goes on in it with what the server found on its disk.
+// start finds the Figure 2 fields in a Raft struct and opens the server's trace file. If the server
+// is restarting, start also records the state that the server read from its persister.
 func start(raft reflect.Value) *server {
-	s := &server{me: int(number(named(raft, "me"))), dead: named(raft, "dead"), fields: map[string]reflect.Value{}}
-	s.peers = named(raft, "peers").Interface().([]*ClientEnd)
+	s := &server{me: int(intValue(fieldByName(raft, "me"))), dead: fieldByName(raft, "dead"), fields: map[string]reflect.Value{}}
+	s.peers = fieldByName(raft, "peers").Interface().([]*ClientEnd)
 	s.open()
 	atomic.AddInt32(&started, 1)
 	for i, name := range []string{"currentTerm", "votedFor", "role", "log", "commitIndex", "lastApplied", "matchIndex"} {
-		field := find(raft, name)
+		field := findField(raft, name)
 		if list := name == "log" || name == "matchIndex"; field.IsValid() && list == (field.Kind() == reflect.Slice) {
 			s.fields[name] = field
-		} else if i < 4 { // without these, whole steps would be missing
-			must(fmt.Errorf("%s is not found: say in raft_trace.go what the Raft calls it", name))
+		} else if i < 4 { // the first four fields are required to detect every step
+			must(fmt.Errorf("cannot find the field for %s; add its name to fieldNames in raft_trace.go", name))
 		} else {
-			log.Printf("RAFT_TRACE: %s is not recorded: say in raft_trace.go what the Raft calls it", name)
+			log.Printf("RAFT_TRACE: cannot find the field for %s, so it is not recorded; add its name to fieldNames in raft_trace.go", name)
 		}
 	}
 	s.log = reflect.MakeSlice(s.fields["log"].Type(), 0, 0)
@@ -210,17 +228,19 @@ func start(raft reflect.Value) *server {
 }
 
 func (s *server) open() {
-	// What a process wrote between its crash and its end is removed.
-	path := pathOf(id(s.me))
+	// A server that runs in its own process can keep writing after its simulated crash. Truncate
+	// the file to the size that DeleteServer saved.
+	path := tracePath(serverID(s.me))
 	if size, err := strconv.ParseInt(os.Getenv("RAFT_TRACE_"+path), 10, 64); err == nil {
 		must(os.Truncate(path, size))
 	}
 	servers := []string{}
 	for i := range s.peers {
-		servers = append(servers, id(i))
+		servers = append(servers, serverID(i))
 	}
-	// Leaders send again from further back; what a server did while it crashed may be missing.
-	s.trace = Open(id(s.me), servers, Object{"accept": []string{"AppendEntries.nextIndex"}, "logMayLoseTail": true})
+	// Accept leaders that resend entries from before nextIndex. Also tell the checker that a
+	// server's last steps before a crash may be missing from the trace.
+	s.trace = Open(serverID(s.me), servers, Object{"accept": []string{"AppendEntries.nextIndex"}, "logMayLoseTail": true})
 }
 
 func (s *server) write(line Object) {
@@ -228,21 +248,23 @@ func (s *server) write(line Object) {
 	s.trace.Flush()
 }
 
-// ---- What a line says
+// Trace lines.
 
+// record writes a line for the critical section that is ending, unless the server did nothing.
 func (s *server) record() {
 	term := s.term
 	state, changed := s.observe()
-	// Some have a fourth role, which Kill gives them.
+	// In some implementations, Kill sets a fourth role. Treat that role as a crash.
 	if role := state["role"]; role != "Follower" && role != "Candidate" && role != "Leader" && s.isKilled() {
 		s.trace.Close()
 	}
 	var handled Object
-	if found, is := received.LoadAndDelete(goroutine()); is {
+	if found, ok := received.LoadAndDelete(goroutineID()); ok {
 		m := found.(message)
-		handled = s.show(m)
-		// An answer of a later term that is not taken was dropped unread.
-		if term, shown := handled["term"].(int64); shown && m.end != nil && term > number(s.fields["currentTerm"]) {
+		handled = s.encodeMessage(m)
+		// If a reply has a higher term that the server did not adopt, the server must have dropped
+		// the reply without reading it.
+		if term, hasTerm := handled["term"].(int64); hasTerm && m.end != nil && term > intValue(s.fields["currentTerm"]) {
 			handled = nil
 		}
 	}
@@ -259,63 +281,66 @@ func (s *server) isKilled() bool {
 	return s.dead.Kind() == reflect.Int32 && atomic.LoadInt32(s.dead.Addr().Interface().(*int32)) != 0
 }
 
-// The state, of the log only what is new, and whether it differs from the last line.
+// observe returns the server's state and reports whether it has changed since the last call. The
+// state includes only the part of the log that changed.
 func (s *server) observe() (Object, bool) {
 	state := Object{}
 	for name, field := range s.fields {
 		switch name {
 		case "role":
-			state[name] = role(field)
+			state[name] = roleName(field)
 		case "votedFor":
 			state[name] = nil
-			// Nobody votes in term 0, whatever the field begins with.
-			if n := int(number(field)); n >= 0 && n < len(s.peers) && number(s.fields["currentTerm"]) > 0 {
-				state[name] = id(n)
+			// No server votes in term 0, so ignore the field's initial value.
+			if n := int(intValue(field)); n >= 0 && n < len(s.peers) && intValue(s.fields["currentTerm"]) > 0 {
+				state[name] = serverID(n)
 			}
 		case "currentTerm", "commitIndex", "lastApplied":
-			state[name] = count(field)
+			state[name] = nonNegative(field)
 		}
 	}
 	if match, found := s.fields["matchIndex"]; found && state["role"] == "Leader" {
-		known := Object{}
+		matchIndex := Object{}
 		for i := range s.peers {
 			if i != s.me {
-				known[id(i)] = count(match.Index(i))
+				matchIndex[serverID(i)] = nonNegative(match.Index(i))
 			}
 		}
-		state["matchIndex"] = known
+		state["matchIndex"] = matchIndex
 	}
 	text := fmt.Sprint(state)
-	changed := text != s.written
-	s.written, s.term = text, count(s.fields["currentTerm"])
+	changed := text != s.lastState
+	s.lastState, s.term = text, nonNegative(s.fields["currentTerm"])
 	return state, s.observeLog(state) || changed
 }
 
+// observeLog adds the changed part of the log to state and reports whether the log has changed.
 func (s *server) observeLog(state Object) bool {
 	log := s.fields["log"]
-	before := 0 // many have something at 0 that is no entry, so that the first is at 1
-	if log.Len() > 0 && count(need(log.Index(0), "entry.term")) == 0 {
-		before = 1
-	} else if s.log.Len() > 0 && count(need(s.log.Index(0), "entry.term")) == 0 {
-		must(errors.New("a snapshot has taken the place of entries, which is not recorded; leave such tests out"))
+	dummies := 0 // 1 if the log starts with a dummy entry at index 0
+	if log.Len() > 0 && nonNegative(mustFindField(log.Index(0), "entry.term")) == 0 {
+		dummies = 1
+	} else if s.log.Len() > 0 && nonNegative(mustFindField(s.log.Index(0), "entry.term")) == 0 {
+		must(errors.New("the log was compacted, but this recorder does not support snapshots; skip the snapshot tests"))
 	}
-	same := alike(s.log, log)
-	changed := same < log.Len() || same < s.log.Len()
-	if !changed && same > 0 {
-		state["lastLogIndex"] = same - before
+	common := commonPrefixLen(s.log, log)
+	changed := common < log.Len() || common < s.log.Len()
+	if !changed && common > 0 {
+		state["lastLogIndex"] = common - dummies
 		return false
 	}
-	s.log = reflect.AppendSlice(s.log.Slice(0, same), log.Slice(same, log.Len()))
-	if same < before {
-		same = before
+	s.log = reflect.AppendSlice(s.log.Slice(0, common), log.Slice(common, log.Len()))
+	if common < dummies {
+		common = dummies
 	}
-	state["logTail"] = Object{"from": same - before + 1, "entries": entries(log.Slice(same, log.Len()))}
+	state["logTail"] = Object{"from": common - dummies + 1, "entries": entries(log.Slice(common, log.Len()))}
 	return changed
 }
 
-// How many elements two slices have in common, from the first one on. Their memory is compared, which is fast.
-func alike(a, b reflect.Value) int {
-	x, y := memory(a), memory(b)
+// commonPrefixLen returns the number of leading elements that two slices have in common. It
+// compares raw memory, which is much faster than comparing the elements by reflection.
+func commonPrefixLen(a, b reflect.Value) int {
+	x, y := rawBytes(a), rawBytes(b)
 	n := 0
 	if len(x) <= len(y) && bytes.Equal(x, y[:len(x)]) {
 		n = len(x)
@@ -326,7 +351,7 @@ func alike(a, b reflect.Value) int {
 	return n / int(a.Type().Elem().Size())
 }
 
-func memory(slice reflect.Value) (content []byte) {
+func rawBytes(slice reflect.Value) (content []byte) {
 	length := slice.Len() * int(slice.Type().Elem().Size())
 	header := (*reflect.SliceHeader)(unsafe.Pointer(&content))
 	header.Data, header.Len, header.Cap = slice.Pointer(), length, length
@@ -336,19 +361,21 @@ func memory(slice reflect.Value) (content []byte) {
 func entries(slice reflect.Value) []Object {
 	list := []Object{}
 	for i := 0; i < slice.Len(); i++ {
-		entry := Object{"term": count(need(slice.Index(i), "entry.term"))}
-		if value := find(slice.Index(i), "entry.value"); value.IsValid() {
+		entry := Object{"term": nonNegative(mustFindField(slice.Index(i), "entry.term"))}
+		if value := findField(slice.Index(i), "entry.value"); value.IsValid() {
 			entry["value"] = fmt.Sprint(value)
 		}
-		if entry["term"] != int64(0) { // otherwise it is what lies before the first entry
+		if entry["term"] != int64(0) { // skip the dummy entry, which has term 0
 			list = append(list, entry)
 		}
 	}
 	return list
 }
 
-// Nobody leads who was not a candidate, and all begin as followers: the order tells what the values mean.
-func role(field reflect.Value) string {
+// roleName translates the value of an implementation's role field to "Follower", "Candidate", or
+// "Leader". Every server starts as a follower and must be a candidate before it can be leader, so
+// the first three distinct values appear in that order. Any other value is returned as a string.
+func roleName(field reflect.Value) string {
 	value := fmt.Sprint(field)
 	rolesMu.Lock()
 	defer rolesMu.Unlock()
@@ -363,52 +390,54 @@ func role(field reflect.Value) string {
 	return value
 }
 
-// The message as the paper has it; nil if it is none between servers.
-func (s *server) show(m message) Object {
-	shown := Object{"type": m.kind + "Request", "dest": id(s.me)}
+// encodeMessage converts m to the trace format. It returns nil if the server sent m to itself.
+func (s *server) encodeMessage(m message) Object {
+	encoded := Object{"type": m.kind + "Request", "dest": serverID(s.me)}
 	content, fields := m.args, "term lastLogIndex lastLogTerm prevLogIndex prevLogTerm entries leaderCommit"
 	if m.end != nil {
-		shown["type"] = m.kind + "Response"
+		encoded["type"] = m.kind + "Response"
 		content, fields = m.reply, "term voteGranted success"
 	}
 	for i, end := range s.peers {
 		if end == m.end {
-			shown["source"] = id(i)
+			encoded["source"] = serverID(i)
 		}
 	}
 	for _, name := range []string{"candidateId", "leaderId"} {
-		if field := find(m.args, name); m.end == nil && field.IsValid() {
-			shown["source"] = id(int(number(field)))
+		if field := findField(m.args, name); m.end == nil && field.IsValid() {
+			encoded["source"] = serverID(int(intValue(field)))
 		}
 	}
-	if shown["source"] == shown["dest"] {
+	if encoded["source"] == encoded["dest"] {
 		return nil
 	}
 	for _, name := range strings.Fields(fields) {
-		if field := find(content, name); !field.IsValid() {
+		if field := findField(content, name); !field.IsValid() {
 			continue
 		} else if name == "entries" {
-			shown[name] = entries(field)
+			encoded[name] = entries(field)
 		} else if name == "voteGranted" || name == "success" {
-			shown[name] = fmt.Sprint(field) == "true" || fmt.Sprint(field) == "1"
+			encoded[name] = fmt.Sprint(field) == "true" || fmt.Sprint(field) == "1"
 		} else {
-			shown[name] = count(field)
+			encoded[name] = nonNegative(field)
 		}
 	}
-	if shown["success"] == true {
-		// How far this answer goes is known from what was asked.
-		shown["matchIndex"] = count(reflect.ValueOf(number(need(m.args, "prevLogIndex")) + int64(need(m.args, "entries").Len())))
+	if encoded["success"] == true {
+		// A Figure 2 reply has no matchIndex, so compute it from the request.
+		encoded["matchIndex"] = nonNegative(reflect.ValueOf(intValue(mustFindField(m.args, "prevLogIndex")) + int64(mustFindField(m.args, "entries").Len())))
 	}
-	return shown
+	return encoded
 }
 
-// ---- Reading a struct, whatever its fields are called
+// Reflection helpers.
 
-func find(in reflect.Value, name string) reflect.Value {
-	for _, path := range strings.Fields(names[name]) {
+// findField returns the struct field that fieldNames lists for name, or the zero Value if the
+// struct has no such field.
+func findField(in reflect.Value, name string) reflect.Value {
+	for _, path := range strings.Fields(fieldNames[name]) {
 		at := in
 		for _, step := range strings.Split(path, ".") {
-			at = named(at, step)
+			at = fieldByName(at, step)
 		}
 		if at.IsValid() {
 			return at
@@ -417,21 +446,22 @@ func find(in reflect.Value, name string) reflect.Value {
 	return reflect.Value{}
 }
 
-// The same for what a line cannot do without.
-func need(in reflect.Value, name string) reflect.Value {
-	field := find(in, name)
+// mustFindField is like findField, but exits the program if the field does not exist.
+func mustFindField(in reflect.Value, name string) reflect.Value {
+	field := findField(in, name)
 	if !field.IsValid() {
-		must(fmt.Errorf("%s is not found: say in raft_trace.go what the Raft calls it", name))
+		must(fmt.Errorf("cannot find the field for %s; add its name to fieldNames in raft_trace.go", name))
 	}
 	return field
 }
 
-func named(in reflect.Value, name string) reflect.Value {
+func fieldByName(in reflect.Value, name string) reflect.Value {
 	in = reflect.Indirect(in)
 	for i := 0; in.Kind() == reflect.Struct && i < in.NumField(); i++ {
 		if strings.EqualFold(in.Type().Field(i).Name, name) {
 			if in.CanAddr() {
-				// As if its name began with a capital letter: otherwise it cannot be copied.
+				// Package reflect refuses to copy unexported fields, so access the field by its
+				// address.
 				return reflect.NewAt(in.Field(i).Type(), unsafe.Pointer(in.Field(i).UnsafeAddr())).Elem()
 			}
 			return in.Field(i)
@@ -440,16 +470,16 @@ func named(in reflect.Value, name string) reflect.Value {
 	return reflect.Value{}
 }
 
-// A term or an index; what is less than nothing is nothing.
-func count(v reflect.Value) int64 {
-	if n := number(v); n > 0 {
+// nonNegative returns a term or index, replacing a negative placeholder such as -1 with 0.
+func nonNegative(v reflect.Value) int64 {
+	if n := intValue(v); n > 0 {
 		return n
 	}
 	return 0
 }
 
-// A whole number; that of a pointer to nothing is -1.
-func number(v reflect.Value) int64 {
+// intValue returns the value of an integer or a pointer to an integer, or -1 for a nil pointer.
+func intValue(v reflect.Value) int64 {
 	if v.Kind() == reflect.Ptr && v.IsNil() {
 		return -1
 	}

@@ -1,5 +1,5 @@
-// Has `raft-conformance check` judge what the tests of the lab have recorded. It is in a package of its own since Go
-// runs the tests of that one last.
+// This file runs `raft-conformance check` on the traces that the lab's tests recorded. It is in the
+// external test package because Go runs that package's tests after those of package raft.
 
 package raft_test
 
@@ -12,24 +12,25 @@ import (
 	"lab/labrpc"
 )
 
-// Whichever tests -run chooses, they get their verdict.
+// TestMain adds TestConformance to the -run pattern, so that the selected tests are always checked.
 func TestMain(m *testing.M) {
 	flag.Parse()
-	if chosen := flag.Lookup("test.run").Value; labrpc.On() && chosen.String() != "" {
-		_ = chosen.Set(chosen.String() + "|^TestConformance$")
+	if pattern := flag.Lookup("test.run").Value; labrpc.On() && pattern.String() != "" {
+		_ = pattern.Set(pattern.String() + "|^TestConformance$")
 	}
 	os.Exit(m.Run())
 }
 
+// TestConformance checks the trace of each test that has run, in one subtest per trace.
 func TestConformance(t *testing.T) {
 	if !labrpc.On() {
 		t.Skip("RAFT_TRACE is not set")
 	}
 	if len(labrpc.Runs) == 0 {
-		t.Fatal("no test has run before this one, so nothing is recorded")
+		t.Fatal("there are no traces to check; run at least one Raft test before TestConformance")
 	}
 	for _, run := range labrpc.Runs {
-		t.Run(filepath.Base(run), func(t *testing.T) { labrpc.Judge(t, run) })
+		t.Run(filepath.Base(run), func(t *testing.T) { labrpc.CheckRun(t, run) })
 	}
 	labrpc.Runs = nil
 }

@@ -1,7 +1,8 @@
-// Records a RawNode of etcd's Raft: docs/RecorderEtcd.md.
+// This file records a RawNode from etcd's Raft library. See docs/RecorderEtcd.md.
 //
-// The node is read by reflection. The library shows the outcome of a step only in a Ready, which mixes several steps;
-// and no type covers its versions, whose messages were values up to 3.6 and are pointers since.
+// It reads the node's state by reflection, for two reasons. First, the library exposes the results
+// of a step only in a Ready, which can combine several steps. Second, no single Go type covers all
+// supported versions: messages are values through v3.6 and pointers in later versions.
 
 package rafttrace
 
@@ -18,8 +19,9 @@ import (
 	"unsafe"
 )
 
-// What the library does otherwise than the paper, and is safe: docs/Differences.md has each.
-var etcdDiffers = []string{
+// etcdDeviations lists the safe ways in which etcd's Raft library deviates from the paper. The
+// trace header tells the checker to accept them. See docs/Differences.md.
+var etcdDeviations = []string{
 	"AppendEntries.nextIndex",
 	"AppendEntries.prevLogIndex",
 	"AppendEntriesResponse.matchIndex",
@@ -29,33 +31,39 @@ var etcdDiffers = []string{
 	"TakeSnapshot.snapshot",
 }
 
-// Cluster is the same on all servers of a run.
+// Cluster describes the membership of a recorded cluster. It must be identical on all servers.
 type Cluster struct {
-	Founders []uint64 // the first voters
-	Joining  []uint64 // all that are added later
-	Joint    bool     // whether voters change by joint consensus, and not one at a time
+	InitialVoters []uint64 // IDs of the voters in the initial configuration
+	Joining       []uint64 // IDs of all servers that are added later
+	Joint         bool     // true for joint consensus, false for single-server changes
 }
 
-// Node records a RawNode whose messages are of type M. Like that, it is for one goroutine at a time.
+// Node records a RawNode whose messages have type M. Like RawNode, it is not safe for concurrent
+// use.
 type Node[M any] struct {
 	step        func(M) error
-	*etcdServer // nil if nothing is recorded
+	*etcdServer // nil if recording is disabled
 }
 
-// Etcd begins to record a *raft.RawNode, which has done nothing yet but Bootstrap.
+// Etcd starts recording node, which must be a *raft.RawNode. Call Etcd each time the server starts,
+// after Bootstrap (if used) and before any other method of the node.
+//
+// If RAFT_TRACE is not set, the returned Node forwards calls without recording them. Otherwise,
+// Etcd exits the program if the node uses AsyncStorageWrites, which is not supported.
 func Etcd[M any](node interface{ Step(M) error }, cluster Cluster) *Node[M] {
 	n := &Node[M]{step: node.Step}
 	if On() {
 		raw := view{reflect.ValueOf(node)}
 		if raw.has("asyncStorageWrites") && raw.at("asyncStorageWrites").flag() {
-			must(errors.New("a node with AsyncStorageWrites cannot be recorded; turn that off in this test"))
+			must(errors.New("cannot record a node that uses AsyncStorageWrites; disable that option in this test"))
 		}
 		n.etcdServer = startEtcd(raw.at("raft"), cluster)
 	}
 	return n
 }
 
-// Step takes the place of the node's own.
+// Step passes a message to the node's Step method, records the resulting step, and returns the
+// node's error. Call it instead of RawNode.Step.
 func (n *Node[M]) Step(message M) error {
 	if n.etcdServer == nil {
 		return n.step(message)
@@ -64,37 +72,39 @@ func (n *Node[M]) Step(message M) error {
 	received := view{reflect.ValueOf(&message).Elem()}
 	sent := n.sentBy(func() { err = n.step(message) })
 	if err == nil {
-		n.tell(etcdMessage(received), sent)
+		n.recordStep(etcdMessage(received), sent)
 	}
 	return err
 }
 
-// Act goes around each other call that changes the node: Tick, Campaign, Propose, ApplyConfChange, Advance and so on.
+// Act runs call and records the resulting step. Wrap every call other than Step that changes the
+// node, such as Tick, Campaign, Propose, ApplyConfChange, and Advance.
 func (n *Node[M]) Act(call func()) {
 	if n.etcdServer == nil {
 		call()
 	} else {
-		n.tell(nil, n.sentBy(call))
+		n.recordStep(nil, n.sentBy(call))
 	}
 }
 
-// Flush writes the steps so far. Call it when a Ready is on disk, before its messages leave.
+// Flush writes the buffered steps to the trace file. Call it after persisting a Ready and before
+// sending the Ready's messages.
 func (n *Node[M]) Flush() {
 	if n.etcdServer != nil {
-		n.cover(n.firstIndex() - 1)
+		n.recordSnapshot(n.firstIndex() - 1)
 		n.trace.Flush()
 	}
 }
 
-// ---- Lines
+// Trace lines.
 
 type etcdServer struct {
-	trace     *Recorder
-	raft, log view
-	storage   etcdStorage
-	told      etcdState         // by the last line
-	restored  uint64            // commitIndex at the restart
-	terms     map[uint64]uint64 // by index: a heartbeat may follow an entry that is cut off by now
+	trace         *Recorder
+	raft, log     view
+	storage       etcdStorage
+	recorded      etcdState         // the state in the most recent line
+	restartCommit uint64            // commitIndex at the time of the restart
+	terms         map[uint64]uint64 // index -> term, for heartbeats that refer to compacted entries
 }
 
 type etcdStorage interface {
@@ -107,21 +117,21 @@ type etcdState struct {
 	role                        string
 	term, vote, commit, applied uint64
 	last, lastTerm, transferee  uint64
-	covered                     uint64 // by a snapshot
+	snapshotIndex               uint64 // last index included in a snapshot
 	members                     members
 	next, match                 Object
-	// After a restart a server may apply its log anew, and one that joins begins without any voters. Its configuration is
-	// not told until it has caught up.
-	replays, joins bool
+	// A restarted server may be reapplying its log, and a joining server starts with an empty
+	// configuration. In both cases, the trace omits the configuration until the server catches up.
+	replaying, joining bool
 }
 
 func startEtcd(raft view, cluster Cluster) *etcdServer {
 	s := &etcdServer{raft: raft, log: raft.at("raftLog"), terms: map[uint64]uint64{}}
 	s.storage = s.log.at("storage").Interface().(etcdStorage)
 	me := etcdName(raft.at("id").number())
-	s.told = etcdState{members: membersOf(s.tracker()), covered: coveredBefore(me)}
-	s.told.joins = len(s.told.members.voters) == 0
-	s.told = s.observe()
+	s.recorded = etcdState{members: membersOf(s.tracker()), snapshotIndex: lastRecordedSnapshot(me)}
+	s.recorded.joining = len(s.recorded.members.voters) == 0
+	s.recorded = s.observe()
 	s.rememberTerms(s.firstIndex() - 1)
 	options := []string{"LeaderNoOp", "ConfigurationAppliedLate", "LeadershipTransfer", "Compaction"}
 	for option, isOn := range map[string]bool{
@@ -134,40 +144,42 @@ func startEtcd(raft view, cluster Cluster) *etcdServer {
 	}
 	slices.Sort(options)
 	header := Object{
-		"implementation": Object{"name": "etcd raft"}, "options": options, "accept": etcdDiffers,
-		"initialVoters": etcdNames(cluster.Founders),
+		"implementation": Object{"name": "etcd raft"}, "options": options, "accept": etcdDeviations,
+		"initialVoters": etcdNames(cluster.InitialVoters),
 	}
-	if s.told.last > 0 {
-		// The entries of Bootstrap say no more than initialVoters does.
+	if s.recorded.last > 0 {
+		// Bootstrap appends configuration entries that only repeat initialVoters, so record just
+		// their terms.
 		log := []Object{}
-		for index := s.told.covered + 1; index <= s.told.last; index++ {
+		for index := s.recorded.snapshotIndex + 1; index <= s.recorded.last; index++ {
 			log = append(log, Object{"term": s.termAt(index)})
 		}
-		header["initial"] = Object{me: with(Object{"log": log}, s.state(s.told))}
+		header["initial"] = Object{me: with(Object{"log": log}, s.state(s.recorded))}
 	}
-	s.trace = Open(me, etcdNames(slices.Concat(cluster.Founders, cluster.Joining)), header)
+	s.trace = Open(me, etcdNames(slices.Concat(cluster.InitialVoters, cluster.Joining)), header)
 	if s.trace.Restarted() {
-		s.restored = s.told.commit
-		s.told = s.observe()
-		s.trace.Record(Object{"action": "Restart", "state": s.state(s.told), "sent": []Object{}})
+		s.restartCommit = s.recorded.commit
+		s.recorded = s.observe()
+		s.trace.Record(Object{"action": "Restart", "state": s.state(s.recorded), "sent": []Object{}})
 		s.trace.Flush()
 	}
 	return s
 }
 
-// How far the last snapshot in a server's file goes, which may be further than its log is cut.
-func coveredBefore(server string) (index uint64) {
+// lastRecordedSnapshot returns the last included index of the latest snapshot in a server's trace
+// file, or 0 if there is none. The server may not have compacted its log that far.
+func lastRecordedSnapshot(server string) (index uint64) {
 	const field = `"snapshot":{"lastIncludedIndex":`
-	before, _ := os.ReadFile(pathOf(server)) // there is none at the first start
+	before, _ := os.ReadFile(tracePath(server)) // the file does not exist on the first start
 	if at := bytes.LastIndex(before, []byte(field)); at >= 0 {
 		_, _ = fmt.Sscanf(string(before[at:]), field+"%d", &index)
 	}
 	return index
 }
 
-// The messages that a call adds to those which wait for the next Ready.
+// sentBy runs call and returns the messages that the call queued for the next Ready.
 func (s *etcdServer) sentBy(call func()) (sent []view) {
-	s.cover(s.firstIndex() - 1)
+	s.recordSnapshot(s.firstIndex() - 1)
 	queues := []view{s.raft.at("msgs")}
 	if s.raft.has("msgsAfterAppend") {
 		queues = append(queues, s.raft.at("msgsAfterAppend"))
@@ -183,72 +195,77 @@ func (s *etcdServer) sentBy(call func()) (sent []view) {
 	return sent
 }
 
-// Tells of a snapshot, which shows only when the log is cut or when it is sent.
-func (s *etcdServer) cover(index uint64) {
-	if index > s.told.covered {
-		s.told.covered = index
+// recordSnapshot records a TakeSnapshot step if index is beyond the last recorded snapshot. The
+// recorder can detect a snapshot only when the log is compacted or the snapshot is sent.
+func (s *etcdServer) recordSnapshot(index uint64) {
+	if index > s.recorded.snapshotIndex {
+		s.recorded.snapshotIndex = index
 		state := Object{"snapshot": Object{"lastIncludedIndex": index}}
 		s.trace.Record(Object{"action": "TakeSnapshot", "state": state, "sent": []Object{}})
 	}
 }
 
-// Adds a line, unless nothing has happened that the paper knows of: a message that is ignored is as good as lost.
-func (s *etcdServer) tell(received Object, messages []view) {
+// recordStep records the message received (or nil), the messages sent, and the resulting state. It
+// records nothing if the step had no effect in the paper's model, because an ignored message is
+// equivalent to a lost message.
+func (s *etcdServer) recordStep(received Object, messages []view) {
 	sent := []Object{}
 	for _, m := range messages {
-		if said := s.sending(m, received); said != nil {
-			sent = append(sent, said)
+		if encoded := s.encodeOutgoing(m, received); encoded != nil {
+			sent = append(sent, encoded)
 		}
 	}
-	was, now := s.told, s.observe()
-	// Who has the last entry of a snapshot only commits up to there. By the paper it takes the snapshot, too.
-	if received["type"] == "InstallSnapshotRequest" && now.commit > was.commit {
-		now.covered = now.commit
+	prev, now := s.recorded, s.observe()
+	// If a follower already has a snapshot's last entry, the library only advances commitIndex. In
+	// the paper, the follower also installs the snapshot (Figure 13).
+	if received["type"] == "InstallSnapshotRequest" && now.commit > prev.commit {
+		now.snapshotIndex = now.commit
 	}
-	if len(sent) == 0 && received["voteGranted"] != true && reflect.DeepEqual(was, now) {
+	if len(sent) == 0 && received["voteGranted"] != true && reflect.DeepEqual(prev, now) {
 		return
 	}
-	s.told = now
+	s.recorded = now
 	state := s.state(now)
 	line := Object{"state": state, "sent": sent}
-	from, added := s.added(was)
+	from, appended := s.newEntries(prev)
 	s.rememberTerms(from)
-	entries := etcdEntries(added)
-	if len(added) > 0 {
+	entries := etcdEntries(appended)
+	if len(appended) > 0 {
 		state["logTail"] = Object{"from": from, "entries": entries}
 	}
 	if received != nil {
 		line["action"], line["message"] = fmt.Sprint("Handle", received["type"]), received
-	} else if len(added) > 0 && isChange(added[0]) {
-		next := now.members.after(added[0])
-		entries[0]["configuration"] = next.inWords()
-	} else if action := actionBetween(was, now, sent); action != "" {
+	} else if len(appended) > 0 && isConfChange(appended[0]) {
+		next := now.members.apply(appended[0])
+		entries[0]["configuration"] = next.encode()
+	} else if action := inferAction(prev, now, sent); action != "" {
 		line["action"] = action
 	}
 	s.trace.Record(line)
 }
 
-// What a server has done that no message asked for; nothing if it follows by itself.
-func actionBetween(was, now etcdState, sent []Object) string {
-	asks := len(sent) > 0 && sent[0]["type"] == "PreVoteRequest"
+// inferAction returns the action that explains a step in which no message was received. It returns
+// "" if the checker can infer the action itself, such as advancing commitIndex.
+func inferAction(prev, now etcdState, sent []Object) string {
+	sentPreVote := len(sent) > 0 && sent[0]["type"] == "PreVoteRequest"
 	switch {
-	case asks || now.role == "PreCandidate" && was.role != now.role:
+	case sentPreVote || now.role == "PreCandidate" && prev.role != now.role:
 		return "BecomePreCandidate"
-	case now.term > was.term && was.role == "PreCandidate":
+	case now.term > prev.term && prev.role == "PreCandidate":
 		return "BecomeCandidate"
-	case now.term > was.term:
+	case now.term > prev.term:
 		return "Timeout"
-	case now.role == "Leader" && was.role != now.role:
+	case now.role == "Leader" && prev.role != now.role:
 		return "BecomeLeader"
-	case !reflect.DeepEqual(was.members, now.members) && !now.replays && !was.joins && now.applied >= now.covered:
+	case !reflect.DeepEqual(prev.members, now.members) && !now.replaying && !prev.joining && now.applied >= now.snapshotIndex:
 		return "ApplyEntry"
-	case was.role == "Leader" && was.role != now.role:
+	case prev.role == "Leader" && prev.role != now.role:
 		return "QuorumContactLapsed"
-	case now.transferee != was.transferee && now.transferee != 0:
+	case now.transferee != prev.transferee && now.transferee != 0:
 		return "TransferLeadership"
-	case now.transferee != was.transferee:
+	case now.transferee != prev.transferee:
 		return "AbortTransfer"
-	case now.last > was.last:
+	case now.last > prev.last:
 		return "ClientRequest"
 	case len(sent) > 0:
 		return strings.TrimSuffix(sent[0]["type"].(string), "Request")
@@ -256,33 +273,35 @@ func actionBetween(was, now etcdState, sent []Object) string {
 	return ""
 }
 
-// ---- State
+// Server state.
 
 func (s *etcdServer) observe() etcdState {
-	raft, was := s.raft, s.told
+	raft, prev := s.raft, s.recorded
 	now := etcdState{
 		role: strings.TrimPrefix(raft.at("state").name(), "State"),
 		term: raft.at("Term").number(), vote: raft.at("Vote").number(),
-		commit: s.log.at("committed").number(), applied: max(was.applied, s.log.at("applied").number()),
-		last: s.lastIndex(), covered: max(was.covered, s.firstIndex()-1),
+		commit: s.log.at("committed").number(), applied: max(prev.applied, s.log.at("applied").number()),
+		last: s.lastIndex(), snapshotIndex: max(prev.snapshotIndex, s.firstIndex()-1),
 		transferee: raft.at("leadTransferee").number(), members: membersOf(s.tracker()),
 	}
 	now.lastTerm = s.termAt(now.last)
-	// The library counts a change as applied only at Advance.
-	if now.covered == was.covered && !reflect.DeepEqual(was.members, now.members) {
-		now.applied = s.changeBehind(now.applied)
+	// ApplyConfChange changes the configuration immediately, but the library does not update its
+	// applied index until Advance.
+	if now.snapshotIndex == prev.snapshotIndex && !reflect.DeepEqual(prev.members, now.members) {
+		now.applied = s.nextConfChange(now.applied)
 	}
-	now.replays = now.applied < s.restored
-	now.joins = was.joins && !slices.Contains(now.members.all(), raft.at("id").number())
-	// A candidate that a majority has refused calls itself a follower. By the paper it is none until it hears from a leader.
-	if strings.HasSuffix(was.role, "Candidate") && now.role == "Follower" && now.term == was.term && raft.at("lead").IsZero() {
-		now.role = was.role
+	now.replaying = now.applied < s.restartCommit
+	now.joining = prev.joining && !slices.Contains(now.members.all(), raft.at("id").number())
+	// The library turns a candidate into a follower when a majority rejects it. In the paper, the
+	// server remains a candidate until it hears from a leader or sees a higher term.
+	if strings.HasSuffix(prev.role, "Candidate") && now.role == "Follower" && now.term == prev.term && raft.at("lead").IsZero() {
+		now.role = prev.role
 	}
 	if now.role == "Leader" {
 		now.next, now.match = Object{}, Object{}
 		for peers := s.tracker().at("Progress").MapRange(); peers.Next(); {
-			if id, of := peers.Key().Uint(), (view{peers.Value()}); id != raft.at("id").number() {
-				now.next[etcdName(id)], now.match[etcdName(id)] = of.at("Next").number(), of.at("Match").number()
+			if id, progress := peers.Key().Uint(), (view{peers.Value()}); id != raft.at("id").number() {
+				now.next[etcdName(id)], now.match[etcdName(id)] = progress.at("Next").number(), progress.at("Match").number()
 			}
 		}
 	}
@@ -293,13 +312,13 @@ func (s *etcdServer) state(now etcdState) Object {
 	state := Object{
 		"currentTerm": now.term, "votedFor": etcdNameOrNil(now.vote), "role": now.role, "commitIndex": now.commit,
 		"lastLogIndex": now.last, "lastLogTerm": now.lastTerm,
-		"snapshot": Object{"lastIncludedIndex": now.covered, "lastIncludedTerm": s.termAt(now.covered)},
+		"snapshot": Object{"lastIncludedIndex": now.snapshotIndex, "lastIncludedTerm": s.termAt(now.snapshotIndex)},
 	}
-	if !now.replays {
-		state["lastApplied"] = max(now.applied, now.covered)
+	if !now.replaying {
+		state["lastApplied"] = max(now.applied, now.snapshotIndex)
 	}
-	if now.applied >= now.covered && !now.replays && !now.joins {
-		state["configuration"] = now.members.inWords()
+	if now.applied >= now.snapshotIndex && !now.replaying && !now.joining {
+		state["configuration"] = now.members.encode()
 	}
 	if now.role == "Leader" {
 		with(state, Object{"nextIndex": now.next, "matchIndex": now.match, "transferTarget": etcdNameOrNil(now.transferee)})
@@ -314,28 +333,29 @@ func (s *etcdServer) tracker() view {
 	return s.raft.at("prs")
 }
 
-// ---- The log: what is in the storage, then a snapshot and entries that are not written yet
+// Log access. The log consists of the entries in Storage, followed by the unstable snapshot and
+// entries, which have not been persisted yet.
 
-func (s *etcdServer) unwritten() (snapshot, entries view, first uint64) {
-	unstable := s.log.at("unstable")
-	return unstable.at("snapshot").at("Metadata"), unstable.at("entries"), unstable.at("offset").number()
+func (s *etcdServer) unstable() (snapshot, entries view, first uint64) {
+	u := s.log.at("unstable")
+	return u.at("snapshot").at("Metadata"), u.at("entries"), u.at("offset").number()
 }
 
 func (s *etcdServer) firstIndex() uint64 {
-	snapshot, _, _ := s.unwritten()
+	snapshot, _, _ := s.unstable()
 	first, err := s.storage.FirstIndex()
 	must(err)
 	return max(first, snapshot.at("Index").number()+1)
 }
 
 func (s *etcdServer) lastIndex() uint64 {
-	_, entries, first := s.unwritten()
+	_, entries, first := s.unstable()
 	return first + uint64(entries.Len()) - 1
 }
 
-// 0 if the log has no such entry.
+// termAt returns the term of the entry at index, or 0 if the log has no such entry.
 func (s *etcdServer) termAt(index uint64) uint64 {
-	switch snapshot, entries, first := s.unwritten(); {
+	switch snapshot, entries, first := s.unstable(); {
 	case index > s.lastIndex():
 		return 0
 	case index >= first:
@@ -347,24 +367,26 @@ func (s *etcdServer) termAt(index uint64) uint64 {
 	return term
 }
 
-// The entries that may be new since an earlier state, and the index of the first.
-func (s *etcdServer) added(was etcdState) (uint64, []view) {
-	_, entries, first := s.unwritten()
-	from := max(first, s.told.covered+1)
-	if s.termAt(was.last) == was.lastTerm {
-		from = max(from, was.last+1)
+// newEntries returns the entries that may have been appended since the state prev, along with the
+// index of the first such entry.
+func (s *etcdServer) newEntries(prev etcdState) (uint64, []view) {
+	_, entries, first := s.unstable()
+	from := max(first, s.recorded.snapshotIndex+1)
+	if s.termAt(prev.last) == prev.lastTerm {
+		from = max(from, prev.last+1)
 	}
 	return from, entries.from(int(from - first))
 }
 
-// The index of the next change of the membership in the storage; the one given if there is none.
-func (s *etcdServer) changeBehind(index uint64) uint64 {
+// nextConfChange returns the index of the first configuration change in Storage after index. If
+// there is none, it returns index.
+func (s *etcdServer) nextConfChange(index uint64) uint64 {
 	last, err := s.storage.LastIndex()
 	must(err)
 	read := reflect.ValueOf(s.storage).MethodByName("Entries")
 	for next := max(index+1, s.firstIndex()); next <= last; next++ {
 		one := read.Call([]reflect.Value{reflect.ValueOf(next), reflect.ValueOf(next + 1), reflect.ValueOf(uint64(0))})
-		if slices.ContainsFunc(view{one[0]}.from(0), isChange) {
+		if slices.ContainsFunc(view{one[0]}.from(0), isConfChange) {
 			return next
 		}
 	}
@@ -372,20 +394,22 @@ func (s *etcdServer) changeBehind(index uint64) uint64 {
 }
 
 func (s *etcdServer) rememberTerms(from uint64) {
-	s.terms[s.told.covered] = s.termAt(s.told.covered)
-	for index := from; index <= s.told.last; index++ {
+	s.terms[s.recorded.snapshotIndex] = s.termAt(s.recorded.snapshotIndex)
+	for index := from; index <= s.recorded.last; index++ {
 		s.terms[index] = s.termAt(index)
 	}
 }
 
-func isChange(entry view) bool { return entry.at("Type").name() != "EntryNormal" }
+func isConfChange(entry view) bool { return entry.at("Type").name() != "EntryNormal" }
 
-// Of a change only the leader that appends it tells where it leads: the entry does not.
+// etcdEntries converts entries to the trace format. A configuration change is recorded with only
+// its term, because the entry does not contain the resulting configuration. recordStep adds that
+// configuration when the leader appends the entry.
 func etcdEntries(entries []view) []Object {
 	all := make([]Object, len(entries))
 	for k, entry := range entries {
 		all[k] = Object{"term": entry.at("Term").number()}
-		if data := entry.at("Data").Bytes(); isChange(entry) {
+		if data := entry.at("Data").Bytes(); isConfChange(entry) {
 			continue
 		} else if len(data) == 0 {
 			all[k]["value"] = nil
@@ -396,99 +420,107 @@ func etcdEntries(entries []view) []Object {
 	return all
 }
 
-// ---- Messages
+// Messages.
 
-// What an answer does not say itself; it travels in Context, which the library does not read there.
+// These markers tell the leader's recorder which kind of request a MsgAppResp responds to. They
+// travel in the Context field, which the library ignores in that message type.
 const (
-	answersSnapshot    = "to a snapshot"
-	answersEarlierTerm = "to an earlier term"
+	snapshotResponseMarker = "to a snapshot"
+	staleTermMarker        = "to an earlier term"
 )
 
-// A message that leaves, in the paper's words. What the receiver's recorder could not know of it is put into fields
-// that the library does not use in such a message.
-func (s *etcdServer) sending(m view, answered Object) Object {
+// encodeOutgoing converts an outgoing message to the trace format, or returns nil if the trace
+// omits the message. request is the message that the server was handling, if any.
+//
+// encodeOutgoing also modifies m. It stores information for the recipient's recorder in fields that
+// the library does not use for the message's type.
+func (s *etcdServer) encodeOutgoing(m view, request Object) Object {
 	to, term := m.at("To").number(), m.at("Term").number()
 	if to == s.raft.at("id").number() {
 		return nil
 	}
 	switch m.at("Type").name() {
 	case "MsgHeartbeat":
-		// It carries min(matchIndex, commitIndex), which is what a follower makes of AppendEntries from matchIndex on.
+		// A heartbeat carries min(matchIndex, commitIndex). It therefore has the same effect on the
+		// follower as an empty AppendEntries request with prevLogIndex = matchIndex.
 		match := view{s.tracker().at("Progress").MapIndex(reflect.ValueOf(to))}.at("Match").number()
 		commit := s.log.at("committed").number()
-		if carried := m.at("Commit").number(); carried != min(match, commit) {
-			commit = carried
+		if sentCommit := m.at("Commit").number(); sentCommit != min(match, commit) {
+			commit = sentCommit
 		}
 		m.at("Index").set(match)
 		m.at("LogTerm").set(s.terms[match])
 		m.at("RejectHint").set(commit)
 	case "MsgHeartbeatResp":
-		// It tells the leader nothing of the log, so only its sender shows it.
-		return addressed(m, "AppendEntriesResponse", Object{"success": true})
+		// A heartbeat response says nothing about the follower's log, so it is recorded only when
+		// sent, not when received.
+		return withEnvelope(m, "AppendEntriesResponse", Object{"success": true})
 	case "MsgAppResp":
-		if answered["type"] == "InstallSnapshotRequest" {
-			m.at("Context").SetBytes([]byte(answersSnapshot))
-		} else if answered["term"] != term {
-			m.at("Context").SetBytes([]byte(answersEarlierTerm))
+		if request["type"] == "InstallSnapshotRequest" {
+			m.at("Context").SetBytes([]byte(snapshotResponseMarker))
+		} else if request["term"] != term {
+			m.at("Context").SetBytes([]byte(staleTermMarker))
 		}
 	case "MsgVoteResp":
-		// Who knows the leader of its term refuses its vote, given or not. That is as if the request were lost.
+		// A server that knows the leader of its term denies its vote even if it has not voted.
+		// Record that case as if the request had been lost.
 		if s.raft.at("Vote").IsZero() && !s.raft.at("lead").IsZero() {
 			return nil
 		}
 	case "MsgSnap":
-		s.cover(m.at("Snapshot").at("Metadata").at("Index").number())
+		s.recordSnapshot(m.at("Snapshot").at("Metadata").at("Index").number())
 	}
 	return etcdMessage(m)
 }
 
-// nil if the paper has no such message.
+// etcdMessage converts a message to the trace format. It returns nil if the paper has no equivalent
+// message.
 func etcdMessage(m view) Object {
 	index, logTerm := m.at("Index").number(), m.at("LogTerm").number()
-	agrees, context := !m.at("Reject").flag(), string(m.at("Context").Bytes())
+	accepted, context := !m.at("Reject").flag(), string(m.at("Context").Bytes())
 	switch m.at("Type").name() {
 	case "MsgVote":
-		return addressed(m, "RequestVoteRequest", Object{
+		return withEnvelope(m, "RequestVoteRequest", Object{
 			"lastLogIndex": index, "lastLogTerm": logTerm, "leadershipTransfer": context == "CampaignTransfer",
 		})
 	case "MsgPreVote":
-		return addressed(m, "PreVoteRequest", Object{"lastLogIndex": index, "lastLogTerm": logTerm})
+		return withEnvelope(m, "PreVoteRequest", Object{"lastLogIndex": index, "lastLogTerm": logTerm})
 	case "MsgVoteResp":
-		return addressed(m, "RequestVoteResponse", Object{"voteGranted": agrees})
+		return withEnvelope(m, "RequestVoteResponse", Object{"voteGranted": accepted})
 	case "MsgPreVoteResp":
-		return addressed(m, "PreVoteResponse", Object{"voteGranted": agrees})
+		return withEnvelope(m, "PreVoteResponse", Object{"voteGranted": accepted})
 	case "MsgApp":
-		return addressed(m, "AppendEntriesRequest", Object{
+		return withEnvelope(m, "AppendEntriesRequest", Object{
 			"prevLogIndex": index, "prevLogTerm": logTerm, "entries": etcdEntries(m.at("Entries").from(0)),
 			"leaderCommit": m.at("Commit").number(), "readRound": 0,
 		})
 	case "MsgHeartbeat":
-		return addressed(m, "AppendEntriesRequest", Object{
+		return withEnvelope(m, "AppendEntriesRequest", Object{
 			"prevLogIndex": index, "prevLogTerm": logTerm, "entries": []Object{},
 			"leaderCommit": m.at("RejectHint").number(), "readRound": 0,
 		})
 	case "MsgAppResp":
-		if context == answersSnapshot {
-			return addressed(m, "InstallSnapshotResponse", Object{"lastIncludedIndex": index, "offset": 0, "done": true})
+		if context == snapshotResponseMarker {
+			return withEnvelope(m, "InstallSnapshotResponse", Object{"lastIncludedIndex": index, "offset": 0, "done": true})
 		}
-		if !agrees || context == answersEarlierTerm {
-			agrees, index = false, 0
+		if !accepted || context == staleTermMarker {
+			accepted, index = false, 0
 		}
-		return addressed(m, "AppendEntriesResponse", Object{
-			"success": agrees, "matchIndex": index, "conflictTerm": 0, "conflictIndex": 0, "readRound": 0,
+		return withEnvelope(m, "AppendEntriesResponse", Object{
+			"success": accepted, "matchIndex": index, "conflictTerm": 0, "conflictIndex": 0, "readRound": 0,
 		})
 	case "MsgSnap":
 		last := m.at("Snapshot").at("Metadata")
-		return addressed(m, "InstallSnapshotRequest", Object{
+		return withEnvelope(m, "InstallSnapshotRequest", Object{
 			"lastIncludedIndex": last.at("Index").number(), "lastIncludedTerm": last.at("Term").number(), "offset": 0, "done": true,
 		})
 	case "MsgTimeoutNow":
-		return addressed(m, "TimeoutNowRequest", Object{})
+		return withEnvelope(m, "TimeoutNowRequest", Object{})
 	}
 	return nil
 }
 
-func addressed(m view, kind string, fields Object) Object {
+func withEnvelope(m view, kind string, fields Object) Object {
 	return with(fields, Object{
 		"type": kind, "term": m.at("Term").number(),
 		"source": etcdName(m.at("From").number()), "dest": etcdName(m.at("To").number()),
@@ -513,9 +545,9 @@ func etcdNames(ids []uint64) []string {
 	return all
 }
 
-// ---- Membership
+// Cluster membership.
 
-// A configuration as the paper has it: joint if there are new voters.
+// members is a cluster configuration. It is a joint configuration if newVoters is not empty (§6).
 type members struct{ voters, newVoters, learners []uint64 }
 
 func membersOf(tracker view) members {
@@ -529,12 +561,13 @@ func membersOf(tracker view) members {
 
 func (c members) all() []uint64 { return slices.Concat(c.voters, c.newVoters, c.learners) }
 
-func (c members) inWords() Object {
+func (c members) encode() Object {
 	return Object{"voters": etcdNames(c.voters), "newVoters": etcdNames(c.newVoters), "learners": etcdNames(c.learners)}
 }
 
-// Where an entry with a ConfChange or a ConfChangeV2 leads. The numbers are those of raft.proto.
-func (c members) after(entry view) members {
+// apply returns the configuration that results from applying a ConfChange or ConfChangeV2 entry to
+// c. The enum values and field numbers come from raft.proto.
+func (c members) apply(entry view) members {
 	const addVoter, update, addLearner = 0, 2, 3
 	if len(c.newVoters) > 0 {
 		return members{c.newVoters, nil, c.learners}
@@ -542,7 +575,7 @@ func (c members) after(entry view) members {
 	next := c
 	change := func(kind, id uint64) {
 		if kind != update {
-			next.voters, next.learners = having(next.voters, id, kind == addVoter), having(next.learners, id, kind == addLearner)
+			next.voters, next.learners = withMember(next.voters, id, kind == addVoter), withMember(next.learners, id, kind == addLearner)
 		}
 	}
 	numbers, parts := decode(entry.at("Data").Bytes())
@@ -560,7 +593,8 @@ func (c members) after(entry view) members {
 	return next
 }
 
-func having(ids []uint64, id uint64, has bool) []uint64 {
+// withMember returns a copy of ids that contains id if and only if has is true.
+func withMember(ids []uint64, id uint64, has bool) []uint64 {
 	others := slices.DeleteFunc(slices.Clone(ids), func(each uint64) bool { return each == id })
 	if has {
 		return append(others, id)
@@ -568,7 +602,8 @@ func having(ids []uint64, id uint64, has bool) []uint64 {
 	return others
 }
 
-// Decodes a protocol buffer that has nothing but varints and strings of bytes, each by the number of its field.
+// decode parses a protocol buffer message that has only varint and length-delimited fields. It
+// returns the two kinds of fields separately, each keyed by field number.
 func decode(data []byte) (numbers map[uint64]uint64, parts map[uint64][][]byte) {
 	numbers, parts = map[uint64]uint64{}, map[uint64][][]byte{}
 	next := func() uint64 {
@@ -586,26 +621,27 @@ func decode(data []byte) (numbers map[uint64]uint64, parts map[uint64][][]byte) 
 	return numbers, parts
 }
 
-// ---- Reading the library's structs
+// Reflection helpers.
 
-// A value of the library, or a pointer to one; a nil pointer reads as zero.
+// view provides access to one of the library's values, or to a pointer to such a value. A nil
+// pointer reads as the zero value.
 type view struct{ reflect.Value }
 
-// The fields of each struct, by name: FieldByName is slow.
+// fieldsOfType caches each struct type's field indexes by name, because FieldByName is slow.
 var fieldsOfType sync.Map
 
 func (v view) field(name string) (index []int, found bool) {
-	of := v.Type()
-	if of.Kind() == reflect.Pointer {
-		of = of.Elem()
+	structType := v.Type()
+	if structType.Kind() == reflect.Pointer {
+		structType = structType.Elem()
 	}
-	fields, known := fieldsOfType.Load(of)
+	fields, known := fieldsOfType.Load(structType)
 	if !known {
 		byName := map[string][]int{}
-		for _, field := range reflect.VisibleFields(of) {
+		for _, field := range reflect.VisibleFields(structType) {
 			byName[field.Name] = field.Index
 		}
-		fields, _ = fieldsOfType.LoadOrStore(of, byName)
+		fields, _ = fieldsOfType.LoadOrStore(structType, byName)
 	}
 	index, found = fields.(map[string][]int)[name]
 	return index, found
@@ -616,11 +652,12 @@ func (v view) has(name string) bool {
 	return found
 }
 
-// A field, be it exported or not.
+// at returns the named field, even if it is unexported. It exits the program if there is no such
+// field.
 func (v view) at(name string) view {
 	index, found := v.field(name)
 	if !found {
-		must(fmt.Errorf("%v has no field %s, expected a *raft.RawNode of version 3.5 to 3.7", v.Type(), name))
+		must(fmt.Errorf("%v has no field %s; expected a *raft.RawNode from v3.5 through v3.7", v.Type(), name))
 	}
 	field := v.value().FieldByIndex(index)
 	return view{reflect.NewAt(field.Type(), unsafe.Pointer(field.UnsafeAddr())).Elem()}

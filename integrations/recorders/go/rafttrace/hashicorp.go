@@ -1,8 +1,9 @@
-// Records a server of github.com/hashicorp/raft, by standing between it and its transport and stores:
+// This file records a github.com/hashicorp/raft server by wrapping its transport and stores. See
 // docs/RecorderHashicorp.md.
 //
-// The library changes its state in one main goroutine, and calls its peers from many others. One goroutine of the
-// recorder hears from all of them over channels without a buffer, and so learns an order in which things happened.
+// The library updates its state in one main goroutine, but sends RPCs from many other goroutines.
+// All of them report to a single recorder goroutine over unbuffered channels, which gives their
+// events a total order.
 
 package rafttrace
 
@@ -16,8 +17,9 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// What the library does otherwise than the paper, and is safe: docs/Differences.md has each.
-var hashicorpDiffers = []string{
+// hashicorpDeviations lists the safe ways in which hashicorp/raft deviates from the paper. The
+// trace header tells the checker to accept them. See docs/Differences.md.
+var hashicorpDeviations = []string{
 	"AppendEntries.Members",
 	"AppendEntries.nextIndex",
 	"AppendEntries.prevLogIndex",
@@ -29,13 +31,16 @@ var hashicorpDiffers = []string{
 	"PreVoteResponse.voteGranted",
 }
 
-// Hashicorp is a cluster, the same on all servers of a run.
+// Hashicorp describes the membership of a recorded hashicorp/raft cluster. It must be identical on
+// all servers.
 type Hashicorp struct {
-	Founders []string // the ids of the voters that BootstrapCluster names
-	Joining  []string // of all that are added later
+	InitialVoters []string // IDs of the voters passed to BootstrapCluster
+	Joining       []string // IDs of all servers that are added later
 }
 
-// NewRaft takes the place of raft.NewRaft. The recording ends with Shutdown().Error().
+// NewRaft creates a server and starts recording it. Call it instead of raft.NewRaft, and stop the
+// server with Shutdown().Error() to end the recording. If RAFT_TRACE is not set, NewRaft simply
+// calls raft.NewRaft.
 func (c Hashicorp) NewRaft(
 	config *raft.Config, fsm raft.FSM, logs raft.LogStore, stable raft.StableStore, snapshots raft.SnapshotStore, network raft.Transport,
 ) (*raft.Raft, error) {
@@ -43,14 +48,14 @@ func (c Hashicorp) NewRaft(
 		return raft.NewRaft(config, fsm, logs, stable, snapshots, network)
 	}
 	settings := *config
-	if _, can := network.(raft.WithPreVote); !can {
+	if _, ok := network.(raft.WithPreVote); !ok {
 		settings.PreVoteDisabled = true
 	}
 	w := &watcher{
-		me: string(config.LocalID), preVote: !settings.PreVoteDisabled, role: "Follower", refusals: map[uint64]Object{},
+		me: string(config.LocalID), preVote: !settings.PreVoteDisabled, role: "Follower", denials: map[uint64]Object{},
 		requests: make(chan raft.RPC), main: make(chan func()), others: make(chan func()), closed: make(chan struct{}),
 	}
-	if err := w.read(logs, stable, snapshots); err != nil {
+	if err := w.loadState(logs, stable, snapshots); err != nil {
 		return nil, err
 	}
 	var err error
@@ -59,10 +64,11 @@ func (c Hashicorp) NewRaft(
 	if err != nil {
 		return nil, err
 	}
-	// The filter of an observer is called by the main goroutine itself.
-	w.raft.RegisterObserver(raft.NewObserver(nil, false, func(seen *raft.Observation) bool {
-		if state, is := seen.Data.(raft.RaftState); is {
-			w.do(w.main, func() { w.becomes(state) })
+	// The library calls an observer's filter synchronously, so the main goroutine waits here until
+	// the role change has been recorded.
+	w.raft.RegisterObserver(raft.NewObserver(nil, false, func(observation *raft.Observation) bool {
+		if state, ok := observation.Data.(raft.RaftState); ok {
+			w.do(w.main, func() { w.onRoleChange(state) })
 		}
 		return false
 	}))
@@ -71,7 +77,7 @@ func (c Hashicorp) NewRaft(
 	return w.raft, nil
 }
 
-// ---- The order of things
+// Event ordering.
 
 type watcher struct {
 	me      string
@@ -79,27 +85,28 @@ type watcher struct {
 	raft    *raft.Raft
 	trace   *Recorder
 
-	requests     chan raft.RPC // to the main goroutine
-	main, others chan func()   // what goroutines of the library have to tell
+	requests     chan raft.RPC // incoming RPCs, forwarded to the main goroutine
+	main, others chan func()   // events from the main goroutine and from the other goroutines
 	closed       chan struct{}
-	closing      sync.Once
+	closeOnce    sync.Once
 
-	// What follows belongs to the goroutine of watch.
-	role          string
-	term, commit  uint64
-	last, covered position // the ends of the log and of the snapshot
-	news          Object   // what the next line tells of the state besides
-	handling      Object   // the request that the main goroutine has
-	elected       bool     // a candidate has won, and is about to append its first entry
-	refused       bool     // a candidate has given up, and is about to take the term of a refusal
-	summons       Object   // a TimeoutNow, which the main goroutine obeys when it next begins an election
-	round         *raft.RequestPreVoteRequest
-	refusals      map[uint64]Object // of votes, by their term, which the main goroutine may take
+	// Only the goroutine that runs watch may access the remaining fields.
+	role           string
+	term, commit   uint64
+	last, snapshot position // last entry of the log and of the snapshot
+	extraState     Object   // additional state fields for the next line
+	handling       Object   // the request that the main goroutine is handling
+	elected        bool     // the candidate won and is about to append its no-op
+	denied         bool     // the candidate is about to adopt the term of a vote denial
+	timeoutNow     Object   // a TimeoutNow request that will trigger the next election
+	preVoteRound   *raft.RequestPreVoteRequest
+	denials        map[uint64]Object // term -> a vote denial that may make the server adopt that term
 }
 
 type position struct{ index, term uint64 }
 
-// Has the goroutine of watch do something, and waits for it.
+// do runs task on the recorder goroutine and waits for it to finish. If the recorder is closed, do
+// returns without running task.
 func (w *watcher) do(queue chan func(), task func()) {
 	done := make(chan struct{})
 	select {
@@ -109,27 +116,30 @@ func (w *watcher) do(queue chan func(), task func()) {
 	}
 }
 
-func (w *watcher) watch(arriving <-chan raft.RPC) {
-	var rpc raft.RPC // has arrived, and is not answered yet
-	answers := make(chan raft.RPCResponse)
+// watch is the recorder goroutine. It forwards incoming RPCs to the main goroutine one at a time
+// and runs the tasks submitted by do. While the main goroutine is in the middle of a step, tasks
+// from the other goroutines must wait.
+func (w *watcher) watch(consumer <-chan raft.RPC) {
+	var rpc raft.RPC // the incoming RPC that awaits a response, if any
+	responses := make(chan raft.RPCResponse)
 	for {
-		arrivals, requests, others := arriving, w.requests, w.others
+		incoming, requests, others := consumer, w.requests, w.others
 		if rpc.Command != nil {
-			arrivals = nil
+			incoming = nil
 		}
 		if rpc.Command == nil || w.handling != nil {
 			requests = nil
 		}
-		if w.handling != nil || w.elected || w.refused {
+		if w.handling != nil || w.elected || w.denied {
 			others = nil
 		}
 		select {
-		case rpc = <-arrivals:
-		case requests <- raft.RPC{Command: rpc.Command, Reader: rpc.Reader, RespChan: answers}:
-			w.handling = requestInWords(rpc.Command, w.me)
-		case answer := <-answers:
-			w.answers(rpc.Command, answer)
-			rpc.RespChan <- answer
+		case rpc = <-incoming:
+		case requests <- raft.RPC{Command: rpc.Command, Reader: rpc.Reader, RespChan: responses}:
+			w.handling = encodeRequest(rpc.Command, w.me)
+		case resp := <-responses:
+			w.onResponseSent(rpc.Command, resp)
+			rpc.RespChan <- resp
 			rpc, w.handling = raft.RPC{}, nil
 		case task := <-w.main:
 			task()
@@ -141,24 +151,25 @@ func (w *watcher) watch(arriving <-chan raft.RPC) {
 	}
 }
 
-// ---- Lines
+// Trace lines.
 
-// The keys of the library in a StableStore.
+// The keys under which the library saves its term and vote in a StableStore.
 const termKey, voteTermKey, voteKey = "CurrentTerm", "LastVoteTerm", "LastVoteCand"
 
-// BootstrapCluster writes an entry of term 1 that names the founders, on one server or on all. In the trace all have it.
-var founding = position{1, 1}
+// bootstrapEntry is the position of the configuration entry that BootstrapCluster writes, on one
+// server or on all of them. In the trace, every server starts with this entry.
+var bootstrapEntry = position{1, 1}
 
-// Finds out what the server starts with.
-func (w *watcher) read(logs raft.LogStore, stable raft.StableStore, snapshots raft.SnapshotStore) error {
-	term, _ := stable.GetUint64([]byte(termKey)) // some stores call it an error that there is none
-	w.term, w.last = max(term, founding.term), founding
-	taken, err := snapshots.List()
+// loadState reads the server's term, latest snapshot, and last log entry from its stores.
+func (w *watcher) loadState(logs raft.LogStore, stable raft.StableStore, snapshots raft.SnapshotStore) error {
+	term, _ := stable.GetUint64([]byte(termKey)) // some stores return an error for a missing key
+	w.term, w.last = max(term, bootstrapEntry.term), bootstrapEntry
+	existing, err := snapshots.List()
 	if err != nil {
 		return err
 	}
-	if len(taken) > 0 {
-		w.covered = position{taken[0].Index, taken[0].Term}
+	if len(existing) > 0 {
+		w.snapshot = position{existing[0].Index, existing[0].Term}
 	}
 	index, err := logs.LastIndex()
 	if index > 0 {
@@ -174,146 +185,157 @@ func (w *watcher) open(c Hashicorp, stable raft.StableStore) {
 	if w.preVote {
 		options = append(options, "PreVote")
 	}
-	accept := hashicorpDiffers
-	if len(c.Founders) == 1 {
-		// The only voter commits by itself the entry that adds a second one. No majority of the two is without it.
+	accept := hashicorpDeviations
+	if len(c.InitialVoters) == 1 {
+		// A sole voter commits the entry that adds a second voter without waiting for that voter.
+		// This is safe because every majority of the two voters includes the first.
 		accept = append(slices.Clone(accept), "CommitsByQuorum")
 	}
-	w.trace = Open(w.me, slices.Concat(c.Founders, c.Joining), Object{
+	w.trace = Open(w.me, slices.Concat(c.InitialVoters, c.Joining), Object{
 		"implementation": Object{"name": "hashicorp/raft"}, "options": options, "accept": accept,
-		"initialVoters": c.Founders, "initial": Object{w.me: Object{
-			"currentTerm": founding.term, "votedFor": nil, "role": "Follower", "commitIndex": 0,
-			"log": []Object{{"term": founding.term, "value": nil}},
+		"initialVoters": c.InitialVoters, "initial": Object{w.me: Object{
+			"currentTerm": bootstrapEntry.term, "votedFor": nil, "role": "Follower", "commitIndex": 0,
+			"log": []Object{{"term": bootstrapEntry.term, "value": nil}},
 		}},
 	})
-	w.news = Object{}
+	w.extraState = Object{}
 	if w.trace.Restarted() {
-		// A store has the address that was voted for, not the id; so only that there is no vote is told.
+		// The store contains the address of the candidate that the server voted for, not its ID.
+		// Record votedFor only if the server has not voted in the current term.
 		votedIn, _ := stable.GetUint64([]byte(voteTermKey))
 		if vote, _ := stable.Get([]byte(voteKey)); votedIn != w.term || vote == nil {
-			w.news["votedFor"] = nil
+			w.extraState["votedFor"] = nil
 		}
-		w.tell(Object{"action": "Restart"})
+		w.record(Object{"action": "Restart"})
 	}
 }
 
-func (w *watcher) tell(line Object, sent ...Object) {
-	if w.last.index <= w.covered.index {
-		w.last = w.covered
+// record adds the sent messages and the current state to line and writes it to the trace.
+func (w *watcher) record(line Object, sent ...Object) {
+	if w.last.index <= w.snapshot.index {
+		w.last = w.snapshot
 	}
-	w.commit = max(w.raft.CommitIndex(), w.covered.index)
+	w.commit = max(w.raft.CommitIndex(), w.snapshot.index)
 	line["sent"] = append([]Object{}, sent...)
-	line["state"] = with(w.news, Object{
+	line["state"] = with(w.extraState, Object{
 		"currentTerm": w.term, "role": w.role, "commitIndex": w.commit,
-		"lastLogIndex": w.last.index, "lastLogTerm": w.last.term, "snapshot": Object{"lastIncludedIndex": w.covered.index},
+		"lastLogIndex": w.last.index, "lastLogTerm": w.last.term, "snapshot": Object{"lastIncludedIndex": w.snapshot.index},
 	})
 	w.trace.Record(line)
 	w.trace.Flush()
-	w.news, w.elected, w.refused = Object{}, false, false
+	w.extraState, w.elected, w.denied = Object{}, false, false
 }
 
-func handles(message Object) Object {
+func handleLine(message Object) Object {
 	return Object{"action": fmt.Sprint("Handle", message["type"]), "message": message}
 }
 
-// The library has no state of its own for a pre-candidate. A candidate shows by its term, or by what it asks.
-func (w *watcher) becomes(state raft.RaftState) {
-	if state == raft.Shutdown && w.elected { // there may be no first entry any more
+// onRoleChange handles a change of the library's RaftState. It ignores the Candidate state, which
+// the library uses for both candidates and pre-candidates. onNewTerm and startPreVote record those
+// two roles.
+func (w *watcher) onRoleChange(state raft.RaftState) {
+	if state == raft.Shutdown && w.elected { // the no-op may never be appended now
 		w.elected, w.role = false, "Candidate"
 	}
 	if state == raft.Candidate || state == raft.Shutdown {
 		return
 	}
-	was := w.role
-	w.role, w.summons = state.String(), nil
+	prevRole := w.role
+	w.role, w.timeoutNow = state.String(), nil
 	switch {
 	case w.handling != nil:
 	case state == raft.Leader:
 		w.elected = true
-	case was == "Leader":
-		// Also where an answer has a later term, which the leader does not take.
-		w.tell(Object{"action": "QuorumContactLapsed"})
+	case prevRole == "Leader":
+		// A leader also steps down, without adopting the term, if a response has a higher term.
+		w.record(Object{"action": "QuorumContactLapsed"})
 	default:
-		w.refused = true
+		w.denied = true
 	}
 }
 
-func (w *watcher) enters(term uint64) {
-	if w.handling != nil || w.refused {
-		w.term, w.news["votedFor"] = term, nil
-		if w.refused {
-			w.tell(handles(w.refusals[term]))
+// onNewTerm handles a new term that the main goroutine has persisted. The server either adopted
+// the term from a message or started an election.
+func (w *watcher) onNewTerm(term uint64) {
+	if w.handling != nil || w.denied {
+		w.term, w.extraState["votedFor"] = term, nil
+		if w.denied {
+			w.record(handleLine(w.denials[term]))
 		}
 		return
 	}
 	line := Object{"action": "Timeout"}
-	if w.summons != nil {
-		line = handles(w.summons)
+	if w.timeoutNow != nil {
+		line = handleLine(w.timeoutNow)
 	} else if w.preVote {
-		if w.role != "PreCandidate" { // the only voter asks nobody
-			w.beginRound(nil)
+		if w.role != "PreCandidate" { // a sole voter sends no pre-vote requests
+			w.startPreVote(nil)
 		}
 		line["action"] = "BecomeCandidate"
 	}
-	w.term, w.role, w.news["votedFor"], w.summons = term, "Candidate", w.me, nil
-	w.tell(line)
+	w.term, w.role, w.extraState["votedFor"], w.timeoutNow = term, "Candidate", w.me, nil
+	w.record(line)
 }
 
-func (w *watcher) beginRound(request *raft.RequestPreVoteRequest) {
-	w.role, w.round, w.summons = "PreCandidate", request, nil
-	w.tell(Object{"action": "BecomePreCandidate"})
+func (w *watcher) startPreVote(request *raft.RequestPreVoteRequest) {
+	w.role, w.preVoteRound, w.timeoutNow = "PreCandidate", request, nil
+	w.record(Object{"action": "BecomePreCandidate"})
 }
 
-func (w *watcher) appends(entries []*raft.Log) {
+func (w *watcher) onAppend(entries []*raft.Log) {
 	first, last := entries[0], entries[len(entries)-1]
-	if last.Index == founding.index {
+	if last.Index == bootstrapEntry.index {
 		return
 	}
 	if first.Type == raft.LogConfiguration && w.handling == nil && w.raft.CommitIndex() > w.commit {
-		w.tell(Object{"action": "AdvanceCommitIndex"}) // by the old voters
+		w.record(Object{"action": "AdvanceCommitIndex"}) // committed under the old configuration
 	}
 	w.last = position{last.Index, last.Term}
-	w.news["logTail"] = Object{"from": first.Index, "entries": entriesInWords(entries)}
+	w.extraState["logTail"] = Object{"from": first.Index, "entries": encodeEntries(entries)}
 	switch {
 	case w.handling != nil:
 	case first.Type == raft.LogNoop:
 		w.role = "Leader"
-		w.tell(Object{"action": "BecomeLeader"})
+		w.record(Object{"action": "BecomeLeader"})
 	case first.Type == raft.LogConfiguration:
-		w.tell(Object{}) // the entry shows which change it is
+		w.record(Object{}) // the checker infers the action from the entry
 	default:
-		w.tell(Object{"action": "ClientRequest"})
+		w.record(Object{"action": "ClientRequest"})
 	}
 }
 
-func (w *watcher) covers(end position) {
-	if end.index > w.covered.index {
-		w.covered = end
-		w.tell(Object{"action": "TakeSnapshot"})
+func (w *watcher) onSnapshot(end position) {
+	if end.index > w.snapshot.index {
+		w.snapshot = end
+		w.record(Object{"action": "TakeSnapshot"})
 	}
 }
 
-// The main goroutine has handled a request. A refusal that changes nothing is as if the request were lost.
-func (w *watcher) answers(request any, answer raft.RPCResponse) {
-	if _, is := request.(*raft.TimeoutNowRequest); is && answer.Error == nil {
-		w.summons = w.handling
+// onResponseSent records that the main goroutine has handled a request. It omits a vote denial that
+// changed no state, unless the request was from an earlier term. In the trace, such a request
+// appears to have been lost.
+func (w *watcher) onResponseSent(request any, resp raft.RPCResponse) {
+	if _, ok := request.(*raft.TimeoutNowRequest); ok && resp.Error == nil {
+		w.timeoutNow = w.handling
 	}
-	said, agrees := answerInWords(w.handling, answer.Response)
-	if said == nil {
+	encoded, accepted := encodeResponse(w.handling, resp.Response)
+	if encoded == nil {
 		return
 	}
-	if snapshot, is := request.(*raft.InstallSnapshotRequest); is && agrees {
-		w.covered = position{snapshot.LastLogIndex, snapshot.LastLogTerm}
+	if install, ok := request.(*raft.InstallSnapshotRequest); ok && accepted {
+		w.snapshot = position{install.LastLogIndex, install.LastLogTerm}
 	}
-	isLate := w.handling["term"].(uint64) < w.term
-	_, isVote := said["voteGranted"]
-	if agrees || isLate || !isVote || len(w.news) > 0 {
-		w.tell(handles(w.handling), said)
+	isStale := w.handling["term"].(uint64) < w.term
+	_, isVote := encoded["voteGranted"]
+	if accepted || isStale || !isVote || len(w.extraState) > 0 {
+		w.record(handleLine(w.handling), encoded)
 	}
 }
 
-// Tells of a request that is about to leave. If its goroutine is so late that no line can tell it, it is not sent.
-func (w *watcher) sends(request any, said Object) (inTime bool) {
+// onRequestSent records a request that is about to be sent and returns true. It returns false if
+// the request is stale, for example because the server has moved to another term. The trace cannot
+// represent a stale request, so the caller must drop it.
+func (w *watcher) onRequestSent(request any, encoded Object) (isCurrent bool) {
 	action := "AppendEntries"
 	switch request := request.(type) {
 	case *raft.AppendEntriesRequest:
@@ -324,8 +346,8 @@ func (w *watcher) sends(request any, said Object) (inTime bool) {
 		if w.raft.State() != raft.Candidate || request.Term != w.term+1 {
 			return false
 		}
-		if action = "RequestPreVote"; request != w.round {
-			w.beginRound(request)
+		if action = "RequestPreVote"; request != w.preVoteRound {
+			w.startPreVote(request)
 		}
 	case *raft.RequestVoteRequest:
 		if action = "RequestVote"; w.role != "Candidate" || request.Term != w.term {
@@ -335,45 +357,47 @@ func (w *watcher) sends(request any, said Object) (inTime bool) {
 		if action = "InstallSnapshot"; w.role != "Leader" || request.Term != w.term {
 			return false
 		}
-		w.covers(position{request.LastLogIndex, request.LastLogTerm})
+		w.onSnapshot(position{request.LastLogIndex, request.LastLogTerm})
 	case *raft.TimeoutNowRequest:
 		if w.role != "Leader" {
 			return false
 		}
-		// Nothing else of a transfer is to be seen.
-		w.tell(Object{"action": "TransferLeadership", "args": Object{"j": said["dest"]}}, said)
-		w.tell(Object{"action": "AbortTransfer"})
+		// Sending TimeoutNow is the only visible part of a leadership transfer, so record the
+		// transfer as starting and ending here.
+		w.record(Object{"action": "TransferLeadership", "args": Object{"j": encoded["dest"]}}, encoded)
+		w.record(Object{"action": "AbortTransfer"})
 		return true
 	}
-	w.tell(Object{"action": action}, said)
+	w.record(Object{"action": action}, encoded)
 	return true
 }
 
-// Tells of an answer before the library learns of it. One that it will not heed is as good as lost.
-func (w *watcher) receives(asked Object, response any) {
-	said, agrees := answerInWords(asked, response)
-	_, isVote := said["voteGranted"]
-	switch term, _ := said["term"].(uint64); {
-	case isVote && !agrees:
-		if term > asked["term"].(uint64) {
-			w.refusals[term] = said
+// onResponseReceived records a response before the library sees it. It omits responses that the
+// library will ignore, which are equivalent to lost messages.
+func (w *watcher) onResponseReceived(encodedRequest Object, response any) {
+	encoded, accepted := encodeResponse(encodedRequest, response)
+	_, isVote := encoded["voteGranted"]
+	switch term, _ := encoded["term"].(uint64); {
+	case isVote && !accepted:
+		if term > encodedRequest["term"].(uint64) {
+			w.denials[term] = encoded
 		}
-	case isVote || term == w.term && term == asked["term"] && w.role == "Leader":
-		w.tell(handles(said))
+	case isVote || term == w.term && term == encodedRequest["term"] && w.role == "Leader":
+		w.record(handleLine(encoded))
 	}
 }
 
-// ---- The paper's words
+// Conversion to the trace format.
 
-func entriesInWords(entries []*raft.Log) []Object {
+func encodeEntries(entries []*raft.Log) []Object {
 	all := make([]Object, len(entries))
 	for k, entry := range entries {
 		all[k] = Object{"term": entry.Term}
 		switch {
-		case entry.Type == raft.LogNoop || entry.Index == founding.index:
+		case entry.Type == raft.LogNoop || entry.Index == bootstrapEntry.index:
 			all[k]["value"] = nil
 		case entry.Type == raft.LogConfiguration:
-			all[k]["configuration"] = configurationInWords(entry.Data)
+			all[k]["configuration"] = encodeConfiguration(entry.Data)
 		default:
 			all[k]["value"] = Command(entry.Data)
 		}
@@ -381,9 +405,9 @@ func entriesInWords(entries []*raft.Log) []Object {
 	return all
 }
 
-func configurationInWords(encoded []byte) Object {
+func encodeConfiguration(data []byte) Object {
 	voters, learners := []raft.ServerID{}, []raft.ServerID{}
-	for _, server := range raft.DecodeConfiguration(encoded).Servers {
+	for _, server := range raft.DecodeConfiguration(data).Servers {
 		if server.Suffrage == raft.Voter {
 			voters = append(voters, server.ID)
 		} else {
@@ -393,53 +417,54 @@ func configurationInWords(encoded []byte) Object {
 	return Object{"voters": voters, "newVoters": []string{}, "learners": learners}
 }
 
-func requestInWords(request any, dest string) Object {
-	said := Object{"source": string(request.(raft.WithRPCHeader).GetRPCHeader().ID), "dest": dest}
+func encodeRequest(request any, dest string) Object {
+	encoded := Object{"source": string(request.(raft.WithRPCHeader).GetRPCHeader().ID), "dest": dest}
 	switch m := request.(type) {
 	case *raft.RequestPreVoteRequest:
-		with(said, Object{"type": "PreVoteRequest", "term": m.Term, "lastLogIndex": m.LastLogIndex, "lastLogTerm": m.LastLogTerm})
+		with(encoded, Object{"type": "PreVoteRequest", "term": m.Term, "lastLogIndex": m.LastLogIndex, "lastLogTerm": m.LastLogTerm})
 	case *raft.RequestVoteRequest:
-		with(said, Object{
+		with(encoded, Object{
 			"type": "RequestVoteRequest", "term": m.Term, "lastLogIndex": m.LastLogIndex, "lastLogTerm": m.LastLogTerm,
 			"leadershipTransfer": m.LeadershipTransfer,
 		})
 	case *raft.AppendEntriesRequest:
-		with(said, Object{
+		with(encoded, Object{
 			"type": "AppendEntriesRequest", "term": m.Term, "prevLogIndex": m.PrevLogEntry, "prevLogTerm": m.PrevLogTerm,
-			"entries": entriesInWords(m.Entries), "leaderCommit": m.LeaderCommitIndex,
+			"entries": encodeEntries(m.Entries), "leaderCommit": m.LeaderCommitIndex,
 		})
 	case *raft.InstallSnapshotRequest:
-		with(said, Object{
+		with(encoded, Object{
 			"type": "InstallSnapshotRequest", "term": m.Term, "lastIncludedIndex": m.LastLogIndex, "lastIncludedTerm": m.LastLogTerm,
-			"configuration": configurationInWords(m.Configuration), "offset": 0, "done": true,
+			"configuration": encodeConfiguration(m.Configuration), "offset": 0, "done": true,
 		})
 	case *raft.TimeoutNowRequest:
-		said["type"] = "TimeoutNowRequest"
+		encoded["type"] = "TimeoutNowRequest"
 	}
-	return said
+	return encoded
 }
 
-// nil if the paper has no such answer.
-func answerInWords(asked Object, response any) (said Object, agrees bool) {
-	said = Object{"source": asked["dest"], "dest": asked["source"]}
+// encodeResponse converts a response to the trace format and reports whether the request was
+// accepted. It returns nil if the paper has no equivalent response.
+func encodeResponse(encodedRequest Object, response any) (encoded Object, accepted bool) {
+	encoded = Object{"source": encodedRequest["dest"], "dest": encodedRequest["source"]}
 	switch m := response.(type) {
 	case *raft.RequestPreVoteResponse:
-		return with(said, Object{"type": "PreVoteResponse", "term": m.Term, "voteGranted": m.Granted}), m.Granted
+		return with(encoded, Object{"type": "PreVoteResponse", "term": m.Term, "voteGranted": m.Granted}), m.Granted
 	case *raft.RequestVoteResponse:
-		return with(said, Object{"type": "RequestVoteResponse", "term": m.Term, "voteGranted": m.Granted}), m.Granted
+		return with(encoded, Object{"type": "RequestVoteResponse", "term": m.Term, "voteGranted": m.Granted}), m.Granted
 	case *raft.AppendEntriesResponse:
-		if said["matchIndex"] = 0; m.Success {
-			said["matchIndex"] = asked["prevLogIndex"].(uint64) + uint64(len(asked["entries"].([]Object)))
+		if encoded["matchIndex"] = 0; m.Success {
+			encoded["matchIndex"] = encodedRequest["prevLogIndex"].(uint64) + uint64(len(encodedRequest["entries"].([]Object)))
 		}
-		return with(said, Object{"type": "AppendEntriesResponse", "term": m.Term, "success": m.Success}), m.Success
+		return with(encoded, Object{"type": "AppendEntriesResponse", "term": m.Term, "success": m.Success}), m.Success
 	case *raft.InstallSnapshotResponse:
-		said["lastIncludedIndex"] = asked["lastIncludedIndex"]
-		return with(said, Object{"type": "InstallSnapshotResponse", "term": m.Term, "done": m.Success}), m.Success
+		encoded["lastIncludedIndex"] = encodedRequest["lastIncludedIndex"]
+		return with(encoded, Object{"type": "InstallSnapshotResponse", "term": m.Term, "done": m.Success}), m.Success
 	}
 	return nil, false
 }
 
-// ---- What the library is given
+// Wrappers around the transport and stores.
 
 type transport struct {
 	raft.Transport
@@ -448,57 +473,61 @@ type transport struct {
 
 func (t transport) Consumer() <-chan raft.RPC { return t.w.requests }
 
-// Heartbeats wait for the main goroutine as other requests do, and entries for the answer to those before.
+// SetHeartbeatHandler disables the heartbeat fast path, so that heartbeats go through the main
+// goroutine like all other requests.
 func (t transport) SetHeartbeatHandler(func(raft.RPC)) {}
 
+// AppendEntriesPipeline disables pipelining, so that the recorder sees every request and response.
 func (t transport) AppendEntriesPipeline(raft.ServerID, raft.ServerAddress) (raft.AppendPipeline, error) {
 	return nil, raft.ErrPipelineReplicationNotSupported
 }
 
 func (t transport) call(dest raft.ServerID, request, response any, send func() error) error {
-	w, said, inTime := t.w, requestInWords(request, string(dest)), false
-	if w.do(w.others, func() { inTime = w.sends(request, said) }); !inTime {
-		return errors.New("rafttrace: the request is out of date")
+	w, encoded, isCurrent := t.w, encodeRequest(request, string(dest)), false
+	if w.do(w.others, func() { isCurrent = w.onRequestSent(request, encoded) }); !isCurrent {
+		return errors.New("rafttrace: dropped a stale request")
 	}
 	err := send()
 	if err == nil {
-		w.do(w.others, func() { w.receives(said, response) })
+		w.do(w.others, func() { w.onResponseReceived(encoded, response) })
 	}
 	return err
 }
 
-func (t transport) AppendEntries(id raft.ServerID, to raft.ServerAddress, m *raft.AppendEntriesRequest, answer *raft.AppendEntriesResponse) error {
-	return t.call(id, m, answer, func() error { return t.Transport.AppendEntries(id, to, m, answer) })
+func (t transport) AppendEntries(id raft.ServerID, to raft.ServerAddress, m *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
+	return t.call(id, m, resp, func() error { return t.Transport.AppendEntries(id, to, m, resp) })
 }
 
-func (t transport) RequestVote(id raft.ServerID, to raft.ServerAddress, m *raft.RequestVoteRequest, answer *raft.RequestVoteResponse) error {
-	return t.call(id, m, answer, func() error { return t.Transport.RequestVote(id, to, m, answer) })
+func (t transport) RequestVote(id raft.ServerID, to raft.ServerAddress, m *raft.RequestVoteRequest, resp *raft.RequestVoteResponse) error {
+	return t.call(id, m, resp, func() error { return t.Transport.RequestVote(id, to, m, resp) })
 }
 
-func (t transport) RequestPreVote(id raft.ServerID, to raft.ServerAddress, m *raft.RequestPreVoteRequest, answer *raft.RequestPreVoteResponse) error {
-	return t.call(id, m, answer, func() error { return t.Transport.(raft.WithPreVote).RequestPreVote(id, to, m, answer) })
+func (t transport) RequestPreVote(id raft.ServerID, to raft.ServerAddress, m *raft.RequestPreVoteRequest, resp *raft.RequestPreVoteResponse) error {
+	return t.call(id, m, resp, func() error { return t.Transport.(raft.WithPreVote).RequestPreVote(id, to, m, resp) })
 }
 
-func (t transport) InstallSnapshot(id raft.ServerID, to raft.ServerAddress, m *raft.InstallSnapshotRequest, answer *raft.InstallSnapshotResponse, data io.Reader) error {
-	return t.call(id, m, answer, func() error { return t.Transport.InstallSnapshot(id, to, m, answer, data) })
+func (t transport) InstallSnapshot(id raft.ServerID, to raft.ServerAddress, m *raft.InstallSnapshotRequest, resp *raft.InstallSnapshotResponse, data io.Reader) error {
+	return t.call(id, m, resp, func() error { return t.Transport.InstallSnapshot(id, to, m, resp, data) })
 }
 
-func (t transport) TimeoutNow(id raft.ServerID, to raft.ServerAddress, m *raft.TimeoutNowRequest, answer *raft.TimeoutNowResponse) error {
-	return t.call(id, m, answer, func() error { return t.Transport.TimeoutNow(id, to, m, answer) })
+func (t transport) TimeoutNow(id raft.ServerID, to raft.ServerAddress, m *raft.TimeoutNowRequest, resp *raft.TimeoutNowResponse) error {
+	return t.call(id, m, resp, func() error { return t.Transport.TimeoutNow(id, to, m, resp) })
 }
 
-// The library calls it when all its goroutines have ended.
+// Close ends the recording and closes the wrapped transport. The library calls Close after all of
+// its goroutines have exited.
 func (t transport) Close() error {
-	t.w.closing.Do(func() { close(t.w.closed) })
+	t.w.closeOnce.Do(func() { close(t.w.closed) })
 	t.w.trace.Close()
-	if inner, can := t.Transport.(raft.WithClose); can {
+	if inner, ok := t.Transport.(raft.WithClose); ok {
 		return inner.Close()
 	}
 	return nil
 }
 
-// Tells of a write of the main goroutine, if it went well.
-func (w *watcher) wrote(err error, task func()) error {
+// afterWrite runs task on the recorder goroutine if a storage write succeeded. It returns err, the
+// result of the write.
+func (w *watcher) afterWrite(err error, task func()) error {
 	if err == nil {
 		w.do(w.main, task)
 	}
@@ -513,17 +542,17 @@ type stableStore struct {
 
 func (s *stableStore) SetUint64(key []byte, value uint64) error {
 	err := s.StableStore.SetUint64(key, value)
-	if string(key) != termKey || max(value, founding.term) == s.term {
+	if string(key) != termKey || max(value, bootstrapEntry.term) == s.term {
 		return err
 	}
 	s.term = value
-	return s.w.wrote(err, func() { s.w.enters(value) })
+	return s.w.afterWrite(err, func() { s.w.onNewTerm(value) })
 }
 
 func (s *stableStore) Set(key, value []byte) error {
-	return s.w.wrote(s.StableStore.Set(key, value), func() {
+	return s.w.afterWrite(s.StableStore.Set(key, value), func() {
 		if string(key) == voteKey && s.w.handling != nil {
-			s.w.news["votedFor"] = s.w.handling["source"]
+			s.w.extraState["votedFor"] = s.w.handling["source"]
 		}
 	})
 }
@@ -534,12 +563,12 @@ type logStore struct {
 }
 
 func (s logStore) StoreLogs(entries []*raft.Log) error {
-	return s.w.wrote(s.LogStore.StoreLogs(entries), func() { s.w.appends(entries) })
+	return s.w.afterWrite(s.LogStore.StoreLogs(entries), func() { s.w.onAppend(entries) })
 }
 
 func (s logStore) IsMonotonic() bool {
-	inner, can := s.LogStore.(raft.MonotonicLogStore)
-	return can && inner.IsMonotonic()
+	inner, ok := s.LogStore.(raft.MonotonicLogStore)
+	return ok && inner.IsMonotonic()
 }
 
 type snapshotStore struct {
@@ -558,12 +587,13 @@ type snapshotSink struct {
 	end position
 }
 
-// The main goroutine closes a snapshot that it installs, and another one those that the server takes.
+// Close finishes the snapshot and records a TakeSnapshot step if the server took the snapshot
+// itself. A snapshot received from the leader is recorded with its InstallSnapshot request.
 func (s snapshotSink) Close() error {
-	w, isTaken := s.w, false
-	err := w.wrote(s.SnapshotSink.Close(), func() { isTaken = w.handling["lastIncludedIndex"] != s.end.index })
-	if isTaken {
-		w.do(w.others, func() { w.covers(s.end) })
+	w, isLocal := s.w, false
+	err := w.afterWrite(s.SnapshotSink.Close(), func() { isLocal = w.handling["lastIncludedIndex"] != s.end.index })
+	if isLocal {
+		w.do(w.others, func() { w.onSnapshot(s.end) })
 	}
 	return err
 }

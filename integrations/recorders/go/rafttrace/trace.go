@@ -1,7 +1,10 @@
-// Writes the steps of Raft servers for `raft-conformance check`, and tells a test the verdict: docs/RecorderGo.md.
+// This file writes Raft traces for `raft-conformance check` and runs the checker from Go tests. See
+// docs/RecorderGo.md.
 //
-// RAFT_TRACE names the folder of a run, in which each server has a file. Without it nothing is recorded.
-// The labs use this file too, so it keeps to the language of Go 1.15.
+// Recording is enabled only if the RAFT_TRACE environment variable names a directory. Each server
+// writes its own trace file in that directory.
+//
+// The course labs also use this file, so it must not use language features newer than Go 1.15.
 
 package rafttrace
 
@@ -19,75 +22,83 @@ import (
 	"unicode/utf8"
 )
 
-// Object is a header, a line, or a part of one, as docs/TraceFormat.md has them.
+// Object is a JSON object in a trace: the header, a line, or a nested value. See
+// docs/TraceFormat.md.
 type Object = map[string]interface{}
 
-// Recorder writes the file of one server, from its start to its crash. A nil Recorder does nothing.
+// Recorder writes one server's trace file, from the server's start until it stops or crashes. It is
+// safe for concurrent use. The methods of a nil Recorder do nothing.
 type Recorder struct {
 	server    string
 	restarted bool
 
 	mu   sync.Mutex
-	file *os.File // nil once closed
-	kept bytes.Buffer
+	file *os.File // nil after Close
+	buf  bytes.Buffer
 }
 
-// The folder of the present test. It is in the environment for servers that are processes of their own.
+// runVariable names the environment variable that holds the current test's trace directory. Using
+// the environment lets servers that run as child processes find the directory.
 const runVariable = "RAFT_TRACE_RUN"
 
 var (
-	recorders sync.Map // those that are open, by path
-	unfitting = regexp.MustCompile(`[^\w.-]`)
+	recorders       sync.Map // path -> open *Recorder
+	unsafeFileChars = regexp.MustCompile(`[^\w.-]`)
 )
 
-// On reports whether anything is recorded.
+// On reports whether recording is enabled, that is, whether RAFT_TRACE is set.
 func On() bool { return os.Getenv("RAFT_TRACE") != "" }
 
-// Open begins the file of a server, or goes on in it after a restart. It returns nil without RAFT_TRACE, and ends the
-// program if the file cannot be written. servers are all, also those that join later; header has further fields.
+// Open creates a server's trace file, or reopens it for appending after a restart. servers must
+// list every server in the run, including those that join later. header contains additional header
+// fields and may be nil.
+//
+// Open returns nil if RAFT_TRACE is not set. It exits the program if the file cannot be written.
 func Open(server string, servers []string, header Object) *Recorder {
 	if !On() {
 		return nil
 	}
-	path := pathOf(server)
+	path := tracePath(server)
 	closeFile(path)
 	must(os.MkdirAll(filepath.Dir(path), 0o777))
 	file, err := os.OpenFile(path, os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o666)
 	must(err)
-	// A server that was killed may have left half a line.
-	before, err := os.ReadFile(path)
+	// Remove the partial line that a killed server may have left at the end of the file.
+	existing, err := os.ReadFile(path)
 	must(err)
-	whole := bytes.LastIndexByte(before, '\n') + 1
-	must(os.Truncate(path, int64(whole)))
-	r := &Recorder{server: server, restarted: whole > 0, file: file}
+	complete := bytes.LastIndexByte(existing, '\n') + 1
+	must(os.Truncate(path, int64(complete)))
+	r := &Recorder{server: server, restarted: complete > 0, file: file}
 	recorders.Store(path, r)
 	if !r.restarted {
-		r.keep(with(Object{"format": "raft-trace", "version": 1, "servers": servers}, header))
+		r.buffer(with(Object{"format": "raft-trace", "version": 1, "servers": servers}, header))
 		r.Flush()
 	}
 	return r
 }
 
-// Restarted reports whether the server ran before in this run, and so owes a line with the action Restart.
+// Restarted reports whether the server has already run in this trace. If so, the caller must record
+// a line with the Restart action first.
 func (r *Recorder) Restarted() bool { return r != nil && r.restarted }
 
-// Record keeps the line of a step until Flush. Call it under the lock that guards the server's state, so that lines are
-// in the order of steps.
+// Record buffers the trace line for one step until Flush is called. Call Record while holding the
+// lock that guards the server's state, so that the lines are in the same order as the steps.
 func (r *Recorder) Record(line Object) {
 	if r != nil {
-		r.keep(with(Object{"server": r.server}, line))
+		r.buffer(with(Object{"server": r.server}, line))
 	}
 }
 
-// Flush writes what was kept. Call it when the state is on disk, before messages leave.
+// Flush writes the buffered lines to the trace file. Call it after persisting the server's state
+// and before sending any messages.
 func (r *Recorder) Flush() {
 	r.whileOpen(func() {
-		_, err := r.kept.WriteTo(r.file)
+		_, err := r.buf.WriteTo(r.file)
 		must(err)
 	})
 }
 
-// Close ends the recording as a crash would: what was not flushed is lost.
+// Close closes the trace file. Lines that have not been flushed are discarded, as in a crash.
 func (r *Recorder) Close() {
 	r.whileOpen(func() {
 		must(r.file.Close())
@@ -95,7 +106,8 @@ func (r *Recorder) Close() {
 	})
 }
 
-// Command is the value of an entry in a trace: a short text as it is, anything else by its hash.
+// Command returns the string that represents a log entry's data in a trace. Valid UTF-8 of up to 64
+// bytes is returned unchanged. Any other data is represented by a truncated SHA-256 hash.
 func Command(data []byte) string {
 	if len(data) <= 64 && utf8.Valid(data) {
 		return string(data)
@@ -103,8 +115,8 @@ func Command(data []byte) string {
 	return fmt.Sprintf("%.12x", sha256.Sum256(data))
 }
 
-func (r *Recorder) keep(line Object) {
-	r.whileOpen(func() { must(json.NewEncoder(&r.kept).Encode(line)) })
+func (r *Recorder) buffer(line Object) {
+	r.whileOpen(func() { must(json.NewEncoder(&r.buf).Encode(line)) })
 }
 
 func (r *Recorder) whileOpen(do func()) {
@@ -124,16 +136,16 @@ func closeFile(path string) {
 	}
 }
 
-func pathOf(server string) string {
-	folder := os.Getenv(runVariable)
-	if folder == "" {
-		folder = os.Getenv("RAFT_TRACE")
+func tracePath(server string) string {
+	dir := os.Getenv(runVariable)
+	if dir == "" {
+		dir = os.Getenv("RAFT_TRACE")
 	}
-	return filepath.Join(folder, unfitting.ReplaceAllString(server, "_")+".ndjson")
+	return filepath.Join(dir, unsafeFileChars.ReplaceAllString(server, "_")+".ndjson")
 }
 
-func with(object, more Object) Object {
-	for key, value := range more {
+func with(object, extra Object) Object {
+	for key, value := range extra {
 		object[key] = value
 	}
 	return object
@@ -145,9 +157,9 @@ func must(err error) {
 	}
 }
 
-// ---- The verdict in `go test`
+// Integration with `go test`.
 
-// Test is what is needed of a *testing.T.
+// Test is the subset of *testing.T that Check and CheckRun use.
 type Test interface {
 	Name() string
 	Helper()
@@ -157,34 +169,40 @@ type Test interface {
 	Errorf(format string, args ...interface{})
 }
 
-// Check records a test in a new folder below RAFT_TRACE, and fails it at its end unless the run conforms. Call it
-// before the first server starts, and stop them all before the test ends. flags are those of `raft-conformance check`.
+// Check records a test in a new subdirectory of RAFT_TRACE. When the test ends, Check runs the
+// checker and fails the test unless the trace conforms. flags are passed to `raft-conformance
+// check`.
+//
+// Call Check before starting the first server, and stop all servers before the test ends. If
+// RAFT_TRACE is not set, Check only logs a message.
 func Check(t Test, flags ...string) {
 	t.Helper()
 	if !On() {
-		t.Logf("not compared with the paper, since RAFT_TRACE is not set")
+		t.Logf("skipping the Raft conformance check because RAFT_TRACE is not set")
 		return
 	}
 	run := newRun(t.Name())
 	t.Setenv(runVariable, run)
 	t.Cleanup(func() {
 		t.Helper()
-		Judge(t, run, flags...)
+		CheckRun(t, run, flags...)
 	})
 }
 
-// Judge fails a test, with the explanation, unless the run in a folder conforms.
-func Judge(t Test, run string, flags ...string) {
+// CheckRun runs `raft-conformance check` on the trace files in the directory run. If the trace does
+// not conform, CheckRun fails the test with the checker's report. It also fails the test if there
+// are no trace files or the checker cannot be started.
+func CheckRun(t Test, run string, flags ...string) {
 	t.Helper()
 	files, _ := filepath.Glob(filepath.Join(run, "*.ndjson"))
 	if len(files) == 0 {
-		t.Errorf("no server has recorded anything in %s", run)
+		t.Errorf("no trace files found in %s", run)
 		return
 	}
 	for _, file := range files {
 		closeFile(file)
 	}
-	check := exec.Command(checker(), "check", "--one-run")
+	check := exec.Command(checkerPath(), "check", "--one-run")
 	check.Args = append(append(check.Args, flags...), files...)
 	report, err := check.CombinedOutput()
 	if err == nil {
@@ -192,29 +210,31 @@ func Judge(t Test, run string, flags ...string) {
 	} else if len(report) > 0 {
 		t.Errorf("%s", report)
 	} else {
-		t.Errorf("%s is not checked: %v; install raft-conformance, or name the program in RAFT_CONFORMANCE", run, err)
+		t.Errorf("cannot check %s: %v; install raft-conformance or set RAFT_CONFORMANCE to its path", run, err)
 	}
 }
 
-// The program that RAFT_CONFORMANCE names, or that npm has installed in a folder above, or that is on the PATH.
-func checker() string {
-	if named := os.Getenv("RAFT_CONFORMANCE"); named != "" {
-		return named
+// checkerPath returns the checker executable. It tries RAFT_CONFORMANCE first, then node_modules in
+// the working directory and its ancestors, and finally falls back to the PATH.
+func checkerPath() string {
+	if path := os.Getenv("RAFT_CONFORMANCE"); path != "" {
+		return path
 	}
-	for folder, _ := os.Getwd(); folder != filepath.Dir(folder); folder = filepath.Dir(folder) {
-		if found, err := exec.LookPath(filepath.Join(folder, "node_modules", ".bin", "raft-conformance")); err == nil {
+	for dir, _ := os.Getwd(); dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
+		if found, err := exec.LookPath(filepath.Join(dir, "node_modules", ".bin", "raft-conformance")); err == nil {
 			return found
 		}
 	}
 	return "raft-conformance"
 }
 
-// Makes a folder that no earlier run of the test has.
+// newRun creates and returns a trace directory for a test. The directory name ends in the first
+// unused number, so the traces of earlier runs are kept.
 func newRun(test string) string {
-	folder := os.Getenv("RAFT_TRACE")
-	must(os.MkdirAll(folder, 0o777))
+	dir := os.Getenv("RAFT_TRACE")
+	must(os.MkdirAll(dir, 0o777))
 	for n := 1; ; n++ {
-		run := filepath.Join(folder, fmt.Sprintf("%s-%d", unfitting.ReplaceAllString(test, "_"), n))
+		run := filepath.Join(dir, fmt.Sprintf("%s-%d", unsafeFileChars.ReplaceAllString(test, "_"), n))
 		if err := os.Mkdir(run, 0o777); !os.IsExist(err) {
 			must(err)
 			return run

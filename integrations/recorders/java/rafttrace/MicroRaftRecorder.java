@@ -18,17 +18,18 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Records a server of MicroRaft 0.7 for {@code raft-conformance check}: docs/RecorderMicroRaft.md.
+ * Records a MicroRaft 0.7 server for {@code raft-conformance check}. See docs/RecorderMicroRaft.md.
  *
- * <p>All that a server does is a task of its executor. So a task is a step, and what it sends waits until the step is
- * written.
+ * <p>A MicroRaft server does all of its work in tasks on its executor. This class wraps the
+ * executor and records each task as one step. It holds back the task's outgoing messages until the
+ * step has been written to the trace.
  */
 public final class MicroRaftRecorder implements RaftNodeExecutor, RaftNodeLifecycleAware {
     private final RaftNodeExecutor executor;
     private final Transport transport;
-    private final List<Map.Entry<RaftEndpoint, RaftMessage>> waiting = new ArrayList<>();
+    private final List<Map.Entry<RaftEndpoint, RaftMessage>> outbox = new ArrayList<>();
     private MicroRaftSteps steps;
-    private boolean terminates;
+    private boolean terminating;
 
     private MicroRaftRecorder(RaftNodeExecutor executor, Transport transport) {
         this.executor = executor;
@@ -36,18 +37,22 @@ public final class MicroRaftRecorder implements RaftNodeExecutor, RaftNodeLifecy
     }
 
     /**
-     * Stands for {@code builder.setExecutor(executor).setTransport(transport).build()}, and without RAFT_TRACE is that.
+     * Builds a node and starts recording it. Call this method instead of {@code
+     * builder.setExecutor(executor).setTransport(transport).build()}. If the RAFT_TRACE environment
+     * variable is not set, the method does exactly that and records nothing.
      *
-     * @param servers all, also those that join later
-     * @param text an operation as text that is the same on every server; null for the one that begins a term
+     * @param servers every server in the run, including those that join later
+     * @param formatOperation converts an operation to a string that is identical on every server;
+     *   must return null for the no-op that a new leader appends
+     * @return the node, which has not been started yet
      */
     public static RaftNode build(RaftNode.RaftNodeBuilder builder, RaftNodeExecutor executor, Transport transport,
-            Collection<? extends RaftEndpoint> servers, Function<Object, String> text) {
+            Collection<? extends RaftEndpoint> servers, Function<Object, String> formatOperation) {
         if (System.getenv().getOrDefault("RAFT_TRACE", "").isEmpty())
             return builder.setExecutor(executor).setTransport(transport).build();
         MicroRaftRecorder recorder = new MicroRaftRecorder(executor, transport);
         RaftNode node = builder.setExecutor(recorder).setTransport(recorder.new Outbox()).build();
-        recorder.steps = new MicroRaftSteps(((RaftNodeImpl) node).state(), servers, text);
+        recorder.steps = new MicroRaftSteps(((RaftNodeImpl) node).state(), servers, formatOperation);
         return node;
     }
 
@@ -68,40 +73,40 @@ public final class MicroRaftRecorder implements RaftNodeExecutor, RaftNodeLifecy
 
     @Override
     public void onRaftNodeStart() {
-        parts().forEach(RaftNodeLifecycleAware::onRaftNodeStart);
+        delegates().forEach(RaftNodeLifecycleAware::onRaftNodeStart);
     }
 
-    /** The transport has yet to send what waits. */
+    /** Defers termination to the end of the current task, whose messages must still be sent. */
     @Override
     public void onRaftNodeTerminate() {
-        terminates = true;
+        terminating = true;
     }
 
-    private Stream<RaftNodeLifecycleAware> parts() {
+    private Stream<RaftNodeLifecycleAware> delegates() {
         return Stream.of(executor, transport).filter(RaftNodeLifecycleAware.class::isInstance)
                 .map(RaftNodeLifecycleAware.class::cast);
     }
 
     private void step(Runnable task) {
         task.run();
-        var sent = List.copyOf(waiting);
-        waiting.clear();
+        var sent = List.copyOf(outbox);
+        outbox.clear();
         RaftMessage received = messageOf(task);
-        // To be shut down is a crash, of which the next start tells.
-        if (!terminates || received != null || !sent.isEmpty()) steps.tell(received, sent);
-        sent.forEach(one -> send(one.getKey(), one.getValue()));
-        if (!terminates) return;
-        terminates = false;
+        // A shutdown counts as a crash, which is recorded as a Restart when the server next starts.
+        if (!terminating || received != null || !sent.isEmpty()) steps.recordTask(received, sent);
+        sent.forEach(entry -> send(entry.getKey(), entry.getValue()));
+        if (!terminating) return;
+        terminating = false;
         steps.close();
-        parts().forEach(RaftNodeLifecycleAware::onRaftNodeTerminate);
+        delegates().forEach(RaftNodeLifecycleAware::onRaftNodeTerminate);
     }
 
-    /** As in the library, a transport that fails loses one message and no more. */
+    /** Sends a message. Like MicroRaft itself, treats a transport error as a lost message. */
     private void send(RaftEndpoint target, RaftMessage message) {
         try {
             transport.send(target, message);
         } catch (RuntimeException error) {
-            System.getLogger("rafttrace").log(System.Logger.Level.WARNING, "not sent to " + target.getId(), error);
+            System.getLogger("rafttrace").log(System.Logger.Level.WARNING, "failed to send a message to " + target.getId(), error);
         }
     }
 
@@ -112,14 +117,14 @@ public final class MicroRaftRecorder implements RaftNodeExecutor, RaftNodeLifecy
             message.setAccessible(true);
             return (RaftMessage) message.get(task);
         } catch (ReflectiveOperationException error) {
-            throw new IllegalStateException("the recorder expects MicroRaft 0.7", error);
+            throw new IllegalStateException("cannot read the message of a handler task; this recorder requires MicroRaft 0.7", error);
         }
     }
 
     private final class Outbox implements Transport {
         @Override
         public void send(RaftEndpoint target, RaftMessage message) {
-            waiting.add(Map.entry(target, message));
+            outbox.add(Map.entry(target, message));
         }
 
         @Override

@@ -18,45 +18,58 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Function;
 
-/** Tells the steps of a server of MicroRaft in the words of the paper: docs/Implementations.md has the table. */
+/**
+ * Translates the steps of a MicroRaft server into trace lines. See docs/Implementations.md for the
+ * mapping.
+ */
 final class MicroRaftSteps {
-    /** What the library does otherwise than the paper, and is safe: docs/Differences.md has each. */
-    private static final List<String> ACCEPTED = List.of(
-            // A leader takes nextIndex back only for the refusal that it waits for.
+    /**
+     * The safe ways in which MicroRaft deviates from the paper. The trace header tells the checker
+     * to accept them. See docs/Differences.md.
+     */
+    private static final List<String> ACCEPTED_DEVIATIONS = List.of(
+            // A leader lowers nextIndex only if a rejection matches the request that it is waiting
+            // on.
             "AppendEntries.nextIndex",
-            // A snapshot ends at a round number. Entries before it are kept for a while, and then not compared any more.
+            // A snapshot ends at a multiple of the snapshot interval. The log keeps some earlier
+            // entries for a while, and can no longer match them once they are compacted.
             "TakeSnapshot.snapshot", "AppendEntries.prevLogIndex", "AppendEntriesResponse.success",
-            // A follower fetches the pieces of a snapshot, and answers the last as if it were entries.
+            // A follower pulls the snapshot's chunks and acknowledges the last chunk with an
+            // AppendEntries response.
             "InstallSnapshotRequest.sent", "InstallSnapshotResponse.sent",
-            // A leader writes while it sends. Who finds two changes of the membership knows the first to be committed.
+            // A leader writes its log in parallel with replication. A restarted server that finds
+            // two membership changes in its log knows that the first is committed.
             "Restart.logTail", "Restart.commitIndex",
-            // Who knows a leader refuses its vote; who has given it says so again.
+            // A server that knows the leader denies its vote. A server that has already voted for a
+            // candidate grants the vote again.
             "RequestVoteResponse.Refused", "RequestVoteResponse.voteGranted",
-            // A successor checks by itself that it has the whole log; a removed leader sends once more.
+            // The target of a leadership transfer checks for itself that its log is complete. A
+            // removed leader sends one last round of requests.
             "TimeoutNow.matchIndex", "AppendEntries.role");
 
     private final RaftState state;
     private final RaftLog log;
-    private final Function<Object, String> text;
+    private final Function<Object, String> formatOperation;
     private final Recorder trace;
-    /** The variables, and where the snapshot ended, behind the last step. */
+    /** The server's variables after the previous step. */
     private Map<String, Object> before;
-    private long covered;
+    /** The snapshot's last included index after the previous step. */
+    private long lastSnapshotIndex;
 
-    MicroRaftSteps(RaftState state, Collection<? extends RaftEndpoint> servers, Function<Object, String> text) {
+    MicroRaftSteps(RaftState state, Collection<? extends RaftEndpoint> servers, Function<Object, String> formatOperation) {
         this.state = state;
         this.log = state.log();
-        this.text = text;
+        this.formatOperation = formatOperation;
         trace = new Recorder(name(state.localEndpoint()), names(servers), fields(
                 "initialVoters", names(state.initialMembers().getVotingMembers()),
-                "implementation", fields("name", "MicroRaft", "version", "0.7"), "accept", ACCEPTED));
+                "implementation", fields("name", "MicroRaft", "version", "0.7"), "accept", ACCEPTED_DEVIATIONS));
         before = variables();
-        covered = log.snapshotIndex();
+        lastSnapshotIndex = log.snapshotIndex();
         if (!trace.restarted()) return;
-        var found = with(before, "snapshot", snapshot(), "logTail", tail(1));
-        // It reads the configuration from its log only when it is started.
-        found.remove("configuration");
-        trace.record(fields("action", "Restart", "state", found, "sent", List.of()));
+        var restored = with(before, "snapshot", snapshot(), "logTail", tail(1));
+        // MicroRaft does not load the configuration from the log until the node is started.
+        restored.remove("configuration");
+        trace.record(fields("action", "Restart", "state", restored, "sent", List.of()));
         trace.flush();
     }
 
@@ -64,65 +77,77 @@ final class MicroRaftSteps {
         trace.close();
     }
 
-    /** Writes what a task has done. received: the message that it handled, or null. */
-    void tell(RaftMessage received, List<Map.Entry<RaftEndpoint, RaftMessage>> outbox) {
+    /**
+     * Records the effects of one executor task and flushes the trace.
+     *
+     * @param received the message that the task handled, or null
+     * @param outbox the messages that the task sent, each with its recipient
+     */
+    void recordTask(RaftMessage received, List<Map.Entry<RaftEndpoint, RaftMessage>> outbox) {
         var now = variables();
         List<Map<String, Object>> sent = new ArrayList<>();
         List<Map<String, Object>> snapshots = new ArrayList<>();
-        for (var one : outbox) {
-            var said = words(one.getValue(), one.getKey());
-            if (said == null) continue;
-            if (!(one.getValue() instanceof InstallSnapshotRequest)) sent.add(said);
-            else if (lacksSnapshot(one.getKey())) snapshots.add(said);
+        for (var outgoing : outbox) {
+            var encoded = encodeMessage(outgoing.getValue(), outgoing.getKey());
+            if (encoded == null) continue;
+            if (!(outgoing.getValue() instanceof InstallSnapshotRequest)) sent.add(encoded);
+            else if (lacksSnapshot(outgoing.getKey())) snapshots.add(encoded);
         }
-        if (received instanceof InstallSnapshotRequest) tellPiece((InstallSnapshotRequest) received, now, sent);
-        else tellStep(received, now, sent);
-        if (log.snapshotIndex() != covered)
+        if (received instanceof InstallSnapshotRequest) recordChunk((InstallSnapshotRequest) received, now, sent);
+        else recordStep(received, now, sent);
+        if (log.snapshotIndex() != lastSnapshotIndex)
             trace.record(fields("action", "TakeSnapshot", "state", with(now, "snapshot", snapshot()), "sent", List.of()));
         if (!snapshots.isEmpty()) trace.record(fields("action", "InstallSnapshot", "state", now, "sent", snapshots));
         before = now;
-        covered = log.snapshotIndex();
+        lastSnapshotIndex = log.snapshotIndex();
         trace.flush();
     }
 
-    /** A leader also answers a late request for a piece, from a follower that is beyond it: that counts as lost. */
+    /**
+     * Returns true if this server is the leader and the follower still needs its snapshot. A leader
+     * also responds to delayed chunk requests from followers that have caught up. The trace omits
+     * those responses.
+     */
     private boolean lacksSnapshot(RaftEndpoint follower) {
         return state.leaderState() != null && state.leaderState().getFollowerState(follower).nextIndex() <= log.snapshotIndex();
     }
 
-    private void tellStep(RaftMessage received, Map<String, Object> now, List<Map<String, Object>> sent) {
-        var message = received == null ? null : words(received, state.localEndpoint());
-        // What it disregards counts as lost. A vote that it counts shows in no variable.
+    private void recordStep(RaftMessage received, Map<String, Object> now, List<Map<String, Object>> sent) {
+        var message = received == null ? null : encodeMessage(received, state.localEndpoint());
+        // Treat an ignored message as lost. Always record a granted vote, because counting a vote
+        // changes none of the recorded variables.
         boolean isVote = received instanceof VoteResponse && ((VoteResponse) received).isGranted();
-        boolean isAhead = message != null && received.getTerm() > state.term();
-        if (now.equals(before) && (isAhead || sent.isEmpty() && !isVote)) return;
-        var line = message == null ? input(now, sent) : fields("action", "Handle" + message.get("type"), "message", message);
+        boolean hasHigherTerm = message != null && received.getTerm() > state.term();
+        if (now.equals(before) && (hasHigherTerm || sent.isEmpty() && !isVote)) return;
+        var line = message == null ? inferAction(now, sent) : fields("action", "Handle" + message.get("type"), "message", message);
         long kept = (long) before.get("lastLogIndex");
         if (received instanceof AppendEntriesRequest) kept = ((AppendEntriesRequest) received).getPreviousLogIndex();
-        boolean writes = changed(now, "lastLogIndex") || changed(now, "lastLogTerm");
-        trace.record(with(line, "state", writes ? with(now, "logTail", tail(kept + 1)) : now, "sent", sent));
+        boolean logChanged = changed(now, "lastLogIndex") || changed(now, "lastLogTerm");
+        trace.record(with(line, "state", logChanged ? with(now, "logTail", tail(kept + 1)) : now, "sent", sent));
     }
 
     /**
-     * A follower collects a snapshot from whoever has it. The last piece stands for the whole, as the leader has
-     * offered it; any other is an empty one, and tells no more than who leads.
+     * Records the receipt of a snapshot chunk. A follower can fetch chunks from any server that has
+     * the snapshot. The final chunk is recorded as the entire snapshot, sent by the leader. Any
+     * other chunk is recorded as an empty chunk, which only identifies the leader.
      */
-    private void tellPiece(InstallSnapshotRequest piece, Map<String, Object> now, List<Map<String, Object>> sent) {
-        RaftEndpoint leader = piece.isSenderLeader() || state.leader() == null ? piece.getSender() : state.leader();
-        var whole = with(offer(piece), "source", name(leader), "dest", name(state.localEndpoint()), "term", piece.getTerm());
-        var message = log.snapshotIndex() != covered ? whole : with(whole, "data", List.of(), "done", false);
+    private void recordChunk(InstallSnapshotRequest chunk, Map<String, Object> now, List<Map<String, Object>> sent) {
+        RaftEndpoint leader = chunk.isSenderLeader() || state.leader() == null ? chunk.getSender() : state.leader();
+        var fullSnapshot = with(encodeSnapshot(chunk), "source", name(leader), "dest", name(state.localEndpoint()), "term", chunk.getTerm());
+        var message = log.snapshotIndex() != lastSnapshotIndex ? fullSnapshot : with(fullSnapshot, "data", List.of(), "done", false);
         var line = fields("action", "HandleInstallSnapshotRequest", "state", with(now, "snapshot", snapshot()));
         if (!now.equals(before)) trace.record(with(line, "message", message));
-        // Its answer has a line of its own, so that to accept how that differs hides nothing of the line above.
-        if (!sent.isEmpty()) trace.record(with(line, "message", whole, "sent", sent));
-        covered = log.snapshotIndex();
+        // Record the response on a separate line, so that accepting its deviation cannot hide an
+        // error in the state recorded above.
+        if (!sent.isEmpty()) trace.record(with(line, "message", fullSnapshot, "sent", sent));
+        lastSnapshotIndex = log.snapshotIndex();
     }
 
-    /** What a server has done that no message asked for, by what has changed. */
-    private Map<String, Object> input(Map<String, Object> now, List<Map<String, Object>> sent) {
+    /** Infers the action from the state change, for a task that did not handle a message. */
+    private Map<String, Object> inferAction(Map<String, Object> now, List<Map<String, Object>> sent) {
         if (changed(now, "currentTerm")) return fields("action", "Timeout");
-        if (changed(now, "lastLogIndex")) return request(log.lastLogOrSnapshotEntry().getOperation());
-        // Only the task that starts it makes a follower commit by itself.
+        if (changed(now, "lastLogIndex")) return actionFor(log.lastLogOrSnapshotEntry().getOperation());
+        // Without a message, a follower advances commitIndex only in its startup task.
         if (changed(now, "commitIndex")) return before.get("role").equals("Leader") ? fields() : fields("action", "Restart");
         if (changed(now, "role")) return fields("action", "QuorumContactLapsed");
         Object target = now.get("transferTarget");
@@ -130,13 +155,13 @@ final class MicroRaftSteps {
         return target == null ? fields("action", "AbortTransfer") : fields("action", "TransferLeadership", "args", fields("j", target));
     }
 
-    private Map<String, Object> request(Object operation) {
+    private Map<String, Object> actionFor(Object operation) {
         if (!(operation instanceof UpdateRaftGroupMembersOp)) return fields("action", "ClientRequest");
         var change = (UpdateRaftGroupMembersOp) operation;
-        RaftEndpoint whom = change.getEndpoint();
-        boolean votes = state.isVotingMember(whom) || state.committedGroupMembers().isVotingMember(whom);
+        RaftEndpoint member = change.getEndpoint();
+        boolean isVoter = state.isVotingMember(member) || state.committedGroupMembers().isVotingMember(member);
         String verb = change.getMode() == MembershipChangeMode.REMOVE_MEMBER ? "Remove" : "Add";
-        return fields("action", verb + (votes ? "Server" : "Learner"), "args", fields("j", name(whom)));
+        return fields("action", verb + (isVoter ? "Server" : "Learner"), "args", fields("j", name(member)));
     }
 
     private boolean changed(Map<String, Object> now, String variable) {
@@ -152,9 +177,9 @@ final class MicroRaftSteps {
                 "configuration", configuration(state.members(), state.votingMembers()));
         if (leader == null) return now;
         Map<String, Long> next = new TreeMap<>(), matched = new TreeMap<>();
-        leader.getFollowerStates().forEach((peer, known) -> {
-            next.put(name(peer), known.nextIndex());
-            matched.put(name(peer), known.matchIndex());
+        leader.getFollowerStates().forEach((peer, progress) -> {
+            next.put(name(peer), progress.nextIndex());
+            matched.put(name(peer), progress.matchIndex());
         });
         var transfer = state.leadershipTransferState();
         return with(now, "nextIndex", next, "matchIndex", matched, "transferTarget", transfer == null ? null : name(transfer.endpoint()));
@@ -175,19 +200,22 @@ final class MicroRaftSteps {
     private List<Map<String, Object>> entries(List<LogEntry> entries) {
         return entries.stream().map(entry -> {
             if (!(entry.getOperation() instanceof UpdateRaftGroupMembersOp))
-                return fields("term", entry.getTerm(), "value", text.apply(entry.getOperation()));
+                return fields("term", entry.getTerm(), "value", formatOperation.apply(entry.getOperation()));
             var change = (UpdateRaftGroupMembersOp) entry.getOperation();
             return fields("term", entry.getTerm(), "configuration", configuration(change.getMembers(), change.getVotingMembers()));
         }).collect(toList());
     }
 
-    /** Null for what is not told: pre-votes, which change no variable, and what followers exchange of a snapshot. */
-    private Map<String, Object> words(RaftMessage message, RaftEndpoint dest) {
-        var body = body(message);
-        return body == null ? null : with(body, "source", name(message.getSender()), "dest", name(dest), "term", message.getTerm());
+    /**
+     * Converts a message to the trace format. Returns null for messages that the trace omits, such
+     * as pre-votes, which change no recorded variable, and snapshot chunks sent between followers.
+     */
+    private Map<String, Object> encodeMessage(RaftMessage message, RaftEndpoint dest) {
+        var encoded = encodeBody(message);
+        return encoded == null ? null : with(encoded, "source", name(message.getSender()), "dest", name(dest), "term", message.getTerm());
     }
 
-    private Map<String, Object> body(RaftMessage message) {
+    private Map<String, Object> encodeBody(RaftMessage message) {
         if (message instanceof VoteRequest) {
             var m = (VoteRequest) message;
             return fields("type", "RequestVoteRequest", "lastLogIndex", m.getLastLogIndex(),
@@ -206,11 +234,11 @@ final class MicroRaftSteps {
         if (message instanceof AppendEntriesFailureResponse)
             return fields("type", "AppendEntriesResponse", "success", false, "matchIndex", 0);
         if (message instanceof InstallSnapshotRequest && ((InstallSnapshotRequest) message).isSenderLeader())
-            return offer((InstallSnapshotRequest) message);
+            return encodeSnapshot((InstallSnapshotRequest) message);
         return message instanceof TriggerLeaderElectionRequest ? fields("type", "TimeoutNowRequest") : null;
     }
 
-    private static Map<String, Object> offer(InstallSnapshotRequest m) {
+    private static Map<String, Object> encodeSnapshot(InstallSnapshotRequest m) {
         var group = m.getGroupMembersView();
         return fields("type", "InstallSnapshotRequest", "lastIncludedIndex", m.getSnapshotIndex(), "lastIncludedTerm", m.getSnapshotTerm(),
                 "configuration", configuration(group.getMembers(), group.getVotingMembers()), "offset", 0, "done", true);
@@ -230,10 +258,10 @@ final class MicroRaftSteps {
         return servers.stream().map(MicroRaftSteps::name).sorted().collect(toList());
     }
 
-    private static Map<String, Object> with(Map<String, Object> known, Object... more) {
+    private static Map<String, Object> with(Map<String, Object> base, Object... extra) {
         var all = fields();
-        all.putAll(known);
-        all.putAll(fields(more));
+        all.putAll(base);
+        all.putAll(fields(extra));
         return all;
     }
 }

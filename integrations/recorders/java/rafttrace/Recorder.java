@@ -13,92 +13,107 @@ import java.util.Map;
 import java.util.TreeSet;
 
 /**
- * Writes the steps of one Raft server for {@code raft-conformance check}: docs/RecorderJava.md.
+ * Writes one Raft server's trace for {@code raft-conformance check}. See docs/RecorderJava.md.
  *
- * <p>RAFT_TRACE names the folder of a run, in which each server has a file. Without it nothing is recorded.
+ * <p>Recording is enabled only if the RAFT_TRACE environment variable names a directory. Each
+ * server writes its own trace file in that directory.
  *
- * <p>Call it under the lock that guards the server's state, so that lines are in the order of steps. A line is made of
- * maps, collections, numbers, booleans and null; anything else is written as its text.
+ * <p>Call {@link #record} while holding the lock that guards the server's state, so that the lines
+ * are in the same order as the steps. Maps, collections, numbers, booleans, and null are written as
+ * the corresponding JSON values. Any other object is written as a string, using {@code toString}.
  */
 public final class Recorder implements AutoCloseable {
     private final String server;
     private final StringBuilder lines = new StringBuilder();
-    /** Not a channel, which an interrupt of the server's thread would close. */
+    /** The trace file. A FileChannel would be closed if the server's thread were interrupted. */
     private volatile RandomAccessFile file;
     private boolean restarted;
 
     /**
-     * @param servers the ids of all, also of those that join later
-     * @param header further fields of the trace's header, the same on every server
+     * Creates a server's trace file, or reopens it for appending after a restart.
+     *
+     * @param server the ID of the server to record
+     * @param servers the IDs of every server in the run, including those that join later
+     * @param header additional header fields, which must be identical on every server
+     * @throws UncheckedIOException if the file cannot be opened
      */
     public Recorder(String server, Collection<String> servers, Map<String, ?> header) {
         this.server = server;
-        String folder = System.getenv("RAFT_TRACE");
-        if (folder == null || folder.isEmpty()) return;
-        Path path = Paths.get(folder, server.replaceAll("[^\\p{L}\\p{N}.-]", "_") + ".ndjson");
+        String directory = System.getenv("RAFT_TRACE");
+        if (directory == null || directory.isEmpty()) return;
+        Path path = Paths.get(directory, server.replaceAll("[^\\p{L}\\p{N}.-]", "_") + ".ndjson");
         try {
             Files.createDirectories(path.getParent());
             file = new RandomAccessFile(path.toFile(), "rw");
-            // A server that was killed may have left half a line.
-            long whole = file.length();
-            for (; whole > 0; whole--) {
-                file.seek(whole - 1);
+            // Remove the partial line that a killed server may have left at the end of the file.
+            long length = file.length();
+            for (; length > 0; length--) {
+                file.seek(length - 1);
                 if (file.read() == '\n') break;
             }
-            file.setLength(whole);
-            restarted = whole > 0;
+            file.setLength(length);
+            restarted = length > 0;
         } catch (IOException error) {
             throw new UncheckedIOException("RAFT_TRACE: " + path, error);
         }
         if (restarted) return;
-        keep(fields("format", "raft-trace", "version", 1, "servers", new TreeSet<>(servers)), header);
+        buffer(fields("format", "raft-trace", "version", 1, "servers", new TreeSet<>(servers)), header);
         flush();
     }
 
-    /** Names and values in turn. Unlike {@code Map.of} it takes null, which is nil in a trace. */
+    /**
+     * Returns a mutable map of the given alternating keys and values. Unlike {@code Map.of}, this
+     * method allows null values, which a trace needs for fields such as votedFor.
+     */
     public static Map<String, Object> fields(Object... pairs) {
         Map<String, Object> fields = new LinkedHashMap<>();
         for (int k = 0; k < pairs.length; k += 2) fields.put((String) pairs[k], pairs[k + 1]);
         return fields;
     }
 
-    /** Whether anything is recorded; ask before you build a costly line. */
+    /** Returns true if recording is enabled. Check this before building an expensive line. */
     public boolean on() {
         return file != null;
     }
 
-    /** Whether the server ran before in this run, and so owes a line with the action Restart. */
+    /**
+     * Returns true if the server has already run in this trace. If so, the caller must record a
+     * line with the Restart action first.
+     */
     public boolean restarted() {
         return restarted;
     }
 
-    /** Keeps the line of a step until {@link #flush}. */
+    /** Buffers the trace line for one step until {@link #flush} is called. */
     public synchronized void record(Map<String, ?> line) {
-        if (on()) keep(fields("server", server), line);
+        if (on()) buffer(fields("server", server), line);
     }
 
-    /** Writes what was kept. Call it when the state is on disk, before messages leave. */
+    /**
+     * Writes the buffered lines to the trace file. Call this method after persisting the server's
+     * state and before sending any messages.
+     */
     public synchronized void flush() {
         try {
             if (on()) file.write(lines.toString().getBytes(StandardCharsets.UTF_8));
             lines.setLength(0);
         } catch (IOException error) {
-            throw new UncheckedIOException("RAFT_TRACE cannot be written", error);
+            throw new UncheckedIOException("RAFT_TRACE: cannot write the trace file", error);
         }
     }
 
-    /** Ends the recording as a crash would: what was not flushed is lost. */
+    /** Closes the trace file. Lines that have not been flushed are discarded, as in a crash. */
     @Override
     public synchronized void close() {
         try {
             if (on()) file.close();
             file = null;
         } catch (IOException error) {
-            throw new UncheckedIOException("RAFT_TRACE cannot be closed", error);
+            throw new UncheckedIOException("RAFT_TRACE: cannot close the trace file", error);
         }
     }
 
-    private void keep(Map<String, Object> first, Map<String, ?> rest) {
+    private void buffer(Map<String, Object> first, Map<String, ?> rest) {
         first.putAll(rest);
         json(first).append('\n');
     }
@@ -111,17 +126,17 @@ public final class Recorder implements AutoCloseable {
                 quoted(name.toString()).append(':');
                 json(field).append(',');
             });
-            return closed('}');
+            return closeWith('}');
         }
         if (value instanceof Collection) {
             lines.append('[');
             for (Object element : (Collection<?>) value) json(element).append(',');
-            return closed(']');
+            return closeWith(']');
         }
         return quoted(value.toString());
     }
 
-    private StringBuilder closed(char bracket) {
+    private StringBuilder closeWith(char bracket) {
         if (lines.charAt(lines.length() - 1) == ',') lines.setLength(lines.length() - 1);
         return lines.append(bracket);
     }

@@ -1,12 +1,14 @@
-//! Runs the Raft test vectors (docs/Vectors.md) on your Raft: cargo run FILE...
+//! Runs the Raft test vectors against your implementation. See docs/Vectors.md.
+//!
+//! Usage: `cargo run FILE...`
 use serde_json::Value;
 use std::{env, error::Error, fs, process::ExitCode};
 
-mod raft; // Yours: its `play` takes a vector, and gives what came of its input.
+mod raft; // You provide `raft::play`, which returns a vector's resulting state and messages.
 
-/// The options that your Raft has.
+/// The options that your implementation enables.
 const OPTIONS: &[&str] = &[];
-/// The fields that it has not.
+/// The fields to leave out of the comparison, because your implementation does not report them.
 const IGNORED: &[&str] = &["durable", "applied"];
 
 fn text(value: &Value) -> &str {
@@ -17,7 +19,8 @@ fn items(value: &Value) -> impl Iterator<Item = &Value> {
     value.as_array().into_iter().flatten()
 }
 
-/// Where `got` first differs from what a vector expects. It may have more fields.
+/// Describes the first place where `got` differs from `expected`, or returns `None` if they match.
+/// Extra fields in `got` are allowed.
 fn difference(expected: &Value, got: &Value, path: &str) -> Option<String> {
     match (expected, got) {
         (Value::Object(fields), Value::Object(_)) => fields
@@ -40,9 +43,9 @@ fn verdict(vector: &Value) -> &'static str {
         return "passed";
     };
     let [id, why, level] = ["id", "why", "level"].map(|key| text(&vector[key]));
-    let word = if level == "may" { "differed" } else { "failed" };
-    println!("{id} {word} at {found}\n  {why}");
-    word
+    let outcome = if level == "may" { "differed" } else { "failed" };
+    println!("{id} {outcome} at {found}\n  {why}");
+    outcome
 }
 
 fn main() -> Result<ExitCode, Box<dyn Error>> {
@@ -50,8 +53,8 @@ fn main() -> Result<ExitCode, Box<dyn Error>> {
     for file in env::args().skip(1) {
         verdicts.extend(items(&serde_json::from_slice(&fs::read(file)?)?).map(verdict));
     }
-    let count = |word| verdicts.iter().filter(|&&one| one == word).count();
-    let sums = ["passed", "failed", "differed", "skipped"].map(|w| format!("{} {w}", count(w)));
-    println!("{}", sums.join(", "));
+    let count = |outcome| verdicts.iter().filter(|&&verdict_name| verdict_name == outcome).count();
+    let totals = ["passed", "failed", "differed", "skipped"].map(|w| format!("{} {w}", count(w)));
+    println!("{}", totals.join(", "));
     Ok(u8::from(count("failed") > 0 || count("passed") == 0).into())
 }

@@ -1,4 +1,6 @@
-//! A small Raft in the place of yours. RAFT_BUG=VoteWithoutLogCheck puts a bug into it.
+//! A minimal Raft server for the test vector runner. Replace it with your own implementation.
+//!
+//! Set `RAFT_BUG=VoteWithoutLogCheck` to inject a bug that skips the election restriction (§5.4.1).
 use crate::{items, text};
 use serde_json::{json, Value};
 use std::collections::{BTreeMap, BTreeSet};
@@ -36,7 +38,8 @@ impl<'a> Server<'a> {
         self.sent.push(m);
     }
 
-    /// Gives the last index of the request, if the log has the entry before it.
+    /// Handles an AppendEntries request from the current term. Returns the index of the request's
+    /// last entry, or `None` if the consistency check fails (§5.3).
     fn append(&mut self, m: &Value) -> Option<usize> {
         self.role = "Follower";
         let mut index = number(&m["prevLogIndex"]);
@@ -61,8 +64,8 @@ impl<'a> Server<'a> {
         let (current, from) = (m["term"] == self.term, text(&m["source"]));
         match text(&m["type"]) {
             "RequestVoteRequest" => {
-                let theirs = (number(&m["lastLogTerm"]), number(&m["lastLogIndex"]));
-                let up_to_date = theirs >= (self.term_at(self.log.len()), self.log.len());
+                let candidate_log = (number(&m["lastLogTerm"]), number(&m["lastLogIndex"]));
+                let up_to_date = candidate_log >= (self.term_at(self.log.len()), self.log.len());
                 let grant =
                     current && (up_to_date || has_bug()) && self.voted_for.unwrap_or(from) == from;
                 if grant {
@@ -75,8 +78,8 @@ impl<'a> Server<'a> {
             }
             "AppendEntriesRequest" => {
                 let last = if current { self.append(m) } else { None };
-                let answer = json!({"success": last.is_some(), "matchIndex": last.unwrap_or(0)});
-                self.send("AppendEntriesResponse", from, answer);
+                let response = json!({"success": last.is_some(), "matchIndex": last.unwrap_or(0)});
+                self.send("AppendEntriesResponse", from, response);
             }
             "AppendEntriesResponse" if current && self.role == "Leader" => {
                 let matched = self.matched[from].max(number(&m["matchIndex"]));
@@ -88,7 +91,7 @@ impl<'a> Server<'a> {
         }
     }
 
-    fn take(&mut self, input: &'a Value) {
+    fn handle_input(&mut self, input: &'a Value) {
         let (args, last) = (&input["args"], self.log.len());
         let (to, n) = (text(&args["j"]), number(&args["n"]));
         match (text(&input["action"]), self.role, self.next.get(to)) {
@@ -116,8 +119,8 @@ impl<'a> Server<'a> {
         }
     }
 
-    /// What a server does by itself: it takes office, and commits.
-    fn settle(&mut self) {
+    /// Takes the actions that need no input: becoming leader and advancing the commit index.
+    fn take_internal_actions(&mut self) {
         let (servers, last) = (self.next.len() + 1, self.log.len());
         if self.role == "Candidate" && 2 * self.votes.len() > servers {
             self.role = "Leader";
@@ -149,8 +152,8 @@ pub fn play(vector: &Value) -> Value {
         matched: per_peer("matchIndex"),
         sent: vec![],
     };
-    s.take(&vector["input"]);
-    s.settle();
+    s.handle_input(&vector["input"]);
+    s.take_internal_actions();
     let after = json!({
         "role": s.role, "currentTerm": s.term, "votedFor": s.voted_for, "log": s.log,
         "commitIndex": s.commit, "lastApplied": s.commit, "votesGranted": s.votes,

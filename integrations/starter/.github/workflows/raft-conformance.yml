@@ -1,5 +1,6 @@
-# Checks that what the servers logged in the tests is Raft. It runs the version of raft-conformance that
-# package-lock.json names, so commit that file, package.json, and the tarball if you installed one.
+# Checks the traces that your tests record against the Raft specification. The workflow uses the
+# version of raft-conformance in package-lock.json, so commit that file and package.json. If you
+# installed raft-conformance from a tarball, commit the tarball too.
 name: raft-conformance
 on: [push, pull_request]
 permissions:
@@ -14,6 +15,6 @@ jobs:
         with:
           node-version: 22
       - run: npm ci
-      # Put your own test here, and have it log into raft-traces/. Where each server writes its own log, give
-      # each run a folder, and check raft-traces/*/*.ndjson.
+      # Add a step here that runs your tests and writes their traces to raft-traces/. If each server
+      # writes its own file, use one subdirectory per run and check raft-traces/*/*.ndjson instead.
       - run: npx --no raft-conformance check raft-traces/*.ndjson

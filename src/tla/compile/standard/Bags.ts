@@ -1,11 +1,14 @@
-/** Modules Bags and, of the community modules, BagsExt: a bag is a function from its elements to how often they occur. */
+/**
+ * The standard module Bags and the community module BagsExt. A bag (multiset) is a function from
+ * its elements to their numbers of copies.
+ */
 import type { Value } from '../../values/Value.ts'
 import { createArithmetic } from '../Arithmetic.ts'
-import { shown } from '../Base.ts'
+import { describeOperand } from '../Base.ts'
 import type { At, Base } from '../Base.ts'
 import { functionOf, graphOf } from './FunctionsAndTlc.ts'
 import { items } from '../../values/Sequence.ts'
-import type { Operation, Test } from './Sequences.ts'
+import type { BinaryOperator, UnaryOperator } from './Sequences.ts'
 
 type Counts = ReadonlyMap<Value, number>
 
@@ -32,9 +35,9 @@ const combined = (
 const subBags = (counts: readonly (readonly [Value, number])[]): (readonly [Value, number])[][] => {
   const [first, ...rest] = counts
   if (first === undefined) return [[]]
-  const [key, most] = first
+  const [key, maxCopies] = first
   return subBags(rest).flatMap((bag) =>
-    Array.from({ length: most + 1 }, (_, n) => [[key, n] as const, ...bag]),
+    Array.from({ length: maxCopies + 1 }, (_, n) => [[key, n] as const, ...bag]),
   )
 }
 
@@ -45,26 +48,26 @@ const isBag = (bag: Value): boolean => {
   return images?.every((image) => typeof image === 'number' && image > 0) ?? false
 }
 
-/** Module BagsExt. */
+/** Returns the operators of BagsExt. */
 const createMoreBags = (base: Base) => {
   const { add, multiply } = createArithmetic(base)
   const changed = (bag: Value, item: Value, by: number, at: At): Value => {
     const [counts, key] = [countsOf(base, bag, at), base.normal(item, at)]
     return bagOf(base, new Map(counts).set(key, (counts.get(key) ?? 0) + by))
   }
-  /** As the module has it, `start` goes into the fold of each element's copies as well. */
-  const fold = (op: Operation, start: Value, of: Test, bag: Value, at: At): Value =>
+  /** Folds over a bag. As in BagsExt, `start` also seeds the fold over each element's copies. */
+  const fold = (op: BinaryOperator, start: Value, of: UnaryOperator, bag: Value, at: At): Value =>
     [...countsOf(base, bag, at)].reduceRight<Value>((sum, [key, count]) => {
       const copies = Array.from({ length: count }).reduce<Value>((part) => op(part, of(key)), start)
       return op(copies, sum)
     }, start)
-  const itself: Test = (value) => value
+  const itself: UnaryOperator = (value) => value
   return {
     BagAdd: (bag: Value, item: Value, at: At): Value => changed(bag, item, 1, at),
     BagRemove: (bag: Value, item: Value, at: At): Value => changed(bag, item, -1, at),
     BagRemoveAll: (bag: Value, item: Value, at: At): Value =>
       changed(bag, item, -(countsOf(base, bag, at).get(base.normal(item, at)) ?? 0), at),
-    FoldBag: (op: Operation, start: Value, bag: Value, at: At): Value =>
+    FoldBag: (op: BinaryOperator, start: Value, bag: Value, at: At): Value =>
       fold(op, start, itself, bag, at),
     SumBag: (bag: Value, at: At): Value => fold((a, b) => add(a, b, at), 0, itself, bag, at),
     ProductBag: (bag: Value, at: At): Value =>
@@ -98,8 +101,8 @@ export const createBags = (base: Base) => {
         combined(counts(a, at), counts(b, at), (x, y) => x - y),
       ),
     '\\sqsubseteq': (a: Value, b: Value, at: At): boolean => {
-      const whole = counts(b, at)
-      return [...counts(a, at)].every(([key, count]) => count <= (whole.get(key) ?? 0))
+      const superset = counts(b, at)
+      return [...counts(a, at)].every(([key, count]) => count <= (superset.get(key) ?? 0))
     },
     BagUnion: (bags: Value, at: At): Value =>
       bagOf(
@@ -112,10 +115,10 @@ export const createBags = (base: Base) => {
     BagCardinality: (bag: Value, at: At): number =>
       [...counts(bag, at).values()].reduce((a, b) => a + b, 0),
     SubBag: (bag: Value, at: At): Value => {
-      if (!isBag(bag)) return base.fail('type', `expected a bag, found ${shown(bag)}`, at)
+      if (!isBag(bag)) return base.fail('type', `expected a bag, found ${describeOperand(bag)}`, at)
       return interner.set(subBags([...counts(bag, at)]).map((part) => bagOf(base, part)))
     },
-    BagOfAll: (of: Test, bag: Value, at: At): Value => {
+    BagOfAll: (of: UnaryOperator, bag: Value, at: At): Value => {
       const sum = new Map<Value, number>()
       for (const [key, count] of counts(bag, at)) {
         const image = base.normal(of(key), at)

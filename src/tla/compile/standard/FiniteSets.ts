@@ -1,14 +1,16 @@
-/** Modules FiniteSets and, of the community modules, FiniteSetsExt and Folds. */
+/** The standard module FiniteSets and the community modules FiniteSetsExt and Folds. */
 import { iterate } from '../../values/Iterate.ts'
 import { isFinite, member } from '../../values/Member.ts'
 import { items } from '../../values/Sequence.ts'
 import type { SequenceValue, SetLike, SetValue, Value } from '../../values/Value.ts'
-import { createArithmetic, largest } from '../Arithmetic.ts'
-import { shown } from '../Base.ts'
+import { createArithmetic, maxInteger } from '../Arithmetic.ts'
+import { describeOperand } from '../Base.ts'
 import type { At, Base } from '../Base.ts'
-import type { Operation, Test } from './Sequences.ts'
+import type { BinaryOperator, UnaryOperator } from './Sequences.ts'
 
-/** The number of elements, without enumerating where a formula gives it. */
+/**
+ * Returns the size of `set`, by formula if possible. Throws if the size does not fit in 32 bits.
+ */
 const cardinality = (base: Base, set: SetLike, at: At): number => {
   const of = (part: SetLike): number => cardinality(base, part, at)
   const count = (): number => {
@@ -28,9 +30,13 @@ const cardinality = (base: Base, set: SetLike, at: At): number => {
     }
   }
   const found = count()
-  return found <= largest
+  return found <= maxInteger
     ? found
-    : base.fail('range', `${shown(set)} has more elements than an integer of 32 bits counts`, at)
+    : base.fail(
+        'range',
+        `the cardinality of ${describeOperand(set)} is outside the 32-bit integer range`,
+        at,
+      )
 }
 
 const createCore = (base: Base) => {
@@ -41,7 +47,7 @@ const createCore = (base: Base) => {
   const extreme = (set: Value, of: 'Max' | 'Min', at: At): number => {
     const list = integers(set, at)
     const found = of === 'Max' ? list.at(-1) : list[0]
-    return found ?? base.fail('argument', `${of} of the empty set`, at)
+    return found ?? base.fail('argument', `${of} is undefined for the empty set`, at)
   }
   const subsets = (list: readonly Value[], k: number): readonly (readonly Value[])[] => {
     const [first, ...rest] = list
@@ -58,7 +64,7 @@ const createCore = (base: Base) => {
     Max: (set: Value, at: At): number => extreme(set, 'Max', at),
     Min: (set: Value, at: At): number => extreme(set, 'Min', at),
     SumSet: sum,
-    MapThenSumSet: (of: Test, set: Value, at: At): number =>
+    MapThenSumSet: (of: UnaryOperator, set: Value, at: At): number =>
       base.elements(set, at).reduce<number>((total, item) => add(total, of(item), at), 0),
     Sum: sum,
     ProductSet: product,
@@ -70,35 +76,39 @@ const createCore = (base: Base) => {
     },
     FlattenSet: (set: Value, at: At): Value =>
       interner.set(base.elements(set, at).flatMap((part) => [...base.elements(part, at)])),
-    Quantify: (set: Value, test: Test, at: At): number =>
+    Quantify: (set: Value, test: UnaryOperator, at: At): number =>
       base.elements(set, at).filter((item) => base.boolean(test(item), at)).length,
     kSubset: (k: Value, set: Value, at: At): Value =>
       interner.set(subsets(base.elements(set, at), base.integer(k, at)).map(interner.sortedSet)),
-    ChooseUnique: (set: Value, test: Test, at: At): Value => {
+    ChooseUnique: (set: Value, test: UnaryOperator, at: At): Value => {
       const found = base.elements(set, at).filter((item) => base.boolean(test(item), at))
       const [only] = found
       return only !== undefined && found.length === 1
         ? only
-        : base.fail('choose', `not exactly one element of ${shown(set)} satisfies ChooseUnique`, at)
+        : base.fail(
+            'choose',
+            `ChooseUnique requires exactly one match in ${describeOperand(set)}`,
+            at,
+          )
     },
   }
 }
 
 const createFolds = (base: Base) => {
-  const fold = (op: Operation, start: Value, set: Value, of: Test, at: At): Value =>
+  const fold = (op: BinaryOperator, start: Value, set: Value, of: UnaryOperator, at: At): Value =>
     base.elements(set, at).reduceRight((sum, item) => op(of(item), sum), start)
-  const itself: Test = (value) => value
+  const itself: UnaryOperator = (value) => value
   return {
-    FoldSet: (op: Operation, start: Value, set: Value, at: At): Value =>
+    FoldSet: (op: BinaryOperator, start: Value, set: Value, at: At): Value =>
       fold(op, start, set, itself, at),
-    ReduceSet: (op: Operation, set: Value, start: Value, at: At): Value =>
+    ReduceSet: (op: BinaryOperator, set: Value, start: Value, at: At): Value =>
       fold(op, start, set, itself, at),
-    /** `choose` says which element comes first, of those that are left. */
+    /** Folds over `set` in the order in which `choose` picks from the remaining elements. */
     MapThenFoldSet: (
-      op: Operation,
+      op: BinaryOperator,
       start: Value,
-      of: Test,
-      choose: Test,
+      of: UnaryOperator,
+      choose: UnaryOperator,
       set: Value,
       at: At,
     ): Value => {
@@ -115,7 +125,7 @@ const createFolds = (base: Base) => {
 }
 
 const createChoices = (base: Base) => ({
-  /** What can be chosen, one element of each of the sets: a set for every way to choose. */
+  /** Returns every set that can be formed by choosing one element from each of `sets`. */
   Choices: (sets: Value, at: At): Value => {
     const lists = base.elements(sets, at).map((set) => base.finite(set, at))
     const found: Value[] = []

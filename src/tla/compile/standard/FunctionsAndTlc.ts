@@ -1,19 +1,20 @@
-/** Module TLC and, of the community modules, Functions. */
+/** The standard module TLC and the community module Functions. */
 import { items } from '../../values/Sequence.ts'
 import { show } from '../../values/Show.ts'
 import type { Value } from '../../values/Value.ts'
 import { createArithmetic } from '../Arithmetic.ts'
-import { shown } from '../Base.ts'
+import { describeOperand } from '../Base.ts'
 import type { At, Base } from '../Base.ts'
-import type { Operation, Test } from './Sequences.ts'
+import type { BinaryOperator, UnaryOperator } from './Sequences.ts'
 
-/** A function or sequence as its arguments and images. */
-export interface Graph {
+/** A function or sequence as parallel arrays of its keys and their values. */
+export interface FunctionGraph {
   readonly keys: readonly Value[]
   readonly images: readonly Value[]
 }
 
-export const graphOf = (base: Base, value: Value, at: At): Graph => {
+/** Returns the keys and values of a function or sequence. Throws a TlaError for other values. */
+export const graphOf = (base: Base, value: Value, at: At): FunctionGraph => {
   const fn = base.normal(value, at)
   if (typeof fn === 'object' && fn.kind === 'Function') {
     return { keys: fn.domain.items, images: fn.values }
@@ -21,10 +22,12 @@ export const graphOf = (base: Base, value: Value, at: At): Graph => {
   if (typeof fn === 'object' && fn.kind === 'Sequence') {
     return { keys: items(fn).map((_, k) => k + 1), images: items(fn) }
   }
-  return base.fail('type', `expected a function, found ${shown(value)}`, at)
+  return base.fail('type', `expected a function, found ${describeOperand(value)}`, at)
 }
 
-/** A function from its pairs; of two pairs with one argument the first counts. */
+/**
+ * Builds a function from key-value pairs. If a key is repeated, the first pair wins, as with `@@`.
+ */
 export const functionOf = (base: Base, pairs: readonly (readonly [Value, Value])[]): Value => {
   const images = new Map<Value, Value>()
   for (const [key, image] of pairs) if (!images.has(key)) images.set(key, image)
@@ -35,7 +38,7 @@ export const functionOf = (base: Base, pairs: readonly (readonly [Value, Value])
   )
 }
 
-const pairsOf = (graph: Graph): readonly (readonly [Value, Value])[] =>
+const pairsOf = (graph: FunctionGraph): readonly (readonly [Value, Value])[] =>
   graph.keys.map((key, k) => [key, graph.images[k] as Value] as const)
 
 const createTlc = (base: Base) => {
@@ -59,13 +62,14 @@ const createTlc = (base: Base) => {
     },
     ToString: (value: Value, at: At): Value => interner.string(show(base.normal(value, at))),
     TLCEval: (value: Value, at: At): Value => base.normal(value, at),
-    // Printing has no place in an engine without a console; the values are those of the module.
+    // The model checker does no I/O, so these operators return their values without printing.
     Print: (_: Value, value: Value): Value => value,
     PrintT: (): boolean => true,
   }
 }
 
-const isInjective = (graph: Graph): boolean => new Set(graph.images).size === graph.images.length
+const isInjective = (graph: FunctionGraph): boolean =>
+  new Set(graph.images).size === graph.images.length
 
 const createMaps = (base: Base) => {
   const { interner } = base
@@ -79,7 +83,7 @@ const createMaps = (base: Base) => {
       },
       at,
     )
-  const covers = (graph: Graph, range: readonly Value[]): boolean => {
+  const covers = (graph: FunctionGraph, range: readonly Value[]): boolean => {
     const images = new Set(graph.images)
     return range.every((value) => images.has(value))
   }
@@ -87,13 +91,13 @@ const createMaps = (base: Base) => {
     domain: Value,
     range: Value,
     at: At,
-    test: (graph: Graph, range: readonly Value[]) => boolean,
+    test: (graph: FunctionGraph, range: readonly Value[]) => boolean,
   ): readonly Value[] => {
     const all = base.elements(range, at)
     return functions(domain, range, at).filter((f) => test(graphOf(base, f, at), all))
   }
-  const injection = (graph: Graph): boolean => isInjective(graph)
-  const bijection = (graph: Graph, range: readonly Value[]): boolean =>
+  const injection = (graph: FunctionGraph): boolean => isInjective(graph)
+  const bijection = (graph: FunctionGraph, range: readonly Value[]): boolean =>
     isInjective(graph) && covers(graph, range)
   return {
     Injection: (s: Value, t: Value, at: At): Value => interner.set(chosen(s, t, at, injection)),
@@ -120,10 +124,19 @@ const createFunctions = (base: Base) => {
     const k = graph.keys.indexOf(key)
     return k >= 0
       ? (graph.images[k] as Value)
-      : base.fail('domain', `${shown(key)} is not in the domain of ${shown(f)}`, at)
+      : base.fail(
+          'domain',
+          `${describeOperand(key)} is not in the domain of ${describeOperand(f)}`,
+          at,
+        )
   }
-  const fold = (op: Operation, start: Value, f: Value, keys: readonly Value[], at: At): Value =>
-    keys.reduceRight((sum, key) => op(image(f, key, at), sum), start)
+  const fold = (
+    op: BinaryOperator,
+    start: Value,
+    f: Value,
+    keys: readonly Value[],
+    at: At,
+  ): Value => keys.reduceRight((sum, key) => op(image(f, key, at), sum), start)
   const inverse = (f: Value, s: readonly Value[], t: readonly Value[], at: At): Value =>
     functionOf(
       base,
@@ -131,7 +144,11 @@ const createFunctions = (base: Base) => {
         const isImage = graphOf(base, f, at).images.includes(value)
         const source = isImage ? s.find((key) => image(f, key, at) === value) : s[0]
         const none = (): never =>
-          base.fail('choose', `Inverse: nothing maps to ${shown(value)}`, at)
+          base.fail(
+            'choose',
+            `Inverse: no element of the given domain maps to ${describeOperand(value)}`,
+            at,
+          )
         return [value, source ?? none()] as const
       }),
     )
@@ -141,13 +158,13 @@ const createFunctions = (base: Base) => {
         base,
         base.elements(s, at).map((key) => [key, image(f, key, at)] as const),
       ),
-    RestrictDomain: (f: Value, test: Test, at: At): Value =>
+    RestrictDomain: (f: Value, test: UnaryOperator, at: At): Value =>
       restricted(f, (key) => base.boolean(test(key), at), at),
-    RestrictValues: (f: Value, test: Test, at: At): Value =>
+    RestrictValues: (f: Value, test: UnaryOperator, at: At): Value =>
       restricted(f, (_, value) => base.boolean(test(value), at), at),
     IsRestriction: (f: Value, g: Value, at: At): boolean => {
-      const whole = new Map(pairsOf(graphOf(base, g, at)))
-      return pairsOf(graphOf(base, f, at)).every(([key, value]) => whole.get(key) === value)
+      const original = new Map(pairsOf(graphOf(base, g, at)))
+      return pairsOf(graphOf(base, f, at)).every(([key, value]) => original.get(key) === value)
     },
     Range: (f: Value, at: At): Value => interner.set(graphOf(base, f, at).images),
     Inverse: (f: Value, s: Value, t: Value, at: At): Value =>
@@ -157,15 +174,15 @@ const createFunctions = (base: Base) => {
       return inverse(f, graph.keys, interner.set(graph.images).items, at)
     },
     IsInjective: (f: Value, at: At): boolean => isInjective(graphOf(base, f, at)),
-    FoldFunction: (op: Operation, start: Value, f: Value, at: At): Value =>
+    FoldFunction: (op: BinaryOperator, start: Value, f: Value, at: At): Value =>
       fold(op, start, f, graphOf(base, f, at).keys, at),
-    FoldFunctionOnSet: (op: Operation, start: Value, f: Value, keys: Value, at: At): Value =>
+    FoldFunctionOnSet: (op: BinaryOperator, start: Value, f: Value, keys: Value, at: At): Value =>
       fold(op, start, f, base.elements(keys, at), at),
     SumFunction: (f: Value, at: At): Value =>
       fold((a, b) => add(a, b, at), 0, f, graphOf(base, f, at).keys, at),
     SumFunctionOnSet: (f: Value, keys: Value, at: At): Value =>
       fold((a, b) => add(a, b, at), 0, f, base.elements(keys, at), at),
-    Pointwise: (f: Value, g: Value, op: Operation, at: At): Value =>
+    Pointwise: (f: Value, g: Value, op: BinaryOperator, at: At): Value =>
       functionOf(
         base,
         pairsOf(graphOf(base, f, at)).map(

@@ -1,26 +1,27 @@
 /**
- * The last index at which a test holds, remembered per sequence: a log of thousands of entries is
- * asked for its latest configuration after every step, and has grown by one entry at most.
+ * An incremental implementation of SelectLastInSeq. The Raft specification looks up the latest
+ * configuration in a log after every step. Caching the result for each prefix of the log means that
+ * only newly appended entries have to be examined.
  */
-import type { Definition, Lambda } from '../../names/Ir.ts'
+import type { OperatorDefinition, Lambda } from '../../names/Ir.ts'
 import type { SequenceValue, Value } from '../../values/Value.ts'
 
-/** What a closed operator is known by, so that all places that pass it share what is remembered. */
-export type ClosedOperator = Definition | Lambda
+/** The cache key for a closed operator. All call sites that pass the operator share one cache. */
+export type ClosedOperator = OperatorDefinition | Lambda
 
 /**
- * The answers known for one test. Sequences are held weakly and by identity: an answer goes with
- * its sequence, and since it is a number that depends on the structure alone, a sweep of the
- * interner, which hands out no object twice, cannot make it wrong.
+ * The cached results of one predicate, keyed weakly by sequence, so that an entry is freed along
+ * with its sequence. A sweep of the interner cannot invalidate an entry, because the result is an
+ * integer that depends only on the sequence's contents.
  */
 export type LastIndices = WeakMap<SequenceValue, number>
 
 export const createLastIndices = (): LastIndices => new WeakMap()
 
 /**
- * The greatest index whose element satisfies the test, 0 if there is none. Looks backwards, and no
- * further than a prefix whose answer is known; what it passes becomes known, so that no sequence's
- * last element is tested twice, however sequences are appended to and cut.
+ * Returns the highest index, counted from 1, whose element satisfies `holds`, or 0 if there is
+ * none. Scans backward until it finds a match or a cached prefix. It then caches the result for
+ * every prefix that it visited, so truncating and appending never repeat a test.
  */
 export const lastIndex = (
   sequence: SequenceValue,
@@ -28,15 +29,15 @@ export const lastIndex = (
   known: LastIndices,
 ): number => {
   let s = sequence
-  let answer = known.get(s)
-  while (answer === undefined) {
-    if (s.length === 0 || holds(s.last)) answer = s.length
+  let result = known.get(s)
+  while (result === undefined) {
+    if (s.length === 0 || holds(s.last)) result = s.length
     else {
       s = s.parent
-      answer = known.get(s)
+      result = known.get(s)
     }
   }
-  for (let passed = sequence; passed !== s; passed = passed.parent) known.set(passed, answer)
-  known.set(s, answer)
-  return answer
+  for (let passed = sequence; passed !== s; passed = passed.parent) known.set(passed, result)
+  known.set(s, result)
+  return result
 }

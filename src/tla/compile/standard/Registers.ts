@@ -1,4 +1,4 @@
-/** TLCGet and TLCSet: numbered registers, and what the search tells of itself. */
+/** TLCGet and TLCSet, which give a specification numbered registers and search statistics. */
 import { fromJson } from '../../values/Json.ts'
 import type { JsonInput } from '../../values/Json.ts'
 import { show } from '../../values/Show.ts'
@@ -6,11 +6,15 @@ import type { Value } from '../../values/Value.ts'
 import type { At, Base } from '../Base.ts'
 import type { State } from '../Machine.ts'
 
-/** Kept up to date by whoever explores. */
+/**
+ * The data that TLCGet reads. The state space search keeps `named`, `from`, and `level` current.
+ */
 export interface Registers {
   readonly numbered: Map<number, Value>
   named: () => Readonly<Record<string, JsonInput>>
-  /** The state whose successors are being made, and its level; any other state is one deeper. */
+  /**
+   * The state being expanded, whose depth is `level`. Any other state counts as one level deeper.
+   */
   from: State | undefined
   level: number
 }
@@ -20,18 +24,26 @@ export const createRegisterOperators = ({ registers, interner, fail, normal }: B
     if (typeof key === 'number')
       return (
         registers.numbered.get(key) ??
-        fail('argument', `TLCGet(${key}) comes before any TLCSet(${key}, ...)`, at)
+        fail('argument', `TLCGet(${key}) was evaluated before TLCSet(${key}, ...)`, at)
       )
     const name = typeof key === 'object' && key.kind === 'String' ? key.text : ''
     if (name === 'level') return registers.level + (state === registers.from ? 0 : 1)
     const named = registers.named()
     if (Object.hasOwn(named, name)) return fromJson(named[name] as JsonInput, interner)
     const known = ['level', ...Object.keys(named)].join(', ')
-    return fail('argument', `this engine has no TLCGet(${show(key)}); it has numbers, ${known}`, at)
+    return fail(
+      'argument',
+      `TLCGet(${show(key)}) is not supported; use a number or one of: ${known}`,
+      at,
+    )
   },
   TLCSet: (key: Value, value: Value, at: At): boolean => {
     if (typeof key !== 'number')
-      return fail('argument', `this engine has no TLCSet(${show(key)}, ...); it has numbers`, at)
+      return fail(
+        'argument',
+        `TLCSet(${show(key)}, ...) is not supported; use a numbered register`,
+        at,
+      )
     registers.numbered.set(key, normal(value, at))
     return true
   },

@@ -1,21 +1,23 @@
-/** Modules Sequences and, of the community modules, SequencesExt. */
+/** The standard module Sequences and most of the community module SequencesExt. */
 import { items, prefix } from '../../values/Sequence.ts'
 import type { SequenceValue, Value } from '../../values/Value.ts'
 import { createArithmetic } from '../Arithmetic.ts'
-import { shown } from '../Base.ts'
+import { describeOperand } from '../Base.ts'
 import type { At, Base } from '../Base.ts'
 import { createLastIndices, lastIndex } from './LastIndex.ts'
 import type { ClosedOperator, LastIndices } from './LastIndex.ts'
 
-/** An operator passed as an argument. */
-export type Test = (value: Value) => Value
-export type Operation = (a: Value, b: Value) => Value
+/** A one-argument TLA+ operator that is passed to another operator. */
+export type UnaryOperator = (value: Value) => Value
+/** A two-argument TLA+ operator that is passed to another operator. */
+export type BinaryOperator = (a: Value, b: Value) => Value
 
+/** Returns `value` as an interned sequence. Throws a TlaError if it is not a sequence. */
 export const sequenceOf = (base: Base, value: Value, at: At): SequenceValue => {
   const normal = base.normal(value, at)
   return typeof normal === 'object' && normal.kind === 'Sequence'
     ? normal
-    : base.fail('type', `expected a sequence, found ${shown(value)}`, at)
+    : base.fail('type', `expected a sequence, found ${describeOperand(value)}`, at)
 }
 
 const text = (value: Value): string | undefined =>
@@ -27,7 +29,7 @@ const createCore = (base: Base) => {
     const sequence = sequenceOf(base, value, at)
     return sequence.length > 0
       ? sequence
-      : base.fail('argument', `${of} is applied to the empty sequence`, at)
+      : base.fail('argument', `${of} is undefined for the empty sequence`, at)
   }
   const concatenated = (a: SequenceValue, b: SequenceValue): SequenceValue =>
     items(b).reduce(interner.append, a)
@@ -35,9 +37,13 @@ const createCore = (base: Base) => {
     if (from > to) return interner.empty
     if (from < 1 || to > s.length) {
       const range = `${String(from)}..${String(to)}`
-      return base.fail('argument', `SubSeq of ${range} is outside ${shown(s)}`, at)
+      return base.fail(
+        'argument',
+        `SubSeq range ${range} is out of bounds for ${describeOperand(s)}`,
+        at,
+      )
     }
-    // From the end, so that the time is that of the part and not of the whole.
+    // Walk backward from `to`, so that the cost depends on the result's length, not on Len(s).
     const part: Value[] = []
     let rest = prefix(s, to)
     if (from === 1) return rest
@@ -58,7 +64,7 @@ const createCore = (base: Base) => {
     },
     SubSeq: (s: Value, from: Value, to: Value, at: At): Value =>
       between(sequenceOf(base, s, at), base.integer(from, at), base.integer(to, at), at),
-    SelectSeq: (s: Value, test: Test, at: At): Value =>
+    SelectSeq: (s: Value, test: UnaryOperator, at: At): Value =>
       interner.sequence(
         items(sequenceOf(base, s, at)).filter((item) => base.boolean(test(item), at)),
       ),
@@ -73,7 +79,7 @@ const createCore = (base: Base) => {
 const createSelections = (base: Base) => {
   const { interner } = base
   const all = (s: Value, at: At): readonly Value[] => items(sequenceOf(base, s, at))
-  const first = (s: readonly Value[], test: Test, at: At): number =>
+  const first = (s: readonly Value[], test: UnaryOperator, at: At): number =>
     s.findIndex((item) => base.boolean(test(item), at)) + 1
   const without = (s: readonly Value[], index: number): Value =>
     interner.sequence(s.filter((_, k) => k !== index - 1))
@@ -81,15 +87,15 @@ const createSelections = (base: Base) => {
     const k = base.integer(index, at)
     return k >= 1 && k <= limit
       ? k
-      : base.fail('argument', `index ${String(k)} is outside 1..${String(limit)}`, at)
+      : base.fail('argument', `index ${String(k)} is outside the range 1..${String(limit)}`, at)
   }
-  const remembered = new WeakMap<ClosedOperator, LastIndices>()
-  const answers = (closed: ClosedOperator): LastIndices => {
-    const found = remembered.get(closed)
+  const caches = new WeakMap<ClosedOperator, LastIndices>()
+  const cacheFor = (closed: ClosedOperator): LastIndices => {
+    const found = caches.get(closed)
     if (found !== undefined) return found
-    const made = createLastIndices()
-    remembered.set(closed, made)
-    return made
+    const created = createLastIndices()
+    caches.set(closed, created)
+    return created
   }
   return {
     ToSet: (s: Value, at: At): Value => interner.set(all(s, at)),
@@ -101,19 +107,19 @@ const createSelections = (base: Base) => {
       interner.sequence(
         all(s, at).map((item) => (item === base.normal(old, at) ? base.normal(by, at) : item)),
       ),
-    SelectInSeq: (s: Value, test: Test, at: At): number => first(all(s, at), test, at),
-    SelectLastInSeq: (s: Value, test: Test, at: At, closed?: ClosedOperator): number => {
+    SelectInSeq: (s: Value, test: UnaryOperator, at: At): number => first(all(s, at), test, at),
+    SelectLastInSeq: (s: Value, test: UnaryOperator, at: At, closed?: ClosedOperator): number => {
       const holds = (item: Value): boolean => base.boolean(test(item), at)
       return closed === undefined
         ? all(s, at).findLastIndex(holds) + 1
-        : lastIndex(sequenceOf(base, s, at), holds, answers(closed))
+        : lastIndex(sequenceOf(base, s, at), holds, cacheFor(closed))
     },
     InsertAt: (s: Value, index: Value, e: Value, at: At): Value => {
       const list = all(s, at)
       const k = checked(list, index, list.length + 1, at)
       return interner.sequence([...list.slice(0, k - 1), base.normal(e, at), ...list.slice(k - 1)])
     },
-    /** An EXCEPT: an index outside the sequence changes nothing. */
+    /** Behaves like EXCEPT, so an out-of-range index leaves the sequence unchanged. */
     ReplaceAt: (s: Value, index: Value, e: Value, at: At): Value => {
       const k = base.integer(index, at)
       return interner.sequence(
@@ -122,7 +128,7 @@ const createSelections = (base: Base) => {
     },
     RemoveAt: (s: Value, index: Value, at: At): Value => {
       const list = all(s, at)
-      // One place before and one place behind the sequence there is nothing to remove.
+      // Indexes 0 and Len(s) + 1 remove nothing. Any other out-of-range index is an error.
       const k = base.integer(index, at)
       return k === 0 || k === list.length + 1
         ? interner.sequence(list)
@@ -130,7 +136,7 @@ const createSelections = (base: Base) => {
     },
     RemoveFirst: (s: Value, e: Value, at: At): Value =>
       without(all(s, at), all(s, at).indexOf(base.normal(e, at)) + 1),
-    RemoveFirstMatch: (s: Value, test: Test, at: At): Value =>
+    RemoveFirstMatch: (s: Value, test: UnaryOperator, at: At): Value =>
       without(all(s, at), first(all(s, at), test, at)),
     Cons: (e: Value, s: Value, at: At): Value =>
       interner.sequence([base.normal(e, at), ...all(s, at)]),
@@ -179,7 +185,8 @@ const createPrefixes = (base: Base) => {
     Prefixes: (s: Value, at: At): Value => interner.set(prefixes(s, at)),
     CommonPrefixes: (set: Value, at: At): Value => interner.set(common(set, at)),
     LongestCommonPrefix: (set: Value, at: At): Value =>
-      common(set, at).at(-1) ?? base.fail('choose', 'LongestCommonPrefix of the empty set', at),
+      common(set, at).at(-1) ??
+      base.fail('choose', 'LongestCommonPrefix is undefined for the empty set', at),
     Suffixes: (s: Value, at: At): Value => {
       const list = items(sequenceOf(base, s, at))
       return interner.set([interner.empty, ...list.map((_, k) => interner.sequence(list.slice(k)))])
@@ -192,23 +199,23 @@ const createFolds = (base: Base) => {
   const all = (s: Value, at: At): readonly Value[] => items(sequenceOf(base, s, at))
   const indices = (s: Value, at: At): readonly number[] => all(s, at).map((_, k) => k + 1)
   return {
-    FoldLeft: (op: Operation, start: Value, s: Value, at: At): Value =>
+    FoldLeft: (op: BinaryOperator, start: Value, s: Value, at: At): Value =>
       all(s, at).reduce((sum, item) => op(sum, item), start),
-    FoldRight: (op: Operation, s: Value, start: Value, at: At): Value =>
+    FoldRight: (op: BinaryOperator, s: Value, start: Value, at: At): Value =>
       all(s, at).reduceRight((sum, item) => op(item, sum), start),
-    FoldLeftDomain: (op: Operation, start: Value, s: Value, at: At): Value =>
+    FoldLeftDomain: (op: BinaryOperator, start: Value, s: Value, at: At): Value =>
       indices(s, at).reduce<Value>((sum, k) => op(sum, k), start),
-    FoldRightDomain: (op: Operation, s: Value, start: Value, at: At): Value =>
+    FoldRightDomain: (op: BinaryOperator, s: Value, start: Value, at: At): Value =>
       indices(s, at).reduceRight<Value>((sum, k) => op(k, sum), start),
-    FoldSeq: (op: Operation, start: Value, s: Value, at: At): Value =>
+    FoldSeq: (op: BinaryOperator, start: Value, s: Value, at: At): Value =>
       all(s, at).reduceRight((sum, item) => op(item, sum), start),
   }
 }
 
 const createSortings = (base: Base) => {
   const { interner } = base
-  /** Stable, by an operator that says whether its first argument comes before its second. */
-  const sorted = (list: readonly Value[], before: Operation, at: At): Value =>
+  /** Performs a stable sort. `before(a, b)` is TRUE if `a` must come before `b`. */
+  const sorted = (list: readonly Value[], before: BinaryOperator, at: At): Value =>
     interner.sequence(
       [...list].sort((a, b) =>
         base.boolean(before(a, b), at) ? -1 : base.boolean(before(b, a), at) ? 1 : 0,
@@ -229,10 +236,10 @@ const createSortings = (base: Base) => {
     return { kind: 'LazySet', form: 'Union', sets }
   }
   return {
-    SortSeq: (s: Value, before: Operation, at: At): Value =>
+    SortSeq: (s: Value, before: BinaryOperator, at: At): Value =>
       sorted(items(sequenceOf(base, s, at)), before, at),
     SetToSeq: (set: Value, at: At): Value => interner.sequence([...base.elements(set, at)]),
-    SetToSortSeq: (set: Value, before: Operation, at: At): Value =>
+    SetToSortSeq: (set: Value, before: BinaryOperator, at: At): Value =>
       sorted(base.elements(set, at), before, at),
     SetToSeqs: (set: Value, at: At): Value =>
       interner.set(permutations(base.elements(set, at)).map(interner.sequence)),

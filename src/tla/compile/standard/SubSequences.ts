@@ -1,17 +1,17 @@
-/** Of the community module SequencesExt: what looks for, takes or replaces a part of a sequence. */
+/** The remaining operators of the community module SequencesExt, mainly those for subsequences. */
 import { items } from '../../values/Sequence.ts'
 import type { Value } from '../../values/Value.ts'
-import { shown } from '../Base.ts'
+import { describeOperand } from '../Base.ts'
 import type { At, Base } from '../Base.ts'
 import { createSequences, sequenceOf } from './Sequences.ts'
-import type { Operation, Test } from './Sequences.ts'
+import type { BinaryOperator, UnaryOperator } from './Sequences.ts'
 
 type Core = ReturnType<typeof createSequences>
 
-/** Where `part` begins in `whole` first, from 0 on; -1 if nowhere. */
-const positionOf = (part: readonly Value[], whole: readonly Value[]): number =>
-  [...whole.keys(), whole.length].findIndex(
-    (k) => k + part.length <= whole.length && part.every((item, j) => item === whole[k + j]),
+/** Returns the zero-based index of the first occurrence of `part` in `list`, or -1. */
+const positionOf = (part: readonly Value[], list: readonly Value[]): number =>
+  [...list.keys(), list.length].findIndex(
+    (k) => k + part.length <= list.length && part.every((item, j) => item === list[k + j]),
   )
 
 const createSearches = (base: Base, core: Core) => {
@@ -23,14 +23,20 @@ const createSearches = (base: Base, core: Core) => {
     return core['\\o'](core['\\o'](before, by, at), core.SubSeq(s, rest, all(s, at).length, at), at)
   }
   return {
-    /** The index counts from `from`, not from the beginning of the sequence. */
-    SelectInSubSeq: (s: Value, from: Value, to: Value, test: Test, at: At): number =>
+    /** Returns an index into the subsequence that starts at `from`, not into the full sequence. */
+    SelectInSubSeq: (s: Value, from: Value, to: Value, test: UnaryOperator, at: At): number =>
       core.SelectInSeq(core.SubSeq(s, from, to, at), test, at),
-    SelectLastInSubSeq: (s: Value, from: Value, to: Value, test: Test, at: At): number =>
+    SelectLastInSubSeq: (s: Value, from: Value, to: Value, test: UnaryOperator, at: At): number =>
       core.SelectLastInSeq(core.SubSeq(s, from, to, at), test, at),
     IndexFirstSubSeq: (part: Value, s: Value, at: At): number => {
       const index = positionOf(all(part, at), all(s, at)) + 1
-      return index > 0 ? index : base.fail('choose', `${shown(part)} is no part of ${shown(s)}`, at)
+      return index > 0
+        ? index
+        : base.fail(
+            'choose',
+            `${describeOperand(part)} does not occur in ${describeOperand(s)}`,
+            at,
+          )
     },
     ReplaceSubSeqAt: replaceAt,
     ReplaceFirstSubSeq: (by: Value, part: Value, s: Value, at: At): Value => {
@@ -56,21 +62,21 @@ const createParts = (base: Base, core: Core) => {
       )
       return interner.set([interner.empty, ...parts])
     },
-    /** Without the repetition: the sequences of every subset's elements. */
+    /** Returns all permutations of all subsets of `set`. */
     SetToAllKPermutations: (set: Value, at: At): Value =>
       interner.set(
         subsets(base.elements(set, at)).flatMap((part) =>
           base.elements(core.SetToSeqs(interner.sortedSet(part), at), at),
         ),
       ),
-    IsSorted: (s: Value, inOrder: Operation, at: At): boolean => {
+    IsSorted: (s: Value, inOrder: BinaryOperator, at: At): boolean => {
       const list = all(s, at)
       return list.every((a, k) => list.slice(k + 1).every((b) => base.boolean(inOrder(a, b), at)))
     },
     Interleave: (s: Value, t: Value, at: At): Value => {
       const [a, b] = [all(s, at), all(t, at)]
       if (a.length !== b.length) {
-        const message = `Interleave expects two sequences of one length, found ${shown(s)} and ${shown(t)}`
+        const message = `Interleave expects two sequences of equal length, found ${describeOperand(s)} and ${describeOperand(t)}`
         return base.fail('argument', message, at)
       }
       if (a.length === 0) return interner.sequence([interner.empty, interner.empty])

@@ -3,7 +3,7 @@ import static rafttrace.Recorder.fields;
 import java.util.List;
 import rafttrace.Recorder;
 
-/** As voter.py. */
+/** The Java version of voter.py. */
 final class Voter {
     public static void main(String[] args) {
         String candidate = args[0];
@@ -18,7 +18,7 @@ final class Voter {
         if (trace.restarted())
             trace.record(fields("action", "Restart", "state", fields("currentTerm", 1, "votedFor", null)));
 
-        // Where a step ends: persist, record, flush, send.
+        // At the end of each step: persist the state, record, flush, and then send messages.
         var message = fields("type", "RequestVoteRequest", "source", candidate, "dest", "s2", "term", 1);
         var state = fields("votedFor", candidate);
         trace.record(fields("action", "HandleRequestVoteRequest", "message", message, "state", state));

@@ -1,4 +1,9 @@
-"""voter.py CANDIDATE NOTE: one life of s2, which keeps its term over a crash and not its vote."""
+"""Records server s2 voting for a candidate and then crashing.
+
+Usage: voter.py CANDIDATE NOTE
+
+A second run records a restart in which s2 keeps its term but forgets its vote.
+"""
 
 import sys
 
@@ -16,7 +21,7 @@ trace = Recorder("s2", servers)
 if trace.restarted:
     trace.record(action="Restart", state={"currentTerm": 1, "votedFor": None})
 
-# Where a step ends: persist, record, flush, send.
+# At the end of each step: persist the state, record, flush, and then send messages.
 message = {"type": "RequestVoteRequest", "source": candidate, "dest": "s2", "term": 1}
 trace.record(action="HandleRequestVoteRequest", message=message, state={"votedFor": candidate})
 trace.flush()

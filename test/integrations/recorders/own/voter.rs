@@ -1,10 +1,10 @@
-//! As voter.py.
+//! The Rust version of voter.py.
 
 #[path = "../../../../integrations/recorders/rust/raft_trace.rs"]
 mod raft_trace;
 
 fn main() {
-    let [candidate, note] = [1, 2].map(|k| std::env::args().nth(k).expect("an argument"));
+    let [candidate, note] = [1, 2].map(|k| std::env::args().nth(k).expect("usage: voter CANDIDATE NOTE"));
     let servers = ["s3", "s2", "s1"];
 
     let mut other = raft_trace::Recorder::open(&candidate, &servers, format!(r#"{{"note":{note:?}}}"#));
@@ -17,7 +17,7 @@ fn main() {
         trace.record(r#"{"action":"Restart","state":{"currentTerm":1,"votedFor":null}}"#);
     }
 
-    // Where a step ends: persist, record, flush, send.
+    // At the end of each step: persist the state, record, flush, and then send messages.
     let message = format!(r#"{{"type":"RequestVoteRequest","source":"{candidate}","dest":"s2","term":1}}"#);
     let state = format!(r#"{{"votedFor":"{candidate}"}}"#);
     trace.record(format!(r#"{{"action":"HandleRequestVoteRequest","message":{message},"state":{state}}}"#));

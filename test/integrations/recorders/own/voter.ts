@@ -1,4 +1,4 @@
-/** As voter.py. */
+/** The TypeScript version of voter.py. */
 import { argv } from 'node:process'
 import { openRecorder } from '../../../../integrations/recorders/typescript/raftTrace.ts'
 
@@ -13,7 +13,7 @@ other.flush()
 const trace = openRecorder('s2', servers)
 if (trace.restarted) trace.record({ action: 'Restart', state: { currentTerm: 1, votedFor: null } })
 
-// Where a step ends: persist, record, flush, send.
+// At the end of each step: persist the state, record, flush, and then send messages.
 const message = { type: 'RequestVoteRequest', source: candidate, dest: 's2', term: 1 }
 trace.record({ action: 'HandleRequestVoteRequest', message, state: { votedFor: candidate } })
 trace.flush()

@@ -11,12 +11,12 @@ import (
 	"slices"
 )
 
-type words = map[string]any
+type object = map[string]any
 
 func name(id uint64) string { return fmt.Sprint("s", id) }
 
-// question is what `replay --adapter` asks, as docs/Adapters.md has it.
-type question struct {
+// adapterRequest is a request from `raft-conformance replay --adapter`. See docs/Adapters.md.
+type adapterRequest struct {
 	Init *struct {
 		Servers       []string
 		InitialVoters []string
@@ -25,53 +25,54 @@ type question struct {
 	Event *struct {
 		Server, Action string
 		Args           struct{ V string }
-		// Of a message the number is enough that its sender has put under `note`.
+		// Note is the message's index in adapter.sent, so the other message fields are not needed.
 		Message *struct{ Note int }
 	}
 }
 
-// adapter is a cluster that does what it is asked for, one thing at a time. It answers with what the
-// recorder has written meanwhile.
+// adapter runs a cluster one requested event at a time. It builds each response from the lines that
+// the recorder wrote during the event.
 type adapter struct {
 	library       Library
 	options       []string
 	names, voters []string
 	servers       map[string]*server
 	sent          []Message
-	folder        string
-	// By server, how many bytes of its trace are read, and the last state in them.
+	dir           string
+	// For each server, the number of trace bytes read so far and the last state found in them.
 	read   map[uint64]int
-	states map[uint64]words
-	// By leader, the answers to its heartbeats. They only make it send, so it gets them when it is asked
-	// to send.
+	states map[uint64]object
+	// Heartbeat responses, keyed by leader. They only prompt the leader to send entries, so they
+	// are held back until the driver next requests AppendEntries.
 	withheld map[string][]Message
 }
 
-// adapt answers what is asked on `in`, line by line, until it ends.
-func adapt(library Library, in io.Reader, out io.Writer) error {
-	folder, err := os.MkdirTemp("", "etcd-adapter")
+// serveAdapter reads adapter requests from in until end of file, and writes one response per
+// request to out.
+func serveAdapter(library Library, in io.Reader, out io.Writer) error {
+	dir, err := os.MkdirTemp("", "etcd-adapter")
 	check(err)
-	defer os.RemoveAll(folder)
-	check(os.Setenv("RAFT_TRACE", folder))
-	a := &adapter{library: library, folder: folder}
-	questions, answers := json.NewDecoder(in), json.NewEncoder(out)
+	defer os.RemoveAll(dir)
+	check(os.Setenv("RAFT_TRACE", dir))
+	a := &adapter{library: library, dir: dir}
+	decoder, encoder := json.NewDecoder(in), json.NewEncoder(out)
 	for {
-		var asked question
-		if err := questions.Decode(&asked); errors.Is(err, io.EOF) {
+		var req adapterRequest
+		if err := decoder.Decode(&req); errors.Is(err, io.EOF) {
 			return nil
 		} else if err != nil {
 			return err
 		}
-		if err := answers.Encode(a.answer(asked)); err != nil {
+		if err := encoder.Encode(a.handle(req)); err != nil {
 			return err
 		}
 	}
 }
 
-func refused(why string) words { return words{"refused": why} }
+func refused(reason string) object { return object{"refused": reason} }
 
-func (a *adapter) answer(asked question) words {
-	if init := asked.Init; init != nil {
+func (a *adapter) handle(req adapterRequest) object {
+	if init := req.Init; init != nil {
 		a.names, a.voters = init.Servers, init.InitialVoters
 		if a.voters == nil {
 			a.voters = a.names
@@ -79,53 +80,53 @@ func (a *adapter) answer(asked question) words {
 		a.options = slices.DeleteFunc(init.Options, func(option string) bool { return option == "LeaderNoOp" })
 		for k, server := range a.names {
 			if server != name(uint64(k+1)) {
-				return refused("the servers have to be s1, s2 and so on")
+				return refused("the servers must be named s1, s2, and so on, in order")
 			}
 		}
 		if !slices.Equal(a.voters, a.names[:len(a.voters)]) {
-			return refused("the voters have to be the first of the servers")
+			return refused("initialVoters must be a prefix of servers")
 		}
 		if len(a.options) > 1 || len(a.options) == 1 && a.options[0] != "PreVote" {
-			return refused("the adapter offers no options but PreVote")
+			return refused("the adapter supports only the PreVote option")
 		}
 	}
-	if asked.Event == nil {
+	if req.Event == nil {
 		return a.start()
 	}
-	s := a.servers[asked.Event.Server]
-	if asked.Event.Message != nil {
-		return a.receive(s, a.sent[asked.Event.Message.Note])
+	s := a.servers[req.Event.Server]
+	if req.Event.Message != nil {
+		return a.receive(s, a.sent[req.Event.Message.Note])
 	}
-	switch asked.Event.Action {
+	switch req.Event.Action {
 	case "Timeout", "BecomePreCandidate":
 		s.Act(func() { _ = s.Campaign() })
 	case "ClientRequest":
-		s.Act(func() { _ = s.Propose([]byte(asked.Event.Args.V)) })
+		s.Act(func() { _ = s.Propose([]byte(req.Event.Args.V)) })
 	case "Restart":
 		s.Restart()
 	case "AppendEntries":
 		s.Act(s.Tick)
-		for _, answer := range a.withheld[asked.Event.Server] {
-			s.Receive(answer.Wire)
+		for _, response := range a.withheld[req.Event.Server] {
+			s.Receive(response.Wire)
 		}
-		delete(a.withheld, asked.Event.Server)
+		delete(a.withheld, req.Event.Server)
 	default:
-		return refused("the adapter has no " + asked.Event.Action)
+		return refused("the adapter does not support " + req.Event.Action)
 	}
-	outcome, _ := a.settle(s)
+	outcome, _ := a.finishStep(s)
 	return outcome
 }
 
-// start sets up a cluster with nothing on its disks.
-func (a *adapter) start() words {
-	check(os.RemoveAll(a.folder))
+// start creates a new cluster with empty storage and returns the response to init.
+func (a *adapter) start() object {
+	check(os.RemoveAll(a.dir))
 	a.servers, a.sent, a.withheld = map[string]*server{}, nil, map[string][]Message{}
-	a.read, a.states = map[uint64]int{}, map[uint64]words{}
+	a.read, a.states = map[uint64]int{}, map[uint64]object{}
 	for _, s := range startAll(a.library, len(a.names), len(a.voters), a.options) {
-		a.servers[name(s.id)], a.states[s.id] = s, words{}
+		a.servers[name(s.id)], a.states[s.id] = s, object{}
 	}
-	return words{
-		"ready": true, "implementation": words{"name": "etcd raft", "version": a.library.Version},
+	return object{
+		"ready": true, "implementation": object{"name": "etcd raft", "version": a.library.Version},
 		"options": append([]string{"LeaderNoOp", "ConfigurationAppliedLate"}, a.options...),
 		"does": []string{
 			"UpdateTerm", "BecomeCandidate", "BecomeLeader", "AdvanceCommitIndex", "ApplyEntry",
@@ -134,41 +135,42 @@ func (a *adapter) start() words {
 	}
 }
 
-func (a *adapter) receive(s *server, got Message) words {
-	if got.Type == "MsgHeartbeatResp" {
-		a.withheld[name(s.id)] = append(a.withheld[name(s.id)], got)
-		return words{"lost": "the answer to a heartbeat tells a leader nothing"}
+func (a *adapter) receive(s *server, msg Message) object {
+	if msg.Type == "MsgHeartbeatResp" {
+		a.withheld[name(s.id)] = append(a.withheld[name(s.id)], msg)
+		return object{"lost": "a heartbeat response does not change the leader's state"}
 	}
-	s.Receive(got.Wire)
-	if outcome, happened := a.settle(s); happened {
+	s.Receive(msg.Wire)
+	if outcome, recorded := a.finishStep(s); recorded {
 		return outcome
 	}
-	return words{"lost": "the server ignores it"}
+	return object{"lost": "the server ignored the message"}
 }
 
-// settle finishes a step, and joins the lines that it took into one answer.
-func (a *adapter) settle(s *server) (outcome words, happened bool) {
-	messages, sent := s.Settle(), []words{}
-	trace, err := os.ReadFile(filepath.Join(a.folder, name(s.id)+".ndjson"))
+// finishStep processes the server's pending work and merges its new trace lines into one response.
+// It also reports whether there were any new lines.
+func (a *adapter) finishStep(s *server) (outcome object, recorded bool) {
+	messages, sent := s.ProcessReady(), []object{}
+	trace, err := os.ReadFile(filepath.Join(a.dir, name(s.id)+".ndjson"))
 	check(err)
 	for text := range bytes.Lines(trace[a.read[s.id]:]) {
 		var line struct {
-			State words
-			Sent  []words
+			State object
+			Sent  []object
 		}
 		check(json.Unmarshal(text, &line))
 		if line.State == nil {
-			continue // the header
+			continue // the header has no state
 		}
 		if tail, known := a.states[s.id]["logTail"]; known && line.State["logTail"] == nil {
 			line.State["logTail"] = tail
 		}
-		a.states[s.id], sent, happened = line.State, append(sent, line.Sent...), true
+		a.states[s.id], sent, recorded = line.State, append(sent, line.Sent...), true
 	}
 	a.read[s.id] = len(trace)
 	for k := range sent {
 		sent[k]["note"] = len(a.sent)
 		a.sent = append(a.sent, messages[k])
 	}
-	return words{"state": a.states[s.id], "sent": sent}, happened
+	return object{"state": a.states[s.id], "sent": sent}, recorded
 }

@@ -8,53 +8,53 @@ import (
 	"slices"
 )
 
-// Of 1,000 messages, how many are lost, and how many stay in the network to be received again.
-const lost, repeated = 50, 50
+// The number of messages per 1,000 that are dropped, and the number that are duplicated.
+const lostPer1000, duplicatedPer1000 = 50, 50
 
 type cluster struct {
-	random   *rand.Rand
-	course   hash.Hash32
-	options  []string
-	servers  []*server
-	network  []Message
-	cutOff   *server
-	steps    int
-	commands int
+	random      *rand.Rand
+	checksum    hash.Hash32
+	options     []string
+	servers     []*server
+	network     []Message
+	partitioned *server
+	steps       int
+	commands    int
 }
 
 func (c *cluster) has(option string) bool { return slices.Contains(c.options, option) }
 
-// settle finishes a step of a server, and sends what it sends.
-func (c *cluster) settle(s *server) {
+// finishStep processes a server's pending work and puts its outgoing messages on the network.
+func (c *cluster) finishStep(s *server) {
 	c.steps++
-	if status := s.Status(); status.Leads {
+	if status := s.Status(); status.IsLeader {
 		for _, id := range status.Voters {
-			s.knownIn[id] = status.Term
+			s.lastVoterTerm[id] = status.Term
 		}
 	}
-	for _, sent := range s.Settle() {
-		fmt.Fprint(c.course, sent.Type, sent.From, sent.To)
+	for _, sent := range s.ProcessReady() {
+		fmt.Fprint(c.checksum, sent.Type, sent.From, sent.To)
 		c.network = append(c.network, sent)
 	}
-	if s.Holds() {
-		// It may crash before it applies a change.
+	if s.Paused() {
+		// Occasionally crash between committing a configuration change and applying it.
 		if c.random.IntN(10) == 0 {
 			s.Restart()
 		}
-		c.settle(s)
+		c.finishStep(s)
 	}
 }
 
 func (c *cluster) do(s *server, call func()) {
 	s.Act(call)
-	c.settle(s)
+	c.finishStep(s)
 }
 
-func (c *cluster) any() *server { return c.servers[c.random.IntN(len(c.servers))] }
+func (c *cluster) randomServer() *server { return c.servers[c.random.IntN(len(c.servers))] }
 
-// leader returns one of the servers that take themselves for the leader, or nil.
+// leader returns a random server that believes it is the leader, or nil if there is none.
 func (c *cluster) leader() *server {
-	leaders := slices.DeleteFunc(slices.Clone(c.servers), func(s *server) bool { return !s.Status().Leads })
+	leaders := slices.DeleteFunc(slices.Clone(c.servers), func(s *server) bool { return !s.Status().IsLeader })
 	if len(leaders) == 0 {
 		return nil
 	}
@@ -66,18 +66,21 @@ func (c *cluster) campaign(s *server) {
 	c.do(s, func() { _ = s.Campaign() })
 }
 
-func (c *cluster) request(s *server) {
+func (c *cluster) propose(s *server) {
 	c.commands++
 	c.do(s, func() { _ = s.Propose(fmt.Appendf(nil, "x%d", c.commands)) })
 }
 
-// change asks a leader for other voters: any two at least, or one more or less. It is not asked while
-// it would append nothing but an empty entry, nor for a server that it has known in its term and that
-// is no voter any more, whose matchIndex the library forgets.
-func (c *cluster) change(s *server) {
+// proposeChange asks a leader for a random membership change that leaves at least two voters.
+// Without joint consensus, the change adds or removes a single server.
+//
+// It does nothing if the library might replace the change with an empty entry. It also never adds
+// back a server that the leader removed in its current term, because the library forgets that
+// server's matchIndex.
+func (c *cluster) proposeChange(s *server) {
 	status := s.Status()
 	voters := status.Voters
-	if !status.Settled || !slices.Contains(voters, s.id) {
+	if !status.Stable || !slices.Contains(voters, s.id) {
 		return
 	}
 	change := Change{Joint: c.has("JointConsensus")}
@@ -89,7 +92,7 @@ func (c *cluster) change(s *server) {
 		case isVoter && len(wanted) > 2:
 			change.Remove = append(change.Remove, each.id)
 			wanted = slices.DeleteFunc(wanted, func(id uint64) bool { return id == each.id })
-		case !isVoter && s.knownIn[each.id] != status.Term:
+		case !isVoter && s.lastVoterTerm[each.id] != status.Term:
 			change.Add = append(change.Add, each.id)
 			wanted = append(wanted, each.id)
 		}
@@ -106,74 +109,75 @@ func check(err error) {
 	}
 }
 
-// transfer asks a leader to hand over. It is not asked while the voters change: the library then gives
-// it up by itself if the successor is no voter any more.
+// transfer asks a leader to transfer leadership to a random server. It does nothing during a
+// membership change, because the library aborts the transfer if the target is removed.
 func (c *cluster) transfer(s *server) {
-	to := c.any()
-	if to == s || !s.Status().Settled {
+	to := c.randomServer()
+	if to == s || !s.Status().Stable {
 		return
 	}
 	c.do(s, func() { s.TransferLeader(to.id) })
 }
 
-// deliver takes a message from the network: mostly one of the oldest, now and then any.
+// deliver picks an in-flight message and delivers, duplicates, or drops it. It usually picks one of
+// the oldest messages, but one time in ten it can pick any message.
 func (c *cluster) deliver() {
 	if len(c.network) == 0 {
 		return
 	}
-	chance, reach := c.random.IntN(1000), len(c.network)
+	chance, window := c.random.IntN(1000), len(c.network)
 	if c.random.IntN(10) > 0 {
-		reach = min(reach, 2*len(c.servers))
+		window = min(window, 2*len(c.servers))
 	}
-	at := c.random.IntN(reach)
-	got := c.network[at]
-	if chance >= repeated {
+	at := c.random.IntN(window)
+	msg := c.network[at]
+	if chance >= duplicatedPer1000 {
 		c.network = slices.Delete(c.network, at, at+1)
 	}
-	isCutOff := c.cutOff != nil && (got.From == c.cutOff.id || got.To == c.cutOff.id)
-	isLost := isCutOff || chance >= 1000-lost
-	if got.Type == "MsgSnap" {
-		sender := c.servers[got.From-1]
-		c.do(sender, func() { sender.ReportSnapshot(got.To, !isLost) })
+	isPartitioned := c.partitioned != nil && (msg.From == c.partitioned.id || msg.To == c.partitioned.id)
+	isLost := isPartitioned || chance >= 1000-lostPer1000
+	if msg.Type == "MsgSnap" {
+		sender := c.servers[msg.From-1]
+		c.do(sender, func() { sender.ReportSnapshot(msg.To, !isLost) })
 	}
 	if isLost {
 		return
 	}
-	s := c.servers[got.To-1]
-	s.Receive(got.Wire)
-	c.settle(s)
+	s := c.servers[msg.To-1]
+	s.Receive(msg.Wire)
+	c.finishStep(s)
 }
 
-// step lets one thing happen, to whom it may.
+// step performs one random event, such as a timeout, crash, partition, or message delivery.
 func (c *cluster) step() {
 	switch chance := c.random.IntN(1000); {
 	case chance < 10:
-		if s := c.any(); !s.Status().Leads {
+		if s := c.randomServer(); !s.Status().IsLeader {
 			c.campaign(s)
 		}
 	case chance < 15:
-		s := c.any()
+		s := c.randomServer()
 		s.Restart()
-		c.settle(s)
+		c.finishStep(s)
 	case chance < 18:
-		c.cutOff = c.any()
+		c.partitioned = c.randomServer()
 	case chance < 22:
-		c.cutOff = nil
+		c.partitioned = nil
 	case chance < 30:
-		if s := c.any(); !s.Status().Leads {
+		if s := c.randomServer(); !s.Status().IsLeader {
 			s.LoseContact()
 		}
 	case chance < 40:
 		if c.has("Compaction") {
-			c.any().Compact()
+			c.randomServer().Compact()
 		}
 	case chance < 200:
 		if s := c.leader(); s == nil {
 			c.deliver()
 		} else if chance < 130 {
-			c.request(s)
+			c.propose(s)
 		} else if chance < 145 && (c.has("JointConsensus") || c.has("SingleServerChanges")) {
-			c.change(s)
+			c.proposeChange(s)
 		} else if chance < 152 && c.has("LeadershipTransfer") {
 			c.transfer(s)
 		} else {
@@ -184,9 +188,10 @@ func (c *cluster) step() {
 	}
 }
 
-// run lets a cluster take as many steps as are asked for. The seed decides all that happens.
+// run runs a cluster for the given number of steps and returns a checksum of the messages sent. The
+// seed determines the entire run.
 func run(library Library, size, steps int, seed uint64, options []string) (checksum uint32) {
-	c := &cluster{random: rand.New(rand.NewPCG(seed, 0)), course: crc32.NewIEEE(), options: options}
+	c := &cluster{random: rand.New(rand.NewPCG(seed, 0)), checksum: crc32.NewIEEE(), options: options}
 	voters := size
 	if c.has("JointConsensus") || c.has("SingleServerChanges") {
 		voters = size/2 + 1
@@ -195,5 +200,5 @@ func run(library Library, size, steps int, seed uint64, options []string) (check
 	for c.steps < steps {
 		c.step()
 	}
-	return c.course.Sum32()
+	return c.checksum.Sum32()
 }

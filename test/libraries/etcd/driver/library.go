@@ -1,70 +1,70 @@
 package driver
 
-import "raft-conformance/peers/etcd/rafttrace"
+import "raft-conformance/libraries/etcd/rafttrace"
 
-// Settings are those of the library that a run may turn on.
+// Settings contains the cluster membership and the library features that a run enables.
 type Settings struct {
 	rafttrace.Cluster
 	PreVote, CheckQuorum bool
 }
 
-// Change is one of the configuration, through a joint one or at once.
+// Change is a membership change. If Joint is true, it goes through a joint configuration.
 type Change struct {
 	Joint       bool
 	Add, Remove []uint64
 }
 
-// Library is a released version of etcd's Raft, as far as the driver needs it.
+// Library is the driver's view of one released version of etcd's Raft library.
 type Library struct {
 	Version string
-	// Options are those that a run may use, by their names in docs/Options.md.
+	// Options lists the options that a run may enable, named as in docs/Options.md.
 	Options []string
-	// Start starts a server for the first time: it knows the voters, and its disk is empty.
+	// Start creates a server that has an empty log and knows the initial voters.
 	Start func(id uint64, settings Settings) Node
 }
 
-// Node is one server: a RawNode, its disk and its recorder.
+// Node is one server: a RawNode with its storage and its recorder.
 type Node interface {
-	// Restart forgets what is not on disk.
+	// Restart simulates a crash and recovery, discarding all volatile state.
 	Restart()
-	// Act records a call of one of the next five, or of ReportSnapshot.
+	// Act runs call and records the step. Calls to Campaign, Propose, ProposeChange,
+	// TransferLeader, Tick, and ReportSnapshot must go through Act.
 	Act(call func())
 	Campaign() error
 	Propose(command []byte) error
 	ProposeChange(change Change) error
 	TransferLeader(to uint64)
-	// Tick lets a leader's clock go on by the time between two heartbeats.
+	// Tick advances a leader's clock by one heartbeat interval.
 	Tick()
-	// LoseContact lets an election timeout pass without a word from the leader.
+	// LoseContact lets an election timeout elapse without starting an election.
 	LoseContact()
-	// Receive takes a message as it came over the network.
+	// Receive delivers a serialized message.
 	Receive(wire []byte)
-	// Compact takes a snapshot of what is applied, in the place of the entries up to there.
+	// Compact takes a snapshot at the applied index and discards the entries that it covers.
 	Compact()
-	// ReportSnapshot tells a leader whether its snapshot has arrived.
+	// ReportSnapshot tells a leader whether its snapshot was delivered.
 	ReportSnapshot(to uint64, arrived bool)
-	// Settle does what the library asks for until it asks for nothing more: it writes to disk,
-	// applies, and advances. It returns what is to be sent. It stops before it applies a change of the
-	// configuration; the next call does.
-	Settle() []Message
-	// Holds reports whether Settle has stopped there.
-	Holds() bool
+	// ProcessReady persists, applies, and advances each pending Ready, and returns the messages to
+	// send. It pauses before applying a configuration change, which the next call then applies.
+	ProcessReady() []Message
+	// Paused reports whether ProcessReady has paused before a configuration change.
+	Paused() bool
 	Status() Status
 }
 
-// Message is one as it goes over the network.
+// Message is a serialized Raft message with its routing information.
 type Message struct {
 	Type     string
 	From, To uint64
 	Wire     []byte
 }
 
-// Status is what the driver has to know of a server to choose what happens next.
+// Status is the server state that the driver needs to choose the next event.
 type Status struct {
-	Leads  bool
-	Term   uint64
-	Voters []uint64
-	// Settled says that neither a change of the voters nor a transfer is under way, and that an entry of the
-	// present term is applied.
-	Settled bool
+	IsLeader bool
+	Term     uint64
+	Voters   []uint64
+	// Stable is true if no membership change or leadership transfer is in progress and the server
+	// has applied an entry from its current term.
+	Stable bool
 }

@@ -1,5 +1,5 @@
-// Package driver runs a cluster of etcd's Raft in one process, with a schedule that a seed decides,
-// and with the recorder that `init --recorder etcd` puts beside it.
+// Package driver runs a cluster of etcd Raft nodes in one process, on a random schedule determined
+// by a seed. It records the nodes with the recorder that `init --recorder etcd` installs.
 package driver
 
 import (
@@ -10,23 +10,23 @@ import (
 	"strings"
 )
 
-// Main runs a cluster as the command line says, and prints a checksum of the course that it took; or it does
-// what it is asked for.
+// Main parses the command line, runs a cluster, and prints a checksum of the messages sent. With
+// -adapter, it serves the adapter protocol on standard input and output instead.
 func Main(library Library) {
-	servers := flag.Int("servers", 3, "how many servers")
-	steps := flag.Int("steps", 2000, "how many steps the servers take")
-	seed := flag.Uint64("seed", 1, "what decides the schedule")
-	named := flag.String("options", "", "which options to use, by their names in docs/Options.md, with commas")
-	adapter := flag.Bool("adapter", false, "do what is asked on standard input, for raft-conformance replay --adapter")
+	servers := flag.Int("servers", 3, "number of servers")
+	steps := flag.Int("steps", 2000, "total number of steps to run")
+	seed := flag.Uint64("seed", 1, "random seed for the schedule")
+	optionList := flag.String("options", "", "comma-separated options to enable (see docs/Options.md)")
+	adapter := flag.Bool("adapter", false, "run as an adapter for raft-conformance replay --adapter")
 	flag.Parse()
 	if *adapter {
-		check(adapt(library, os.Stdin, os.Stdout))
+		check(serveAdapter(library, os.Stdin, os.Stdout))
 		return
 	}
-	options := strings.FieldsFunc(*named, func(r rune) bool { return r == ',' })
+	options := strings.FieldsFunc(*optionList, func(r rune) bool { return r == ',' })
 	for _, option := range options {
 		if !slices.Contains(library.Options, option) {
-			fmt.Fprintf(os.Stderr, "version %s does not run with the option %s, expected one of %q\n", library.Version, option, library.Options)
+			fmt.Fprintf(os.Stderr, "the driver for version %s does not support the option %s; expected one of %q\n", library.Version, option, library.Options)
 			os.Exit(2)
 		}
 	}

@@ -3,25 +3,25 @@ package driver
 import (
 	"slices"
 
-	"raft-conformance/peers/etcd/rafttrace"
+	"raft-conformance/libraries/etcd/rafttrace"
 )
 
-// server is a node, and what the driver remembers of it.
+// server is a Node with the driver's bookkeeping for it.
 type server struct {
 	Node
 	id uint64
-	// By server, the last term in which this one has known it as its leader.
-	knownIn map[uint64]uint64
+	// For each server ID, the last term in which this server was leader and had that ID as a voter.
+	lastVoterTerm map[uint64]uint64
 }
 
-// startAll starts the servers 1 to size, of which the first ones are the voters.
+// startAll starts servers with IDs 1 through size. IDs 1 through voters are the initial voters.
 func startAll(library Library, size, voters int, options []string) (servers []*server) {
 	ids := []uint64{}
 	for id := range uint64(size) {
 		ids = append(ids, id+1)
 	}
 	settings := Settings{
-		Cluster:     rafttrace.Cluster{Founders: ids[:voters], Joining: ids[voters:], Joint: slices.Contains(options, "JointConsensus")},
+		Cluster:     rafttrace.Cluster{InitialVoters: ids[:voters], Joining: ids[voters:], Joint: slices.Contains(options, "JointConsensus")},
 		PreVote:     slices.Contains(options, "PreVote"),
 		CheckQuorum: slices.Contains(options, "CheckQuorum"),
 	}

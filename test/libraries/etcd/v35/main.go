@@ -1,8 +1,8 @@
-// Runs a cluster of go.etcd.io/etcd/raft/v3, where the library was before it had a module of its own,
-// and logs what it does.
+// This program runs and records a cluster of go.etcd.io/etcd/raft/v3, the module that contained
+// etcd's Raft library before it moved to its own repository.
 //
-// It shares no code with v37, since no type of Go covers both the values that messages were then and the
-// pointers that they are today; so it has only what runs without options need: voters and logs that stay.
+// It shares no code with v37, because messages are values in v3.5 and pointers in v3.7. It supports
+// only runs without options, so there are no membership changes or snapshots.
 package main
 
 import (
@@ -13,14 +13,14 @@ import (
 	"go.etcd.io/etcd/raft/v3"
 	pb "go.etcd.io/etcd/raft/v3/raftpb"
 
-	"raft-conformance/peers/etcd/driver"
-	"raft-conformance/peers/etcd/rafttrace"
+	"raft-conformance/libraries/etcd/driver"
+	"raft-conformance/libraries/etcd/rafttrace"
 )
 
-// An election timeout in heartbeats, as in v37.
+// electionTicks is the election timeout in heartbeat intervals, the same as in v37.
 const electionTicks = 10
 
-// disk is a MemoryStorage that knows the voters without a snapshot.
+// disk is a MemoryStorage that reports the initial voters without needing a snapshot.
 type disk struct {
 	*raft.MemoryStorage
 	voters  []uint64
@@ -52,7 +52,7 @@ func must[T any](value T, err error) T {
 }
 
 func start(id uint64, settings driver.Settings) driver.Node {
-	n := &node{id: id, disk: &disk{raft.NewMemoryStorage(), settings.Founders, 0}, settings: settings}
+	n := &node{id: id, disk: &disk{raft.NewMemoryStorage(), settings.InitialVoters, 0}, settings: settings}
 	n.Restart()
 	return n
 }
@@ -85,7 +85,7 @@ func (n *node) Receive(wire []byte) {
 	_ = n.trace.Step(message)
 }
 
-func (n *node) Settle() (sent []driver.Message) {
+func (n *node) ProcessReady() (sent []driver.Message) {
 	for n.HasReady() {
 		ready := n.Ready()
 		if !raft.IsEmptyHardState(ready.HardState) {
@@ -93,7 +93,7 @@ func (n *node) Settle() (sent []driver.Message) {
 		}
 		check(n.disk.Append(ready.Entries))
 		for _, message := range ready.Messages {
-			sent = append(sent, fields(message))
+			sent = append(sent, toMessage(message))
 		}
 		for _, entry := range ready.CommittedEntries {
 			n.disk.applied = entry.Index
@@ -104,17 +104,17 @@ func (n *node) Settle() (sent []driver.Message) {
 	return sent
 }
 
-// Changes of the configuration and snapshots are options, of which this version has none.
+// The v3.5 driver does not support membership changes or snapshots, so these methods are stubs.
 func (n *node) ProposeChange(driver.Change) error { return errors.ErrUnsupported }
-func (n *node) Holds() bool                       { return false }
+func (n *node) Paused() bool                      { return false }
 func (n *node) Compact()                          {}
 func (n *node) ReportSnapshot(uint64, bool)       {}
 
 func (n *node) Status() driver.Status {
-	return driver.Status{Leads: n.BasicStatus().RaftState == raft.StateLeader}
+	return driver.Status{IsLeader: n.BasicStatus().RaftState == raft.StateLeader}
 }
 
-func fields(m pb.Message) driver.Message {
+func toMessage(m pb.Message) driver.Message {
 	return driver.Message{Type: m.Type.String(), From: m.From, To: m.To, Wire: must(m.Marshal())}
 }
 

@@ -1,4 +1,4 @@
-// Runs a cluster of go.etcd.io/raft/v3, and logs what it does.
+// This program runs and records a cluster of go.etcd.io/raft/v3.
 package main
 
 import (
@@ -12,15 +12,16 @@ import (
 	"go.etcd.io/raft/v3"
 	pb "go.etcd.io/raft/v3/raftpb"
 
-	"raft-conformance/peers/etcd/driver"
-	"raft-conformance/peers/etcd/rafttrace"
+	"raft-conformance/libraries/etcd/driver"
+	"raft-conformance/libraries/etcd/rafttrace"
 )
 
-// An election timeout in heartbeats. Only a leader's clock is wound: elections begin where the driver
-// says so, since the library draws their times from a generator without a seed.
+// electionTicks is the election timeout in heartbeat intervals. The library randomizes timeouts
+// with a generator that cannot be seeded. To keep runs deterministic, the driver ticks only leaders
+// and starts elections explicitly.
 const electionTicks = 10
 
-// disk is a MemoryStorage that knows the voters before there is a snapshot.
+// disk is a MemoryStorage that reports the current configuration without needing a snapshot.
 type disk struct {
 	*raft.MemoryStorage
 	configuration *pb.ConfState
@@ -32,8 +33,8 @@ func (d *disk) InitialState() (*pb.HardState, *pb.ConfState, error) {
 	return state, d.configuration, err
 }
 
-// Snapshot has the configuration of the present, or is made later: who is sent one that does not know
-// it as a member refuses it.
+// Snapshot returns the latest snapshot, or ErrSnapshotTemporarilyUnavailable if the snapshot's
+// configuration is out of date. A follower rejects a snapshot that does not list it as a member.
 func (d *disk) Snapshot() (*pb.Snapshot, error) {
 	snapshot, err := d.MemoryStorage.Snapshot()
 	if err == nil && !proto.Equal(snapshot.GetMetadata().GetConfState(), d.configuration) {
@@ -48,8 +49,8 @@ type node struct {
 	id       uint64
 	disk     *disk
 	settings driver.Settings
-	// What waits to be applied, if anything does.
-	held *raft.Ready
+	// The Ready that has been persisted but not yet applied, if any.
+	pending *raft.Ready
 }
 
 func check(err error) {
@@ -66,7 +67,7 @@ func must[T any](value T, err error) T {
 func start(id uint64, settings driver.Settings) driver.Node {
 	n := &node{
 		id:       id,
-		disk:     &disk{raft.NewMemoryStorage(), &pb.ConfState{Voters: settings.Founders}, 0},
+		disk:     &disk{raft.NewMemoryStorage(), &pb.ConfState{Voters: settings.InitialVoters}, 0},
 		settings: settings,
 	}
 	n.Restart()
@@ -74,7 +75,7 @@ func start(id uint64, settings driver.Settings) driver.Node {
 }
 
 func (n *node) Restart() {
-	n.held = nil
+	n.pending = nil
 	n.RawNode = must(raft.NewRawNode(&raft.Config{
 		ID:                n.id,
 		Storage:           n.disk,
@@ -138,28 +139,28 @@ func (n *node) Receive(wire []byte) {
 	_ = n.trace.Step(message)
 }
 
-func (n *node) Settle() (sent []driver.Message) {
-	for n.held != nil || n.HasReady() {
-		if n.held == nil {
+func (n *node) ProcessReady() (sent []driver.Message) {
+	for n.pending != nil || n.HasReady() {
+		if n.pending == nil {
 			ready := n.Ready()
-			n.held = &ready
+			n.pending = &ready
 			n.write(ready)
 			for _, message := range ready.Messages {
-				sent = append(sent, fields(message))
+				sent = append(sent, toMessage(message))
 			}
 			if slices.ContainsFunc(ready.CommittedEntries, isChange) {
 				break
 			}
 		}
-		n.apply(n.held.CommittedEntries)
-		n.Act(func() { n.Advance(*n.held) })
-		n.held = nil
+		n.apply(n.pending.CommittedEntries)
+		n.Act(func() { n.Advance(*n.pending) })
+		n.pending = nil
 	}
 	n.trace.Flush()
 	return sent
 }
 
-func (n *node) Holds() bool { return n.held != nil }
+func (n *node) Paused() bool { return n.pending != nil }
 
 func (n *node) write(ready raft.Ready) {
 	if !raft.IsEmptySnap(ready.Snapshot) {
@@ -188,18 +189,19 @@ func (n *node) apply(entries []*pb.Entry) {
 
 func (n *node) Status() driver.Status {
 	status, configuration := n.BasicStatus(), n.disk.configuration
-	// It is an error to ask for none.
+	// Entries can return an error for an empty range, which just means that all entries are
+	// applied.
 	unapplied, _ := n.disk.Entries(n.disk.applied+1, must(n.disk.LastIndex())+1, math.MaxUint64)
 	return driver.Status{
-		Leads:  status.RaftState == raft.StateLeader,
-		Term:   status.GetTerm(),
-		Voters: slices.Concat(configuration.GetVoters(), configuration.GetVotersOutgoing()),
-		Settled: len(configuration.GetVotersOutgoing()) == 0 && !slices.ContainsFunc(unapplied, isChange) &&
+		IsLeader: status.RaftState == raft.StateLeader,
+		Term:     status.GetTerm(),
+		Voters:   slices.Concat(configuration.GetVoters(), configuration.GetVotersOutgoing()),
+		Stable: len(configuration.GetVotersOutgoing()) == 0 && !slices.ContainsFunc(unapplied, isChange) &&
 			status.LeadTransferee == 0 && must(n.disk.Term(n.disk.applied)) == status.GetTerm(),
 	}
 }
 
-func fields(m *pb.Message) driver.Message {
+func toMessage(m *pb.Message) driver.Message {
 	return driver.Message{Type: m.GetType().String(), From: m.GetFrom(), To: m.GetTo(), Wire: must(proto.Marshal(m))}
 }
 

@@ -1,4 +1,5 @@
-//! The adapter of raft-io. The library always asks for pre-votes; in a run without that option the adapter grants them.
+//! The adapter for raft-io. The library always uses pre-votes, so in a run without the PreVote
+//! option, the adapter grants them itself.
 
 #[path = "../../adapter/adapter_loop.rs"]
 mod adapter_loop;
@@ -7,17 +8,19 @@ use adapter_loop::{id, name, text, Sent, Server};
 use raft_io::{Action, Event, LogEntry, Message, PreVoteReply, RaftConfig, RaftLog, RaftNode};
 use serde_json::{json, Value};
 
-/// Contact with the leader lapses in one tick, and an election takes up to so many.
-const LONGEST_TIMEOUT: u32 = 100_000;
+/// The maximum election timeout. The minimum is one tick, so a single tick is enough for a follower
+/// to lose contact with its leader.
+const MAX_TIMEOUT_TICKS: u32 = 100_000;
 
 struct Node {
     raft: RaftNode,
     config: RaftConfig,
-    pre_votes: bool,
-    changes: bool,
-    is_founder: bool,
-    /// The term in which it last asked for pre-votes: the library calls it a follower meanwhile.
-    asked_in: Option<u64>,
+    pre_vote_enabled: bool,
+    changes_enabled: bool,
+    is_initial_voter: bool,
+    /// The term in which the server last requested pre-votes. The library reports a pre-candidate
+    /// as a follower, so the adapter has to track that role.
+    pre_vote_term: Option<u64>,
 }
 
 fn configuration(voters: &[u64], learners: &[u64]) -> Value {
@@ -26,18 +29,19 @@ fn configuration(voters: &[u64], learners: &[u64]) -> Value {
 }
 
 impl Node {
-    /// A leader's no-op is an entry that names the members once more.
+    /// Converts entries to the trace format. In raft-io, a leader's no-op is a configuration entry
+    /// that repeats the current membership.
     fn entries(&self, all: &[LogEntry]) -> Value {
-        let said = |entry: &LogEntry| match entry.members().zip(entry.learners()) {
+        let encode = |entry: &LogEntry| match entry.members().zip(entry.learners()) {
             None => json!({"term": entry.term, "value": String::from_utf8_lossy(&entry.command)}),
-            Some((voters, learners)) if self.changes => json!({"term": entry.term, "configuration": configuration(&voters, &learners)}),
+            Some((voters, learners)) if self.changes_enabled => json!({"term": entry.term, "configuration": configuration(&voters, &learners)}),
             Some(_) => json!({"term": entry.term, "value": null}),
         };
-        all.iter().map(said).collect()
+        all.iter().map(encode).collect()
     }
 
-    fn words(&self, message: &Message, dest: u64) -> Value {
-        let mut said = match message {
+    fn encode_message(&self, message: &Message, dest: u64) -> Value {
+        let mut encoded = match message {
             Message::PreVote(m) => json!({"type": "PreVoteRequest", "lastLogIndex": m.last_log_index, "lastLogTerm": m.last_log_term}),
             Message::PreVoteReply(m) => json!({"type": "PreVoteResponse", "voteGranted": m.vote_granted}),
             Message::RequestVote(m) => json!({"type": "RequestVoteRequest", "lastLogIndex": m.last_log_index, "lastLogTerm": m.last_log_term}),
@@ -53,36 +57,36 @@ impl Node {
             }),
             Message::InstallSnapshotReply(m) if m.last_index == 0 => json!({"type": "InstallSnapshotResponse", "done": false}),
             Message::InstallSnapshotReply(m) => json!({"type": "InstallSnapshotResponse", "done": true, "lastIncludedIndex": m.last_index}),
-            other => unreachable!("nobody asks for what sends {other:?}"),
+            other => unreachable!("unexpected message: {other:?}"),
         };
-        (said["dest"], said["term"]) = (name(dest).into(), message.term().into());
-        said
+        (encoded["dest"], encoded["term"]) = (name(dest).into(), message.term().into());
+        encoded
     }
 
     fn step(&mut self, event: Event) -> Result<Sent<Message>, String> {
         let actions = self.raft.step(event).map_err(|error| error.to_string())?;
         let sent = actions.iter().filter_map(|action| match action {
-            Action::Send { to, message } => Some((message.clone(), self.words(message, *to))),
+            Action::Send { to, message } => Some((message.clone(), self.encode_message(message, *to))),
             _ => None,
         });
         Ok(sent.collect())
     }
 
     fn time_out(&mut self) -> Result<Sent<Message>, String> {
-        for _ in 0..LONGEST_TIMEOUT {
-            let asked = self.step(Event::Tick)?;
-            if !asked.is_empty() || self.raft.is_leader() {
-                self.asked_in = Some(self.raft.term());
-                return Ok(asked);
+        for _ in 0..MAX_TIMEOUT_TICKS {
+            let requests = self.step(Event::Tick)?;
+            if !requests.is_empty() || self.raft.is_leader() {
+                self.pre_vote_term = Some(self.raft.term());
+                return Ok(requests);
             }
         }
-        Err("only a voter stands for election".into())
+        Err("only a voter can start an election".into())
     }
 
-    fn stand(&mut self) -> Result<Sent<Message>, String> {
+    fn campaign(&mut self) -> Result<Sent<Message>, String> {
         let mut sent = vec![];
-        for (_, asked) in self.time_out()? {
-            let grant = PreVoteReply { term: self.raft.term(), vote_granted: true, from: id(&asked["dest"]) };
+        for (_, request) in self.time_out()? {
+            let grant = PreVoteReply { term: self.raft.term(), vote_granted: true, from: id(&request["dest"]) };
             sent.extend(self.step(Event::Message(Message::PreVoteReply(grant)))?);
         }
         Ok(sent)
@@ -92,23 +96,23 @@ impl Node {
 impl Server for Node {
     type Message = Message;
     const LIBRARY: [&'static str; 2] = ["raft-io", "1.0.0"];
-    const HAS: &'static [&'static str] = &[];
-    const OFFERS: &'static [&'static str] = &["PreVote", "Compaction", "SingleServerChanges"];
-    const DOES: &'static [&'static str] = &["BecomeCandidate", "RequestPreVote", "InstallSnapshot", "StepDown"];
+    const FIXED_OPTIONS: &'static [&'static str] = &[];
+    const SUPPORTED_OPTIONS: &'static [&'static str] = &["PreVote", "Compaction", "SingleServerChanges"];
+    const AUTOMATIC_ACTIONS: &'static [&'static str] = &["BecomeCandidate", "RequestPreVote", "InstallSnapshot", "StepDown"];
 
     fn start(ids: &[u64], voters: &[u64], options: &[&str]) -> Vec<Node> {
-        let (pre_votes, changes) = (options.contains(&"PreVote"), options.contains(&"SingleServerChanges"));
+        let (pre_vote_enabled, changes_enabled) = (options.contains(&"PreVote"), options.contains(&"SingleServerChanges"));
         let node = |id: &u64| {
-            let config = RaftConfig::new(*id, voters.to_vec()).with_election_timeout(1, LONGEST_TIMEOUT);
+            let config = RaftConfig::new(*id, voters.to_vec()).with_election_timeout(1, MAX_TIMEOUT_TICKS);
             let config = config.with_heartbeat_interval(1).with_max_batch(2);
-            Node { raft: RaftNode::new(config.clone()), config, pre_votes, changes, is_founder: voters.contains(id), asked_in: None }
+            Node { raft: RaftNode::new(config.clone()), config, pre_vote_enabled, changes_enabled, is_initial_voter: voters.contains(id), pre_vote_term: None }
         };
         ids.iter().map(node).collect()
     }
 
     fn act(&mut self, action: &str, args: &Value) -> Result<Sent<Message>, String> {
         match action {
-            "Timeout" => self.stand(),
+            "Timeout" => self.campaign(),
             "BecomePreCandidate" => self.time_out(),
             "AppendEntries" | "InstallSnapshot" | "LeaderContactLapsed" => self.step(Event::Tick),
             "ClientRequest" => self.step(Event::Propose(text(&args["v"]).into())),
@@ -116,15 +120,15 @@ impl Server for Node {
             "AddServer" => self.step(Event::AddServer(id(&args["j"]))),
             "AddLearner" => self.step(Event::AddLearner(id(&args["j"]))),
             "RemoveServer" | "RemoveLearner" if self.raft.learners().contains(&id(&args["j"])) != (action == "RemoveLearner") => {
-                Err("it has no such member".into())
+                Err("the configuration has no such member".into())
             }
             "RemoveServer" | "RemoveLearner" => self.step(Event::RemoveServer(id(&args["j"]))),
             "Restart" => {
                 self.raft = RaftNode::with_log(self.config.clone(), self.raft.log().clone());
-                self.asked_in = None;
+                self.pre_vote_term = None;
                 Ok(vec![])
             }
-            _ => Err(format!("the adapter has no {action}")),
+            _ => Err(format!("the adapter does not support {action}")),
         }
     }
 
@@ -132,16 +136,17 @@ impl Server for Node {
         if let Message::AppendEntries(m) = &mut message {
             m.entries.truncate(entries);
         }
-        // Without the option nobody is kept from voting by a leader that it hears from.
-        if !self.pre_votes && !self.raft.is_leader() {
-            self.step(Event::Tick).expect("a tick");
+        // Without PreVote, recent contact with a leader must not keep a server from voting. Tick
+        // once to expire that contact.
+        if !self.pre_vote_enabled && !self.raft.is_leader() {
+            self.step(Event::Tick).expect("tick should succeed");
         }
-        let mut sent = self.step(Event::Message(message.clone())).expect("a log that can be written");
+        let mut sent = self.step(Event::Message(message.clone())).expect("in-memory log should be writable");
         match (message, &mut sent[..]) {
             (Message::RequestVote(_), []) => return None,
             (Message::PreVoteReply(m), []) if m.term > self.raft.term() => return None,
-            // The paper's grant names the term that was asked about.
-            (Message::PreVote(m), [(_, said)]) if said["voteGranted"] == true => said["term"] = m.term.into(),
+            // In the specification, a granted pre-vote carries the term from the request.
+            (Message::PreVote(m), [(_, encoded)]) if encoded["voteGranted"] == true => encoded["term"] = m.term.into(),
             _ => {}
         }
         Some(sent)
@@ -155,11 +160,11 @@ impl Server for Node {
             "snapshot": {"lastIncludedIndex": log.snapshot_index(), "lastIncludedTerm": log.term_at(log.snapshot_index())},
             "commitIndex": raft.commit_index(), "lastApplied": raft.last_applied(),
         });
-        if self.asked_in == Some(raft.term()) && raft.leader().is_none() {
+        if self.pre_vote_term == Some(raft.term()) && raft.leader().is_none() {
             state["role"] = "PreCandidate".into();
         }
-        // Who joins counts itself among the first voters.
-        if self.changes && self.is_founder {
+        // A joining server counts itself among the initial voters, so omit its configuration.
+        if self.changes_enabled && self.is_initial_voter {
             state["configuration"] = configuration(raft.members(), raft.learners());
         }
         state

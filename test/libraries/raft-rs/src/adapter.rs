@@ -1,4 +1,5 @@
-//! The adapter of raft-rs. It answers with what the recorder has written meanwhile.
+//! The adapter for raft-rs. It builds each response from the lines that the recorder wrote during
+//! the event.
 
 use crate::adapter_loop::{self, name, text, Sent};
 use crate::server::Server;
@@ -8,49 +9,51 @@ use std::fs::{remove_file, File};
 use std::io::{BufRead, BufReader};
 use std::path::PathBuf;
 
-pub struct Asked {
+pub struct AdaptedServer {
     server: Server,
     trace: BufReader<File>,
     state: Value,
-    /// Answers to heartbeats only make a leader send, so it gets them when it is asked to send.
+    /// Heartbeat responses only prompt a leader to send entries, so they are held back until the
+    /// driver next requests AppendEntries.
     withheld: Vec<Message>,
 }
 
-impl Asked {
-    /// Joins the lines of a step. None if there are none.
-    fn told(&mut self, messages: Vec<Message>) -> Option<Sent<Message>> {
+impl AdaptedServer {
+    /// Reads the new trace lines, updates the state, and pairs each of `messages` with its recorded
+    /// form. Returns `None` if there are no new lines.
+    fn read_step(&mut self, messages: Vec<Message>) -> Option<Sent<Message>> {
         let mut sent: Option<Vec<Value>> = None;
         for line in (&mut self.trace).lines() {
-            let mut line: Value = serde_json::from_str(&line.expect("a line")).expect("JSON");
+            let mut line: Value = serde_json::from_str(&line.expect("trace should be readable")).expect("trace line should be JSON");
             if let (Some(tail), None) = (self.state.get("logTail"), line["state"].get("logTail")) {
                 line["state"]["logTail"] = tail.clone();
             }
             self.state = line["state"].take();
-            sent.get_or_insert_default().append(line["sent"].as_array_mut().expect("a list"));
+            sent.get_or_insert_default().append(line["sent"].as_array_mut().expect("line should have a sent array"));
         }
-        sent.map(|said| messages.into_iter().zip(said).collect())
+        sent.map(|encoded| messages.into_iter().zip(encoded).collect())
     }
 }
 
-impl adapter_loop::Server for Asked {
+impl adapter_loop::Server for AdaptedServer {
     type Message = Message;
     const LIBRARY: [&'static str; 2] = ["raft-rs", "0.7.0"];
-    const HAS: &'static [&'static str] = &["LeaderNoOp", "ConfigurationAppliedLate"];
-    const OFFERS: &'static [&'static str] = &["PreVote"];
-    const DOES: &'static [&'static str] = &["BecomeCandidate", "RequestPreVote", "LeaderContactLapsed"];
+    const FIXED_OPTIONS: &'static [&'static str] = &["LeaderNoOp", "ConfigurationAppliedLate"];
+    const SUPPORTED_OPTIONS: &'static [&'static str] = &["PreVote"];
+    const AUTOMATIC_ACTIONS: &'static [&'static str] = &["BecomeCandidate", "RequestPreVote", "LeaderContactLapsed"];
 
-    fn start(ids: &[u64], voters: &[u64], options: &[&str]) -> Vec<Asked> {
-        let folder = PathBuf::from(std::env::var_os("RAFT_TRACE").expect("RAFT_TRACE"));
-        let asked = |id: &u64| {
-            let file = folder.join(name(*id) + ".ndjson");
-            // There is none before the first run.
+    fn start(ids: &[u64], voters: &[u64], options: &[&str]) -> Vec<AdaptedServer> {
+        let dir = PathBuf::from(std::env::var_os("RAFT_TRACE").expect("RAFT_TRACE should be set"));
+        let start_server = |id: &u64| {
+            let file = dir.join(name(*id) + ".ndjson");
+            // The file does not exist before the first run, so ignore errors.
             let _ = remove_file(&file);
             let server = Server::new(*id, voters, &[], options.contains(&"PreVote"), false);
-            let mut trace = BufReader::new(File::open(file).expect("a trace"));
-            trace.skip_until(b'\n').expect("a header");
-            Asked { server, trace, state: json!({}), withheld: vec![] }
+            let mut trace = BufReader::new(File::open(file).expect("trace file should exist"));
+            trace.skip_until(b'\n').expect("trace should have a header");
+            AdaptedServer { server, trace, state: json!({}), withheld: vec![] }
         };
-        ids.iter().map(asked).collect()
+        ids.iter().map(start_server).collect()
     }
 
     fn act(&mut self, action: &str, args: &Value) -> Result<Sent<Message>, String> {
@@ -60,16 +63,16 @@ impl adapter_loop::Server for Asked {
             "ClientRequest" => server.act(|node| node.propose(vec![], text(&args["v"]).into())),
             "AppendEntries" => {
                 let mut sent = server.act(|node| node.tick());
-                sent.extend(self.withheld.drain(..).flat_map(|answer| server.receive(answer)));
+                sent.extend(self.withheld.drain(..).flat_map(|response| server.receive(response)));
                 sent
             }
             "Restart" => {
                 server.restart();
                 vec![]
             }
-            _ => return Err(format!("the adapter has no {action}")),
+            _ => return Err(format!("the adapter does not support {action}")),
         };
-        Ok(self.told(sent).unwrap_or_default())
+        Ok(self.read_step(sent).unwrap_or_default())
     }
 
     fn receive(&mut self, mut message: Message, entries: usize) -> Option<Sent<Message>> {
@@ -79,7 +82,7 @@ impl adapter_loop::Server for Asked {
             return None;
         }
         let sent = self.server.receive(message);
-        self.told(sent)
+        self.read_step(sent)
     }
 
     fn state(&mut self) -> Value {

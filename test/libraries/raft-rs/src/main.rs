@@ -1,5 +1,8 @@
-//! Runs a cluster of TiKV's raft-rs, which logs what it does: `raft-rs-cluster SEED STEPS SERVERS [OPTION,...]`.
-//! Without arguments it is an adapter.
+//! Runs and records a cluster of TiKV's raft-rs on a random schedule.
+//!
+//! Usage: `raft-rs-cluster SEED STEPS SERVERS [OPTION,...]`
+//!
+//! Without arguments, the program runs as an adapter (see docs/Adapters.md).
 
 mod adapter;
 #[path = "../../adapter/adapter_loop.rs"]
@@ -13,11 +16,11 @@ mod server;
 use raft::eraftpb::Message;
 use server::Server;
 
-/// Of 1,000 messages, how many are lost, and how many stay in the network to be received again.
-const LOST: u64 = 50;
-const REPEATED: u64 = 50;
+/// The number of messages per 1,000 that are dropped, and the number that are duplicated.
+const LOST_PER_1000: u64 = 50;
+const DUPLICATED_PER_1000: u64 = 50;
 
-/// xorshift64*: the seed decides all that happens.
+/// A xorshift64* generator. Its seed determines the entire run.
 struct Random(u64);
 
 impl Random {
@@ -33,7 +36,7 @@ struct Cluster {
     random: Random,
     servers: Vec<Server>,
     network: Vec<Message>,
-    cut_off: Option<u64>,
+    partitioned: Option<u64>,
     transfers: bool,
     changes: bool,
     compacts: bool,
@@ -41,7 +44,7 @@ struct Cluster {
 }
 
 impl Cluster {
-    fn any(&mut self) -> u64 {
+    fn random_id(&mut self) -> u64 {
         self.random.below(self.servers.len() as u64) + 1
     }
 
@@ -50,28 +53,28 @@ impl Cluster {
             return;
         }
         let chance = self.random.below(1000);
-        // Mostly one of the oldest, now and then any.
-        let reach = match self.random.below(10) {
+        // Usually pick one of the oldest messages, but one time in ten pick any message.
+        let window = match self.random.below(10) {
             0 => self.network.len(),
             _ => self.network.len().min(2 * self.servers.len()),
         };
-        let at = self.random.below(reach as u64) as usize;
-        let got = if chance < REPEATED { self.network[at].clone() } else { self.network.remove(at) };
-        let is_cut_off = self.cut_off.is_some_and(|id| id == got.from || id == got.to);
-        if is_cut_off || chance >= 1000 - LOST {
+        let at = self.random.below(window as u64) as usize;
+        let message = if chance < DUPLICATED_PER_1000 { self.network[at].clone() } else { self.network.remove(at) };
+        let is_partitioned = self.partitioned.is_some_and(|id| id == message.from || id == message.to);
+        if is_partitioned || chance >= 1000 - LOST_PER_1000 {
             return;
         }
-        let sent = self.servers[got.to as usize - 1].receive(got);
+        let sent = self.servers[message.to as usize - 1].receive(message);
         self.network.extend(sent);
     }
 
-    /// One thing happens, to whom it may.
+    /// Performs one random event, such as a timeout, crash, partition, or message delivery.
     fn step(&mut self) {
-        let id = self.any();
+        let id = self.random_id();
         let server = &mut self.servers[id as usize - 1];
-        let leads = server.leads();
+        let is_leader = server.is_leader();
         let sent = match self.random.below(1000) {
-            0..=9 if !leads && server.votes() => {
+            0..=9 if !is_leader && server.is_voter() => {
                 server.lose_contact();
                 server.act(|node| node.campaign())
             }
@@ -80,27 +83,27 @@ impl Cluster {
                 vec![]
             }
             15..=17 => {
-                self.cut_off = Some(id);
+                self.partitioned = Some(id);
                 vec![]
             }
             18..=21 => {
-                self.cut_off = None;
+                self.partitioned = None;
                 vec![]
             }
-            22..=29 if !leads => {
+            22..=29 if !is_leader => {
                 server.lose_contact();
                 vec![]
             }
-            30..=129 if leads => {
+            30..=129 if is_leader => {
                 self.commands += 1;
                 let command = format!("x{}", self.commands);
                 server.act(|node| node.propose(vec![], command.into_bytes()))
             }
-            130..=132 if leads && self.transfers => {
+            130..=132 if is_leader && self.transfers => {
                 let to = self.random.below(self.servers.len() as u64) + 1;
                 self.servers[id as usize - 1].transfer(to)
             }
-            133..=139 if leads && self.changes => {
+            133..=139 if is_leader && self.changes => {
                 let other = self.random.below(self.servers.len() as u64) + 1;
                 self.servers[id as usize - 1].change(other)
             }
@@ -108,7 +111,7 @@ impl Cluster {
                 server.compact();
                 vec![]
             }
-            144..=199 if leads => server.act(|node| node.tick()),
+            144..=199 if is_leader => server.act(|node| node.tick()),
             _ => {
                 self.deliver();
                 vec![]
@@ -119,12 +122,12 @@ impl Cluster {
 }
 
 fn main() {
-    let given: Vec<String> = std::env::args().skip(1).collect();
-    if given.is_empty() {
-        return adapter_loop::serve::<adapter::Asked>();
+    let args: Vec<String> = std::env::args().skip(1).collect();
+    if args.is_empty() {
+        return adapter_loop::serve::<adapter::AdaptedServer>();
     }
-    let [seed, steps, size] = [0, 1, 2].map(|k| given[k].parse::<u64>().expect("a number"));
-    let options: Vec<&str> = given.get(3).map_or(vec![], |text| text.split(',').filter(|name| !name.is_empty()).collect());
+    let [seed, steps, size] = [0, 1, 2].map(|k| args[k].parse::<u64>().expect("SEED, STEPS, and SERVERS should be integers"));
+    let options: Vec<&str> = args.get(3).map_or(vec![], |text| text.split(',').filter(|name| !name.is_empty()).collect());
     let ids: Vec<u64> = (1..=size).collect();
     let has = |name: &str| options.contains(&name);
     let (voters, joining) = ids.split_at(if has("SingleServerChanges") { 3 } else { ids.len() });
@@ -132,7 +135,7 @@ fn main() {
         random: Random(seed.wrapping_mul(0x9e37_79b9_7f4a_7c15) | 1),
         servers: ids.iter().map(|id| Server::new(*id, voters, joining, has("PreVote"), has("CheckQuorum"))).collect(),
         network: vec![],
-        cut_off: None,
+        partitioned: None,
         transfers: has("LeadershipTransfer"),
         changes: has("SingleServerChanges"),
         compacts: has("Compaction"),

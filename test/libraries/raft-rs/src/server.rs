@@ -1,4 +1,4 @@
-//! A server of raft-rs, and what it does with what the library asks for.
+//! A recorded raft-rs node with in-memory storage and a loop that processes each `Ready`.
 
 use crate::raft_rs_trace::Recorder;
 use protobuf::Message as _;
@@ -6,13 +6,14 @@ use raft::eraftpb::{ConfChange, ConfChangeType, Entry, EntryType, Message};
 use raft::storage::MemStorage;
 use raft::{Config, RawNode, Result, StateRole};
 
-/// An election timeout in heartbeats. Only a leader's clock is wound: elections begin where the driver
-/// says so, since the library draws their times from a generator without a seed.
+/// The election timeout in heartbeat intervals. The library randomizes timeouts with a generator
+/// that cannot be seeded. To keep runs deterministic, the driver ticks only leaders and starts
+/// elections explicitly.
 const ELECTION_TICKS: usize = 10;
 
 pub struct Server {
     pub node: RawNode<MemStorage>,
-    /// How often it was given something to do.
+    /// The number of inputs that the server has processed.
     pub steps: u64,
     trace: Recorder,
     voters: Vec<u64>,
@@ -22,7 +23,7 @@ pub struct Server {
 }
 
 fn start(config: &Config, storage: MemStorage) -> RawNode<MemStorage> {
-    RawNode::new(config, storage, &slog::Logger::root(slog::Discard, slog::o!())).expect("a node")
+    RawNode::new(config, storage, &slog::Logger::root(slog::Discard, slog::o!())).expect("config should be valid")
 }
 
 impl Server {
@@ -43,15 +44,15 @@ impl Server {
         Server { node, steps: 0, trace, voters: voters.to_vec(), joining: joining.to_vec(), config, applied: 0 }
     }
 
-    pub fn leads(&self) -> bool {
+    pub fn is_leader(&self) -> bool {
         self.node.raft.state == StateRole::Leader
     }
 
-    pub fn votes(&self) -> bool {
+    pub fn is_voter(&self) -> bool {
         self.node.raft.prs().conf().to_conf_state().get_voters().contains(&self.config.id)
     }
 
-    /// As if an election timeout had passed without a word from a leader.
+    /// Simulates an election timeout passing with no message from a leader, without campaigning.
     pub fn lose_contact(&mut self) {
         self.node.raft.election_elapsed = ELECTION_TICKS;
     }
@@ -62,20 +63,21 @@ impl Server {
         self.trace = Recorder::new(&self.node, &self.voters, &self.joining);
     }
 
-    /// Takes a message, and does what follows from it. Returns what it sends.
+    /// Delivers a message, processes the resulting work, and returns the messages to send.
     pub fn receive(&mut self, message: Message) -> Vec<Message> {
-        // What is not for it, or too old, it refuses.
+        // `step` returns an error for a message that it drops, such as a response from a
+        // non-member.
         let _: Result<()> = self.trace.step(&mut self.node, message);
-        self.settle()
+        self.process_ready()
     }
 
-    /// Does something of its own accord, and what follows from it. Returns what it sends.
+    /// Calls `act` on the node, processes the resulting work, and returns the messages to send.
     pub fn act<R>(&mut self, act: impl FnOnce(&mut RawNode<MemStorage>) -> R) -> Vec<Message> {
         self.trace.act(&mut self.node, act);
-        self.settle()
+        self.process_ready()
     }
 
-    /// Hands over to another server, unless it does so already.
+    /// Starts a leadership transfer to another server, unless a transfer is already in progress.
     pub fn transfer(&mut self, to: u64) -> Vec<Message> {
         if to == self.config.id || self.node.raft.lead_transferee.is_some() {
             return vec![];
@@ -84,27 +86,30 @@ impl Server {
     }
 
     fn write(&self, log: &[Entry]) {
-        self.node.store().wl().append(log).expect("a log that goes on");
+        self.node.store().wl().append(log).expect("entries should be contiguous with the log");
     }
 
     fn apply(&mut self, committed: &[Entry]) {
         for entry in committed {
             if entry.get_entry_type() == EntryType::EntryConfChange {
                 let mut change = ConfChange::default();
-                change.merge_from_bytes(&entry.data).expect("a change of the membership");
+                change.merge_from_bytes(&entry.data).expect("entry should contain a valid ConfChange");
                 let now = self.trace.act(&mut self.node, |node| node.apply_conf_change(&change));
-                self.node.store().wl().set_conf_state(now.expect("a change that can be made"));
+                self.node.store().wl().set_conf_state(now.expect("membership change should be valid"));
             }
             self.applied = entry.index;
         }
     }
 
-    /// Asks a leader to take in another server, or to remove it if three are left. It refuses while another change is
-    /// under way. It would not wait for an entry of its own term, as the dissertation does, so the driver does.
+    /// Asks a leader to add server `other`, or to remove it if at least three voters would remain.
+    ///
+    /// The library rejects a change while another is in progress. However, it does not wait until
+    /// the leader has committed an entry from its own term, which single-server changes need for
+    /// safety. The driver enforces that rule instead.
     pub fn change(&mut self, other: u64) -> Vec<Message> {
         let voters = self.node.raft.prs().conf().to_conf_state().get_voters().to_vec();
-        let may = self.node.raft.commit_to_current_term() && other != self.config.id;
-        if !may || voters.contains(&other) && voters.len() <= 3 {
+        let is_allowed = self.node.raft.commit_to_current_term() && other != self.config.id;
+        if !is_allowed || voters.contains(&other) && voters.len() <= 3 {
             return vec![];
         }
         let mut change = ConfChange::default();
@@ -116,16 +121,17 @@ impl Server {
         self.act(|node| node.propose_conf_change(vec![], change))
     }
 
-    /// Replaces what is applied by a snapshot, but for the last entry: a MemStorage without entries forgets where it ends.
+    /// Discards the applied entries except the last, because an empty `MemStorage` forgets its last
+    /// index.
     pub fn compact(&mut self) {
         let applied = self.applied;
         if applied > 0 {
-            self.trace.act(&mut self.node, |node| node.store().wl().compact(applied)).expect("a log");
+            self.trace.act(&mut self.node, |node| node.store().wl().compact(applied)).expect("compaction should succeed");
             self.trace.flush();
         }
     }
 
-    fn settle(&mut self) -> Vec<Message> {
+    fn process_ready(&mut self) -> Vec<Message> {
         self.steps += 1;
         let mut sent = vec![];
         while self.node.has_ready() {
@@ -133,7 +139,7 @@ impl Server {
             sent.extend(ready.take_messages());
             if !ready.snapshot().is_empty() {
                 self.applied = ready.snapshot().get_metadata().index;
-                self.node.store().wl().apply_snapshot(ready.snapshot().clone()).expect("a later snapshot");
+                self.node.store().wl().apply_snapshot(ready.snapshot().clone()).expect("snapshot should be newer than the stored log");
             }
             self.write(ready.entries());
             if let Some(state) = ready.hs() {
@@ -145,7 +151,7 @@ impl Server {
             if let Some(commit) = light.commit_index() {
                 self.node.store().wl().mut_hard_state().commit = commit;
             }
-            self.trace.advanced(&self.node, light.messages());
+            self.trace.after_advance(&self.node, light.messages());
             sent.extend(light.take_messages());
             self.apply(&light.take_committed_entries());
             self.node.advance_apply();

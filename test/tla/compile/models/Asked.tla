@@ -1,5 +1,5 @@
 -------------------------------- MODULE Asked --------------------------------
-(* A disjunction as an argument: a conjunct that branches, until its value has been asked for. *)
+(* A disjunction passed as an argument branches until its value is cached.     *)
 EXTENDS Integers
 VARIABLES n, f
 

@@ -1,5 +1,5 @@
 ------------------------------ MODULE Captured ------------------------------
-(* Sets that are not enumerated where they are defined, and used where variables are read. *)
+(* Lazy sets that are captured by expressions that read state variables.       *)
 EXTENDS Integers, Sequences, FiniteSets
 VARIABLES n, f, chosen
 

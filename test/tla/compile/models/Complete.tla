@@ -1,5 +1,5 @@
 ------------------------------ MODULE Complete ------------------------------
-(* Once every variable has its next value, the conjuncts that remain are only tested. *)
+(* Once all variables are assigned, the remaining conjuncts do not branch.     *)
 EXTENDS Naturals
 VARIABLES x, y
 

@@ -1,6 +1,6 @@
 -------------------------------- MODULE Lazy --------------------------------
-(* Names that stand for formulas: a formula that has been evaluated before is a value and does not
-   branch; one that has not is entered. *)
+(* Names bound to formulas. Such a name branches when used as a conjunct,      *)
+(* unless it was evaluated earlier and its value is cached.                    *)
 EXTENDS Naturals
 VARIABLES x, y
 

@@ -1,6 +1,6 @@
 ---- MODULE Loops ----
 EXTENDS Naturals
-\* Which elements a loop goes over depends on the second of several names, on an argument, on a LET.
+\* Quantifier domains that depend on another bound variable, an argument, or a LET.
 VARIABLES from, seen
 Init == from = [i \in 1..2 |-> i] /\ seen = {}
 

@@ -1,6 +1,6 @@
 ---- MODULE Primed ----
 EXTENDS Naturals
-\* An operator primes its argument: what stands there is read in the next state.
+\* An operator that primes its parameter reads the argument in the next state.
 VARIABLES n, s
 Init == n = 0 /\ s = {}
 After(e) == e'

@@ -1,5 +1,5 @@
 ------------------------------ MODULE Recursion ------------------------------
-(* Recursive operators and functions, as values and as conjuncts of actions. *)
+(* Recursive operators and functions, used as values and as action conjuncts.  *)
 EXTENDS Naturals, Sequences, FiniteSets
 VARIABLES n, s
 
@@ -7,9 +7,9 @@ RECURSIVE Sum(_), Flips(_), Even(_), Odd(_), Steps(_, _)
 Sum(set) == IF set = {} THEN 0 ELSE LET e == CHOOSE e \in set : TRUE IN e + Sum(set \ {e})
 Even(k) == IF k = 0 THEN TRUE ELSE Odd(k - 1)
 Odd(k) == IF k = 0 THEN FALSE ELSE Even(k - 1)
-\* A formula: as a conjunct it branches twice per level.
+\* A state predicate that branches two ways per recursive call when used as a conjunct.
 Flips(k) == IF k = 0 THEN TRUE ELSE (n >= 0 \/ n < 9) /\ Flips(k - 1)
-\* An action.
+\* A recursive action.
 Steps(k, t) == IF k = 0 THEN n' = t % 5 ELSE Steps(k - 1, t + 1) \/ Steps(k - 1, t + 2)
 
 fact[k \in Nat] == IF k = 0 THEN 1 ELSE k * fact[k - 1]

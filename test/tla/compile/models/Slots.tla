@@ -1,12 +1,12 @@
 -------------------------------- MODULE Slots --------------------------------
-(* Next values that are read while the next state is being put together: directly, through
-   operators, LET, quantifiers, and operators passed as arguments. *)
+(* Reads of primed variables while the next state is still being assigned:     *)
+(* directly, and through operators, LET, quantifiers, and operator arguments.  *)
 EXTENDS Naturals, Sequences, FiniteSets
 VARIABLES term, log, seen, total
 
 Nodes == 1..2
 
-\* Reads primed variables; never names a variable to assign.
+\* These operators read primed variables but never assign them.
 Longer(i) == Len(log'[i]) > Len(log[i])
 NewTerms == {term'[i] : i \in {j \in Nodes : Longer(j) \/ term'[j] # term[j]}}
 SumOf(f(_)) == f(1) + f(2)

@@ -1,5 +1,5 @@
 ---- MODULE Tested ----
-\* Behind the last next value a disjunction is one test: no step more for each of its branches.
+\* After the last assignment, a disjunction is a single guard and adds no steps.
 EXTENDS Naturals
 VARIABLES x, y
 Init == x = 0 /\ y = 0

@@ -1,5 +1,5 @@
 ------------------------------- MODULE Values -------------------------------
-(* Kinds of values and of sets, the order of CHOOSE, canonical equalities. *)
+(* Value and set types, the order used by CHOOSE, and canonical forms.         *)
 EXTENDS Integers, Sequences, FiniteSets, TLC
 CONSTANTS a, b, c, Nobody
 VARIABLES f, chosen

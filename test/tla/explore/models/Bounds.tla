@@ -1,5 +1,5 @@
 ------------------------------- MODULE Bounds -------------------------------
-(* Two counters: what constraints cut off, and what is still examined beyond them. *)
+(* Two counters, for testing constraints and the states that violate them. *)
 EXTENDS Naturals
 VARIABLES a, b
 

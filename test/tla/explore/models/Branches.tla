@@ -1,11 +1,11 @@
 ------------------------------ MODULE Branches ------------------------------
-(* Every way in which one action has several branches, each counted by TLC as generated. *)
+(* Actions with several branches. TLC counts each branch as a generated state. *)
 EXTENDS Naturals
 VARIABLES x, y
 
 Small == {1, 2}
 
-\* A state-level operator as a conjunct of an action: it branches per witness.
+\* When this state predicate is a conjunct of an action, each witness adds a branch.
 SomeAtLeast(n) == \E i \in Small : x + i >= n
 
 Init == x \in 0..1 /\ (y = 0 \/ y = 1 \/ y = 0)

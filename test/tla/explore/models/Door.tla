@@ -1,5 +1,5 @@
 ---------------------------- MODULE Door ----------------------------
-(* A door opens and shuts by itself. Will the one who waits get in?  *)
+(* A door keeps opening and closing. Will a waiting person get in? *)
 VARIABLES open, inside
 vars == <<open, inside>>
 

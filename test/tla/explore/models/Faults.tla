@@ -1,5 +1,5 @@
 ------------------------------- MODULE Faults -------------------------------
-(* What is no violation: expressions that cannot be evaluated, and what is decided at once. *)
+(* Evaluation errors, failed assertions and invalid initial states. *)
 EXTENDS Naturals, TLC
 CONSTANT Limit
 VARIABLE x

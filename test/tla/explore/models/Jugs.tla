@@ -1,5 +1,5 @@
 -------------------------------- MODULE Jugs --------------------------------
-(* Four gallons out of a jug of three and a jug of five: the classic shortest counterexample. *)
+(* The water jug puzzle: measure 4 gallons with a 3- and a 5-gallon jug. *)
 EXTENDS Naturals
 CONSTANTS Small, Big
 VARIABLES small, big

@@ -1,5 +1,5 @@
 -------------------------------- MODULE Names -------------------------------
-(* Names and strings that a careless compiler would trip over. *)
+(* Names and strings that must be escaped in the generated JavaScript. *)
 EXTENDS Naturals, Sequences
 VARIABLES hasOwnProperty, toString
 constructor(prototype) == [valueOf |-> prototype, length |-> 1]

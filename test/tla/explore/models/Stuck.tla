@@ -1,5 +1,5 @@
 -------------------------------- MODULE Stuck -------------------------------
-(* Two locks taken in opposite orders: the deadlock, and how a stuttering step hides one. *)
+(* Two processes lock in opposite orders. Wait hides the deadlock. *)
 VARIABLES p, q, held
 Init == p = "idle" /\ q = "idle" /\ held = {}
 Take(lock, old, new, var, next) ==

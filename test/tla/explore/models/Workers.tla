@@ -1,5 +1,5 @@
 ------------------------------- MODULE Workers ------------------------------
-(* Interchangeable workers that take jobs: SYMMETRY and VIEW. *)
+(* Interchangeable workers that take jobs, for testing SYMMETRY and VIEW. *)
 EXTENDS Naturals, FiniteSets, TLC
 CONSTANTS Worker, Job
 VARIABLES busy, done, steps

@@ -1,5 +1,5 @@
-// Package labrpc is a network of calls that loses, delays and reorders them. It has the names that students know from
-// the labs of distributed systems, and nothing of their code.
+// Package labrpc simulates an RPC network that drops, delays, and reorders messages. It mimics the
+// API of the labrpc package in MIT's 6.5840 labs, but shares no code with it.
 package labrpc
 
 import (
@@ -12,27 +12,27 @@ import (
 	"time"
 )
 
-// Network knows which server answers at which end.
+// Network routes RPCs from client endpoints to servers.
 type Network struct {
 	mu       sync.Mutex
 	reliable bool
 	servers  map[interface{}]*Server
 }
 
-// ClientEnd is where one server calls another.
+// ClientEnd is an endpoint through which one server calls another.
 type ClientEnd struct {
 	network *Network
-	server  interface{} // the name of the one that is called
+	server  interface{} // name of the destination server
 	enabled bool
-	random  *rand.Rand // its own, so that it does not matter who calls first
+	random  *rand.Rand // one generator per endpoint, so the order of calls does not matter
 }
 
-// Server is what answers under one name.
+// Server is a set of services that are registered under one name.
 type Server struct {
 	services map[string]*Service
 }
 
-// Service is a value whose methods can be called as "Type.Method".
+// Service is an object whose methods can be called as "Type.Method".
 type Service struct {
 	name     string
 	receiver reflect.Value
@@ -51,7 +51,7 @@ func MakeService(receiver interface{}) *Service {
 	service := &Service{receiver: reflect.ValueOf(receiver), methods: map[string]reflect.Method{}}
 	service.name = reflect.Indirect(service.receiver).Type().Name()
 	for i := 0; i < service.receiver.NumMethod(); i++ {
-		// A request, and a place for the answer.
+		// An RPC handler takes a receiver, arguments, and a reply, and returns nothing.
 		if method := service.receiver.Type().Method(i); method.Type.NumIn() == 3 && method.Type.NumOut() == 0 {
 			service.methods[method.Name] = method
 		}
@@ -69,41 +69,43 @@ func (rn *Network) AddServer(name interface{}, server *Server) {
 	rn.servers[name] = server
 }
 
-// DeleteServer crashes a server: nobody hears of it again, whatever its goroutines still do.
+// DeleteServer simulates a crash. The server receives no more requests, and replies that are in
+// flight are dropped, even if its goroutines keep running.
 func (rn *Network) DeleteServer(name interface{}) {
 	rn.mu.Lock()
 	defer rn.mu.Unlock()
 	delete(rn.servers, name)
 }
 
-func (rn *Network) Reliable(yes bool) {
+func (rn *Network) Reliable(enabled bool) {
 	rn.mu.Lock()
 	defer rn.mu.Unlock()
-	rn.reliable = yes
+	rn.reliable = enabled
 }
 
-// MakeEnd makes an end at which the named server answers, once it is enabled.
+// MakeEnd creates an endpoint for calling the named server. The endpoint starts out disabled.
 func (rn *Network) MakeEnd(server interface{}) *ClientEnd {
 	return &ClientEnd{network: rn, server: server, random: rand.New(rand.NewSource(rand.Int63()))}
 }
 
-func (rn *Network) Enable(end *ClientEnd, yes bool) {
+func (rn *Network) Enable(end *ClientEnd, enabled bool) {
 	rn.mu.Lock()
 	defer rn.mu.Unlock()
-	end.enabled = yes
+	end.enabled = enabled
 }
 
-// The server at an end, after the time that a message takes; nil if the message is lost.
-func (e *ClientEnd) travel() *Server {
+// transmit sleeps for a random network delay and returns the endpoint's server, or nil if the
+// message is lost.
+func (e *ClientEnd) transmit() *Server {
 	e.network.mu.Lock()
-	longest, lost := 2*time.Millisecond, false
+	maxDelay, lost := 2*time.Millisecond, false
 	if !e.network.reliable {
-		longest, lost = 30*time.Millisecond, e.random.Intn(10) == 0
+		maxDelay, lost = 30*time.Millisecond, e.random.Intn(10) == 0
 		if e.random.Intn(10) == 0 {
-			longest = time.Second // and is overtaken by many others
+			maxDelay = time.Second // long enough for many later messages to arrive first
 		}
 	}
-	duration := time.Duration(e.random.Int63n(int64(longest)))
+	duration := time.Duration(e.random.Int63n(int64(maxDelay)))
 	e.network.mu.Unlock()
 	time.Sleep(duration)
 	e.network.mu.Lock()
@@ -114,18 +116,18 @@ func (e *ClientEnd) travel() *Server {
 	return e.network.servers[e.server]
 }
 
-// Call asks the server at this end, and waits. It returns false if the request or the answer was lost.
+// Call sends an RPC and waits for the reply. It returns false if the request or the reply is lost.
 func (e *ClientEnd) Call(method string, args interface{}, reply interface{}) bool {
 	request := encoded(args)
-	server := e.travel()
+	server := e.transmit()
 	if server == nil {
 		return false
 	}
-	answer := server.dispatch(method, request)
-	if e.travel() != server {
+	response := server.dispatch(method, request)
+	if e.transmit() != server {
 		return false
 	}
-	decode(answer, reply)
+	decode(response, reply)
 	return true
 }
 

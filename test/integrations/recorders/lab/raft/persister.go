@@ -2,7 +2,7 @@ package raft
 
 import "sync"
 
-// Persister is the disk of a server.
+// Persister simulates a server's stable storage.
 type Persister struct {
 	mu    sync.Mutex
 	state []byte
@@ -20,7 +20,7 @@ func (ps *Persister) ReadRaftState() []byte {
 	return ps.state
 }
 
-// Copy is the disk as it is now; what a crashed server still writes does not reach it.
+// Copy returns a copy of the current state, which later writes by a crashed server cannot change.
 func (ps *Persister) Copy() *Persister {
 	return &Persister{state: ps.ReadRaftState()}
 }

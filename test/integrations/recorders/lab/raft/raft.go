@@ -1,4 +1,4 @@
-// Package raft is a solution of the labs, by Figure 2 of the paper.
+// Package raft is a sample lab solution that follows Figure 2 of the Raft paper.
 package raft
 
 import (
@@ -11,7 +11,7 @@ import (
 	"lab/labrpc"
 )
 
-// ApplyMsg hands a committed command to the service.
+// ApplyMsg delivers a committed command to the service.
 type ApplyMsg struct {
 	Command      interface{}
 	CommandIndex int
@@ -40,8 +40,8 @@ type Raft struct {
 	committed *sync.Cond
 
 	currentTerm int
-	votedFor    int     // -1: nobody
-	log         []Entry // the first is none: indexes begin with 1
+	votedFor    int     // -1 if the server has not voted in this term
+	log         []Entry // log[0] is a dummy entry, so indexes start at 1
 	commitIndex int
 	lastApplied int
 	nextIndex   []int
@@ -49,12 +49,12 @@ type Raft struct {
 
 	role    Role
 	votes   int
-	timeout time.Time // when an election begins
+	timeout time.Time // deadline for starting the next election
 }
 
 const heartbeat = 100 * time.Millisecond
 
-// Make starts a server, from what its persister holds.
+// Make creates a server, restores its persisted state, and starts its goroutines.
 func Make(peers []*labrpc.ClientEnd, me int, persister *Persister, applyCh chan ApplyMsg) *Raft {
 	rf := &Raft{peers: peers, me: me, persister: persister, applyCh: applyCh, votedFor: -1, log: make([]Entry, 1)}
 	rf.committed = sync.NewCond(&rf.mu)
@@ -66,14 +66,15 @@ func Make(peers []*labrpc.ClientEnd, me int, persister *Persister, applyCh chan 
 	return rf
 }
 
-// GetState returns the term, and whether this server believes that it leads it.
+// GetState returns the current term and whether this server believes that it is the leader.
 func (rf *Raft) GetState() (int, bool) {
 	rf.mu.Lock()
 	defer rf.mu.Unlock()
 	return rf.currentTerm, rf.role == Leader
 }
 
-// Start takes a command into the log of a leader, and returns where.
+// Start appends a command to the leader's log and returns the new entry's index and term. If this
+// server is not the leader, Start does nothing and isLeader is false.
 func (rf *Raft) Start(command interface{}) (index int, term int, isLeader bool) {
 	rf.mu.Lock()
 	defer rf.mu.Unlock()
@@ -86,7 +87,7 @@ func (rf *Raft) Start(command interface{}) (index int, term int, isLeader bool) 
 	return len(rf.log) - 1, rf.currentTerm, true
 }
 
-// Kill ends the goroutines of a server that has crashed.
+// Kill stops the server's goroutines. The tests call it to simulate a crash.
 func (rf *Raft) Kill() {
 	rf.mu.Lock()
 	defer rf.mu.Unlock()
@@ -157,15 +158,15 @@ func (rf *Raft) applier() {
 	}
 }
 
-// Takes a term that is later than its own, if it is.
-func (rf *Raft) observe(term int) {
+// updateTerm adopts term and reverts to follower if term is higher than currentTerm (§5.1).
+func (rf *Raft) updateTerm(term int) {
 	if term > rf.currentTerm {
 		rf.currentTerm, rf.votedFor, rf.role = term, -1, Follower
 		rf.persist()
 	}
 }
 
-// ---- elections
+// Leader election (§5.2).
 
 type RequestVoteArgs struct {
 	Term, CandidateId, LastLogIndex, LastLogTerm int
@@ -185,19 +186,19 @@ func (rf *Raft) startElection() {
 	args := RequestVoteArgs{rf.currentTerm, rf.me, last, rf.log[last].Term}
 	for i := range rf.peers {
 		if i != rf.me {
-			go rf.askForVote(i, args)
+			go rf.requestVote(i, args)
 		}
 	}
 }
 
-func (rf *Raft) askForVote(i int, args RequestVoteArgs) {
+func (rf *Raft) requestVote(i int, args RequestVoteArgs) {
 	var reply RequestVoteReply
 	if !rf.peers[i].Call("Raft.RequestVote", &args, &reply) {
 		return
 	}
 	rf.mu.Lock()
 	defer rf.mu.Unlock()
-	rf.observe(reply.Term)
+	rf.updateTerm(reply.Term)
 	if rf.role != Candidate || rf.currentTerm != args.Term || !reply.VoteGranted {
 		return
 	}
@@ -215,7 +216,7 @@ func (rf *Raft) askForVote(i int, args RequestVoteArgs) {
 func (rf *Raft) RequestVote(args *RequestVoteArgs, reply *RequestVoteReply) {
 	rf.mu.Lock()
 	defer rf.mu.Unlock()
-	rf.observe(args.Term)
+	rf.updateTerm(args.Term)
 	last := len(rf.log) - 1
 	upToDate := args.LastLogTerm > rf.log[last].Term ||
 		args.LastLogTerm == rf.log[last].Term && args.LastLogIndex >= last
@@ -228,7 +229,7 @@ func (rf *Raft) RequestVote(args *RequestVoteArgs, reply *RequestVoteReply) {
 	reply.Term = rf.currentTerm
 }
 
-// ---- the log
+// Log replication (§5.3).
 
 type AppendEntriesArgs struct {
 	Term, LeaderId, PrevLogIndex, PrevLogTerm int
@@ -258,7 +259,7 @@ func (rf *Raft) append(i int, args AppendEntriesArgs) {
 	}
 	rf.mu.Lock()
 	defer rf.mu.Unlock()
-	rf.observe(reply.Term)
+	rf.updateTerm(reply.Term)
 	if rf.role != Leader || rf.currentTerm != args.Term {
 		return
 	}
@@ -273,13 +274,13 @@ func (rf *Raft) append(i int, args AppendEntriesArgs) {
 
 func (rf *Raft) commit() {
 	for n := len(rf.log) - 1; n > rf.commitIndex && rf.log[n].Term == rf.currentTerm; n-- {
-		have := 1
+		replicas := 1
 		for i := range rf.peers {
 			if i != rf.me && rf.matchIndex[i] >= n {
-				have++
+				replicas++
 			}
 		}
-		if have > len(rf.peers)/2 {
+		if replicas > len(rf.peers)/2 {
 			rf.commitIndex = n
 			rf.committed.Broadcast()
 		}
@@ -289,7 +290,7 @@ func (rf *Raft) commit() {
 func (rf *Raft) AppendEntries(args *AppendEntriesArgs, reply *AppendEntriesReply) {
 	rf.mu.Lock()
 	defer rf.mu.Unlock()
-	rf.observe(args.Term)
+	rf.updateTerm(args.Term)
 	reply.Term = rf.currentTerm
 	if args.Term < rf.currentTerm {
 		return
@@ -308,8 +309,8 @@ func (rf *Raft) AppendEntries(args *AppendEntriesArgs, reply *AppendEntriesReply
 	}
 	rf.persist()
 	reply.Success = true
-	if known := min(args.LeaderCommit, args.PrevLogIndex+len(args.Entries)); known > rf.commitIndex {
-		rf.commitIndex = known
+	if newCommit := min(args.LeaderCommit, args.PrevLogIndex+len(args.Entries)); newCommit > rf.commitIndex {
+		rf.commitIndex = newCommit
 		rf.committed.Broadcast()
 	}
 }

@@ -12,27 +12,27 @@ import (
 )
 
 var (
-	seed   = flag.Int64("seed", 1, "of all that is random: the same gives the same run")
-	rounds = flag.Int("rounds", 20, "how often something fails, and clients ask")
+	seed   = flag.Int64("seed", 1, "random seed; the same seed reproduces the same run")
+	rounds = flag.Int("rounds", 20, "number of rounds of faults and client requests")
 )
 
-// What a service sees of its servers.
+// cluster runs a set of servers and observes them only through their public API.
 type cluster struct {
-	t          *testing.T
-	network    *labrpc.Network
-	servers    []*Raft // nil while crashed
-	persisters []*Persister
-	ends       [][]*labrpc.ClientEnd // ends[i][j]: where i calls j
-	cut        []bool                // who is not connected
-	applied    [][]interface{}       // by server, since its start
-	agreed     []interface{}         // the longest of them
-	leaders    map[int]int           // by term
+	t           *testing.T
+	network     *labrpc.Network
+	servers     []*Raft // nil while the server is down
+	persisters  []*Persister
+	ends        [][]*labrpc.ClientEnd // ends[i][j] is server i's endpoint for calling server j
+	partitioned []bool                // whether each server is cut off from the network
+	applied     [][]interface{}       // commands applied by each server since it last started
+	agreed      []interface{}         // longest sequence of commands applied by any server
+	leaders     map[int]int           // term -> leader
 }
 
 func newCluster(t *testing.T, n int) *cluster {
 	c := &cluster{t: t, network: labrpc.MakeNetwork(), leaders: map[int]int{}}
 	c.servers, c.persisters = make([]*Raft, n), make([]*Persister, n)
-	c.ends, c.cut, c.applied = make([][]*labrpc.ClientEnd, n), make([]bool, n), make([][]interface{}, n)
+	c.ends, c.partitioned, c.applied = make([][]*labrpc.ClientEnd, n), make([]bool, n), make([][]interface{}, n)
 	for i := range c.servers {
 		c.persisters[i] = &Persister{}
 		c.start(i)
@@ -53,7 +53,7 @@ func (c *cluster) start(i int) {
 	server.AddService(labrpc.MakeService(c.servers[i]))
 	c.network.AddServer(i, server)
 	c.connect(i, true)
-	// No two goroutines wake in the same moment: the seed decides who comes first.
+	// Stagger the servers' timers, so that the seed alone determines which goroutine runs first.
 	time.Sleep(time.Duration(rand.Intn(int(time.Millisecond))))
 }
 
@@ -65,22 +65,23 @@ func (c *cluster) crash(i int) {
 	c.servers[i] = nil
 }
 
-func (c *cluster) connect(i int, yes bool) {
-	c.cut[i] = !yes
+func (c *cluster) connect(i int, connected bool) {
+	c.partitioned[i] = !connected
 	for j := range c.servers {
 		for _, pair := range [][2]int{{i, j}, {j, i}} {
 			if ends := c.ends[pair[0]]; ends != nil {
-				c.network.Enable(ends[pair[1]], yes && !c.cut[j])
+				c.network.Enable(ends[pair[1]], connected && !c.partitioned[j])
 			}
 		}
 	}
 }
 
-// All servers apply the same commands in the same order.
+// apply consumes a server's applyCh and checks that all servers apply the same commands in the same
+// order.
 func (c *cluster) apply(i int, server *Raft, applyCh chan ApplyMsg) {
 	for message := range applyCh {
 		if c.servers[i] != server {
-			continue // crashed
+			continue // this instance has crashed
 		}
 		c.applied[i] = append(c.applied[i], message.Command)
 		n := len(c.applied[i])
@@ -88,23 +89,24 @@ func (c *cluster) apply(i int, server *Raft, applyCh chan ApplyMsg) {
 			c.agreed = append(c.agreed, message.Command)
 		}
 		if message.CommandIndex != n || c.agreed[n-1] != message.Command {
-			c.t.Errorf("server %d applies %v at index %d as number %d, where %v was applied before",
+			c.t.Errorf("server %d applied %v with index %d; expected index %d and command %v",
 				i, message.Command, message.CommandIndex, n, c.agreed[n-1])
 		}
 	}
 }
 
-// A term has one leader at most.
+// leader returns the connected leader with the highest term, or nil if there is none. It also
+// checks that no term has two leaders.
 func (c *cluster) leader() *Raft {
 	var latest *Raft
 	latestTerm := 0
 	for i, server := range c.servers {
-		if server == nil || c.cut[i] {
+		if server == nil || c.partitioned[i] {
 			continue
 		}
-		if term, leads := server.GetState(); leads {
+		if term, isLeader := server.GetState(); isLeader {
 			if other, known := c.leaders[term]; known && other != i {
-				c.t.Errorf("servers %d and %d both lead term %d", other, i, term)
+				c.t.Errorf("servers %d and %d were both leader in term %d", other, i, term)
 			}
 			c.leaders[term] = i
 			if term > latestTerm {
@@ -115,7 +117,8 @@ func (c *cluster) leader() *Raft {
 	return latest
 }
 
-// A command that is given to a leader often enough is applied by all that are connected.
+// agree submits a command, retrying as needed, until every connected server has applied it. It
+// fails the test after one minute.
 func (c *cluster) agree(command int) {
 	for end := time.Now().Add(time.Minute); time.Now().Before(end); time.Sleep(20 * time.Millisecond) {
 		if leader := c.leader(); leader != nil {
@@ -128,24 +131,24 @@ func (c *cluster) agree(command int) {
 			}
 		}
 	}
-	c.t.Fatalf("no agreement on %d in a minute", command)
+	c.t.Fatalf("command %d was not applied by all connected servers within one minute", command)
 }
 
 func (c *cluster) haveApplied(index int, command interface{}) bool {
 	for i := range c.servers {
-		if !c.cut[i] && (len(c.applied[i]) < index || c.applied[i][index-1] != command) {
+		if !c.partitioned[i] && (len(c.applied[i]) < index || c.applied[i][index-1] != command) {
 			return false
 		}
 	}
 	return true
 }
 
-// Servers crash and are cut off, fewer than half of them at a time, and the network loses messages. The test passes if
-// clients notice nothing of it.
+// TestRaft crashes or partitions a minority of the servers in each round, often on an unreliable
+// network. Like the course's tests, it checks only behavior that is visible to clients.
 func TestRaft(t *testing.T) {
 	runtime.GOMAXPROCS(1)
 	rand.Seed(*seed)
-	// Time is virtual: however busy the machine is, a timeout comes when it should.
+	// Use virtual time, so that timeouts do not depend on the machine's load.
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t, 3+2*rand.Intn(2))
 		for round := 0; round < *rounds; round++ {
@@ -156,10 +159,10 @@ func TestRaft(t *testing.T) {
 					c.crash(i)
 				} else {
 					c.connect(i, false)
-					c.servers[i].Start(1000 + round) // which may lead, and never hear of this again
+					c.servers[i].Start(1000 + round) // a partitioned leader cannot commit this entry
 				}
 			}
-			for i := 0; i < 3; i++ { // clients that do not wait for each other
+			for i := 0; i < 3; i++ { // submit commands without waiting for them to commit
 				if leader := c.leader(); leader != nil {
 					leader.Start(10000 + 10*round + i)
 				}
@@ -178,6 +181,6 @@ func TestRaft(t *testing.T) {
 		for i := range c.servers {
 			c.crash(i)
 		}
-		time.Sleep(time.Minute) // until all goroutines have ended
+		time.Sleep(time.Minute) // wait for all goroutines to exit
 	})
 }
