@@ -17,7 +17,7 @@ import {
 } from 'node:fs'
 import { join } from 'node:path'
 import { build, type Metafile } from 'esbuild'
-import { licensesIn } from './build/licences.ts'
+import { licensesIn } from './build/licenses.ts'
 import { printLine, reportError } from './running/CommandLine.ts'
 
 const DIRECTORY = 'build/binary'

@@ -7,7 +7,7 @@ import { dirname, join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { MAX_ELECTION_TIMEOUTS } from '../src/sim/Elections.ts'
 import { showTable } from '../src/report/Table.ts'
-import { count } from '../src/report/Figures.ts'
+import { count } from '../src/report/Format.ts'
 import { printLine, reportError, parseIntegerOption } from './running/CommandLine.ts'
 import {
   type Curve,

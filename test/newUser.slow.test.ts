@@ -15,7 +15,7 @@ import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import test from 'ava'
 import { commandsBelow } from '../scripts/pages/Page.ts'
-import { TEST_TIMEOUT_MS } from './patience.ts'
+import { TEST_TIMEOUT_MS } from './timeout.ts'
 
 const [install = '', ...commands] = commandsBelow(
   readFileSync('README.md', 'utf8'),

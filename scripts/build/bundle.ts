@@ -7,7 +7,7 @@ import { dirname, join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { build, type Plugin } from 'esbuild'
 import { BUNDLE, CODE_CACHE, loadBundle } from '../../src/cli/bundled.ts'
-import { licensesIn } from './licences.ts'
+import { licensesIn } from './licenses.ts'
 
 const outfile = fileURLToPath(BUNDLE)
 const directory = dirname(outfile)

@@ -3,7 +3,7 @@ import type { Message } from '../../src/raft/Message.ts'
 import type { Rules } from '../../src/raft/Actions.ts'
 import type { ServerId } from '../../src/raft/Server.ts'
 import { mutants } from '../../test/mutants/mutants.ts'
-import { newToyCluster, type ToyCluster } from './Toy.ts'
+import { newToyCluster, type ToyCluster } from './ToyCluster.ts'
 
 const bugOf = (name: string): Rules => {
   const mutant = mutants.find((one) => one.name === name)

@@ -16,7 +16,7 @@
 import type { Either } from 'fp-ts/lib/Either.js'
 import { getOrElse, isLeft, left, right } from 'fp-ts/lib/Either.js'
 import { apiOf } from './Api.ts'
-import { diffLines } from './Difference.ts'
+import { diffLines } from './Diff.ts'
 import { extractRegion } from './Region.ts'
 
 export type ShellResult = { readonly exit: number; readonly output: string }

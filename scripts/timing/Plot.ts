@@ -1,5 +1,5 @@
 /** Plots the cumulative distribution of downtime as an SVG that supports light and dark themes. */
-import { duration } from '../../src/report/Figures.ts'
+import { duration } from '../../src/report/Format.ts'
 import { type Curve, PERCENTILES } from './Figure16.ts'
 
 const LEFT = 56

@@ -1,5 +1,5 @@
 /** Computes which vector covers each goal, and generates coverage.md. */
-import { exemptionFor } from './Excuses.ts'
+import { exemptionFor } from './Exemptions.ts'
 import { type CoverageGoal, goals, pairsIn, goalsCoveredBy } from './Goals.ts'
 import type { SelectedCase } from './Search.ts'
 import { correctStep } from './Step.ts'

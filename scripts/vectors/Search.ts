@@ -1,7 +1,7 @@
 /** Searches for a small test case that covers each goal, preferring cases with fewer options. */
 import { isDeepStrictEqual } from 'node:util'
 import { isPossible } from '../../src/mapping/Correspondence.ts'
-import { findOptionConflict } from '../../src/raft/Combination.ts'
+import { findOptionConflict } from '../../src/raft/OptionConflicts.ts'
 import { serverIds } from '../../src/sim/Config.ts'
 import { type CoverageGoal, pairsIn, goalsCoveredBy } from './Goals.ts'
 import {
@@ -15,7 +15,7 @@ import {
   type VectorOption,
 } from './Step.ts'
 import { minimizeRun, candidateCases } from './Walks.ts'
-import { openChoiceIn, describeStep, sectionOf } from './Words.ts'
+import { openChoiceIn, describeStep, sectionOf } from './Descriptions.ts'
 
 /** A selected test case. The vector's remaining fields are computed from the specification. */
 export interface SelectedCase extends VectorCase {

@@ -1,6 +1,6 @@
 /** Runs the specification's actions on a single server, with or without a mutation. */
 import { atomsOf, namesInTraces } from '../../src/mapping/Atoms.ts'
-import { compileRaftSpec, fullRaft } from '../../src/check/RaftMachine.ts'
+import { compileRaftSpec, fullRaft } from '../../src/check/RaftModel.ts'
 import { raftSpecification } from '../../src/check/raftSpecification.ts'
 import { alphaArguments } from '../../src/conform/transitions/Bindings.ts'
 import {

@@ -1,5 +1,5 @@
 /** Builds and serializes test vectors. See docs/Vectors.md for the format. */
-import { findOptionConflict } from '../../src/raft/Combination.ts'
+import { findOptionConflict } from '../../src/raft/OptionConflicts.ts'
 import type { Server } from '../../src/raft/Server.ts'
 import { knownBugs, goalsCoveredBy } from './Goals.ts'
 import type { SelectedCase } from './Search.ts'
@@ -13,7 +13,7 @@ import {
   expectedOutcome,
   serializeOutcome,
   serializeState,
-} from './Shown.ts'
+} from './Serialize.ts'
 import { specification } from './Specification.ts'
 import {
   core,
@@ -27,7 +27,7 @@ import {
   VECTOR_OPTIONS,
   type VectorOption,
 } from './Step.ts'
-import { openChoiceIn } from './Words.ts'
+import { openChoiceIn } from './Descriptions.ts'
 
 export interface Vector {
   readonly id: string

@@ -7,9 +7,9 @@ import { type ActionName, actions, type Label } from '../../src/raft/Actions.ts'
 import { termAt } from '../../src/raft/Log.ts'
 import type { Message } from '../../src/raft/Message.ts'
 import type { Server } from '../../src/raft/Server.ts'
-import { type Rng, newRng } from '../../src/sim/Dice.ts'
+import { type Rng, newRng } from '../../src/sim/Rng.ts'
 import { ACTIONS, isSend } from '../../src/trace/RaftTrace.ts'
-import { agrees, serializeState } from './Shown.ts'
+import { agrees, serializeState } from './Serialize.ts'
 import {
   core,
   type ReachableState,

@@ -14,7 +14,7 @@ import type { ActionName } from '../raft/Actions.ts'
 import type { ServerId } from '../raft/Server.ts'
 import type { CompiledSpec } from '../tla/Tla.ts'
 import { namesOf, type LineLocation, type TraceHeader, type TraceLine } from '../trace/RaftTrace.ts'
-import { acceptLine, recordLoggedSends } from './known/Accept.ts'
+import { acceptLine, recordLoggedSends } from './state/AcceptLine.ts'
 import type { CoverageReport } from './observed/Coverage.ts'
 import { overlay, reasonsFor, type Divergence, type Reason } from './reasons/Divergence.ts'
 import {
@@ -40,19 +40,23 @@ import {
   type CheckerState,
   type NextIndexDeviations,
   type CheckerCheckpoint,
-} from './known/Memory.ts'
-import { narrowLeaderStates, mayDependOnGuessedLog } from './known/OpenTerms.ts'
-import { kindOf } from './differences/Kinds.ts'
-import { resynchronize } from './differences/Landing.ts'
-import { checkSafetyRules, type SafetyRuleResults } from './differences/Promises.ts'
-import { searchFromFallback, advanceFallbackState, setFallbackState } from './differences/Spare.ts'
-import type { InconclusiveReason } from './reasons/Doubts.ts'
+} from './state/CheckerState.ts'
+import { narrowLeaderStates, mayDependOnGuessedLog } from './state/AmbiguousTerms.ts'
+import { kindOf } from './deviations/DeviationNames.ts'
+import { resynchronize } from './deviations/Resynchronize.ts'
+import { checkSafetyRules, type SafetyRuleResults } from './deviations/SafetyRules.ts'
+import {
+  searchFromFallback,
+  advanceFallbackState,
+  setFallbackState,
+} from './deviations/FallbackState.ts'
+import type { InconclusiveReason } from './reasons/InconclusiveReasons.ts'
 import { attemptsOf, type ActionAttempt, type SearchNode } from './search/Path.ts'
-import { isAuxiliary, type PropertyViolation } from './known/Properties.ts'
+import { isAuxiliary, type PropertyViolation } from './state/Properties.ts'
 import type { Leadership } from './Leadership.ts'
-import type { ExplainedHistory } from './Recent.ts'
-import { electionViewsOf, type ElectionView } from './known/Standing.ts'
-import { nextIndexDeviation } from './search/Scene.ts'
+import type { ExplainedHistory } from './RecentHistory.ts'
+import { electionViewsOf, type ElectionView } from './state/ElectionView.ts'
+import { nextIndexDeviation } from './search/CheckContext.ts'
 import { readinessOf, type Readiness } from './search/Readiness.ts'
 import { searchLostLines, missingRestartField } from './search/LostLines.ts'
 import { mayReceivePreTraceMessage, mayContinueSnapshot } from './search/Received.ts'

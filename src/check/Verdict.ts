@@ -1,11 +1,11 @@
 /** The verdicts of trace validation, and the functions that build them. */
 import type { LineLocation } from '../trace/RaftTrace.ts'
-import { loadInitialStates } from './known/BeforeFirstLine.ts'
-import type { CheckerState } from './known/Memory.ts'
-import type { PropertyViolation } from './known/Properties.ts'
+import { loadInitialStates } from './state/LoadInitialStates.ts'
+import type { CheckerState } from './state/CheckerState.ts'
+import type { PropertyViolation } from './state/Properties.ts'
 import type { ServerView } from './observed/ServerView.ts'
 import { showView, type Divergence, type Reason } from './reasons/Divergence.ts'
-import { inconclusiveReasons, type InconclusiveReason } from './reasons/Doubts.ts'
+import { inconclusiveReasons, type InconclusiveReason } from './reasons/InconclusiveReasons.ts'
 
 export type Verdict =
   | { readonly verdict: 'conforms' }

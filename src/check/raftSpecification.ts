@@ -1,6 +1,6 @@
 import { loadSpecification, standardModules } from '../tla/Embedding.ts'
 import type { ModuleText, Specification } from '../tla/Tla.ts'
-import { checkedRaft, type RaftModel } from './RaftMachine.ts'
+import { checkedRaft, type RaftModel } from './RaftModel.ts'
 
 const load = async ({ root, configuration }: RaftModel): Promise<Specification> => {
   const { default: parsed } = await import('#specification', { with: { type: 'json' } })

@@ -20,7 +20,7 @@ const subcommands: ReadonlyMap<string, () => Promise<Subcommand>> = new Map([
   ['replay', async () => (await import('./replay/replay.ts')).replayCommand],
   ['simulate', async () => (await import('./simulate/simulate.ts')).simulateCommand],
   ['explore', async () => (await import('./explore/explore.ts')).exploreCommand],
-  ['tlc', async () => (await import('./explore/likeTlc.ts')).tlcCommand],
+  ['tlc', async () => (await import('./explore/tlcCommand.ts')).tlcCommand],
   ['conform', async () => (await import('./conform/conform.ts')).conformCommand],
 ])
 

@@ -1,4 +1,4 @@
-import { sanitizeLine } from '../report/Printed.ts'
+import { sanitizeLine } from '../report/Sanitize.ts'
 import type { Io } from './io/Io.ts'
 
 /** A status line on the terminal that a long-running command updates in place. */

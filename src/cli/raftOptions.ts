@@ -1,6 +1,6 @@
 /** Command-line options whose values are lists of Raft options or deviations. */
 import { InvalidArgumentError, Option } from 'commander'
-import { findOptionConflict } from '../raft/Combination.ts'
+import { findOptionConflict } from '../raft/OptionConflicts.ts'
 import { OPTIONS, type OptionName } from '../trace/RaftTrace.ts'
 
 /**

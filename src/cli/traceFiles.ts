@@ -12,7 +12,7 @@ import type { FileIo } from './io/Io.ts'
 import type { Problem } from './Problem.ts'
 import { progress } from './progress.ts'
 import type { CommonOptions } from './Subcommand.ts'
-import { plural } from '../report/Figures.ts'
+import { plural } from '../report/Format.ts'
 
 /** The options shared by the commands that read traces. */
 export interface TraceOptions extends CommonOptions {

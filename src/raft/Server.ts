@@ -5,7 +5,7 @@
  */
 import { invariantViolated } from './Invariant.ts'
 import { type Configuration, stable } from './Configuration.ts'
-import { findOptionConflict } from './Combination.ts'
+import { findOptionConflict } from './OptionConflicts.ts'
 import type { Log } from './Log.ts'
 import {
   initialMachine,

@@ -1,11 +1,11 @@
 /** Formats the results of `replay --adapter` as text and as JSON. */
 import { match } from 'ts-pattern'
-import type { RunFailure } from '../adapter/Run.ts'
-import type { RunTotals } from '../adapter/Total.ts'
+import type { RunFailure } from '../adapter/AdapterRun.ts'
+import type { RunTotals } from '../adapter/RunTotals.ts'
 import type { TraceHeader } from '../trace/RaftTrace.ts'
 import { showCoverage, showDeviations, showProperties, showOptionsSuffix } from './Check.ts'
 import { showDivergence, showExplanation } from './Divergence.ts'
-import { count, plural } from './Figures.ts'
+import { count, plural } from './Format.ts'
 
 /** A run that failed before its schedule ended, with the adapter's last request and response. */
 export interface FailedRun {

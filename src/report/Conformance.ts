@@ -1,7 +1,7 @@
 /** Formats the results of `conform`, which compares the core with the TLA+ specification. */
 import type { ActionRow, ConformResult } from '../conform/transitions/conform.ts'
-import type { ConformMismatch } from '../conform/transitions/Difference.ts'
-import { count, duration, plural } from './Figures.ts'
+import type { ConformMismatch } from '../conform/transitions/Mismatch.ts'
+import { count, duration, plural } from './Format.ts'
 import { type Column, showTable } from './Table.ts'
 
 /**

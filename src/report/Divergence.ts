@@ -1,6 +1,6 @@
 /** Formats the explanation of why a trace line does not conform to the specification. */
 import { match } from 'ts-pattern'
-import { isAuxiliary, type PropertyViolation } from '../check/known/Properties.ts'
+import { isAuxiliary, type PropertyViolation } from '../check/state/Properties.ts'
 import type { FieldDifference } from '../check/observed/Observation.ts'
 import type {
   Divergence,
@@ -10,9 +10,9 @@ import type {
 } from '../check/reasons/Divergence.ts'
 import { sectionOf } from '../mapping/sections.ts'
 import { showSpan } from '../tla/Embedding.ts'
-import { isAlwaysShown } from './essential.ts'
-import { count, plural } from './Figures.ts'
-import { showFigure2Rule } from './InWords.ts'
+import { isAlwaysShown } from './alwaysShown.ts'
+import { count, plural } from './Format.ts'
+import { showFigure2Rule } from './DivergenceSummary.ts'
 
 /** Formats the expected and observed values of one field as an indented line. */
 export const showDifference = ({ field, expected, observed }: FieldDifference): string =>

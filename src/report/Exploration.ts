@@ -11,7 +11,7 @@ import type {
   TraceState,
   Violation,
 } from '../tla/Tla.ts'
-import { count, duration, megabytes, plural } from './Figures.ts'
+import { count, duration, megabytes, plural } from './Format.ts'
 import { showTable } from './Table.ts'
 
 /** The outcome of a model checking run, with the time and memory that it took. */

@@ -1,5 +1,5 @@
 /** Formats the aids for reproducing a divergence: the traces written and the command to rerun. */
-import { plural } from './Figures.ts'
+import { plural } from './Format.ts'
 
 export interface WrittenTrace {
   readonly file: string

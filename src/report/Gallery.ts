@@ -1,6 +1,6 @@
 /** Formats the results of testing an implementation for the known bugs in the bug gallery. */
-import type { GalleryFinding } from '../adapter/gallery/Bug.ts'
-import { plural } from './Figures.ts'
+import type { GalleryFinding } from '../adapter/gallery/GalleryBug.ts'
+import { plural } from './Format.ts'
 import { showTable } from './Table.ts'
 
 const verdictOf = (finding: GalleryFinding): string => {

@@ -1,7 +1,7 @@
 /** Formats the results of `check` as GitHub Actions annotations and a Markdown job summary. */
-import { count, plural } from './Figures.ts'
-import type { TraceOutcome } from './Outcome.ts'
-import { sanitizeLine } from './Printed.ts'
+import { count, plural } from './Format.ts'
+import type { TraceOutcome } from './TraceOutcome.ts'
+import { sanitizeLine } from './Sanitize.ts'
 
 /** Size limits for excerpts, in lines and characters per line. The step's log has the full text. */
 const ANNOTATION_LIMITS = { lines: 12, width: 300 }

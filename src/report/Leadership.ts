@@ -3,7 +3,7 @@ import type { Leadership, VoteDenialReason, ElectionStatus } from '../check/Lead
 import type { ServerId } from '../raft/Server.ts'
 import type { RoleTag } from '../trace/Variables.ts'
 import type { CheckedTrace } from './Check.ts'
-import { count } from './Figures.ts'
+import { count } from './Format.ts'
 
 const ROLE_PHRASES: Readonly<Record<RoleTag, string>> = {
   Follower: 'a follower',

@@ -2,7 +2,7 @@
  * Builds XML, HTML, and SVG. Plain strings are always escaped, so content from a trace cannot
  * inject markup.
  */
-import { sanitizeLine } from './Printed.ts'
+import { sanitizeLine } from './Sanitize.ts'
 
 export interface Markup {
   readonly markup: string

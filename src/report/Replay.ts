@@ -3,7 +3,7 @@ import { match } from 'ts-pattern'
 import type { ReplayMismatch, ReplayReport } from '../conform/replay/Replay.ts'
 import { showCoverage } from './Check.ts'
 import { showDifference } from './Divergence.ts'
-import { plural } from './Figures.ts'
+import { plural } from './Format.ts'
 
 /** A trace line at which the core's behavior differs from the logged behavior. */
 export interface LineMismatch {

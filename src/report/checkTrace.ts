@@ -4,16 +4,16 @@
  */
 import { createChecker } from '../check/Checker.ts'
 import { placeOf, type Verdict } from '../check/Verdict.ts'
-import { tolerating } from '../check/differences/GoingOn.ts'
-import { createSpecCache } from '../check/RaftMachine.ts'
+import { tolerating } from '../check/deviations/TolerantChecker.ts'
+import { createSpecCache } from '../check/RaftModel.ts'
 import { raftSpecification } from '../check/raftSpecification.ts'
 import type { CompiledSpec } from '../tla/Tla.ts'
 import type { OptionName, TraceHeader } from '../trace/RaftTrace.ts'
-import { createInferredOptions } from '../trace/ShownOptions.ts'
+import { createInferredOptions } from '../trace/InferredOptions.ts'
 import type { TraceProblem } from '../trace/lines.ts'
 import { checkInitialStates, noEvent, openTrace } from '../trace/read.ts'
 import { showCheckedTrace, type CheckedTrace } from './Check.ts'
-import { sanitizeLines, sanitizeLine } from './Printed.ts'
+import { sanitizeLines, sanitizeLine } from './Sanitize.ts'
 
 /** The result of checking one trace. */
 export interface CheckTraceResult {

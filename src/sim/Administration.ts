@@ -9,7 +9,7 @@ import { mayChange } from '../raft/Membership.ts'
 import type { Constants, Server, ServerId } from '../raft/Server.ts'
 import { configurationOf } from '../raft/ServerConfiguration.ts'
 import type { CatchUpProgress } from './CatchUp.ts'
-import type { Rng } from './Dice.ts'
+import type { Rng } from './Rng.ts'
 
 /** The membership that the administrator wants. Voters and learners are disjoint. */
 export interface TargetMembership {

@@ -6,8 +6,8 @@
  */
 import type { Json } from '../raft/StateMachine.ts'
 import type { Index, ServerId } from '../raft/Server.ts'
-import type { ClientRequest, ClientReply } from './Desk.ts'
-import { US_PER_MS } from './Dice.ts'
+import type { ClientRequest, ClientReply } from './PendingRequests.ts'
+import { US_PER_MS } from './Rng.ts'
 import type { StoreCommand, ClientOperation } from './History.ts'
 import type { SimulatedWorld } from './World.ts'
 

@@ -9,7 +9,7 @@ import { peersOf, type Server, type Term } from '../raft/Server.ts'
 import { configurationOf } from '../raft/ServerConfiguration.ts'
 import type { Outcome } from '../raft/step.ts'
 import { roundsAfter } from './CatchUp.ts'
-import { US_PER_MS } from './Dice.ts'
+import { US_PER_MS } from './Rng.ts'
 import type { SimulatedServer, Timer, SimulatedWorld } from './World.ts'
 
 /** Returns the lower bound of the randomized election timeout (§5.2). */

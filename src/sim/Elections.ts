@@ -8,7 +8,7 @@ import { fromEntries } from '../raft/Log.ts'
 import { namesOf } from '../trace/RaftTrace.ts'
 import { startTimers } from './Clock.ts'
 import { type SimulationConfig, defaultConfig, type RangeMs } from './Config.ts'
-import { US_PER_MS } from './Dice.ts'
+import { US_PER_MS } from './Rng.ts'
 import { run } from './Simulation.ts'
 import { newWorld, type SimulatedWorld } from './World.ts'
 

@@ -36,9 +36,9 @@ import {
   replyToClients,
   noPendingRequests,
   rejectRequest,
-} from './Desk.ts'
-import { US_PER_MS } from './Dice.ts'
-import { countStep, type SimulationStats } from './Tally.ts'
+} from './PendingRequests.ts'
+import { US_PER_MS } from './Rng.ts'
+import { countStep, type SimulationStats } from './Stats.ts'
 import type { ClientOperation } from './History.ts'
 import { deferredAckEvent, scheduleWrites, completeWrite, saveUnacknowledged } from './Writes.ts'
 import {

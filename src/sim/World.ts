@@ -5,14 +5,14 @@ import type { AppendEntriesRequest, Message } from '../raft/Message.ts'
 import type { Rules } from '../raft/Actions.ts'
 import type { Constants, Disk, Server, ServerId, Term } from '../raft/Server.ts'
 import type { TargetMembership } from './Administration.ts'
-import { type EventQueue, newEventQueue } from './Agenda.ts'
+import { type EventQueue, newEventQueue } from './EventQueue.ts'
 import type { Rounds } from './CatchUp.ts'
 import { type SimulatedClient, type ClientEvent, newClients } from './Clients.ts'
 import { type SimulationConfig, constantsOf } from './Config.ts'
-import { type ClientRequest, type PendingRequests, noPendingRequests } from './Desk.ts'
-import { type Rng, newRng } from './Dice.ts'
+import { type ClientRequest, type PendingRequests, noPendingRequests } from './PendingRequests.ts'
+import { type Rng, newRng } from './Rng.ts'
 import type { ClientOperation } from './History.ts'
-import { emptyStats, type MutableStats } from './Tally.ts'
+import { emptyStats, type MutableStats } from './Stats.ts'
 
 /** A scheduled timer check. A timer from before a crash has an old incarnation and is ignored. */
 export type Timer =

@@ -9,7 +9,7 @@
 // Values.
 export { createInterner, type Interner } from './values/Interner.ts'
 export type { JsonInput } from './values/Json.ts'
-export { createReinterner } from './values/Renew.ts'
+export { createReinterner } from './values/Reintern.ts'
 export { at, commonLength, items, prefix } from './values/Sequence.ts'
 export { show } from './values/Show.ts'
 export type { FunctionValue, SequenceValue, SetValue } from './values/Value.ts'
@@ -30,7 +30,7 @@ export { parseModule } from './syntax/parse.ts'
 // Compiling and evaluating single actions.
 export { compilerOf, createInstances, compileSpecification } from './compile/Compile.ts'
 export { definitionOf } from './compile/Compiler.ts'
-export { sameState } from './compile/Machine.ts'
+export { sameState } from './compile/CompiledSpec.ts'
 export type { MemoInstance } from './memo/Actions.ts'
 export { createFormulas } from './memo/Formulas.ts'
 export { createMemo, type Memo } from './memo/Memo.ts'
@@ -50,4 +50,4 @@ export { sourceText } from './explain/SourceText.ts'
 
 // Validating a trace against any specification.
 export { checkedInitialStates, type StepFailure, follow } from './follow/Follow.ts'
-export { type LoggedTlaStep, lineReader } from './follow/Line.ts'
+export { type LoggedTlaStep, lineReader } from './follow/LoggedTlaStep.ts'

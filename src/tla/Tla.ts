@@ -8,7 +8,7 @@
  */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { compileSpecification } from './compile/Compile.ts'
-import type { CompiledSpec } from './compile/Machine.ts'
+import type { CompiledSpec } from './compile/CompiledSpec.ts'
 import { usesRegisters } from './compile/Standard.ts'
 import type { Exploration } from './explore/Explore.ts'
 import { exploreWithStepper } from './explore/Explore.ts'
@@ -40,7 +40,14 @@ export type {
   ActionCount,
 } from './explore/Outcome.ts'
 export type { Limits, Progress, Simulation } from './explore/Search.ts'
-export type { CompiledSpec, State, ActionLabel, Emit, Instance, Action } from './compile/Machine.ts'
+export type {
+  CompiledSpec,
+  State,
+  ActionLabel,
+  Emit,
+  Instance,
+  Action,
+} from './compile/CompiledSpec.ts'
 export type { Specification, ConfigValue } from './names/Ir.ts'
 export type { Value } from './values/Value.ts'
 export { show } from './values/Show.ts'

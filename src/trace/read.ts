@@ -6,7 +6,7 @@ import type { Either } from 'fp-ts/lib/Either.js'
 import { isLeft, isRight, left, map, right } from 'fp-ts/lib/Either.js'
 import { checkArguments } from './Arguments.ts'
 import { type Codec, isObject } from './Codec.ts'
-import { findOptionConflict } from '../raft/Combination.ts'
+import { findOptionConflict } from '../raft/OptionConflicts.ts'
 import { decodeValue, show } from './explain.ts'
 import { startOf } from './initial.ts'
 import { jsonValue, parseJson } from './Json.ts'
@@ -14,7 +14,7 @@ import { linesOf, type Lines, type NumberedText, type TraceProblem } from './lin
 import type { ObservedMessage, ObservedState } from './Observed.ts'
 import { FORMAT, TraceHeader, TraceLine, VERSION } from './RaftTrace.ts'
 import { isEtcdLine, openEtcd } from './readEtcd.ts'
-import { withLogCache } from './sharingLogs.ts'
+import { withLogCache } from './logCache.ts'
 import { type ValueKind, variables } from './Variables.ts'
 
 export interface NumberedLine {

@@ -4,7 +4,7 @@
  * runs one rule per input.
  */
 import { isNone, none } from 'fp-ts/lib/Option.js'
-import type { AdapterProcess } from '../../src/cli/io/conversation.ts'
+import type { AdapterProcess } from '../../src/cli/io/adapterProcess.ts'
 import { eventsIn } from '../../src/conform/transitions/StepReplay.ts'
 import { bind, kindOf } from '../../src/mapping/Correspondence.ts'
 import { type ActionName, type Rules, runRule } from '../../src/raft/Actions.ts'

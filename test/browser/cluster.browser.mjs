@@ -7,7 +7,7 @@ import test from 'ava'
 import { waitFor } from '../../build/examples/store/cluster/Client.js'
 import { reservePorts } from '../../build/examples/store/cluster/Cluster.js'
 import { TEST_TIMEOUT_MS } from '../../build/test/patience.js'
-import { temporaryDirectory } from '../../build/test/store/folder.js'
+import { temporaryDirectory } from '../../build/test/store/temporaryDirectory.js'
 import { openBrowser } from './browser.mjs'
 
 test('a write survives a rolling restart, and the dashboard tracks the servers and the verdict', async (t) => {

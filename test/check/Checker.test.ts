@@ -1,7 +1,7 @@
 import test from 'ava'
 import { createChecker } from '../../src/check/Checker.ts'
 import type { Verdict } from '../../src/check/Verdict.ts'
-import { compileRaftSpec } from '../../src/check/RaftMachine.ts'
+import { compileRaftSpec } from '../../src/check/RaftModel.ts'
 import { raftSpecification } from '../../src/check/raftSpecification.ts'
 import type { ObservedState } from '../../src/trace/Observed.ts'
 import type { TraceHeader, TraceLine } from '../../src/trace/RaftTrace.ts'

@@ -1,7 +1,7 @@
 import test from 'ava'
 import { partiallyLogged, countVerdictsByKind } from '../long/corruptions/Missed.ts'
 import { raftSpecification } from '../../src/check/raftSpecification.ts'
-import { createTraceChecker, validTrace } from './corrupted.ts'
+import { createTraceChecker, validTrace } from './testTraces.ts'
 import { corruptions } from './corruptions.ts'
 
 /** The number of corrupted traces: at least 1,000, and about ten or more per kind of corruption. */

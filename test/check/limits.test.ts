@@ -5,11 +5,11 @@ import {
   createCheckerState,
   defaultLimits,
   type CheckLimits,
-} from '../../src/check/known/Memory.ts'
-import { compileRaftSpec } from '../../src/check/RaftMachine.ts'
+} from '../../src/check/state/CheckerState.ts'
+import { compileRaftSpec } from '../../src/check/RaftModel.ts'
 import type { TraceHeader, TraceLine } from '../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../src/check/raftSpecification.ts'
-import { validTrace } from './corrupted.ts'
+import { validTrace } from './testTraces.ts'
 
 const header: TraceHeader = { format: 'raft-trace', version: 1, servers: ['s1', 's2', 's3'] }
 

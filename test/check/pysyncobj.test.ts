@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs'
 import type { TraceHeader, TraceLine } from '../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../src/check/raftSpecification.ts'
 import { checkTrace } from '../../src/report/checkTrace.ts'
-import { createTraceChecker } from './corrupted.ts'
+import { createTraceChecker } from './testTraces.ts'
 
 const verdictOn = async (name: string) => {
   const text = readFileSync(`traces/peers/pysyncobj-${name}.ndjson`, 'utf8')

@@ -4,7 +4,7 @@ import test from 'ava'
 import { runScenario } from '../../src/sim/Scenario.ts'
 import { lastOf } from '../../src/sim/scenario/Run.ts'
 import { raftSpecification } from '../../src/check/raftSpecification.ts'
-import { createTraceChecker } from './corrupted.ts'
+import { createTraceChecker } from './testTraces.ts'
 
 const traces = new URL('../../../traces/', import.meta.url)
 

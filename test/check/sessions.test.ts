@@ -7,7 +7,7 @@ import type { TraceHeader, TraceLine } from '../../src/trace/RaftTrace.ts'
 import { headerWith, lineOf, restartLine } from '../../src/trace/observe.ts'
 import { runSchedule, sessionSchedule } from '../raft/schedules.ts'
 import { raftSpecification } from '../../src/check/raftSpecification.ts'
-import { createTraceChecker } from './corrupted.ts'
+import { createTraceChecker } from './testTraces.ts'
 
 const constants: Constants = constantsOf(['s1', 's2', 's3'], {
   options: ['ClientSessions', 'Compaction'],

@@ -7,7 +7,7 @@ import { headerOf, simulate } from '../../src/sim/Simulation.ts'
 import type { ObservedMessage } from '../../src/trace/Observed.ts'
 import { namesOf, type TraceHeader, type TraceLine } from '../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../src/check/raftSpecification.ts'
-import { createTraceChecker } from './corrupted.ts'
+import { createTraceChecker } from './testTraces.ts'
 
 const simulated = (seed: number) => {
   const config: SimulationConfig = {

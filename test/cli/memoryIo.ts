@@ -1,7 +1,7 @@
 import { left, right } from 'fp-ts/lib/Either.js'
 import type { Io } from '../../src/cli/io/Io.ts'
 import type { Problem } from '../../src/cli/Problem.ts'
-import { sanitizeLines } from '../../src/report/Printed.ts'
+import { sanitizeLines } from '../../src/report/Sanitize.ts'
 
 /** An in-memory `Io`, with accessors for the output that a command has written. */
 export type MemoryIo = {

@@ -7,7 +7,7 @@ import { catalog, type CatalogEntry } from '../../src/adapter/gallery/Catalog.ts
 import { gallery } from '../../src/adapter/gallery/Gallery.ts'
 import { ACTIONS } from '../../src/trace/RaftTrace.ts'
 import { mutants } from '../mutants/mutants.ts'
-import { vectorMutants } from '../mutants/slips.ts'
+import { vectorMutants } from '../mutants/vectorMutants.ts'
 import { specMutants } from '../mutants/spec.ts'
 import { SECTIONS } from './sections.ts'
 

@@ -7,7 +7,7 @@ import { initialServer } from '../../src/raft/Disk.ts'
 import { constantsOf } from '../../src/raft/Server.ts'
 import { toEntries } from '../../src/raft/Log.ts'
 import { show } from '../../src/tla/Embedding.ts'
-import { projected } from './aModel.ts'
+import { projected } from './smallModel.ts'
 import { cluster, message, server } from './clusters.ts'
 
 /** Serializes a value as JSON with sorted keys. */

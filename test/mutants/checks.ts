@@ -1,8 +1,8 @@
 /** Lists every check of every mutant, in reporting order. */
-import { makeSpecCache, killByCheck } from './hunt.ts'
-import { killedBy } from './shownBy.ts'
+import { makeSpecCache, killByCheck } from './killByCheck.ts'
+import { killedBy } from './killedBy.ts'
 import { baseModels } from '../spec/loadModel.ts'
-import { checkerMutants, killByTest } from './judges.ts'
+import { checkerMutants, killByTest } from './checkerMutants.ts'
 import { editOf, type MutantResult, makeModels, killByConform, killByExplore } from './kill.ts'
 import { noRequirements } from './Mutant.ts'
 import { mutants } from './mutants.ts'

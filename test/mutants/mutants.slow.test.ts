@@ -9,7 +9,7 @@ import type { Step } from '../../src/raft/Rule.ts'
 import { type Constants, constantsOf, type Disk, type Server } from '../../src/raft/Server.ts'
 import { afterCrash, diskAfter, diskOf, afterWrite } from '../../src/raft/Disk.ts'
 import { ACTIONS } from '../../src/trace/RaftTrace.ts'
-import { noOptions } from '../raft/examples.ts'
+import { noOptions } from '../raft/fixtures.ts'
 import {
   compactionSchedule,
   membershipSchedule,

@@ -2,10 +2,10 @@
  * `npm run verify -- gallery` runs the entire bug gallery against every faulty core. The unit tests
  * run only each bug's own entry, whereas this command also shows which other entries detect it.
  */
-import { runGallery } from '../../src/adapter/gallery/Bug.ts'
+import { runGallery } from '../../src/adapter/gallery/GalleryBug.ts'
 import { gallery } from '../../src/adapter/gallery/Gallery.ts'
 import { coreSubject } from '../adapter/gallery/coreSubject.ts'
-import { faultyCores } from './gallery.ts'
+import { faultyCores } from './faultyCores.ts'
 import { printLine } from '../../scripts/running/CommandLine.ts'
 
 /**

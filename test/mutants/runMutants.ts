@@ -6,9 +6,9 @@
  */
 import { parseArgs } from 'node:util'
 import { Tinypool } from 'tinypool'
-import { duration, plural } from '../../src/report/Figures.ts'
+import { duration, plural } from '../../src/report/Format.ts'
 import { type Check, checks } from './checks.ts'
-import { killedBy, writeKilledBy } from './shownBy.ts'
+import { killedBy, writeKilledBy } from './killedBy.ts'
 import type { TimedResult } from './worker.ts'
 import { printLine, parseIntegerOption } from '../../scripts/running/CommandLine.ts'
 

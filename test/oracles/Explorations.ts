@@ -3,7 +3,7 @@ import { copyFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import process from 'node:process'
 import { parseTlcOutput } from '../../src/cli/explore/TlcOutput.ts'
-import { count } from '../../src/report/Figures.ts'
+import { count } from '../../src/report/Format.ts'
 import { compareWithRenumbered, LIVENESS, withoutRenumbering } from '../spec/renumbering.ts'
 import { specMutants } from '../mutants/spec.ts'
 import { withTemporaryDirectory, run } from '../../scripts/running/Process.ts'
@@ -13,7 +13,7 @@ import {
   SAFETY_RULE_MODELS,
   safetyRuleModels,
   withoutSafetyRule,
-} from './Promises.ts'
+} from './SafetyRules.ts'
 import type { OracleComparison, Task } from './Task.ts'
 import { configPath, configText } from '../spec/loadModel.ts'
 import { runTlc, type OracleTlcJob } from './Tlc.ts'

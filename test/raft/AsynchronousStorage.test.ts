@@ -22,7 +22,7 @@ import {
   type PlainServer,
   run,
   threeServers,
-} from './examples.ts'
+} from './fixtures.ts'
 
 const asyncStorage = threeServers({ AsynchronousStorage: true })
 

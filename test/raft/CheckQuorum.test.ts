@@ -19,7 +19,7 @@ import {
   leaderRole,
   run,
   threeServers,
-} from './examples.ts'
+} from './fixtures.ts'
 
 const constants = threeServers({ CheckQuorum: true })
 

@@ -20,7 +20,7 @@ import {
   type PlainServer,
   run,
   threeServers,
-} from './examples.ts'
+} from './fixtures.ts'
 
 const compacting: Constants = threeServers({ Compaction: true })
 

@@ -25,7 +25,7 @@ import {
   voteRequest,
   voteResponse,
   withLearners,
-} from './examples.ts'
+} from './fixtures.ts'
 
 const response = (term: number, voteGranted: boolean) =>
   ({

@@ -25,7 +25,7 @@ import {
   timeoutNow,
   voteRequest,
   withLearners,
-} from './examples.ts'
+} from './fixtures.ts'
 
 const constants = threeServers({ LeadershipTransfer: true, PreVote: true, CheckQuorum: true })
 

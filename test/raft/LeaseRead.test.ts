@@ -19,7 +19,7 @@ import {
   threeServers,
   toPlain,
   voteRequest,
-} from './examples.ts'
+} from './fixtures.ts'
 import { actions, on } from './stepping.ts'
 
 const constants = threeServers({ ReadIndex: true, LeaseRead: true, CheckQuorum: true })

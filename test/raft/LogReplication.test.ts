@@ -28,7 +28,7 @@ import {
   threeServers,
   voteRequest,
   withLearners,
-} from './examples.ts'
+} from './fixtures.ts'
 
 const rejection = { success: false, matchIndex: 0 } as const
 

@@ -26,7 +26,7 @@ import {
   run,
   threeServers,
   voteResponse,
-} from './examples.ts'
+} from './fixtures.ts'
 
 const constants = threeServers({ PreVote: true })
 const response = (term: number, voteGranted: boolean) =>

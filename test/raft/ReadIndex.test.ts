@@ -20,7 +20,7 @@ import {
   type PlainServer,
   run,
   threeServers,
-} from './examples.ts'
+} from './fixtures.ts'
 import { actions, on, receive } from './stepping.ts'
 
 const constants = threeServers({ ReadIndex: true })

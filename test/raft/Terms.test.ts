@@ -15,7 +15,7 @@ import {
   timeoutNow,
   voteRequest,
   voteResponse,
-} from './examples.ts'
+} from './fixtures.ts'
 
 // §5.1
 test('bug 3: a follower adopts a higher term and clears its vote', (t) => {

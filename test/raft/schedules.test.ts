@@ -8,7 +8,7 @@ import { Restart } from '../../src/raft/Restart.ts'
 import { type Constants, constantsOf, type Server } from '../../src/raft/Server.ts'
 import { internalActions } from '../../src/raft/step.ts'
 import { deepFreeze } from './deepFreeze.ts'
-import { toPlain } from './examples.ts'
+import { toPlain } from './fixtures.ts'
 import {
   compactionSchedule,
   membershipSchedule,

@@ -21,7 +21,7 @@ import {
   timeoutNow,
   voteRequest,
   voteResponse,
-} from './examples.ts'
+} from './fixtures.ts'
 import { actions, on, receive } from './stepping.ts'
 
 test('an election timeout persists the new term and vote, and then requests votes', (t) => {

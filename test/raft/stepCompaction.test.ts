@@ -11,7 +11,7 @@ import {
   leaderRole,
   type PlainServer,
   threeServers,
-} from './examples.ts'
+} from './fixtures.ts'
 import { on, receive } from './stepping.ts'
 
 const compacting = threeServers({ Compaction: true })

@@ -10,7 +10,7 @@ import {
   joint,
   threeServers,
   withLearners,
-} from './examples.ts'
+} from './fixtures.ts'
 import { actions, on, receive } from './stepping.ts'
 
 const changing = (options: Partial<Constants['options']>): Constants => ({

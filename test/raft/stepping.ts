@@ -5,7 +5,7 @@ import type { Message } from '../../src/raft/Message.ts'
 import type { Constants } from '../../src/raft/Server.ts'
 import { defaultPolicy, type Policy, step } from '../../src/raft/step.ts'
 import { deepFreeze } from './deepFreeze.ts'
-import { fromPlain, type PlainServer, threeServers, toPlain } from './examples.ts'
+import { fromPlain, type PlainServer, threeServers, toPlain } from './fixtures.ts'
 
 export const on = (
   server: PlainServer,

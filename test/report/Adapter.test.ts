@@ -1,5 +1,5 @@
 import test from 'ava'
-import { sumReports } from '../../src/adapter/Total.ts'
+import { sumReports } from '../../src/adapter/RunTotals.ts'
 import { adapterResultsToJson, showAdapterResults } from '../../src/report/Adapter.ts'
 
 const undecided = {

@@ -1,7 +1,7 @@
 import test from 'ava'
 import type { Divergence, Reason } from '../../src/check/reasons/Divergence.ts'
 import { checkedTraceToJson, showCheckedTrace, type CheckedTrace } from '../../src/report/Check.ts'
-import { sanitizeLines } from '../../src/report/Printed.ts'
+import { sanitizeLines } from '../../src/report/Sanitize.ts'
 
 const shown = (trace: CheckedTrace): string => sanitizeLines(showCheckedTrace(trace))
 

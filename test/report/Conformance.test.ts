@@ -1,6 +1,6 @@
 import test from 'ava'
 import type { ConformResult } from '../../src/conform/transitions/conform.ts'
-import type { ConformMismatch } from '../../src/conform/transitions/Difference.ts'
+import type { ConformMismatch } from '../../src/conform/transitions/Mismatch.ts'
 import {
   conformanceToJson,
   isPassing,
@@ -8,7 +8,7 @@ import {
   showConformMismatch,
   type ConformanceReport,
 } from '../../src/report/Conformance.ts'
-import { sanitizeLines } from '../../src/report/Printed.ts'
+import { sanitizeLines } from '../../src/report/Sanitize.ts'
 
 const shown = (conformance: ConformanceReport): string =>
   sanitizeLines(showConformance(conformance))

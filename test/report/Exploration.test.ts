@@ -5,7 +5,7 @@ import {
   verdictOf,
   type TimedExploration,
 } from '../../src/report/Exploration.ts'
-import { sanitizeLines } from '../../src/report/Printed.ts'
+import { sanitizeLines } from '../../src/report/Sanitize.ts'
 import type { Ending, ExplorationOutcome, TraceState, Violation } from '../../src/tla/Tla.ts'
 
 const shown = (exploration: TimedExploration): string => sanitizeLines(showExploration(exploration))

@@ -17,8 +17,8 @@ import {
   randomMembership,
 } from '../../src/sim/Administration.ts'
 import type { CatchUpProgress } from '../../src/sim/CatchUp.ts'
-import { newRng } from '../../src/sim/Dice.ts'
-import { leaderRole } from '../raft/examples.ts'
+import { newRng } from '../../src/sim/Rng.ts'
+import { leaderRole } from '../raft/fixtures.ts'
 
 const ids = ['s1', 's2', 's3', 's4', 's5']
 const joint = constantsOf(ids, { options: ['JointConsensus'] })

@@ -4,7 +4,7 @@ import type { Label } from '../../src/raft/Actions.ts'
 import { fromEntries } from '../../src/raft/Log.ts'
 import { constantsOf, forEachPeer, type Server } from '../../src/raft/Server.ts'
 import { progressOf, type Rounds, roundsAfter } from '../../src/sim/CatchUp.ts'
-import { leaderRole } from '../raft/examples.ts'
+import { leaderRole } from '../raft/fixtures.ts'
 
 const constants = constantsOf(['s1', 's2', 's3'])
 

@@ -11,7 +11,7 @@ import {
 } from '../../src/sim/Config.ts'
 import { emptyHistory, observeStep } from '../../src/sim/Figure3.ts'
 import { headerOf, type SimulatedStep, simulate } from '../../src/sim/Simulation.ts'
-import type { SimulationStats } from '../../src/sim/Tally.ts'
+import type { SimulationStats } from '../../src/sim/Stats.ts'
 import { ACTIONS, TraceHeader, TraceLine } from '../../src/trace/RaftTrace.ts'
 import { headerText, lineText } from '../../src/trace/write.ts'
 

@@ -3,7 +3,7 @@ import test from 'ava'
 import { optionsNamed, type Options } from '../../src/raft/Server.ts'
 import { type SimulationConfig, defaultConfig } from '../../src/sim/Config.ts'
 import { simulate } from '../../src/sim/Simulation.ts'
-import type { SimulationStats } from '../../src/sim/Tally.ts'
+import type { SimulationStats } from '../../src/sim/Stats.ts'
 import { namesOf } from '../../src/trace/RaftTrace.ts'
 
 const configOf = (seed: number, options: Options): SimulationConfig => ({

@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { readGrammar } from '../../src/cli/spec/grammar.ts'
-import { excludedActions, withoutReplacedActions } from '../../src/conform/transitions/leftOut.ts'
+import { excludedActions, withoutReplacedActions } from '../../src/conform/transitions/excludedActions.ts'
 import { type ModelConfig, compileSpecification, loadSpecification, parseConfig } from '../../src/tla/Embedding.ts'
 import type { Grammar, CompiledSpec } from '../../src/tla/Tla.ts'
 

@@ -2,7 +2,7 @@
  * Checks pairwise coverage of options, because two options that work separately may interact badly.
  */
 import test from 'ava'
-import { findOptionConflict } from '../../src/raft/Combination.ts'
+import { findOptionConflict } from '../../src/raft/OptionConflicts.ts'
 import type { OptionName } from '../../src/trace/RaftTrace.ts'
 import { pairs } from './pairs.ts'
 

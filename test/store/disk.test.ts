@@ -10,7 +10,7 @@ import { initialServer } from '../../src/raft/Disk.ts'
 import { constantsOf } from '../../src/raft/Server.ts'
 import { step } from '../../src/raft/step.ts'
 import type { ClientOperation } from '../../src/sim/History.ts'
-import { temporaryDirectory } from './folder.ts'
+import { temporaryDirectory } from './temporaryDirectory.ts'
 
 const twoRecords = (directory: string) => {
   const journal = openJournal<string>(directory)

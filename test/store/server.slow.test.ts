@@ -19,8 +19,8 @@ import {
   LOOPBACK,
   assignAddresses,
 } from '../../examples/store/cluster/Cluster.ts'
-import { TEST_TIMEOUT_MS } from '../patience.ts'
-import { temporaryDirectory } from './folder.ts'
+import { TEST_TIMEOUT_MS } from '../timeout.ts'
+import { temporaryDirectory } from './temporaryDirectory.ts'
 
 const createTestCluster = async (
   t: ExecutionContext,

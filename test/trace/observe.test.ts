@@ -5,7 +5,7 @@ import type { Message } from '../../src/raft/Message.ts'
 import { constantsOf, type Constants, type Server } from '../../src/raft/Server.ts'
 import { type Outcome, step } from '../../src/raft/step.ts'
 import { lineOf, restartLine, stateOf } from '../../src/trace/observe.ts'
-import { leaderRole } from '../raft/examples.ts'
+import { leaderRole } from '../raft/fixtures.ts'
 
 const constants: Constants = constantsOf(['s1', 's2', 's3'])
 

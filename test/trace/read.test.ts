@@ -1,6 +1,6 @@
 import { fc, testProp } from '@fast-check/ava'
 import test from 'ava'
-import { findOptionConflict } from '../../src/raft/Combination.ts'
+import { findOptionConflict } from '../../src/raft/OptionConflicts.ts'
 import type { TraceHeader, TraceLine } from '../../src/trace/RaftTrace.ts'
 import { notUtf8, type Lines, type TraceProblem } from '../../src/trace/lines.ts'
 import { type NumberedLine, openTrace } from '../../src/trace/read.ts'

@@ -1,7 +1,7 @@
 import { resolve } from 'node:path'
 import { defineConfig } from 'vitepress'
 import { markdownOf } from './markdown.ts'
-import { sidebarOf } from '../../../scripts/site/Order.ts'
+import { sidebarOf } from '../../../scripts/site/Sidebar.ts'
 
 const docs = resolve(import.meta.dirname, '../..')
 

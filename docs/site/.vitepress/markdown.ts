@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs'
 import type { MarkdownOptions } from 'vitepress'
 import { anchorOf, hrefOf, repositoryUrl } from '../../../scripts/site/Links.ts'
 import { sideBySide } from '../../../scripts/site/SideBySide.ts'
-import { highlightDiff, highlightTla } from '../../../scripts/site/Signs.ts'
+import { highlightDiff, highlightTla } from '../../../scripts/site/Highlight.ts'
 
 type Markdown = Parameters<NonNullable<MarkdownOptions['config']>>[0]
 

@@ -1,15 +1,15 @@
 /** Steps through the last lines of a checked trace, reusing the playground's views. */
 import { computed, defineComponent, h, type PropType, ref, shallowRef, type VNode } from 'vue'
-import type { RecentHistory, RecentMessage, RecentStep } from '../../../src/check/Recent.ts'
+import type { RecentHistory, RecentMessage, RecentStep } from '../../../src/check/RecentHistory.ts'
 import type { ServerId } from '../../../src/raft/Server.ts'
 import { serversAt } from '../../../src/report/run/Panel.ts'
-import { conjunctsAt } from '../engine/Engine.ts'
+import { conjunctsAt } from '../worker/client.ts'
 import { chartView } from '../playground/view/ChartView.ts'
 import { renderFrame } from '../playground/view/Cluster.ts'
 import { popoverDialog } from '../playground/view/Menu.ts'
 import { type InspectedAction, RuleView } from '../playground/view/RuleView.ts'
 import { slider } from '../playground/view/TimeBar.ts'
-import { traceChart, traceMessageLabel, traceFrameAt } from './pictureBehind.ts'
+import { traceChart, traceMessageLabel, traceFrameAt } from './TraceFrame.ts'
 import '../playground/view/playground.css'
 
 type Selectable = ServerId | RecentMessage

@@ -5,7 +5,7 @@
 import { createApp, h, shallowRef, type VNode } from 'vue'
 import { renderFrame } from '../playground/view/Cluster.ts'
 import '../playground/view/playground.css'
-import type { LiveStatus } from './Live.ts'
+import type { LiveStatus } from './LiveStatus.ts'
 import './live.css'
 
 const REFRESH_MS = 300

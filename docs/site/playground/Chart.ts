@@ -1,7 +1,7 @@
 /** Converts a playground run into a message sequence chart with one step per moment. */
 import type { ServerId, Term } from '../../../src/raft/Server.ts'
 import type { ChartMessage, SequenceChart, StepRange } from '../../../src/report/ChartLayout.ts'
-import type { DisplayRole } from './Look.ts'
+import type { DisplayRole } from './Display.ts'
 import type { Player } from './Player.ts'
 
 /** A chart that is colored by term. Unknown roles and terms are null. */

@@ -26,7 +26,7 @@ import {
   type ScenarioRun,
 } from '../../../src/sim/scenario/Run.ts'
 import { showMessage } from '../../../src/sim/scenario/show.ts'
-import type { Cluster } from '../../../src/sim/scenario/Stage.ts'
+import type { Cluster } from '../../../src/sim/scenario/Cluster.ts'
 import { sentIn } from '../../../src/trace/observe.ts'
 
 /** The first line of a counterexample file. `breaks` is the name of the violated property. */

@@ -7,8 +7,8 @@ import { latestIsCommitted } from '../../../src/raft/Membership.ts'
 import type { Server, ServerId } from '../../../src/raft/Server.ts'
 import { configurationOf } from '../../../src/raft/ServerConfiguration.ts'
 import type { Moment, ScenarioRun } from '../../../src/sim/scenario/Run.ts'
-import type { Cluster } from '../../../src/sim/scenario/Stage.ts'
-import { leaderOf } from './Look.ts'
+import type { Cluster } from '../../../src/sim/scenario/Cluster.ts'
+import { leaderOf } from './Display.ts'
 
 export interface ExerciseGoal {
   /** The text of the starting scenario, or the name of a scenario in `traces/`. */

@@ -2,7 +2,7 @@
 import type { Either } from 'fp-ts/lib/Either.js'
 import { right } from 'fp-ts/lib/Either.js'
 import { mayCampaign } from '../../../src/raft/LeaderElection.ts'
-import { leaderOf } from './Look.ts'
+import { leaderOf } from './Display.ts'
 import {
   endTimeMs,
   type Timeline,
@@ -10,7 +10,7 @@ import {
   FLIGHT_MS,
   momentIndexAt,
   electionTimeoutMs,
-} from './Film.ts'
+} from './Timeline.ts'
 import {
   runCommand,
   lastOf,

@@ -3,9 +3,9 @@
  * commits and elections, and repeats the leader failure experiment of Figure 16 (§9.3).
  */
 import { defineComponent, h, onBeforeUnmount, shallowRef, type VNode } from 'vue'
-import { duration } from '../../../src/report/Figures.ts'
+import { duration } from '../../../src/report/Format.ts'
 import { MAX_ELECTION_TIMEOUTS, timeWithoutLeaderMs } from '../../../src/sim/Elections.ts'
-import { type FailoverRun, simulateFailover, DURATION_MS } from './Course.ts'
+import { type FailoverRun, simulateFailover, DURATION_MS } from './FailoverRun.ts'
 import './timing.css'
 
 /** Network and disk delays in milliseconds, modeled on the 15 ms broadcast time in §9.3. */

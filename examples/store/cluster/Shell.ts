@@ -8,7 +8,7 @@ import {
   waitFor,
 } from './Client.ts'
 import type { StoreCluster } from './Cluster.ts'
-import type { LiveChecker } from './Follower.ts'
+import type { LiveChecker } from './LiveChecker.ts'
 
 export const HELP = `get KEY | set KEY VALUE | append KEY VALUE | delete KEY
 kill SERVER... | start SERVER... | restart (rolling restart of all running servers)

@@ -9,8 +9,8 @@ import { createInterface } from 'node:readline'
 import { parseArgs } from 'node:util'
 import { sendWithRetry } from './Client.ts'
 import { createStoreCluster, FIVE_SERVERS, LOOPBACK, assignAddresses } from './Cluster.ts'
-import { startLiveChecker } from './Follower.ts'
-import { serveDashboard } from './Page.ts'
+import { startLiveChecker } from './LiveChecker.ts'
+import { serveDashboard } from './Dashboard.ts'
 import { HELP, runCommand } from './Shell.ts'
 import {
   exitOnSignals,

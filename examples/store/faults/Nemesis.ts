@@ -5,7 +5,7 @@
  */
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
-import type { Rng } from '../../../src/sim/Dice.ts'
+import type { Rng } from '../../../src/sim/Rng.ts'
 import { sendToAny, findLeader, type StoreRequest } from '../cluster/Client.ts'
 import type { StoreCluster } from '../cluster/Cluster.ts'
 import { cutPower, type DiskFault } from './Disk.ts'

@@ -4,8 +4,8 @@
  */
 import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { count as figure } from '../../../src/report/Figures.ts'
-import { newRng } from '../../../src/sim/Dice.ts'
+import { count as figure } from '../../../src/report/Format.ts'
+import { newRng } from '../../../src/sim/Rng.ts'
 import { type ClientOperation, formatOperation } from '../../../src/sim/History.ts'
 import { waitFor } from '../cluster/Client.ts'
 import {
@@ -14,7 +14,7 @@ import {
   reservePorts,
   assignAddresses,
 } from '../cluster/Cluster.ts'
-import { startLiveChecker, type LiveCheckStatus } from '../cluster/Follower.ts'
+import { startLiveChecker, type LiveCheckStatus } from '../cluster/LiveChecker.ts'
 import type { LinearizabilityVerdict } from '../../../test/oracles/Porcupine.ts'
 import { openLinks, proxiedAddresses } from './Links.ts'
 import { type Nemesis, injectPowerFailure, ROUNDS, createRoundRunner } from './Nemesis.ts'

@@ -4,7 +4,7 @@
  * verify that an acknowledged write survived.
  */
 import { setTimeout } from 'node:timers/promises'
-import { type Rng, newRng } from '../../../src/sim/Dice.ts'
+import { type Rng, newRng } from '../../../src/sim/Rng.ts'
 import type { StoreCommand, ClientOperation } from '../../../src/sim/History.ts'
 import {
   sendToAny,

@@ -7,7 +7,7 @@
  */
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
-import { count } from '../../../src/report/Figures.ts'
+import { count } from '../../../src/report/Format.ts'
 import { BUGS } from './Bugs.ts'
 import { ORACLES, runTrial, type Trial } from './Trial.ts'
 import { buildPorcupine } from '../../../test/oracles/Porcupine.ts'

@@ -1,7 +1,7 @@
 /** Breaks down a server's CPU time by component, using a profile from `node --cpu-prof`. */
 import { readFileSync } from 'node:fs'
 import type { Profiler } from 'node:inspector'
-import { percent } from '../../../src/report/Figures.ts'
+import { percent } from '../../../src/report/Format.ts'
 
 /** Patterns for a frame's function and file. An unmatched frame counts toward its caller. */
 const COMPONENTS = Object.entries({

@@ -10,7 +10,7 @@ import { availableParallelism, loadavg } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { appendSync, openJournal } from '../host/Journal.ts'
-import { count, duration } from '../../../src/report/Figures.ts'
+import { count, duration } from '../../../src/report/Format.ts'
 import { sendToPort, findLeader, waitFor } from '../cluster/Client.ts'
 import {
   createStoreCluster,
@@ -19,7 +19,7 @@ import {
   assignAddresses,
   type StoreClusterOptions,
 } from '../cluster/Cluster.ts'
-import { startLiveChecker } from '../cluster/Follower.ts'
+import { startLiveChecker } from '../cluster/LiveChecker.ts'
 import {
   exitOnSignals,
   printLine,

@@ -4,7 +4,7 @@
  * unused.
  */
 import ts from 'typescript'
-import { type CommentFilter, wrapText } from './Remarks.ts'
+import { type CommentFilter, wrapText } from './Comments.ts'
 import {
   unparenthesized,
   type CoreFacts,
@@ -12,7 +12,7 @@ import {
   valueOf,
   valueOfName,
 } from './Values.ts'
-import { analyzeSource, type TextEdit, applyEdits } from './Workshop.ts'
+import { analyzeSource, type TextEdit, applyEdits } from './SourceAnalysis.ts'
 
 const WIDTH = 97
 

@@ -1,5 +1,5 @@
 /** Rewrites CONSTANTS and VARIABLES blocks, which have one name and its comment per line. */
-import { type CommentFilter, wrapText } from './Remarks.ts'
+import { type CommentFilter, wrapText } from './Comments.ts'
 
 const WIDTH = 100
 

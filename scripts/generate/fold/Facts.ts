@@ -2,7 +2,7 @@
  * Tracks the possible values of each variable, record field and parameter, based on the expressions
  * assigned to it. A name with only one possible value is constant and can be removed.
  */
-import { isLiteral } from './Laws.ts'
+import { isLiteral } from './Identities.ts'
 import { childIn, type SyntaxNode } from './Tree.ts'
 
 export interface Definition {

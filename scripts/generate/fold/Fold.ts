@@ -14,7 +14,7 @@ import {
   sizeOf,
   type FoldInput,
 } from './Facts.ts'
-import { isLiteral } from './Laws.ts'
+import { isLiteral } from './Identities.ts'
 import { argumentsOf, removeItems } from './Lists.ts'
 import { simplify } from './Simplify.ts'
 import {

@@ -1,5 +1,5 @@
 /** Rewrite rules that simplify a TLA+ expression whose operands have already been folded. */
-import { applyIdentity } from './Laws.ts'
+import { applyIdentity } from './Identities.ts'
 import { argumentsOf, appendItem, removeItems } from './Lists.ts'
 import {
   childIn,

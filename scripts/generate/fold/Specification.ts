@@ -8,7 +8,13 @@ import { filterDeclarations } from './Declarations.ts'
 import { foldAll, type FoldedDefinition } from './Fold.ts'
 import { realignColumns, rewrapUnchanged } from './Layout.ts'
 import { removeItems } from './Lists.ts'
-import { boxComment, type CommentFilter, commentFilter, commentAbove, headerOf } from './Remarks.ts'
+import {
+  boxComment,
+  type CommentFilter,
+  commentFilter,
+  commentAbove,
+  headerOf,
+} from './Comments.ts'
 import { childIn, inPlaceOf, readUnits, replacedIn, showUnit, type Unit } from './Tree.ts'
 
 /** The modules that are merged into Raft.tla, in output order. */

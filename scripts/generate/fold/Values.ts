@@ -1,6 +1,6 @@
 /** Constant folding for TypeScript. Each rule returns the replacement source text for a node. */
 import ts from 'typescript'
-import { applyIdentity } from './Laws.ts'
+import { applyIdentity } from './Identities.ts'
 
 /** Facts about the core that the caller supplies, expressed as TypeScript source text. */
 export interface CoreAssumptions {

@@ -1,6 +1,6 @@
 /** Gallery runs for bugs in read-only queries and client sessions. */
 import type { AdapterEnvelope } from '../../trace/Adapter.ts'
-import type { GalleryBug } from './Bug.ts'
+import type { GalleryBug } from './GalleryBug.ts'
 import {
   perform,
   type GalleryCluster,
@@ -13,7 +13,7 @@ import {
   isLeader,
   stateField,
   assume,
-} from './Cluster.ts'
+} from './GalleryCluster.ts'
 import { timeoutNowRequest } from './Elections.ts'
 import {
   divergeLogs,
@@ -25,7 +25,7 @@ import {
   proposeAndReplicate,
   failOverAfterCommit,
   exchangeUntil,
-} from './Moves.ts'
+} from './Steps.ts'
 import { deliverHigherCommit } from './Replication.ts'
 
 const optionSets = [['ReadIndex']] as const

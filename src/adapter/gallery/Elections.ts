@@ -1,6 +1,6 @@
 /** Gallery runs for bugs in terms, voting, and leadership transfer. */
 import type { AdapterEnvelope } from '../../trace/Adapter.ts'
-import type { GalleryBug } from './Bug.ts'
+import type { GalleryBug } from './GalleryBug.ts'
 import {
   perform,
   deliveryOf,
@@ -19,7 +19,7 @@ import {
   assume,
   termOf,
   intercept,
-} from './Cluster.ts'
+} from './GalleryCluster.ts'
 import {
   appends,
   voteRequest,
@@ -43,7 +43,7 @@ import {
   timeOut,
   exchangeUntil,
   obtainVote,
-} from './Moves.ts'
+} from './Steps.ts'
 
 /** Makes s1 and s3 candidates in the same term. Returns the undelivered vote of s2 for s1. */
 export const startRivalElections = async (c: GalleryCluster): Promise<AdapterEnvelope> => {

@@ -1,5 +1,5 @@
 /** All runs of the bug gallery, in the order in which they are tested. See docs/BugGallery.md. */
-import type { GalleryBug } from './Bug.ts'
+import type { GalleryBug } from './GalleryBug.ts'
 import { clientBugs } from './Clients.ts'
 import { electionBugs } from './Elections.ts'
 import { membershipBugs } from './Membership.ts'

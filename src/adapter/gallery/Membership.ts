@@ -2,7 +2,7 @@
 import type { Index, ServerId } from '../../raft/Server.ts'
 import type { AdapterInput } from '../../trace/Adapter.ts'
 import type { ObservedConfiguration } from '../../trace/Observed.ts'
-import type { GalleryBug } from './Bug.ts'
+import type { GalleryBug } from './GalleryBug.ts'
 import {
   perform,
   deliveryOf,
@@ -22,7 +22,7 @@ import {
   logTailOf,
   termOf,
   intercept,
-} from './Cluster.ts'
+} from './GalleryCluster.ts'
 import {
   ackOfEntry,
   appends,
@@ -39,7 +39,7 @@ import {
   campaign,
   timeOut,
   obtainVote,
-} from './Moves.ts'
+} from './Steps.ts'
 
 const excludedOption = 'ConfigurationAppliedLate'
 const singleServer = { optionSets: [['SingleServerChanges']], excludedOption } as const

@@ -1,7 +1,7 @@
 /** Gallery runs for bugs in log replication and commitment. */
 import type { Index, ServerId } from '../../raft/Server.ts'
 import type { AdapterEnvelope } from '../../trace/Adapter.ts'
-import type { GalleryBug } from './Bug.ts'
+import type { GalleryBug } from './GalleryBug.ts'
 import {
   type GalleryCluster,
   commitIndexOf,
@@ -17,7 +17,7 @@ import {
   assume,
   termOf,
   intercept,
-} from './Cluster.ts'
+} from './GalleryCluster.ts'
 import {
   ackOfEntry,
   requestVotes,
@@ -36,7 +36,7 @@ import {
   campaign,
   failOverAfterCommit,
   exchangeUntil,
-} from './Moves.ts'
+} from './Steps.ts'
 
 /**
  * Delivers a request with no entries, prevLogIndex `index`, and a higher leaderCommit. Returns the

@@ -1,7 +1,7 @@
 /** Gallery runs for bugs in log compaction. */
 import type { Index, ServerId } from '../../raft/Server.ts'
 import type { AdapterEnvelope } from '../../trace/Adapter.ts'
-import type { GalleryBug } from './Bug.ts'
+import type { GalleryBug } from './GalleryBug.ts'
 import {
   perform,
   type GalleryCluster,
@@ -21,7 +21,7 @@ import {
   assume,
   termOf,
   intercept,
-} from './Cluster.ts'
+} from './GalleryCluster.ts'
 import { startChange, isJoint, hasVoter } from './Membership.ts'
 import {
   ackOfEntry,
@@ -37,7 +37,7 @@ import {
   bootstrap,
   proposeAndReplicate,
   exchangeUntil,
-} from './Moves.ts'
+} from './Steps.ts'
 
 const optionSets = [['Compaction']] as const
 const withChanges = [

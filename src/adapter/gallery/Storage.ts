@@ -1,6 +1,6 @@
 /** Gallery runs for bugs in persistence and crash recovery. */
 import type { AdapterEnvelope } from '../../trace/Adapter.ts'
-import type { GalleryBug } from './Bug.ts'
+import type { GalleryBug } from './GalleryBug.ts'
 import {
   perform,
   deliveryOf,
@@ -13,7 +13,7 @@ import {
   stateField,
   assume,
   termOf,
-} from './Cluster.ts'
+} from './GalleryCluster.ts'
 import { startRivalElections } from './Elections.ts'
 import {
   voteRequest,
@@ -27,7 +27,7 @@ import {
   replicate,
   bootstrap,
   campaign,
-} from './Moves.ts'
+} from './Steps.ts'
 
 /** Returns true if s2, which had voted for s1, changed only one of currentTerm and votedFor. */
 const isTorn = (c: GalleryCluster): boolean =>

@@ -19,12 +19,12 @@
 import type { NumberedLine } from '../../trace/read.ts'
 import type { Checker } from '../Checker.ts'
 import type { Verdict } from '../Verdict.ts'
-import type { TolerantChecker } from '../differences/GoingOn.ts'
+import type { TolerantChecker } from '../deviations/TolerantChecker.ts'
 import type { Divergence, Reason } from '../reasons/Divergence.ts'
 import { assignBlame, type BlockedServer } from './Blame.ts'
 import { textOf } from '../observed/Records.ts'
-import type { CheckerCheckpoint } from '../known/Memory.ts'
-import { createMergeHeuristic, type MergeHeuristic } from './Turns.ts'
+import type { CheckerCheckpoint } from '../state/CheckerState.ts'
+import { createMergeHeuristic, type MergeHeuristic } from './MergeHeuristic.ts'
 
 /** One server's log, read lazily. */
 export interface ServerLog {

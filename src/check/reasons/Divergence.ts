@@ -17,7 +17,7 @@ import {
 } from '../observed/Observation.ts'
 import type { Overtaken } from '../sent/Links.ts'
 import type { Mismatch } from '../search/Path.ts'
-import type { PropertyViolation } from '../known/Properties.ts'
+import type { PropertyViolation } from '../state/Properties.ts'
 import { field, fieldOf, textOf } from '../observed/Records.ts'
 import { serverVariables } from '../../mapping/Projection.ts'
 import {

@@ -17,7 +17,7 @@ import {
   receive,
   type LineSearch,
   type CheckContext,
-} from './Scene.ts'
+} from './CheckContext.ts'
 import { closure, contactVariants } from './InternalActions.ts'
 
 /** Whether an input is enabled in all, some or none of a server's candidate states. */

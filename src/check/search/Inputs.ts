@@ -16,7 +16,7 @@ import {
   type SearchMove,
 } from './Moves.ts'
 import type { SearchNode } from './Path.ts'
-import { attempt, receive, type LineSearch } from './Scene.ts'
+import { attempt, receive, type LineSearch } from './CheckContext.ts'
 import { lastIncluded, lastIndex } from '../observed/ServerView.ts'
 import type { Vocabulary } from '../observed/Vocabulary.ts'
 import {

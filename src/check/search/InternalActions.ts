@@ -16,7 +16,7 @@ import {
   isPreCandidate,
 } from './Moves.ts'
 import type { SearchNode } from './Path.ts'
-import { attempt, type LineSearch } from './Scene.ts'
+import { attempt, type LineSearch } from './CheckContext.ts'
 import { typeOf } from './Received.ts'
 import { fieldOf, textOf } from '../observed/Records.ts'
 

@@ -7,7 +7,7 @@ import type { FunctionValue } from '../../tla/Embedding.ts'
 import type { Value } from '../../tla/Tla.ts'
 import type { ObservedMessage } from '../../trace/Observed.ts'
 import type { SearchNode } from './Path.ts'
-import type { LineSearch } from './Scene.ts'
+import type { LineSearch } from './CheckContext.ts'
 import { fieldOf, textOf } from '../observed/Records.ts'
 import { lastIncluded, lastIndex } from '../observed/ServerView.ts'
 

@@ -13,8 +13,8 @@ import {
 import type { Mismatch } from './Path.ts'
 import { fieldOf, textOf } from '../observed/Records.ts'
 import type { ServerView } from '../observed/ServerView.ts'
-import { staleAckThreshold, inferAcknowledgment, matchingResponses } from './Answers.ts'
-import type { LineSearch, CheckContext } from './Scene.ts'
+import { staleAckThreshold, inferAcknowledgment, matchingResponses } from './Responses.ts'
+import type { LineSearch, CheckContext } from './CheckContext.ts'
 import type { SentMessages } from '../sent/SentMessages.ts'
 import { type MessageType, messageTypes } from '../../trace/Variables.ts'
 

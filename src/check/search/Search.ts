@@ -21,7 +21,7 @@ import type { State } from '../../tla/Tla.ts'
 import type { ObservedMessage } from '../../trace/Observed.ts'
 import { isPossible } from '../../mapping/Correspondence.ts'
 import { isSend, namesOf, type TraceLine } from '../../trace/RaftTrace.ts'
-import { exceedsLog } from './Answers.ts'
+import { exceedsLog } from './Responses.ts'
 import { anyInput, takeNamedAction } from './Inputs.ts'
 import {
   advanceCommitIndex,
@@ -45,7 +45,7 @@ import {
   receive,
   type LineSearch,
   type CheckContext,
-} from './Scene.ts'
+} from './CheckContext.ts'
 import type { MessageType } from '../../trace/Variables.ts'
 import {
   afterSends,

@@ -13,7 +13,7 @@ import {
 import { beforeSnapshot, peerIndex, lowestNextIndex } from './NextIndex.ts'
 import type { SearchNode } from './Path.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
-import { attempt, createLineSearch, type LineSearch, type CheckContext } from './Scene.ts'
+import { attempt, createLineSearch, type LineSearch, type CheckContext } from './CheckContext.ts'
 import { matchesMessage } from '../observed/Observation.ts'
 import { fieldOf, textOf } from '../observed/Records.ts'
 import { lastIndex } from '../observed/ServerView.ts'

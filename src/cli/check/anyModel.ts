@@ -3,7 +3,7 @@ import type { Either } from 'fp-ts/lib/Either.js'
 import { left, mapLeft, right } from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import * as TE from 'fp-ts/lib/TaskEither.js'
-import type { ModelTraceResult } from '../../report/Followed.ts'
+import type { ModelTraceResult } from '../../report/ModelTraceResult.ts'
 import {
   attempt,
   checkedInitialStates,

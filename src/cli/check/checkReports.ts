@@ -4,12 +4,12 @@ import type { Either } from 'fp-ts/lib/Either.js'
 import { left, right } from 'fp-ts/lib/Either.js'
 import type { CheckedTrace } from '../../report/Check.ts'
 import { junitOf } from '../../report/Junit.ts'
-import { junitCaseOf, outcomeOf, unusable, type TraceOutcome } from '../../report/Outcome.ts'
+import { junitCaseOf, outcomeOf, unusable, type TraceOutcome } from '../../report/TraceOutcome.ts'
 import { reportToGitHub } from './gitHubActions.ts'
 import type { Io } from '../io/Io.ts'
 import type { Problem } from '../Problem.ts'
-import type { TraceFileResult } from '../judgeEach.ts'
-import { MAX_SHOWN_STEPS } from './judge.ts'
+import type { TraceFileResult } from '../processTraces.ts'
+import { MAX_SHOWN_STEPS } from './checkRuns.ts'
 
 export interface ReportOptions {
   readonly junit?: string

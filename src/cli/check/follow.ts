@@ -4,12 +4,12 @@
  */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { isLeft, isRight, left, right } from 'fp-ts/lib/Either.js'
-import type { TolerantChecker } from '../../check/differences/GoingOn.ts'
-import { plural } from '../../report/Figures.ts'
+import type { TolerantChecker } from '../../check/deviations/TolerantChecker.ts'
+import { plural } from '../../report/Format.ts'
 import type { FileIo, Io, Watch } from '../io/Io.ts'
 import type { Problem } from '../Problem.ts'
 import { groupsIn } from './groups.ts'
-import { createPreviewer } from './lookInto.ts'
+import { createPreviewer } from './preview.ts'
 
 export interface FollowSession {
   /**

@@ -3,7 +3,7 @@ import { relative, resolve, sep } from 'node:path'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { right } from 'fp-ts/lib/Either.js'
 import { annotationOf, summaryOf } from '../../report/GitHub.ts'
-import type { TraceOutcome } from '../../report/Outcome.ts'
+import type { TraceOutcome } from '../../report/TraceOutcome.ts'
 import type { Io } from '../io/Io.ts'
 import type { Problem } from '../Problem.ts'
 

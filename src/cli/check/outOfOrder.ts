@@ -6,7 +6,7 @@ import type { Divergence } from '../../check/reasons/Divergence.ts'
 import type { OutOfOrder } from '../../report/Check.ts'
 import type { NumberedLine } from '../../trace/read.ts'
 import { MAX_BUFFERED_LINES } from './divergenceFiles.ts'
-import type { TraceLineStream } from './linesAgain.ts'
+import type { TraceLineStream } from './reread.ts'
 
 /**
  * Groups trace lines by server, preserving each server's order. Returns undefined if there are more

@@ -4,14 +4,14 @@ import { map, right } from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import * as TE from 'fp-ts/lib/TaskEither.js'
 import type { FileIo } from '../io/Io.ts'
-import { createPreviewer, type Previewer } from './lookInto.ts'
+import { createPreviewer, type Previewer } from './preview.ts'
 import {
   combineIntoRun,
   isPerServerFile,
   nameOf,
   type TracePreview,
   type PerServerRun,
-} from './oneRun.ts'
+} from './perServerRun.ts'
 import type { Problem } from '../Problem.ts'
 import { isSpecBehavior } from '../traceFiles.ts'
 

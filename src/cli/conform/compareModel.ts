@@ -1,8 +1,11 @@
 /** Loads one of the bundled models and compares the specification with the Raft core on it. */
 import { type Either, isLeft, left, right } from 'fp-ts/lib/Either.js'
-import { excludedActions, withoutReplacedActions } from '../../conform/transitions/leftOut.ts'
+import {
+  excludedActions,
+  withoutReplacedActions,
+} from '../../conform/transitions/excludedActions.ts'
 import { memoSpecRunner } from '../../conform/transitions/memoSpecRunner.ts'
-import { directSpecRunner } from '../../conform/transitions/plainSpecRunner.ts'
+import { directSpecRunner } from '../../conform/transitions/directSpecRunner.ts'
 import { failuresOf } from '../../conform/transitions/verdict.ts'
 import {
   conform,

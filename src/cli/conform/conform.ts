@@ -11,12 +11,12 @@ import {
   isPassing,
   showConformance,
 } from '../../report/Conformance.ts'
-import { count, duration, percent, plural } from '../../report/Figures.ts'
+import { count, duration, percent, plural } from '../../report/Format.ts'
 import { compareModel } from './compareModel.ts'
 import { type RunTask, startPool } from './conformPool.ts'
 import { type ExitCode, EXIT_FAILED, EXIT_OK } from '../ExitCode.ts'
 import type { Io } from '../io/Io.ts'
-import { type CatalogModel, readCatalog } from './modelCatalogue.ts'
+import { type CatalogModel, readCatalog } from './modelCatalog.ts'
 import type { Problem } from '../Problem.ts'
 import { progress } from '../progress.ts'
 import {

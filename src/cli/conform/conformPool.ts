@@ -3,7 +3,7 @@ import { MessageChannel, type MessagePort } from 'node:worker_threads'
 import type { Either } from 'fp-ts/lib/Either.js'
 import type { ConformProgress } from '../../conform/transitions/conform.ts'
 import type { ModelComparison } from '../../report/Conformance.ts'
-import type { CatalogModel } from './modelCatalogue.ts'
+import type { CatalogModel } from './modelCatalog.ts'
 import type { Problem } from '../Problem.ts'
 
 export interface ConformTask {

@@ -7,7 +7,7 @@ import { pipe } from 'fp-ts/lib/function.js'
 import * as TE from 'fp-ts/lib/TaskEither.js'
 import type { TimedExploration } from '../../report/Exploration.ts'
 import { explorationToJson, showExploration, verdictOf } from '../../report/Exploration.ts'
-import { count, plural } from '../../report/Figures.ts'
+import { count, plural } from '../../report/Format.ts'
 import {
   explore as exploreMachine,
   type Limits,

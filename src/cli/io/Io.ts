@@ -1,5 +1,5 @@
 import type { Either } from 'fp-ts/lib/Either.js'
-import type { AdapterProcess } from './conversation.ts'
+import type { AdapterProcess } from './adapterProcess.ts'
 import type { Problem } from '../Problem.ts'
 
 /**
@@ -36,7 +36,7 @@ export type FileIo = {
  */
 export type Io = FileIo & {
   /**
-   * Writes results to standard output, escaping control characters (see `src/report/Printed.ts`).
+   * Writes results to standard output, escaping control characters (see `src/report/Sanitize.ts`).
    * Resolves when the lines have been written. Callers must await it, or long output accumulates in
    * memory.
    */

@@ -1,6 +1,6 @@
 /** The `leader` command, which reports the leader in a trace or explains why there is none. */
 import { Option } from 'commander'
-import { defaultLimits } from '../../check/known/Memory.ts'
+import { defaultLimits } from '../../check/state/CheckerState.ts'
 import { showLeadership } from '../../report/Leadership.ts'
 import { checkEach } from '../check/check.ts'
 import { EXIT_FAILED, EXIT_OK, EXIT_INCONCLUSIVE, type ExitCode } from '../ExitCode.ts'

@@ -4,15 +4,20 @@
  */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { isLeft, left, right } from 'fp-ts/lib/Either.js'
-import { recordedSchedule } from '../../adapter/GivenTrace.ts'
-import { createRun, type RunFailure, type AdapterRun, type RunReport } from '../../adapter/Run.ts'
-import type { Schedule } from '../../adapter/Stage.ts'
-import { sumReports, type RunTotals } from '../../adapter/Total.ts'
-import { randomWalk } from '../../adapter/Walk.ts'
-import { createSpecCache } from '../../check/RaftMachine.ts'
+import { recordedSchedule } from '../../adapter/RecordedSchedule.ts'
+import {
+  createRun,
+  type RunFailure,
+  type AdapterRun,
+  type RunReport,
+} from '../../adapter/AdapterRun.ts'
+import type { Schedule } from '../../adapter/Schedule.ts'
+import { sumReports, type RunTotals } from '../../adapter/RunTotals.ts'
+import { randomWalk } from '../../adapter/RandomWalk.ts'
+import { createSpecCache } from '../../check/RaftModel.ts'
 import { raftSpecification } from '../../check/raftSpecification.ts'
 import { adapterResultsToJson, showAdapterResults, type FailedRun } from '../../report/Adapter.ts'
-import { count, plural } from '../../report/Figures.ts'
+import { count, plural } from '../../report/Format.ts'
 import { serverIds } from '../../sim/Config.ts'
 import type { CompiledSpec } from '../../tla/Tla.ts'
 import {
@@ -31,9 +36,9 @@ import {
   type TraceHeader,
   type TraceLine,
 } from '../../trace/RaftTrace.ts'
-import { findOptionConflict } from '../../raft/Combination.ts'
+import { findOptionConflict } from '../../raft/OptionConflicts.ts'
 import { headerText, lineText } from '../../trace/write.ts'
-import type { AdapterProcess } from '../io/conversation.ts'
+import type { AdapterProcess } from '../io/adapterProcess.ts'
 import { EXIT_FAILED, EXIT_OK, EXIT_INCONCLUSIVE, type ExitCode } from '../ExitCode.ts'
 import type { Io } from '../io/Io.ts'
 import type { Problem } from '../Problem.ts'

@@ -1,7 +1,7 @@
 /** Implements `replay --adapter --bugs`, which tests an implementation for known Raft bugs. */
 import type { Either } from 'fp-ts/lib/Either.js'
-import { runGallery, type GallerySubject } from '../../adapter/gallery/Bug.ts'
-import { abortRun } from '../../adapter/gallery/Cluster.ts'
+import { runGallery, type GallerySubject } from '../../adapter/gallery/GalleryBug.ts'
+import { abortRun } from '../../adapter/gallery/GalleryCluster.ts'
 import { gallery } from '../../adapter/gallery/Gallery.ts'
 import { showFindings } from '../../report/Gallery.ts'
 import {
@@ -12,7 +12,7 @@ import {
   type ReadyResponse,
 } from '../../trace/Adapter.ts'
 import { EXIT_FAILED, EXIT_OK, EXIT_INCONCLUSIVE, type ExitCode } from '../ExitCode.ts'
-import type { AdapterProcess } from '../io/conversation.ts'
+import type { AdapterProcess } from '../io/adapterProcess.ts'
 import type { Io } from '../io/Io.ts'
 import type { Problem } from '../Problem.ts'
 import { printJson, reportProblem } from '../Subcommand.ts'

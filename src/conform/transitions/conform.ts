@@ -15,7 +15,7 @@ import {
   makeCounts,
   sameRow,
 } from './Comparison.ts'
-import { type ConformMismatch, mismatchOf } from './Difference.ts'
+import { type ConformMismatch, mismatchOf } from './Mismatch.ts'
 import type { ConformFinding } from './Finding.ts'
 import { setUp, type ConformSetup } from './setUp.ts'
 import type { SpecRunner } from './SpecRunner.ts'

@@ -1,5 +1,5 @@
 /** Renders the HTML report's message sequence chart, with one row per step from top to bottom. */
-import type { RecentHistory } from '../../check/Recent.ts'
+import type { RecentHistory } from '../../check/RecentHistory.ts'
 import { type Downtime, layOutChart } from '../ChartLayout.ts'
 import { element, type Markup } from '../Markup.ts'
 

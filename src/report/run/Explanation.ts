@@ -7,7 +7,7 @@ import { showSpan } from '../../tla/Embedding.ts'
 import type { CheckedTrace } from '../Check.ts'
 import { showConjunctResult, showDifference, showViolation, showReason } from '../Divergence.ts'
 import { showFollowUp } from '../FollowUp.ts'
-import { showFigure2Rule } from '../InWords.ts'
+import { showFigure2Rule } from '../DivergenceSummary.ts'
 import { element, textOf, type Markup } from '../Markup.ts'
 
 const conjunct = ({ text, span, values, error }: RenderedConjunct): readonly Markup[] => [

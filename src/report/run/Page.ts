@@ -3,12 +3,17 @@
  * resources (ADR 0011). The steps form a radio button group, so browsers provide arrow key
  * navigation, and CSS shows the detail panel of the selected step.
  */
-import type { RecentHistory, RecentMessage, RecentStep, ServerSummary } from '../../check/Recent.ts'
+import type {
+  RecentHistory,
+  RecentMessage,
+  RecentStep,
+  ServerSummary,
+} from '../../check/RecentHistory.ts'
 import { kindOf } from '../../mapping/Correspondence.ts'
 import type { CheckedTrace } from '../Check.ts'
-import { plural } from '../Figures.ts'
+import { plural } from '../Format.ts'
 import { element, textOf, type Markup } from '../Markup.ts'
-import { outcomeOf } from '../Outcome.ts'
+import { outcomeOf } from '../TraceOutcome.ts'
 import { chart, chartWidth, laneAt } from './Chart.ts'
 import { failureOf, type PageFailure } from './Explanation.ts'
 import { changes, logStrip, panel } from './Panel.ts'

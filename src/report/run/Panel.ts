@@ -2,9 +2,9 @@
  * Renders the HTML report's detail panel for one step: the acting server's variables and a summary
  * of every server.
  */
-import { isAlwaysShown } from '../essential.ts'
-import type { RecentHistory, RecentStep, ServerSummary } from '../../check/Recent.ts'
-import { plural } from '../Figures.ts'
+import { isAlwaysShown } from '../alwaysShown.ts'
+import type { RecentHistory, RecentStep, ServerSummary } from '../../check/RecentHistory.ts'
+import { plural } from '../Format.ts'
 import { element, textOf, type Markup } from '../Markup.ts'
 
 /**

@@ -9,9 +9,9 @@ import {
   type ServerId,
 } from '../../raft/Server.ts'
 import type { Message } from '../../raft/Message.ts'
-import { findOptionConflict } from '../../raft/Combination.ts'
+import { findOptionConflict } from '../../raft/OptionConflicts.ts'
 import { OPTIONS } from '../../trace/RaftTrace.ts'
-import { isStrikableRuleName, type StrikableRuleName, strikableRules } from './Line.ts'
+import { isStrikableRuleName, type StrikableRuleName, strikableRules } from './StrikableRule.ts'
 
 /** The point within a step at which a server crashes. */
 export type CrashPoint =

@@ -17,7 +17,7 @@ import {
   perform,
   select,
   type Cluster,
-} from './Stage.ts'
+} from './Cluster.ts'
 
 /** A command's position in its scenario, and the comment that introduces the command. */
 interface CommandLocation {

@@ -19,7 +19,7 @@ import {
 import { configurationOf } from '../../raft/ServerConfiguration.ts'
 import { durableIndex } from '../../raft/Storage.ts'
 import { sentIn } from '../../trace/observe.ts'
-import { describeDecision } from './decide.ts'
+import { describeDecision } from './describeDecision.ts'
 import { narrateReads } from './narrateReads.ts'
 import { narrateSessions } from './narrateSessions.ts'
 import { showChunkCount, showRange, showConfiguration, showMessage, showEntriesAt } from './show.ts'

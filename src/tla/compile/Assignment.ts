@@ -8,7 +8,7 @@ import { value } from './Expression.ts'
 import { inScope } from './Names.ts'
 import { lookup, primed } from './Scope.ts'
 import type { Ref } from './Scope.ts'
-import { markAssigned, statusOf } from './Status.ts'
+import { markAssigned, statusOf } from './AssignmentStatus.ts'
 import { isExpr } from './Walk.ts'
 
 /** Returns the expression that a parameterless name refers to, or undefined if there is none. */

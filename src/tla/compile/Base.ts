@@ -8,7 +8,7 @@ import type { Interner } from '../values/Interner.ts'
 import { elements } from '../values/Iterate.ts'
 import type { Enumeration } from '../values/Iterate.ts'
 import type { SetLike, SetValue, Value } from '../values/Value.ts'
-import type { EvaluationLimits } from './Machine.ts'
+import type { EvaluationLimits } from './CompiledSpec.ts'
 import type { Registers } from './standard/Registers.ts'
 
 /**

@@ -5,8 +5,15 @@ import type { Base } from './Base.ts'
 import { createCompiler, definitionOf, evaluator } from './Compiler.ts'
 import type { Compiler } from './Compiler.ts'
 import { value } from './Expression.ts'
-import { defaultLimits } from './Machine.ts'
-import type { Action, Emit, Instance, EvaluationLimits, CompiledSpec, State } from './Machine.ts'
+import { defaultLimits } from './CompiledSpec.ts'
+import type {
+  Action,
+  Emit,
+  Instance,
+  EvaluationLimits,
+  CompiledSpec,
+  State,
+} from './CompiledSpec.ts'
 import type { Path } from './Path.ts'
 import { initialStates, runner } from './Runner.ts'
 import { arrowBody, createBlock } from './Scope.ts'

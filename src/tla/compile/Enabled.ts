@@ -10,7 +10,7 @@ import { conjunct } from './Action.ts'
 import type { CodePlace } from './Context.ts'
 import { value } from './Expression.ts'
 import { createBlock } from './Scope.ts'
-import { allUnassigned } from './Status.ts'
+import { allUnassigned } from './AssignmentStatus.ts'
 import { plainTarget } from './Target.ts'
 
 /** Returns the slot index for a variable of an instantiated module. */

@@ -4,8 +4,8 @@ import type { Target } from './Action.ts'
 import type { CodePlace } from './Context.ts'
 import { value } from './Expression.ts'
 import { levelIn } from './Names.ts'
-import type { AssignmentStatus } from './Status.ts'
-import { isComplete } from './Status.ts'
+import type { AssignmentStatus } from './AssignmentStatus.ts'
+import { isComplete } from './AssignmentStatus.ts'
 import { isExpr } from './Walk.ts'
 
 const infallibleKinds = new Set<Expr['kind']>([

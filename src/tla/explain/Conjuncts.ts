@@ -1,6 +1,6 @@
 /** Evaluates an action one conjunct at a time, so that its source can be shown with each result. */
 import { compilerOf } from '../compile/Compile.ts'
-import type { CompiledSpec, State } from '../compile/Machine.ts'
+import type { CompiledSpec, State } from '../compile/CompiledSpec.ts'
 import type { Expr } from '../names/Ir.ts'
 import type { Span } from '../syntax/Span.ts'
 import type { Value } from '../values/Value.ts'

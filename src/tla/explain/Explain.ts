@@ -3,7 +3,7 @@
  * each branch and the values in it, starting with the branch that satisfied the most conjuncts.
  */
 import { compilerOf } from '../compile/Compile.ts'
-import type { CompiledSpec, State } from '../compile/Machine.ts'
+import type { CompiledSpec, State } from '../compile/CompiledSpec.ts'
 import type { Span } from '../syntax/Span.ts'
 import type { Value } from '../values/Value.ts'
 import { instanceOf, unassignedSlots } from '../compile/Environment.ts'

@@ -1,6 +1,6 @@
 /** Collects the values of the subexpressions that show why a conjunct is false. */
 import { compilerOf } from '../compile/Compile.ts'
-import type { CompiledSpec, State } from '../compile/Machine.ts'
+import type { CompiledSpec, State } from '../compile/CompiledSpec.ts'
 import { forEachChild } from '../compile/Walk.ts'
 import type { Expr } from '../names/Ir.ts'
 import { TlaError } from '../syntax/Diagnostic.ts'

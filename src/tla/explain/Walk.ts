@@ -4,7 +4,7 @@
  */
 import type { Compiler } from '../compile/Compiler.ts'
 import { patterns } from '../compile/Bounds.ts'
-import type { State } from '../compile/Machine.ts'
+import type { State } from '../compile/CompiledSpec.ts'
 import { isExpr } from '../compile/Walk.ts'
 import type { QuantifierBound, Expr } from '../names/Ir.ts'
 import { TlaError } from '../syntax/Diagnostic.ts'

@@ -1,6 +1,11 @@
 /** Formats a path of states as a counterexample, labeling each step with its action. */
 import { setCurrentState } from '../compile/Compile.ts'
-import { sameState, type ActionLabel, type CompiledSpec, type State } from '../compile/Machine.ts'
+import {
+  sameState,
+  type ActionLabel,
+  type CompiledSpec,
+  type State,
+} from '../compile/CompiledSpec.ts'
 import { TlaError } from '../syntax/Diagnostic.ts'
 import { show } from '../values/Show.ts'
 import type { Value } from '../values/Value.ts'

@@ -3,7 +3,7 @@
  * and postconditions.
  */
 import { compilerOf, setCurrentState } from '../compile/Compile.ts'
-import type { CompiledSpec, State } from '../compile/Machine.ts'
+import type { CompiledSpec, State } from '../compile/CompiledSpec.ts'
 import type { Expr, NamedExpr, Specification } from '../names/Ir.ts'
 import { plural, TlaError } from '../syntax/Diagnostic.ts'
 import { fail, failures } from '../values/Failure.ts'

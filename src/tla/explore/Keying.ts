@@ -3,7 +3,7 @@
  * key is the state's row. With SYMMETRY, it is the row of the state's canonical representative.
  * With VIEW, it is the value of the view in that representative, as in TLC.
  */
-import type { CompiledSpec } from '../compile/Machine.ts'
+import type { CompiledSpec } from '../compile/CompiledSpec.ts'
 import type { Expr } from '../names/Ir.ts'
 import { rowHash } from './Stepper.ts'
 import { createSmallestImage, symmetryGroup } from './Symmetry.ts'

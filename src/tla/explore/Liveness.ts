@@ -3,7 +3,7 @@
  * violates one of them.
  */
 import { compilerOf, memoize } from '../compile/Compile.ts'
-import type { CompiledSpec, State } from '../compile/Machine.ts'
+import type { CompiledSpec, State } from '../compile/CompiledSpec.ts'
 import { usesRegisters } from '../compile/Standard.ts'
 import { unsupported } from '../compile/Unsupported.ts'
 import { and, itemsOf, not } from '../temporal/Formula.ts'

@@ -3,7 +3,7 @@
  * specification, so it serves as the reference for the counts of the memoizing stepper.
  */
 import { setCurrentState } from '../compile/Compile.ts'
-import type { CompiledSpec, State } from '../compile/Machine.ts'
+import type { CompiledSpec, State } from '../compile/CompiledSpec.ts'
 import type { NamedExpr } from '../names/Ir.ts'
 import type { Value } from '../values/Value.ts'
 import { makeKeying } from './Keying.ts'

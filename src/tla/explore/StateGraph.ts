@@ -1,5 +1,5 @@
 /** Records the steps between states during a search, for checking temporal properties afterward. */
-import type { State } from '../compile/Machine.ts'
+import type { State } from '../compile/CompiledSpec.ts'
 import { createIntList, push } from '../temporal/Graph.ts'
 import type { DirectedGraph } from '../temporal/Graph.ts'
 import type { Value } from '../values/Value.ts'

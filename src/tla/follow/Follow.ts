@@ -2,7 +2,7 @@
  * Trace validation for any TLA+ specification. Tracks the set of states that are consistent with
  * the trace lines read so far.
  */
-import type { CompiledSpec, State } from '../compile/Machine.ts'
+import type { CompiledSpec, State } from '../compile/CompiledSpec.ts'
 import { explainDisabled } from '../explain/Explain.ts'
 import type { ExplainedConjunct } from '../explain/Explain.ts'
 import { makeValueIds } from '../explore/ValueIds.ts'
@@ -10,8 +10,8 @@ import { TlaError } from '../syntax/Diagnostic.ts'
 import { fail } from '../values/Failure.ts'
 import { show } from '../values/Show.ts'
 import type { Value } from '../values/Value.ts'
-import { matchesLogged } from './Line.ts'
-import type { LoggedTlaStep } from './Line.ts'
+import { matchesLogged } from './LoggedTlaStep.ts'
+import type { LoggedTlaStep } from './LoggedTlaStep.ts'
 
 /** The reason that a trace line is not a valid step. Values are in TLA+ syntax. */
 export type StepFailure =

@@ -3,13 +3,13 @@
  */
 import type { Value } from '../values/Value.ts'
 import { definitionOf } from '../compile/Compiler.ts'
-import { createMemoized } from './Recorded.ts'
-import type { Memoized } from './Recorded.ts'
+import { createMemoized } from './Memoized.ts'
+import type { Memoized } from './Memoized.ts'
 import { nodeAt, createValueTrie } from './Sites.ts'
 import { plainSuccessor } from './Successors.ts'
 import type { Successor } from './Successors.ts'
-import { compileRecorded } from './Workshop.ts'
-import type { RecordedRun, MemoCompiler } from './Workshop.ts'
+import { compileRecorded } from './MemoCompiler.ts'
+import type { RecordedRun, MemoCompiler } from './MemoCompiler.ts'
 
 /** Returns the successors of a state under one action with fixed arguments. */
 export type MemoInstance = Memoized<readonly Successor[]>

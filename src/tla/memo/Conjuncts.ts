@@ -4,7 +4,7 @@
  */
 import type { Expr, NamedExpr } from '../names/Ir.ts'
 import type { CodePlace } from '../compile/Context.ts'
-import { readSetOf } from './Reads.ts'
+import { readSetOf } from './ReadSet.ts'
 
 /** Flattens conjunctions, and rewrites `\A x : P /\ Q` as `(\A x : P) /\ (\A x : Q)`. */
 const conjunctsOf = (expr: Expr): readonly Expr[] => {

@@ -7,7 +7,7 @@ import { placeOf } from '../compile/Compiler.ts'
 import { splitFormulas } from './Conjuncts.ts'
 import type { FormulaConjunct } from './Conjuncts.ts'
 import type { Memo } from './Memo.ts'
-import type { Memoized } from './Recorded.ts'
+import type { Memoized } from './Memoized.ts'
 
 interface Test extends FormulaConjunct {
   readonly holds: Memoized<boolean>

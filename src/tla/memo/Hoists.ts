@@ -7,8 +7,8 @@ import { bind, lookup } from '../compile/Scope.ts'
 import type { Scope } from '../compile/Scope.ts'
 import { forEachChild } from '../compile/Walk.ts'
 import type { Expr } from '../names/Ir.ts'
-import { mayBeLazy, readSetOf } from './Reads.ts'
-import type { ReadSet } from './Reads.ts'
+import { mayBeLazy, readSetOf } from './ReadSet.ts'
+import type { ReadSet } from './ReadSet.ts'
 
 const unhoistableKinds = new Set<Expr['kind']>([
   'Prime',

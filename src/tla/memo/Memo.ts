@@ -4,7 +4,7 @@
  * cache, and the compiled specification gives the same results without it.
  */
 import { compilerOf } from '../compile/Compile.ts'
-import type { CompiledSpec, State } from '../compile/Machine.ts'
+import type { CompiledSpec, State } from '../compile/CompiledSpec.ts'
 import type { Expr } from '../names/Ir.ts'
 import type { Value } from '../values/Value.ts'
 import { createIds, idOf } from '../explore/ValueIds.ts'
@@ -14,12 +14,12 @@ import type { MemoAction } from './Actions.ts'
 import { createGroups } from './Groups.ts'
 import type { ActionGroup } from './Groups.ts'
 import { createPredicates } from './Predicates.ts'
-import type { Memoized } from './Recorded.ts'
+import type { Memoized } from './Memoized.ts'
 import { createRecorder } from './Recorder.ts'
 import { recording } from './Recording.ts'
 import { createSites } from './Sites.ts'
 import { createSuccessors } from './Successors.ts'
-import type { MemoCompiler } from './Workshop.ts'
+import type { MemoCompiler } from './MemoCompiler.ts'
 
 export interface Memo {
   readonly compiled: CompiledSpec

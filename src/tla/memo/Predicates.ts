@@ -1,13 +1,13 @@
 /** State and action predicates, memoized by the values that they read. */
 import { boolean } from '../compile/Expression.ts'
 import { placeOf } from '../compile/Compiler.ts'
-import type { State } from '../compile/Machine.ts'
+import type { State } from '../compile/CompiledSpec.ts'
 import { arrowBody } from '../compile/Scope.ts'
 import type { Expr } from '../names/Ir.ts'
-import { createMemoized } from './Recorded.ts'
-import type { Memoized } from './Recorded.ts'
+import { createMemoized } from './Memoized.ts'
+import type { Memoized } from './Memoized.ts'
 import { isNotRecordable } from './Recording.ts'
-import type { MemoCompiler } from './Workshop.ts'
+import type { MemoCompiler } from './MemoCompiler.ts'
 
 export interface Predicates {
   state: (expr: Expr) => Memoized<boolean>

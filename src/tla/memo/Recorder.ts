@@ -3,7 +3,7 @@
  * how each next-state value was computed.
  */
 import type { Base } from '../compile/Base.ts'
-import type { State } from '../compile/Machine.ts'
+import type { State } from '../compile/CompiledSpec.ts'
 import { TlaError } from '../syntax/Diagnostic.ts'
 import type { Value } from '../values/Value.ts'
 import { createCanonical } from './Captured.ts'

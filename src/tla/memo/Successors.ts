@@ -1,5 +1,5 @@
 /** Represents a successor state as a list of writes to its predecessor's row. */
-import type { ActionLabel, State } from '../compile/Machine.ts'
+import type { ActionLabel, State } from '../compile/CompiledSpec.ts'
 import type { Value } from '../values/Value.ts'
 import { idOf } from '../explore/ValueIds.ts'
 import { createUpdate, resultFor } from './Columns.ts'

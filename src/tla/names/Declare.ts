@@ -3,7 +3,7 @@ import type { ModuleSyntax, Name, Parameter, ModuleUnit } from '../syntax/Ast.ts
 import { bindersOf } from './Binding.ts'
 import { reject } from './Context.ts'
 import type { ResolverContext } from './Context.ts'
-import { applyRootSetting, applyModuleSetting } from './Configured.ts'
+import { applyRootSetting, applyModuleSetting } from './ApplySettings.ts'
 import type { OperatorDefinition } from './Ir.ts'
 import { substitution } from './Substitution.ts'
 import type {

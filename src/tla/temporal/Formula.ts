@@ -1,5 +1,5 @@
 /** Propositional linear temporal logic (LTL) formulas in negation normal form. */
-import type { State } from '../compile/Machine.ts'
+import type { State } from '../compile/CompiledSpec.ts'
 
 /** A predicate on a state or a step. Atoms are compared by reference. */
 export interface Atom {

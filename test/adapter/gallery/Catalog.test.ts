@@ -2,7 +2,7 @@
 import test from 'ava'
 import { catalog } from '../../../src/adapter/gallery/Catalog.ts'
 import { gallery } from '../../../src/adapter/gallery/Gallery.ts'
-import { faultyCores } from '../../mutants/gallery.ts'
+import { faultyCores } from '../../mutants/faultyCores.ts'
 import { mutants } from '../../mutants/mutants.ts'
 
 /** Bugs that no core mutant has, with the reason. */
@@ -77,7 +77,7 @@ test('every gallery run has a core mutant with the same catalog number, with lis
     if (mutant === undefined) withoutMutant.push(name)
     else t.is(mutant.catalogNumber, gallery.find((run) => run.name === bug)?.catalogNumber, name)
   }
-  // The faulty cores for these runs are defined in test/mutants/gallery.ts.
+  // The faulty cores for these runs are defined in test/mutants/faultyCores.ts.
   t.deepEqual(withoutMutant, [
     'TermTakenInTheMiddleOfAStep',
     'VoteByAnOldEndOfTheLog',

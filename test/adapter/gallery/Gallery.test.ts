@@ -3,10 +3,10 @@ import {
   type GalleryFinding,
   type GallerySubject,
   runGallery,
-} from '../../../src/adapter/gallery/Bug.ts'
+} from '../../../src/adapter/gallery/GalleryBug.ts'
 import { gallery } from '../../../src/adapter/gallery/Gallery.ts'
 import { ACTIONS, isSend } from '../../../src/trace/RaftTrace.ts'
-import { faultyCores } from '../../mutants/gallery.ts'
+import { faultyCores } from '../../mutants/faultyCores.ts'
 import { coreSubject } from './coreSubject.ts'
 
 const REJOINS = 'AnswerFromBeforeTheRemovalCounts'

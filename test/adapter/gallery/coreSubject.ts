@@ -1,7 +1,7 @@
 /** Connects the core, with or without injected bugs, to the bug gallery. */
-import type { GallerySubject } from '../../../src/adapter/gallery/Bug.ts'
-import { type InputReply, abortRun } from '../../../src/adapter/gallery/Cluster.ts'
-import { findOptionConflict } from '../../../src/raft/Combination.ts'
+import type { GallerySubject } from '../../../src/adapter/gallery/GalleryBug.ts'
+import { type InputReply, abortRun } from '../../../src/adapter/gallery/GalleryCluster.ts'
+import { findOptionConflict } from '../../../src/raft/OptionConflicts.ts'
 import { configurationUpTo } from '../../../src/raft/ServerConfiguration.ts'
 import {
   type AdapterEnvelope,

@@ -4,9 +4,9 @@
 import test from 'ava'
 import { createChecker, type Checker } from '../../../src/check/Checker.ts'
 import type { Verdict } from '../../../src/check/Verdict.ts'
-import { tolerating } from '../../../src/check/differences/GoingOn.ts'
+import { tolerating } from '../../../src/check/deviations/TolerantChecker.ts'
 import { checkLogs, mergeLimits, type MergeLimits } from '../../../src/check/merge/Merge.ts'
-import { createSpecCache } from '../../../src/check/RaftMachine.ts'
+import { createSpecCache } from '../../../src/check/RaftModel.ts'
 import type { ObservedMessage } from '../../../src/trace/Observed.ts'
 import type { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../../src/check/raftSpecification.ts'
@@ -15,8 +15,8 @@ import {
   corruptedTraces,
   validTrace,
   type InMemoryTrace,
-} from '../corrupted.ts'
-import { membershipRun, runWithLostLines } from '../partsOfRuns.ts'
+} from '../testTraces.ts'
+import { membershipRun, runWithLostLines } from '../partialRuns.ts'
 
 const machineFor = createSpecCache(await raftSpecification())
 

@@ -2,7 +2,7 @@
 import test from 'ava'
 import { createChecker } from '../../../src/check/Checker.ts'
 import type { Divergence, Reason } from '../../../src/check/reasons/Divergence.ts'
-import { compileRaftSpec } from '../../../src/check/RaftMachine.ts'
+import { compileRaftSpec } from '../../../src/check/RaftModel.ts'
 import type { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../../src/check/raftSpecification.ts'
 

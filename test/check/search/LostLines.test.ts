@@ -4,9 +4,9 @@ import type { ObservedState } from '../../../src/trace/Observed.ts'
 import type { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../../src/check/raftSpecification.ts'
 import { createChecker } from '../../../src/check/Checker.ts'
-import { createSpecCache } from '../../../src/check/RaftMachine.ts'
-import { createTraceChecker } from '../corrupted.ts'
-import { membershipRun, runWithLostLines } from '../partsOfRuns.ts'
+import { createSpecCache } from '../../../src/check/RaftModel.ts'
+import { createTraceChecker } from '../testTraces.ts'
+import { membershipRun, runWithLostLines } from '../partialRuns.ts'
 
 test('a trace that lost the last lines before each crash does not diverge', async (t) => {
   const check = createTraceChecker(await raftSpecification())

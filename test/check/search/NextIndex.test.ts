@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs'
 import test from 'ava'
 import type { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../../src/check/raftSpecification.ts'
-import { createTraceChecker } from '../corrupted.ts'
+import { createTraceChecker } from '../testTraces.ts'
 
 const strictHeader: TraceHeader = { format: 'raft-trace', version: 1, servers: ['s1', 's2'] }
 const header: TraceHeader = { ...strictHeader, accept: ['AppendEntries.nextIndex'] }

@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url'
 import test from 'ava'
 import { type ActionName, actions } from '../../../src/raft/Actions.ts'
 import { createChecker } from '../../../src/check/Checker.ts'
-import { createSpecCache } from '../../../src/check/RaftMachine.ts'
+import { createSpecCache } from '../../../src/check/RaftModel.ts'
 import {
   ACTIONS,
   TraceHeader,

@@ -2,7 +2,7 @@
 import test from 'ava'
 import type { TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../../src/check/raftSpecification.ts'
-import { createTraceChecker, validTrace } from '../corrupted.ts'
+import { createTraceChecker, validTrace } from '../testTraces.ts'
 
 /**
  * Returns the line with at most one action and without sends, arguments, commitIndex or

@@ -1,7 +1,7 @@
 /** Tests ordered networks, which may drop messages but never reorder or duplicate them. */
 import test from 'ava'
 import { createChecker } from '../../../src/check/Checker.ts'
-import { compileRaftSpec } from '../../../src/check/RaftMachine.ts'
+import { compileRaftSpec } from '../../../src/check/RaftModel.ts'
 import type { ObservedMessage } from '../../../src/trace/Observed.ts'
 import type { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../../src/check/raftSpecification.ts'

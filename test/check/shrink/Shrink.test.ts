@@ -1,12 +1,12 @@
 import test from 'ava'
 import { createChecker } from '../../../src/check/Checker.ts'
-import { createSpecCache } from '../../../src/check/RaftMachine.ts'
+import { createSpecCache } from '../../../src/check/RaftModel.ts'
 import { causalPast } from '../../../src/check/shrink/CausalPast.ts'
 import { reasonKey, shrink } from '../../../src/check/shrink/Shrink.ts'
 import { defaultConfig, type SimulationConfig } from '../../../src/sim/Config.ts'
 import { headerOf, simulate } from '../../../src/sim/Simulation.ts'
 import type { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
-import { createTraceChecker, corruptedTraces } from '../corrupted.ts'
+import { createTraceChecker, corruptedTraces } from '../testTraces.ts'
 import { raftSpecification } from '../../../src/check/raftSpecification.ts'
 
 const header: TraceHeader = { format: 'raft-trace', version: 1, servers: ['s1', 's2', 's3'] }

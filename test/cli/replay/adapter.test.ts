@@ -1,6 +1,6 @@
 import test from 'ava'
 import { none } from 'fp-ts/lib/Option.js'
-import { spawnAdapter } from '../../../src/cli/io/conversation.ts'
+import { spawnAdapter } from '../../../src/cli/io/adapterProcess.ts'
 import { main } from '../../../src/cli/program.ts'
 import { HandleRequestVoteRequest } from '../../../src/raft/LeaderElection.ts'
 import { coreAdapter, type CoreAdapterOptions } from '../../adapter/coreAdapter.ts'

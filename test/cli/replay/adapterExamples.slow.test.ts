@@ -2,9 +2,9 @@
 import { spawnSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import test from 'ava'
-import { spawnAdapter } from '../../../src/cli/io/conversation.ts'
+import { spawnAdapter } from '../../../src/cli/io/adapterProcess.ts'
 import { main } from '../../../src/cli/program.ts'
-import { TEST_TIMEOUT_S } from '../../patience.ts'
+import { TEST_TIMEOUT_S } from '../../timeout.ts'
 import { specIo } from '../specIo.ts'
 
 /** Maps the command of each example to its injectable bugs and the report expected for each bug. */

@@ -1,7 +1,7 @@
 import test from 'ava'
 import { main } from '../../../src/cli/program.ts'
 import { coreAdapter } from '../../adapter/coreAdapter.ts'
-import { faultyCores } from '../../mutants/gallery.ts'
+import { faultyCores } from '../../mutants/faultyCores.ts'
 import { specIo } from '../specIo.ts'
 import { replay, replayOn } from './replayOn.ts'
 

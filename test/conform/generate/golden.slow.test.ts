@@ -4,7 +4,7 @@ import { generated, existingFiles } from '../../../scripts/generate.ts'
 import { specIo } from '../../cli/specIo.ts'
 import { runCheck } from '../../../src/cli/check/check.ts'
 import { runReplay } from '../../../src/cli/replay/replay.ts'
-import { defaultLimits } from '../../../src/check/known/Memory.ts'
+import { defaultLimits } from '../../../src/check/state/CheckerState.ts'
 import { ACTIONS } from '../../../src/trace/RaftTrace.ts'
 
 const read = (name: string): string => readFileSync(`traces/${name}`, 'utf8')

@@ -2,10 +2,10 @@
  * Summarizes the results for one library version as a row of the tables in
  * `docs/Implementations.md`.
  */
-import type { GalleryFinding } from '../../../src/adapter/gallery/Bug.ts'
-import type { LibraryBug, LibraryCluster, Library, BugAnalysis } from './Peer.ts'
+import type { GalleryFinding } from '../../../src/adapter/gallery/GalleryBug.ts'
+import type { LibraryBug, LibraryCluster, Library, BugAnalysis } from './LibrarySuite.ts'
 import { sectionOf, type TableSection } from './sections.ts'
-import { matchesBug, type CheckOutput } from './Verdict.ts'
+import { matchesBug, type CheckOutput } from './CheckOutput.ts'
 
 export interface ClusterResult {
   readonly cluster: Pick<LibraryCluster, 'name' | 'bugs'>

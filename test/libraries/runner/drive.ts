@@ -5,14 +5,14 @@
  */
 import { readFileSync } from 'node:fs'
 import type { Either } from 'fp-ts/lib/Either.js'
-import { spawnAdapter } from '../../../src/cli/io/conversation.ts'
+import { spawnAdapter } from '../../../src/cli/io/adapterProcess.ts'
 import { sendRequest } from '../../../src/cli/replay/adapter.ts'
 import {
   createNetwork,
   inputToReceive,
   type Schedule,
   type ScheduleView,
-} from '../../../src/adapter/Stage.ts'
+} from '../../../src/adapter/Schedule.ts'
 import { actions, type ActionName } from '../../../src/raft/Actions.ts'
 import {
   initText,

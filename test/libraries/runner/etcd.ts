@@ -1,7 +1,12 @@
 /** Tests etcd's Raft library. Requires Go. */
 import { join } from 'node:path'
 import { compileGo, withRecorder } from './go.ts'
-import { issueLink, type LibraryBug, type LibraryCluster, type LibrarySuite } from './Peer.ts'
+import {
+  issueLink,
+  type LibraryBug,
+  type LibraryCluster,
+  type LibrarySuite,
+} from './LibrarySuite.ts'
 import { recorded } from './tools.ts'
 
 const MODULE_DIRECTORY = join('test', 'libraries', 'etcd')

@@ -2,7 +2,7 @@
 import { cpSync, rmSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import process from 'node:process'
-import { PROGRAM } from './Peer.ts'
+import { PROGRAM } from './LibrarySuite.ts'
 import { runOrThrow } from './tools.ts'
 
 /**

@@ -1,7 +1,7 @@
 /** Tests hashicorp/raft. Requires Go. */
 import { join } from 'node:path'
 import { compileGo, withRecorder } from './go.ts'
-import type { Library, LibrarySuite } from './Peer.ts'
+import type { Library, LibrarySuite } from './LibrarySuite.ts'
 import { recorded } from './tools.ts'
 
 const build = async (name: string): Promise<string> =>

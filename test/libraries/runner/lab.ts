@@ -6,7 +6,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { compileGo, withRecorder } from './go.ts'
-import type { LibraryBug, LibraryCluster, GoTest, LibrarySuite } from './Peer.ts'
+import type { LibraryBug, LibraryCluster, GoTest, LibrarySuite } from './LibrarySuite.ts'
 import { recorded } from './tools.ts'
 
 const LAB = join('test', 'integrations', 'recorders', 'lab')

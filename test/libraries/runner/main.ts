@@ -5,20 +5,20 @@
  */
 import { cpSync, readFileSync, writeFileSync } from 'node:fs'
 import { parseArgs } from 'node:util'
-import type { GalleryFinding } from '../../../src/adapter/gallery/Bug.ts'
+import type { GalleryFinding } from '../../../src/adapter/gallery/GalleryBug.ts'
 import { printLine, reportError, parseIntegerOption } from '../../../scripts/running/CommandLine.ts'
-import { adapted } from './adapted.ts'
+import { adapted } from './adapterOnly.ts'
 import { etcd } from './etcd.ts'
 import { hashicorp, hashicorpFaults } from './hashicorp.ts'
 import { lab } from './lab.ts'
 import { microRaft09, microRaft } from './microraft.ts'
-import type { LibraryCluster, Library, LibrarySuite } from './Peer.ts'
+import type { LibraryCluster, Library, LibrarySuite } from './LibrarySuite.ts'
 import { pysyncobj } from './pysyncobj.ts'
 import { raftRs } from './raft-rs.ts'
 import { AFFECTED, rowOf, unsupportedClaims, type Row, type ClusterResult } from './Row.ts'
 import { MEASURED, PAGE, savedTracePath, measured, titleOf, withTables } from './tables.ts'
 import { runJson } from './tools.ts'
-import { report, traceOf, testCluster, runGoTest, testWalks } from './trial.ts'
+import { report, traceOf, testCluster, runGoTest, testWalks } from './testCluster.ts'
 
 const RECORDED = [etcd, pysyncobj, raftRs, microRaft]
 const IN_CI = [...RECORDED, hashicorp, lab]

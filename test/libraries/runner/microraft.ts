@@ -1,7 +1,12 @@
 /** Tests MicroRaft. Requires Java and Maven. */
 import { delimiter, join } from 'node:path'
 import { mavenJar } from '../../../scripts/running/Maven.ts'
-import { reportLink, type LibraryBug, type LibraryCluster, type LibrarySuite } from './Peer.ts'
+import {
+  reportLink,
+  type LibraryBug,
+  type LibraryCluster,
+  type LibrarySuite,
+} from './LibrarySuite.ts'
 import { BUILD_ROOT, SOURCES, runOrThrow, recorded, withTrace } from './tools.ts'
 
 const DRIVER = join(SOURCES, 'microraft')

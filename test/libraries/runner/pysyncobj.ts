@@ -5,7 +5,7 @@ import {
   type LibraryCluster,
   type LibrarySuite,
   type BugAnalysis,
-} from './Peer.ts'
+} from './LibrarySuite.ts'
 import { commandLine, runOrThrow, printed, python, recorded } from './tools.ts'
 
 /**

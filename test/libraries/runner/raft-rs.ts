@@ -1,6 +1,6 @@
 /** Tests TiKV's raft-rs. Requires Cargo. */
 import { staleRejection } from './etcd.ts'
-import { issueLink, type LibrarySuite } from './Peer.ts'
+import { issueLink, type LibrarySuite } from './LibrarySuite.ts'
 import { cargoBuild, recorded, withTrace } from './tools.ts'
 
 /** The options that each run enables. Successive seeds cycle through this list. */

@@ -1,10 +1,10 @@
 import { readFileSync, readdirSync } from 'node:fs'
 import test from 'ava'
-import type { LibraryBug, Library, BugAnalysis } from './Peer.ts'
+import type { LibraryBug, Library, BugAnalysis } from './LibrarySuite.ts'
 import { rowOf, unsupportedClaims, type Row } from './Row.ts'
 import { sectionOf } from './sections.ts'
 import { PAGE, measured, withTables } from './tables.ts'
-import type { CheckOutput } from './Verdict.ts'
+import type { CheckOutput } from './CheckOutput.ts'
 
 const library: Library = { name: 'toy', version: '1', language: 'Go' }
 const analysis: BugAnalysis = {

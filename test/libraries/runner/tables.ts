@@ -4,7 +4,7 @@
  */
 import { readFileSync } from 'node:fs'
 import { basename } from 'node:path'
-import { count } from '../../../src/report/Figures.ts'
+import { count } from '../../../src/report/Format.ts'
 import { AFFECTED, NOT_AFFECTED, type ConfirmedBug, type Row } from './Row.ts'
 import { SECTIONS, sectionOf, sections, type TableSection } from './sections.ts'
 

@@ -5,7 +5,7 @@ import { existsSync, writeFileSync } from 'node:fs'
 import { delimiter, join, resolve } from 'node:path'
 import process from 'node:process'
 import { run } from '../../../scripts/running/Process.ts'
-import { PROGRAM, type LibraryCluster } from './Peer.ts'
+import { PROGRAM, type LibraryCluster } from './LibrarySuite.ts'
 
 export const SOURCES = join('test', 'libraries')
 export const BUILD_ROOT = join('build', 'libraries')

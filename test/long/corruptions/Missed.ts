@@ -4,8 +4,8 @@
  * valid Raft execution.
  */
 import type { Verdict } from '../../../src/check/Verdict.ts'
-import { corruptedTraces, type LoggingFilter, type InMemoryTrace } from '../../check/corrupted.ts'
-import { removeRandomFields } from '../../oracles/Thinning.ts'
+import { corruptedTraces, type LoggingFilter, type InMemoryTrace } from '../../check/testTraces.ts'
+import { removeRandomFields } from '../../oracles/PartialLogging.ts'
 
 /** Partially logged traces are cut to this length, because their lines take longer to check. */
 const LINES = 40

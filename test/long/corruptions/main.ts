@@ -1,8 +1,8 @@
 /** `npm run verify -- corruptions` counts the corrupted traces that `check` accepts, by kind. */
 import process from 'node:process'
-import { plural } from '../../../src/report/Figures.ts'
+import { plural } from '../../../src/report/Format.ts'
 import { showTable, type Column } from '../../../src/report/Table.ts'
-import { createTraceChecker } from '../../check/corrupted.ts'
+import { createTraceChecker } from '../../check/testTraces.ts'
 import { raftSpecification } from '../../../src/check/raftSpecification.ts'
 import { partiallyLogged, countVerdictsByKind, type CorruptionVerdictCounts } from './Missed.ts'
 

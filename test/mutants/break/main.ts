@@ -12,8 +12,12 @@ import { parseArgs } from 'node:util'
 import type { SpecMutant } from '../SpecMutant.ts'
 import { showTable } from '../../../src/report/Table.ts'
 import { specMutants } from '../spec.ts'
-import { type CounterexampleState, showRun } from './ShortRun.ts'
-import { SAFETY_RULE_MODELS, safetyRuleModels, withoutSafetyRule } from '../../oracles/Promises.ts'
+import { type CounterexampleState, showRun } from './ShowCounterexample.ts'
+import {
+  SAFETY_RULE_MODELS,
+  safetyRuleModels,
+  withoutSafetyRule,
+} from '../../oracles/SafetyRules.ts'
 import { writeMutant } from '../../oracles/Variant.ts'
 import { printLine } from '../../../scripts/running/CommandLine.ts'
 
@@ -126,7 +130,7 @@ const update = async (names: readonly string[]): Promise<number> => {
   const unknown = names.find((name) => injectMutant(name) === undefined)
   if (unknown !== undefined) return noSuchMutant(unknown)
   // Import lazily, because only this command needs the core and the model checker.
-  const { COUNTEREXAMPLES, serializeCounterexample } = await import('./Playable.ts')
+  const { COUNTEREXAMPLES, serializeCounterexample } = await import('./SerializeCounterexample.ts')
   for (const mutant of specMutants) {
     const { name, breaks } = mutant
     if (breaks === undefined || (names.length > 0 && !names.includes(name))) continue

@@ -2,7 +2,7 @@
 import test from 'ava'
 import type { Verdict } from '../../../src/check/Verdict.ts'
 import type { Divergence, Reason } from '../../../src/check/reasons/Divergence.ts'
-import type { RecentHistory, RecentStep, ServerSummary } from '../../../src/check/Recent.ts'
+import type { RecentHistory, RecentStep, ServerSummary } from '../../../src/check/RecentHistory.ts'
 import { runPage } from '../../../src/report/run/Page.ts'
 
 const server: ServerSummary = {

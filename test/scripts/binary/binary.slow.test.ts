@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises'
 import test from 'ava'
 import { main } from '../../../scripts/binary.ts'
 import { withTemporaryDirectory } from '../../../scripts/running/Process.ts'
-import { TEST_TIMEOUT_MS } from '../../patience.ts'
+import { TEST_TIMEOUT_MS } from '../../timeout.ts'
 
 /**
  * Runs a program with an empty environment, so that it cannot find Node on the PATH. Returns its

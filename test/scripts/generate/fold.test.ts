@@ -1,8 +1,8 @@
 import test from 'ava'
 import { foldAll } from '../../../scripts/generate/fold/Fold.ts'
-import { applyIdentity } from '../../../scripts/generate/fold/Laws.ts'
+import { applyIdentity } from '../../../scripts/generate/fold/Identities.ts'
 import { realignColumns } from '../../../scripts/generate/fold/Layout.ts'
-import { commentFilter } from '../../../scripts/generate/fold/Remarks.ts'
+import { commentFilter } from '../../../scripts/generate/fold/Comments.ts'
 import { childIn, readUnits } from '../../../scripts/generate/fold/Tree.ts'
 import { readGrammar } from '../../../src/cli/spec/grammar.ts'
 

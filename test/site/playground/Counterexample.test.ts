@@ -1,6 +1,9 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import test from 'ava'
-import { COUNTEREXAMPLES, serializeCounterexample } from '../../mutants/break/Playable.ts'
+import {
+  COUNTEREXAMPLES,
+  serializeCounterexample,
+} from '../../mutants/break/SerializeCounterexample.ts'
 import { fragmentOf, runAt } from '../../../docs/site/playground/Address.ts'
 import { PROPERTIES, observeStep } from '../../../src/sim/Figure3.ts'
 import { lastOf, type ScenarioRun } from '../../../src/sim/scenario/Run.ts'

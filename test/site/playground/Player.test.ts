@@ -1,6 +1,6 @@
 import test from 'ava'
-import { messageMenuItems, serverMenuItems } from '../../../docs/site/playground/Choice.ts'
-import { endTimeMs, timeoutFractionLeft } from '../../../docs/site/playground/Film.ts'
+import { messageMenuItems, serverMenuItems } from '../../../docs/site/playground/MenuItem.ts'
+import { endTimeMs, timeoutFractionLeft } from '../../../docs/site/playground/Timeline.ts'
 import {
   executeCommands,
   seek,

@@ -2,7 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs'
 import test from 'ava'
 import { type Either, isRight } from 'fp-ts/lib/Either.js'
 import { fragmentOf, runAt, runOf } from '../../../docs/site/playground/Address.ts'
-import { endTimeMs, timelineOf, visibleMessagesAt } from '../../../docs/site/playground/Film.ts'
+import { endTimeMs, timelineOf, visibleMessagesAt } from '../../../docs/site/playground/Timeline.ts'
 import { lastOf, type ScenarioRun } from '../../../src/sim/scenario/Run.ts'
 import { runScenario } from '../../../src/sim/Scenario.ts'
 

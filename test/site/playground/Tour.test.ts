@@ -1,5 +1,5 @@
 import test from 'ava'
-import { endTimeMs } from '../../../docs/site/playground/Film.ts'
+import { endTimeMs } from '../../../docs/site/playground/Timeline.ts'
 import { advance, momentOf } from '../../../docs/site/playground/Player.ts'
 import {
   performNextTask,

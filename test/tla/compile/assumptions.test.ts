@@ -8,7 +8,7 @@
  */
 import { readFileSync, readdirSync } from 'node:fs'
 import test from 'ava'
-import { compileSource } from './machineOf.ts'
+import { compileSource } from './compileModel.ts'
 
 const directory = 'test/tla/compile/assumptions'
 

@@ -6,7 +6,7 @@
  */
 import test from 'ava'
 import { explore } from '../../../src/tla/Tla.ts'
-import { compileModel } from './machineOf.ts'
+import { compileModel } from './compileModel.ts'
 
 const models = [
   { name: 'Lazy', generated: 262, distinct: 12, depth: 4 },

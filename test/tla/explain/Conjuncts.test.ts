@@ -1,6 +1,6 @@
 import test from 'ava'
 import { tryConjuncts } from '../../../src/tla/explain/Conjuncts.ts'
-import { compileSource } from '../compile/machineOf.ts'
+import { compileSource } from '../compile/compileModel.ts'
 
 const spec = `---- MODULE Votes ----
 EXTENDS Naturals

@@ -1,7 +1,7 @@
 import test from 'ava'
 import { explainMismatch, explainDisabled } from '../../../src/tla/explain/Explain.ts'
 import type { ExplainedConjunct } from '../../../src/tla/explain/Explain.ts'
-import { compileSource } from '../compile/machineOf.ts'
+import { compileSource } from '../compile/compileModel.ts'
 
 const spec = `---- MODULE Votes ----
 EXTENDS Naturals

@@ -1,7 +1,7 @@
 /** Checks a small sample. `npm run verify -- oracles generated` compares thousands against TLC. */
 import test from 'ava'
 import fc from 'fast-check'
-import { checkGenerated, constructs } from './Answers.ts'
+import { checkGenerated, constructs } from './Results.ts'
 import { choices } from './Specifications.ts'
 
 test('generated specifications have the same counts and verdicts with and without memoization', async (t) => {

@@ -8,7 +8,7 @@ import type { Memo } from '../../../src/tla/memo/Memo.ts'
 import { makeMemoStepper } from '../../../src/tla/memo/MemoStepper.ts'
 import { writeSuccessor } from '../../../src/tla/memo/Successors.ts'
 import type { Value } from '../../../src/tla/values/Value.ts'
-import { compileSource } from '../compile/machineOf.ts'
+import { compileSource } from '../compile/compileModel.ts'
 
 /**
  * A specification with a message bag and logs that reads variables in part, in full, and together.

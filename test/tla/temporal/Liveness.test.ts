@@ -4,7 +4,7 @@
  */
 import test from 'ava'
 import type { ExploreOptions } from '../../../src/tla/Tla.ts'
-import { exploreModules } from '../explored.ts'
+import { exploreModules } from '../exploreModules.ts'
 import { moduleM } from '../support.ts'
 
 const { raw } = String

@@ -3,7 +3,7 @@
  * `npm run verify -- oracles temporal` checks a much larger sample against TLC.
  */
 import test from 'ava'
-import { exploreModules } from '../explored.ts'
+import { exploreModules } from '../exploreModules.ts'
 import { CONFIG, generateCases, KINDS } from './Generated.ts'
 import type { LassoBehavior, Case } from './Generated.ts'
 

@@ -1,12 +1,12 @@
 import { defineAsyncComponent } from 'vue'
 import DefaultTheme from 'vitepress/theme-without-fonts'
-import { installSymbolTooltips } from '../../signs/explainSigns.ts'
+import { installSymbolTooltips } from '../../symbols/symbolTooltips.ts'
 import './style.css'
 
 /**
  * Returns an async component loader that defers `load(pageName)` until the component is visible.
  */
-const whenVisible = (load) => async () => (await import('../../whenSeen.ts')).whenVisible(load)
+const whenVisible = (load) => async () => (await import('../../whenVisible.ts')).whenVisible(load)
 
 /** The components that a page can embed with a `component NAME` marker. Each loads on demand. */
 const components = {

@@ -5,7 +5,7 @@
 import { h, type VNode } from 'vue'
 import { layOutChart } from '../../../../src/report/ChartLayout.ts'
 import { type TermChart, windowAround } from '../Chart.ts'
-import { termColorClass } from '../Look.ts'
+import { termColorClass } from '../Display.ts'
 
 const LANE_PX = 20
 

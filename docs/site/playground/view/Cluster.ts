@@ -1,9 +1,14 @@
 /** Draws a cluster as a row of servers, with messages arcing above them and logs below them. */
 import { h, type VNode } from 'vue'
 import type { ServerId } from '../../../../src/raft/Server.ts'
-import type { Flight } from '../Film.ts'
-import { type DisplayEntry, termColorClass, entryLabel } from '../Look.ts'
-import { type ServerFrame, type MessageSprite, type ClusterFrame, frameOf } from '../Picture.ts'
+import type { Flight } from '../Timeline.ts'
+import { type DisplayEntry, termColorClass, entryLabel } from '../Display.ts'
+import {
+  type ServerFrame,
+  type MessageSprite,
+  type ClusterFrame,
+  frameOf,
+} from '../ClusterFrame.ts'
 import type { Player } from '../Player.ts'
 import { Focused } from './Focused.ts'
 

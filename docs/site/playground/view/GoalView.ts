@@ -3,7 +3,7 @@ import { defineComponent, h, shallowRef, type VNode } from 'vue'
 import { upTo } from '../../../../src/sim/scenario/Run.ts'
 import { fragmentOf, runAt } from '../Address.ts'
 import { type ExerciseStart, exerciseStart, outcomeOf, type ExerciseGoal, goals } from '../Goal.ts'
-import { majoritiesIn } from '../Look.ts'
+import { majoritiesIn } from '../Display.ts'
 import {
   seek,
   isRewound,
@@ -15,11 +15,11 @@ import {
   narrationOf,
 } from '../Player.ts'
 import { cluster } from './Cluster.ts'
-import { ruleSentence, rulePicker } from './Lines.ts'
+import { ruleSentence, rulePicker } from './RulePicker.ts'
 import { HINT, menu } from './Menu.ts'
 import { loadScenario } from './scenarios.ts'
 import { timeBar } from './TimeBar.ts'
-import { useControls } from './useHands.ts'
+import { useControls } from './useControls.ts'
 import './playground.css'
 
 const loadExercise = async (goal: ExerciseGoal): Promise<ExerciseStart> => {

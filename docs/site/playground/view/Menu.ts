@@ -1,11 +1,11 @@
 /** The popover menu for the selected server or message. */
 import { h, type VNode } from 'vue'
 import { showMessage } from '../../../../src/sim/scenario/show.ts'
-import { type MenuItem, messageMenuItems, serverMenuItems } from '../Choice.ts'
-import { roleLabelOf } from '../Look.ts'
+import { type MenuItem, messageMenuItems, serverMenuItems } from '../MenuItem.ts'
+import { roleLabelOf } from '../Display.ts'
 import { momentOf, momentIndexOf, type Player } from '../Player.ts'
 import { upTo } from '../../../../src/sim/scenario/Run.ts'
-import type { Controls, Selectable } from './useHands.ts'
+import type { Controls, Selectable } from './useControls.ts'
 import { wordForm } from './wordForm.ts'
 
 /** The default caption, displayed when there is nothing else to describe. */

@@ -2,8 +2,8 @@
  * Shows an attempted action's TLA+ conjuncts, marked true or false, next to its TypeScript code.
  */
 import { defineComponent, h, type PropType, shallowRef, type VNode, watch } from 'vue'
-import { highlightTla } from '../../../../scripts/site/Signs.ts'
-import type { EvaluatedConjunct, SerializedValue } from '../../engine/Engine.ts'
+import { highlightTla } from '../../../../scripts/site/Highlight.ts'
+import type { EvaluatedConjunct, SerializedValue } from '../../worker/client.ts'
 import { sourceOf } from './sources.ts'
 
 export interface InspectedAction {

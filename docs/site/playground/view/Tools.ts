@@ -2,7 +2,7 @@
 import { h, type VNode } from 'vue'
 import { goals } from '../Goal.ts'
 import { momentOf } from '../Player.ts'
-import { ruleSentence, rulePicker } from './Lines.ts'
+import { ruleSentence, rulePicker } from './RulePicker.ts'
 import { scenarioNames } from './scenarios.ts'
 import type { PlaygroundModel } from './usePlayground.ts'
 

@@ -1,6 +1,6 @@
 /** Drives playback from the browser's animation frames. */
 import { onBeforeUnmount, onMounted } from 'vue'
-import { endTimeMs } from '../Film.ts'
+import { endTimeMs } from '../Timeline.ts'
 import { advance, type Player } from '../Player.ts'
 
 /**

@@ -3,7 +3,7 @@ import { type ComputedRef, computed, shallowRef } from 'vue'
 import { isRewound, playerOf, resume } from '../Player.ts'
 import { performNextTask, newTour, type Tour } from '../Tour.ts'
 import { clearAddress, useAddress, writeAddress } from './useAddress.ts'
-import { type Controls, type ControlState, useControls } from './useHands.ts'
+import { type Controls, type ControlState, useControls } from './useControls.ts'
 
 export interface PlaygroundState extends ControlState {
   /** Null once the user has left the guided tour. */

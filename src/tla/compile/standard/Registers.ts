@@ -4,7 +4,7 @@ import type { JsonInput } from '../../values/Json.ts'
 import { show } from '../../values/Show.ts'
 import type { Value } from '../../values/Value.ts'
 import type { At, Base } from '../Base.ts'
-import type { State } from '../Machine.ts'
+import type { State } from '../CompiledSpec.ts'
 
 /**
  * The data that TLCGet reads. The state space search keeps `named`, `from`, and `level` current.

@@ -1,0 +1,108 @@
+/**
+ * Converts the checker's record of the last lines of a trace into the playground's display model.
+ */
+import type {
+  RecentHistory,
+  RecentMessage,
+  ServerSummary,
+} from '../../../src/check/RecentHistory.ts'
+import { serversAt } from '../../../src/report/run/Panel.ts'
+import type { TermChart } from '../playground/Chart.ts'
+import { waitPosition } from '../playground/Timeline.ts'
+import { type DisplayRole, showRole } from '../playground/Display.ts'
+import {
+  type ServerFrame,
+  type MessageLabel,
+  labelOf,
+  type MessageSprite,
+  type ClusterFrame,
+} from '../playground/ClusterFrame.ts'
+
+const serverFrameOf = (server: ServerSummary): ServerFrame => {
+  const { role, votes, currentTerm, commitIndex, lastEntries, entriesBefore, sureUpTo } = server
+  const isKnown = (name: ServerSummary['unsure'][number]): boolean => !server.unsure.includes(name)
+  const known = isKnown('role') ? (role as DisplayRole) : null
+  return {
+    role: known,
+    roleLabel: known === null ? '?' : showRole(known, isKnown('votesGranted') ? votes : '?'),
+    term: isKnown('currentTerm') ? currentTerm : null,
+    entriesBefore,
+    log: lastEntries.map((entry, k) => {
+      const index = entriesBefore + k + 1
+      const status = index <= commitIndex ? 'committed' : 'pending'
+      return { entry: index <= sureUpTo ? entry : null, status, committedEntry: null }
+    }),
+    timeLeft: null,
+  }
+}
+
+export const traceMessageLabel = ({ message, type, from, to }: RecentMessage): MessageLabel =>
+  message === undefined
+    ? {
+        ...{ source: from, dest: to, term: null },
+        icon: { shape: type.includes('Vote') ? 'vote' : 'entry', text: '?' },
+        description: `${from} → ${to}: ${type} (some fields are unknown)`,
+      }
+    : labelOf(message)
+
+/**
+ * Returns a message's position between its sender (0) and its recipient (1). The message advances
+ * with each trace line until it is received. A message that is never received stays in one place.
+ */
+const progressAt = (
+  step: number,
+  queued: number,
+  { sentAt, receivedAt }: RecentMessage,
+): number => {
+  if (receivedAt === undefined) return waitPosition(queued)
+  const from = sentAt ?? receivedAt - 1
+  return 0.3 + (0.65 * (step - from)) / (receivedAt - from)
+}
+
+/** Above this many visible messages, all except the message being received are drawn as dots. */
+const MAX_LABELED_MESSAGES = 8
+
+const spritesAt = (
+  { messages }: RecentHistory,
+  step: number,
+): readonly MessageSprite<RecentMessage>[] => {
+  const visible = messages.filter(
+    ({ sentAt = Infinity, receivedAt = Infinity }) =>
+      receivedAt === step || (sentAt <= step && receivedAt > step),
+  )
+  return visible.map((message, k) => {
+    const { from, to, receivedAt } = message
+    const queued = visible
+      .slice(0, k)
+      .filter((other) => other.from === from && other.to === to).length
+    const { icon, ...rest } = traceMessageLabel(message)
+    const isDot = visible.length > MAX_LABELED_MESSAGES && receivedAt !== step
+    return {
+      ...rest,
+      icon: isDot ? { ...icon, text: '' } : icon,
+      handle: message,
+      progress: progressAt(step, queued, message),
+      opacity: 1,
+      isInFlight: true,
+    }
+  })
+}
+
+const serverFramesAt = (recent: RecentHistory, step: number): ReadonlyMap<string, ServerFrame> =>
+  new Map([...serversAt(recent, step)].map(([id, server]) => [id, serverFrameOf(server)]))
+
+/** Returns the servers and in-flight messages to draw after `recent.steps[step]`. */
+export const traceFrameAt = (recent: RecentHistory, step: number): ClusterFrame<RecentMessage> => ({
+  servers: serverFramesAt(recent, step),
+  messages: spritesAt(recent, step),
+})
+
+/** Returns the trace's message sequence chart, omitting messages whose sending step is unknown. */
+export const traceChart = (recent: RecentHistory): TermChart => ({
+  servers: recent.servers,
+  messages: recent.messages
+    .filter(({ sentAt }) => sentAt !== undefined)
+    .map((recorded) => ({ ...recorded, term: recorded.message?.term ?? null })),
+  downtimes: [],
+  statusAt: (step) => serverFramesAt(recent, step),
+})

@@ -1,0 +1,107 @@
+/** Finds the actions that a scenario command attempts, along with the state before each action. */
+import { hasRule } from '../../../src/mapping/Correspondence.ts'
+import { actions, type Label, runRule } from '../../../src/raft/Actions.ts'
+import type { Event } from '../../../src/raft/Event.ts'
+import type { Message } from '../../../src/raft/Message.ts'
+import { type Constants, peersOf, type Server, type ServerId } from '../../../src/raft/Server.ts'
+import { defaultPolicy, eventActions, step } from '../../../src/raft/step.ts'
+import { parseCommand } from '../../../src/sim/scenario/Command.ts'
+import type { Moment } from '../../../src/sim/scenario/Run.ts'
+import { triggerOf, rulesOf, select, type Cluster } from '../../../src/sim/scenario/Cluster.ts'
+import { isActionMoment } from './Counterexample.ts'
+
+interface Copies {
+  readonly message: Message
+  readonly copies: number
+}
+
+export interface AttemptedAction {
+  readonly action: Label
+  /** Omits the state machine, because functions cannot be copied to the worker. */
+  readonly constants: Omit<Constants, 'machine'>
+  readonly cluster: {
+    readonly servers: Readonly<Record<ServerId, Server>>
+    readonly network: readonly Copies[]
+  }
+}
+
+const networkOf = ({ inFlight }: Cluster): readonly Copies[] =>
+  [...new Set(inFlight)].map((message) => ({
+    message,
+    copies: inFlight.filter((other) => other === message).length,
+  }))
+
+interface ServerEvent {
+  readonly id: ServerId
+  readonly event: Event
+}
+
+const eventOf = (cluster: Cluster, text: string): ServerEvent | undefined => {
+  const parsed = parseCommand(text)
+  if (parsed._tag === 'Left') return undefined
+  const command = parsed.right
+  if (command._tag === 'Deliver') {
+    const [message] = select(cluster, command.selector)
+    return message && { id: message.dest, event: { _tag: 'Receive', message } }
+  }
+  return 'id' in command && 'crash' in command
+    ? { id: command.id, event: triggerOf(cluster, command).event }
+    : undefined
+}
+
+/** Returns the actions that could handle an event under the cluster's options. */
+const candidateActions = (constants: Constants, { id, event }: ServerEvent): readonly Label[] => {
+  const [j = id] = peersOf(constants, id)
+  if (event._tag === 'HeartbeatTimeout') return [{ action: 'AppendEntries', i: id, j, n: 0 }]
+  return eventActions(id, event).filter(({ action }) => {
+    const { requires, unless } = actions[action]
+    const isAvailable = requires?.some((option) => constants.options[option]) ?? true
+    return isAvailable && !(unless !== undefined && constants.options[unless])
+  })
+}
+
+const attemptIn = (cluster: Cluster, action: Label, changed?: Server): AttemptedAction => {
+  const { machine: _, ...constants } = cluster.constants
+  const servers = Object.fromEntries(
+    Object.entries(cluster.nodes).map(([id, node]) => [
+      id,
+      id === changed?.id ? changed : node.server,
+    ]),
+  )
+  return { action, constants, cluster: { servers, network: networkOf(cluster) } }
+}
+
+const findAttempts = (cluster: Cluster, command: string): readonly AttemptedAction[] => {
+  const { constants, nodes } = cluster
+  const rules = rulesOf(cluster)
+  const serverEvent = eventOf(cluster, command)
+  const node = serverEvent && nodes[serverEvent.id]
+  if (serverEvent === undefined || node?.up !== true) return []
+  const taken = step(constants, node.server, serverEvent.event, defaultPolicy, rules).labels
+  let server = node.server
+  return (taken.length === 0 ? candidateActions(constants, serverEvent) : taken).map((action) => {
+    const attempt = attemptIn(cluster, action, server)
+    const next = runRule(constants, server, action, rules)
+    if (next._tag === 'Some') server = next.value.server
+    return attempt
+  })
+}
+
+/**
+ * Returns the actions that a command executes. If it executes none, returns the disabled actions
+ * that could have handled it. Returns an empty list if the core throws, which can happen after a
+ * safety rule has been disabled.
+ */
+export const attemptedActions = (cluster: Cluster, command: string): readonly AttemptedAction[] => {
+  try {
+    return findAttempts(cluster, command)
+  } catch {
+    return []
+  }
+}
+
+/** Returns the actions attempted between two consecutive moments. */
+export const actionsBetween = ({ cluster }: Moment, moment: Moment): readonly AttemptedAction[] => {
+  if (!isActionMoment(moment)) return attemptedActions(cluster, moment.command)
+  return hasRule(moment.action) ? [attemptIn(cluster, moment.action)] : []
+}

@@ -1,0 +1,129 @@
+/**
+ * Derives display properties, such as colors and labels, from servers, messages, and log entries.
+ */
+import { isJoint } from '../../../src/raft/Configuration.ts'
+import {
+  type Entry,
+  isConfigurationEntry,
+  isRegistration,
+  lastTerm,
+  sameEntry,
+} from '../../../src/raft/Log.ts'
+import type { Message } from '../../../src/raft/Message.ts'
+import type { Role, Server, ServerId, Term } from '../../../src/raft/Server.ts'
+import { configurationOf } from '../../../src/raft/ServerConfiguration.ts'
+import type { SafetyHistory } from '../../../src/sim/Figure3.ts'
+import type { Cluster } from '../../../src/sim/scenario/Cluster.ts'
+
+/** The number of term colors in playground.css. Higher terms reuse the colors. */
+const TERM_COLORS = 6
+
+/** Returns the CSS class that colors a term. Term 0 and an unknown term (null) are gray. */
+export const termColorClass = (term: Term | null): string =>
+  `term${term === null || term === 0 ? 0 : ((term - 1) % TERM_COLORS) + 1}`
+
+export const entryLabel = (entry: Entry): string => {
+  if (isConfigurationEntry(entry))
+    return isJoint(entry.configuration) ? 'old + new' : entry.configuration.voters.join(' ')
+  if (isRegistration(entry)) return 'session'
+  return entry.value ?? '–'
+}
+
+/** The status of a log entry from a global view of the cluster, which no single server has. */
+export type EntryStatus =
+  | 'pending'
+  | 'committed'
+  /** A different entry was committed at this index. */
+  | 'conflicting'
+
+export interface DisplayEntry {
+  /** Null if the entry is unknown. */
+  readonly entry: Entry | null
+  readonly status: EntryStatus
+  /** The entry that was committed at this index, if it differs from `entry`. */
+  readonly committedEntry: Entry | null
+}
+
+/** Returns the box for the entry at `index`, compared with the entry committed there, if any. */
+export const boxOf = ({ committed }: SafetyHistory, entry: Entry, index: number): DisplayEntry => {
+  const known = committed[index - 1]?.entry
+  if (known === undefined) return { entry, status: 'pending', committedEntry: null }
+  return sameEntry(known, entry)
+    ? { entry, status: 'committed', committedEntry: null }
+    : { entry, status: 'conflicting', committedEntry: known }
+}
+
+export type DisplayRole = Role['_tag'] | 'Down'
+
+/**
+ * Returns a short label for a role. Candidates and pre-candidates show their vote count instead.
+ */
+export const showRole = (role: DisplayRole, votes: number | string): string =>
+  role === 'PreCandidate' || role === 'Candidate'
+    ? `${votes} ${votes === 1 ? 'vote' : 'votes'}`
+    : role.toLowerCase()
+
+export const roleLabelOf = (cluster: Cluster, id: ServerId): string => {
+  const node = cluster.nodes[id]
+  if (node?.up !== true) return showRole('Down', 0)
+  const { role } = node.server
+  return showRole(role._tag, 'votesGranted' in role ? role.votesGranted.length : 0)
+}
+
+/**
+ * Returns the running leader with the highest term, or undefined if no running server is a leader.
+ */
+export const leaderOf = ({ nodes }: Cluster): Server | undefined =>
+  Object.values(nodes)
+    .flatMap(({ server, up }) => (up && server.role._tag === 'Leader' ? [server] : []))
+    .toSorted((a, b) => b.currentTerm - a.currentTerm)[0]
+
+/** A set of voters from which the leader needs a majority. Joint consensus has two such sets. */
+interface Majority {
+  readonly voters: readonly ServerId[]
+  /** The voters whose logs are identical to the leader's log. */
+  readonly caughtUp: readonly ServerId[]
+}
+
+/** Returns the leader's voter sets: two in joint consensus, and none if there is no leader. */
+export const majoritiesIn = (cluster: Cluster): readonly Majority[] => {
+  const leader = leaderOf(cluster)
+  if (leader === undefined) return []
+  const { voters, newVoters } = configurationOf(cluster.constants, leader)
+  const hasAll = (id: ServerId): boolean => {
+    const log = cluster.nodes[id]?.server.log
+    return log?.length === leader.log.length && lastTerm(log) === lastTerm(leader.log)
+  }
+  return [voters, newVoters]
+    .filter((set) => set.length > 0)
+    .map((set) => ({ voters: set, caughtUp: set.filter(hasAll) }))
+}
+
+export interface MessageIcon {
+  /** Election messages are drawn as circles, and replication messages as boxes. */
+  readonly shape: 'vote' | 'entry'
+  readonly text: string
+}
+
+export const iconOf = (m: Message): MessageIcon => {
+  switch (m.type) {
+    case 'RequestVoteRequest':
+    case 'PreVoteRequest':
+      return { shape: 'vote', text: '?' }
+    case 'RequestVoteResponse':
+    case 'PreVoteResponse':
+      return { shape: 'vote', text: m.voteGranted ? '✓' : '✕' }
+    case 'TimeoutNowRequest':
+      return { shape: 'vote', text: '!' }
+    case 'AppendEntriesRequest': {
+      const last = m.entries.at(-1)
+      return { shape: 'entry', text: last === undefined ? '' : entryLabel(last) }
+    }
+    case 'AppendEntriesResponse':
+      return { shape: 'entry', text: m.success ? '✓' : '✕' }
+    case 'InstallSnapshotRequest':
+      return { shape: 'entry', text: '≡' }
+    case 'InstallSnapshotResponse':
+      return { shape: 'entry', text: '✓' }
+  }
+}

@@ -1,0 +1,135 @@
+/**
+ * Builds the menu items for a server or a message. A server's item is disabled if a trial run of
+ * its command has no effect, so the menu does not duplicate any Raft rules.
+ */
+import type { Message } from '../../../src/raft/Message.ts'
+import type { Options, ServerId } from '../../../src/raft/Server.ts'
+import { leaderOf } from './Display.ts'
+import { parseCommand } from '../../../src/sim/scenario/Command.ts'
+import { select, type Cluster } from '../../../src/sim/scenario/Cluster.ts'
+import { configurationOf } from '../../../src/raft/ServerConfiguration.ts'
+import { runCommand, lastOf, type ScenarioRun } from '../../../src/sim/scenario/Run.ts'
+
+export interface MenuItem {
+  readonly name: string
+  /** A scenario command. If `needsValue` is true, the user's value must be appended to it. */
+  readonly command: string
+  readonly needsValue: boolean
+  /** The reason that the command cannot run or would have no effect, or null if it is enabled. */
+  readonly disabledReason: string | null
+}
+
+/**
+ * Returns the reason that a command fails or has no effect, or null if it has an effect. The
+ * narration of a command with no effect ends with the reason.
+ */
+const disabledReasonOf = (run: ScenarioRun, command: string): string | null => {
+  const next = runCommand(run, command)
+  if (next._tag === 'Left') return next.left
+  const { cluster, narration } = lastOf(next.right)
+  return cluster.nodes === lastOf(run).cluster.nodes
+    ? (narration[0]?.split(': ').at(-1) ?? '')
+    : null
+}
+
+/** A stand-in client command for testing whether a server would accept a request. */
+const SAMPLE_VALUE = 'x'
+
+const menuItem = (
+  run: ScenarioRun,
+  name: string,
+  command: string,
+  needsValue = false,
+): MenuItem => ({
+  name,
+  command,
+  needsValue,
+  disabledReason: disabledReasonOf(run, needsValue ? `${command} ${SAMPLE_VALUE}` : command),
+})
+
+/** Menu items that appear only if the cluster has the corresponding option enabled. */
+const OPTION_ITEMS: readonly (readonly [keyof Options, name: string, verb: string])[] = [
+  ['PreVote', 'Lose leader contact', 'lapse'],
+  ['CheckQuorum', 'Lose contact', 'lapse'],
+  ['Compaction', 'Take a snapshot', 'snapshot'],
+  ['ReadIndex', 'Read', 'read'],
+  ['LeaseRead', 'Expire the lease', 'expire'],
+  ['AsynchronousStorage', 'Finish a disk write', 'write'],
+]
+
+/**
+ * Returns the item that asks the leader to add server `id` as a voter or to remove it. Returns no
+ * items if there is no leader or membership changes are not enabled.
+ */
+const membershipItems = (run: ScenarioRun, id: ServerId): readonly MenuItem[] => {
+  const { cluster } = lastOf(run)
+  const { JointConsensus, SingleServerChanges } = cluster.constants.options
+  const leader = leaderOf(cluster)
+  if (leader === undefined || !(JointConsensus || SingleServerChanges)) return []
+  const { voters } = configurationOf(cluster.constants, leader)
+  const isVoter = voters.includes(id)
+  const others = voters.filter((voter) => voter !== id)
+  const command = JointConsensus
+    ? `change ${leader.id} to ${(isVoter ? others : [...voters, id]).join(' ')}`
+    : `${isVoter ? 'remove' : 'add'} ${id} through ${leader.id}`
+  return [menuItem(run, isVoter ? 'Remove voter' : 'Add as voter', command)]
+}
+
+/** Returns the menu for server `id` at the end of the run. */
+export const serverMenuItems = (run: ScenarioRun, id: ServerId): readonly MenuItem[] => {
+  const { constants, nodes } = lastOf(run).cluster
+  if (nodes[id]?.up !== true)
+    return [menuItem(run, 'Restart', `restart ${id}`), ...membershipItems(run, id)]
+  const verbs = new Set<string>()
+  const optional = OPTION_ITEMS.filter(([option, , verb]) => {
+    if (!constants.options[option] || verbs.has(verb)) return false
+    verbs.add(verb)
+    return true
+  })
+  return [
+    menuItem(run, 'Write', `client ${id}`, true),
+    menuItem(run, 'Time out', `timeout ${id}`),
+    menuItem(run, 'Heartbeat', `heartbeat ${id}`),
+    ...optional.map(([, name, verb]) => menuItem(run, name, `${verb} ${id}`)),
+    ...membershipItems(run, id),
+    { name: 'Crash', command: `crash ${id}`, needsValue: false, disabledReason: null },
+  ]
+}
+
+/**
+ * Returns a scenario selector, such as `first s1 s2`, that identifies the message. Returns
+ * undefined if the message is neither the first nor the last of its type on its link.
+ */
+const selectorOf = (cluster: Cluster, message: Message): string | undefined => {
+  const link = `${message.source} ${message.dest}`
+  return ['first', 'last']
+    .flatMap((which) => [`${which} ${link}`, `${which} ${link} ${message.type}`])
+    .find((name) => {
+      const command = parseCommand(`drop ${name}`)
+      return (
+        command._tag === 'Right' &&
+        command.right._tag === 'Drop' &&
+        select(cluster, command.right.selector)[0] === message
+      )
+    })
+}
+
+/** Returns the menu for a message that is in flight at the end of the run. */
+export const messageMenuItems = (run: ScenarioRun, message: Message): readonly MenuItem[] => {
+  const name = selectorOf(lastOf(run).cluster, message)
+  const disabledReason =
+    name === undefined ? 'deliver or drop an earlier message on this link first' : null
+  const verbs = {
+    Deliver: ['deliver', ''],
+    // The recipient crashes right after it responds, so any later disk write is lost.
+    'Deliver, then crash': ['deliver', ' crash after sending 1'],
+    Drop: ['drop', ''],
+    Duplicate: ['duplicate', ''],
+  } as const
+  return Object.entries(verbs).map(([label, [verb, suffix]]) => ({
+    name: label,
+    command: `${verb} ${name ?? ''}${suffix}`,
+    needsValue: false,
+    disabledReason,
+  }))
+}

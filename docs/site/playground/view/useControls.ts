@@ -1,0 +1,68 @@
+/** The interaction state and handlers that the playground and the embedded exercises share. */
+import { type ShallowRef, shallowRef } from 'vue'
+import type { ServerId } from '../../../../src/raft/Server.ts'
+import type { Flight } from '../Timeline.ts'
+import { executeCommands, type Player } from '../Player.ts'
+import { useClock } from './useClock.ts'
+
+/** A server or an in-flight message that the user can select. */
+export type Selectable = ServerId | Flight
+
+export interface ControlState {
+  readonly player: Player
+  readonly selected: Selectable | null
+  /** The error message to display for a rejected command or an invalid URL. */
+  readonly error: string | null
+  /** The command that caused `error`, if any. */
+  readonly rejectedCommand: string | null
+}
+
+export interface Controls {
+  readonly current: Readonly<ShallowRef<ControlState>>
+  /** Replaces the player, for example to seek, pause, or load another run. Clears any error. */
+  readonly setPlayer: (player: Player) => void
+  readonly select: (target: Selectable | null) => void
+  /** Executes a scenario command, or displays an error if the command fails. */
+  readonly execute: (command: string) => void
+  readonly showError: (message: string, command: string | null) => void
+}
+
+const CLEARED = { selected: null, error: null, rejectedCommand: null }
+
+/**
+ * Creates the controls. `onExecuted` receives the player before and after each successful command.
+ */
+export const useControls = (
+  initial: Player,
+  onExecuted: (before: Player, after: Player) => void = () => undefined,
+): Controls => {
+  const current = shallowRef<ControlState>({ player: initial, ...CLEARED })
+  const show = (player: Player): void => {
+    current.value = { ...current.value, player }
+  }
+  const start = useClock(() => current.value.player, show)
+  const setPlayer = (player: Player): void => {
+    current.value = { ...current.value, player, error: null, rejectedCommand: null }
+    start()
+  }
+  const select = (selected: Selectable | null): void => {
+    current.value = { ...current.value, ...CLEARED, selected }
+  }
+  const showError = (error: string, rejectedCommand: string | null): void => {
+    current.value = { ...current.value, error, rejectedCommand }
+  }
+  return {
+    ...{ current, setPlayer, select, showError },
+    execute: (command) => {
+      const { player } = current.value
+      const next = executeCommands(player, command)
+      if (next._tag === 'Left') {
+        showError(next.left, command)
+        return
+      }
+      select(null)
+      onExecuted(player, next.right)
+      setPlayer(next.right)
+    },
+  }
+}

@@ -1,0 +1,95 @@
+/**
+ * Gives the site's pages access to the trace checker and the model checker. Both run in a Web
+ * Worker, which starts on the first request and uses the same code as the command line.
+ */
+import type { RecentHistory } from '../../../src/check/RecentHistory.ts'
+import type { CheckedRun, TextFile } from './check.ts'
+import type { ActionQuery, EvaluatedConjunct } from './conjuncts.ts'
+
+export type { TextFile } from './check.ts'
+export type {
+  ActionQuery,
+  EvaluatedConjunct,
+  SerializedExpression,
+  SerializedValue,
+} from './conjuncts.ts'
+
+/** A checked run without its functions, which cannot be copied out of the worker. */
+export interface SerializedRun extends Omit<CheckedRun, 'recent'> {
+  readonly recent?: RecentHistory
+}
+
+/** Locates `runs[run].recent.steps[step].tried[tried]` in the results of the most recent check. */
+export interface AttemptLocation {
+  readonly run: number
+  readonly step: number
+  readonly tried: number
+}
+
+export type WorkerRequest = { readonly id: number } & (
+  | { readonly method: 'check'; readonly payload: readonly TextFile[] }
+  | { readonly method: 'conjuncts'; readonly payload: ActionQuery }
+  | { readonly method: 'conjunctsAt'; readonly payload: AttemptLocation }
+)
+
+export type WorkerResponse = { readonly id: number } & (
+  { readonly value: unknown } | { readonly error: string }
+)
+
+interface PendingRequest {
+  readonly resolve: (value: unknown) => void
+  readonly reject: (error: Error) => void
+}
+
+const pending = new Map<number, PendingRequest>()
+let worker: Worker | undefined
+let lastRequestId = 0
+
+const rejectAll = (message: string): void => {
+  for (const { reject } of pending.values()) reject(new Error(message))
+  pending.clear()
+  worker?.terminate()
+  worker = undefined
+}
+
+const startWorker = (): Worker => {
+  const started = new Worker(new URL('./worker.ts', import.meta.url), { type: 'module' })
+  started.addEventListener('message', ({ data }: MessageEvent<WorkerResponse>) => {
+    const { resolve, reject } = pending.get(data.id) ?? {}
+    pending.delete(data.id)
+    if ('error' in data) reject?.(new Error(data.error))
+    else resolve?.(data.value)
+  })
+  started.addEventListener('error', ({ message }) => {
+    rejectAll(message || 'could not load the checker; reload the page to try again')
+  })
+  return started
+}
+
+const callWorker = (request: Omit<WorkerRequest, 'id'>): Promise<unknown> =>
+  new Promise((resolve, reject) => {
+    worker ??= startWorker()
+    lastRequestId += 1
+    pending.set(lastRequestId, { resolve, reject })
+    worker.postMessage({ ...request, id: lastRequestId })
+  })
+
+/**
+ * Checks traces as `raft-conformance check` does, and returns one result per run. Per-server trace
+ * files from the same run are merged.
+ */
+export const check = async (files: readonly TextFile[]): Promise<readonly SerializedRun[]> =>
+  (await callWorker({ method: 'check', payload: files })) as readonly SerializedRun[]
+
+/**
+ * Evaluates each conjunct of an action in a given cluster state. Returns each conjunct's text, its
+ * truth value, and the values of its subexpressions.
+ *
+ * Rejects if the cluster state or an argument does not fit the specification's constants.
+ */
+export const conjuncts = async (query: ActionQuery): Promise<readonly EvaluatedConjunct[]> =>
+  (await callWorker({ method: 'conjuncts', payload: query })) as readonly EvaluatedConjunct[]
+
+/** Returns the evaluated conjuncts of an action that the most recent `check` attempted. */
+export const conjunctsAt = async (tried: AttemptLocation): Promise<readonly EvaluatedConjunct[]> =>
+  (await callWorker({ method: 'conjunctsAt', payload: tried })) as readonly EvaluatedConjunct[]

@@ -1,0 +1,186 @@
+/** Defines an entry of the bug gallery and tests an implementation for it. */
+import type { ActionName } from '../../raft/Actions.ts'
+import { serverIds } from '../../sim/Config.ts'
+import type {
+  AdapterCapability,
+  InitRequest,
+  ReadyResponse,
+  RejectedResponse,
+} from '../../trace/Adapter.ts'
+import type { OptionName } from '../../trace/RaftTrace.ts'
+import { createNetwork } from '../Schedule.ts'
+import type { CatalogNumber } from './Catalog.ts'
+import { type GalleryCluster, abortRun, assume, NOT_TESTED } from './GalleryCluster.ts'
+
+export interface GalleryBug {
+  readonly name: string
+  /** The number of the bug in the catalog. Several runs may test different forms of one bug. */
+  readonly catalogNumber: CatalogNumber
+  /** The relevant section of the paper, such as '5.3', or of the dissertation, such as 'D 4.1'. */
+  readonly section: string
+  /**
+   * The sources for this form of the bug, separated by commas, or 'textbook' if there is no public
+   * report. Each source is also listed in the bug's catalog entry.
+   */
+  readonly seenIn: string
+  /** The behavior that the run observes in an affected implementation. */
+  readonly symptom: string
+  /** The number of servers. Defaults to 3. */
+  readonly servers?: number
+  /** The number of initial voters. Defaults to all servers. */
+  readonly voters?: number
+  /** Alternative sets of required options. The run uses the first set that the adapter supports. */
+  readonly optionSets?: readonly (readonly OptionName[])[]
+  /** An option that makes the run meaningless. The bug is not tested if the option is enabled. */
+  readonly excludedOption?: OptionName
+  /** A capability that the adapter must list in `can`. */
+  readonly needs?: AdapterCapability
+  /** Earlier gallery entries that also cause this symptom. */
+  readonly maskedBy?: readonly string[]
+  /**
+   * Runs the scenario and returns true if the symptom occurs. With `needs: 'crash'`, it is called
+   * once for each crash point, numbered from 1.
+   */
+  readonly run: (c: GalleryCluster, crash: number) => Promise<boolean>
+}
+
+/** The implementation under test, accessed through its adapter. */
+export interface GallerySubject {
+  readonly begin: (cluster: InitRequest) => Promise<ReadyResponse | RejectedResponse>
+  readonly ask: GalleryCluster['ask']
+}
+
+/** The result of testing an implementation for one bug. */
+export type GalleryFinding = Pick<
+  GalleryBug,
+  'name' | 'catalogNumber' | 'section' | 'seenIn' | 'symptom'
+> &
+  Verdict
+
+type Verdict =
+  | { readonly verdict: 'not tested'; readonly why: string }
+  | {
+      readonly verdict: 'affected' | 'not affected'
+      /** The number of inputs in the run. */
+      readonly inputs: number
+      /** True if a message was duplicated or was overtaken by a later one on the same link. */
+      readonly reordered: boolean
+    }
+
+/**
+ * Returns the actions that the implementation must take automatically. The bugs lie in deciding
+ * when to take these actions, so the gallery must not make that decision.
+ */
+const requiredAutomaticActions = (options: readonly OptionName[]): readonly ActionName[] => [
+  ...(['UpdateTerm', 'BecomeLeader', 'AdvanceCommitIndex'] as const),
+  ...(options.includes('JointConsensus') ? (['AppendNewConfiguration'] as const) : []),
+  ...(options.includes('ReadIndex') ? (['ServeRead'] as const) : []),
+]
+
+/** Starts a cluster for the bug's run. Aborts the run if the adapter lacks a required feature. */
+const startCluster = async (
+  bug: GalleryBug,
+  { begin, ask }: GallerySubject,
+): Promise<GalleryCluster> => {
+  const { optionSets = [[]], excludedOption, needs } = bug
+  const servers = serverIds(bug.servers ?? 3)
+  const voters = servers.slice(0, bug.voters)
+  let reason = ''
+  for (const wanted of optionSets) {
+    const ready = await begin({
+      servers,
+      ...(bug.voters && { initialVoters: voters }),
+      options: wanted,
+    })
+    if ('refused' in ready) {
+      reason = ready.refused
+      continue
+    }
+    const { options = wanted, does, can = [] } = ready
+    reason = `the adapter must support ${wanted.join(' and ')}`
+    if (!wanted.every((option) => options.includes(option))) continue
+    if (excludedOption)
+      assume(
+        !options.includes(excludedOption),
+        `the run does not apply when ${excludedOption} is enabled`,
+      )
+    if (needs) assume(can.includes(needs), `the adapter does not list "${needs}" in "can"`)
+    for (const action of requiredAutomaticActions(wanted))
+      assume(does.includes(action), `the adapter does not list ${action} in "does"`)
+    const network = createNetwork()
+    return {
+      voters,
+      options,
+      does,
+      can,
+      ask,
+      network,
+      inputs: [],
+      latest: new Map(),
+      slow: new Set(),
+    }
+  }
+  return abortRun(reason)
+}
+
+const isReordered = ({ inputs, network }: GalleryCluster): boolean => {
+  const latest = new Map<string, number>()
+  return inputs.some(({ received }) => {
+    const at = network.history().findIndex((one) => one === received)
+    if (received === undefined || at < 0) return false
+    const link = String([received.message.source, received.message.dest])
+    const before = latest.get(link) ?? -1
+    latest.set(link, at)
+    return at <= before
+  })
+}
+
+/** The number of crash points to try. Crash point n follows the nth write or send of a step. */
+const CRASH_POINTS = 5
+
+const testForBug = async (bug: GalleryBug, subject: GallerySubject): Promise<Verdict> => {
+  try {
+    for (let crash = 1; ; crash++) {
+      const c = await startCluster(bug, subject)
+      const isAffected = await bug.run(c, crash)
+      if (isAffected || bug.needs !== 'crash' || crash === CRASH_POINTS)
+        return {
+          verdict: isAffected ? 'affected' : 'not affected',
+          inputs: c.inputs.length,
+          reordered: isReordered(c),
+        }
+    }
+  } catch (error) {
+    if (!(error instanceof Error) || error.cause !== NOT_TESTED) throw error
+    return { verdict: 'not tested', why: error.message }
+  }
+}
+
+/**
+ * Tests an implementation for each bug in a fresh cluster, and returns one finding per bug. Each
+ * run looks only for its own symptom and ignores other deviations from the specification. A symptom
+ * that an earlier bug already explains is reported as 'not tested'.
+ *
+ * @throws Any error from `subject`, except those raised by `abortRun`.
+ */
+export const runGallery = async (
+  bugs: readonly GalleryBug[],
+  subject: GallerySubject,
+): Promise<readonly GalleryFinding[]> => {
+  const findings: GalleryFinding[] = []
+  const detected = new Set<string>()
+  for (const bug of bugs) {
+    const { name, catalogNumber, section, seenIn, symptom, maskedBy = [] } = bug
+    const found = await testForBug(bug, subject)
+    if (found.verdict === 'affected') detected.add(name)
+    const maskingBug = detected.has(name)
+      ? maskedBy.find((other) => detected.has(other))
+      : undefined
+    const verdict: Verdict =
+      maskingBug === undefined
+        ? found
+        : { verdict: 'not tested', why: `masked by ${maskingBug}, which has the same symptom` }
+    findings.push({ name, catalogNumber, section, seenIn, symptom, ...verdict })
+  }
+  return findings
+}

@@ -1,0 +1,193 @@
+/**
+ * The cluster that a gallery run drives, with functions to send inputs and read server state. If
+ * the adapter does not report a field that the run needs, the run is aborted and the bug is
+ * reported as 'not tested'.
+ */
+import type { ActionName } from '../../raft/Actions.ts'
+import type { Index, ServerId, Term } from '../../raft/Server.ts'
+import type {
+  AdapterEnvelope,
+  AdapterInput,
+  LostResponse,
+  ReadyResponse,
+  RejectedResponse,
+  StepResponse,
+} from '../../trace/Adapter.ts'
+import type { ObservedConfiguration, ObservedState, UntypedMessage } from '../../trace/Observed.ts'
+import type { ObservedArguments, OptionName } from '../../trace/RaftTrace.ts'
+import type { MessageType } from '../../trace/Variables.ts'
+import type { AdapterNetwork } from '../Schedule.ts'
+
+export type InputReply = StepResponse | RejectedResponse | LostResponse
+
+export interface GalleryCluster extends Pick<ReadyResponse, 'does' | 'can'> {
+  readonly voters: readonly ServerId[]
+  readonly options: readonly OptionName[]
+  readonly ask: (input: AdapterInput) => Promise<InputReply>
+  readonly network: AdapterNetwork
+  /** Every input requested so far. */
+  readonly inputs: AdapterInput[]
+  /** The reply to each server's most recent step. */
+  readonly latest: Map<ServerId, StepResponse>
+  /** Servers that are not asked to complete their pending writes or to apply committed entries. */
+  readonly slow: Set<ServerId>
+}
+
+/** The `cause` of the errors that `abortRun` throws. */
+export const NOT_TESTED = Symbol('untried')
+
+/** Aborts the current run, so that its bug is reported as 'not tested' with the reason `why`. */
+export const abortRun = (why: string): never => {
+  throw new Error(why, { cause: NOT_TESTED })
+}
+
+/** Aborts the run with the reason `otherwise` unless a precondition of the scenario holds. */
+export const assume = (holds: boolean, otherwise: string): void => {
+  if (!holds) abortRun(otherwise)
+}
+
+const required = <A>(value: A | undefined, description: string): A =>
+  value === undefined ? abortRun(`the adapter does not report ${description}`) : value
+
+export const stateOf = (c: GalleryCluster, s: ServerId): ObservedState =>
+  c.latest.get(s)?.state ?? {}
+
+/** Returns a field of the server's last reported state. Aborts the run if the field is missing. */
+export const stateField = <K extends keyof ObservedState>(
+  c: GalleryCluster,
+  s: ServerId,
+  name: K,
+) => required(stateOf(c, s)[name], name) as Required<ObservedState>[K]
+
+/** Returns a field of a message. Aborts the run if the field is missing. */
+export const messageField = <K extends keyof UntypedMessage>(
+  { message }: AdapterEnvelope,
+  name: K,
+) =>
+  required<unknown>(message[name], `the ${name} field of messages`) as Required<UntypedMessage>[K]
+
+export const termOf = (c: GalleryCluster, s: ServerId): Term => stateField(c, s, 'currentTerm')
+export const commitIndexOf = (c: GalleryCluster, s: ServerId): Index =>
+  stateField(c, s, 'commitIndex')
+export const isLeader = (c: GalleryCluster, s: ServerId): boolean => stateOf(c, s).role === 'Leader'
+
+export const matchIndexOf = (c: GalleryCluster, leader: ServerId, peer: ServerId): Index =>
+  required(stateField(c, leader, 'matchIndex')[peer], 'matchIndex')
+
+/** Returns the last index in the server's snapshot, or 0 if it reports no snapshot. */
+export const snapshotIndexOf = (c: GalleryCluster, s: ServerId): Index =>
+  stateOf(c, s).snapshot?.lastIncludedIndex ?? 0
+
+export const lastExecuted = (c: GalleryCluster, s: ServerId): string | null =>
+  required(c.latest.get(s)?.executed, 'the last executed command')
+
+/** Returns the entries that the server reports, which may be only a suffix of its log. */
+export const logTailOf = (c: GalleryCluster, s: ServerId) =>
+  stateOf(c, s).log ?? stateOf(c, s).logTail?.entries ?? []
+
+/** Returns the server's last log index, using whichever fields the adapter reports. */
+export const lastIndexOf = (c: GalleryCluster, s: ServerId): Index => {
+  if (!c.latest.has(s)) return 0
+  const { lastLogIndex, logLength, log, logTail } = stateOf(c, s)
+  const start = log ? snapshotIndexOf(c, s) : logTail && logTail.from - 1
+  return lastLogIndex ?? logLength ?? required(start, 'the last log index') + logTailOf(c, s).length
+}
+
+export const lastTermOf = (c: GalleryCluster, s: ServerId): Term => {
+  const { lastLogTerm, snapshot } = stateOf(c, s)
+  const end =
+    lastIndexOf(c, s) === snapshotIndexOf(c, s)
+      ? snapshot?.lastIncludedTerm
+      : logTailOf(c, s).at(-1)?.term
+  return required(lastLogTerm ?? end, 'the last log term')
+}
+
+export const configurationOf = (c: GalleryCluster, s: ServerId): ObservedConfiguration => {
+  const state = stateOf(c, s)
+  const inLog = logTailOf(c, s).findLast((entry) => entry.configuration)?.configuration
+  const before = state.log && state.snapshot?.configuration
+  return required(state.configuration ?? inLog ?? before, 'the configuration')
+}
+
+export const hasType = (type: MessageType, { message }: AdapterEnvelope): boolean =>
+  'type' in message && message.type === type
+
+/** Limits each run, so that an implementation that never stops sending cannot hang the gallery. */
+const MAX_INPUTS = 1000
+
+/** Returns the next background action that a server needs, or undefined if it is idle. */
+const pendingAction = (c: GalleryCluster, s: ServerId): ActionName | undefined => {
+  const { durableIndex, commitIndex = 0, lastApplied = commitIndex } = stateOf(c, s)
+  if (durableIndex !== undefined && durableIndex < lastIndexOf(c, s)) return 'CompleteWrite'
+  return lastApplied < commitIndex ? 'ApplyEntry' : undefined
+}
+
+/**
+ * Sends one input and returns the reply, which may be a rejection. Puts the server's outgoing
+ * messages in flight. The server then completes its writes and applies its committed entries,
+ * unless it is in `c.slow`.
+ */
+export const tryInput = async (c: GalleryCluster, input: AdapterInput): Promise<InputReply> => {
+  const { server } = input
+  assume(c.inputs.push(input) <= MAX_INPUTS, `the run does not finish within ${MAX_INPUTS} inputs`)
+  const reply = await c.ask(input)
+  if (!('state' in reply)) return reply
+  const sent = reply.sent.map((one) => ({ ...one, message: { ...one.message, source: server } }))
+  c.latest.set(server, reply)
+  c.network.send(sent)
+  const action = c.slow.has(server) ? undefined : pendingAction(c, server)
+  if (action !== undefined && !c.does.includes(action)) await tryInput(c, { server, action })
+  return { ...reply, sent }
+}
+
+/**
+ * Sends an input and returns the outgoing messages. Aborts the run if the input is not accepted.
+ */
+export const requireInput = async (
+  c: GalleryCluster,
+  input: AdapterInput,
+): Promise<readonly AdapterEnvelope[]> => {
+  const reply = await tryInput(c, input)
+  if ('sent' in reply) return reply.sent
+  const why = 'lost' in reply ? reply.lost : reply.refused
+  return abortRun(`${input.server} does not accept ${input.action}: ${why}`)
+}
+
+/** Has a server take an action and returns its outgoing messages. Aborts the run if it does not. */
+export const perform = (
+  c: GalleryCluster,
+  server: ServerId,
+  action: ActionName,
+  args?: ObservedArguments,
+) => requireInput(c, { server, action, ...(args && { args }) })
+
+/** Removes a message from the network and returns the input that delivers it. */
+export const deliveryOf = (c: GalleryCluster, received: AdapterEnvelope): AdapterInput => {
+  const { message } = received
+  c.network.remove(received)
+  const type = required('type' in message ? message.type : undefined, 'the type field of messages')
+  return { server: message.dest, action: `Handle${type}`, received }
+}
+
+/** Delivers a message and returns the recipient's outgoing messages, or none if it was ignored. */
+export const deliver = async (
+  c: GalleryCluster,
+  received: AdapterEnvelope,
+): Promise<readonly AdapterEnvelope[]> => {
+  const reply = await tryInput(c, deliveryOf(c, received))
+  return 'sent' in reply ? reply.sent : []
+}
+
+/** Like `deliver`, but aborts the run if the recipient ignores or rejects the message. */
+export const mustDeliver = (c: GalleryCluster, received: AdapterEnvelope) =>
+  requireInput(c, deliveryOf(c, received))
+
+/** Removes and returns the in-flight messages that match `isWanted`. By default, removes all. */
+export const intercept = (
+  c: GalleryCluster,
+  isWanted: (one: AdapterEnvelope) => boolean = () => true,
+): readonly AdapterEnvelope[] => {
+  const wanted = c.network.inFlight().filter(isWanted)
+  wanted.forEach(c.network.remove)
+  return wanted
+}

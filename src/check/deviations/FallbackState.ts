@@ -1,0 +1,68 @@
+/**
+ * After a deviating line, the checker assumes that unlogged variables changed as in the closest
+ * valid step. They may instead have stayed the same. For example, a server that denies a vote that
+ * the specification would grant has not set votedFor.
+ *
+ * The checker tracks that alternative as the server's fallback state, and switches to it if a later
+ * line matches only the fallback. This avoids reporting a second deviation. The fallback is kept
+ * out of the set of possible states because properties are checked only when that set has one
+ * element.
+ */
+import { sameState } from '../../tla/Embedding.ts'
+import type { State } from '../../tla/Tla.ts'
+import type { TraceLine } from '../../trace/RaftTrace.ts'
+import { fullLogAfter, type CheckerState } from '../state/CheckerState.ts'
+import type { SearchNode } from '../search/Path.ts'
+import { searchLine, type LineSearchResult } from '../search/Search.ts'
+
+/** Searches for a line from its server's fallback state. Returns undefined if nothing matches. */
+export const searchFromFallback = (
+  { context, fallbackStates, limits }: CheckerState,
+  line: TraceLine,
+): LineSearchResult | undefined => {
+  const fallbackState = fallbackStates.get(line.server)
+  const found = fallbackState && searchLine(context, [fallbackState], line, limits.perLine)
+  return found?.nodes.length === 0 ? undefined : found
+}
+
+/**
+ * Sets the fallback state of the line's server, or clears it if it is undefined or in `reached`.
+ */
+export const setFallbackState = (
+  { fallbackStates }: CheckerState,
+  { server }: TraceLine,
+  fallbackState: State | undefined,
+  reached: readonly SearchNode[],
+): void => {
+  if (fallbackState === undefined || reached.some(({ state }) => sameState(state, fallbackState)))
+    fallbackStates.delete(server)
+  else fallbackStates.set(server, fallbackState)
+}
+
+/**
+ * Advances the fallback state past a matched line, or drops it if it does not fit the line.
+ *
+ * @param reached the search results that matched the line
+ */
+export const advanceFallbackState = (
+  checkerState: CheckerState,
+  line: TraceLine,
+  reached: readonly SearchNode[],
+): void => {
+  const fallbackState = checkerState.fallbackStates.get(line.server)
+  const [first] = reached
+  if (fallbackState === undefined || first === undefined) return
+  if (first.start === fallbackState) {
+    const view = checkerState.context.viewOf(fallbackState, first.server)
+    checkerState.recorded.set(first.server, {
+      view,
+      log: fullLogAfter(checkerState, first.server, view),
+    })
+  }
+  setFallbackState(
+    checkerState,
+    line,
+    searchFromFallback(checkerState, line)?.nodes[0]?.state,
+    reached,
+  )
+}

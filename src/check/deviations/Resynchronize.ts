@@ -1,0 +1,431 @@
+/**
+ * Computes a server's state after a trace line that deviates from the specification. Logged fields
+ * keep their logged values, and all other fields come from the closest valid step. This stops one
+ * deviation from causing errors on later lines.
+ */
+import { type FunctionValue, items, prefix, type SequenceValue } from '../../tla/Embedding.ts'
+import type { CompiledSpec, State, Value } from '../../tla/Tla.ts'
+import type { ServerId } from '../../raft/Server.ts'
+import type {
+  ObservedConfiguration,
+  ObservedEntry,
+  ObservedMessage,
+  ObservedSnapshot,
+  ObservedState,
+} from '../../trace/Observed.ts'
+import type { TraceLine } from '../../trace/RaftTrace.ts'
+import { fullLogAfter, fullLogAt, type CheckerState } from '../state/CheckerState.ts'
+import { matchesState, stateDifferences, type Observable } from '../observed/Observation.ts'
+import { field, fieldOf, termAt, textOf } from '../observed/Records.ts'
+import { lastIncluded, lastIndex, type ServerView } from '../observed/ServerView.ts'
+import { isCompleteEntry } from '../observed/Vocabulary.ts'
+import type { SearchNode } from '../search/Path.ts'
+import { nearestSent, receivedBy } from '../search/Received.ts'
+import { createLineSearch, rootNode, type CheckContext } from '../search/CheckContext.ts'
+import { searchLine } from '../search/Search.ts'
+
+export interface ResyncedState {
+  readonly node: SearchNode
+  /** An alternative state in which only the logged fields have changed. */
+  readonly fallbackState: State
+  /** The messages that the line logs as sent, omitting any that could not be reconstructed. */
+  readonly sent: readonly FunctionValue[]
+  /** True if the line reveals the index of the server's last entry. */
+  readonly isLogEndKnown: boolean
+}
+
+/**
+ * Builds a complete message from a logged one, taking missing fields from the similar message
+ * `like`. Returns undefined if that is not possible.
+ */
+const messageOf = (
+  { vocabulary }: CheckContext,
+  observed: ObservedMessage,
+  like: FunctionValue | undefined,
+): FunctionValue | undefined =>
+  vocabulary.completeMessage(observed) ?? (like && vocabulary.withObservedFields(like, observed))
+
+/** Records the message that a line received as sent, if no server is known to have sent it. */
+const assumeSent = ({ context, history }: CheckerState, line: TraceLine): void => {
+  const observed = receivedBy(line)
+  if (observed?.dest !== line.server) return
+  // A complete message needs no similar message to supply missing fields.
+  const isComplete = context.vocabulary.completeMessage(observed) !== undefined
+  const nearest = isComplete ? undefined : nearestSent(context, observed)
+  if (nearest?.differences.length === 0) return
+  const message = messageOf(context, observed, nearest?.message)
+  if (message === undefined || context.sent.has(message)) return
+  context.sent.addDivergent(message)
+  history.record(message, 'possible')
+}
+
+/** Returns the line, followed by weaker versions without its sends, its state, and its actions. */
+const relaxedLines = (line: TraceLine): readonly TraceLine[] => {
+  const { sent: _sent, ...withoutSent } = line
+  const { state: _state, ...withoutState } = withoutSent
+  const { action: _action, actions: _actions, args: _args, ...withoutActions } = withoutState
+  return [line, withoutSent, withoutState, ...(line.message === undefined ? [] : [withoutActions])]
+}
+
+/**
+ * Returns the closest valid step. Tries ever weaker versions of the line until one matches, and
+ * picks the result with the fewest mismatched fields. If none matches, returns the unchanged state.
+ */
+const closestStep = (
+  { context, limits }: CheckerState,
+  states: readonly State[],
+  line: TraceLine,
+): SearchNode => {
+  const differences = (node: SearchNode): number => {
+    const of: Observable = { view: node.view, configuration: () => context.configurations.of(node) }
+    return stateDifferences(of, line.state ?? {}).length
+  }
+  for (const tried of relaxedLines(line)) {
+    const { nodes } = searchLine(context, states, tried, limits.perLine)
+    const [nearest] = nodes
+      .map((node) => ({ node, differences: differences(node) }))
+      .toSorted((a, b) => a.differences - b.differences)
+    if (nearest !== undefined) return nearest.node
+  }
+  return rootNode(createLineSearch(context, line, 0), states[0] ?? [])
+}
+
+const entryOf = (
+  { vocabulary }: CheckContext,
+  entry: ObservedEntry,
+  index: number,
+  known?: Value,
+) => {
+  if (isCompleteEntry(entry)) return vocabulary.observedEntry(entry)
+  const term = entry.term ?? 0
+  return known !== undefined && field(known as FunctionValue, 'term') === term
+    ? known
+    : vocabulary.entry(term, vocabulary.unknownCommand(term, index))
+}
+
+const hasTerm = (log: SequenceValue, index: number, term: number | undefined): boolean =>
+  term === undefined || termAt(log, index) === term
+
+/**
+ * Returns the first `index` entries of a known log that has `term` at that index, or undefined. By
+ * the Log Matching Property, all such logs have the same prefix (§5.3).
+ */
+const knownPrefix = (
+  { recorded, properties }: CheckerState,
+  index: number,
+  term?: number,
+): SequenceValue | undefined => {
+  const logs = [properties.committed(), ...[...recorded.values()].flatMap(({ log = [] }) => log)]
+  const found = logs.find((log) => index <= log.length && hasTerm(log, index, term))
+  return found && prefix(found, index)
+}
+
+/** The maximum number of placeholder entries that one deviating line can add to a leader's log. */
+const MAX_PLACEHOLDER_ENTRIES = 1_000
+
+/** Extends a leader's log to `index` with entries from `term` whose commands are unknown. */
+const withOwnEntries = (
+  { spec, context: { vocabulary }, guessedTerms }: CheckerState,
+  log: SequenceValue,
+  index: number,
+  term: number,
+): SequenceValue => {
+  guessedTerms.add(term)
+  let grown = log
+  while (grown.length < index && grown.length < log.length + MAX_PLACEHOLDER_ENTRIES)
+    grown = spec.interner.append(
+      grown,
+      vocabulary.entry(term, vocabulary.unknownCommand(term, grown.length + 1)),
+    )
+  return grown
+}
+
+/** Returns the server's full log, updated to agree with the line's log fields. */
+const fullLogFromLine = (
+  checkerState: CheckerState,
+  fullLog: SequenceValue,
+  covered: number,
+  logged: ObservedState,
+  leaderTerm: number | undefined,
+): SequenceValue => {
+  const { interner } = checkerState.spec
+  const { log, logTail, lastLogIndex, logLength, lastLogTerm } = logged
+  const from = logTail?.from ?? covered + 1
+  const entries = logTail?.entries ?? log
+  if (entries !== undefined) {
+    const known = items(fullLog)
+    return entries.reduce<SequenceValue>(
+      (grown, entry, k) =>
+        interner.append(grown, entryOf(checkerState.context, entry, from + k, known[from + k - 1])),
+      from <= fullLog.length + 1
+        ? prefix(fullLog, from - 1)
+        : (knownPrefix(checkerState, from - 1) ?? fullLog),
+    )
+  }
+  const end = lastLogIndex ?? logLength ?? fullLog.length
+  const isPrefix = end === 0 || (end <= fullLog.length && hasTerm(fullLog, end, lastLogTerm))
+  if (isPrefix) return prefix(fullLog, end)
+  const known = knownPrefix(checkerState, end, lastLogTerm)
+  if (known !== undefined || leaderTerm === undefined) return known ?? fullLog
+  return (lastLogTerm ?? leaderTerm) === leaderTerm
+    ? withOwnEntries(checkerState, fullLog, end, leaderTerm)
+    : fullLog
+}
+
+const withFields = (
+  { interner }: CompiledSpec,
+  record: FunctionValue,
+  fields: Readonly<Record<string, Value | undefined>>,
+): Value =>
+  interner.fn(
+    record.domain,
+    record.domain.items.map((key, k) => fields[textOf(key) ?? ''] ?? (record.values[k] as Value)),
+  )
+
+/** Returns an entry or snapshot with its voter and learner sets replaced by the logged sets. */
+const withConfiguration = (
+  { spec, context }: CheckerState,
+  record: FunctionValue,
+  logged: ObservedConfiguration = {},
+): Value => {
+  const configuration = fieldOf(record, 'configuration') as FunctionValue
+  const { voters, newVoters, learners } = logged
+  const setOf = (ids: readonly ServerId[] | undefined) => ids && context.vocabulary.serverSet(ids)
+  const lists = { voters: setOf(voters), newVoters: setOf(newVoters), learners: setOf(learners) }
+  return withFields(spec, record, { configuration: withFields(spec, configuration, lists) })
+}
+
+/**
+ * If the log ends with an uncommitted configuration entry, replaces that entry's configuration with
+ * the logged one. Does nothing with ConfigurationAppliedLate, where the entry is not yet in effect.
+ */
+const withLastConfiguration = (
+  checkerState: CheckerState,
+  log: SequenceValue,
+  { commitIndex }: ServerView,
+  { configuration }: ObservedState,
+): SequenceValue =>
+  configuration !== undefined &&
+  !checkerState.context.options.ConfigurationAppliedLate &&
+  log.length > commitIndex &&
+  field(log.last as FunctionValue, 'configuration') !== undefined
+    ? checkerState.spec.interner.append(
+        log.parent,
+        withConfiguration(checkerState, log.last as FunctionValue, configuration),
+      )
+    : log
+
+/** The index and term of the last entry that a snapshot covers. */
+interface SnapshotEnd {
+  readonly index: number
+  readonly term: number
+}
+
+/**
+ * Returns the last entry that the logged snapshot covers. If the line omits lastIncludedTerm, the
+ * term must come from the known log, so the index is capped at that log's length.
+ */
+const snapshotEndOf = (
+  view: ServerView,
+  { lastIncludedIndex = lastIncluded(view), lastIncludedTerm }: ObservedSnapshot,
+  fullLog: SequenceValue,
+): SnapshotEnd => {
+  if (lastIncludedTerm !== undefined) return { index: lastIncludedIndex, term: lastIncludedTerm }
+  const index = Math.min(lastIncludedIndex, fullLog.length)
+  return { index, term: index === 0 ? 0 : (termAt(fullLog, index) as number) }
+}
+
+const snapshotFromLine = (
+  checkerState: CheckerState,
+  view: ServerView,
+  { index, term }: SnapshotEnd,
+  { configuration }: ObservedSnapshot,
+): Value => {
+  const fields = { lastIncludedIndex: index, lastIncludedTerm: term }
+  const record = withFields(checkerState.spec, view.snapshot as FunctionValue, fields)
+  return withConfiguration(checkerState, record as FunctionValue, configuration)
+}
+
+/** A server's variables before a deviating line and after the closest valid step. */
+interface ClosestStep {
+  readonly before: ServerView
+  readonly view: ServerView
+  /** The full log after that step. The recorded log is stale if several states were possible. */
+  readonly fullLog?: SequenceValue | undefined
+}
+
+/**
+ * Returns the logged role. If none is logged, returns Follower when the logged term is higher than
+ * the term after the closest valid step, and otherwise the role after that step.
+ */
+const roleFromLine = (view: ServerView, { role, currentTerm = 0 }: ObservedState) =>
+  role ?? (currentTerm > view.currentTerm ? 'Follower' : textOf(view.role))
+
+/**
+ * Returns variables that suit the logged role. They come from the closest valid step or from the
+ * previous state if either has that role. Otherwise, they are the role's initial values.
+ */
+const viewForRole = (
+  { context, initial }: CheckerState,
+  i: Value,
+  { view, before }: ClosestStep,
+  logged: ObservedState,
+  length: number,
+): ServerView => {
+  const role = roleFromLine(view, logged)
+  if (role === textOf(view.role)) return view
+  const { currentTerm } = view
+  if (role === textOf(before.role)) return { ...before, currentTerm }
+  const atStart = { ...context.viewOf(initial[0] ?? [], i), currentTerm }
+  const { interner, peersOf, withObserved } = context.vocabulary
+  if (role === 'Follower') return atStart
+  // A candidate or pre-candidate starts with its own vote.
+  if (role !== 'Leader') return { ...atStart, votesGranted: interner.set([i]) }
+  const peerNext = (peer: Value): readonly [string, number] => [textOf(peer) ?? '', length + 1]
+  const nextIndex = Object.fromEntries(peersOf(i).map(peerNext))
+  return { ...atStart, nextIndex: withObserved(atStart, { nextIndex }).nextIndex }
+}
+
+/** Returns the logged variables, completed with consistent values from the closest valid step. */
+const valuesFromLine = (
+  checkerState: CheckerState,
+  i: Value,
+  nearest: ClosestStep,
+  logged: ObservedState,
+) => {
+  const { view } = nearest
+  const { context, spec } = checkerState
+  const { interner } = spec
+  const { vocabulary, options } = context
+  const { snapshot = {} } = logged
+  const known =
+    nearest.fullLog ??
+    fullLogAfter(checkerState, i, view) ??
+    checkerState.withPlaceholderPrefix(view)
+  const isLeader = roleFromLine(view, logged) === 'Leader'
+  const fullLog = withLastConfiguration(
+    checkerState,
+    fullLogFromLine(
+      checkerState,
+      known,
+      snapshot.lastIncludedIndex ?? lastIncluded(view),
+      logged,
+      isLeader ? (logged.currentTerm ?? view.currentTerm) : undefined,
+    ),
+    view,
+    logged,
+  )
+  const covered = snapshotEndOf(view, snapshot, fullLog)
+  const log = covered.index === 0 ? fullLog : interner.sequence(items(fullLog).slice(covered.index))
+  // The specification assumes lastIncludedIndex <= lastApplied <= commitIndex <= last index.
+  const clamp = (least: number, value: number): number =>
+    Math.max(least, Math.min(value, covered.index + log.length))
+  const applied = clamp(covered.index, logged.lastApplied ?? view.lastApplied)
+  const commitIndex = clamp(applied, logged.commitIndex ?? view.commitIndex)
+  const isNewTerm = (logged.currentTerm ?? view.currentTerm) !== view.currentTerm
+  return {
+    ...vocabulary.withObserved(
+      {
+        ...viewForRole(checkerState, i, nearest, logged, fullLog.length),
+        votedFor: isNewTerm ? vocabulary.nil : view.votedFor,
+      },
+      logged,
+    ),
+    commitIndex,
+    lastApplied: applied,
+    log,
+    snapshot: snapshotFromLine(checkerState, view, covered, snapshot),
+    stored: options.AsynchronousStorage ? interner.sequence([log]) : view.stored,
+  }
+}
+
+/** Returns the fallback state: `state` with only the logged fields changed. */
+const withOnlyLoggedChanges = (
+  checkerState: CheckerState,
+  i: Value,
+  state: State,
+  logged: ObservedState,
+): State => {
+  const { viewOf, put, vocabulary, options } = checkerState.context
+  const view = viewOf(state, i)
+  const values = valuesFromLine(checkerState, i, { before: view, view }, logged)
+  const { commitIndex, lastApplied, log, snapshot } = values
+  const hasPendingWrites =
+    options.AsynchronousStorage && snapshot === view.snapshot && logged.durableIndex === undefined
+  const writes = log === view.log ? view.stored : vocabulary.interner.append(view.stored, log)
+  const stored = hasPendingWrites ? writes : values.stored
+  return put(state, i, {
+    ...vocabulary.withObserved(view, logged),
+    commitIndex,
+    lastApplied,
+    log,
+    snapshot,
+    stored,
+  })
+}
+
+/**
+ * Returns the line's logged state. If the line has no log fields but sends entries past the known
+ * end of the log, adds those entries as `logTail`, because a leader sends only entries that it has.
+ */
+const withSentEntries = (
+  { view }: SearchNode,
+  { state = {}, sent = [] }: TraceLine,
+): ObservedState => {
+  const { log, logTail, lastLogIndex, logLength } = state
+  if ((log ?? logTail ?? lastLogIndex ?? logLength) !== undefined) return state
+  for (const message of sent) {
+    if (!('entries' in message) || message.prevLogIndex === undefined) continue
+    const { prevLogIndex, entries = [] } = message
+    const end = lastIndex(view)
+    if (prevLogIndex <= end && prevLogIndex + entries.length > end)
+      return { ...state, logTail: { from: prevLogIndex + 1, entries } }
+  }
+  return state
+}
+
+const isOfKind = (message: FunctionValue, observed: ObservedMessage): boolean =>
+  'type' in observed &&
+  textOf(field(message, 'type')) === observed.type &&
+  textOf(field(message, 'dest')) === observed.dest
+
+/**
+ * Returns the server's state after a deviating line. As a side effect, records the message that the
+ * line received as sent.
+ *
+ * @param states the server's possible states before the line
+ */
+export const resynchronize = (
+  checkerState: CheckerState,
+  states: readonly State[],
+  line: TraceLine,
+): ResyncedState => {
+  const { context } = checkerState
+  assumeSent(checkerState, line)
+  const nearest = closestStep(checkerState, states, line)
+  const { server, view, sent } = nearest
+  const logged = withSentEntries(nearest, line)
+  const of: Observable = { view, configuration: () => context.configurations.of(nearest) }
+  const before = context.viewOf(states[0] ?? [], server)
+  const closest = () => ({ before, view, fullLog: fullLogAt(checkerState, nearest) })
+  const state = matchesState(of, logged)
+    ? nearest.state
+    : context.put(nearest.state, server, valuesFromLine(checkerState, server, closest(), logged))
+  const observed = (line.sent ?? []).flatMap((one) => {
+    const given = { source: line.server, ...one }
+    const expected = sent.find((message) => isOfKind(message, one))
+    return messageOf(context, given, expected ?? nearestSent(context, given)?.message) ?? []
+  })
+  const { log, logTail, lastLogIndex, logLength } = logged
+  return {
+    node: { ...nearest, state, view: context.viewOf(state, server) },
+    fallbackState: withOnlyLoggedChanges(
+      checkerState,
+      server,
+      checkerState.fallbackStates.get(line.server) ?? nearest.start,
+      logged,
+    ),
+    sent: observed,
+    isLogEndKnown: (log ?? logTail ?? lastLogIndex ?? logLength) !== undefined,
+  }
+}

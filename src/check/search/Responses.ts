@@ -1,0 +1,94 @@
+/**
+ * Narrows down the candidates for an AppendEntries response that was logged without its matchIndex.
+ * In a long run, thousands of earlier responses can match such a line. Most of them acknowledge
+ * nothing new and have the same effect on the leader, so one can represent them all.
+ */
+import type { ObservedMessage } from '../../trace/Observed.ts'
+import type { TraceLine } from '../../trace/RaftTrace.ts'
+import type { FunctionValue } from '../../tla/Embedding.ts'
+import { field, fieldOf, textOf } from '../observed/Records.ts'
+import { lastIndex, type ServerView } from '../observed/ServerView.ts'
+import type { CheckContext } from './CheckContext.ts'
+
+/**
+ * Returns the matchIndex that a response from `source` must exceed to give the receiver new
+ * information. Returns Infinity if the receiver is a follower or is in a different term.
+ */
+const knownMatchIndex = (view: ServerView, source: string, term: number): number => {
+  const role = textOf(view.role)
+  if (role === 'Follower' || view.currentTerm !== term) return Infinity
+  return role === 'Leader' ? (fieldOf(view.matchIndex as FunctionValue, source) as number) : 0
+}
+
+/**
+ * Returns the highest matchIndex that gives the receiver no new information in any of its candidate
+ * states. Returns undefined unless `observed` is a possibly successful AppendEntries response that
+ * has a source and a term but no matchIndex.
+ */
+export const staleAckThreshold = (
+  observed: ObservedMessage,
+  views: readonly ServerView[],
+): number | undefined => {
+  if (!('type' in observed) || observed.type !== 'AppendEntriesResponse') return undefined
+  const { source, term, success, matchIndex } = observed
+  if (source === undefined || term === undefined) return undefined
+  if (success === false || matchIndex !== undefined) return undefined
+  return Math.min(...views.map((view) => knownMatchIndex(view, source, term)))
+}
+
+/** How far back from the end of the log to probe for responses, one matchIndex at a time. */
+const maxProbedIndexes = 100
+
+/**
+ * Returns the sent responses that match one logged with every field except matchIndex. The result
+ * has every response that acknowledges something new, plus one that does not. Returns undefined if
+ * other fields are missing or the probe finds no stale response, so the caller must scan instead.
+ */
+export const matchingResponses = (
+  { sent, vocabulary }: CheckContext,
+  observed: ObservedMessage,
+  views: readonly ServerView[],
+): readonly FunctionValue[] | undefined => {
+  const known = staleAckThreshold(observed, views)
+  if (known === undefined || !('success' in observed)) return undefined
+  const found: FunctionValue[] = []
+  const last = Math.max(0, ...views.map(lastIndex))
+  for (let index = last; index >= Math.max(0, last - maxProbedIndexes); index--) {
+    const message = vocabulary.completeMessage(observed, { matchIndex: index })
+    if (message === undefined) return undefined
+    if (!sent.has(message)) continue
+    found.push(message)
+    if (index <= known) return found
+  }
+  return undefined
+}
+
+/**
+ * Returns true if a response acknowledges an index past the end of the leader's log. When both the
+ * log length and the response are ambiguous, such a response belongs to a different candidate
+ * state. Returns false for a response that was sent by a divergent line.
+ */
+export const exceedsLog = (
+  { sent }: CheckContext,
+  message: FunctionValue,
+  view: ServerView,
+): boolean =>
+  textOf(view.role) === 'Leader' &&
+  fieldOf(message, 'term') === view.currentTerm &&
+  ((field(message, 'matchIndex') ?? 0) as number) > lastIndex(view) &&
+  !sent.isDivergent(message)
+
+/**
+ * Infers a response's `success` and `matchIndex` from a line that logs an increase in the leader's
+ * matchIndex for the sender. Returns undefined if there is nothing to infer.
+ */
+export const inferAcknowledgment = (
+  observed: ObservedMessage,
+  { state }: TraceLine,
+  views: () => readonly ServerView[],
+) => {
+  const matchIndex = state?.matchIndex?.[observed.source ?? '']
+  if (matchIndex === undefined || 'matchIndex' in observed) return undefined
+  const known = staleAckThreshold(observed, views()) ?? Infinity
+  return matchIndex > known ? { success: true, matchIndex } : undefined
+}

@@ -1,0 +1,85 @@
+/**
+ * Handles leaders whose log is ambiguous. If a leader's line names no action, it may have appended
+ * one of several entries, such as a command or a session registration. The checker derives the
+ * leader's messages from one possible log, and switches logs if a follower receives other entries.
+ */
+import { commonLength, prefix, type SequenceValue } from '../../tla/Embedding.ts'
+import type { State } from '../../tla/Tla.ts'
+import type { TraceLine } from '../../trace/RaftTrace.ts'
+import { endsWith } from '../observed/Observation.ts'
+import { lastIndex } from '../observed/ServerView.ts'
+import { isCompleteEntry } from '../observed/Vocabulary.ts'
+import { isLeader } from '../search/Moves.ts'
+import type { SearchNode } from '../search/Path.ts'
+import { createLineSearch, rootNode } from '../search/CheckContext.ts'
+import { statesOf, fullLogOrPlaceholders, type CheckerState } from './CheckerState.ts'
+
+/** Marks a leader's term as ambiguous if its possible logs conflict, and unmarks it otherwise. */
+export const updateAmbiguousTerms = (
+  checkerState: CheckerState,
+  nodes: readonly SearchNode[],
+): void => {
+  const { ambiguousTerms } = checkerState
+  if (nodes.length === 1 && ambiguousTerms.size === 0) return
+  const leading = nodes.filter(isLeader)
+  const [longest, ...others] = leading
+    .map((node) => fullLogOrPlaceholders(checkerState, node))
+    .toSorted((a, b) => b.length - a.length)
+  const term = leading[0]?.view.currentTerm
+  if (longest === undefined || term === undefined) return
+  // Logs that are prefixes of the longest log do not conflict with it.
+  if (others.some((log) => commonLength(longest, log) < log.length)) {
+    ambiguousTerms.add(term)
+    checkerState.guessedTerms.add(term)
+  } else ambiguousTerms.delete(term)
+}
+
+/**
+ * Returns true if a line may depend on leader entries that the checker guessed, in which case a
+ * mismatch is inconclusive. Returns false if the line lowers the term, which no guess could
+ * explain.
+ *
+ * @param states the server's possible states before the line
+ */
+export const mayDependOnGuessedLog = (
+  checkerState: CheckerState,
+  { message, server, state }: TraceLine,
+  states = statesOf(checkerState, server),
+): boolean => {
+  const { guessedTerms, context } = checkerState
+  if (guessedTerms.size === 0) return false
+  const terms = states.map(
+    (one) => context.viewOf(one, context.vocabulary.server(server)).currentTerm,
+  )
+  if (terms.every((term) => term > (state?.currentTerm ?? Infinity))) return false
+  return [...terms, message?.term ?? 0].some((term) => guessedTerms.has(term))
+}
+
+/**
+ * Narrows an ambiguous leader's possible states to those whose logs agree with the entries that a
+ * follower received. This is sound because a leader never overwrites its entries (Figure 3).
+ */
+export const narrowLeaderStates = (checkerState: CheckerState, { message }: TraceLine): void => {
+  const { context, ambiguousTerms, states, lookaheadCache } = checkerState
+  if (ambiguousTerms.size === 0 || message === undefined || !('prevLogIndex' in message)) return
+  const { source, term = 0, prevLogIndex = 0, entries = [] } = message
+  if (source === undefined || !ambiguousTerms.has(term)) return
+  if (entries.length === 0 || !entries.every(isCompleteEntry)) return
+  const end = prevLogIndex + entries.length
+  const leader = createLineSearch(context, { server: source }, 0)
+  const logWithEntries = (state: State): SequenceValue | undefined => {
+    const node = rootNode(leader, state)
+    const isSender = isLeader(node) && node.view.currentTerm === term && lastIndex(node.view) >= end
+    return isSender ? fullLogOrPlaceholders(checkerState, node) : undefined
+  }
+  const before = statesOf(checkerState, source)
+  const fitting = before.filter((state) => {
+    const log = logWithEntries(state)
+    return log === undefined || endsWith(prefix(log, end), entries)
+  })
+  const logs = fitting.flatMap((state) => logWithEntries(state) ?? [])
+  if (logs.length === 0 || fitting.length === before.length) return
+  states.set(leader.i, fitting)
+  for (const log of logs) context.sent.keepLog(leader.i, term, log)
+  lookaheadCache.clear()
+}

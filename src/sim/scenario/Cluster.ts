@@ -1,0 +1,446 @@
+/**
+ * A cluster that is driven only by scenario commands, with no timers or randomness. Executing a
+ * command is a pure function that returns the next cluster state and the command's narration.
+ */
+import type { Either } from 'fp-ts/lib/Either.js'
+import { left, right } from 'fp-ts/lib/Either.js'
+import {
+  afterCrash,
+  diskAfter,
+  emptyDisk,
+  initialServer,
+  recover,
+  afterWrite,
+} from '../../raft/Disk.ts'
+import type { Event } from '../../raft/Event.ts'
+import type { Rules } from '../../raft/Actions.ts'
+import { mayCampaign } from '../../raft/LeaderElection.ts'
+import type { Message } from '../../raft/Message.ts'
+import type { Constants, Disk, Role, Server, ServerId } from '../../raft/Server.ts'
+import { durableIndex } from '../../raft/Storage.ts'
+import { defaultPolicy, type Outcome, step } from '../../raft/step.ts'
+import { lineOf, restartLine, sentIn } from '../../trace/observe.ts'
+import type { TraceLine } from '../../trace/RaftTrace.ts'
+import { boundaries, interrupt } from '../Crash.ts'
+import type { ScenarioCommand, CrashPoint, LeaderRequest, Selector } from './Command.ts'
+import { type StrikableRuleName, strikableRules } from './StrikableRule.ts'
+import { narrate } from './narrate.ts'
+import { noEffectReason } from './noEffectReason.ts'
+import { showLog, showMessage, showServers } from './show.ts'
+
+/** One machine of the cluster: a Raft server and its disk. */
+export interface Node {
+  readonly server: Server
+  readonly disk: Disk
+  readonly up: boolean
+  /** The number of times that the server's election timer has been reset. */
+  readonly timerResets: number
+}
+
+/** The state of a scenario's servers and network. */
+export interface Cluster {
+  readonly constants: Constants
+  readonly nodes: Readonly<Record<ServerId, Node>>
+  /** The messages in flight, in send order. */
+  readonly inFlight: readonly Message[]
+  /** The trace of the steps taken so far. */
+  readonly lines: readonly TraceLine[]
+  /** The safety rule that `strike` has disabled, if any. */
+  readonly disabledRule: StrikableRuleName | null
+}
+
+/** The cluster and narration after a command, or Left with the reason that the command failed. */
+export type CommandResult = Either<
+  string,
+  { readonly cluster: Cluster; readonly narration: readonly string[] }
+>
+
+const nodeOf = (cluster: Cluster, id: ServerId): Node | undefined =>
+  Object.hasOwn(cluster.nodes, id) ? cluster.nodes[id] : undefined
+
+const withNode = (cluster: Cluster, id: ServerId, node: Node): Cluster => ({
+  ...cluster,
+  nodes: { ...cluster.nodes, [id]: node },
+})
+
+const done = (cluster: Cluster, ...narration: readonly string[]): CommandResult =>
+  right({ cluster, narration })
+
+const unknownServer = (cluster: Cluster, id: ServerId): CommandResult =>
+  left(`unknown server ${id}; expected one of ${cluster.constants.servers.join(', ')}`)
+
+/** Returns a cluster in which every server is running and has an empty disk. */
+export const newCluster = (constants: Constants): Cluster => ({
+  constants,
+  nodes: Object.fromEntries(
+    constants.servers.map((id) => [
+      id,
+      {
+        server: initialServer(constants, id),
+        disk: emptyDisk(constants),
+        up: true,
+        timerResets: 0,
+      },
+    ]),
+  ),
+  inFlight: [],
+  lines: [],
+  disabledRule: null,
+})
+
+/** Returns the overrides that disable the `strike` command's rule, if there is one. */
+export const rulesOf = ({ disabledRule }: Cluster): Rules =>
+  disabledRule === null ? {} : strikableRules[disabledRule].without
+
+/** Returns the number of external effects before the Send that follows `sent` earlier sends. */
+const beforeSending = ({ effects }: Outcome, sent: number): number => {
+  let sends = 0
+  let done = 0
+  for (const { _tag } of effects) {
+    if (_tag === 'Send') sends += 1
+    if (sends > sent) return done
+    if (_tag === 'Persist' || _tag === 'Send') done += 1
+  }
+  return done
+}
+
+/** Returns the number of external effects that complete before the crash. */
+const boundaryOf = (outcome: Outcome, crash: CrashPoint): number => {
+  switch (crash._tag) {
+    case 'BeforePersisting':
+      return 0
+    case 'AfterPersisting':
+      return beforeSending(outcome, 0)
+    case 'AfterSending':
+      return Math.min(
+        crash.count === 0 ? beforeSending(outcome, 0) : beforeSending(outcome, crash.count - 1) + 1,
+        boundaries(outcome) - 1,
+      )
+  }
+}
+
+const CRASH_DESCRIPTIONS: Readonly<Record<CrashPoint['_tag'], string>> = {
+  BeforePersisting: 'crashes before persisting anything, so the step has no effect',
+  AfterPersisting: 'crashes after persisting its state, before sending any message',
+  AfterSending: 'crashes while sending its messages',
+}
+
+interface StepRequest {
+  readonly id: ServerId
+  readonly event: Event
+  readonly crash: CrashPoint | null
+  readonly opening: string
+}
+
+/** Has a running server handle an event, and crashes the server if the command says so. */
+const takeStep = (
+  cluster: Cluster,
+  { server: before, disk: diskBefore, timerResets }: Node,
+  { id, event, crash, opening }: StepRequest,
+): CommandResult => {
+  const { constants } = cluster
+  const rules = rulesOf(cluster)
+  const outcome = step(constants, before, event, defaultPolicy, rules)
+  const message = event._tag === 'Receive' ? event.message : null
+  if (outcome.labels.length === 0)
+    return done(cluster, `${opening}, with no effect: ${noEffectReason(constants, before, event)}`)
+  const disk = event._tag === 'WriteCompleted' ? afterWrite(diskBefore) : diskBefore
+  const {
+    completed,
+    disk: left,
+    sent,
+  } = crash === null
+    ? { completed: outcome, disk: diskAfter(disk, outcome.effects), sent: sentIn(outcome.effects) }
+    : interrupt(constants, before, disk, outcome, boundaryOf(outcome, crash), rules)
+  const after = completed?.server ?? before
+  const { effects = [], labels = [] } = completed ?? {}
+  const logged = { before, after, effects, labels }
+  const resets = effects.filter(({ _tag }) => _tag === 'ResetElectionTimer').length
+  const node = { server: after, disk: left, up: crash === null, timerResets: timerResets + resets }
+  return done(
+    {
+      ...withNode(cluster, id, node),
+      inFlight: [...cluster.inFlight, ...sent],
+      lines: completed === null ? cluster.lines : [...cluster.lines, lineOf(constants, logged)],
+    },
+    ...(completed === null ? [opening] : narrate(opening, message, { constants, ...logged, sent })),
+    ...(crash === null ? [] : [`  ${CRASH_DESCRIPTIONS[crash._tag]}`]),
+  )
+}
+
+const stepIfUp = (cluster: Cluster, request: StepRequest): CommandResult => {
+  const node = nodeOf(cluster, request.id)
+  if (node === undefined) return unknownServer(cluster, request.id)
+  return node.up
+    ? takeStep(cluster, node, request)
+    : left(`${request.id} is down; restart it first`)
+}
+
+const matches = (m: Message, { source, dest, type }: Selector): boolean =>
+  (source === null || m.source === source) &&
+  (dest === null || m.dest === dest) &&
+  (type === null || m.type === type)
+
+/** Returns the in-flight messages that match the selector, in send order. */
+export const select = (cluster: Cluster, selector: Selector): readonly Message[] => {
+  const all = cluster.inFlight.filter((m) => matches(m, selector))
+  if (selector.which === 'all') return all
+  return all.slice(...(selector.which === 'first' ? [0, 1] : [-1]))
+}
+
+/** Returns the in-flight messages without one copy of `m`. */
+const without = (inFlight: readonly Message[], m: Message): readonly Message[] => {
+  const at = inFlight.indexOf(m)
+  return at < 0 ? inFlight : inFlight.toSpliced(at, 1)
+}
+
+const deliver = (cluster: Cluster, message: Message, crash: CrashPoint | null): CommandResult => {
+  const { source, dest } = message
+  const taken = { ...cluster, inFlight: without(cluster.inFlight, message) }
+  const opening = `${dest} receives from ${source}: ${showMessage(message)}`
+  if (nodeOf(cluster, dest)?.up !== true)
+    return done(
+      taken,
+      `${dest} is down and misses a message from ${source}: ${showMessage(message)}`,
+    )
+  return stepIfUp(taken, { id: dest, event: { _tag: 'Receive', message }, crash, opening })
+}
+
+/** Returns the error for a selector that matches nothing, listing the messages in flight. */
+export const noSuchMessage = (cluster: Cluster): string =>
+  `no matching message is in flight; the network contains:\n${messages(cluster).join('\n')}`
+
+const messages = ({ inFlight }: Cluster): readonly string[] =>
+  inFlight.length === 0
+    ? ['no messages in flight']
+    : inFlight.map((m) => `${m.source} -> ${m.dest}: ${showMessage(m)}`)
+
+const restart = (cluster: Cluster, id: ServerId): CommandResult => {
+  const node = nodeOf(cluster, id)
+  if (node === undefined) return unknownServer(cluster, id)
+  const disk = afterCrash(node.disk)
+  const server = recover(cluster.constants, id, disk)
+  const narration = `${id} restarts as a follower and recovers currentTerm ${server.currentTerm}, votedFor ${server.votedFor ?? 'none'}, log ${showLog(server.log)}`
+  return done(
+    {
+      ...withNode(cluster, id, { server, disk, up: true, timerResets: node.timerResets + 1 }),
+      lines: [...cluster.lines, restartLine(cluster.constants, node.server, server)],
+    },
+    narration,
+  )
+}
+
+/** Disables a safety rule. Only one can be disabled, so that a violation has a single cause. */
+const strike = (cluster: Cluster, line: StrikableRuleName): CommandResult => {
+  if (cluster.disabledRule !== null)
+    return left(`${cluster.disabledRule} is already disabled; a run can disable only one rule`)
+  const { prefix, condition } = strikableRules[line]
+  return done({ ...cluster, disabledRule: line }, `rule disabled: ${prefix} ${condition}`)
+}
+
+const crash = (cluster: Cluster, id: ServerId): CommandResult => {
+  const node = nodeOf(cluster, id)
+  if (node === undefined) return unknownServer(cluster, id)
+  return done(withNode(cluster, id, { ...node, up: false }), `${id} crashes`)
+}
+
+const ROLES: Readonly<Record<Role['_tag'], string>> = {
+  Follower: 'follower',
+  PreCandidate: 'pre-candidate',
+  Candidate: 'candidate',
+  Leader: 'leader',
+}
+
+/** Describes how much of the log is durable, or returns '' if the server tracks no writes. */
+const onDisk = (server: Server): string =>
+  server.stored.length === 0 ? '' : `, on disk through index ${durableIndex(server)}`
+
+const show = (cluster: Cluster, ids: readonly ServerId[]): CommandResult => {
+  const chosen = ids.length === 0 ? cluster.constants.servers : ids
+  const unknownId = chosen.find((id) => nodeOf(cluster, id) === undefined)
+  if (unknownId !== undefined) return unknownServer(cluster, unknownId)
+  const rows = chosen.map((id) => {
+    const node = nodeOf(cluster, id)
+    const { server, up } = node ?? { server: initialServer(cluster.constants, id), up: false }
+    const role = up ? ROLES[server.role._tag] : 'down'
+    return [
+      id,
+      `term ${server.currentTerm}`,
+      role,
+      `commit ${server.commitIndex}`,
+      showLog(server.log) + onDisk(server),
+    ]
+  })
+  const widths = [0, 1, 2, 3].map((k) => Math.max(...rows.map((row) => row[k]?.length ?? 0)))
+  return done(
+    cluster,
+    ...rows.map((row) => row.map((cell, k) => cell.padEnd(widths[k] ?? 0)).join('  ')),
+  )
+}
+
+const describeEach = (chosen: readonly Message[], verb: string): readonly string[] =>
+  chosen.map((m) => `${verb} ${m.source} -> ${m.dest}: ${showMessage(m)}`)
+
+/** A command that takes one step. Run.ts creates the cluster and expands the other commands. */
+export type AtomicCommand = Exclude<
+  ScenarioCommand,
+  CommandOf<'Cluster' | 'DeliverAll' | 'Exchange'>
+>
+
+type CommandOf<Tag extends ScenarioCommand['_tag']> = Extract<
+  ScenarioCommand,
+  { readonly _tag: Tag }
+>
+
+const describeRequest = (id: ServerId, request: LeaderRequest): string => {
+  switch (request._tag) {
+    case 'RegisterClient':
+      return `${id} is asked to open a client session`
+    case 'SessionRequest':
+      return `${id} receives command ${request.value} as request ${request.sequenceNum} of session ${request.clientId}`
+    case 'TransferLeadership':
+      return `${id} is asked to transfer leadership to ${request.to}`
+    case 'ChangeConfiguration':
+      return `${id} is asked to change the voters to ${showServers(request.newVoters)}`
+    case 'AddLearner':
+      return `${id} is asked to add learner ${request.server}`
+    case 'RemoveLearner':
+      return `${id} is asked to remove learner ${request.server}`
+    case 'AddServer':
+      return `${id} is asked to add ${request.server}`
+    case 'RemoveServer':
+      return `${id} is asked to remove ${request.server}`
+    case 'StartRound':
+      return `${id} is asked to start a catch-up round for ${request.server}`
+  }
+}
+
+interface Trigger {
+  readonly opening: string
+  readonly event: Event
+}
+
+const contactTimeout = (id: ServerId, isLeader: boolean): Trigger =>
+  isLeader
+    ? {
+        opening: `${id} has not heard from a quorum for an election timeout`,
+        event: { _tag: 'QuorumContactTimeout' },
+      }
+    : {
+        opening: `${id} has not heard from a leader for the minimum election timeout`,
+        event: { _tag: 'LeaderContactTimeout' },
+      }
+
+/** Returns the event that a command triggers, and the first line of its narration. */
+export const triggerOf = (
+  cluster: Cluster,
+  command: CommandOf<
+    | 'Timeout'
+    | 'Heartbeat'
+    | 'Lapse'
+    | 'Abort'
+    | 'Snapshot'
+    | 'Read'
+    | 'Expire'
+    | 'Write'
+    | 'Client'
+    | 'Ask'
+  >,
+): Trigger => {
+  const { id } = command
+  switch (command._tag) {
+    case 'Timeout': {
+      const server = nodeOf(cluster, id)?.server
+      const prefix =
+        !cluster.constants.options.PreVote &&
+        server !== undefined &&
+        server.role._tag !== 'Leader' &&
+        mayCampaign(cluster.constants, server)
+      const opening = `${id} times out${prefix ? ' and starts an election' : ''}`
+      return { opening, event: { _tag: 'ElectionTimeout' } }
+    }
+    case 'Heartbeat':
+      return { opening: `${id} sends heartbeats`, event: { _tag: 'HeartbeatTimeout' } }
+    case 'Lapse':
+      return contactTimeout(id, nodeOf(cluster, id)?.server.role._tag === 'Leader')
+    case 'Abort':
+      return {
+        opening: `${id} has waited an election timeout for the leadership transfer`,
+        event: { _tag: 'TransferTimeout' },
+      }
+    case 'Snapshot':
+      return { opening: `${id} compacts its log`, event: { _tag: 'TakeSnapshot' } }
+    case 'Read':
+      return { opening: `${id} receives a read-only query`, event: { _tag: 'Read' } }
+    case 'Write':
+      return { opening: `${id} completes a disk write`, event: { _tag: 'WriteCompleted' } }
+    case 'Expire':
+      return { opening: `${id} reaches the end of its lease`, event: { _tag: 'LeaseTimeout' } }
+    case 'Client': {
+      const opening = `${id} receives client command ${command.value}`
+      return { opening, event: { _tag: 'ClientRequest', value: command.value } }
+    }
+    case 'Ask':
+      return { opening: describeRequest(id, command.request), event: command.request }
+  }
+}
+
+/** Delivers the first of the selected in-flight messages, or drops or duplicates all of them. */
+const handleMessages = (
+  cluster: Cluster,
+  command: CommandOf<'Deliver' | 'Drop' | 'Duplicate'>,
+): CommandResult => {
+  const chosen = select(cluster, command.selector)
+  const [first] = chosen
+  if (first === undefined) return left(noSuchMessage(cluster))
+  const { inFlight } = cluster
+  switch (command._tag) {
+    case 'Deliver':
+      return deliver(cluster, first, command.crash)
+    case 'Drop':
+      return done(
+        { ...cluster, inFlight: chosen.reduce(without, inFlight) },
+        ...describeEach(chosen, 'lost'),
+      )
+    case 'Duplicate':
+      return done(
+        { ...cluster, inFlight: [...inFlight, ...chosen] },
+        ...describeEach(chosen, 'duplicated'),
+      )
+  }
+}
+
+/** Executes one atomic command. Returns Left with an error message if it cannot be executed. */
+export const perform = (cluster: Cluster, command: AtomicCommand): CommandResult => {
+  switch (command._tag) {
+    case 'Timeout':
+    case 'Heartbeat':
+    case 'Lapse':
+    case 'Abort':
+    case 'Snapshot':
+    case 'Read':
+    case 'Expire':
+    case 'Write':
+    case 'Client':
+    case 'Ask':
+      return stepIfUp(cluster, {
+        id: command.id,
+        crash: command.crash,
+        ...triggerOf(cluster, command),
+      })
+    case 'Deliver':
+    case 'Drop':
+    case 'Duplicate':
+      return handleMessages(cluster, command)
+    case 'Crash':
+      return crash(cluster, command.id)
+    case 'Restart':
+      return restart(cluster, command.id)
+    case 'Strike':
+      return strike(cluster, command.line)
+    case 'Show':
+      return show(cluster, command.ids)
+    case 'Messages':
+      return done(cluster, ...messages(cluster))
+  }
+}

@@ -1,0 +1,78 @@
+/**
+ * Memoizes an evaluation by the sequence of values that it reads. If the cache misses too often or
+ * the node budget runs out, the evaluation permanently falls back to unmemoized code.
+ */
+import type { State } from '../compile/CompiledSpec.ts'
+import type { ReadRecorder } from './Recorder.ts'
+import { add, createTrie, find } from './Trie.ts'
+
+export interface Memoized<L> {
+  /** Returns the result for the row that starts at `offset` in `rows`. */
+  at: (rows: Int32Array, offset: number) => L
+  isPlain: () => boolean
+}
+
+/** The memory budget that all of a memo's evaluations share. */
+export interface MemoBudget {
+  /** The number of trie nodes that may still be allocated. */
+  nodes: number
+}
+
+export interface Evaluation<L> {
+  readonly recorder: ReadRecorder
+  readonly budget: MemoBudget
+  /** Decodes a row into the current state and, for an action predicate, the next state. */
+  readonly decode: (rows: Int32Array, offset: number) => readonly [State, State]
+  /** Evaluates with recording code. The result must depend only on the recorded reads. */
+  readonly recorded: (state: State, next: State) => L
+  /** Evaluates without recording or caching. */
+  readonly plain: (rows: Int32Array, offset: number) => L
+}
+
+/** The number of cache misses between checks of the miss rate. */
+const missesPerCheck = 512
+/** Memoization is abandoned if there are fewer lookups than this per cache miss. */
+const minLookupsPerMiss = 5
+
+/** Returns a memoized form of `evaluation`, backed by its own trie of reads. */
+export const createMemoized = <L>(evaluation: Evaluation<L>): Memoized<L> => {
+  const { recorder, budget, decode, recorded, plain } = evaluation
+  let trie = createTrie<L>()
+  let lookups = 0
+  let misses = 0
+  let isPlain = false
+
+  const checkMissRate = (): void => {
+    if (budget.nodes <= 0 || (misses >= missesPerCheck && misses * minLookupsPerMiss > lookups)) {
+      isPlain = true
+      budget.nodes += trie.nodes
+      trie = createTrie()
+    }
+    if (misses >= missesPerCheck) {
+      lookups = 0
+      misses = 0
+    }
+  }
+  const evaluate = (rows: Int32Array, offset: number): L => {
+    const states = decode(rows, offset)
+    let result: L | undefined
+    const reads = recorder.record({ rows, offset }, states, () => {
+      result = recorded(...states)
+    })
+    const before = trie.nodes
+    if (reads !== undefined) add(trie, reads, result as L)
+    budget.nodes -= trie.nodes - before
+    misses++
+    checkMissRate()
+    return result as L
+  }
+  return {
+    isPlain: () => isPlain,
+    at: (rows, offset) => {
+      if (isPlain) return plain(rows, offset)
+      lookups++
+      const known = find(trie, rows, offset)
+      return known === undefined ? evaluate(rows, offset) : known
+    },
+  }
+}

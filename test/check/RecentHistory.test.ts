@@ -1,0 +1,185 @@
+import test from 'ava'
+import { createChecker } from '../../src/check/Checker.ts'
+import { compileRaftSpec } from '../../src/check/RaftModel.ts'
+import {
+  withRecentHistory,
+  type ExplainedHistory,
+  type RecentHistory,
+} from '../../src/check/RecentHistory.ts'
+import type { TraceHeader, TraceLine } from '../../src/trace/RaftTrace.ts'
+import { raftSpecification } from '../../src/check/raftSpecification.ts'
+
+const servers = ['s1', 's2', 's3']
+const header: TraceHeader = { format: 'raft-trace', version: 1, servers }
+
+const checkerOf = async (most: number) => {
+  const spec = compileRaftSpec(await raftSpecification(), header)
+  return withRecentHistory(createChecker(spec, header), spec, header, most)
+}
+
+const recentOf = async (lines: readonly TraceLine[], most = 100): Promise<RecentHistory> => {
+  const checker = await checkerOf(most)
+  const verdicts = lines.map((line, k) => checker.line(line, k + 2))
+  return checker.recent(verdicts.at(-1) !== undefined)
+}
+
+const envelope = { source: 's1', dest: 's2', term: 1 } as const
+const request = {
+  ...{ type: 'RequestVoteRequest', ...envelope, lastLogIndex: 0, lastLogTerm: 0 },
+  leadershipTransfer: false,
+} as const
+const vote = {
+  ...{ type: 'RequestVoteResponse', source: 's2', dest: 's1', term: 1 },
+  voteGranted: true,
+} as const
+
+const election: readonly TraceLine[] = [
+  { server: 's1', action: 'Timeout' },
+  { server: 's1', action: 'RequestVote', sent: [request, { ...request, dest: 's3' }] },
+  { server: 's2', action: 'HandleRequestVoteRequest', message: request },
+  { server: 's1', action: 'HandleRequestVoteResponse', message: vote, state: { role: 'Leader' } },
+]
+
+test('each recorded step has its line number, its actions, and the state before and after', async (t) => {
+  const { steps } = await recentOf(election)
+  t.deepEqual(
+    steps.map(({ line, server, actions, before, after }) => [
+      ...[line, server, actions.join(' '), before.role, after?.role, after?.currentTerm],
+    ]),
+    [
+      [2, 's1', 'Timeout', 'Follower', 'Candidate', 1],
+      [3, 's1', 'RequestVote', 'Candidate', 'Candidate', 1],
+      [4, 's2', 'UpdateTerm HandleRequestVoteRequest', 'Follower', 'Follower', 1],
+      [5, 's1', 'HandleRequestVoteResponse BecomeLeader', 'Candidate', 'Leader', 1],
+    ],
+  )
+  t.is(steps[2]?.logged, JSON.stringify(election[2]))
+  t.is(steps[2]?.after?.variables['votedFor'], '"s1"')
+})
+
+test('a message links its logged or inferred send to its receive, or is still in flight', async (t) => {
+  const { messages } = await recentOf(election)
+  const toOther = { ...request, dest: 's3' }
+  t.deepEqual(messages, [
+    { type: request.type, from: 's1', to: 's2', message: request, sentAt: 1, receivedAt: 2 },
+    { type: vote.type, from: 's2', to: 's1', message: vote, sentAt: 2, receivedAt: 3 },
+    { type: request.type, from: 's1', to: 's3', message: toOther, sentAt: 1 },
+  ])
+})
+
+test('a request whose entries were not logged is linked to the last send of the same type', async (t) => {
+  const entry = { term: 1, value: 'x' }
+  const append = {
+    ...{ type: 'AppendEntriesRequest', ...envelope, prevLogIndex: 0, prevLogTerm: 0 },
+    ...{ entries: [entry], leaderCommit: 0, readRound: 0 },
+  } as const
+  const { messages, steps } = await recentOf([
+    ...election,
+    { server: 's1', action: 'ClientRequest', args: { v: 'x' } },
+    { server: 's1', action: 'AppendEntries' },
+    { server: 's2', action: 'HandleAppendEntriesRequest', message: append },
+  ])
+  t.like(messages[2], { type: 'AppendEntriesRequest', sentAt: 5, receivedAt: 6 })
+  t.like(steps[6]?.after, { lastEntries: [entry], entriesBefore: 0, sureUpTo: 1 })
+})
+
+test('only the last steps are recorded, but the current state of every server is available', async (t) => {
+  const { steps, messages, now } = await recentOf(election, 1)
+  t.deepEqual(
+    steps.map(({ line }) => line),
+    [5],
+  )
+  t.deepEqual(messages, [{ type: vote.type, from: 's2', to: 's1', message: vote, receivedAt: 0 }])
+  t.deepEqual(
+    Object.entries(now).map(([id, { role }]) => `${id} ${role}`),
+    ['s1 Leader', 's2 Follower', 's3 Follower'],
+  )
+})
+
+test('a line that matches no action has no resulting state, and its JSON is truncated', async (t) => {
+  const long = 'x'.repeat(10_000)
+  const { steps } = await recentOf([{ server: 's3', action: 'BecomeLeader', note: long }])
+  t.deepEqual(steps[0]?.actions, ['BecomeLeader'])
+  t.is(steps[0]?.after, undefined)
+  t.true((steps[0]?.logged.length ?? 0) < 2_100)
+})
+
+test('a recorded step reports the number of possible states', async (t) => {
+  const { steps } = await recentOf([{ server: 's1', action: 'Timeout' }, { server: 's1' }])
+  t.is(steps[0]?.states, 1)
+  t.true((steps[1]?.states ?? 0) > 1)
+})
+
+test('restoring a checkpoint discards the steps recorded after it', async (t) => {
+  const checker = await checkerOf(10)
+  checker.line({ server: 's1', action: 'Timeout' }, 2)
+  const saved = checker.save()
+  checker.line({ server: 's2', action: 'Timeout' }, 2)
+  saved.restore()
+  t.deepEqual(
+    checker.recent(false).steps.map(({ server }) => server),
+    ['s1'],
+  )
+})
+
+test('the divergence that came latest is reported even after backtracking', async (t) => {
+  const checker = await checkerOf(10)
+  const saved = checker.save()
+  checker.line({ server: 's1', action: 'Timeout' }, 2)
+  checker.line({ server: 's1', action: 'BecomeLeader' }, 3)
+  saved.restore()
+  checker.line({ server: 's2', action: 'BecomeLeader' }, 2)
+  t.deepEqual(
+    checker.recent(true).steps.map(({ server, line }) => [server, line]),
+    [
+      ['s1', 2],
+      ['s1', 3],
+    ],
+  )
+  t.is(checker.recent(true).now['s1']?.role, 'Candidate')
+})
+
+/** Returns each action that was tried at a step, as its name followed by its false conjuncts. */
+const triedAt = (recent: ExplainedHistory, step: number) =>
+  recent.steps[step]?.tried.map(({ action }, k) => [
+    action,
+    ...recent
+      .conjuncts(step, k)
+      .filter(({ holds }) => !holds)
+      .map(({ text }) => text),
+  ])
+
+test('each recorded step lists the attempted actions and their conjuncts', async (t) => {
+  const checker = await checkerOf(10)
+  const lines = [
+    ...election,
+    { server: 's1', action: 'AdvanceCommitIndex', args: { N: 1 } } as const,
+  ]
+  const verdicts = lines.map((line, k) => checker.line(line, k + 2)?.verdict)
+  t.deepEqual(verdicts, [undefined, undefined, undefined, undefined, 'diverges'])
+  const recent = checker.recent(true)
+  t.deepEqual(triedAt(recent, 1), [['RequestVote']])
+  t.deepEqual(triedAt(recent, 2), [['UpdateTerm'], ['HandleRequestVoteRequest']])
+  t.deepEqual(triedAt(recent, 3), [['HandleRequestVoteResponse'], ['BecomeLeader']])
+  t.deepEqual(recent.steps[4]?.tried[0], {
+    action: 'AdvanceCommitIndex',
+    given: { i: 's1', N: '1' },
+  })
+  t.deepEqual(triedAt(recent, 4)?.[0]?.slice(0, 2), ['AdvanceCommitIndex', 'N <= LastIndex(i)'])
+})
+
+test('variables and entries that differ between possible states are marked as uncertain', async (t) => {
+  const { steps } = await recentOf([
+    ...election,
+    { server: 's1', action: 'ClientRequest' },
+    { server: 's1', action: 'AppendEntries' },
+    { server: 's1' },
+  ])
+  t.deepEqual(steps[4]?.after?.lastEntries, [{ term: 1, value: '?' }])
+  t.deepEqual(steps[4]?.after?.unsure, [])
+  t.deepEqual(steps[4]?.tried, [{ action: 'ClientRequest', given: { i: 's1', v: '?' } }])
+  t.deepEqual(steps[5]?.tried, [])
+  t.true(steps[6]?.after?.unsure.includes('role'))
+  t.true((steps[6]?.after?.lastEntries.length ?? 0) > 1)
+  t.is(steps[6]?.after?.sureUpTo, 1)
+})

@@ -1,0 +1,62 @@
+/** Fuzzes resynchronization: no well-formed trace line may crash the checker. */
+import test from 'ava'
+import { createChecker } from '../../../src/check/Checker.ts'
+import { tolerating } from '../../../src/check/deviations/TolerantChecker.ts'
+import { safetyRuleNames } from '../../../src/check/deviations/SafetyRules.ts'
+import { propertyNames } from '../../../src/check/state/Properties.ts'
+import { createSpecCache } from '../../../src/check/RaftModel.ts'
+import { raftSpecification } from '../../../src/check/raftSpecification.ts'
+import { draw, seeded } from '../../../src/sim/Random.ts'
+import { TraceLine } from '../../../src/trace/RaftTrace.ts'
+import { membershipRun } from '../partialRuns.ts'
+
+const RUNS = 40
+const servers = ['s1', 's2', 's3']
+const roles = ['Leader', 'Follower', 'Candidate']
+
+type RandomInt = (of: number) => number
+
+/** Returns a JSON value with some parts randomly changed or removed. */
+const distorted = (value: unknown, randomInt: RandomInt): unknown => {
+  const isLeftAlone = randomInt(7) > 0
+  if (Array.isArray(value)) {
+    const items = value.map((item) => distorted(item, randomInt))
+    return isLeftAlone ? items : items.slice(0, -1)
+  }
+  if (typeof value === 'object' && value !== null)
+    return Object.fromEntries(
+      Object.entries(value).flatMap(([key, part]) =>
+        randomInt(14) > 0 ? [[key, distorted(part, randomInt)]] : [],
+      ),
+    )
+  if (isLeftAlone) return value
+  if (typeof value === 'number') return [0, 1, value + 1, value + 7, 1_000_000][randomInt(5)]
+  if (typeof value === 'boolean') return !value
+  const names = [servers, roles].find((list) => list.includes(String(value)))
+  return names === undefined ? value : names[randomInt(names.length)]
+}
+
+test('randomly distorted lines never crash the checker', async (t) => {
+  const specFor = createSpecCache(await raftSpecification())
+  let state = seeded(1)
+  const randomInt: RandomInt = (of) => {
+    const [drawn, next] = draw(state, of)
+    state = next
+    return drawn
+  }
+  let distortions = 0
+  for (let run = 1; run <= RUNS; run++) {
+    const { header, steps } = membershipRun(run)
+    const checker = tolerating(createChecker(specFor(header), header), [
+      ...propertyNames,
+      ...safetyRuleNames,
+    ])
+    steps.forEach(({ line }, k) => {
+      const other = { ...(distorted(line, randomInt) as TraceLine), server: line.server }
+      const isOther = randomInt(10) === 0 && TraceLine.is(other)
+      if (isOther) distortions++
+      checker.line(isOther ? other : line, k + 2)
+    })
+  }
+  t.true(distortions > RUNS)
+})

@@ -1,0 +1,101 @@
+/**
+ * An omitted field means "not observed". Removing fields from a conforming trace may make it
+ * inconclusive, but must never make it diverge.
+ */
+import test from 'ava'
+import { draw, seeded } from '../../src/sim/Random.ts'
+import { defaultConfig, type SimulationConfig } from '../../src/sim/Config.ts'
+import { headerOf, simulate } from '../../src/sim/Simulation.ts'
+import { optionsNamed } from '../../src/raft/Server.ts'
+import type { TraceLine } from '../../src/trace/RaftTrace.ts'
+import { raftSpecification } from '../../src/check/raftSpecification.ts'
+import { createTraceChecker, type InMemoryTrace } from './testTraces.ts'
+
+const OPTIONS: readonly (readonly string[])[] = [
+  [],
+  ['ConflictHint', 'LeaderNoOp'],
+  ['PreVote'],
+  ['PreVote', 'CheckQuorum', 'LeadershipTransfer'],
+  ['Compaction', 'LeaderNoOp'],
+  ['JointConsensus', 'CatchUp'],
+  ['SingleServerChanges', 'LeaderNoOp'],
+  ['ReadIndex'],
+  ['ReadIndex', 'LeaseRead', 'CheckQuorum', 'PreVote'],
+  ['AsynchronousStorage'],
+  ['ClientSessions', 'Compaction'],
+  ['Compaction', 'SingleServerChanges', 'LeaderNoOp', 'PreVote', 'CheckQuorum'],
+]
+
+const runOf = (seed: number): InMemoryTrace => {
+  const names = OPTIONS[seed % OPTIONS.length] ?? []
+  const changes = names.includes('JointConsensus') || names.includes('SingleServerChanges')
+  const config: SimulationConfig = {
+    ...defaultConfig,
+    ...{ servers: changes ? 5 : 3, voters: 3, changes: changes ? 3 : 0 },
+    ...{ steps: 200, seed, loss: 0.05, duplicate: 0.05, crash: 0.01 },
+    transfers: names.includes('LeadershipTransfer') ? 1 : 0,
+    options: optionsNamed(names),
+  }
+  return {
+    header: headerOf(config, { name: 'simulator' }),
+    lines: [...simulate(config)].map(({ line }) => line),
+  }
+}
+
+/** Decides whether to omit a field, either per occurrence or once for all fields with that name. */
+type Drops = (name: string) => boolean
+
+const dropping = (seed: number, percent: number, perField: boolean): Drops => {
+  let rng = seeded(seed)
+  const byName = new Map<string, boolean>()
+  const draws = (): boolean => {
+    const [n, next] = draw(rng, 100)
+    rng = next
+    return n < percent
+  }
+  return (name) => {
+    const known = perField ? byName.get(name) : undefined
+    const dropped = known ?? draws()
+    byName.set(name, dropped)
+    return dropped
+  }
+}
+
+/** The fields that are never omitted, because they identify the server or the message. */
+const kept: ReadonlySet<string> = new Set(['server', 'type', 'source', 'dest'])
+
+const without = <A extends object>(given: A, drops: Drops): A =>
+  Object.fromEntries(Object.entries(given).filter(([name]) => kept.has(name) || !drops(name))) as A
+
+const thinned = (line: TraceLine, drops: Drops): TraceLine => {
+  const { message, state, sent, args, ...named } = line
+  const remaining = without(named, drops)
+  return {
+    ...remaining,
+    ...(args && (remaining.action ?? remaining.actions) && !drops('args') && { args }),
+    ...(message && { message: without(message, drops) }),
+    ...(state && !drops('state') && { state: without(state, drops) }),
+    ...(sent && !drops('sent') && { sent: sent.map((one) => without(one, drops)) }),
+  }
+}
+
+const RUNS = 48
+
+for (const [percent, conforming] of [
+  [10, 0.95],
+  [33, 0.5],
+  [50, 0.2],
+] as const)
+  test(`no run diverges with ${percent} percent of its fields omitted`, async (t) => {
+    const check = createTraceChecker(await raftSpecification())
+    let conforms = 0
+    for (let seed = 1; seed <= RUNS; seed++)
+      for (const perField of [true, false]) {
+        const { header, lines } = runOf(seed)
+        const drops = dropping(seed, percent, perField)
+        const verdict = check({ header, lines: lines.map((line) => thinned(line, drops)) })
+        if (verdict.verdict === 'conforms') conforms++
+        t.not(verdict.verdict, 'diverges', `seed ${seed}, ${perField ? 'fields' : 'values'}`)
+      }
+    t.true(conforms >= conforming * 2 * RUNS, `only ${conforms} of ${2 * RUNS} runs conform`)
+  })

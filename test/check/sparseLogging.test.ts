@@ -1,0 +1,38 @@
+/** Valid traces with sparse logging, which leave the checker to infer most of each step. */
+import test from 'ava'
+import type { ObservedMessage } from '../../src/trace/Observed.ts'
+import type { TraceLine } from '../../src/trace/RaftTrace.ts'
+import { raftSpecification } from '../../src/check/raftSpecification.ts'
+import { checkTrace } from '../../src/report/checkTrace.ts'
+import { createTraceChecker, validTrace } from './testTraces.ts'
+
+const envelopeOnly = ({ message, state: _, sent: __, ...line }: TraceLine): TraceLine => {
+  if (message === undefined || !('type' in message)) return line
+  const { type, source, dest, term } = message
+  return { ...line, message: { type, source, dest, term } as ObservedMessage }
+}
+
+test('an inferred action is counted in coverage once a later line confirms it', async (t) => {
+  const vote = { type: 'RequestVoteResponse', source: 's2', dest: 's1', term: 1, voteGranted: true }
+  const { explanation } = await checkTrace(
+    [
+      { format: 'raft-trace', version: 1, servers: ['s1', 's2', 's3'] },
+      { server: 's1', actions: ['Timeout', 'RequestVote'] },
+      { server: 's2', action: 'HandleRequestVoteRequest', sent: [vote] },
+      { server: 's1', action: 'HandleRequestVoteResponse', message: vote },
+      { server: 's1', action: 'AppendEntries' },
+    ]
+      .map((line) => JSON.stringify(line))
+      .join('\n'),
+  )
+  t.regex(explanation, /actions .*BecomeLeader 1,/)
+})
+
+test("a wrong guess about the leader's log is inconclusive instead of a violation", async (t) => {
+  const { header, lines } = validTrace(15)
+  const verdict = createTraceChecker(await raftSpecification())({
+    header,
+    lines: lines.map(envelopeOnly),
+  })
+  t.is(verdict.verdict, 'undecided')
+})

@@ -1,0 +1,170 @@
+/**
+ * Generates valid traces and corrupted copies of them, and runs the checker on in-memory traces.
+ */
+import { createChecker } from '../../src/check/Checker.ts'
+import type { Verdict } from '../../src/check/Verdict.ts'
+import { createSpecCache } from '../../src/check/RaftModel.ts'
+import type { Constants, Server } from '../../src/raft/Server.ts'
+import { configurationOf } from '../../src/raft/ServerConfiguration.ts'
+import { constantsOf, defaultConfig, type SimulationConfig } from '../../src/sim/Config.ts'
+import { draw, seeded } from '../../src/sim/Random.ts'
+import { headerOf, simulate } from '../../src/sim/Simulation.ts'
+import type { Specification } from '../../src/tla/Tla.ts'
+import { stateOf } from '../../src/trace/observe.ts'
+import { TraceLine, type TraceHeader } from '../../src/trace/RaftTrace.ts'
+import { corruptions, type Choose, type JsonRecord } from './corruptions.ts'
+import { randomRun, type RandomRun } from './randomRun.ts'
+
+export interface InMemoryTrace {
+  readonly header: TraceHeader
+  readonly lines: readonly TraceLine[]
+}
+
+interface LoggedStep {
+  readonly line: TraceLine
+  readonly server: Server
+}
+
+/** Adds the server's full state to every fourth line, so that every state field occurs. */
+const withFullState =
+  (constants: Constants) =>
+  ({ line, server }: LoggedStep, k: number): TraceLine => {
+    const configuration = configurationOf(constants, server)
+    const derived = { lastLogIndex: server.log.length, configuration }
+    return k % 4 !== 3
+      ? line
+      : { ...line, state: { ...line.state, ...stateOf(constants, server), ...derived } }
+  }
+
+/** Returns a short simulated run of three servers with message loss, duplication, and crashes. */
+const simulated = (seed: number): InMemoryTrace => {
+  const config: SimulationConfig = {
+    ...defaultConfig,
+    servers: 3,
+    steps: 60,
+    seed,
+    loss: 0.1,
+    duplicate: 0.1,
+    crash: 0.03,
+    requests: 60,
+    options: {
+      ...defaultConfig.options,
+      ConflictHint: seed % 4 === 0,
+      LeaderNoOp: seed % 3 === 0,
+    },
+  }
+  return {
+    header: headerOf(config, { name: 'simulator' }),
+    lines: [...simulate(config)].map(withFullState(constantsOf(config))),
+  }
+}
+
+/** Option combinations for random runs. Together they cover every option except ClientSessions. */
+export const clusters: readonly Pick<RandomRun, 'options'>[] = [
+  { options: ['PreVote', 'CheckQuorum', 'LeadershipTransfer', 'JointConsensus', 'CatchUp'] },
+  { options: ['LeaderNoOp', 'CheckQuorum', 'LeadershipTransfer', 'SingleServerChanges'] },
+  {
+    options: ['PreVote', 'JointConsensus', 'ConfigurationAppliedLate'],
+  },
+  { options: ['PreVote', 'SingleServerChanges', 'CatchUp', 'ConflictHint', 'AsynchronousStorage'] },
+  {
+    options: ['Compaction', 'ConflictHint', 'LeaderNoOp', 'JointConsensus'],
+  },
+  { options: ['ReadIndex', 'LeaseRead', 'CheckQuorum', 'LeaderNoOp'] },
+]
+
+/** Returns a random run with membership changes. It starts with two voters and one spare server. */
+const membershipTrace = (seed: number): InMemoryTrace => {
+  const { header, constants, steps } = randomRun({
+    servers: ['s1', 's2', 's3'],
+    initialVoters: ['s1', 's2'],
+    ...(clusters[seed % clusters.length] ?? { options: [] }),
+    steps: 100,
+    seed,
+  })
+  return { header, lines: steps.map(withFullState(constants)) }
+}
+
+export const validTrace = (seed: number): InMemoryTrace =>
+  seed % 2 === 0 ? simulated(seed) : membershipTrace((seed - 1) / 2)
+
+const seededChooser = (seed: number): Choose => {
+  let rng = seeded(seed)
+  return (bound) => {
+    const [n, next] = draw(rng, Math.max(1, bound))
+    rng = next
+    return n
+  }
+}
+
+/** Returns a function that checks a trace, reusing the compiled specification where possible. */
+export const createTraceChecker = (specification: Specification) => {
+  const specFor = createSpecCache(specification)
+  return ({ header, lines }: InMemoryTrace): Verdict => {
+    const checker = createChecker(specFor(header), header)
+    for (const [k, line] of lines.entries()) {
+      const verdict = checker.line(line, k + 2)
+      if (verdict !== undefined) return verdict
+    }
+    return { verdict: 'conforms' }
+  }
+}
+
+export interface CorruptedTrace extends InMemoryTrace {
+  readonly kind: string
+  readonly seed: number
+}
+
+const decode = (lines: readonly JsonRecord[]): readonly TraceLine[] | undefined => {
+  const decoded = lines.map((line) => TraceLine.decode(line))
+  const right = decoded.flatMap((each) => (each._tag === 'Right' ? [each.right] : []))
+  return right.length === lines.length ? right : undefined
+}
+
+/** Reduces a complete trace to the fields that some implementation would log. */
+export type LoggingFilter = (trace: InMemoryTrace, seed: number) => InMemoryTrace
+
+const logEverything: LoggingFilter = (trace) => trace
+
+/**
+ * Applies the corruption that `seed` selects. Returns undefined if the trace has nothing to corrupt
+ * in that way or the result cannot be decoded.
+ */
+const withCorruption = (
+  { header, lines }: InMemoryTrace,
+  seed: number,
+): CorruptedTrace | undefined => {
+  const corruption = corruptions[seed % corruptions.length]
+  const changed = corruption?.apply(
+    lines.map((line): JsonRecord => ({ ...line })),
+    seededChooser(seed),
+  )
+  const decoded = changed === undefined ? undefined : decode(changed)
+  return corruption === undefined || decoded === undefined
+    ? undefined
+    : { header, lines: decoded, kind: corruption.kind, seed }
+}
+
+/** Returns the trace with the first applicable corruption, starting at the one `seed` selects. */
+export const corrupted = (trace: InMemoryTrace, seed: number): CorruptedTrace =>
+  withCorruption(trace, seed) ?? corrupted(trace, seed + 1)
+
+/**
+ * Returns the corrupted trace for `seed`, or undefined if its corruption does not apply.
+ * Consecutive seeds cycle through the kinds of corruption.
+ */
+export const corruptedTrace = (seed: number, logged = logEverything): CorruptedTrace | undefined =>
+  withCorruption(logged(validTrace(Math.floor(seed / corruptions.length)), seed), seed)
+
+/** Returns the first `count` corrupted traces, in order of seed. */
+export const corruptedTraces = (
+  count: number,
+  logged = logEverything,
+): readonly CorruptedTrace[] => {
+  const found: CorruptedTrace[] = []
+  for (let seed = 0; found.length < count; seed++) {
+    const trace = corruptedTrace(seed, logged)
+    if (trace !== undefined) found.push(trace)
+  }
+  return found
+}

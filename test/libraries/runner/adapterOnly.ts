@@ -1,0 +1,317 @@
+/**
+ * Libraries that are tested only through an adapter, without a recorder. Building them requires Go,
+ * Cargo, Python with pip, and npm.
+ */
+import { cpSync } from 'node:fs'
+import { join, resolve } from 'node:path'
+import { randomWalk } from '../../../src/adapter/RandomWalk.ts'
+import { serverIds } from '../../../src/sim/Config.ts'
+import type { OptionName } from '../../../src/trace/RaftTrace.ts'
+import { drive } from './drive.ts'
+import { staleRejection } from './etcd.ts'
+import {
+  issueLink,
+  reportLink,
+  type LibraryBug,
+  type LibraryCluster,
+  type Library,
+  type LibrarySuite,
+  type BugAnalysis,
+} from './LibrarySuite.ts'
+import {
+  BUILD_ROOT,
+  SOURCES,
+  cargoBuild,
+  commandLine,
+  runOrThrow,
+  printed,
+  python,
+} from './tools.ts'
+
+interface AdaptedLibrary extends Pick<LibraryCluster, 'differs' | 'bugs' | 'logsFullState'> {
+  readonly library: Library
+  /** Builds the adapter and returns the `env` arguments that run it. */
+  readonly build: () => Promise<readonly string[]>
+  /** The cluster size and options of each run. Successive seeds cycle through this list. */
+  readonly runs: readonly (readonly [number, ...OptionName[]])[]
+}
+
+const suiteOf = ({ library, build, runs, ...known }: AdaptedLibrary): LibrarySuite => ({
+  name: library.name,
+  prepare: async () => {
+    const adapter = commandLine(await build())
+    const log = printed((seed, steps) => {
+      const [size, ...options] = runs[seed % runs.length] ?? [0]
+      return drive(adapter, {
+        cluster: { servers: serverIds(size), options },
+        ...randomWalk(seed, steps),
+      })
+    })
+    return [{ name: `${library.name}-${library.version}`, library, adapter, log, ...known }]
+  },
+})
+
+/** Returns a bug that a schedule reproduces, linked to our bug report of the same name. */
+const scheduledBug = (
+  schedule: string,
+  bug: LibraryBug,
+  analysis: Omit<BugAnalysis, 'report'>,
+): LibraryBug => ({
+  ...bug,
+  schedule,
+  analysis: { ...analysis, report: reportLink(schedule.replace('/', '-')) },
+})
+
+const dragonboat: AdaptedLibrary = {
+  library: { name: 'dragonboat', version: '3.3.8', language: 'Go' },
+  build: async () => {
+    const program = join(BUILD_ROOT, 'dragonboat', 'program')
+    await runOrThrow('go', ['-C', join(SOURCES, 'dragonboat'), 'build', '-o', resolve(program)])
+    return [program]
+  },
+  runs: [[5], [3]],
+  logsFullState: true,
+  differs: [
+    'AppendEntries.nextIndex',
+    'AppendEntriesRequest.leaderCommit',
+    'AppendEntriesResponse.matchIndex',
+    'HandleRequestVoteResponse.role',
+  ],
+  bugs: [staleRejection('internal/raft/remote.go:193', reportLink('dragonboat-late-refusal'))],
+}
+
+const raftIo: AdaptedLibrary = {
+  library: { name: 'raft-io', version: '1.0.0', language: 'Rust' },
+  build: async () => [await cargoBuild('raft-io', 'raft-io-adapter')],
+  runs: [
+    [4, 'PreVote', 'SingleServerChanges'],
+    [3, 'PreVote', 'Compaction'],
+    [3, 'PreVote'],
+  ],
+  differs: [
+    'AppendEntries.nextIndex',
+    'AppendEntries.prevLogIndex',
+    'AppendEntriesResponse.matchIndex',
+    'PreVoteResponse.voteGranted',
+    'HandlePreVoteResponse.currentTerm',
+  ],
+  bugs: [
+    scheduledBug(
+      'raft-io/change-too-early',
+      {
+        what: 'a leader changes the membership before committing an entry from its term',
+        pattern: /OwnTermFirst/,
+      },
+      {
+        section: 'membership',
+        code: 'src/node.rs:884, 1824',
+        losesData: true,
+        like: ['ChangeBeforeItsTermIsCommitted'],
+      },
+    ),
+    scheduledBug(
+      'raft-io/learner-dropped',
+      { what: "a new leader's no-op drops the learners", pattern: /LogMatching/ },
+      { section: 'membership', code: 'src/node.rs:888', losesData: false },
+    ),
+    {
+      what: 'a server stops campaigning before its removal is committed',
+      analysis: {
+        section: 'membership',
+        code: 'src/node.rs:752',
+        losesData: false,
+        report: reportLink('raft-io-stands-no-more'),
+        like: ['RemovedServerStandsNoMore'],
+      },
+    },
+    {
+      what: 'commitIndex decreases',
+      pattern: /CommitIndexMonotonic/,
+      seed: 1,
+      analysis: {
+        section: 'replication',
+        code: 'src/node.rs:1532, 1582',
+        losesData: false,
+        report: reportLink('raft-io-commit-goes-back'),
+        like: ['CommitIndexFallsToTheRequest'],
+      },
+    },
+  ],
+}
+
+const simpleRaft: AdaptedLibrary = {
+  library: {
+    name: 'simple-raft',
+    version: '0.2.0',
+    language: 'Rust',
+    excused: {
+      RefusalBelowMatchIndex:
+        'after a rejection, the library deliberately backs up by a full batch (src/core.rs:734-754), which only resends entries',
+    },
+  },
+  build: async () => [await cargoBuild('simple-raft', 'simple-raft-adapter')],
+  runs: [[5], [3]],
+  differs: [
+    'AppendEntries.nextIndex',
+    'AppendEntriesRequest.leaderCommit',
+    'HandleAppendEntriesResponse.nextIndex',
+    'NextIndexAboveMatchIndex',
+  ],
+}
+
+const raftos: AdaptedLibrary = {
+  library: { name: 'raftos', version: '0.2.6', language: 'Python' },
+  build: () => python('raftos', '0.2.6', 'adapter.py'),
+  runs: [[5], [3]],
+  // A raftos server that steps down because of a request does not respond to that request.
+  differs: ['AppendEntries.nextIndex', 'AppendEntriesResponse.sent', 'RequestVoteResponse.sent'],
+  bugs: [
+    scheduledBug(
+      'raftos/half-is-a-majority',
+      {
+        what: 'half of an even-sized cluster counts as a majority',
+        pattern:
+          /LedByVotes.*"s1 acted as leader of term 1 without a quorum: only s1, s2 could have voted for it"/,
+      },
+      { section: 'elections', code: 'raftos/state.py:548', losesData: true },
+    ),
+    scheduledBug(
+      'raftos/old-vote',
+      {
+        what: 'a candidate counts stale and duplicate votes',
+        pattern: /LedByVotes|BecomeLeader.servers/,
+      },
+      {
+        section: 'elections',
+        code: 'raftos/state.py:29, 331-332',
+        losesData: true,
+        like: ['VoteOfAnEarlierTermCounts', 'VotesCountedByReply'],
+      },
+    ),
+    scheduledBug(
+      'raftos/vote-erased',
+      {
+        what: 'a server that restarts or steps down forgets its vote',
+        pattern: /OneVote|"field":"votedFor"[^}]*"observed":"null"/,
+      },
+      {
+        section: 'crashes',
+        code: 'raftos/state.py:375-377',
+        losesData: true,
+        like: ['VoteErasedOnSteppingDown', 'VoteForgottenAtRestart'],
+      },
+    ),
+    scheduledBug(
+      'raftos/vote-kept',
+      {
+        what: 'a follower keeps its old vote after adopting a higher term',
+        pattern: /voteGranted \|-> TRUE|"field":"votedFor","expected":"Nil"/,
+      },
+      { section: 'terms', code: 'raftos/state.py:22-27, 440', losesData: false },
+    ),
+    scheduledBug(
+      'raftos/old-answer',
+      {
+        what: 'a leader counts a response from an earlier term',
+        pattern: /HandleAppendEntriesResponse.matchIndex/,
+      },
+      {
+        section: 'replication',
+        code: 'raftos/state.py:29, 230-231',
+        losesData: true,
+        like: ['ResponseOfAnEarlierTermCounts'],
+      },
+    ),
+    {
+      what: 'a follower truncates entries that it has acknowledged',
+      pattern: /KeepsAcknowledged/,
+      seed: 1,
+      analysis: {
+        section: 'replication',
+        code: 'raftos/state.py:410-413',
+        losesData: true,
+        report: issueLink('zhebrak/raftos', 26),
+        like: ['CutsWhatMatches'],
+      },
+    },
+    {
+      what: 'matchIndex decreases',
+      pattern: /MatchIndexMonotonic/,
+      analysis: {
+        section: 'replication',
+        code: 'raftos/state.py:231',
+        losesData: false,
+        report: issueLink('zhebrak/raftos', 25),
+        like: ['MatchIndexGoesBack'],
+      },
+    },
+    {
+      what: 'an uncommitted entry from an earlier term blocks all later commits',
+      schedule: 'raftos/stalls',
+      missingAction: 'AdvanceCommitIndex',
+      analysis: {
+        section: 'commitment',
+        code: 'raftos/state.py:255',
+        losesData: false,
+        report: issueLink('zhebrak/raftos', 30),
+        like: ['SearchStopsAtAnOldTerm'],
+      },
+    },
+  ],
+}
+
+const gaggle: AdaptedLibrary = {
+  library: { name: 'gaggle', version: '2.1.4', language: 'JavaScript', isOrdered: true },
+  build: async () => {
+    const directory = join(BUILD_ROOT, 'gaggle')
+    cpSync(join(SOURCES, 'gaggle'), directory, { recursive: true })
+    await runOrThrow('npm', ['ci', '--ignore-scripts', '--no-audit', '--prefix', directory])
+    return ['node', join(directory, 'adapter.mjs')]
+  },
+  // Gaggle computes the correct quorum size only for an even number of servers.
+  runs: [[4]],
+  differs: [
+    'AppendEntries.nextIndex',
+    'AppendEntries.prevLogIndex',
+    'AppendEntriesRequest.prevLogIndex',
+    'AppendEntriesResponse.matchIndex',
+  ],
+  bugs: [
+    scheduledBug(
+      'gaggle/needs-all',
+      { what: 'two of three servers do not count as a majority', missingAction: 'BecomeLeader' },
+      { section: 'elections', code: 'lib/gaggle.js:222, 529', losesData: false },
+    ),
+    scheduledBug(
+      'gaggle/heartbeat',
+      {
+        what: 'a heartbeat makes a follower acknowledge and commit unverified entries',
+        pattern: /AcknowledgesWhatItHas|KnowsCommitted|AppendEntriesResponse.Acknowledged/,
+      },
+      {
+        section: 'commitment',
+        code: 'lib/gaggle.js:143, 621, 628',
+        losesData: true,
+        like: ['AcknowledgesItsLastIndex', 'CommitsWhatItHolds'],
+      },
+    ),
+    scheduledBug(
+      'gaggle/conflict',
+      { what: 'a follower keeps conflicting entries', pattern: /"field":"log"/ },
+      {
+        section: 'replication',
+        code: 'lib/gaggle.js:592-604',
+        losesData: true,
+        like: ['ConflictStays'],
+      },
+    ),
+  ],
+}
+
+export const adapted: readonly LibrarySuite[] = [
+  dragonboat,
+  raftIo,
+  simpleRaft,
+  raftos,
+  gaggle,
+].map(suiteOf)

@@ -1,0 +1,73 @@
+/** Tests that Raft options are inferred from the trace lines when the header omits them. */
+import test from 'ava'
+import { checkTrace } from '../../src/report/checkTrace.ts'
+import { headerText, lineText } from '../../src/trace/write.ts'
+import { OPTIONS, type TraceLine } from '../../src/trace/RaftTrace.ts'
+import { createInferredOptions } from '../../src/trace/InferredOptions.ts'
+import { validTrace } from '../check/testTraces.ts'
+
+/** Options that can change a run's behavior without leaving direct evidence in any trace line. */
+const mayBeUndetected = ['ConfigurationAppliedLate'] as const
+
+test('simulated runs conform when their options are omitted from the header', async (t) => {
+  const seen = new Set<string>()
+  for (let seed = 1; seed <= 36; seed++) {
+    const { header, lines } = validTrace(seed)
+    const { options = [], ...plain } = header
+    const shown = createInferredOptions()
+    lines.forEach(shown.add)
+    shown.names().forEach((name) => seen.add(name))
+    t.deepEqual(
+      shown.names().filter((name) => !options.includes(name)),
+      [],
+      `seed ${seed}`,
+    )
+    const { verdict, explanation } = await checkTrace(
+      [headerText(plain), ...lines.map(lineText)].join('\n'),
+    )
+    const isUndetected = mayBeUndetected.some(
+      (name) => options.includes(name) && !shown.names().includes(name),
+    )
+    t.true(verdict === 'conforms' || isUndetected, `seed ${seed}: ${explanation.slice(0, 500)}`)
+    t.false(/: breaks /.test(explanation), `seed ${seed}`)
+  }
+  // These simulated runs use no client sessions and are rarely long enough for a catch-up round.
+  t.deepEqual(
+    OPTIONS.filter((name) => !seen.has(name) && !['CatchUp', 'ClientSessions'].includes(name)),
+    [],
+  )
+})
+
+test('a single trace line is enough to infer an option', (t) => {
+  const shownBy = (line: Omit<TraceLine, 'server'>) => {
+    const shown = createInferredOptions()
+    shown.add({ server: 's1', ...line })
+    return shown.names()
+  }
+  t.deepEqual(shownBy({ action: 'StartRound' }), ['CatchUp'])
+  t.deepEqual(shownBy({ state: { log: [{ term: 1, clientId: 1 }] } }), ['ClientSessions'])
+  t.deepEqual(shownBy({ action: 'ServeLeaseRead' }), ['CheckQuorum', 'ReadIndex', 'LeaseRead'])
+  t.deepEqual(shownBy({ action: 'AddLearner' }), [])
+})
+
+test('an initial state is rejected if it omits a variable that an inferred option requires', async (t) => {
+  const initial = { s1: { currentTerm: 1, role: 'Leader', log: [], nextIndex: {}, matchIndex: {} } }
+  const header = { format: 'raft-trace', version: 1, servers: ['s1'], initial }
+  const { verdict, line, explanation } = await checkTrace(
+    `${JSON.stringify(header)}\n{"server":"s1","action":"BeginReadRound"}`,
+  )
+  t.deepEqual([verdict, line], ['unusable', 1])
+  t.regex(explanation, /is missing readRound/)
+})
+
+test('a log that does not start empty produces a hint to declare the initial state', async (t) => {
+  const request = { type: 'RequestVoteRequest', source: 's1', dest: 's2', term: 1 }
+  const sent = [{ ...request, lastLogIndex: 1, lastLogTerm: 1 }]
+  const header = { format: 'raft-trace', version: 1, servers: ['s1', 's2'], options: [] }
+  const lines = [header, { server: 's1', actions: ['Timeout', 'RequestVote'], sent }]
+  const { explanation } = await checkTrace(lines.map((line) => JSON.stringify(line)).join('\n'))
+  t.regex(
+    explanation,
+    /If s1 starts with an entry in its log, declare each server's initial log in the header:\n {6}"initial"/,
+  )
+})

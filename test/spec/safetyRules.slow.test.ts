@@ -1,0 +1,66 @@
+/**
+ * Model checks the safety rules in `spec/Promises.tla`. In the bounded models, the properties of
+ * Figure 3 hold under all of the rules, and disabling any one rule leads to a violation. `npm run
+ * verify -- oracles` cross-checks the results with TLC.
+ */
+import test from 'ava'
+import {
+  checkingSafetyRules,
+  ruleCheckModels,
+  safetyRuleModels,
+  withoutSafetyRule,
+} from '../oracles/SafetyRules.ts'
+import { type Exploration, explore } from '../../src/tla/Tla.ts'
+import { configText, loadPromisesModel, moduleText } from './loadModel.ts'
+
+const explored = async (root: 'MCPromises' | 'MCKept', config: string): Promise<Exploration> => {
+  // The MCPromises models are so small that memoization costs more time than it saves.
+  const memo = root === 'MCKept'
+  const result = explore(await loadPromisesModel(root, config), { memo })
+  if (result._tag === 'Left') throw new Error(result.left.message)
+  return result.right
+}
+
+for (const [model, { without, ...counts }] of Object.entries(safetyRuleModels())) {
+  const config = configText(`promises/${model}`)
+
+  test(`${model}: the safety properties hold under all safety rules`, async (t) => {
+    const { ending, generated, distinct, depth } = (await explored('MCPromises', config)).outcome
+    t.is(ending._tag, 'Complete')
+    t.deepEqual({ generated, distinct, depth }, counts)
+  })
+
+  for (const [rule, expected] of Object.entries(without))
+    test(`${model}: disabling ${rule} violates ${expected.property}`, async (t) => {
+      const { outcome, states } = await explored(
+        'MCPromises',
+        withoutSafetyRule(config, rule, expected),
+      )
+      t.is(outcome.ending._tag, 'Violated')
+      t.is(states.length, expected.depth)
+    })
+}
+
+/** The limit on generated states for a model in this test. The oracle checks cover larger ones. */
+const MAX_GENERATED = 60_000
+
+for (const [model, counts] of Object.entries(ruleCheckModels())) {
+  if (counts.generated > MAX_GENERATED) continue
+  test(`the Raft specification follows every safety rule in the ${model} model`, async (t) => {
+    const { outcome } = await explored('MCKept', checkingSafetyRules(configText(model)))
+    const { ending, generated, distinct, depth } = outcome
+    t.is(ending._tag, 'Complete')
+    t.deepEqual({ generated, distinct, depth }, counts)
+  })
+}
+
+test('every safety rule has a model that checks the effect of disabling it', (t) => {
+  const [, stepRules = ''] =
+    /^SafetyRules\(i\) ==\n((?: {2}.*\n)+)/m.exec(moduleText('MCPromises.tla')) ?? []
+  const [, readRules = ''] =
+    /^ReadsAreCurrent ==\n((?: {2}.*\n)+)/m.exec(moduleText('MCPromises.tla')) ?? []
+  const rules = [...`${stepRules}${readRules}`.matchAll(/\b([A-Z]\w+)\([it]\)/g)].map(([, name]) => name)
+  const disabled = Object.values(safetyRuleModels()).flatMap(({ without }) => Object.keys(without))
+  t.is(rules.length, 18)
+  t.deepEqual(rules.toSorted(), disabled.filter((name) => name !== 'ConfigurationsOf').toSorted())
+})
