@@ -1,11 +1,12 @@
+import { readFileSync } from 'node:fs'
 import test from 'ava'
-import { partiallyLogged, countVerdictsByKind } from '../long/corruptions/Missed.ts'
+import { checkCorruptions, showMissed } from '../long/corruptions/main.ts'
+import { partiallyLogged } from '../long/corruptions/Missed.ts'
 import { raftSpecification } from '../../src/check/raftSpecification.ts'
 import { createTraceChecker, validTrace } from './testTraces.ts'
 import { corruptions } from './corruptions.ts'
 
-/** The number of corrupted traces: at least 1,000, and about ten or more per kind of corruption. */
-const amount = Math.max(1_000, 10 * corruptions.length)
+const { full, partial } = await checkCorruptions()
 
 test('valid simulated traces conform', async (t) => {
   const check = createTraceChecker(await raftSpecification())
@@ -23,17 +24,20 @@ test('valid traces still conform when only some of their fields are logged', asy
     )
 })
 
-test('every kind of corruption is detected at least once and is never inconclusive', async (t) => {
-  const found = countVerdictsByKind(createTraceChecker(await raftSpecification()), amount)
-  t.deepEqual([...found.keys()].toSorted(), corruptions.map(({ kind }) => kind).toSorted())
-  for (const [kind, { diverges, undecided }] of found) {
+test('every kind of corruption is detected at least once and is never inconclusive', (t) => {
+  t.deepEqual([...full.keys()].toSorted(), corruptions.map(({ kind }) => kind).toSorted())
+  for (const [kind, { diverges, undecided }] of full) {
     t.true(diverges > 0, kind)
     t.is(undecided, 0, kind)
   }
 })
 
-test('with partial logging, every kind of corruption fails to conform at least once', async (t) => {
-  const check = createTraceChecker(await raftSpecification())
-  for (const [kind, { diverges, undecided }] of countVerdictsByKind(check, amount, partiallyLogged))
-    t.true(diverges + undecided > 0, kind)
+test('with partial logging, every kind of corruption fails to conform at least once', (t) => {
+  for (const [kind, { diverges, undecided }] of partial) t.true(diverges + undecided > 0, kind)
+})
+
+test('docs/Conformance.md shows the current table of missed corruptions', (t) => {
+  const page = readFileSync('docs/Conformance.md', 'utf8')
+  const [, shown] = /^\$ npm run verify -- corruptions\n([^]*?)^```/m.exec(page) ?? []
+  t.is(shown, showMissed(full, partial))
 })

@@ -2,14 +2,17 @@
  * `npm run verify -- mutants [NAME... | --every N] [--update]` runs mutation testing on all
  * mutants, the named ones, or every Nth one. It prints the result, depth, and duration of each
  * check in a fixed order. `--update` records the model that killed each mutant, so that later runs
- * try that model first.
+ * try that model first. `--every` does not explore a counterexample that a page already shows.
  */
+import { readFileSync } from 'node:fs'
 import { parseArgs } from 'node:util'
 import { Tinypool } from 'tinypool'
 import { duration, plural } from '../../src/report/Format.ts'
 import { type Check, checks } from './checks.ts'
 import { killedBy, writeKilledBy } from './killedBy.ts'
 import type { TimedResult } from './worker.ts'
+import { pages } from '../../scripts/pages.ts'
+import { runBlockCommands } from '../../scripts/pages/Page.ts'
 import { printLine, parseIntegerOption } from '../../scripts/running/CommandLine.ts'
 
 const WORKERS = 2
@@ -75,6 +78,12 @@ const modelsOf = (
 
 const names = [...new Set(checks.map(({ mutant }) => mutant))]
 
+/** Returns the mutants whose counterexamples the pages show. The slow tests explore these. */
+const mutantsShownInPages = (): readonly string[] =>
+  pages()
+    .flatMap((page) => runBlockCommands(readFileSync(page, 'utf8')))
+    .flatMap((command) => /^npm run demo -- break (\w+)/.exec(command)?.[1] ?? [])
+
 /**
  * Returns exit code 1 if no check ran or a mutant survived, or else 0. A mutant that only `check`
  * misses does not count as a survivor.
@@ -91,9 +100,10 @@ export const main = async (args: readonly string[]): Promise<number> => {
   const every = parseIntegerOption('every', values.every, 1)
   const isFullRun = positionals.length === 0 && every === 1
   const wanted = positionals.length > 0 ? positionals : names.filter((_, k) => k % every === 0)
-  const completed = await runAll(
-    checks.flatMap(({ mutant }, index) => (wanted.includes(mutant) ? [index] : [])),
-  )
+  const explored = every > 1 ? mutantsShownInPages() : []
+  const isWanted = ({ mutant, by }: Check): boolean =>
+    wanted.includes(mutant) && !(by === 'explore' && explored.includes(mutant))
+  const completed = await runAll(checks.flatMap((check, index) => (isWanted(check) ? [index] : [])))
   const traceChecks = completed.filter(({ by }) => by === 'check')
   const requiredChecks = completed.filter(({ by }) => by !== 'check')
   const survivors = requiredChecks.filter((one) => !isKilled(one))

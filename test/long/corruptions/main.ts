@@ -2,11 +2,13 @@
 import process from 'node:process'
 import { plural } from '../../../src/report/Format.ts'
 import { showTable, type Column } from '../../../src/report/Table.ts'
+import { corruptions } from '../../check/corruptions.ts'
 import { createTraceChecker } from '../../check/testTraces.ts'
 import { raftSpecification } from '../../../src/check/raftSpecification.ts'
 import { partiallyLogged, countVerdictsByKind, type CorruptionVerdictCounts } from './Missed.ts'
 
-const TRACES = 1_000
+/** The number of corrupted traces: at least 1,000, and about ten or more per kind of corruption. */
+const TRACES = Math.max(1_000, 10 * corruptions.length)
 
 const columns: readonly Column[] = [
   { heading: 'corruption', align: 'left' },
@@ -24,11 +26,22 @@ const formatMissed = (tally: CorruptionVerdictCounts | undefined): string =>
 const isMissed = (tally: CorruptionVerdictCounts | undefined): boolean =>
   tally !== undefined && tally.conforms + tally.undecided > 0
 
-/** Prints the table of missed corruptions. Always returns exit code 0. */
-export const main = async (): Promise<number> => {
+type CountsByKind = ReadonlyMap<string, CorruptionVerdictCounts>
+
+/** Checks corrupted traces, both fully and partially logged, and counts the verdicts by kind. */
+export const checkCorruptions = async (): Promise<{
+  full: CountsByKind
+  partial: CountsByKind
+}> => {
   const check = createTraceChecker(await raftSpecification())
-  const full = countVerdictsByKind(check, TRACES)
-  const partial = countVerdictsByKind(check, TRACES, partiallyLogged)
+  return {
+    full: countVerdictsByKind(check, TRACES),
+    partial: countVerdictsByKind(check, TRACES, partiallyLogged),
+  }
+}
+
+/** Formats the table of missed corruptions. */
+export const showMissed = (full: CountsByKind, partial: CountsByKind): string => {
   const kinds = [...full.keys()]
   const missed = kinds.filter((kind) => isMissed(full.get(kind)) || isMissed(partial.get(kind)))
   const rows = missed.map((kind) => [
@@ -38,8 +51,12 @@ export const main = async (): Promise<number> => {
     String(partial.get(kind)?.undecided ?? 0),
   ])
   const alwaysDetected = kinds.filter((kind) => !missed.includes(kind))
-  process.stdout.write(
-    `${showTable(columns, rows).join('\n')}\n\nalways detected: ${alwaysDetected.join(', ')}\n\n${plural(TRACES, 'full trace')} and ${plural(TRACES, 'partial trace')}, each with one corruption\n`,
-  )
+  return `${showTable(columns, rows).join('\n')}\n\nalways detected: ${alwaysDetected.join(', ')}\n\n${plural(TRACES, 'full trace')} and ${plural(TRACES, 'partial trace')}, each with one corruption\n`
+}
+
+/** Prints the table of missed corruptions. Always returns exit code 0. */
+export const main = async (): Promise<number> => {
+  const { full, partial } = await checkCorruptions()
+  process.stdout.write(showMissed(full, partial))
   return 0
 }
