@@ -292,7 +292,10 @@ export const electionBugs: readonly GalleryBug[] = [
     optionSets: [['LeadershipTransfer']],
     run: async (c) => {
       await startTransfer(c)
-      assume(stateField(c, 's1', 'transferTarget') === 's2', 's1 does not wait for s2 to catch up')
+      assume(
+        stateField(c, 's1', 'transferTarget') === 's2',
+        's1 does not keep the leadership transfer pending while s2 catches up',
+      )
       return appends(c, command(c, 's1'))
     },
   },
@@ -316,7 +319,7 @@ export const electionBugs: readonly GalleryBug[] = [
     catalogNumber: 40,
     section: 'D 3.10',
     seenIn: 'canonical/raft#203',
-    symptom: 'a server that receives TimeoutNow requests pre-votes instead of votes',
+    symptom: 'a server that receives TimeoutNow starts a pre-vote instead of an election',
     optionSets: [['LeadershipTransfer', 'PreVote']],
     run: async (c) => {
       await bootstrap(c)

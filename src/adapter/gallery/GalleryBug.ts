@@ -106,7 +106,10 @@ const startCluster = async (
       )
     if (needs) assume(can.includes(needs), `the adapter does not list "${needs}" in "can"`)
     for (const action of requiredAutomaticActions(wanted))
-      assume(does.includes(action), `the adapter does not list ${action} in "does"`)
+      assume(
+        does.includes(action),
+        `the run needs the implementation to take ${action} automatically, but the adapter does not list it in "does"`,
+      )
     const network = createNetwork()
     return {
       voters,

@@ -293,8 +293,7 @@ export const createReplay = (header: TraceHeader, rules: Rules = {}): Replay => 
   return {
     line: (line) => {
       const before = states.get(line.server)
-      if (before === undefined)
-        return left(missingField('a server that is listed in the header').message)
+      if (before === undefined) return left(`server ${line.server} is not listed in the header`)
       const ended = run(rules, constants, line, before.server)
       if ('_tag' in ended)
         return ended._tag === 'Underspecified' ? left(ended.message) : right(ended)

@@ -116,7 +116,7 @@ const appendMoment = (
   location: CommandLocation,
 ): Either<string, ScenarioRun> => {
   const before = lastOf(run)
-  if (run.length >= MAX_RUN_SIZE) return left(`a run can have at most ${MAX_RUN_SIZE} steps`)
+  if (run.length >= MAX_RUN_SIZE) return left(`a run can have at most ${MAX_RUN_SIZE - 1} steps`)
   if (before.cluster.inFlight.length > MAX_RUN_SIZE)
     return left(`at most ${MAX_RUN_SIZE} messages can be in flight`)
   const result = tryPerform(before.cluster, command)

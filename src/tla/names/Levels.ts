@@ -50,6 +50,6 @@ export const checkLevel = (expr: Expr, max: Level, where: string, span: Span = e
     ? expr
     : reject(
         'TLA110',
-        `${where} must have at most ${levelName(max)} level, but it has ${levelName(expr.level)} level.`,
+        `${where} has ${levelName(expr.level)} level, but the highest level allowed is ${levelName(max)}.`,
         span,
       )

@@ -91,7 +91,7 @@ test('a bug is not tested if the adapter omits a required field or automatic act
     'the adapter does not report matchIndex',
   ])
   t.deepEqual(await outcomesFor(coreSubject({ grain: 'rule' }), 'TermGoesBack'), [
-    'the adapter does not list UpdateTerm in "does"',
+    'the run needs the implementation to take UpdateTerm automatically, but the adapter does not list it in "does"',
   ])
 })
 

@@ -44,7 +44,7 @@ const cases = [
   ['Up PROPERTY Ends', `${NO_DEADLOCK} --no-temporal --json`, 0, /"leftOut": \[\s*"Ends"/],
   ['Counted INVARIANT AtLevel POSTCONDITION Thrice', NO_DEADLOCK, 0, /4 distinct/],
   ['Up POSTCONDITION Thrice', NO_DEADLOCK, 1, /M.cfg:1:33: this POSTCONDITION is false/],
-  ['Up POSTCONDITION Small', NO_DEADLOCK, 2, /at most constant level/],
+  ['Up POSTCONDITION Small', NO_DEADLOCK, 2, /highest level allowed is constant/],
   ['Up INVARIANT Unset', '', 2, /was evaluated before TLCSet/],
   ['Up INVARIANT Unknown', '', 2, /TLCGet\("constructor"\) is not supported/],
   ['Up INVARIANT Exit', '', 2, /TLCSet\("exit", \.\.\.\) is not supported/],

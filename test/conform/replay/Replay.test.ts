@@ -115,7 +115,6 @@ const incomplete: readonly (readonly [string, TraceLine])[] = [
     { server: 's1', action: 'AppendEntries', sent: [{ type: 'AppendEntriesRequest', dest: 's2' }] },
   ],
   ['args.N', { server: 's1', action: 'AdvanceCommitIndex' }],
-  ['a server that is listed in the header', { server: 's9', action: 'Timeout' }],
 ]
 
 for (const [k, [field, line]] of incomplete.entries()) {
@@ -126,6 +125,10 @@ for (const [k, [field, line]] of incomplete.entries()) {
     )
   })
 }
+
+test('replay rejects a server that is not listed in the header', (t) => {
+  t.is(replay([{ server: 's9', action: 'Timeout' }]), 'server s9 is not listed in the header')
+})
 
 test('replay infers the recipient of RequestVote from the sent messages', (t) => {
   t.is(replay([timeout, { server: 's1', action: 'RequestVote', sent: [request] }]), undefined)
