@@ -82,6 +82,7 @@ const everywhere = {
     'no-restricted-syntax': ['error', ...restrictedSyntax],
     'no-restricted-imports': ['error', restrictedImports],
     'no-console': 'error',
+    'no-useless-escape': 'error',
     'no-var': 'error',
     'no-param-reassign': 'error',
     'prefer-const': 'error',

@@ -10,6 +10,15 @@ import { printLine } from './running/CommandLine.ts'
 
 const METRICS = ['lines', 'functions', 'branches'] as const
 
+/**
+ * These directories share one threshold. The trace generators in `conform` and the recorded
+ * schedules in `adapter` run only in the slow tests, which do not record coverage.
+ */
+const POOLED = ['adapter', 'check', 'conform', 'mapping']
+
+const groupOf = (directory: string): string =>
+  POOLED.includes(directory) ? `{${POOLED.join()}}` : directory
+
 type FileSummary = Record<(typeof METRICS)[number], { total: number; covered: number }>
 
 /** Deletes old coverage data and returns the environment in which Node records new data. */
@@ -28,10 +37,10 @@ export const shortfalls = (
   summary: Readonly<Record<string, FileSummary>>,
   directories: readonly string[],
 ): readonly string[] =>
-  directories.flatMap((directory) => {
-    const threshold = directory === 'raft' ? 100 : 90
-    const files = Object.entries(summary).filter(([file]) =>
-      relative('src', file).startsWith(directory + sep),
+  [...new Set(directories.map(groupOf))].flatMap((group) => {
+    const threshold = group === 'raft' ? 100 : 90
+    const files = Object.entries(summary).filter(
+      ([file]) => groupOf(relative('src', file).split(sep)[0] ?? '') === group,
     )
     return METRICS.flatMap((metric) => {
       const sum = (key: 'total' | 'covered') =>
@@ -39,7 +48,7 @@ export const shortfalls = (
       const [covered, total] = [sum('covered'), sum('total')]
       return total > 0 && 100 * covered >= threshold * total
         ? []
-        : [`src/${directory}: ${covered} of ${total} ${metric} covered, expected ${threshold}%`]
+        : [`src/${group}: ${covered} of ${total} ${metric} covered, expected ${threshold}%`]
     })
   })
 

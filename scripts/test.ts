@@ -2,15 +2,16 @@
  * `npm test`: runs ava and ends with the line `N passed, N failed`, which ava does not print.
  *
  * ava can fail without a failed test, for example when a file crashes or times out. Such a run
- * counts as one failure, and so does a run without any test.
+ * counts as one failure, and so do a run without any test and each skipped test.
  */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
+import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { parseArgs, stripVTControlCharacters } from 'node:util'
 import { coverageEnvironment, isCovered } from './coverage.ts'
-import { printLine } from './running/CommandLine.ts'
+import { printLine, reportError } from './running/CommandLine.ts'
 import { main as buildSite } from './site.ts'
 
 const AVA = 'node_modules/ava/entrypoints/cli.mjs'
@@ -40,7 +41,7 @@ const runAva = async (args: readonly string[], env: NodeJS.ProcessEnv) => {
     printLine(line)
     const text = stripVTControlCharacters(line)
     if (/^ {2}[✔√] /.test(text)) passed++
-    if (/^ {2}[✘×] /.test(text)) failed++
+    if (/^ {2}(?:[✘×]|- \[(?:skip|todo)\]) /.test(text)) failed++
   }
   await closed
   return { passed, failed: child.exitCode === 0 && passed > 0 ? failed : Math.max(failed, 1) }
@@ -50,7 +51,7 @@ const runAva = async (args: readonly string[], env: NodeJS.ProcessEnv) => {
  * Runs the named test files and directories, or the quick tests if none is named. `--slow` and
  * `--browser` select another suite. `--coverage` also checks coverage, which counts as one test.
  *
- * @returns the exit code: 0 if every test passed, and 1 otherwise
+ * @returns the exit code: 0 if every test passed, 1 if not, and 2 if a named file does not exist
  */
 export const main = async (args: readonly string[]): Promise<number> => {
   const flag = { type: 'boolean', default: false } as const
@@ -59,6 +60,8 @@ export const main = async (args: readonly string[]): Promise<number> => {
     options: { slow: flag, browser: flag, coverage: flag },
     allowPositionals: true,
   })
+  const missing = positionals.find((name) => !existsSync(compiled(name).replace(/\*\*$/, '')))
+  if (missing !== undefined) return reportError(`${missing}: no such test file or directory`)
   if (values.browser && buildSite([]) !== 0) return 1
   const suite = SUITES[values.browser ? 'browser' : values.slow ? 'slow' : 'quick']
   const counts = await runAva(

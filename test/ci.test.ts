@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process'
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { delimiter, join } from 'node:path'
 import test, { type ExecutionContext } from 'ava'
@@ -15,7 +15,7 @@ const runCi = (t: ExecutionContext, npm: string, ...stages: readonly string[]) =
   const PATH = `${bin}${delimiter}${process.env['PATH'] ?? ''}`
   const { status, stdout, stderr } = spawnSync('bash', ['.ci/run', ...stages], {
     encoding: 'utf8',
-    env: { ...process.env, PATH, CHROMIUM: 'unused' },
+    env: { ...process.env, PATH, TMPDIR: bin, CHROMIUM: 'unused' },
   })
   return { status, stdout, stderr, last: stdout.trimEnd().split('\n').at(-1) }
 }
@@ -42,8 +42,21 @@ test('a test stage fails without its closing line or with a nonzero exit code', 
   t.like(runCi(t, `${PASSES}; exit 1`, 'quick'), { status: 1, last: '5 passed, 1 failed' })
 })
 
+test('a stage whose result cannot be recorded fails', (t) => {
+  const removesResults = `rm -r "$(dirname "$0")"/tmp.*; ${PASSES}`
+  t.like(runCi(t, removesResults, 'lint'), { status: 1, last: '0 passed, 1 failed' })
+})
+
 test('an unknown stage is rejected before any stage runs', (t) => {
   const { status, stdout, stderr } = runCi(t, PASSES, 'quick', 'qiuck')
   t.deepEqual([status, stdout], [2, ''])
   t.regex(stderr, /Unknown stage "qiuck"/)
+})
+
+test('no test file has a name that ava would ignore', (t) => {
+  const files = readdirSync('test', { recursive: true, encoding: 'utf8' })
+  t.deepEqual(
+    files.filter((file) => file.endsWith('.test.ts') && /(^|[\\/])_/.test(file)),
+    [],
+  )
 })

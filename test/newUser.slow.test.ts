@@ -66,7 +66,7 @@ test('following the README finds the Figure 8 bug in the toy implementation', (t
   const last = results.pop()
   for (const { end, output } of results) t.regex(end, /: 0$/, output)
   t.is(last?.end, 'npx raft-conformance check bug.ndjson: 1', last?.output)
-  t.regex(last?.stdout ?? '', /TermAt\(i, N\) = currentTerm\[i\] is false \(section .*5\.4\.2/)
+  t.regex(last?.stdout ?? '', /TermAt\(i, N\) = currentTerm\[i\] is false \(sections .*5\.4\.2/)
 
   const steps = stepsOfWorkflow(directory)
   t.is(steps.length, 2)

@@ -78,7 +78,13 @@ test('a test that hangs counts as a failure', (t) => {
 test('a file without tests and a run without files each count as a failure', (t) => {
   const files = { 'build/test/a.test.js': GOOD, 'build/test/empty.test.js': IMPORT }
   t.is(runIn(t, files, []).last, '1 passed, 1 failed')
-  t.is(runIn(t, files, ['test/missing.test.ts']).last, '0 passed, 1 failed')
+  t.is(runIn(t, files, ['--slow']).last, '0 passed, 1 failed')
+  t.is(runIn(t, files, ['test/a.test.ts', 'test/missing.test.ts']).status, 2)
+})
+
+test('a skipped test is a failure', (t) => {
+  const skipped = `${GOOD}\ntest.skip('is skipped', () => {})`
+  t.is(runIn(t, { 'build/test/a.test.js': skipped }, []).last, '1 passed, 1 failed')
 })
 
 test('naming a test’s source file runs only that file', (t) => {

@@ -3,8 +3,10 @@
  * Figure 3 hold under all of the rules, and disabling any one rule leads to a violation. `npm run
  * verify -- oracles` cross-checks the results with TLC.
  */
+import { readFileSync } from 'node:fs'
 import test from 'ava'
 import {
+  SAFETY_RULE_MODELS,
   checkingSafetyRules,
   ruleCheckModels,
   safetyRuleModels,
@@ -22,7 +24,7 @@ const explored = async (root: 'MCPromises' | 'MCKept', config: string): Promise<
 }
 
 for (const [model, { without, ...counts }] of Object.entries(safetyRuleModels())) {
-  const config = configText(`promises/${model}`)
+  const config = readFileSync(`${SAFETY_RULE_MODELS}/${model}.cfg`, 'utf8')
 
   test(`${model}: the safety properties hold under all safety rules`, async (t) => {
     const { ending, generated, distinct, depth } = (await explored('MCPromises', config)).outcome
@@ -41,7 +43,10 @@ for (const [model, { without, ...counts }] of Object.entries(safetyRuleModels())
     })
 }
 
-/** The limit on generated states for a model in this test. The oracle checks cover larger ones. */
+/**
+ * The maximum number of generated states for an MCKept model in this test. `npm run verify --
+ * oracles` covers the larger models.
+ */
 const MAX_GENERATED = 60_000
 
 for (const [model, counts] of Object.entries(ruleCheckModels())) {

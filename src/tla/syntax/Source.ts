@@ -2,8 +2,8 @@
  * Preprocesses a module for the parser. Expands tabs, checks the size limits, and replaces comments
  * and any text outside the module with spaces, which preserves line and column numbers.
  *
- * SANY, the standard TLA+ parser, ignores this text. The tree-sitter grammar would parse PlusCal
- * inside comments and fail on quotation marks in prose.
+ * SANY, the standard TLA+ parser, ignores the replaced text. The tree-sitter grammar would instead
+ * parse PlusCal inside comments and fail on quotation marks in prose.
  */
 import { TlaError } from './Diagnostic.ts'
 import { maximumTextLength } from './Limits.ts'
@@ -64,7 +64,7 @@ const endOfString = (source: SourceText, start: number): number => {
         'TLA004',
         source,
         end,
-        'Invalid escape sequence. Expected `\\\`, `\"`, `\\n`, `\\t`, `\\f` or `\\r`.',
+        'Invalid escape sequence. Expected `\\\\`, `\\"`, `\\n`, `\\t`, `\\f` or `\\r`.',
       )
     : fail(
         'TLA004',
