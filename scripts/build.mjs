@@ -60,8 +60,8 @@ const packagesIn = (file) => {
 }
 
 /**
- * Returns true if the installed package versions match the lockfile. Compares contents, because git
- * does not preserve modification times.
+ * Returns true if the installed package versions match the lockfile. Compares versions instead of
+ * file timestamps, because git does not preserve modification times.
  */
 const isInstalled = (directory) => {
   const wanted = packagesIn(join(directory, 'package-lock.json'))

@@ -57,8 +57,9 @@ const runCommand = async (command: string): Promise<ShellResult> => {
 const CONCURRENCY = 2
 
 /**
- * Runs the commands in the given pages, and returns the sources that are needed to expand them.
- * Each distinct command runs once. Pages run concurrently, and each page's commands run in order.
+ * Runs the commands in the given pages, and returns the data needed to expand the pages' generated
+ * blocks. Each distinct command runs once. Pages are processed concurrently, and each page's
+ * commands run in order.
  */
 export const loadSources = async (wanted: readonly string[]): Promise<PageSources> => {
   const results = new Map<string, ShellResult>()

@@ -23,7 +23,7 @@ const servers = ['s1', 's2', 's3', 's4', 's5']
 const constants = constantsOf(servers, {
   options: ['PreVote', 'LeadershipTransfer', 'Compaction'],
 })
-/** With CheckQuorum, recent contact with a leader also affects RequestVote requests. */
+/** Constants with CheckQuorum, under which recent leader contact also affects RequestVote. */
 const withCheckQuorum = constantsOf(servers, {
   options: ['PreVote', 'LeadershipTransfer', 'CheckQuorum'],
 })

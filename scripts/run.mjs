@@ -36,7 +36,7 @@ const usage = (script) =>
     '',
   ].join('\n')
 
-/** The site has its own packages, which are installed only for the jobs that use them. */
+/** Returns true if a script needs the site's own packages, which are installed only on demand. */
 const needsSite = (module, args) =>
   ['scripts/site', 'scripts/lint', TASKS.demo.cluster[0]].includes(module) ||
   args.includes('--browser')

@@ -30,7 +30,7 @@ const conform = (args: readonly string[]): Promise<number> =>
     })
   })
 
-/** Suggestions for each of the README's three audiences. */
+/** Suggested next steps for each of the README's three audiences. */
 const NEXT_STEPS = `
 Next steps:
   Check your Raft implementation:   see "Check your own Raft" in README.md

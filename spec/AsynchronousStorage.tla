@@ -16,8 +16,8 @@ CompleteWrite(i) ==
   /\ UNCHANGED <<messages, currentTerm, votedFor, log, snapshotVars, commitVars, roleVars>>
 
 -----------------------------------------------------------------------------
-\* The entries that remain after a snapshot whose last entry is at position n and has the
-\* given term. If entries has no such entry, nothing remains (Figure 13, steps 6 and 7).
+\* The log entries that remain after a snapshot whose last entry is at position n and has
+\* the given term. If there is no such entry, none remain (Figure 13, steps 6 and 7).
 DiscardThrough(entries, n, term) ==
   IF n <= Len(entries) /\ entries[n].term = term THEN SubSeq(entries, n + 1, Len(entries))
   ELSE <<>>

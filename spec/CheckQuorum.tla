@@ -4,8 +4,8 @@
 (* leader. A server that is in contact with a leader disregards RequestVote    *)
 (* requests (see IsDisregarded in the Terms module).                           *)
 (*                                                                             *)
-(* The specification has no clock, so either contact can time out at any       *)
-(* moment. Safety therefore does not depend on the length of the timeouts.     *)
+(* The specification has no clock, so contact with a leader or a quorum can    *)
+(* time out at any moment. Safety does not depend on the length of a timeout.  *)
 (* Only leases need a timing assumption, which LeaseMayDependOn states.        *)
 EXTENDS Terms
 

@@ -112,9 +112,9 @@ HandleInstallSnapshotRequest(m) ==
            m)
   /\ UNCHANGED <<currentTerm, votedFor>>
 
-\* A leader handles InstallSnapshot response m. If the transfer is done, the leader
-\* advances matchIndex and nextIndex past that snapshot. Otherwise, it continues from the
-\* reported offset, unless the response refers to a snapshot that it has since replaced.
+\* A leader handles InstallSnapshot response m. If the snapshot transfer is done, the
+\* leader advances matchIndex and nextIndex past that snapshot. Otherwise, it continues
+\* from the reported offset, unless it has taken a newer snapshot in the meantime.
 HandleInstallSnapshotResponse(m) ==
   LET i         == m.dest
       j         == m.source

@@ -17,12 +17,12 @@ IsJoint(configuration) == configuration.newVoters # {}
 Voters(configuration)  == configuration.voters \cup configuration.newVoters
 Members(configuration) == Voters(configuration) \cup configuration.learners
 
-\* TRUE if servers contains more than half of the voting servers.
+\* TRUE if the given servers include more than half of the voting servers.
 IsMajority(servers, voters) ==
   Cardinality(servers \cap voters) * 2 > Cardinality(voters)
 
-\* TRUE if servers contains a majority of the voters and, in a joint configuration, also a
-\* majority of the new voters. Any two quorums of one configuration intersect.
+\* TRUE if the given servers include a majority of the voters and, in a joint
+\* configuration, also of the new voters. Any two quorums of one configuration intersect.
 IsQuorum(servers, configuration) ==
   /\ IsMajority(servers, configuration.voters)
   /\ IsJoint(configuration) => IsMajority(servers, configuration.newVoters)

@@ -69,8 +69,8 @@ LogAfter(m, i) ==
 ConflictTerm(m, i) ==
   IF m.prevLogIndex > LastIndex(i) THEN 0 ELSE TermAt(i, m.prevLogIndex)
 
-\* The second half of the hint: the follower's first known index in ConflictTerm, or its
-\* last index + 1 if its log is too short.
+\* The second half of the hint in a rejection: the first index that the follower knows to
+\* have term ConflictTerm, or its last index + 1 if its log is too short.
 ConflictIndex(m, i) ==
   IF m.prevLogIndex > LastIndex(i)
   THEN LastIndex(i) + 1

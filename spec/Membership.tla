@@ -70,7 +70,7 @@ StartRound(i, j) ==
                  candidateVars, nextIndex, matchIndex, snapshotOffset, transferTarget, readVars>>
 
 \* TRUE if leader i may make server j a voter. With CatchUp, j must be a learner that has
-\* completed its latest round.
+\* completed its latest catch-up round.
 HasCaughtUp(i, j) ==
   CatchUp => /\ j \in ConfigurationOf(i).learners
              /\ roundEnd[i][j] > 0

@@ -56,8 +56,8 @@ IsPrefix(a, b) == CommonPrefixLength(a, b) = Len(a)
 \* The pair <<term, index>> of the last entry in log a, or <<0, 0>> if a is empty.
 LastTermAndIndex(a) == IF a = <<>> THEN <<0, 0>> ELSE <<a[Len(a)].term, Len(a)>>
 
-\* TRUE if a log whose last term and index are end is at least as up-to-date as a log
-\* whose last term and index are other (§5.4.1).
+\* TRUE if one log is at least as up-to-date as another (§5.4.1). Each of the two
+\* arguments is the pair <<term, index>> of a log's last entry.
 UpToDate(end, other) == end[1] > other[1] \/ (end[1] = other[1] /\ end[2] >= other[2])
 
 \* The length of the longest prefix of log a that the leader of some term has committed.
@@ -176,9 +176,9 @@ CommitTerms(i) == {t \in Term : <<t, i>> \in leaders /\ leaderCommit'[t] # leade
 \* A model without configuration entries may override this definition with TRUE.
 MembershipIsFixed == FALSE
 
-\* TRUE if acknowledgments from servers are enough to commit an entry. With fixed
-\* membership, the set only has to intersect every election quorum, so exactly half of an
-\* even number of servers is enough.
+\* TRUE if acknowledgments from the given servers are enough to commit an entry. With
+\* fixed membership, these servers only have to intersect every election quorum, so
+\* exactly half of an even number of servers is enough.
 IsCommitQuorum(servers, configuration) ==
   IF MembershipIsFixed THEN ~IsQuorum(Server \ servers, configuration)
   ELSE IsQuorum(servers, configuration)
@@ -221,9 +221,9 @@ QuorumsMeet(i) ==
     IsQuorum(quorum, change.old) => ~IsQuorum(Server \ quorum, change.new)
 
 \* A leader commits an entry from its own term before it appends a configuration, unless
-\* every quorum of the new configuration is also a quorum of the old one. After a joint
-\* configuration, the only allowed change is to its new voters, and any leader may make
-\* that change without committing an entry first.
+\* every quorum of the new configuration is also a quorum of the old one. A joint
+\* configuration can be followed only by its own C-new, which any leader may append
+\* without committing an entry first.
 OwnTermFirst(i) ==
   \A t \in AppendTerms(i) : \A change \in NewChanges(i, t) :
     IF IsJoint(change.old)
@@ -238,8 +238,8 @@ OwnTermFirst(i) ==
 (* read that the leader of term t serves, and the result must reflect every    *)
 (* entry that the leader had committed by then.                                *)
 
-\* TRUE if a quorum has not voted in any term after t. A leader learns this from heartbeat
-\* responses (ReadIndex) or from an unexpired lease.
+\* TRUE if there is a quorum in which no server has voted in a term after t. A leader
+\* learns this from heartbeat responses (ReadIndex) or from an unexpired lease.
 ReadsByQuorum(t) ==
   \E configuration \in ConfigurationsOf(leaderLog[t]) :
     IsQuorum({i \in Server : \A u \in Term : u > t => votes[u][i] = Nil}, configuration)

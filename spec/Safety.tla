@@ -199,9 +199,9 @@ TypeOK ==
                                 /\ readAcks[i] = NoAcks
                                 /\ leaseWindow[i] = "Closed"
 
-\* No stale reads: a read reflects every entry that any server had committed when its
-\* round began. A read arrives before its round begins, so it also reflects every entry
-\* committed before it arrived.
+\* No stale reads: a read reflects every entry that any server had committed when the read
+\* round began. A read arrives before its round begins, so the read also reflects every
+\* entry committed before it arrived.
 ReadsAreCurrent ==
   [][\A i \in Server : ServeRead(i) => lastApplied[i] >= readsNeed[i]]_<<vars, safetyVars>>
 

@@ -63,7 +63,7 @@ NamesAnyOf(actions) == \E k \in 1..Len(Named) : Named[k] \in actions
 SendActions == {"RequestVote", "RequestPreVote", "AppendEntries", "InstallSnapshot", "TimeoutNow"}
 Handlers    == MessageActions \ {"UpdateTerm"}
 
-\* The requests to a leader whose argument j is a target server, such as AddServer.
+\* The actions, such as AddServer, whose argument j is a target rather than a recipient.
 TargetedInputs == PeerActions \ SendActions
 
 Inputs ==
@@ -78,8 +78,8 @@ Destinations ==
 Handles  == NamesAnyOf(Handlers \cup {"UpdateTerm"})
 Receives == HasField("message") \/ Handles
 
-\* The values of done for a line that does not list its actions: before its input, after
-\* its input, and once it has started to send.
+\* The values of done for a line that does not list its actions: before the action that
+\* triggers the step (its input), after that action, and once the server starts sending.
 Before  == 0
 After   == 1
 Sending == 2
@@ -119,21 +119,21 @@ ForgetLast(network) == [network EXCEPT !.last = Nil, !.count = 0]
 SameLink(one, other) ==
   one.message.source = other.message.source /\ one.message.dest = other.message.dest
 
-\* TRUE if server logs its sends in each of its lines from line k through the current one.
-\* Otherwise, it may have sent any message again without logging it.
+\* TRUE if the given server logs its sends in each of its lines from line k through the
+\* current line. Otherwise, it may have sent any message again without logging it.
 LogsSendsSince(server, k) ==
   \A l \in Max(k, 1)..line : Lines[l].server = server => "sent" \in DOMAIN Lines[l]
 
-\* TRUE if send can no longer arrive on an ordered link, because it has already arrived or
-\* a message from a later line has. Messages from the same line may arrive in any order.
+\* TRUE if a sent message can no longer arrive on an ordered link, because it or a message
+\* from a later line has arrived. Messages from the same line may arrive in any order.
 IsOutOfOrder(send) ==
   \E other \in messages.arrived :
     /\ SameLink(send, other)
     /\ other = send \/ other.line > send.line
     /\ LogsSendsSince(send.message.source, other.line)
 
-\* TRUE if send is the earliest copy of its message that can still arrive. Choosing that
-\* copy rules out the fewest later deliveries.
+\* TRUE if the given send is the earliest copy of its message that can still arrive.
+\* Choosing that copy rules out the fewest later deliveries.
 IsFirst(send) ==
   ~\E other \in messages.sent :
      /\ other.message = send.message
@@ -306,8 +306,8 @@ Take(action) ==
   \/ TakeSend(action)
   \/ received # Nil /\ MessageAction(action, received)
 
-\* If the line logs its sends, a message that the action sends must match one that is
-\* still unmatched.
+\* If the line logs its sends, a message that the action sends must match a logged message
+\* that no earlier action has matched.
 MatchSend ==
   IF messages'.count = messages.count \/ ~HasField("sent")
   THEN unmatched' = unmatched
@@ -352,9 +352,9 @@ MayBeRecovered(k) ==
   LET n == k - Line.found.from + 1
   IN  n <= Len(Line.found.entries) /\ (n > 0 => MatchesEntry(EntryAt(i, k), Line.found.entries[n]))
 
-\* A step whose line was lost in a crash. Two restrictions keep the search small. Read
-\* rounds are skipped, because they leave no persistent state, and a leader appends only
-\* entries that are consistent with the recovered log.
+\* A step whose line was lost in a crash. Two restrictions keep the state space small.
+\* Read rounds are skipped, because they leave no persistent state, and a leader appends
+\* only entries that are consistent with the recovered log.
 LostStep ==
   /\ MayFollowLostLines
   /\ currentTerm[i] <= Line.found.term
@@ -375,7 +375,7 @@ LoggedLastIndex ==
     [] OTHER                    -> 0
 
 \* A leader may append several client commands in one line, as many as its logged last
-\* index implies. This action appends one of the commands before the last.
+\* index implies. This action appends any of those commands except the last.
 EarlierRequest ==
   /\ IF ListsActions THEN done < Len(Named) /\ Named[done + 1] = "ClientRequest"
                      ELSE done = Before /\ Named \in {<<>>, <<"ClientRequest">>}

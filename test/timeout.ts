@@ -1,3 +1,3 @@
-/** A limit that only catches hangs. It is generous so that no test fails on a busy machine. */
+/** The test timeout. It only catches hangs, and is long so that no test fails on a busy machine. */
 export const TEST_TIMEOUT_S = 1200
 export const TEST_TIMEOUT_MS = 1000 * TEST_TIMEOUT_S

@@ -9,8 +9,8 @@
 EXTENDS MCRaft, Safety
 
 \* Replacements for WithMessage and WithoutMessage that model FIFO links, such as TCP
-\* connections. The domain of links holds the first message on each link, which is the
-\* only one that can be received. Its value is the sequence of messages queued after it.
+\* connections. The function named links maps the first message on each link, which is the
+\* only one that can be received, to the sequence of messages queued after it.
 InOrder(m, links) ==
   LET first == {other \in DOMAIN links : other.source = m.source /\ other.dest = m.dest}
   IN IF first = {} THEN links @@ (m :> <<>>)

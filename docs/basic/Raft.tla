@@ -91,7 +91,7 @@ EntriesUpTo(i, k) == SubSeq(log[i], 1, k)
 (* majority of the servers. Raft's safety depends on the fact that any two     *)
 (* majorities have a server in common.                                         *)
 
-\* TRUE if servers contains more than half of the voting servers.
+\* TRUE if the given servers include more than half of the voting servers.
 IsMajority(servers) ==
   Cardinality(servers \cap Server) * 2 > Cardinality(Server)
 

@@ -545,7 +545,7 @@ const withLog = (s: Server, log: Log): Server => ({
 /** Returns the effect that writes a log change to stable storage. */
 const writeLog = (change: LogChange): Effect => persist({ log: change })
 
-/** Appends `entry` to the server's log and returns the effect that writes it. */
+/** Returns the server with `entry` appended to its log, and the effect that writes the entry. */
 const appendEntry = (s: Server, entry: Entry): Option<Step> =>
   some({
     server: withLog(s, append(s.log, entry)),
@@ -591,8 +591,8 @@ export const ApplyEntry: Rule<NoParameters> = (constants, s) => {
 }
 
 /**
- * The replicated state machine (§2). Raft treats its commands and state as opaque, and requires
- * only that it is deterministic.
+ * The replicated state machine (§2). Raft treats commands and state as opaque, and requires only
+ * that the state machine is deterministic.
  */
 
 /** A JSON value. */

@@ -126,7 +126,7 @@ const receive = (s, m) => {
   return handlers[m.type](current, m)
 }
 
-// Requests. The sender for peer j builds one when its RequestVote or AppendEntries event arrives.
+// Request builders. The sender for peer j calls one on a RequestVote or AppendEntries event.
 
 const requestVote = (s, j) =>
   message(s, 'RequestVoteRequest', j, {

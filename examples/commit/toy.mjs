@@ -1,4 +1,4 @@
-/** Withdraws from three accounts using two-phase commit. With --bug, a majority can commit. */
+/** Withdraws from three accounts using two-phase commit. With --bug, two ready votes suffice. */
 const log = (event, fields) => console.log(JSON.stringify({ event, ...fields }))
 
 const balances = { a: 70, b: 20, c: 90 }

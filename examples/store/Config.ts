@@ -29,7 +29,7 @@ const fields = {
   electionTimeout: integerUpTo(3_600_000),
   /** The minimum time between batches of writes, in milliseconds. */
   batchInterval: integerUpTo(1000, 0),
-  /** The number of applied entries after which the server takes a snapshot. */
+  /** The number of entries that the server applies between snapshots. */
   snapshotEvery: integerUpTo(1_000_000),
   /** The paths of the PEM files for mutual TLS, or null to disable TLS. */
   tls: t.union([t.type({ ca: t.string, cert: t.string, key: t.string }), t.null]),

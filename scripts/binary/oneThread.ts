@@ -1,4 +1,4 @@
-/** Replaces `tinypool` in the executable. Conformance checks run on the main thread. */
+/** Replaces `tinypool` in the executable, so that `conform` runs on the main thread. */
 import { compareInWorker } from '../../src/cli/conform/conformWorker.ts'
 
 export const Tinypool = function () {

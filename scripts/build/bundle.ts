@@ -13,7 +13,8 @@ const outfile = fileURLToPath(BUNDLE)
 const directory = dirname(outfile)
 
 /**
- * Rewrites `import.meta.url` so that each module still resolves paths from its original location.
+ * An esbuild plugin that rewrites `import.meta.url`, so that each bundled module still resolves
+ * paths from its original location.
  */
 const originalUrls: Plugin = {
   name: 'original module URLs',

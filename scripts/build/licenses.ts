@@ -6,7 +6,7 @@ import type { Metafile } from 'esbuild'
  * Returns the name and license text of each package in a bundle. Throws if a package has no license
  * file.
  *
- * @param more the directories of additional works that ship with the bundle
+ * @param more the directories of other third-party code that ships with the bundle
  */
 export const licensesIn = ({ inputs }: Metafile, ...more: readonly string[]): readonly string[] => {
   const packages = Object.keys(inputs).flatMap(

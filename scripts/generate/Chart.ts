@@ -33,7 +33,7 @@ export interface ScenarioChart extends ChartLayout {
 
 type Event =
   | { readonly _tag: 'Step'; readonly server: string; readonly line: TraceLine }
-  /** `message` is the message that the server was handling, if it crashed before logging a step. */
+  /** `message` is the message being handled, if the server crashed before logging a step for it. */
   | { readonly _tag: 'Crash'; readonly server: string; readonly message: Message | undefined }
 
 /** Returns the steps of one scenario command, followed by the crashes that the command caused. */
@@ -169,8 +169,8 @@ interface Sent {
 }
 
 /**
- * Returns the send that a received message belongs to: the first identical message that has not
- * been received yet. If all have been received, the message is a duplicate of the last one.
+ * Returns the send that a received message belongs to: the first identical sent message that has
+ * not been received yet. If all have been received, returns the last one, which was duplicated.
  */
 const sendOf = (sends: readonly Sent[], message: Message | ObservedMessage): Sent | undefined => {
   const same = sends.filter((send) => keyOf(send.message) === keyOf(message))

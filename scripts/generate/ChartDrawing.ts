@@ -89,7 +89,7 @@ const drawLane = ({ server, downtimes }: ChartLane, lane: number, chart: Scenari
   const line = (y1: number, y2: number, kind: string): string =>
     y2 > y1 ? `<line class="${kind}" x1="${x(lane)}" y1="${y1}" x2="${x(lane)}" y2="${y2}"/>` : ''
   const ends = downtimes.flatMap(({ start, end }) => [y(start), Math.min(y(end), bottom)])
-  // The segments between these points alternate between running and down.
+  // The lane segments between these y coordinates alternate between server uptime and downtime.
   const points = [top, ...ends, bottom]
   return [
     textAt(x(lane), 20, server, 'server', 'middle'),

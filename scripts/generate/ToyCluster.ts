@@ -30,9 +30,7 @@ const header: TraceHeader = {
   implementation: { name: 'toy' },
 }
 
-/**
- * Returns the trace line for a step, which is named after its first action other than UpdateTerm.
- */
+/** Returns a step's trace line, whose `action` is the step's first action other than UpdateTerm. */
 const traceLine = (labels: readonly Label[], server: Server): TraceLine => {
   const names = labels.map(({ action }) => action)
   const [message] = labels.flatMap((label) => ('m' in label ? [label.m] : []))

@@ -1,7 +1,7 @@
 /**
  * Generates docs/basic by partially evaluating the specification and the core with all options
- * disabled. Both use the same names, so a variable that is constant in the specification is also
- * removed from the core.
+ * disabled. The two use the same variable names, so a variable that is constant in the
+ * specification is also removed from the core.
  */
 import { readFileSync, readdirSync } from 'node:fs'
 import { basename, join } from 'node:path'
@@ -28,7 +28,9 @@ const VALUES: Readonly<Record<string, string>> = {
   NoAcks: '[]',
 }
 
-/** Simplified function calls. Without membership changes, every server is a voter. */
+/**
+ * Replacements for function calls in the core. Without membership changes, every server is a voter.
+ */
 const CALLS = {
   isVoter: () => 'true',
   membersOf: () => 'constants.servers',
@@ -44,7 +46,10 @@ const HEADER = `/**
 
 const textOf = (file: string): string => readFileSync(file, 'utf8')
 
-/** Returns the models that enable an option, keyed by name. By default, those with no options. */
+/**
+ * Returns the models that enable `option`, keyed by name. The default selects models without
+ * options.
+ */
 const modelsWith = (option = '{}'): ReadonlyMap<string, string> =>
   new Map(
     MODELS.flatMap((directory) => readdirSync(directory).map((name) => join(directory, name)))

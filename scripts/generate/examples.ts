@@ -48,7 +48,7 @@ const electLater = (toy: ToyCluster, i: ServerId, voter: ServerId): void => {
 
 /**
  * Returns a trace of Figure 8 with three servers. In term 3, s1 commits an entry from term 1 by
- * counting replicas. That is unsafe, because s2 has an entry from term 2 that could overwrite it.
+ * counting replicas. That is unsafe, because s2 could overwrite that entry with one from term 2.
  */
 const oldTermCommitted = (): string => {
   const toy = newToyCluster(bugOf('OldTermCommittedByCounting'))

@@ -1,6 +1,6 @@
 /**
- * Checks that the standard tools do not cover: text that must not be committed, such as local
- * paths, and lockfile entries that are not portable.
+ * Custom lint checks. They find text that must not be committed, such as local paths, and lockfile
+ * entries that are not portable.
  */
 
 /** A problem on a 1-based line of a file. */

@@ -17,7 +17,7 @@ const lcsTable = (before: readonly string[], after: readonly string[]): readonly
   return shared
 }
 
-/** The number of context lines around a change. The first line, with the name, is always shown. */
+/** The number of context lines around a change. A definition's first line is always shown. */
 const CONTEXT_LINES = 2
 
 const elideContext = (lines: readonly string[]): readonly string[] => {

@@ -216,7 +216,8 @@ export const runBlockCommands = (page: string): readonly string[] =>
   })
 
 /**
- * Returns the commands that a reader might type: lines of shell blocks and `$` lines of consoles.
+ * Returns the commands that a reader might type: the lines of shell code blocks, and the `$` lines
+ * of `console` code blocks.
  */
 const typedCommands = (page: string): readonly string[] =>
   [...page.matchAll(/^```(sh|bash|shell|console)\n([^]*?)^```$/gm)].flatMap(

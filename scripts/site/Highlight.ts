@@ -99,7 +99,7 @@ const block = (html: string): string => `<pre class="tla" v-pre><code>${html}</c
  */
 export const highlightTla = (code: string): string => block(highlighted(code))
 
-/** VitePress's classes for diff lines. Its style sheet draws the leading `+` or `-`. */
+/** VitePress's CSS classes for diff lines. VitePress draws the leading `+` or `-` itself. */
 const DIFF_CLASSES: Readonly<Record<string, string>> = { '+': 'diff add', '-': 'diff remove' }
 
 /**

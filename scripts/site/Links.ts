@@ -31,7 +31,7 @@ export const hrefOf = (
   return sources && `${sources}/${path}`
 }
 
-/** Returns a heading's anchor by GitHub's rules, so that links work both there and on the site. */
+/** Returns a heading's anchor by GitHub's rules, so that links work on GitHub and the site. */
 export const anchorOf = (heading: string): string =>
   heading
     .toLowerCase()

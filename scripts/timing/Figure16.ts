@@ -33,12 +33,12 @@ export const DISK_MS = 6
 export interface Curve {
   readonly timeout: string
   readonly timesMs: readonly number[]
-  /** The paper's percentiles, if it measured the same settings. */
+  /** The paper's percentiles, if the paper measured the same timeouts and latencies. */
   readonly paper?: readonly number[]
 }
 
 const TRIALS = 1000
-/** Trials are slow when elections fail repeatedly, so such a range gets only this many. */
+/** The number of trials for a timeout range in which elections fail repeatedly, which is slow. */
 const MIN_TRIALS = 20
 
 const curveOf = (timing: ElectionTiming): Curve => {

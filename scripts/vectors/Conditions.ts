@@ -1,6 +1,6 @@
 /**
- * Mutates each condition in the specification. A vector covers a condition if the mutation changes
- * the vector's outcome, which shows that the condition affects the result.
+ * Mutates each condition in the specification. A vector covers a condition if mutating the
+ * condition changes the vector's outcome.
  *
  * All mutations are compiled into one specification, in which the variable `fault` selects the
  * active mutation. This technique is known as mutant schemata. `Options` also becomes a variable,
@@ -42,10 +42,15 @@ const builtin = ({ span }: Expr, operator: Builtin, ...args: Expr[]): Expr => ({
 
 const number = ({ span }: Expr, value: number): Expr => ({ kind: 'Number', value, span, level: 0 })
 
-/** TLA+ is untyped, so an equality is assumed to be numeric if it contains one of these words. */
+/**
+ * Words that mark an equality as a comparison of numbers. TLA+ has no types that would show this.
+ */
 const NUMERIC_NAMES = /term|index|offset|round|included|applied/i
 
-/** Returns the off-by-one mutations of a comparison, or Min or Max replaced by each argument. */
+/**
+ * Returns off-by-one mutations of a comparison, or mutations that replace a Min or Max call with
+ * one of its arguments.
+ */
 const boundaries = (expr: Expr, quote: (of: Expr) => string): readonly Variant[] => {
   const [a, b] = 'args' in expr ? (expr.args as readonly Expr[]) : []
   if (a === undefined || b === undefined) return []
@@ -72,7 +77,9 @@ const boundaries = (expr: Expr, quote: (of: Expr) => string): readonly Variant[]
   ]
 }
 
-/** Returns the mutation that drops a conjunct or disjunct, unless it refers to the next state. */
+/**
+ * Returns the mutation that drops a conjunct or disjunct. Skips expressions with primed variables.
+ */
 const omissions = (
   expr: Expr,
   parent: unknown,
@@ -102,7 +109,8 @@ const members = (expr: Expr, quote: (of: Expr) => string): readonly Variant[] =>
 const HELPER_MODULES = ['Network', 'RaftState']
 
 /**
- * Keys whose values are not copied, because they are compared by identity and have no expressions.
+ * Syntax tree keys whose values are shared instead of copied, because those values are compared by
+ * identity and contain no expressions.
  */
 const SHARED_KEYS = ['span', 'binder', 'binders', 'params', 'at', 'self']
 

@@ -5,14 +5,17 @@ import type { SelectedCase } from './Search.ts'
 import { correctStep } from './Step.ts'
 
 export interface Coverage {
-  /** Maps each covered goal to the ID of its first vector among those with the fewest options. */
+  /** Maps each covered goal to the ID of the first covering vector with the fewest options. */
   readonly covered: ReadonlyMap<CoverageGoal, string>
   readonly pairs: ReadonlyMap<string, string>
   /** The goals that are neither covered nor exempt. */
   readonly uncovered: readonly CoverageGoal[]
 }
 
-/** Returns the goals and action pairs that the vectors cover, and the goals that remain. */
+/**
+ * Returns the goals and the pairs of consecutive actions that the vectors cover, and the remaining
+ * goals.
+ */
 export const coverageOf = (vectors: readonly SelectedCase[]): Coverage => {
   const covered = new Map<CoverageGoal, string>()
   const pairs = new Map<string, string>()

@@ -8,7 +8,7 @@ import type { CoverageGoal } from './Goals.ts'
 import { agrees, serializeState } from './Serialize.ts'
 import type { VectorCase, VectorStep, VectorOption } from './Step.ts'
 
-/** The section for each option. The first enabled option wins. "D" denotes the dissertation. */
+/** Each option's section in the paper or dissertation ("D"). The first enabled option wins. */
 const optionSections: readonly (readonly [VectorOption, string])[] = [
   ['AsynchronousStorage', 'D10.2'],
   ['ReadIndex', 'D6.4'],
@@ -168,7 +168,8 @@ const openChoices: readonly OpenChoice[] = [
 ]
 
 /**
- * Returns a description of the choice that a step leaves open, or undefined if its level is `must`.
+ * Returns a description of the choice that a step leaves to the implementation, or undefined if
+ * there is none, which gives the vector the level `must`.
  */
 export const openChoiceIn = (testCase: VectorCase, step: VectorStep): string | undefined =>
   openChoices.find(([, applies]) => applies(testCase, step))?.[0]

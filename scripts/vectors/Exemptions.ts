@@ -1,5 +1,6 @@
 /**
- * The goals that no vector covers, with reasons. Generation fails if a vector covers one of them.
+ * The coverage goals that need no test vector, with reasons. Generation fails if a vector covers an
+ * exempt goal.
  */
 import type { CoverageGoal } from './Goals.ts'
 

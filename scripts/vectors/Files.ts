@@ -1,8 +1,8 @@
 /**
- * Generates the files in `traces/vectors`. Existing vectors are kept, and the search runs only for
- * goals that they do not cover.
+ * Generates the files in `traces/vectors`. Existing vectors are kept, and new vectors are searched
+ * for only to meet the coverage goals that remain uncovered.
  *
- * A kept vector retains its stored `why` text, so rewording a goal or a mutant does not update it.
+ * A kept vector retains its stored `why` text, even if its goal or mutant is reworded.
  */
 import { readdirSync, readFileSync } from 'node:fs'
 import { isDeepStrictEqual } from 'node:util'

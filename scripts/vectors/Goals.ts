@@ -101,8 +101,8 @@ export const goals: readonly CoverageGoal[] = [
 
 /**
  * Conditions whose removal does not change any vector's outcome, because the action then changes
- * nothing or changes only variables of another role or option. Such a goal counts as covered if the
- * condition affects the action itself.
+ * nothing or changes only variables of another role or option. Such a condition counts as covered
+ * if mutating it changes the result of the action alone.
  */
 const UNOBSERVABLE = [
   /^(Handle\w+, counts|TransferLeadership|BeginReadRound|StartRound): `role/,

@@ -9,7 +9,7 @@ import { variables } from '../../src/trace/Variables.ts'
 import { VECTOR_OPTIONS } from './Step.ts'
 import type { Vector } from './Vector.ts'
 
-/** Returns the form at a path of keys. For a list, any key selects the form of its items. */
+/** Returns the schema (`Form`) nested at a path of keys. In a list, any key selects the items. */
 const partOf = (form: Form, ...[key, ...rest]: string[]): Form => {
   if (key === undefined) return form
   if (form._tag === 'List') return partOf(form.of, ...rest)

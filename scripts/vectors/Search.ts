@@ -78,8 +78,8 @@ const clusterOf = (options: Options, size: 'usual' | 'minimal'): Setting => {
 type SearchPlan = readonly [setting: Setting, walks: number]
 
 /**
- * The settings and walk counts of the first round. Basic Raft comes first and gets the most walks,
- * because its vectors apply to every implementation.
+ * The settings and numbers of random walks for the first search round. Basic Raft comes first and
+ * gets the most walks, because its vectors apply to every implementation.
  */
 const initialPlans: readonly SearchPlan[] = [
   [clusterOf([], 'usual'), 40],
@@ -92,7 +92,8 @@ const initialPlans: readonly SearchPlan[] = [
 ]
 
 /**
- * To save time, a goal whose name matches a pattern is searched for only with the paired option.
+ * To save time, a goal whose name matches a pattern is searched for only in settings that enable
+ * the option next to that pattern.
  */
 const requiredOptions: readonly (readonly [RegExp, VectorOption])[] = [
   [/Joint|LatestConf.*`index|^(?!HandleTimeoutNow).*MayCampaign/, 'JointConsensus'],
@@ -135,15 +136,15 @@ const minimalSetting = (goal: CoverageGoal): Setting | undefined =>
   settings.find((setting) => isSuitable(setting, goal))
 
 /**
- * Returns true if the search should try a goal in a setting. Mutants and log comparisons are tried
- * only with the minimum number of options, so that their vectors apply more widely.
+ * Returns true if a goal should be searched for in a setting. Goals for mutants and log comparisons
+ * are tried only with the fewest options, so that their vectors apply more widely.
  */
 const shouldSearchIn = (setting: Setting, goal: CoverageGoal): boolean =>
   isSuitable(setting, goal) &&
   (!(goal.kind === 'mutant' || /UpToDate|HasAll|LogMatches/.test(goal.name)) ||
     setting.options.length === minimalSetting(goal)?.options.length)
 
-/** Returns the settings and walk counts of a later round, which targets the uncovered goals. */
+/** Returns the settings and walk counts for a later search round, which targets uncovered goals. */
 const plansFor = (uncovered: readonly CoverageGoal[]): readonly SearchPlan[] => {
   const minimalSettings = uncovered.map(minimalSetting)
   return settings
@@ -154,7 +155,7 @@ const plansFor = (uncovered: readonly CoverageGoal[]): readonly SearchPlan[] => 
     ])
 }
 
-/** The number of rounds after which the search stops. */
+/** The total number of search rounds. Each round uses a different random seed. */
 const ROUNDS = 100
 
 /** Pairs each test case with its correct step, and puts cases of level `must` first. */
@@ -165,8 +166,8 @@ const withSteps = (testCases: readonly VectorCase[]) => {
 }
 
 /**
- * Returns the kept cases, followed by new cases for the wanted goals and for any new action pairs
- * that the search encounters.
+ * Returns the kept test cases, followed by new cases for the wanted goals and for any uncovered
+ * pairs of consecutive actions that the random walks encounter.
  *
  * @param kept the existing cases, which keep their IDs
  */
@@ -196,7 +197,7 @@ export const search = (
     targets: readonly CoverageGoal[],
   ): void => {
     const changes = !isDeepStrictEqual(step.server, testCase.before)
-    // With options, skip pairs that leave the state unchanged. They are numerous and add little.
+    // With options enabled, skip action pairs that leave the state unchanged. They add little.
     if (changes || testCase.setting.options.length === 0)
       for (const pair of pairsIn(testCase, step))
         if (!forPairs.has(pair)) forPairs.set(pair, testCase)

@@ -18,7 +18,7 @@ import type { ActionResult, Setting, VectorOption } from './Step.ts'
 
 export type Fields = Readonly<Record<string, unknown>>
 
-/** Each of these fields is included only if at least one of its options is enabled. */
+/** Maps a field to Raft options. The field is serialized only if one of them is enabled. */
 const optional: Readonly<Record<string, readonly VectorOption[]>> = {
   ...Object.fromEntries(
     Object.entries<ValueKind<unknown>>({ ...variables, ...allMessageFields }).flatMap(

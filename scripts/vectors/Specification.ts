@@ -41,7 +41,9 @@ const compileFor = ({ servers, initialVoters, maxSessions }: Constants) => {
   const { interner } = machine
   const atoms = { ...atomsOf(machine.specification, interner), ...namesInTraces(interner) }
   const projection = projectionOf(atoms, interner)
-  /** An action depends only on its own server's state, so all servers get a copy of that state. */
+  /**
+   * Builds a TLA+ state by copying one server's state to all servers. Actions read only their own.
+   */
   const stateOf = memoize((server: Server): readonly Value[] => {
     const own: Partial<SpecVariables> = projection.alphaServer(server)
     return names.map((name) =>

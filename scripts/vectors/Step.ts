@@ -34,7 +34,7 @@ export interface Setting {
   readonly internal: readonly ActionName[]
 }
 
-/** The session limit is low so that a session can expire in a short run. */
+/** The maximum number of client sessions. It is low so that a session can expire in a short run. */
 const maxSessions = 2
 
 export const settingOf = (
@@ -98,7 +98,7 @@ export const coreWith =
 
 export const core = coreWith({})
 
-/** An action that was tried, whether or not it was enabled, and the state in which it was tried. */
+/** An attempted action, whether or not it was enabled, and the server's state at that time. */
 export interface StepAttempt {
   readonly server: Server
   readonly label: Label
@@ -119,7 +119,7 @@ const instancesAt = ({ id: i, log }: Server, action: ActionName): readonly Label
 /** Limits the length of a step, because a faulty action may stay enabled forever. */
 const maxActions = 30
 
-/** Runs an input and the internal actions that follow it. A message first triggers UpdateTerm. */
+/** Runs an input and the internal actions that follow it. For a message, tries UpdateTerm first. */
 export const stepOf = (
   executor: ActionExecutor,
   setting: Setting,

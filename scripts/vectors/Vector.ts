@@ -50,7 +50,8 @@ export interface Vector {
 }
 
 /**
- * Returns the options that conflict with the setting or make `holds` false, each added separately.
+ * Returns each option that, when added to the setting alone, conflicts with the setting's options
+ * or makes `holds` false.
  */
 const incompatibleOptions = (
   { options, constants }: Setting,
@@ -80,7 +81,7 @@ export const outcomeUnder = (wider: Setting, { before, input }: VectorCase): Vec
   return serializeOutcome(wider, stepOf(core, wider, server, input))
 }
 
-/** Returns the vector for a test case. Its state and outcome are computed by the specification. */
+/** Returns the vector for a test case, with its state and outcome computed by the specification. */
 export const vectorOf = (chosen: SelectedCase): Vector => {
   const { id, why, setting, run, input } = chosen
   const { options, constants } = setting
@@ -89,8 +90,8 @@ export const vectorOf = (chosen: SelectedCase): Vector => {
   const state = serializeState(setting, before)
   const expect = expectedOutcome(setting, before, step)
   const free = openChoiceIn(chosen, step)
-  // List a bug only under its own option sets, since its rules may have unrelated faults under
-  // others.
+  // List a bug only under the bug's own option sets. With other options, its faulty rules may fail
+  // for unrelated reasons.
   const own = options
     .filter((option) => option !== SLOW_APPLY)
     .toSorted()

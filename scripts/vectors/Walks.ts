@@ -97,7 +97,7 @@ const inputChooser = (setting: Setting, rng: Rng) => {
     const server = leader && rng.happens(0.85) ? leader : rng.oneOf(states)
     const action = rng.oneOf((server?.role._tag === 'Leader' ? leaderActions : otherActions) ?? [])
     if (server === undefined || action === undefined) return undefined
-    // Terms are limited, so usually skip unnecessary timeouts, and sends from a partitioned server.
+    // Usually skip unnecessary timeouts, which use up terms, and sends from a partitioned server.
     const isIdle = isSend(action)
       ? server.id === partitioned
       : isTimeout(action) &&
@@ -110,7 +110,8 @@ const inputChooser = (setting: Setting, rng: Rng) => {
 
 interface ClusterFork {
   /**
-   * The server whose log just changed. Partitioning it lets the older entry win, as in Figure 8.
+   * The server whose log just changed. Partitioning this server lets another server's older,
+   * conflicting entry win, as in Figure 8.
    */
   readonly writer: string
   readonly reached: ReadonlyMap<string, ReachableState>
@@ -199,7 +200,8 @@ const textOf = (setting: Setting, server: Server): string =>
   JSON.stringify(serializeState(setting, server))
 
 /**
- * Minimizes a run by greedily removing inputs that affect neither its final state nor last action.
+ * Minimizes a run by greedily removing inputs, as long as the run's final state and last action
+ * stay the same.
  */
 export const minimizeRun = (state: ReachableState): readonly Label[] => {
   const { setting, before, previous, run } = state
@@ -215,7 +217,7 @@ const sizeOf = ({ run, before }: ReachableState): number =>
   run.length + 2 * before.log.length + before.currentTerm
 
 /**
- * Runs the walks and returns every visited state with each possible input, simplest cases first.
+ * Runs random walks and returns one test case per visited state and possible input, simplest first.
  */
 export const candidateCases = (
   setting: Setting,

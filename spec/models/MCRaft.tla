@@ -156,7 +156,7 @@ NeverOverAConfiguration ==
 NeverKeepsWhatFollows ==
   [][\A i \in Server : InstallsSnapshot(i) => log'[i] = <<>>]_vars
 
-\* Violated when a leader replaces its snapshot while a transfer is in progress.
+\* Violated when a leader replaces its snapshot while sending it to a follower.
 NeverTakenWhileSent ==
   [][\A i \in Server :
        snapshotOffset[i] # NoOffsets(i) => snapshot'[i] = snapshot[i]]_vars

@@ -5,12 +5,12 @@
 (* property.                                                                   *)
 EXTENDS MCRaft, Safety
 
-\* The servers that exchange messages in each term of the scenario below.
+\* The servers that exchange messages in each term of TwoLeadersOneChangeEach.
 Participants(term) == CASE term = 1 -> {"s1", "s2", "s3"}
                         [] term = 2 -> {"s1", "s2", "s3", "s4"}
                         [] OTHER    -> {"s1", "s4", "s5"}
 
-\* The sets of voters that the leader of each term may propose in the scenario below.
+\* The sets of voters that each term's leader may propose in TwoLeadersOneChangeEach.
 AllowedVoterSets(term) == IF term = 2 THEN {{"s2", "s3", "s4"}, {"s2", "s3", "s4", "s5"}}
                                       ELSE {Server}
 
@@ -79,8 +79,8 @@ CrashesOnlyAfterReadAck ==
 TransfersOnlyToS2 == \A i \in Server : transferTarget[i] \in {Nil, "s2"}
 
 \* s1 leads term 1, and s2 leads term 2 with a lease that depends on s1. Then s3, a
-\* candidate in term 3, receives a delayed AppendEntries request from term 1. Its
-\* rejection makes s1 adopt term 3 while the lease is still valid.
+\* candidate in term 3, receives a delayed AppendEntries request from term 1. The
+\* rejection from s3 makes s1 adopt term 3 while the lease is still valid.
 TermArrivesInResponse ==
   \A m \in DOMAIN messages :
     LET both == {m.source, m.dest} IN
@@ -93,8 +93,8 @@ TermArrivesInResponse ==
 CrashesOnlyAfterSnapshot == \A i \in Server : Restart(i) => i = "s1" /\ LastIncluded(i) > 0
 
 \* Replacements for WithMessage and WithoutMessage that model FIFO links, such as TCP
-\* connections. The domain of links holds the first message on each link, which is the
-\* only one that can be received. Its value is the sequence of messages queued after it.
+\* connections. The function named links maps the first message on each link, which is the
+\* only one that can be received, to the sequence of messages queued after it.
 InOrder(m, links) ==
   LET first == {other \in DOMAIN links : other.source = m.source /\ other.dest = m.dest}
   IN IF first = {} THEN links @@ (m :> <<>>)

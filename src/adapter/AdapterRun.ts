@@ -32,7 +32,10 @@ export type RunFailure =
 export interface RunReport {
   /** The number of inputs that the implementation accepted. */
   readonly driven: number
-  /** The number of rejected inputs that the specification might not have enabled either. */
+  /**
+   * The number of rejected inputs that are not failures, because the specification might not enable
+   * them in the server's actual state.
+   */
   readonly refused: number
   /** The number of messages that the implementation ignored. */
   readonly lost: number

@@ -13,13 +13,14 @@ import {
 } from './Schedule.ts'
 
 /**
- * Out of every five steps, this many deliver a message if one is in flight. The ratio roughly
- * matches the number of messages that each of the other inputs produces.
+ * Out of every five steps, this many on average deliver a message if one is in flight. The ratio
+ * roughly matches the number of messages that a non-message input causes.
  */
 const DELIVERIES_PER_FIVE_STEPS = 4
 /**
- * Disruptive actions, such as timeouts and restarts, are eligible for one input in this many, and
- * whenever no other action is enabled. Otherwise, the cluster would rarely make progress.
+ * Disruptive actions, such as timeouts and restarts, may be chosen for about one in this many
+ * non-message inputs, and whenever no other action is enabled. If they could always be chosen, the
+ * cluster would rarely make progress.
  */
 const DISRUPTION_INTERVAL = 4
 const DISRUPTIVE_ACTIONS: ReadonlySet<ActionName> = new Set<ActionName>([

@@ -69,7 +69,10 @@ const receive = (view: ScheduleView, recorded: ObservedMessage): Translation => 
   return input
 }
 
-/** Requests a heartbeat, unless a matching request from the server is still in flight. */
+/**
+ * Returns a heartbeat input, or 'byItself' if the server already has a message in flight with the
+ * line's request type and recipient.
+ */
 const heartbeat = (view: ScheduleView, line: TraceLine, action: ActionName): Translation => {
   const { server } = line
   const dest = sendsTo(line) ?? line.sent?.[0]?.dest

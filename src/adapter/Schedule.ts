@@ -48,8 +48,8 @@ export interface Schedule {
 }
 
 /**
- * Actions that are requested even if the implementation takes them automatically. Such a request
- * names no recipient and stands for the expiry of the heartbeat timer.
+ * Actions that a schedule may request even if the implementation takes them automatically. Such an
+ * input names no recipient and stands for the expiry of the heartbeat timer.
  */
 const HEARTBEAT_ACTIONS: ReadonlySet<ActionName> = new Set(['AppendEntries', 'InstallSnapshot'])
 

@@ -74,7 +74,10 @@ export interface CheckReport {
   readonly unchecked: number
   /** On an ordered network, the number of receives whose order was and was not checked. */
   readonly order?: { readonly compared: number; readonly notCompared: number }
-  /** Lines on which a leader sent from an index other than nextIndex, once that was tolerated. */
+  /**
+   * The lines on which a leader sent from an index other than nextIndex, counted from the point at
+   * which the checker began to allow such sends.
+   */
   readonly movesOfNextIndex?: NextIndexDeviations
   /** The largest number of possible states that any server had at one time. */
   readonly mostStates: number
@@ -115,7 +118,10 @@ export interface Checker {
   readonly electionViews: (server: ServerId) => readonly ElectionView[]
   /** Returns whether a line can be checked now or depends on unread lines from other servers. */
   readonly readiness: (line: TraceLine) => Readiness
-  /** Searches for action sequences that match a line, without advancing past the line. */
+  /**
+   * Searches for action sequences that match a line, without advancing past the line. Entries that
+   * the line shows may still resolve unknown commands and narrow a leader's possible states.
+   */
   readonly lookAhead: (line: TraceLine) => Lookahead
   /** Returns the most recent steps. Provided by `withRecentHistory`. */
   readonly recent?: (diverges: boolean) => ExplainedHistory
@@ -125,7 +131,7 @@ export interface Checker {
   readonly save: () => CheckerCheckpoint
 }
 
-/** The result of searching for a line without advancing past it. */
+/** The result of searching for action sequences that match a line, without advancing past it. */
 export interface Lookahead {
   /** True if an action sequence matches the line, or if the search stopped at its limit. */
   readonly explained: boolean
@@ -197,7 +203,10 @@ const learnFrom = (checkerState: CheckerState, line: TraceLine): void => {
   narrowLeaderStates(checkerState, line)
 }
 
-/** Searches for a line from its server's possible states, and then from its fallback state. */
+/**
+ * Searches for action sequences that match a line, starting from the server's possible states. If
+ * there are none, retries from the server's fallback state.
+ */
 const searchFor = (checkerState: CheckerState, line: TraceLine): LineSearchResult => {
   const { context, limits, lookaheadCache } = checkerState
   const cached = lookaheadCache.get(line)

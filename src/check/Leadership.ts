@@ -42,7 +42,8 @@ export interface ElectionStatus extends Partial<ElectionView> {
   /** The number of the server's latest trace line, if it has any. */
   readonly lastLine?: number
   /**
-   * The last AppendEntries or InstallSnapshot request that it received in its then-current term.
+   * The last AppendEntries or InstallSnapshot request that the server received from the leader of
+   * what was then its current term.
    */
   readonly heard?: LeaderContact
   /** True if the server and the leader can reach each other. Absent if there is no leader. */

@@ -45,7 +45,10 @@ export interface Reachability {
   readonly observe: (line: TraceLine, number: number) => void
   /** Returns true if the link has lost too many consecutive messages in this direction. */
   readonly isPartitioned: (from: ServerId, to: ServerId) => boolean
-  /** Returns true if a server has logged nothing for several election timeouts despite messages. */
+  /**
+   * Returns true if a server has logged nothing for several election timeouts, although another
+   * server kept sending it messages.
+   */
   readonly isDown: (server: ServerId) => boolean
   readonly lastLine: (server: ServerId) => number | undefined
   /** Returns true if any of the server's trace lines shows the messages that it sent. */

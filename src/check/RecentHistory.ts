@@ -50,7 +50,10 @@ export interface ServerSummary {
   readonly unsure: readonly ServerVariable[]
 }
 
-/** An action and its arguments by parameter name. A message or missing argument is null. */
+/**
+ * An action and its arguments by parameter name. An argument is null if it is missing or is a
+ * message.
+ */
 export interface TriedAction {
   readonly action: ActionName
   readonly given: Readonly<Record<string, string | null>>
@@ -67,7 +70,7 @@ export interface RecentStep {
   /** The trace line as JSON, truncated to `MAX_LINE_CHARS` characters. */
   readonly logged: string
   readonly before: ServerSummary
-  /** Absent if no action sequence matches the line. */
+  /** The server's state after the line. Absent if no action sequence matches the line. */
   readonly after?: ServerSummary
   /** The number of states that the server may be in after the line. */
   readonly states: number

@@ -39,7 +39,10 @@ export const inconclusive = (
   remedy: inconclusiveReasons[reason].remedy,
 })
 
-/** Builds a `diverges` verdict. `views` are the possible prior states, or empty for the header. */
+/**
+ * Builds a `diverges` verdict. `views` are the server's possible states before the line, or an
+ * empty list if the header diverges.
+ */
 export const diverges = (
   checkerState: CheckerState,
   at: LineLocation,

@@ -16,7 +16,10 @@ export interface Program {
 
 export const BUNDLE = new URL('../../bundle/program.js', import.meta.url)
 
-/** The V8 code cache. Other Node.js versions and platforms find no file and run without a cache. */
+/**
+ * The URL of the V8 code cache. On another Node.js version or platform, no such file exists, and
+ * the program runs without a cache.
+ */
 export const CODE_CACHE = new URL(
   `${process.version}-${process.platform}-${process.arch}.v8`,
   BUNDLE,

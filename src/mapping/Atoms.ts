@@ -27,7 +27,10 @@ export interface Atoms extends Names {
   /** The constants `ClientId` and `SequenceNum`: the values that session requests can use. */
   readonly clientIds: readonly number[]
   readonly sequenceNums: readonly number[]
-  /** The constant `Server`. Functions over servers store their values in the order of its items. */
+  /**
+   * The constant `Server`. A TLA+ function over the servers stores its values in the order of this
+   * set's items.
+   */
   readonly serverSet: SetValue
   /** The server ID for each item of `serverSet`, in the same order. */
   readonly serverIds: readonly ServerId[]

@@ -1,7 +1,7 @@
 /**
  * Pairs each action of the specification's `Next` with the core rule of the same name, and
- * enumerates its instances. The parameter ranges are deliberately wider than either side's guard,
- * so that an instance enabled on only one side is always tried.
+ * enumerates the action's instances. The parameter ranges are deliberately wider than the guards of
+ * the action and the rule allow, so that an instance that only one of them enables is always tried.
  */
 import { type ActionName, actions, type Arguments, type Label } from '../raft/Actions.ts'
 import type { Message } from '../raft/Message.ts'
@@ -33,8 +33,8 @@ const isRule = (name: BoundName): name is ActionName => name in actions
 /**
  * Classifies an action by its trigger:
  * - rule: a core rule that handles an event or sends a message.
- * - internal: a core rule that a server repeats until it is disabled. It must always change the
- *   state.
+ * - internal: a core rule that a server repeats until the rule is no longer enabled. The rule must
+ *   always change the state.
  * - network: an action of the network, with no rule in the core.
  */
 export type ActionKind = 'rule' | 'internal' | 'network'
@@ -109,7 +109,7 @@ const rangesOf = (
   domains: Domains,
 ): { readonly [P in keyof Arguments]: readonly Arguments[P][] } => ({
   i: domains.servers,
-  // Includes j = i, to check that neither side lets a server send to itself.
+  // Includes j = i, to check that neither the core nor the specification lets i send to itself.
   j: domains.servers,
   c: domains.clientIds,
   n: numbersOf(action, domains),
@@ -138,8 +138,8 @@ export const instancesIn = (domains: Domains): readonly Label[] =>
   ACTIONS.flatMap((action) => instancesOf(action, domains))
 
 /**
- * Returns every instance that takes `m` as its argument. This includes the handlers for other
- * message types, which must be disabled on both sides.
+ * Returns every action instance that takes `m` as its argument. This includes the handlers for
+ * other message types, which must be disabled in both the core and the specification.
  */
 export const instancesWith = (m: Message): readonly BoundAction[] => [
   ...ACTIONS.flatMap((action) => bind(action, { m }) ?? []),

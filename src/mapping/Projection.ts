@@ -20,8 +20,8 @@ import { type KindProjection, kindProjection, messageProjection } from './KindPr
 import { mappingOf, numberOf } from './readValue.ts'
 
 /**
- * One value per server variable. The keys come from the core's types, so a new field must be
- * mapped.
+ * One value per server variable. The keys come from the core's types, so a field added to the core
+ * fails to compile until it is mapped.
  */
 type ServerValuesOf<A> = Readonly<Record<Exclude<keyof Server, 'id'> | keyof Variables, A>>
 

@@ -10,8 +10,8 @@ const sections: ReadonlyMap<string, string> = new Map([
 ])
 
 /**
- * Returns a suffix such as ` (section 5.3 of the paper)` for the path of a TLA+ module, or an empty
- * string if the module has no section.
+ * Given the path of a TLA+ module, returns a citation such as ` (section 5.3 of the paper)` to
+ * append to a message. Returns an empty string if no section is listed for the module.
  */
 export const sectionOf = (file: string): string => {
   const module = /([^/]+)\.tla$/.exec(file)?.[1] ?? ''

@@ -171,10 +171,7 @@ const table = {
 
 export type ActionName = keyof typeof table
 
-/**
- * An action together with its arguments, such as `{ action: 'AppendEntries', i: 's1', j: 's2', n: 1
- * }`.
- */
+/** An action with its arguments, such as `{ action: 'RequestVote', i: 's1', j: 's2' }`. */
 export type Label<A extends ActionName = ActionName> = {
   readonly [Name in A]: { readonly action: Name } & Pick<
     Arguments,

@@ -31,12 +31,12 @@ export const QuorumContactLapsed: Rule<NoParameters> = (constants, s) => {
 }
 
 /**
- * Returns the latest time since which a quorum has responded to the leader, or -Infinity if no
- * quorum has responded. A leader that is a voter counts as responding at `now`. The host delivers
- * QuorumContactTimeout once an election timeout has passed since the returned time.
+ * Returns the latest time T such that every server in some quorum has responded to the leader at or
+ * after T, or -Infinity if no quorum has responded. A leader that is a voter counts as responding
+ * at `now`. The host delivers QuorumContactTimeout once an election timeout has passed since T.
  *
- * @param respondedAt for each peer, the time of its last response, but no earlier than the start of
- *   this leadership or of the peer's membership
+ * @param respondedAt for each peer, the time of its last response, but no earlier than the leader's
+ *   election or the time at which the peer became a member
  * @param now the current time, in the same unit as `respondedAt`
  */
 export const quorumContact = (

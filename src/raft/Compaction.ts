@@ -170,9 +170,9 @@ export const HandleInstallSnapshotRequest: Rule<Received> = (constants, s, { m }
 }
 
 /**
- * Handles an InstallSnapshot response. If the transfer is done, the leader advances matchIndex and
- * nextIndex past that snapshot. Otherwise, it continues from the reported offset, unless the
- * response refers to a snapshot that it has since replaced.
+ * Handles an InstallSnapshot response. If the snapshot transfer is done, the leader advances
+ * matchIndex and nextIndex past that snapshot. Otherwise, it continues from the reported offset,
+ * unless it has taken a newer snapshot in the meantime.
  *
  * Ignores the response if it is from an earlier term or the server is not the leader. Returns
  * `none` for other message types and for a higher term.

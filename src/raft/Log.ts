@@ -53,7 +53,7 @@ export const isRegistration = (entry: Entry): entry is RegistrationEntry => 'reg
 
 export const isSessionRequest = (entry: Entry): entry is SessionRequestEntry => 'clientId' in entry
 
-/** A log with no entries. With a snapshot, `length` is the last index that it covers. */
+/** A log with no entries. With a snapshot, `length` is the last index that the snapshot covers. */
 interface Start {
   readonly length: Index
   readonly entry: null

@@ -141,7 +141,7 @@ const respond = (
     dest: m.source,
     term: s.currentTerm,
     ...result,
-    // Rounds restart in each term, so echoing a stale request's round could confirm the wrong one.
+    // Read rounds restart in each term, so a stale request's number could confirm the wrong round.
     readRound: m.term === s.currentTerm ? m.readRound : 0,
   })
 

@@ -117,7 +117,7 @@ export const StartRound: Rule<{ readonly j: ServerId }> = (constants, s, { j }) 
 
 /**
  * Returns true if the leader may make server `j` a voter. With CatchUp, `j` must be a learner that
- * has completed its latest round.
+ * has completed its latest catch-up round.
  */
 export const hasCaughtUp = (
   { options }: Constants,

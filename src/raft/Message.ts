@@ -41,7 +41,7 @@ export interface PreVoteRequest extends Envelope {
 
 /**
  * The response to a PreVote request (dissertation §9.6). Its `term` is the request's term if the
- * pre-vote is granted, and the sender's current term otherwise.
+ * pre-vote is granted, and the responding server's current term otherwise.
  */
 export interface PreVoteResponse extends Envelope {
   readonly type: 'PreVoteResponse'
@@ -75,7 +75,11 @@ export interface AppendEntriesResponse extends Envelope {
    * rejection. With AsynchronousStorage, it includes only durable entries.
    */
   readonly matchIndex: Index
-  /** With `ConflictHint`, the hint after a failed consistency check. Otherwise, both are 0. */
+  /**
+   * With `ConflictHint`, conflictTerm and conflictIndex tell the leader where the follower's log
+   * conflicts after a failed consistency check. In all other cases, conflictTerm and conflictIndex
+   * are 0.
+   */
   readonly conflictTerm: Term
   readonly conflictIndex: Index
   /** The request's read round, or 0 if the request was from an earlier term. */

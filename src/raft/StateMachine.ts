@@ -1,7 +1,7 @@
 /**
- * The replicated state machine (§2). Raft treats its commands and state as opaque, and requires
- * only that it is deterministic. With ClientSessions, the replicated state also includes a table of
- * client sessions (dissertation §6.3).
+ * The replicated state machine (§2). Raft treats commands and state as opaque, and requires only
+ * that the state machine is deterministic. With ClientSessions, the replicated state also includes
+ * a table of client sessions (dissertation §6.3).
  */
 import {
   type Entry,
@@ -49,7 +49,7 @@ export interface Session {
   readonly clientId: Index
   /** The sequence number of the latest executed request, or 0 if there is none. */
   readonly sequenceNum: number
-  /** The response to that request, or null if there is none. */
+  /** The response to the latest executed request, or null if there is no such request. */
   readonly response: Json
   /** The index of the last entry that used the session. */
   readonly lastIndex: Index

@@ -28,7 +28,7 @@ export const withLog = ({ options }: Constants, s: Server, log: Log): Server => 
 export const writeLog = ({ options }: Constants, change: LogChange): Effect =>
   options.AsynchronousStorage ? { _tag: 'Write', change } : persist({ log: change })
 
-/** Appends `entry` to the server's log and returns the effect that writes it. */
+/** Returns the server with `entry` appended to its log, and the effect that writes the entry. */
 export const appendEntry = (constants: Constants, s: Server, entry: Entry): Option<Step> =>
   some({
     server: withLog(constants, s, append(s.log, entry)),

@@ -22,7 +22,10 @@ export interface StepRange {
   readonly end: number
 }
 
-/** The steps during which a server is down. `end` is its restart, or Infinity if there is none. */
+/**
+ * The steps during which a server is down. `end` is the step at which the server restarts, or
+ * Infinity if it never does.
+ */
 export interface Downtime extends StepRange {
   readonly server: string
 }
@@ -35,7 +38,10 @@ export interface SequenceChart<M extends ChartMessage = ChartMessage> {
 
 export interface ChartLane {
   readonly server: string
-  /** A downtime that extends beyond the window is clipped to step -1 or to step `stepCount`. */
+  /**
+   * The server's downtimes. One that extends beyond the visible window of steps is clipped to step
+   * -1 or to step `stepCount`.
+   */
   readonly downtimes: readonly StepRange[]
 }
 

@@ -15,7 +15,7 @@ import { showFollowUp, type FollowUp } from './FollowUp.ts'
 import { summarizeDivergence } from './DivergenceSummary.ts'
 import { uncheckedAspects } from './UncheckedAspects.ts'
 
-/** A trace line that receives a message before the line, `sentAt`, that sends it. */
+/** A trace line that receives a message that is not sent until the later line `sentAt`. */
 export interface OutOfOrder {
   readonly line: number
   readonly sentAt: number
@@ -54,8 +54,8 @@ export interface CheckedTrace {
 }
 
 /**
- * Suggests passing the other servers' files if a single-server trace receives a message that was
- * never sent.
+ * Suggests passing the other servers' files if all lines come from one server and one of them
+ * receives a message that was never sent.
  */
 const showMissingFilesHint = ({ onlyServer, verdict }: CheckedTrace): readonly string[] => {
   const reasons = verdict.verdict === 'diverges' ? verdict.divergence.reasons : []

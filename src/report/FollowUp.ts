@@ -1,4 +1,7 @@
-/** Formats the aids for reproducing a divergence: the traces written and the command to rerun. */
+/**
+ * Formats the report lines that help reproduce a divergence: the trace files that were written and
+ * the command to rerun.
+ */
 import { plural } from './Format.ts'
 
 export interface WrittenTrace {

@@ -3,7 +3,10 @@ import { count, plural } from './Format.ts'
 import type { TraceOutcome } from './TraceOutcome.ts'
 import { sanitizeLine } from './Sanitize.ts'
 
-/** Size limits for excerpts, in lines and characters per line. The step's log has the full text. */
+/**
+ * Size limits for report excerpts, in lines and characters per line. The full report is in the
+ * output of the workflow step.
+ */
 const ANNOTATION_LIMITS = { lines: 12, width: 300 }
 const EXPLANATION_LIMITS = { lines: 60, width: 500 }
 /** These limits keep the job summary under 1 MiB, the largest size that GitHub accepts. */

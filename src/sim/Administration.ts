@@ -13,7 +13,7 @@ import type { Rng } from './Rng.ts'
 
 /** The membership that the administrator wants. Voters and learners are disjoint. */
 export interface TargetMembership {
-  /** Sorted and never empty. */
+  /** The servers that should be voters. The list is sorted and never empty. */
   readonly voters: readonly ServerId[]
   /** The servers that should remain learners, sorted. */
   readonly learners: readonly ServerId[]
@@ -33,7 +33,7 @@ export const randomMembership = ({ servers }: Constants, rng: Rng): TargetMember
     : { voters, learners: serversOfKind('learner') }
 }
 
-/** Returns the target without server `id`, or null if no voter would remain. */
+/** Returns the target membership without server `id`, or null if no voter would remain. */
 export const membershipWithout = (
   { voters, learners }: TargetMembership,
   id: ServerId,

@@ -8,10 +8,10 @@ import { type Leader, ofPeer, type Server, type ServerId } from '../raft/Server.
 
 /** A learner's most recent catch-up round. */
 export interface Round {
-  /** Starts at 1. */
+  /** The round's number, starting at 1. */
   readonly number: number
   readonly startedAtUs: number
-  /** Null while the round is in progress. */
+  /** The time at which the round ended, or null while it is in progress. */
   readonly endedAtUs: number | null
 }
 
@@ -24,9 +24,9 @@ const MAX_ROUNDS = 10
 export type CatchUpProgress = 'NextRound' | 'InProgress' | 'CaughtUp' | 'TooSlow'
 
 /**
- * Returns a learner's progress, given its most recent round. The learner has caught up if that
- * round took less than `limitUs`, because it is then too close to the leader to delay commitment
- * for long.
+ * Returns a learner's progress, given its most recent catch-up round. The learner has caught up if
+ * that round took less than `limitUs`. Its log is then so close to the leader's that making it a
+ * voter cannot delay commitment for long.
  */
 export const progressOf = (round: Round | undefined, limitUs: number): CatchUpProgress => {
   if (round === undefined) return 'NextRound'

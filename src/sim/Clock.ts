@@ -31,8 +31,8 @@ const resetElectionTimer = (world: SimulatedWorld, node: SimulatedServer): void 
 }
 
 /**
- * Schedules a check at the current election deadline. Resetting the timer only moves the deadline,
- * so a check that finds a later deadline schedules another check.
+ * Schedules a check of the election timer at its current deadline. Resetting the timer only moves
+ * the deadline, so a check that finds a later deadline schedules another check.
  */
 const setElectionTimer = (
   world: SimulatedWorld,

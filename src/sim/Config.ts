@@ -29,7 +29,7 @@ export interface SimulationConfig {
   readonly voters: number
   /** The number of steps to simulate. Each step produces one trace line. */
   readonly steps: number
-  /** An integer from 0 to 2^53 - 1. */
+  /** The random seed, an integer from 0 to 2^53 - 1. */
   readonly seed: number
   readonly options: Options
   readonly policy: Policy

@@ -36,7 +36,8 @@ const leaderlessCluster = (config: SimulationConfig): SimulatedWorld => {
 /**
  * Runs one trial. The leader crashes at a random time within its heartbeat interval, which is half
  * the minimum election timeout. Returns the milliseconds from the crash until a server receives
- * AppendEntries from a new leader, or Infinity if that takes more than MAX_ELECTION_TIMEOUTS.
+ * AppendEntries from a new leader, or Infinity if that takes longer than MAX_ELECTION_TIMEOUTS
+ * times the maximum election timeout.
  */
 export const timeWithoutLeaderMs = (timing: ElectionTiming, seed: number): number => {
   const world = leaderlessCluster({ ...defaultConfig, ...reliable, ...timing, seed })

@@ -67,8 +67,8 @@ const leaderAppendOnly = (before: Server | undefined, s: Server): boolean =>
     entriesMatch(before.log, s.log, snapshotIndex(s) + 1, before.log.length))
 
 /**
- * Checks `s` against every other server. Finds the last index at which both logs have the same
- * term, and compares all entries up to that index that neither server has compacted.
+ * Checks Log Matching between `s` and every other server. Finds the last index at which both logs
+ * have the same term, and compares all entries up to that index that neither server has compacted.
  */
 const logMatching = ({ servers }: SafetyHistory, s: Server): boolean =>
   [...servers.values()].every((other) => {

@@ -8,7 +8,7 @@
 export interface StoreCommand {
   readonly operation: 'get' | 'set' | 'append' | 'delete'
   readonly key: string
-  /** Present only for `set` and `append`. */
+  /** The string to store or append. Present only for `set` and `append`. */
   readonly value?: string
 }
 

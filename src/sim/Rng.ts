@@ -25,7 +25,7 @@ export const newRng = (seed: number): Rng => {
   }
   const below = (bound: number): number => advance(draw(state, bound))
   return {
-    // A disabled fault draws no random number, so it has no influence on the rest of the run.
+    // Probability 0 draws no random number, so a disabled fault does not affect the run.
     happens: (probability) => probability > 0 && advance(chance(state, probability)),
     below,
     durationUs: ({ least, most }) => least * US_PER_MS + below((most - least) * US_PER_MS + 1),

@@ -133,8 +133,8 @@ const stepOrCrash = (
 }
 
 /**
- * Has a server handle an event, and performs the effects. Returns null if no action was enabled, or
- * if the server crashed before the step had any effect.
+ * Passes an event to a server and performs the resulting effects. Returns null if no action was
+ * enabled, or if the server crashed before the step had any effect.
  */
 const handleEvent = (
   world: SimulatedWorld,
@@ -261,7 +261,7 @@ const advanceMembership = (world: SimulatedWorld, node: SimulatedServer): Simula
   )
   if (event === null) return null
   const taken = handleEvent(world, node, event)
-  // Drop a removed learner from the target. Otherwise, a slow learner would be added again.
+  // Drop a removed learner from the target membership, or a slow learner would be added again.
   if (taken !== null && event._tag === 'RemoveLearner')
     world.target = membershipWithout(target, event.server)
   return taken

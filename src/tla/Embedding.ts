@@ -1,9 +1,10 @@
 /**
- * The model checker's second entry point, for code in this repository that embeds the model checker:
- * code that builds values, evaluates single actions or explains why an action is disabled. `Tla.ts`
- * is the public entry point. Code outside `src/tla` may import only these two modules.
+ * The model checker's internal entry point, for code in this repository that builds values,
+ * evaluates single actions or explains why an action is disabled. `Tla.ts` is the public entry
+ * point. Code outside `src/tla` may import only these two modules.
  *
- * Unlike `Tla.ts`, this module does not load the tree-sitter runtime, so `check` runs without it.
+ * Unlike `Tla.ts`, this module does not load the tree-sitter runtime, so the `check` command runs
+ * without tree-sitter.
  */
 
 // Values.

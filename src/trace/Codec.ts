@@ -40,8 +40,9 @@ export interface FieldForm {
 }
 
 /**
- * A decoder with its form. Unlike `t.Type`, it is covariant in A, so any codec can be used as a
- * codec of `unknown`. Its `name` completes the phrase "expected ..." in error messages.
+ * A decoder with a description of the values that it accepts. Unlike `t.Type`, it is covariant in
+ * A, so any codec can be used as a codec of `unknown`. Its `name` completes the phrase "expected
+ * ..." in error messages.
  */
 export interface Codec<A, F extends Form = Form> extends t.Decoder<unknown, A> {
   readonly is: (value: unknown) => value is A
@@ -267,8 +268,8 @@ export const closed = <A extends object>(
 }
 
 /**
- * Accepts a tagged union of closed objects. The value of key `by` selects a codec from `byName`,
- * and `otherwise` applies to objects without that key.
+ * Accepts a tagged union of objects that allow no unknown keys. The value of key `by` selects a
+ * codec from `byName`, and `otherwise` applies to objects without that key.
  */
 export const cases = <A, B>(
   by: string,

@@ -7,7 +7,7 @@ import type { Options } from '../raft/Server.ts'
 import type { ObservedEntry, ObservedMessage, ObservedState } from './Observed.ts'
 import { ACTIONS, namesOf, OPTIONS, type OptionName, type TraceLine } from './RaftTrace.ts'
 
-/** Maps each action that only one option enables to that option. */
+/** For each action that requires one particular option, the name of that option. */
 const optionByAction = new Map(
   ACTIONS.flatMap((name): readonly (readonly [ActionName, OptionName])[] => {
     const { requires = [] }: { readonly requires?: readonly (keyof Options)[] } = actions[name]

@@ -6,8 +6,8 @@ import { show } from './explain.ts'
 const QUOTE = 0x22
 
 /**
- * Returns an upper bound on the number of keys in a JSON string, by counting the colons that follow
- * a quote or whitespace.
+ * Returns an upper bound on the number of object keys in a JSON document, by counting the colons
+ * that follow a quote or whitespace.
  */
 const maxKeyCount = (json: string): number => {
   let keys = 0
@@ -86,8 +86,8 @@ export const jsonValue = (text: string): unknown => {
 
 /**
  * Parses JSON. Returns an error message for invalid syntax or a duplicate key, for which JSON.parse
- * would silently keep the last value. The search for duplicates is slow, so it runs only if the
- * string may have more keys than the parsed value.
+ * would silently keep the last value. The search for duplicates is slow, so it runs only if `text`
+ * may have more keys than the parsed value.
  *
  * @param expected describes the expected input in the message for invalid syntax
  */

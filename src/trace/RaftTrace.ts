@@ -74,13 +74,17 @@ export interface TraceHeader {
   /** The maximum number of client sessions per server. Defaults to 64. */
   readonly maxSessions?: number
   /**
-   * `ordered` means that messages between two servers arrive in the order in which they were sent.
+   * The network's delivery order. `ordered` means that messages from one server to another arrive
+   * in the order in which they were sent.
    */
   readonly network?: 'unordered' | 'ordered'
   readonly seed?: number
   /** The starting state of each server that does not start in Raft's initial state. */
   readonly initial?: Readonly<Record<Id, ObservedState>>
-  /** `unknown` means that servers may receive messages that were sent before the trace began. */
+  /**
+   * The messages in flight at the start of the trace. `unknown` means that servers may receive
+   * messages that were sent before the trace began.
+   */
   readonly inFlight?: 'none' | 'unknown'
   /**
    * True if a crash can lose a server's last trace lines, so that steps before a Restart may be
@@ -117,7 +121,8 @@ export const namesOf = ({ action, actions }: TraceLine): readonly ActionName[] =
   actions ?? (action === undefined ? [] : [action])
 
 /**
- * Returns `args.j` as a message recipient, or undefined if it is absent or another action's target.
+ * Returns the message recipient that `args.j` names. Returns undefined if `args.j` is absent or is
+ * the target of an action such as AddServer.
  */
 export const sendsTo = (line: TraceLine): Id | undefined => {
   const j = line.args?.j

@@ -64,7 +64,10 @@ interface Cluster {
   readonly drafts: Draft[]
   /** The translated messages, keyed by fields that the sender and the recipient both log. */
   readonly messages: Map<string, ObservedMessage>
-  /** The keys of vote denials that the paper might not allow. They are omitted from the trace. */
+  /**
+   * The `messageKey` of each vote denial that the paper might not allow. These denials are omitted
+   * from the trace.
+   */
   readonly omittedDenials: Set<string>
   problem?: TraceProblem
 }
@@ -76,9 +79,9 @@ const ROLES = new Map([
 ] as const)
 
 /**
- * Returns the server state that an event logs. Omits the role of a pre-candidate, which this
- * translation does not model. Also omits it after a lost election, when etcd reverts to follower
- * but the paper's server remains a candidate.
+ * Returns the server state that an event logs. Omits the role of a pre-candidate, because this
+ * translation does not model PreVote. Also omits the role after a lost election, when etcd reverts
+ * to follower but the paper's server remains a candidate.
  */
 const stateOf = (
   { state, role, log, conf }: EtcdEvent,
@@ -394,9 +397,9 @@ const serversIn = ({ nid, msg, conf, prop }: EtcdEvent): readonly string[] => [
 ]
 
 /**
- * Translates etcd events to a raft-trace. Each line has the line number of its first event. Returns
- * an error for an unknown event, an unsupported membership change, or a log that starts after the
- * cluster was created.
+ * Translates etcd events to a raft-trace. Each trace line gets the line number of its first event
+ * in the etcd file. Returns an error for an unknown event, an unsupported membership change, or a
+ * recording that starts after the cluster was created.
  */
 export const traceOfEtcd = (events: readonly NumberedEvent[]): Either<TraceProblem, EtcdTrace> => {
   const cluster: Cluster = {

@@ -10,8 +10,8 @@ import type { Codec, Form } from './Codec.ts'
 const MAX_SHOWN_LENGTH = 40
 
 /**
- * Replaces anything nested too deeply to be displayed, so that JSON.stringify cannot overflow the
- * stack.
+ * Replaces anything nested too deeply to be displayed with null, so that JSON.stringify cannot
+ * overflow the stack.
  */
 const limitDepth = (value: unknown, levels = MAX_SHOWN_LENGTH): unknown => {
   if (typeof value !== 'object' || value === null) return value
@@ -83,7 +83,10 @@ export const explain = (subject: string, errors: t.Errors): string => {
   return `${where} is ${show(first.value)}, expected ${expected}${suggestion(first.value, expected)}`
 }
 
-/** Returns the next step to append to an error message, unless it already ends in a suggestion. */
+/**
+ * Returns the advice to append to an error message, or an empty string if the message already ends
+ * in a suggestion.
+ */
 const advice = (message: string, form: Form): string => {
   if (message.includes(' has the unknown key ')) {
     const allowsNote = form._tag === 'Closed' && form.fields.some(([key]) => key === 'note')

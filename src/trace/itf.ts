@@ -3,9 +3,9 @@
  * uses. This module does not depend on the model checker.
  *
  * The reader is lenient. It accepts plain JSON integers, a single trace wrapped in an array,
- * duplicate variable names, actions and picks in either `#meta` or Quint's `mbt::` variables, and
- * both encodings of None. The writer is canonical: it uses `#bigint`, sorts sets and maps, and
- * always emits `varTypes`.
+ * duplicate variable names, actions and their arguments ("picks") in either `#meta` or Quint's
+ * `mbt::` variables, and both encodings of None. The writer is canonical: it uses `#bigint`, sorts
+ * sets and maps, and always emits `varTypes`.
  */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { left, right } from 'fp-ts/lib/Either.js'
@@ -35,7 +35,7 @@ export interface ItfTrace {
   /** The type of each variable in Apalache's notation. Empty if the trace declares no types. */
   readonly varTypes: Readonly<Record<string, string>>
   readonly vars: readonly string[]
-  /** Never empty. */
+  /** The states of the trace, in order. There is always at least one. */
   readonly states: readonly ItfState[]
   /** For an infinite trace, the index of the state that follows the last one. Otherwise null. */
   readonly loop: number | null

@@ -16,7 +16,8 @@ export type Lines<Line, Problem = TraceProblem> = Either<
   {
     readonly lines: readonly Line[]
     /**
-     * The number of the file's last line, if that line was only partially written and was skipped.
+     * The line number of the file's last line, if that line was only partially written and was
+     * skipped.
      */
     readonly tornLine?: number
     /**
@@ -112,7 +113,8 @@ const tooLong = (line: number, maxLength: number): TraceProblem => ({
 })
 
 /**
- * Numbers the non-blank lines, starting at `from`. Stops with an error at a line that is too long.
+ * Returns the non-blank lines with their line numbers, where `from` is the number of the first line
+ * in `texts`. Stops with an error at a line that is too long.
  */
 const numbered = (texts: readonly string[], from: number, maxLength: number) => {
   const excess = texts.findIndex((text) => text.length > maxLength)
@@ -126,7 +128,8 @@ const numbered = (texts: readonly string[], from: number, maxLength: number) => 
 
 /**
  * Yields the non-blank lines of a UTF-8 stream in batches, ending at the first error. A last line
- * without a newline counts as complete if it parses, since no proper prefix of a JSON object does.
+ * without a newline counts as complete if it is valid JSON, because a truncated JSON object never
+ * is.
  *
  * @param maxLength the maximum line length in UTF-16 code units, which bounds memory use
  */

@@ -41,8 +41,8 @@ export const withLogCache = (decode: Decode): Decode => {
     const begin = found.index + found[0].length
     const known = recent.find((log) => text.slice(begin, begin + log.text.length) === log.text)
     const rest = begin + (known?.text.length ?? 0)
-    // Replace the cached prefix with one empty entry, which keeps the rest of the line equally
-    // valid.
+    // Replace the cached prefix with one empty entry, so that the shortened line is valid only if
+    // the original line is.
     const short = known && { number, text: `${text.slice(0, begin)}{}${text.slice(rest)}` }
     const decoded = decode(short ?? numbered)
     if (isLeft(decoded) || logOf(decoded.right).length === 0)

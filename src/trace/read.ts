@@ -24,7 +24,10 @@ export interface NumberedLine {
 
 export interface OpenTrace {
   readonly header: TraceHeader
-  /** Iterate once with `for await`. Finishing or leaving the loop closes the input. */
+  /**
+   * The lines after the header, in batches. Iterate only once, with `for await`. Finishing or
+   * leaving the loop closes the input.
+   */
   readonly batches: AsyncIterable<Lines<NumberedLine>> | readonly Lines<NumberedLine>[]
   /** Closes the input. Needed only if `batches` is never iterated. */
   readonly close: () => Promise<void>
@@ -228,7 +231,7 @@ async function* resumed(
   }
 }
 
-/** The error for a trace without a complete event, which must not be reported as conforming. */
+/** The error for a trace without a complete event. Such a trace must not count as conforming. */
 export const noEvent: TraceProblem = {
   message:
     'the trace has no complete event, expected at least one; make sure that the servers log their steps and flush their output',

@@ -11,9 +11,15 @@ import type { Lines, NumberedText, TraceProblem } from './lines.ts'
 import { MAX_SERVERS } from './RaftTrace.ts'
 import type { OpenTrace } from './read.ts'
 
-/** Bounds memory use. An etcd log has no header, so it must be read in full to find all servers. */
+/**
+ * The maximum number of events, which bounds memory use. An etcd log has no header, so it must be
+ * read in full to find all servers.
+ */
 const MAX_EVENTS = 1_000_000
-/** Bounds memory use. The translation allocates a placeholder for every entry of every message. */
+/**
+ * The maximum number of entries in all messages together. This bounds memory use, because the
+ * translation allocates a placeholder for each entry.
+ */
 const MAX_ENTRIES = 10_000_000
 
 /** Returns true if a line of text is an etcd trace event. */

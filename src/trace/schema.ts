@@ -58,7 +58,7 @@ const leafSchema = (form: Leaf): JsonSchema => {
   }
 }
 
-/** Returns the schema for a form. Closed objects become references into `$defs`. */
+/** Returns the schema for a codec's `Form`. Objects with fixed keys become `$defs` references. */
 const schemaOf = (form: Form): JsonSchema => {
   switch (form._tag) {
     case 'Nullable':
@@ -103,7 +103,8 @@ const closedForms = (form: Form): readonly ClosedForm[] => [
 ]
 
 /**
- * Returns a standalone schema document for a form, with a definition for each closed object in it.
+ * Returns a standalone schema document for a codec's `Form`, with a definition for each type of
+ * object that has fixed keys.
  */
 export const schemaDocument = (title: string, form: Form): JsonSchema => ({
   $schema: DRAFT,

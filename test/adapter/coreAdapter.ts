@@ -117,7 +117,8 @@ export const coreAdapter = (config: CoreAdapterOptions): ((line: string) => stri
   }
   const serverOf = (id: string): Server => cluster.get(id) ?? initialServer(constants, id)
   /**
-   * Runs one input. Returns the writes and sends that took place, or undefined if it is rejected.
+   * Runs one input. Returns the writes and sends that took place, or undefined if no rule is
+   * enabled for the input.
    */
   const take = (request: AdapterEvent, by: Rules = rules): readonly Effect[] | undefined => {
     const { server, action, crash } = request

@@ -92,7 +92,8 @@ test('a TLA+ symbol shows its meaning on hover and on keyboard focus', async (t)
   const meaning = page.locator('.symbol-tooltip')
   await page.locator('.tla-symbol', { hasText: 'EXCEPT' }).first().hover()
   t.is(await meaning.innerText(), 'a copy of the function or record with the following changes')
-  // Otherwise, closing a tooltip under the pointer would count as hovering over EXCEPT again.
+  // Move the pointer away. Otherwise, closing a tooltip under the pointer would count as hovering
+  // over EXCEPT again.
   await page.mouse.move(0, 0)
   await page.locator('.tla-symbol').first().focus()
   t.is(await meaning.innerText(), 'is defined as')

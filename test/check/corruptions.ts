@@ -185,7 +185,10 @@ const lineCorruptions: readonly Corruption[] = [
 
 const messageKeys = Object.keys(allMessageFields)
 
-/** All corruptions: one per state, message, and sent field, plus changes to lists and lines. */
+/**
+ * All corruptions: one per field of a state, a received message, or a sent message, plus changes to
+ * lists and to whole lines.
+ */
 export const corruptions: readonly Corruption[] = [
   ...stateFields.map((field) => inPart('state', field)),
   ...['term', 'source', ...messageKeys].map((field) => inPart('message', field)),

@@ -24,7 +24,8 @@ export const membershipRun = (seed: number, network?: 'ordered') =>
 type Run = ReturnType<typeof randomRun>
 
 /**
- * Returns the trace of a run after its first `at` steps, with the servers' states in the header.
+ * Returns a run's trace without its first `at` steps. The header holds the servers' states after
+ * those steps.
  *
  * @param redact removes fields from each server's initial state
  */
@@ -55,8 +56,9 @@ export const withoutOptionalFields = (state: ObservedState): ObservedState => ({
 })
 
 /**
- * Returns a trace in which each crash loses the server's most recent lines, along with those lost
- * lines. The loss stops at an earlier restart or at a line whose messages another server received.
+ * Returns a trace in which each crash loses the server's most recent lines, and also returns the
+ * lost lines. A crash loses only the lines after the server's previous restart and after its last
+ * line that sent a message that was received.
  */
 export const runWithLostLines = ({
   header,

@@ -55,7 +55,7 @@ test('a PySyncObj follower removes entries that it knows are committed', async (
 })
 
 test('PySyncObj loses a committed entry, which violates Leader Completeness', async (t) => {
-  // The header accepts KeepsAcknowledged, so checking continues past that earlier violation.
+  // The header accepts violations of KeepsAcknowledged, so checking continues past an earlier one.
   const checked = await checkTrace(
     readFileSync('traces/peers/pysyncobj-0.3.17-lost.ndjson', 'utf8'),
   )

@@ -29,7 +29,10 @@ const simulated = (options: readonly string[], seed: number) => {
   return { header: headerOf(config, { name: 'reads' }), lines }
 }
 
-/** Returns a function that removes the named actions, readIndex, and lastApplied from a line. */
+/**
+ * Returns a function that removes the named actions from a line's `actions`, and readIndex and
+ * lastApplied from its state.
+ */
 const unlogged =
   (...names: readonly ActionName[]) =>
   (line: TraceLine): TraceLine => {

@@ -150,8 +150,8 @@ export const corrupted = (trace: InMemoryTrace, seed: number): CorruptedTrace =>
   withCorruption(trace, seed) ?? corrupted(trace, seed + 1)
 
 /**
- * Returns the corrupted trace for `seed`, or undefined if its corruption does not apply.
- * Consecutive seeds cycle through the kinds of corruption.
+ * Returns the corrupted trace for `seed`, or undefined if the corruption that `seed` selects does
+ * not apply. Consecutive seeds cycle through the kinds of corruption.
  */
 export const corruptedTrace = (seed: number, logged = logEverything): CorruptedTrace | undefined =>
   withCorruption(logged(validTrace(Math.floor(seed / corruptions.length)), seed), seed)

@@ -1,6 +1,4 @@
-/**
- * An in-memory `Io` that falls back to the real file system for reads, such as the specification.
- */
+/** An in-memory `Io` that reads files it lacks, such as the specification, from the real disk. */
 import type { Io } from '../../src/cli/io/Io.ts'
 import { nodeIo } from '../../src/cli/io/nodeIo.ts'
 import { memoryIo, type MemoryIo } from './memoryIo.ts'

@@ -23,7 +23,7 @@ const isTitle = (title: string): boolean =>
 const quoted = (text: string): readonly string[] =>
   [...text.matchAll(/`([^`]+)`/g)].map(([, name = '']) => name)
 
-/** Returns the quoted names on all of the page's list items that start with a label. */
+/** Returns the names in backticks on every `- <label>:` line of docs/SubtlePoints.md. */
 const named = (label: string): readonly string[] =>
   [...page.matchAll(new RegExp(`^- ${label}: (.*)$`, 'gm'))].flatMap(([, names = '']) =>
     quoted(names),
@@ -32,7 +32,7 @@ const named = (label: string): readonly string[] =>
 /** The page's section for each bug, starting with the text of its heading. */
 const bugSections = page.split(/^### /m).slice(1)
 
-/** Returns the rest of the line that starts with a label in a bug's section, or '' if none does. */
+/** Returns the text after `- <label>:` in a bug's section, or '' if there is no such line. */
 const fieldOf = (number: number, label: string): string =>
   new RegExp(`^- ${label}: (.*)$`, 'm').exec(bugSections[number - 1] ?? '')?.[1] ?? ''
 
@@ -64,7 +64,10 @@ test('the page lists every gallery run under its bug', (t) => {
     )
 })
 
-/** Bug 50 lists mutants as evidence that the properties can fail. They do not have that bug. */
+/**
+ * The number of the bug "Specification without properties". Its section lists mutants as evidence
+ * that the properties can fail, but those mutants do not have this bug.
+ */
 const NO_PROPERTIES = 50
 
 for (const [label, all] of Object.entries({

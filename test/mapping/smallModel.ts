@@ -48,7 +48,8 @@ export const constantsOnly = (values: Readonly<Record<string, ConfigValue>>): Sp
 })
 
 /**
- * Uses strings for the three servers and model values for the two commands, to cover both forms.
+ * Constants for three servers and two commands. The servers are strings and the commands are model
+ * values, so that both representations are tested.
  */
 export const threeServers = constantsOnly({
   Server: strings('s1', 's2', 's3'),

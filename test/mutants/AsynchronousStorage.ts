@@ -15,7 +15,8 @@ const section = 'D 10.2'
 const options = { AsynchronousStorage: true }
 
 /**
- * Returns an AppendEntries handler that treats the log as durable through the index from `upTo`.
+ * Returns an AppendEntries handler that treats the log as durable through the index that `upTo`
+ * returns.
  */
 const acknowledgeUpTo = (
   upTo: (before: Server, after: Server, last: Index) => Index,

@@ -61,7 +61,10 @@ const overrideRequest = (
     m: m.type === 'InstallSnapshotRequest' ? { ...m, ...override(m, s) } : m,
   }))
 
-/** Returns the step with the old entries after the snapshot restored, even if they conflict. */
+/**
+ * Changes a step so that the log keeps its old entries past the snapshot's last index, even if they
+ * conflict with the snapshot.
+ */
 const keepSuffix = (step: Step, before: Server): Step => {
   const { lastIncludedIndex, lastIncludedTerm } = step.server.snapshot
   const following = toEntries(before.log).slice(

@@ -18,8 +18,9 @@ const progressOf = ({ nextIndex, matchIndex }: Leader, j: string): Progress => (
 })
 
 /**
- * Returns an AppendEntries response handler in which `change` overrides the sender's nextIndex or
- * matchIndex. Only responses from the leader's current term are affected.
+ * Returns an AppendEntries response handler in which `change` overrides the leader's nextIndex or
+ * matchIndex for the responding follower. Only responses from the leader's current term are
+ * affected.
  */
 const overrideProgress = (
   change: (

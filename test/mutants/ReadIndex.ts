@@ -19,7 +19,10 @@ import { mapStep, isHalf, mapMessages, withEffects } from './patch.ts'
 const section = 'D 6.4'
 const options = { ReadIndex: true }
 
-/** Returns a response handler that also confirms the read round whenever `counts` returns true. */
+/**
+ * Returns an AppendEntries response handler that also counts a response toward the current read
+ * round's quorum whenever `counts` returns true.
+ */
 const confirmedBy = (
   counts: (m: AppendEntriesResponse, leader: Leader, server: Server) => boolean,
 ): Rule<Received> =>

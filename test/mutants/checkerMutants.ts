@@ -13,12 +13,12 @@ import type { MutantResult } from './kill.ts'
 
 export interface CheckerMutant {
   readonly name: string
-  /** The path relative to `src`, without the extension. */
+  /** The path of the module to change, relative to `src` and without the extension. */
   readonly file: string
   /** The text to replace. It must occur exactly once in the compiled file. */
   readonly passage: string
   readonly replacement: string
-  /** The path relative to `test` and the title of the test that must fail. */
+  /** The test that must fail: its file (relative to `test`, without `.test.ts`) and its title. */
   readonly test: readonly [file: string, name: string]
 }
 

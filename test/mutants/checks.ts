@@ -1,4 +1,7 @@
-/** Lists every check of every mutant, in reporting order. */
+/**
+ * Lists the mutation checks in reporting order. Each check tries to detect one mutant with one
+ * method.
+ */
 import { makeSpecCache, killByCheck } from './killByCheck.ts'
 import { killedBy } from './killedBy.ts'
 import { baseModels } from '../spec/loadModel.ts'
@@ -12,7 +15,10 @@ export interface Check {
   readonly mutant: string
   /** The kind of mutant, followed by the catalog number if a core mutant has one. */
   readonly of: string
-  /** The detection method. Only `check` may miss a mutant, because it sees only logged fields. */
+  /**
+   * The detection method. Only `check` (trace validation) is allowed to miss a mutant, because it
+   * sees only logged fields.
+   */
   readonly by: 'conform' | 'explore' | 'check' | 'test'
   readonly run: () => Promise<MutantResult>
 }

@@ -73,7 +73,8 @@ const extraFaults: Readonly<Record<string, FaultyCore>> = {
       }),
     },
   },
-  // The core derives its configuration from the log, so this variant only reports a wrong one.
+  // The core derives its configuration from the log, so this faulty core reports a wrong
+  // configuration but does not use it.
   ChangeMadeAgainWhenApplied: {
     show: (state, s) => {
       const applied = configurationUpTo(s, s.lastApplied)

@@ -1,8 +1,8 @@
 /**
- * Tests whether `conform` and the model checker detect a mutant. Most mutants appear after a few
- * states in some model, so the search uses iterative deepening: it tries all models, smallest
- * first, with an increasing state budget. A mutant survives only after every model has been
- * explored completely.
+ * Tests whether `conform` and the model checker detect a mutant. Most mutants cause a mismatch
+ * within a few states of some model, so `killByConform` uses iterative deepening: it tries all
+ * models, smallest first, with an increasing state budget. A mutant survives only after every model
+ * with its required options has been explored completely.
  */
 import { isLeft } from 'fp-ts/lib/Either.js'
 import { atomsOf } from '../../src/mapping/Atoms.ts'

@@ -26,14 +26,18 @@ export const makeSpecCache = async (): Promise<SpecForHeader> =>
 export const SEEDS = 20
 const LINES = 400
 
-/** Returns the cluster size. With membership changes, three of five servers start as voters. */
+/**
+ * Returns the simulation's cluster size, initial voter count, and membership change rate. With
+ * membership changes, three of five servers start as voters.
+ */
 const clusterOf = (seed: number, { JointConsensus, SingleServerChanges }: Partial<Options>) =>
   JointConsensus === true || SingleServerChanges === true
     ? { servers: 5, voters: 3, changes: 3 }
     : { servers: seed % 5 === 0 ? 5 : 3, voters: 5, changes: 0 }
 
 /**
- * Returns a simulation with every kind of fault. The seed also varies ConflictHint and LeaderNoOp.
+ * Returns the configuration of a simulation with every kind of fault. The seed also determines
+ * ConflictHint and LeaderNoOp, unless the mutant's options set them.
  */
 export const configOf = (seed: number, { options }: RequiredOptions): SimulationConfig => ({
   ...defaultConfig,
@@ -56,7 +60,8 @@ export const configOf = (seed: number, { options }: RequiredOptions): Simulation
 })
 
 /**
- * Yields trace lines until the simulation ends or the core throws, as a real server would panic.
+ * Yields trace lines until the simulation ends. An exception from the core also ends the trace,
+ * like a panic in a real server.
  */
 export function* linesOf(config: SimulationConfig, faulty: Rules): Generator<TraceLine> {
   const run = simulate(config, faulty)

@@ -120,7 +120,7 @@ const hasMembershipChanges = ({
 const cluster = ({ name, options }: Mutant): Constants => ({
   ...constantsOf(['s1', 's2', 's3'], {
     ...(hasMembershipChanges(options) && { initialVoters: ['s1', 's2'] }),
-    // A limit of one makes sessions expire early, but RestoreLastPieceOnly needs two sessions.
+    // A limit of one session makes sessions expire early, but RestoreLastPieceOnly needs two.
     maxSessions: name === 'RestoreLastPieceOnly' ? 2 : 1,
   }),
   options: { ...noOptions, ...options },

@@ -91,7 +91,8 @@ export const withEntries = (step: Step, entries: readonly Entry[]): Step => ({
 })
 
 /**
- * Returns true if `count` is at least half of the servers, rounded down: a majority, off by one.
+ * An off-by-one majority check. Returns true if `count` is at least half of the servers, rounded
+ * down.
  */
 export const isHalf = (constants: Constants, count: number): boolean =>
   count >= Math.floor(constants.servers.length / 2)

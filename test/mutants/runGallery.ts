@@ -1,6 +1,7 @@
 /**
  * `npm run verify -- gallery` runs the entire bug gallery against every faulty core. The unit tests
- * run only each bug's own entry, whereas this command also shows which other entries detect it.
+ * run only each bug's own gallery entry, whereas this command also shows which other gallery
+ * entries detect the bug.
  */
 import { runGallery } from '../../src/adapter/gallery/GalleryBug.ts'
 import { gallery } from '../../src/adapter/gallery/Gallery.ts'
@@ -9,7 +10,8 @@ import { faultyCores } from './faultyCores.ts'
 import { printLine } from '../../scripts/running/CommandLine.ts'
 
 /**
- * Prints one line per faulty core. Returns exit code 1 if an entry misses its own bug, or else 0.
+ * Prints one line per faulty core. Returns exit code 1 if a gallery entry misses its own bug, or
+ * else 0.
  */
 export const main = async (): Promise<number> => {
   let [hits, crossHits] = [0, 0]

@@ -2,7 +2,8 @@
  * `npm run verify -- mutants [NAME... | --every N] [--update]` runs mutation testing on all
  * mutants, the named ones, or every Nth one. It prints the result, depth, and duration of each
  * check in a fixed order. `--update` records the model that killed each mutant, so that later runs
- * try that model first. `--every` does not explore a counterexample that a page already shows.
+ * try that model first. With N > 1, `--every` skips model checking for mutants whose
+ * counterexamples appear in the documentation.
  */
 import { readFileSync } from 'node:fs'
 import { parseArgs } from 'node:util'
@@ -78,7 +79,10 @@ const modelsOf = (
 
 const names = [...new Set(checks.map(({ mutant }) => mutant))]
 
-/** Returns the mutants whose counterexamples the pages show. The slow tests explore these. */
+/**
+ * Returns the mutants whose counterexamples appear in the documentation. The slow tests already
+ * model check these mutants.
+ */
 const mutantsShownInPages = (): readonly string[] =>
   pages()
     .flatMap((page) => runBlockCommands(readFileSync(page, 'utf8')))

@@ -345,7 +345,7 @@ const membership: readonly SpecMutant[] = [
   },
 ]
 
-/** PreVote, CheckQuorum, and leadership transfer (dissertation §9.6, §6.2, and §3.10). */
+/** Mutants of PreVote, CheckQuorum, and leadership transfer (dissertation §9.6, §6.2, §3.10). */
 const extensions: readonly SpecMutant[] = [
   {
     name: 'PreVotesPassForVotes',

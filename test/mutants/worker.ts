@@ -1,4 +1,4 @@
-/** Runs checks in a worker thread. Models that one check loads stay cached for later checks. */
+/** Runs the mutation checks in a worker thread. Loaded models stay cached for later checks. */
 import { performance } from 'node:perf_hooks'
 import { checks } from './checks.ts'
 import type { MutantResult } from './kill.ts'

@@ -121,7 +121,10 @@ const showCounts = ({ generated, distinct, depth }: Omit<Expected, 'spec'>): str
 /** Returns a job's file paths. May first write the files into the task's temporary directory. */
 type JobFactory = (directory: string) => OracleTlcJob
 
-/** Returns a task that expects no violation and the given state counts and depth from both. */
+/**
+ * Returns a task that expects both model checkers to find no violation and to report the given
+ * state counts and depth.
+ */
 const countsTask = (
   jar: string,
   name: string,
@@ -157,7 +160,8 @@ const configOf = (directory: string, model: string): string =>
   readFileSync(join(directory, `${model}.cfg`), 'utf8')
 
 /**
- * The most states that a "small" model generates. TLC needs only seconds, even on a slow machine.
+ * The maximum number of generated states in a "small" model. TLC checks such a model in seconds,
+ * even on a slow machine.
  */
 const SMALL_MODEL_STATES = 30_000
 
@@ -200,7 +204,7 @@ export const modelTasks = (jar: string, which: 'all' | 'small'): readonly Task[]
 const showViolation = ({ verdict, traceLength }: ModelResult) =>
   `${verdict}, ${String(traceLength)} states`
 
-/** Returns a task per disabled safety rule that expects the recorded violation and depth. */
+/** Returns one task per disabled safety rule. Each expects the recorded violation and depth. */
 const disabledRuleTasks = (jar: string): readonly Task[] =>
   Object.entries(safetyRuleModels()).flatMap(([model, { without }]) =>
     Object.entries(without).map(([rule, violation]) => {
@@ -215,7 +219,9 @@ const disabledRuleTasks = (jar: string): readonly Task[] =>
     }),
   )
 
-/** Returns a task per unsafe specification mutant that expects the recorded violation and depth. */
+/**
+ * Returns one task per unsafe specification mutant. Each expects the recorded violation and depth.
+ */
 const specMutantTasks = (jar: string): readonly Task[] =>
   specMutants.flatMap((mutant) => {
     const { breaks } = mutant
@@ -280,8 +286,9 @@ const compareLiveness = async (
 }
 
 /**
- * Returns two tasks per liveness model. The first compares its verdict with TLC's. The second
- * checks that renumbering terms, which keeps the model finite, does not change its behavior.
+ * Returns two tasks per liveness model. The first compares the built-in model checker's verdict
+ * with TLC's. The second checks that renumbering terms, which keeps the model finite, does not
+ * change the model's behavior.
  */
 export const livenessTasks = (jar: string): readonly Task[] => {
   const text = readFileSync(join(LIVENESS, 'expected.json'), 'utf8')

@@ -50,7 +50,10 @@ const agreement = ({ subject, result }: Case): OracleComparison => ({
   ),
 })
 
-/** Compares a batch's total counts with TLC's. On a mismatch, bisects to find the specification. */
+/**
+ * Compares a batch's total state counts with TLC's. On a mismatch, bisects the batch to find the
+ * specifications whose counts differ.
+ */
 const compareCases = async (
   jar: string,
   cases: readonly Case[],

@@ -19,7 +19,8 @@ interface Case {
 }
 
 /**
- * Returns true for a history file. Uses the name, since the contents could be a headerless trace.
+ * Returns true if the file name marks a client history. The contents cannot decide this, because a
+ * trace without a header would look similar.
  */
 export const isHistory = (file: string): boolean => file.endsWith('.history.ndjson')
 

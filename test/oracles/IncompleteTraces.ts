@@ -12,7 +12,7 @@ import {
 import type { TraceLine } from '../../src/trace/RaftTrace.ts'
 import type { OracleTrace } from './TraceData.ts'
 
-/** One run for each set of options that `membershipRun` cycles through. */
+/** The number of runs per kind of trace, one for each set of options in `membershipRun`. */
 const RUNS = 6
 const LINES = 40
 /**

@@ -38,9 +38,9 @@ const entriesOf = (
   })
 
 /**
- * Returns a server's initial snapshot with a complete configuration. If the header gives the
- * snapshot none, uses the server's declared configuration (unless the log has one) or the initial
- * voters.
+ * Returns a server's initial snapshot with a complete configuration. If the header omits the
+ * snapshot's configuration, uses the server's declared configuration, unless the log contains a
+ * configuration entry. Falls back to the initial voters.
  */
 const snapshotOf = (
   { servers, initialVoters = servers }: TraceHeader,

@@ -15,7 +15,10 @@ import type { OracleTrace } from './TraceData.ts'
 
 const VALID = 24
 const CORRUPTED = 500
-/** TLC checks this many of the corrupted traces that `check` rejects, and all of the others. */
+/**
+ * The number of corrupted traces rejected by `check` that TLC also validates. TLC validates every
+ * corrupted trace that `check` does not reject.
+ */
 const REJECTED = 48
 /**
  * The number of valid traces, and of corrupted traces, that are also checked with fields removed.

@@ -119,7 +119,7 @@ test('bug 24: writing an entry does not make its replacement durable', (t) => {
   t.is(acknowledged({ ...s, stored: [log] }, { term: 2, entries: log }), 1)
 })
 
-// An ABA problem: the entry is appended again while the write that replaces it is still pending.
+// An ABA problem: an entry is overwritten and then appended again while the overwrite is pending.
 test('bug 24: an entry on disk is not durable while a pending write will overwrite it', (t) => {
   const log = entries(1)
   const s = aFollower({ currentTerm: 3, log, stored: [log, entries(2), log] })

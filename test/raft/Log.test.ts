@@ -226,7 +226,7 @@ function shape(log: Log): readonly (readonly [Entry, number])[] {
   return nodes
 }
 
-/** A random compacted log, with all of its original entries and the number that were discarded. */
+/** A random compacted log, its entries before compaction, and the number of discarded entries. */
 const aCompactedLog = fc
   .tuple(fc.integer({ min: 0, max: 20 }), someEntries)
   .map(([discarded, list]) => {

@@ -40,7 +40,9 @@ const compactedAt = (constants: Constants, s: Server, index: Index): Server => {
   return { ...s, snapshot, log: discardThrough(s.log, index, lastIncludedTerm) }
 }
 
-/** Replays the actions of a move. Returns each action with the state before it and its result. */
+/**
+ * Replays the actions of one schedule step. Returns each action with its prior state and result.
+ */
 const replayActions = (constants: Constants, { before, labels }: ScheduleStep) => {
   const path: { readonly at: Server; readonly label: Label; readonly result: Step }[] = []
   let at = before

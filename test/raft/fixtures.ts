@@ -65,7 +65,9 @@ export const threeServers = (options: Partial<Options> = {}): Constants => ({
   options: { ...noOptions, ...options },
 })
 
-/** Returns one entry for each of the given terms. Each command has the form "index.term". */
+/**
+ * Returns one entry per given term. Each entry's command is the string "index.term", such as "2.1".
+ */
 export const entries = (...terms: readonly Term[]): readonly Entry[] =>
   terms.map((term, k) => ({ term, value: `${k + 1}.${term}` }))
 

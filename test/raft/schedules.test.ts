@@ -152,9 +152,9 @@ testProp(
 )
 
 /**
- * Returns the message handler that ran in a move, or undefined if there is no idempotent one. A
- * duplicate AppendEntries rejection lowers nextIndex again, and a TimeoutNow request changes the
- * term.
+ * Returns the label of the idempotent message handler that ran in a move, or undefined if none ran.
+ * Two cases are not idempotent: a duplicate AppendEntries rejection lowers nextIndex again, and a
+ * TimeoutNow request changes the term.
  */
 const idempotentHandler = ({ labels }: ScheduleStep): Label | undefined =>
   labels.find(

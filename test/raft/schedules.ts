@@ -86,7 +86,7 @@ const changeConfiguration = {
   }),
 }
 
-/** Elections, commands, message loss and restarts, with fixed membership. */
+/** A schedule of elections, commands, message loss and restarts, with fixed membership. */
 export const schedule: fc.Arbitrary<readonly ScheduleMove[]> = fc.array(
   fc.oneof(
     deliver,
@@ -99,7 +99,7 @@ export const schedule: fc.Arbitrary<readonly ScheduleMove[]> = fc.array(
   { minLength: 150, maxLength: 250 },
 )
 
-/** Frequent elections, snapshots and message loss, with some membership changes. */
+/** A schedule of frequent elections, snapshots and message loss, with some membership changes. */
 export const compactionSchedule: fc.Arbitrary<readonly ScheduleMove[]> = fc.array(
   fc.oneof(
     deliver,
@@ -113,7 +113,7 @@ export const compactionSchedule: fc.Arbitrary<readonly ScheduleMove[]> = fc.arra
   { minLength: 500, maxLength: 700 },
 )
 
-/** Reads, lease timeouts and leadership transfers, with fixed membership. */
+/** A schedule of reads, lease timeouts and leadership transfers, with fixed membership. */
 export const readSchedule: fc.Arbitrary<readonly ScheduleMove[]> = fc.array(
   fc.oneof(
     deliver,
@@ -137,7 +137,7 @@ export const readSchedule: fc.Arbitrary<readonly ScheduleMove[]> = fc.array(
   { minLength: 250, maxLength: 400 },
 )
 
-/** Completions of asynchronous log writes, with frequent elections and restarts. */
+/** A schedule in which asynchronous log writes complete amid frequent elections and restarts. */
 export const asyncStorageSchedule: fc.Arbitrary<readonly ScheduleMove[]> = fc.array(
   fc.oneof(
     deliver,
@@ -151,7 +151,7 @@ export const asyncStorageSchedule: fc.Arbitrary<readonly ScheduleMove[]> = fc.ar
   { minLength: 250, maxLength: 400 },
 )
 
-/** Client registrations and session requests, many of which are duplicates. */
+/** A schedule of client registrations and session requests. Many of the requests are duplicates. */
 export const sessionSchedule: fc.Arbitrary<readonly ScheduleMove[]> = fc.array(
   fc.oneof(
     deliver,
@@ -173,7 +173,7 @@ export const sessionSchedule: fc.Arbitrary<readonly ScheduleMove[]> = fc.array(
   { minLength: 250, maxLength: 400 },
 )
 
-/** Membership changes, leadership transfers, reads and every kind of timeout. */
+/** A schedule of membership changes, leadership transfers, reads and every kind of timeout. */
 export const membershipSchedule: fc.Arbitrary<readonly ScheduleMove[]> = fc.array(
   fc.oneof(
     deliver,
@@ -236,7 +236,10 @@ const initialCluster = (constants: Constants): ScheduledCluster => ({
 
 const nthOf = <A>(list: readonly A[], k: number): A | undefined => list[k % list.length]
 
-/** Returns the leader that the move selects, or undefined if it selects none or none exists. */
+/**
+ * Returns the leader that the move selects, or undefined if the move has no `leader` field or there
+ * is no leader.
+ */
 const leaderFor = (
   move: ScheduleMove,
   { servers }: Constants,

@@ -70,7 +70,8 @@ const singleServer = optionsNamed([
   ...['ReadIndex', 'LeaseRead'],
 ])
 /**
- * Membership changes without PreVote or CheckQuorum, so that removed servers disrupt the leader.
+ * Options that allow membership changes but omit PreVote and CheckQuorum, so that removed servers
+ * disrupt the leader.
  */
 const minimalOptions = optionsNamed(['LeaderNoOp', 'SingleServerChanges'])
 

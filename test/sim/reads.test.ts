@@ -21,7 +21,10 @@ const configOf = (seed: number, options: Options): SimulationConfig => ({
   transfers: options.LeadershipTransfer ? 2 : 0,
 })
 
-/** Counts the reads that were served without an entry that was committed before they started. */
+/**
+ * Runs a simulation and returns its statistics and the number of stale reads. A read is stale if
+ * the server has not applied every entry that was committed before the read started.
+ */
 const staleReads = (
   config: SimulationConfig,
 ): { readonly stale: number; readonly stats: SimulationStats } => {

@@ -1,4 +1,4 @@
-/** Checks that the modules of §5 do not depend on the modules of optional extensions. */
+/** Checks that the basic Raft modules (§5) do not depend on the modules of optional extensions. */
 import { readFileSync } from 'node:fs'
 import test from 'ava'
 import { optionsNamed } from '../../src/raft/Server.ts'

@@ -7,8 +7,8 @@ import type { OptionName } from '../../src/trace/RaftTrace.ts'
 import { pairs } from './pairs.ts'
 
 /**
- * Returns the reason why two options conflict, or undefined if they are compatible. Also enables
- * the options that LeaseRead requires.
+ * Returns the reason why two options conflict, or undefined if they are compatible. Assumes that
+ * ReadIndex and CheckQuorum are also enabled, because LeaseRead requires them.
  */
 const reason = (a: OptionName, b: OptionName): string | undefined =>
   findOptionConflict([a, b, 'ReadIndex', 'CheckQuorum'])

@@ -29,11 +29,11 @@ export const withoutRenumbering = async (
 }
 
 /**
- * Explores a model breadth-first, in lockstep with a twin whose terms are renumbered after each
- * round. The two must have the same steps, and the same states apart from their terms. No new pairs
- * of states are added once there are `maxPairs`.
+ * Explores a model breadth-first, pairing each state with the state of a twin whose terms are
+ * renumbered whenever IsRoundOver holds. The two must have the same steps, and the same states
+ * apart from their terms. No new state pairs are added once there are `maxPairs`.
  *
- * @returns the number of pairs whose terms differed, or undefined if anything else differed
+ * @returns the number of state pairs whose terms differed, or undefined if anything else differed
  */
 export const compareWithRenumbered = (machine: CompiledSpec, maxPairs: number): number | undefined => {
   const names = machine.specification.variables.map(({ name }) => name)

@@ -1,6 +1,6 @@
 /**
- * Returns the .cfg file of a minimal model of basic Raft: two servers and, by default, one term and
- * one entry.
+ * Returns the contents of a .cfg file for a minimal model of basic Raft: two servers and, by
+ * default, one term and one entry.
  */
 export const smallModel = (
   bounds = 'MaxTerm = 1 MaxLog = 1 MaxMessages = 1 MaxCopies = 1',

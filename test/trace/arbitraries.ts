@@ -13,7 +13,7 @@ const closedValue = (form: ClosedForm): fc.Arbitrary<unknown> =>
       return Object.fromEntries(Object.entries(value).filter(([key]) => !others.includes(key)))
     })
 
-/** Generates values that a codec with the given form accepts. */
+/** Generates values that are accepted by the codec that `form` describes. */
 export const accepted = (form: Form): fc.Arbitrary<unknown> => {
   switch (form._tag) {
     case 'Integer':
@@ -62,7 +62,7 @@ const replacement = fc.oneof(
 
 /** An edit that replaces, removes, renames, or adds one element somewhere in a JSON value. */
 export interface JsonEdit {
-  /** The child to descend into at each level, modulo the number of children. */
+  /** The index of the child to descend into at each level, modulo the number of children. */
   readonly path: readonly number[]
   readonly kind: 'replace' | 'remove' | 'rename' | 'add'
   readonly value: unknown

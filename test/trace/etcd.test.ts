@@ -10,7 +10,8 @@ const message = (type: string, from: string, to: string, more: Partial<EtcdMessa
 })
 
 /**
- * Returns an event of follower 2 in term 1, whose log has one committed entry listing three voters.
+ * Returns an etcd event of server 2, a follower in term 1 with one committed log entry and a
+ * configuration of three voters.
  */
 const event = (name: string, more: Partial<EtcdEvent> = {}): EtcdEvent => ({
   ...{ name, nid: '2', state: { term: 1, vote: '0', commit: 1 }, role: 'StateFollower', log: 1 },

@@ -16,7 +16,7 @@ export interface StoreResponse {
   readonly body: string
 }
 
-/** Sends a request to a port and follows redirects. Never retries, and never rejects. */
+/** Sends a request to a port and follows redirects. Never retries. The promise always resolves. */
 export const sendToPort = (
   port: number,
   storeRequest: StoreRequest,

@@ -43,7 +43,7 @@ export interface StoreClusterOptions {
   readonly recordTraces: boolean
   /** Returns a server's overrides of the default configuration. */
   readonly config?: (id: string) => Partial<Config>
-  /** A script to run instead of the store's main.js, and its arguments after the config file. */
+  /** A script to run instead of the store's main.js, then arguments that follow the config path. */
   readonly program?: readonly [string, ...string[]]
   readonly nodeOptions?: (id: string) => string[]
   /** Called with each chunk of text that a server writes to stdout or stderr, trimmed. */
@@ -58,7 +58,7 @@ export interface StoreCluster {
   readonly running: ReadonlyMap<string, ChildProcess>
   /**
    * Starts the given servers (default: all) unless they are already running. If a server exits
-   * during startup, rejects with its last output.
+   * during startup, the promise rejects with that server's last output.
    */
   readonly start: (ids?: readonly string[]) => Promise<void>
   /** Kills the given servers (default: all) with SIGKILL and waits for them to exit. */

@@ -13,7 +13,7 @@ export interface LiveCheckStatus {
 
 export interface LiveChecker {
   readonly status: () => LiveCheckStatus
-  /** Waits for the checker to process the lines written so far and exit. Returns its result. */
+  /** Makes the checker process the lines written so far and exit. Resolves to the final status. */
   readonly finish: () => Promise<LiveCheckStatus>
 }
 

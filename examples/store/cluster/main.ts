@@ -19,7 +19,7 @@ import {
   parseIntegerOption,
 } from '../../../scripts/running/CommandLine.ts'
 
-/** Spaces out the batches, which shortens the traces enough for the checker to keep up. */
+/** Spaces out write batches, which shortens the traces enough for the checker to keep up. */
 const config = () => ({ batchInterval: 20 })
 
 const runCluster = async (port: number, directory: string): Promise<boolean> => {

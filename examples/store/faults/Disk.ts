@@ -10,11 +10,11 @@ import fs from 'node:fs'
 import { dirname, join } from 'node:path'
 
 export type DiskFault =
-  /** The next write stops halfway and fails with ENOSPC. */
+  /** The disk is full: every further write stops halfway and fails with ENOSPC. */
   | 'full'
-  /** The next write stops halfway and the process is killed. */
+  /** A torn write: the next write stops halfway and the process is killed. */
   | 'tear'
-  /** Asynchronous syncs never complete. Blocking syncs are not affected. */
+  /** A stalled disk: asynchronous syncs never complete. Blocking syncs are not affected. */
   | 'stall'
 
 /** The maximum delay added to an asynchronous sync, so that crashes hit unsynced writes. */

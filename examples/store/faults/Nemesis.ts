@@ -21,7 +21,7 @@ export interface Nemesis {
   readonly count: (label: string, amount?: number) => void
 }
 
-/** Injects one kind of fault. `victims` lists one or two servers, and some faults ignore it. */
+/** Injects one kind of fault. `victims` lists one or two target servers. Some faults ignore it. */
 type Fault = (nemesis: Nemesis, victims: readonly string[]) => Promise<void> | void
 
 const shuffled = <A>(rng: Rng, items: readonly A[]): A[] => {
@@ -38,8 +38,8 @@ const sendFault = (
 }
 
 /**
- * Starts all servers, sends an administrative request, and counts it if it succeeds. Gives up after
- * 10 attempts, because the previous fault may have left the cluster without a quorum.
+ * Starts all servers, sends an administrative request, and counts a success under `label`. Gives up
+ * after 10 attempts, because the previous fault may have left the cluster without a quorum.
  */
 const sendAdminRequest = async (
   { cluster, electionTimeoutMs, count }: Nemesis,

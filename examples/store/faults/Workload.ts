@@ -14,7 +14,7 @@ import {
 } from '../cluster/Client.ts'
 import type { StoreCluster } from '../cluster/Cluster.ts'
 
-/** The number of clients. Those with even numbers use sessions. */
+/** The number of clients. Even-numbered clients use sessions. */
 const CLIENTS = 6
 /**
  * Clients move to a new key after this many operations, and after any operation with an unknown

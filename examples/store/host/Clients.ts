@@ -35,10 +35,10 @@ export interface Clients {
   /** Requests whose entries are in the log but not yet applied, by log index. */
   readonly entries: Map<Index, { readonly term: Term; readonly reply: ReplyCallback }>
   batchesInFlight: number
-  /** The minimum time between two batches. */
+  /** The minimum time between two command batches. */
   readonly batchIntervalMs: number
   isThrottled: boolean
-  /** Reads waiting for the current round. Reads that arrive during it wait for the next round. */
+  /** Reads waiting for the current ReadIndex round. Reads that arrive later go to `nextRound`. */
   readonly round: ReplyCallback[]
   readonly nextRound: ReplyCallback[]
 }
@@ -86,7 +86,7 @@ const throttle = (clients: Clients): void => {
   }, clients.batchIntervalMs)
 }
 
-/** Proposes as many batches as the limits allow, and starts a read round if none is running. */
+/** Proposes queued commands as limits allow. Starts a round for queued reads if none is active. */
 export const processQueues = (clients: Clients): void => {
   const { commands, round, nextRound } = clients
   while (
@@ -104,9 +104,9 @@ export const processQueues = (clients: Clients): void => {
 }
 
 /**
- * Replies to the reads and log entries that a step completed. If the server is no longer the
- * leader, also rejects the reads in the current round and reports all unapplied entries as in
- * doubt.
+ * Replies to the clients whose reads or log entries a step completed. If the server is no longer
+ * the leader, also rejects the reads in the current ReadIndex round and reports all unapplied
+ * entries as in doubt.
  */
 export const completeRequests = (
   { entries, round }: Clients,

@@ -28,9 +28,9 @@ export interface HostSettings extends TransportConfig {
   readonly directory: string
   /** The minimum election timeout. */
   readonly electionTimeoutMs: number
-  /** The minimum time between batches. A higher value gives larger batches but higher latency. */
+  /** The minimum time between command batches. Higher values give larger batches and latency. */
   readonly batchIntervalMs: number
-  /** The number of applied entries after which the server takes a snapshot. */
+  /** The number of entries that the server applies between snapshots. */
   readonly snapshotEvery: number
 }
 
@@ -82,16 +82,16 @@ const persist = ({ journal, trace }: Host, before: Server, outcome: Outcome): vo
  */
 const write = (host: Host, log: LogChange, cause: Event): void => {
   append(host.journal, { changes: [{ log }] }, () => {
-    dispatch(host, { _tag: 'WriteCompleted' }) // Duty 3: once per Write, in order.
+    dispatch(host, { _tag: 'WriteCompleted' }) // Duty 3: once per Write effect, in order.
     if (cause._tag === 'Receive' && cause.message.type === 'AppendEntriesRequest')
       dispatch(host, cause)
   })
 }
 
 /**
- * Returns true if message `m` only repeats data that is already in flight in `last`. This happens
- * because the core resends all unacknowledged entries, or its snapshot, whenever it sends to a
- * peer.
+ * Returns true if message `m` only repeats data from `last`, the previous message to the same peer.
+ * This happens because the core resends all unacknowledged entries, or its snapshot, whenever it
+ * sends to a peer.
  */
 const isRedundant = (last: Message | undefined, m: Message): boolean =>
   last?.type === 'AppendEntriesRequest' && m.type === last.type
@@ -113,7 +113,7 @@ const send = (host: Host, message: Message, { effects }: Outcome): void => {
   host.send(message)
 }
 
-/** Runs one event through the core and performs its effects. Returns false if it was ignored. */
+/** Runs an event through the core and performs the effects. Returns false for an ignored event. */
 const dispatch = (host: Host, event: Event): boolean => {
   const before = host.server
   const outcome = host.step(host.constants, before, event, POLICY) // Duty 2: one event at a time.
@@ -182,7 +182,7 @@ export const start = async (settings: HostSettings): Promise<Host> => {
 }
 
 /**
- * Submits a client request and resolves to its result. Never rejects. The command in a
+ * Submits a client request. The promise always resolves, to the request's result. The command in a
  * ClientRequest must not contain a newline, because newlines separate the commands in a batch.
  */
 export const submit = ({ clients }: Host, event: Event): Promise<RequestResult> =>

@@ -1,6 +1,6 @@
 /**
- * The host's timers. Each timer is a deadline that steps reset and a periodic tick polls. The host
- * does not use leases, so clock errors can affect availability but not safety.
+ * The host's timers. Each is a deadline, reset by Raft steps and polled by a periodic tick. The
+ * host does not use leases, so clock errors can affect availability but not safety.
  */
 import { quorumContact } from 'raft-conformance'
 import type { Constants, Event, Outcome, Server, ServerId } from 'raft-conformance'

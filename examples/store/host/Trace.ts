@@ -1,9 +1,9 @@
 /**
  * Records the server's steps for `raft-conformance check`, in the directory named by RAFT_TRACE.
  *
- * A process can be killed after it persists a step but before it logs the step. To close this gap,
- * the host stores the trace line in the same journal record as the change. On restart, it appends
- * that line to the trace if the line is missing.
+ * A process can be killed after it persists a step but before it traces the step. To close this
+ * gap, the host stores the trace line in the same journal record as the change. On restart, the
+ * host appends that line to the trace if the line is missing.
  */
 import { statSync } from 'node:fs'
 import { join } from 'node:path'

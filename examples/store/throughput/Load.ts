@@ -14,9 +14,7 @@ export interface BenchmarkTarget {
 const KEYS = 1000
 const VALUE_BYTES = 100
 
-/**
- * Returns the total CPU time of the processes, in microseconds. /proc reports it in 10 ms ticks.
- */
+/** Returns the processes' total CPU time in microseconds, converted from /proc's 10 ms ticks. */
 const cpuMicros = (pids: readonly number[]): number =>
   pids
     .flatMap((pid) =>

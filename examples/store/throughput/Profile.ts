@@ -3,7 +3,9 @@ import { readFileSync } from 'node:fs'
 import type { Profiler } from 'node:inspector'
 import { percent } from '../../../src/report/Format.ts'
 
-/** Patterns for a frame's function and file. An unmatched frame counts toward its caller. */
+/**
+ * Maps components to stack frame patterns. An unmatched frame belongs to its caller's component.
+ */
 const COMPONENTS = Object.entries({
   'Raft core': /src\/raft\//,
   'state machine': /Store\.js/,

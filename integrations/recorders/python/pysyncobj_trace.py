@@ -31,10 +31,10 @@ voters_after = {}
 # The message types that have an equivalent in Raft. The others forward client commands.
 RAFT_MESSAGE_TYPES = ("request_vote", "response_vote", "append_entries", "next_node_idx", "timeout_now")
 
-# Through version 0.3.11, next_node_idx is the index of the last entry if the request had entries,
-# and the following index if it had none. The leader always assumes the second meaning, so its
-# matchIndex lags by one. For those versions, the trace records the index that the follower meant
-# and omits the leader's matchIndex.
+# Through version 0.3.11, a response's next_node_idx is the index of the request's last entry if
+# the request had entries, and the following index otherwise. The leader always assumes the second
+# meaning, so its matchIndex lags by one. For those versions, the trace records the index that the
+# follower meant and omits the leader's matchIndex.
 RESPONDS_WITH_LAST_INDEX = tuple(int(part) for part in VERSION.split(".")) < (0, 3, 12)
 
 
@@ -360,7 +360,7 @@ def action_for(raw):
 
 
 def load_snapshot(server):
-    """Loads the snapshot before the first tick would, so that the Restart line includes it."""
+    """Loads the snapshot now instead of in the first tick, so that the Restart line includes it."""
     if private(server, "needLoadDumpFile") and os.path.isfile(server.conf.fullDumpFile or ""):
         private(server, "loadDumpFile")(clearJournal=False)
         server._SyncObj__needLoadDumpFile = False

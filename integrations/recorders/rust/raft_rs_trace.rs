@@ -30,13 +30,14 @@ const ACCEPTED_DEVIATIONS: &[&str] = &[
     "HandleInstallSnapshotRequest.snapshot",
     // A leader forgets the matchIndex of a server that it removes and then adds again.
     "MatchIndexMonotonic",
-    // Vote and pre-vote messages carry a commit index, which the recipient uses to advance its own.
+    // Vote and pre-vote messages carry a commit index, which can advance the recipient's
+    // commitIndex.
     "HandlePreVoteRequest.commitIndex",
     "HandlePreVoteResponse.commitIndex",
     "HandleRequestVoteRequest.commitIndex",
     "HandleRequestVoteResponse.commitIndex",
-    // A candidate steps down when a majority rejects it. A server that knows the leader denies its
-    // vote.
+    // A candidate steps down when a majority denies its vote requests. A server that knows the
+    // leader rejects vote requests.
     "HandlePreVoteResponse.role",
     "HandleRequestVoteResponse.role",
     "ApplyEntry.role",
@@ -52,15 +53,15 @@ const ACCEPTED_DEVIATIONS: &[&str] = &[
 #[derive(Default)]
 pub struct Recorder {
     trace: raft_trace::Recorder,
-    /// The state in the most recent line, excluding the log and `lastApplied`.
+    /// The state in the most recent trace line, excluding the log and `lastApplied`.
     last_state: Value,
     /// The index of the last entry that is known to be applied.
     applied: u64,
-    /// The server's configuration as of the most recent line, even if the server is not a member.
+    /// The server's configuration as of the last trace line, even if the server is not a member.
     configuration: Value,
     /// The last included index of the latest snapshot that the server has sent.
     snapshot: u64,
-    /// The index and term of the last log entry as of the most recent line.
+    /// The index and term of the last log entry as of the most recent trace line.
     end: (u64, u64),
     /// The configuration that results from each membership change, keyed by the entry's index and
     /// term. The entry itself contains only the change.
@@ -165,8 +166,8 @@ impl Recorder {
             let omitted: &[&str] = match received.get_msg_type() {
                 // Only the leader knows which log position a heartbeat corresponds to.
                 MessageType::MsgHeartbeat => &["prevLogIndex", "prevLogTerm"],
-                // The response to a request from an earlier term also has index 0, so the result is
-                // ambiguous.
+                // Index 0 is ambiguous, because a response to a request from an earlier term also
+                // has that index.
                 MessageType::MsgAppendResponse if received.index == 0 => &["success", "matchIndex"],
                 _ => &[],
             };

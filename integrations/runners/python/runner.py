@@ -14,7 +14,7 @@ UNLESS = "runUnless"  # Use "unless" if play sets the state directly instead of 
 
 
 def differences(expected, got, path=""):
-    """Yields a description of each place where `got` differs. Extra fields in `got` are allowed."""
+    """Describes each place where `got` differs from `expected`. Allows extra fields in `got`."""
     if isinstance(expected, dict) and isinstance(got, dict):
         for key in expected:
             if key not in IGNORED:

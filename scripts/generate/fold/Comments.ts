@@ -27,7 +27,8 @@ const OPTION_CITATION = String.raw`§[678]\b|[Dd]issertation`
 
 /**
  * Returns a filter that drops each sentence that mentions a removed name or matches
- * OPTION_CITATION. The first sentence states the topic, so dropping it drops the entire text.
+ * OPTION_CITATION. If that applies to the first sentence, which states the topic, the filter drops
+ * the entire comment.
  */
 export const commentFilter = (removed: readonly string[]): CommentFilter => {
   // The specification's IsJoint is called isJoint in the core.

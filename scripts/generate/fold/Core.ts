@@ -199,8 +199,9 @@ const withoutMembers = (text: string, { fields, never, isRemoved }: CoreFacts): 
 }
 
 /**
- * Returns edits that remove a parameter and its arguments at all call sites. If the function's type
- * is fixed, as a rule's is, the parameter is prefixed with an underscore instead.
+ * Returns edits that remove a parameter and the matching argument at every call site. If the
+ * function has a declared type, as Raft rules do, the edits prefix the parameter with an underscore
+ * instead.
  */
 const withoutParameter = (node: ts.ParameterDeclaration): readonly TextEdit[] => {
   const declaration = node.parent.parent
@@ -248,7 +249,7 @@ const filterComments = (text: string, filterComment: CommentFilter): string =>
       : `${margin}/**\n${[first, ...others].map((line) => `${margin} * ${line}\n`).join('')}${margin} */\n`
   })
 
-/** Applies the steps repeatedly until the text reaches a fixed point. */
+/** Applies the `steps` transformations repeatedly until the text stops changing. */
 const untilFixedPoint = (text: string, ...steps: readonly ((text: string) => string)[]): string => {
   const next = steps.reduce((before, step) => step(before), text)
   return next === text ? text : untilFixedPoint(next, ...steps)

@@ -41,7 +41,7 @@ interface Scope {
   readonly names: ReadonlyMap<string, SyntaxNode>
 }
 
-/** An operator or LET definition is inlined if folding reduces it to at most this many tokens. */
+/** The maximum number of tokens in a folded operator, or LET definition, that is inlined. */
 const MAX_INLINE_TOKENS = 9
 const MAX_INLINE_LET_TOKENS = 4
 
@@ -142,7 +142,7 @@ const foldLet = (node: SyntaxNode, scope: Scope): SyntaxNode => {
     return []
   })
   const expression = fold(childIn(node, 'expression'), inside)
-  // Work backward, because a definition may be used by the definitions after it.
+  // Drop unused LET definitions. Work backward, because later definitions may use earlier ones.
   const used = kept.reduceRight<readonly SyntaxNode[]>((later, unit) => {
     const { tokens } = childIn(unit, 'name')
     return [...later, expression].some((one) => mentions(one, tokens)) ? [unit, ...later] : later

@@ -12,7 +12,7 @@ const FILE = 'Raft.ts'
 /** TypeScript's diagnostic codes for unused declarations. */
 const UNUSED = new Set([6133, 6192, 6196, 6198, 6199])
 
-/** Imports and the standard library are not loaded, because only local names are resolved. */
+/** Compiler options that skip imports and the standard library. Only local names are resolved. */
 const OPTIONS: ts.CompilerOptions = {
   target: ts.ScriptTarget.ES2023,
   noLib: true,

@@ -157,7 +157,7 @@ export interface SpecializedSpec {
   readonly texts: ReadonlyMap<string, string>
   /** Maps each removed name to the tokens of its constant value, or to '' if it has none. */
   readonly removed: ReadonlyMap<string, string>
-  /** Removes the sentences that mention a removed name from a comment. */
+  /** Filters a comment, dropping each sentence that mentions a removed name. */
   readonly filterComment: CommentFilter
 }
 

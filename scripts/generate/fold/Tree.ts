@@ -32,7 +32,7 @@ interface Position {
 export const joinTokens = (children: readonly SyntaxNode[]): string =>
   children.map(({ tokens }) => tokens).join(' ')
 
-/** Converts a concrete syntax node. Returns the result and the end position of its last token. */
+/** Converts a concrete syntax node. Returns the new node and the end of its last token. */
 const nodeOf = (cst: CstNode, previousEnd: Position): readonly [SyntaxNode, Position] => {
   const { type, named, field, text, span } = cst
   const { line, column } = span

@@ -4,11 +4,9 @@ import { applyIdentity } from './Identities.ts'
 
 /** Facts about the core that the caller supplies, expressed as TypeScript source text. */
 export interface CoreAssumptions {
-  /**
-   * The constant fields and their values. A value may be undefined if no remaining code reads it.
-   */
+  /** Maps each constant field to its value, which may be undefined if the field is never read. */
   readonly fields: ReadonlyMap<string, string | undefined>
-  /** For each function name, computes the text that replaces a call from the call's arguments. */
+  /** Maps a function name to a callback that turns a call's arguments into replacement text. */
   readonly calls: Readonly<Record<string, (args: readonly string[]) => string>>
 }
 

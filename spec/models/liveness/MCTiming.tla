@@ -85,8 +85,8 @@ Deliver(m) ==
                         THEN <<<<"Send", m.dest, m.source>>>> \o pending ELSE pending
           /\ UNCHANGED phase
 
-\* Server i sends server j the request for its role. A leader sends all entries from
-\* nextIndex on.
+\* Server i sends server j a RequestVote, PreVote or AppendEntries request, depending on
+\* the role of i. A leader sends all entries from nextIndex on.
 SendTo(i, j) ==
   /\ IsNext(<<"Send", i, j>>)
   /\ IF role[i] = "Follower" \/ j \notin Voters(ConfigurationOf(i)) THEN UNCHANGED vars

@@ -32,14 +32,14 @@ KeptInit ==
   /\ leaderCommit  = [t \in Term |-> 0]
   /\ readRulesHeld = [i \in Server |-> FALSE]
 
-\* The last term and index of the candidate that server i votes for in this step. If i
-\* votes for another server, they are the values from that candidate's request.
+\* The last log term and index of the candidate that server i votes for in this step. If i
+\* votes for another server, these values come from that candidate's request.
 CandidateLogEnd(i) ==
   IF votedFor'[i] = i THEN P!LastTermAndIndex(FullLog[i])
                       ELSE votes[currentTerm'[i]][votedFor'[i]].end
 
-\* The acknowledgments made in this step, as triples <<term, server, index>>. Each server
-\* in leading implicitly acknowledges its own durable entries.
+\* The acknowledgments made in this step, as triples <<term, server, index>>. Each of the
+\* given leaders implicitly acknowledges its own durable entries.
 Acknowledgments(leading) ==
   LET sent == DOMAIN messages' \ DOMAIN messages IN
   {<<m.term, m.source, m.matchIndex>> :

@@ -27,8 +27,8 @@ ValuesInTerms1And2(t) == IF t <= 2 THEN {"x"} ELSE {}
 FirstThenThird(t) == {IF t = 1 THEN "s1" ELSE "s3"}
 LeaderAndS2(t)    == {"s2"} \cup FirstThenThird(t)
 
-\* The same leaders in a cluster of four. Because s4 votes but stores no entries, an entry
-\* is committed with only two replicas.
+\* s1 leads term 1 and s3 leads term 2 in a cluster of four. Because s4 votes but stores
+\* no entries, an entry is committed with only two replicas.
 LeaderS2AndS4(t) == {"s2", "s4"} \cup FirstThenThird(t)
 S4OnlyVotes      == log["s4"] = <<>>
 
@@ -58,8 +58,8 @@ AlternatingLeaders ==
 AcknowledgedOnlyIn(term) ==
   \A t \in Term \ {term} : \A i \in Server : acknowledged[t][i] = 0
 
-\* The scenario of Figure 8. Both leaders are elected with the vote of s3, which accepts
-\* no entries before term 3.
+\* The scenario of Figure 8. The leaders s1 and s2 are both elected with the vote of s3,
+\* which accepts no entries before term 3.
 LeaderAndS3(t) == {"s3"} \cup OddOrEven(t)
 
 AsInFigure8 ==

@@ -68,8 +68,8 @@ type Verdict =
     }
 
 /**
- * Returns the actions that the implementation must take automatically. The bugs lie in deciding
- * when to take these actions, so the gallery must not make that decision.
+ * Returns the actions that the implementation must take automatically. Many bugs consist of taking
+ * these actions at the wrong time, so the gallery must leave the timing to the implementation.
  */
 const requiredAutomaticActions = (options: readonly OptionName[]): readonly ActionName[] => [
   ...(['UpdateTerm', 'BecomeLeader', 'AdvanceCommitIndex'] as const),

@@ -115,7 +115,10 @@ export const hasType = (type: MessageType, { message }: AdapterEnvelope): boolea
 /** Limits each run, so that an implementation that never stops sending cannot hang the gallery. */
 const MAX_INPUTS = 1000
 
-/** Returns the next background action that a server needs, or undefined if it is idle. */
+/**
+ * Returns CompleteWrite if the server has a pending write, or else ApplyEntry if it has unapplied
+ * committed entries. Otherwise, returns undefined.
+ */
 const pendingAction = (c: GalleryCluster, s: ServerId): ActionName | undefined => {
   const { durableIndex, commitIndex = 0, lastApplied = commitIndex } = stateOf(c, s)
   if (durableIndex !== undefined && durableIndex < lastIndexOf(c, s)) return 'CompleteWrite'
@@ -169,7 +172,10 @@ export const deliveryOf = (c: GalleryCluster, received: AdapterEnvelope): Adapte
   return { server: message.dest, action: `Handle${type}`, received }
 }
 
-/** Delivers a message and returns the recipient's outgoing messages, or none if it was ignored. */
+/**
+ * Delivers a message and returns the recipient's outgoing messages. Returns an empty list if the
+ * recipient ignores or rejects the delivery.
+ */
 export const deliver = async (
   c: GalleryCluster,
   received: AdapterEnvelope,

@@ -70,7 +70,7 @@ const acceptsChange = async (
   return (await appends(c, input)) && logTailOf(c, server).at(-1)?.value !== null
 }
 
-/** Has leader s1 start a membership change. Returns its last log index. */
+/** Has leader s1 start a membership change. Returns s1's last log index afterward. */
 export const startChange = async (
   c: GalleryCluster,
   action: Change,

@@ -39,8 +39,8 @@ import {
 } from './Steps.ts'
 
 /**
- * Delivers a request with no entries, prevLogIndex `index`, and a higher leaderCommit. Returns the
- * follower's responses.
+ * Delivers an AppendEntries request with no entries, prevLogIndex equal to `index`, and
+ * leaderCommit above `index`. Returns the follower's responses.
  */
 export const deliverHigherCommit = async (
   c: GalleryCluster,
@@ -81,7 +81,10 @@ const rejectionOf = async (c: GalleryCluster, request: AdapterEnvelope): Promise
 const resendsMatchedEntries = (c: GalleryCluster, leader: ServerId): boolean =>
   (stateField(c, leader, 'nextIndex')['s3'] ?? Infinity) <= matchIndexOf(c, leader, 's3')
 
-/** Reelects s1 with an unreplicated entry from its previous term. Returns the entry's index. */
+/**
+ * Reelects s1 while its log has an unreplicated entry from its previous term. Returns that entry's
+ * index.
+ */
 const reelectWithOldEntry = async (c: GalleryCluster): Promise<Index> => {
   await bootstrap(c)
   const index = await propose(c, 's1')

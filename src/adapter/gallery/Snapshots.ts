@@ -93,8 +93,8 @@ const keepsConflict = async (c: GalleryCluster): Promise<boolean> => {
 }
 
 /**
- * Has delayed AppendEntries requests extend s3's log past the snapshot that s1 is sending it.
- * Returns the snapshot's undelivered last chunk.
+ * Delivers delayed AppendEntries requests that extend s3's log past the end of a snapshot that s1
+ * is still sending to s3. Returns the snapshot's undelivered last chunk.
  */
 const overtakeSnapshot = async (c: GalleryCluster): Promise<AdapterEnvelope> => {
   await bootstrap(c)

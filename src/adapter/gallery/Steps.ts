@@ -28,7 +28,7 @@ import {
   intercept,
 } from './GalleryCluster.ts'
 
-/** The number of times that a timer may fire before the run is aborted. */
+/** The number of election timeouts or heartbeat rounds after which a helper function gives up. */
 const MAX_ATTEMPTS = 8
 
 export const isAppendEntries = (envelope: AdapterEnvelope): boolean =>
@@ -189,7 +189,8 @@ export const propose = async (c: GalleryCluster, leader: ServerId, count = 1): P
 }
 
 /**
- * Has the leader send its next request to `j`. Drops any messages that it sends to other servers.
+ * Has the leader send its next request to `j`. Drops the requests that the leader sends to other
+ * servers in the same step.
  */
 export const sendHeartbeat = async (
   c: GalleryCluster,
@@ -378,8 +379,8 @@ export const reelect = async (c: GalleryCluster): Promise<void> => {
 }
 
 /**
- * Has s1 commit an entry with s2, then elects s2 before it learns that the entry is committed.
- * Returns the entry's index.
+ * Has s1 commit an entry with s2's acknowledgment, then elects s2 before s2 learns that the entry
+ * is committed. Returns the entry's index.
  */
 export const failOverAfterCommit = async (c: GalleryCluster): Promise<Index> => {
   await bootstrap(c)

@@ -136,10 +136,11 @@ const refinedKind = (
 /**
  * Returns the name of a line's deviation, which usually has one of these forms:
  *
- * - `Action.name`: the action was disabled by a condition on `name`, or left a different value in
- *   it.
+ * - `Action.name`: a condition on `name` disables the action, or the logged value of `name` differs
+ *   from its value after the action.
  * - `MessageType.field`: a message has an unexpected value in that field.
- * - `MessageType.sent`: only one of the trace and the specification sends the message.
+ * - `MessageType.sent`: the message is sent in the trace but not in the specification, or vice
+ *   versa.
  */
 export const kindOf = (
   checkerState: CheckerState,

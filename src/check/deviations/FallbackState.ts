@@ -15,7 +15,10 @@ import { fullLogAfter, type CheckerState } from '../state/CheckerState.ts'
 import type { SearchNode } from '../search/Path.ts'
 import { searchLine, type LineSearchResult } from '../search/Search.ts'
 
-/** Searches for a line from its server's fallback state. Returns undefined if nothing matches. */
+/**
+ * Searches for action sequences that match a line, starting from the server's fallback state.
+ * Returns undefined if the server has no fallback state or nothing matches.
+ */
 export const searchFromFallback = (
   { context, fallbackStates, limits }: CheckerState,
   line: TraceLine,
@@ -26,7 +29,8 @@ export const searchFromFallback = (
 }
 
 /**
- * Sets the fallback state of the line's server, or clears it if it is undefined or in `reached`.
+ * Sets the fallback state of the line's server. Clears it instead if `fallbackState` is undefined
+ * or equals the state of a node in `reached`.
  */
 export const setFallbackState = (
   { fallbackStates }: CheckerState,
@@ -40,7 +44,9 @@ export const setFallbackState = (
 }
 
 /**
- * Advances the fallback state past a matched line, or drops it if it does not fit the line.
+ * Advances the fallback state past a matched line, or drops the fallback state if the line does not
+ * match from there. If the match started from the fallback state, that state also becomes the
+ * server's entry in `recorded`.
  *
  * @param reached the search results that matched the line
  */

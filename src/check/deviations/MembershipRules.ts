@@ -11,7 +11,7 @@ import type { CheckerState } from '../state/CheckerState.ts'
 import { logEndOf, field } from '../observed/Records.ts'
 import { remainsLeader, formatServers, type SafetyRule, type ServerStep } from './ServerStep.ts'
 
-/** A configuration that a leader appended at `index`, and the previous one at `oldIndex`. */
+/** A configuration that a leader appended at `index`, and the previous one at `previousIndex`. */
 interface MembershipChange {
   readonly index: number
   readonly previousIndex: number
@@ -70,7 +70,10 @@ function* splits(servers: readonly Value[]): Iterable<readonly [Value[], Value[]
   }
 }
 
-/** Quorums are compared by enumerating subsets, so the comparison is skipped above this size. */
+/**
+ * Comparing quorums enumerates all subsets of the voters, so it is skipped if the two
+ * configurations together have more voters than this.
+ */
 const MAX_VOTERS = 12
 
 const quorums = (

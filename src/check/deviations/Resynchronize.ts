@@ -45,7 +45,7 @@ const messageOf = (
 ): FunctionValue | undefined =>
   vocabulary.completeMessage(observed) ?? (like && vocabulary.withObservedFields(like, observed))
 
-/** Records the message that a line received as sent, if no server is known to have sent it. */
+/** Adds the line's received message to the sent messages, if no server is known to have sent it. */
 const assumeSent = ({ context, history }: CheckerState, line: TraceLine): void => {
   const observed = receivedBy(line)
   if (observed?.dest !== line.server) return
@@ -123,7 +123,10 @@ const knownPrefix = (
 /** The maximum number of placeholder entries that one deviating line can add to a leader's log. */
 const MAX_PLACEHOLDER_ENTRIES = 1_000
 
-/** Extends a leader's log to `index` with entries from `term` whose commands are unknown. */
+/**
+ * Extends a leader's log to `index`, by at most `MAX_PLACEHOLDER_ENTRIES` entries from `term` whose
+ * commands are unknown. Adds `term` to `guessedTerms`.
+ */
 const withOwnEntries = (
   { spec, context: { vocabulary }, guessedTerms }: CheckerState,
   log: SequenceValue,
@@ -390,8 +393,8 @@ const isOfKind = (message: FunctionValue, observed: ObservedMessage): boolean =>
   textOf(field(message, 'dest')) === observed.dest
 
 /**
- * Returns the server's state after a deviating line. As a side effect, records the message that the
- * line received as sent.
+ * Returns the server's state after a deviating line. As a side effect, adds the line's received
+ * message to the sent messages.
  *
  * @param states the server's possible states before the line
  */

@@ -285,8 +285,8 @@ const advancesCommit = (step: ServerStep): boolean =>
   remainsLeader(step) && lastCommitted(step) > step.before.commitIndex
 
 /**
- * Returns true if `peers` and the step's server are enough to commit an entry (`Commits` in the
- * specification). With fixed membership, any set that intersects every quorum is enough.
+ * Returns true if `peers` and the step's server are enough to commit an entry (`IsCommitQuorum` in
+ * the specification). With fixed membership, any set that intersects every quorum is enough.
  */
 const canCommit = (
   { context }: CheckerState,
@@ -327,7 +327,10 @@ const commitsByQuorum: SafetyRule = (checkerState, step) => {
   }
 }
 
-/** A leader commits entries from earlier terms only through one of its own (§5.4.2, Figure 8). */
+/**
+ * A leader commits entries from earlier terms only by committing an entry from its own term
+ * (§5.4.2, Figure 8).
+ */
 const commitsOwnTerm: SafetyRule = (checkerState, step) => {
   const { at, after, logs } = step
   const index = lastCommitted(step)
@@ -341,7 +344,10 @@ const commitsOwnTerm: SafetyRule = (checkerState, step) => {
       }
 }
 
-/** Returns true if some leader could have committed `log` through `index` without logging it. */
+/**
+ * Returns true if some leader could have committed `log` through `index`, even if no trace line
+ * shows that commit.
+ */
 const mayBeCommitted = (
   checkerState: CheckerState,
   step: ServerStep,

@@ -1,6 +1,6 @@
 /**
- * Decides which line to report when the per-server logs cannot be merged, that is, when no
- * interleaving lets every message be received after it was sent.
+ * Decides which line to report when the per-server logs (trace files) cannot be merged, that is,
+ * when no interleaving lets every message be received after it was sent.
  */
 import type { ServerId } from '../../raft/Server.ts'
 import type { ObservedMessage } from '../../trace/Observed.ts'
@@ -13,7 +13,7 @@ import type { Reason, BlockedReceive } from '../reasons/Divergence.ts'
 export interface BlockedServer {
   readonly server: string
   readonly line: NumberedLine
-  /** The lowest currentTerm among the server's candidate states. */
+  /** The lowest currentTerm among the server's possible states. */
   readonly term: number
   /** The lines after `line`, up to the lookahead limit. `reachedEnd` is true if no more follow. */
   readonly later: readonly NumberedLine[]
@@ -57,9 +57,9 @@ const mayRespondTo = (line: TraceLine, server: ServerId): boolean => {
 type SendLookup = LineLocation | 'never' | 'unknown'
 
 /**
- * Looks ahead in the sender's log for the line that sends `message`. Returns the location of that
- * line, 'never' if no remaining line can send the message, or 'unknown' if the log is not detailed
- * enough or continues past the lookahead limit.
+ * Looks ahead in the sender's trace file for the line that sends `message`. Returns the location of
+ * that line, 'never' if no remaining line can send the message, or 'unknown' if the file is not
+ * detailed enough or continues past the lookahead limit.
  */
 const findSend = (sender: BlockedServer | undefined, message: ObservedMessage): SendLookup => {
   if (sender === undefined) return 'never'

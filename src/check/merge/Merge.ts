@@ -26,7 +26,7 @@ import { textOf } from '../observed/Records.ts'
 import type { CheckerCheckpoint } from '../state/CheckerState.ts'
 import { createMergeHeuristic, type MergeHeuristic } from './MergeHeuristic.ts'
 
-/** One server's log, read lazily. */
+/** One server's trace file, read lazily. In this module, "log" never means the Raft log. */
 export interface ServerLog {
   readonly server: string
   /**
@@ -80,7 +80,10 @@ const noTolerance: Tolerance = {
 interface FailedInterleaving {
   readonly divergence: Divergence
   readonly line: NumberedLine
-  /** The log of each line checked since the first choice point, ending with the divergent line. */
+  /**
+   * For each line checked since the first choice point, the cursor of its trace file. The last
+   * element belongs to the divergent line.
+   */
   readonly order: readonly LogCursor[]
 }
 
@@ -97,7 +100,10 @@ interface MergeState {
   /** The lines checked since the first choice point. */
   readonly taken: { readonly cursor: LogCursor; readonly line: NumberedLine }[]
   checked: number
-  /** For each postponed log, the number of matching messages that its next line must exceed. */
+  /**
+   * For each cursor whose next line is postponed, the number of sent messages that matched the line
+   * at the time. The line is retried once more messages match.
+   */
   postponed: Map<LogCursor, number>
   retries: number
   /** True if a choice point was dropped because it was more than `limits.lines` lines old. */
@@ -186,7 +192,10 @@ const advanceAll = async (run: MergeState): Promise<Verdict | undefined> => {
   return undefined
 }
 
-/** Returns the logs whose next line matches given the messages sent so far, best guess first. */
+/**
+ * Returns the cursors whose next line matches the specification, given the messages sent so far.
+ * The most promising cursor is first.
+ */
 const rankCandidates = ({ checker, cursors, postponed, heuristic }: MergeState) => {
   const next = (server: string) =>
     cursors.find(({ log }) => log.server === server)?.ahead.at(-1)?.line
@@ -209,8 +218,8 @@ const rankCandidates = ({ checker, cursors, postponed, heuristic }: MergeState) 
  * Checks one of the waiting lines after every server has blocked. Returns 'stuck' if none of them
  * matches, 'conforms' if no lines remain, and otherwise the result of checking the line.
  *
- * Records a choice point unless only one server can advance. In that case, the message that the
- * server really received must already have been sent.
+ * Records a choice point if several servers can advance. If only one can, the message that it
+ * really received must already have been sent.
  */
 const tryBestCandidate = (run: MergeState): 'stuck' | Verdict | undefined => {
   if (run.cursors.every(({ ahead }) => ahead.length === 0)) return { verdict: 'conforms' }

@@ -276,7 +276,10 @@ const showLog = (log: SequenceValue): string => {
 export const showValue = (value: Value): string =>
   typeof value === 'object' && value.kind === 'Sequence' ? showLog(value) : show(value)
 
-/** Returns the logged state fields that differ from the server, or an empty list if all match. */
+/**
+ * Returns the logged state fields whose values differ from the server's values in the
+ * specification, or an empty list if all match.
+ */
 export const stateDifferences = (
   of: Observable,
   state: ObservedState,

@@ -58,7 +58,10 @@ export type Reason =
   | {
       readonly _tag: 'NeverSent'
       readonly message: ObservedMessage
-      /** The fields that differ from the sender's most similar message. Absent if there is none. */
+      /**
+       * The fields that differ from the sender's most similar message. Absent if the sender sent no
+       * message of this type to this server.
+       */
       readonly differences?: readonly FieldDifference[]
     }
   | ({ readonly _tag: 'Overtaken'; readonly message: ObservedMessage } & Overtaken)
@@ -172,7 +175,8 @@ const conjunctsOf = (
 }
 
 /**
- * For each request handler, the response field that grants the request and the TLA+ guard for it.
+ * For each request handler, the response field that grants the request, and the TLA+ predicate that
+ * decides whether the request is granted.
  */
 const grantGuards: Partial<Record<ActionName, readonly [field: string, condition: string]>> = {
   HandleRequestVoteRequest: ['voteGranted', 'GrantsVote'],
@@ -240,7 +244,8 @@ const reasonOf = (spec: CompiledSpec, mismatch: Mismatch, line: TraceLine): Reas
 }
 
 /**
- * Returns how far an attempt was from matching. Enabled actions rank by their mismatched fields.
+ * Returns how far an attempt was from matching: the number of mismatched fields for a state or send
+ * mismatch, and a large constant for any other reason.
  */
 const distance = (reason: Reason): number =>
   reason._tag === 'OtherState' || reason._tag === 'SendsOther' ? reason.differences.length : 100

@@ -1,4 +1,7 @@
-/** The context shared by all lines of a trace, and the state of the search for a single line. */
+/**
+ * The context shared by all lines of a trace, and the state of the search for action sequences that
+ * match one line.
+ */
 import type { ActionName } from '../../raft/Actions.ts'
 import { optionsNamed, type Options } from '../../raft/Server.ts'
 import type { CompiledSpec, State, Value } from '../../tla/Tla.ts'
@@ -67,7 +70,10 @@ export interface CheckContext {
   /** True if messages sent before the trace began may be received (`"inFlight": "unknown"`). */
   readonly inFlightUnknown: boolean
   readonly mayPredateTrace: MayPredateTrace
-  /** The servers that have logged a received message. They are assumed to log all later ones. */
+  /**
+   * The servers that have logged a received message. Such a server is assumed to log every message
+   * that it receives afterward.
+   */
   readonly logsMessages: Set<string>
 }
 
@@ -102,7 +108,8 @@ export interface LineSearch {
   readonly context: CheckContext
   readonly line: TraceLine
   /**
-   * The line from which client commands are read: `line`, or a later line if this step was lost.
+   * The trace line from which client commands are read. This is `line` itself, or a later line if
+   * `line` stands in for a line that was lost in a crash.
    */
   readonly commandSource: TraceLine
   /** The server that logged the line. */
@@ -128,7 +135,7 @@ export const createLineSearch = (
   budget: { left: limit, mismatches: [] },
 })
 
-/** Returns the node from which the search starts in the candidate state `state`. */
+/** Returns the node from which the search starts in the possible state `state`. */
 export const rootNode = ({ context, i, line }: LineSearch, state: State): SearchNode => ({
   server: i,
   start: state,

@@ -20,7 +20,7 @@ import {
 } from './CheckContext.ts'
 import { closure, contactVariants } from './InternalActions.ts'
 
-/** Whether an input is enabled in all, some or none of a server's candidate states. */
+/** Whether an input is enabled in all, some or none of a server's possible states. */
 export type Enabledness = 'always' | 'sometimes' | 'never'
 
 /** An input, described like a trace line but without the resulting state and sent messages. */
@@ -30,7 +30,7 @@ export type ProposedInput = Pick<TraceLine, 'server' | 'args' | 'message'> & {
 
 /**
  * Returns the nodes reached by delivering `m`. If the implementation runs UpdateTerm automatically,
- * it first adopts a higher term, unless it must disregard the message.
+ * the server first adopts the message's higher term, unless it must disregard the message.
  */
 const deliver = (
   search: LineSearch,
@@ -94,7 +94,7 @@ const canTake = (
 }
 
 /**
- * Returns whether an input is enabled in all, some or none of a server's candidate states, after
+ * Returns whether an input is enabled in all, some or none of a server's possible states, after
  * any internal actions that are consistent with the reported state. Returns 'sometimes' rather than
  * a definite result if the search exhausts `limit`.
  */
@@ -143,7 +143,7 @@ const takeInternal = (
 
 /**
  * Returns the internal actions that the implementation should have taken automatically but did not.
- * Such an action is still enabled in every candidate state, and the server reported a field that
+ * Such an action is still enabled in every possible state, and the server reported a field that
  * the action would have changed.
  */
 export const pendingInternalActions = (

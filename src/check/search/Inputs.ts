@@ -1,4 +1,7 @@
-/** Applies a line's input: the action that it names, or every possible input if it names none. */
+/**
+ * Applies a line's input: the action that the line names or, if it names no action, every possible
+ * input.
+ */
 import { type ActionName, actions } from '../../raft/Actions.ts'
 import type { Options } from '../../raft/Server.ts'
 import type { FunctionValue } from '../../tla/Embedding.ts'
@@ -132,7 +135,10 @@ const changeConfiguration: SearchMove = (search, node) => {
   return reached
 }
 
-/** Serves a read, first applying any entries that it needs. ApplyEntry may not have been logged. */
+/**
+ * Serves a read, first applying any entries that the read needs, because ApplyEntry may not have
+ * been logged.
+ */
 const serve = (
   search: LineSearch,
   node: SearchNode,

@@ -142,9 +142,9 @@ export const beforeInput = (
 }
 
 /**
- * Returns the nodes at which the line can end. If the line logs neither its sends nor its actions,
- * internal actions such as BecomeLeader determine which messages it may have sent, so they are
- * explored here.
+ * Returns the nodes at which the line can end. If the line has neither a `sent` list nor an
+ * `actions` list, the messages that it may have sent depend on internal actions such as
+ * BecomeLeader, so those actions are explored here.
  */
 export const afterSends = (search: LineSearch, node: SearchNode): readonly SearchNode[] => {
   const { sent, actions } = search.line

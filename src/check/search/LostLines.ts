@@ -1,8 +1,8 @@
 /**
  * Reconstructs steps whose lines were lost because the logger crashed along with its server
  * (`"logMayLoseTail": true`). At a Restart line, a breadth-first search adds unlogged steps until
- * the persistent state matches the line. Lost steps leave no other trace: a line is written before
- * its messages are sent, so their messages were never sent.
+ * the persistent state matches the line. A lost step cannot affect other servers, because a step's
+ * messages are sent only after its line is written.
  */
 import { at, type FunctionValue, sameState, type SequenceValue } from '../../tla/Embedding.ts'
 import type { State, Value } from '../../tla/Tla.ts'
@@ -120,7 +120,7 @@ const expandLostStep = (
  * Searches for paths that match a Restart line, allowing lost steps before the restart. Returns the
  * matches found with the fewest lost steps.
  *
- * @param states The server's candidate states after its last logged line.
+ * @param states The server's possible states after its last logged line.
  * @param limit The maximum number of action instances and messages to try.
  */
 export const searchLostLines = (

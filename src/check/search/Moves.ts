@@ -1,4 +1,7 @@
-/** The moves of the search. Each takes an action with parameters inferred from the trace line. */
+/**
+ * The moves of the search for action sequences that match a trace line. Each move takes an action
+ * with parameters inferred from the line.
+ */
 import type { ActionName } from '../../raft/Actions.ts'
 import type { ObservedMessage } from '../../trace/Observed.ts'
 import {
@@ -104,8 +107,9 @@ export const applyOne: SearchMove = (search, node) =>
   node.view.lastApplied < node.view.commitIndex ? attempt(search, node, 'ApplyEntry') : []
 
 /**
- * Applies entries through the logged lastApplied, or through commitIndex if it is not logged.
- * Applies at least one entry, and returns no nodes if ApplyEntry is not enabled.
+ * Applies entries through the logged lastApplied, or through commitIndex if lastApplied is not
+ * logged. Applies at least one entry, and returns no nodes if ApplyEntry is not enabled. If the
+ * line lists ApplyEntry more than once, returns a node for every possible lastApplied.
  */
 export const applyEntries: SearchMove = (search, start) => {
   const goal = search.line.state?.lastApplied ?? start.view.commitIndex
@@ -150,7 +154,10 @@ const snapshotEnds = ({ line }: LineSearch, node: SearchNode): readonly number[]
   return Array.from({ length: Math.max(0, last + 1 - first) }, (_, k) => first + k)
 }
 
-/** Applies entries through the next configuration entry, without branching on those in between. */
+/**
+ * Applies entries through the next committed configuration entry, without returning a node for each
+ * entry in between. Returns no nodes if there is no such configuration entry.
+ */
 export const applyNextChange: SearchMove = (search, node) => {
   const index = nextUnappliedChange(node.view)
   return index === undefined

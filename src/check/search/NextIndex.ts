@@ -35,8 +35,8 @@ const moveNextIndex = (
 }
 
 /**
- * Returns true if the deviation is allowed, the server is the leader, and `j` is not the server
- * itself.
+ * Returns true if leaders may change nextIndex freely, the node's server is a leader, and `j` is
+ * not that server itself.
  */
 const canMoveNextIndex = ({ context, i }: LineSearch, { view }: SearchNode, j?: Value): boolean =>
   context.isNextIndexFree && textOf(view.role) === 'Leader' && j !== i

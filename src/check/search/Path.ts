@@ -30,7 +30,7 @@ export interface PathStep extends ActionAttempt {
 export interface SearchNode {
   /** The server that takes the actions. */
   readonly server: Value
-  /** The candidate state in which the path began. */
+  /** The possible state in which the path began. */
   readonly start: State
   readonly state: State
   /** The projection of `state` onto the server. */
@@ -56,7 +56,8 @@ export type Mismatch =
       readonly _tag: 'NeverSent'
       readonly message: ObservedMessage
       /**
-       * Returns the differences from the most similar sent message, or undefined if there is none.
+       * Returns the fields that differ from the most similar sent message, or undefined if no
+       * similar message was sent.
        */
       readonly nearest: () => readonly FieldDifference[] | undefined
     }

@@ -1,4 +1,7 @@
-/** Decides whether a line from a per-server log can be checked before the other servers advance. */
+/**
+ * Decides whether a line from a per-server trace file can be checked before more lines from the
+ * other servers are.
+ */
 import type { FunctionValue } from '../../tla/Embedding.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
 import { matchesMessage } from '../observed/Observation.ts'
@@ -13,13 +16,13 @@ export type Readiness =
   | 'Ready'
   /** The line receives a message that has not been sent yet. */
   | 'Waits'
-  /** The received message is ambiguous, and some candidates may not have been sent yet. */
+  /** The line does not identify its received message, and a matching one may be sent later. */
   | 'Open'
 
 /**
  * Returns whether a line can be checked now, given the messages sent so far.
  *
- * @param views Returns the candidate states of the line's server.
+ * @param views Returns the possible states of the line's server.
  */
 export const readinessOf = (
   context: CheckContext,

@@ -21,7 +21,10 @@ import { type MessageType, messageTypes } from '../../trace/Variables.ts'
 const handledBy = new Map(
   messageTypes.map((type): readonly [ActionName, MessageType] => [`Handle${type}`, type]),
 )
-/** Precomputed because table lookups with a freshly concatenated string are slow. */
+/**
+ * The handler action for each message type. Precomputed because table lookups with a freshly
+ * concatenated string are slow.
+ */
 const handlers = new Map(Array.from(handledBy, ([name, type]) => [type, name]))
 
 /** Returns the name of the action that handles messages of the given type. */
@@ -249,7 +252,7 @@ const matchingMessages = (
  * Returns the messages that the line could have received. If there are none, records a mismatch. On
  * an ordered network, messages that can no longer be delivered are excluded.
  *
- * @param views The server's candidate states. Responses that have the same effect in all of these
+ * @param views The server's possible states. Responses that have the same effect in all of these
  *   states may be reduced to a single representative.
  */
 export const candidateMessages = (

@@ -21,7 +21,7 @@ const knownMatchIndex = (view: ServerView, source: string, term: number): number
 }
 
 /**
- * Returns the highest matchIndex that gives the receiver no new information in any of its candidate
+ * Returns the highest matchIndex that gives the receiver no new information in any of its possible
  * states. Returns undefined unless `observed` is a possibly successful AppendEntries response that
  * has a source and a term but no matchIndex.
  */
@@ -40,9 +40,10 @@ export const staleAckThreshold = (
 const maxProbedIndexes = 100
 
 /**
- * Returns the sent responses that match one logged with every field except matchIndex. The result
- * has every response that acknowledges something new, plus one that does not. Returns undefined if
- * other fields are missing or the probe finds no stale response, so the caller must scan instead.
+ * Returns the sent responses that match `observed`, which must include every field except
+ * matchIndex. The result has every response that acknowledges new entries, plus one stale response
+ * that does not. Returns undefined if other fields are missing or no stale response is found, in
+ * which case the caller must scan all sent messages.
  */
 export const matchingResponses = (
   { sent, vocabulary }: CheckContext,
@@ -65,7 +66,7 @@ export const matchingResponses = (
 
 /**
  * Returns true if a response acknowledges an index past the end of the leader's log. When both the
- * log length and the response are ambiguous, such a response belongs to a different candidate
+ * log length and the response are ambiguous, such a response belongs to a different possible
  * state. Returns false for a response that was sent by a divergent line.
  */
 export const exceedsLog = (

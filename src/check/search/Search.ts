@@ -1,8 +1,8 @@
 /**
  * Searches for the action sequences that match one trace line. The specification is a
  * nondeterministic automaton and a line shows only part of a step, so the checker runs a subset
- * construction. This module computes its transition function, from a server's candidate states
- * before a line to the candidate states after it.
+ * construction. This module computes its transition function, from a server's possible states
+ * before a line to the possible states after it.
  *
  * A line corresponds to a path of actions by one server:
  *
@@ -86,7 +86,10 @@ type Message = FunctionValue | undefined
 const hasUnmatchedSend = ({ unmatchedSends = [] }: SearchNode, type: MessageType): boolean =>
   unmatchedSends.some((m) => 'type' in m && m.type === type)
 
-/** Takes BecomeLeader if the line logs the role Leader, or sends AppendEntries and logs no role. */
+/**
+ * Takes BecomeLeader if the line logs the role Leader, or if the line logs no role but sends an
+ * AppendEntries request.
+ */
 const inferLeadership = (search: LineSearch, node: SearchNode): SearchNode => {
   if (!isCandidate(node)) return node
   const role = search.line.state?.role
@@ -353,11 +356,17 @@ const removeSubsumed = (group: readonly SearchNode[]): readonly SearchNode[] => 
   return kept
 }
 
-/** Removes duplicate and subsumed nodes. Each remaining node inherits their sent messages. */
+/**
+ * Removes duplicate and subsumed nodes. The node that replaces a removed node inherits the removed
+ * node's sent messages.
+ */
 const distinct = (context: CheckContext, nodes: readonly SearchNode[]): readonly SearchNode[] =>
   nodes.length < 2 ? nodes : chain(context.groupForSubsumption(nodes), removeSubsumed)
 
-/** Returns true if writes are pending, which the directed search does not complete on demand. */
+/**
+ * Returns true if writes are pending. The search's first pass, which takes only the internal
+ * actions that the logged values require, does not complete writes to fit those values.
+ */
 const hasPendingWrites = ({ view }: SearchNode): boolean => view.stored.length > 1
 
 /** Returns every message sent to the server, if the line may have omitted a received message. */
@@ -381,7 +390,7 @@ export interface UnloggedStep {
 }
 
 /**
- * Returns the paths that match `line`, starting from any of the server's candidate `states`. If no
+ * Returns the paths that match `line`, starting from any of the server's possible `states`. If no
  * path matches, the result has no nodes and its mismatches explain why. The result may be
  * incomplete if `limitReached` is set.
  *

@@ -19,9 +19,9 @@ import { fieldOf, textOf } from '../observed/Records.ts'
 import { lastIndex } from '../observed/ServerView.ts'
 
 /**
- * Returns the leader after it completes all writes and commits as much as possible, or no nodes if
- * it can commit nothing more. These steps may be unlogged, yet they affect the leaderCommit that it
- * sends. Intermediate values of commitIndex are not considered.
+ * Returns the node after the leader completes all writes and commits as much as possible, or no
+ * nodes if it can commit nothing more. These steps may be unlogged, yet they affect the
+ * leaderCommit that it sends. Intermediate values of commitIndex are not considered.
  */
 const furtherCommitted = (search: LineSearch, reached: SearchNode): readonly SearchNode[] => {
   const { assign, vocabulary, needsPeers } = search.context
@@ -66,7 +66,7 @@ const MAX_HEARTBEATS = 32
 
 /**
  * Records that the leader may have sent peer `j` a heartbeat, or the same request with entries.
- * Most candidate states produce the same heartbeat, so recent ones are cached.
+ * Most possible states produce the same heartbeat, so recent ones are cached.
  */
 const recordPossibleHeartbeat = (
   search: LineSearch,

@@ -21,7 +21,7 @@ export interface Overtaken {
 export interface Links {
   /** Records that the given line sent a message. */
   readonly sent: (message: FunctionValue, line: number) => void
-  /** Records that the given line of a server did not log its sends. */
+  /** Records that the given trace line of a server does not list the messages that it sent. */
   readonly markUnlogged: (server: Value, line: number) => void
   /**
    * Returns evidence that the message can no longer be delivered, or undefined if there is none.
@@ -46,7 +46,10 @@ interface Link {
   size: number
   /** The position of the first send that may still be delivered. */
   next: number
-  /** The positions already delivered among the sends from the same line as the send at `next`. */
+  /**
+   * The positions of the sends that are already delivered and that belong to the same trace line as
+   * the send at `next`.
+   */
   arrived: readonly number[]
   /** The lines that sent and received the most recently delivered message. */
   last: { readonly sentAt: number; readonly receivedAt: number } | undefined
@@ -109,7 +112,8 @@ export const createLinks = (
     return link
   }
   /**
-   * Returns true if the source has unlogged sends no older than the link's last delivered message.
+   * Returns true if the message's sender has a line that omits its sends, at or after the line that
+   * sent the link's last delivered message.
    */
   const hasUnloggedSends = (message: FunctionValue, { last }: Link): boolean =>
     (lastUnloggedSend.get(fieldOf(message, 'source')) ?? -1) >= (last?.sentAt ?? 0)

@@ -1,4 +1,7 @@
-/** Encodes messages as fixed-width rows of integers. A row stores only the count of any entries. */
+/**
+ * Encodes messages as fixed-width rows of integers. The row of an AppendEntries request stores the
+ * number of log entries, but not the entries themselves.
+ */
 import type { FunctionValue, Interner, SequenceValue, SetValue } from '../../tla/Embedding.ts'
 import type { Value } from '../../tla/Tla.ts'
 import type { ObservedMessage } from '../../trace/Observed.ts'
@@ -42,7 +45,10 @@ const responseType = messageTypes.indexOf('AppendEntriesResponse')
 
 /** Flags a heartbeat row that also represents the same request with any number of entries. */
 export const anyEntriesFlag = 1 << 30
-/** Flags a wildcard row that also represents every prevLogIndex above a separately stored one. */
+/**
+ * Flags a wildcard row that also represents the same request with any prevLogIndex above a lower
+ * bound. The bound is stored outside the row.
+ */
 export const anyIndexFlag = 1 << 29
 export const wildcardFlags = anyEntriesFlag | anyIndexFlag
 

@@ -89,7 +89,8 @@ export const createRows = (width: number, keyOf: (row: Int32Array) => number): R
     },
     size: () => size,
     /**
-     * Restoring removes rows newest first, so that clearing a slot never breaks a probe sequence.
+     * Returns a function that removes the rows added since this call. It removes the newest first,
+     * so that clearing a slot never breaks a probe sequence.
      */
     save: () => {
       const kept = size

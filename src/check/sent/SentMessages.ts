@@ -2,9 +2,9 @@
  * The set of all messages sent during a trace. Any of them may be received any number of times, so
  * the set only grows and must be compact.
  *
- * A message takes a 28-byte row plus its entries in two indexes. The entries of an AppendEntries
- * request are stored as a range of the sender's log for that term. The range stays valid because a
- * leader only appends to its log (Leader Append-Only, Figure 3).
+ * A message takes a 28-byte row of integers, plus space in a hash table and a linked list. The
+ * entries of an AppendEntries request are stored as a range of the sender's log for that term. The
+ * range stays valid because a leader only appends to its log (Leader Append-Only, Figure 3).
  */
 import {
   type FunctionValue,
@@ -43,7 +43,9 @@ export interface SentMessages {
    * @param orLater If true, also includes the requests with any higher prevLogIndex in `log`.
    */
   readonly addPossible: (heartbeat: FunctionValue, log: SequenceValue, orLater: boolean) => void
-  /** Records, verbatim, a message from a divergent line that the specification would not send. */
+  /**
+   * Records, verbatim, a message that a divergent line shows but the specification would not send.
+   */
   readonly addDivergent: (message: FunctionValue) => void
   readonly isDivergent: (message: FunctionValue) => boolean
   readonly has: (message: FunctionValue) => boolean
@@ -80,7 +82,10 @@ export interface SentMessages {
   readonly leaderLog: (leader: Value, term: number) => SequenceValue | undefined
   readonly size: () => number
   readonly save: () => Restore
-  /** Returns the size of the rows and indexes in bytes, excluding logs and verbatim messages. */
+  /**
+   * Returns the size in bytes of the message rows and their lookup tables, excluding leader logs
+   * and verbatim messages.
+   */
   readonly bytes: () => number
   /** Returns the TLA+ values that this set references, as garbage collection roots. */
   readonly roots: () => readonly Value[]
@@ -91,7 +96,8 @@ const prevLogIndexOf = (message: FunctionValue): number =>
   fieldOf(message, 'prevLogIndex') as number
 
 /**
- * Creates the store of each leader's log per term, from which request entries are reconstructed.
+ * Creates a store of each leader's log per term. The entries of AppendEntries requests are
+ * reconstructed from these logs.
  */
 const createLeaderLogs = (interner: Interner) => {
   const logs = new Map<Value, Map<number, SequenceValue>>()
@@ -103,7 +109,7 @@ const createLeaderLogs = (interner: Interner) => {
       const ofSource = logs.get(source) ?? new Map<number, SequenceValue>()
       logs.set(source, ofSource)
       const kept = ofSource.get(term)
-      // One candidate log may be a prefix of another. Keep the longer one.
+      // One of the leader's possible logs may be a prefix of another. Keep the longer one.
       if (kept !== undefined && kept.length > log.length && prefix(kept, log.length) === log) return
       ofSource.set(term, log)
     },
@@ -172,9 +178,9 @@ const createWildcards = (rows: Rows, { encode, decode }: MessageCodec, logs: Lea
     return row
   }
   /**
-   * Maps the number of each `anyIndexRow` to the lowest prevLogIndex recorded for it. Backtracking
-   * does not need to restore this map. Within a term, matchIndex only grows, so the line that adds
-   * a row also supplies its lowest bound.
+   * Maps the row number of each `anyIndexRow` to the lowest prevLogIndex recorded for that row.
+   * Backtracking does not need to restore this map. Within a term, matchIndex only grows, so the
+   * line that adds a row also supplies the row's lowest prevLogIndex.
    */
   const earliest = new Map<number, number>()
   const matchesAnyIndexRow = (message: FunctionValue): boolean => {

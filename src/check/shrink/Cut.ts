@@ -57,7 +57,7 @@ const stateToJson = (view: ServerView): unknown => {
 }
 
 /**
- * Returns a header whose initial state is each server's first candidate state in `checker`. Returns
+ * Returns a header whose initial state is each server's first possible state in `checker`. Returns
  * undefined if the logs are too long or a header cannot express that state.
  */
 export const headerFrom = (header: TraceHeader, checker: Checker): TraceHeader | undefined => {

@@ -1,6 +1,6 @@
 /**
- * Records the order in which the lines of per-server logs were checked, so that they can be reread
- * as a single trace. The record takes two bytes per line.
+ * Records the order in which the lines of per-server trace files were checked, so that the files
+ * can be reread as a single trace. The record takes two bytes per line.
  */
 import type { ServerId } from '../../raft/Server.ts'
 import type { Checker } from '../Checker.ts'

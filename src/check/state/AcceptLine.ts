@@ -61,8 +61,9 @@ const recordLoggedVote = (
 /**
  * Records the vote or acknowledgment in a sent message.
  *
- * A rejection can also act as an acknowledgment. In RabbitMQ, it reports the follower's last entry.
- * If that entry is from the current term, the leader knows that the follower's entire log matches.
+ * A rejection can also act as an acknowledgment. In RabbitMQ, a rejection reports the follower's
+ * last entry. If that entry is from the current term, the leader knows that the follower's entire
+ * log matches.
  */
 const recordInHistory = (
   history: VoteAndAckHistory,
@@ -200,7 +201,8 @@ const actionsToCount = (
 
 /**
  * Advances the checker past a line: the states in `found` become the server's possible states.
- * Returns false if the search budget ran out while recording the messages that it may have sent.
+ * Returns false if the search budget ran out while recording the messages that the server may have
+ * sent.
  */
 export const acceptLine = (
   checkerState: CheckerState,

@@ -79,7 +79,10 @@ export interface CheckerState {
   readonly history: VoteAndAckHistory
   /** The highest term that each server has explicitly logged. */
   readonly loggedTerms: Map<Value, number>
-  /** True while all sends are known for certain, so receives reveal no new votes or acks. */
+  /**
+   * True as long as every sent message is known for certain. A received message then reveals no new
+   * vote or acknowledgment.
+   */
   allSendsLogged: boolean
   /** Cache: servers whose possible unlogged sends are already recorded for their current states. */
   readonly unloggedSendsRecorded: Set<Value>
@@ -109,7 +112,10 @@ const logsStartAtOne = ({ options = [], initial = {} }: TraceHeader): boolean =>
   !options.includes('Compaction') &&
   Object.values(initial).every(({ snapshot }) => (snapshot?.lastIncludedIndex ?? 0) === 0)
 
-/** Returns the initial history, in which each leader's matchIndex counts as acknowledgments. */
+/**
+ * Returns the initial vote and acknowledgment history. Each matchIndex in the header counts as a
+ * possible acknowledgment by that follower.
+ */
 const initialHistory = (
   { vocabulary }: CheckContext,
   serverStarts: readonly ServerInitialStates[],
@@ -121,7 +127,10 @@ const initialHistory = (
   return history
 }
 
-/** Returns the state before the first line. `loadInitialStates` must then validate it. */
+/**
+ * Returns the checker's state before the first line. The caller must then call `loadInitialStates`
+ * to validate the header's initial states.
+ */
 export const createCheckerState = (
   spec: CompiledSpec,
   header: TraceHeader,

@@ -109,7 +109,8 @@ const applied = ({ spec }: StartContext, i: Value, start: State, count: number):
 }
 
 /**
- * Returns the durable log, followed by one pending write for each entry that is not yet durable.
+ * Returns the value of `stored`: the durable log, followed by the log after each pending write.
+ * Each pending write adds one entry.
  */
 const storedStates = (log: SequenceValue, written: number): readonly SequenceValue[] =>
   Array.from({ length: log.length - written + 1 }, (_, k) => prefix(log, written + k))
@@ -158,7 +159,8 @@ const statesOf = (
  * Returns the possible initial states of each server that the header lists under `initial`.
  *
  * @param header a validated header. Throws if an initial state lacks a required field.
- * @param maxStates the limit on states per server. Enumeration stops soon after exceeding it.
+ * @param maxStates the limit on states per server. At most `maxStates + 1` values of commitIndex
+ *   are tried, so the result can exceed the limit, which the caller must check.
  */
 export const initialStatesFromHeader = (
   spec: CompiledSpec,

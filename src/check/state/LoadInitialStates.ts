@@ -1,7 +1,7 @@
 /**
  * Initializes the checker from the trace header. Keeps the initial states that match the header and
- * checks the Figure 3 properties on them. A server with several possible initial states is not
- * recorded, so missing information can skip a check but cannot cause a violation.
+ * checks the Figure 3 properties on them. A server with several possible initial states is left out
+ * of that check, so missing information cannot cause a false violation.
  */
 import { type FunctionValue, items, prefix } from '../../tla/Embedding.ts'
 import type { State, Value } from '../../tla/Tla.ts'
@@ -29,7 +29,8 @@ export type InitialStateError = { readonly at: LineLocation } & (
 )
 
 /**
- * Registers each entry in a server's log whose command is unknown. Any of them could be a no-op.
+ * Registers every log entry whose command is unknown, so that a later line can supply the command.
+ * Any of these entries could also be a no-op.
  */
 export const registerUnknownCommands = (
   { context, unknownCommands }: CheckerState,

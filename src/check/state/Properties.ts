@@ -59,7 +59,8 @@ export interface ServerTransition {
 }
 
 /**
- * The entries through index `upTo`, which line `at` first showed committed in term `committedIn`.
+ * A range of committed entries that ends at index `upTo`. Line `at` first showed these entries as
+ * committed, in term `committedIn`.
  */
 interface CommittedRange {
   readonly upTo: number
@@ -69,13 +70,19 @@ interface CommittedRange {
 
 /** Checks each transition against the history of earlier transitions. */
 export interface PropertyMonitor {
-  /** Returns the first property that a transition violates, if any, without recording it. */
+  /**
+   * Returns the first property that a transition violates, if any. Updates the evaluation counts,
+   * but does not add the transition to the history.
+   */
   readonly violated: (transition: ServerTransition) => PropertyViolation | undefined
   /** Adds a transition's leader, log, and committed entries to the history. */
   readonly record: (transition: ServerTransition) => void
   /** Returns, for each property, the number of transitions to which it applied. */
   readonly evaluations: () => Readonly<Record<string, number>>
-  /** Rewrites the recorded logs, skipping the election-time logs of terms before `fromTerm`. */
+  /**
+   * Applies `rewrite` to the recorded logs, except the logs with which leaders of terms before
+   * `fromTerm` were elected.
+   */
   readonly rewriteLogs: (fromTerm: number, rewrite: (log: SequenceValue) => SequenceValue) => void
   /** Returns the terms that are known to have had a leader. */
   readonly terms: () => readonly number[]
@@ -121,7 +128,10 @@ interface History {
   latestTerm: number
   readonly logs: Map<ServerId, RecordedLog>
   readonly ranges: CommittedRange[]
-  /** The last range of each run of `ranges` committed in the same term. Much shorter to search. */
+  /**
+   * The elements of `ranges` that end a group of consecutive ranges committed in the same term.
+   * This list is much shorter, so it is faster to search.
+   */
   readonly ends: CommittedRange[]
   committed: SequenceValue
   /** The interned TLA+ string "Leader". */

@@ -43,7 +43,8 @@ export interface UnknownCommands {
   /** Returns the placeholders that a line resolves, and stops tracking them. */
   readonly learn: (line: TraceLine) => readonly LearnedCommand[]
   /**
-   * Returns true if a line shows a command that may resolve a placeholder but lacks term or index.
+   * Returns true if a line shows a command without its entry's term or index, so that it is unclear
+   * whether the command resolves a placeholder.
    */
   readonly isAmbiguous: (line: TraceLine) => boolean
   readonly save: () => Restore
@@ -103,7 +104,8 @@ export const createUnknownCommands = (
 export type Rewrite = (log: SequenceValue, before?: number) => SequenceValue
 
 /**
- * Returns a memoized `Rewrite`, which rebuilds a log only from its first resolved placeholder on.
+ * Returns a memoized `Rewrite`. It reuses the prefix of a log that precedes the first resolved
+ * placeholder.
  */
 export const createRewrite = (
   { append }: Interner,

@@ -8,7 +8,8 @@ import { fieldOf, textOf } from '../observed/Records.ts'
 import { restoreAll, saveMaps, type Restore } from '../Restore.ts'
 
 /**
- * `certain` if the trace shows a vote or acknowledgment, and `possible` if it merely allows one.
+ * `certain` if the trace shows a vote or acknowledgment, and `possible` if the trace only fails to
+ * rule it out.
  */
 export type Certainty = 'certain' | 'possible'
 
@@ -41,7 +42,8 @@ export interface VoteAndAckHistory {
 }
 
 /**
- * The highest index that a server certainly acknowledged in a term, and the highest it may have.
+ * The highest index that a server certainly acknowledged in a term, and the highest index that it
+ * may have acknowledged.
  */
 interface Acknowledged {
   readonly certain: number

@@ -37,15 +37,15 @@ export interface CheckRunOptions extends TraceOptions, GroupingOptions, Divergen
   readonly explain?: number
   readonly perLine: number
   readonly states: number
-  /** The number of the last trace line to check. By default, the entire file is checked. */
+  /** The line number of the last trace line to check. By default, the entire file is checked. */
   readonly upTo?: number
-  /** Extra information to collect: the most recent steps or the cluster's leadership. */
+  /** Extra information to collect: the most recent steps, or the `leader` command's analysis. */
   readonly collect?: 'steps' | 'leader'
   /** Set by `--follow`, when the trace files are still being written. */
   readonly following?: FollowSession
 }
 
-/** The number of steps in an HTML report. This keeps the page to roughly a megabyte. */
+/** The maximum number of steps in an HTML report. This keeps the page to roughly a megabyte. */
 export const MAX_SHOWN_STEPS = 200
 
 const withCollectors = (
@@ -68,8 +68,8 @@ const collectedDetails = (
 })
 
 /**
- * Infers the Raft options from the trace lines if the header does not list them. Returns an empty
- * object if the header lists them or no line implies any.
+ * Infers the Raft options from the trace lines. Returns an empty object if the header already lists
+ * the options or no line implies an option.
  */
 const inferOptions = async (
   io: FileIo,

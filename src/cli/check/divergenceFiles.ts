@@ -161,7 +161,8 @@ const writeAll = async (
 }
 
 /**
- * The options for output files, and the options that the command to reproduce a verdict repeats.
+ * The `--prefix` and `--cause` paths, plus the options to include in the printed command that
+ * reproduces a divergence.
  */
 interface VerdictOptions extends DivergenceOptions {
   readonly perLine: number

@@ -22,7 +22,9 @@ export interface FollowSession {
   readonly reportProgress: (checker: TolerantChecker) => void
   /**
    * Waits briefly after all available lines have been checked. Returns true if the files should be
-   * read again. After Ctrl-C, returns true one last time so that no written line is missed.
+   * read again. Returns false if the verdict so far is not `conforms` or a file was removed,
+   * replaced, or truncated. After Ctrl-C, returns true one last time so that no written line is
+   * missed.
    */
   readonly waitForMore: (checker: TolerantChecker) => Promise<boolean>
   /** Returns a problem that invalidates the verdict, such as a trace file that was truncated. */

@@ -28,12 +28,12 @@ const splitByServer = async (
 }
 
 /**
- * Rechecks a trace that receives a message that was never sent. When several threads or processes
- * write to one file, a receive can be logged before the matching send. The lines are therefore
- * split by server and merged again in causal order.
+ * Rechecks a trace in which a server receives a message that was never sent. When several threads
+ * or processes write to one file, a receive can be logged before the matching send. The lines are
+ * therefore split by server and merged again in causal order.
  *
- * Returns the misplaced line and the new report if the reordered trace conforms, and undefined
- * otherwise.
+ * If the reordered trace conforms, returns the line numbers of the receive and the send, and the
+ * new report. Otherwise, returns undefined.
  *
  * @param newChecker creates a checker in its initial state
  */

@@ -167,6 +167,8 @@ export const combineIntoRun = (files: readonly TracePreview[]): Either<Problem, 
   })
 }
 
-/** Returns true if the file has lines from only one server and messages received from others. */
+/**
+ * Returns true if only one server logs to the file, and it receives messages from other servers.
+ */
 export const isPerServerFile = ({ servers, receivesFromOthers }: TracePreview): boolean =>
   servers.length === 1 && receivesFromOthers

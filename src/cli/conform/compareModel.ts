@@ -29,8 +29,8 @@ const explainWith =
   }
 
 /**
- * Returns the result of the comparison, or a `Problem` if the model's files cannot be read or are
- * invalid.
+ * Compares the Raft core with the specification on one model. Returns the result, or a `Problem` if
+ * the model's files cannot be read or are invalid.
  */
 export const compareModel = async (
   io: Io,

@@ -6,7 +6,7 @@ import type { PostedTask } from './conformPool.ts'
 import { nodeIo } from '../io/nodeIo.ts'
 import type { Problem } from '../Problem.ts'
 
-/** Shared by all tasks, because each call to `nodeIo` adds listeners to the standard streams. */
+/** One `Io` for all tasks, because each call to `nodeIo` adds listeners to the standard streams. */
 const io = nodeIo()
 
 export const compareInWorker = ({

@@ -39,7 +39,7 @@ export type ExploreCommandOptions = CommonOptions & {
   /** If present, overrides CHECK_DEADLOCK in the configuration file. */
   readonly checkDeadlock?: boolean
   readonly temporal: boolean
-  /** The number of random behaviors to generate. If absent, the search is exhaustive. */
+  /** The number of random behaviors to generate. If absent, all reachable states are explored. */
   readonly simulate?: number
   readonly depth?: number
   readonly seed?: number
@@ -132,7 +132,7 @@ const showProgress = ({ generated, distinct, depth, queued }: SearchProgress): s
   `${count(generated)} generated, ${count(distinct)} distinct, depth ${depth}, ${count(queued)} queued`
 
 /**
- * Extra time before the hard timeout, so that the search can stop by itself and report its
+ * Extra time before the hard timeout, so that the model checker can stop by itself and report its
  * per-action counts.
  */
 const GRACE_MS = 1000

@@ -73,8 +73,8 @@ const VIOLATED: Readonly<Record<Violation['kind'], number>> = {
 }
 
 /**
- * Returns TLC's exit code for the result of a search. The only limit that this command can reach is
- * the number of random behaviors, which TLC treats as success.
+ * Returns TLC's exit code for a model checking result. Reaching a limit counts as success, as in
+ * TLC, because this command's only limit is the number of random behaviors.
  */
 const exitOfEnding = (ending: Ending): number => {
   if (ending._tag === 'Violated') return VIOLATED[ending.violation.kind]

@@ -37,8 +37,8 @@ export type FileIo = {
 export type Io = FileIo & {
   /**
    * Writes results to standard output, escaping control characters (see `src/report/Sanitize.ts`).
-   * Resolves when the lines have been written. Callers must await it, or long output accumulates in
-   * memory.
+   * Resolves when the lines have been written. Callers must await the promise, or long output
+   * accumulates in memory.
    */
   readonly stdout: (lines: readonly string[]) => Promise<void>
   /** Writes diagnostics to standard error, escaping control characters. */

@@ -14,9 +14,9 @@ type Destination = { readonly temporary: string; readonly final: string }
 const SIGNALS = { SIGINT: 130, SIGTERM: 143, SIGHUP: 129 } as const
 
 /**
- * Deletes `temporary` if the process exits or receives a termination signal. Returns a function
- * that removes the handlers. They are installed only while a file is open, because a JavaScript
- * signal handler delays Ctrl-C until the current synchronous computation ends.
+ * Installs handlers that delete `temporary` if the process exits or receives a termination signal.
+ * Returns a function that removes the handlers. Call it once the file is closed, because a
+ * JavaScript signal handler delays Ctrl-C until the current synchronous computation ends.
  */
 const removeOnExit = (temporary: string): (() => void) => {
   const remove = (): void => {
@@ -63,7 +63,7 @@ const writeAll = async (handle: FileHandle, text: string): Promise<void> => {
   await handle.appendFile(text, 'utf8')
 }
 
-/** Opens a device or pipe, such as `/dev/null`, for direct writing. It must not be replaced. */
+/** Opens a device or pipe, such as `/dev/null`, for direct writing. A rename would replace it. */
 const specialSink = async (path: string): Promise<TextSink> => {
   const handle = await open(path, 'w')
   return {

@@ -16,7 +16,7 @@ import { problemOfSystemError } from './systemError.ts'
 import { watch } from './watch.ts'
 import { notUtf8, decodeUtf8 } from '../../trace/lines.ts'
 
-/** Resolved relative to the compiled module, `build/src/cli/io/nodeIo.js`. */
+/** The package's root directory, found from this module's path, `build/src/cli/io/nodeIo.js`. */
 const packageRoot = fileURLToPath(new URL('../../../../', import.meta.url))
 
 /** Runs a file operation and converts an operating system error into a `Problem`. */

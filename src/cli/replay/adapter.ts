@@ -186,8 +186,8 @@ const drive = async (
     if (response._tag === 'Left') return response
     const [step, answered] = response.right
     ending = run.checkReply(input, step)
-    // Only accepted inputs become trace events. Skip the others, unless they end the run, so that a
-    // divergence's event number indexes this list.
+    // Only accepted inputs become trace events. Skip refused inputs, unless they end the run, so
+    // that a divergence's event number identifies an element of `exchanges`.
     if ('state' in step || ending !== undefined) exchanges.push({ asked, answered })
     if (ending !== undefined) break
   }
@@ -207,8 +207,8 @@ interface Session {
 }
 
 /**
- * Executes one run. Returns `{ refused }` with the adapter's reason if it does not support the
- * cluster, or an error message if it breaks the protocol.
+ * Executes one run. Returns `{ refused }` with the reason if the adapter does not support the
+ * cluster, or an error message if the adapter breaks the protocol.
  */
 const executeRun = async (
   session: Session,
@@ -304,9 +304,7 @@ const vacuityReason = (total: RunTotals): string | undefined => {
     : 'nothing was compared because "state" and "sent" were empty in every response; make the adapter report them'
 }
 
-/**
- * Returns a `Problem` for an adapter failure, with the end of its standard error as the details.
- */
+/** Returns a `Problem` for an adapter failure, with the adapter's last stderr output as details. */
 export const adapterProblem = (message: string, stderrTail: string): Problem => ({
   message,
   ...(stderrTail !== '' && {

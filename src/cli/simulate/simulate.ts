@@ -228,7 +228,7 @@ const NO_FILE = '--per-server requires a file name; add --out FILE'
 
 const NO_CLIENTS = '--history requires simulated clients; add --clients N'
 
-/** Returns an error message if the options are inconsistent or one has no effect, or else null. */
+/** Returns an error message if options conflict or an option has no effect, or else null. */
 const validateConfig = (config: SimulationConfig): string | null => {
   const { electionTimeout, servers, voters, changes, transfers, cut, options } = config
   if (electionTimeout.most === 0) return '--election-timeout is 0, expected at least 1 ms'

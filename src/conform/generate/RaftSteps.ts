@@ -22,19 +22,19 @@ const RAFT_VARIABLE_COUNT = serverVariables.length + 1
 const isMessage = (value: Value): boolean => typeof value === 'object' && value.kind === 'Function'
 
 /**
- * Returns true if two labels are equal apart from their message arguments, whose terms may have
- * been renumbered. This is unambiguous because models that renumber terms have only one message in
- * flight.
+ * Returns true if two labels are equal apart from their message arguments, whose Raft terms may
+ * have been renumbered. Ignoring the message is safe because models that renumber terms have only
+ * one message in flight.
  */
 const equalExceptMessages = (a: ActionLabel, b: ActionLabel): boolean =>
   a.name === b.name && a.args.every((arg, k) => isMessage(arg) || arg === b.args[k])
 
 /**
- * Projects a run onto Raft's variables and labels each step with the Raft action that it
- * corresponds to. Drops steps that leave those variables unchanged. Also drops `Renumber` steps,
- * which lower the terms to keep a model finite, and replays later actions with the unlowered terms.
+ * Projects a run onto Raft's variables and labels each step with the corresponding Raft action.
+ * Drops steps that leave those variables unchanged. Also drops `Renumber` steps, which lower the
+ * terms to keep a model finite, and replays later actions with the unlowered terms.
  *
- * Returns the run unchanged if the model does not extend Raft with extra variables, and an error
+ * Returns the run unchanged unless the model extends Raft with extra variables. Returns an error
  * message if a step matches no Raft action.
  */
 export const raftSteps = (

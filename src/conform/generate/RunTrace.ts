@@ -35,7 +35,7 @@ const commonPrefixLength = (log: readonly SpecJson[], other: readonly SpecJson[]
   return difference < 0 ? log.length : difference
 }
 
-/** Returns a server's variables. With AsynchronousStorage, adds durableIndex. */
+/** Returns a server's variables, plus durableIndex if the AsynchronousStorage option is enabled. */
 const observable = (variables: JsonObject = {}): JsonObject => {
   const log = listOf(variables['log'])
   const shared = listOf(variables['stored']).map((written) =>

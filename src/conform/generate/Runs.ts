@@ -31,8 +31,8 @@ const initialOf = (machine: CompiledSpec): State => {
  *
  * @param choose returns a random integer from 0 to `bound - 1`
  * @param rare actions that disrupt progress, such as timeouts and restarts
- * @param rarity rare actions are eligible in one of `rarity` steps, or when no other action is
- *   enabled
+ * @param rarity rare actions are eligible with probability 1 / `rarity` at each step, and always
+ *   when no other action is enabled
  */
 export const walk = (
   machine: CompiledSpec,
@@ -93,7 +93,7 @@ export type Goals = (last: ActionLabel, before: ActionLabel | undefined) => read
  * Returns the shortest run to each goal that is found, by goal name. Uses breadth-first search over
  * (state, last action) pairs.
  *
- * @param maxVisited the search stops after visiting about this many pairs
+ * @param maxVisited the search stops after visiting about this many (state, last action) pairs
  * @param goalCount the search stops after finding this many goals; Infinity if the number is
  *   unknown
  */

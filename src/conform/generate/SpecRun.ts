@@ -53,7 +53,9 @@ const object = (json: SpecJson): JsonObject => {
   throw new Error('expected a record or a function over the servers')
 }
 
-/** Converts a function argument, such as a server or an index, to an object key. */
+/**
+ * Converts an element of a TLA+ function's domain, such as a server or an index, to an object key.
+ */
 export const nameOf = (key: SpecJson): string =>
   typeof key === 'string' ? key : JSON.stringify(key)
 

@@ -1,7 +1,7 @@
 /**
  * Generates the golden traces, which are runs of the specification that authors of Raft
  * implementations can test against. They consist of random walks, the shortest run to each action,
- * and the shortest run to each pair of consecutive actions of basic Raft.
+ * and the shortest run to each pair of consecutive basic Raft actions that a bounded search finds.
  */
 import type { ActionName } from '../../raft/Actions.ts'
 import { optionsNamed } from '../../raft/Server.ts'
@@ -64,8 +64,9 @@ const logBounds = (maxLog: number): string =>
   `MaxTerm = 1  MaxLog = ${String(maxLog)}  MaxMessages = 1  MaxCopies = 1`
 
 /**
- * Settings that together enable every optional action. Each action is generated from the first
- * entry that allows it. Models with membership changes start with s2 outside the cluster.
+ * Model settings that together enable every optional action. The shortest run to an action is
+ * generated from the first model in this list that allows the action. Models with membership
+ * changes start with s2 outside the cluster.
  */
 const optionSettings: readonly ModelSettings[] = [
   twoServers(logBounds(2), ['PreVote']),
@@ -89,8 +90,8 @@ const allows = ({ options }: ModelSettings, action: ActionName): boolean =>
   isPossible(action, optionsNamed(options))
 
 /**
- * Returns the actions that `optionSettings[k]` allows and that neither basic Raft nor an earlier
- * entry does.
+ * Returns the actions that `optionSettings[k]` allows, except those that basic Raft or an earlier
+ * element of `optionSettings` already allows.
  */
 const actionsFirstAllowedBy = (setting: ModelSettings, k: number): readonly ActionName[] =>
   ACTIONS.filter(
@@ -133,7 +134,10 @@ const walkOptions: readonly (readonly string[])[] = [
 const maxVisited = 400_000
 const walkLength = 100
 const walksPerOptionSet = 2
-/** Actions that disrupt progress are eligible in one of this many steps of a random walk. */
+/**
+ * At each step of a random walk, actions that disrupt progress are eligible with probability 1 /
+ * `rarity`.
+ */
 const rarity = 12
 const rare: ReadonlySet<string> = new Set([
   ...['Timeout', 'Restart', 'DropMessage', 'DuplicateMessage'],

@@ -195,7 +195,7 @@ const furthestCommit = (rules: Rules, constants: Constants, server: Server): Lab
 
 /**
  * Returns the shortest non-empty series of ApplyEntry steps after which `mayFollow` holds. If there
- * is no such series, the last step returned is disabled.
+ * is no such series, the result ends with an ApplyEntry step that is not enabled.
  */
 const appliesBefore = (
   rules: Rules,
@@ -214,8 +214,9 @@ const appliesBefore = (
 }
 
 /**
- * Expands an action name that occurs again later in the same line. The logged commitIndex and
- * lastApplied describe only the last occurrence, so earlier ones have to be inferred.
+ * Expands an action name that occurs again later in the same trace line. The logged commitIndex and
+ * lastApplied describe only the last occurrence, so the effects of earlier occurrences have to be
+ * inferred.
  */
 const labelsOfRepeatedAction = (
   rules: Rules,

@@ -1,7 +1,7 @@
 /**
- * Checks the entries that the core passes to the state machine (§5.3). The specification has no
- * effects, so comparing states would not catch a core that advances lastApplied correctly but emits
- * the wrong entry.
+ * Checks the entries that the core passes to the state machine (§5.3). The specification does not
+ * model the core's `Effect` values, so comparing states would not catch a core that advances
+ * lastApplied correctly but emits the wrong entry.
  */
 import type { Effect } from '../../raft/Effect.ts'
 import {

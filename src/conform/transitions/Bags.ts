@@ -1,6 +1,7 @@
 /**
  * Models the network as a bag (multiset) of messages, independently of the specification, so that
- * the two can be compared. Bags, messages, and changes to bags are identified by integer IDs.
+ * this bag can be compared with the specification's `messages`. Bags, messages, and changes to bags
+ * are identified by integer IDs.
  */
 import { makeValueIds } from '../../tla/Embedding.ts'
 import type { Value } from '../../tla/Tla.ts'
@@ -30,7 +31,8 @@ export interface Bags {
    */
   readonly change: (consumed: number, sent: readonly number[]) => number
   /**
-   * Returns the bag after a change, or -1 if the bag does not contain the message to be removed.
+   * Returns the ID of the bag after a change, or -1 if `bag` does not contain the message to be
+   * removed.
    */
   readonly after: (bag: number, change: number) => number
 }

@@ -41,7 +41,10 @@ export interface Bindings {
   readonly instance: (number: number) => ActionInstance
   /** Returns an instance's arguments as TLA+ values, in the specification's parameter order. */
   readonly argumentsOf: (instance: ActionInstance) => readonly Value[]
-  /** Returns the ID of any instance, even one that is excluded or outside the parameter ranges. */
+  /**
+   * Returns the ID of an action instance, assigning a new ID if necessary. Also accepts instances
+   * that the model excludes or whose arguments are out of range.
+   */
   readonly numberOf: (label: BoundAction) => number
   readonly count: () => number
 }

@@ -23,7 +23,7 @@ export interface Sides {
   readonly bags: Bags
   readonly bindings: Bindings
   readonly core: CoreRules
-  /** The index of the `messages` variable in a row. */
+  /** The index of the `messages` variable in a state's row (see RowSpace.ts). */
   readonly messagesCell: number
 }
 
@@ -39,7 +39,10 @@ export interface CurrentState {
 export interface InstanceCounts {
   /** For each action in `boundNames`, the number of instances that were enabled on both sides. */
   readonly occurred: number[]
-  /** The number of instances that were disabled on both sides. */
+  /**
+   * The number of (state, action instance) pairs that were disabled in both the specification and
+   * the core.
+   */
   disabled: number
 }
 
@@ -122,8 +125,8 @@ interface FindingDetails {
 }
 
 /**
- * Returns a function that builds a finding for the current state, optionally with copies of each
- * side's successor.
+ * Returns a function that builds a mismatch record for the current state, optionally with copies of
+ * the specification's and the core's successor states.
  */
 const findingAt =
   (sides: Sides, current: CurrentState, next: Int32Array) =>
@@ -137,8 +140,9 @@ const findingAt =
   })
 
 /**
- * Checks an instance that is enabled on both sides. Returns an error message, or undefined if the
- * sides agree.
+ * Checks an action instance that is enabled in both the specification and the core. Returns an
+ * error message if their successors differ or an internal action changes nothing, and undefined
+ * otherwise.
  */
 const disagreement = (
   { kind }: ActionInstance,

@@ -72,8 +72,8 @@ const sameDisk = (a: Disk, b: Disk): boolean =>
   sameStructure(withLogContents(a), withLogContents(b))
 
 /**
- * Returns the disk as a rule finds it. A write finishes before CompleteWrite runs, and a crash
- * discards pending writes before Restart runs.
+ * Returns the disk contents just before a rule runs. A write finishes before CompleteWrite runs,
+ * and a crash discards pending writes before Restart runs.
  */
 const diskBefore = (constants: Constants, before: Server, action: Label['action']): Disk => {
   const disk = diskOf(constants, before)

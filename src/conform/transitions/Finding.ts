@@ -11,7 +11,10 @@ export interface ConformFinding {
    * For a mismatch in `step`, the event as JSON and the IDs of the instances that `step` reported.
    */
   readonly step?: { readonly event: string; readonly labels: readonly number[] }
-  /** The successor state on each side. Absent for a side that did not take the step. */
+  /**
+   * The successor states in the specification and in the core. Each is absent if that side did not
+   * take the step or its successor is irrelevant to the mismatch.
+   */
   readonly spec?: Int32Array
   readonly core?: Int32Array
   /**

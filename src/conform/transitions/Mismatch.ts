@@ -1,6 +1,6 @@
 /**
- * Turns a finding of `conform` into a readable report, with a shortest counterexample and the
- * values of both sides.
+ * Turns a mismatch found by `conform` into a readable report, with a shortest counterexample and
+ * the variable values in the specification and in the core.
  */
 import type { Arguments } from '../../raft/Actions.ts'
 import { show, type StateTable } from '../../tla/Embedding.ts'
@@ -23,14 +23,14 @@ export interface ConformMismatch {
   readonly action?: string
   readonly step?: { readonly event: string; readonly labels: readonly string[] }
   /**
-   * The number of states in `run`: 1 for a mismatch at a step from Init, and 0 for one in Init
-   * itself.
+   * The number of states in `run`. This is 1 for a mismatch at a step from the initial state, and 0
+   * for a mismatch in the initial state itself.
    */
   readonly depth: number
   readonly run: readonly MismatchStep[]
   /**
-   * The variables on which the two sides disagree. If only one side takes the step, the variables
-   * that it changes.
+   * The variables whose next values differ between the specification and the core. If only one
+   * side's successor was recorded, lists the variables that this successor changes.
    */
   readonly variables: readonly {
     readonly name: string

@@ -49,7 +49,10 @@ interface Column {
    * cached.
    */
   split: Int32Array
-  /** Maps (`functionId * servers + serverIndex`, value ID) to the ID of the updated function. */
+  /**
+   * Maps (`functionId * servers + serverIndex`, value ID) to the ID of the function in which that
+   * server has that value.
+   */
   readonly joined: IntPairs
 }
 
@@ -123,8 +126,8 @@ interface ServerStateRecord {
 }
 
 /**
- * Returns a function that maps a server index and the IDs of the server's variables to a state ID,
- * calling `create` for a new state. The keys are stored in a trie.
+ * Returns a function that maps a server index and the value IDs of the server's variables to a
+ * state ID, calling `create` for a new state. The lookup uses a trie.
  */
 const makeNumbering = (servers: number) => {
   const links = makeIntPairs()
@@ -165,7 +168,7 @@ export const makeServerStates = (
     return found
   }
 
-  /** Returns the ID of the server state whose variable IDs are in the scratch array `parts`. */
+  /** Returns the ID of the server state whose value IDs are in the scratch array `parts`. */
   const numberOf = (serverIndex: number): number =>
     numbering(serverIndex, parts, () => {
       const own = parts.slice()

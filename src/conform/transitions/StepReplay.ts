@@ -48,7 +48,8 @@ export const eventsIn = (domains: Domains): readonly Event[] => [
 ]
 
 /**
- * Returns each (server, event) pair that involves no message and that the model's options allow.
+ * Returns each (server, event) pair whose event is not a message delivery and is allowed by the
+ * model's options.
  */
 const fixedEvents = (domains: Domains, constants: Constants): readonly FixedEvent[] =>
   domains.servers.flatMap((i, serverIndex) =>

@@ -31,7 +31,10 @@ import {
 export interface ConformModel {
   readonly name: string
   readonly spec: SpecRunner
-  /** Actions that the model excludes. The search neither compares nor follows them. */
+  /**
+   * Actions that the model excludes. The breadth-first search neither compares them nor explores
+   * their successors.
+   */
   readonly leavesOut: readonly string[]
   /**
    * Explains why an action is disabled in the specification by showing its first false conjunct.
@@ -50,7 +53,10 @@ export interface ConformProgress {
   readonly queued: number
   /** The number of transitions compared so far, excluding network actions. */
   readonly transitions: number
-  /** The number of states in which `step` has been checked. This phase follows the search. */
+  /**
+   * The number of states in which the core's `step` function has been checked. This phase follows
+   * the breadth-first search.
+   */
   readonly replayed: number
 }
 
@@ -93,7 +99,10 @@ export interface ConformResult {
   readonly actions: readonly ActionRow[]
   /** The number of rule executions, one per distinct server state and arguments. */
   readonly applications: number
-  /** Counts for `step`: (state, event) pairs compared, calls made, and actions replayed. */
+  /**
+   * Counts for the core's `step` function: the (state, event) pairs compared, the calls made, and
+   * the actions replayed in the specification.
+   */
   readonly steps: { readonly compared: number; readonly run: number; readonly labels: number }
   readonly difference?: ConformMismatch
 }
@@ -251,8 +260,8 @@ const compareAll = (run: Search): ConformFinding | undefined => {
 }
 
 /**
- * Checks `step` in every compared state. This runs after the search, because a faulty rule is
- * easier to diagnose on its own than as part of a step.
+ * Checks the core's `step` function in every compared state. This runs after the breadth-first
+ * search, because a faulty rule is easier to diagnose on its own than inside a call to `step`.
  */
 const replayAll = (run: Search): ConformFinding | undefined => {
   for (let state = 0; state < run.compared; state++) {

@@ -12,8 +12,9 @@ export const excludedActions = (config: ModelConfig): readonly string[] =>
   config.replacements.map(({ name }) => name.text).filter((name) => names.has(name))
 
 /**
- * Returns the configuration without its action overrides. The search skips excluded actions, but
- * `step` can still take them, and replaying such a step requires their original definitions.
+ * Returns the model's configuration without its action overrides. The breadth-first search skips
+ * excluded actions, but the core's `step` function can still take them, and replaying them requires
+ * their original definitions.
  */
 export const withoutReplacedActions = (config: ModelConfig): ModelConfig => ({
   ...config,

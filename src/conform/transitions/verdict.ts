@@ -21,9 +21,9 @@ const countFailures = (result: ConformResult, expected: ExpectedCounts): readonl
   )
 
 /**
- * Returns the reasons to reject a comparison that found no mismatch: an allowed action never
- * occurred, an excluded or disallowed action occurred, or a count is wrong. Returns an empty list
- * if the comparison is valid.
+ * Returns the reasons to reject a comparison that found no mismatch: an action that is allowed and
+ * not excluded never occurred, an excluded or disallowed action occurred, or a count differs from
+ * `expected`. Returns an empty list if the comparison is valid.
  */
 export const failuresOf = (result: ConformResult, expected: ExpectedCounts): readonly string[] => {
   const excluded = new Set(expected.leavesOut)

@@ -22,7 +22,10 @@ const y = (row: number): number => Math.max(0, (row + 0.5) * ROW)
 const stepClasses = (...steps: readonly (number | undefined)[]): string =>
   steps.flatMap((step) => (step === undefined ? [] : [` of${step}`])).join('')
 
-/** Draws an arrow that stops short of its target, so that the step's dot does not hide its head. */
+/**
+ * Draws an arrow that stops short of its target, so that the step's dot does not hide the
+ * arrowhead.
+ */
 const arrow = (x1: number, y1: number, x2: number, y2: number, name: string): Markup => {
   const length = Math.hypot(x2 - x1, y2 - y1)
   const gap = 7
@@ -40,7 +43,10 @@ const stub = (x1: number, y1: number, direction: number, name: string): Markup =
   return element('path', { class: `${name} lost`, d: `M${x1} ${y1}L${end} ${y1 + 8}${cross}` })
 }
 
-/** Traces do not log crashes, so a downtime spans from a server's previous step to its restart. */
+/**
+ * Returns each server's downtimes. Traces do not log crashes, so a downtime spans from the server's
+ * previous step to its restart.
+ */
 const downtimesOf = ({ steps }: RecentHistory): readonly Downtime[] =>
   steps.flatMap(({ server, actions }, end) => {
     if (!actions.includes('Restart')) return []

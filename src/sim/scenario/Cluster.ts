@@ -88,11 +88,11 @@ export const newCluster = (constants: Constants): Cluster => ({
   disabledRule: null,
 })
 
-/** Returns the overrides that disable the `strike` command's rule, if there is one. */
+/** Returns the core overrides that turn off the safety rule named in `strike`, if any. */
 export const rulesOf = ({ disabledRule }: Cluster): Rules =>
   disabledRule === null ? {} : strikableRules[disabledRule].without
 
-/** Returns the number of external effects before the Send that follows `sent` earlier sends. */
+/** Counts the Persist and Send effects that precede the step's Send number `sent + 1`. */
 const beforeSending = ({ effects }: Outcome, sent: number): number => {
   let sends = 0
   let done = 0
@@ -104,7 +104,7 @@ const beforeSending = ({ effects }: Outcome, sent: number): number => {
   return done
 }
 
-/** Returns the number of external effects that complete before the crash. */
+/** Returns the number of external effects (Persist or Send) that complete before the crash. */
 const boundaryOf = (outcome: Outcome, crash: CrashPoint): number => {
   switch (crash._tag) {
     case 'BeforePersisting':
@@ -132,7 +132,7 @@ interface StepRequest {
   readonly opening: string
 }
 
-/** Has a running server handle an event, and crashes the server if the command says so. */
+/** Passes an event to a running server, and crashes the server if the command says so. */
 const takeStep = (
   cluster: Cluster,
   { server: before, disk: diskBefore, timerResets }: Node,
@@ -281,7 +281,7 @@ const show = (cluster: Cluster, ids: readonly ServerId[]): CommandResult => {
 const describeEach = (chosen: readonly Message[], verb: string): readonly string[] =>
   chosen.map((m) => `${verb} ${m.source} -> ${m.dest}: ${showMessage(m)}`)
 
-/** A command that takes one step. Run.ts creates the cluster and expands the other commands. */
+/** A command that `perform` executes. Run.ts creates the cluster and expands the others. */
 export type AtomicCommand = Exclude<
   ScenarioCommand,
   CommandOf<'Cluster' | 'DeliverAll' | 'Exchange'>

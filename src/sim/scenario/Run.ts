@@ -1,6 +1,7 @@
 /**
- * Executes a scenario as a sequence of moments. Each delivered message gets a moment of its own, so
- * that a run can be narrated, drawn, and replayed one step at a time.
+ * Executes a scenario as a sequence of moments, each the state after one atomic command. Each
+ * delivered message gets a moment of its own, so that a run can be narrated, drawn, and replayed
+ * one step at a time.
  */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { left, right } from 'fp-ts/lib/Either.js'
@@ -105,7 +106,8 @@ export const momentAfter = (
 }
 
 /**
- * Limits both moments and in-flight messages, because a playground URL can contain any scenario.
+ * The maximum number of moments in a run, and of messages in flight. The limit is needed because a
+ * playground URL can contain any scenario.
  */
 const MAX_RUN_SIZE = 2000
 
@@ -126,7 +128,10 @@ const appendMoment = (
 
 const deliverFirstCommand = ({ source, dest }: Message): string => `deliver first ${source} ${dest}`
 
-/** Stops servers that exchange messages forever. A correct run needs far fewer deliveries. */
+/**
+ * The maximum number of deliveries per command, in case servers exchange messages forever. A
+ * correct run needs far fewer.
+ */
 const MAX_DELIVERIES = 1000
 
 const deliverUntilIdle = (

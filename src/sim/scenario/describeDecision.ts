@@ -57,8 +57,8 @@ const timeoutNowIgnoredReason = (constants: Constants, s: Server, term: number):
 }
 
 /**
- * Returns a line that explains the server's decision on message `m`, or no lines if the state
- * changes speak for themselves.
+ * Returns a line of narration that explains the server's decision on message `m`, or no lines if
+ * the state changes need no explanation.
  *
  * @param s the server as the handler saw it, after adopting any higher term
  * @param response the server's response to the sender, if any

@@ -40,7 +40,10 @@ const tookAction = ({ labels }: NarratedStep, action: Label['action']): boolean 
 
 const when = (condition: boolean, text: string): readonly string[] => (condition ? [text] : [])
 
-/** Describes adopting a higher term and stepping down. `removal` covers a removed leader. */
+/**
+ * Describes adopting a higher term and stepping down. A leader that steps down because it was
+ * removed is described by the function `removal` instead.
+ */
 const roleChange = (step: NarratedStep): readonly string[] => {
   const { before, after } = step
   const steppedDown = before.role._tag !== 'Follower' && after.role._tag === 'Follower'

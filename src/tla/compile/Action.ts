@@ -28,7 +28,7 @@ export type Continuation = (status: AssignmentStatus) => string
 export interface Target {
   /** The JavaScript expression for the array of slots. */
   readonly slots: string
-  /** A JavaScript condition that ends the search. If omitted, every branch runs. */
+  /** A JavaScript condition that skips the remaining branches. If omitted, every branch runs. */
   readonly isDone?: string
   /** Returns code that sets a slot to an expression's value or the variable's current value. */
   assign: (variable: number, to: Expr | 'unchanged', place: CodePlace) => string
@@ -97,7 +97,7 @@ const mustExpand = (expr: Expr, place: CodePlace): boolean =>
 export const guard = (expr: Expr, flow: Flow): string =>
   `if(${boolean(expr, flow.place)}){${flow.then(flow.status)}}`
 
-/** Compiles a conjunct after the first. It is only a guard if all variables are assigned. */
+/** Compiles a conjunct after the first. Once all variables are assigned, it is a plain guard. */
 const laterConjunct = (expr: Expr, flow: Flow): string => {
   if (flow.path !== undefined) return conjunct(expr, flow)
   if (isComplete(flow.status)) return guard(expr, flow)
@@ -219,7 +219,7 @@ const caseOf = (expr: Expr & { kind: 'Case' }, flow: Flow): string =>
     return arms.join('') + last
   })
 
-/** Compiles a lazily bound formula. As in TLC, it branches only until its value is cached. */
+/** Compiles a lazily bound formula. As in TLC, it stops branching once its value is cached. */
 const lazyConjunct = (ref: Lazy, expr: Expr, flow: Flow): string => {
   const { place } = flow
   if (ref.branching === 'never') return guard(expr, flow)

@@ -89,7 +89,10 @@ export const createMayBranch = (): ((expr: Expr) => boolean) => {
       : arg.kind !== 'DefinitionRef'
         ? isExpr(arg) && mayBranch(arg)
         : ofDefinition(arg.definition)
-  /** Also true for constant functions, although TLC expands only some (FunctionConjunct.ts). */
+  /**
+   * Returns true if the body of the function `fn` may branch. This includes constant functions,
+   * although TLC expands only some of them (see FunctionConjunct.ts).
+   */
   const bodyMayBranch = (fn: Expr): boolean => {
     const literal = fn.kind === 'Apply' ? fn.definition.body : fn
     return literal.kind === 'Function' && mayBranch(literal.body)
@@ -148,13 +151,16 @@ const alwaysEvaluated = (expr: Expr): readonly Expr[] => {
 export interface Strictness {
   /** Returns true if the body always evaluates `param`, so its argument needs no thunk. */
   strict: (definition: OperatorDefinition, param: Binder) => boolean
-  /** Returns true if the definition primes a parameter, in which case it must be inlined. */
+  /** Returns true if the definition primes a parameter. Such a definition must be inlined. */
   primesParameter: (definition: OperatorDefinition) => boolean
 }
 
 const createPrimesParameter = (): Strictness['primesParameter'] => {
   const known = new Map<OperatorDefinition, boolean>()
-  /** Returns true if `test` matches inside a part of `node` that is evaluated in another state. */
+  /**
+   * Returns true if `test` holds for a subexpression of `node` that may be evaluated in the next
+   * state.
+   */
   const primes = (node: Expr, test: (node: Expr) => boolean): boolean => {
     switch (node.kind) {
       case 'Prime':

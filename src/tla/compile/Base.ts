@@ -45,8 +45,9 @@ export interface Base {
 }
 
 /**
- * The largest domain for which filters and recursive functions are evaluated eagerly. Over a larger
- * domain they stay lazy, because a specification often needs only one element.
+ * The largest domain for which set filters and recursive functions are evaluated eagerly. Over a
+ * larger domain they stay lazy, because a specification often needs only one element. A recursive
+ * function over an interval is always evaluated eagerly.
  */
 export const maxEagerSize = 1024
 

@@ -24,7 +24,8 @@ export const isClosed = (params: readonly Binder[], body: Expr, context: Codegen
   !reaches(body, varies)
 
 /**
- * Returns the LAMBDA or definition that `argument` refers to if it is closed, or else undefined.
+ * Returns the LAMBDA or definition that `argument` refers to, or undefined unless that operator is
+ * closed (depends only on its parameters and constants).
  */
 export const closedOperator = (
   argument: Argument | undefined,

@@ -55,7 +55,10 @@ export interface Action {
  */
 export interface CompiledSpec {
   readonly specification: Specification
-  /** Creates this specification's values. Two interned values are equal only if they are `===`. */
+  /**
+   * The factory for this specification's values. Two interned values are equal if and only if they
+   * are `===`.
+   */
   readonly interner: Interner
   /** Returns one state per branch of Init. Duplicates are kept because TLC counts them. */
   initialStates: () => State[]
@@ -78,7 +81,7 @@ export interface CompiledSpec {
 
 /** Resource limits for evaluating expressions. */
 export interface EvaluationLimits {
-  /** The most elements that a set may have when it is enumerated. The default matches TLC's. */
+  /** The maximum size of a set that is enumerated. The default matches TLC's. */
   readonly setSize: number
   /** Currently unused. Only the JavaScript stack limits the depth of recursion. */
   readonly depth: number

@@ -20,7 +20,9 @@ export interface Flavor {
   readonly name: string
   /** Returns replacement code for `expr`, or undefined to compile it normally. */
   intercept: (expr: Expr, place: CodePlace) => string | undefined
-  /** Runs before a call to `definition` is generated. Throws if the flavor cannot support it. */
+  /**
+   * Runs before a call to `definition` is generated. Throws if the flavor cannot support the call.
+   */
   checkCall: (definition: OperatorDefinition, place: CodePlace) => void
 }
 

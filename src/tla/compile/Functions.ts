@@ -18,8 +18,8 @@ import type { At, Base } from './Base.ts'
 const maxLinearScan = 64
 
 /**
- * In a domain larger than this, a failed scan is followed by a binary search, which throws if the
- * argument is not comparable with the domain's elements.
+ * The largest domain in which a failed linear scan is final. In a larger domain, a binary search
+ * follows, which throws if the argument is not comparable with the domain's elements.
  */
 const maxUncheckedMiss = 8
 
@@ -125,7 +125,7 @@ const createExcept = (base: Base) => {
   return { except }
 }
 
-/** The most results cached per definition. Cached results are pinned and never freed. */
+/** The maximum number of cached results per definition. They are pinned and never freed. */
 const maxCachedResults = 64
 
 const createDefinitions = (base: Base) => {

@@ -23,7 +23,8 @@ import { isExpr } from './Walk.ts'
 const forced = (js: string): string => `(typeof ${js}==='function'?${js}=${js}():${js})`
 
 /**
- * Returns `place` with the bindings of the captured `scope`. The states remain those of `place`.
+ * Returns `place` with the name bindings of the captured `scope`. The current and next state arrays
+ * remain those of `place`.
  */
 export const inScope = (scope: Scope, place: CodePlace): CodePlace => ({
   ...place,
@@ -285,7 +286,7 @@ export const bodyPlace = (
 
 /**
  * Returns true if the definition may read unassigned slots under ENABLED. Such a definition must be
- * inlined, because only inlined code checks for them.
+ * inlined, because only inlined code checks whether a slot is assigned.
  */
 const readsUnassignedSlots = (
   { level, recursive }: OperatorDefinition,

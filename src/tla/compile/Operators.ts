@@ -109,7 +109,8 @@ const argument = (arg: Argument, place: CodePlace): string =>
   isExpr(arg) ? value(arg, place) : operator(arg, place)
 
 /**
- * Operators that cache the results of a closed predicate. They take it as an extra last argument.
+ * Operators that cache the results of a closed predicate (see Closed.ts). They receive the
+ * predicate's cache key as an extra last argument.
  */
 const cachingOperators: ReadonlySet<string> = new Set(['SelectLastInSeq'])
 
@@ -147,7 +148,8 @@ const functionName = (name: string, span: Span, place: CodePlace): string => {
 }
 
 /**
- * Compiles a built-in operator passed as an argument to a function of one or two values or thunks.
+ * Compiles a built-in operator that is itself used as an argument. The result is a JavaScript
+ * function that takes one or two values or thunks.
  */
 export const builtinFunction = (name: string, span: Span, place: CodePlace): string => {
   const at = place.context.at(span)

@@ -99,7 +99,10 @@ export interface Scope {
   readonly mode: Mode
   /** Under ENABLED, the variables of an instantiated module that have their own slots. */
   readonly mapped?: readonly number[]
-  /** Disables speculative evaluation in recording code. Set in the fallback for when it fails. */
+  /**
+   * If true, recording code does not evaluate names speculatively. This is set in the fallback code
+   * that runs when a speculative evaluation fails.
+   */
   readonly inOrder?: boolean
 }
 

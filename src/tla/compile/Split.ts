@@ -202,7 +202,8 @@ const splitAnd = (items: readonly Expr[], walk: Walk): readonly Subaction[] => {
       ...before.flatMap((other) => mentionedVariables(other, place.scope)),
     ]),
   }
-  // Once all variables are assigned, TLC treats the rest as a single guard, so do not split it.
+  // Once all variables are assigned, TLC treats the remaining conjuncts as guards, so do not split
+  // them.
   const isTest = inner.assigned.size === place.context.specification.variables.length
   return item === undefined || isTest
     ? here(walk, walk.within)
@@ -223,7 +224,8 @@ const split = (expr: Expr, walk: Walk): readonly Subaction[] => {
       let { scope } = walk.place
       for (const definition of expr.definitions)
         scope = bind(scope, definition, { kind: 'unknown' })
-      // A quantifier inside a LET may use its definitions, so it cannot be compiled separately.
+      // A quantifier inside a LET may use the LET's definitions, so its domains cannot be compiled
+      // separately.
       const parts = split(expr.body, { ...walk, place: { ...walk.place, scope }, isGuarded: true })
       return wrap(parts, (rest) => ({ kind: 'inside', rest }))
     }

@@ -1,4 +1,7 @@
-/** Evaluates an action one conjunct at a time, so that its source can be shown with each result. */
+/**
+ * Evaluates an action one conjunct at a time, so that each conjunct's source text can be shown with
+ * its result.
+ */
 import { compilerOf } from '../compile/Compile.ts'
 import type { CompiledSpec, State } from '../compile/CompiledSpec.ts'
 import type { Expr } from '../names/Ir.ts'

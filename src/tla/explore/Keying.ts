@@ -1,7 +1,8 @@
 /**
- * Computes the key by which the search recognizes a state that it has already seen. By default, the
- * key is the state's row. With SYMMETRY, it is the row of the state's canonical representative.
- * With VIEW, it is the value of the view in that representative, as in TLC.
+ * Computes the key by which the state space search recognizes a state that it has already seen. By
+ * default, the key is the state's row (one value id per variable). With SYMMETRY, the key is the
+ * row of the state's canonical representative. With VIEW, the key is the value of the view in that
+ * representative, as in TLC.
  */
 import type { CompiledSpec } from '../compile/CompiledSpec.ts'
 import type { Expr } from '../names/Ir.ts'

@@ -50,8 +50,9 @@ const LIMIT_CHECK_INTERVAL = 1 << 10
 const [UNKNOWN, HOLDS, FAILS] = [0, 1, 2]
 
 /**
- * Adds atom evaluation to a state graph. Atoms are evaluated on demand and cached, because the
- * search needs most atoms in only a few states.
+ * Adds the evaluation of atoms (the state and step predicates in a temporal formula) to a state
+ * graph. Atoms are evaluated on demand and cached, because the liveness check needs most atoms in
+ * only a few states.
  */
 const withAtomEvaluation = (
   { interner }: CompiledSpec,

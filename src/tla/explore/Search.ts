@@ -120,19 +120,24 @@ interface SearchState {
   readonly generatedBy: number[]
   readonly distinctBy: number[]
   generated: number
-  /** The number of the state being expanded, or -1 while the initial states are being visited. */
+  /**
+   * The table index of the state being expanded, or -1 while the initial states are being visited.
+   */
   current: number
   /** The number of states taken from the queue, including `current` once its expansion begins. */
   dequeued: number
-  /** The level of `current` (1 for an initial state), and the first state of the next level. */
+  /**
+   * The breadth-first level of `current` (1 for an initial state), and the table index at which the
+   * next level begins.
+   */
   level: number
   levelEnd: number
   /** The number of states in the longest simulation run, or undefined in a breadth-first search. */
   deepest: number | undefined
   ending: SearchEnding | undefined
   /**
-   * True if the visited state was added to the table. It counts as queued only if it passes its
-   * checks.
+   * True if the visited state was added to the table. The state counts as queued only if it also
+   * passes the property checks.
    */
   isAdded: boolean
   /** A copy of the visited row if a property check on that row stopped the search. */

@@ -1,8 +1,8 @@
 /**
  * The interface between the breadth-first search and a transition system. `PlainStepper.ts`
  * implements it by direct evaluation and visits successors in TLC's order. The memoizing stepper in
- * `../memo` visits the same successors, but groups them by the values that they read unless the
- * model has a VIEW.
+ * `../memo` visits the same successors in a different order, because it groups subactions that read
+ * similar data. With a VIEW, it keeps TLC's order.
  *
  * The order does not affect the reachable states, the depth or the length of a counterexample. It
  * does affect which action first reaches a state and which of several shortest counterexamples is
@@ -16,7 +16,8 @@
  * is valid only during the call.
  *
  * @param action the index into `stepper.actions`, or 0 for an initial state
- * @param hash a 32-bit hash of `stepper.key`, usually the sum of `cellHash` over its cells
+ * @param hash a 32-bit hash of `stepper.key`, usually the sum of `cellHash` over its cells. The key
+ *   and the hash are valid only if `inModel` is true.
  * @param inModel true if every CONSTRAINT and ACTION_CONSTRAINT holds
  * @returns true if the stepper must stop and return immediately
  */

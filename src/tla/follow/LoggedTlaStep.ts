@@ -112,8 +112,9 @@ export const lineReader = (
     )
   const models = new Set(specification.constants.flatMap(({ value }) => modelValuesIn(value)))
   /**
-   * Tags the names of model values. Converts null and any number that is not a 32-bit integer, such
-   * as a timestamp, to a string, so that these values do not make the line unreadable.
+   * Wraps each string that names a model value in a `#model` tag. Converts null and any number that
+   * is not a 32-bit integer, such as a timestamp, to a string, so that these values do not make the
+   * line unreadable.
    */
   const normalize = (json: JsonInput): JsonInput => {
     if (typeof json === 'string') return models.has(json) ? { '#model': json } : json

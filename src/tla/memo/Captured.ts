@@ -1,6 +1,7 @@
 /**
- * Converts captured values to cache keys. Keys are compared by identity, but lazy sets are not
- * interned, so each one has to be mapped to a canonical object first.
+ * Converts the values that an expression captures from its enclosing scope to cache keys. Keys are
+ * compared by identity, but lazy sets are not interned, so each lazy set has to be mapped to a
+ * canonical object first.
  */
 import type { LazySet, SetLike, Value } from '../values/Value.ts'
 

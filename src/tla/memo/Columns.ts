@@ -1,7 +1,8 @@
 /**
  * A column is a memoized function of one state variable. It is stored as a table that maps the ID
- * of the variable's value to a small integer. There are two kinds. A projection numbers the
- * distinct results of an expression, and an update gives the ID of the variable's next value.
+ * of the variable's value to a small integer. There are two kinds. A *projection* assigns a number
+ * to each distinct result of an expression, and an *update* gives the ID of the variable's next
+ * value.
  */
 import { createIds, idOf } from '../explore/ValueIds.ts'
 import type { Ids } from '../explore/ValueIds.ts'
@@ -17,7 +18,10 @@ export interface MemoColumn {
   readonly compute: (value: Value) => number
   /** The mapping between the variable's values and their IDs. */
   readonly source: Ids
-  /** The last recording run that read this column, so that each run records the read only once. */
+  /**
+   * The ID of the last recording run that read this column, so that each run records the read only
+   * once.
+   */
   run: number
   /** For an update, the hash delta and constraint check cached with each result (see Steps.ts). */
   packed: Int32Array
@@ -69,7 +73,7 @@ export const createProjection = (
   return projection
 }
 
-/** Creates an update, which maps a value ID to the ID of the next value plus 1. */
+/** Creates an update column, which maps the current value's ID to 1 + the next value's ID. */
 export const createUpdate = (
   cell: number,
   ids: Ids,

@@ -23,7 +23,7 @@ interface Flags {
 }
 
 export interface Formulas {
-  /** Returns true if this value violates a conjunct that reads only this variable. */
+  /** Returns true if the value with ID `id` violates a conjunct that reads only `variable`. */
   violates: (variable: number, id: number) => boolean
   /**
    * Returns true if the conjuncts that `violates` does not cover all hold. Assumes that they held

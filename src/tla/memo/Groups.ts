@@ -226,7 +226,7 @@ const groupBy = <T>(items: readonly T[], key: (item: T) => unknown): readonly (r
   return [...groups.values()]
 }
 
-/** The most subactions in a group that has no runtime quantifier. */
+/** The maximum number of subactions in a group that has no runtime quantifier. */
 const maxGroupSize = 12
 
 const chunks = <T>(items: readonly T[]): readonly (readonly T[])[] =>

@@ -19,7 +19,10 @@ const unhoistableKinds = new Set<Expr['kind']>([
   'AngleAction',
 ])
 
-/** Returns true if the read set has anything besides `variable`. Primed variables always count. */
+/**
+ * Returns true if the read set contains any primed variable, or an unprimed variable other than
+ * `variable`.
+ */
 const readsOthers = (readSet: ReadSet, variable: number): boolean =>
   readSet.primed.size > 0 || [...readSet.variables].some((other) => other !== variable)
 

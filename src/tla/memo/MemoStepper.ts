@@ -1,6 +1,7 @@
 /**
  * A `Stepper` backed by the memoization layer. Generating a successor takes a few table lookups and
- * one hash update per changed variable. The state counts match the plain stepper's exactly.
+ * one hash update per changed variable. After a complete search, the total state counts match the
+ * plain stepper's exactly.
  */
 import { makeKeying } from '../explore/Keying.ts'
 import { rowHash } from '../explore/Stepper.ts'
@@ -58,7 +59,8 @@ export const makeMemoStepper = (memo: Memo): Stepper<Value> => {
   const { compiled, width } = memo
   const row = new Int32Array(width)
   /**
-   * The state being expanded, followed by the successor being visited. Input to step predicates.
+   * Two adjacent rows, which action predicates read: the state being expanded and the successor
+   * being visited.
    */
   const pair = new Int32Array(2 * width)
   const ids = Array.from({ length: width }, (_, variable) => valueIds(memo, variable))

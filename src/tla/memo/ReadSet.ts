@@ -33,9 +33,9 @@ interface Search {
   readonly visitedPrimed: Set<OperatorDefinition>
   /** Subexpressions to skip, because they have been hoisted. */
   readonly without: ReadonlySet<Expr>
-  /** True while the search is inside a primed expression. */
+  /** True while the traversal is inside a primed expression. */
   isPrimed: boolean
-  /** True if the search found a construct whose reads cannot be determined. */
+  /** True if the traversal found a construct whose reads cannot be determined. */
   opaque: boolean
 }
 

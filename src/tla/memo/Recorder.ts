@@ -35,7 +35,8 @@ export interface ReadRecorder {
 type Captured = () => readonly Value[]
 
 /**
- * Evaluates a read's captured values speculatively. Returns undefined if that throws a TlaError.
+ * Evaluates the names that a memoized read captures, before their values are known to be needed.
+ * Returns undefined if evaluation throws a TlaError.
  */
 const attempt = (captured: Captured): readonly Value[] | undefined => {
   try {
@@ -52,7 +53,9 @@ interface Session {
   start: number
   state: State
   next: State
-  /** The number of the current run. Each column stores the last run that read it. */
+  /**
+   * The ID of the current recording run. Each column stores the ID of the last run that read it.
+   */
   run: number
   reads: Read[]
   /** True if the result depends on something that `reads` does not capture. */
@@ -88,7 +91,10 @@ const createNotes = (session: Session) => {
       const id = session.rows[session.start + projection.cell] as number
       return projection.evaluate(projection.source.values[id] as Value)
     },
-    /** Returns cache keys for captured values. If one has no key, marks the run as uncacheable. */
+    /**
+     * Returns cache keys for captured values. If any value has no key, marks the recording run as
+     * uncacheable and returns undefined.
+     */
     keys: (values: readonly Value[]): readonly Value[] | undefined => {
       const found = values.map(canonical)
       if (!found.includes(undefined)) return found as readonly Value[]
@@ -101,7 +107,8 @@ const createNotes = (session: Session) => {
 type Notes = ReturnType<typeof createNotes>
 
 /**
- * Returns the functions that read a given state. `side` is 0 for the current state, 1 for the next.
+ * Returns the functions that read a fully assigned state. `side` is 0 for the current state and 1
+ * for the next state.
  */
 const createReads = (session: Session, notes: Notes, sites: Sites) => {
   const read = (site: Site, side: number, captured: readonly Value[]): Value => {

@@ -29,7 +29,8 @@ const giveUp = (): never => {
 }
 
 /**
- * Returns code that evaluates a captured name without changing whether that name branches later.
+ * Returns code that evaluates a captured name. If the name is bound to a formula that may branch,
+ * the code does not cache the value, because a cached formula no longer branches.
  */
 const captured = (key: Binder | OperatorDefinition, place: CodePlace): string => {
   const ref = lookup(place.scope, key)
@@ -86,8 +87,9 @@ const inOrder = (expr: Expr, place: CodePlace): string => {
 const first = (variables: ReadonlySet<number>): number => [...variables][0] ?? 0
 
 /**
- * Returns a memoized read of one variable in the current state, a given next state, or a next state
- * that is being assigned. Returns undefined if the captured names must not be evaluated early.
+ * Returns code for a memoized read of one variable in the current state, a complete next state, or
+ * a next state that is being assigned. Returns undefined if the captured names must not be
+ * evaluated early.
  */
 const readJs = (
   expr: Expr,
@@ -180,7 +182,10 @@ export const recording = (sites: Sites): Flavor => ({
   },
 })
 
-/** Compiles `expr` as a memoized update of `variable`, or returns undefined if it is not one. */
+/**
+ * Compiles `expr` as a memoized update of `variable`. Returns undefined if `expr` cannot be
+ * memoized as an update.
+ */
 const updateJs = (
   variable: number,
   expr: Expr,

@@ -55,7 +55,8 @@ export const nodeAt = <T>(root: ValueTrie<T>, key: readonly Value[]): ValueTrie<
 }
 
 /**
- * Returns the captures that must be passed to a site, which excludes aliases of a state variable.
+ * Returns the captured names whose values must be passed to a site. Aliases of a state variable are
+ * omitted.
  */
 export const passedCaptures = (captures: Captures, place: CodePlace): Captures => ({
   definitions: captures.definitions,

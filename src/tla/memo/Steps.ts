@@ -12,7 +12,7 @@ import type { Successor } from './Successors.ts'
 /** Integers per entry: next ID + 1 (0 if not computed), hash delta, violation flag, and padding. */
 const stride = 4
 
-/** Returns true if this value violates a constraint that reads only this variable. */
+/** Returns true if the value with ID `id` violates a constraint that reads only `variable`. */
 type Violates = (variable: number, id: number) => boolean
 
 const fill = (column: MemoColumn, old: number, violates: Violates): void => {

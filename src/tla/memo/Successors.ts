@@ -50,7 +50,8 @@ export const createSuccessors = (ids: readonly Ids[]): MakeSuccessor => {
 }
 
 /**
- * Converts a fully evaluated next state to the constant writes by which it differs from the row.
+ * Converts a fully evaluated next state to a `Successor`, with one constant write per variable that
+ * differs from the predecessor's row.
  */
 export const plainSuccessor = (
   label: ActionLabel | undefined,

@@ -1,7 +1,8 @@
 /**
- * A decision trie of reads. Evaluation is deterministic, so its next read depends only on the
- * results of its earlier reads. The reads therefore form a path in a trie, and any state that
- * follows the same path has the result stored at the leaf.
+ * A decision trie of the reads that an evaluation makes from a state. Evaluation is deterministic,
+ * so its next read depends only on the results of its earlier reads. The reads therefore form a
+ * path in a trie, and the leaf holds the evaluation's result for every state that follows that
+ * path.
  */
 import { fill } from './Columns.ts'
 import type { MemoColumn } from './Columns.ts'

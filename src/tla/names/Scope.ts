@@ -21,12 +21,16 @@ export interface Instantiation {
   readonly parameters: readonly Parameter[]
   readonly scopes: Map<string, ModuleScope>
   /**
-   * Returns the entry substituted for a constant or variable. Undefined in the root instantiation.
+   * Returns the entry substituted for a constant or variable. The root instantiation has no such
+   * function.
    */
   readonly substitute: ((name: Name, arity: number) => ScopeEntry) | undefined
-  /** The numbers of this instantiation's variables that are substituted by expressions. */
+  /** The `Mapped` indexes of this instantiation's variables that are substituted by expressions. */
   readonly mapped: number[]
-  /** For an INSTANCE in a LET, the LET's list of definitions, which receives the instance's too. */
+  /**
+   * For an INSTANCE in a LET, the LET's list of definitions. The instance's definitions are added
+   * to this list.
+   */
   readonly letDefinitions: OperatorDefinition[] | undefined
 }
 
@@ -95,7 +99,7 @@ export type ScopeEntry =
       readonly kind: 'Substituted'
       readonly argument: ArgumentSyntax
       readonly arity: number
-      /** The number of the `Mapped` variable. Absent for a constant. */
+      /** The index of the `Mapped` variable. Absent for a constant. */
       readonly variable?: number
       /**
        * Returns the environment of the INSTANCE, given the instance parameters of the definition

@@ -3,7 +3,10 @@ import type { State } from '../compile/CompiledSpec.ts'
 
 /** A predicate on a state or a step. Atoms are compared by reference. */
 export interface Atom {
-  /** The kind `change` is a step predicate that is false on every stuttering step. */
+  /**
+   * The kind of predicate. A `change` atom is a step predicate that is false on every stuttering
+   * step.
+   */
   readonly of: 'state' | 'step' | 'change'
   readonly holds: (state: State, next: State) => boolean
 }

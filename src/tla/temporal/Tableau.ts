@@ -21,7 +21,8 @@ export interface Tableau {
    */
   readonly after: (obligations: number, step: number) => readonly number[]
   /**
-   * Returns one test for each `<>F` seen so far, which is true for sets where `<>F` is not pending.
+   * Returns one test for each `<>F` seen so far. A test is true for a set of obligations in which
+   * its `<>F` is not pending.
    */
   readonly eventualities: () => readonly ((obligations: number) => boolean)[]
 }

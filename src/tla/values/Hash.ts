@@ -15,7 +15,10 @@ const mix = (hash: number): number => {
   return h ^ (h >>> 16)
 }
 
-/** Lazy values have no hash. Reading the property is faster than testing for it first with `in`. */
+/**
+ * A value that may have a hash, which lazy values lack. Reading the `hash` property is faster than
+ * first testing for it with `in`.
+ */
 type Hashed = Partial<Record<'hash', number>>
 
 /** Returns the structural hash of `value`, or 0 for a lazy value. */

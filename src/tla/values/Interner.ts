@@ -193,7 +193,8 @@ const isOneToN = (domain: SetValue): boolean =>
   domain.items[0] === 1 && domain.items[domain.items.length - 1] === domain.items.length
 
 /**
- * The longest array that uses insertion sort, which beats `sort` on short or nearly sorted input.
+ * The maximum array length for insertion sort, which is faster than `Array.prototype.sort` on short
+ * or nearly sorted input.
  */
 const MAX_INSERTION_SORT = 48
 

@@ -13,7 +13,7 @@ export type ElementVisitor = (value: Value) => boolean
 
 export interface Enumeration {
   readonly interner: Interner
-  /** The most elements that a set may have when it is enumerated into an array. */
+  /** The maximum size of a lazy set that is enumerated into an array. */
   readonly setSize: number
 }
 

@@ -12,13 +12,16 @@ const inInterned = (value: Value, set: SetValue): boolean => {
   if (all.length === 0) return false
   if (all.length <= maxLinearScan) {
     for (const item of all) if (item === value) return true
-    // The value is absent, so this returns false, but it throws if the types are incomparable.
+    // The value is absent, so `equal` returns false, or throws if the types are incomparable.
     return equal(value, all[0] as Value)
   }
   return indexOf(set, value) >= 0
 }
 
-/** Returns the index of `value` in `set.items`, or -1. Throws a TlaError if it is incomparable. */
+/**
+ * Returns the index of `value` in `set.items`, or -1. Throws a TlaError if `value` cannot be
+ * compared with the set's elements.
+ */
 export const indexOf = (set: SetValue, value: Value): number => {
   const all = set.items
   let low = 0

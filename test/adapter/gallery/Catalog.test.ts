@@ -5,7 +5,7 @@ import { gallery } from '../../../src/adapter/gallery/Gallery.ts'
 import { faultyCores } from '../../mutants/faultyCores.ts'
 import { mutants } from '../../mutants/mutants.ts'
 
-/** Bugs that no core mutant has, with the reason. */
+/** Maps the number of each catalog bug that has no core mutant to the reason why it has none. */
 const WITHOUT_MUTANT = {
   1: 'the specification has no clock, so only unit tests check the election timer',
   25: 'the concrete forms of this bug are bugs 6, 15, and 19',

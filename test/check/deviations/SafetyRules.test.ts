@@ -100,7 +100,7 @@ const appendsConfigurations = (
   },
 ]
 
-/** For each safety rule, a trace whose first violation is of that rule. */
+/** For each safety rule except CommitsOwnTerm, a trace whose first violation is of that rule. */
 const violatingTraces: Readonly<Record<Exclude<SafetyRuleName, 'CommitsOwnTerm'>, Trace>> = {
   TermNeverFalls: [withLeader(), { server: 's2', state: { currentTerm: 0 } }],
   OneVote: [

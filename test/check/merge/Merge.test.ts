@@ -129,7 +129,9 @@ const without = ({ header, lines }: InMemoryTrace, fields: readonly string[]): I
   })),
 })
 
-/** Returns a checker and a count of how often the merge restores it while backtracking. */
+/**
+ * Returns a checker and a count of how often the merge restores the checker's state to backtrack.
+ */
 const counting = ({ header }: InMemoryTrace) => {
   const checker = createChecker(machineFor(header), header)
   const count = { restored: 0 }
@@ -211,7 +213,8 @@ test('the merge blames the line that receives a message that is never sent, not 
 })
 
 /**
- * Returns the expected fields of a wait for `server`, which is itself blocked at its first event.
+ * Returns the expected report fields for a server that waits for a message from `server`, when
+ * `server` is itself blocked at its first event.
  */
 const waitsFor = (server: string) => ({
   ...{ senderWaitsAt: { server, line: 2 }, wasSent: false, reasons: [] },

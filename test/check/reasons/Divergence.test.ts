@@ -8,7 +8,9 @@ import { raftSpecification } from '../../../src/check/raftSpecification.ts'
 
 const header: TraceHeader = { format: 'raft-trace', version: 1, servers: ['s1', 's2', 's3'] }
 
-/** Returns the divergence of the last line. Throws unless it is the first line with a verdict. */
+/**
+ * Returns the last line's divergence. Throws if there is none or an earlier line gets a verdict.
+ */
 const divergenceOf = async (...lines: readonly TraceLine[]): Promise<Divergence> => {
   const checker = createChecker(compileRaftSpec(await raftSpecification(), header), header)
   for (const [k, line] of lines.entries()) {

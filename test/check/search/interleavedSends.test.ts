@@ -27,7 +27,10 @@ const heartbeat = (leaderCommit: number) =>
     ...{ prevLogIndex: 2, prevLogTerm: 1, entries: [], leaderCommit, readRound: 0 },
   }) as const
 
-/** Returns a line in which s2 acknowledges both entries and s1 sends these leaderCommit values. */
+/**
+ * Returns a line in which s1 receives s2's acknowledgment of both entries, commits them, and sends
+ * one heartbeat per given leaderCommit value.
+ */
 const commits = (...sent: readonly number[]): TraceLine => ({
   ...{ server: 's1', action: 'HandleAppendEntriesResponse', sent: sent.map(heartbeat) },
   message: {

@@ -1,4 +1,6 @@
-/** Tests that a line may omit its received message until its server has logged one. */
+/**
+ * Tests that a server's lines may omit the received message until one of its lines includes one.
+ */
 import test from 'ava'
 import { createChecker } from '../../../src/check/Checker.ts'
 import { compileRaftSpec } from '../../../src/check/RaftModel.ts'

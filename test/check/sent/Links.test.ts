@@ -59,7 +59,7 @@ test('an ordered link delivers exactly the subsequences of the sent messages', (
       let rest = sent
       for (const number of tried) {
         const at = rest.indexOf(number)
-        // Before the first delivery, no message counts as overtaken, so skip unsent messages.
+        // Skip messages that were never sent: before the first delivery, none counts as overtaken.
         if (rest === sent && at < 0) continue
         t.is(link.overtaken(message(number)) === undefined, at >= 0)
         if (at < 0) continue

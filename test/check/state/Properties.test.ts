@@ -59,8 +59,8 @@ const initial: ServerView = {
 }
 
 /**
- * Returns a monitor, with `then` to record a transition and `violationOf` to check one. Transitions
- * get consecutive line numbers, starting at 2.
+ * Returns a property monitor and two helpers. `then` records a transition, and `violationOf` checks
+ * a transition without recording it. Transitions get consecutive line numbers, starting at 2.
  */
 const trace = () => {
   const properties = createPropertyMonitor(interner.empty, leader)

@@ -105,15 +105,16 @@ Next == x' = x + 1 /\\ (x = 2 => ${evaluation})`),
   const subsets = modelEvaluating('Cardinality({S \\in SUBSET (1..40) : Cardinality(S) = 41}) = 0')
   const sequence = modelEvaluating('[i \\in 1..100000000 |-> x][1] = x')
   for (const files of [subsets, sequence]) {
-    // The search checks the limits at the start and then every 16 states. In this small model, any
-    // later check must come from inside the evaluation.
+    // The model checker checks its limits at the start and then every 16 states. In this small
+    // model, any check after the first must come from inside the long evaluation.
     let checks = 0
     const io = memoryIo(files, { peakMemory: () => (checks++ === 0 ? 0 : 9_000_000) })
     t.is(await main(['explore', 'm/M.cfg', '--max-memory', '8'], io.io), 3)
     t.true(io.stdout().includes('the limit of 8 megabytes'), io.stdout())
     t.true(io.stdout().includes(counts), io.stdout())
   }
-  // This expression allocates no values, so it never checks a limit and needs the hard timeout.
+  // Evaluating this expression allocates no values and thus triggers no limit check. Only the hard
+  // timeout can stop the evaluation.
   const files = modelEvaluating('\\A a, b, c \\in 1..100000 : a + b + c > 0')
   const { code, stdout } = await runExplore(['m/M.cfg', '--max-seconds', '1'], files)
   t.is(code, 3)

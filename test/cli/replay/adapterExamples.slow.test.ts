@@ -45,7 +45,7 @@ for (const [command, bugs] of Object.entries(examples)) {
     const { code, stdout, stderr } = await replay(command, '--walks', '10')
     t.deepEqual([code, stderr], [0, ''], stdout)
     t.regex(stdout, /^raft\.\w+: conforms, 2,000 events in 10 runs\n/)
-    // The walks must have exercised the main actions.
+    // The random walks must have exercised the main actions.
     for (const action of ['BecomeLeader', 'AdvanceCommitIndex', 'ClientRequest', 'Restart'])
       t.regex(stdout, new RegExp(`\\n {2}actions .*\\b${action} [1-9]`))
   })

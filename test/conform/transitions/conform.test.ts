@@ -363,8 +363,8 @@ test('reaching maxStates leaves the result incomplete', async (t) => {
 
 /**
  * Returns a rule that behaves like `rule` on the first call with given inputs, and like `faulty` on
- * later calls. The search runs each rule once per input, so only the check of `step` sees the
- * fault.
+ * later calls. The state-space search runs each rule once per input, so only the subsequent check
+ * of `step` sees the fault.
  */
 const faultyOnRepeat = <A>(rule: Rule<A>, faulty: Rule<A>): Rule<A> => {
   const seen = new Set<string>()

@@ -133,8 +133,8 @@ func TestFaults(t *testing.T) {
 		c := startCluster(t, rafttrace.Hashicorp{InitialVoters: ids}, func(config *raft.Config) { config.PreVoteDisabled = *seed%3 == 0 })
 		c.unreliable.Store(true)
 		random := rand.New(rand.NewPCG(*seed, 1))
-		// Each RPC produces about three lines: sending the request, handling it, and handling the
-		// response.
+		// Each RPC produces about three trace lines: sending the request, handling it, and handling
+		// the response.
 		for 3*int(c.calls.Load()) < *steps {
 			time.Sleep(time.Duration(random.Int64N(int64(time.Second / 5))))
 			s, other := c.servers[random.IntN(len(ids))], ids[random.IntN(len(ids))]

@@ -6,8 +6,8 @@ from adapter_loop import serve
 from cluster import Cluster, log_of
 from pysyncobj_trace import state_of
 
-# The election timeout is longer than all the heartbeats of a run combined. The heartbeat step is
-# slightly longer than the leader's heartbeat interval.
+# The election timeout is longer than all the heartbeat intervals of a run combined. HEARTBEAT_SECS
+# is slightly longer than one heartbeat interval.
 ELECTION_TIMEOUT_SECS, HEARTBEAT_SECS = 1000, 0.11
 
 
@@ -21,7 +21,10 @@ class AdaptedCluster(Cluster):
         self.servers[i]._onTick(0.0)
 
     def deliver(self, message):
-        """Delivers a message and drops earlier ones. Returns False if it is no longer in flight."""
+        """Delivers a message and drops the earlier messages on its link.
+
+        Returns False, and does nothing, if the given message is no longer in flight.
+        """
         i, j = message["source"], message["dest"]
         notes = [encoded["note"] for _, [encoded] in self.links[i, j]]
         if message["note"] not in notes:

@@ -246,10 +246,12 @@ class Cluster:
         return next(found, self.voters)
 
     def change(self, i, j, waits):
-        """Asks leader i to add server j, or to remove j if at least three voters would remain.
+        """Asks leader i to add server j if j is not a voter, and to remove j otherwise.
 
-        If `waits` is true, does nothing until the previous change is committed. Returns
-        "AddServer" or "RemoveServer", or None if the leader appended no change.
+        Does nothing if a removal would leave fewer than three voters, or if this leader has
+        already removed j in its term. If `waits` is true, also does nothing until the previous
+        change is committed. Returns "AddServer" or "RemoveServer", or None if the leader
+        appended no change.
         """
         server = self.servers[i]
         latest = latest_change(server)

@@ -27,7 +27,7 @@ def receive(cluster, i, j):
     line = {"server": j, "action": "Handle" + message["type"], "message": message}
     sent = cluster.take_sent()
     # PySyncObj does not respond to a request from an earlier term or to a vote request that it
-    # denies. The paper responds to both, so omit `sent` to treat the response as lost.
+    # denies. In the paper, a server responds to both, so omit `sent` to treat the response as lost.
     has_no_response = message["type"].endswith("Request") and not sent
     return line if has_no_response else {**line, "sent": sent}
 

@@ -37,7 +37,9 @@ export interface LibraryBug {
    * conforms, so `replay` has to detect the bug instead of `check`.
    */
   readonly missingAction?: string
-  /** Required if the cluster appears in the tables. */
+  /**
+   * The bug's cause in the library's source code. Required if the cluster appears in the tables.
+   */
   readonly analysis?: BugAnalysis
 }
 

@@ -21,7 +21,7 @@ export interface Row extends Library {
   readonly command: string
   readonly runs: number
   readonly events: number
-  /** The number of actions taken from each section of the paper. */
+  /** For each section of the paper, the number of times that its actions occurred in the runs. */
   readonly taken: Partial<Record<TableSection, number>>
   /** The deviations that are not caused by one of the library's known bugs. */
   readonly differs: readonly string[]
@@ -98,8 +98,8 @@ export const rowOf = (
 }
 
 /**
- * Returns the reasons why a row must not be published, or an empty list. Every reported bug needs
- * both a run that reproduces it and an analysis of the library's source code.
+ * Returns the reasons why a library's table row must not be published, or an empty list. Every
+ * reported bug needs both a run that reproduces it and an analysis of the library's source code.
  */
 export const unsupportedClaims = ({ bugs, gallery = {}, excused = {} }: Row): readonly string[] => {
   const reproduced = Object.keys(gallery).filter((name) => gallery[name] === AFFECTED)

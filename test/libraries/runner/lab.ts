@@ -96,7 +96,10 @@ const replaceIn = (file: string, replacements: readonly Replacement[]): void => 
 /** These flags check that TestConformance runs even when `-run` does not select it. */
 const flags = ['-test.skip=', '-test.run=TestRaft', '-test.v']
 
-/** Sets up a copy of the lab as a student would, applies the edits, and compiles its tests. */
+/**
+ * Sets up a copy of the lab as a student would, injects a bug by applying the replacements in
+ * `errors`, and compiles the lab's tests.
+ */
 const buildLab = async (
   name: string,
   errors: readonly Replacement[],

@@ -51,7 +51,10 @@ interface RunOptions {
 
 type Trial = ClusterResult & { readonly cluster: LibraryCluster }
 
-/** Saves a library's row, regenerates the tables, and copies its schedules' traces to `traces`. */
+/**
+ * Saves a library's table row, regenerates the tables, and copies the traces of the library's bug
+ * schedules to `traces/peers`.
+ */
 const publish = (row: Row, trials: readonly Trial[]): void => {
   const sortKey = (one: Row): string => `${one.language} ${titleOf(one)}`
   const rows = [...measured().filter((one) => titleOf(one) !== titleOf(row)), row].toSorted(

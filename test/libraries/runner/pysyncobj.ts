@@ -159,7 +159,8 @@ const processes = async (version: string): Promise<LibraryCluster> => {
 }
 
 /**
- * Sends all pending entries in one request, so that the truncation bug does not hide other bugs.
+ * Flags that make a leader send all pending entries in one request, so that the truncation bug does
+ * not hide other bugs.
  */
 const SINGLE_BATCH = ['--batch', '65536']
 

@@ -45,14 +45,15 @@ const checkSeed = async (
   if (simulated.status !== 0) return `simulate: ${simulated.output}`
   const checked = await run(process.execPath, [PROGRAM, 'check', trace])
   if (checked.status !== 0) return `check: ${checked.output}`
-  // Parse the history even without Porcupine, so that one with no completed operation fails.
+  // Parse the history even without Porcupine, so that a run with no completed operation fails.
   const operations = readHistory(history, readFileSync(history, 'utf8'))
   const verdict = checkHistory === null ? 'linearizable' : await checkHistory(operations)
   return verdict === 'linearizable' ? null : `Porcupine: ${verdict}`
 }
 
 /**
- * Runs one seed and reports any exception as its failure, so that the remaining seeds still run.
+ * Like `checkSeed`, but returns any exception as a failure description, so that the remaining seeds
+ * still run.
  */
 const runSeed = async (
   seed: number,

@@ -8,7 +8,7 @@ import { readGrammar } from '../../../src/cli/spec/grammar.ts'
 
 const grammar = await readGrammar()
 
-/** Folds the definitions with the given value of Option, and returns the tokens of Next. */
+/** Constant-folds the definitions for the given value of Option, and returns the tokens of Next. */
 const folded = (definitions: string, option: 'TRUE' | 'FALSE') => {
   const module = `---- MODULE M ----\n${definitions}\n====`
   const units = readUnits(grammar, 'M.tla', module).filter(

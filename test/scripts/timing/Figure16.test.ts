@@ -9,7 +9,8 @@ import {
 } from '../../../scripts/timing/Figure16.ts'
 
 /**
- * Omits the two narrowest ranges, for which the jitter of real timers exceeds the randomization.
+ * The election timeout ranges of Figure 16, except the two narrowest. In those two, the jitter of
+ * real timers exceeds the randomization.
  */
 const randomized = TIMEOUTS.filter((timeout) => !['150-150', '150-151'].includes(timeout))
 

@@ -70,7 +70,10 @@ test('explainMismatch lists the variables that differ from the observed state', 
   ])
 })
 
-/** One action per syntactic form. With x = 1 and y = 2, only the Free actions are enabled. */
+/**
+ * One action per syntactic form. With x = 1 and y = 2, only the actions named `Free...` are
+ * enabled.
+ */
 const forms = `---- MODULE Forms ----
 EXTENDS Integers, Sequences
 VARIABLES x, y

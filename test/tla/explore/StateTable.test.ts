@@ -18,7 +18,7 @@ test('the state table ignores duplicates and numbers states in order of discover
 
 test('the state table behaves like a set of rows even when hashes collide', (t) => {
   const rows = fc.array(fc.tuple(fc.nat(30), fc.nat(30), fc.nat(30)), { maxLength: 3000 })
-  // The second hash has only two bits, so almost every lookup has collisions.
+  // The second hash function has only four values, so almost every lookup has collisions.
   const hashes = [hashOf, (row: Int32Array): number => hashOf(row) & 3]
   fc.assert(
     fc.property(rows, fc.constantFrom(...hashes), (list, hash) => {

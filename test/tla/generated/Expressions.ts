@@ -15,7 +15,7 @@ export type Variable = keyof typeof variables
 interface Name {
   readonly text: string
   readonly type: Type
-  /** True for a LET name or parameter. Its value may contain primes, so it must not be primed. */
+  /** True for a LET name or parameter. Such a name may contain primes and must not be primed. */
   readonly isDefined: boolean
 }
 
@@ -56,7 +56,7 @@ export interface ExpressionGenerator {
   readonly fresh: () => string
   readonly expression: (type: Type, scope: GeneratorScope) => string
   /**
-   * Generates bounds like `x, y \in S`. With `isSingle`, generates one bound, as CHOOSE requires.
+   * Generates quantifier bounds like `x, y \in S`, or just one bound if `isSingle` (for CHOOSE).
    */
   readonly bound: (scope: GeneratorScope, isSingle?: boolean) => BindingText
   /** Generates `LET x == e IN`, where `x` may take a parameter. */

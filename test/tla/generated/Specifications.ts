@@ -26,15 +26,13 @@ interface Action {
 interface Steps extends ExpressionGenerator {
   readonly actions: Action[]
   /**
-   * The conjuncts that test and preserve `turn`. They go before each action that TLC cannot split.
+   * The conjuncts that test and preserve the variable `turn`. They are prepended to each action
+   * that TLC cannot split into subactions.
    */
   readonly turn: string
 }
 
-/**
- * Generates an assignment to `variable`. With `isPlain`, it has no `\/`, IF, `\E`, or LET around
- * it.
- */
+/** Generates an assignment to `variable`, with no enclosing `\/`, IF, `\E`, or LET if `isPlain`. */
 const assignment = (
   variable: Variable,
   scope: GeneratorScope,

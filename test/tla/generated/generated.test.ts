@@ -1,4 +1,7 @@
-/** Checks a small sample. `npm run verify -- oracles generated` compares thousands against TLC. */
+/**
+ * Model checks a small sample of generated specifications. `npm run verify -- oracles generated`
+ * compares thousands of them against TLC.
+ */
 import test from 'ava'
 import fc from 'fast-check'
 import { checkGenerated, constructs } from './Results.ts'

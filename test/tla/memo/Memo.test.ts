@@ -11,7 +11,8 @@ import type { Value } from '../../../src/tla/values/Value.ts'
 import { compileSource } from '../compile/compileModel.ts'
 
 /**
- * A specification with a message bag and logs that reads variables in part, in full, and together.
+ * A specification with a message bag and logs. Its formulas read parts of variables, whole
+ * variables, and several variables at once.
  */
 const mail = `---- MODULE Mail ----
 EXTENDS Naturals, Sequences, FiniteSets, TLC

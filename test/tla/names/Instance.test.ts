@@ -16,8 +16,8 @@ const loadWith = (lines: string) =>
   load({ M: moduleM(head + lines), Counter: counter }, 'INIT Init NEXT Next CONSTANT K = 2')
 
 /**
- * Resolves `reference` and prints it. For an application, also prints the applied definition's
- * body.
+ * Returns the resolved `reference` as an S-expression. If `reference` applies a definition, appends
+ * that definition's body.
  */
 const showApplied = (lines: string, reference: string): string => {
   const specification = loadWith(`${lines}\nA == ${reference}`)

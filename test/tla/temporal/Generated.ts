@@ -5,7 +5,9 @@
  */
 import fc from 'fast-check'
 
-/** An infinite behavior as the values of x. The state at index `loop` follows the last state. */
+/**
+ * An infinite behavior, listed as the values of x. After the last state it returns to index `loop`.
+ */
 export interface LassoBehavior {
   readonly states: readonly number[]
   readonly loop: number

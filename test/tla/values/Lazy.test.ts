@@ -102,7 +102,7 @@ test('testing an integer set for a string throws, but testing for a model value 
   t.false(member(interner.modelValue('m'), nat))
 })
 
-/** Each lazy form, with the component sets that it must keep alive during a sweep. */
+/** Each kind of lazy set, with the component sets that it must keep alive in an interner sweep. */
 const components: readonly (readonly [LazyForm, readonly Value[]])[] = [
   [{ form: 'Nat' }, []],
   [{ form: 'Int' }, []],

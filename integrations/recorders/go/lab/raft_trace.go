@@ -92,7 +92,7 @@ type server struct {
 	me        int
 	peers     []*ClientEnd
 	fields    map[string]reflect.Value // the Raft struct's fields, keyed by their Figure 2 names
-	dead      reflect.Value            // the field that Kill sets
+	dead      reflect.Value            // the Raft struct's field that its Kill method sets
 	trace     *Recorder
 	term      int64         // currentTerm at the last observation
 	lastState string        // the last observed state, excluding the log
@@ -254,7 +254,7 @@ func (s *server) write(line Object) {
 func (s *server) record() {
 	term := s.term
 	state, changed := s.observe()
-	// In some implementations, Kill sets a fourth role. Treat that role as a crash.
+	// In some implementations, Kill sets the role field to a fourth value. Treat that as a crash.
 	if role := state["role"]; role != "Follower" && role != "Candidate" && role != "Leader" && s.isKilled() {
 		s.trace.Close()
 	}

@@ -102,7 +102,7 @@ type etcdServer struct {
 	trace         *Recorder
 	raft, log     view
 	storage       etcdStorage
-	recorded      etcdState         // the state in the most recent line
+	recorded      etcdState         // the state in the most recent trace line
 	restartCommit uint64            // commitIndex at the time of the restart
 	terms         map[uint64]uint64 // index -> term, for heartbeats that refer to compacted entries
 }
@@ -292,8 +292,8 @@ func (s *etcdServer) observe() etcdState {
 	}
 	now.replaying = now.applied < s.restartCommit
 	now.joining = prev.joining && !slices.Contains(now.members.all(), raft.at("id").number())
-	// The library turns a candidate into a follower when a majority rejects it. In the paper, the
-	// server remains a candidate until it hears from a leader or sees a higher term.
+	// The library turns a candidate into a follower when a majority denies its vote requests. In
+	// the paper, the server remains a candidate until it hears from a leader or sees a higher term.
 	if strings.HasSuffix(prev.role, "Candidate") && now.role == "Follower" && now.term == prev.term && raft.at("lead").IsZero() {
 		now.role = prev.role
 	}
@@ -462,8 +462,8 @@ func (s *etcdServer) encodeOutgoing(m view, request Object) Object {
 			m.at("Context").SetBytes([]byte(staleTermMarker))
 		}
 	case "MsgVoteResp":
-		// A server that knows the leader of its term denies its vote even if it has not voted.
-		// Record that case as if the request had been lost.
+		// A server that knows the leader of its term rejects vote requests even if it has not
+		// voted. Record that case as if the request had been lost.
 		if s.raft.at("Vote").IsZero() && !s.raft.at("lead").IsZero() {
 			return nil
 		}

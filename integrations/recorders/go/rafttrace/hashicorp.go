@@ -94,7 +94,7 @@ type watcher struct {
 	role           string
 	term, commit   uint64
 	last, snapshot position // last entry of the log and of the snapshot
-	extraState     Object   // additional state fields for the next line
+	extraState     Object   // additional state fields for the next trace line
 	handling       Object   // the request that the main goroutine is handling
 	elected        bool     // the candidate won and is about to append its no-op
 	denied         bool     // the candidate is about to adopt the term of a vote denial
@@ -187,8 +187,8 @@ func (w *watcher) open(c Hashicorp, stable raft.StableStore) {
 	}
 	accept := hashicorpDeviations
 	if len(c.InitialVoters) == 1 {
-		// A sole voter commits the entry that adds a second voter without waiting for that voter.
-		// This is safe because every majority of the two voters includes the first.
+		// A sole voter commits the entry that adds a second voter without waiting for the new
+		// voter. This is safe because every majority of the two voters includes the original voter.
 		accept = append(slices.Clone(accept), "CommitsByQuorum")
 	}
 	w.trace = Open(w.me, slices.Concat(c.InitialVoters, c.Joining), Object{
@@ -234,7 +234,7 @@ func handleLine(message Object) Object {
 // the library uses for both candidates and pre-candidates. onNewTerm and startPreVote record those
 // two roles.
 func (w *watcher) onRoleChange(state raft.RaftState) {
-	if state == raft.Shutdown && w.elected { // the no-op may never be appended now
+	if state == raft.Shutdown && w.elected { // the election winner may never append its no-op
 		w.elected, w.role = false, "Candidate"
 	}
 	if state == raft.Candidate || state == raft.Shutdown {
@@ -288,7 +288,7 @@ func (w *watcher) onAppend(entries []*raft.Log) {
 		return
 	}
 	if first.Type == raft.LogConfiguration && w.handling == nil && w.raft.CommitIndex() > w.commit {
-		w.record(Object{"action": "AdvanceCommitIndex"}) // committed under the old configuration
+		w.record(Object{"action": "AdvanceCommitIndex"}) // this commit used the old configuration
 	}
 	w.last = position{last.Index, last.Term}
 	w.extraState["logTail"] = Object{"from": first.Index, "entries": encodeEntries(entries)}
@@ -312,8 +312,8 @@ func (w *watcher) onSnapshot(end position) {
 }
 
 // onResponseSent records that the main goroutine has handled a request. It omits a vote denial that
-// changed no state, unless the request was from an earlier term. In the trace, such a request
-// appears to have been lost.
+// changed no state, unless the request was from an earlier term. In the trace, the request of an
+// omitted denial appears to have been lost.
 func (w *watcher) onResponseSent(request any, resp raft.RPCResponse) {
 	if _, ok := request.(*raft.TimeoutNowRequest); ok && resp.Error == nil {
 		w.timeoutNow = w.handling

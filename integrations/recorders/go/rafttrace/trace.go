@@ -189,7 +189,7 @@ func Check(t Test, flags ...string) {
 	})
 }
 
-// CheckRun runs `raft-conformance check` on the trace files in the directory run. If the trace does
+// CheckRun runs `raft-conformance check` on the trace files in run, a directory. If the trace does
 // not conform, CheckRun fails the test with the checker's report. It also fails the test if there
 // are no trace files or the checker cannot be started.
 func CheckRun(t Test, run string, flags ...string) {

@@ -28,11 +28,11 @@ final class MicroRaftSteps {
      * to accept them. See docs/Differences.md.
      */
     private static final List<String> ACCEPTED_DEVIATIONS = List.of(
-            // A leader lowers nextIndex only if a rejection matches the request that it is waiting
-            // on.
+            // A leader lowers nextIndex only if a rejection matches the leader's outstanding
+            // request.
             "AppendEntries.nextIndex",
             // A snapshot ends at a multiple of the snapshot interval. The log keeps some earlier
-            // entries for a while, and can no longer match them once they are compacted.
+            // entries for a while. Once they are compacted, a prevLogIndex among them is rejected.
             "TakeSnapshot.snapshot", "AppendEntries.prevLogIndex", "AppendEntriesResponse.success",
             // A follower pulls the snapshot's chunks and acknowledges the last chunk with an
             // AppendEntries response.
@@ -40,8 +40,8 @@ final class MicroRaftSteps {
             // A leader writes its log in parallel with replication. A restarted server that finds
             // two membership changes in its log knows that the first is committed.
             "Restart.logTail", "Restart.commitIndex",
-            // A server that knows the leader denies its vote. A server that has already voted for a
-            // candidate grants the vote again.
+            // A server that knows the leader rejects vote requests. A server that has already voted
+            // for a candidate grants that candidate the vote again.
             "RequestVoteResponse.Refused", "RequestVoteResponse.voteGranted",
             // The target of a leadership transfer checks for itself that its log is complete. A
             // removed leader sends one last round of requests.
@@ -104,9 +104,9 @@ final class MicroRaftSteps {
     }
 
     /**
-     * Returns true if this server is the leader and the follower still needs its snapshot. A leader
-     * also responds to delayed chunk requests from followers that have caught up. The trace omits
-     * those responses.
+     * Returns true if this server is the leader and the follower still needs the leader's snapshot.
+     * A leader also responds to delayed chunk requests from followers that have caught up. The
+     * trace omits those responses.
      */
     private boolean lacksSnapshot(RaftEndpoint follower) {
         return state.leaderState() != null && state.leaderState().getFollowerState(follower).nextIndex() <= log.snapshotIndex();
@@ -137,8 +137,8 @@ final class MicroRaftSteps {
         var message = log.snapshotIndex() != lastSnapshotIndex ? fullSnapshot : with(fullSnapshot, "data", List.of(), "done", false);
         var line = fields("action", "HandleInstallSnapshotRequest", "state", with(now, "snapshot", snapshot()));
         if (!now.equals(before)) trace.record(with(line, "message", message));
-        // Record the response on a separate line, so that accepting its deviation cannot hide an
-        // error in the state recorded above.
+        // Record the response on a separate line, so that accepting the response's deviation cannot
+        // hide an error in the state recorded above.
         if (!sent.isEmpty()) trace.record(with(line, "message", fullSnapshot, "sent", sent));
         lastSnapshotIndex = log.snapshotIndex();
     }

@@ -25,7 +25,7 @@ import java.util.TreeSet;
 public final class Recorder implements AutoCloseable {
     private final String server;
     private final StringBuilder lines = new StringBuilder();
-    /** The trace file. A FileChannel would be closed if the server's thread were interrupted. */
+    /** The trace file. Not a FileChannel, which closes if the server's thread is interrupted. */
     private volatile RandomAccessFile file;
     private boolean restarted;
 

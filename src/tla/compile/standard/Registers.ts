@@ -7,7 +7,7 @@ import type { At, Base } from '../Base.ts'
 import type { State } from '../CompiledSpec.ts'
 
 /**
- * The data that TLCGet reads. The state space search keeps `named`, `from`, and `level` current.
+ * The data that TLCGet reads. The state space search keeps `named`, `from`, and `level` up to date.
  */
 export interface Registers {
   readonly numbered: Map<number, Value>

@@ -42,8 +42,8 @@ type adapter struct {
 	// For each server, the number of trace bytes read so far and the last state found in them.
 	read   map[uint64]int
 	states map[uint64]object
-	// Heartbeat responses, keyed by leader. They only prompt the leader to send entries, so they
-	// are held back until the driver next requests AppendEntries.
+	// Heartbeat responses, keyed by leader. They only prompt the leader to send entries, so the
+	// adapter holds them back until that leader's next AppendEntries event.
 	withheld map[string][]Message
 }
 

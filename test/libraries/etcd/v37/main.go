@@ -189,7 +189,7 @@ func (n *node) apply(entries []*pb.Entry) {
 
 func (n *node) Status() driver.Status {
 	status, configuration := n.BasicStatus(), n.disk.configuration
-	// Entries can return an error for an empty range, which just means that all entries are
+	// disk.Entries can return an error for an empty range, which just means that all entries are
 	// applied.
 	unapplied, _ := n.disk.Entries(n.disk.applied+1, must(n.disk.LastIndex())+1, math.MaxUint64)
 	return driver.Status{

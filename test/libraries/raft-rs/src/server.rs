@@ -101,11 +101,12 @@ impl Server {
         }
     }
 
-    /// Asks a leader to add server `other`, or to remove it if at least three voters would remain.
+    /// Asks a leader to add server `other` if it is not a voter, and to remove it otherwise. Does
+    /// nothing if `other` is the leader or if a removal would leave fewer than three voters.
     ///
     /// The library rejects a change while another is in progress. However, it does not wait until
     /// the leader has committed an entry from its own term, which single-server changes need for
-    /// safety. The driver enforces that rule instead.
+    /// safety. This method enforces that rule instead.
     pub fn change(&mut self, other: u64) -> Vec<Message> {
         let voters = self.node.raft.prs().conf().to_conf_state().get_voters().to_vec();
         let is_allowed = self.node.raft.commit_to_current_term() && other != self.config.id;
