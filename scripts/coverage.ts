@@ -1,7 +1,7 @@
 /**
  * Coverage thresholds for `npm test -- --coverage`: 100% in `src/raft` and 90% in every other
- * directory of `src`. `c8 check-coverage` has no per-directory thresholds, so this module adds up
- * c8's JSON summary.
+ * directory of `src`, except that the `POOLED` directories share one 90% threshold.
+ * `c8 check-coverage` has no per-directory thresholds, so this module adds up c8's JSON summary.
  */
 import { spawnSync } from 'node:child_process'
 import { readFileSync, readdirSync, rmSync } from 'node:fs'
@@ -11,8 +11,8 @@ import { printLine } from './running/CommandLine.ts'
 const METRICS = ['lines', 'functions', 'branches'] as const
 
 /**
- * These directories share one threshold. The trace generators in `conform` and the recorded
- * schedules in `adapter` run only in the slow tests, which do not record coverage.
+ * The coverage of these directories is added up and checked as a whole, because parts of `conform`
+ * and `adapter` run only in the slow tests, which do not record coverage.
  */
 const POOLED = ['adapter', 'check', 'conform', 'mapping']
 

@@ -17,7 +17,7 @@ import { VECTORS_DIRECTORY, vectorFiles } from './vectors/Files.ts'
 /** One kind of generated file. */
 export interface GeneratedFiles {
   readonly directory: string
-  /** Matches the paths in the directory that belong to this kind. */
+  /** Matches the paths of these generated files within `directory`. */
   readonly pattern: RegExp
   /** Generates the file contents, keyed by path relative to the directory. */
   readonly texts: () => ReadonlyMap<string, string> | Promise<ReadonlyMap<string, string>>

@@ -173,7 +173,7 @@ AcknowledgesWhatItHas(i) ==
 \* The terms that server i has led and whose leaderCommit changes in this step.
 CommitTerms(i) == {t \in Term : <<t, i>> \in leaders /\ leaderCommit'[t] # leaderCommit[t]}
 
-\* A model without configuration entries may override this definition with TRUE.
+\* A model with no membership changes may set this to TRUE, which relaxes IsCommitQuorum.
 MembershipIsFixed == FALSE
 
 \* TRUE if acknowledgments from the given servers are enough to commit an entry. With

@@ -70,8 +70,8 @@ Inputs ==
   (ServerActions \ (InternalActions \cup SendActions \cup {"LeaderContactLapsed"}))
     \cup TargetedInputs \cup {"ClientRequest", "SessionRequest", "ChangeConfiguration"}
 
-\* The servers to which the line may send. The argument j restricts the destination,
-\* unless it is the target of an action in TargetedInputs.
+\* The servers to which the current trace line may send. A logged argument j names the
+\* only recipient, except for TargetedInputs, where j is the server being acted on.
 Destinations ==
   IF HasArg("j") /\ ~NamesAnyOf(TargetedInputs) THEN Peers(i) \cap {Line.args.j} ELSE Peers(i)
 
@@ -119,8 +119,8 @@ ForgetLast(network) == [network EXCEPT !.last = Nil, !.count = 0]
 SameLink(one, other) ==
   one.message.source = other.message.source /\ one.message.dest = other.message.dest
 
-\* TRUE if the given server logs its sends in each of its lines from line k through the
-\* current line. Otherwise, it may have sent any message again without logging it.
+\* TRUE if every line of the given server, from line k through the current line, lists its
+\* sent messages. If not, the server may have resent any message without logging it.
 LogsSendsSince(server, k) ==
   \A l \in Max(k, 1)..line : Lines[l].server = server => "sent" \in DOMAIN Lines[l]
 
@@ -180,8 +180,8 @@ MatchesSnapshot(observed) ==
     IF f = "configuration" THEN MatchesFields(snapshot[i].configuration, observed.configuration)
                            ELSE snapshot[i][f] = observed[f]
 
-\* A logged tail runs from an index to the end of the log, so it also fixes the last
-\* index.
+\* TRUE if the log of server i ends with exactly the observed entries, which start at
+\* index observed.from.
 MatchesTail(observed) ==
   /\ LastIndex(i) = observed.from - 1 + Len(observed.entries)
   /\ observed.from > LastIncluded(i)
@@ -271,7 +271,7 @@ Start ==
   /\ UNCHANGED <<messages, machine, incoming>>
 
 -----------------------------------------------------------------------------
-(* The actions of a line.                                                      *)
+(* Taking the actions of a trace line.                                         *)
 
 HasCountArg == HasArg("n") /\ ~NamesAnyOf({"SessionRequest"})
 
@@ -346,8 +346,8 @@ UnloggedStep ==
      \/ /\ done = Before
         /\ Step("LeaderContactLapsed", done) \/ Step("CompleteWrite", done)
 
-\* TRUE if entry k of the current log is consistent with the log that the server recovered
-\* in its restart.
+\* TRUE if entry k of the current log could be part of the log that the server recovers
+\* after its crash, as logged in Line.found.
 MayBeRecovered(k) ==
   LET n == k - Line.found.from + 1
   IN  n <= Len(Line.found.entries) /\ (n > 0 => MatchesEntry(EntryAt(i, k), Line.found.entries[n]))
@@ -374,8 +374,8 @@ LoggedLastIndex ==
     [] HasState("log")          -> LastIncluded(i) + Len(Line.state.log)
     [] OTHER                    -> 0
 
-\* A leader may append several client commands in one line, as many as its logged last
-\* index implies. This action appends any of those commands except the last.
+\* One trace line can cover several client commands if its logged last index grows by more
+\* than one. This action appends one of those commands other than the last.
 EarlierRequest ==
   /\ IF ListsActions THEN done < Len(Named) /\ Named[done + 1] = "ClientRequest"
                      ELSE done = Before /\ Named \in {<<>>, <<"ClientRequest">>}
@@ -384,8 +384,8 @@ EarlierRequest ==
   /\ LastIndex(i) + 1 < LoggedLastIndex
   /\ Step("ClientRequest", done)
 
-\* A step of a line that lists its actions. A listed send, AdvanceCommitIndex or
-\* ApplyEntry may occur several times in a row.
+\* Takes the next action that the current trace line lists, or repeats the previous one if
+\* it is a send, AdvanceCommitIndex or ApplyEntry.
 ListedStep ==
   /\ ListsActions
   /\ \/ /\ done < Len(Named)
@@ -394,8 +394,8 @@ ListedStep ==
         /\ Named[done] \in SendActions \cup {"AdvanceCommitIndex", "ApplyEntry"}
         /\ Step(Named[done], done)
 
-\* The input of a line that does not list its actions. UpdateTerm may precede the handler
-\* of a received message.
+\* Takes the action that triggered a trace line that does not list its actions, such as a
+\* timeout or a message handler. UpdateTerm may precede a message handler.
 InferredInput ==
   /\ done = Before
   /\ \/ /\ received # Nil
@@ -418,7 +418,7 @@ InferredSend ==
 InferredStep == ~ListsActions /\ (InferredInput \/ InferredSend)
 
 -----------------------------------------------------------------------------
-(* The end of a line.                                                          *)
+(* Finishing a trace line: check its state, make its unlogged sends, advance.  *)
 
 AllDone ==
   /\ IF ListsActions THEN done = Len(Named) ELSE done # Before
@@ -438,8 +438,8 @@ SendsOfLeader ==
   {send \in {"TimeoutNow"} \X (Peers(i) \cap {transferTarget[i]}) \X {0} :
      matchIndex[i][send[2]] = LastIndex(i)}
 
-\* If the line does not log its sends, every request that the server's role allows. All of
-\* them are treated as sent, because extra messages can only allow more behaviors.
+\* The requests assumed to be sent by a line that does not log its sends: all that the
+\* server's role allows. Extra messages can only allow more behaviors.
 UnloggedSends ==
   LET voters == Voters(ConfigurationOf(i)) \ {i} IN
   IF HasField("sent") THEN {}

@@ -79,7 +79,8 @@ test('every externally triggered action except Restart has an event that starts 
   )
   t.deepEqual(
     external.filter((name) => !started.some(({ action }) => action === name)),
-    // The host restarts a server without calling step.
+    // Restart is the only external action that no event triggers, because the host restarts a
+    // server without calling `step`.
     ['Restart'],
   )
 })

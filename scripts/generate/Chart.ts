@@ -154,7 +154,7 @@ const noteOf = (line: TraceLine): string => {
     ...(granted && !isPreVote ? [`votes for ${line.message?.source ?? '?'}`] : []),
     ...(state.role === 'Leader' ? ['leader'] : []),
     ...(names.includes('ClientRequest') ? [`client: ${args?.v ?? '?'}`] : []),
-    // A follower's log already shows the configuration entries that it receives.
+    // Skip the configuration note on a follower, because its drawn log already shows the entry.
     ...(names.includes('HandleAppendEntriesRequest') ? [] : configurationNote(state)),
     ...(state.commitIndex !== undefined && state.commitIndex > 0
       ? [`commits ${state.commitIndex}`]
@@ -235,7 +235,8 @@ export const chartOf = (
   const steps = events.flatMap(({ _tag }, row) => (_tag === 'Step' ? [row] : []))
   const [start, end] = [steps[first - 1] ?? events.length, steps[last] ?? events.length]
   const inFlight = new Set(moments.at(-1)?.cluster.inFlight.map(keyOf))
-  // Ignore earlier messages, so that a lost message is not mistaken for its identical retry.
+  // Ignore messages from before the charted range. Otherwise, the receipt of a retry could be
+  // paired with an identical earlier message that was lost.
   const sends = sendsOf(events.map((event, row) => (row < start ? withoutMessages(event) : event)))
   const messages = sends.flatMap(({ message, row, receivedAt }): readonly ChartMessage[] => {
     const { source: from = '', dest: to = '' } = message

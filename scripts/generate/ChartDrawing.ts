@@ -63,7 +63,7 @@ const sideOf = ({ lane, row }: ChartNote, { arrows, lanes }: ScenarioChart): num
   return arrived === undefined || arrived.fromLane < lane ? 1 : -1
 }
 
-/** Returns the distance from a note's lane to the note's far edge. */
+/** Returns how far a note extends horizontally from its server's vertical line, in pixels. */
 const lengthOf = ({ text, log }: ChartNote): number =>
   16 + widthOf(text, 'note') + log.length * BOX + 6
 

@@ -10,7 +10,10 @@ const HEIGHT = 30
 
 interface TermSpan {
   readonly term: Term
-  /** Trace positions of the term's first timeout, its leader's election, and the term's end. */
+  /**
+   * The index of the trace line at which the term's first election timeout occurs. `electedAt` and
+   * `to` are the indexes at which its leader is elected and at which it ends.
+   */
   readonly from: number
   readonly electedAt: number | undefined
   readonly to: number

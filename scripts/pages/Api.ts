@@ -37,7 +37,10 @@ const exportsOf = (file: string, source: SourceFile): readonly ExportedName[] =>
   return [...own.map((name) => ({ name, file })), ...reexported]
 }
 
-/** Converts the doc comment at the end of `text` to Markdown, with each tag as a list item. */
+/**
+ * Converts the doc comment at the end of `text` to Markdown. Only the `@param`, `@returns` and
+ * `@throws` tags become list items.
+ */
 const commentIn = (text: string): string | undefined =>
   /\/\*\*((?:(?!\*\/)[^])*)\*\/\s*$/
     .exec(text)?.[1]

@@ -156,7 +156,10 @@ const withoutMeasurements = (text: string): string =>
     .replace(/\d[\d,.]*(?=\s?(?:[\w ]+)?\/s\b)/g, '#')
     .replace(/[ \t]+/g, ' ')
 
-/** Keeps the existing output if only measurements differ, so that reruns do not change the page. */
+/**
+ * Returns a command's old output if the new output differs only in times, memory sizes or rates, so
+ * that reruns do not change the page. Otherwise, returns the new text.
+ */
 const keepIfSame = (block: Block, before: string, after: string): string =>
   block._tag === 'Run' && withoutMeasurements(before) === withoutMeasurements(after)
     ? before

@@ -26,7 +26,10 @@ export interface ConditionMutation {
   readonly kind: 'conjunct' | 'disjunct' | 'boundary'
   /** The name of the definition that contains the condition. */
   readonly within: string
-  /** The case that exposes the mutation, such as "`N > commitIndex[i]` is false". */
+  /**
+   * Describes the situation in which the mutated condition differs from the original, such as "`N >
+   * commitIndex[i]` is false".
+   */
   readonly claim: string
 }
 

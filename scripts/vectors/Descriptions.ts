@@ -8,7 +8,10 @@ import type { CoverageGoal } from './Goals.ts'
 import { agrees, serializeState } from './Serialize.ts'
 import type { VectorCase, VectorStep, VectorOption } from './Step.ts'
 
-/** Each option's section in the paper or dissertation ("D"). The first enabled option wins. */
+/**
+ * The section that describes each option. A "D" prefix means the dissertation rather than the
+ * paper. A vector with several options is filed under the first one in this list.
+ */
 const optionSections: readonly (readonly [VectorOption, string])[] = [
   ['AsynchronousStorage', 'D10.2'],
   ['ReadIndex', 'D6.4'],
@@ -41,7 +44,10 @@ export const sectionOf = ({ setting, input }: VectorCase, goal?: CoverageGoal): 
 const roleName = ({ role }: Server): string =>
   role._tag === 'PreCandidate' ? 'pre-candidate' : role._tag.toLowerCase()
 
-/** Turns a clause into a sentence that names the input, unless the clause already implies it. */
+/**
+ * Turns a clause into a sentence that starts with "On <input>,". Omits that prefix for a restart or
+ * a send, which the clause already describes.
+ */
 const withTrigger = (input: VectorCase['input'], clause: string): string => {
   if ('m' in input) return `On ${input.m.type} from ${input.m.source}, ${clause}`
   return input.action === 'Restart' || isSend(input.action)
@@ -168,8 +174,8 @@ const openChoices: readonly OpenChoice[] = [
 ]
 
 /**
- * Returns a description of the choice that a step leaves to the implementation, or undefined if
- * there is none, which gives the vector the level `must`.
+ * Describes how a correct implementation may differ from the specification in this step. Returns
+ * undefined if only one outcome is allowed, in which case the vector has the level `must`.
  */
 export const openChoiceIn = (testCase: VectorCase, step: VectorStep): string | undefined =>
   openChoices.find(([, applies]) => applies(testCase, step))?.[0]

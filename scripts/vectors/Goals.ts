@@ -16,7 +16,7 @@ export interface CoverageGoal {
   readonly kind: ConditionMutation['kind'] | 'mutant'
   /** The goal's name in coverage.md. */
   readonly name: string
-  /** The second sentence of `why` in a vector that is chosen for this goal. */
+  /** The reason for testing this goal. It becomes the second sentence of a vector's `why` field. */
   readonly purpose: string
   /** The actions that contain the fault. */
   readonly actions: readonly ActionName[]
@@ -41,8 +41,9 @@ const conditionGoal = (fault: ConditionMutation, actions: readonly ActionName[])
 }
 
 /**
- * The goals for the specification's conditions. A conjunct or a condition in IsMajority is a
- * separate goal for each action that uses it. Every other condition is a single goal.
+ * The coverage goals that require a vector to detect a mutated condition of the specification. A
+ * mutated conjunct, or a mutation in IsMajority, yields one goal for each action that uses it. Any
+ * other mutation yields one goal in total.
  */
 const conditions = ACTIONS.flatMap((action) =>
   [...(faultsOf.get(action) ?? [])].flatMap((fault) => {
@@ -100,9 +101,9 @@ export const goals: readonly CoverageGoal[] = [
 ]
 
 /**
- * Conditions whose removal does not change any vector's outcome, because the action then changes
- * nothing or changes only variables of another role or option. Such a condition counts as covered
- * if mutating it changes the result of the action alone.
+ * Matches the goals whose mutation no vector's outcome can reveal, because the mutated action
+ * changes nothing or changes only variables that the vector omits. Such a goal counts as covered if
+ * the mutation changes the result of the single action, rather than of the whole step.
  */
 const UNOBSERVABLE = [
   /^(Handle\w+, counts|TransferLeadership|BeginReadRound|StartRound): `role/,

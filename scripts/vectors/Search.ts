@@ -131,7 +131,7 @@ const settings = initialPlans
   .map(([setting]) => setting)
   .sort((a, b) => a.options.length - b.options.length)
 
-/** Returns the setting with the fewest options that suits a goal, or undefined if there is none. */
+/** Returns the smallest setting (by number of options) in which a goal applies, if any. */
 const minimalSetting = (goal: CoverageGoal): Setting | undefined =>
   settings.find((setting) => isSuitable(setting, goal))
 
@@ -201,14 +201,16 @@ export const search = (
     if (changes || testCase.setting.options.length === 0)
       for (const pair of pairsIn(testCase, step))
         if (!forPairs.has(pair)) forPairs.set(pair, testCase)
-    // If the state is unchanged, its internal actions were already examined when it was reached.
+    // If the input changed nothing, check only the input's own actions. The internal actions were
+    // already checked in the step that reached this state.
     const tried = changes ? step.attempts : step.attempts.slice(0, 'm' in testCase.input ? 2 : 1)
     const covered = goalsCoveredBy(
       testCase,
       { ...step, attempts: tried },
       targets.filter((goal) => uncovered.has(goal)),
     )
-    // Prefer a mutant, because its description makes the clearest `why`.
+    // Explain the vector with a mutant's goal if possible, because it gives the clearest `why`
+    // text.
     const goal =
       covered.find(({ kind }) => kind === 'mutant') ??
       covered.findLast(({ kind }) => kind === 'conjunct') ??

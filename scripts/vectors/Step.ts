@@ -60,7 +60,10 @@ export const settingOf = (
 /** The result of one or more actions. */
 export interface ActionResult {
   readonly server: Server
-  /** The persistent state, excluding any writes that an action makes after sending a message. */
+  /**
+   * The persistent state, excluding changes made after a message is sent. Leaving those out exposes
+   * a bug that responds before it persists.
+   */
   readonly disk: Disk
   readonly sent: readonly Message[]
   readonly applied: readonly { readonly index: number; readonly entry: Entry }[]

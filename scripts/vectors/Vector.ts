@@ -50,8 +50,8 @@ export interface Vector {
 }
 
 /**
- * Returns each option that, when added to the setting alone, conflicts with the setting's options
- * or makes `holds` false.
+ * Tries adding each disabled option to the setting, one at a time. Returns those that cannot be
+ * combined with the setting's options or for which `holds` returns false.
  */
 const incompatibleOptions = (
   { options, constants }: Setting,
@@ -66,7 +66,8 @@ const incompatibleOptions = (
         !holds(settingOf(wider, constants.servers, constants.initialVoters))
       )
     } catch {
-      // The option made the run take a different path, on which a recorded message is impossible.
+      // With this option, the vector's inputs cannot be replayed: one of their messages is
+      // impossible.
       return true
     }
   })
@@ -90,8 +91,8 @@ export const vectorOf = (chosen: SelectedCase): Vector => {
   const state = serializeState(setting, before)
   const expect = expectedOutcome(setting, before, step)
   const free = openChoiceIn(chosen, step)
-  // List a bug only under the bug's own option sets. With other options, its faulty rules may fail
-  // for unrelated reasons.
+  // List a known bug only if the vector's options are exactly a set that the bug is defined for.
+  // With other options, the buggy code may fail the vector for unrelated reasons.
   const own = options
     .filter((option) => option !== SLOW_APPLY)
     .toSorted()

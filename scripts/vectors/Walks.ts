@@ -110,8 +110,8 @@ const inputChooser = (setting: Setting, rng: Rng) => {
 
 interface ClusterFork {
   /**
-   * The server whose log just changed. Partitioning this server lets another server's older,
-   * conflicting entry win, as in Figure 8.
+   * The server whose log had just changed when this state was saved. Partitioning it lets another
+   * server's older, conflicting entry overwrite its entry, as in Figure 8.
    */
   readonly writer: string
   readonly reached: ReadonlyMap<string, ReachableState>

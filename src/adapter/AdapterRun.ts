@@ -105,8 +105,8 @@ export const createRun = (
     return undefined
   }
   /**
-   * Accepts an ignored message, because the network may lose any message. Any other ignored input
-   * counts as rejected.
+   * Handles an input that the implementation ignored. An ignored message counts as lost, which is
+   * not a failure. Any other ignored input counts as rejected.
    */
   const onIgnored = (input: AdapterInput, why: string): RunFailure | undefined => {
     if (input.received === undefined) return onRejected(input, why)

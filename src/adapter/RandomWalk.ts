@@ -18,9 +18,9 @@ import {
  */
 const DELIVERIES_PER_FIVE_STEPS = 4
 /**
- * Disruptive actions, such as timeouts and restarts, may be chosen for about one in this many
- * non-message inputs, and whenever no other action is enabled. If they could always be chosen, the
- * cluster would rarely make progress.
+ * When the random walk picks an input other than a message, it considers disruptive actions, such
+ * as timeouts and restarts, only about one time in this many, or if no other action is enabled. If
+ * it always considered them, the cluster would rarely make progress.
  */
 const DISRUPTION_INTERVAL = 4
 const DISRUPTIVE_ACTIONS: ReadonlySet<ActionName> = new Set<ActionName>([

@@ -70,8 +70,8 @@ const receive = (view: ScheduleView, recorded: ObservedMessage): Translation => 
 }
 
 /**
- * Returns a heartbeat input, or 'byItself' if the server already has a message in flight with the
- * line's request type and recipient.
+ * Returns an input that tells the server that a heartbeat is due. Returns 'byItself' (no input is
+ * needed) if the server already has a message in flight with the line's request type and recipient.
  */
 const heartbeat = (view: ScheduleView, line: TraceLine, action: ActionName): Translation => {
   const { server } = line

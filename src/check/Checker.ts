@@ -166,7 +166,8 @@ const checkProperties = (
   const violation =
     transition &&
     (checkerState.properties.violated(transition) ??
-      // The specification's actions satisfy the safety rules, unless an earlier line deviated.
+      // Check the safety rules only after a deviation. Until then, every step is an action of the
+      // specification, which always satisfies them.
       (checkerState.hasResynchronized
         ? checkSafetyRules(checkerState, { ...transition, server, state, line, sent }).violation
         : undefined))
@@ -382,7 +383,8 @@ export const createChecker = (
       learnFrom(checkerState, line)
       if (!mayFollowLostLines(checkerState, line))
         return readinessOf(context, line, () => viewsOf(checkerState, line.server))
-      // Steps lost in a crash may have received messages from lines that are still unread.
+      // If this Restart line does not match yet, it must wait: the steps lost in the crash may have
+      // received messages that other servers send on lines that are still unread.
       const { nodes } = searchLine(
         context,
         statesOf(checkerState, line.server),

@@ -31,9 +31,15 @@ const timerHeartbeats: Partial<Record<ActionName, number>> = {
 
 /** The messages sent on a link since the last message was received on that link. */
 interface Undelivered {
-  /** The number of messages, counting at most one between two consecutive timeouts. */
+  /**
+   * The number of undelivered messages. Messages sent with no timeout on the sender or recipient in
+   * between count as one.
+   */
   readonly count: number
-  /** The combined timeout count of sender and recipient when the last counted message was sent. */
+  /**
+   * The total number of timeouts that had fired on the sender and the recipient when `count` last
+   * increased.
+   */
   readonly timeouts: number
   /** Heartbeat intervals that have passed since the recipient's latest trace line, `lastLine`. */
   readonly idleHeartbeats: number

@@ -81,11 +81,11 @@ export interface RecentMessage {
   readonly type: string
   readonly from: string
   readonly to: string
-  /** Absent if some of the message's fields are unknown. */
+  /** The complete message. Absent if some of its fields are unknown. */
   readonly message?: Message
-  /** Absent if none of the recorded steps is known to have sent the message. */
+  /** The index of the recorded step that sent the message, if any is known to have sent it. */
   readonly sentAt?: number
-  /** Absent if none of the recorded steps received the message. */
+  /** The index of the recorded step that received the message, if any. */
   readonly receivedAt?: number
 }
 
@@ -328,7 +328,10 @@ export const withRecentHistory = (
   const { servers, accept = [] } = header
   let recorded: readonly RecordedStep[] = []
   let divergence: HistorySnapshot | undefined
-  /** The history at the latest divergence that followed an unaccepted deviation. */
+  /**
+   * The history at the latest divergence after an unaccepted deviation. It is reported instead of
+   * `divergence` if that line turns out to violate a safety rule.
+   */
   let latest: HistorySnapshot | undefined
   let hasDeviated = false
   const capture = (event: number): HistorySnapshot => ({

@@ -28,7 +28,7 @@ export const tracesArgument =
  */
 export const isSpecBehavior = (file: string): boolean => file.endsWith('.json')
 
-/** An open trace whose errors include the file name. */
+/** A trace file that is open for reading. Errors from reading it include the file name. */
 export interface TraceFile {
   readonly header: TraceHeader
   /** The trace's lines in batches. Can be iterated only once. */

@@ -114,7 +114,7 @@ const rangesOf = (
   c: domains.clientIds,
   n: numbersOf(action, domains),
   v: domains.commands,
-  // Includes one index past the end of the longest log.
+  // Include one index past the end of the longest log, to check that it cannot be committed.
   N: range(1, domains.maxLog + 1),
   newVoters: domains.voterSets,
   m: [],

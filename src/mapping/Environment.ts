@@ -13,7 +13,10 @@ export interface ClusterView {
   readonly messages: () => readonly Message[]
 }
 
-/** Returns true if the state of the cluster allows server `i` to take the guarded action. */
+/**
+ * A precondition of an action that depends on the whole cluster. Returns true if server `i` may
+ * take the action.
+ */
 export type EnvironmentGuard = (cluster: ClusterView, i: ServerId) => boolean
 
 const isRoundResponse = (m: Message, j: ServerId, leader: Server, round: number): boolean =>

@@ -184,8 +184,8 @@ const nameProjection = (names: readonly string[], interner: Interner): Bijection
  * Returns the bijections for every kind of value, and for entries, snapshots, and state machines.
  */
 export const kindProjection = (names: Names, interner: Interner) => {
-  // Records print their fields in interning order, so intern the message fields in a readable
-  // order.
+  // A record prints its fields in the order in which their names were first interned. Intern the
+  // message field names now, so that messages print with type, source, dest, and term first.
   ;['type', 'source', 'dest', 'term', ...Object.keys(allMessageFields)].forEach(interner.string)
   const { nil, server, servers } = names
   const configuration = recordOf<Configuration>(interner, {
@@ -216,7 +216,10 @@ export const kindProjection = (names: Names, interner: Interner) => {
     entry,
     entries,
     ofKind,
-    /** Maps a record of kinds to a record of bijections with the same keys. */
+    /**
+     * Given the kind of value in each field of a record, returns each field's converter between
+     * core values and TLA+ values.
+     */
     forEach: <A extends object>(kinds: ValueKinds<A>) =>
       forEachKind(kinds, ofKind) as Bijections<A>,
   }

@@ -55,11 +55,11 @@ export interface DiskChange {
   readonly log?: LogChange
   /** A new snapshot, which replaces the log entries that it covers (§7). */
   readonly snapshot?: Snapshot
-  /** Present only with `ConfigurationAppliedLate`. */
+  /** The new commitIndex, which is persisted only with `ConfigurationAppliedLate`. */
   readonly commitIndex?: Index
-  /** Present only with `ConfigurationAppliedLate`. */
+  /** The new lastApplied, which is persisted only with `ConfigurationAppliedLate`. */
   readonly lastApplied?: Index
-  /** Present only with `ConfigurationAppliedLate`. */
+  /** The new state of the state machine, which is persisted only with `ConfigurationAppliedLate`. */
   readonly machine?: AppliedState
 }
 

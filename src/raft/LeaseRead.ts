@@ -12,7 +12,10 @@ import { answerRead } from './Effect.ts'
 import { isConfirmed } from './ReadIndex.ts'
 import { type NoParameters, type Rule, taken } from './Rule.ts'
 
-/** Ends the lease from the current read round. Returns `none` if the lease window is not open. */
+/**
+ * Records that the lease timer, which started with the current read round, has expired. Returns
+ * `none` unless the server is a leader whose `leaseWindow` is 'Open'.
+ */
 export const LeaseLapsed: Rule<NoParameters> = (_constants, s) => {
   if (s.role._tag !== 'Leader' || s.role.leaseWindow !== 'Open') return none
   return taken({ ...s, role: { ...s.role, leaseWindow: 'Closed' } }, [])

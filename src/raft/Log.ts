@@ -68,8 +68,9 @@ interface NonEmpty {
   readonly previous: Log
   readonly jump: Log
   /**
-   * The prefix that ends with the latest configuration entry, or the start of the log if there is
-   * no such entry. Null if this node's own entry is a configuration.
+   * The prefix of this log that ends with its latest configuration entry, or the empty prefix if it
+   * has none. Null if `entry` is itself a configuration entry, in which case that prefix is the
+   * whole log.
    */
   readonly upToConfiguration: Log | null
 }
@@ -86,7 +87,10 @@ export const startAfter = (lastIncludedIndex: Index, lastIncludedTerm: Term): Lo
 
 export const emptyLog: Log = startAfter(0, 0)
 
-/** Returns the prefix that ends with the latest configuration entry, or else the log's start. */
+/**
+ * Returns the prefix of the log that ends with its latest configuration entry, or the empty prefix
+ * if it has none.
+ */
 const configurationPart = (log: Log): Log =>
   log.entry === null ? log : (log.upToConfiguration ?? log)
 

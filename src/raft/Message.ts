@@ -95,7 +95,7 @@ export interface InstallSnapshotRequest extends Envelope {
   readonly configuration: Configuration
   /** The number of chunks that precede `data`. The paper counts bytes instead. */
   readonly offset: number
-  /** At least one chunk. */
+  /** The snapshot chunks that this request carries. Never empty. */
   readonly data: SnapshotData
   /** True if `data` includes the last chunk. */
   readonly done: boolean

@@ -56,7 +56,10 @@ export interface Leader {
   readonly matchIndex: PerPeer<Index>
   /** For each peer, the number of snapshot chunks that it has received (§7). */
   readonly snapshotOffset: PerPeer<number>
-  /** For each peer, the last index of its latest catch-up round, or 0 (dissertation §4.2.1). */
+  /**
+   * For each peer, the log index that it must reach to complete its latest catch-up round, or 0 if
+   * it has had no round (dissertation §4.2.1).
+   */
   readonly roundEnd: PerPeer<Index>
   /** The target of the leadership transfer in progress, or null (dissertation §3.10). */
   readonly transferTarget: ServerId | null

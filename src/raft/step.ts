@@ -68,7 +68,10 @@ const commitCandidates = (s: Server): readonly Index[] =>
     ? [...new Set([durableIndex(s), ...Object.values(s.role.matchIndex)])].toSorted((a, b) => b - a)
     : []
 
-/** Returns the instances of an internal action to try, in order of preference. */
+/**
+ * Returns an internal action with each choice of arguments to try, best first. Only
+ * AdvanceCommitIndex has several choices, one for each index that it might commit.
+ */
 const instances = (action: InternalAction, s: Server): readonly Label[] => {
   switch (action) {
     case 'AdvanceCommitIndex':

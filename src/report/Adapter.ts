@@ -21,7 +21,10 @@ export interface AdapterResults {
   /** The Raft options that were enabled in at least one run. */
   readonly options: readonly string[]
   readonly total: RunTotals
-  /** The runs that the implementation declined, each with the reason that it gave. */
+  /**
+   * The runs that were skipped because the adapter does not support their cluster, each with the
+   * adapter's reason.
+   */
   readonly declined: readonly (readonly [name: string, why: string])[]
   readonly ended?: FailedRun
 }

@@ -39,8 +39,8 @@ export interface SequenceChart<M extends ChartMessage = ChartMessage> {
 export interface ChartLane {
   readonly server: string
   /**
-   * The server's downtimes. One that extends beyond the visible window of steps is clipped to step
-   * -1 or to step `stepCount`.
+   * The ranges of steps during which the server is down. A range that extends beyond the visible
+   * steps is clipped to start at step -1 or to end at step `stepCount`.
    */
   readonly downtimes: readonly StepRange[]
 }

@@ -35,7 +35,7 @@ export interface CheckedTrace {
   readonly outOfOrder?: OutOfOrder
   /** The number of the final line, if it was incomplete and therefore ignored. */
   readonly tornLine?: number
-  /** Set if all checked lines come from this one server. */
+  /** The server's ID if all checked lines come from a single server, and absent otherwise. */
   readonly onlyServer?: string
   /** The run's trace files, if each server wrote its own. */
   readonly logs?: readonly string[]
@@ -54,8 +54,8 @@ export interface CheckedTrace {
 }
 
 /**
- * Suggests passing the other servers' files if all lines come from one server and one of them
- * receives a message that was never sent.
+ * Returns a hint to pass the other servers' files too, if all lines come from one server and that
+ * server receives a message that no line sends.
  */
 const showMissingFilesHint = ({ onlyServer, verdict }: CheckedTrace): readonly string[] => {
   const reasons = verdict.verdict === 'diverges' ? verdict.divergence.reasons : []
@@ -242,8 +242,9 @@ const showFurthestAttempt = (
       ]
 
 /**
- * Returns true for a response that was never sent. The safety rules trust logged votes and
- * acknowledgments, so they prove nothing if such a response was forged.
+ * Returns true if a server received a response that the trace does not show being sent. The safety
+ * checks trust the votes and acknowledgments that a server receives, so they prove nothing in that
+ * case.
  */
 const isUnsentResponse = (reason: Reason): boolean =>
   reason._tag === 'NeverSent' &&

@@ -163,7 +163,10 @@ const showInitialLogHint = ({
     : []
 }
 
-/** Suggests that a send was not logged if the sender never sent any similar message. */
+/**
+ * Returns a hint that the sender's trace line may be missing, if a message was received although
+ * the trace shows no similar message being sent.
+ */
 const showMissingSendHint = ({ reasons }: Divergence): readonly string[] =>
   reasons.some((reason) => reason._tag === 'NeverSent' && (reason.differences ?? []).length === 0)
     ? ["  If the message was sent, the sender's trace line may be missing or logged too late."]

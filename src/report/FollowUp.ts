@@ -8,14 +8,17 @@ export interface WrittenTrace {
   readonly file: string
   /** The number of events in the file, or 0 if the file was not written. */
   readonly events: number
-  /** The reason why the file was not written or may not be minimal. */
+  /** Explains why the file was not written, or why the trace in it may not be fully minimized. */
   readonly note?: string
 }
 
 export interface FollowUp {
   /** The trace written by `--prefix`, which contains the lines before the divergence. */
   readonly prefix?: WrittenTrace
-  /** The minimized trace written by `--cause`. */
+  /**
+   * The trace written by `--cause`, which is reduced to the lines needed to reproduce the
+   * divergence.
+   */
   readonly cause?: WrittenTrace
   /**
    * A shell command that reproduces the divergence. Absent if the trace came from standard input.

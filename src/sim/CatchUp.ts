@@ -51,8 +51,9 @@ const startRounds = (rounds: Rounds, labels: readonly Label[], nowUs: number): R
 }
 
 /**
- * Returns the catch-up rounds after a server's step. Rounds start over when the server becomes
- * leader, and the result is empty if the server is not the leader.
+ * Returns each learner's latest catch-up round, updated for the step that the server just took.
+ * Earlier rounds are forgotten when the server becomes leader, and the result is empty if it is not
+ * the leader.
  */
 export const roundsAfter = (
   rounds: Rounds,

@@ -66,7 +66,10 @@ const randomCommand = (
     : { operation, key, value: `${id}.${requestId};` }
 }
 
-/** Returns false for a write without a session, because a retry could execute the write twice. */
+/**
+ * Returns true if the request is safe to retry. A write without a session is not, because it could
+ * execute twice.
+ */
 const isRetryable = ({ body }: NonNullable<SimulatedClient['pending']>): boolean =>
   body._tag !== 'Execute' || body.session !== null || body.command.operation === 'get'
 
@@ -189,7 +192,8 @@ const handleReply = (
       scheduleNextRequest(world, client)
       return
     case 'Superseded':
-      // A client has one request at a time, so this reply can only be for a completed request.
+      // Ignore the reply. A client has only one request outstanding, so a superseded request is one
+      // that it no longer waits for.
       return
   }
 }

@@ -81,7 +81,10 @@ const startLeaderTimers = (world: SimulatedWorld, node: SimulatedServer): void =
     setLeaderTimer(world, node, 'QuorumContactTimer', world.nowUs + maxElectionTimeoutUs(world))
 }
 
-/** Treats each new member as having just responded, because it has not yet been sent a request. */
+/**
+ * Records the current time as the last response time of each member that the step added. Otherwise,
+ * the leader could count the member as unresponsive before sending it any request.
+ */
 const trackNewMembers = (world: SimulatedWorld, node: SimulatedServer, before: Server): void => {
   if (before.log === node.server.log) return
   const known = membersOf(configurationOf(world.constants, before))

@@ -17,7 +17,7 @@ import { sentIn } from '../trace/observe.ts'
 
 /** The result of a step that a crash may have interrupted. */
 export interface InterruptedStep {
-  /** The actions that took effect before the crash, or null if none did. */
+  /** The outcome of the actions that took effect before the crash, or null if none did. */
   readonly completed: Outcome | null
   readonly disk: Disk
   /** The messages that were sent before the crash. */

@@ -122,7 +122,8 @@ export const observeStep = (
   const previous = before.servers.get(s.id)
   const history = withServer(before, s)
   const changed = previous?.log !== s.log || previous.role !== s.role
-  // Check all servers after a commit, because a leader with a higher term may already exist.
+  // After a commit, check Leader Completeness on every server, because a leader of a later term may
+  // already exist and must also have the newly committed entries.
   const affected = history.committed === before.committed ? [s] : [...history.servers.values()]
   const holds: Readonly<Record<SafetyProperty, boolean>> = {
     'Election Safety': electionSafety(history, s),

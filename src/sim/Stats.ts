@@ -88,7 +88,7 @@ export const emptyStats: SimulationStats = {
 /** The statistics of a run in progress. */
 export type MutableStats = { -readonly [K in keyof SimulationStats]: number }
 
-/** The counter that each action increments. */
+/** Maps an action to the statistic that counts its occurrences. */
 const COUNTERS: Partial<Record<ActionName, keyof SimulationStats>> = {
   BecomeLeader: 'leaders',
   BecomePreCandidate: 'preVotes',
@@ -110,7 +110,10 @@ const COUNTERS: Partial<Record<ActionName, keyof SimulationStats>> = {
   AbortTransfer: 'aborted',
 }
 
-/** Counts each configuration entry once, when the first server marks it as committed. */
+/**
+ * Updates the statistics for entries that this server is the first to commit, so that each
+ * committed configuration entry is counted only once.
+ */
 const countCommitted = (stats: MutableStats, { log, commitIndex }: Server): void => {
   if (commitIndex <= stats.committed) return
   const newlyCommitted = slice(log, stats.committed + 1, commitIndex)

@@ -14,7 +14,10 @@ import { type Rng, newRng } from './Rng.ts'
 import type { ClientOperation } from './History.ts'
 import { emptyStats, type MutableStats } from './Stats.ts'
 
-/** A scheduled timer check. A timer from before a crash has an old incarnation and is ignored. */
+/**
+ * A scheduled check of whether a timer has expired. `incarnation` is the server's crash count when
+ * the check was scheduled, so that checks from before a crash can be ignored.
+ */
 export type Timer =
   | {
       readonly _tag: 'ElectionTimer' | 'LeaderContactTimer'
@@ -61,7 +64,10 @@ export interface SimulatedServer {
   /** On a leader, the time of each peer's latest response, initially the election or join time. */
   readonly lastResponseUs: Map<ServerId, number>
   transferDeadlineUs: number
-  /** The time at which the leader's latest lease expires. */
+  /**
+   * The time at which the lease timer expires. The timer restarts with each read round, before a
+   * quorum confirms the round.
+   */
   leaseDeadlineUs: number
   /** The time at which the most recently started background write completes. */
   lastWriteEndUs: number

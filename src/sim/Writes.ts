@@ -35,8 +35,8 @@ const lastNewOf = ({ prevLogIndex, entries }: AppendEntriesRequest): number =>
   prevLogIndex + entries.length
 
 /**
- * Saves the latest AppendEntries request if the follower accepted it but could not yet acknowledge
- * all of its entries.
+ * Remembers an AppendEntries request that the follower accepted before all of its entries were
+ * durable, so that it can be redelivered and fully acknowledged once they are.
  */
 export const saveUnacknowledged = (
   node: SimulatedServer,

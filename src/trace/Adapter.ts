@@ -55,7 +55,10 @@ export interface ReadyResponse {
   readonly accept?: readonly string[]
 }
 
-/** The response of an implementation that rejects a request, with the reason. */
+/**
+ * The adapter's response when the implementation declines to take the requested step, with the
+ * reason.
+ */
 export interface RejectedResponse {
   readonly refused: string
 }

@@ -6,8 +6,9 @@ import { type ActionName, actions } from '../raft/Actions.ts'
 import { ACTIONS, namesOf, type ObservedArguments, type TraceLine } from './RaftTrace.ts'
 
 /**
- * Returns an error message if the line has an argument that none of its actions takes, an ambiguous
- * `N`, or a digest without lastApplied. Returns null otherwise.
+ * Returns an error message if the line has an argument that none of its actions takes, an argument
+ * `N` that several of them take, or a state machine digest without lastApplied. Returns null
+ * otherwise.
  */
 export const checkArguments = (line: TraceLine): string | null => {
   if (line.digest !== undefined && line.state?.lastApplied === undefined)

@@ -13,7 +13,10 @@ export type MessageType = Message['type']
 
 /** A run-time description of the type of a server variable or message field. */
 export type ValueKind<A> = {
-  /** Returns the value used when the server is in another role or the required option is off. */
+  /**
+   * Returns the value of a variable or field that does not apply, because the server is in another
+   * role or the required option is off.
+   */
   readonly defaultValue: (peers?: readonly ServerId[]) => A
   /** If this option is off, the variable or field always has its default value. */
   readonly option?: keyof Options
@@ -31,7 +34,7 @@ export type ValueKind<A> = {
  */
 export type ValueKinds<A> = { readonly [K in keyof A]: ValueKind<A[K]> }
 
-/** Maps `make` over a record of kinds, keeping the keys. */
+/** Calls `make` on the `ValueKind` of each field, and returns the results under the same keys. */
 export const forEachKind = <A extends object, B>(
   kinds: ValueKinds<A>,
   make: (kind: ValueKind<unknown>, name: keyof A) => B,

@@ -39,7 +39,8 @@ interface Draft {
 interface Server {
   readonly id: string
   /**
-   * The voters after each bootstrap entry. Undefined once the server has finished bootstrapping.
+   * The voters after each of the configuration entries with which etcd initializes a new log.
+   * Undefined once the server has finished this bootstrap.
    */
   bootstrapVoters: (readonly string[])[] | undefined
   initial?: ObservedState
@@ -65,8 +66,8 @@ interface Cluster {
   /** The translated messages, keyed by fields that the sender and the recipient both log. */
   readonly messages: Map<string, ObservedMessage>
   /**
-   * The `messageKey` of each vote denial that the paper might not allow. These denials are omitted
-   * from the trace.
+   * The keys of the responses in which etcd denied a vote that the paper's rules might require it
+   * to grant. These responses are omitted from the trace.
    */
   readonly omittedDenials: Set<string>
   problem?: TraceProblem
@@ -212,8 +213,9 @@ const receiveResponse: EventHandler = (cluster, server, now) => {
 }
 
 /**
- * Emits a line if a leader steps down on its own, and records when a candidate concedes. Other
- * transitions to follower are part of handling a message or restarting.
+ * Emits a trace line if a leader steps down on its own, and remembers the term if a candidate gives
+ * up after losing an election. Other transitions to follower are part of handling a message or
+ * restarting.
  */
 const becomeFollower: EventHandler = (cluster, server, { event, number }) => {
   const { previous, request } = server

@@ -3,7 +3,10 @@ import type { Either } from 'fp-ts/lib/Either.js'
 import { isLeft, left, right } from 'fp-ts/lib/Either.js'
 import { jsonValue } from './Json.ts'
 
-/** An error in a trace file. The message gives the actual input, the expected input, and a fix. */
+/**
+ * An error in a trace file. Where possible, the message gives the actual input, the expected input,
+ * and a fix.
+ */
 export interface TraceProblem {
   /** The 1-based line number. Absent if the error concerns the whole file. */
   readonly line?: number

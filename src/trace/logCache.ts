@@ -26,7 +26,8 @@ const CACHE_SIZE = 16
 const LOG_START = /[{,]\s*"log"\s*:\s*\[/
 
 /**
- * Returns `state.log`, or no entries if `LOG_START` could have matched inside the line's `note`.
+ * Returns `state.log`. Returns no entries, which bypasses the cache, if the line's `note` is an
+ * object, because the text search for `"log":[` might have matched inside it.
  */
 const logOf = ({ state, note }: TraceLine): readonly ObservedEntry[] =>
   typeof note === 'object' ? [] : (state?.log ?? [])

@@ -94,8 +94,8 @@ const changedVariables = (
 }
 
 /**
- * Returns the last index of the log prefix that the step left unchanged or that the snapshot
- * covers.
+ * Returns the index after which a trace line must list the log's entries. Every entry up to it is
+ * either unchanged by the step or covered by the snapshot.
  */
 const unchangedThrough = (
   before: Server,

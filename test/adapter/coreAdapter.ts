@@ -85,13 +85,14 @@ export interface CoreAdapterOptions {
   /** Actions that the adapter takes only on request, even at 'step' granularity. */
   readonly waitsFor?: readonly ActionName[]
   /**
-   * Returns replacement rules for a step that a `meanwhile` message interrupted, given the server's
-   * state before that message.
+   * Injects a race. If a request includes a `meanwhile` message, the adapter handles that message
+   * first. It then handles the request with the rules that this function returns, given the
+   * server's stale state from before the message.
    */
   readonly interrupted?: (before: Server) => Rules
   /** If set, each reply includes the last executed command. */
   readonly executes?: true
-  /** Transforms the state that each reply reports. */
+  /** Alters the server state that the adapter reports, without changing the actual state. */
   readonly show?: (state: ReturnType<typeof stateOf>, server: Server) => object
 }
 

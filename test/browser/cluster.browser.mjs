@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import test from 'ava'
 import { waitFor } from '../../build/examples/store/cluster/Client.js'
 import { reservePorts } from '../../build/examples/store/cluster/Cluster.js'
-import { TEST_TIMEOUT_MS } from '../../build/test/patience.js'
+import { TEST_TIMEOUT_MS } from '../../build/test/timeout.js'
 import { temporaryDirectory } from '../../build/test/store/temporaryDirectory.js'
 import { openBrowser } from './browser.mjs'
 

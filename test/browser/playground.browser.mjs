@@ -50,7 +50,7 @@ const TOUR_STEPS = [
 ]
 
 const WIDE = { viewport: { width: 1280, height: 800 } }
-/** The narrow window also covers reduced motion, which skips the animations. */
+/** A phone-sized window. It also enables reduced motion, to test the page without animations. */
 const NARROW = { viewport: { width: 390, height: 844 }, reducedMotion: 'reduce' }
 
 for (const window of [WIDE, NARROW]) {

@@ -33,7 +33,7 @@ const firstDivergence = async (initial: ObservedState): Promise<Verdict | undefi
 test('the initial states of a server are those that match the header', async (t) => {
   const commits = { votedFor: null, commitIndex: 1 }
   t.like(await firstDivergence(commits), { divergence: { event: 1, fitting: 1 } })
-  // Two values of commitIndex times two values of votedFor.
+  // Four initial states fit the header: two values of commitIndex times two values of votedFor.
   t.like(await firstDivergence({}), { divergence: { event: 1, fitting: 4 } })
   const contradiction = { ...commits, lastLogIndex: 4 }
   t.like(await firstDivergence(contradiction), { divergence: { event: 0, fitting: 0, before: [] } })

@@ -97,7 +97,7 @@ const disregarded: TraceLine = { ...handled, state: { currentTerm: 1 }, sent: []
 test('with CheckQuorum, a vote request may be disregarded, or handled after an unlogged timeout', async (t) => {
   t.is(await divergence(checkQuorum, [...s1Leads, s3Campaigns, disregarded]), null)
   t.is(await divergence(checkQuorum, [...s1Leads, s3Campaigns, handled]), null)
-  // A disregarded request can be delivered again.
+  // A request that the server disregarded can be delivered again and then handled.
   const both = [...s1Leads, s3Campaigns, disregarded, handled]
   t.is(await divergence(checkQuorum, both), null)
 })

@@ -42,7 +42,10 @@ const runOf = (seed: number): InMemoryTrace => {
   }
 }
 
-/** Decides whether to omit a field, either per occurrence or once for all fields with that name. */
+/**
+ * Returns true if the named field should be omitted. The random choice is made either for each
+ * occurrence of the field or once for the entire trace.
+ */
 type Drops = (name: string) => boolean
 
 const dropping = (seed: number, percent: number, perField: boolean): Drops => {

@@ -47,7 +47,10 @@ export const suffixOfRun = (
 
 const omitted: ReadonlySet<string> = new Set(['votedFor', 'commitIndex', 'lastApplied'])
 
-/** Removes votedFor, commitIndex, lastApplied, and non-session commands from an initial state. */
+/**
+ * Removes votedFor, commitIndex, and lastApplied from an initial state. Command entries keep only
+ * their term, unless they belong to a client session.
+ */
 export const withoutOptionalFields = (state: ObservedState): ObservedState => ({
   ...Object.fromEntries(Object.entries(state).filter(([name]) => !omitted.has(name))),
   log: (state.log ?? []).map((entry) =>

@@ -55,7 +55,8 @@ test('a PySyncObj follower removes entries that it knows are committed', async (
 })
 
 test('PySyncObj loses a committed entry, which violates Leader Completeness', async (t) => {
-  // The header accepts violations of KeepsAcknowledged, so checking continues past an earlier one.
+  // The trace violates the safety rule KeepsAcknowledged before it loses the entry. The header
+  // accepts violations of that rule, so checking continues.
   const checked = await checkTrace(
     readFileSync('traces/peers/pysyncobj-0.3.17-lost.ndjson', 'utf8'),
   )

@@ -145,7 +145,10 @@ const withCorruption = (
     : { header, lines: decoded, kind: corruption.kind, seed }
 }
 
-/** Returns the trace with the first applicable corruption, starting at the one `seed` selects. */
+/**
+ * Returns a corrupted copy of the trace. Tries the corruption that `seed` selects, and then those
+ * of later seeds until one applies.
+ */
 export const corrupted = (trace: InMemoryTrace, seed: number): CorruptedTrace =>
   withCorruption(trace, seed) ?? corrupted(trace, seed + 1)
 

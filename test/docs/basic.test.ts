@@ -90,7 +90,10 @@ type BasicRule = (constants: Constants, s: BasicServer, argument: never) => Opti
 const entriesOf = (log: BasicServer['log']): readonly Entry[] =>
   log.entry === null ? [] : [...entriesOf(log.previous), log.entry]
 
-/** Adds the full core's option-specific fields to a role, with their default values. */
+/**
+ * Converts a role of basic Raft to a role of the full core, by adding default values for the
+ * option-specific fields.
+ */
 const toFullRole = (constants: Constants, id: ServerId, role: BasicServer['role']): Role => {
   if (role._tag === 'Follower') return { ...role, heardFromLeader: false }
   if (role._tag === 'Candidate') return { ...role, leadershipTransfer: false }

@@ -25,7 +25,10 @@ const words = new Set([
   ),
 ])
 
-/** A variable of Ongaro's raft.tla, a type in etcd, and a deliberate misspelling. */
+/**
+ * Names that the documentation may mention although this project does not define them: a variable
+ * of Ongaro's raft.tla, a type in etcd, and a deliberate misspelling.
+ */
 const EXTERNAL_NAMES = ['votesResponded', 'TraceLogger', 'comitIndex']
 
 const quotedIn = (page: string): readonly string[] =>

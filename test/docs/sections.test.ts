@@ -96,7 +96,7 @@ for (const section of [...SECTIONS, 'Safety', 'Timing'])
     )
   })
 
-/** Returns the contents of a page's `region` blocks. */
+/** Returns the source excerpts that a page shows between `<!-- region -->` markers. */
 const blocksOf = (page: string): readonly string[] =>
   [...page.matchAll(/^<!-- region .* -->\n([^]*?)^<!-- \/region -->$/gm)].map(
     ([, text = '']) => text,

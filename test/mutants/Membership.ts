@@ -128,7 +128,10 @@ const votersOnly =
       ? taken(s, [])
       : rule(constants, s, received)
 
-/** A Timeout rule that overlooks committed entries that have not been applied. */
+/**
+ * A faulty Timeout rule that starts an election even if a committed configuration has not been
+ * applied yet.
+ */
 const timeoutBeforeApplying = withAlteredState(
   Timeout,
   (s) => ({ ...s, commitIndex: Math.min(s.commitIndex, s.lastApplied) }),
@@ -223,7 +226,10 @@ const removals: readonly Mutant[] = [
   }),
 ]
 
-/** Builds a vote request for some voter and readdresses it to `j`. */
+/**
+ * A faulty RequestVote rule that can also ask a learner for its vote. It builds the request for a
+ * voter and then changes the destination to `j`.
+ */
 const requestVoteFromLearner: Rule<{ readonly j: ServerId }> = (constants, s, { j }) => {
   const voter = votersOf(configurationOf(constants, s)).find((id) => id !== s.id)
   if (voter === undefined) return none

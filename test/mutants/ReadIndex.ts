@@ -163,7 +163,10 @@ const mapReadResponse = (
     effects.flatMap((effect) => (effect._tag === 'AnswerRead' ? change(effect) : [effect])),
   )
 
-/** Mutants that track read rounds correctly, so only the effects reveal their bugs. */
+/**
+ * Mutants that keep the server's state correct but respond to reads incorrectly. Only the
+ * AnswerRead effects reveal these bugs.
+ */
 export const readResponseMutants: readonly Mutant[] = [
   defineMutant({
     name: 'ReadsAreNotAnswered',

@@ -48,7 +48,8 @@ const extraFaults: Readonly<Record<string, FaultyCore>> = {
   },
   VoteByAnOldEndOfTheLog: { interrupted: ({ log }) => voteWithLog(() => log) },
   VoteByAnEmptyLog: { rules: voteWithLog(({ log }) => (log.entry === null ? emptyLog : log)) },
-  // The mutant of this name records a voter twice, but the core's quorum check ignores duplicates.
+  // The VotesCountedByReply mutant records a voter twice, but the core's quorum check ignores
+  // duplicates. This faulty core also counts them, so that the bug affects elections.
   VotesCountedByReply: {
     rules: {
       BecomeLeader: electedIf((constants, s, votes) =>

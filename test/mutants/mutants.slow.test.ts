@@ -120,7 +120,8 @@ const hasMembershipChanges = ({
 const cluster = ({ name, options }: Mutant): Constants => ({
   ...constantsOf(['s1', 's2', 's3'], {
     ...(hasMembershipChanges(options) && { initialVoters: ['s1', 's2'] }),
-    // A limit of one session makes sessions expire early, but RestoreLastPieceOnly needs two.
+    // Allow only one session, so that sessions expire early. The RestoreLastPieceOnly mutant needs
+    // two sessions to show its bug.
     maxSessions: name === 'RestoreLastPieceOnly' ? 2 : 1,
   }),
   options: { ...noOptions, ...options },
@@ -162,7 +163,10 @@ const intermediateStates = (
   return [...path, after]
 }
 
-/** Runs the correct core and yields the way in which the mutant differs in each state reached. */
+/**
+ * Runs the correct core on random schedules. In each state reached, compares the mutant's rules
+ * with the correct ones and yields the kind of difference.
+ */
 function* differences(mutant: Mutant): Generator<Difference> {
   const constants = cluster(mutant)
   const moves = function* (): Generator<ScheduleStep> {

@@ -89,8 +89,8 @@ const mutantsShownInPages = (): readonly string[] =>
     .flatMap((command) => /^npm run demo -- break (\w+)/.exec(command)?.[1] ?? [])
 
 /**
- * Returns exit code 1 if no check ran or a mutant survived, or else 0. A mutant that only `check`
- * misses does not count as a survivor.
+ * Runs mutation testing. Returns exit code 1 if no check ran or a mutant survived, or else 0. A
+ * mutant that only trace validation (`check`) misses does not count as a survivor.
  */
 export const main = async (args: readonly string[]): Promise<number> => {
   const { values, positionals } = parseArgs({

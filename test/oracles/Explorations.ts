@@ -95,7 +95,10 @@ const explore = async (jar: string, job: OracleTlcJob) => {
   return { ours, tlc }
 }
 
-/** Compares both results with `expected`. They agree only if both match it when formatted. */
+/**
+ * Formats the results of the built-in model checker and TLC with `show`. The comparison passes only
+ * if both equal `expected`.
+ */
 const compare = (
   subject: string,
   expected: string,

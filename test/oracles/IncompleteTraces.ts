@@ -30,7 +30,7 @@ const fullTrace = (seed: number, network?: 'ordered'): OracleTrace => {
   return { header, lines: steps.map(({ line }) => line) }
 }
 
-/** Returns true if the line logs persistent state, which a restart would reveal. */
+/** Returns true if the line logs persistent state: the term, the vote, or log entries. */
 const isDurable = ({ state }: TraceLine): boolean =>
   [state?.currentTerm, state?.votedFor, state?.logTail].some((value) => value !== undefined)
 
@@ -66,7 +66,10 @@ const reorderedTrace = (seed: number): OracleTrace => {
   return { header: { ...header, network: 'ordered' }, lines }
 }
 
-/** Returns a valid and a corrupted trace per kind and seed, plus traces with a false header. */
+/**
+ * Returns a valid and a corrupted trace for each kind of incomplete trace and each seed. Adds
+ * traces whose header wrongly claims that links are ordered or that no lines were lost.
+ */
 export const incompleteTraceCases = (): readonly IncompleteTraceCase[] => {
   const seeds = Array.from({ length: RUNS }, (_, seed) => seed)
   const toCase = (

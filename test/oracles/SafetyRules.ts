@@ -46,7 +46,10 @@ export interface RuleCheckModel {
   readonly depth: number
 }
 
-/** Returns the models that MCKept checks, by name, with their expected counts. */
+/**
+ * Returns the Raft models that MCKept.tla checks against the safety rules, keyed by name, with
+ * their expected state counts.
+ */
 export const ruleCheckModels = (): Readonly<Record<string, RuleCheckModel>> =>
   JSON.parse(readFileSync(`${SAFETY_RULE_MODELS}/kept.json`, 'utf8')) as Readonly<
     Record<string, RuleCheckModel>

@@ -53,8 +53,9 @@ const snapshotOf = (
 }
 
 /**
- * Returns a list with the server's Start line as a TLA+ record, or an empty list if the header
- * declares no initial state for the server. Throws if the declared state is invalid.
+ * Returns a one-element list with the server's Start line, a TLA+ record that gives TraceRaft.tla
+ * the initial state declared in the header. Returns an empty list if none is declared. Throws if
+ * the declared state is invalid.
  */
 export const startLines = (
   header: TraceHeader,

@@ -8,7 +8,7 @@ export interface OracleComparison {
   readonly agrees: boolean
   /** The agreed result, or a description of the disagreement. */
   readonly result: string
-  /** The categories under which the subject is counted in the summary. */
+  /** The categories under which the summary counts this comparison. */
   readonly kinds?: readonly string[]
 }
 

@@ -58,9 +58,9 @@ const commandsOf = (
 type Field = readonly [name: string, value: unknown]
 
 /**
- * Returns an `older` field with the received message if it may have been sent before the trace
- * began. All of the message's fields must be known. Except for PreVote messages, its term must not
- * exceed the sender's initial term.
+ * Returns the `older` field, which tells TraceRaft.tla that the line's received message may have
+ * been sent before the trace began. The field is present only if the message is fully logged and,
+ * except for PreVote messages, its term does not exceed the sender's initial term.
  */
 const olderMessage = (header: TraceHeader, { message }: TraceLine): readonly Field[] => {
   const { inFlight, options = [], initial = {} } = header
@@ -76,8 +76,8 @@ const mayLackSteps = ({ logMayLoseTail }: TraceHeader, line: TraceLine): boolean
   logMayLoseTail === true && namesOf(line).includes('Restart')
 
 /**
- * Returns a `found` field with the recovered term and log tail for a restart that may follow lost
- * lines. Returns no fields for other lines.
+ * Returns the `found` field, which gives TraceRaft.tla the term and log tail recovered in a
+ * restart. The field is present only if the crash may have lost earlier trace lines.
  */
 const lostBefore = (header: TraceHeader, line: TraceLine): readonly Field[] => {
   if (!mayLackSteps(header, line)) return []

@@ -119,7 +119,7 @@ test('persisting a snapshot replaces the entries that it covers and any older ap
       machine: snapshot.machine,
     },
   )
-  // Durable applied state that is newer than the snapshot is kept.
+  // If the disk's state machine is already ahead of the snapshot, the snapshot does not replace it.
   t.deepEqual(
     applyChange({ ...written, lastApplied: 3, commitIndex: 3 }, { snapshot }).machine,
     written.machine,

@@ -264,7 +264,7 @@ test('a new voter may campaign before the joint configuration that adds it is co
   t.not(run(Timeout, aFollower({ currentTerm: 1, log }), {}, constants), null)
 })
 
-// etcd-io/etcd#7280
+// Covers the bug reported in etcd-io/etcd#7280.
 test('with ConfigurationAppliedLate, a server must apply committed configurations before it campaigns', (t) => {
   const constants = constantsOf(['s1', 's2', 's3'], { options: ['ConfigurationAppliedLate'] })
   const log = [configurationEntry(1, stable(['s1', 's2'])), ...entries(1), ...entries(1)]

@@ -221,7 +221,7 @@ export interface ScheduleStep {
   /** The event that the server handled, or null for a restart. */
   readonly event: Event | null
   readonly labels: readonly Label[]
-  /** Empty for a restart. */
+  /** The step's effects. A restart has none. */
   readonly effects: readonly Effect[]
   readonly world: ScheduledCluster
 }
@@ -302,7 +302,7 @@ const eventOf = (
   }
 }
 
-/** Returns the id of the server that the move acts on, or undefined if there is none. */
+/** Returns the ID of the server that a schedule input applies to, or undefined if there is none. */
 const targetOf = (
   move: ScheduleMove,
   event: Event | null,

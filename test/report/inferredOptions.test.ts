@@ -31,7 +31,8 @@ test('simulated runs conform when their options are omitted from the header', as
     t.true(verdict === 'conforms' || isUndetected, `seed ${seed}: ${explanation.slice(0, 500)}`)
     t.false(/: breaks /.test(explanation), `seed ${seed}`)
   }
-  // These simulated runs use no client sessions and are rarely long enough for a catch-up round.
+  // Every option must be inferred at least once, except ClientSessions and CatchUp. These runs use
+  // no sessions and are rarely long enough for a catch-up round.
   t.deepEqual(
     OPTIONS.filter((name) => !seen.has(name) && !['CatchUp', 'ClientSessions'].includes(name)),
     [],

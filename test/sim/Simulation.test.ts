@@ -138,7 +138,10 @@ test('a seed produces a fixed trace on every Node.js version', (t) => {
   )
 })
 
-/** Update these hashes only for an intended change to the core, simulator, or trace format. */
+/**
+ * The expected hashes of the simulated traces. Update them only for an intended change to the core,
+ * simulator, or trace format.
+ */
 const FINGERPRINTS: readonly string[] = ['f2e3d2a657a814cd', '6ed1a13f63be1e81', '7dc0ea5246aff45a']
 
 test('a run with every fault enabled increments every statistic', (t) => {
@@ -251,7 +254,8 @@ test('removed servers depose leaders unless PreVote and CheckQuorum are enabled'
     const disrupted = statsOf(seed, [])
     const { leaders, terms, stepDowns, configurations } = statsOf(seed, ['PreVote', 'CheckQuorum'])
     t.true(disrupted.leaders > 2 * (disrupted.stepDowns + 1), `seed ${seed}`)
-    // Each term has one leader, which stays in office until it is removed from the cluster.
+    // With PreVote and CheckQuorum, each term has one leader, which stays in office until it is
+    // removed from the cluster.
     t.deepEqual({ leaders, terms }, { leaders: stepDowns + 1, terms: stepDowns + 1 })
     t.true(configurations > 0)
   }

@@ -34,14 +34,17 @@ const ownActions = (name: OptionName): readonly BoundName[] =>
 /** The options that have no actions of their own and only modify other actions. */
 export const modifierOptions = OPTIONS.filter((name) => ownActions(name).length === 0)
 
-/** The models in which `pairs.slow.test.ts` checks that the modifier options have an effect. */
+/**
+ * The models in which `pairs.slow.test.ts` checks that each option with no actions of its own
+ * changes the behavior.
+ */
 export const witnesses = Object.keys(listed).filter(
   (model) => model.startsWith('Together') || /^(ConfigurationAppliedLate|JointReads)$/.test(model),
 )
 
 /**
- * Returns the options that take effect in a model. The result relies on `expected.json`, which is
- * safe because `conform` fails if the actions that occur differ from that file.
+ * Returns the options that take effect in a model, based on the actions that `expected.json` says
+ * occur in it. That file is reliable, because `conform` fails if different actions occur.
  */
 const effectiveOptions = (model: string): readonly OptionName[] => {
   const on = enabledOptions(model)

@@ -29,9 +29,9 @@ export const withoutRenumbering = async (
 }
 
 /**
- * Explores a model breadth-first, pairing each state with the state of a twin whose terms are
- * renumbered whenever IsRoundOver holds. The two must have the same steps, and the same states
- * apart from their terms. No new state pairs are added once there are `maxPairs`.
+ * Explores a model breadth-first twice in lockstep: once unchanged, and once with its terms
+ * renumbered whenever IsRoundOver holds. Each pair of corresponding states must allow the same
+ * steps and differ only in terms. Stops adding pairs once there are `maxPairs`.
  *
  * @returns the number of state pairs whose terms differed, or undefined if anything else differed
  */

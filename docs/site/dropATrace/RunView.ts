@@ -40,6 +40,13 @@ const variableList = (recent: RecentHistory, index: number, id: ServerId): VNode
   return h('pre', { class: 'variables', tabindex: 0 }, rows.join('\n'))
 }
 
+const activeMarker = (step: RecentStep): VNode =>
+  h(
+    'span',
+    { class: ['active visually-hidden', { unmatched: step.after === undefined }] },
+    stepLabel(step),
+  )
+
 export const RunView = defineComponent({
   props: {
     recent: { type: Object as PropType<RecentHistory>, required: true },
@@ -107,14 +114,7 @@ export const RunView = defineComponent({
         renderFrame({
           frame: frame.value,
           ...{ selected: selected.value, select },
-          overlay: (id) =>
-            id === step.server
-              ? h(
-                  'span',
-                  { class: ['active visually-hidden', { unmatched: step.after === undefined }] },
-                  stepLabel(step),
-                )
-              : null,
+          overlay: (id) => (id === step.server ? activeMarker(step) : null),
           popover: selected.value === null ? null : popover(selected.value),
         }),
         slider({ index: index.value, last, description: stepLabel(step), go }),

@@ -43,7 +43,10 @@ export interface StoreClusterOptions {
   readonly recordTraces: boolean
   /** Returns a server's overrides of the default configuration. */
   readonly config?: (id: string) => Partial<Config>
-  /** A script to run instead of the store's main.js, then arguments that follow the config path. */
+  /**
+   * A script to run instead of the store's main.js, followed by extra arguments. The script
+   * receives the path of the configuration file before those arguments.
+   */
   readonly program?: readonly [string, ...string[]]
   readonly nodeOptions?: (id: string) => string[]
   /** Called with each chunk of text that a server writes to stdout or stderr, trimmed. */

@@ -24,7 +24,10 @@ const trackingPaths = (directory: string) => ({
   journal: join(directory, 'journal'),
   /** A hard link to the file that was the journal when the directory was last synced. */
   durableJournal: join(`${directory}.synced`, 'journal'),
-  /** A file whose size records an inode's synced length. Changing a file's size is atomic. */
+  /**
+   * Returns the path of a marker file whose size equals the number of synced bytes in the file with
+   * this inode. A size is used because it can be updated atomically.
+   */
   lengthMarker: (inode: number) => join(`${directory}.synced`, String(inode)),
 })
 

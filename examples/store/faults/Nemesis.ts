@@ -91,7 +91,7 @@ const FAULTS: readonly Fault[] = [
       link.delayMs += rng.happens(0.5) ? rng.below(2 * electionTimeoutMs) : 0
     count('network delays')
   },
-  // The two disk faults are counted later, when a server's output shows that they occurred.
+  // Full disks and torn writes are counted only once a server's output shows that they occurred.
   (nemesis, victims) => sendFault(nemesis, victims, 'full'),
   (nemesis, victims) => sendFault(nemesis, victims, 'tear'),
   (nemesis, victims) => {

@@ -15,7 +15,10 @@ import type {
 
 export type RequestResult =
   | ClientResponse
-  /** The request's entry was committed or, if the request needs no entry, the operation started. */
+  /**
+   * The request's entry was committed. For a request that appends no entry, such as a leadership
+   * transfer, this means only that the operation has started.
+   */
   | { readonly _tag: 'Done' }
   /** A linearizable read: the state machine's state at some point during the request. */
   | { readonly _tag: 'Read'; readonly state: Json }

@@ -212,7 +212,7 @@ class Recorder:
         # The commitIndex loaded from disk at a restart, which may be lower than the snapshot's last
         # index. In the paper, commitIndex is volatile.
         self.loaded_commit_index = None
-        self.next_index = 2  # the raw index after the last recorded entry
+        self.next_index = 2  # PySyncObj's index of the next entry to record
         voters = [i for i in self.servers if i not in joining]
         self.trace = raft_trace.Recorder(self.id, self.servers, **HEADER, initialVoters=voters)
         self.outbox = deque()
@@ -328,7 +328,7 @@ class Recorder:
         if raw["type"] == "next_node_idx":
             del messages[0]["term"]  # the response does not carry a term
         if is_partial_chunk(raw):
-            del messages[0]["prevLogIndex"], messages[0]["prevLogTerm"]  # only the leader knows these
+            del messages[0]["prevLogIndex"], messages[0]["prevLogTerm"]  # not in the chunk itself
         *first, last = messages
         for message in first:
             self.trace.record(action="Handle" + message["type"], message=message)
@@ -351,7 +351,7 @@ def save_changes(server, entries):
 
 
 def action_for(raw):
-    """Returns the action, with its arguments, that made a leader append an entry."""
+    """Returns the action that appended an entry. Only a membership change has an argument."""
     command = raw[0]
     if command[0] != MEMBERSHIP:
         return {"action": "ClientRequest"}
@@ -374,7 +374,7 @@ HEADER = {
         "AppendEntries.nextIndex",  # the leader advances nextIndex optimistically
         "TakeSnapshot.snapshot",  # more entries can be applied while a snapshot is written
         "ApplyEntry.snapshot",
-        "AppendEntriesResponse.success",  # a compacted prevLogIndex is rejected
+        "AppendEntriesResponse.success",  # rejects a request whose prevLogIndex is compacted
         "Server.commitIndex",  # commitIndex is persisted
     ],
 }
@@ -403,7 +403,7 @@ def record(joining=()):
             load_snapshot(server)
             recorders[server] = Recorder(server, joining)
         if server in recorders:
-            recorders[server].record_pending(server)  # steps triggered by other threads
+            recorders[server].record_pending(server)  # record steps that other threads triggered
         original(server, *args)
         if server in recorders:
             recorders[server].record_pending(server)

@@ -164,10 +164,10 @@ impl Recorder {
         let mut line = json!({});
         if let Some(mut encoded) = self.encode_message(node, &received, true).filter(|_| is_recorded && handled.is_ok()) {
             let omitted: &[&str] = match received.get_msg_type() {
-                // Only the leader knows which log position a heartbeat corresponds to.
+                // A heartbeat carries no log position, so the recipient cannot record these fields.
                 MessageType::MsgHeartbeat => &["prevLogIndex", "prevLogTerm"],
-                // Index 0 is ambiguous, because a response to a request from an earlier term also
-                // has that index.
+                // A response with index 0 may be a success or a rejection of a request from an
+                // earlier term, so leave its outcome unrecorded.
                 MessageType::MsgAppendResponse if received.index == 0 => &["success", "matchIndex"],
                 _ => &[],
             };
@@ -177,8 +177,8 @@ impl Recorder {
             line = json!({"action": format!("Handle{}", encoded["type"].as_str().expect("message should have a type")), "message": encoded});
         }
         if received.get_msg_type() == MessageType::MsgSnapshot {
-            // Record the state and the response on separate lines, so that accepting the response's
-            // deviation cannot hide an error in the state.
+            // The response deviates from the paper, and the checker is told to accept that. Record
+            // the state on a separate line, so that an error in it is not accepted too.
             self.record_step(node, line.clone(), &[], None);
         }
         self.record_step(node, line, queued_since(node, before), Some(&received));
@@ -213,8 +213,8 @@ impl Recorder {
         self.record_step(node, json!({}), &[], None);
     }
 
-    /// Updates the applied index. A new configuration means that the next membership change has
-    /// been applied, even if the library has not advanced its own applied index yet.
+    /// Updates `self.applied`. The library's applied index can lag, so if the configuration has
+    /// changed, this also counts the next membership change entry as applied.
     fn update_applied<T: Storage>(&mut self, node: &RawNode<T>) {
         let now = configuration(&node.raft.prs().conf().to_conf_state());
         self.applied = self.applied.max(node.raft.raft_log.applied());

@@ -26,6 +26,7 @@ public class Runner {
 
   /**
    * Describes each place where {@code got} differs from {@code expected}, allowing extra fields.
+   * Fields in {@code IGNORED} are skipped.
    */
   static Stream<String> differences(JsonElement expected, JsonElement got, String path) {
     if (expected instanceof JsonObject a && got instanceof JsonObject b)

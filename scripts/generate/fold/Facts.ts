@@ -76,9 +76,9 @@ const casesOf = (value: SyntaxNode): readonly SyntaxNode[] =>
     : [value]
 
 /**
- * Records the possible values of an expression for a name.
+ * Adds each value that the expression `value` can have to the possible values of `name`.
  *
- * @param parameters the names that the value may use and still count as constant
+ * @param parameters the names that `value` may use and still count as constant
  */
 export const recordValue = (
   specification: FoldInput,
@@ -88,12 +88,15 @@ export const recordValue = (
   parameters: readonly string[] = [],
 ): void => {
   for (const one of casesOf(value))
-    // `@` is the previous value, which is already recorded.
+    // In an EXCEPT update, `@` is the previous value, so it adds no new possible value.
     if (one.tokens !== '@')
       addFact(facts, name, isStateIndependent(specification, one, parameters) ? one : null)
 }
 
-/** Records the values that `name' = assigned` gives a variable that is indexed by server `i`. */
+/**
+ * Adds the per-server values that `name' = assigned` can store to the possible values of the
+ * variable `name`.
+ */
 export const recordAssignment = (
   specification: FoldInput,
   facts: Facts,

@@ -74,8 +74,8 @@ const define = (name: string, scope: Scope): FoldedDefinition | undefined => {
     return value === undefined ? [] : [[one, value] as const]
   })
   const body = fold(before, { ...scope, names: new Map(known) })
-  // Never inline a record, a union (which would need parentheses), or a call like `F(i, x[i])`,
-  // whose name explains its argument.
+  // Never inline a record or a union, which would need parentheses. Also keep a definition whose
+  // body is a call like `F(i, x[i])`, because its name is clearer than the call.
   const neverInline =
     body.type === 'record_literal' ||
     body.children[1]?.type === 'cup' ||

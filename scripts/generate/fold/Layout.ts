@@ -22,7 +22,10 @@ const gapsIn = (line = ''): readonly Gap[] =>
 const sameIn = (line: string | undefined, { end, symbol }: Gap): Gap | undefined =>
   gapsIn(line).find((gap) => gap.end === end && gap.symbol === symbol)
 
-/** Returns true for a continuation line that is indented past the column and must move with it. */
+/**
+ * Returns true if a line's text starts to the right of an aligned symbol. Such a line continues the
+ * previous one, so it must shift when the symbol does.
+ */
 const isContinuation = (line: string, { end }: Gap): boolean => line.search(/\S/) > end
 
 /** Removes the excess padding from the aligned column that starts on line `from`. */

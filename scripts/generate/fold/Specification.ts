@@ -30,7 +30,10 @@ const MODULES: Readonly<Record<string, readonly string[]>> = {
   MCSafety: ['spec/models/MCSafety.tla'],
 }
 
-/** Returns the known constants. Without membership changes, every server is a voter. */
+/**
+ * Returns the values of the TLA+ constants that `options` determines. Without membership changes,
+ * these include InitialVoters, because every server is a voter.
+ */
 const givenWith = (options: readonly string[]): ReadonlyMap<string, string> => {
   const set = `{ ${options.map((one) => `"${one}"`).join(' , ')} }`.replace('  ', ' ')
   const changes = options.includes('JointConsensus') || options.includes('SingleServerChanges')

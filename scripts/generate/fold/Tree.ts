@@ -135,7 +135,8 @@ type ColumnMap = (column: number) => number
 
 const show = (node: SyntaxNode, column: number, around: ColumnMap): string => {
   if (node.children.length === 0) return node.tokens
-  // A line that is indented less than this node moves with the enclosing node.
+  // Shift each continuation line as far as this node has moved. A line that starts to the left of
+  // this node shifts with the enclosing node instead.
   const moved: ColumnMap = (from) =>
     from >= node.column ? from - node.column + column : around(from)
   let text = ''

@@ -4,7 +4,10 @@ import { applyIdentity } from './Identities.ts'
 
 /** Facts about the core that the caller supplies, expressed as TypeScript source text. */
 export interface CoreAssumptions {
-  /** Maps each constant field to its value, which may be undefined if the field is never read. */
+  /**
+   * Maps each field to remove to the source text of its constant value. The value may be undefined
+   * if the field is never read.
+   */
   readonly fields: ReadonlyMap<string, string | undefined>
   /** Maps a function name to a callback that turns a call's arguments into replacement text. */
   readonly calls: Readonly<Record<string, (args: readonly string[]) => string>>

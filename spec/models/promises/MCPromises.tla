@@ -145,7 +145,7 @@ BecomeLeader(i, t) ==
   /\ MayAdoptTerm(i, t)
   /\ UNCHANGED <<log, commitIndex, votes, acknowledged, leaderCommit>>
 
-\* Leader i changes the log of term t, and its own log along with it.
+\* Server i, the leader of term t, sets both its own log and leaderLog[t] to a new log.
 CreateEntries(i, t) ==
   /\ <<t, i>> \in leaders
   /\ \E a \in Logs \ {leaderLog[t]} : /\ leaderLog' = [leaderLog EXCEPT ![t] = a]

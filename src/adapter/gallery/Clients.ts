@@ -40,7 +40,10 @@ const readConfirmation = async (c: GalleryCluster): Promise<AdapterEnvelope> => 
 /** Returns true if s1 serves a new read when it receives the stale response `old`. */
 const servesReadOn = async (c: GalleryCluster, old: AdapterEnvelope): Promise<boolean> => {
   await perform(c, 's1', 'BeginReadRound')
-  assume(stateField(c, 's1', 'readIndex') > 0, 's1 does not wait for a read round')
+  assume(
+    stateField(c, 's1', 'readIndex') > 0,
+    'the test needs a pending read, but s1 did not wait for a read round',
+  )
   await deliver(c, old)
   return isLeader(c, 's1') && stateField(c, 's1', 'readIndex') === 0
 }
@@ -112,7 +115,10 @@ export const clientBugs: readonly GalleryBug[] = [
     optionSets: [['CheckQuorum', 'LeadershipTransfer', 'ReadIndex', 'LeaseRead']],
     run: async (c) => {
       await mustDeliver(c, await readConfirmation(c))
-      assume(stateField(c, 's1', 'leaseWindow') === 'Open', 's1 does not acquire a lease')
+      assume(
+        stateField(c, 's1', 'leaseWindow') === 'Open',
+        'the test needs an open lease, but s1 did not acquire one',
+      )
       await timeoutNowRequest(c)
       return stateField(c, 's1', 'leaseWindow') === 'Open'
     },

@@ -49,7 +49,10 @@ import {
 export const startRivalElections = async (c: GalleryCluster): Promise<AdapterEnvelope> => {
   await campaign(c, 's1', 's2')
   await campaign(c, 's3', 's2')
-  assume(termOf(c, 's1') === termOf(c, 's3'), 's1 and s3 do not become candidates in the same term')
+  assume(
+    termOf(c, 's1') === termOf(c, 's3'),
+    'the test needs two candidates in the same term, but s1 and s3 have different terms',
+  )
   return obtainVote(c, 's1', 's2')
 }
 
@@ -100,9 +103,18 @@ export const electionBugs: readonly GalleryBug[] = [
       const later = responses.find((envelope) => messageField(envelope, 'term') > termOf(c, 's1'))
       const reply = await tryInput(
         c,
-        deliveryOf(c, later ?? abortRun('s3 does not send its term to the stale leader')),
+        deliveryOf(
+          c,
+          later ??
+            abortRun(
+              'the test needs a response with a higher term, but s3 sent none to the stale leader',
+            ),
+        ),
       )
-      assume(!('lost' in reply), 's1 drops the response')
+      assume(
+        !('lost' in reply),
+        'the test needs s1 to process the response with a higher term, but s1 dropped it',
+      )
       return isLeader(c, 's1')
     },
   },
@@ -148,7 +160,10 @@ export const electionBugs: readonly GalleryBug[] = [
       await campaign(c, 's1', 's3')
       const old = await obtainVote(c, 's1', 's2')
       await campaign(c, 's1', 's3')
-      assume(termOf(c, 's1') > termOf(c, 's2'), 's1 does not start a second election')
+      assume(
+        termOf(c, 's1') > termOf(c, 's2'),
+        'the test needs a second election in a later term, but s1 did not start one',
+      )
       await deliver(c, old)
       return isLeader(c, 's1')
     },
@@ -164,7 +179,10 @@ export const electionBugs: readonly GalleryBug[] = [
       await campaign(c, 's1', 's2', 's3')
       const only = await obtainVote(c, 's1', 's2')
       await mustDeliver(c, only)
-      assume(!isLeader(c, 's1'), 's1 becomes leader with two votes out of five')
+      assume(
+        !isLeader(c, 's1'),
+        'the test needs s1 to remain a candidate, but it became leader with two votes out of five',
+      )
       await deliver(c, only)
       return isLeader(c, 's1')
     },
@@ -252,7 +270,10 @@ export const electionBugs: readonly GalleryBug[] = [
       await campaign(c, 's1', 's2')
       await timeOut(c, 's3')
       const reply = await tryInput(c, deliveryOf(c, await voteRequest(c, 's3', 's1')))
-      assume(!('lost' in reply), 's1 drops the request')
+      assume(
+        !('lost' in reply),
+        'the test needs s1 to process the pre-vote request, but s1 dropped it',
+      )
       return !('sent' in reply) || reply.sent.length === 0
     },
   },
@@ -294,7 +315,7 @@ export const electionBugs: readonly GalleryBug[] = [
       await startTransfer(c)
       assume(
         stateField(c, 's1', 'transferTarget') === 's2',
-        's1 does not keep the leadership transfer pending while s2 catches up',
+        'the test needs a pending leadership transfer while s2 catches up, but s1 did not keep it pending',
       )
       return appends(c, command(c, 's1'))
     },

@@ -102,9 +102,13 @@ const startCluster = async (
     if (excludedOption)
       assume(
         !options.includes(excludedOption),
-        `the run does not apply when ${excludedOption} is enabled`,
+        `the test needs ${excludedOption} to be disabled, but the adapter enables it`,
       )
-    if (needs) assume(can.includes(needs), `the adapter does not list "${needs}" in "can"`)
+    if (needs)
+      assume(
+        can.includes(needs),
+        `the test needs the "${needs}" capability, but the adapter does not list it in "can"`,
+      )
     for (const action of requiredAutomaticActions(wanted))
       assume(
         does.includes(action),

@@ -29,7 +29,10 @@ export interface GalleryCluster extends Pick<ReadyResponse, 'does' | 'can'> {
   readonly inputs: AdapterInput[]
   /** The reply to each server's most recent step. */
   readonly latest: Map<ServerId, StepResponse>
-  /** Servers that are not asked to complete their pending writes or to apply committed entries. */
+  /**
+   * Servers that simulate a slow disk and state machine. After a step, other servers are asked to
+   * complete their pending writes and apply their committed entries, but these are not.
+   */
   readonly slow: Set<ServerId>
 }
 
@@ -47,7 +50,9 @@ export const assume = (holds: boolean, otherwise: string): void => {
 }
 
 const required = <A>(value: A | undefined, description: string): A =>
-  value === undefined ? abortRun(`the adapter does not report ${description}`) : value
+  value === undefined
+    ? abortRun(`the test needs ${description}, but the adapter does not report it`)
+    : value
 
 export const stateOf = (c: GalleryCluster, s: ServerId): ObservedState =>
   c.latest.get(s)?.state ?? {}
@@ -132,7 +137,10 @@ const pendingAction = (c: GalleryCluster, s: ServerId): ActionName | undefined =
  */
 export const tryInput = async (c: GalleryCluster, input: AdapterInput): Promise<InputReply> => {
   const { server } = input
-  assume(c.inputs.push(input) <= MAX_INPUTS, `the run does not finish within ${MAX_INPUTS} inputs`)
+  assume(
+    c.inputs.push(input) <= MAX_INPUTS,
+    `the test needs to finish within ${MAX_INPUTS} inputs, but the run took more`,
+  )
   const reply = await c.ask(input)
   if (!('state' in reply)) return reply
   const sent = reply.sent.map((one) => ({ ...one, message: { ...one.message, source: server } }))
@@ -153,7 +161,9 @@ export const requireInput = async (
   const reply = await tryInput(c, input)
   if ('sent' in reply) return reply.sent
   const why = 'lost' in reply ? reply.lost : reply.refused
-  return abortRun(`${input.server} does not accept ${input.action}: ${why}`)
+  return abortRun(
+    `the test needs ${input.server} to accept ${input.action}, but it did not: ${why}`,
+  )
 }
 
 /** Has a server take an action and returns its outgoing messages. Aborts the run if it does not. */

@@ -76,14 +76,19 @@ export const startChange = async (
   action: Change,
   j: ServerId,
 ): Promise<Index> => {
-  assume(await acceptsChange(c, 's1', action, j), 's1 does not accept the membership change')
+  assume(
+    await acceptsChange(c, 's1', action, j),
+    'the test needs a membership change, but s1 did not accept it',
+  )
   return lastIndexOf(c, 's1')
 }
 
 export const isJoint = ({ newVoters = [] }: ObservedConfiguration): boolean => newVoters.length > 0
 
 export const hasVoter = ({ voters }: ObservedConfiguration, s: ServerId): boolean =>
-  (voters ?? abortRun('the adapter does not report the voters')).includes(s)
+  (voters ?? abortRun('the test needs the voters, but the adapter does not report them')).includes(
+    s,
+  )
 
 /** Has leader s1 append a configuration that excludes s1, without replicating that entry. */
 const removeLeader = async (c: GalleryCluster): Promise<void> => {
@@ -173,7 +178,7 @@ export const membershipBugs: readonly GalleryBug[] = [
       await replicate(c, 's1', 's2')
       assume(
         stateField(c, 's2', 'lastApplied') < index && index <= commitIndexOf(c, 's2'),
-        's2 applies entries as soon as they are committed',
+        'the test needs a committed but unapplied membership change, but s2 has either not committed it or already applied it',
       )
       return timeOut(c, 's2')
     },
@@ -273,7 +278,10 @@ export const membershipBugs: readonly GalleryBug[] = [
       await replicateChange(c, 'RemoveServer', 's3')
       await elect(c, 's2', 's1')
       const index = await proposeAndReplicate(c, 's2', 's1')
-      assume(commitIndexOf(c, 's2') >= index, 's2 does not commit an entry that s1 acknowledged')
+      assume(
+        commitIndexOf(c, 's2') >= index,
+        'the test needs s2 to commit an entry that s1 acknowledged, but s2 did not',
+      )
       return isJoint(configurationOf(c, 's2'))
     },
   },
@@ -335,7 +343,10 @@ export const membershipBugs: readonly GalleryBug[] = [
     servers: 2,
     run: async (c) => {
       await removeLeader(c)
-      assume(commitIndexOf(c, 's1') < lastIndexOf(c, 's1'), 's1 commits its own removal without s2')
+      assume(
+        commitIndexOf(c, 's1') < lastIndexOf(c, 's1'),
+        'the test needs the removal of s1 to stay uncommitted, but s1 committed it without s2',
+      )
       await perform(c, 's1', 'Restart')
       return !(await timeOut(c, 's1'))
     },
@@ -352,7 +363,10 @@ export const membershipBugs: readonly GalleryBug[] = [
       await removeLeader(c)
       const index = lastIndexOf(c, 's1')
       await perform(c, 's1', 'Restart')
-      assume(lastIndexOf(c, 's1') === index, 's1 loses the entry for its removal when it restarts')
+      assume(
+        lastIndexOf(c, 's1') === index,
+        'the test needs s1 to keep the entry for its removal, but s1 lost it in a restart',
+      )
       return winsWithVoteOf(c, 's1', 's2')
     },
   },
@@ -369,7 +383,7 @@ export const membershipBugs: readonly GalleryBug[] = [
       await replicateChange(c, 'AddServer', 's3')
       await campaign(c, 's2', 's1')
       const reply = await tryInput(c, deliveryOf(c, await voteRequest(c, 's2', 's3')))
-      assume(!('lost' in reply), 's3 drops the request')
+      assume(!('lost' in reply), 'the test needs s3 to process the vote request, but s3 dropped it')
       return !('sent' in reply && reply.sent.some(isGrant))
     },
   },
@@ -390,7 +404,7 @@ export const membershipBugs: readonly GalleryBug[] = [
       }
       assume(
         matchIndexOf(c, 's1', 's3') === 0,
-        's1 keeps the matchIndex of a removed server, so that server must not rejoin with an empty log',
+        'the test needs matchIndex to be reset when a server rejoins, but s1 keeps the matchIndex of a removed server',
       )
       await deliver(c, old)
       return matchIndexOf(c, 's1', 's3') > 0

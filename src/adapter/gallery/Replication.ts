@@ -76,7 +76,7 @@ const requestPastLogEnd = async (c: GalleryCluster): Promise<AdapterEnvelope> =>
 
 const rejectionOf = async (c: GalleryCluster, request: AdapterEnvelope): Promise<AdapterEnvelope> =>
   (await mustDeliver(c, request)).find(({ message }) => message.success === false) ??
-  abortRun('s3 does not reject the request')
+  abortRun('the test needs a rejection from s3, but s3 did not reject the request')
 
 const resendsMatchedEntries = (c: GalleryCluster, leader: ServerId): boolean =>
   (stateField(c, leader, 'nextIndex')['s3'] ?? Infinity) <= matchIndexOf(c, leader, 's3')
@@ -92,7 +92,7 @@ const reelectWithOldEntry = async (c: GalleryCluster): Promise<Index> => {
   await requestVotes(c, 's3', 's1')
   assume(
     !isLeader(c, 's1') && lastIndexOf(c, 's1') === index,
-    's1 does not step down with its log intact',
+    'the test needs s1 to step down with its log intact, but s1 stayed leader or its log changed',
   )
   await elect(c, 's1', 's2')
   return index
@@ -120,7 +120,10 @@ export const replicationBugs: readonly GalleryBug[] = [
     run: async (c) => {
       const shared = await divergeLogs(c)
       const responses = await mustDeliver(c, await requestWithEntry(c, 's2', 's1', shared + 1))
-      assume(responses.some(isSuccess), 's1 does not accept the entries')
+      assume(
+        responses.some(isSuccess),
+        'the test needs s1 to accept the new leader’s entries, but s1 did not acknowledge them',
+      )
       return lastTermOf(c, 's1') < termOf(c, 's2')
     },
   },
@@ -189,7 +192,10 @@ export const replicationBugs: readonly GalleryBug[] = [
     symptom: 'a new leader with a lower commitIndex lowers a follower’s commitIndex',
     run: async (c) => {
       const index = await failOverAfterCommit(c)
-      assume(commitIndexOf(c, 's1') === index, 's1 does not commit an entry that s2 acknowledged')
+      assume(
+        commitIndexOf(c, 's1') === index,
+        'the test needs s1 to commit an entry that s2 acknowledged, but s1 did not',
+      )
       await ackOfEntry(c, 's2', 's1', index)
       return commitIndexOf(c, 's1') < index
     },
@@ -205,7 +211,10 @@ export const replicationBugs: readonly GalleryBug[] = [
       const shared = await bootstrap(c)
       const index = await proposeAndReplicate(c, 's1', 's2')
       await ackOfEntry(c, 's1', 's3', index)
-      assume(commitIndexOf(c, 's3') === index, 's3 does not commit the entries that it receives')
+      assume(
+        commitIndexOf(c, 's3') === index,
+        'the test needs s3 to commit the entries that it received, but s3 did not',
+      )
       await proposeAndReplicate(c, 's1', 's2')
       await deliverHigherCommit(c, ['s1', 's3'], shared)
       return commitIndexOf(c, 's3') < index
@@ -234,7 +243,8 @@ export const replicationBugs: readonly GalleryBug[] = [
     symptom: 'a delayed rejection lowers nextIndex to matchIndex or below',
     run: async (c) => {
       await bootstrap(c)
-      // A leader that pipelines requests gets rejections when its first request is overtaken.
+      // First, test a leader that pipelines requests. Deliver its first request after the later
+      // ones, so that s3 rejects those, and deliver the rejections after the acknowledgment.
       const first = await requestWithEntry(c, 's1', 's3', await propose(c, 's1'))
       await propose(c, 's1', 2)
       for (const request of [...intercept(c, ({ message }) => message.dest === 's3'), first])
@@ -242,7 +252,8 @@ export const replicationBugs: readonly GalleryBug[] = [
       for (const response of intercept(c, ({ message }) => message.source === 's3').toReversed())
         await deliver(c, response)
       if (resendsMatchedEntries(c, 's1')) return true
-      // Without pipelining, a new leader still gets a rejection from a lagging follower.
+      // A leader that does not pipeline gets no rejection above, so also test a new leader whose
+      // request is rejected by a lagging follower.
       const rejection = await rejectionOf(c, await requestPastLogEnd(c))
       await replicate(c, 's2', 's3')
       await deliver(c, rejection)
@@ -305,11 +316,14 @@ export const replicationBugs: readonly GalleryBug[] = [
       const index = await reelectWithOldEntry(c)
       await mustDeliver(c, shortenRequest(c, await requestWithEntry(c, 's1', 's2', index), index))
       const response = await ackOfEntry(c, 's1', 's2', index)
-      assume(lastIndexOf(c, 's2') === index, 's2 also receives an entry from the new term')
+      assume(
+        lastIndexOf(c, 's2') === index,
+        'the test needs the log of s2 to end with the old term’s entry, but it ends at another index',
+      )
       await mustDeliver(c, response)
       assume(
         commitIndexOf(c, 's1') <= index,
-        's1 treats the response as acknowledging a longer request',
+        'the test needs s1 to count only the entries that s2 received, but s1 committed later entries too',
       )
       return commitIndexOf(c, 's1') === index
     },

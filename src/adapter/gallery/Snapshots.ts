@@ -50,7 +50,7 @@ const compact = async (c: GalleryCluster, s: ServerId): Promise<Index> => {
   await perform(c, s, 'TakeSnapshot')
   assume(
     snapshotIndexOf(c, s) === commitIndexOf(c, s),
-    `the snapshot of ${s} does not end at its commitIndex`,
+    `the test needs a snapshot that ends at commitIndex, but the snapshot of ${s} ends elsewhere`,
   )
   intercept(c)
   return snapshotIndexOf(c, s)
@@ -106,7 +106,10 @@ const overtakeSnapshot = async (c: GalleryCluster): Promise<AdapterEnvelope> => 
   await compact(c, 's1')
   const chunk = await lastChunk(c, 's1', 's3')
   for (const request of late) await deliver(c, request)
-  assume(lastIndexOf(c, 's3') === index, 's3 does not accept the delayed requests')
+  assume(
+    lastIndexOf(c, 's3') === index,
+    'the test needs s3 to append the delayed entries, but s3 did not',
+  )
   return chunk
 }
 
@@ -252,10 +255,8 @@ export const snapshotBugs: readonly GalleryBug[] = [
       await bootstrap(c)
       await compactPastFollower(c)
       const chunk = await firstChunk(c, 's1', 's3')
-      const [first = abortRun('s3 does not respond to a snapshot chunk')] = await mustDeliver(
-        c,
-        chunk,
-      )
+      const [first = abortRun('the test needs a response to a snapshot chunk, but s3 sent none')] =
+        await mustDeliver(c, chunk)
       return (await deliver(c, chunk)).some(
         (envelope) => messageField(envelope, 'offset') > messageField(first, 'offset'),
       )
@@ -273,7 +274,10 @@ export const snapshotBugs: readonly GalleryBug[] = [
       await bootstrap(c)
       const index = await compactPastFollower(c)
       const old = await lastChunk(c, 's1', 's3')
-      assume(messageField(old, 'offset') > 0, 'the snapshot fits in one chunk')
+      assume(
+        messageField(old, 'offset') > 0,
+        'the test needs a snapshot with several chunks, but s1 sent it in one',
+      )
       await compactPastFollower(c)
       await lastChunk(c, 's1', 's3')
       await deliver(c, old)
@@ -291,11 +295,8 @@ export const snapshotBugs: readonly GalleryBug[] = [
     run: async (c) => {
       await bootstrap(c)
       const index = await compactPastFollower(c)
-      const [response = abortRun('s3 does not respond to a snapshot')] = await install(
-        c,
-        's1',
-        's3',
-      )
+      const [response = abortRun('the test needs a response to the snapshot, but s3 sent none')] =
+        await install(c, 's1', 's3')
       await compactPastFollower(c)
       await mustDeliver(c, response)
       return (
@@ -351,7 +352,7 @@ export const snapshotBugs: readonly GalleryBug[] = [
       await compact(c, 's1')
       assume(
         !hasVoter(configurationOf(c, 's1'), 's5'),
-        's1 does not complete the membership change',
+        'the test needs a completed membership change, but s1 still lists s5 as a voter',
       )
       await install(c, 's1', 's3')
       return hasVoter(configurationOf(c, 's3'), 's5')

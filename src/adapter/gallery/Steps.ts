@@ -53,7 +53,8 @@ export const interceptLatest = (
       hasType(type, envelope) &&
       envelope.message.source === source &&
       envelope.message.dest === dest,
-  ).at(-1) ?? abortRun(`${source} does not send ${type} to ${dest}`)
+  ).at(-1) ??
+  abortRun(`the test needs ${source} to send ${type} to ${dest}, but ${source} sent none`)
 
 /**
  * Makes a server step down and forget any leader contact, so that it can take part in an election.
@@ -84,7 +85,7 @@ export const timeOut = async (c: GalleryCluster, server: ServerId): Promise<bool
   const role = stateField(c, server, 'role')
   assume(
     role !== 'Candidate' || !c.options.includes('PreVote'),
-    `${server} skips the pre-vote phase`,
+    `the test needs a pre-vote phase, but ${server} skipped it`,
   )
   return role !== 'Follower'
 }
@@ -119,7 +120,7 @@ export const obtainVote = async (
   voter: ServerId,
 ): Promise<AdapterEnvelope> =>
   (await deliverVoteRequest(c, await voteRequest(c, s, voter))).find(isGrant) ??
-  abortRun(`${voter} does not vote for ${s}`)
+  abortRun(`the test needs a vote for ${s}, but ${voter} did not grant one`)
 
 /** Requests a vote from each voter in turn, until the role of `s` changes. */
 export const requestVotes = async (
@@ -146,7 +147,7 @@ export const campaign = async (
     if (stateField(c, s, 'role') === 'PreCandidate') await requestVotes(c, s, ...helpers)
     if (stateField(c, s, 'role') === 'Candidate') return
   }
-  abortRun(`${s} does not become a candidate`)
+  abortRun(`the test needs ${s} to become a candidate, but it did not`)
 }
 
 /** Drops all in-flight messages and elects `s` with votes from `voters`. */
@@ -161,7 +162,9 @@ export const elect = async (
     await requestVotes(c, s, ...voters)
     if (isLeader(c, s)) return
   }
-  abortRun(`${s} is not elected by ${voters.join(' and ')}`)
+  abortRun(
+    `the test needs ${s} to be elected by ${voters.join(' and ')}, but it did not become leader`,
+  )
 }
 
 /** Returns a client request with a command that is unique within the run. */
@@ -183,7 +186,7 @@ export const propose = async (c: GalleryCluster, leader: ServerId, count = 1): P
   for (let k = 0; k < count; k++)
     assume(
       isLeader(c, leader) && (await appends(c, command(c, leader))),
-      `${leader} does not accept a command`,
+      `the test needs ${leader} to append a command as leader, but it did not`,
     )
   return lastIndexOf(c, leader)
 }
@@ -197,7 +200,10 @@ export const sendHeartbeat = async (
   server: ServerId,
   j: ServerId,
 ): Promise<void> => {
-  assume(isLeader(c, server), `${server} is no longer the leader`)
+  assume(
+    isLeader(c, server),
+    `the test needs a heartbeat from ${server}, but ${server} is no longer the leader`,
+  )
   if (c.does.includes('AppendEntries')) {
     const sent = await perform(c, server, 'AppendEntries')
     intercept(c, (envelope) => sent.includes(envelope) && envelope.message.dest !== j)
@@ -245,7 +251,9 @@ export const exchangeUntil = async (
     if (wanted !== undefined) return wanted
     await sendHeartbeat(c, leader, peer)
   }
-  return abortRun(`no ${description} is sent between ${leader} and ${peer}`)
+  return abortRun(
+    `the test needs one ${description} between ${leader} and ${peer}, but none was sent`,
+  )
 }
 
 /** Returns an undelivered AppendEntries request that carries the entry at `index` to `peer`. */
@@ -322,7 +330,7 @@ export const replicate = async (
 ): Promise<void> => {
   assume(
     await catchUp(c, leader, ...peers),
-    `${leader} does not replicate its log to ${peers.join(' and ')}`,
+    `the test needs ${peers.join(' and ')} to catch up with ${leader}, but replication did not finish`,
   )
   intercept(c)
 }
@@ -344,7 +352,7 @@ export const bootstrap = async (c: GalleryCluster): Promise<Index> => {
   const index = await proposeAndReplicate(c, 's1', ...c.voters.slice(1))
   assume(
     (stateOf(c, 's1').commitIndex ?? index) >= index,
-    's1 does not commit a fully replicated entry',
+    'the test needs s1 to commit a fully replicated entry, but s1 did not',
   )
   return index
 }

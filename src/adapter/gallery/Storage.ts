@@ -42,7 +42,10 @@ const acknowledgesUnwritten = async (
   c.slow.add(dest)
   const responses = await mustDeliver(c, request)
   const durable = stateField(c, dest, 'durableIndex')
-  assume(durable < lastIndexOf(c, dest), `${dest} completes its writes immediately`)
+  assume(
+    durable < lastIndexOf(c, dest),
+    `the test needs a pending write, but ${dest} made the entries durable immediately`,
+  )
   return responses.some(
     (envelope) => isSuccess(envelope) && messageField(envelope, 'matchIndex') > durable,
   )
@@ -103,7 +106,10 @@ export const storageBugs: readonly GalleryBug[] = [
     run: async (c) => {
       await bootstrap(c)
       const index = await propose(c, 's1')
-      assume(await commitsWith(c, 's2'), 's1 does not commit an entry that s2 acknowledged')
+      assume(
+        await commitsWith(c, 's2'),
+        'the test needs s1 to commit an entry that s2 acknowledged, but s1 did not',
+      )
       await perform(c, 's1', 'Restart')
       return lastIndexOf(c, 's1') < index
     },
@@ -120,7 +126,7 @@ export const storageBugs: readonly GalleryBug[] = [
       await replicate(c, 's1', 's2')
       assume(
         stateField(c, 's2', 'lastApplied') >= index,
-        's2 does not reapply its log after a restart',
+        'the test needs lastApplied to catch up after a restart, but s2 did not reapply its log',
       )
       return lastExecuted(c, 's2') !== lastExecuted(c, 's1')
     },

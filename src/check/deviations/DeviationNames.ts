@@ -124,7 +124,8 @@ const refinedKind = (
   )
     return `${reason.type}.Refused`
   if (kind === 'PreVoteResponse.voteGranted') {
-    // Check only the branch that got furthest, because one disjunct of UpToDate is always false.
+    // Decide whether the pre-vote was denied because the candidate's log is out of date. Look only
+    // at the branch that got furthest, because UpToDate has a false disjunct even when it holds.
     const isOutOfDate = reason.because[0]?.text.includes('m.lastLog') === true
     return isOutOfDate ? 'PreVoteResponse.UpToDate' : kind
   }

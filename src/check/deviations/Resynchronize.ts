@@ -253,7 +253,10 @@ const snapshotFromLine = (
 interface ClosestStep {
   readonly before: ServerView
   readonly view: ServerView
-  /** The full log after that step. The recorded log is stale if several states were possible. */
+  /**
+   * The full log after the closest valid step. The log that the checker recorded for the server is
+   * stale if several states were possible.
+   */
   readonly fullLog?: SequenceValue | undefined
 }
 

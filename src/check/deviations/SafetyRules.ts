@@ -116,7 +116,8 @@ const voteForUpToDate: SafetyRule = (checkerState, step) => {
     [lastLogTerm, lastLogIndex],
     logEndOf(logs.before),
   ]
-  // The server may have truncated its log before voting. KeepsAcknowledged checks the truncation.
+  // Also compare with the log after the step, because the server may have truncated its log before
+  // voting. The KeepsAcknowledged rule checks whether that truncation was safe.
   return isUpToDate(theirs, own) || isUpToDate(theirs, logEndOf(logs.after))
     ? 'holds'
     : {
@@ -212,7 +213,10 @@ const fromALeader: SafetyRule = (checkerState, step) => {
       }
 }
 
-/** A server keeps the entries that it acknowledged, unless its current term's leader lacks them. */
+/**
+ * A server never removes an entry that it acknowledged, unless the leader of its current term lacks
+ * that entry.
+ */
 const keepsAcknowledged: SafetyRule = (checkerState, step) => {
   const { at, server, after, logs } = step
   const kept = commonLength(logs.before, logs.after)
@@ -229,8 +233,9 @@ const keepsAcknowledged: SafetyRule = (checkerState, step) => {
       return {
         because: `${removal}, but it had acknowledged entries through index ${certain} in term ${term}`,
       }
-    // If responses are not logged, a crash may have lost the entries before they were acknowledged.
-    // That cannot explain a truncation caused by a request from the same leader.
+    // The server may never have acknowledged the removed entries: if responses are not logged, a
+    // crash may have lost the entries first. The removal is therefore a violation only if it was
+    // caused by a request from the same leader that sent the entries.
     if (isRequest && term === after.currentTerm)
       return {
         because: `${removal}, but it had accepted entries through index ${possible} from the leader of term ${term}`,

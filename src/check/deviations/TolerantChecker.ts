@@ -101,10 +101,11 @@ export const tolerating = (checker: Checker, accepted: readonly string[] = []): 
     if (verdict.verdict !== 'diverges') return end(verdict)
     const { divergence } = verdict
     if (divergence.event === 0) return end(verdict)
-    // After a cycle of receives, lines would be checked before the lines that they depend on, which
-    // would cause false violations.
+    // Stop if servers are waiting for each other's messages in a cycle. Continuing would check
+    // lines before the lines that they depend on, and so report false violations.
     if (divergence.reasons.some(({ _tag }) => _tag === 'Circle')) return end(verdict)
-    // A violation without reasons comes from a line that matched, so there is nothing to resync.
+    // If a property is violated but there are no mismatch reasons, the line matched the
+    // specification, so the checker does not need to resynchronize with the logged state.
     const isMatched = divergence.reasons.length === 0 && divergence.property !== undefined
     const { satisfied, violation, kind } = isMatched
       ? emptyOutcome

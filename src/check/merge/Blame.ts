@@ -113,12 +113,13 @@ export const assignBlame = (blocked: readonly BlockedServer[]): Blame => {
   let at = blocked[0]
   for (; at !== undefined && !path.includes(at); at = senderOf(at)) path.push(at)
   const cycle = path.slice(path.findIndex((one) => one === at))
-  // If only one line in the cycle already has its message, that line is blocking all the others.
+  // If exactly one line in the cycle fails to match although its message was already sent, blame
+  // that line, because it blocks all the others.
   const [wrong, another] = cycle.filter(({ wasSent }) => wasSent)
   if (wrong !== undefined && another === undefined) return blamed(wrong)
-  // Suppose that only one line waits for a request, and the others wait for responses. If nothing
-  // prevents the sender from sending requests, but no later line logs this request, then the sender
-  // most likely sent a different one.
+  // If exactly one line waits for a request and the others wait for responses, blame that line,
+  // provided that its sender is able to send requests but never logs this one. The sender most
+  // likely sent a different request.
   const [request, otherRequest] = cycle.filter(({ line }) => !isResponse(line.line.message))
   const isSent = request !== undefined && waits.get(request)?.sentAt !== undefined
   if (request?.reasons.length === 0 && otherRequest === undefined && !isSent) return blamed(request)

@@ -319,7 +319,10 @@ const rollBackTo = (run: MergeState, { saved, at }: ChoicePoint): void => {
   run.checked = at
 }
 
-/** Undoes a choice and postpones its line until another matching message has been sent. */
+/**
+ * Rolls back to a choice point, and postpones the line that was chosen there until another message
+ * that it could have received has been sent.
+ */
 const backtrack = (run: MergeState, choice: ChoicePoint): void => {
   rollBackTo(run, choice)
   if (choice !== run.first) choice.saved.release()
@@ -384,7 +387,8 @@ const handleFailure = async (
     backtrack(run, choice)
     return undefined
   }
-  // For an accepted deviation, it does not matter whether an untried interleaving would avoid it.
+  // Untried interleavings make the verdict inconclusive, unless the deviation is an accepted one.
+  // It then does not matter whether another interleaving would avoid it.
   const isAccepted = run.tolerance.accepts(furthest.line.line, furthest.divergence)
   return run.forgotten || (choices.length > 0 && !isAccepted)
     ? inconclusive(run, furthest.divergence)

@@ -301,7 +301,7 @@ const messageMatchers = new Map<string, Matcher>(
 const matchesMessageField = (message: FunctionValue, key: string, given: unknown): boolean => {
   if (given === undefined) return true
   const value = field(message, key)
-  // The envelope fields (type, source, dest and term) have no kind and are compared as scalars.
+  // `messageMatchers` has no entry for type, source, dest or term, so compare those as scalars.
   return value !== undefined && (messageMatchers.get(key) ?? matchesScalar)(value, given as never)
 }
 

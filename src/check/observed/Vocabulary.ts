@@ -43,9 +43,15 @@ export interface Vocabulary {
   readonly entry: (term: number, command: Value) => Value
   /** Converts a configuration. Server lists that were not logged are treated as empty. */
   readonly configuration: (observed: ObservedConfiguration) => Value
-  /** Converts an entry. Every field must be logged, except for a configuration's server lists. */
+  /**
+   * Converts a logged entry to a TLA+ value. Every field must be logged, except for a
+   * configuration's server lists.
+   */
   readonly observedEntry: (observed: ObservedEntry) => Value
-  /** Converts a message. Every field must be logged or implied by the options. */
+  /**
+   * Converts a logged message to a TLA+ record. Every field must be logged, except for those that
+   * are constant because a Raft option is off.
+   */
   readonly message: (observed: ObservedMessage) => FunctionValue
   /**
    * Converts a message, or returns undefined if a field is neither logged nor implied by the
@@ -110,7 +116,7 @@ const kindsOf = new Map(
   messageTypes.map((type) => [type, Object.entries<ValueKind<unknown>>(messageFields[type])]),
 )
 
-/** The kind of every message field except `type` and `source`. */
+/** The value type and default value of every message field except `type` and `source`. */
 const allKinds = new Map<string, ValueKind<unknown>>([
   ['dest', { kind: 'server', defaultValue: () => null }],
   ['term', { kind: 'number', defaultValue: () => 0 }],

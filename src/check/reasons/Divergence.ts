@@ -103,11 +103,14 @@ export interface BlockedReceive extends LineLocation {
   readonly message: ObservedMessage
   /** The sender's later line that logs sending the message, if there is one. */
   readonly sentAt?: LineLocation
-  /** The line at which the sender is blocked. */
+  /** The sender's next unchecked trace line, which is itself waiting for a message. */
   readonly senderWaitsAt: LineLocation
   /** True if the sender had already sent such a message, but the line still does not match. */
   readonly wasSent: boolean
-  /** The reasons why the line does not match or why the sender could not send, if known. */
+  /**
+   * If `wasSent`, the reasons why the line still does not match. Otherwise, the reasons why the
+   * sender cannot send the message, if any are known.
+   */
   readonly reasons: readonly Reason[]
 }
 

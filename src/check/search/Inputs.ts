@@ -184,7 +184,7 @@ export const takeNamedAction = (
   }
 }
 
-/** The inputs that the search tries on a server in any role. */
+/** The actions that the search tries for a line that names none, whatever the server's role. */
 const anyRoleInputs: readonly ActionName[] = [
   'Timeout',
   'BecomePreCandidate',
@@ -200,7 +200,10 @@ const anyRoleInputs: readonly ActionName[] = [
  */
 const excludedInputs: readonly ActionName[] = ['LeaderContactLapsed', 'ServeLeaseRead']
 
-/** The remaining inputs, which clients, administrators or timers can give only to a leader. */
+/**
+ * The additional actions that the search tries for a line that names none, if the server is leader.
+ * Clients, administrators or timers trigger them.
+ */
 const leaderInputs = ACTIONS.filter(
   (name) =>
     kindOf(name) === 'rule' &&

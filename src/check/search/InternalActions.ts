@@ -110,7 +110,10 @@ const endsRole = (search: LineSearch, node: SearchNode, m: Message): boolean => 
     : hasHigherTerm(m, node) || typeOf(m) === 'TimeoutNowRequest'
 }
 
-/** Returns true if deferred internal actions can change the server's messages and responses. */
+/**
+ * Returns true if unlogged internal actions can change the messages that the server sends or how it
+ * handles an input. The search must then try those actions instead of deferring them.
+ */
 const dependsOnInternalActions = ({ context }: LineSearch, node: SearchNode): boolean =>
   context.options.ConfigurationAppliedLate ||
   isPreCandidate(node) ||
@@ -129,7 +132,8 @@ const dependsOnWrites = ({ line }: LineSearch, m: Message): boolean => {
 }
 
 /**
- * Returns the nodes from which to try the line's input, after any steps that cannot be deferred.
+ * Returns the nodes from which to try the line's input. They include the results of any unlogged
+ * internal actions or completed writes that can affect the input or that it would disable.
  */
 export const beforeInput = (
   search: LineSearch,
@@ -142,9 +146,9 @@ export const beforeInput = (
 }
 
 /**
- * Returns the nodes at which the line can end. If the line has neither a `sent` list nor an
- * `actions` list, the messages that it may have sent depend on internal actions such as
- * BecomeLeader, so those actions are explored here.
+ * Returns the search nodes that can follow the line's last send. If the line has neither a `sent`
+ * list nor an `actions` list, this includes nodes reached by internal actions such as BecomeLeader,
+ * because they affect which messages the server may have sent.
  */
 export const afterSends = (search: LineSearch, node: SearchNode): readonly SearchNode[] => {
   const { sent, actions } = search.line

@@ -76,8 +76,8 @@ export const beforeEntries = (
   const before = 'prevLogIndex' in to ? to.prevLogIndex : undefined
   if (before !== undefined) {
     const there = moveNextIndex(search, node, j, before + 1)
-    // If prevLogIndex is out of range, keep nextIndex so that the report shows the expected
-    // request.
+    // If nextIndex cannot be set to the logged prevLogIndex + 1, leave it unchanged so that the
+    // report shows the request that the specification would send.
     return there.length === 0 ? [node] : there
   }
   // Unlogged sends need no branching here, because every possible send is recorded later.

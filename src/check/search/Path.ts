@@ -30,7 +30,7 @@ export interface PathStep extends ActionAttempt {
 export interface SearchNode {
   /** The server that takes the actions. */
   readonly server: Value
-  /** The possible state in which the path began. */
+  /** The server's state before the trace line, from which the search reached this node. */
   readonly start: State
   readonly state: State
   /** The projection of `state` onto the server. */
@@ -41,9 +41,15 @@ export interface SearchNode {
   readonly unmatchedSends: readonly ObservedMessage[] | undefined
   /** The names of the actions taken, with consecutive repeats collapsed. */
   readonly actions: readonly ActionName[]
-  /** The last step of the path. The linked list includes every repeat of an action. */
+  /**
+   * The last action taken to reach this node, linked to the earlier ones. Unlike `actions`, this
+   * list includes every repeat of an action.
+   */
   readonly last: PathStep | undefined
-  /** True if a leader changed nextIndex along the path without receiving a response. */
+  /**
+   * True if reaching this node required a leader to change nextIndex without receiving a response,
+   * which deviates from the specification.
+   */
   readonly movesNextIndex: boolean
 }
 

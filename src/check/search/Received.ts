@@ -199,7 +199,8 @@ const lookUpMessage = (
   const byIndexes = requestWithIndexes(context, observed)
   if (byIndexes !== undefined && matchesMessage(byIndexes, observed))
     return [{ message: byIndexes, unchecked: false }]
-  // On an ordered network, responses with the same effect still differ in their send order.
+  // `matchingResponses` keeps only one of the responses that have the same effect. Skip it on an
+  // ordered network, where their positions in the send order also matter.
   const responses = links === undefined ? matchingResponses(context, observed, views) : undefined
   return responses?.map((message) => ({ message, unchecked: false }))
 }

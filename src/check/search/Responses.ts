@@ -36,7 +36,10 @@ export const staleAckThreshold = (
   return Math.min(...views.map((view) => knownMatchIndex(view, source, term)))
 }
 
-/** How far back from the end of the log to probe for responses, one matchIndex at a time. */
+/**
+ * `matchingResponses` looks up one response per matchIndex value, going back at most this many
+ * indexes from the end of the leader's log.
+ */
 const maxProbedIndexes = 100
 
 /**

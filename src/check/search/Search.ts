@@ -364,8 +364,8 @@ const distinct = (context: CheckContext, nodes: readonly SearchNode[]): readonly
   nodes.length < 2 ? nodes : chain(context.groupForSubsumption(nodes), removeSubsumed)
 
 /**
- * Returns true if writes are pending. The search's first pass, which takes only the internal
- * actions that the logged values require, does not complete writes to fit those values.
+ * Returns true if writes are pending. The search may then need a second pass, because its first
+ * pass does not try completing writes in order to match the logged values.
  */
 const hasPendingWrites = ({ view }: SearchNode): boolean => view.stored.length > 1
 

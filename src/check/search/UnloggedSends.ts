@@ -37,9 +37,9 @@ const furtherCommitted = (search: LineSearch, reached: SearchNode): readonly Sea
 const noMessages: readonly FunctionValue[] = []
 
 /**
- * Returns copies of the node's AppendEntries requests with the highest leaderCommit that the leader
- * could have reached. Returns no messages unless the line omits both commitIndex and a request's
- * leaderCommit.
+ * Returns other versions of the AppendEntries requests that a leader may have sent on this line.
+ * They carry the highest leaderCommit that it could have reached through unlogged steps. Returns no
+ * messages unless the line omits both commitIndex and a request's leaderCommit.
  */
 export const sendsWithHigherCommit = (
   context: CheckContext,

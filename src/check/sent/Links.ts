@@ -28,8 +28,8 @@ export interface Links {
    */
   readonly overtaken: (message: FunctionValue) => Overtaken | undefined
   /**
-   * Records that a line received one of `messages`. The link advances only if there is exactly one
-   * candidate and its position in the send order is known.
+   * Records that a line received one of `messages`. Earlier sends become undeliverable only if
+   * there is exactly one candidate and its position in the send order is known.
    */
   readonly received: (messages: readonly FunctionValue[], line: number) => void
   /**
@@ -44,11 +44,11 @@ export interface Links {
 interface Link {
   pairs: Int32Array
   size: number
-  /** The position of the first send that may still be delivered. */
+  /** The index, in the link's send history, of the first message that may still be delivered. */
   next: number
   /**
-   * The positions of the sends that are already delivered and that belong to the same trace line as
-   * the send at `next`.
+   * The indexes of the messages that were already delivered and that were sent by the same trace
+   * line as the message at `next`. Messages from one line may arrive in any order.
    */
   arrived: readonly number[]
   /** The lines that sent and received the most recently delivered message. */
@@ -112,8 +112,9 @@ export const createLinks = (
     return link
   }
   /**
-   * Returns true if the message's sender has a line that omits its sends, at or after the line that
-   * sent the link's last delivered message.
+   * Returns true if the sender may have sent messages that are missing from the link's history, so
+   * that delivery order cannot be checked. This is the case if it omitted its sends on or after the
+   * line that sent the link's last delivered message.
    */
   const hasUnloggedSends = (message: FunctionValue, { last }: Link): boolean =>
     (lastUnloggedSend.get(fieldOf(message, 'source')) ?? -1) >= (last?.sentAt ?? 0)

@@ -61,7 +61,10 @@ interface Layout {
   readonly source: number
   readonly dest: number
   readonly term: number
-  /** The positions of the type's own fields, in row order. */
+  /**
+   * The positions of the fields that are specific to the message type, in the order in which a row
+   * stores them.
+   */
   readonly own: readonly number[]
 }
 
@@ -186,7 +189,10 @@ export const createCodec = (interner: Interner, servers: readonly Value[]) => {
       ...own,
     ]) as FunctionValue
   }
-  /** Returns the `kindOf` values of all messages to `dest` with the logged type and source. */
+  /**
+   * Returns the `kindOf` key (source, destination and type) of every row that could hold a message
+   * to `dest` matching the logged type and source.
+   */
   const kindsOf = (dest: Value, observed: ObservedMessage): readonly number[] => {
     const type = 'type' in observed ? observed.type : undefined
     const sources = servers.filter(

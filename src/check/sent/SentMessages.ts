@@ -169,7 +169,10 @@ const createWildcards = (rows: Rows, { encode, decode }: MessageCodec, logs: Lea
     row[entriesSlot] = 0
     return row
   }
-  /** Returns the wildcard row that also leaves prevLogIndex open, above the bound in `earliest`. */
+  /**
+   * Returns the wildcard row that represents the request with any entries and any prevLogIndex
+   * above the lower bound stored in `earliest`.
+   */
   const anyIndexRow = (message: FunctionValue): Int32Array => {
     const row = anyEntriesRow(message)
     row[0] = (row[0] as number) | anyIndexFlag
@@ -214,7 +217,10 @@ const createWildcards = (rows: Rows, { encode, decode }: MessageCodec, logs: Lea
     }
     return true
   }
-  /** Returns true if an `anyEntriesRow` is already covered by an `anyIndexRow`. */
+  /**
+   * Returns true if `row` is a wildcard for any number of entries, and a broader wildcard row (for
+   * any prevLogIndex) already represents the same requests.
+   */
   const isRepeated = (row: Int32Array): boolean =>
     ((row[0] as number) & wildcardFlags) === anyEntriesFlag && matchesAnyIndexRow(decodeRow(row))
   return {

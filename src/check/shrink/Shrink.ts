@@ -17,9 +17,12 @@ export interface ShrinkLimits {
 export const shrinkLimits: ShrinkLimits = { checked: 200_000 }
 
 export interface ShrinkResult {
-  /** For a long trace, the header may give each server's state before the first remaining line. */
+  /**
+   * The header of the minimized trace. If the start of a long trace was cut off, it gives each
+   * server's state at the cut.
+   */
   readonly header: TraceHeader
-  /** The remaining lines, ending with the divergent line. */
+  /** The lines of the minimized trace, ending with the divergent line. */
   readonly lines: readonly TraceLine[]
   /** True if shrinking stopped early, so that the result may not be minimal. */
   readonly limitReached: boolean
@@ -105,7 +108,8 @@ export const shrink = (
       if (left-- <= 0) return false
       const verdict = checker.line(line, k + 2)
       if (verdict === undefined) continue
-      // Compare event numbers, because a header that diverges is reported as event 0 on any line.
+      // The last line must be the one that diverges. Compare event numbers, because a verdict
+      // returned for that line could instead concern the header (event 0).
       return (
         verdict.verdict === 'diverges' &&
         verdict.divergence.event === lines.length &&

@@ -170,7 +170,10 @@ const recordLoggedTerm = (
   if (latest > known) loggedTerms.set(i, latest)
 }
 
-/** Returns true if the last entry is a command. A deviating line may have replaced that entry. */
+/**
+ * Returns true if the log's last entry holds a command. This can be false even after a
+ * ClientRequest, because a deviating line may have replaced the new entry.
+ */
 const endsWithCommand = ({ log }: ServerView): boolean =>
   log.length > 0 && field(log.last as FunctionValue, 'value') !== undefined
 

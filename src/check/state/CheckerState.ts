@@ -182,7 +182,10 @@ export const createCheckerState = (
   }
 }
 
-/** Returns a server's last uniquely known variables and full log, or the initial values. */
+/**
+ * Returns a server's variables and full log from the last time it had exactly one possible state,
+ * or the initial values if none were recorded.
+ */
 export const recordedOf = (
   { recorded, context, initial, spec }: CheckerState,
   i: Value,

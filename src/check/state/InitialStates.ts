@@ -24,7 +24,10 @@ export interface ServerInitialStates {
   readonly id: ServerId
   readonly server: Value
   readonly start: ServerStart
-  /** The states differ only in votedFor, commitIndex, and leadershipTransfer. */
+  /**
+   * The server's possible initial states. They differ only in votedFor, commitIndex, and
+   * leadershipTransfer.
+   */
   readonly states: readonly State[]
 }
 

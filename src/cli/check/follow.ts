@@ -13,7 +13,8 @@ import { createPreviewer } from './preview.ts'
 
 export interface FollowSession {
   /**
-   * File access in which reaching the end of a file yields a pause instead of ending the stream.
+   * File access for files that are still growing. At the current end of a file, the stream signals
+   * that no data is available yet instead of ending.
    */
   readonly io: FileIo
   /**

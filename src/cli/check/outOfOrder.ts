@@ -64,7 +64,8 @@ export const recheckInCausalOrder = async (
       return { server, next: () => Promise.resolve(rest.next().value) }
     }),
   )
-  // Converting an event offset to a line offset assumes that there are no blank lines in between.
+  // `sentAt` is an event number. Converting it to a line number assumes that there are no blank
+  // lines between the receive and the send.
   return verdict === 'conforms' && sentAt !== undefined
     ? { order: { line, sentAt: line + sentAt - event }, report: checker.report() }
     : undefined

@@ -42,7 +42,10 @@ async function* tail(followed: FollowedFile): AsyncIterable<Uint8Array> {
 const FILE_CHANGED =
   'the file was removed, replaced, or truncated while being followed; restart the check'
 
-/** Returns a `Watch`, and intercepts the first SIGINT or SIGTERM so that `pause` can report it. */
+/**
+ * Returns a `Watch` for following files as they grow. The first SIGINT or SIGTERM then no longer
+ * terminates the process, and is reported by `Watch.pause` instead.
+ */
 export const watch = (): Watch => {
   const followedFiles: FollowedFile[] = []
   let isInterrupted = false

@@ -56,7 +56,7 @@ export interface AdapterOptions extends TraceOptions {
   readonly accept: readonly string[]
   /** The time limit for `init` and `reset` requests, in seconds. */
   readonly initTimeout: number
-  /** The time limit for all other requests, in seconds. */
+  /** The time limit for each request other than `init` and `reset`, in seconds. */
   readonly responseTimeout: number
   readonly maxLineLength: number
   readonly save?: string
@@ -186,8 +186,9 @@ const drive = async (
     if (response._tag === 'Left') return response
     const [step, answered] = response.right
     ending = run.checkReply(input, step)
-    // Only accepted inputs become trace events. Skip refused inputs, unless they end the run, so
-    // that a divergence's event number identifies an element of `exchanges`.
+    // An input that the implementation did not execute produces no trace event. Leave it out of
+    // `exchanges`, unless it ends the run, so that event number k of a divergence corresponds to
+    // `exchanges[k - 1]`.
     if ('state' in step || ending !== undefined) exchanges.push({ asked, answered })
     if (ending !== undefined) break
   }
@@ -202,7 +203,10 @@ interface Session {
   readonly adapter: AdapterProcess
   readonly specFor: (header: TraceHeader) => CompiledSpec
   readonly options: AdapterOptions
-  /** The last accepted `init` request. A run on the same cluster sends `reset` instead. */
+  /**
+   * The last `init` request that the adapter did not decline. If the next run needs an identical
+   * `init`, it sends `reset` instead.
+   */
   lastInit: string
 }
 
@@ -240,7 +244,7 @@ const save = (
   io.writeText(file, `${[headerText(header), ...run.lines().map(lineText)].join('\n')}\n`)
 
 interface Outcome {
-  /** The last run that the adapter accepted. */
+  /** The last run that was executed, whether it passed or failed. Declined runs do not count. */
   readonly last?: CompletedRun
   readonly reports: readonly RunReport[]
   /** The Raft options that were enabled in at least one run. */
@@ -289,8 +293,8 @@ const exitCodes: Readonly<Record<RunFailure['verdict'], ExitCode>> = {
 }
 
 /**
- * Returns an error message if the runs passed only because nothing was tested, and otherwise
- * undefined.
+ * Returns an error message if the runs passed vacuously, because no input was sent, every message
+ * was ignored, or no field was compared. Otherwise, returns undefined.
  */
 const vacuityReason = (total: RunTotals): string | undefined => {
   if (total.driven === 0)

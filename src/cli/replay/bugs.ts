@@ -28,8 +28,9 @@ interface Session {
 }
 
 /**
- * Wraps the adapter for the bug gallery. If the process fails, only the current test is aborted,
- * and the next test starts a new process. Many libraries panic when a test triggers a bug.
+ * Wraps the adapter for use by the known-bug tests. Many Raft libraries panic when a test triggers
+ * a bug, so a failure of the adapter process aborts only the current test, and the next test starts
+ * a new process.
  */
 const subjectOf = (io: Io, options: AdapterOptions, session: Session): GallerySubject => {
   const exchange = async <A>(

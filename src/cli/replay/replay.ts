@@ -144,7 +144,7 @@ const adapterOptions = (): readonly Option[] => [
   new Option('--init-timeout <seconds>', 'time limit for the adapter to set up a cluster')
     .argParser(integer(1, 3600))
     .default(60),
-  new Option('--response-timeout <seconds>', 'time limit for every other response')
+  new Option('--response-timeout <seconds>', 'time limit for each response after setup')
     .argParser(integer(1, 3600))
     .default(10),
   new Option('--max-line-length <n>', 'maximum length of a response, in characters')

@@ -61,8 +61,8 @@ export const raftSteps = (
     const [from, reached] = [states[k - 1], taken.at(-1)?.state ?? []]
     const name = run[k]?.label?.name
     if (from === undefined || sameState(from, to) || name === 'Renumber') continue
-    // Handling a redundant response and dropping it lead to the same state, so match `Lose` only
-    // with DropMessage.
+    // Handling a redundant response and dropping it lead to the same state. If the model's own
+    // action was `Lose` (message loss), label the step DropMessage rather than as a handler.
     const step = stepsFrom(from).find(
       ({ label, state }) =>
         sameState(state, to) && (name !== 'Lose' || label.name === 'DropMessage'),

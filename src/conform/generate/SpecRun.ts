@@ -28,7 +28,7 @@ export interface JsonRun {
   /** True if the run does not record the network, in which case `messages` is always empty. */
   readonly sendsUnknown?: boolean
   readonly options: readonly string[]
-  /** Absent if all servers are initial voters. */
+  /** The voters in the initial configuration. Absent if all servers start as voters. */
   readonly initialVoters?: readonly string[]
   readonly initial: JsonRunState
   readonly steps: readonly JsonRunStep[]

@@ -161,7 +161,10 @@ const walkWith = (machine: CompiledSpec, seed: number): JsonRun => {
   return runToJson(machine.specification, walk(machine, walkLength, choose, rare, rarity))
 }
 
-/** Defines one goal for each of the given actions. */
+/**
+ * Defines one search goal for each of the given actions. A run reaches the goal if it ends with
+ * that action.
+ */
 const actionGoals =
   (wanted: readonly string[]): Goals =>
   ({ name }) =>

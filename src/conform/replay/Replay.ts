@@ -150,7 +150,8 @@ const labelOf = (line: TraceLine, action: ActionName, i: ServerId): Label | Unde
 }
 
 /**
- * Expands one action name of a line into the action instances to run from the given server state.
+ * Returns the actions, with arguments, to replay for one action name in a trace line. One name can
+ * stand for several actions, such as a Restart and the unlogged writes that preceded it.
  */
 const labelsOf = (
   line: TraceLine,
@@ -194,8 +195,9 @@ const furthestCommit = (rules: Rules, constants: Constants, server: Server): Lab
 }
 
 /**
- * Returns the shortest non-empty series of ApplyEntry steps after which `mayFollow` holds. If there
- * is no such series, the result ends with an ApplyEntry step that is not enabled.
+ * Returns as many ApplyEntry steps as are needed, and at least one, to reach a state that satisfies
+ * `mayFollow`. If no such state is reached, the last step returned is not enabled, so replaying it
+ * fails.
  */
 const appliesBefore = (
   rules: Rules,
@@ -214,9 +216,10 @@ const appliesBefore = (
 }
 
 /**
- * Expands an action name that occurs again later in the same trace line. The logged commitIndex and
- * lastApplied describe only the last occurrence, so the effects of earlier occurrences have to be
- * inferred.
+ * Returns the actions to replay for an action name that occurs again later in the same trace line.
+ * The line logs only the final commitIndex and lastApplied, so an earlier AdvanceCommitIndex is
+ * assumed to commit as much as possible, and an earlier ApplyEntry to repeat until the next action
+ * is enabled.
  */
 const labelsOfRepeatedAction = (
   rules: Rules,

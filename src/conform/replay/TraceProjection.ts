@@ -58,7 +58,8 @@ export const traceProjection = (constants: Constants): TraceProjection => {
     return grown
   }
   /**
-   * Approximates `stored` by the durable prefix of the log, since a trace logs only durableIndex.
+   * Approximates the variable `stored` (the log on disk and the writes in progress) by the durable
+   * prefix of the log alone, because a trace records only durableIndex.
    */
   const storedOf = (server: Server, log: SequenceValue): SequenceValue => {
     const durable = durableIndex(server) - server.snapshot.lastIncludedIndex

@@ -26,13 +26,14 @@ export interface Bags {
    */
   readonly numberOf: (message: Message) => number
   /**
-   * Returns the ID of the change that removes one copy of message `consumed` (-1 for none) and adds
-   * the messages in `sent`. Equal changes have the same ID.
+   * Returns the ID of a change to the network that removes one copy of the message with ID
+   * `consumed` (-1 for none) and adds the messages with IDs in `sent`. Equal changes have the same
+   * ID.
    */
   readonly change: (consumed: number, sent: readonly number[]) => number
   /**
-   * Returns the ID of the bag after a change, or -1 if `bag` does not contain the message to be
-   * removed.
+   * Applies a change to a bag of in-flight messages, both given by ID. Returns the ID of the
+   * resulting bag, or -1 if the change removes a message that is not in the bag.
    */
   readonly after: (bag: number, change: number) => number
 }

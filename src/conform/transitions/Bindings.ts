@@ -20,7 +20,7 @@ import type { SpecRunner } from './SpecRunner.ts'
 
 export interface ActionInstance {
   readonly label: BoundAction
-  /** The action's index in `boundNames`. */
+  /** The action's index in `boundNames`, the list of all action names in Next. */
   readonly action: number
   readonly kind: ActionKind
   /** The index of the server that takes the action, or -1 for a network action. */

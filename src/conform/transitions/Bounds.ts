@@ -4,7 +4,10 @@
  */
 
 export interface Bounds {
-  /** False if the model has no action properties, so steps to visited states need no evaluation. */
+  /**
+   * True if the model has action properties. These must be checked on every step, even one that
+   * leads to a state that was already visited.
+   */
   readonly hasActionProperties: boolean
   /**
    * Returns true if `to` satisfies the state constraints and the step satisfies the action

@@ -23,7 +23,10 @@ export interface Sides {
   readonly bags: Bags
   readonly bindings: Bindings
   readonly core: CoreRules
-  /** The index of the `messages` variable in a state's row (see RowSpace.ts). */
+  /**
+   * The position of the `messages` variable in the integer array that encodes a state (see
+   * RowSpace.ts).
+   */
   readonly messagesCell: number
 }
 
@@ -37,7 +40,10 @@ export interface CurrentState {
 }
 
 export interface InstanceCounts {
-  /** For each action in `boundNames`, the number of instances that were enabled on both sides. */
+  /**
+   * For each action in `boundNames`, the number of (state, action instance) pairs that were enabled
+   * in both the specification and the core.
+   */
   readonly occurred: number[]
   /**
    * The number of (state, action instance) pairs that were disabled in both the specification and

@@ -24,7 +24,8 @@ import type { ServerStates } from './ServerStates.ts'
 export type CoreResult =
   | { readonly _tag: 'Disabled' }
   /**
-   * `to` is the ID of the server's next state, and `change` is the ID of the change to the network.
+   * The core took the action. `to` is the ID of the server's next state, and `change` is the ID of
+   * the change to the network (the messages consumed and sent).
    */
   | { readonly _tag: 'Taken'; readonly to: number; readonly change: number }
   /** The core threw an error or failed one of the checks in this module. */

@@ -18,8 +18,8 @@ export interface ConformFinding {
   readonly spec?: Int32Array
   readonly core?: Int32Array
   /**
-   * The state in which the instance is disabled in the specification, used to find the false
-   * conjunct.
+   * The state in which the specification disables the action. The report evaluates the action again
+   * in this state to show which of its conditions is false.
    */
   readonly disabledAt?: Int32Array
 }

@@ -23,8 +23,8 @@ export interface ConformMismatch {
   readonly action?: string
   readonly step?: { readonly event: string; readonly labels: readonly string[] }
   /**
-   * The number of states in `run`. This is 1 for a mismatch at a step from the initial state, and 0
-   * for a mismatch in the initial state itself.
+   * The number of states in the counterexample `run`. This is 1 if the first step from the initial
+   * state mismatches, and 0 if the initial state itself does.
    */
   readonly depth: number
   readonly run: readonly MismatchStep[]
@@ -121,9 +121,10 @@ const differingVariables = (
 }
 
 /**
- * Expands a finding into a report, reconstructing the counterexample from the state table.
+ * Converts a mismatch that is recorded as IDs into a readable report, and reconstructs the run that
+ * leads to it from the table of visited states.
  *
- * @param why explains why an instance is disabled in the specification in the given state
+ * @param why explains why an action instance is disabled in the specification in the given state
  */
 export const mismatchOf = (
   sides: Sides,

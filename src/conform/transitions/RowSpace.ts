@@ -17,7 +17,7 @@ export interface RowSpace {
    * @throws Error if the specification has no such variable
    */
   readonly cellOf: (variable: string) => number
-  /** Returns the ID table of the variable in the given cell. */
+  /** Returns the table that maps values to IDs and back for the variable at position `cell`. */
   readonly ids: (cell: number) => CellIds
   readonly decode: (row: Int32Array) => readonly Value[]
   readonly encode: (values: readonly Value[], row: Int32Array) => void

@@ -40,18 +40,19 @@ export interface ServerStates {
 /** A specification variable that maps each server to a value, such as currentTerm. */
 interface Column {
   readonly name: ServerVariable
-  /** The variable's index in a row. */
+  /** The variable's position in the integer array that encodes a cluster state. */
   readonly cell: number
   readonly functions: CellIds
   readonly parts: ValueIds
   /**
-   * Maps `functionId * servers + serverIndex` to the ID of that server's value, or -1 if not
-   * cached.
+   * Caches lookups of one server's value, such as currentTerm[s1]. The index is `functionId *
+   * servers + serverIndex`, where functionId identifies the value of the whole variable. Each
+   * element is the ID of the server's value, or -1 if not yet cached.
    */
   split: Int32Array
   /**
-   * Maps (`functionId * servers + serverIndex`, value ID) to the ID of the function in which that
-   * server has that value.
+   * Caches updates of one server's value, like EXCEPT in TLA+. Maps (index as in `split`, ID of the
+   * server's new value) to the ID of the whole variable's new value.
    */
   readonly joined: IntPairs
 }
@@ -168,7 +169,10 @@ export const makeServerStates = (
     return found
   }
 
-  /** Returns the ID of the server state whose value IDs are in the scratch array `parts`. */
+  /**
+   * Returns the ID of a server's state, assigning a new ID if necessary. The caller must first fill
+   * `parts` with the ID of each variable's value on that server.
+   */
   const numberOf = (serverIndex: number): number =>
     numbering(serverIndex, parts, () => {
       const own = parts.slice()

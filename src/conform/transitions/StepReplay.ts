@@ -113,7 +113,11 @@ const makeStepChecker = (sides: Sides, current: CurrentState) => {
   const reached = new Int32Array(current.row.length)
   const counted = { events: 0, labels: 0 }
 
-  /** Replays the actions from the current state into `reached`. Returns a finding if one fails. */
+  /**
+   * Runs the actions that `step` reported in the specification, starting from the current state,
+   * and leaves the final state in `reached`. Returns a mismatch if an action does not have exactly
+   * one successor.
+   */
   const follow = (call: StepCall): ConformFinding | undefined => {
     reached.set(current.row)
     for (const label of call.labels) {

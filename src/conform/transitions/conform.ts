@@ -100,8 +100,9 @@ export interface ConformResult {
   /** The number of rule executions, one per distinct server state and arguments. */
   readonly applications: number
   /**
-   * Counts for the core's `step` function: the (state, event) pairs compared, the calls made, and
-   * the actions replayed in the specification.
+   * Counts from checking the core's `step` function. `compared` counts (state, event) pairs, `run`
+   * counts calls to `step` that were not answered from the cache, and `labels` counts actions
+   * replayed in the specification.
    */
   readonly steps: { readonly compared: number; readonly run: number; readonly labels: number }
   readonly difference?: ConformMismatch
@@ -121,7 +122,10 @@ interface Search {
   outside: number
   level: number
   levelEnd: number
-  /** The number of states finished so far in the search phase and in the `step` phase. */
+  /**
+   * The number of states in which the core's rules (`compared`) and its `step` function
+   * (`replayed`) have been checked so far.
+   */
   compared: number
   replayed: number
 }
@@ -135,7 +139,10 @@ const plainFinding = (description: string, state: number, instance: number): Con
   instance,
 })
 
-/** Compares Init with a cluster of servers that start from empty disks, and enqueues that state. */
+/**
+ * Checks that the specification's initial state equals that of core servers with empty disks, and
+ * starts the search from that state. Returns the mismatch, if any.
+ */
 const compareInit = ({ setup, table, current }: Search): ConformFinding | undefined => {
   const { sides, projection, atoms } = setup
   const { machine, space, bounds } = sides.spec
@@ -200,7 +207,10 @@ const instancesAt = function* (run: Search): Generator<number> {
   }
 }
 
-/** Makes the state with the given index the current state on both sides. */
+/**
+ * Loads the visited state with the given index as the current state of both the specification and
+ * the core.
+ */
 const goTo = ({ setup, table, current }: Search, state: number): void => {
   const { spec, states } = setup.sides
   const offset = table.offsetOf(state)

@@ -29,7 +29,10 @@ const maxLogOf = (spec: SpecRunner): number => {
   return bound
 }
 
-/** Builds both sides of a comparison. Throws if a required constant or variable is missing. */
+/**
+ * Prepares the specification and the core to be compared on a model. Throws if the model lacks a
+ * required constant or variable.
+ */
 export const setUp = (
   spec: SpecRunner,
   leavesOut: readonly string[],

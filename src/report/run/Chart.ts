@@ -15,10 +15,13 @@ export const chartWidth = (servers: number): number =>
 
 export const laneAt = (servers: number, lane: number): number => MARGIN + lane * laneWidth(servers)
 
-/** Returns the vertical center of a row, or the top edge for a row before the first. */
+/** Returns the y coordinate of a row's center, or 0 (the top of the chart) for a negative row. */
 const y = (row: number): number => Math.max(0, (row + 0.5) * ROW)
 
-/** Returns the classes by which the style sheet highlights the shapes of the selected step. */
+/**
+ * Returns CSS classes that associate a shape with the given steps, so that the shape is highlighted
+ * when one of those steps is selected.
+ */
 const stepClasses = (...steps: readonly (number | undefined)[]): string =>
   steps.flatMap((step) => (step === undefined ? [] : [` of${step}`])).join('')
 

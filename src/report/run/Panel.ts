@@ -67,7 +67,7 @@ const variables = (step: RecentStep): readonly Markup[] => {
     element(
       'details',
       {},
-      element('summary', {}, `${plural(others.length, 'unchanged variable')}`),
+      element('summary', {}, plural(others.length, 'unchanged variable')),
       element('pre', {}, textOf(others.map(([name, value]) => `${name} = ${value}`))),
     ),
   ]

@@ -88,11 +88,13 @@ export const newCluster = (constants: Constants): Cluster => ({
   disabledRule: null,
 })
 
-/** Returns the core overrides that turn off the safety rule named in `strike`, if any. */
+/** Returns replacement rules that omit the safety rule disabled by a `strike` command, if any. */
 export const rulesOf = ({ disabledRule }: Cluster): Rules =>
   disabledRule === null ? {} : strikableRules[disabledRule].without
 
-/** Counts the Persist and Send effects that precede the step's Send number `sent + 1`. */
+/**
+ * Counts the Persist and Send effects performed if a step crashes just before message `sent + 1`.
+ */
 const beforeSending = ({ effects }: Outcome, sent: number): number => {
   let sends = 0
   let done = 0
@@ -281,7 +283,9 @@ const show = (cluster: Cluster, ids: readonly ServerId[]): CommandResult => {
 const describeEach = (chosen: readonly Message[], verb: string): readonly string[] =>
   chosen.map((m) => `${verb} ${m.source} -> ${m.dest}: ${showMessage(m)}`)
 
-/** A command that `perform` executes. Run.ts creates the cluster and expands the others. */
+/**
+ * A command that `perform` runs in one step. Run.ts handles `cluster` and multi-message delivery.
+ */
 export type AtomicCommand = Exclude<
   ScenarioCommand,
   CommandOf<'Cluster' | 'DeliverAll' | 'Exchange'>

@@ -30,9 +30,12 @@ interface CommandLocation {
   readonly quiet: boolean
 }
 
-/** The state of a run after one atomic command. */
+/** A point in a scenario's run: the state after one atomic (indivisible) command. */
 export interface Moment extends CommandLocation {
-  /** The atomic command. A command that delivers several messages is split, one per moment. */
+  /**
+   * The text of the atomic command. A command that delivers several messages is split into one
+   * atomic command, and so one `Moment`, per message.
+   */
   readonly command: string
   /** The lines that describe the command's effects. */
   readonly narration: readonly string[]
@@ -42,7 +45,10 @@ export interface Moment extends CommandLocation {
   readonly violated: readonly SafetyProperty[]
 }
 
-/** The moments of a run. In the first moment, the cluster exists but has taken no steps. */
+/**
+ * The history of a scenario, with one `Moment` per atomic command. In the first, the cluster exists
+ * but has taken no steps.
+ */
 export type ScenarioRun = readonly [Moment, ...(readonly Moment[])]
 
 /** A command that cannot be parsed or executed, with its location and the reason. */
@@ -56,7 +62,7 @@ export interface ScenarioProblem {
 /** Returns the latest moment of a run. */
 export const lastOf = (run: ScenarioRun): Moment => run.at(-1) ?? run[0]
 
-/** Returns the run through moment number `at`, from which a different run can branch. */
+/** Returns the prefix of a run through index `at`, so that it can be continued differently. */
 export const upTo = ([first, ...others]: ScenarioRun, at: number): ScenarioRun => [
   first,
   ...others.slice(0, at),
@@ -79,7 +85,10 @@ const changedServers = (before: Cluster, after: Cluster) =>
     before.nodes[id]?.server === server ? [] : [server],
   )
 
-/** Returns the moment after a command, and adds any newly violated property to its narration. */
+/**
+ * Returns the `Moment` that follows a command. Checks the safety properties, and adds any new
+ * violation to the narration.
+ */
 export const momentAfter = (
   before: Moment,
   command: string,
@@ -283,8 +292,9 @@ export const play = (scenario: string): Either<ScenarioProblem, ScenarioRun> => 
 }
 
 /**
- * Returns the number of moments, starting at `from`, that one `deliver` command would reproduce.
- * These moments deliver messages in send order until none is left. Returns 0 if there are none.
+ * Returns the number of consecutive commands, starting at index `from`, that a single `deliver`
+ * command can replace. They must deliver messages in send order until none is in flight. Returns 0
+ * if they do not.
  */
 const deliverAllLength = (run: ScenarioRun, from: number): number => {
   for (let k = from; k < run.length; k += 1) {

@@ -15,7 +15,7 @@ export interface StrikableRule {
   readonly section: string
   /** The page in `docs` that explains the rule. */
   readonly page: string
-  /** Overrides that make the core ignore the condition. */
+  /** Replacements for actions of the Raft core that disable this safety rule. */
   readonly without: Rules
 }
 
@@ -52,7 +52,8 @@ export const strikableRules = {
     section: '5.4.1',
     page: 'LeaderElection',
     without: {
-      // An infinite lastLogTerm makes the candidate's log more up-to-date than any other log.
+      // Disable the log comparison by giving the candidate an infinite lastLogTerm, which makes its
+      // log more up-to-date than any other.
       HandleRequestVoteRequest: (constants, s, { m }) =>
         HandleRequestVoteRequest(constants, s, {
           m: m.type === 'RequestVoteRequest' ? { ...m, lastLogTerm: Infinity } : m,

@@ -30,7 +30,7 @@ export interface Target {
   readonly slots: string
   /** A JavaScript condition that skips the remaining branches. If omitted, every branch runs. */
   readonly isDone?: string
-  /** Returns code that sets a slot to an expression's value or the variable's current value. */
+  /** Returns code that assigns `variable` the value of `to`, or its current value if unchanged. */
   assign: (variable: number, to: Expr | 'unchanged', place: CodePlace) => string
   /** Returns code that sets a slot to `js`, a JavaScript expression for an interned value. */
   assignJs: (variable: number, js: string) => string
@@ -219,7 +219,10 @@ const caseOf = (expr: Expr & { kind: 'Case' }, flow: Flow): string =>
     return arms.join('') + last
   })
 
-/** Compiles a lazily bound formula. As in TLC, it stops branching once its value is cached. */
+/**
+ * Compiles a conjunct that names a LET definition or an argument. As in TLC, the named formula
+ * branches only until its value is cached. After that, it is a plain Boolean test.
+ */
 const lazyConjunct = (ref: Lazy, expr: Expr, flow: Flow): string => {
   const { place } = flow
   if (ref.branching === 'never') return guard(expr, flow)

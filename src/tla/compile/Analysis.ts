@@ -46,7 +46,7 @@ export const isBoolean = (expr: Expr): boolean => {
 
 const branchKinds = new Set<Expr['kind']>(['Or', 'Exists', 'BoxAction', 'AngleAction'])
 
-/** Returns the subexpressions that are in conjunct position whenever `expr` is. */
+/** Returns the subexpressions that are compiled as actions, and so can branch, if `expr` is. */
 const conjunctsOf = (expr: Expr): readonly Expr[] => {
   switch (expr.kind) {
     case 'And':

@@ -44,7 +44,10 @@ export const assignable = (expr: Expr, place: CodePlace): number | undefined => 
   return inner && assignable(inner.expr, inner.place)
 }
 
-/** Returns code that assigns an empty slot, or tests an assigned slot for equality. */
+/**
+ * Compiles `x' = to`. The code assigns `x'` if it has no value yet, and otherwise tests it for
+ * equality.
+ */
 const assign = (variable: number, to: Expr | 'unchanged', flow: Flow): string => {
   const { target, place } = flow
   const known = statusOf(flow.status, variable)

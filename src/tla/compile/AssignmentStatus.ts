@@ -14,15 +14,18 @@ export const statusOf = (status: AssignmentStatus, variable: number): 'y' | 'n' 
 export const markAssigned = (status: AssignmentStatus, variable: number): AssignmentStatus =>
   `${status.slice(0, variable)}y${status.slice(variable + 1)}`
 
-/** Returns the status where two branches merge. A variable on which they disagree becomes `m`. */
+/**
+ * Merges the assignment statuses of two branches. A variable on which they disagree becomes `m`
+ * (maybe assigned).
+ */
 export const join = (a: AssignmentStatus, b: AssignmentStatus): AssignmentStatus =>
   a === b ? a : Array.from(a, (letter, k) => (letter === b[k] ? letter : 'm')).join('')
 
-/** Returns the status after code that may have assigned any variable. */
+/** Marks every unassigned variable as maybe assigned, after code that could assign any of them. */
 export const widen = (status: AssignmentStatus): AssignmentStatus => status.replaceAll('n', 'm')
 
 /** Returns true if every variable is certain to be assigned. */
 export const isComplete = (status: AssignmentStatus): boolean => !/[nm]/.test(status)
 
-/** Returns true if every variable may be assigned. */
+/** Returns true if no variable is known to be unassigned. */
 export const maybeComplete = (status: AssignmentStatus): boolean => !status.includes('n')

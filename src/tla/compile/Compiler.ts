@@ -73,7 +73,10 @@ export const createCompiler = (
   }
 }
 
-/** Binds `params` to fresh JavaScript identifiers. Returns the identifiers and the new place. */
+/**
+ * Binds `params` to fresh JavaScript identifiers. Returns the identifiers and a copy of `place`
+ * whose scope includes them.
+ */
 export const bindParameters = (
   params: readonly Binder[],
   place: CodePlace,

@@ -21,7 +21,8 @@ export interface Flavor {
   /** Returns replacement code for `expr`, or undefined to compile it normally. */
   intercept: (expr: Expr, place: CodePlace) => string | undefined
   /**
-   * Runs before a call to `definition` is generated. Throws if the flavor cannot support the call.
+   * Runs before a call to `definition` is generated. Throws if this variant of code generation
+   * cannot support the call.
    */
   checkCall: (definition: OperatorDefinition, place: CodePlace) => void
 }

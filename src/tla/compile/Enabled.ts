@@ -30,7 +30,8 @@ export const mappedVariable = (
 export const enabled = ({ body, mapped }: Expr & { kind: 'Enabled' }, place: CodePlace): string => {
   const { context } = place
   const width = slotOf(Math.max(-1, ...mapped) + 1, place)
-  // The slots are embedded, not declared locally, so that an enclosing LET's code can read them.
+  // The array of next-state values lives outside the generated function, so that the code of an
+  // enclosing LET can read it too.
   const slots = context.embed(Array.from({ length: width }))
   const isDone = `${context.embed({ isDone: false })}.isDone`
   const block = createBlock()

@@ -10,7 +10,10 @@ import { arrowBody, bind } from './Scope.ts'
 import type { Argument, Binder, OperatorDefinition, Expr, Level } from '../names/Ir.ts'
 import type { Value } from '../values/Value.ts'
 
-/** One binding on the path to an expression. An environment lists these outermost first. */
+/**
+ * The names bound by one construct that encloses an expression, such as a quantifier, an operator
+ * call or a LET. An environment lists these outermost first.
+ */
 type Step =
   | { readonly kind: 'value'; readonly binder: Binder; readonly value: Value }
   | {

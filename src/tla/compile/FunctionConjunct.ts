@@ -24,7 +24,10 @@ interface ScopedLiteral {
 
 const isPrecomputed = (fn: Literal): boolean => fn.level === 0 && fn.self === undefined
 
-/** Returns the applied function literal and its scope, or undefined if it must not be expanded. */
+/**
+ * For `f[x]`, returns the `[y \in S |-> e]` that defines `f`, with its scope. Returns undefined if
+ * `f[x]` must be evaluated as a value instead of being expanded to `e`.
+ */
 const literalOf = ({ fn }: Application, place: CodePlace): ScopedLiteral | undefined => {
   if (fn.kind === 'Function') return { fn, place }
   if (fn.kind !== 'Apply' || fn.definition.params.length > 0) return undefined
@@ -35,7 +38,10 @@ const literalOf = ({ fn }: Application, place: CodePlace): ScopedLiteral | undef
   return ref.kind === 'lazy' ? { fn: body, place: inScope(ref.scope, place) } : undefined
 }
 
-/** Returns true if `fn` binds exactly one plain variable per argument, which expansion requires. */
+/**
+ * Returns true if `fn` binds exactly one variable per argument and has no tuple patterns. Only then
+ * can the application be replaced by the function's body.
+ */
 const canExpand = (fn: Literal, { args }: Application): boolean =>
   fn.bounds.every(({ tuple }) => !tuple) &&
   fn.bounds.flatMap(({ binders }) => binders).length === args.length

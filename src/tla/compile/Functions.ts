@@ -18,8 +18,9 @@ import type { At, Base } from './Base.ts'
 const maxLinearScan = 64
 
 /**
- * The largest domain in which a failed linear scan is final. In a larger domain, a binary search
- * follows, which throws if the argument is not comparable with the domain's elements.
+ * In a domain up to this size, an argument that a linear scan does not find is simply absent. In a
+ * larger domain, a binary search follows, which throws if the argument is not comparable with the
+ * domain's elements.
  */
 const maxUncheckedMiss = 8
 
@@ -152,8 +153,8 @@ const createDefinitions = (base: Base) => {
   return {
     fnOf,
     /**
-     * Adds a cache to a closed, one-argument definition such as `F(i) == [j \in Peers(i) |-> 0]`.
-     * Only calls with a string or model value are cached.
+     * Adds a cache to a one-argument definition that depends only on its argument and constants,
+     * such as `F(i) == [j \in Peers(i) |-> 0]`. Only calls with a string or model value are cached.
      */
     tabulated: (of: (state: unknown, next: unknown, x: Value) => Value): typeof of => {
       const known = new Map<Value, Value>()

@@ -66,7 +66,7 @@ export const createLibrary = (base: Base, variables: readonly string[]) => ({
   sequenceItems: (sequence: SequenceValue): readonly Value[] => items(sequence),
   noCase: (at: At): never =>
     base.fail('noCase', 'no CASE guard is TRUE, and there is no OTHER arm', at),
-  /** Protects a cached constant from the interner's sweeps and returns it. */
+  /** Returns a cached constant after protecting it from the interner's garbage collection. */
   pin: (value: Value): Value => {
     base.interner.pin(value)
     return value

@@ -33,7 +33,8 @@ export const inScope = (scope: Scope, place: CodePlace): CodePlace => ({
 
 /** Returns true if the value of `lazy` can be cached, because it reads no slot that may change. */
 const isStable = (lazy: Lazy, scope: Scope): boolean => {
-  // ENABLED reassigns its own slots, so a value defined outside it cannot be cached inside it.
+  // ENABLED tries out its own next states, so a name defined outside it may have a different value
+  // inside it and cannot be cached there.
   if (scope.mapped !== undefined && lazy.scope.next !== scope.next) return false
   switch (scope.mode) {
     case 'evaluate':
@@ -102,7 +103,10 @@ export const lazy = (
   versions: new Map(),
 })
 
-/** Returns the JavaScript for a compile-time constant. Composite values are pinned and embedded. */
+/**
+ * Returns the JavaScript for a compile-time constant. Any value other than a number or Boolean is
+ * passed by reference and protected from the interner's garbage collection.
+ */
 export const constant = (of: Value, context: CodegenContext): string => {
   if (typeof of === 'number') return of < 0 ? `(${String(of)})` : String(of)
   if (typeof of === 'boolean') return String(of)
@@ -267,7 +271,10 @@ export const inlineArguments = (
   return scope
 }
 
-/** Returns the place for inlining the body of `definition`, with parameters bound by `bindings`. */
+/**
+ * Returns the `CodePlace` in which to compile the inlined body of `definition`. `bindings` supplies
+ * its parameters.
+ */
 export const bodyPlace = (
   definition: OperatorDefinition,
   bindings: Scope,
@@ -285,8 +292,8 @@ export const bodyPlace = (
 }
 
 /**
- * Returns true if the definition may read unassigned slots under ENABLED. Such a definition must be
- * inlined, because only inlined code checks whether a slot is assigned.
+ * Returns true if the definition is used inside ENABLED and may read a primed variable that has no
+ * value yet. It must then be inlined, because only inlined code checks for a missing value.
  */
 const readsUnassignedSlots = (
   { level, recursive }: OperatorDefinition,

@@ -6,17 +6,18 @@ import type { Value } from '../values/Value.ts'
  * that surround the subaction and drops the other disjuncts.
  */
 export type Path =
-  /** The end of the path, with the name of the subaction. */
+  /** The subaction itself has been reached. `name` is its name. */
   | { readonly kind: 'here'; readonly name: string }
-  /** The chosen disjunct, or the conjunct that contains the subaction. */
+  /** Selects the disjunct or conjunct that contains the subaction. */
   | { readonly kind: 'item'; readonly index: number; readonly rest: Path }
-  /** One fixed element for each variable of a quantifier. */
+  /** Binds each variable of an `\E` to one value that is chosen at compile time. */
   | { readonly kind: 'element'; readonly values: readonly Value[]; readonly rest: Path }
   /**
-   * Quantifier elements that the caller passes at run time, in the JavaScript parameters `names`.
+   * Binds the variables of an `\E` to values that the caller passes at run time, in the JavaScript
+   * parameters `names`.
    */
   | { readonly kind: 'given'; readonly names: readonly string[]; readonly rest: Path }
   /** A quantifier whose elements are all enumerated at run time. */
   | { readonly kind: 'every'; readonly rest: Path }
-  /** A step into the body of a definition or LET. */
+  /** Descends into the body of a definition or LET. */
   | { readonly kind: 'inside'; readonly rest: Path }

@@ -40,11 +40,14 @@ export interface Lazy {
 }
 
 export interface LazyVersion {
-  /** Code that returns the value, and caches it in the cell if there is one. */
+  /** Code that returns the value and, if `cell` is defined, caches it there. */
   readonly force: string
   /** The JavaScript variable that caches the value, or undefined if it must not be cached. */
   readonly cell: string | undefined
-  /** Like `force`, but leaves the cell empty if caching would stop the formula from branching. */
+  /**
+   * Like `force`, but does not cache the value of a formula that may branch as part of an action,
+   * because a cached formula no longer branches.
+   */
   readonly peek: string
 }
 
@@ -65,7 +68,10 @@ export type Ref =
   | { readonly kind: 'inline operator'; readonly operator: OperatorArgument; readonly scope: Scope }
   /** A JavaScript function that accepts values or thunks. */
   | { readonly kind: 'operator'; readonly js: string }
-  /** A LET definition with parameters, compiled to one local function per pair of state arrays. */
+  /**
+   * A LET definition with parameters. It is compiled to a separate local function for each
+   * combination of current-state and next-state arrays with which it is called.
+   */
   | {
       readonly kind: 'local operator'
       readonly definition: OperatorDefinition
@@ -100,8 +106,8 @@ export interface Scope {
   /** Under ENABLED, the variables of an instantiated module that have their own slots. */
   readonly mapped?: readonly number[]
   /**
-   * If true, recording code does not evaluate names speculatively. This is set in the fallback code
-   * that runs when a speculative evaluation fails.
+   * If true, memoized code does not evaluate lazy names before their values are needed. This is set
+   * in the fallback code that runs when such an early evaluation fails.
    */
   readonly inOrder?: boolean
 }

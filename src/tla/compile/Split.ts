@@ -47,9 +47,12 @@ interface Walk {
   readonly within: string
   readonly dynamic: readonly string[]
   readonly loop: RuntimeQuantifier | undefined
-  /** True if a guard, a LET, or a runtime quantifier comes before this expression. */
+  /**
+   * True if this expression is preceded by another conjunct, or is inside a LET or a quantifier
+   * that is enumerated at run time.
+   */
   readonly isGuarded: boolean
-  /** True if this expression is inside the conjunct that was chosen to be split. */
+  /** True inside the one conjunct of a conjunction that is being split into subactions. */
   readonly isSplitConjunct: boolean
   /** The variables that earlier conjuncts may have assigned. */
   readonly assigned: ReadonlySet<number>
@@ -89,7 +92,7 @@ const here = (walk: Walk, name: string): readonly Subaction[] => [
   { name, path: { kind: 'here', name }, dynamic: walk.dynamic, loop: walk.loop },
 ]
 
-/** Returns the index of the conjunct that contains the subactions, or -1 if there is none. */
+/** Chooses the conjunct to split into subactions. Returns its index, or -1 if none qualifies. */
 const conjunctToSplit = (items: readonly Expr[]): number => {
   const branching = items.findIndex((item) => item.level === 2 && isGroup(item))
   if (branching >= 0) return branching

@@ -32,7 +32,10 @@ export const labelOf = (name: string, args: readonly Argument[], place: CodePlac
   return `({name:${place.context.embed({ text: name })}.text,args:${list}})`
 }
 
-/** Returns a target that assigns to the array `slots` and reads current values from `state`. */
+/**
+ * Returns a code generator that stores next-state values in the array `slots` and reads current
+ * values from the array `state`.
+ */
 export const plainTarget = (slots: string, state = 's'): Target => {
   const slot = (variable: number): string => `${slots}[${String(variable)}]`
   const present = (variable: number): string => `${state}[${String(variable)}]`

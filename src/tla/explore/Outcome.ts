@@ -38,7 +38,7 @@ export type Violation =
   | { readonly kind: PropertyKind; readonly name: string; readonly trace: readonly TraceState[] }
   | {
       readonly kind: 'temporal property'
-      /** Empty if the result comes from TLC, which does not report the name. */
+      /** The name of the violated property. Empty if the result comes from TLC, which omits it. */
       readonly name: string
       readonly trace: readonly TraceState[]
       readonly loop: Loop

@@ -136,8 +136,8 @@ interface SearchState {
   deepest: number | undefined
   ending: SearchEnding | undefined
   /**
-   * True if the visited state was added to the table. The state counts as queued only if it also
-   * passes the property checks.
+   * True if the most recently generated state was added to the table. If that state then fails a
+   * property check, it is excluded from the reported queue length.
    */
   isAdded: boolean
   /** A copy of the visited row if a property check on that row stopped the search. */

@@ -14,7 +14,7 @@ export interface MemoColumn {
   readonly cell: number
   /** The results, indexed by value ID. An entry is 0 until it has been computed. */
   table: Int32Array
-  /** Computes the result for one value of the variable. Results start at 1. */
+  /** Computes the `table` entry for one value of the variable. It is never 0. */
   readonly compute: (value: Value) => number
   /** The mapping between the variable's values and their IDs. */
   readonly source: Ids
@@ -23,17 +23,21 @@ export interface MemoColumn {
    * once.
    */
   run: number
-  /** For an update, the hash delta and constraint check cached with each result (see Steps.ts). */
+  /**
+   * Used only if the column computes the variable's next value. For each current value ID, caches
+   * the next ID, the change to the state's hash, and whether a constraint is violated (see
+   * Steps.ts).
+   */
   packed: Int32Array
 }
 
 /**
- * A column for an expression that reads one variable. An evaluation error is cached like any other
- * result, because a speculative read may fail without affecting the action.
+ * The cached results of an expression that reads one variable. An evaluation error is cached like
+ * any other result, because the expression may be evaluated early and turn out not to be needed.
  */
 export interface ProjectionColumn extends MemoColumn {
   readonly results: Ids
-  /** The result number that represents an evaluation error, or 0 if no error has occurred yet. */
+  /** The `table` entry that stands for an evaluation error, or 0 if none has occurred yet. */
   failed: number
   readonly evaluate: (value: Value) => Value
 }

@@ -26,9 +26,9 @@ export interface Formulas {
   /** Returns true if the value with ID `id` violates a conjunct that reads only `variable`. */
   violates: (variable: number, id: number) => boolean
   /**
-   * Returns true if the conjuncts that `violates` does not cover all hold. Assumes that they held
-   * in the previous state, and rechecks only those that may read one of the first `count` variables
-   * in `changed`.
+   * Checks the conjuncts that are not limited to one variable, and returns true if all hold.
+   * Assumes that they held in the previous state, and rechecks only those that may read one of the
+   * first `count` variables in `changed`.
    */
   othersHold: (row: Int32Array, changed: Int32Array, count: number) => boolean
   /** Returns the index of the first formula that is false in `row`, or -1 if all hold. */
@@ -41,7 +41,10 @@ const larger = (table: Uint8Array, index: number): Uint8Array => {
   return grown
 }
 
-/** Returns true if all conjuncts in `flags` hold. Reads only `row[variable]`. */
+/**
+ * Returns true if the conjuncts that read only `variable` all hold in `row`. Caches the answer in
+ * `flags` by the variable's value ID.
+ */
 const flagsHold = (flags: Flags, variable: number, row: Int32Array): boolean => {
   const id = row[variable] as number
   const known = id < flags.table.length ? (flags.table[id] as number) : 0

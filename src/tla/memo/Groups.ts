@@ -43,14 +43,18 @@ interface Member {
 }
 
 /**
- * Returns the first quantifier element that `path` fixes, which determines the subaction's group.
+ * Returns the first value that is bound at compile time by an `\E` between Next and a subaction,
+ * such as a server. Subactions are grouped by this value.
  */
 const firstElement = (path: Path): Value | undefined => {
   if (path.kind === 'here') return undefined
   return path.kind === 'element' ? path.values[0] : firstElement(path.rest)
 }
 
-/** Returns `path` with its outermost runtime quantifier replaced by the parameters `names`. */
+/**
+ * Returns `path` with its outermost runtime quantifier changed to take its values from the
+ * JavaScript parameters `names` instead of looping over its domain.
+ */
 const parameterize = (path: Path, names: readonly string[]): Path => {
   if (path.kind === 'here') return path
   if (path.kind === 'every') return { kind: 'given', names, rest: path.rest }

@@ -27,7 +27,8 @@ const readsOthers = (readSet: ReadSet, variable: number): boolean =>
   readSet.primed.size > 0 || [...readSet.variables].some((other) => other !== variable)
 
 /**
- * Returns true if the called definition may itself read other variables, which prevents hoisting.
+ * Returns true if the body of the called definition may read a variable other than `variable`. Such
+ * a read cannot be moved out of the call and evaluated first.
  */
 const bodyReadsOthers = (
   expr: Expr & { kind: 'Apply' },

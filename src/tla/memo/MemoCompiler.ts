@@ -21,7 +21,7 @@ export interface MemoCompiler {
   readonly sites: Sites
   readonly recorder: ReadRecorder
   readonly successor: MakeSuccessor
-  /** The linker for the recording flavor of code. */
+  /** The linker for generated code that records its reads of the state. */
   readonly linker: Linker
   readonly budget: MemoBudget
   readonly decode: (rows: Int32Array, offset?: number) => State

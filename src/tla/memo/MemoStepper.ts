@@ -72,7 +72,8 @@ export const makeMemoStepper = (memo: Memo): Stepper<Value> => {
   const applied = createAppliedStep(width)
   const { violates } = modelFormulas.constraints
   /**
-   * A successor that violates a constraint must be built in full only if a property will read it.
+   * A successor that violates a constraint is discarded, so its construction can stop early unless
+   * an invariant or action property must be checked on it.
    */
   const { invariants, actionProperties } = compiled.specification
   const stopEarly = invariants.length === 0 && actionProperties.length === 0

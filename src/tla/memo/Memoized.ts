@@ -7,7 +7,7 @@ import type { ReadRecorder } from './Recorder.ts'
 import { add, createTrie, find } from './Trie.ts'
 
 export interface Memoized<L> {
-  /** Returns the result for the row that starts at `offset` in `rows`. */
+  /** Returns the result of the evaluation for the state whose row starts at `rows[offset]`. */
   at: (rows: Int32Array, offset: number) => L
   isPlain: () => boolean
 }

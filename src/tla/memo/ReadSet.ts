@@ -97,7 +97,8 @@ const explore = (expr: Expr, search: Search): void => {
     exploreArguments(expr.args, search)
   }
   if (expr.kind === 'Apply') {
-    // The argument is read in the next state even though the call site has no prime.
+    // If the definition primes a parameter, its argument is read in the next state without a prime
+    // at the call site. Treat the reads as unknown.
     if (search.place.context.strictness.primesParameter(expr.definition)) search.opaque = true
     visitDefinition(expr.definition, search)
   }

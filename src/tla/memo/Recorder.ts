@@ -35,8 +35,8 @@ export interface ReadRecorder {
 type Captured = () => readonly Value[]
 
 /**
- * Evaluates the names that a memoized read captures, before their values are known to be needed.
- * Returns undefined if evaluation throws a TlaError.
+ * Evaluates the names that a memoized expression takes from its enclosing scope. Their values may
+ * turn out not to be needed, so a TlaError yields undefined instead of propagating.
  */
 const attempt = (captured: Captured): readonly Value[] | undefined => {
   try {
@@ -92,8 +92,8 @@ const createNotes = (session: Session) => {
       return projection.evaluate(projection.source.values[id] as Value)
     },
     /**
-     * Returns cache keys for captured values. If any value has no key, marks the recording run as
-     * uncacheable and returns undefined.
+     * Returns cache keys for the values that an expression takes from its enclosing scope. If any
+     * value cannot be a key, marks the current evaluation as uncacheable and returns undefined.
      */
     keys: (values: readonly Value[]): readonly Value[] | undefined => {
       const found = values.map(canonical)
@@ -128,8 +128,8 @@ const createReads = (session: Session, notes: Notes, sites: Sites) => {
 type ReadGiven = ReturnType<typeof createReads>['read']
 
 /**
- * Returns the functions that read a next state that is still being assigned. Reading an assigned
- * slot is recorded as a read of the current value from which the slot was computed.
+ * Returns the functions that read primed variables while an action is still assigning them. A read
+ * of `x'` is recorded as a read of `x` if `x'` was computed from `x`.
  */
 const createPendingReads = (
   notes: Notes,
@@ -174,7 +174,10 @@ const createPendingReads = (
       if (slots[variable] !== undefined) noteFullValue(variable)
       return slots[variable]
     },
-    /** Evaluates an expression over several primed variables, recording each one's full value. */
+    /**
+     * Evaluates an expression that reads several primed variables. Records a dependency on the
+     * entire value of each.
+     */
     evaluateWithFullReads: (
       site: Site,
       variables: readonly number[],

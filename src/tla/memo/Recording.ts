@@ -50,11 +50,14 @@ const captured = (key: Binder | OperatorDefinition, place: CodePlace): string =>
 
 interface CaptureCode {
   readonly js: readonly string[]
-  /** True if some capture is lazy, so that evaluating it early may fail or read the state. */
+  /**
+   * True if the expression uses a lazily evaluated name from its enclosing scope. Evaluating that
+   * name early may fail or read the state.
+   */
   readonly isSpeculative: boolean
   /**
-   * True if some capture is a formula that branches until it is first evaluated. A memoized read
-   * would hide that evaluation and change the number of branches.
+   * True if the expression uses a name for a formula that branches only until its value is cached.
+   * Memoizing the expression would skip that caching and change the number of branches.
    */
   readonly mayBranchLater: boolean
 }
@@ -77,7 +80,7 @@ const captureCode = (captures: Captures, place: CodePlace): CaptureCode => {
 
 const isPrimed = (place: CodePlace): boolean => place.scope.state === place.scope.next
 
-/** Returns a thunk that evaluates `expr` in source order, with no speculative evaluation. */
+/** Returns a thunk that evaluates `expr` in source order, and each lazy name only when needed. */
 const inOrder = (expr: Expr, place: CodePlace): string => {
   const block = createBlock()
   const js = value(expr, { ...place, block, scope: { ...place.scope, inOrder: true } })
@@ -110,7 +113,10 @@ const readJs = (
   return `${name}Or(${of},${from},()=>[${js.join(',')}],${inOrder(expr, place)})`
 }
 
-/** Compiles a primed call that reads several variables, recording the full value of each. */
+/**
+ * Compiles a primed call that reads several variables. The code records a dependency on the entire
+ * value of each.
+ */
 const fullReadJs = (expr: Expr, readSet: ReadSet, place: CodePlace, sites: Sites): string => {
   const { js } = captureCode(readSet.captures, place)
   const variables = [...readSet.primed]

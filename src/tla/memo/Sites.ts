@@ -28,7 +28,10 @@ export interface Site {
   readonly evaluate: Evaluate
   readonly projections: ValueTrie<ProjectionColumn>
   readonly updates: ValueTrie<MemoColumn>
-  /** Projections of the variable's next value, keyed by the update that computes that value. */
+  /**
+   * The cached results of the expression on `x'`, where `x` is its variable. They are keyed by the
+   * memoized update that computes `x'` from `x`.
+   */
   readonly pending: Map<MemoColumn, ValueTrie<ProjectionColumn>>
 }
 
@@ -79,7 +82,10 @@ const siteScope = (captures: Captures, place: CodePlace, inner: Scope): Scope =>
 }
 
 export interface Sites {
-  /** Returns the site for `expr`. The values of `hoisted` are passed after the captured values. */
+  /**
+   * Returns the `Site` for `expr`, its compiled form as a function of `variable`. The caller
+   * evaluates the `hoisted` subexpressions and passes their values after those of `captures`.
+   */
   site: (
     expr: Expr,
     variable: number,
@@ -90,7 +96,8 @@ export interface Sites {
   projection: (site: Site, side: number, captured: readonly Value[]) => ProjectionColumn
   update: (site: Site, captured: readonly Value[]) => MemoColumn
   /**
-   * Returns the projection that applies `update` to the current value and then evaluates `site`.
+   * Returns a memoized function of a variable's current value that computes its next value with
+   * `update` and then evaluates the expression `site` on the result.
    */
   pending: (site: Site, captured: readonly Value[], update: MemoColumn) => ProjectionColumn
 }

@@ -13,10 +13,13 @@ export interface Successor {
   readonly label: ActionLabel | undefined
   /** The indexes of the variables that the branch writes. */
   readonly cells: readonly number[]
-  /** The update for each of `cells`. Empty if `constants` holds the new value IDs instead. */
+  /**
+   * For each variable in `cells`, the memoized function from its current value to its next value.
+   * Empty if `constants` holds the new value IDs instead.
+   */
   readonly updates: readonly MemoColumn[]
   readonly constants: readonly number[]
-  /** The index of the label's action, cached here by the stepper. It is -1 until first use. */
+  /** The index of the action that produced this successor, or -1 until the stepper caches it. */
   action: number
 }
 

@@ -9,7 +9,10 @@ import type { MemoColumn } from './Columns.ts'
 
 export interface TrieNode<L> {
   column: MemoColumn | undefined
-  /** The subtrees, indexed by the result of reading `column`. */
+  /**
+   * The subtrees, indexed by the result that `column`, a memoized function of one variable,
+   * returns.
+   */
   children: (TrieNode<L> | undefined)[]
   leaf: L | undefined
 }
@@ -41,7 +44,7 @@ export const find = <L>(trie: Trie<L>, rows: Int32Array, offset: number): L | un
   }
 }
 
-/** A column that an evaluation read, and the result that it saw. */
+/** One read of the state: a memoized function of one variable, and the result that it returned. */
 export interface Read {
   readonly column: MemoColumn
   readonly result: number

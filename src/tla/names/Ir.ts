@@ -150,7 +150,10 @@ export type Expr = Node &
      * numbered from 0, separately from the variables of the root module.
      */
     | { readonly kind: 'Mapped'; readonly variable: number; readonly body: Expr }
-    /** `ENABLED body`. `mapped` lists the `Mapped` variables of the enclosing module. */
+    /**
+     * `ENABLED body`. `mapped` lists the variables of the enclosing module that an INSTANCE
+     * replaces with expressions (see `Mapped`).
+     */
     | { readonly kind: 'Enabled'; readonly body: Expr; readonly mapped: readonly number[] }
     | { readonly kind: 'Always' | 'Eventually'; readonly body: Expr }
     | { readonly kind: 'LeadsTo'; readonly left: Expr; readonly right: Expr }
@@ -159,7 +162,8 @@ export type Expr = Node &
         readonly subscript: Expr
         readonly action: Expr
         /**
-         * The `Mapped` variables of the enclosing module, for the implicit ENABLED in WF and SF.
+         * The variables of the enclosing module that an INSTANCE replaces with expressions. The
+         * implicit ENABLED in WF and SF needs them.
          */
         readonly mapped: readonly number[]
       }

@@ -15,17 +15,20 @@ import type { StandardOperator } from './Standard.ts'
  * instantiation, even if it is extended along several paths.
  */
 export interface Instantiation {
-  /** For an INSTANCE in a LET, the enclosing instance parameters, which are already in scope. */
+  /**
+   * For an INSTANCE in a LET, the parameters of any enclosing `I(x) == INSTANCE M`. They are
+   * already in scope, so they need not be passed.
+   */
   readonly captured: readonly Binder[]
   /** The parameters from `I(x) == INSTANCE M`. Every definition takes them before its own. */
   readonly parameters: readonly Parameter[]
   readonly scopes: Map<string, ModuleScope>
   /**
-   * Returns the entry substituted for a constant or variable. The root instantiation has no such
-   * function.
+   * Returns the substitute that the INSTANCE gives for a constant or variable. Undefined for the
+   * root module, which has no INSTANCE.
    */
   readonly substitute: ((name: Name, arity: number) => ScopeEntry) | undefined
-  /** The `Mapped` indexes of this instantiation's variables that are substituted by expressions. */
+  /** The variables that this INSTANCE replaces with expressions, by their `Mapped` numbers. */
   readonly mapped: number[]
   /**
    * For an INSTANCE in a LET, the LET's list of definitions. The instance's definitions are added
@@ -63,7 +66,7 @@ export interface ModuleScope {
 export interface DefinitionItem {
   readonly unit: Extract<ModuleUnit, { kind: 'Operator' | 'FunctionDefinition' }>
   readonly definition: OperatorDefinition
-  /** Undefined for an operator defined in a LET. */
+  /** The instantiation that declares the operator, or undefined if a LET defines it. */
   readonly instantiation: Instantiation | undefined
   /**
    * The environment for the body. With RECURSIVE, the item is created at the declaration, so this
@@ -99,11 +102,15 @@ export type ScopeEntry =
       readonly kind: 'Substituted'
       readonly argument: ArgumentSyntax
       readonly arity: number
-      /** The index of the `Mapped` variable. Absent for a constant. */
+      /**
+       * The number that identifies the substituted variable in `Mapped` nodes. Absent for a
+       * constant.
+       */
       readonly variable?: number
       /**
-       * Returns the environment of the INSTANCE, given the instance parameters of the definition
-       * being resolved.
+       * Returns the environment in which to resolve `argument`: that of the INSTANCE statement.
+       * `parameters` are the binders through which the current definition receives the `x` of `I(x)
+       * == INSTANCE M`.
        */
       readonly env: (parameters: readonly Binder[]) => Env
     }

@@ -12,8 +12,9 @@ export interface Substitution {
 }
 
 /**
- * Returns the entry for an argument that simply names a constant, a variable or a replaced name.
- * Returns undefined for any other argument, which must be resolved at each use.
+ * If the `e` in `WITH x <- e` simply names a constant, a variable or a name that the configuration
+ * file replaces, returns its scope entry. Returns undefined for any other `e`, which must be
+ * resolved at each use.
  */
 const direct = (argument: ArgumentSyntax, env: Env): ScopeEntry | undefined => {
   if (argument.kind !== 'Reference' || argument.path.length + argument.args.length > 0)
@@ -34,8 +35,9 @@ export const substitution = (unit: InstanceUnit, env: Env, inLet: boolean): Subs
   const given = new Map(unit.instance.substitutions.map(([name, value]) => [name.text, value]))
   const used = new Set<string>()
   /**
-   * The variables already substituted directly. If two variables of M map to the same variable,
-   * ENABLED must still treat them as distinct, so only the first is substituted directly.
+   * The outer variables that a variable of the instantiated module already aliases. If two of its
+   * variables map to the same outer variable, ENABLED must still treat them as distinct, so only
+   * the first becomes an alias.
    */
   const taken = new Set<ScopeEntry>()
   const outer: Extract<ScopeEntry, { kind: 'Substituted' }>['env'] = (parameters) => {

@@ -36,7 +36,10 @@ const weakest = (alternatives: Alternatives): Alternatives =>
     (bits, _, all) => !all.some((less) => less !== bits && (less & bits) === less),
   )
 
-/** A decision tree that caches the results of `after`. An inner node tests one atom. */
+/**
+ * A decision tree that caches the obligations that remain after a step. Each inner node tests one
+ * state or step predicate.
+ */
 interface Decision {
   test?: (step: number) => boolean
   yes?: Decision

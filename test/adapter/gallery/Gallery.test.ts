@@ -34,9 +34,10 @@ for (const [how, subject] of Object.entries({
   test(`the core ${how} is not affected by any gallery bug`, async (t) => {
     const open = (await runGallery(gallery, subject)).filter(
       (finding) =>
-        !['not affected', 'the run does not apply when PreVote is enabled'].includes(
-          outcomeOf(finding),
-        ),
+        ![
+          'not affected',
+          'the test needs PreVote to be disabled, but the adapter enables it',
+        ].includes(outcomeOf(finding)),
     )
     t.deepEqual(
       open.map(({ name, verdict }) => [name, verdict]),
@@ -88,7 +89,7 @@ test('a bug is not tested if the adapter omits a required field or automatic act
   })
   t.deepEqual(await outcomesFor(partial, 'CutsWhatMatches', 'MatchIndexGoesBack'), [
     'not affected',
-    'the adapter does not report matchIndex',
+    'the test needs matchIndex, but the adapter does not report it',
   ])
   t.deepEqual(await outcomesFor(coreSubject({ grain: 'rule' }), 'TermGoesBack'), [
     'the run needs the implementation to take UpdateTerm automatically, but the adapter does not list it in "does"',
@@ -96,10 +97,11 @@ test('a bug is not tested if the adapter omits a required field or automatic act
 })
 
 for (const [type, why] of Object.entries({
-  RequestVoteRequest: 's1 is not elected by s2 and s3',
-  PreVoteRequest: 's1 does not become a candidate',
-  AppendEntriesRequest: 's1 does not replicate its log to s2 and s3',
-  InstallSnapshotRequest: 'no snapshot is sent between s2 and s3',
+  RequestVoteRequest: 'the test needs s1 to be elected by s2 and s3, but it did not become leader',
+  PreVoteRequest: 'the test needs s1 to become a candidate, but it did not',
+  AppendEntriesRequest:
+    'the test needs s2 and s3 to catch up with s1, but replication did not finish',
+  InstallSnapshotRequest: 'the test needs one snapshot between s2 and s3, but none was sent',
 }))
   test(`an implementation that ignores every ${type} is reported as not tested`, async (t) => {
     const { begin, ask } = coreSubject({}, ['PreVote'])

@@ -1,7 +1,10 @@
 import test from 'ava'
 import { checkTrace } from '../../../src/report/checkTrace.ts'
 
-/** Checks a trace in which s2 denies a vote that it should grant, and later logs `votedFor`. */
+/**
+ * Checks a trace in which s2 denies a vote that it should grant, a deviation that the header
+ * accepts. A later line logs the given `votedFor`.
+ */
 const withVote = (votedFor: string | null) =>
   checkTrace(
     [

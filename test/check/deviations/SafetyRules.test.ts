@@ -172,7 +172,8 @@ const violatingTraces: Readonly<Record<Exclude<SafetyRuleName, 'CommitsOwnTerm'>
         entries: [{ term: 2, value: 'b' }],
       },
     },
-    // No current log has an entry from term 1, but that term's leader sent a different command.
+    // The leader of term 1 sent a different command at this index. That is a violation even though
+    // no log still contains the leader's entry.
     { server: 's2', state: { log: [{ term: 1, value: 'c' }] } },
   ],
   KeepsAcknowledged: [

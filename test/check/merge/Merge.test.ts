@@ -148,7 +148,10 @@ const counting = ({ header }: InMemoryTrace) => {
   return { checker: { ...checker, save }, count }
 }
 
-/** A trace for which the merge's first guess about a received message is wrong. */
+/**
+ * A trace whose received messages omit their term and source, so that the merge first matches one
+ * of them with the wrong sent message.
+ */
 const ambiguous = without(validTrace(4), ['term', 'source'])
 
 test('the merge backtracks after a wrong guess about a partially logged message', async (t) => {

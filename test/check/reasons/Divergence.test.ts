@@ -9,7 +9,8 @@ import { raftSpecification } from '../../../src/check/raftSpecification.ts'
 const header: TraceHeader = { format: 'raft-trace', version: 1, servers: ['s1', 's2', 's3'] }
 
 /**
- * Returns the last line's divergence. Throws if there is none or an earlier line gets a verdict.
+ * Checks the lines and returns the divergence at the last one. Throws if that line does not
+ * diverge, or if checking stops at an earlier line.
  */
 const divergenceOf = async (...lines: readonly TraceLine[]): Promise<Divergence> => {
   const checker = createChecker(compileRaftSpec(await raftSpecification(), header), header)

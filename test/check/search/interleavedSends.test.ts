@@ -1,4 +1,7 @@
-/** Tests a step that commits between sends, as in libraries that emit their output in batches. */
+/**
+ * Tests a trace line in which the leader advances commitIndex between two sends. Such lines occur
+ * in libraries that emit their output in batches.
+ */
 import test from 'ava'
 import type { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../../src/check/raftSpecification.ts'

@@ -59,7 +59,8 @@ test('an ordered link delivers exactly the subsequences of the sent messages', (
       let rest = sent
       for (const number of tried) {
         const at = rest.indexOf(number)
-        // Skip messages that were never sent: before the first delivery, none counts as overtaken.
+        // Until the first delivery, the link reports no message as overtaken, not even one that was
+        // never sent. Skip that case.
         if (rest === sent && at < 0) continue
         t.is(link.overtaken(message(number)) === undefined, at >= 0)
         if (at < 0) continue

@@ -56,11 +56,11 @@ test('a trace that starts mid-run diverges if the header has no initial states',
   )
 })
 
-/** PySyncObj starts with one entry from term 0. */
+/** Initial states like those of PySyncObj, with one entry from term 0. */
 const withEntry = everywhere({
   ...{ currentTerm: 0, log: [{ term: 0, value: null }], commitIndex: 1, lastApplied: 1 },
 })
-/** etcd starts with a snapshot that holds the configuration. */
+/** Initial states like those of etcd, with a snapshot that holds the configuration. */
 const withSnapshot = everywhere({
   ...{ currentTerm: 1, role: 'Follower', votedFor: null, log: [], commitIndex: 1, lastApplied: 1 },
   snapshot: { lastIncludedIndex: 1, lastIncludedTerm: 1 },

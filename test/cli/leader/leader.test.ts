@@ -20,7 +20,10 @@ const runLeader = async (files: Readonly<Record<string, string>>, ...args: reado
 
 const ELECTED = ['cluster s1 s2 s3', 'timeout s1', 'deliver']
 
-/** Repeats the commands four times, so that they lose enough messages to count as a partition. */
+/**
+ * Repeats scenario commands four times, which drops enough messages for `leader` to infer a
+ * partition.
+ */
 const fourTimes = (...commands: readonly string[]): readonly string[] =>
   Array.from({ length: 4 }, () => commands).flat()
 

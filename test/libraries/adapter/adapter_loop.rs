@@ -18,8 +18,8 @@ pub trait Server: Sized {
     const FIXED_OPTIONS: &'static [&'static str];
     /// The options that a run can enable.
     const SUPPORTED_OPTIONS: &'static [&'static str];
-    /// Actions to report in the `does` field, in addition to the common ones. The driver does not
-    /// request these actions.
+    /// Additional actions for the `does` field of the `init` response, which lists the actions that
+    /// the library takes on its own. The driver never requests these.
     const AUTOMATIC_ACTIONS: &'static [&'static str];
 
     fn start(ids: &[u64], voters: &[u64], options: &[&str]) -> Vec<Self>;

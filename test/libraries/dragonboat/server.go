@@ -19,8 +19,8 @@ type server struct {
 	*raft.Peer
 	id   uint64
 	disk disk
-	// Heartbeat responses only prompt a leader to send entries, so they are held back until the
-	// driver next requests AppendEntries.
+	// The heartbeat responses that this leader has received but not yet handled. Their only effect
+	// is to make it send entries, so they wait until the driver next requests AppendEntries.
 	withheld []pb.Message
 }
 

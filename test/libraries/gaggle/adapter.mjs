@@ -84,7 +84,8 @@ const READY = {
   does: [
     ...['UpdateTerm', 'BecomeLeader', 'AdvanceCommitIndex', 'ApplyEntry'],
     ...['RequestVote', 'AppendEntries'],
-    // Listing Restart keeps the driver from requesting it, because gaggle persists no state.
+    // Gaggle persists no state and so cannot restart. Listing Restart as an automatic action keeps
+    // the driver from requesting it.
     'Restart',
   ],
 }

@@ -146,7 +146,7 @@ func TestFaults(t *testing.T) {
 			case chance < 8:
 				c.isolate("")
 			case chance < 20 && snapshots:
-				_ = s.Snapshot().Error() // fails if there are no new entries
+				_ = s.Snapshot().Error() // ignore the error, which occurs if there are no new entries
 			case chance < 16 && transfers:
 				s.LeadershipTransfer()
 			case chance < 20 && changes:

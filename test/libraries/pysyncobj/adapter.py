@@ -36,14 +36,15 @@ class AdaptedCluster(Cluster):
             del raw["entries"][len(message["entries"]) :]
         self.receive(i, j)
         if self.servers[j]._isLeader():
-            # A leader commits only on a tick, and retries a rejected request with its next
-            # heartbeat.
+            # Tick the leader, because it commits only on a tick. After a rejection, also advance
+            # its clock, because it retries only with its next heartbeat.
             self.tick(j, 0 if message.get("success", True) else HEARTBEAT_SECS)
         return True
 
     def variables(self, i):
         state = state_of(self.servers[i])
-        del state["lastApplied"]  # a follower applies entries only on a tick
+        # Omit lastApplied, because it lags until the follower's next tick.
+        del state["lastApplied"]
         return {**state, "log": terms_of(log_of(self.servers[i]).values())}
 
     def handle_event(self, event):

@@ -196,7 +196,7 @@ class Cluster:
             self.disconnect(i, j)
         if self.directory is not None:
             journal = private(self.servers[i], "raftLog")
-            journal.onOneSecondTimer()  # persists commitIndex
+            journal.onOneSecondTimer()  # write commitIndex to disk before the crash
             journal._destroy()
         self.start(i)
         if self.directory is not None:

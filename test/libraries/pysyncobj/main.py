@@ -21,7 +21,7 @@ def receive(cluster, i, j):
         return None
     *first, message = messages
     if message["type"] == "TimeoutNowRequest":
-        return tick(cluster, j, timeout_now=message)  # the election starts on the next tick
+        return tick(cluster, j, timeout_now=message)  # tick to start the election
     for m in first:
         write({"server": j, "action": "Handle" + m["type"], "message": m})
     line = {"server": j, "action": "Handle" + message["type"], "message": message}
@@ -53,8 +53,8 @@ def tick(cluster, i, compacts=False, crashes=False, timeout_now=None):
     before = progress()
     server._onTick(0.0)
     term, commit, applied = (b - a for a, b in zip(before, progress()))
-    # A server ignores TimeoutNow if it knows no leader or has a higher term. The request then
-    # counts as lost.
+    # A server ignores TimeoutNow if it knows no leader or its own term is higher than the
+    # request's. The trace then treats the request as lost.
     obeys = timeout_now is not None and term > 0 and timeout_now["term"] == before[0]
     # Compaction keeps the last applied entry in the log, so the trace shows that entry being
     # applied after the snapshot.
@@ -123,7 +123,7 @@ def random_step(cluster, options, rng, waits, command):
     if kind < 0.9:
         i = rng.choice(cluster.ids)
         if not cluster.is_member(i):
-            return None  # a tick could start an election before the server has joined
+            return None  # do not tick a non-member, which could start an election
         compacts = options.snapshots and rng.random() < 0.3
         crashes = compacts and options.restarts and rng.random() < 0.01
         return tick(cluster, i, compacts, crashes)

@@ -107,8 +107,8 @@ class Cluster:
         before, role = server.variables(), server.state.state
         match event["action"]:
             case "Timeout":
-                # A candidate's timer only makes it a follower. The follower's timer then starts the
-                # next election.
+                # In raftos, a candidate that times out only becomes a follower. Fire the follower's
+                # timer too, to start the next election.
                 if isinstance(role, Candidate):
                     role.election_timer.callback()
                 server.state.state.election_timer.callback()

@@ -163,7 +163,8 @@ const raftos: AdaptedLibrary = {
   library: { name: 'raftos', version: '0.2.6', language: 'Python' },
   build: () => python('raftos', '0.2.6', 'adapter.py'),
   runs: [[5], [3]],
-  // A raftos server that steps down because of a request does not respond to that request.
+  // The `.sent` deviations are accepted because a raftos server does not respond to a request that
+  // makes it step down.
   differs: ['AppendEntries.nextIndex', 'AppendEntriesResponse.sent', 'RequestVoteResponse.sent'],
   bugs: [
     scheduledBug(

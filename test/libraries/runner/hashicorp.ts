@@ -24,7 +24,7 @@ export const hashicorp: LibrarySuite = {
   name: 'hashicorp',
   prepare: async () => {
     const program = await build('hashicorp')
-    // TestFaults runs separately, in `hashicorpFaults`.
+    // Skip TestFaults, which the `hashicorpFaults` suite runs.
     const args = (seed: number) => [program, '-test.skip=Faults', `-seed=${seed}`]
     const goTest = {
       args: () => args(1),

@@ -93,7 +93,7 @@ const replaceIn = (file: string, replacements: readonly Replacement[]): void => 
   )
 }
 
-/** These flags check that TestConformance runs even when `-run` does not select it. */
+/** These flags select only TestRaft, to verify that the recorder still runs TestConformance. */
 const flags = ['-test.skip=', '-test.run=TestRaft', '-test.v']
 
 /**
@@ -110,7 +110,8 @@ const buildLab = async (
   const program = await compileGo(directory, 'tests', 'raft')
   const args = (seed: number, steps: number) => [
     program,
-    // The traces of all seeds are checked together later. `goTest` covers TestConformance.
+    // Skip the check inside the Go test, because the traces of all seeds are checked together
+    // later. The separate `goTest` run exercises TestConformance.
     '-test.skip=Conformance',
     `-seed=${String(seed)}`,
     `-rounds=${String(Math.ceil(steps / 50))}`,

@@ -9,7 +9,8 @@ import {
 import { commandLine, runOrThrow, printed, python, recorded } from './tools.ts'
 
 /**
- * The version in the tables. Older versions run only to confirm that their known bugs are found.
+ * The version reported in `docs/Implementations.md`. Older versions run only to confirm that their
+ * known bugs are found.
  */
 const library = { name: 'PySyncObj', version: '0.3.17', language: 'Python', isOrdered: true }
 
@@ -159,8 +160,8 @@ const processes = async (version: string): Promise<LibraryCluster> => {
 }
 
 /**
- * Flags that make a leader send all pending entries in one request, so that the truncation bug does
- * not hide other bugs.
+ * Flags that make a leader send all pending entries in one request. This keeps the
+ * `truncatesAcknowledged` bug from hiding other bugs.
  */
 const SINGLE_BATCH = ['--batch', '65536']
 

@@ -75,8 +75,8 @@ const CORRUPTIBLE_FIELDS: Readonly<Record<string, RegExp>> = {
 }
 
 /**
- * Returns one copy of the run per corruptible field. In each copy, that field is incremented on one
- * line in the second half of the largest file.
+ * Returns one corrupted copy of the run's trace files per entry of CORRUPTIBLE_FIELDS. In each
+ * copy, that field is incremented on one line in the second half of the largest file.
  */
 const corrupted = (cluster: LibraryCluster, files: Run): readonly Run[] => {
   const [longest = ''] = files.toSorted((a, b) => statSync(b).size - statSync(a).size)

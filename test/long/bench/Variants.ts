@@ -12,7 +12,10 @@ export interface Variant {
   readonly name: string
   /** If true, each server's lines go to a separate file. */
   readonly perServer?: true
-  /** The maximum number of lines to convert, for variants whose lines grow with the trace. */
+  /**
+   * The maximum number of lines to convert. Limits the file size if each line repeats the whole
+   * log.
+   */
   readonly maxLines?: number
   readonly lines: (lines: Lines) => Lines
 }

@@ -54,7 +54,7 @@ const solutions: Readonly<
     ],
     /lost its vote/,
   ],
-  // The Safety exercise only needs its scenario to be played to the end.
+  // The Safety exercise is solved by playing its scenario to the end, with no extra commands.
   Safety: [[], /^Violated: Leader Completeness/],
   Membership: [
     ['change s1 to s1 s2 s3 s4', 'deliver', 'change s1 to s1 s2 s4', 'deliver'],

@@ -23,7 +23,10 @@ export interface Operator {
   readonly text: string
   readonly params: readonly Type[]
   readonly type: Type
-  /** True for a LET operator, which may contain primes. Global operators may read any variable. */
+  /**
+   * True for an operator defined by LET, whose body may contain primed variables. False for a
+   * top-level operator, whose body may read any variable.
+   */
   readonly isLocal: boolean
 }
 

@@ -17,7 +17,10 @@ export interface GeneratedCounts {
 }
 
 export interface GeneratedResult {
-  /** The counts with Safe as a state constraint, so that they also depend on where Safe holds. */
+  /**
+   * The state counts with the generated invariant Safe as a state constraint, so that evaluating
+   * Safe incorrectly affects the counts.
+   */
   readonly counts: GeneratedCounts
   readonly isSafe: boolean
   readonly constructs: readonly string[]

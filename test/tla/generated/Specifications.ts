@@ -26,8 +26,8 @@ interface Action {
 interface Steps extends ExpressionGenerator {
   readonly actions: Action[]
   /**
-   * The conjuncts that test and preserve the variable `turn`. They are prepended to each action
-   * that TLC cannot split into subactions.
+   * The conjuncts that test and preserve `turn`, the variable that selects one specification in a
+   * combined module. They are prepended to each action that TLC cannot split into subactions.
    */
   readonly turn: string
 }
@@ -80,7 +80,8 @@ const times = <A>(count: number, items: readonly A[]): readonly A[] =>
   Array.from({ length: count }, () => items).flat()
 
 /**
- * Generates an action. `isSplit` is true where TLC would still be splitting Next into subactions.
+ * Generates an action. TLC splits the outer levels of Next into separate subactions, and `isSplit`
+ * is true if this action is at one of those levels.
  */
 const step = (scope: GeneratorScope, isSplit: boolean, steps: Steps): string => {
   const { pick, expression, bound, define, actions, turn } = steps

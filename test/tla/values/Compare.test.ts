@@ -64,7 +64,8 @@ const { value } = fc.letrec<{ value: Value }>((tie) => {
   }
 })
 
-// The values are small and similar, which makes ties and short ordering cycles likely to show up.
+// The values are small and similar, so that a comparison bug is likely to show up as a false tie or
+// a cycle such as a < b < c < a.
 const several = fc.array(value, { minLength: 3, maxLength: 8 })
 
 test('compareAny is antisymmetric and returns 0 only for identical values', (t) => {

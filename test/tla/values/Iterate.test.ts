@@ -11,7 +11,10 @@ const by = { interner, setSize: 10_000 }
 const small = fc.uniqueArray(fc.integer({ min: -3, max: 3 }), { maxLength: 3 })
 const sets = small.map((numbers): SetLike => interner.set(numbers))
 
-/** Interned out of alphabetical order, because record fields sort by first appearance. */
+/**
+ * Record fields sort in the order in which their names were interned. These names are out of
+ * alphabetical order, to catch code that sorts them alphabetically.
+ */
 const names = ['d', 'b', 'c', 'a'].map((name) => interner.string(name))
 const fields = fc.shuffledSubarray(names, { minLength: 1 })
 

@@ -214,7 +214,7 @@ func start(raft reflect.Value) *server {
 		field := findField(raft, name)
 		if list := name == "log" || name == "matchIndex"; field.IsValid() && list == (field.Kind() == reflect.Slice) {
 			s.fields[name] = field
-		} else if i < 4 { // the first four fields are required to detect every step
+		} else if i < 4 { // without the first four fields, some steps would go undetected
 			must(fmt.Errorf("cannot find the field for %s; add its name to fieldNames in raft_trace.go", name))
 		} else {
 			log.Printf("RAFT_TRACE: cannot find the field for %s, so it is not recorded; add its name to fieldNames in raft_trace.go", name)

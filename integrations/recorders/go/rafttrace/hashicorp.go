@@ -234,7 +234,7 @@ func handleLine(message Object) Object {
 // the library uses for both candidates and pre-candidates. onNewTerm and startPreVote record those
 // two roles.
 func (w *watcher) onRoleChange(state raft.RaftState) {
-	if state == raft.Shutdown && w.elected { // the election winner may never append its no-op
+	if state == raft.Shutdown && w.elected { // shut down after winning but before appending its no-op
 		w.elected, w.role = false, "Candidate"
 	}
 	if state == raft.Candidate || state == raft.Shutdown {
@@ -247,7 +247,8 @@ func (w *watcher) onRoleChange(state raft.RaftState) {
 	case state == raft.Leader:
 		w.elected = true
 	case prevRole == "Leader":
-		// A leader also steps down, without adopting the term, if a response has a higher term.
+		// Record every such step-down as a lost quorum, even one caused by a response with a higher
+		// term, because the library does not adopt that term.
 		w.record(Object{"action": "QuorumContactLapsed"})
 	default:
 		w.denied = true
@@ -288,7 +289,7 @@ func (w *watcher) onAppend(entries []*raft.Log) {
 		return
 	}
 	if first.Type == raft.LogConfiguration && w.handling == nil && w.raft.CommitIndex() > w.commit {
-		w.record(Object{"action": "AdvanceCommitIndex"}) // this commit used the old configuration
+		w.record(Object{"action": "AdvanceCommitIndex"}) // commitIndex advanced under the old configuration, so record that first
 	}
 	w.last = position{last.Index, last.Term}
 	w.extraState["logTail"] = Object{"from": first.Index, "entries": encodeEntries(entries)}

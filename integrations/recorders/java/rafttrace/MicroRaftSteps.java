@@ -43,8 +43,8 @@ final class MicroRaftSteps {
             // A server that knows the leader rejects vote requests. A server that has already voted
             // for a candidate grants that candidate the vote again.
             "RequestVoteResponse.Refused", "RequestVoteResponse.voteGranted",
-            // The target of a leadership transfer checks for itself that its log is complete. A
-            // removed leader sends one last round of requests.
+            // A leader sends TimeoutNow without waiting for the target to catch up, and the target
+            // checks its own log instead. A removed leader sends one last round of requests.
             "TimeoutNow.matchIndex", "AppendEntries.role");
 
     private final RaftState state;
@@ -114,8 +114,8 @@ final class MicroRaftSteps {
 
     private void recordStep(RaftMessage received, Map<String, Object> now, List<Map<String, Object>> sent) {
         var message = received == null ? null : encodeMessage(received, state.localEndpoint());
-        // Treat an ignored message as lost. Always record a granted vote, because counting a vote
-        // changes none of the recorded variables.
+        // Omit a step that has no effect, as if its message had been lost. A granted vote is the
+        // exception: it counts toward the election, even though no recorded variable changes.
         boolean isVote = received instanceof VoteResponse && ((VoteResponse) received).isGranted();
         boolean hasHigherTerm = message != null && received.getTerm() > state.term();
         if (now.equals(before) && (hasHigherTerm || sent.isEmpty() && !isVote)) return;
@@ -137,8 +137,8 @@ final class MicroRaftSteps {
         var message = log.snapshotIndex() != lastSnapshotIndex ? fullSnapshot : with(fullSnapshot, "data", List.of(), "done", false);
         var line = fields("action", "HandleInstallSnapshotRequest", "state", with(now, "snapshot", snapshot()));
         if (!now.equals(before)) trace.record(with(line, "message", message));
-        // Record the response on a separate line, so that accepting the response's deviation cannot
-        // hide an error in the state recorded above.
+        // The response deviates from the paper, and the checker is told to accept that. Record it
+        // on a separate line, so that an error in the state is not accepted along with it.
         if (!sent.isEmpty()) trace.record(with(line, "message", fullSnapshot, "sent", sent));
         lastSnapshotIndex = log.snapshotIndex();
     }
@@ -147,7 +147,7 @@ final class MicroRaftSteps {
     private Map<String, Object> inferAction(Map<String, Object> now, List<Map<String, Object>> sent) {
         if (changed(now, "currentTerm")) return fields("action", "Timeout");
         if (changed(now, "lastLogIndex")) return actionFor(log.lastLogOrSnapshotEntry().getOperation());
-        // Without a message, a follower advances commitIndex only in its startup task.
+        // A follower advances commitIndex without a message only at startup, so that is a Restart.
         if (changed(now, "commitIndex")) return before.get("role").equals("Leader") ? fields() : fields("action", "Restart");
         if (changed(now, "role")) return fields("action", "QuorumContactLapsed");
         Object target = now.get("transferTarget");

@@ -55,7 +55,10 @@ const createMoreBags = (base: Base) => {
     const [counts, key] = [countsOf(base, bag, at), base.normal(item, at)]
     return bagOf(base, new Map(counts).set(key, (counts.get(key) ?? 0) + by))
   }
-  /** Folds over a bag. As in BagsExt, `start` also seeds the fold over each element's copies. */
+  /**
+   * Folds over a bag. As in BagsExt, the copies of each element are folded first, and then those
+   * results. Every one of these folds begins with `start`.
+   */
   const fold = (op: BinaryOperator, start: Value, of: UnaryOperator, bag: Value, at: At): Value =>
     [...countsOf(base, bag, at)].reduceRight<Value>((sum, [key, count]) => {
       const copies = Array.from({ length: count }).reduce<Value>((part) => op(part, of(key)), start)

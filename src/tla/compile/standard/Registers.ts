@@ -13,7 +13,8 @@ export interface Registers {
   readonly numbered: Map<number, Value>
   named: () => Readonly<Record<string, JsonInput>>
   /**
-   * The state being expanded, whose depth is `level`. Any other state counts as one level deeper.
+   * The state whose successors are being generated. `TLCGet("level")` returns `level` in this state
+   * and `level + 1` in any other.
    */
   from: State | undefined
   level: number

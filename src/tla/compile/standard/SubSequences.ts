@@ -23,7 +23,9 @@ const createSearches = (base: Base, core: Core) => {
     return core['\\o'](core['\\o'](before, by, at), core.SubSeq(s, rest, all(s, at).length, at), at)
   }
   return {
-    /** Returns an index into the subsequence that starts at `from`, not into the full sequence. */
+    /**
+     * Returns the position of the first match, counted from `from` rather than the start of `s`.
+     */
     SelectInSubSeq: (s: Value, from: Value, to: Value, test: UnaryOperator, at: At): number =>
       core.SelectInSeq(core.SubSeq(s, from, to, at), test, at),
     SelectLastInSubSeq: (s: Value, from: Value, to: Value, test: UnaryOperator, at: At): number =>

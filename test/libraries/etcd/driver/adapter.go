@@ -25,7 +25,8 @@ type adapterRequest struct {
 	Event *struct {
 		Server, Action string
 		Args           struct{ V string }
-		// Note is the message's index in adapter.sent, so the other message fields are not needed.
+		// Note identifies the message to deliver by its index in adapter.sent, so the message's
+		// other fields are not decoded.
 		Message *struct{ Note int }
 	}
 }
@@ -160,7 +161,7 @@ func (a *adapter) finishStep(s *server) (outcome object, recorded bool) {
 		}
 		check(json.Unmarshal(text, &line))
 		if line.State == nil {
-			continue // the header has no state
+			continue // skip the trace header, the only line without a state
 		}
 		if tail, known := a.states[s.id]["logTail"]; known && line.State["logTail"] == nil {
 			line.State["logTail"] = tail

@@ -17,7 +17,7 @@ import (
 	"raft-conformance/libraries/etcd/rafttrace"
 )
 
-// electionTicks is the election timeout in heartbeat intervals, the same as in v37.
+// electionTicks is the election timeout in heartbeat intervals. It matches the driver in ../v37.
 const electionTicks = 10
 
 // disk is a MemoryStorage that reports the initial voters without needing a snapshot.

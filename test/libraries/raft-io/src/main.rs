@@ -163,7 +163,8 @@ impl Server for Node {
         if self.pre_vote_term == Some(raft.term()) && raft.leader().is_none() {
             state["role"] = "PreCandidate".into();
         }
-        // A joining server counts itself among the initial voters, so omit its configuration.
+        // Report the configuration only for initial voters. A server that joins later wrongly
+        // counts itself among the initial voters.
         if self.changes_enabled && self.is_initial_voter {
             state["configuration"] = configuration(raft.members(), raft.learners());
         }

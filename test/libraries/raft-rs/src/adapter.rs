@@ -13,8 +13,8 @@ pub struct AdaptedServer {
     server: Server,
     trace: BufReader<File>,
     state: Value,
-    /// Heartbeat responses only prompt a leader to send entries, so they are held back until the
-    /// driver next requests AppendEntries.
+    /// The heartbeat responses that this leader has received but not yet handled. Their only effect
+    /// is to make it send entries, so they wait until the driver next requests AppendEntries.
     withheld: Vec<Message>,
 }
 

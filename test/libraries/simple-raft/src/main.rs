@@ -60,8 +60,8 @@ impl Server for Node {
     const LIBRARY: [&'static str; 2] = ["simple-raft", "0.2.0"];
     const FIXED_OPTIONS: &'static [&'static str] = &["LeaderNoOp"];
     const SUPPORTED_OPTIONS: &'static [&'static str] = &[];
-    /// Listing Restart keeps the driver from requesting it, because the library cannot restore a
-    /// term or a vote.
+    /// The library cannot restore a term or a vote, so it cannot restart. Listing Restart as an
+    /// automatic action keeps the driver from requesting it.
     const AUTOMATIC_ACTIONS: &'static [&'static str] = &["Restart"];
 
     fn start(ids: &[u64], _: &[u64], _: &[&str]) -> Vec<Node> {

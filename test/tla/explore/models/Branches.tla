@@ -5,7 +5,7 @@ VARIABLES x, y
 
 Small == {1, 2}
 
-\* When this state predicate is a conjunct of an action, each witness adds a branch.
+\* As a conjunct of an action, this predicate adds one branch per i that satisfies it.
 SomeAtLeast(n) == \E i \in Small : x + i >= n
 
 Init == x \in 0..1 /\ (y = 0 \/ y = 1 \/ y = 0)
