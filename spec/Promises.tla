@@ -60,9 +60,16 @@ LastTermAndIndex(a) == IF a = <<>> THEN <<0, 0>> ELSE <<a[Len(a)].term, Len(a)>>
 \* arguments is the pair <<term, index>> of a log's last entry.
 UpToDate(end, other) == end[1] > other[1] \/ (end[1] = other[1] /\ end[2] >= other[2])
 
-\* The length of the longest prefix of log a that the leader of some term has committed.
-CommittedLength(a) ==
-  SetMax({0} \cup {Min(leaderCommit[t], CommonPrefixLength(a, leaderLog[t])) : t \in Term})
+\* The length of the longest prefix of log a that the leader of one of the given terms has
+\* committed.
+CommittedInTerms(a, terms) ==
+  SetMax({0} \cup {Min(leaderCommit[t], CommonPrefixLength(a, leaderLog[t])) : t \in terms})
+
+CommittedLength(a) == CommittedInTerms(a, Term)
+
+\* The committed prefix of log a that a candidate or leader in term t may rely on. A commit
+\* in a later term does not count, because the quorums of term t did not have to know of it.
+CommittedThroughTerm(a, t) == CommittedInTerms(a, {u \in Term : u <= t})
 
 -----------------------------------------------------------------------------
 (* Leader election (§5.1, §5.2, §5.4.1)                                        *)
@@ -87,12 +94,16 @@ VoteForUpToDate(i) ==
 \* TRUE if server i becomes the leader of term t in this step.
 BecomesLeader(i, t) == <<t, i>> \in leaders' \ leaders
 
+EndsBeforeTerm(a, t) == LastTermAndIndex(a)[1] < t
+
 \* A candidate requests votes with the actual last term and index of its log. Its log has
-\* the same last term and index when it becomes leader.
+\* the same last term and index when it becomes leader, and that term is lower than the
+\* term that it leads.
 AsksTruly(i) ==
   /\ \A t \in VoteTerms(i) :
        votes'[t][i].candidate = i => votes'[t][i].end = LastTermAndIndex(log[i])
-  /\ \A t \in Term : BecomesLeader(i, t) => votes[t][i].end = LastTermAndIndex(log[i])
+  /\ \A t \in Term : BecomesLeader(i, t) =>
+       votes[t][i].end = LastTermAndIndex(log[i]) /\ EndsBeforeTerm(log[i], t)
 
 -----------------------------------------------------------------------------
 (* Configurations and quorums (§6)                                             *)
@@ -113,21 +124,21 @@ LatestConfigurationIndex(a, n) == SetMax({0} \cup {k \in 1..n : IsConfigurationE
 
 ConfigurationAt(a, k) == IF k = 0 THEN InitialConfiguration ELSE a[k].configuration
 
-\* The configurations that a server with log a may use. Normally, this is only the latest
-\* one. With ConfigurationAppliedLate, the server may use the previous configuration, and
-\* may use the latest one only if it is committed.
-ConfigurationsOf(a) ==
+\* The configurations that a server with log a may use in term t. Normally, this is only
+\* the latest one. With ConfigurationAppliedLate, the server may use the previous
+\* configuration, and may use the latest one only if it is committed.
+ConfigurationsOf(a, t) ==
   LET latest == LatestConfigurationIndex(a, Len(a))
       before == LatestConfigurationIndex(a, latest - 1)
   IN  {ConfigurationAt(a, k) :
          k \in IF ~ConfigurationAppliedLate \/ latest = 0 THEN {latest}
-               ELSE {before} \cup (IF latest <= CommittedLength(a) THEN {latest} ELSE {})}
+               ELSE {before} \cup (IF latest <= CommittedThroughTerm(a, t) THEN {latest} ELSE {})}
 
 \* A server becomes the leader of a term only if a quorum voted for it in that term.
 LedByVotes(i) ==
   \A t \in Term : BecomesLeader(i, t) =>
     LET voters == {j \in Server : votes[t][j] # Nil /\ votes[t][j].candidate = i}
-    IN  \E configuration \in ConfigurationsOf(log[i]) : IsQuorum(voters, configuration)
+    IN  \E configuration \in ConfigurationsOf(log[i], t) : IsQuorum(voters, configuration)
 
 -----------------------------------------------------------------------------
 (* Log replication (§5.3)                                                      *)
@@ -185,7 +196,7 @@ IsCommitQuorum(servers, configuration) ==
 
 \* A leader commits only entries that a quorum has acknowledged in the leader's term.
 CommitsByQuorum(i) ==
-  \A t \in CommitTerms(i) : \E configuration \in ConfigurationsOf(leaderLog[t]) :
+  \A t \in CommitTerms(i) : \E configuration \in ConfigurationsOf(leaderLog[t], t) :
     IsCommitQuorum({j \in Server : acknowledged[t][j] >= leaderCommit'[t]}, configuration)
 
 \* The last entry that a leader commits by counting replicas is from the leader's own term
@@ -213,7 +224,7 @@ NewChanges(i, t) ==
 \* A leader appends a configuration only after the previous one is committed.
 OneChangeAtATime(i) ==
   \A t \in AppendTerms(i) : \A change \in NewChanges(i, t) :
-    change.oldIndex <= CommittedLength(PriorLog(i, t))
+    change.oldIndex <= CommittedThroughTerm(PriorLog(i, t), t)
 
 \* Every quorum of a new configuration intersects every quorum of the previous one.
 QuorumsMeet(i) ==
@@ -241,9 +252,42 @@ OwnTermFirst(i) ==
 \* TRUE if there is a quorum in which no server has voted in a term after t. A leader
 \* learns this from heartbeat responses (ReadIndex) or from an unexpired lease.
 ReadsByQuorum(t) ==
-  \E configuration \in ConfigurationsOf(leaderLog[t]) :
+  \E configuration \in ConfigurationsOf(leaderLog[t], t) :
     IsQuorum({i \in Server : \A u \in Term : u > t => votes[u][i] = Nil}, configuration)
 
 \* TRUE if the leader of term t has committed an entry from its own term.
 ReadsOwnTerm(t) == leaderCommit[t] > 0
+
+-----------------------------------------------------------------------------
+(* Well-formed steps. These conditions define the meaning of the variables.    *)
+(* The rules above are sufficient for safety only in steps that meet them.     *)
+
+\* Server i changes only its own state, and only the history of term t.
+ChangesOwnState(i, t) ==
+  /\ currentTerm'  = [currentTerm  EXCEPT ![i]    = currentTerm'[i]]
+  /\ log'          = [log          EXCEPT ![i]    = log'[i]]
+  /\ commitIndex'  = [commitIndex  EXCEPT ![i]    = commitIndex'[i]]
+  /\ votes'        = [votes        EXCEPT ![t][i] = votes'[t][i]]
+  /\ acknowledged' = [acknowledged EXCEPT ![t][i] = acknowledged'[t][i]]
+  /\ leaderLog'    = [leaderLog    EXCEPT ![t]    = leaderLog'[t]]
+  /\ leaderCommit' = [leaderCommit EXCEPT ![t]    = leaderCommit'[t]]
+  /\ leaders' = leaders \/ leaders' = leaders \cup {<<t, i>>}
+
+\* TRUE if the step is a well-formed step of server i that concerns term t.
+IsWellFormed(i, t) ==
+  /\ ChangesOwnState(i, t)
+  \* A vote for another server records the log end that the candidate claimed.
+  /\ votes'[t][i] # votes[t][i] =>
+       votes'[t][i].candidate = i \/ votes'[t][i] = votes[t][votes'[t][i].candidate]
+  \* Only a term's leader appends and commits in that term, starting from its own log.
+  /\ <<t, i>> \notin leaders' => leaderLog'[t] = leaderLog[t]
+  /\ <<t, i>> \notin leaders => leaderCommit'[t] = leaderCommit[t]
+  /\ BecomesLeader(i, t) => IsPrefix(log[i], leaderLog'[t])
+  \* Acknowledgments and commits cannot be withdrawn.
+  /\ acknowledged'[t][i] >= acknowledged[t][i]
+  /\ leaderCommit'[t] >= leaderCommit[t]
+  /\ leaderCommit'[t] <= Len(leaderLog[t])
+  /\ MembershipIsFixed /\ t \in AppendTerms(i) => NewChanges(i, t) = {}
+
+StepsAreWellFormed == [][\E i \in Server, t \in Term : IsWellFormed(i, t)]_promisesVars
 =============================================================================

@@ -114,6 +114,6 @@ export const loadSafetyModel = (config: string, edit = unedited): Promise<Compil
  * Compiles one of the two modules that check the safety rules, given the contents of a .cfg file.
  */
 export const loadPromisesModel = (
-  root: 'MCPromises' | 'MCKept',
+  root: 'MCPromises' | 'MCKept' | 'MCScripted',
   config: string,
 ): Promise<CompiledSpec> => compiled(root, config, unedited, (unchanged) => unchanged)

@@ -27,7 +27,8 @@ for (const [model, { without, ...counts }] of Object.entries(safetyRuleModels())
   const config = readFileSync(`${SAFETY_RULE_MODELS}/${model}.cfg`, 'utf8')
 
   test(`${model}: the safety properties hold under all safety rules`, async (t) => {
-    const { ending, generated, distinct, depth } = (await explored('MCPromises', config)).outcome
+    const wellFormed = `${config}PROPERTY StepsAreWellFormed\n`
+    const { ending, generated, distinct, depth } = (await explored('MCPromises', wellFormed)).outcome
     t.is(ending._tag, 'Complete')
     t.deepEqual({ generated, distinct, depth }, counts)
   })

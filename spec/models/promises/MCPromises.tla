@@ -85,7 +85,8 @@ RuleDisabled(i) == TRUE
 
 \* A faulty replacement for ConfigurationsOf that lets a server use any configuration in
 \* its log, or the initial one. This can happen if snapshots omit the configuration.
-AnyConfigurationInLog(a) == {ConfigurationAt(a, LatestConfigurationIndex(a, n)) : n \in 0..Len(a)}
+AnyConfigurationInLog(a, t) ==
+  {ConfigurationAt(a, LatestConfigurationIndex(a, n)) : n \in 0..Len(a)}
 
 \* A replacement for an action that a model disables.
 Never(i) == FALSE
