@@ -1,7 +1,7 @@
 /**
  * The import rules. Each layer of `src` may import only the layers to its left:
  *
- *   raft, tla <- trace <- mapping, sim <- check <- conform, adapter <- report <- cli
+ *   raft, tla <- trace <- safety, mapping, sim <- check <- conform, adapter <- report <- cli
  *
  * Directories in the same layer do not import each other. Only `src/cli` may use Node built-ins,
  * so everything else also runs in a browser.
@@ -10,7 +10,7 @@
 const LAYERS = [
   ['raft', 'tla'],
   ['trace'],
-  ['mapping', 'sim'],
+  ['safety', 'mapping', 'sim'],
   ['check'],
   ['conform', 'adapter'],
   ['report'],
@@ -70,6 +70,13 @@ module.exports = {
       severity: 'error',
       from: { path: `^src/raft/(${BASIC_RAFT.join('|')})[.]ts$` },
       to: { path: `^src/raft/(${EXTENSIONS.join('|')})[.]ts$`, reachable: true },
+    },
+    {
+      name: 'safety-monitor-is-independent',
+      comment: 'The safety monitor shares no logic with the core or the model checker.',
+      severity: 'error',
+      from: { path: '^src/safety/' },
+      to: { path: '^src/', pathNot: '^src/(safety|trace)/' },
     },
     {
       name: 'model-checker-entry-points',

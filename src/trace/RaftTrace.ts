@@ -35,6 +35,12 @@ export type OptionName = keyof Options
  */
 export type ObservedArguments = Partial<Omit<Arguments, 'i' | 'm'>>
 
+/** IDs of read-only requests. An ID must be unique among the pending reads of its server. */
+export interface ReadMarks {
+  readonly begun?: readonly string[]
+  readonly served?: readonly string[]
+}
+
 export interface TraceLine {
   readonly server: Id
   /** The Raft group that the line belongs to, if one file has the lines of several groups. */
@@ -50,6 +56,10 @@ export interface TraceLine {
   readonly sent?: readonly ObservedMessage[]
   /** A digest of the state machine after applying all entries through `state.lastApplied`. */
   readonly digest?: string
+  /** The reads that begin and are served in this step. */
+  readonly reads?: ReadMarks
+  /** True on a Restart after which the server has lost its persistent state. */
+  readonly diskLost?: boolean
   readonly note?: unknown
 }
 
@@ -58,6 +68,16 @@ export interface LineLocation {
   readonly server: Id
   readonly line: number
 }
+
+const COMPLETENESS = ['changes', 'steps', 'received'] as const
+const LINE_ORDERS = ['per-server', 'causal', 'real-time'] as const
+const MEMBERSHIPS = ['fixed', 'on-append', 'on-apply'] as const
+
+/** A guarantee that a trace omits nothing of one kind (docs/SafetyMonitor.md). */
+export type Completeness = (typeof COMPLETENESS)[number]
+
+/** The order of the lines of different servers. Each order implies the preceding ones. */
+export type LineOrder = (typeof LINE_ORDERS)[number]
 
 export interface TraceHeader {
   readonly format: typeof FORMAT
@@ -91,6 +111,13 @@ export interface TraceHeader {
    * missing.
    */
   readonly logMayLoseTail?: boolean
+  /** True if lines may be missing anywhere in the trace. */
+  readonly mayLoseLines?: boolean
+  readonly complete?: readonly Completeness[]
+  /** Defaults to `causal`. A run with one file per server is always `per-server`. */
+  readonly order?: LineOrder
+  /** Whether the voters can change and, if so, when a new configuration takes effect. */
+  readonly membership?: (typeof MEMBERSHIPS)[number]
   readonly note?: unknown
 }
 
@@ -139,6 +166,7 @@ export const sendCount = (line: TraceLine): number | undefined =>
 export const OPTIONS = Object.keys(optionsNamed([])) as readonly OptionName[]
 
 const Action = name(ACTIONS)
+const ReadIds = list(text('a read ID (a string)'), { unique: true })
 
 /**
  * Limits the cluster size, because per-peer state grows quadratically with the number of servers.
@@ -166,6 +194,10 @@ export const TraceLine = closed<TraceLine>(
     state: optional(ObservedState),
     sent: optional(list(ObservedMessage)),
     digest: optional(text('a digest (a string)')),
+    reads: optional(
+      closed<ReadMarks>('read marks', { begun: optional(ReadIds), served: optional(ReadIds) }),
+    ),
+    diskLost: optional(flag),
     note: optional(anything),
   },
   ['action', 'actions'],
@@ -190,5 +222,9 @@ export const TraceHeader = closed<TraceHeader>('a header', {
   initial: optional(dictionary('server', ObservedState)),
   inFlight: optional(name<'none' | 'unknown'>(['none', 'unknown'])),
   logMayLoseTail: optional(flag),
+  mayLoseLines: optional(flag),
+  complete: optional(list(name(COMPLETENESS), { unique: true })),
+  order: optional(name(LINE_ORDERS)),
+  membership: optional(name(MEMBERSHIPS)),
   note: optional(anything),
 })

@@ -16,10 +16,12 @@ import { tracesArgument } from '../traceFiles.ts'
 import type { ModelOptions } from './anyModel.ts'
 import { htmlOption, junitOption, writeReports, type ReportOptions } from './checkReports.ts'
 import { MAX_BUFFERED_LINES } from './divergenceFiles.ts'
+import { checkSafety } from './checkSafety.ts'
 import { follow } from './follow.ts'
 import { prepareChecks, type CheckRunOptions, type RunCheck } from './checkRuns.ts'
 
-type CheckOptions = CheckRunOptions & ReportOptions & { readonly follow?: boolean }
+type CheckOptions = CheckRunOptions &
+  ReportOptions & { readonly follow?: boolean; readonly safetyOnly?: boolean }
 
 const EXIT_CODES: Readonly<Record<Verdict['verdict'], ExitCode>> = {
   conforms: EXIT_OK,
@@ -89,6 +91,15 @@ const modelOption = (): Option =>
     'itfOptions oneRun follow perLine accept explain prefix cause junit html'.split(' '),
   )
 
+const safetyOnlyOption = (): Option =>
+  new Option(
+    '--safety-only',
+    'run only the safety monitor, which ignores deviations and reports a violation only if the logged lines prove it',
+  ).conflicts([
+    ...['follow', 'perLine', 'states', 'accept', 'explain', 'prefix', 'cause', 'junit', 'html'],
+    ...['model', 'spec', 'library', 'mapping'],
+  ])
+
 const runFollowing: typeof runCheck = async (files, options, io) => {
   const following = await follow(io, files)
   return isLeft(following)
@@ -155,6 +166,7 @@ The report options can be combined.`,
 export const checkCommand: Subcommand = (io, finish) =>
   subcommand(presentation)
     .argument('<traces...>', tracesArgument)
+    .addOption(safetyOnlyOption())
     .addOption(itfOptionsOption())
     .addOption(
       new Option('--one-run', 'treat the files as one run, with one file per server')
@@ -197,6 +209,7 @@ export const checkCommand: Subcommand = (io, finish) =>
       'TLA+ operator that converts a trace line to a record with the fields action, args, and state (requires --model)',
     )
     .action(async (traces: readonly string[], options: CheckOptions & ModelOptions) => {
+      if (options.safetyOnly) return finish(await checkSafety(traces, options, io))
       const isRaft =
         (options.model ?? options.spec ?? options.mapping ?? options.library?.[0]) === undefined
       const checkRaft = options.follow ? runFollowing : runCheck

@@ -67,6 +67,9 @@ const sharedFields = (header: TraceHeader) => ({
   network: header.network ?? 'unordered',
   inFlight: header.inFlight ?? 'none',
   logMayLoseTail: header.logMayLoseTail ?? false,
+  mayLoseLines: header.mayLoseLines ?? false,
+  complete: (header.complete ?? []).toSorted(),
+  membership: header.membership ?? null,
   seed: header.seed ?? null,
 })
 

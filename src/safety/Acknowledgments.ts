@@ -1,0 +1,150 @@
+/** The safety rules for acknowledged entries: a server must have them and keep them (§5.3). */
+import { check, count, type TraceLocation } from './Findings.ts'
+import { commonPrefix, logOf } from './LeaderLogs.ts'
+import { acknowledgedIndex, type LoggedMessage, type LoggedStep } from './LoggedStep.ts'
+import { type LogPrefix, type MonitorState, type ServerFacts, termFacts } from './MonitorState.ts'
+import { isTermClosed } from './Quorums.ts'
+import { atLeast, type Truth } from './Unknown.ts'
+import { boundOf } from './UpperBounds.ts'
+
+/** Returns false if `server` cannot have stored these entries during the term of their leader. */
+export const mayHaveAcknowledged = (
+  { logs }: MonitorState,
+  { may }: ServerFacts,
+  { term, index }: LogPrefix,
+): boolean =>
+  boundOf(may.stored, term) >= index &&
+  (index < logOf(logs, term).firstOwn || boundOf(may.delivered, term) >= index)
+
+/** Records that `server` must keep these entries until a later leader replaces them. */
+export const requireKept = (server: ServerFacts, entries: LogPrefix): void => {
+  if ((server.acknowledged?.index ?? 0) < entries.index) server.acknowledged = entries
+}
+
+const checkCounted = (monitor: MonitorState, follower: ServerFacts, entries: LogPrefix): Truth => {
+  const { term, index, at } = entries
+  const isBounded = boundOf(follower.may.stored, term) < Infinity
+  const holds = mayHaveAcknowledged(monitor, follower, entries) && (isBounded || undefined)
+  return check(monitor.findings, 'AcknowledgedEntriesHeld', holds, () => [
+    `The leader of term ${term} counts ${follower.id} as storing its log through index ${index}, but ${follower.id} cannot have stored those entries in that term.`,
+    follower.at,
+    at,
+  ])
+}
+
+/**
+ * Records that a leader counts `follower` as storing these entries. Returns true if the follower's
+ * own lines confirm that it may have. If those lines are still to come, the check is postponed.
+ */
+export const recordCountedReplica = (
+  monitor: MonitorState,
+  follower: ServerFacts,
+  entries: LogPrefix,
+): boolean => {
+  const { term, index, at } = entries
+  const { acks } = termFacts(monitor, term)
+  if ((acks.get(follower.id)?.index ?? 0) >= index) return false
+  const checked = isTermClosed(monitor, follower, term, false)
+  acks.set(follower.id, { index, at, checked })
+  return checked && checkCounted(monitor, follower, entries) === true
+}
+
+/** Checks the replicas that `recordCountedReplica` postponed, after the last line. */
+export const checkCountedReplicas = (monitor: MonitorState): void => {
+  for (const [term, { acks }] of monitor.terms)
+    for (const [id, { index, at, checked }] of acks) {
+      const follower = monitor.servers.get(id)
+      if (checked || follower === undefined) continue
+      if (isTermClosed(monitor, follower, term, true))
+        checkCounted(monitor, follower, { term, index, at })
+      else count(monitor.findings, 'AcknowledgedEntriesHeld', false)
+    }
+}
+
+/** Returns whether the server's log contains these entries, and the lines that show it does not. */
+const contains = (
+  { logs }: MonitorState,
+  server: ServerFacts,
+  { term, index }: LogPrefix,
+): { holds: Truth; witness: readonly (TraceLocation | undefined)[] } => {
+  const { least, most, witness } = commonPrefix(logs, server.logOwner, term)
+  if (most < index) return { holds: false, witness: [server.logOwnerAt, ...witness] }
+  if (server.maxLogLength < index) return { holds: false, witness: [] }
+  return { holds: (least >= index && server.logLength !== undefined) || undefined, witness: [] }
+}
+
+/** Releases the acknowledged entries that a later leader may have replaced. */
+const releaseReplaced = ({ logs }: MonitorState, { server, opaque, minTerm }: LoggedStep): void => {
+  const { acknowledged, maxLeaderTerm: term } = server
+  if (acknowledged === undefined || term <= acknowledged.term) return
+  const mayBeSeveralLeaders =
+    term === Infinity || (opaque && term > Math.max(acknowledged.term + 1, minTerm))
+  const index = mayBeSeveralLeaders
+    ? 0
+    : Math.min(acknowledged.index, commonPrefix(logs, acknowledged.term, term).least)
+  server.acknowledged = index > 0 ? { term, index, at: acknowledged.at } : undefined
+}
+
+/** Returns the entries that `m` acknowledges, if it is known to be a response to their leader. */
+const acknowledgedBy = (
+  monitor: MonitorState,
+  { message: request, at }: LoggedStep,
+  m: LoggedMessage,
+): LogPrefix | undefined => {
+  const { term, dest } = m
+  const index = acknowledgedIndex(m)
+  if (index === 0 || term === undefined || dest === undefined) return undefined
+  const respondsToRequest =
+    request?.type === 'AppendEntriesRequest' && request.term === term && request.source === dest
+  return respondsToRequest || termFacts(monitor, term).leader?.id === dest
+    ? { term, index, at }
+    : undefined
+}
+
+const checkResponse = (monitor: MonitorState, step: LoggedStep, m: LoggedMessage): void => {
+  const entries = acknowledgedBy(monitor, step, m)
+  if (entries === undefined) return
+  const { server, at } = step
+  const { term, index } = entries
+  // A response that is sent after the term has ended is only late, if it was true in its term.
+  const isLate = term < server.minTerm
+  const { holds, witness } = isLate
+    ? { holds: mayHaveAcknowledged(monitor, server, entries), witness: [server.minTermAt] }
+    : contains(monitor, server, entries)
+  check(monitor.findings, 'AcknowledgedEntriesHeld', holds, () => [
+    `${server.id} acknowledged the log of the leader of term ${term} through index ${index}, but it did not have those entries.`,
+    ...witness,
+    at,
+  ])
+  if (isLate || holds === false) return
+  // A server may confirm a snapshot without storing it if it knows the entries to be committed.
+  if (m.type === 'InstallSnapshotResponse' && server.snapshot?.lastIncludedIndex !== index) return
+  const { durableIndex } = step.state
+  check(monitor.findings, 'AcknowledgedEntriesDurable', atLeast(durableIndex, index), () => [
+    `${server.id} acknowledged entries through index ${index}, but its durableIndex is ${String(durableIndex)}.`,
+    at,
+  ])
+  if (server.logOwner === undefined && server.logLength === index && step.term === term) {
+    server.logOwner = term
+    server.logOwnerAt = at
+  }
+  if (server.maxLeaderTerm <= term || server.maxLeaderTerm === Infinity)
+    requireKept(server, entries)
+}
+
+/** Checks the acknowledgments that a step sends, and that earlier ones are still true. */
+export const checkAcknowledgments = (monitor: MonitorState, step: LoggedStep): void => {
+  const { server, at } = step
+  releaseReplaced(monitor, step)
+  for (const m of step.sent) checkResponse(monitor, step, m)
+  const { acknowledged } = server
+  if (acknowledged === undefined) return
+  const { holds, witness } = contains(monitor, server, acknowledged)
+  check(monitor.findings, 'AcknowledgedEntriesKept', holds, () => [
+    `${server.id} no longer has entry ${acknowledged.index}, although it acknowledged that entry and no later leader has replaced it.`,
+    acknowledged.at,
+    ...witness,
+    at,
+  ])
+  if (holds === false) server.acknowledged = undefined
+}

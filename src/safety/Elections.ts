@@ -1,0 +1,251 @@
+/** The safety rules for terms, votes and elections (§5.1, §5.2, §5.4.1). */
+import { check, count, type TraceLocation } from './Findings.ts'
+import {
+  type EntryFact,
+  inheritedLength,
+  logOf,
+  recordEntry,
+  recordOwnFrom,
+  termAt,
+} from './LeaderLogs.ts'
+import { acknowledgedIndex, grantsVote, type LoggedStep } from './LoggedStep.ts'
+import { type MonitorState, type ServerFacts, termFacts, type VoteFact } from './MonitorState.ts'
+import { checkQuorum, possibleConfigurations } from './Quorums.ts'
+import { atLeast, knownLess } from './Unknown.ts'
+import { boundOf } from './UpperBounds.ts'
+
+/** Returns true if a log that ends with `a` is less up to date than one that ends with `b`. */
+const isBehind = (a: EntryFact, b: EntryFact): boolean =>
+  a.term < b.term || (a.term === b.term && a.index < b.index)
+
+const showLogEnd = ({ index, term }: EntryFact): string =>
+  `lastLogIndex ${index} and lastLogTerm ${term}`
+
+/** Returns the index and term of an entry only if both are known. */
+const knownEntry = (
+  index: number | undefined,
+  term: number | undefined,
+  at: TraceLocation | undefined,
+): EntryFact | undefined =>
+  index === undefined || term === undefined || at === undefined ? undefined : { index, term, at }
+
+/** Returns the last entry that `candidate` had while it campaigned in `term`, if it is known. */
+const candidateLogEnd = (monitor: MonitorState, term: number, candidate: string) => {
+  const end = termFacts(monitor, term).candidateLogEnds.get(candidate)
+  return knownEntry(end?.index, end?.term, end?.at)
+}
+
+/** Checks that the winner of `term` did not overstate its log, and records the log it leads with. */
+const checkLogClaim = (monitor: MonitorState, term: number, winner: string): void => {
+  const { claimedLogEnds, candidateLogEnds } = termFacts(monitor, term)
+  const claimed = claimedLogEnds.get(winner)
+  const actual = candidateLogEnd(monitor, term, winner)
+  if (claimed === undefined || actual === undefined)
+    count(monitor.findings, 'CandidateLogClaim', false)
+  else {
+    const holds = check(monitor.findings, 'CandidateLogClaim', !isBehind(actual, claimed), () => [
+      `${winner} won term ${term} by claiming ${showLogEnd(claimed)}, but its log had ${showLogEnd(actual)}.`,
+      actual.at,
+      claimed.at,
+    ])
+    if (holds === false) return
+  }
+  const end = candidateLogEnds.get(winner) ?? claimed
+  if (end === undefined) return
+  if (end.term !== undefined) recordEntry(monitor.logs, term, { ...end, term: end.term })
+  recordOwnFrom(monitor.logs, { index: end.index + 1, term, at: end.at })
+}
+
+/** Records the last entry that `candidate` claimed in a RequestVote request for `term`. */
+export const recordLogClaim = (
+  monitor: MonitorState,
+  term: number,
+  candidate: string,
+  claimed: EntryFact,
+): void => {
+  const { claimedLogEnds, leader } = termFacts(monitor, term)
+  const earlier = claimedLogEnds.get(candidate)
+  if (earlier !== undefined && !isBehind(earlier, claimed)) return
+  claimedLogEnds.set(candidate, claimed)
+  if (leader?.id === candidate) checkLogClaim(monitor, term, candidate)
+}
+
+/** Records a vote, and checks that the voter has not voted for another candidate in that term. */
+export const recordVote = (monitor: MonitorState, voter: string, vote: VoteFact): void => {
+  const { votes } = termFacts(monitor, vote.term)
+  const first = votes.get(voter) ?? vote
+  votes.set(voter, first)
+  check(monitor.findings, 'SingleVote', first.candidate === vote.candidate, () => [
+    `${voter} voted for both ${first.candidate} and ${vote.candidate} in term ${vote.term}.`,
+    first.at,
+    vote.at,
+  ])
+}
+
+/** Evidence that `leader` leads `term`. */
+export interface LeadershipFact {
+  readonly leader: ServerFacts
+  readonly term: number
+  readonly at: TraceLocation
+  /** True if the evidence is one of the leader's own lines. */
+  readonly logged: boolean
+  /** The leader's step, if the evidence is its state rather than a message. */
+  readonly step?: LoggedStep | undefined
+}
+
+/** Records a leader, and checks that it is the only one in its term and was elected by a quorum. */
+export const recordLeader = (monitor: MonitorState, fact: LeadershipFact): void => {
+  const { leader, term, at, logged, step } = fact
+  const { id } = leader
+  const facts = termFacts(monitor, term)
+  const known = facts.leader
+  const first = known ?? { id, at }
+  check(monitor.findings, 'ElectionSafety', first.id === id, () => [
+    `${first.id} and ${id} are both leaders in term ${term}.`,
+    first.at,
+    at,
+  ])
+  if (known !== undefined && (known.id !== id || known.confirmed || !logged)) return
+  facts.leader = { id, at: first.at, confirmed: logged }
+  monitor.latestLeaderTerm = Math.max(monitor.latestLeaderTerm, term)
+  if (monitor.initializing) return
+  checkLogClaim(monitor, term, id)
+  const length = inheritedLength(logOf(monitor.logs, term))
+  const log = length === undefined ? undefined : { index: length, length }
+  // A later step may show voters that the leader adopted after the election.
+  const wins = step?.before.role === 'Candidate' && step.before.currentTerm === term
+  checkQuorum(monitor, {
+    rule: 'ElectionQuorum',
+    key: `election in ${term}`,
+    term,
+    at,
+    configurations: possibleConfigurations(monitor, term, log, wins ? step : undefined),
+    mayHaveActed: (voter) => {
+      const vote = facts.votes.get(voter.id)
+      return vote === undefined ? boundOf(voter.may.votedFor, term, id) > 0 : vote.candidate === id
+    },
+    leader: {
+      id,
+      logged,
+      countsItself: true,
+      mayHaveHeard: (voter) => boundOf(leader.may.votesReceived, term, voter) > 0,
+    },
+    describe: (servers) =>
+      `${id} is the leader in term ${term}, but only ${servers} can have voted for it, which is not a quorum.`,
+  })
+}
+
+const checkTerm = ({ findings }: MonitorState, { server, sent, term, at }: LoggedStep): void => {
+  const reach = (reached: number | undefined): void => {
+    if (reached === undefined || reached <= server.minTerm) return
+    server.minTerm = reached
+    server.minTermAt = at
+  }
+  // Leading, voting and acknowledging all commit the sender to the message's term.
+  for (const m of sent)
+    if (m.type === 'AppendEntriesRequest' || grantsVote(m) || acknowledgedIndex(m) > 0)
+      reach(m.term)
+  check(findings, 'TermMonotonicity', atLeast(term, server.minTerm), () => [
+    `${server.id} has currentTerm ${String(term)}, but it had already reached term ${server.minTerm}.`,
+    server.minTermAt,
+    at,
+  ])
+  reach(term)
+}
+
+/**
+ * Returns the vote that a step proves, if any. `votedFor` alone is not proof, because some
+ * implementations set it to the leader when they first hear from that leader.
+ */
+const voteIn = (step: LoggedStep): VoteFact | undefined => {
+  const { server, before, term, message, at } = step
+  const grant = step.sent.find(grantsVote)
+  if (grant?.term !== undefined && grant.dest !== undefined)
+    return { term: grant.term, candidate: grant.dest, at }
+  const candidate = step.state.votedFor ?? undefined
+  if (term === undefined || candidate === undefined) return undefined
+  const hasChanged =
+    knownLess(before.currentTerm, term) ||
+    (before.currentTerm === term && before.votedFor !== undefined && before.votedFor !== candidate)
+  const isVote =
+    candidate === server.id ||
+    server.maxLeaderTerm < term ||
+    (message?.type === 'RequestVoteRequest' && hasChanged)
+  return isVote ? { term, candidate, at } : undefined
+}
+
+/** Returns the last entry of the candidate that received `vote`, if it is known. */
+const logEndOfCandidate = (monitor: MonitorState, step: LoggedStep, vote: VoteFact) => {
+  const { type, source, term, lastLogIndex, lastLogTerm } = step.message ?? {}
+  const isRequest = type === 'RequestVoteRequest' && source === vote.candidate && term === vote.term
+  const requested = isRequest ? knownEntry(lastLogIndex, lastLogTerm, step.at) : undefined
+  if (requested !== undefined || monitor.order === 'per-server') return requested
+  return (
+    termFacts(monitor, vote.term).claimedLogEnds.get(vote.candidate) ??
+    candidateLogEnd(monitor, vote.term, vote.candidate)
+  )
+}
+
+/** Returns the last entry that the server is known to have, or to be required to have. */
+const logEndOfVoter = ({ logs }: MonitorState, { server, at }: LoggedStep) => {
+  const prefix =
+    knownEntry(server.logLength, server.logOwner, server.logOwnerAt ?? at) ?? server.acknowledged
+  return prefix && knownEntry(prefix.index, termAt(logs, prefix.term, prefix.index), prefix.at)
+}
+
+const checkElectionRestriction = (monitor: MonitorState, step: LoggedStep, vote: VoteFact) => {
+  const theirs = logEndOfCandidate(monitor, step, vote)
+  const ours = logEndOfVoter(monitor, step)
+  if (theirs === undefined || ours === undefined) {
+    count(monitor.findings, 'ElectionRestriction', false)
+    return
+  }
+  check(monitor.findings, 'ElectionRestriction', !isBehind(theirs, ours), () => [
+    `${step.server.id} has entry ${ours.index} from term ${ours.term}, but it voted for ${vote.candidate}, which has only ${showLogEnd(theirs)}.`,
+    ours.at,
+    theirs.at,
+    step.at,
+  ])
+}
+
+const checkVote = (monitor: MonitorState, step: LoggedStep): void => {
+  const { server, term, at } = step
+  const vote = voteIn(step)
+  if (vote !== undefined) {
+    recordVote(monitor, server.id, vote)
+    if (server.vote?.term !== vote.term) server.vote = vote
+    const wasAsked = step.message?.type === 'RequestVoteRequest' || step.sent.some(grantsVote)
+    // A vote may be repeated after the term's leader has extended the voter's log.
+    if (wasAsked && vote.candidate !== server.id && server.maxLeaderTerm < vote.term)
+      checkElectionRestriction(monitor, step, vote)
+  }
+  const earlier = server.vote
+  if (earlier === undefined || earlier.term !== term) return
+  const { votedFor } = step.state
+  check(
+    monitor.findings,
+    'VoteRetention',
+    votedFor === undefined ? undefined : votedFor !== null,
+    () => [
+      `${server.id} voted for ${earlier.candidate} in term ${earlier.term}, but its votedFor is null later in that term.`,
+      earlier.at,
+      at,
+    ],
+  )
+}
+
+/** Checks the term and the vote of a step, and records candidates and senders of AppendEntries. */
+export const checkElections = (monitor: MonitorState, step: LoggedStep): void => {
+  const { server, term, at } = step
+  checkTerm(monitor, step)
+  checkVote(monitor, step)
+  const { logLength: index, logOwner } = server
+  const isCandidate = step.state.role === 'Candidate' && knownLess(server.maxLeaderTerm, term)
+  if (isCandidate && term !== undefined && index !== undefined && logOwner !== undefined) {
+    const end = { index, term: termAt(monitor.logs, logOwner, index), at }
+    termFacts(monitor, term).candidateLogEnds.set(server.id, end)
+  }
+  for (const m of step.sent)
+    if (m.type === 'AppendEntriesRequest' && m.term !== undefined && m.term !== step.leaderTerm)
+      recordLeader(monitor, { leader: server, term: m.term, at, logged: true })
+}

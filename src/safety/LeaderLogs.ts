@@ -1,0 +1,269 @@
+/**
+ * The known facts about the log of each term's leader.
+ *
+ * In a safe Raft, every log is a prefix of some leader's log, so a term and a length identify any
+ * log. A leader's log is an inherited prefix followed by entries of its own term, so two indexes and
+ * a link to an earlier term describe it. Facts may arrive in any order, and each one only narrows
+ * the possibilities. Facts that contradict each other violate Log Matching (§5.3).
+ */
+import type { ObservedConfiguration, ObservedEntry } from '../trace/Observed.ts'
+import { check, count, type Evidence, type Findings, type TraceLocation } from './Findings.ts'
+import { showVoters, type VoterSets, votersKey } from './Voters.ts'
+import { createWindow, type SlidingWindow } from './Window.ts'
+
+/** The index and term of an entry, and the line that shows them. */
+export interface EntryFact {
+  readonly index: number
+  readonly term: number
+  readonly at: TraceLocation
+}
+
+/** A configuration and the index of its entry. The initial configuration has index 0. */
+export interface ConfigurationFact extends VoterSets {
+  readonly index: number
+  readonly at?: TraceLocation
+}
+
+export interface LeaderLog {
+  /** From this index on, every entry is from the leader's own term. Infinity if none is known. */
+  firstOwn: number
+  firstOwnAt?: TraceLocation
+  /** The last entry that the leader is known to have inherited. */
+  inherited?: EntryFact
+  /** The configuration entries of this term, in log order. */
+  readonly configurations: ConfigurationFact[]
+  /** The configuration of a snapshot that ends in this term and existed when the trace began. */
+  initialSnapshot?: ConfigurationFact
+  /** The last two configurations before the entries of this term, once they are known. */
+  precedingConfigurations?: readonly ConfigurationFact[] | undefined
+  /** The content of every entry of this term is known through this index. */
+  contentKnownThrough: number
+}
+
+interface Content {
+  readonly key: string
+  readonly entry: ObservedEntry
+  readonly at: TraceLocation
+}
+
+export interface LeaderLogs {
+  readonly findings: Findings
+  readonly byTerm: Map<number, LeaderLog>
+  readonly contents: SlidingWindow<string, Content>
+  readonly initialConfiguration: ConfigurationFact
+  /** True if the implementation has no joint consensus, so an absent `newVoters` is empty. */
+  readonly neverJoint: boolean
+  /** True once the header or a line shows that the voters can change. */
+  votersMayChange: boolean
+}
+
+export const createLeaderLogs = (
+  findings: Findings,
+  initialVoters: readonly string[],
+  membership: Pick<LeaderLogs, 'neverJoint' | 'votersMayChange'>,
+): LeaderLogs => ({
+  findings,
+  byTerm: new Map(),
+  contents: createWindow(),
+  initialConfiguration: { index: 0, voters: initialVoters, newVoters: [] },
+  ...membership,
+})
+
+/** Returns the facts about the log of the leader of `term`, creating an empty record if needed. */
+export const logOf = ({ byTerm }: LeaderLogs, term: number): LeaderLog => {
+  const known = byTerm.get(term)
+  if (known !== undefined) return known
+  const log = { firstOwn: Infinity, configurations: [], contentKnownThrough: 0 }
+  byTerm.set(term, log)
+  return log
+}
+
+/** Returns the exact number of entries that a leader inherited, or undefined if it is unknown. */
+export const inheritedLength = ({ firstOwn, inherited }: LeaderLog): number | undefined =>
+  firstOwn === (inherited?.index ?? 0) + 1 ? firstOwn - 1 : undefined
+
+/** Returns the voters of a logged configuration, or undefined if some of them may be unlogged. */
+export const votersOf = (
+  { neverJoint }: LeaderLogs,
+  configuration: ObservedConfiguration | undefined,
+): VoterSets | undefined => {
+  if (configuration === undefined) return undefined
+  const { voters = [], newVoters = neverJoint ? [] : undefined } = configuration
+  return voters.length > 0 && newVoters !== undefined ? { voters, newVoters } : undefined
+}
+
+const conflict = ({ findings }: LeaderLogs, ...evidence: Evidence): void => {
+  check(findings, 'LogMatching', false, () => evidence)
+}
+
+/**
+ * Records that from `index` on, every entry in the log of the leader of `term` is from that term.
+ * Returns false if this contradicts an earlier fact.
+ */
+export const recordOwnFrom = (logs: LeaderLogs, { index, term, at }: EntryFact): boolean => {
+  const log = logOf(logs, term)
+  if (index >= log.firstOwn) return true
+  const { inherited } = log
+  if (inherited !== undefined && index <= inherited.index) {
+    const message = `The entries of term ${term} start at or before index ${index}, but the leader of that term inherited entry ${inherited.index} from term ${inherited.term}.`
+    conflict(logs, message, inherited.at, at)
+    return false
+  }
+  log.firstOwn = index
+  log.firstOwnAt = at
+  return true
+}
+
+/**
+ * Limits how many links to earlier terms a query follows, so that each line costs constant time.
+ * Stopping early loses facts but never creates a violation.
+ */
+const MAX_LINKS = 256
+
+const outOfOrder = ({ index, term }: EntryFact, laterTerm: number): string =>
+  `Entry ${index} from term ${term} precedes an entry from the lower term ${laterTerm}.`
+
+/** Records that the log of the leader of `leaderTerm` contains `entry`. */
+export const recordEntry = (logs: LeaderLogs, leaderTerm: number, entry: EntryFact): void => {
+  if (entry.index === 0 || !recordOwnFrom(logs, entry)) return
+  let [owner, fact, link] = [leaderTerm, entry, entry.at]
+  for (let links = 0; fact.term !== owner && links < MAX_LINKS; links++) {
+    const log = logOf(logs, owner)
+    const { inherited } = log
+    if (fact.term > owner) return conflict(logs, outOfOrder(fact, owner), link, fact.at)
+    if (fact.index >= log.firstOwn) {
+      const message = `Logs that must match have entry ${fact.index} from both term ${fact.term} and term ${owner}.`
+      return conflict(logs, message, log.firstOwnAt, link, fact.at)
+    }
+    if (inherited !== undefined && fact.index <= inherited.index) {
+      owner = inherited.term
+      link = inherited.at
+      continue
+    }
+    if (inherited !== undefined && inherited.term > fact.term)
+      return conflict(logs, outOfOrder(inherited, fact.term), inherited.at, fact.at)
+    log.inherited = fact
+    if (inherited === undefined) return
+    // The entry that was replaced precedes `fact`, so the leader of fact's term had it too.
+    owner = fact.term
+    link = fact.at
+    fact = inherited
+  }
+}
+
+/** Returns the term of entry `index` in the log of the leader of `leaderTerm`, if it is known. */
+export const termAt = (logs: LeaderLogs, leaderTerm: number, index: number): number | undefined => {
+  if (index === 0) return 0
+  let owner = leaderTerm
+  for (let links = 0; links < MAX_LINKS; links++) {
+    const { firstOwn, inherited } = logOf(logs, owner)
+    if (index >= firstOwn) return owner
+    if (inherited === undefined || index > inherited.index) break
+    owner = inherited.term
+  }
+  return undefined
+}
+
+/** Bounds on the length of the common prefix of two logs. */
+export interface CommonPrefix {
+  readonly least: number
+  readonly most: number
+  /** The lines that prove `most`. */
+  readonly witness: readonly (TraceLocation | undefined)[]
+}
+
+const UNKNOWN_PREFIX: CommonPrefix = { least: 0, most: Infinity, witness: [] }
+
+/** Returns bounds on the common prefix of the logs of the leaders of terms `a` and `b`. */
+export const commonPrefix = (logs: LeaderLogs, a: number | undefined, b: number): CommonPrefix => {
+  if (a === undefined) return UNKNOWN_PREFIX
+  let [high, low] = [Math.max(a, b), Math.min(a, b)]
+  let [least, most] = [Infinity, Infinity]
+  let witness = UNKNOWN_PREFIX.witness
+  let link: TraceLocation | undefined
+  for (let links = 0; high !== low; links++) {
+    const { firstOwn, firstOwnAt, inherited } = logOf(logs, high)
+    if (firstOwn <= least && firstOwn - 1 < most) {
+      most = firstOwn - 1
+      witness = [link, firstOwnAt, inherited?.at]
+    }
+    if (inherited === undefined || links === MAX_LINKS) return { least: 0, most, witness }
+    least = Math.min(least, inherited.index)
+    link = inherited.at
+    high = Math.max(inherited.term, low)
+    low = Math.min(inherited.term, low)
+  }
+  return { least, most, witness }
+}
+
+const contentId = (term: number, index: number): string => `${term}:${index}`
+
+/** Returns true if the content of an entry was logged and is still remembered. */
+export const isContentKnown = ({ contents }: LeaderLogs, term: number, index: number): boolean =>
+  contents.get(contentId(term, index)) !== undefined
+
+const contentKey = (entry: ObservedEntry, voters: VoterSets | undefined): string | undefined => {
+  if (entry.configuration !== undefined) return voters && votersKey(voters)
+  if (entry.registration) return 'registration'
+  return entry.value === undefined ? undefined : JSON.stringify(entry.value)
+}
+
+const showContent = ({ configuration, registration, value }: ObservedEntry): string => {
+  if (configuration === undefined) return registration ? 'a new session' : JSON.stringify(value)
+  return `the configuration ${showVoters({ voters: [], newVoters: [], ...configuration })}`
+}
+
+const recordContent = (logs: LeaderLogs, { index, term, at }: EntryFact, entry: ObservedEntry) => {
+  const voters = votersOf(logs, entry.configuration)
+  const key = contentKey(entry, voters)
+  if (key === undefined) return
+  const known = logs.contents.get(contentId(term, index))
+  if (known !== undefined) {
+    check(logs.findings, 'LogMatching', known.key === key, () => [
+      `Entry ${index} of term ${term} contains both ${showContent(known.entry)} and ${showContent(entry)}.`,
+      known.at,
+      at,
+    ])
+    return
+  }
+  logs.contents.set(contentId(term, index), { key, entry, at })
+  const { configurations } = logOf(logs, term)
+  if (voters === undefined || configurations.some((each) => each.index === index)) return
+  configurations.push({ index, ...voters, at })
+  configurations.sort((a, b) => a.index - b.index)
+}
+
+/** Consecutive entries of one log. */
+export interface EntryRun {
+  /** The index of the first entry. */
+  readonly from: number
+  readonly entries: readonly ObservedEntry[]
+  /** The term of the entry before the first one, if it is known. */
+  readonly previousTerm: number | undefined
+  /** The term of a leader whose log is known to contain the entries. */
+  readonly leaderTerm: number | undefined
+  readonly at: TraceLocation
+}
+
+/** Records consecutive entries. Returns the term of the log's last entry, if it is known. */
+export const recordEntries = (logs: LeaderLogs, run: EntryRun): number | undefined => {
+  const { from, entries, leaderTerm, at } = run
+  let { previousTerm } = run
+  entries.forEach((entry, offset) => {
+    const index = from + offset
+    if (entry.configuration !== undefined) logs.votersMayChange = true
+    const term =
+      entry.term ?? (leaderTerm === undefined ? undefined : termAt(logs, leaderTerm, index))
+    if (term === undefined) count(logs.findings, 'LogMatching', false)
+    else {
+      const fact = { index, term, at }
+      if (term !== previousTerm) recordOwnFrom(logs, fact)
+      if (term !== previousTerm && previousTerm !== undefined)
+        recordEntry(logs, term, { index: index - 1, term: previousTerm, at })
+      if (leaderTerm !== undefined && term !== leaderTerm) recordEntry(logs, leaderTerm, fact)
+      recordContent(logs, fact, entry)
+    }
+    previousTerm = term
+  })
+  return previousTerm
+}

@@ -1,0 +1,253 @@
+/** The facts that the safety monitor keeps between lines. Their size grows with terms × servers. */
+import type { ObservedSnapshot, ObservedState } from '../trace/Observed.ts'
+import type { Completeness, LineOrder, TraceHeader } from '../trace/RaftTrace.ts'
+import { createFindings, type Findings, type TraceLocation } from './Findings.ts'
+import {
+  type ConfigurationFact,
+  createLeaderLogs,
+  type EntryFact,
+  type LeaderLogs,
+} from './LeaderLogs.ts'
+import { createBounds, type UpperBounds } from './UpperBounds.ts'
+import type { VoterSets } from './Voters.ts'
+import { createWindow, type SlidingWindow } from './Window.ts'
+
+/** A log index and the line that shows it. */
+export interface IndexFact {
+  readonly index: number
+  readonly at: TraceLocation
+}
+
+/** The first `index` entries of the log of the leader of `term`, and the line that refers to them. */
+export interface LogPrefix extends IndexFact {
+  readonly term: number
+}
+
+export interface VoteFact {
+  readonly term: number
+  readonly candidate: string
+  readonly at: TraceLocation
+}
+
+export interface PendingRead {
+  /** The highest index that another server had committed as leader when the read began. */
+  readonly committed: IndexFact | undefined
+  readonly at: TraceLocation
+}
+
+/** Upper bounds on the things that a server may have done in each term. */
+export type Possibilities = Readonly<
+  Record<
+    /** 1 for each candidate that the server may have voted for. */
+    | 'votedFor'
+    /** The number of the leader's entries that the server may have had on stable storage. */
+    | 'stored'
+    /** The last index that the leader's requests may have delivered to the server. */
+    | 'delivered'
+    /** 1 if any request may have reached the server. */
+    | 'contacted'
+    /** 1 for each voter whose vote the server may have received. */
+    | 'votesReceived'
+    /** The last index that the server may have seen each follower acknowledge. */
+    | 'acksReceived',
+    UpperBounds
+  >
+>
+
+export interface ServerFacts {
+  readonly id: string
+  /** The server's latest line. Undefined until it logs one or the header gives its state. */
+  at?: TraceLocation
+  hasLogged: boolean
+  /** The variables known after the latest line. */
+  state: ObservedState
+  /** A lower bound on currentTerm. */
+  minTerm: number
+  minTermAt?: TraceLocation
+  /** The only term that the server can lead without starting another election, if it is known. */
+  leadableTerm: number | undefined
+  /** No leader of a later term has reached the server. */
+  maxLeaderTerm: number
+  /** The server's log is a prefix of the log of this term's leader. */
+  logOwner: number | undefined
+  logOwnerAt?: TraceLocation
+  logLength: number | undefined
+  /** An upper bound on the log's length, which is useful when the length is unknown. */
+  maxLogLength: number
+  /** True once a line has shown the log's length. */
+  showsLogLength: boolean
+  /** True once a line has shown the term of an entry. */
+  showsLogTerms: boolean
+  /** True if the server may be a pre-candidate, which can start an election without an input. */
+  mayBePreCandidate: boolean
+  /** The server has lost its disk since this term, so older acknowledgments no longer bind it. */
+  diskLostInTerm: number
+  /** The latest commitIndex that the server has shown. */
+  commitIndex: number
+  snapshot?: ObservedSnapshot | undefined
+  /** Entries that the server has acknowledged and must keep. */
+  acknowledged?: LogPrefix | undefined
+  /** The server's first vote in the latest term in which it voted. */
+  vote?: VoteFact | undefined
+  lastApplied?: IndexFact | undefined
+  readonly reads: Map<string, PendingRead>
+  readonly may: Possibilities
+}
+
+export interface TermFacts {
+  /** `confirmed` is true once a line of the leader itself has shown that it leads. */
+  leader?: { readonly id: string; readonly at: TraceLocation; readonly confirmed: boolean }
+  /** The first vote of each voter. */
+  readonly votes: Map<string, VoteFact>
+  /** The most up-to-date last entry that each candidate claimed in a RequestVote request. */
+  readonly claimedLogEnds: Map<string, EntryFact>
+  /** The last entry that each candidate really had. Its term may be unknown. */
+  readonly candidateLogEnds: Map<string, IndexFact & { readonly term: number | undefined }>
+  /** The highest index for which the leader counted each follower, and whether it was checked. */
+  readonly acks: Map<string, IndexFact & { readonly checked: boolean }>
+  /** The longest log that the leader has shown. */
+  logLength?: IndexFact
+  /** The highest commitIndex of the leader, in its state or in its requests. */
+  commitIndex: number
+  /** The commitIndex on the leader's latest line that showed it. */
+  shownCommitIndex?: number
+  /** The longest prefix that the leader committed itself, rather than learned before its election. */
+  committed?: LogPrefix
+}
+
+/** A claim that a quorum voted for a leader or stored an entry. See Quorums.ts. */
+export interface QuorumClaim {
+  readonly rule: 'ElectionQuorum' | 'CommitQuorum' | 'CommitOwnTerm'
+  /** Identifies claims that supersede one another. */
+  readonly key: string
+  /** The term in which the quorum must have acted, or Infinity for any term. */
+  readonly term: number
+  readonly at: TraceLocation
+  /** The configurations that the leader may have used, or undefined if they are unknown. */
+  readonly configurations: readonly VoterSets[] | undefined
+  /** Returns false if a server's own lines so far show that it did not take part. */
+  readonly mayHaveActed: (server: ServerFacts) => boolean
+  readonly leader?: {
+    readonly id: string
+    /** True if the claim comes from one of the leader's own lines. */
+    readonly logged: boolean
+    readonly countsItself: boolean
+    /** Returns false if the leader's lines show no response from a server. */
+    readonly mayHaveHeard: (id: string) => boolean
+  }
+  /** Describes the violation, given the only servers that can have taken part. */
+  readonly describe: (servers: string) => string
+}
+
+/** A quorum claim, together with the conclusions drawn about it so far. */
+export interface OpenClaim extends QuorumClaim {
+  /** The servers that cannot have taken part, each with the line that proves it. */
+  readonly excluded: Map<string, TraceLocation | undefined>
+  /** The servers that had logged nothing when the claim was made. */
+  readonly silent: Set<string>
+  /** True if no line had shown a membership change when the claim was made. */
+  readonly assumesFixedVoters: boolean
+}
+
+export interface MonitorState {
+  readonly header: TraceHeader
+  readonly complete: ReadonlySet<Completeness>
+  order: LineOrder
+  /** The line that contradicted the assumed order, after which the order is not relied on. */
+  outOfOrderAt?: TraceLocation
+  /** True once the header or a line shows that logs can be compacted. */
+  mayCompact: boolean
+  /** True if the header does not say that the voters can change. */
+  readonly fixedByDefault: boolean
+  /** True while the header's initial states are read. Unlogged steps led to those states. */
+  initializing: boolean
+  readonly findings: Findings
+  readonly logs: LeaderLogs
+  readonly servers: ReadonlyMap<string, ServerFacts>
+  readonly terms: Map<number, TermFacts>
+  latestLeaderTerm: number
+  /** Claims that later lines may still refute, by key. */
+  readonly openClaims: Map<string, OpenClaim>
+  /** The longest prefix that any server has treated as committed. */
+  committed?: LogPrefix
+  /** The longest prefix that a leader has committed itself. */
+  committedByLeader?: LogPrefix
+  /** The highest commitIndex that each server has had as a leader. */
+  readonly leaderCommits: Map<string, IndexFact>
+  readonly checkedConfigurations: Set<ConfigurationFact>
+  /** How many changes of a commitIndex could and could not be tied to a log entry. */
+  readonly commits: { identified: number; unidentified: number }
+  /** State machine digests by lastApplied. */
+  readonly digests: SlidingWindow<number, { readonly digest: string; readonly at: TraceLocation }>
+}
+
+const createServer = (id: string): ServerFacts => ({
+  id,
+  hasLogged: false,
+  state: {},
+  minTerm: 0,
+  leadableTerm: undefined,
+  maxLeaderTerm: 0,
+  logOwner: 0,
+  logLength: 0,
+  maxLogLength: 0,
+  showsLogLength: false,
+  showsLogTerms: false,
+  mayBePreCandidate: false,
+  diskLostInTerm: -1,
+  commitIndex: 0,
+  reads: new Map(),
+  may: {
+    votedFor: createBounds(),
+    stored: createBounds(),
+    delivered: createBounds(),
+    contacted: createBounds(),
+    votesReceived: createBounds(),
+    acksReceived: createBounds(),
+  },
+})
+
+export const createMonitorState = (header: TraceHeader, order: LineOrder): MonitorState => {
+  const { options = [], membership = 'fixed', mayLoseLines = false, complete = [] } = header
+  const joint = options.includes('JointConsensus')
+  const single = options.includes('SingleServerChanges')
+  const fixedByDefault = membership === 'fixed' && !joint && !single
+  const findings = createFindings()
+  return {
+    header,
+    complete: new Set(mayLoseLines ? [] : complete),
+    order,
+    // A lost line could be the only one that shows a snapshot.
+    mayCompact: options.includes('Compaction') || (mayLoseLines && header.options === undefined),
+    fixedByDefault,
+    initializing: false,
+    findings,
+    logs: createLeaderLogs(findings, header.initialVoters ?? header.servers, {
+      neverJoint: single && !joint,
+      votersMayChange: !fixedByDefault,
+    }),
+    servers: new Map(header.servers.map((id) => [id, createServer(id)])),
+    terms: new Map(),
+    latestLeaderTerm: 0,
+    openClaims: new Map(),
+    leaderCommits: new Map(),
+    checkedConfigurations: new Set(),
+    commits: { identified: 0, unidentified: 0 },
+    digests: createWindow(),
+  }
+}
+
+/** Returns the facts about `term`, creating an empty record if needed. */
+export const termFacts = ({ terms }: MonitorState, term: number): TermFacts => {
+  const known = terms.get(term)
+  if (known !== undefined) return known
+  const facts = {
+    votes: new Map(),
+    claimedLogEnds: new Map(),
+    candidateLogEnds: new Map(),
+    acks: new Map(),
+    commitIndex: 0,
+  }
+  terms.set(term, facts)
+  return facts
+}

@@ -1,0 +1,152 @@
+/** Tracks each server's log as a length and the term of the leader whose log it is a prefix of. */
+import type { LogTail, ObservedState } from '../trace/Observed.ts'
+import { commonPrefix, recordEntries, recordEntry, termAt } from './LeaderLogs.ts'
+import {
+  carriesOver,
+  lastIndexDelivered,
+  type LoggedStep,
+  mayHandle,
+  mayReceiveEntries,
+} from './LoggedStep.ts'
+import type { MonitorState } from './MonitorState.ts'
+import { knownEqual, knownLess } from './Unknown.ts'
+
+/** The facts that one line gives about its server's log, from whichever fields it uses. */
+interface ShownLog {
+  readonly length: number | undefined
+  readonly tail: LogTail | undefined
+  /** The index of the last entry in the snapshot, or 0 if there is no snapshot. */
+  readonly snapshotIndex: number | undefined
+  /** True if the header implies that the log has not changed, because the line omits it. */
+  readonly unchanged: boolean
+}
+
+/** `log` starts after the snapshot, so its indexes are known only if one of its ends is. */
+const tailOf = (
+  { log, logTail, lastLogIndex, logLength }: ObservedState,
+  snapshotIndex: number | undefined,
+): LogTail | undefined => {
+  if (log === undefined) return logTail
+  const length = lastLogIndex ?? logLength
+  const offset = length === undefined ? snapshotIndex : length - log.length
+  return offset === undefined || offset < 0 ? logTail : { from: offset + 1, entries: log }
+}
+
+const shownLog = ({ complete, mayCompact }: MonitorState, step: LoggedStep): ShownLog => {
+  const { server } = step
+  const { state: shown = {} } = step.line
+  const snapshotIndex = server.snapshot?.lastIncludedIndex ?? (mayCompact ? undefined : 0)
+  const tail = tailOf(shown, snapshotIndex)
+  const length =
+    tail === undefined
+      ? (shown.lastLogIndex ?? shown.logLength)
+      : tail.from - 1 + tail.entries.length
+  const omitsLog = (length ?? shown.log ?? shown.lastLogTerm) === undefined
+  if (!omitsLog || !complete.has('changes') || !server.showsLogLength)
+    return { length, tail, snapshotIndex, unchanged: false }
+  const previous = server.logLength
+  return {
+    length: previous === undefined ? undefined : Math.max(previous, snapshotIndex ?? 0),
+    tail,
+    snapshotIndex,
+    unchanged: true,
+  }
+}
+
+const mayAppendAsLeader = ({ opaque, state, before }: LoggedStep): boolean =>
+  opaque || (state.role ?? 'Leader') === 'Leader' || (before.role ?? 'Leader') === 'Leader'
+
+const deliveredBy = (step: LoggedStep): number =>
+  mayReceiveEntries(step) ? lastIndexDelivered(step.message) : 0
+
+/**
+ * Returns an index through which the log still matches the log of its previous owner. Entries arrive
+ * only in a leader's request or by leading, so any other step can only remove entries.
+ */
+const untouchedThrough = (monitor: MonitorState, step: LoggedStep, log: ShownLog): number => {
+  const { server, message } = step
+  const owner = server.logOwner
+  if (owner === undefined) return 0
+  if (mayHandle(step, 'InstallSnapshotRequest') && log.snapshotIndex === undefined) return 0
+  const delivered = deliveredBy(step)
+  if (step.leadableTerm === owner && delivered === 0) return Infinity
+  const existing = mayAppendAsLeader(step) ? (server.logLength ?? 0) : server.maxLogLength
+  // An unchanged length alone does not rule out that entries were replaced.
+  const showsAllChanges =
+    monitor.complete.has('changes') &&
+    (step.line.state?.logTail !== undefined || (log.unchanged && server.showsLogTerms))
+  if (!mayHandle(step, 'AppendEntriesRequest') || delivered === 0 || showsAllChanges)
+    return existing
+  if (step.opaque || message === undefined) return 0
+  const matching = commonPrefix(monitor.logs, message.term, owner).least
+  return Math.min(existing, Math.max(message.prevLogIndex ?? 0, matching))
+}
+
+/** Returns the term of the entry at `index`, which precedes the logged tail, if it is known. */
+const termBeforeTail = (
+  { logs }: MonitorState,
+  { server }: LoggedStep,
+  { snapshotIndex }: ShownLog,
+  { index, untouched }: { readonly index: number; readonly untouched: number },
+): number | undefined => {
+  if (index === snapshotIndex) return server.snapshot?.lastIncludedTerm
+  if (index > untouched || knownLess(index, snapshotIndex)) return undefined
+  return server.logOwner === undefined ? undefined : termAt(logs, server.logOwner, index)
+}
+
+/** Records the entries that the line shows. Returns the term of the last entry, if it is known. */
+const readEntries = (
+  monitor: MonitorState,
+  step: LoggedStep,
+  log: ShownLog,
+  untouched: number,
+): number | undefined => {
+  const { tail, length, snapshotIndex, unchanged } = log
+  const { lastLogTerm, snapshot } = step.line.state ?? {}
+  let lastTerm = lastLogTerm
+  if (tail !== undefined) {
+    const previousTerm = termBeforeTail(monitor, step, log, { index: tail.from - 1, untouched })
+    const leaderTerm = lastLogTerm ?? step.leaderTerm
+    const derived = recordEntries(monitor.logs, { ...tail, previousTerm, leaderTerm, at: step.at })
+    lastTerm ??= derived
+  }
+  if (length === 0) return 0
+  const endsWithSnapshot =
+    knownEqual(length, snapshotIndex) && (!unchanged || snapshot !== undefined)
+  return lastTerm ?? (endsWithSnapshot ? step.server.snapshot?.lastIncludedTerm : undefined)
+}
+
+/** Returns true if the step may have replaced the whole log with a snapshot. */
+const mayDiscardLog = (step: LoggedStep, { snapshotIndex, length }: ShownLog): boolean =>
+  mayHandle(step, 'InstallSnapshotRequest') &&
+  knownLess(0, snapshotIndex) &&
+  !knownLess(snapshotIndex, length)
+
+const noteShownFields = ({ server, line }: LoggedStep, { length, tail }: ShownLog): void => {
+  server.showsLogLength ||= length !== undefined
+  server.showsLogTerms ||= (tail ?? line.state?.lastLogTerm) !== undefined
+}
+
+/** Updates the facts about the server's log and snapshot, and records the entries that it shows. */
+export const trackLog = (monitor: MonitorState, step: LoggedStep): void => {
+  const { server, at, leaderTerm } = step
+  const snapshot = step.line.state?.snapshot
+  if (snapshot !== undefined || !carriesOver(monitor, server)) server.snapshot = snapshot
+  const log = shownLog(monitor, step)
+  const { length, tail } = log
+  const maxLength =
+    length ??
+    (mayAppendAsLeader(step) ? Infinity : Math.max(server.maxLogLength, deliveredBy(step)))
+  const untouched = untouchedThrough(monitor, step, log)
+  const lastTerm = readEntries(monitor, step, log, untouched)
+  if (lastTerm !== undefined && length !== undefined)
+    recordEntry(monitor.logs, leaderTerm ?? lastTerm, { index: length, term: lastTerm, at })
+  const owner = leaderTerm ?? lastTerm
+  if (owner !== undefined) server.logOwnerAt = at
+  const keepsOwner =
+    maxLength <= untouched && !mayDiscardLog(step, log) && (tail?.entries.length ?? 0) === 0
+  server.logOwner = owner ?? (keepsOwner ? server.logOwner : undefined)
+  server.logLength = length
+  server.maxLogLength = maxLength
+  if (!monitor.initializing) noteShownFields(step, log)
+}

@@ -1,0 +1,80 @@
+/** The safety rules for applying entries and serving reads (§5.3, §8). */
+import { check } from './Findings.ts'
+import { logOf } from './LeaderLogs.ts'
+import { type LoggedStep, mayHandle } from './LoggedStep.ts'
+import type { IndexFact, MonitorState, PendingRead } from './MonitorState.ts'
+import { atLeast } from './Unknown.ts'
+
+/** Checks that lastApplied does not decrease, and that digests agree at each lastApplied. */
+export const checkApplied = ({ findings, digests }: MonitorState, step: LoggedStep): void => {
+  const { server, at } = step
+  if (step.restarts || mayHandle(step, 'InstallSnapshotRequest')) server.lastApplied = undefined
+  const index = step.state.lastApplied
+  if (index === undefined) return
+  const earlier = server.lastApplied
+  check(findings, 'ApplyOrder', atLeast(index, earlier?.index), () => [
+    `The lastApplied of ${server.id} decreased from ${String(earlier?.index)} to ${index} without a restart.`,
+    earlier?.at,
+    at,
+  ])
+  server.lastApplied = { index, at }
+  const { digest } = step.line
+  if (digest === undefined) return
+  const known = digests.get(index)
+  if (known === undefined) return digests.set(index, { digest, at })
+  check(findings, 'StateMachineDigest', known.digest === digest, () => [
+    `Two state machines have different digests after applying entry ${index}.`,
+    known.at,
+    at,
+  ])
+}
+
+const beginRead = ({ leaderCommits }: MonitorState, { server, at }: LoggedStep): PendingRead => {
+  let committed: IndexFact | undefined
+  for (const [id, commit] of leaderCommits)
+    if (id !== server.id && commit.index > (committed?.index ?? 0)) committed = commit
+  return { committed, at }
+}
+
+/** Returns the reads that a step serves. A read whose start is not logged is undefined. */
+const servedReads = (monitor: MonitorState, step: LoggedStep): (PendingRead | undefined)[] => {
+  const { server, actions } = step
+  const { begun = [], served } = step.line.reads ?? {}
+  if (step.restarts) server.reads.clear()
+  for (const id of begun) server.reads.set(id, beginRead(monitor, step))
+  if (served !== undefined) {
+    const reads = served.map((id) => server.reads.get(id))
+    for (const id of served) server.reads.delete(id)
+    return reads
+  }
+  // A lease read begins and ends in a single step.
+  if (actions.includes('ServeLeaseRead')) return [beginRead(monitor, step)]
+  return actions.includes('ServeRead') ? [undefined] : []
+}
+
+/** Checks that each read served by a step reflects the entries committed before the read began. */
+export const checkReads = (monitor: MonitorState, step: LoggedStep): void => {
+  const { server, leaderTerm, at } = step
+  const { commitIndex, lastApplied: index = commitIndex } = step.state
+  for (const read of servedReads(monitor, step)) {
+    const required =
+      read !== undefined && monitor.order === 'real-time' ? (read.committed?.index ?? 0) : undefined
+    check(monitor.findings, 'ReadFreshness', atLeast(index, required), () => [
+      `${server.id} served a stale read at index ${String(index)}, although entry ${String(required)} was committed before the read began.`,
+      read?.committed?.at,
+      read?.at,
+      at,
+    ])
+    if (leaderTerm === undefined) continue
+    const { inherited, firstOwn } = logOf(monitor.logs, leaderTerm)
+    // The rule is known to hold only if commitIndex covers every entry that may be inherited.
+    const holds =
+      atLeast(commitIndex, inherited?.index ?? 0) &&
+      (atLeast(commitIndex, firstOwn - 1) === true || undefined)
+    check(monitor.findings, 'ReadAfterOwnCommit', holds, () => [
+      `Leader ${server.id} served a read with commitIndex ${String(commitIndex)}, before it knew whether its inherited entries through index ${String(inherited?.index)} were committed (§8).`,
+      inherited?.at,
+      at,
+    ])
+  }
+}

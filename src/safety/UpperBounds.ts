@@ -1,0 +1,78 @@
+/**
+ * Upper bounds, per term, on the things that one server may have done. The quorum rules argue from
+ * these bounds. A missing field can only raise a bound, so logging less never creates a violation.
+ */
+
+export interface UpperBounds {
+  /** The bound for each term and peer. The key `undefined` applies to every peer. */
+  readonly byTerm: Map<number, Map<string | undefined, number>>
+  /** Ranges of terms in which anything may have happened, in ascending order. */
+  readonly unbounded: { from: number; to: number }[]
+  /** Anything may have happened from this term on, until the server shows its term again. */
+  unboundedFrom: number
+  /** The highest term in `byTerm`. */
+  latestTerm: number
+}
+
+/** The term of a step, if it is known, and a lower bound on that term. */
+export interface StepTerm {
+  readonly term: number | undefined
+  readonly minTerm: number
+}
+
+export const createBounds = (): UpperBounds => ({
+  byTerm: new Map(),
+  unbounded: [],
+  unboundedFrom: Infinity,
+  latestTerm: 0,
+})
+
+/** Raises the bound for `peer`, or for every peer if `peer` is unknown, to at least `value`. */
+export const raise = (
+  bounds: UpperBounds,
+  { term, minTerm }: StepTerm,
+  value: number,
+  peer?: string,
+): void => {
+  if (term === undefined) {
+    bounds.unboundedFrom = Math.min(bounds.unboundedFrom, minTerm)
+    return
+  }
+  bounds.latestTerm = Math.max(bounds.latestTerm, term)
+  const byPeer = bounds.byTerm.get(term)
+  if (byPeer === undefined) bounds.byTerm.set(term, new Map([[peer, value]]))
+  else if ((byPeer.get(peer) ?? 0) < value) byPeer.set(peer, value)
+}
+
+/** Records that anything may have happened in the terms `from` through `to`. */
+export const lift = ({ unbounded }: UpperBounds, from: number, to: number): void => {
+  const last = unbounded.at(-1)
+  if (last === undefined || last.to + 1 < from) unbounded.push({ from, to })
+  else Object.assign(last, { from: Math.min(last.from, from), to: Math.max(last.to, to) })
+}
+
+/** Records that the server is in `term`, so its earlier steps cannot have been in a later term. */
+export const closeAt = (bounds: UpperBounds, term: number): void => {
+  if (bounds.unboundedFrom < Infinity) lift(bounds, bounds.unboundedFrom, term)
+  bounds.unboundedFrom = Infinity
+}
+
+/** Returns the bound for `term` and `peer`: 0 if nothing happened, Infinity if anything may have. */
+export const boundOf = (bounds: UpperBounds, term: number, peer?: string): number => {
+  if (term >= bounds.unboundedFrom) return Infinity
+  const range = bounds.unbounded.findLast(({ from, to }) => from <= term || to < term)
+  if (range !== undefined && range.to >= term) return Infinity
+  const byPeer = bounds.byTerm.get(term)
+  return Math.max(byPeer?.get(peer) ?? 0, byPeer?.get(undefined) ?? 0)
+}
+
+/** The number of terms that `mayReachSince` scans before it assumes that the bound is reached. */
+const MAX_SCANNED_TERMS = 1_000
+
+/** Returns false only if the bound is below `value` in every term from `since` on. */
+export const mayReachSince = (bounds: UpperBounds, since: number, value: number): boolean => {
+  if (bounds.unboundedFrom < Infinity || (bounds.unbounded.at(-1)?.to ?? -1) >= since) return true
+  for (let term = bounds.latestTerm; term >= since; term--)
+    if (boundOf(bounds, term) >= value || bounds.latestTerm - term > MAX_SCANNED_TERMS) return true
+  return false
+}

@@ -1,0 +1,153 @@
+/** Tests `check --safety-only`. The rules themselves are tested in test/safety. */
+import test from 'ava'
+import { main } from '../../../src/cli/program.ts'
+import { memoryIo } from '../memoryIo.ts'
+
+const HEADER = { format: 'raft-trace', version: 1, servers: ['s1', 's2', 's3'] }
+
+const leader = (server: string, currentTerm: number, more: object = {}) => ({
+  server,
+  state: { role: 'Leader', currentTerm, commitIndex: 0 },
+  ...more,
+})
+
+const traceOf = (lines: readonly object[], header: object = {}): string =>
+  [{ ...HEADER, ...header }, ...lines].map((line) => `${JSON.stringify(line)}\n`).join('')
+
+const TWO_LEADERS = [leader('s1', 1), leader('s2', 1)]
+
+const checkFiles = async (files: Readonly<Record<string, string>>, ...flags: readonly string[]) => {
+  const { io, stdout, stderr } = memoryIo(files)
+  const code = await main(['check', '--safety-only', ...Object.keys(files), ...flags], io)
+  return { code, stdout: stdout(), stderr: stderr() }
+}
+
+const check = (trace: string, ...flags: readonly string[]) =>
+  checkFiles({ 'run.ndjson': trace }, ...flags)
+
+test('a violation exits with 1 and shows its evidence and assumptions', async (t) => {
+  t.deepEqual(await check(traceOf(TWO_LEADERS)), {
+    code: 1,
+    stdout: `run.ndjson:3: violates ElectionSafety
+  s1 and s2 are both leaders in term 1.
+  This violates a safety property of Raft.
+  Evidence: run.ndjson:2, run.ndjson:3
+  The evidence may rely on these assumptions. If one is false, correct the header:
+    no lines are missing (see "mayLoseLines")
+`,
+    stderr: '',
+  })
+})
+
+test('each further violated rule gets one line', async (t) => {
+  const { stdout } = await check(traceOf([leader('s1', 2), ...TWO_LEADERS], { mayLoseLines: true }))
+  t.regex(stdout, /^run\.ndjson:4: violates ElectionSafety\n/)
+  t.regex(stdout, /^run\.ndjson:3: violates TermMonotonicity: s1 has currentTerm 1, .*\n$/m)
+  t.notRegex(stdout, /assumptions/)
+})
+
+test('a run without a violation exits with 0 and lists the unchecked rules', async (t) => {
+  const { code, stdout } = await check(traceOf([leader('s1', 1)]))
+  t.is(code, 0)
+  t.regex(stdout, /^run\.ndjson: no violation found \(1 event\)\n {2}Checked \d+ of 24 rules\.\n/)
+  t.regex(stdout, /^ {4}LeaderAppendOnly: log state\.lastLogIndex$/m)
+  t.regex(stdout, /no logged step exercises them: .*ReadFreshness/)
+})
+
+test('a run that shows no term exits with 3 and names the field to log', async (t) => {
+  const { code, stdout } = await check(traceOf([{ server: 's1' }]))
+  t.is(code, 3)
+  t.regex(stdout, /^run\.ndjson: inconclusive \(1 event\)\n/)
+  t.regex(stdout, /TermMonotonicity: log state\.currentTerm/)
+})
+
+test('--json gives the violations and the status of every rule', async (t) => {
+  const { code, stdout } = await check(traceOf(TWO_LEADERS), '--json')
+  const witness = [2, 3].map((line) => ({ file: 'run.ndjson', line }))
+  const result = {
+    safety: 'violates',
+    events: 2,
+    violations: [{ rule: 'ElectionSafety', kind: 'property', witness }],
+    rules: { ElectionSafety: { status: 'violated' }, ApplyOrder: { status: 'not checked' } },
+  }
+  t.is(code, 1)
+  t.like(JSON.parse(stdout), [{ file: 'run.ndjson', results: [result] }])
+})
+
+test('accept in the header has no effect', async (t) => {
+  const accepting = traceOf(TWO_LEADERS, { accept: ['ElectionSafety'] })
+  t.deepEqual(await check(accepting), await check(traceOf(TWO_LEADERS)))
+})
+
+test('each group is checked separately', async (t) => {
+  const lines = [leader('s1', 1, { group: 'a' }), leader('s2', 1, { group: 'b' })]
+  t.like(await check(traceOf(lines)), { code: 0 })
+  const { code, stdout } = await check(traceOf([...lines, leader('s3', 1, { group: 'b' })]))
+  t.is(code, 1)
+  t.regex(stdout, /^run\.ndjson: no violation found in group a /m)
+  t.regex(stdout, /^run\.ndjson:4: violates ElectionSafety in group b$/m)
+})
+
+test('the evidence can come from the files of several servers', async (t) => {
+  const files = { s1: traceOf([leader('s1', 1)]), s2: traceOf([leader('s2', 1)]), s3: traceOf([]) }
+  const { code, stdout } = await checkFiles(files, '--one-run')
+  t.is(code, 1)
+  t.regex(stdout, /Evidence: s1:2, s2:2\n/)
+})
+
+test('the files of one run must have the same declarations', async (t) => {
+  const files = {
+    s1: traceOf([leader('s1', 1)], { complete: ['steps'] }),
+    s2: traceOf([leader('s2', 2)]),
+    s3: traceOf([]),
+  }
+  const { code, stderr } = await checkFiles(files, '--one-run')
+  t.is(code, 2)
+  t.regex(stderr, /complete/)
+})
+
+test('a response that precedes its sender disproves the order of lines', async (t) => {
+  const message = { type: 'RequestVoteResponse', source: 's2', term: 1, voteGranted: true }
+  const { code, stdout } = await check(traceOf([leader('s1', 1, { message })]))
+  t.is(code, 0)
+  t.regex(stdout, /run\.ndjson:2 receives a response that no earlier line can have sent/)
+})
+
+test('an incomplete last line is reported and ignored', async (t) => {
+  const { code, stdout } = await check(traceOf(TWO_LEADERS).slice(0, -5))
+  t.is(code, 0)
+  t.regex(stdout, /run\.ndjson:3 is incomplete and was ignored\.\n$/)
+})
+
+const UNUSABLE: readonly (readonly [string, string, RegExp])[] = [
+  [
+    'a misspelled key',
+    traceOf([{ server: 's1', state: { comitIndex: 1 } }]),
+    /^run\.ndjson:2: .*comitIndex/,
+  ],
+  [
+    'a misspelled declaration',
+    traceOf(TWO_LEADERS, { complete: ['step'] }),
+    /^run\.ndjson:1: .*complete/,
+  ],
+  ['a trace without events', traceOf([]), /no complete event/],
+  [
+    'a group on only some lines',
+    traceOf([leader('s1', 1), leader('s2', 1, { group: 'a' })]),
+    /only some lines have a group/,
+  ],
+]
+
+for (const [title, trace, message] of UNUSABLE)
+  test(`${title} exits with 2`, async (t) => {
+    const { code, stdout, stderr } = await check(trace)
+    t.deepEqual([code, stdout], [2, ''])
+    t.regex(stderr, message)
+  })
+
+for (const flags of [['--follow'], ['--accept', 'x'], ['--cause', 'x'], ['--model', 'x']])
+  test(`--safety-only conflicts with ${flags.join(' ')}`, async (t) => {
+    const { code, stderr } = await check(traceOf(TWO_LEADERS), ...flags)
+    t.is(code, 2)
+    t.regex(stderr, /--safety-only.* cannot be used with/)
+  })

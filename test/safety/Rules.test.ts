@@ -1,0 +1,203 @@
+/** Tests each rule on a faulty trace and on a correct trace that differs only in the fault. */
+import test from 'ava'
+import { SAFETY_RULE_NAMES, type SafetyRule } from '../../src/safety/Rules.ts'
+import type { TraceHeader, TraceLine } from '../../src/trace/RaftTrace.ts'
+import { acknowledge, candidate, follower, grantVote, leader, monitorLines } from './handWritten.ts'
+
+const configuration = (...voters: readonly string[]) => ({ voters, newVoters: [] })
+const change = (...voters: readonly string[]) => ({
+  term: 1,
+  configuration: configuration(...voters),
+})
+
+const READ = { begun: ['r'], served: ['r'] }
+const ELECTION = [
+  candidate('s1', 1, []),
+  grantVote(follower('s2', 1, []), 's1'),
+  leader('s1', 1, []),
+]
+
+const TRACES: Readonly<Record<SafetyRule, (faulty: boolean) => readonly TraceLine[]>> = {
+  StateMachineSafety: (faulty) => [
+    follower('s1', 1, [1], { commitIndex: 1 }),
+    follower('s2', 2, [faulty ? 2 : 1], { commitIndex: 1 }),
+  ],
+  LeaderCompleteness: (faulty) => [
+    leader('s1', 1, [1], { commitIndex: 1 }),
+    leader('s2', 2, faulty ? [2] : [1, 2]),
+  ],
+  ElectionSafety: (faulty) => [leader('s1', 1, []), leader('s2', faulty ? 1 : 2, [])],
+  LogMatching: (faulty) => [
+    follower('s1', 1, [1]),
+    follower('s2', 1, [{ term: 1, value: faulty ? 'y' : 'x' }]),
+  ],
+  LeaderAppendOnly: (faulty) => [
+    leader('s1', 1, [1, 1]),
+    leader('s1', 1, faulty ? [1] : [1, 1, 1]),
+  ],
+  StateMachineDigest: (faulty) => [
+    { ...follower('s1', 1, [1], { lastApplied: 1 }), digest: 'a' },
+    { ...follower('s2', 1, [1], { lastApplied: 1 }), digest: faulty ? 'b' : 'a' },
+  ],
+  ReadFreshness: (faulty) => [
+    leader('s1', 1, [1], { commitIndex: 1 }),
+    { ...follower('s2', 1, [1], { lastApplied: faulty ? 0 : 1 }), reads: READ },
+  ],
+  TermMonotonicity: (faulty) => [
+    follower('s1', 2, []),
+    { ...follower('s1', faulty ? 1 : 2, []), action: 'Restart' },
+  ],
+  SingleVote: (faulty) => [
+    grantVote(follower('s1', 1, []), 's2'),
+    grantVote(follower('s1', faulty ? 1 : 2, []), 's3'),
+  ],
+  VoteRetention: (faulty) => [
+    grantVote(follower('s1', 1, []), 's2'),
+    { ...follower('s1', 1, [], { votedFor: faulty ? null : 's2' }), action: 'Restart' },
+  ],
+  ElectionRestriction: (faulty) => [
+    follower('s1', 1, [1, 1]),
+    grantVote(follower('s1', 2, [1, 1]), 's2', faulty ? 1 : 2, 1),
+  ],
+  CandidateLogClaim: (faulty) => [
+    follower('s1', 1, [1]),
+    {
+      ...candidate('s1', 2, [1]),
+      action: 'Timeout',
+      sent: [
+        {
+          type: 'RequestVoteRequest',
+          dest: 's2',
+          term: 2,
+          lastLogIndex: faulty ? 2 : 1,
+          lastLogTerm: 1,
+        },
+      ],
+    },
+    leader('s1', 2, [1]),
+  ],
+  ElectionQuorum: (faulty) => [
+    candidate('s1', 1, []),
+    grantVote(follower('s2', 1, []), faulty ? 's3' : 's1'),
+    leader('s1', 1, []),
+  ],
+  AcknowledgedEntriesHeld: (faulty) => [acknowledge(follower('s2', 1, faulty ? [] : [1]), [1])],
+  AcknowledgedEntriesDurable: (faulty) => [
+    acknowledge(follower('s2', 1, [1], { durableIndex: faulty ? 0 : 1 }), [1]),
+  ],
+  AcknowledgedEntriesKept: (faulty) => [
+    acknowledge(follower('s2', 1, [1]), [1]),
+    { ...follower('s2', 1, faulty ? [] : [1]), action: 'Restart' },
+  ],
+  CommitQuorum: (faulty) => [
+    ...ELECTION,
+    leader('s1', 1, [1, 1]),
+    acknowledge(follower('s2', 1, [1]), [1]),
+    leader('s1', 1, [1, 1], { commitIndex: faulty ? 2 : 1 }),
+  ],
+  CommitOwnTerm: (faulty) => {
+    const replicated = faulty ? [1] : [1, 2]
+    return [
+      ...ELECTION,
+      leader('s1', 1, [1]),
+      candidate('s1', 2, [1]),
+      grantVote(follower('s2', 2, []), 's1', 1, 1),
+      leader('s1', 2, [1, 2]),
+      acknowledge(follower('s2', 2, replicated), replicated),
+      leader('s1', 2, [1, 2], { commitIndex: replicated.length }),
+    ]
+  },
+  ApplyOrder: (faulty) => [
+    follower('s1', 1, [1], { lastApplied: 1 }),
+    { ...candidate('s1', 2, [1], { lastApplied: faulty ? 0 : 1 }), action: 'Timeout' },
+  ],
+  ReadAfterOwnCommit: (faulty) => [
+    { ...leader('s1', 2, [1, 2], { commitIndex: faulty ? 0 : 2 }), reads: READ },
+  ],
+  QuorumOverlap: (faulty) => [
+    leader('s1', 1, [1, faulty ? change('s1') : change('s1', 's2')], { commitIndex: 1 }),
+  ],
+  OneChangeAtATime: (faulty) => [
+    leader('s1', 1, [1, change('s1', 's2'), change('s1')], { commitIndex: faulty ? 1 : 2 }),
+  ],
+  ChangeAfterOwnCommit: (faulty) => [
+    leader('s1', 1, [1, change('s1', 's2', 's3')], { commitIndex: faulty ? 0 : 1 }),
+  ],
+  SnapshotConfiguration: (faulty) => {
+    const voters = faulty ? configuration('s1') : configuration('s1', 's2', 's3')
+    const snapshot = { lastIncludedIndex: 1, lastIncludedTerm: 1, configuration: voters }
+    return [
+      follower('s1', 1, [1], { commitIndex: 1 }),
+      follower('s1', 1, [], { commitIndex: 1, snapshot }),
+    ]
+  },
+}
+
+const HEADERS: Readonly<Partial<Record<SafetyRule, Partial<TraceHeader>>>> = {
+  ReadFreshness: { order: 'real-time' },
+  ElectionQuorum: { complete: ['steps'] },
+  CommitQuorum: { complete: ['steps'] },
+  CommitOwnTerm: { complete: ['steps'] },
+  ChangeAfterOwnCommit: { initialVoters: ['s1', 's2'] },
+}
+
+const violated = (lines: readonly TraceLine[], header?: Partial<TraceHeader>) =>
+  monitorLines(lines, header).violations.map(({ rule }) => rule)
+
+for (const rule of SAFETY_RULE_NAMES) {
+  test(`the faulty trace for ${rule} violates only that rule`, (t) => {
+    t.deepEqual(violated(TRACES[rule](true), HEADERS[rule]), [rule])
+  })
+
+  test(`the correct trace for ${rule} exercises the rule and has no violation`, (t) => {
+    const { violations, rules } = monitorLines(TRACES[rule](false), HEADERS[rule])
+    t.deepEqual(violations, [])
+    t.true(rules[rule].held > 0)
+  })
+}
+
+const INCONSISTENT_LOGS = {
+  'terms that decrease along a log': [[2, 1]],
+  'equal entries after different entries': [
+    [1, 3],
+    [2, 3],
+  ],
+  'a term that starts at two indexes': [
+    [1, 2],
+    [2, 2],
+  ],
+}
+
+for (const [title, logs] of Object.entries(INCONSISTENT_LOGS))
+  test(`LogMatching detects ${title}`, (t) => {
+    t.deepEqual(violated(logs.map((log, k) => follower(`s${k + 1}`, 3, log))), ['LogMatching'])
+  })
+
+test('a server without any line may have voted, unless the header declares all steps', (t) => {
+  t.deepEqual(violated(TRACES.ElectionQuorum(true)), [])
+})
+
+test('lost lines may contain the missing vote', (t) => {
+  t.deepEqual(
+    violated(TRACES.ElectionQuorum(true), { complete: ['steps'], mayLoseLines: true }),
+    [],
+  )
+})
+
+test('a leader that logs every response needs logged votes', (t) => {
+  const lines = [
+    { ...candidate('s1', 1, []), action: 'Timeout' },
+    { ...leader('s1', 1, []), action: 'AppendEntries' },
+  ] as const
+  t.deepEqual(violated(lines), [])
+  t.deepEqual(violated(lines, { complete: ['received'] }), ['ElectionQuorum'])
+})
+
+test('a stale read is not a violation unless the lines are in real-time order', (t) => {
+  t.deepEqual(violated(TRACES.ReadFreshness(true)), [])
+})
+
+test('a server that lost its disk need not keep its term or its entries', (t) => {
+  const restart = { ...follower('s2', 0, []), action: 'Restart', diskLost: true } as const
+  t.deepEqual(violated([acknowledge(follower('s2', 1, [1]), [1]), restart]), [])
+})

@@ -1,0 +1,153 @@
+/**
+ * A seeded Raft simulator for testing the safety monitor. It imports only types from src, so a
+ * misunderstanding of Raft in src cannot hide in both the monitor and its test.
+ */
+import type { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
+import { createDice } from './Dice.ts'
+import { digestOf, headerOf, stateOf } from './logging.ts'
+import { type AdversaryDamage, createOracle } from './oracle.ts'
+import { broadcast, takeSnapshot } from './replication.ts'
+import {
+  type AdversaryInput,
+  append,
+  beginRead,
+  changeJointly,
+  changeOneServer,
+  receive,
+  restart,
+  settle,
+} from './steps.ts'
+import type { AdversarySwitch } from './Switches.ts'
+import { campaign } from './voting.ts'
+import {
+  type AdversaryWorld,
+  createServer,
+  isVoter,
+  type TrueMessage,
+  type TrueServer,
+} from './World.ts'
+
+export interface AdversaryTrace {
+  readonly header: TraceHeader
+  readonly lines: readonly TraceLine[]
+}
+
+const createWorld = (seed: number, switches: readonly AdversarySwitch[]): AdversaryWorld => {
+  const dice = createDice(seed)
+  const enabled = new Set(switches)
+  const ids = ['s1', 's2', 's3', 's4', 's5'].slice(0, dice.pick([3, 3, 4, 5]))
+  const mayJoin = enabled.has('SingleServerChanges') || enabled.has('JointConsensus')
+  return {
+    dice,
+    has: (name) => enabled.has(name),
+    servers: ids.map(createServer),
+    initialVoters: ids.slice(0, ids.length - (mayJoin ? dice.below(2) : 0)),
+    outbox: [],
+  }
+}
+
+/** Returns a network that loses, duplicates and reorders messages, and delays them at partitions. */
+const createNetwork = ({ dice, servers }: AdversaryWorld) => {
+  const loss = dice.pick([0, 0.05, 0.2])
+  const inFlight: TrueMessage[] = []
+  let minority = new Set<string>()
+  const isReachable = ({ source, dest }: TrueMessage) => minority.has(source) === minority.has(dest)
+  return {
+    post: (messages: readonly TrueMessage[]): void => {
+      inFlight.push(...messages.filter((m) => !dice.chance(isReachable(m) ? loss : 0.8)))
+      if (inFlight.length > 30) inFlight.splice(dice.below(20), 4)
+    },
+    take: (): TrueMessage | undefined => {
+      const reachable = inFlight.filter(isReachable)
+      const m = dice.among(dice.chance(0.6) ? reachable.slice(-3) : reachable)
+      if (m !== undefined && !dice.chance(0.05)) inFlight.splice(inFlight.indexOf(m), 1)
+      return m
+    },
+    /** Heals the partition, and usually makes a new one that cuts off the latest leader. */
+    repartition: (): void => {
+      const leader = servers.filter(({ role }) => role === 'Leader').sort((a, b) => b.term - a.term)
+      const others = servers.filter(() => dice.chance(0.15))
+      const cutOff = dice.chance(0.3) ? [] : [...leader.slice(0, 1), ...others]
+      minority = new Set(cutOff.map(({ id }) => id))
+    },
+    hasLeader: ({ id }: TrueServer): boolean =>
+      servers.some((s) => s.up && s.role === 'Leader' && minority.has(s.id) === minority.has(id)),
+  }
+}
+
+const lead = (world: AdversaryWorld, server: TrueServer, step: number) => {
+  const { dice, has } = world
+  if (has('SingleServerChanges') && dice.chance(0.25)) return changeOneServer(world, server)
+  if (has('JointConsensus') && dice.chance(0.15)) return changeJointly(world, server)
+  if (has('ReadIndex') && dice.chance(0.25)) return beginRead(world, server, `r${step}`)
+  if (dice.chance(0.35)) {
+    append(world, server, { value: `v${step}` })
+    return { action: 'ClientRequest', args: { v: `v${step}` } } as const
+  }
+  broadcast(world, server)
+  return { action: 'AppendEntries' } as const
+}
+
+/** Lets a timer fire or a client call. Returns undefined if nothing happens. */
+const tick = (
+  world: AdversaryWorld,
+  server: TrueServer,
+  step: number,
+  timeoutRate: number,
+): AdversaryInput | undefined => {
+  const { dice, has } = world
+  if (!server.up) return restart(world, server)
+  if (has('Compaction') && server.log.length > server.snapshotIndex && dice.chance(0.1)) {
+    const before = server.snapshotIndex
+    takeSnapshot(world, server)
+    return server.snapshotIndex > before ? { action: 'TakeSnapshot' } : undefined
+  }
+  if (server.role === 'Leader') return lead(world, server, step)
+  if (!isVoter(world, server) || !dice.chance(timeoutRate)) return undefined
+  campaign(world, server, has('PreVote'))
+  return { action: has('PreVote') ? 'BecomePreCandidate' : 'Timeout' }
+}
+
+/** Runs a cluster for up to `steps` steps, and stops after the first step that causes damage. */
+export const runAdversary = (
+  seed: number,
+  switches: readonly AdversarySwitch[],
+  steps: number,
+): AdversaryTrace & { readonly damage?: AdversaryDamage } => {
+  const world = createWorld(seed, switches)
+  const { dice, servers } = world
+  const [network, oracle, header] = [createNetwork(world), createOracle(), headerOf(world)]
+  const crashRate = dice.pick([0.002, 0.01, 0.04])
+  const partitionRate = dice.pick([0.005, 0.02, 0.05])
+  const leaderlessRate = dice.pick([0.15, 0.3, 0.6])
+  const logsTail = dice.chance(0.5)
+  const lines: TraceLine[] = []
+  for (let attempt = 0; lines.length < steps && attempt < 20 * steps; attempt++) {
+    const m = dice.chance(0.8) ? network.take() : undefined
+    const server = m === undefined ? dice.among(servers) : servers.find(({ id }) => id === m.dest)
+    if (server === undefined || (m !== undefined && !server.up)) continue
+    const before = server.log
+    world.outbox = []
+    const input =
+      m === undefined
+        ? tick(world, server, lines.length, network.hasLeader(server) ? 0.01 : leaderlessRate)
+        : receive(world, server, m)
+    if (input === undefined) continue
+    const served = input.action === 'Restart' ? [] : settle(world, server)
+    lines.push({
+      server: server.id,
+      ...input,
+      state: stateOf(world, server, logsTail ? before : undefined),
+      sent: world.outbox.map(({ fields }) => fields),
+      digest: digestOf(server),
+      ...(served.length > 0 && { reads: { ...input.reads, served } }),
+    })
+    const damage = oracle(server, input.reads?.begun ?? [], served)
+    if (damage !== undefined) return { header, lines, damage }
+    network.post(world.outbox)
+    if (dice.chance(crashRate)) server.up = false
+    // A partition is most dangerous right after a log has changed.
+    if (dice.chance(partitionRate * (server.log === before ? 1 : 4))) network.repartition()
+  }
+  return { header, lines }
+}

@@ -1,0 +1,267 @@
+/** Checks every run in traces/safety. A directory is one run with a file per server. */
+import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import { basename } from 'node:path'
+import test from 'ava'
+import { main } from '../../src/cli/program.ts'
+import type { MonitoredRun } from '../../src/safety/monitorRun.ts'
+import type { SafetyRule } from '../../src/safety/Rules.ts'
+import { memoryIo } from '../cli/memoryIo.ts'
+
+type Case = readonly [name: string, description: string]
+
+const UNSAFE: readonly (readonly [name: string, rule: SafetyRule, description: string])[] = [
+  ['two-leaders', 'ElectionSafety', 'Two servers show the role Leader in term 2'],
+  ['two-leaders-without-votes', 'ElectionSafety', 'Two servers become leader in the same term'],
+  ['no-final-newline', 'ElectionSafety', 'The violation is on a last line that has no newline'],
+  [
+    'deposed-leader-sends-entries',
+    'ElectionSafety',
+    'A deposed leader sends AppendEntries in the new term',
+  ],
+  [
+    'applied-entry-replaced',
+    'StateMachineSafety',
+    'A server replaces an entry that it has applied',
+  ],
+  [
+    'conflict-kept-whole-log',
+    'LogMatching',
+    'A follower keeps a conflicting entry and logs its whole log',
+  ],
+  [
+    'conflict-kept-log-tail',
+    'LogMatching',
+    'A follower keeps a conflicting entry and logs only changes',
+  ],
+  [
+    'conflict-kept-lab-recorder',
+    'LogMatching',
+    'A follower keeps a conflicting entry, as logged by the lab recorder',
+  ],
+  [
+    'missing-entry-acknowledged',
+    'AcknowledgedEntriesHeld',
+    'A follower with an empty log acknowledges entry 1',
+  ],
+  [
+    'snapshot-with-wrong-voters',
+    'SnapshotConfiguration',
+    'A snapshot makes its leader the only voter',
+  ],
+  ['commit-without-quorum', 'CommitQuorum', 'A leader commits an entry that no follower has'],
+  ['vote-lost-in-restart', 'VoteRetention', 'A server forgets its vote when it restarts'],
+  [
+    'stale-lease-read',
+    'ReadFreshness',
+    'A deposed leader serves a lease read after a later commit',
+  ],
+  [
+    'stale-read-index',
+    'ReadFreshness',
+    'A deposed leader serves a read without confirming its leadership',
+  ],
+  [
+    'thirteen-voters-become-one',
+    'QuorumOverlap',
+    'A single membership change replaces thirteen voters with one',
+  ],
+  [
+    'late-leader-of-old-term',
+    'LeaderCompleteness',
+    'A server leads an old term late, and a committed entry is lost',
+  ],
+  [
+    'nats-deferred-fsync',
+    'StateMachineSafety',
+    'A follower loses an acknowledged entry in a power failure (nats-io/nats-server#7564)',
+  ],
+  [
+    'nats-deferred-fsync-no-crash',
+    'AcknowledgedEntriesDurable',
+    'Followers acknowledge entries that are not on disk (nats-io/nats-server#7564)',
+  ],
+  [
+    'nats-lost-disk',
+    'LeaderCompleteness',
+    'A server that lost its log elects a leader that lacks a committed entry (nats-io/nats-server#5939)',
+  ],
+  [
+    'nats-quorum-of-one',
+    'ElectionQuorum',
+    'A restarted server elects itself and commits alone (nats-io/nats-server@b26f71513)',
+  ],
+  [
+    'kraft-diverging-fetch',
+    'CommitQuorum',
+    'A leader counts a fetch from a diverging log (apache/kafka#11136)',
+  ],
+  [
+    'aeron-replay-past-commit',
+    'CommitQuorum',
+    'A restarted follower applies an uncommitted entry (aeron-io/aeron#1898)',
+  ],
+  [
+    'jraft-lease-read',
+    'ReadFreshness',
+    'A follower elects a new leader during the lease of the old one (sofastack/sofa-jraft#25)',
+  ],
+  [
+    'tarantool-acknowledgment-from-later-term',
+    'CommitQuorum',
+    'A leader counts a follower that has voted in a later term (tarantool/tarantool#7253)',
+  ],
+  [
+    'ratis-snapshot-not-loaded',
+    'StateMachineDigest',
+    'A state machine differs after installing a snapshot (apache/celeborn#2547)',
+  ],
+  [
+    'keeper-applies-twice',
+    'ApplyOrder',
+    'A server that rejoins applies old entries again (ClickHouse/ClickHouse#118740)',
+  ],
+  [
+    'redisraft-read-before-commit',
+    'ReadAfterOwnCommit',
+    'A new leader serves a read before it commits an entry (RedisLabs/redisraft#22)',
+  ],
+  [
+    'deposed-leader-local-read',
+    'ReadFreshness',
+    'A partitioned leader serves a read from its own state (etcd-io/etcd#741)',
+  ],
+]
+
+const SAFE: readonly Case[] = [
+  ['entry-replaced-at-same-length', 'An entry is replaced while the logged length stays the same'],
+  ['ack-in-flight-at-disk-loss', 'An acknowledgment arrives after its sender has lost its disk'],
+  ['response-after-write', 'A follower responds when its write completes'],
+  ['file-per-server', 'Each server has its own file and does not log sent messages'],
+  ['pipelining-file-per-server', 'A leader pipelines requests, and each server has its own file'],
+  ['nats-fsync-before-response', 'Followers sync before they respond (nats-io/nats-server#7564)'],
+  [
+    'nats-lost-disk-vote-not-counted',
+    'The vote of a server that lost its log does not count (nats-io/nats-server#5939)',
+  ],
+  [
+    'nats-lost-disk-vote-denied',
+    'A server that lost its log denies votes until it catches up (nats-io/nats-server#5939)',
+  ],
+  [
+    'nats-quorum-after-restart',
+    'A restarted server still needs a majority (nats-io/nats-server@b26f71513)',
+  ],
+  [
+    'kraft-diverging-fetch-ignored',
+    'A leader does not count a fetch from a diverging log (apache/kafka#11136)',
+  ],
+  [
+    'aeron-replay-to-commit',
+    'A restarted follower applies only committed entries (aeron-io/aeron#1898)',
+  ],
+  [
+    'jraft-lease-respected',
+    'A follower denies votes while it hears from its leader (sofastack/sofa-jraft#25)',
+  ],
+  [
+    'tarantool-leader-steps-down',
+    'An acknowledgment from a later term deposes the leader (tarantool/tarantool#7253)',
+  ],
+  [
+    'tarantool-stale-entry-stored',
+    'A follower stores an entry from a deposed leader, which does not count it (tarantool/tarantool#7253)',
+  ],
+  [
+    'ratis-snapshot-loaded',
+    'State machines agree after installing a snapshot (apache/celeborn#2547)',
+  ],
+  [
+    'keeper-applies-once',
+    'A server that rejoins keeps its applied entries (ClickHouse/ClickHouse#118740)',
+  ],
+  [
+    'redisraft-read-after-commit',
+    'A new leader commits a no-op before it serves a read (RedisLabs/redisraft#22)',
+  ],
+]
+
+/** Runs that show too little for either of the other verdicts. */
+const INCONCLUSIVE: readonly Case[] = [
+  ['role-only-in-header', 'The role is given in the header and never logged'],
+  ['log-only-in-header', 'The log is given in the header and never logged'],
+  ['snapshot-only-in-header', 'A snapshot is taken but never logged'],
+  ['snapshot-line-lost', 'The only line that shows a snapshot is lost'],
+  ['unlogged-election-after-pre-vote', 'A pre-candidate wins a term that it never logs'],
+  ['two-messages-on-one-line', 'One line handles two messages'],
+  ['most-commits-unidentified', 'Idle heartbeats outnumber commits that name no entry'],
+  ['single-line', 'One line shows a term and no leader'],
+  ['state-only-in-header', 'Only the header shows any state'],
+  ['joining-server-read-first', "A joining server's file is read before the membership change"],
+  ['server-field-only', 'The lines name a server and nothing else'],
+  [
+    'stale-response-counted',
+    'A response from an earlier term raises matchIndex, but nothing is committed',
+  ],
+  ['commit-index-not-logged', 'A correct run omits commitIndex'],
+  ['term-starts-with-configuration', 'A correct leader starts its term with a configuration entry'],
+  ['snapshot-before-last-applied', 'A correct snapshot covers fewer entries than are applied'],
+  [
+    'old-entry-on-every-server',
+    'A correct leader commits an inherited entry that every server has (§5.4.2)',
+  ],
+  ['responses-not-logged', 'A correct leader does not log the responses that it receives'],
+  ['idle-servers', 'Two of three files have only a header'],
+]
+
+const check = async (name: string) => {
+  const path = `traces/safety/${name}`
+  const files = existsSync(path)
+    ? readdirSync(path).map((file) => `${path}/${file}`)
+    : [`${path}.ndjson`]
+  const { io, stdout } = memoryIo(
+    Object.fromEntries(files.map((file) => [file, readFileSync(file, 'utf8')])),
+  )
+  const grouping = files.length > 1 ? ['--one-run'] : []
+  const code = await main(['check', '--safety-only', '--json', ...grouping, ...files], io)
+  const runs = JSON.parse(stdout()) as readonly MonitoredRun[]
+  const violations = runs.flatMap(({ results }) => results).flatMap((result) => result.violations)
+  return { code, violations, rules: violations.map(({ rule }) => rule) }
+}
+
+for (const [name, rule, description] of UNSAFE)
+  test(`unsafe/${name} violates ${rule}: ${description}`, async (t) => {
+    const { code, rules } = await check(`unsafe/${name}`)
+    t.is(code, 1)
+    t.true(rules.includes(rule), `the violated rules are ${rules.join(', ')}`)
+  })
+
+for (const [directory, cases, code] of [
+  ['safe', SAFE, 0],
+  ['inconclusive', INCONCLUSIVE, 3],
+] as const)
+  for (const [name, description] of cases)
+    test(`${directory}/${name} exits with ${code}: ${description}`, async (t) => {
+      t.like(await check(`${directory}/${name}`), { code, rules: [] })
+    })
+
+test('a late leader of an old term is reported before the committed entry is lost', async (t) => {
+  const { violations } = await check('unsafe/late-leader-of-old-term')
+  const lines = Object.fromEntries(
+    violations.map(({ rule, witness }) => [rule, witness.at(-1)?.line]),
+  )
+  t.like(lines, { LogMatching: 17, LeaderCompleteness: 26 })
+})
+
+test('the tables list every run in traces/safety', (t) => {
+  for (const [directory, cases] of Object.entries({
+    unsafe: UNSAFE,
+    safe: SAFE,
+    inconclusive: INCONCLUSIVE,
+  }))
+    t.deepEqual(
+      readdirSync(`traces/safety/${directory}`)
+        .map((file) => basename(file, '.ndjson'))
+        .sort(),
+      cases.map(([name]) => name).sort(),
+    )
+})

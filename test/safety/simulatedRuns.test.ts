@@ -1,0 +1,110 @@
+/** Runs of the Raft core have no violation, under any option and however little of them is logged. */
+import test, { type ExecutionContext } from 'ava'
+import { optionsNamed } from '../../src/raft/Server.ts'
+import { defaultConfig } from '../../src/sim/Config.ts'
+import { headerOf, simulate } from '../../src/sim/Simulation.ts'
+import {
+  OPTIONS,
+  type OptionName,
+  type TraceHeader,
+  type TraceLine,
+} from '../../src/trace/RaftTrace.ts'
+import { randomRun } from '../check/randomRun.ts'
+import { monitorLines } from './handWritten.ts'
+
+const OPTION_SETS: readonly (readonly OptionName[])[] = [
+  [],
+  ['PreVote', 'CheckQuorum', 'LeadershipTransfer', 'JointConsensus', 'CatchUp'],
+  ['LeaderNoOp', 'CheckQuorum', 'LeadershipTransfer', 'SingleServerChanges'],
+  ['PreVote', 'JointConsensus', 'ConfigurationAppliedLate'],
+  ['PreVote', 'SingleServerChanges', 'CatchUp', 'ConflictHint', 'AsynchronousStorage'],
+  ['Compaction', 'ConflictHint', 'LeaderNoOp', 'JointConsensus'],
+  ['Compaction', 'ClientSessions', 'AsynchronousStorage', 'LeaderNoOp'],
+  ['ReadIndex', 'LeaseRead', 'CheckQuorum', 'LeaderNoOp'],
+]
+
+/** Omits about a third of the optional fields at every level. `salt` selects the fields. */
+const omitFields = (line: TraceLine, salt: number): TraceLine => {
+  let random = salt + 1
+  const thin = <A extends object>(record: A): A => {
+    const kept = Object.entries(record).filter(([key]) => {
+      random = (random * 48_271) % 2_147_483_647
+      return key === 'server' || key === 'type' || random % 3 > 0
+    })
+    return Object.fromEntries(kept) as A
+  }
+  const { state = {}, message, sent = [] } = line
+  return thin({
+    ...line,
+    state: thin(state),
+    sent: sent.map(thin),
+    ...(message && { message: thin(message) }),
+  })
+}
+
+const assertNoViolation = (
+  t: ExecutionContext,
+  header: TraceHeader,
+  lines: readonly TraceLine[],
+) => {
+  const complete = ['changes', 'steps', 'received'] as const
+  const byServer = lines.toSorted((a, b) => a.server.localeCompare(b.server))
+  const results = {
+    undeclared: monitorLines(lines, header),
+    declared: monitorLines(lines, { ...header, complete }),
+    'one server after another': monitorLines(byServer, {
+      ...header,
+      complete,
+      order: 'per-server',
+    }),
+    'omitted fields': monitorLines(lines.map(omitFields), { ...header, complete: ['steps'] }),
+    'lost lines': monitorLines(
+      lines.filter((_, k) => k % 7 > 0),
+      { ...header, mayLoseLines: true },
+    ),
+  }
+  for (const [logging, { violations }] of Object.entries(results))
+    t.deepEqual(violations, [], logging)
+  t.is(results.declared.safety, 'no violation found')
+}
+
+test('the option sets include every option', (t) => {
+  t.deepEqual([...new Set(OPTION_SETS.flat())].sort(), OPTIONS.toSorted())
+})
+
+for (const [seed, options] of OPTION_SETS.entries()) {
+  const name = options.join(', ') || 'no options'
+  const changesVoters =
+    options.includes('JointConsensus') || options.includes('SingleServerChanges')
+
+  test(`a simulated run with ${name} has no violation`, (t) => {
+    const config = {
+      ...defaultConfig,
+      ...(changesVoters && { voters: 3, changes: 5 }),
+      options: optionsNamed(options),
+      clients: options.includes('ClientSessions') ? 2 : 0,
+      seed,
+      steps: 600,
+      loss: 0.05,
+      crash: 0.01,
+      partition: 0.005,
+      snapshotEvery: 3,
+    }
+    assertNoViolation(
+      t,
+      headerOf(config, { name: 'simulator' }),
+      Array.from(simulate(config), ({ line }) => line),
+    )
+  })
+
+  test(`a random run with ${name} has no violation`, (t) => {
+    const servers = ['s1', 's2', 's3']
+    const initialVoters = changesVoters ? ['s1', 's2'] : servers
+    const { header, steps } = randomRun({ servers, initialVoters, options, steps: 400, seed })
+    assertNoViolation(
+      t,
+      header,
+      steps.map(({ line }) => line),
+    )
+  })
+}
