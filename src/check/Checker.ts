@@ -152,6 +152,7 @@ const checkProperties = (
   at: LineLocation,
   nodes: readonly SearchNode[],
   line: TraceLine,
+  hadSeveralStates = false,
 ): PropertyViolation | undefined => {
   const [only, another] = nodes
   if (only === undefined || another !== undefined) return undefined
@@ -166,9 +167,9 @@ const checkProperties = (
   const violation =
     transition &&
     (checkerState.properties.violated(transition) ??
-      // Check the safety rules only after a deviation. Until then, every step is an action of the
-      // specification, which always satisfies them.
-      (checkerState.hasResynchronized
+      // Before the first deviation, every step is an action and so satisfies the safety rules. The
+      // rules apply to one step, but a transition from several possible states spans many.
+      (checkerState.hasResynchronized && !hadSeveralStates
         ? checkSafetyRules(checkerState, { ...transition, server, state, line, sent }).violation
         : undefined))
   if (violation !== undefined && !isAuxiliary(violation)) return violation
@@ -268,7 +269,7 @@ const checkLine = (
   ]
   if (!acceptLine(checkerState, line, number, found))
     return inconclusive(checkerState, at, 'tooManySends')
-  const violation = checkProperties(checkerState, at, found.nodes, line)
+  const violation = checkProperties(checkerState, at, found.nodes, line, before.length > 1)
   if (violation !== undefined) {
     const { view } = recordedOf(checkerState, checkerState.context.vocabulary.server(line.server))
     return wasAmbiguous || mayDependOnGuessedLog(checkerState, line, before)

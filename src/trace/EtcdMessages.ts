@@ -45,16 +45,19 @@ export const requestOf = (m: EtcdMessage, sender: Sender): ObservedMessage => {
         entries: [],
         leaderCommit: m.commit === Math.min(sender.match, sender.commit) ? sender.commit : m.commit,
       }
-    case 'MsgSnap':
-      // Model a snapshot as an AppendEntries request that contains every entry the snapshot covers.
+    case 'MsgSnap': {
+      // Model a snapshot as an AppendEntries request with the entries that it covers. The request
+      // starts after matchIndex, because a leader never resends acknowledged entries.
+      const prevLogIndex = Math.min(sender.match, m.entries)
       return {
         type: 'AppendEntriesRequest',
         ...envelope,
-        prevLogIndex: 0,
-        prevLogTerm: 0,
-        entries: unknownEntries(m.entries),
+        prevLogIndex,
+        ...(prevLogIndex === 0 && { prevLogTerm: 0 }),
+        entries: unknownEntries(m.entries - prevLogIndex),
         leaderCommit: sender.commit,
       }
+    }
     default:
       return { ...envelope }
   }

@@ -11,131 +11,18 @@ import { left, right } from 'fp-ts/lib/Either.js'
 import type { ActionName } from '../raft/Actions.ts'
 import type { EtcdEvent, EtcdMessage } from './EtcdEvent.ts'
 import { responseOf, requestOf } from './EtcdMessages.ts'
+import { beginRestart, continueRestart, endReady, recordVoters } from './EtcdRestart.ts'
+import { add, endStep } from './EtcdSteps.ts'
+import type { Cluster, EventHandler, NumberedEvent, Server } from './EtcdSteps.ts'
 import { show } from './explain.ts'
 import type { TraceProblem } from './lines.ts'
-import type { ObservedMessage, ObservedState } from './Observed.ts'
-import type { TraceHeader, TraceLine } from './RaftTrace.ts'
+import type { TraceHeader } from './RaftTrace.ts'
 import { FORMAT, VERSION } from './RaftTrace.ts'
 import type { NumberedLine } from './read.ts'
-
-/** An etcd event with its line number in the file. */
-export interface NumberedEvent {
-  readonly number: number
-  readonly event: EtcdEvent
-}
 
 export interface EtcdTrace {
   readonly header: TraceHeader
   readonly lines: readonly NumberedLine[]
-}
-
-/** A trace line whose resulting state may not be known yet. */
-interface Draft {
-  readonly number: number
-  readonly line: TraceLine
-  state?: ObservedState
-}
-
-interface Server {
-  readonly id: string
-  /**
-   * The voters after each of the configuration entries with which etcd initializes a new log.
-   * Undefined once the server has finished this bootstrap.
-   */
-  bootstrapVoters: (readonly string[])[] | undefined
-  initial?: ObservedState
-  previous: EtcdEvent
-  /** The server's most recent trace line. */
-  draft?: Draft
-  /** The request that the server has received but not yet responded to. */
-  request?: NumberedEvent & { readonly message: EtcdMessage }
-  /** The server's matchIndex for each peer, reconstructed from responses while it is the leader. */
-  readonly match: Map<string, number>
-  /**
-   * The last term in which the server heard from a leader, and the last in which it lost an
-   * election.
-   */
-  lastLeaderTerm: number
-  concededTerm: number
-}
-
-/** The state of the translation for the whole cluster. */
-interface Cluster {
-  readonly servers: Map<string, Server>
-  readonly drafts: Draft[]
-  /** The translated messages, keyed by fields that the sender and the recipient both log. */
-  readonly messages: Map<string, ObservedMessage>
-  /**
-   * The keys of the responses in which etcd denied a vote that the paper's rules might require it
-   * to grant. These responses are omitted from the trace.
-   */
-  readonly omittedDenials: Set<string>
-  problem?: TraceProblem
-}
-
-const ROLES = new Map([
-  ['StateFollower', 'Follower'],
-  ['StateCandidate', 'Candidate'],
-  ['StateLeader', 'Leader'],
-] as const)
-
-/**
- * Returns the server state that an event logs. Omits the role of a pre-candidate, because this
- * translation does not model PreVote. Also omits the role after a lost election, when etcd reverts
- * to follower but the paper's server remains a candidate.
- */
-const stateOf = (
-  { state, role, log, conf }: EtcdEvent,
-  { concededTerm }: Server,
-): ObservedState => {
-  const known = [...ROLES].find(([name]) => name === role)?.[1]
-  const [voters, before] = conf
-  return {
-    currentTerm: state.term,
-    votedFor: state.vote === '0' ? null : state.vote,
-    ...(known !== undefined && concededTerm !== state.term && { role: known }),
-    commitIndex: state.commit,
-    logLength: log,
-    // A joining server knows no voters until it applies a configuration entry.
-    ...(voters.length > 0 && before.length === 0 && { configuration: { voters } }),
-  }
-}
-
-/** Returns true if the two states disagree on a scalar field that both of them log. */
-const differs = (before: ObservedState, after: ObservedState): boolean =>
-  (['currentTerm', 'votedFor', 'role', 'commitIndex', 'logLength'] as const).some(
-    (key) => before[key] !== undefined && after[key] !== undefined && before[key] !== after[key],
-  )
-
-type EventHandler = (cluster: Cluster, server: Server, now: NumberedEvent) => void
-
-const add = (
-  { drafts }: Cluster,
-  server: Server,
-  number: number,
-  actions: readonly ActionName[],
-  details: Partial<TraceLine> = {},
-): void => {
-  // etcd logs every send as an event, so any other step is known to have sent nothing.
-  server.draft = { number, line: { server: server.id, actions, sent: [], ...details } }
-  drafts.push(server.draft)
-}
-
-/**
- * Handles an event that occurs between two steps. Uses the event's state as the result of the
- * server's previous line, and discards any request that received no response.
- */
-const endStep: EventHandler = ({ drafts }, server, { event, number }) => {
-  delete server.request
-  const { draft } = server
-  const state = stateOf(event, server)
-  if (draft === undefined) return
-  draft.state ??= state
-  if (differs(draft.state, state)) {
-    // The state changed without an event. Emit a line with no action and let the checker infer one.
-    server.draft = { number, line: { server: server.id, sent: [] }, state }
-    drafts.push(server.draft)
-  }
 }
 
 const messageKey = (m: EtcdMessage): string =>
@@ -185,7 +72,10 @@ const sendResponse: EventHandler = (cluster, server, { event }) => {
   const received =
     cluster.messages.get(messageKey(message)) ?? requestOf(message, { commit: 0, match: 0 })
   const adoptsTerm = message.term > request.event.state.term
-  add(cluster, server, request.number, adoptsTerm ? ['UpdateTerm', handle] : [handle], {
+  const actions: ActionName[] = adoptsTerm ? ['UpdateTerm', handle] : [handle]
+  // A server that restores a snapshot also switches to the snapshot's configuration.
+  if (server.previous.name === 'ApplyConfChange') actions.push('ApplyEntry')
+  add(cluster, server, request.number, actions, {
     message: received,
     sent: [response],
   })
@@ -219,9 +109,13 @@ const receiveResponse: EventHandler = (cluster, server, now) => {
  */
 const becomeFollower: EventHandler = (cluster, server, { event, number }) => {
   const { previous, request } = server
-  if (request !== undefined || previous.name === 'InitState') return
-  if (event.state.term > previous.state.term) return
-  if (previous.role === 'StateLeader') {
+  // A request from an earlier term may get no response, and never causes this transition.
+  if (request !== undefined && request.message.term >= event.state.term) return
+  if (event.state.term > previous.state.term) {
+    // etcd does not log some messages that can carry a higher term, such as a rejected pre-vote.
+    if (server.bootstrapVoters === undefined && previous.msg?.term !== event.state.term)
+      add(cluster, server, number, ['UpdateTerm'])
+  } else if (previous.role === 'StateLeader') {
     const [voters] = event.conf
     add(cluster, server, number, [voters.includes(server.id) ? 'QuorumContactLapsed' : 'StepDown'])
   } else if (previous.name === 'ReceiveRequestVoteResponse') server.concededTerm = event.state.term
@@ -251,17 +145,22 @@ const applyConfiguration: EventHandler = (cluster, server, now) => {
   const voters = event.prop?.cc?.newconf ?? []
   if (server.bootstrapVoters !== undefined) {
     if (event.log > 0) server.bootstrapVoters.push(voters)
+    else if (voters.length > 0) cluster.storedVoters ??= voters
+    recordVoters(server, voters)
     return
   }
-  endStep(cluster, server, now)
   const [before] = event.conf
-  if (before.length > 0 && before.join() !== voters.join())
+  // restore() clears the configuration and logs this event before it responds to the snapshot.
+  const isRestore = server.request?.message.type === 'MsgSnap' && before.length === 0
+  if (!isRestore) endStep(cluster, server, now)
+  const isNew = recordVoters(server, voters)
+  if (isNew && before.length > 0 && before.join() !== voters.join())
     add(cluster, server, number, ['ApplyEntry'])
 }
 
 const HANDLERS: Readonly<Record<string, EventHandler>> = {
-  InitState: (cluster, server, { number }) => {
-    if (server.bootstrapVoters === undefined) add(cluster, server, number, ['Restart'])
+  InitState: (cluster, server, now) => {
+    if (server.bootstrapVoters === undefined) beginRestart(cluster, server, now)
   },
   BecomeFollower: becomeFollower,
   BecomeCandidate: (cluster, server, { number }) => {
@@ -282,7 +181,7 @@ const HANDLERS: Readonly<Record<string, EventHandler>> = {
     if (event.state.commit > server.previous.state.commit)
       add(cluster, server, number, ['AdvanceCommitIndex'], { args: { N: event.state.commit } })
   },
-  Ready: endStep,
+  Ready: endReady,
   ChangeConf: changeConfiguration,
   ApplyConfChange: applyConfiguration,
   SendRequestVoteRequest: sendRequest,
@@ -298,7 +197,8 @@ const HANDLERS: Readonly<Record<string, EventHandler>> = {
 }
 
 /**
- * The events that occur while a server bootstraps its log with one configuration entry per voter.
+ * The events that occur while a server starts, or bootstraps its log with one configuration entry
+ * per voter.
  */
 const BOOTSTRAP_EVENTS: ReadonlySet<string> = new Set([
   'InitState',
@@ -307,7 +207,9 @@ const BOOTSTRAP_EVENTS: ReadonlySet<string> = new Set([
 ])
 
 const endBootstrap: EventHandler = (cluster, server, { event, number }) => {
-  const { state, log } = event
+  const { log } = event
+  // The event may be BecomeCandidate, which shows the state after the server's first step.
+  const { state } = server.previous
   const entries = (server.bootstrapVoters ?? []).slice(0, log)
   server.bootstrapVoters = undefined
   if (entries.length < log)
@@ -339,6 +241,9 @@ const serverOf = ({ servers }: Cluster, event: EtcdEvent): Server => {
     match: new Map(),
     lastLeaderTerm: 0,
     concededTerm: 0,
+    sinceReady: [],
+    appliedVoters: [],
+    replayed: [],
   }
   servers.set(event.nid, server)
   return server
@@ -355,16 +260,21 @@ const handleEvent = (cluster: Cluster, now: NumberedEvent): void => {
       line: number,
       message: `event.name is ${show(event.name)}, expected one of ${Object.keys(HANDLERS).join(', ')}; correct or remove the line`,
     }
+  else if (server.beforeCrash !== undefined && BOOTSTRAP_EVENTS.has(event.name))
+    continueRestart(cluster, server, now)
   else step(cluster, server, now)
   server.previous = event
 }
 
-const headerOf = ({ servers, drafts }: Cluster, ids: readonly string[]): TraceHeader => {
+const headerOf = (
+  { servers, drafts, storedVoters }: Cluster,
+  ids: readonly string[],
+): TraceHeader => {
   const initial = [...servers.values()].flatMap((server) =>
     server.initial === undefined ? [] : [[server.id, server.initial] as const],
   )
   const [, first] = initial[0] ?? []
-  const voters = first?.log?.at(-1)?.configuration?.voters
+  const voters = first?.log?.at(-1)?.configuration?.voters ?? storedVoters
   const stepsDown = drafts.some(({ line }) => line.actions?.includes('QuorumContactLapsed'))
   return {
     format: FORMAT,
@@ -407,6 +317,7 @@ export const traceOfEtcd = (events: readonly NumberedEvent[]): Either<TraceProbl
   const cluster: Cluster = {
     servers: new Map(),
     drafts: [],
+    discarded: new Set(),
     messages: new Map(),
     omittedDenials: new Set(),
   }
@@ -415,9 +326,11 @@ export const traceOfEtcd = (events: readonly NumberedEvent[]): Either<TraceProbl
   const ids = new Set(events.flatMap(({ event }) => serversIn(event)))
   return right({
     header: headerOf(cluster, [...ids]),
-    lines: cluster.drafts.map(({ number, line, state }) => ({
-      number,
-      line: state === undefined ? line : { ...line, state },
-    })),
+    lines: cluster.drafts
+      .filter((draft) => !cluster.discarded.has(draft))
+      .map(({ number, line, state }) => ({
+        number,
+        line: state === undefined ? line : { ...line, state },
+      })),
   })
 }

@@ -4,7 +4,8 @@
 import type { Either } from 'fp-ts/lib/Either.js'
 import { isLeft, left, right } from 'fp-ts/lib/Either.js'
 import { EtcdEvent, EtcdLine } from './EtcdEvent.ts'
-import { traceOfEtcd, type NumberedEvent } from './etcd.ts'
+import { traceOfEtcd } from './etcd.ts'
+import type { NumberedEvent } from './EtcdSteps.ts'
 import { show } from './explain.ts'
 import { jsonValue, parseJson } from './Json.ts'
 import type { Lines, NumberedText, TraceProblem } from './lines.ts'
@@ -28,17 +29,20 @@ export const isEtcdLine = (text: string): boolean => EtcdLine.is(jsonValue(text)
 const KEYS =
   'name, nid, state, role, log, and conf as written by state_trace.go in etcd-io/raft, with no integer above 1000000000'
 
-/** Parses a line of an etcd log. Returns undefined for a JSON line that is not a trace event. */
+/** Matches text that may be a damaged trace event. Skipping an event could cause a false alarm. */
+const EVENT_LIKE = /^\s*\{|"tag":\s*"trace"|"nid":/
+
+/** Parses a line of an etcd log. Returns undefined for a line that is not a trace event. */
 const eventOf = ({
   number,
   text,
 }: NumberedText): Either<TraceProblem, NumberedEvent | undefined> => {
   const line = jsonValue(text)
   // Skip other log lines before checking for duplicate keys, which etcd's logger can produce.
-  if (line !== undefined && !EtcdLine.is(line)) return right(undefined)
+  if (line === undefined ? !EVENT_LIKE.test(text) : !EtcdLine.is(line)) return right(undefined)
   const parsed = parseJson(text)
   if (isLeft(parsed)) return left({ line: number, message: parsed.left })
-  const event = line?.event
+  const event = EtcdLine.is(line) ? line.event : undefined
   return EtcdEvent.is(event)
     ? right({ number, event })
     : left({

@@ -26,6 +26,19 @@ const bootstrapped: readonly EtcdEvent[] = [
 
 const leader = { role: 'StateLeader', state: { term: 1, vote: '2', commit: 1 } } as const
 
+/** Returns the events of `newRaft`. Only the last one shows the recovered state. */
+const restart = (recovered: Partial<EtcdEvent> = {}): readonly EtcdEvent[] => {
+  const unloaded = { state: { term: 0, vote: '0', commit: 0 }, conf: [[], []] } as const
+  return [
+    event('InitState', unloaded),
+    event('ApplyConfChange', unloaded),
+    event('BecomeFollower', recovered),
+  ]
+}
+
+const applies = (before: string[], newconf: string[]): EtcdEvent =>
+  event('ApplyConfChange', { conf: [before, []], prop: { cc: { newconf } } })
+
 const translated = (...events: readonly EtcdEvent[]) =>
   traceOfEtcd([...bootstrapped, ...events].map((one, k) => ({ event: one, number: k + 1 })))
 
@@ -152,7 +165,7 @@ test('etcd membership changes, commits, and restarts each produce a line', (t) =
     event('Replicate', leader),
     event('Commit', { ...leader, state: { term: 1, vote: '2', commit: 3 }, log: 3 }),
     event('ApplyConfChange', { ...leader, prop: { cc: { newconf: ['1', '2', '3', '4'] } } }),
-    event('InitState'),
+    ...restart(),
   )
   t.deepEqual(
     lines.map(({ actions, args }) => [actions?.[0], args]),
@@ -164,6 +177,64 @@ test('etcd membership changes, commits, and restarts each produce a line', (t) =
       ['Restart', undefined],
     ],
   )
+})
+
+test('an etcd restart shows the recovered state, even if the server lost its vote', (t) => {
+  t.deepEqual(linesOf(event('Ready', leader), ...restart()), [
+    { server: '2', actions: ['Restart'], sent: [], state: settled },
+  ])
+})
+
+test('an etcd restart discards the steps after the last Ready only if they were lost', (t) => {
+  const candidate = { state: { term: 2, vote: '2', commit: 1 } }
+  const actionsAfter = (recovered: Partial<EtcdEvent>) =>
+    linesOf(event('Ready'), event('BecomeCandidate', candidate), ...restart(recovered)).flatMap(
+      ({ actions }) => actions,
+    )
+  t.deepEqual(actionsAfter({}), ['Restart'])
+  t.deepEqual(actionsAfter(candidate), ['Timeout', 'Restart'])
+})
+
+test('membership changes that a restarted etcd server applies again produce no line', (t) => {
+  const lines = linesOf(
+    event('Ready'),
+    applies(['1', '2', '3'], ['1', '2']),
+    ...restart(),
+    applies(['1', '2', '3'], ['1', '2']),
+    applies(['1', '2'], ['2']),
+  )
+  t.deepEqual(
+    lines.flatMap(({ actions }) => actions),
+    ['ApplyEntry', 'Restart', 'ApplyEntry'],
+  )
+  t.is(lines[1]?.state?.configuration, undefined)
+})
+
+test('an etcd server restores a snapshot and responds in one line', (t) => {
+  const lines = linesOf(
+    event('ReceiveAppendEntriesRequest', { msg: message('MsgSnap', '1', '2', { entries: 5 }) }),
+    { ...applies([], ['1', '2']), log: 5 },
+    event('SendAppendEntriesResponse', { msg: message('MsgAppResp', '2', '1', { index: 5 }) }),
+  )
+  t.deepEqual(
+    lines.map(({ actions }) => actions),
+    [['HandleAppendEntriesRequest', 'ApplyEntry']],
+  )
+})
+
+test('an etcd snapshot omits the entries that its recipient has acknowledged', (t) => {
+  const acknowledgment = message('MsgAppResp', '3', '2', { index: 2 })
+  const snapshot = message('MsgSnap', '2', '3', { entries: 3 })
+  const lines = linesOf(
+    event('ReceiveAppendEntriesResponse', { ...leader, msg: acknowledgment }),
+    event('SendAppendEntriesRequest', { ...leader, msg: snapshot }),
+  )
+  t.like(lines.at(-1)?.sent?.[0], { prevLogIndex: 2, entries: [{}] })
+})
+
+test('a higher term from a message that etcd does not log produces UpdateTerm', (t) => {
+  const follower = event('BecomeFollower', { state: { term: 3, vote: '0', commit: 1 } })
+  t.deepEqual(linesOf(event('Ready'), follower)[0]?.actions, ['UpdateTerm'])
 })
 
 test('a state change without an etcd event produces a line with no action', (t) => {

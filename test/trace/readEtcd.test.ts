@@ -5,9 +5,9 @@ import { specIo } from '../cli/specIo.ts'
 
 const log = readFileSync('traces/peers/etcd-3.7.0-trace-log.ndjson', 'utf8')
 
-const check = async (text: string) => {
+const check = async (text: string, ...flags: readonly string[]) => {
   const { io, stdout, stderr } = specIo({ 'etcd.ndjson': text })
-  const code = await main(['check', 'etcd.ndjson'], io)
+  const code = await main(['check', ...flags, 'etcd.ndjson'], io)
   return { code, output: stdout() + stderr() }
 }
 
@@ -82,6 +82,27 @@ for (const [description, line, message] of [
   })
 
 test('ignores lines in an etcd log that are not trace events', async (t) => {
-  const { code } = await check(log.replace('\n', '\n{"level":"info","id":1,"id":1}\n'))
+  const others = [
+    '{"level":"info","id":1,"id":1}',
+    '{"tag":"other","event":1}',
+    'raft2024/01/01 12:00:00 INFO: 1 became follower at term 0',
+  ]
+  const { code } = await check(log.replace('\n', `\n${others.join('\n')}\n`))
   t.is(code, 0)
+})
+
+for (const name of ['etcd-restart', 'etcd-snapshot', 'etcd-restart-before-apply'])
+  for (const flags of [[], ['--safety-only']])
+    test(`${['check', ...flags].join(' ')} finds no fault in ${name}, a log of unmodified etcd`, async (t) => {
+      const text = readFileSync(`test/trace/etcd/${name}.ndjson`, 'utf8')
+      const { code, output } = await check(text, ...flags)
+      // The shortest log elects no leader, which is too little for the safety monitor.
+      t.is(code, name === 'etcd-restart' && flags.length > 0 ? 3 : 0, output)
+    })
+
+test('detects an etcd server that loses its term in a restart', async (t) => {
+  const text = readFileSync('test/trace/etcd/etcd-restart.ndjson', 'utf8')
+  const lost = text.replace(/"term":1(?=.*\n$)/, '"term":0')
+  t.is((await check(lost)).code, 1)
+  t.is((await check(lost, '--safety-only')).code, 1)
 })
