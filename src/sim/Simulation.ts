@@ -415,3 +415,10 @@ export const headerOf = (
   config: SimulationConfig,
   implementation: NonNullable<TraceHeader['implementation']>,
 ): TraceHeader => headerWith(constantsOf(config), { implementation, seed: config.seed })
+
+/** Returns the header for an unaltered trace, with the declarations that the safety monitor uses. */
+export const completeHeaderOf: typeof headerOf = (config, implementation) => ({
+  ...headerOf(config, implementation),
+  complete: ['changes', 'steps', 'received'],
+  order: 'real-time',
+})

@@ -129,7 +129,11 @@ const writeCause = async (
     return right(
       notWritten(file, 'the divergence does not recur when the lines are checked as a single file'),
     )
-  const texts = [headerText(shrunk.header), ...shrunk.lines.map(lineText)]
+  // Without `mayLoseLines`, the safety monitor would conclude that the removed steps never happened.
+  const texts = [
+    headerText({ ...shrunk.header, mayLoseLines: true }),
+    ...shrunk.lines.map(lineText),
+  ]
   const written = await io.writeText(file, `${texts.join('\n')}\n`)
   if (written._tag === 'Left') return written
   const note = `but the trace may not be minimal (minimization stopped after checking ${shrinkLimits.checked} lines)`

@@ -5,7 +5,7 @@ import { optionsNamed } from '../../raft/Server.ts'
 import { count, plural } from '../../report/Format.ts'
 import { type SimulationConfig, defaultConfig, serverIds, type RangeMs } from '../../sim/Config.ts'
 import { type ClientOperation, formatOperation } from '../../sim/History.ts'
-import { headerOf, type SimulatedStep, simulate } from '../../sim/Simulation.ts'
+import { completeHeaderOf, type SimulatedStep, simulate } from '../../sim/Simulation.ts'
 import type { SimulationStats } from '../../sim/Stats.ts'
 import { findOptionConflict } from '../../raft/OptionConflicts.ts'
 import { OPTIONS } from '../../trace/RaftTrace.ts'
@@ -123,7 +123,7 @@ const writeRun = async (
   record: (operation: ClientOperation) => void,
 ): Promise<SimulationStats> => {
   const run: Generator<SimulatedStep, SimulationStats, undefined> = simulate(config, {}, record)
-  await write(`${headerText(headerOf(config, { name: 'raft-conformance', version }))}\n`)
+  await write(`${headerText(completeHeaderOf(config, { name: 'raft-conformance', version }))}\n`)
   const writer = bufferedWriter(write, perServer)
   for (let steps = 1; ; steps += 1) {
     const next = run.next()

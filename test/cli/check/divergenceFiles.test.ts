@@ -3,6 +3,7 @@ import { main } from '../../../src/cli/program.ts'
 import { specIo } from '../specIo.ts'
 
 const header = '{"format":"raft-trace","version":1,"servers":["s1","s2","s3"]}'
+const causeHeader = header.replace(/}$/, ',"mayLoseLines":true}')
 const timeout = (server: string, term: number): string =>
   `{"server":"${server}","action":"Timeout","state":{"currentTerm":${term}},"sent":[]}`
 const invalidStep = '{"server":"s1","action":"BecomeLeader","sent":[]}'
@@ -36,7 +37,7 @@ test('--cause writes a minimized trace that reproduces the divergence', async (t
     'c',
     '--json',
   )
-  t.is(read('c'), textOf(header, timeout('s1', 1), invalidStep))
+  t.is(read('c'), textOf(causeHeader, timeout('s1', 1), invalidStep))
   t.like(JSON.parse(stdout), [
     { followUp: { cause: { file: 'c', events: 2 }, command: 'raft-conformance check c' } },
   ])
@@ -75,7 +76,7 @@ test('--prefix and --cause merge per-server files into one trace', async (t) => 
   t.is((await check({ p: read('p') }, 'p')).code, 0)
   t.is(
     read('c'),
-    textOf(header, timeout('s1', 1), request, `${response},"state":{"votedFor":"s3"}}`),
+    textOf(causeHeader, timeout('s1', 1), request, `${response},"state":{"votedFor":"s3"}}`),
   )
 })
 

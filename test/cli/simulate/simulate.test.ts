@@ -29,6 +29,8 @@ test('the trace goes to standard output and the summary goes to standard error',
     options: [],
     network: 'unordered',
     seed: 7,
+    complete: ['changes', 'steps', 'received'],
+    order: 'real-time',
   })
   t.regex(stderr, /^40 steps on 3 servers in \d+\.\d s of virtual time, seed 7\nelections {3}/)
 })
@@ -278,4 +280,11 @@ test('--partition-links blocks the given links and rejects invalid server pairs'
       (await runSimulate([...SHORT, '--partition-links', wrong])).stderr,
       /Expected pairs of different servers/,
     )
+})
+
+test('the safety monitor can check a simulated trace, using the declarations in its header', async (t) => {
+  const simulated = memoryIo()
+  await main(['simulate', '--steps', '1000', '--crash', '0.01', '--loss', '0.05'], simulated.io)
+  const { io, stdout } = memoryIo({ 'run.ndjson': simulated.stdout() })
+  t.is(await main(['check', '--safety-only', 'run.ndjson'], io), 0, stdout())
 })
