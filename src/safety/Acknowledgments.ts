@@ -1,7 +1,7 @@
 /** The safety rules for acknowledged entries: a server must have them and keep them (§5.3). */
 import { check, count, type TraceLocation } from './Findings.ts'
 import { commonPrefix, logOf } from './LeaderLogs.ts'
-import { acknowledgedIndex, type LoggedMessage, type LoggedStep } from './LoggedStep.ts'
+import { acknowledgedIndex, type LoggedMessage, type MonitoredStep } from './MonitoredStep.ts'
 import { type LogPrefix, type MonitorState, type ServerFacts, termFacts } from './MonitorState.ts'
 import { isTermClosed } from './Quorums.ts'
 import { atLeast, type Truth } from './Unknown.ts'
@@ -74,7 +74,10 @@ const contains = (
 }
 
 /** Releases the acknowledged entries that a later leader may have replaced. */
-const releaseReplaced = ({ logs }: MonitorState, { server, opaque, minTerm }: LoggedStep): void => {
+const releaseReplaced = (
+  { logs }: MonitorState,
+  { server, opaque, minTerm }: MonitoredStep,
+): void => {
   const { acknowledged, maxLeaderTerm: term } = server
   if (acknowledged === undefined || term <= acknowledged.term) return
   const mayBeSeveralLeaders =
@@ -88,7 +91,7 @@ const releaseReplaced = ({ logs }: MonitorState, { server, opaque, minTerm }: Lo
 /** Returns the entries that `m` acknowledges, if it is known to be a response to their leader. */
 const acknowledgedBy = (
   monitor: MonitorState,
-  { message: request, at }: LoggedStep,
+  { message: request, at }: MonitoredStep,
   m: LoggedMessage,
 ): LogPrefix | undefined => {
   const { term, dest } = m
@@ -101,7 +104,7 @@ const acknowledgedBy = (
     : undefined
 }
 
-const checkResponse = (monitor: MonitorState, step: LoggedStep, m: LoggedMessage): void => {
+const checkResponse = (monitor: MonitorState, step: MonitoredStep, m: LoggedMessage): void => {
   const entries = acknowledgedBy(monitor, step, m)
   if (entries === undefined) return
   const { server, at } = step
@@ -133,7 +136,7 @@ const checkResponse = (monitor: MonitorState, step: LoggedStep, m: LoggedMessage
 }
 
 /** Checks the acknowledgments that a step sends, and that earlier ones are still true. */
-export const checkAcknowledgments = (monitor: MonitorState, step: LoggedStep): void => {
+export const checkAcknowledgments = (monitor: MonitorState, step: MonitoredStep): void => {
   const { server, at } = step
   releaseReplaced(monitor, step)
   for (const m of step.sent) checkResponse(monitor, step, m)

@@ -4,7 +4,7 @@ import { mayHaveAcknowledged, requireKept } from './Acknowledgments.ts'
 import { configurationsIn } from './Configurations.ts'
 import { check, count, type TraceLocation } from './Findings.ts'
 import { commonPrefix, logOf, recordEntry, termAt, votersOf } from './LeaderLogs.ts'
-import type { LoggedStep } from './LoggedStep.ts'
+import type { MonitoredStep } from './MonitoredStep.ts'
 import { type LogPrefix, type MonitorState, type TermFacts, termFacts } from './MonitorState.ts'
 import { checkQuorum, possibleConfigurations } from './Quorums.ts'
 import { knownEqual, knownLess, reaches } from './Unknown.ts'
@@ -105,7 +105,7 @@ export interface LeaderCommit extends LogPrefix {
   /** True if the evidence is one of the leader's own lines. */
   readonly logged: boolean
   /** The leader's step, if the evidence is its state rather than a message. */
-  readonly step?: LoggedStep | undefined
+  readonly step?: MonitoredStep | undefined
 }
 
 /** Returns true if the leader is seen to raise its commitIndex while it leads. */
@@ -181,7 +181,7 @@ export const recordLeaderCommit = (monitor: MonitorState, commit: LeaderCommit):
   else recordLearnedCommit(monitor, { term, index, at })
 }
 
-const recordLeaderCommits = (monitor: MonitorState, step: LoggedStep): void => {
+const recordLeaderCommits = (monitor: MonitorState, step: MonitoredStep): void => {
   const { at, before, opaque, restarts } = step
   // A leader that removes itself commits and steps down in a single step.
   const wasLeader =
@@ -200,7 +200,7 @@ const recordLeaderCommits = (monitor: MonitorState, step: LoggedStep): void => {
       recordLeaderCommit(monitor, { term: m.term, index: m.leaderCommit ?? 0, at, logged: true })
 }
 
-const recordOwnSnapshot = (monitor: MonitorState, { server, state, at }: LoggedStep): void => {
+const recordOwnSnapshot = (monitor: MonitorState, { server, state, at }: MonitoredStep): void => {
   if (state.snapshot === undefined) return
   const { lastIncludedIndex: index = 0, lastIncludedTerm: term } = state.snapshot
   const { logOwner, logLength = 0 } = server
@@ -210,7 +210,7 @@ const recordOwnSnapshot = (monitor: MonitorState, { server, state, at }: LoggedS
 }
 
 /** Checks that a follower commits only entries that the leader of its term has. */
-const checkFollowerCommit = (monitor: MonitorState, step: LoggedStep, index: number): void => {
+const checkFollowerCommit = (monitor: MonitorState, step: MonitoredStep, index: number): void => {
   const { server, message, term, at } = step
   if (message?.type !== 'AppendEntriesRequest' || term === undefined || message.term !== term)
     return
@@ -225,7 +225,7 @@ const checkFollowerCommit = (monitor: MonitorState, step: LoggedStep, index: num
 }
 
 /** Checks every entry that a step commits, applies or includes in a snapshot. */
-export const checkCommitment = (monitor: MonitorState, step: LoggedStep): void => {
+export const checkCommitment = (monitor: MonitorState, step: MonitoredStep): void => {
   const { server, at } = step
   recordLeaderCommits(monitor, step)
   recordOwnSnapshot(monitor, step)

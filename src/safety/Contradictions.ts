@@ -1,7 +1,7 @@
 /** Finds input that contradicts itself. The monitor must not conclude anything from such input. */
 import type { ObservedState } from '../trace/Observed.ts'
 import { namesOf, type TraceHeader, type TraceLine } from '../trace/RaftTrace.ts'
-import { handlersOf, type LoggedMessage } from './LoggedStep.ts'
+import { handlersOf, type LoggedMessage } from './MonitoredStep.ts'
 import { sameVoters, showServers } from './Voters.ts'
 
 const inLog = ({ lastLogIndex, logLength, logTail, log }: ObservedState): string | undefined => {

@@ -8,7 +8,7 @@ import {
   recordOwnFrom,
   termAt,
 } from './LeaderLogs.ts'
-import { acknowledgedIndex, grantsVote, type LoggedStep } from './LoggedStep.ts'
+import { acknowledgedIndex, grantsVote, type MonitoredStep } from './MonitoredStep.ts'
 import { type MonitorState, type ServerFacts, termFacts, type VoteFact } from './MonitorState.ts'
 import { checkQuorum, possibleConfigurations } from './Quorums.ts'
 import { atLeast, knownLess } from './Unknown.ts'
@@ -90,7 +90,7 @@ export interface LeadershipFact {
   /** True if the evidence is one of the leader's own lines. */
   readonly logged: boolean
   /** The leader's step, if the evidence is its state rather than a message. */
-  readonly step?: LoggedStep | undefined
+  readonly step?: MonitoredStep | undefined
 }
 
 /** Records a leader, and checks that it is the only one in its term and was elected by a quorum. */
@@ -135,7 +135,7 @@ export const recordLeader = (monitor: MonitorState, fact: LeadershipFact): void 
   })
 }
 
-const checkTerm = ({ findings }: MonitorState, { server, sent, term, at }: LoggedStep): void => {
+const checkTerm = ({ findings }: MonitorState, { server, sent, term, at }: MonitoredStep): void => {
   const reach = (reached: number | undefined): void => {
     if (reached === undefined || reached <= server.minTerm) return
     server.minTerm = reached
@@ -157,7 +157,7 @@ const checkTerm = ({ findings }: MonitorState, { server, sent, term, at }: Logge
  * Returns the vote that a step proves, if any. `votedFor` alone is not proof, because some
  * implementations set it to the leader when they first hear from that leader.
  */
-const voteIn = (step: LoggedStep): VoteFact | undefined => {
+const voteIn = (step: MonitoredStep): VoteFact | undefined => {
   const { server, before, term, message, at } = step
   const grant = step.sent.find(grantsVote)
   if (grant?.term !== undefined && grant.dest !== undefined)
@@ -175,7 +175,7 @@ const voteIn = (step: LoggedStep): VoteFact | undefined => {
 }
 
 /** Returns the last entry of the candidate that received `vote`, if it is known. */
-const logEndOfCandidate = (monitor: MonitorState, step: LoggedStep, vote: VoteFact) => {
+const logEndOfCandidate = (monitor: MonitorState, step: MonitoredStep, vote: VoteFact) => {
   const { type, source, term, lastLogIndex, lastLogTerm } = step.message ?? {}
   const isRequest = type === 'RequestVoteRequest' && source === vote.candidate && term === vote.term
   const requested = isRequest ? knownEntry(lastLogIndex, lastLogTerm, step.at) : undefined
@@ -187,13 +187,13 @@ const logEndOfCandidate = (monitor: MonitorState, step: LoggedStep, vote: VoteFa
 }
 
 /** Returns the last entry that the server is known to have, or to be required to have. */
-const logEndOfVoter = ({ logs }: MonitorState, { server, at }: LoggedStep) => {
+const logEndOfVoter = ({ logs }: MonitorState, { server, at }: MonitoredStep) => {
   const prefix =
     knownEntry(server.logLength, server.logOwner, server.logOwnerAt ?? at) ?? server.acknowledged
   return prefix && knownEntry(prefix.index, termAt(logs, prefix.term, prefix.index), prefix.at)
 }
 
-const checkElectionRestriction = (monitor: MonitorState, step: LoggedStep, vote: VoteFact) => {
+const checkElectionRestriction = (monitor: MonitorState, step: MonitoredStep, vote: VoteFact) => {
   const theirs = logEndOfCandidate(monitor, step, vote)
   const ours = logEndOfVoter(monitor, step)
   if (theirs === undefined || ours === undefined) {
@@ -208,7 +208,7 @@ const checkElectionRestriction = (monitor: MonitorState, step: LoggedStep, vote:
   ])
 }
 
-const checkVote = (monitor: MonitorState, step: LoggedStep): void => {
+const checkVote = (monitor: MonitorState, step: MonitoredStep): void => {
   const { server, term, at } = step
   const vote = voteIn(step)
   if (vote !== undefined) {
@@ -235,7 +235,7 @@ const checkVote = (monitor: MonitorState, step: LoggedStep): void => {
 }
 
 /** Checks the term and the vote of a step, and records candidates and senders of AppendEntries. */
-export const checkElections = (monitor: MonitorState, step: LoggedStep): void => {
+export const checkElections = (monitor: MonitorState, step: MonitoredStep): void => {
   const { server, term, at } = step
   checkTerm(monitor, step)
   checkVote(monitor, step)

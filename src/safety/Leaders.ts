@@ -5,12 +5,16 @@ import { configurationsIn } from './Configurations.ts'
 import { recordLeader } from './Elections.ts'
 import { check, count } from './Findings.ts'
 import { type ConfigurationFact, logOf, recordOwnFrom } from './LeaderLogs.ts'
-import type { LoggedStep } from './LoggedStep.ts'
+import type { MonitoredStep } from './MonitoredStep.ts'
 import { type MonitorState, termFacts } from './MonitorState.ts'
 import { atLeast } from './Unknown.ts'
 import { addsQuorum, quorumsOverlap, showVoters } from './Voters.ts'
 
-const checkAppendOnly = (monitor: MonitorState, { server, at }: LoggedStep, term: number): void => {
+const checkAppendOnly = (
+  monitor: MonitorState,
+  { server, at }: MonitoredStep,
+  term: number,
+): void => {
   const length = server.logLength
   if (length === undefined) return count(monitor.findings, 'LeaderAppendOnly', false)
   recordOwnFrom(monitor.logs, { index: length + 1, term, at })
@@ -28,7 +32,7 @@ const checkAppendOnly = (monitor: MonitorState, { server, at }: LoggedStep, term
 
 const checkMembershipChange = (
   monitor: MonitorState,
-  { server, state: { commitIndex }, at }: LoggedStep,
+  { server, state: { commitIndex }, at }: MonitoredStep,
   term: number,
   next: ConfigurationFact,
 ): void => {
@@ -62,7 +66,7 @@ const checkMembershipChange = (
 }
 
 /** Checks a step after which its server is the leader of `term`. */
-export const checkLeader = (monitor: MonitorState, step: LoggedStep, term: number): void => {
+export const checkLeader = (monitor: MonitorState, step: MonitoredStep, term: number): void => {
   const { server, at } = step
   checkAppendOnly(monitor, step, term)
   recordLeader(monitor, { leader: server, term, at, logged: true, step })

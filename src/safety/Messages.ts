@@ -4,7 +4,12 @@ import { recordLeaderCommit, recordSnapshot } from './Commitment.ts'
 import { recordLeader, recordLogClaim, recordVote } from './Elections.ts'
 import { count, type TraceLocation } from './Findings.ts'
 import { recordEntries, recordEntry } from './LeaderLogs.ts'
-import { acknowledgedIndex, grantsVote, type LoggedMessage, type LoggedStep } from './LoggedStep.ts'
+import {
+  acknowledgedIndex,
+  grantsVote,
+  type LoggedMessage,
+  type MonitoredStep,
+} from './MonitoredStep.ts'
 import { type MonitorState, type ServerFacts, termFacts } from './MonitorState.ts'
 import { boundOf } from './UpperBounds.ts'
 
@@ -63,7 +68,7 @@ const recordReceived = (monitor: MonitorState, fact: MessageFact): void => {
 }
 
 /** Records the messages that a step receives and sends. */
-export const recordMessages = (monitor: MonitorState, step: LoggedStep): void => {
+export const recordMessages = (monitor: MonitorState, step: MonitoredStep): void => {
   const { server, message, sent, at } = step
   const record = (m: LoggedMessage, sender: ServerFacts | undefined): MessageFact | undefined => {
     if (m.type === 'InstallSnapshotRequest') recordSnapshot(monitor, m, at)

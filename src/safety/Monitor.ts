@@ -16,7 +16,7 @@ import { checkElections } from './Elections.ts'
 import type { TraceLocation } from './Findings.ts'
 import { logOf, votersOf } from './LeaderLogs.ts'
 import { checkLeader } from './Leaders.ts'
-import { type LoggedStep, readStep } from './LoggedStep.ts'
+import { type MonitoredStep, readStep } from './MonitoredStep.ts'
 import { recordMessages } from './Messages.ts'
 import { createMonitorState, type MonitorState, type ServerFacts } from './MonitorState.ts'
 import { trackPossibilities } from './Possibilities.ts'
@@ -39,7 +39,7 @@ export interface SafetyMonitor {
 const MEMBERSHIP_ACTIONS = new Set(['AddServer', 'RemoveServer', 'ChangeConfiguration'])
 
 /** Notes whether a step shows that logs can be compacted or that the voters can change. */
-const noteFeatures = (monitor: MonitorState, { state, message, actions }: LoggedStep): void => {
+const noteFeatures = (monitor: MonitorState, { state, message, actions }: MonitoredStep): void => {
   const { logs } = monitor
   monitor.mayCompact ||=
     (state.snapshot?.lastIncludedIndex ?? 0) > 0 ||
@@ -51,7 +51,7 @@ const noteFeatures = (monitor: MonitorState, { state, message, actions }: Logged
     (voters !== undefined && !sameVoters({ voters, newVoters }, logs.initialConfiguration))
 }
 
-const isPreVoting = ({ actions, message, sent }: LoggedStep): boolean =>
+const isPreVoting = ({ actions, message, sent }: MonitoredStep): boolean =>
   actions.includes('BecomePreCandidate') ||
   message?.type === 'PreVoteResponse' ||
   sent.some(({ type }) => type === 'PreVoteRequest')

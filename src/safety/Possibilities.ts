@@ -1,11 +1,16 @@
 /** Records everything that a step may have done. The quorum rules argue from these upper bounds. */
 import { commonPrefix } from './LeaderLogs.ts'
-import { lastIndexDelivered, type LoggedStep, mayHandle, mayReceiveEntries } from './LoggedStep.ts'
+import {
+  lastIndexDelivered,
+  type MonitoredStep,
+  mayHandle,
+  mayReceiveEntries,
+} from './MonitoredStep.ts'
 import type { MonitorState } from './MonitorState.ts'
 import { knownEqual, knownLess } from './Unknown.ts'
 import { closeAt, lift, raise, type StepTerm } from './UpperBounds.ts'
 
-const recordVote = (step: LoggedStep, received: StepTerm): void => {
+const recordVote = (step: MonitoredStep, received: StepTerm): void => {
   const { server, message, state, term, sent } = step
   if (sent.some((m) => m.type === 'RequestVoteResponse' && m.voteGranted === false)) return
   const votedFor = knownEqual(term, received.term) ? state.votedFor : undefined
@@ -13,7 +18,7 @@ const recordVote = (step: LoggedStep, received: StepTerm): void => {
 }
 
 /** Returns an upper bound on how many entries of the leader of `term` the server has on disk. */
-const mayHaveStored = ({ logs }: MonitorState, step: LoggedStep, term: number | undefined) => {
+const mayHaveStored = ({ logs }: MonitorState, step: MonitoredStep, term: number | undefined) => {
   const { server, state } = step
   // A snapshot contains only committed entries, so a server may confirm it before it is on disk.
   const durable = mayHandle(step, 'InstallSnapshotRequest') ? undefined : state.durableIndex
@@ -21,7 +26,7 @@ const mayHaveStored = ({ logs }: MonitorState, step: LoggedStep, term: number | 
   return Math.min(server.maxLogLength, durable ?? Infinity, matching)
 }
 
-const recordRequests = (monitor: MonitorState, step: LoggedStep, received: StepTerm): void => {
+const recordRequests = (monitor: MonitorState, step: MonitoredStep, received: StepTerm): void => {
   const { server } = step
   const asksForVote = mayHandle(step, 'RequestVoteRequest')
   if (asksForVote || mayReceiveEntries(step)) raise(server.may.contacted, received, 1)
@@ -35,7 +40,7 @@ const recordRequests = (monitor: MonitorState, step: LoggedStep, received: StepT
     raise(server.may.stored, received, mayHaveStored(monitor, step, received.term))
 }
 
-const recordResponses = (step: LoggedStep, received: StepTerm): void => {
+const recordResponses = (step: MonitoredStep, received: StepTerm): void => {
   const { votesReceived, acksReceived } = step.server.may
   const { source, voteGranted, success, matchIndex, done, lastIncludedIndex } = step.message ?? {}
   if (mayHandle(step, 'RequestVoteResponse') && voteGranted !== false)
@@ -47,7 +52,7 @@ const recordResponses = (step: LoggedStep, received: StepTerm): void => {
 }
 
 /** Raises the server's upper bounds. Call this after `trackLog`, because it reads the new log. */
-export const trackPossibilities = (monitor: MonitorState, step: LoggedStep): void => {
+export const trackPossibilities = (monitor: MonitorState, step: MonitoredStep): void => {
   const { server, term, minTerm } = step
   const received = { term: step.message?.term ?? term, minTerm }
   recordRequests(monitor, step, received)

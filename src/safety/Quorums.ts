@@ -8,7 +8,7 @@
 import { configurationsIn } from './Configurations.ts'
 import { check, count } from './Findings.ts'
 import { votersOf } from './LeaderLogs.ts'
-import type { LoggedStep } from './LoggedStep.ts'
+import type { MonitoredStep } from './MonitoredStep.ts'
 import type { MonitorState, OpenClaim, QuorumClaim, ServerFacts } from './MonitorState.ts'
 import { boundOf } from './UpperBounds.ts'
 import { isQuorum, sameVoters, showServers, type VoterSets } from './Voters.ts'
@@ -28,7 +28,7 @@ export const isTermClosed = (
 }
 
 /** Returns the configuration that a step shows both before and after it, if there is one. */
-const statedConfiguration = ({ logs }: MonitorState, step: LoggedStep | undefined) => {
+const statedConfiguration = ({ logs }: MonitorState, step: MonitoredStep | undefined) => {
   const before = votersOf(logs, step?.before.configuration)
   const after = votersOf(logs, step?.state.configuration)
   return before !== undefined && after !== undefined && sameVoters(before, after)
@@ -40,7 +40,7 @@ const statedConfiguration = ({ logs }: MonitorState, step: LoggedStep | undefine
 const effectiveThrough = (
   { header }: MonitorState,
   index: number,
-  step: LoggedStep | undefined,
+  step: MonitoredStep | undefined,
 ) => {
   if (header.membership === 'on-append') return index
   const { commitIndex = -1, lastApplied = -1 } = step?.before ?? {}
@@ -58,7 +58,7 @@ export const possibleConfigurations = (
   monitor: MonitorState,
   term: number,
   log: { readonly index: number; readonly length: number } | undefined,
-  step: LoggedStep | undefined,
+  step: MonitoredStep | undefined,
 ): readonly VoterSets[] | undefined => {
   const { logs } = monitor
   if (!logs.votersMayChange) return [logs.initialConfiguration]

@@ -4,10 +4,10 @@ import { commonPrefix, recordEntries, recordEntry, termAt } from './LeaderLogs.t
 import {
   carriesOver,
   lastIndexDelivered,
-  type LoggedStep,
+  type MonitoredStep,
   mayHandle,
   mayReceiveEntries,
-} from './LoggedStep.ts'
+} from './MonitoredStep.ts'
 import type { MonitorState } from './MonitorState.ts'
 import { knownEqual, knownLess } from './Unknown.ts'
 
@@ -32,7 +32,7 @@ const tailOf = (
   return offset === undefined || offset < 0 ? logTail : { from: offset + 1, entries: log }
 }
 
-const shownLog = ({ complete, mayCompact }: MonitorState, step: LoggedStep): ShownLog => {
+const shownLog = ({ complete, mayCompact }: MonitorState, step: MonitoredStep): ShownLog => {
   const { server } = step
   const { state: shown = {} } = step.line
   const snapshotIndex = server.snapshot?.lastIncludedIndex ?? (mayCompact ? undefined : 0)
@@ -53,17 +53,17 @@ const shownLog = ({ complete, mayCompact }: MonitorState, step: LoggedStep): Sho
   }
 }
 
-const mayAppendAsLeader = ({ opaque, state, before }: LoggedStep): boolean =>
+const mayAppendAsLeader = ({ opaque, state, before }: MonitoredStep): boolean =>
   opaque || (state.role ?? 'Leader') === 'Leader' || (before.role ?? 'Leader') === 'Leader'
 
-const deliveredBy = (step: LoggedStep): number =>
+const deliveredBy = (step: MonitoredStep): number =>
   mayReceiveEntries(step) ? lastIndexDelivered(step.message) : 0
 
 /**
  * Returns an index through which the log still matches the log of its previous owner. Entries arrive
  * only in a leader's request or by leading, so any other step can only remove entries.
  */
-const untouchedThrough = (monitor: MonitorState, step: LoggedStep, log: ShownLog): number => {
+const untouchedThrough = (monitor: MonitorState, step: MonitoredStep, log: ShownLog): number => {
   const { server, message } = step
   const owner = server.logOwner
   if (owner === undefined) return 0
@@ -85,7 +85,7 @@ const untouchedThrough = (monitor: MonitorState, step: LoggedStep, log: ShownLog
 /** Returns the term of the entry at `index`, which precedes the logged tail, if it is known. */
 const termBeforeTail = (
   { logs }: MonitorState,
-  { server }: LoggedStep,
+  { server }: MonitoredStep,
   { snapshotIndex }: ShownLog,
   { index, untouched }: { readonly index: number; readonly untouched: number },
 ): number | undefined => {
@@ -97,7 +97,7 @@ const termBeforeTail = (
 /** Records the entries that the line shows. Returns the term of the last entry, if it is known. */
 const readEntries = (
   monitor: MonitorState,
-  step: LoggedStep,
+  step: MonitoredStep,
   log: ShownLog,
   untouched: number,
 ): number | undefined => {
@@ -117,18 +117,18 @@ const readEntries = (
 }
 
 /** Returns true if the step may have replaced the whole log with a snapshot. */
-const mayDiscardLog = (step: LoggedStep, { snapshotIndex, length }: ShownLog): boolean =>
+const mayDiscardLog = (step: MonitoredStep, { snapshotIndex, length }: ShownLog): boolean =>
   mayHandle(step, 'InstallSnapshotRequest') &&
   knownLess(0, snapshotIndex) &&
   !knownLess(snapshotIndex, length)
 
-const noteShownFields = ({ server, line }: LoggedStep, { length, tail }: ShownLog): void => {
+const noteShownFields = ({ server, line }: MonitoredStep, { length, tail }: ShownLog): void => {
   server.showsLogLength ||= length !== undefined
   server.showsLogTerms ||= (tail ?? line.state?.lastLogTerm) !== undefined
 }
 
 /** Updates the facts about the server's log and snapshot, and records the entries that it shows. */
-export const trackLog = (monitor: MonitorState, step: LoggedStep): void => {
+export const trackLog = (monitor: MonitorState, step: MonitoredStep): void => {
   const { server, at, leaderTerm } = step
   const snapshot = step.line.state?.snapshot
   if (snapshot !== undefined || !carriesOver(monitor, server)) server.snapshot = snapshot

@@ -1,12 +1,12 @@
 /** The safety rules for applying entries and serving reads (§5.3, §8). */
 import { check } from './Findings.ts'
 import { logOf } from './LeaderLogs.ts'
-import { type LoggedStep, mayHandle } from './LoggedStep.ts'
+import { type MonitoredStep, mayHandle } from './MonitoredStep.ts'
 import type { IndexFact, MonitorState, PendingRead } from './MonitorState.ts'
 import { atLeast } from './Unknown.ts'
 
 /** Checks that lastApplied does not decrease, and that digests agree at each lastApplied. */
-export const checkApplied = ({ findings, digests }: MonitorState, step: LoggedStep): void => {
+export const checkApplied = ({ findings, digests }: MonitorState, step: MonitoredStep): void => {
   const { server, at } = step
   if (step.restarts || mayHandle(step, 'InstallSnapshotRequest')) server.lastApplied = undefined
   const index = step.state.lastApplied
@@ -29,7 +29,7 @@ export const checkApplied = ({ findings, digests }: MonitorState, step: LoggedSt
   ])
 }
 
-const beginRead = ({ leaderCommits }: MonitorState, { server, at }: LoggedStep): PendingRead => {
+const beginRead = ({ leaderCommits }: MonitorState, { server, at }: MonitoredStep): PendingRead => {
   let committed: IndexFact | undefined
   for (const [id, commit] of leaderCommits)
     if (id !== server.id && commit.index > (committed?.index ?? 0)) committed = commit
@@ -37,7 +37,7 @@ const beginRead = ({ leaderCommits }: MonitorState, { server, at }: LoggedStep):
 }
 
 /** Returns the reads that a step serves. A read whose start is not logged is undefined. */
-const servedReads = (monitor: MonitorState, step: LoggedStep): (PendingRead | undefined)[] => {
+const servedReads = (monitor: MonitorState, step: MonitoredStep): (PendingRead | undefined)[] => {
   const { server, actions } = step
   const { begun = [], served } = step.line.reads ?? {}
   if (step.restarts) server.reads.clear()
@@ -53,7 +53,7 @@ const servedReads = (monitor: MonitorState, step: LoggedStep): (PendingRead | un
 }
 
 /** Checks that each read served by a step reflects the entries committed before the read began. */
-export const checkReads = (monitor: MonitorState, step: LoggedStep): void => {
+export const checkReads = (monitor: MonitorState, step: MonitoredStep): void => {
   const { server, leaderTerm, at } = step
   const { commitIndex, lastApplied: index = commitIndex } = step.state
   for (const read of servedReads(monitor, step)) {

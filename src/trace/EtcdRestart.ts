@@ -4,7 +4,7 @@
  * that the server recovered.
  */
 import type { EtcdEvent } from './EtcdEvent.ts'
-import { add, endStep, type Cluster, type EventHandler, type Server } from './EtcdSteps.ts'
+import { add, endStep, type EtcdCluster, type EventHandler, type EtcdServer } from './EtcdSteps.ts'
 
 const persistentKey = ({ state, log }: EtcdEvent): string =>
   [state.term, state.vote, state.commit, log].join(' ')
@@ -13,7 +13,11 @@ const persistentKey = ({ state, log }: EtcdEvent): string =>
  * Discards the steps after the server's last Ready if the crash undid them. The application
  * persists state and sends messages only when it handles a Ready, so no other server saw them.
  */
-const discardLostSteps = ({ discarded }: Cluster, server: Server, recovered: EtcdEvent): void => {
+const discardLostSteps = (
+  { discarded }: EtcdCluster,
+  server: EtcdServer,
+  recovered: EtcdEvent,
+): void => {
   const { ready, beforeCrash } = server
   if (ready === undefined || beforeCrash === undefined) return
   const key = persistentKey(recovered)
@@ -53,7 +57,7 @@ export const endReady: EventHandler = (cluster, server, now) => {
  * Records that a server switched to `voters`. Returns false if the server had applied this change
  * before it restarted. The specification keeps the applied configuration across a restart.
  */
-export const recordVoters = (server: Server, voters: readonly string[]): boolean => {
+export const recordVoters = (server: EtcdServer, voters: readonly string[]): boolean => {
   const key = voters.join()
   const at = server.replayed.indexOf(key)
   server.replayed = at < 0 ? [] : server.replayed.slice(at + 1)

@@ -18,7 +18,7 @@ interface Draft {
   state?: ObservedState
 }
 
-export interface Server {
+export interface EtcdServer {
   readonly id: string
   /**
    * The voters after each bootstrap entry. Undefined once the server has finished bootstrapping.
@@ -50,8 +50,8 @@ export interface Server {
 }
 
 /** The state of the translation for the whole cluster. */
-export interface Cluster {
-  readonly servers: Map<string, Server>
+export interface EtcdCluster {
+  readonly servers: Map<string, EtcdServer>
   readonly drafts: Draft[]
   /** The drafts of steps that a crash undid. They are omitted from the trace. */
   readonly discarded: Set<Draft>
@@ -77,7 +77,7 @@ const ROLES = new Map([
  */
 const stateOf = (
   { state, role, log, conf }: EtcdEvent,
-  { concededTerm, replayed }: Server,
+  { concededTerm, replayed }: EtcdServer,
 ): ObservedState => {
   const known = [...ROLES].find(([name]) => name === role)?.[1]
   const [voters, before] = conf
@@ -101,17 +101,17 @@ const differs = (before: ObservedState, after: ObservedState): boolean =>
     (key) => before[key] !== undefined && after[key] !== undefined && before[key] !== after[key],
   )
 
-export type EventHandler = (cluster: Cluster, server: Server, now: NumberedEvent) => void
+export type EventHandler = (cluster: EtcdCluster, server: EtcdServer, now: NumberedEvent) => void
 
-const push = ({ drafts }: Cluster, server: Server, draft: Draft): void => {
+const push = ({ drafts }: EtcdCluster, server: EtcdServer, draft: Draft): void => {
   server.draft = draft
   server.sinceReady.push(draft)
   drafts.push(draft)
 }
 
 export const add = (
-  cluster: Cluster,
-  server: Server,
+  cluster: EtcdCluster,
+  server: EtcdServer,
   number: number,
   actions: readonly ActionName[],
   details: Partial<TraceLine> = {},

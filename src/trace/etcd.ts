@@ -13,7 +13,7 @@ import type { EtcdEvent, EtcdMessage } from './EtcdEvent.ts'
 import { responseOf, requestOf } from './EtcdMessages.ts'
 import { beginRestart, continueRestart, endReady, recordVoters } from './EtcdRestart.ts'
 import { add, endStep } from './EtcdSteps.ts'
-import type { Cluster, EventHandler, NumberedEvent, Server } from './EtcdSteps.ts'
+import type { EtcdCluster, EventHandler, NumberedEvent, EtcdServer } from './EtcdSteps.ts'
 import { show } from './explain.ts'
 import type { TraceProblem } from './lines.ts'
 import type { TraceHeader } from './RaftTrace.ts'
@@ -231,10 +231,10 @@ const endBootstrap: EventHandler = (cluster, server, { event, number }) => {
   }
 }
 
-const serverOf = ({ servers }: Cluster, event: EtcdEvent): Server => {
+const serverOf = ({ servers }: EtcdCluster, event: EtcdEvent): EtcdServer => {
   const known = servers.get(event.nid)
   if (known !== undefined) return known
-  const server: Server = {
+  const server: EtcdServer = {
     id: event.nid,
     bootstrapVoters: [],
     previous: event,
@@ -249,7 +249,7 @@ const serverOf = ({ servers }: Cluster, event: EtcdEvent): Server => {
   return server
 }
 
-const handleEvent = (cluster: Cluster, now: NumberedEvent): void => {
+const handleEvent = (cluster: EtcdCluster, now: NumberedEvent): void => {
   const { event, number } = now
   const server = serverOf(cluster, event)
   if (server.bootstrapVoters !== undefined && !BOOTSTRAP_EVENTS.has(event.name))
@@ -267,7 +267,7 @@ const handleEvent = (cluster: Cluster, now: NumberedEvent): void => {
 }
 
 const headerOf = (
-  { servers, drafts, storedVoters }: Cluster,
+  { servers, drafts, storedVoters }: EtcdCluster,
   ids: readonly string[],
 ): TraceHeader => {
   const initial = [...servers.values()].flatMap((server) =>
@@ -314,7 +314,7 @@ const serversIn = ({ nid, msg, conf, prop }: EtcdEvent): readonly string[] => [
  * recording that starts after the cluster was created.
  */
 export const traceOfEtcd = (events: readonly NumberedEvent[]): Either<TraceProblem, EtcdTrace> => {
-  const cluster: Cluster = {
+  const cluster: EtcdCluster = {
     servers: new Map(),
     drafts: [],
     discarded: new Set(),

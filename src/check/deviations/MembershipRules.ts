@@ -9,7 +9,7 @@ import {
 import type { Value } from '../../tla/Tla.ts'
 import type { CheckerState } from '../state/CheckerState.ts'
 import { logEndOf, field } from '../observed/Records.ts'
-import { remainsLeader, formatServers, type SafetyRule, type ServerStep } from './ServerStep.ts'
+import { remainsLeader, formatServers, type StepRule, type ServerStep } from './ServerStep.ts'
 
 /** A configuration that a leader appended at `index`, and the previous one at `previousIndex`. */
 interface MembershipChange {
@@ -42,7 +42,7 @@ const forEachChange =
       step: ServerStep,
       change: MembershipChange,
     ) => string | undefined,
-  ): SafetyRule =>
+  ): StepRule =>
   (checkerState, step) => {
     const changes = appendedChanges(checkerState, step)
     for (const change of changes) {

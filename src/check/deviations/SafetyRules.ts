@@ -30,7 +30,7 @@ import {
   remainsLeader,
   isLeader,
   formatServers,
-  type SafetyRule,
+  type StepRule,
   type ServerStep,
 } from './ServerStep.ts'
 
@@ -44,7 +44,7 @@ const messages = ({ sent }: ServerStep, type: string): readonly FunctionValue[] 
  * A server's term never decreases (§5.1). Only logged terms count, because the checker may have
  * inferred a term that the implementation never adopted.
  */
-const termNeverFalls: SafetyRule = ({ loggedTerms }, { at, server, before, after }) => {
+const termNeverFalls: StepRule = ({ loggedTerms }, { at, server, before, after }) => {
   if (after.currentTerm === before.currentTerm) return 'notApplicable'
   const loggedTerm = loggedTerms.get(server) ?? 0
   return after.currentTerm >= loggedTerm
@@ -78,7 +78,7 @@ const votesCast = (checkerState: CheckerState, step: ServerStep): readonly Vote[
 }
 
 /** A server votes for at most one candidate per term (§5.2). */
-const oneVote: SafetyRule = (checkerState, step) => {
+const oneVote: StepRule = (checkerState, step) => {
   const { at, server } = step
   const votes = votesCast(checkerState, step)
   for (const { candidate, term } of votes) {
@@ -92,7 +92,7 @@ const oneVote: SafetyRule = (checkerState, step) => {
 }
 
 /** A server that votes in a term must be in that term or a later one. */
-const voteBinds: SafetyRule = (checkerState, step) => {
+const voteBinds: StepRule = (checkerState, step) => {
   const votes = votesCast(checkerState, step)
   const later = votes.find(({ term }) => term > step.after.currentTerm)
   if (later === undefined) return votes.length === 0 ? 'notApplicable' : 'holds'
@@ -102,7 +102,7 @@ const voteBinds: SafetyRule = (checkerState, step) => {
 }
 
 /** A server votes only for a log that is at least as up-to-date as its own (§5.4.1). */
-const voteForUpToDate: SafetyRule = (checkerState, step) => {
+const voteForUpToDate: StepRule = (checkerState, step) => {
   const { at, line, logs, server } = step
   const m = line.message ?? {}
   const request = 'lastLogTerm' in m && 'lastLogIndex' in m ? m : {}
@@ -126,7 +126,7 @@ const voteForUpToDate: SafetyRule = (checkerState, step) => {
 }
 
 /** A vote request carries the true index and term of the candidate's last entry (§5.4.1). */
-const asksTruly: SafetyRule = ({ logEndKnown }, step) => {
+const asksTruly: StepRule = ({ logEndKnown }, step) => {
   const requests = messages(step, 'RequestVoteRequest')
   if (requests.length === 0 || !logEndKnown.has(step.server)) return 'notApplicable'
   const own = logEndOf(step.logs.after)
@@ -153,7 +153,7 @@ const newLeaderTerm = ({ properties }: CheckerState, step: ServerStep): number |
 }
 
 /** A server acts as leader only with votes from a quorum in that term (§5.2). */
-const ledByVotes: SafetyRule = (checkerState, step) => {
+const ledByVotes: StepRule = (checkerState, step) => {
   const { at, server } = step
   const term = newLeaderTerm(checkerState, step)
   if (term === undefined) return 'notApplicable'
@@ -169,7 +169,7 @@ const ledByVotes: SafetyRule = (checkerState, step) => {
 }
 
 /** A leader only appends to its log, and each new entry has its current term (§5.3). */
-const madeByLeader: SafetyRule = (_, step) => {
+const madeByLeader: StepRule = (_, step) => {
   const { at, after, logs } = step
   if (!remainsLeader(step) || logs.before === logs.after) return 'notApplicable'
   const kept = commonLength(logs.before, logs.after)
@@ -199,7 +199,7 @@ const logOfLeader = (
 }
 
 /** A non-leader's log is a prefix of the log of the leader that created its last entry (§5.3). */
-const fromALeader: SafetyRule = (checkerState, step) => {
+const fromALeader: StepRule = (checkerState, step) => {
   const { at, after, logs } = step
   if (isLeader(after) || logs.before === logs.after || logs.after.length === 0)
     return 'notApplicable'
@@ -217,7 +217,7 @@ const fromALeader: SafetyRule = (checkerState, step) => {
  * A server never removes an entry that it acknowledged, unless the leader of its current term lacks
  * that entry.
  */
-const keepsAcknowledged: SafetyRule = (checkerState, step) => {
+const keepsAcknowledged: StepRule = (checkerState, step) => {
   const { at, server, after, logs } = step
   const kept = commonLength(logs.before, logs.after)
   if (kept === logs.before.length || !checkerState.logEndKnown.has(server)) return 'notApplicable'
@@ -246,7 +246,7 @@ const keepsAcknowledged: SafetyRule = (checkerState, step) => {
 }
 
 /** A server acknowledges only in its current term, and only entries that match the leader's log. */
-const acknowledgesWhatItHas: SafetyRule = (checkerState, step) => {
+const acknowledgesWhatItHas: StepRule = (checkerState, step) => {
   const { at, after, logs } = step
   const responses = messages(step, 'AppendEntriesResponse').filter(
     (message) => field(message, 'success') === true,
@@ -321,7 +321,7 @@ const wasAcknowledged = (checkerState: CheckerState, step: ServerStep, index: nu
 }
 
 /** A leader commits only entries that a quorum has acknowledged in its term (§5.3). */
-const commitsByQuorum: SafetyRule = (checkerState, step) => {
+const commitsByQuorum: StepRule = (checkerState, step) => {
   const [term, index] = [step.after.currentTerm, lastCommitted(step)]
   if (!advancesCommit(step)) return 'notApplicable'
   if (wasAcknowledged(checkerState, step, index)) return 'holds'
@@ -336,7 +336,7 @@ const commitsByQuorum: SafetyRule = (checkerState, step) => {
  * A leader commits entries from earlier terms only by committing an entry from its own term
  * (§5.4.2, Figure 8).
  */
-const commitsOwnTerm: SafetyRule = (checkerState, step) => {
+const commitsOwnTerm: StepRule = (checkerState, step) => {
   const { at, after, logs } = step
   const index = lastCommitted(step)
   if (!advancesCommit(step) || commitsByQuorum(checkerState, step) !== 'holds')
@@ -374,7 +374,7 @@ const areAllKnown = ({ states, context }: CheckerState): boolean =>
   !context.inFlightUnknown && [...states.values()].every(({ length }) => length === 1)
 
 /** A server treats an entry as committed only if some leader has committed that entry. */
-const knowsCommitted: SafetyRule = (checkerState, step) => {
+const knowsCommitted: StepRule = (checkerState, step) => {
   const { at, before, after, logs } = step
   // Ignore any part of commitIndex beyond the end of the log, which refers to no stored entry.
   const upTo = Math.max(logs.after.length, step.line.state?.lastApplied ?? 0)
@@ -412,7 +412,7 @@ const safetyRules = {
   OneChangeAtATime: oneChangeAtATime,
   QuorumsMeet: quorumsMeet,
   OwnTermFirst: ownTermFirst,
-} as const satisfies Readonly<Record<string, SafetyRule>>
+} as const satisfies Readonly<Record<string, StepRule>>
 
 export type SafetyRuleName = keyof typeof safetyRules
 export const safetyRuleNames = Object.keys(safetyRules) as readonly SafetyRuleName[]

@@ -16,7 +16,7 @@ export interface ServerStep extends ServerTransition {
   readonly sent: readonly FunctionValue[]
 }
 
-export type SafetyRule = (checkerState: CheckerState, step: ServerStep) => RuleResult
+export type StepRule = (checkerState: CheckerState, step: ServerStep) => RuleResult
 
 export const isLeader = ({ role }: ServerStep['after']): boolean => textOf(role) === 'Leader'
 

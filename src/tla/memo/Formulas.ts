@@ -42,7 +42,7 @@ const larger = (table: Uint8Array, index: number): Uint8Array => {
 }
 
 /**
- * Returns true if the conjuncts that read only `variable` all hold in `row`. Caches the answer in
+ * Returns true if the conjuncts that read only `variable` all hold in `row`. Caches the result in
  * `flags` by the variable's value ID.
  */
 const flagsHold = (flags: Flags, variable: number, row: Int32Array): boolean => {

@@ -9,7 +9,7 @@ export interface LoggedMessage extends UntypedMessage {
   readonly type?: MessageType | undefined
 }
 
-export interface LoggedStep {
+export interface MonitoredStep {
   readonly line: TraceLine
   readonly at: TraceLocation
   readonly server: ServerFacts
@@ -64,11 +64,11 @@ const onlyLeads = (line: TraceLine): boolean =>
 const CARRIED = ['currentTerm', 'votedFor', 'role', 'commitIndex', 'lastApplied'] as const
 
 /** Returns true if the step may have handled a message of this type. */
-export const mayHandle = ({ opaque, message }: LoggedStep, type: MessageType): boolean =>
+export const mayHandle = ({ opaque, message }: MonitoredStep, type: MessageType): boolean =>
   opaque || message?.type === type
 
 /** Returns true if the step may have handled a request from a leader. */
-export const mayReceiveEntries = (step: LoggedStep): boolean =>
+export const mayReceiveEntries = (step: MonitoredStep): boolean =>
   mayHandle(step, 'AppendEntriesRequest') || mayHandle(step, 'InstallSnapshotRequest')
 
 /** Returns an upper bound on the last index that a request delivers, which is 0 for a heartbeat. */
@@ -127,7 +127,7 @@ export const readStep = (
   server: ServerFacts,
   line: TraceLine,
   at: TraceLocation,
-): LoggedStep => {
+): MonitoredStep => {
   const actions = namesOf(line)
   const message = receivedMessage(line)
   const restarts = actions.includes('Restart')
