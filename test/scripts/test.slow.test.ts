@@ -83,6 +83,7 @@ test('a file without tests and a run without files each count as a failure', (t)
 })
 
 test('a skipped test is a failure', (t) => {
+  // This string is input for the test wrapper. It does not skip any test of this repository.
   const skipped = `${GOOD}\ntest.skip('is skipped', () => {})`
   t.is(runIn(t, { 'build/test/a.test.js': skipped }, []).last, '1 passed, 1 failed')
 })
