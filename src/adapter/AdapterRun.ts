@@ -14,20 +14,28 @@ import type {
 } from '../trace/Adapter.ts'
 import type { ObservedState } from '../trace/Observed.ts'
 import type { TraceHeader, TraceLine } from '../trace/RaftTrace.ts'
-import { createChecker, type CheckReport } from '../check/Checker.ts'
-import type { Verdict } from '../check/Verdict.ts'
-import { tolerating, type DeviationSummary } from '../check/deviations/TolerantChecker.ts'
+import type { ConformanceResult } from '../check/ConformanceResult.ts'
+import { createRunSearch, type RunSearchOptions } from '../check/runs/searchRun.ts'
+import { isWaived, type Verdict, verdictOf } from '../check/Verdict.ts'
+import { findContradiction } from '../safety/Contradictions.ts'
+import { createMonitor } from '../safety/Monitor.ts'
+import type { SafetyResult } from '../safety/SafetyResult.ts'
 import type { ProposedInput } from '../check/search/Enabled.ts'
-import { defaultLimits, type CheckLimits } from '../check/state/CheckerState.ts'
 import { createNetwork, type Schedule, type ScheduleView } from './Schedule.ts'
 
 /** The reason why a run stopped before the end of its schedule. */
 export type RunFailure =
-  | Exclude<Verdict, { readonly verdict: 'conforms' }>
+  /** The safety monitor or the search has a finding. The run's report has the details. */
+  | { readonly kind: 'checked' }
+  /** The fields of a response contradict each other. */
+  | { readonly kind: 'invalid'; readonly why: string }
   /** The implementation rejected an input that the specification enables. */
-  | { readonly verdict: 'refused'; readonly input: AdapterInput; readonly why: string }
+  | { readonly kind: 'rejected'; readonly input: AdapterInput; readonly why: string }
   /** The implementation did not take an enabled action that it declared as automatic. */
-  | { readonly verdict: 'undone'; readonly server: ServerId; readonly action: ActionName }
+  | { readonly kind: 'omitted'; readonly server: ServerId; readonly action: ActionName }
+
+/** The file name in the locations of an adapter's trace. */
+export const ADAPTER_TRACE = 'trace'
 
 export interface RunReport {
   /** The number of inputs that the implementation accepted. */
@@ -41,8 +49,10 @@ export interface RunReport {
   readonly lost: number
   /** The number of scheduled inputs that were skipped because they were not enabled. */
   readonly leftOut: number
-  readonly check: CheckReport
-  readonly differences: DeviationSummary
+  /** The verdict of the trace, which does not reflect a `rejected` or `omitted` failure. */
+  readonly verdict: Verdict
+  readonly safety: SafetyResult
+  readonly conformance: ConformanceResult
 }
 
 export interface AdapterRun {
@@ -53,9 +63,8 @@ export interface AdapterRun {
     input: AdapterInput,
     reply: StepResponse | RejectedResponse | LostResponse,
   ) => RunFailure | undefined
-  /** Finishes the check after the last input. Returns undefined if the run conforms. */
-  readonly end: () => RunFailure | undefined
-  readonly report: () => RunReport
+  /** Finishes the check. Call it once, after the last input. */
+  readonly finish: () => RunReport
   /** Returns the trace of the run so far, without its header. */
   readonly lines: () => readonly TraceLine[]
 }
@@ -65,9 +74,6 @@ const lineOf = ({ received, ...rest }: AdapterInput): ProposedInput => ({
   ...rest,
   ...(received && { message: received.message }),
 })
-
-const failureOf = (verdict?: Verdict): RunFailure | undefined =>
-  verdict?.verdict === 'conforms' ? undefined : verdict
 
 /**
  * Creates a run that takes its inputs from `schedule` and checks the replies against the
@@ -80,9 +86,11 @@ export const createRun = (
   header: TraceHeader,
   does: readonly ActionName[],
   schedule: Schedule,
-  limits: CheckLimits = defaultLimits,
+  options: RunSearchOptions = {},
 ): AdapterRun => {
-  const checker = tolerating(createChecker(spec, header, limits), header.accept)
+  const search = createRunSearch(spec, header, options)
+  const { checker, tally } = search
+  const monitor = createMonitor(header, 'real-time', { file: ADAPTER_TRACE, line: 1 })
   const network = createNetwork()
   /** The state that each server reported most recently. */
   const reportedStates = new Map<ServerId, ObservedState>()
@@ -100,7 +108,7 @@ export const createRun = (
       automaticActions: view.does,
     })
   const onRejected = (input: AdapterInput, why: string): RunFailure | undefined => {
-    if (enabled(input) === 'always') return { verdict: 'refused', input, why }
+    if (enabled(input) === 'always') return { kind: 'rejected', input, why }
     count.refused++
     return undefined
   }
@@ -120,17 +128,22 @@ export const createRun = (
       ...note,
     }))
     const line = { ...lineOf(input), state, sent: envelopes.map(({ message }) => message) }
-    lines.push(line)
+    const why = findContradiction(line)
+    if (why !== undefined) return { kind: 'invalid', why }
     // Trace line numbers start at 2, after the header.
-    const failure = failureOf(checker.line(line, lines.length + 1))
-    if (failure !== undefined) return failure
+    const number = lines.push(line) + 1
+    monitor.add(line, { file: ADAPTER_TRACE, line: number })
+    search.add({ line, number })
+    const violates = monitor.violations().some((each) => !isWaived(each, header))
+    if (violates || tally.firstFailure() !== undefined || tally.hasStopped())
+      return { kind: 'checked' }
     reportedStates.set(server, state)
     network.send(envelopes)
     const [action] = checker.pendingActions(server, {
       reportedState: state,
       automaticActions: view.does,
     })
-    return action && { verdict: 'undone', server, action }
+    return action && { kind: 'omitted', server, action }
   }
   return {
     next: () => schedule.next(view),
@@ -138,15 +151,18 @@ export const createRun = (
       if ('lost' in reply) return onIgnored(input, reply.lost)
       return 'refused' in reply ? onRejected(input, reply.refused) : step(input, reply)
     },
-    end: () => failureOf(checker.end()),
-    report: () => ({
-      driven: lines.length,
-      refused: count.refused,
-      lost: count.lost,
-      leftOut: schedule.leftOut(),
-      check: checker.report(),
-      differences: checker.deviations(),
-    }),
+    finish: () => {
+      const [safety, conformance] = [monitor.finish(), tally.result()]
+      const verdict = verdictOf(safety, conformance, { ...header, ...options })
+      return {
+        driven: lines.length,
+        ...count,
+        leftOut: schedule.leftOut(),
+        verdict,
+        safety,
+        conformance,
+      }
+    },
     lines: () => lines,
   }
 }

@@ -1,15 +1,17 @@
 /** Aggregates the reports of several adapter runs. */
 import type { CoverageReport } from '../check/observed/Coverage.ts'
-import type { DeviationSummary, DeviationGroup } from '../check/deviations/TolerantChecker.ts'
+import type { DeviationGroup } from '../check/ConformanceResult.ts'
+import { SAFETY_RULE_NAMES, type SafetyRule } from '../safety/Rules.ts'
 import type { RunReport } from './AdapterRun.ts'
 
-export interface RunTotals extends Omit<RunReport, 'check'> {
+export interface RunTotals extends Omit<RunReport, 'verdict' | 'safety' | 'conformance'> {
   readonly runs: number
   /** The number of runs in which the implementation accepted no input. */
   readonly idle: number
   readonly coverage: CoverageReport
-  /** The number of times that each property of Figure 3 was evaluated. */
-  readonly properties: Readonly<Record<string, number>>
+  readonly deviations: readonly DeviationGroup[]
+  /** The safety rules that no run checked fully. */
+  readonly uncheckedRules: readonly SafetyRule[]
 }
 
 type Counts = Readonly<Record<string, number>>
@@ -27,18 +29,18 @@ const sumCounts = (all: readonly Counts[]): Counts => {
 const neverCounted = (lists: readonly (readonly string[])[], counts: Counts): readonly string[] =>
   [...new Set(lists.flat())].filter((name) => counts[name] === undefined)
 
-const differencesOf = (all: readonly DeviationSummary[]): DeviationSummary => {
-  const kinds = new Map<string, DeviationGroup>()
-  for (const one of all.flatMap((differences) => differences.kinds)) {
-    const { lines = 0, first = one.first } = kinds.get(one.kind) ?? {}
-    kinds.set(one.kind, { ...one, first, lines: lines + one.lines })
+const sumDeviations = (all: readonly DeviationGroup[]): readonly DeviationGroup[] => {
+  const groups = new Map<string, DeviationGroup>()
+  for (const group of all) {
+    const known = groups.get(group.name)
+    groups.set(group.name, known ? { ...known, lines: known.lines + group.lines } : group)
   }
-  return { kinds: [...kinds.values()], promises: sumCounts(all.map(({ promises }) => promises)) }
+  return [...groups.values()]
 }
 
 /** Returns the sums of the counts, coverage, and deviations in `reports`. */
 export const sumReports = (reports: readonly RunReport[]): RunTotals => {
-  const coverages = reports.map(({ check }) => check.coverage)
+  const coverages = reports.map(({ conformance }) => conformance.coverage)
   const fields = sumCounts(coverages.map((coverage) => coverage.fields))
   const actions = sumCounts(coverages.map((coverage) => coverage.actions))
   return {
@@ -60,7 +62,9 @@ export const sumReports = (reports: readonly RunReport[]): RunTotals => {
         actions,
       ),
     },
-    properties: sumCounts(reports.map(({ check }) => check.properties)),
-    differences: differencesOf(reports.map(({ differences }) => differences)),
+    deviations: sumDeviations(reports.flatMap(({ conformance }) => conformance.deviations)),
+    uncheckedRules: SAFETY_RULE_NAMES.filter((rule) =>
+      reports.every(({ safety }) => !['checked', 'violated'].includes(safety.rules[rule].status)),
+    ),
   }
 }

@@ -7,11 +7,10 @@ import { type Configuration, isVoter } from '../raft/Configuration.ts'
 import { isQuorum } from '../raft/Quorum.ts'
 import type { ServerId, Term } from '../raft/Server.ts'
 import { namesOf, type TraceHeader, type TraceLine } from '../trace/RaftTrace.ts'
-import type { Checker } from './Checker.ts'
+import type { CheckedLine, Checker } from './Checker.ts'
 import type { ElectionView } from './state/ElectionView.ts'
 import { createReachability, type Reachability } from './Reachability.ts'
 import { isUpToDate } from './observed/Records.ts'
-import { restoreAll, saveMaps } from './Restore.ts'
 
 export type Prediction = 'yes' | 'no' | 'unknown'
 
@@ -243,43 +242,29 @@ const isFromLeader = (line: TraceLine): boolean =>
     'type' in line.message &&
     leaderRequestHandlers.includes(`Handle${line.message.type}`))
 
-/** Wraps a checker so that it can report the cluster's leadership after any line. */
-export const withLeadership = (
+/** Returns a reducer over a checker's results that reports the leadership after the last line. */
+export const createLeadershipTracker = (
   checker: Checker,
   { servers, options = [] }: TraceHeader,
-): Checker & { readonly leadership: () => Leadership } => {
+) => {
   const reachability = createReachability(servers)
   const heard = new Map<ServerId, LeaderContact>()
   let last = 1
-  /** Records contact with a leader, ignoring requests that are not from the recipient's term. */
-  const recordLeaderContact = (line: TraceLine, number: number): void => {
-    const { source, term } = line.message ?? {}
-    if (
-      source !== undefined &&
-      term === checker.view(line.server).currentTerm &&
-      isFromLeader(line)
-    )
-      heard.set(line.server, { from: source, term, line: number })
-  }
   return {
-    ...checker,
-    line: (line, number) => {
-      const verdict = checker.line(line, number)
+    add: ({ line, number, nodes }: CheckedLine): void => {
       reachability.observe(line, number)
-      recordLeaderContact(line, number)
       last = number
-      return verdict
+      // A request from an earlier term is no contact with the leader.
+      const { source, term } = line.message ?? {}
+      if (
+        source !== undefined &&
+        term !== undefined &&
+        term === nodes[0]?.view.currentTerm &&
+        isFromLeader(line)
+      )
+        heard.set(line.server, { from: source, term, line: number })
     },
-    applyDeviation: (line, number, divergence) => {
-      const outcome = checker.applyDeviation(line, number, divergence)
-      recordLeaderContact(line, number)
-      return outcome
-    },
-    save: () => {
-      const saved = checker.save()
-      return { ...saved, restore: restoreAll(reachability.save(), saveMaps(heard), saved.restore) }
-    },
-    leadership: () => {
+    result: (): Leadership => {
       const electionViews = new Map(servers.map((id) => [id, distinct(checker.electionViews(id))]))
       const isLoyal = options.includes('PreVote') || options.includes('CheckQuorum')
       return leadershipOf({ servers, electionViews, reachability, isLoyal }, heard, last)

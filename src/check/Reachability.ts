@@ -6,7 +6,6 @@
 import type { ActionName } from '../raft/Actions.ts'
 import type { ServerId } from '../raft/Server.ts'
 import { namesOf, sendsTo, type TraceLine } from '../trace/RaftTrace.ts'
-import { restoreAll, saveMaps, type Restore } from './Restore.ts'
 
 /**
  * A link counts as partitioned once it loses more than this many messages in a row. Only messages
@@ -59,7 +58,6 @@ export interface Reachability {
   readonly lastLine: (server: ServerId) => number | undefined
   /** Returns true if any of the server's trace lines shows the messages that it sent. */
   readonly logsSends: (server: ServerId) => boolean
-  readonly save: () => Restore
 }
 
 /** Returns the recipients of a line's messages, or undefined if the line does not log its sends. */
@@ -114,6 +112,5 @@ export const createReachability = (servers: readonly ServerId[]): Reachability =
       }),
     lastLine: (server) => lastLines.get(server),
     logsSends: (server) => loggingSends.has(server),
-    save: () => restoreAll(saveMaps(lastLines, timeouts), saveMaps(undelivered)),
   }
 }

@@ -20,11 +20,11 @@ import { isSend, namesOf, type TraceHeader, type TraceLine } from '../trace/Raft
 import { namesInTraces } from '../mapping/Atoms.ts'
 import { kindProjection, messageProjection } from '../mapping/KindProjection.ts'
 import { serverVariables, type ServerVariable } from '../mapping/Projection.ts'
-import type { Checker } from './Checker.ts'
+import type { CheckedLine, Checker } from './Checker.ts'
 import { showView } from './reasons/Divergence.ts'
 import { withImpliedFields } from './observed/ImpliedFields.ts'
 import { matchesMessage, showValue } from './observed/Observation.ts'
-import { type ActionAttempt, pathTo, type SearchNode } from './search/Path.ts'
+import { type ActionAttempt, attemptsOf, pathTo, type SearchNode } from './search/Path.ts'
 import { receivedBy } from './search/Received.ts'
 import { field, textOf } from './observed/Records.ts'
 import { lastIncluded, lastIndex, type ServerView } from './observed/ServerView.ts'
@@ -274,7 +274,6 @@ const inFlightMessages = (
 
 /** The recorded steps and every server's possible states at one point in the trace. */
 interface HistorySnapshot {
-  readonly event: number
   readonly recorded: readonly RecordedStep[]
   readonly now: readonly (readonly [server: ServerId, views: readonly ServerView[]])[]
 }
@@ -315,64 +314,41 @@ const firstPerAction = (tried: readonly ActionAttempt[]): readonly ActionAttempt
 }
 
 /**
- * Wraps a checker so that it records its last `maxSteps` steps. `recent(false)` returns the latest
- * steps, and `recent(true)` returns the steps that lead up to the divergence. If merging per-server
- * trace files produced several divergences, it uses the one that came latest in the trace.
+ * Returns a reducer over a checker's results that keeps the last `maxSteps` steps. `result` returns
+ * the steps up to the latest call of `pin`, or the last steps if it was never called.
  */
-export const withRecentHistory = (
+export const createRecentHistory = (
   checker: Checker,
   spec: CompiledSpec,
   header: TraceHeader,
   maxSteps: number,
-): Checker & { readonly recent: (diverges: boolean) => ExplainedHistory } => {
-  const { servers, accept = [] } = header
+) => {
+  const now = new Map(header.servers.map((id) => [id, checker.views(id)]))
   let recorded: readonly RecordedStep[] = []
-  let divergence: HistorySnapshot | undefined
-  /**
-   * The history at the latest divergence after an unaccepted deviation. It is reported instead of
-   * `divergence` if that line turns out to violate a safety rule.
-   */
-  let latest: HistorySnapshot | undefined
-  let hasDeviated = false
-  const capture = (event: number): HistorySnapshot => ({
-    event,
-    recorded,
-    now: servers.map((id) => [id, checker.views(id)]),
-  })
-  const line: Checker['line'] = (given, number) => {
-    const before = checker.views(given.server)
-    const last = checker.lastMatches()
-    const verdict = checker.line(given, number)
-    const lastMatches = checker.lastMatches()
-    const nodes = lastMatches === last ? [] : lastMatches
-    const after = checker.views(given.server)
-    const [first] = nodes
-    const attempts = first === undefined ? checker.failedAttempts() : pathTo(first)
-    const tried = firstPerAction(attempts.filter((one) => hasKnownArguments(given, one)))
-    recorded = [...recorded, { line: given, number, before, after, nodes, tried }].slice(-maxSteps)
-    if (verdict?.verdict !== 'diverges') return verdict
-    const { event } = verdict.divergence
-    if (hasDeviated) latest = capture(event)
-    else if (event > (divergence?.event ?? -1)) divergence = capture(event)
-    return verdict
+  let pinned: HistorySnapshot | undefined
+  /** Returns the history so far. A server whose last line is unmatched keeps its earlier state. */
+  const capture = (): HistorySnapshot => {
+    const last = recorded.at(-1)
+    const views = last?.nodes.length === 0 ? new Map(now).set(last.line.server, last.before) : now
+    return { recorded, now: [...views] }
   }
-  const applyDeviation: Checker['applyDeviation'] = (given, number, deviation) => {
-    const outcome = checker.applyDeviation(given, number, deviation)
-    if (outcome.violation !== undefined) divergence = latest ?? divergence
-    else if (!hasDeviated && accept.includes(outcome.kind)) divergence = undefined
-    else hasDeviated = true
-    return outcome
+  return {
+    add: (checked: CheckedLine): void => {
+      const { line, number, divergence, mismatches } = checked
+      const nodes = divergence === undefined ? checked.nodes : []
+      const [first] = nodes
+      const attempts = first === undefined ? mismatches.flatMap(attemptsOf) : pathTo(first)
+      const tried = firstPerAction(attempts.filter((one) => hasKnownArguments(line, one)))
+      const after = checked.nodes.map(({ view }) => view)
+      if (after.length > 0) now.set(line.server, after)
+      recorded = [
+        ...recorded,
+        { line, number, before: checked.before(), after, nodes, tried },
+      ].slice(-maxSteps)
+    },
+    pin: (): void => {
+      pinned = capture()
+    },
+    result: (): ExplainedHistory => buildHistory(spec, header, pinned ?? capture()),
   }
-  const save: Checker['save'] = () => {
-    const savedSteps = recorded
-    const saved = checker.save()
-    const restore = (): void => {
-      saved.restore()
-      recorded = savedSteps
-    }
-    return { ...saved, restore }
-  }
-  const recent = (diverges: boolean): ExplainedHistory =>
-    buildHistory(spec, header, diverges && divergence !== undefined ? divergence : capture(0))
-  return { ...checker, line, applyDeviation, save, recent }
 }

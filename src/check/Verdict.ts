@@ -1,88 +1,58 @@
-/** The verdicts of trace validation, and the functions that build them. */
-import type { LineLocation } from '../trace/RaftTrace.ts'
-import { loadInitialStates } from './state/LoadInitialStates.ts'
-import type { CheckerState } from './state/CheckerState.ts'
-import type { PropertyViolation } from './state/Properties.ts'
-import type { ServerView } from './observed/ServerView.ts'
-import { showView, type Divergence, type Reason } from './reasons/Divergence.ts'
-import { inconclusiveReasons, type InconclusiveReason } from './reasons/InconclusiveReasons.ts'
-
-export type Verdict =
-  | { readonly verdict: 'conforms' }
-  | { readonly verdict: 'diverges'; readonly divergence: Divergence }
-  /** Inconclusive: the search hit a limit or the trace lacks information. This is not a pass. */
-  | (LineLocation & {
-      readonly verdict: 'undecided'
-      /** The limit that was reached or the information that is missing, as a clause. */
-      readonly limit: string
-      /** Advice on how to get a conclusive verdict. */
-      readonly remedy?: string
-      /** The divergence that came latest among the attempts to merge per-server trace files. */
-      readonly nearest?: Divergence
-    })
-
-/** Returns the trace line that a verdict refers to, or undefined if the trace conforms. */
-export const placeOf = (verdict: Verdict): LineLocation | undefined => {
-  if (verdict.verdict === 'conforms') return undefined
-  return verdict.verdict === 'diverges' ? verdict.divergence : verdict
-}
-
-/** Builds an inconclusive verdict. `detail` is the server or field that its message names. */
-export const inconclusive = (
-  { limits }: CheckerState,
-  at: LineLocation,
-  reason: InconclusiveReason,
-  detail = '',
-): Verdict => ({
-  ...{ verdict: 'undecided', ...at },
-  limit: inconclusiveReasons[reason].limit(limits, detail),
-  remedy: inconclusiveReasons[reason].remedy,
-})
-
 /**
- * Builds a `diverges` verdict. `views` are the server's possible states before the line, or an
- * empty list if the header diverges.
+ * Combines the two results of a check. The safety monitor and the search are independent, and
+ * neither changes the other's result (ADR 25).
  */
-export const diverges = (
-  checkerState: CheckerState,
-  at: LineLocation,
-  views: readonly ServerView[],
-  reasons: readonly Reason[],
-  property?: PropertyViolation,
-): Verdict => {
-  const { context, initial, events } = checkerState
-  const before = views.slice(0, 1).flatMap(showView)
-  const atStart = new Map(
-    showView(context.viewOf(initial[0] ?? [], context.vocabulary.server(at.server))),
-  )
-  const asAtStart = before.filter(([name, value]) => atStart.get(name) === value)
-  return {
-    verdict: 'diverges',
-    divergence: {
-      ...at,
-      event: events,
-      before,
-      fitting: views.length,
-      asAtStart: asAtStart.map(([name]) => name),
-      reasons,
-      ...(property && { property }),
-    },
-  }
+import { SAFETY_RULE_NAMES, SAFETY_RULES, type SafetyRule } from '../safety/Rules.ts'
+import type { SafetyResult, SafetyViolation } from '../safety/SafetyResult.ts'
+import type { TraceHeader } from '../trace/RaftTrace.ts'
+import { type ConformanceResult, failsRun } from './ConformanceResult.ts'
+import { isDeviationName } from './deviations/DeviationNames.ts'
+
+/** The overall result of a run, which determines the exit code. */
+export type Verdict = 'passed' | 'failed' | 'inconclusive'
+
+/** The findings that do not fail a run, and whether benign deviations do. */
+export interface CheckPolicy extends Pick<TraceHeader, 'accept' | 'waive'> {
+  readonly strict?: boolean
 }
 
-/** Loads the header's initial states. Returns a verdict if they are invalid or too numerous. */
-export const checkHeader = (checkerState: CheckerState): Verdict | undefined => {
-  const error = loadInitialStates(checkerState)
-  if (error === undefined) return undefined
-  const { at } = error
-  if (error._tag === 'TooManyStates')
-    return inconclusive(checkerState, at, 'tooManyInitialStates', at.server)
-  return error._tag === 'Violates'
-    ? diverges(checkerState, at, [], [], error.property)
-    : diverges(
-        checkerState,
-        at,
-        [],
-        [{ _tag: 'OtherState', actions: [], differences: error.differences }],
-      )
+export const isWaived = ({ rule }: SafetyViolation, { waive = [] }: CheckPolicy): boolean =>
+  waive.includes(rule)
+
+/** Returns the overall result. `conformance` is absent if only the safety monitor ran. */
+export const verdictOf = (
+  { safety, violations }: Pick<SafetyResult, 'safety' | 'violations'>,
+  conformance: Pick<ConformanceResult, 'conformance' | 'deviations'> | undefined,
+  policy: CheckPolicy,
+): Verdict => {
+  if (violations.some((violation) => !isWaived(violation, policy))) return 'failed'
+  if (conformance?.deviations.some((deviation) => failsRun(deviation, policy.strict)))
+    return 'failed'
+  return safety === 'inconclusive' || conformance?.conformance === 'inconclusive'
+    ? 'inconclusive'
+    : 'passed'
 }
+
+const isRule = (name: string): name is SafetyRule => Object.hasOwn(SAFETY_RULES, name)
+
+const WAIVABLE = SAFETY_RULE_NAMES.filter((rule) => SAFETY_RULES[rule].kind === 'precaution')
+
+const acceptError = (name: string): string | undefined => {
+  if (isDeviationName(name)) return undefined
+  if (!isRule(name))
+    return `accept has the unknown name ${JSON.stringify(name)}, expected the name of a deviation as a report prints it; correct or remove it`
+  const remedy = WAIVABLE.includes(name) ? 'move it to "waive" if it is a known bug' : 'remove it'
+  return `accept names the safety rule ${name}, expected only deviations; ${remedy}`
+}
+
+const waiveError = (name: string): string | undefined => {
+  if (!isRule(name))
+    return `waive has the unknown name ${JSON.stringify(name)}, expected one of ${WAIVABLE.join(', ')}; correct or remove it`
+  return WAIVABLE.includes(name)
+    ? undefined
+    : `waive names ${name}, a safety property whose violation means that damage was done, expected only precautions; remove it`
+}
+
+/** Returns an error message for the first invalid name in `accept` or `waive`, if there is one. */
+export const findPolicyError = ({ accept = [], waive = [] }: CheckPolicy): string | undefined =>
+  [...accept.map(acceptError), ...waive.map(waiveError)].find((error) => error !== undefined)

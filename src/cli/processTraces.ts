@@ -33,6 +33,8 @@ export interface TraceHandler<A> {
   readonly exit: (outcome: A) => ExitCode
   readonly show: (outcome: A) => readonly string[]
   readonly toJson: (outcome: A) => unknown
+  /** Returns the lines that follow the outcomes of all traces. */
+  readonly summarize?: (results: readonly TraceFileResult<A>[]) => readonly string[]
   /** Writes any reports that cover all traces. Returns a `Problem` for each write that failed. */
   readonly report?: (results: readonly TraceFileResult<A>[]) => Promise<readonly Problem[]>
 }
@@ -45,7 +47,7 @@ export const processTraces = async <A>(
   io: Io,
   files: readonly string[],
   json: boolean,
-  { run, exit, show, toJson, report }: TraceHandler<A>,
+  { run, exit, show, toJson, summarize, report }: TraceHandler<A>,
 ): Promise<ExitCode> => {
   const results: TraceFileResult<A>[] = []
   const codes: ExitCode[] = []
@@ -64,6 +66,7 @@ export const processTraces = async <A>(
     }
   }
   if (json) await printJson(io, documents)
+  else if (summarize !== undefined && results.length > 1) await io.stdout(summarize(results))
   for (const problem of (await report?.(results)) ?? []) {
     io.stderr(showProblem(problem))
     codes.push(EXIT_INVALID_INPUT)

@@ -1,4 +1,5 @@
 /** Command-line options whose values are lists of Raft options or deviations. */
+import { findPolicyError } from '../check/Verdict.ts'
 import { InvalidArgumentError, Option } from 'commander'
 import { findOptionConflict } from '../raft/OptionConflicts.ts'
 import { OPTIONS, type OptionName } from '../trace/RaftTrace.ts'
@@ -27,10 +28,22 @@ export const itfOptionsOption = (): Option =>
     .argParser(raftOptions)
     .default([], 'none')
 
-export const acceptOption = (): Option =>
-  new Option(
-    '--accept <deviations>',
-    'comma-separated deviations from the paper to allow, named as in the report',
-  )
-    .argParser((text: string, before: readonly string[]) => [...before, ...text.split(',')])
+/** Returns an option that takes comma-separated names and can be repeated. */
+const namesOption = (list: 'accept' | 'waive', description: string): Option =>
+  new Option(`--${list} <names>`, description)
+    .argParser((text: string, before: readonly string[]) => {
+      const names = text.split(',')
+      const error = findPolicyError({ [list]: names })
+      if (error !== undefined) throw new InvalidArgumentError(`--${error}.`)
+      return [...before, ...names]
+    })
     .default([], 'none')
+
+export const acceptOption = (): Option =>
+  namesOption('accept', 'comma-separated deviations that do not fail a run, named as in the report')
+
+export const waiveOption = (): Option =>
+  namesOption(
+    'waive',
+    'comma-separated safety rules whose violation is a known bug and does not fail a run',
+  )

@@ -1,4 +1,6 @@
 /** Opens trace files for `check`, `leader`, and `replay`. */
+import { openSource, pipeSource, textSource, type TraceSource } from '../check/runs/TraceSources.ts'
+import { headerText, lineText } from '../trace/write.ts'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { bimap, flatMap, isLeft, left, mapLeft, right } from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
@@ -7,7 +9,7 @@ import { tryTraceOfRun } from '../conform/generate/RunTrace.ts'
 import { readSpecRun } from '../trace/tlc.ts'
 import type { Lines, TraceProblem } from '../trace/lines.ts'
 import type { OptionName, TraceHeader } from '../trace/RaftTrace.ts'
-import { noEvent, openTrace, type NumberedLine, type OpenTrace } from '../trace/read.ts'
+import { noEvent, type NumberedLine, type OpenTrace } from '../trace/read.ts'
 import type { FileIo } from './io/Io.ts'
 import type { Problem } from './Problem.ts'
 import { progress } from './progress.ts'
@@ -63,10 +65,7 @@ async function* readLines(
 }
 
 /** Converts a behavior of the specification into the raft-trace that the servers would log. */
-const traceOfRun = (
-  text: string,
-  options: readonly OptionName[],
-): Either<TraceProblem, Omit<OpenTrace, 'close'>> =>
+const traceOfRun = (text: string, options: readonly OptionName[]): Either<TraceProblem, string> =>
   pipe(
     readSpecRun(text),
     mapLeft(({ message }) => message),
@@ -74,12 +73,32 @@ const traceOfRun = (
     flatMap(tryTraceOfRun),
     bimap(
       (message) => ({ message }),
-      ({ header, lines }) => ({
-        header,
-        batches: [right({ lines: lines.map((line, k) => ({ line, number: k + 2 })) })],
-      }),
+      ({ header, lines }) => [headerText(header), ...lines.map(lineText), ''].join('\n'),
     ),
   )
+
+/**
+ * Returns the source for a file on the command line. A `.json` behavior is converted to a raft-trace,
+ * and a pipe is buffered. Errors are reported when the source is opened.
+ */
+export const sourceOf = async (
+  io: FileIo,
+  file: string,
+  itfOptions: readonly OptionName[],
+): Promise<TraceSource> => {
+  const failing = (problem: Problem): TraceSource => ({
+    file,
+    open: () => Promise.resolve(left(problem)),
+  })
+  if (isSpecBehavior(file)) {
+    const text = await io.readText(file)
+    const trace = isLeft(text) ? text : traceOfRun(text.right, itfOptions)
+    return isLeft(trace) ? failing({ file, ...trace.left }) : textSource(file, trace.right)
+  }
+  if (await io.isFile(file)) return { file, open: () => io.openFile(file) }
+  const stream = await io.openFile(file)
+  return isLeft(stream) ? failing(stream.left) : pipeSource(file, stream.right)
+}
 
 /**
  * Opens a line-based trace or a `.json` behavior of the specification. Returns a `Problem` if the
@@ -92,13 +111,8 @@ export const openTraceFile = async (
   file: string,
   itfOptions: readonly OptionName[],
 ): Promise<Either<Problem, TraceFile>> => {
-  const text = isSpecBehavior(file) ? await io.readText(file) : await io.openFile(file)
-  if (isLeft(text)) return text
-  const trace =
-    typeof text.right === 'string'
-      ? traceOfRun(text.right, itfOptions)
-      : await openTrace(text.right)
+  const trace = await openSource(await sourceOf(io, file, itfOptions))
   return isLeft(trace)
-    ? left({ file, ...trace.left })
+    ? trace
     : right({ header: trace.right.header, batches: readLines(io, file, trace.right) })
 }

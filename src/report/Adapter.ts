@@ -1,22 +1,31 @@
 /** Formats the results of `replay --adapter` as text and as JSON. */
 import { match } from 'ts-pattern'
-import type { RunFailure } from '../adapter/AdapterRun.ts'
+import { ADAPTER_TRACE, type RunFailure, type RunReport } from '../adapter/AdapterRun.ts'
 import type { RunTotals } from '../adapter/RunTotals.ts'
-import type { TraceHeader } from '../trace/RaftTrace.ts'
-import { showCoverage, showDeviations, showProperties, showOptionsSuffix } from './Check.ts'
-import { showDivergence, showExplanation } from './Divergence.ts'
+import type { CheckPolicy, Verdict } from '../check/Verdict.ts'
+import type { TraceHeader, TraceLine } from '../trace/RaftTrace.ts'
+import { showCoverage, showNames, showOptionsSuffix } from './Check.ts'
+import { conformanceSection } from './Deviations.ts'
 import { count, plural } from './Format.ts'
+import { mostSeriousFirst, type ReportSection, showSection } from './ReportSection.ts'
+import { safetySection } from './Safety.ts'
 
-/** A run that failed before its schedule ended, with the adapter's last request and response. */
+/** A run that did not pass, with the adapter's last request and response. */
 export interface FailedRun {
   readonly name: string
-  readonly ending: RunFailure
-  readonly asked: string
-  readonly answered: string
+  readonly ending: Exclude<RunFailure, { readonly kind: 'invalid' }>
+  readonly report: RunReport
+  readonly lines: readonly TraceLine[]
+  readonly request: string
+  readonly response: string
 }
 
 /** The combined results of all runs of an implementation that was driven through its adapter. */
 export interface AdapterResults {
+  readonly verdict: Verdict
+  /** The safety result of the run that failed, or else of all runs together. */
+  readonly safety: RunReport['safety']['safety']
+  readonly policy: CheckPolicy
   readonly implementation?: TraceHeader['implementation']
   /** The Raft options that were enabled in at least one run. */
   readonly options: readonly string[]
@@ -32,29 +41,62 @@ export interface AdapterResults {
 const nameOf = ({ implementation }: AdapterResults): string =>
   [implementation?.name ?? 'the implementation', implementation?.version].join(' ').trim()
 
-const showFailure = ({ name, ending }: FailedRun): readonly string[] =>
-  match(ending)
-    .with({ verdict: 'diverges' }, ({ divergence }) => [
-      `${name}: ${showDivergence(divergence)}`,
-      ...showExplanation(divergence),
-    ])
-    .with({ verdict: 'undecided' }, ({ line, limit }) => [
-      `${name}: undecided at event ${count(line - 1)}: ${limit}`,
-    ])
-    .with({ verdict: 'refused' }, ({ input, why }) => [
-      `${name}: server ${input.server} rejected ${input.action}, which the specification enables`,
+const conformanceOf = ({ total, ended }: AdapterResults) =>
+  ended?.report.conformance ??
+  ({
+    conformance: total.deviations.length > 0 ? 'deviates' : 'conforms',
+    deviations: total.deviations,
+  } as const)
+
+const deviationSection = (results: AdapterResults, isUnsafe = false): ReportSection =>
+  conformanceSection(conformanceOf(results), {
+    ...{ strict: results.policy.strict === true, verbose: false, isUnsafe },
+    locate: ({ line }) => ({ file: ADAPTER_TRACE, line }),
+  })
+
+const showFindings = (
+  results: AdapterResults,
+  { name, report, lines }: FailedRun,
+): readonly string[] => {
+  const witness = lines.map((content, k) => ({ file: ADAPTER_TRACE, line: k + 2, content }))
+  const safety = safetySection({ safety: report.safety, witness, policy: results.policy }, false)
+  return mostSeriousFirst([safety, deviationSection(results, safety.verdict === 'failed')]).flatMap(
+    (section) =>
+      showSection(section.at === undefined ? name : `${name}, line ${section.at.line}`, section),
+  )
+}
+
+const showFailure = (results: AdapterResults, failed: FailedRun): readonly string[] => [
+  ...match(failed.ending)
+    .with({ kind: 'checked' }, () => showFindings(results, failed))
+    .with({ kind: 'rejected' }, ({ input, why }) => [
+      `${failed.name}: server ${input.server} rejected ${input.action}, which the specification enables`,
       `  Reason given: ${why}`,
     ])
-    .with({ verdict: 'undone' }, ({ server, action }) => [
-      `${name}: server ${server} did not take ${action}, which the adapter declares as automatic`,
+    .with({ kind: 'omitted' }, ({ server, action }) => [
+      `${failed.name}: server ${server} did not take ${action}, which the adapter declares as automatic`,
       '  The specification enables this action in the state that the adapter reported.',
     ])
-    .exhaustive()
-
-const showLastExchange = ({ asked, answered }: FailedRun): readonly string[] => [
-  `  last request:  ${asked}`,
-  `  last response: ${answered}`,
+    .exhaustive(),
+  `  last request:  ${failed.request}`,
+  `  last response: ${failed.response}`,
 ]
+
+const showSuccess = (results: AdapterResults): readonly string[] => {
+  const { total, safety } = results
+  const waived =
+    safety === 'violates' ? ` ${(results.policy.waive ?? []).join(' or ')} (waived)` : ''
+  return [
+    `${nameOf(results)}: safety: ${safety}${waived} in ${plural(total.driven, 'event')} of ${plural(total.runs, 'run')}${showOptionsSuffix(results)}`,
+    ...(safety === 'inconclusive'
+      ? [
+          '  The responses show too little. Report currentTerm, role, commitIndex and the log in "state".',
+        ]
+      : []),
+    ...showNames('not checked', total.uncheckedRules),
+    ...showSection(nameOf(results), deviationSection(results)),
+  ]
+}
 
 /** Formats the counts of accepted, rejected, ignored, and skipped inputs, and of empty runs. */
 const showEvents = ({ driven, refused, lost, leftOut, idle }: RunTotals): readonly string[] => [
@@ -72,33 +114,37 @@ const showDeclined = (declined: AdapterResults['declined']): readonly string[] =
     return `  ${'declined'.padEnd(15)} ${plural(runs, 'run')}: ${reason}`
   })
 
-const showTotal = (total: RunTotals): readonly string[] => [
-  ...showDeviations(total.differences, (kinds) => `pass --accept ${kinds.join(',')}`),
-  ...showEvents(total),
-  ...showCoverage(total.coverage),
-  ...showProperties(total),
-]
-
-/** Formats the verdict or first failure, followed by the totals and coverage of all runs. */
-export const showAdapterResults = (driven: AdapterResults): readonly string[] => {
-  const { total, declined, ended } = driven
+/** Formats the results or the first failure, followed by the totals and coverage of all runs. */
+export const showAdapterResults = (results: AdapterResults): readonly string[] => {
+  const { total, declined, ended } = results
   return [
-    ...(ended === undefined
-      ? [
-          `${nameOf(driven)}: conforms, ${plural(total.driven, 'event')} in ${plural(total.runs, 'run')}${showOptionsSuffix(driven)}`,
-        ]
-      : [...showFailure(ended), ...showLastExchange(ended)]),
+    ...(ended === undefined ? showSuccess(results) : showFailure(results, ended)),
     ...showDeclined(declined),
-    ...showTotal(total),
+    ...showEvents(total),
+    ...showCoverage(total.coverage),
   ]
 }
 
 /** Returns the results of `replay --adapter` as a JSON document for `--json`. */
-export const adapterResultsToJson = ({ total, declined, ended, ...rest }: AdapterResults) => ({
-  ...(ended === undefined
-    ? { verdict: 'conforms' }
-    : { run: ended.name, ...ended.ending, asked: ended.asked, answered: ended.answered }),
-  ...rest,
-  declined: declined.map(([run, why]) => ({ run, why })),
-  ...total,
-})
+export const adapterResultsToJson = (results: AdapterResults) => {
+  const { verdict, safety, implementation, options, total, declined, ended } = results
+  return {
+    ...{
+      verdict,
+      safety,
+      conformance: conformanceOf(results).conformance,
+      implementation,
+      options,
+    },
+    violations: ended?.report.safety.violations ?? [],
+    stop: ended?.report.conformance.stop,
+    failure: ended && {
+      run: ended.name,
+      ...ended.ending,
+      request: ended.request,
+      response: ended.response,
+    },
+    declined: declined.map(([run, why]) => ({ run, why })),
+    ...total,
+  }
+}

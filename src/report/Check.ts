@@ -1,69 +1,29 @@
-/** Formats the result of checking one trace as text and as JSON. */
-import { match } from 'ts-pattern'
-import type { CheckReport } from '../check/Checker.ts'
-import type { Verdict } from '../check/Verdict.ts'
-import type { CoverageReport } from '../check/observed/Coverage.ts'
-import type { Divergence, Reason } from '../check/reasons/Divergence.ts'
-import type { DeviationSummary, DeviationGroup } from '../check/deviations/TolerantChecker.ts'
+/** Formats the result of checking one run as text and as JSON. */
 import type { LineExplanation } from '../check/LineExplanation.ts'
-import type { Leadership } from '../check/Leadership.ts'
-import type { ExplainedHistory } from '../check/RecentHistory.ts'
-import { isAuxiliary } from '../check/state/Properties.ts'
-import { showDivergence, showExplanation, showReason } from './Divergence.ts'
+import type { CoverageReport } from '../check/observed/Coverage.ts'
+import type { CheckedRun } from '../check/runs/checkRun.ts'
+import { locate } from '../check/runs/perServerRun.ts'
+import { isWaived } from '../check/Verdict.ts'
+import { conformanceSection } from './Deviations.ts'
+import { showReason } from './Divergence.ts'
 import { count, plural } from './Format.ts'
-import { showFollowUp, type FollowUp } from './FollowUp.ts'
-import { summarizeDivergence } from './DivergenceSummary.ts'
+import { mostSeriousFirst, type ReportSection, showSection, VERDICTS } from './ReportSection.ts'
+import { safetySection, showLocation } from './Safety.ts'
 import { uncheckedAspects } from './UncheckedAspects.ts'
 
-/** A trace line that receives a message that is not sent until the later line `sentAt`. */
-export interface OutOfOrder {
-  readonly line: number
-  readonly sentAt: number
-}
-
-/** The result of checking one run. Every field except `recent` appears in the `--json` output. */
-export interface CheckedTrace {
+/** A trace that `--prefix` or `--cause` was asked to write. */
+export interface WrittenTrace {
   readonly file: string
-  readonly options: readonly string[]
-  /** True if the header omits `options`, so that they were inferred from the trace lines. */
-  readonly optionsShown?: boolean
-  readonly verdict: Verdict
-  readonly report: CheckReport
-  /** The deviations from the specification that the checker found and continued past. */
-  readonly differences?: DeviationSummary
-  /** Set if the trace conforms only after its lines are put in causal order. */
-  readonly outOfOrder?: OutOfOrder
-  /** The number of the final line, if it was incomplete and therefore ignored. */
-  readonly tornLine?: number
-  /** The server's ID if all checked lines come from a single server, and absent otherwise. */
-  readonly onlyServer?: string
-  /** The run's trace files, if each server wrote its own. */
-  readonly logs?: readonly string[]
-  /** The locations, as `file:line`, of incomplete final lines in the per-server files. */
-  readonly tornLogs?: readonly string[]
-  /** Output files and a command that reproduce the divergence. Set only if the run diverges. */
-  readonly followUp?: FollowUp
-  /** The duration of the check. Absent if it was not measured. */
-  readonly seconds?: number
-  /** The most recent steps, collected for the HTML report and the website. */
-  readonly recent?: ExplainedHistory
-  /** The checker's interpretation of the line selected by `--explain`. */
-  readonly taken?: LineExplanation
-  /** The cluster's leadership, collected for the `leader` command. */
-  readonly leadership?: Leadership
+  /** The number of events in the file, or 0 if the file was not written. */
+  readonly events: number
+  /** Describes the file's contents, or explains why the file was not written. */
+  readonly note: string
 }
 
-/**
- * Returns a hint to pass the other servers' files too, if all lines come from one server and that
- * server receives a message that no line sends.
- */
-const showMissingFilesHint = ({ onlyServer, verdict }: CheckedTrace): readonly string[] => {
-  const reasons = verdict.verdict === 'diverges' ? verdict.divergence.reasons : []
-  return onlyServer !== undefined && reasons.some(({ _tag }) => _tag === 'NeverSent')
-    ? [
-        `  This file has lines from ${onlyServer} only. If each server writes its own file, pass all of the files.`,
-      ]
-    : []
+/** A checked run, with the facts that only the command line knows. */
+export interface ReportedRun extends CheckedRun {
+  readonly seconds?: number
+  readonly written?: readonly WrittenTrace[]
 }
 
 /** Formats a titled row of names, each followed by its count. */
@@ -109,201 +69,104 @@ export const showCoverage = (coverage: CoverageReport): readonly string[] => {
 }
 
 /** Returns a suffix naming the Raft options that a verdict assumes, or '' if there are none. */
-export const showOptionsSuffix = ({ options }: Pick<CheckedTrace, 'options'>): string =>
+export const showOptionsSuffix = ({ options }: { readonly options: readonly string[] }): string =>
   options.length === 0
     ? ''
     : `, with the option${options.length > 1 ? 's' : ''} ${options.join(', ')}`
 
-const isPositive = ([, n]: readonly [string, number]): boolean => n > 0
+/** Returns the sections of a run's report, most serious first. Safety comes first in a tie. */
+export const sectionsOf = (checked: CheckedRun, verbose = false): readonly ReportSection[] => {
+  const safety = safetySection(checked, verbose)
+  if (checked.conformance === undefined) return [safety]
+  const conformance = conformanceSection(checked.conformance, {
+    strict: checked.policy.strict === true,
+    verbose,
+    isUnsafe: safety.verdict === 'failed',
+    locate: (at) => locate(checked.run, at),
+  })
+  // The first line of a report always shows a waived violation.
+  const hasWaiver = checked.safety.violations.some((each) => isWaived(each, checked.policy))
+  return hasWaiver ? [safety, conformance] : mostSeriousFirst([safety, conformance])
+}
 
-/** Formats how often each property was evaluated, and lists those that never were. */
-export const showProperties = ({
-  properties,
-}: Pick<CheckReport, 'properties'>): readonly string[] => {
-  const all = Object.entries(properties)
-  const never = all.filter((entry) => !isPositive(entry)).map(([name]) => name)
+/** Returns the location that precedes a section's headline. */
+export const locationOf = ({ run }: CheckedRun, { at }: ReportSection): string => {
+  if (at === undefined) return run.name
+  return run.group === undefined ? showLocation(at) : `${showLocation(at)}, group ${run.group}`
+}
+
+/** Formats the coverage and statistics of the conformance search, for `--verbose`. */
+const showStatistics = ({
+  header,
+  conformance,
+  messages,
+  safety,
+  seconds,
+}: ReportedRun): readonly string[] => {
+  if (conformance === undefined || messages === undefined) return []
+  const { options = [] } = header
+  const { order, bytes } = messages
+  const speed =
+    seconds === undefined ? '' : `; ${count(safety.events / Math.max(seconds, 0.001))} lines/s`
   return [
-    ...(never.length === all.length
+    ...showNames('options', options),
+    ...showCoverage(conformance.coverage),
+    ...uncheckedAspects(options, conformance.coverage).flatMap((aspect) =>
+      showNames('not checked', [aspect]),
+    ),
+    ...(order === undefined
       ? []
-      : [showCounts('evaluated', Object.fromEntries(all.filter(isPositive)))]),
-    ...showNames('not evaluated', never),
+      : showNames('message order', [
+          `${count(order.compared)} checked`,
+          `${count(order.notCompared)} not checked`,
+        ])),
+    `  ${plural(messages.count, 'message')} tracked, ${Math.round(bytes / Math.max(1, messages.count))} bytes each${speed}`,
   ]
 }
 
-/**
- * Formats each deviation with its line count and, if `showLocation` is given, its first location. A
- * deviation that is not accepted also gets a one-sentence description.
- */
-const showDeviationGroups = (
-  kinds: readonly DeviationGroup[],
-  showLocation?: (first: Divergence) => string,
-): readonly string[] => {
-  const width = Math.max(...kinds.map(({ kind }) => kind.length))
-  return kinds.flatMap(({ kind, lines, first, isAccepted }) => [
-    `      ${kind.padEnd(width)}  ${plural(lines, 'line')}${showLocation === undefined ? '' : `, first at ${showLocation(first)}`}`,
-    ...(isAccepted ? [] : [`        ${summarizeDivergence(first)}`]),
-  ])
-}
-
-/**
- * Formats the unaccepted deviations, the accepted deviations, and the safety rules that the
- * deviating lines satisfied. Returns no lines if there are no deviations.
- *
- * @param advice returns the instruction for accepting the named deviations
- */
-export const showDeviations = (
-  { kinds, promises }: DeviationSummary,
-  advice: (kinds: readonly string[]) => string,
-  showLocation?: (first: Divergence) => string,
-): readonly string[] => {
-  const accepted = kinds.filter(({ isAccepted }) => isAccepted)
-  const unaccepted = kinds.filter(({ isAccepted }) => !isAccepted)
-  const satisfied = Object.keys(promises)
+/** Formats the ways in which the input was adjusted, and the files that were written. */
+const showNotes = ({
+  run,
+  header,
+  conformance,
+  reorderedAt,
+  tornLines,
+  written = [],
+}: ReportedRun): readonly string[] => {
+  const before = conformance?.messagesBeforeTrace ?? 0
   return [
-    ...(unaccepted.length === 0
+    ...(run.header.options === undefined && header.options !== undefined
+      ? [
+          `The header lists no options, so they were inferred: "options":${JSON.stringify(header.options)}`,
+        ]
+      : []),
+    ...(reorderedAt === undefined
       ? []
       : [
-          satisfied.length === 0
-            ? '  Deviations from the paper (no safety rule could be confirmed on these lines):'
-            : '  Deviations from the paper that violate no safety rule:',
-          ...showDeviationGroups(unaccepted, showLocation),
-          '  See docs/Differences.md for the deviations that are known to be harmless.',
-          `  To accept ${unaccepted.length === 1 ? 'this deviation' : 'these deviations'}, ${advice(unaccepted.map(({ kind }) => kind))}`,
+          `Line ${reorderedAt.line} receives a message before it is sent, so the search reordered the lines of different servers.`,
         ]),
-    ...(accepted.length === 0
-      ? []
-      : ['  Accepted deviations from the paper:', ...showDeviationGroups(accepted, showLocation)]),
-    ...(kinds.length === 0 || satisfied.length === 0
-      ? []
-      : showNames('rules satisfied', satisfied)),
-  ]
-}
-
-const showReordering = ({ line, sentAt }: OutOfOrder): string =>
-  `  Line ${line} receives a message that is not sent until line ${sentAt}, so the lines were reordered across servers.`
-
-const showInferredOptions = ({ options, optionsShown = false }: CheckedTrace): readonly string[] =>
-  optionsShown && options.length > 0
-    ? [
-        `  The header lists no options, so they were inferred from the trace: "options":${JSON.stringify(options)}`,
-      ]
-    : []
-
-/**
- * Formats the part of the report after the verdict: hints, deviations, coverage, and statistics.
- */
-export const showReport = (trace: CheckedTrace): readonly string[] => {
-  const { report, logs, tornLine, tornLogs = [], seconds } = trace
-  const speed = report.events / Math.max(seconds ?? 0, 0.001)
-  return [
-    ...showMissingFilesHint(trace),
-    ...showInferredOptions(trace),
-    ...(trace.outOfOrder === undefined ? [] : [showReordering(trace.outOfOrder)]),
-    ...(trace.differences === undefined
-      ? []
-      : showDeviations(
-          trace.differences,
-          (kinds) => `add to the header: "accept":${JSON.stringify(kinds)}`,
-          ({ server, line }) => `line ${line}${logs === undefined ? '' : ` of ${server}'s file`}`,
-        )),
-    ...(logs === undefined ? [] : showNames('merged files', logs)),
-    ...showCoverage(report.coverage),
-    ...showProperties(report),
-    ...(trace.verdict.verdict === 'conforms'
-      ? uncheckedAspects(trace.options, report.coverage)
-      : []
-    ).flatMap((aspect) => showNames('not checked', [aspect])),
-    ...(report.unchecked === 0
+    ...(before === 0
       ? []
       : [
-          `  ${plural(report.unchecked, 'received message')} assumed to have been sent before the trace began`,
+          `Assumed to have been sent before the trace began: ${plural(before, 'received message')}`,
         ]),
-    ...tornLogs.map((place) => `  ${place} is incomplete and was ignored`),
-    ...(report.order === undefined
-      ? []
-      : [
-          `  message order   ${count(report.order.compared)} checked, ${count(report.order.notCompared)} not checked`,
-        ]),
-    ...(tornLine === undefined ? [] : [`  line ${tornLine} is incomplete and was ignored`]),
-    `  ${plural(report.messages.count, 'message')} tracked, ${Math.round(report.messages.bytes / Math.max(1, report.messages.count))} bytes each${seconds === undefined ? '' : `; ${count(Math.round(speed))} lines/s`}`,
-  ]
+    ...tornLines.map((at) => `${showLocation(at)} is incomplete and was ignored.`),
+    ...written.map(
+      ({ file, events, note }) =>
+        `${file}: ${events === 0 ? 'not written:' : `wrote ${plural(events, 'event')}`} ${note}`,
+    ),
+  ].map((line) => `  ${line}`)
 }
-
-const showFurthestAttempt = (
-  { file }: CheckedTrace,
-  nearest: Divergence | undefined,
-): readonly string[] =>
-  nearest === undefined
-    ? []
-    : [
-        '  The merge order that got furthest failed here:',
-        `${file}:${nearest.line}: ${showDivergence(nearest)}`,
-        ...showExplanation(nearest),
-      ]
-
-/**
- * Returns true if a server received a response that the trace does not show being sent. The safety
- * checks trust the votes and acknowledgments that a server receives, so they prove nothing in that
- * case.
- */
-const isUnsentResponse = (reason: Reason): boolean =>
-  reason._tag === 'NeverSent' &&
-  'type' in reason.message &&
-  reason.message.type.endsWith('Response')
-
-/**
- * Returns a headline suffix saying that no safety rule is violated, or '' if that is not
- * established. The claim requires that the entire trace was checked, at least one safety rule was
- * satisfied, no violation was accepted, and no server received a response that was never sent.
- */
-const showSafetySuffix = ({ differences }: CheckedTrace): string => {
-  if (differences === undefined || differences.ended !== undefined) return ''
-  const { kinds, promises } = differences
-  const isUnproven = kinds.some(
-    ({ first: { property, reasons } }) =>
-      (property && !isAuxiliary(property)) || reasons.some(isUnsentResponse),
-  )
-  return !isUnproven && Object.keys(promises).length > 0 ? '; no safety rule is violated' : ''
-}
-
-/**
- * Notes that checking stopped at an inconclusive line after the reported deviation. The deviation
- * is still certain, because it does not depend on later lines.
- */
-const showEarlyStop = ({ differences }: CheckedTrace, { line }: Divergence): readonly string[] => {
-  const { ended } = differences ?? {}
-  return ended === undefined || ended.line === line
-    ? []
-    : [
-        `  Checking stopped at line ${ended.line} (server ${ended.server}), so the rest of the trace is undecided.`,
-      ]
-}
-
-/** Formats a trace's verdict as a `file:line: verdict` headline followed by its explanation. */
-export const showVerdict = (trace: CheckedTrace): readonly string[] =>
-  match(trace.verdict)
-    .with({ verdict: 'conforms' }, () => [
-      `${trace.file}: conforms, ${plural(trace.report.events, 'event')}${showOptionsSuffix(trace)}`,
-    ])
-    .with({ verdict: 'diverges' }, ({ divergence }) => [
-      `${trace.file}:${divergence.line}: ${showDivergence(divergence)}${showSafetySuffix(trace)}`,
-      ...showEarlyStop(trace, divergence),
-      ...showExplanation(divergence),
-      ...showFollowUp(trace.followUp ?? {}),
-    ])
-    .with({ verdict: 'undecided' }, ({ line, limit, remedy, nearest }) => [
-      `${trace.file}:${line}: undecided: ${limit}`,
-      ...(remedy === undefined ? [] : [`  To get a verdict, ${remedy}.`]),
-      ...showFurthestAttempt(trace, nearest),
-    ])
-    .exhaustive()
 
 /** Formats the checker's interpretation of one trace line, for `--explain`. */
-const showLineExplanation = (file: string, taken: LineExplanation): readonly string[] => {
-  const { line, server, actions, states, kind, reasons, compared, changed } = taken
+export const showLineExplanation = (
+  file: string,
+  explanation: LineExplanation,
+): readonly string[] => {
+  const { line, server, actions, states, deviations, reasons, compared, changed } = explanation
   const by = actions.length === 0 ? 'no action of the specification' : actions.join(', ')
   return [
-    `${file}:${line}: matches ${by} on server ${server}${kind === undefined ? '' : `; it differs in ${kind}`}`,
+    `${file}:${line}: matches ${by} on server ${server}${deviations.length === 0 ? '' : `, except for ${deviations.join(', ')}`}`,
     ...(states > 1
       ? [`  ${server} has ${plural(states, 'possible state')} after this line; the first is shown`]
       : []),
@@ -313,25 +176,56 @@ const showLineExplanation = (file: string, taken: LineExplanation): readonly str
   ]
 }
 
-/** Returns the lines of the full report that `check` prints for one run. */
-export const showCheckedTrace = (trace: CheckedTrace): readonly string[] => [
-  ...(trace.taken === undefined ? [] : showLineExplanation(trace.file, trace.taken)),
-  ...showVerdict(trace),
-  ...showReport(trace),
+/** Returns the report for one run. Without `verbose`, it fits on one screen. */
+export const showCheckedRun = (checked: ReportedRun, verbose = false): readonly string[] => [
+  ...sectionsOf(checked, verbose).flatMap((section) =>
+    showSection(locationOf(checked, section), section),
+  ),
+  ...showNotes(checked),
+  ...(verbose ? showStatistics(checked) : []),
 ]
 
-/** Returns the result for one run as a JSON document for `--json`. */
-export const checkedTraceToJson = ({
-  file,
-  options,
-  verdict,
-  report,
-  recent: _,
-  ...rest
-}: CheckedTrace) => ({
-  file,
-  ...verdict,
-  options,
-  ...report,
-  ...rest,
-})
+/** Counts verdicts, as in `1 failed, 2 passed`. */
+export const showVerdictCounts = (verdicts: readonly (typeof VERDICTS)[number][]): string =>
+  VERDICTS.flatMap((verdict) => {
+    const { length } = verdicts.filter((each) => each === verdict)
+    return length === 0 ? [] : [`${count(length)} ${verdict}`]
+  }).join(', ')
+
+/** Returns the result for one run as a JSON document for `--json` (docs/ContinuousIntegration.md). */
+export const checkedRunToJson = (checked: ReportedRun) => {
+  const {
+    run,
+    header,
+    policy,
+    verdict,
+    conformance,
+    messages,
+    explanation,
+    reorderedAt,
+    tornLines,
+    written,
+    seconds,
+  } = checked
+  const { safety, violations, ...monitored } = checked.safety
+  return {
+    file: run.name,
+    verdict,
+    safety,
+    conformance: conformance?.conformance,
+    violations: violations.map((violation) => ({
+      ...violation,
+      waived: isWaived(violation, policy),
+    })),
+    ...monitored,
+    ...conformance,
+    deviations: conformance?.deviations.map((each) => ({
+      ...each,
+      first: { ...each.first, ...locate(run, each.first) },
+    })),
+    stop: conformance?.stop && { ...conformance.stop, ...locate(run, conformance.stop) },
+    files: run.files.map(({ source }) => source.file),
+    options: header.options ?? [],
+    ...{ group: run.group, messages, explanation, reorderedAt, tornLines, written, seconds },
+  }
+}

@@ -1,7 +1,7 @@
 /** Formats the explanation of why a trace line does not conform to the specification. */
 import { match } from 'ts-pattern'
-import { isAuxiliary, type PropertyViolation } from '../check/state/Properties.ts'
-import type { FieldDifference } from '../check/observed/Observation.ts'
+import { actionOf } from '../check/deviations/DeviationNames.ts'
+import { type FieldDifference, LOG_FIELDS } from '../check/observed/Observation.ts'
 import type {
   Divergence,
   RenderedConjunct,
@@ -11,8 +11,8 @@ import type {
 import { sectionOf } from '../mapping/sections.ts'
 import { showSpan } from '../tla/Embedding.ts'
 import { isAlwaysShown } from './alwaysShown.ts'
-import { count, plural } from './Format.ts'
-import { showFigure2Rule } from './DivergenceSummary.ts'
+import { abbreviate, count, plural } from './Format.ts'
+import { describeDeviation, showFigure2Rule } from './DivergenceSummary.ts'
 
 /** Formats the expected and observed values of one field as an indented line. */
 export const showDifference = ({ field, expected, observed }: FieldDifference): string =>
@@ -96,69 +96,20 @@ export const showReason = (reason: Reason): readonly string[] =>
     ])
     .exhaustive()
 
-/** Returns the headline for a divergence, such as `breaks OneVote at event 4, on server s2`. */
-export const showDivergence = ({ property, event, server }: Divergence): string => {
-  const differs =
-    property === undefined ? 'differs from the paper' : `differs in ${property.property}`
-  const verdict =
-    property === undefined || isAuxiliary(property) ? differs : `breaks ${property.property}`
-  return `${verdict} ${event === 0 ? 'in the initial state' : `at event ${count(event)}`}, on server ${server}`
-}
-
-/** Formats a violation as a sentence, citing the earlier trace line involved, if any. */
-export const showViolation = ({ because, earlier }: PropertyViolation): string =>
-  `  ${because}${earlier === undefined ? '' : ` (see line ${earlier.line}, server ${earlier.server})`}.`
-
 /**
- * Suggests how to log terms for implementations whose terms are (number, server ID) pairs. In those
- * implementations, a server with a higher ID can become leader with the same term number, which
- * looks like a violation of Election Safety.
+ * Suggests declaring initial logs if a server's first step shows entries. Logs start empty in the
+ * paper, but many implementations bootstrap them with a configuration entry.
  */
-const showCompositeTermHint = ({ server, property }: Divergence): readonly string[] => {
-  const earlier = property?.property === 'ElectionSafety' ? property.earlier?.server : undefined
-  const isLater =
-    earlier !== undefined && earlier.localeCompare(server, undefined, { numeric: true }) < 0
-  return isLater
+const showInitialLogHint = (
+  { server, asAtStart }: Divergence,
+  reason: Reason,
+): readonly string[] => {
+  const showsEntries = ({ field, expected, direction }: FieldDifference): boolean =>
+    LOG_FIELDS.includes(field) && ['0', '<<>>'].includes(expected) && direction !== 'different'
+  const isFirstStep = ['log', 'currentTerm'].every((name) => asAtStart.includes(name))
+  return isFirstStep && 'differences' in reason && reason.differences.some(showsEntries)
     ? [
-        "  If your implementation's terms are (number, server ID) pairs, log each term as one integer:",
-        '  number * (count of servers) + (position of the server in ID order).',
-      ]
-    : []
-}
-
-/**
- * Suggests how to log a witness, which receives placeholders instead of commands. The checker
- * cannot distinguish a placeholder from a corrupted command.
- */
-const showWitnessHint = ({ server, property, reasons }: Divergence): readonly string[] =>
-  property?.property === 'LogMatching' &&
-  reasons.some(
-    (reason) => reason._tag === 'NeverSent' && reason.differences?.[0]?.field === 'entries',
-  )
-    ? [
-        `  If ${server} is a witness that receives entries without their commands, omit "value" from those entries.`,
-      ]
-    : []
-
-/**
- * Suggests declaring initial logs if a line shows entries in a log that should still be empty. Logs
- * start empty in the paper, but many implementations bootstrap them with a configuration entry.
- */
-const showInitialLogHint = ({
-  server,
-  asAtStart,
-  reasons,
-  property,
-}: Divergence): readonly string[] => {
-  const isUnexpected = ({ field, expected }: FieldDifference): boolean =>
-    ['lastLogIndex', 'logLength', 'prevLogIndex'].includes(field) && expected === '0'
-  const showsEntries =
-    property?.property === 'AsksTruly' ||
-    reasons.some((reason) => 'differences' in reason && reason.differences.some(isUnexpected))
-  return showsEntries && asAtStart.includes('log')
-    ? [
-        `  If ${server} starts with an entry in its log, declare each server's initial log in the header:`,
-        `      "initial":{"${server}":{"currentTerm":0,"log":[{"term":0}]}}`,
+        `If ${server} starts with entries in its log, declare them in the header: "initial":{"${server}":{"currentTerm":0,"log":[{"term":0}]}}`,
       ]
     : []
 }
@@ -167,13 +118,15 @@ const showInitialLogHint = ({
  * Returns a hint that the sender's trace line may be missing, if a message was received although
  * the trace shows no similar message being sent.
  */
-const showMissingSendHint = ({ reasons }: Divergence): readonly string[] =>
-  reasons.some((reason) => reason._tag === 'NeverSent' && (reason.differences ?? []).length === 0)
-    ? ["  If the message was sent, the sender's trace line may be missing or logged too late."]
+const showMissingSendHint = (reason: Reason): readonly string[] =>
+  reason._tag === 'NeverSent' && (reason.differences ?? []).length === 0
+    ? [
+        "If the message was sent, the sender's line is missing. If each server writes its own file, pass all of the files.",
+      ]
     : []
 
 /**
- * Formats the server's state before the divergent line. Variables that still have their initial
+ * Formats the server's state before the deviating line. Variables that still have their initial
  * values are only counted, except for the few that are always shown.
  */
 const showState = ({ server, before, fitting, asAtStart }: Divergence): readonly string[] => {
@@ -191,17 +144,60 @@ const showState = ({ server, before, fitting, asAtStart }: Divergence): readonly
   ]
 }
 
-/**
- * Formats the details of a divergence: the violated property or Figure 2 rule, hints about common
- * logging mistakes, the reasons why no action matches, and the server's prior state.
- */
-export const showExplanation = (divergence: Divergence): readonly string[] => [
-  ...(divergence.property === undefined ? [] : [showViolation(divergence.property)]),
-  ...showFigure2Rule(divergence).map((rule) => `  ${rule}`),
-  ...showCompositeTermHint(divergence),
-  ...showWitnessHint(divergence),
-  ...showInitialLogHint(divergence),
-  ...divergence.reasons.flatMap(showReason),
-  ...showMissingSendHint(divergence),
-  ...showState(divergence),
+/** For each state variable, the internal actions that could have given it the logged value. */
+const CHANGED_BY: Readonly<Partial<Record<string, readonly string[]>>> = {
+  role: ['BecomeLeader', 'BecomeCandidate'],
+  commitIndex: ['AdvanceCommitIndex'],
+  lastApplied: ['ApplyEntry'],
+}
+
+/** Returns the false conjunct that prevents the logged step, if there is one. */
+export const falseConjunctOf = (
+  { reasons }: Divergence,
+  reason: Reason,
+): RenderedConjunct | undefined => {
+  if (reason._tag === 'NotEnabled') return reason.conjuncts[0]
+  if (reason._tag === 'SendsOther') return reason.because[0]
+  if (reason._tag !== 'OtherState') return undefined
+  const needed = reason.differences.flatMap(({ field }) => CHANGED_BY[field] ?? [])
+  const disabled = reasons.filter((each) => each._tag === 'NotEnabled')
+  return disabled.find(({ action }) => needed.includes(actionOf(action)))?.conjuncts[0]
+}
+
+/** Without `--verbose`, a report shows only this many values of a false conjunct. */
+const MAX_VALUES = 4
+
+const showShortConjunct = ({ text, span, values, error }: RenderedConjunct): readonly string[] => [
+  `${showSpan(span)}: ${abbreviate(text.replaceAll(/\s+/g, ' '), 120)} ${showConjunctResult(error)}${sectionOf(span.file)}`,
+  ...values
+    .slice(0, MAX_VALUES)
+    .map(({ text: name, shown }) => abbreviate(`  ${name} = ${shown}`, 120)),
 ]
+
+/**
+ * Formats an unexplained deviation: one sentence, the rule of Figure 2, the false conjunct, and
+ * hints about common logging mistakes. With `verbose`, formats every failed attempt and the server's
+ * state instead of the single conjunct.
+ *
+ * @param name selects one of the line's deviations. The default is the first.
+ */
+export const showDivergence = (
+  divergence: Divergence,
+  verbose: boolean,
+  name?: string,
+): readonly string[] => {
+  const { server, unexplained, reasons } = divergence
+  const { reason } = unexplained.find((each) => each.name === name) ?? unexplained[0] ?? {}
+  if (reason === undefined) return []
+  const conjunct = falseConjunctOf(divergence, reason)
+  const details = verbose
+    ? [...reasons.flatMap(showReason), ...showState(divergence)].map((line) => line.slice(2))
+    : conjunct && showShortConjunct(conjunct)
+  return [
+    describeDeviation(server, reason),
+    ...showFigure2Rule(reason),
+    ...(details ?? []),
+    ...showInitialLogHint(divergence, reason),
+    ...showMissingSendHint(reason),
+  ]
+}

@@ -1,14 +1,15 @@
 /**
- * Describes a divergence in plain English, for readers who know the Raft paper but not TLA+. The
+ * Describes a deviation in plain English, for readers who know the Raft paper but not TLA+. The
  * description names the relevant rule of Figure 2 or summarizes the offending step.
  */
 import { match } from 'ts-pattern'
-import { actionOf, mainDifference, mainReason, typeOf } from '../check/deviations/DeviationNames.ts'
+import { actionOf, mainAction, typeOf } from '../check/deviations/DeviationNames.ts'
 import type { FieldDifference } from '../check/observed/Observation.ts'
-import type { Divergence, Reason } from '../check/reasons/Divergence.ts'
+import type { Reason } from '../check/reasons/Divergence.ts'
 import { type ActionName, actions } from '../raft/Actions.ts'
 import type { ObservedState } from '../trace/Observed.ts'
 import type { MessageType } from '../trace/Variables.ts'
+import { abbreviate } from './Format.ts'
 
 type Sentences<Name extends string> = Readonly<Partial<Record<Name, string>>>
 
@@ -82,69 +83,74 @@ const ruleOf = (reason: Reason): string | undefined => {
   return rule !== undefined && reason.actions.includes('Restart') ? RESTART_RULE : rule
 }
 
-/**
- * Returns one line stating the Figure 2 rule that a trace line contradicts. Returns no lines if no
- * rule applies or if the divergence violates a property, which has its own description.
- */
-export const showFigure2Rule = ({ reasons, property }: Divergence): readonly string[] => {
-  const reason = property === undefined ? mainReason(reasons) : undefined
-  const rule = reason && ruleOf(reason)
+/** Returns one line stating the Figure 2 rule that a deviation contradicts, or none. */
+export const showFigure2Rule = (reason: Reason): readonly string[] => {
+  const rule = ruleOf(reason)
   return rule === undefined ? [] : [`Figure 2: ${rule}.`]
 }
 
-/** If the expected and observed values together are longer than this, the summary omits them. */
-const MAX_VALUE_CHARS = 30
+const MAX_VALUE_CHARS = 60
+const MAX_FIELDS = 3
 
-const describeField = ({ field, expected, observed }: FieldDifference): string =>
-  expected.length + observed.length > MAX_VALUE_CHARS
-    ? `has an unexpected value for ${field}`
-    : `has ${field} = ${observed}, expected ${expected}`
+const describeFields = (differences: readonly FieldDifference[]): string =>
+  differences
+    .slice(0, MAX_FIELDS)
+    .map(
+      ({ field, expected, observed }) =>
+        `${field} = ${abbreviate(observed, MAX_VALUE_CHARS)} (expected ${abbreviate(expected, MAX_VALUE_CHARS)})`,
+    )
+    .join(' and ')
 
+const withArticle = (type: string): string => `${/^[AI]/.test(type) ? 'an' : 'a'} ${type}`
+
+/** Returns the predicate of a sentence whose subject is the deviating server. */
 const describeReason = (reason: Reason): string =>
   match(reason)
-    .with({ _tag: 'NotEnabled' }, ({ action, conjuncts: [first] }) => {
-      const condition = first?.text.replaceAll(/\s+/g, ' ') ?? 'its precondition'
-      return `${actionOf(action)} occurred although ${condition} is false`
+    .with({ _tag: 'NotEnabled' }, ({ action }) => `took ${actionOf(action)}, which is not enabled`)
+    .with({ _tag: 'NotAllowed' }, ({ action, under, unless }) =>
+      under.length === 0
+        ? `took ${action}, which cannot occur with the option ${unless ?? ''}`
+        : `took ${action}, but "options" in the header does not list ${under.join(' or ')}`,
+    )
+    .with({ _tag: 'OtherState' }, ({ actions: taken, differences }) => {
+      const action = mainAction(taken)
+      if (differences.length === 0) return 'took a step that matches no sequence of actions'
+      return `has ${describeFields(differences)}${action === undefined ? '' : ` after ${action}`}`
     })
-    .with(
-      { _tag: 'NotAllowed' },
-      ({ action }) => `${action} occurred although the trace's options do not allow it`,
+    .with({ _tag: 'SendsOther' }, ({ action, type, differences }) =>
+      differences.length === 0
+        ? `did not send the ${type} that ${action} sends`
+        : `sent ${withArticle(type)} with ${describeFields(differences)}`,
     )
-    .with({ _tag: 'OtherState' }, ({ differences: [first] }) =>
-      first === undefined
-        ? 'the server is in an unexpected state'
-        : `the server ${describeField(first)}`,
-    )
-    .with({ _tag: 'SendsOther' }, ({ type, differences }) => {
-      const first = mainDifference(differences)
-      return first ? `the ${type} ${describeField(first)}` : `the expected ${type} was not sent`
+    .with({ _tag: 'NeverSent' }, ({ message, differences = [] }) => {
+      const received = `received ${withArticle(typeOf(message))}`
+      const sender = message.source ?? 'any server'
+      return differences.length === 0
+        ? `${received} that no earlier line of ${sender} can have sent`
+        : `${received} from ${sender} with ${describeFields(differences)}`
     })
-    .with(
-      { _tag: 'NeverSent' },
-      ({ message, differences = [] }) =>
-        `the ${typeOf(message)} ${differences[0] ? describeField(differences[0]) : 'was received, but no matching send was found'}`,
-    )
     .with(
       { _tag: 'SendsMore' },
-      ({ observed: [first = {}] }) => `the server sent an unexpected ${typeOf(first)}`,
+      ({ observed: [first] }) => `sent ${withArticle(typeOf(first))} that no enabled action sends`,
     )
-    .with({ _tag: 'Overtaken' }, () => 'a message was received out of order')
     .with(
-      { _tag: 'NotAddressed' },
-      () => 'the server received a message addressed to a different server',
+      { _tag: 'Overtaken' },
+      ({ message }) =>
+        `received ${withArticle(typeOf(message))} out of order, but the header declares an ordered network`,
     )
-    .with({ _tag: 'NotHandled' }, () => 'the logged action does not handle the received message')
+    .with({ _tag: 'NotAddressed' }, () => 'received a message that is addressed to another server')
+    .with(
+      { _tag: 'NotHandled' },
+      ({ actions: named, message }) =>
+        `took ${named.join(', ')}, which does not handle ${withArticle(typeOf(message))}`,
+    )
     .with(
       { _tag: 'Circle' },
-      () => 'servers received messages from each other before those messages were sent',
+      ({ waits }) =>
+        `and its peers each received a message before it was sent (${waits.map(({ server, line }) => `line ${line} of ${server}`).join(', ')})`,
     )
     .exhaustive()
 
-/** Summarizes a divergence in one sentence, without a final period. */
-export const summarizeDivergence = ({ reasons, property }: Divergence): string => {
-  const reason = mainReason(reasons)
-  return (
-    property?.because ??
-    (reason === undefined ? 'the line does not match the specification' : describeReason(reason))
-  )
-}
+/** Describes an unexplained deviation in one sentence, with its observed and expected values. */
+export const describeDeviation = (server: string, reason: Reason): string =>
+  `${server} ${describeReason(reason)}.`

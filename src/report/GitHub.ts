@@ -1,6 +1,8 @@
 /** Formats the results of `check` as GitHub Actions annotations and a Markdown job summary. */
 import { count, plural } from './Format.ts'
-import type { TraceOutcome } from './TraceOutcome.ts'
+import { showVerdictCounts } from './Check.ts'
+import { mostSeriousFirst } from './ReportSection.ts'
+import { showPlace, type TraceOutcome } from './TraceOutcome.ts'
 import { sanitizeLine } from './Sanitize.ts'
 
 /**
@@ -27,19 +29,19 @@ const escapeProperty = (text: string): string =>
 
 /**
  * Returns the workflow command that annotates a trace, including a trailing newline. The annotation
- * is a warning for an inconclusive trace and an error otherwise. Returns '' if the trace conforms.
+ * is a warning for an inconclusive trace and an error otherwise. Returns '' if the trace passed.
  *
  * @param path the trace's path in the repository, or undefined for standard input
  */
 export const annotationOf = (outcome: TraceOutcome, path: string | undefined): string => {
   const { verdict, line, text } = outcome
-  if (verdict === 'conforms') return ''
+  if (verdict === 'passed') return ''
   const properties = [
     ...(path === undefined ? [] : [`file=${escapeProperty(path)}`]),
     ...(path === undefined || line === undefined ? [] : [`line=${line}`]),
     `title=${escapeProperty(`raft-conformance: ${verdict}`)}`,
   ]
-  const level = verdict === 'undecided' ? 'warning' : 'error'
+  const level = verdict === 'inconclusive' ? 'warning' : 'error'
   return `::${level} ${properties.join(',')}::${escapeData(truncate(text, ANNOTATION_LIMITS))}\n`
 }
 
@@ -54,32 +56,19 @@ const fenced = (text: string): string => {
   return `${fence}text\n${text}\n${fence}`
 }
 
-const showLocation = ({ file, line }: TraceOutcome): string =>
-  line === undefined ? file : `${file}:${line}`
-
-const VERDICTS = ['diverges', 'unusable', 'undecided', 'conforms'] as const
-
 const row = (outcome: TraceOutcome): string =>
-  `| ${escapeMarkdown(showLocation(outcome))} | ${escapeMarkdown(truncate([outcome.headline], { lines: 1, width: 200 }))} | ${count(outcome.events)} |`
+  `| ${escapeMarkdown(showPlace(outcome))} | ${escapeMarkdown(truncate([outcome.headline], { lines: 1, width: 200 }))} | ${count(outcome.events)} |`
 
 /**
  * Returns a Markdown job summary: a table with one row per trace, failures first, followed by the
- * explanations for traces that do not conform.
+ * explanations for traces that did not pass.
  */
 export const summaryOf = (outcomes: readonly TraceOutcome[]): string => {
-  const sorted = VERDICTS.flatMap((verdict) =>
-    outcomes.filter((outcome) => outcome.verdict === verdict),
-  )
-  const totals = VERDICTS.flatMap((verdict) => {
-    const n = sorted.filter((outcome) => outcome.verdict === verdict).length
-    return n === 0 ? [] : [`${count(n)} ${verdict}`]
-  })
-  const explained = sorted
-    .filter(({ verdict }) => verdict !== 'conforms')
-    .slice(0, MAX_EXPLANATIONS)
+  const sorted = mostSeriousFirst(outcomes)
+  const explained = sorted.filter(({ verdict }) => verdict !== 'passed').slice(0, MAX_EXPLANATIONS)
   const omitted = sorted.length - MAX_ROWS
   return [
-    `### Raft traces: ${totals.join(', ')}`,
+    `### Raft traces: ${showVerdictCounts(sorted.map(({ verdict }) => verdict))}`,
     '',
     '| trace | verdict | events |',
     '|---|---|---:|',
@@ -87,7 +76,7 @@ export const summaryOf = (outcomes: readonly TraceOutcome[]): string => {
     ...(omitted > 0 ? ['', `and ${plural(omitted, 'more trace')}`] : []),
     ...explained.flatMap((outcome) => [
       '',
-      `#### ${escapeMarkdown(showLocation(outcome))}`,
+      `#### ${escapeMarkdown(showPlace(outcome))}`,
       '',
       fenced(truncate(outcome.text, EXPLANATION_LIMITS)),
     ]),

@@ -2,7 +2,7 @@
 import type { Leadership, VoteDenialReason, ElectionStatus } from '../check/Leadership.ts'
 import type { ServerId } from '../raft/Server.ts'
 import type { RoleTag } from '../trace/Variables.ts'
-import type { CheckedTrace } from './Check.ts'
+import type { CheckedRun } from '../check/runs/checkRun.ts'
 import { count } from './Format.ts'
 
 const ROLE_PHRASES: Readonly<Record<RoleTag, string>> = {
@@ -148,26 +148,24 @@ const showUnloggedSends = ({ silentAboutSends: silent }: Leadership): readonly s
  * lines if the trace's leadership was not collected.
  */
 export const showLeadership = ({
-  file,
-  logs,
+  run,
   leadership,
   verdict,
-  differences,
-}: CheckedTrace): readonly string[] => {
+  conformance,
+}: CheckedRun): readonly string[] => {
   if (leadership === undefined) return []
+  const stop = conformance?.stop
   return [
-    `${logs === undefined ? `${file}:${leadership.line}` : logs.join(', ')}: ${differences?.ended === undefined ? '' : 'the leader at the end of the trace is unknown; at the last line checked, '}${headline(leadership)}`,
+    `${run.files.length === 1 ? `${run.name}:${leadership.line}` : run.name}: ${stop === undefined ? '' : 'the leader at the end of the trace is unknown; at the last line checked, '}${headline(leadership)}`,
     ...leadership.servers.flatMap((status) => showStatus(status, leadership)),
     ...showUnloggedSends(leadership),
-    ...(differences?.ended === undefined
+    ...(stop === undefined
       ? []
       : [
-          `  Checking stopped at line ${differences.ended.line} (server ${differences.ended.server}), so later lines were not analyzed.`,
+          `  Checking stopped at line ${stop.line} (server ${stop.server}), so later lines were not analyzed.`,
         ]),
-    ...(verdict.verdict !== 'diverges'
-      ? []
-      : [
-          '  The trace does not conform to the specification. Run "raft-conformance check" for details.',
-        ]),
+    ...(verdict === 'failed'
+      ? ['  The trace fails "raft-conformance check". Run that command for details.']
+      : []),
   ]
 }

@@ -9,9 +9,9 @@ import { count, plural } from './Format.ts'
  */
 export type ModelTraceResult = { readonly file: string; readonly module: string } & (
   | { readonly verdict: 'conforms'; readonly events: number }
-  | { readonly verdict: 'undecided'; readonly line: number; readonly states: number }
+  | { readonly verdict: 'inconclusive'; readonly line: number; readonly states: number }
   | {
-      readonly verdict: 'diverges'
+      readonly verdict: 'deviates'
       readonly line: number
       readonly step: string
       readonly departure: StepFailure
@@ -34,17 +34,17 @@ const showStepFailure = (step: string, departure: StepFailure): readonly string[
     ])
     .exhaustive()
 
-/** Formats the verdict and, for a divergence, the reason why the model does not allow the step. */
+/** Formats the verdict and, for a deviation, the reason why the model does not allow the step. */
 export const showModelTraceResult = (result: ModelTraceResult): readonly string[] =>
   match(result)
     .with({ verdict: 'conforms' }, ({ file, module, events }) => [
       `${file}: conforms to ${module}, ${plural(events, 'event')}`,
     ])
-    .with({ verdict: 'undecided' }, ({ file, line, states }) => [
-      `${file}:${line}: undecided: ${count(states)} states match this line; log more variables, or raise --states`,
+    .with({ verdict: 'inconclusive' }, ({ file, line, states }) => [
+      `${file}:${line}: inconclusive: ${count(states)} states match this line; log more variables, or raise --states`,
     ])
-    .with({ verdict: 'diverges' }, ({ file, module, line, step, departure }) => [
-      `${file}:${line}: diverges from ${module}`,
+    .with({ verdict: 'deviates' }, ({ file, module, line, step, departure }) => [
+      `${file}:${line}: deviates from ${module}`,
       ...showStepFailure(step, departure).map((text) => `  ${text}`),
     ])
     .exhaustive()

@@ -1,89 +1,155 @@
-/** Formats the results of the safety monitor. */
+/** Formats the safety result of a run. */
+import type { CheckedRun } from '../check/runs/checkRun.ts'
+import { isWaived } from '../check/Verdict.ts'
 import type { TraceLocation } from '../safety/Findings.ts'
-import type { MonitoredRun } from '../safety/monitorRun.ts'
-import { SAFETY_RULE_NAMES, SAFETY_RULES, type SafetyRule } from '../safety/Rules.ts'
+import { SAFETY_RULE_NAMES, SAFETY_RULES } from '../safety/Rules.ts'
 import type { SafetyResult, SafetyViolation, TraceAssumption } from '../safety/SafetyResult.ts'
-import { plural } from './Format.ts'
+import { namesOf, type TraceLine } from '../trace/RaftTrace.ts'
+import { abbreviate, plural } from './Format.ts'
+import type { ReportSection } from './ReportSection.ts'
 
 const ASSUMPTIONS: Readonly<Record<TraceAssumption, string>> = {
-  'no-lost-lines': 'no lines are missing (see "mayLoseLines")',
-  changes: 'every change of a logged variable is logged (see "complete")',
-  steps: 'every server is logged to the end of the run (see "complete")',
-  received: 'every received response is logged (see "complete")',
-  causal: 'a message is logged as sent before it is logged as received (see "order")',
-  'real-time': 'the lines are in real-time order (see "order")',
-  fixed: 'the voters do not change until a line shows it (see "membership")',
-  'on-append': 'a configuration takes effect when it is appended (see "membership")',
+  'no-lost-lines': 'no lines are missing ("mayLoseLines")',
+  changes: 'every change of a logged variable is logged ("complete")',
+  steps: 'every server is logged to the end of the run ("complete")',
+  received: 'every received response is logged ("complete")',
+  causal: 'every send is logged before its receive ("order")',
+  'real-time': 'the lines are in real-time order ("order")',
+  fixed: 'the voters do not change until a line shows it ("membership")',
+  'on-append': 'a configuration takes effect when it is appended ("membership")',
 }
 
-const MEANINGS: Readonly<Record<SafetyViolation['kind'], string>> = {
-  property: 'This violates a safety property of Raft.',
-  precaution:
-    'This violates a rule that protects committed data, even if none was lost in this run.',
+const CONSEQUENCES: Readonly<Record<SafetyViolation['kind'], string>> = {
+  property: 'This is a safety property of Raft, so damage has been done.',
+  precaution: 'This rule prevents data loss. The run violates it even if nothing was lost.',
 }
 
-const showLocation = ({ file, line }: TraceLocation): string => `${file}:${line}`
+export const showLocation = ({ file, line }: TraceLocation): string => `${file}:${line}`
 
-const headline = (name: string, { rule, witness }: SafetyViolation): string => {
-  const at = witness.at(-1)
-  return `${at === undefined ? name : showLocation(at)}: violates ${rule}`
+/** The state fields that a witness line shows, if it logs them. */
+const SHOWN_FIELDS = [
+  ...['role', 'currentTerm', 'votedFor', 'lastLogIndex', 'lastLogTerm'],
+  ...['durableIndex', 'commitIndex', 'lastApplied'],
+] as const
+
+/** Summarizes a trace line, as in `s1 Timeout: role=Candidate currentTerm=2`. */
+const showLine = (line: TraceLine): string => {
+  const { server, message = {}, state = {} } = line
+  const step = namesOf(line)[0] ?? ('type' in message ? `receives ${message.type}` : undefined)
+  const from = message.source && `from ${message.source}`
+  const { logTail, log } = state
+  const terms = (logTail?.entries ?? log ?? []).map(({ term }) => term ?? '?')
+  const fields = [
+    ...SHOWN_FIELDS.flatMap((name) => (name in state ? [`${name}=${String(state[name])}`] : [])),
+    ...(terms.length === 0
+      ? []
+      : [`terms${logTail ? ` from index ${logTail.from}` : ''}=[${terms.join()}]`]),
+  ]
+  const subject = [server, step, from].filter((part) => part !== undefined).join(' ')
+  return abbreviate(fields.length === 0 ? subject : `${subject}: ${fields.join(' ')}`, 160)
 }
 
-/** Shows the most serious violation in full, and each other violated rule on one line. */
-const showViolations = (
-  name: string,
-  inGroup: string,
-  first: SafetyViolation,
-  others: readonly SafetyViolation[],
-): readonly string[] => [
-  headline(name, first) + inGroup,
-  `  ${first.message}`,
-  `  ${MEANINGS[first.kind]}`,
-  `  Evidence: ${first.witness.map(showLocation).join(', ')}`,
-  ...(first.assumptions.length === 0
-    ? []
-    : [
-        '  The evidence may rely on these assumptions. If one is false, correct the header:',
-        ...first.assumptions.map((assumption) => `    ${ASSUMPTIONS[assumption]}`),
-      ]),
-  ...others.map((other) => `${headline(name, other)}${inGroup}: ${other.message}`),
-]
+/** Without `--verbose`, a report shows only this many witness lines, the last ones. */
+const MAX_WITNESS_LINES = 5
 
-const showNeeds = (rule: SafetyRule): string => `${rule}: log ${SAFETY_RULES[rule].needs}`
-
-/** Lists every rule that was not fully checked, with the fields to log where they are missing. */
-const showCoverage = ({ rules }: SafetyResult): readonly string[] => {
-  const unchecked = SAFETY_RULE_NAMES.filter((rule) => rules[rule].status !== 'checked')
-  const unsettled = unchecked.filter((rule) => rules[rule].unknown > 0)
-  const unseen = unchecked.filter((rule) => rules[rule].unknown === 0)
+const showWitness = (
+  { run, witness }: SafetyOfRun,
+  { witness: places }: SafetyViolation,
+  verbose: boolean,
+) => {
+  const shown = verbose ? places : places.slice(-MAX_WITNESS_LINES)
   return [
-    `  Checked ${SAFETY_RULE_NAMES.length - unchecked.length} of ${SAFETY_RULE_NAMES.length} rules.`,
-    ...(unsettled.length > 0 ? ['  The trace shows too little to check these rules fully:'] : []),
-    ...unsettled.map((rule) => `    ${showNeeds(rule)}`),
-    ...(unseen.length > 0
-      ? [`  Not checked, because no logged step exercises them: ${unseen.join(', ')}`]
-      : []),
+    shown.length === places.length
+      ? 'Evidence:'
+      : `Evidence (the last ${shown.length} of ${places.length} lines):`,
+    ...shown
+      .toSorted((a, b) => a.file.localeCompare(b.file) || a.line - b.line)
+      .map((at) => {
+        const found = witness.find(({ file, line }) => file === at.file && line === at.line)
+        const content =
+          at.line === 1 ? 'the initial state in the header' : found && showLine(found.content)
+        const place =
+          run !== undefined && run.files.length > 1 ? showLocation(at) : `line ${at.line}`
+        return content === undefined ? `  ${place}` : `  ${place}: ${content}`
+      }),
   ]
 }
 
-const showResult = (name: string, result: MonitoredRun['results'][number]): readonly string[] => {
-  const { safety, events, group, outOfOrderAt } = result
-  const inGroup = group === undefined ? '' : ` in group ${group}`
-  const [first, ...others] = result.violations
+const showAssumptions = ({ assumptions }: SafetyViolation): readonly string[] =>
+  assumptions.length === 0
+    ? []
+    : [
+        `This assumes that ${assumptions.map((each) => ASSUMPTIONS[each]).join(', and that ')}. Otherwise, correct the header.`,
+      ]
+
+const showOthers = (title: string, violations: readonly SafetyViolation[], verbose: boolean) => {
+  if (violations.length === 0) return []
+  if (!verbose) return [`${title}: ${violations.map(({ rule }) => rule).join(', ')}`]
   return [
-    ...(first === undefined
-      ? [`${name}: ${safety}${inGroup} (${plural(events, 'event')})`, ...showCoverage(result)]
-      : showViolations(name, inGroup, first, others)),
+    `${title}:`,
+    ...violations.map(
+      ({ rule, message, witness }) =>
+        `  ${rule} (${witness.map(showLocation).join(', ')}): ${message}`,
+    ),
+  ]
+}
+
+/** Lists the rules that were not fully checked and, if `verbose`, the fields that they need. */
+const showUncheckedRules = (rules: SafetyResult['rules'], verbose: boolean): readonly string[] => {
+  const open = SAFETY_RULE_NAMES.filter(
+    (rule) => !['checked', 'violated'].includes(rules[rule].status),
+  )
+  if (open.length === 0) return []
+  const title = `Not fully checked (${open.length} of ${SAFETY_RULE_NAMES.length} rules`
+  if (!verbose) return [`${title}; --verbose says why): ${open.join(', ')}`]
+  return [
+    `${title}):`,
+    ...open.map((rule) =>
+      rules[rule].unknown > 0
+        ? `  ${rule}: log ${SAFETY_RULES[rule].needs}`
+        : `  ${rule}: no logged step exercises it; it needs ${SAFETY_RULES[rule].needs}`,
+    ),
+  ]
+}
+
+type SafetyOfRun = Pick<CheckedRun, 'safety' | 'witness' | 'policy'> &
+  Partial<Pick<CheckedRun, 'run'>>
+
+/** Returns the safety section of a run's report. */
+export const safetySection = (checked: SafetyOfRun, verbose: boolean): ReportSection => {
+  const { safety, violations, events, rules, outOfOrderAt, missing } = checked.safety
+  const waived = violations.filter((each) => isWaived(each, checked.policy))
+  const [first, ...others] = violations.filter((each) => !waived.includes(each))
+  const waivers = waived.length === 0 ? '' : `${waived.map(({ rule }) => rule).join(', ')} (waived)`
+  const notes = [
+    ...(verbose ? showOthers('Waived', waived, true) : []),
     ...(outOfOrderAt === undefined
       ? []
       : [
-          `  ${showLocation(outOfOrderAt)} receives a response that no earlier line can have sent, so the order of later lines was not relied on.`,
+          `${showLocation(outOfOrderAt)} receives a response before it can have been sent, so the order of later lines was not relied on.`,
         ]),
+    ...(first === undefined || verbose ? showUncheckedRules(rules, verbose) : []),
   ]
+  if (first === undefined)
+    return {
+      verdict: safety === 'inconclusive' ? safety : 'passed',
+      headline: `safety: ${waivers === '' ? safety : `violates ${waivers}`} in ${plural(events, 'event')}`,
+      body: [
+        ...(missing === undefined ? [] : [`The trace shows too little. Log ${missing}.`]),
+        ...notes,
+      ],
+    }
+  return {
+    verdict: 'failed',
+    at: first.witness.at(-1),
+    headline: `safety: violates ${first.rule}${waivers === '' ? '' : `, and ${waivers}`}`,
+    body: [
+      first.message,
+      CONSEQUENCES[first.kind],
+      ...showWitness(checked, first, verbose),
+      ...showAssumptions(first),
+      ...showOthers('Also violated', others, verbose),
+      ...notes,
+    ],
+  }
 }
-
-/** Returns the lines of the text report for the run called `name`. */
-export const showMonitoredRun = (name: string, run: MonitoredRun): readonly string[] => [
-  ...run.results.flatMap((result) => showResult(name, result)),
-  ...run.tornLines.map((at) => `  ${showLocation(at)} is incomplete and was ignored.`),
-]

@@ -1,16 +1,20 @@
 /** The summary of one checked trace that the JUnit, GitHub Actions, and HTML reports share. */
-import { placeOf, type Verdict } from '../check/Verdict.ts'
-import { showCheckedTrace, type CheckedTrace } from './Check.ts'
+import type { Verdict } from '../check/Verdict.ts'
+import { type ReportedRun, sectionsOf, showCheckedRun } from './Check.ts'
+import { mostSeriousFirst } from './ReportSection.ts'
 import type { JunitCase } from './Junit.ts'
 
 export interface TraceOutcome {
+  /** The name of the run. */
+  readonly name: string
+  /** The file that the most serious finding is in. */
   readonly file: string
   /**
    * The trace line that the verdict refers to. Absent if the verdict applies to the entire file.
    */
   readonly line?: number
-  readonly verdict: Verdict['verdict'] | 'unusable'
-  /** The first line of the report without its location, such as `conforms, 6 events`. */
+  readonly verdict: Verdict | 'unusable'
+  /** The headlines of the report, most serious first, without their locations. */
   readonly headline: string
   /** The full report, as printed to the terminal. */
   readonly text: readonly string[]
@@ -18,23 +22,23 @@ export interface TraceOutcome {
   readonly seconds: number
 }
 
-/** Summarizes a checked trace by splitting its report's first line into location and headline. */
-export const outcomeOf = (trace: CheckedTrace): TraceOutcome => {
-  const { file, verdict, report, seconds = 0 } = trace
-  const text = showCheckedTrace(trace)
-  const line = placeOf(verdict)?.line
-  const place = line === undefined ? `${file}: ` : `${file}:${line}: `
-  const [first = ''] = text
+export const outcomeOf = (checked: ReportedRun, verbose = false): TraceOutcome => {
+  const { run, verdict, safety, seconds = 0 } = checked
+  const sections = mostSeriousFirst(sectionsOf(checked))
   return {
-    file,
-    ...(line === undefined ? {} : { line }),
-    verdict: verdict.verdict,
-    headline: first.slice(place.length),
-    text,
-    events: report.events,
+    name: run.name,
+    ...(sections[0]?.at ?? { file: run.files[0].source.file }),
+    verdict,
+    headline: sections.map(({ headline }) => headline).join('; '),
+    text: showCheckedRun(checked, verbose),
+    events: safety.events,
     seconds,
   }
 }
+
+/** Returns the line of an outcome's most serious finding, or else the name of its run. */
+export const showPlace = ({ name, file, line }: TraceOutcome): string =>
+  line === undefined ? name : `${file}:${line}`
 
 /** Returns the outcome for a trace that could not be checked because of invalid input. */
 export const unusable = (
@@ -42,6 +46,7 @@ export const unusable = (
   line: number | undefined,
   message: string,
 ): TraceOutcome => ({
+  name: file,
   file,
   ...(line === undefined ? {} : { line }),
   verdict: 'unusable',
@@ -52,18 +57,18 @@ export const unusable = (
 })
 
 /**
- * Converts an outcome to a JUnit test case. A divergence is a failure. An inconclusive or unusable
+ * Converts an outcome to a JUnit test case. An inconclusive or unusable
  * trace is an error, so that CI systems do not count it as a pass.
  */
 export const junitCaseOf = ({
-  file,
+  name,
   verdict,
   headline,
   text,
   seconds,
 }: TraceOutcome): JunitCase => {
-  const common = { className: 'check', name: file, seconds }
-  if (verdict === 'conforms') return { ...common, output: text }
-  const kind = verdict === 'diverges' ? 'failure' : 'error'
+  const common = { className: 'check', name, seconds }
+  if (verdict === 'passed') return { ...common, output: text }
+  const kind = verdict === 'failed' ? 'failure' : 'error'
   return { ...common, problem: { kind, type: verdict, message: headline, text } }
 }

@@ -1,5 +1,5 @@
 /** Describes the aspects of a run that a `conforms` verdict does not cover. */
-import type { CheckReport } from '../check/Checker.ts'
+import type { CoverageReport } from '../check/observed/Coverage.ts'
 
 /**
  * Returns one description for each aspect of the run that the checker could not verify, based on
@@ -7,7 +7,7 @@ import type { CheckReport } from '../check/Checker.ts'
  */
 export const uncheckedAspects = (
   options: readonly string[],
-  { actions, fields }: CheckReport['coverage'],
+  { actions, fields }: CoverageReport,
 ): readonly string[] => {
   const { Restart = 0, ServeRead = 0, ServeLeaseRead = 0 } = actions
   return [

@@ -2,105 +2,85 @@
  * The `raft-conformance/check` module lets you check a trace from JavaScript or TypeScript, for
  * example in the test suite of your Raft implementation.
  */
-import { createChecker } from '../check/Checker.ts'
-import { placeOf, type Verdict } from '../check/Verdict.ts'
-import { tolerating } from '../check/deviations/TolerantChecker.ts'
-import { createSpecCache } from '../check/RaftModel.ts'
-import { raftSpecification } from '../check/raftSpecification.ts'
-import type { CompiledSpec } from '../tla/Tla.ts'
-import type { OptionName, TraceHeader } from '../trace/RaftTrace.ts'
-import { createInferredOptions } from '../trace/InferredOptions.ts'
-import type { TraceProblem } from '../trace/lines.ts'
-import { checkInitialStates, noEvent, openTrace } from '../trace/read.ts'
-import { showCheckedTrace, type CheckedTrace } from './Check.ts'
-import { sanitizeLines, sanitizeLine } from './Sanitize.ts'
+import { isLeft } from 'fp-ts/lib/Either.js'
+import type { ConformanceResult } from '../check/ConformanceResult.ts'
+import { checkRuns, type CheckRunsOptions } from '../check/runs/checkRuns.ts'
+import { type InputProblem, textSource } from '../check/runs/TraceSources.ts'
+import type { SafetyResult } from '../safety/SafetyResult.ts'
+import { mostSeriousFirst } from './ReportSection.ts'
+import { sanitizeLines } from './Sanitize.ts'
+import { outcomeOf } from './TraceOutcome.ts'
 
-/** The result of checking one trace. */
+/** The options of `raft-conformance check` that have the same names. */
+export type CheckTraceOptions = Pick<
+  CheckRunsOptions,
+  'accept' | 'waive' | 'strict' | 'safetyOnly'
+> & {
+  readonly verbose?: boolean
+}
+
+/** The result of checking a trace. If it has several runs, the most serious one decides. */
 export interface CheckTraceResult {
   /**
-   * The verdict. Only `conforms` is a pass.
+   * The verdict, which corresponds to the command's exit code.
    *
-   * - `conforms`: the specification allows every line, apart from accepted deviations.
-   * - `diverges`: a line violates a safety rule or deviates from the specification.
-   * - `undecided`: the checker reached a limit, or the trace lacks the detail that it needs.
-   * - `unusable`: the input is not a valid trace.
+   * - `passed` (0): no violation was found, and every deviation is benign or accepted.
+   * - `failed` (1): the run violates a safety rule or has an unexplained deviation.
+   * - `unusable` (2): the input is not a valid trace.
+   * - `inconclusive` (3): the trace shows too little, or the search reached a limit.
    */
-  readonly verdict: 'conforms' | 'diverges' | 'undecided' | 'unusable'
+  readonly verdict: 'passed' | 'failed' | 'unusable' | 'inconclusive'
+  /** Absent if the input is unusable. */
+  readonly safety?: SafetyResult['safety']
+  /** Absent if the input is unusable or `safetyOnly` is set. */
+  readonly conformance?: ConformanceResult['conformance']
   /** The 1-based trace line that caused the verdict. Absent if no single line did. */
   readonly line?: number
-  /**
-   * A human-readable report in the format that `raft-conformance check` prints. If the verdict is
-   * `unusable`, this is the error message.
-   */
+  /** The report that `raft-conformance check` prints, or the error message. */
   readonly explanation: string
 }
 
-const unusable = ({ line, message }: TraceProblem): CheckTraceResult => ({
-  verdict: 'unusable',
-  ...(line !== undefined && { line }),
-  explanation: sanitizeLine(message),
-})
-
-async function* asByteStream(text: string): AsyncIterable<Uint8Array> {
-  yield await Promise.resolve(new TextEncoder().encode(text))
-}
-
-let specCache: Promise<(header: TraceHeader) => CompiledSpec> | undefined
-
-/** Returns the Raft options that the lines of a trace imply. */
-const inferOptions = async (trace: string): Promise<readonly OptionName[]> => {
-  const inferred = createInferredOptions()
-  const opened = await openTrace(asByteStream(trace))
-  if (opened._tag === 'Right')
-    for await (const batch of opened.right.batches)
-      if (batch._tag === 'Right') for (const { line } of batch.right.lines) inferred.add(line)
-  return inferred.names()
+const unusable = ({ file, line, message }: InputProblem): CheckTraceResult => {
+  const location = [file, line].filter((part) => part !== undefined).join(':')
+  return {
+    verdict: 'unusable',
+    ...(line !== undefined && { line }),
+    explanation: sanitizeLines([location === '' ? message : `${location}: ${message}`]),
+  }
 }
 
 /**
- * Checks a trace of a Raft implementation against the TLA+ specification.
+ * Checks a trace of a Raft implementation for safety and for conformance to the specification.
  *
- * @param trace the contents of a raft-trace file (see docs/TraceFormat.md): a JSON header line
- *   followed by one JSON line per step
+ * @param trace the contents of a trace file (docs/TraceFormat.md), or the contents of several files
+ *   by name, such as one file per server
  * @returns the verdict and its explanation. Invalid input produces the verdict `unusable` instead
  *   of an exception.
  */
-export const checkTrace = async (trace: string): Promise<CheckTraceResult> => {
-  const opened = await openTrace(asByteStream(trace))
-  if (opened._tag === 'Left') return unusable(opened.left)
-  const { header: given, batches } = opened.right
-  const optionsShown = given.options === undefined
-  const options = given.options ?? (await inferOptions(trace))
-  const header: TraceHeader = { ...given, options }
-  const headerError = checkInitialStates(header)
-  if (headerError !== undefined) return unusable({ line: 1, message: headerError })
-  const specFor = await (specCache ??= raftSpecification().then(createSpecCache))
-  const checker = tolerating(createChecker(specFor(header), header), header.accept)
-  let torn: Pick<CheckedTrace, 'tornLine'> = {}
-  const toResult = (verdict: Verdict): CheckTraceResult => {
-    const checked = {
-      file: 'trace',
-      options,
-      optionsShown,
-      verdict,
-      report: checker.report(),
-      differences: checker.deviations(),
-    }
-    const place = placeOf(verdict)
-    return {
-      verdict: verdict.verdict,
-      ...(place !== undefined && { line: place.line }),
-      explanation: sanitizeLines(showCheckedTrace({ ...checked, ...torn })),
-    }
+export const checkTrace = async (
+  trace: string | Readonly<Record<string, string>>,
+  { verbose, ...options }: CheckTraceOptions = {},
+): Promise<CheckTraceResult> => {
+  const files = Object.entries(typeof trace === 'string' ? { trace } : trace)
+  const runs = await checkRuns(
+    files.map(([name, text]) => textSource(name, text)),
+    options,
+  )
+  if (isLeft(runs)) return unusable(runs.left)
+  const results: CheckTraceResult[] = []
+  for (const { check } of runs.right) {
+    const checked = await check()
+    if (isLeft(checked)) return unusable(checked.left)
+    const { verdict, safety, conformance } = checked.right
+    const { line, text } = outcomeOf(checked.right, verbose)
+    results.push({
+      ...{ verdict, safety: safety.safety, explanation: sanitizeLines(text) },
+      ...(conformance && { conformance: conformance.conformance }),
+      ...(line !== undefined && { line }),
+    })
   }
-  for await (const batch of batches) {
-    if (batch._tag === 'Left') return unusable(batch.left)
-    const { lines, ...end } = batch.right
-    for (const { line, number } of lines) {
-      const verdict = checker.line(line, number)
-      if (verdict !== undefined) return toResult(verdict)
-    }
-    torn = end
-  }
-  return checker.report().events === 0 ? unusable(noEvent) : toResult(checker.end())
+  const [worst = unusable({ message: 'no trace files were given' })] = mostSeriousFirst(results)
+  return results.length < 2
+    ? worst
+    : { ...worst, explanation: results.map(({ explanation }) => explanation).join('\n') }
 }

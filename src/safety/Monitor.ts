@@ -21,7 +21,7 @@ import { recordMessages } from './Messages.ts'
 import { createMonitorState, type MonitorState, type ServerFacts } from './MonitorState.ts'
 import { trackPossibilities } from './Possibilities.ts'
 import { checkOpenClaims } from './Quorums.ts'
-import { resultOf, type SafetyResult } from './SafetyResult.ts'
+import { resultOf, type SafetyResult, type SafetyViolation } from './SafetyResult.ts'
 import { trackLog } from './ServerLog.ts'
 import { checkApplied, checkReads } from './StateMachine.ts'
 import { lift } from './UpperBounds.ts'
@@ -32,6 +32,8 @@ export interface SafetyMonitor {
   readonly add: (line: TraceLine, at: TraceLocation) => void
   /** Returns a rough measure of how far a server has progressed, for interleaving several files. */
   readonly progressOf: (server: string) => readonly [term: number, index: number]
+  /** Returns the violations found so far, most serious first. */
+  readonly violations: () => readonly SafetyViolation[]
   /** Runs the checks that had to wait for the end of the trace. Call it once, after the last line. */
   readonly finish: () => SafetyResult
 }
@@ -151,6 +153,7 @@ export const createMonitor = (
   const monitor = createMonitorState(header, order)
   initializeAll(monitor, headerAt)
   let events = 0
+  let violations: readonly SafetyViolation[] = []
   return {
     add: (line, at) => {
       const server = monitor.servers.get(line.server)
@@ -168,6 +171,11 @@ export const createMonitor = (
       const { minTerm = 0, logLength = 0, state } = monitor.servers.get(id) ?? {}
       // A leader goes first, because its lines explain its followers' entries.
       return [minTerm, state?.role === 'Leader' ? logLength - 0.5 : logLength]
+    },
+    violations: () => {
+      if (violations.length < monitor.findings.violations.size)
+        violations = resultOf(monitor, events).violations
+      return violations
     },
     finish: () => {
       checkOpenClaims(monitor)

@@ -26,6 +26,7 @@ export interface SafetyResult {
   /** `inconclusive` means that the trace shows no leader, or omits most terms or commits. */
   readonly safety: 'violates' | 'no violation found' | 'inconclusive'
   readonly events: number
+  readonly missing?: string
   /** The first violation of each rule, most serious first. */
   readonly violations: readonly SafetyViolation[]
   readonly rules: Readonly<Record<SafetyRule, RuleOutcome>>

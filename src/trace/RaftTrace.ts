@@ -91,6 +91,8 @@ export interface TraceHeader {
   readonly options?: readonly OptionName[]
   /** The names of deviations from the paper that `check` should accept. */
   readonly accept?: readonly string[]
+  /** The names of precautions whose violation is a known bug that should not fail the check. */
+  readonly waive?: readonly string[]
   /** The maximum number of client sessions per server. Defaults to 64. */
   readonly maxSessions?: number
   /**
@@ -216,6 +218,7 @@ export const TraceHeader = closed<TraceHeader>('a header', {
   ),
   options: optional(list(name(OPTIONS), { unique: true })),
   accept: optional(list(text('the name of a deviation (a string)'), { unique: true })),
+  waive: optional(list(text('the name of a safety rule (a string)'), { unique: true })),
   maxSessions: optional(Positive),
   network: optional(name<'unordered' | 'ordered'>(['unordered', 'ordered'])),
   seed: optional(integer(0)),

@@ -3,7 +3,7 @@
  * Worker, which starts on the first request and uses the same code as the command line.
  */
 import type { RecentHistory } from '../../../src/check/RecentHistory.ts'
-import type { CheckedRun, TextFile } from './check.ts'
+import type { DisplayedRun, TextFile } from './check.ts'
 import type { ActionQuery, EvaluatedConjunct } from './conjuncts.ts'
 
 export type { TextFile } from './check.ts'
@@ -15,7 +15,7 @@ export type {
 } from './conjuncts.ts'
 
 /** A checked run without its functions, which cannot be copied out of the worker. */
-export interface SerializedRun extends Omit<CheckedRun, 'recent'> {
+export interface SerializedRun extends Omit<DisplayedRun, 'recent'> {
   readonly recent?: RecentHistory
 }
 

@@ -1,14 +1,14 @@
 /** The Web Worker's entry point. Checks run off the main thread to keep the page responsive. */
-import { check, type CheckedRun, type TextFile } from './check.ts'
+import { check, type DisplayedRun, type TextFile } from './check.ts'
 import { conjuncts, serializeConjunct } from './conjuncts.ts'
 import type { WorkerResponse, WorkerRequest, SerializedRun } from './client.ts'
 
 /** The results of the most recent check, kept to serve `conjunctsAt` requests. */
-let runs: readonly CheckedRun[] = []
+let runs: readonly DisplayedRun[] = []
 /** The ID of the most recent `check` request. */
 let latestCheckId = 0
 
-const serializeRun = ({ recent, ...run }: CheckedRun): SerializedRun => {
+const serializeRun = ({ recent, ...run }: DisplayedRun): SerializedRun => {
   if (recent === undefined) return run
   const { conjuncts: _, ...data } = recent
   return { ...run, recent: data }

@@ -5,13 +5,12 @@
  *
  * The checker tracks that alternative as the server's fallback state, and switches to it if a later
  * line matches only the fallback. This avoids reporting a second deviation. The fallback is kept
- * out of the set of possible states because properties are checked only when that set has one
- * element.
+ * out of the set of possible states so that it does not multiply them.
  */
 import { sameState } from '../../tla/Embedding.ts'
 import type { State } from '../../tla/Tla.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
-import { fullLogAfter, type CheckerState } from '../state/CheckerState.ts'
+import { fullLogAfter, recordCertain, type CheckerState } from '../state/CheckerState.ts'
 import type { SearchNode } from '../search/Path.ts'
 import { searchLine, type LineSearchResult } from '../search/Search.ts'
 
@@ -24,7 +23,9 @@ export const searchFromFallback = (
   line: TraceLine,
 ): LineSearchResult | undefined => {
   const fallbackState = fallbackStates.get(line.server)
-  const found = fallbackState && searchLine(context, [fallbackState], line, limits.perLine)
+  const found =
+    fallbackState &&
+    searchLine(context, [fallbackState], line, { limit: limits.perLine, tolerates: 'benign' })
   return found?.nodes.length === 0 ? undefined : found
 }
 
@@ -33,14 +34,13 @@ export const searchFromFallback = (
  * or equals the state of a node in `reached`.
  */
 export const setFallbackState = (
-  { fallbackStates }: CheckerState,
+  { fallbackStates, context }: CheckerState,
   { server }: TraceLine,
   fallbackState: State | undefined,
   reached: readonly SearchNode[],
 ): void => {
-  if (fallbackState === undefined || reached.some(({ state }) => sameState(state, fallbackState)))
-    fallbackStates.delete(server)
-  else fallbackStates.set(server, fallbackState)
+  const isReached = fallbackState && reached.some(({ state }) => sameState(state, fallbackState))
+  context.undo.set(fallbackStates, server, isReached ? undefined : fallbackState)
 }
 
 /**
@@ -60,7 +60,7 @@ export const advanceFallbackState = (
   if (fallbackState === undefined || first === undefined) return
   if (first.start === fallbackState) {
     const view = checkerState.context.viewOf(fallbackState, first.server)
-    checkerState.recorded.set(first.server, {
+    recordCertain(checkerState, first.server, {
       view,
       log: fullLogAfter(checkerState, first.server, view),
     })

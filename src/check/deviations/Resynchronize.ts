@@ -15,14 +15,13 @@ import type {
 } from '../../trace/Observed.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
 import { fullLogAfter, fullLogAt, type CheckerState } from '../state/CheckerState.ts'
-import { matchesState, stateDifferences, type Observable } from '../observed/Observation.ts'
+import { matchesState, type Observable } from '../observed/Observation.ts'
 import { field, fieldOf, termAt, textOf } from '../observed/Records.ts'
 import { lastIncluded, lastIndex, type ServerView } from '../observed/ServerView.ts'
 import { isCompleteEntry } from '../observed/Vocabulary.ts'
 import type { SearchNode } from '../search/Path.ts'
-import { nearestSent, receivedBy } from '../search/Received.ts'
-import { createLineSearch, rootNode, type CheckContext } from '../search/CheckContext.ts'
-import { searchLine } from '../search/Search.ts'
+import { reconstructMessage } from '../search/Received.ts'
+import type { CheckContext } from '../search/CheckContext.ts'
 
 export interface ResyncedState {
   readonly node: SearchNode
@@ -30,64 +29,6 @@ export interface ResyncedState {
   readonly fallbackState: State
   /** The messages that the line logs as sent, omitting any that could not be reconstructed. */
   readonly sent: readonly FunctionValue[]
-  /** True if the line reveals the index of the server's last entry. */
-  readonly isLogEndKnown: boolean
-}
-
-/**
- * Builds a complete message from a logged one, taking missing fields from the similar message
- * `like`. Returns undefined if that is not possible.
- */
-const messageOf = (
-  { vocabulary }: CheckContext,
-  observed: ObservedMessage,
-  like: FunctionValue | undefined,
-): FunctionValue | undefined =>
-  vocabulary.completeMessage(observed) ?? (like && vocabulary.withObservedFields(like, observed))
-
-/** Adds the line's received message to the sent messages, if no server is known to have sent it. */
-const assumeSent = ({ context, history }: CheckerState, line: TraceLine): void => {
-  const observed = receivedBy(line)
-  if (observed?.dest !== line.server) return
-  // A complete message needs no similar message to supply missing fields.
-  const isComplete = context.vocabulary.completeMessage(observed) !== undefined
-  const nearest = isComplete ? undefined : nearestSent(context, observed)
-  if (nearest?.differences.length === 0) return
-  const message = messageOf(context, observed, nearest?.message)
-  if (message === undefined || context.sent.has(message)) return
-  context.sent.addDivergent(message)
-  history.record(message, 'possible')
-}
-
-/** Returns the line, followed by weaker versions without its sends, its state, and its actions. */
-const relaxedLines = (line: TraceLine): readonly TraceLine[] => {
-  const { sent: _sent, ...withoutSent } = line
-  const { state: _state, ...withoutState } = withoutSent
-  const { action: _action, actions: _actions, args: _args, ...withoutActions } = withoutState
-  return [line, withoutSent, withoutState, ...(line.message === undefined ? [] : [withoutActions])]
-}
-
-/**
- * Returns the closest valid step. Tries ever weaker versions of the line until one matches, and
- * picks the result with the fewest mismatched fields. If none matches, returns the unchanged state.
- */
-const closestStep = (
-  { context, limits }: CheckerState,
-  states: readonly State[],
-  line: TraceLine,
-): SearchNode => {
-  const differences = (node: SearchNode): number => {
-    const of: Observable = { view: node.view, configuration: () => context.configurations.of(node) }
-    return stateDifferences(of, line.state ?? {}).length
-  }
-  for (const tried of relaxedLines(line)) {
-    const { nodes } = searchLine(context, states, tried, limits.perLine)
-    const [nearest] = nodes
-      .map((node) => ({ node, differences: differences(node) }))
-      .toSorted((a, b) => a.differences - b.differences)
-    if (nearest !== undefined) return nearest.node
-  }
-  return rootNode(createLineSearch(context, line, 0), states[0] ?? [])
 }
 
 const entryOf = (
@@ -111,11 +52,11 @@ const hasTerm = (log: SequenceValue, index: number, term: number | undefined): b
  * the Log Matching Property, all such logs have the same prefix (§5.3).
  */
 const knownPrefix = (
-  { recorded, properties }: CheckerState,
+  { recorded, committed }: CheckerState,
   index: number,
   term?: number,
 ): SequenceValue | undefined => {
-  const logs = [properties.committed(), ...[...recorded.values()].flatMap(({ log = [] }) => log)]
+  const logs = [committed, ...[...recorded.values()].flatMap(({ log = [] }) => log)]
   const found = logs.find((log) => index <= log.length && hasTerm(log, index, term))
   return found && prefix(found, index)
 }
@@ -128,12 +69,12 @@ const MAX_PLACEHOLDER_ENTRIES = 1_000
  * commands are unknown. Adds `term` to `guessedTerms`.
  */
 const withOwnEntries = (
-  { spec, context: { vocabulary }, guessedTerms }: CheckerState,
+  { spec, context: { vocabulary, undo }, guessedTerms }: CheckerState,
   log: SequenceValue,
   index: number,
   term: number,
 ): SequenceValue => {
-  guessedTerms.add(term)
+  undo.add(guessedTerms, term)
   let grown = log
   while (grown.length < index && grown.length < log.length + MAX_PLACEHOLDER_ENTRIES)
     grown = spec.interner.append(
@@ -235,7 +176,7 @@ const snapshotEndOf = (
 ): SnapshotEnd => {
   if (lastIncludedTerm !== undefined) return { index: lastIncludedIndex, term: lastIncludedTerm }
   const index = Math.min(lastIncludedIndex, fullLog.length)
-  return { index, term: index === 0 ? 0 : (termAt(fullLog, index) as number) }
+  return { index, term: index === 0 ? 0 : termAt(fullLog, index) }
 }
 
 const snapshotFromLine = (
@@ -396,23 +337,20 @@ const isOfKind = (message: FunctionValue, observed: ObservedMessage): boolean =>
   textOf(field(message, 'dest')) === observed.dest
 
 /**
- * Returns the server's state after a deviating line. As a side effect, adds the line's received
- * message to the sent messages.
+ * Returns the server's state after a deviating line.
  *
- * @param states the server's possible states before the line
+ * @param nearest the end of the closest valid step
  */
 export const resynchronize = (
   checkerState: CheckerState,
-  states: readonly State[],
+  nearest: SearchNode,
   line: TraceLine,
 ): ResyncedState => {
   const { context } = checkerState
-  assumeSent(checkerState, line)
-  const nearest = closestStep(checkerState, states, line)
   const { server, view, sent } = nearest
   const logged = withSentEntries(nearest, line)
   const of: Observable = { view, configuration: () => context.configurations.of(nearest) }
-  const before = context.viewOf(states[0] ?? [], server)
+  const before = context.viewOf(nearest.start, server)
   const closest = () => ({ before, view, fullLog: fullLogAt(checkerState, nearest) })
   const state = matchesState(of, logged)
     ? nearest.state
@@ -420,9 +358,8 @@ export const resynchronize = (
   const observed = (line.sent ?? []).flatMap((one) => {
     const given = { source: line.server, ...one }
     const expected = sent.find((message) => isOfKind(message, one))
-    return messageOf(context, given, expected ?? nearestSent(context, given)?.message) ?? []
+    return reconstructMessage(context, given, expected) ?? []
   })
-  const { log, logTail, lastLogIndex, logLength } = logged
   return {
     node: { ...nearest, state, view: context.viewOf(state, server) },
     fallbackState: withOnlyLoggedChanges(
@@ -432,6 +369,5 @@ export const resynchronize = (
       logged,
     ),
     sent: observed,
-    isLogEndKnown: (log ?? logTail ?? lastLogIndex ?? logLength) !== undefined,
   }
 }

@@ -10,17 +10,15 @@
  *
  * A line that could have received one of several messages waits until no other server can advance.
  * If several lines are waiting, the merge picks one and checks it against the messages sent so far.
- * If that choice leads to a divergence, the merge backtracks and postpones the line until another
+ * If that choice leads to a deviation, the merge backtracks and postpones the line until another
  * matching message has been sent.
  *
- * If every interleaving fails, the merge reports the divergence from the one that matched the most
- * lines. Checking can then continue after that line.
+ * If every interleaving deviates, the merge continues with the one that matched the most lines.
  */
 import type { NumberedLine } from '../../trace/read.ts'
-import type { Checker } from '../Checker.ts'
-import type { Verdict } from '../Verdict.ts'
-import type { TolerantChecker } from '../deviations/TolerantChecker.ts'
-import type { Divergence, Reason } from '../reasons/Divergence.ts'
+import type { CheckedLine, Checker } from '../Checker.ts'
+import { nameOf } from '../deviations/DeviationNames.ts'
+import type { Reason } from '../reasons/Divergence.ts'
 import { assignBlame, type BlockedServer } from './Blame.ts'
 import { textOf } from '../observed/Records.ts'
 import type { CheckerCheckpoint } from '../state/CheckerState.ts'
@@ -37,7 +35,7 @@ export interface ServerLog {
 }
 
 export interface MergeLimits {
-  /** Maximum number of backtracks. The count restarts after each divergent line. */
+  /** Maximum number of backtracks. The count restarts after each deviation. */
   readonly retries: number
   /** Maximum number of lines that one backtrack can undo. Also limits the lookahead in each log. */
   readonly lines: number
@@ -68,28 +66,28 @@ interface ChoicePoint {
   readonly postponed: ReadonlyMap<LogCursor, number>
 }
 
-/** Decides whether checking continues after a divergent line. */
-type Tolerance = Pick<TolerantChecker, 'continueAfter' | 'accepts'>
-
-const noTolerance: Tolerance = {
-  continueAfter: (_line, _number, verdict) => verdict,
-  accepts: () => false,
+/** An interleaving that ended with a deviation. */
+interface FailedInterleaving {
+  readonly last: CheckedLine
+  /** For each line checked since the first choice point, including `last`, the cursor of its log. */
+  readonly order: readonly LogCursor[]
 }
 
-/** The divergence that ended one attempted interleaving. */
-interface FailedInterleaving {
-  readonly divergence: Divergence
-  readonly line: NumberedLine
-  /**
-   * For each line checked since the first choice point, the cursor of its trace file. The last
-   * element belongs to the divergent line.
-   */
-  readonly order: readonly LogCursor[]
+export interface MergeOptions {
+  /** Receives each line's result, in the merged order, once backtracking can no longer undo it. */
+  readonly onLine: (checked: CheckedLine) => void
+  /** The names of accepted deviations. The merge does not backtrack to avoid them. */
+  readonly accept?: readonly string[]
+  readonly limits?: MergeLimits
+  /** Called once all lines are checked. Resolves to true to read the logs again. */
+  readonly waitForMore?: () => Promise<boolean>
 }
 
 interface MergeState {
   readonly checker: Checker
-  readonly tolerance: Tolerance
+  readonly onLine: MergeOptions['onLine']
+  /** The accepted deviations, and the benign ones that the run is known to have. */
+  readonly expected: Set<string>
   readonly cursors: readonly LogCursor[]
   readonly limits: MergeLimits
   readonly heuristic: MergeHeuristic
@@ -98,7 +96,7 @@ interface MergeState {
   /** The oldest choice point, from which the best interleaving is replayed if all of them fail. */
   first: ChoicePoint | undefined
   /** The lines checked since the first choice point. */
-  readonly taken: { readonly cursor: LogCursor; readonly line: NumberedLine }[]
+  readonly taken: { readonly cursor: LogCursor; readonly line: CheckedLine }[]
   checked: number
   /**
    * For each cursor whose next line is postponed, the number of sent messages that matched the line
@@ -125,30 +123,51 @@ const forgetOldest = (run: MergeState): void => {
   if (run.first === choices[0]) {
     choices.shift()
     run.forgotten = true
-  } else {
-    // The alternatives at this choice point failed long before the current line, so discard them.
-    run.furthest = undefined
-    run.postponed = new Map()
   }
+  // The failed interleavings ended long before the current line, so discard them.
+  run.furthest = undefined
+  run.postponed = new Map()
   run.first = choices[0]
-  taken.splice(0, (run.first?.at ?? run.checked) - begin)
+  for (const { line } of taken.splice(0, (run.first?.at ?? run.checked) - begin)) run.onLine(line)
 }
 
-const checkHead = (run: MergeState, cursor: LogCursor): Verdict | undefined => {
+const isExpected = ({ expected }: MergeState, { benign, divergence }: CheckedLine): boolean =>
+  benign.every((name) => expected.has(name)) &&
+  (divergence?.unexplained ?? []).every(({ name }) => expected.has(name))
+
+/**
+ * Checks the next line of a log. Returns the result if the checker has stopped or if another
+ * interleaving might avoid the line's deviation, and undefined if the merge can go on.
+ *
+ * @param amend changes the result before it is recorded
+ */
+const checkHead = (
+  run: MergeState,
+  cursor: LogCursor,
+  amend = (checked: CheckedLine) => checked,
+): CheckedLine | undefined => {
   const { checker, taken, limits } = run
   const line = cursor.ahead.pop()
   if (line === undefined) return undefined
   cursor.checked++
   run.checked++
   run.heuristic.record(line.line)
-  if (run.first !== undefined) taken.push({ cursor, line })
-  if (taken.length > limits.lines) forgetOldest(run)
-  const verdict = checker.line(line.line, line.number)
-  if (verdict?.verdict !== 'diverges') return verdict
-  const { divergence } = verdict
-  if (run.furthest === undefined || run.furthest.divergence.event < divergence.event)
-    run.furthest = { divergence, line, order: taken.map((one) => one.cursor) }
-  return verdict
+  const last = amend(checker.advance(line))
+  taken.push({ cursor, line: last })
+  if (last.stop !== undefined) return last
+  if (!isExpected(run, last)) {
+    if (run.furthest === undefined || run.furthest.last.event < last.event)
+      run.furthest = { last, order: taken.map((one) => one.cursor) }
+    return last
+  }
+  if (run.first === undefined) flush(run)
+  else if (taken.length > limits.lines) forgetOldest(run)
+  return undefined
+}
+
+/** Reports the lines that backtracking could have undone. */
+const flush = ({ taken, onLine }: MergeState): void => {
+  for (const { line } of taken.splice(0)) onLine(line)
 }
 
 /**
@@ -171,13 +190,13 @@ const isReady = (
 }
 
 /**
- * Advances every server until it blocks. Returns the verdict of the first line that has one, or
+ * Advances every server until it blocks. Returns the first result that `checkHead` returns, or
  * undefined once no server can advance.
  *
  * The loop ends only after a full pass that reads no new line. If the logs are still being written,
  * each log has therefore been read to its end after the blocked lines were written.
  */
-const advanceAll = async (run: MergeState): Promise<Verdict | undefined> => {
+const advanceAll = async (run: MergeState): Promise<CheckedLine | undefined> => {
   const read = (): number => run.cursors.reduce((sum, { ahead }) => sum + ahead.length, run.checked)
   for (let before = -1; before < run.checked + read();) {
     before = run.checked + read()
@@ -193,17 +212,20 @@ const advanceAll = async (run: MergeState): Promise<Verdict | undefined> => {
 }
 
 /**
- * Returns the cursors whose next line matches the specification, given the messages sent so far.
+ * Returns the cursors whose next line can be matched, given the messages sent so far.
  * The most promising cursor is first.
  */
-const rankCandidates = ({ checker, cursors, postponed, heuristic }: MergeState) => {
+const rankCandidates = (
+  { checker, cursors, postponed, heuristic }: MergeState,
+  tolerates: 'nothing' | 'benign',
+) => {
   const next = (server: string) =>
     cursors.find(({ log }) => log.server === server)?.ahead.at(-1)?.line
   return cursors
     .flatMap((cursor) => {
       const line = cursor.ahead.at(-1)
       if (line === undefined) return []
-      const { explained, messages, unchecked } = checker.lookAhead(line.line)
+      const { explained, messages, unchecked } = checker.lookAhead(line.line, tolerates)
       const waits = messages <= (postponed.get(cursor) ?? -1)
       const rank = heuristic.rank(line.line, next)
       return explained && !waits ? [{ cursor, messages, unchecked, rank }] : []
@@ -216,15 +238,18 @@ const rankCandidates = ({ checker, cursors, postponed, heuristic }: MergeState) 
 
 /**
  * Checks one of the waiting lines after every server has blocked. Returns 'stuck' if none of them
- * matches, 'conforms' if no lines remain, and otherwise the result of checking the line.
+ * matches, 'done' if no lines remain, and otherwise the result of `checkHead`.
  *
  * Records a choice point if several servers can advance. If only one can, the message that it
  * really received must already have been sent.
  */
-const tryBestCandidate = (run: MergeState): 'stuck' | Verdict | undefined => {
-  if (run.cursors.every(({ ahead }) => ahead.length === 0)) return { verdict: 'conforms' }
-  const [first, another] = rankCandidates(run)
-  if (first === undefined) return 'stuck'
+const tryBestCandidate = (run: MergeState): 'stuck' | 'done' | CheckedLine | undefined => {
+  if (run.cursors.every(({ ahead }) => ahead.length === 0)) return 'done'
+  const [first, another] = rankCandidates(run, 'nothing')
+  if (first === undefined) {
+    const [benign] = rankCandidates(run, 'benign')
+    return benign === undefined ? 'stuck' : checkHead(run, benign.cursor)
+  }
   const { cursor, messages } = first
   if (another !== undefined) {
     const choice = {
@@ -249,7 +274,7 @@ const whyNotLeader = (checker: Checker, { line }: NumberedLine): readonly Reason
   const { message } = line
   if (message?.source === undefined || !('type' in message)) return []
   if (message.type !== 'AppendEntriesRequest') return []
-  if (textOf(checker.view(message.source).role) === 'Leader') return []
+  if (checker.views(message.source).some(({ role }) => textOf(role) === 'Leader')) return []
   const elected = checker.lookAhead({ server: message.source, action: 'BecomeLeader' })
   return elected.explained ? [] : elected.reasons()
 }
@@ -286,24 +311,21 @@ const lookAhead = async (
   }
 }
 
-/** Chooses the line at fault when no server can advance, checks it, and returns its verdict. */
-const blame = async (run: MergeState): Promise<Verdict> => {
+/** Chooses the line at fault when no server can advance, and returns the result of `checkHead`. */
+const blame = async (run: MergeState): Promise<CheckedLine | undefined> => {
   const { checker, cursors, limits } = run
   const looked = await Promise.all(
     cursors.map((cursor) => lookAhead(checker, cursor, limits.lines)),
   )
   const { server, cycle } = assignBlame(looked.flatMap((stuck) => stuck ?? []))
-  const cursor = cursors.find(({ log }) => log.server === server)
-  const before = run.furthest
-  const verdict = cursor && checkHead(run, cursor)
-  if (verdict === undefined)
-    throw new Error('internal error: a blocked line unexpectedly matched the specification')
-  const { furthest } = run
-  if (cycle.length > 0 && furthest !== undefined && furthest !== before) {
-    const reasons = [{ _tag: 'Circle', waits: cycle }] as const
-    run.furthest = { ...furthest, divergence: { ...furthest.divergence, reasons } }
-  }
-  return verdict
+  const cursor = cursors.find(({ log }) => log.server === server) as LogCursor
+  const reason = { _tag: 'Circle', waits: cycle } as const
+  return checkHead(run, cursor, (checked) => {
+    const { divergence } = checked
+    if (cycle.length === 0 || divergence === undefined) return checked
+    const unexplained = [{ name: nameOf(reason), reason }]
+    return { ...checked, divergence: { ...divergence, reasons: [reason], unexplained } }
+  })
 }
 
 const rollBackTo = (run: MergeState, { saved, at }: ChoicePoint): void => {
@@ -311,7 +333,7 @@ const rollBackTo = (run: MergeState, { saved, at }: ChoicePoint): void => {
   saved.restore()
   const lines = taken.splice(taken.length - (run.checked - at))
   for (const { cursor, line } of lines.reverse()) {
-    cursor.ahead.push(line)
+    cursor.ahead.push({ line: line.line, number: line.number })
     cursor.checked--
     run.heuristic.undo(line.line)
   }
@@ -330,89 +352,73 @@ const backtrack = (run: MergeState, choice: ChoicePoint): void => {
   run.retries++
 }
 
-/**
- * Replays the interleaving that matched the most lines and tries to continue after its divergent
- * line. Returns undefined if checking continues, and the final verdict otherwise.
- */
-const continueAfterBest = (
-  run: MergeState,
-  { divergence, line, order }: FailedInterleaving,
-): Verdict | undefined => {
-  const { first, taken } = run
-  if (first !== undefined) {
-    rollBackTo(run, first)
-    for (const cursor of order) checkHead(run, cursor)
-    first.saved.release()
-    taken.length = 0
-  }
-  for (const { saved } of run.choices.splice(0)) saved.release()
-  run.retries = 0
+/** Replays the interleaving that matched the most lines, and gives up all alternatives to it. */
+const settleOn = (run: MergeState, { last, order }: FailedInterleaving): void => {
+  const { first } = run
+  if (first !== undefined) rollBackTo(run, first)
+  for (const choice of [first, ...run.choices.splice(0)]) choice?.saved.release()
   run.first = undefined
-  run.furthest = undefined
-  run.postponed = new Map()
+  if (first !== undefined)
+    order.forEach((cursor, k) =>
+      checkHead(run, cursor, k + 1 < order.length ? undefined : () => last),
+    )
+  run.taken.pop()
+  flush(run)
+  run.onLine(last)
+  for (const name of last.benign) run.expected.add(name)
+  Object.assign(run, { retries: 0, furthest: undefined, postponed: new Map() })
   for (const cursor of run.cursors) cursor.waiting = null
-  return run.tolerance.continueAfter(line.line, line.number, { verdict: 'diverges', divergence })
 }
 
-/** Returns the inconclusive verdict for a merge that reached a limit with interleavings untried. */
-const inconclusive = ({ limits, forgotten }: MergeState, nearest: Divergence): Verdict => ({
-  verdict: 'undecided',
-  server: nearest.server,
-  line: nearest.line,
-  limit: forgotten
-    ? `reached the limit of ${limits.lines} lines of backtracking to identify received messages`
-    : `reached the limit of ${limits.retries} backtracking attempts to identify received messages`,
-  remedy: 'log every field of each message, or write a single trace file for all servers',
-  nearest,
+/** Turns a deviation into a stop, because an interleaving that was not tried might avoid it. */
+const asStop = (
+  { limits, forgotten }: MergeState,
+  { divergence: nearest, ...checked }: CheckedLine,
+): CheckedLine => ({
+  ...checked,
+  stop: {
+    server: checked.line.server,
+    line: checked.number,
+    reason: forgotten
+      ? `reached the limit of ${limits.lines} lines of backtracking to identify received messages`
+      : `reached the limit of ${limits.retries} backtracking attempts to identify received messages`,
+    remedy: 'log every field of each message, or write a single trace file for all servers',
+    ...(nearest && { nearest }),
+  },
 })
 
-/**
- * Handles a failed interleaving. Returns undefined if the merge backtracks or continues after the
- * divergent line, and the final verdict otherwise.
- */
-const handleFailure = async (
-  run: MergeState,
-  failure: Verdict | 'stuck',
-): Promise<Verdict | undefined> => {
-  const { choices, postponed, limits } = run
-  // A deadlock is not a divergence while a line is postponed, since postponing may have caused it.
-  const isPostponed = failure === 'stuck' && postponed.size > 0
-  const verdict = failure === 'stuck' && !isPostponed ? await blame(run) : failure
-  if (verdict !== 'stuck' && verdict.verdict !== 'diverges') return verdict
-  const { furthest } = run
+/** Backtracks after a failed interleaving, or settles on the best one. Returns false to stop. */
+const handleFailure = (run: MergeState): boolean => {
+  const { choices, limits, furthest } = run
   if (furthest === undefined)
     throw new Error('internal error: a line was postponed before any interleaving failed')
   const choice = run.retries < limits.retries ? choices.pop() : undefined
   if (choice !== undefined) {
     backtrack(run, choice)
-    return undefined
+    return true
   }
-  // Untried interleavings make the verdict inconclusive, unless the deviation is an accepted one.
-  // It then does not matter whether another interleaving would avoid it.
-  const isAccepted = run.tolerance.accepts(furthest.line.line, furthest.divergence)
-  return run.forgotten || (choices.length > 0 && !isAccepted)
-    ? inconclusive(run, furthest.divergence)
-    : continueAfterBest(run, furthest)
+  const { last } = furthest
+  const isUncertain =
+    (run.forgotten || choices.length > 0) && !isExpected(run, { ...last, benign: [] })
+  settleOn(run, isUncertain ? { ...furthest, last: asStop(run, last) } : furthest)
+  return !isUncertain
 }
 
 /**
- * Merges and checks the per-server logs of one run, and returns the verdict. The verdict is
- * inconclusive if backtracking reaches one of `limits` without finding a conforming interleaving.
+ * Merges and checks the per-server logs of one run. The last result has a `stop` if the checker
+ * cannot continue, or if backtracking reaches a limit without avoiding an unexplained deviation.
  *
  * @param logs One log for each server that has taken a step.
- * @param tolerance Decides whether to continue after a divergent line. By default, checking stops.
- * @param waitForMore Called once all lines are checked. Resolves to true to read the logs again.
  */
 export const checkLogs = async (
   checker: Checker,
   logs: readonly ServerLog[],
-  limits: MergeLimits = mergeLimits,
-  tolerance = noTolerance,
-  waitForMore?: () => Promise<boolean>,
-): Promise<Verdict> => {
+  { onLine, accept = [], limits = mergeLimits, waitForMore }: MergeOptions,
+): Promise<void> => {
   const run: MergeState = {
     checker,
-    tolerance,
+    onLine,
+    expected: new Set(accept),
     cursors: logs.map((log) => ({ log, ahead: [], checked: 0, waiting: null })),
     limits,
     heuristic: createMergeHeuristic(),
@@ -425,10 +431,13 @@ export const checkLogs = async (
     forgotten: false,
     furthest: undefined,
   }
-  for (;;) {
-    const failure = (await advanceAll(run)) ?? tryBestCandidate(run)
-    const verdict = failure === undefined ? undefined : await handleFailure(run, failure)
-    if (verdict?.verdict === 'conforms' && (await waitForMore?.())) continue
-    if (verdict !== undefined) return verdict
+  for (let goesOn = true; goesOn;) {
+    const next = (await advanceAll(run)) ?? tryBestCandidate(run)
+    // A deadlock is not a deviation while a line is postponed, since postponing may have caused it.
+    const result = next === 'stuck' && run.postponed.size === 0 ? await blame(run) : next
+    if (result === 'done') goesOn = (await waitForMore?.()) === true
+    else if (result !== undefined)
+      goesOn = (result === 'stuck' || result.stop === undefined) && handleFailure(run)
   }
+  flush(run)
 }

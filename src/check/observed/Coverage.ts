@@ -7,7 +7,6 @@ import { ACTIONS } from '../../trace/RaftTrace.ts'
 import { allMessageFields } from '../../trace/Variables.ts'
 import { isPossible } from '../../mapping/Correspondence.ts'
 import { stateFields } from './Observation.ts'
-import { saveMaps, type Restore } from '../Restore.ts'
 
 export interface CoverageReport {
   /** The number of comparisons, keyed by `state.<field>`, `message.<field>` or `sent.<field>`. */
@@ -22,7 +21,6 @@ export interface CoverageReport {
 export interface CoverageTracker {
   readonly line: (line: TraceLine, actions: readonly ActionName[]) => void
   readonly report: () => CoverageReport
-  readonly save: () => Restore
 }
 
 const messageKeys = ['type', 'source', 'dest', 'term', ...Object.keys(allMessageFields)]
@@ -54,7 +52,6 @@ export const createCoverageTracker = (options: Options): CoverageTracker => {
       for (const observed of line.sent ?? []) countKeys(sent, observed)
       for (const action of taken) actions.set(action, (actions.get(action) ?? 0) + 1)
     },
-    save: () => saveMaps(state, message, sent, actions),
     report: () => ({
       fields: Object.fromEntries(
         allFields.filter((name) => fieldCount(name) > 0).map((name) => [name, fieldCount(name)]),

@@ -23,14 +23,26 @@ import {
 import type { Value } from '../../tla/Tla.ts'
 import { numberMappingOf } from '../../mapping/readValue.ts'
 import { field, textOf } from './Records.ts'
-import { lastIndex, type ServerView, durableIndex } from './ServerView.ts'
+import { lastIncluded, lastIndex, type ServerView, durableIndex } from './ServerView.ts'
 
 /** A field whose logged value differs from the specification's, with both values as strings. */
 export interface FieldDifference {
   readonly field: string
   readonly expected: string
   readonly observed: string
+  readonly direction: Direction
 }
+
+/**
+ * The ways in which a logged value can differ from the expected one. A flag or a role is described
+ * by its logged value.
+ */
+export const DIRECTIONS = [
+  ...['higher', 'lower', 'longer', 'shorter', 'set', 'cleared', 'different'],
+  ...['true', 'false', 'Follower', 'PreCandidate', 'Candidate', 'Leader'],
+] as const
+
+type Direction = (typeof DIRECTIONS)[number]
 
 type Scalar = string | number | boolean | null
 
@@ -56,7 +68,8 @@ const matchesConfiguration = (value: Value | undefined, given: ObservedConfigura
   return true
 }
 
-const matchesEntry = (value: Value, given: ObservedEntry): boolean => {
+/** Returns true if an entry matches every field of a partially logged entry. */
+export const matchesEntry = (value: Value, given: ObservedEntry): boolean => {
   const entry = value as FunctionValue
   return (
     (given.term === undefined || field(entry, 'term') === given.term) &&
@@ -276,6 +289,65 @@ const showLog = (log: SequenceValue): string => {
 export const showValue = (value: Value): string =>
   typeof value === 'object' && value.kind === 'Sequence' ? showLog(value) : show(value)
 
+const lengthDirection = (expected: number, given: number): Direction => {
+  if (given === expected) return 'different'
+  return given > expected ? 'longer' : 'shorter'
+}
+
+const directionOf = (expected: Value, given: unknown): Direction => {
+  if (typeof given === 'number') return given > Number(expected) ? 'higher' : 'lower'
+  if (typeof given === 'boolean') return given ? 'true' : 'false'
+  if (given === null) return 'cleared'
+  if (typeof expected !== 'object') return 'different'
+  if (expected.kind === 'ModelValue') return 'set'
+  if (Array.isArray(given))
+    return expected.kind === 'Sequence'
+      ? lengthDirection(expected.length, given.length)
+      : 'different'
+  if (expected.kind !== 'Function' || typeof given !== 'object') return 'different'
+  // A record, such as matchIndex, has a direction if all of its differing integers agree on one.
+  const [only = 'different', another] = new Set(
+    Object.entries(given).flatMap(([key, value]) => {
+      const known = field(expected, key)
+      return typeof known === 'number' && known !== value ? [directionOf(known, value)] : []
+    }),
+  )
+  return another === undefined ? only : 'different'
+}
+
+/** The state fields that describe the log. They share the directions longer, shorter, different. */
+export const LOG_FIELDS: readonly string[] = [
+  'log',
+  'logTail',
+  'logLength',
+  'lastLogIndex',
+  'lastLogTerm',
+]
+
+/** Returns the last log index that a logged state shows, or undefined if it shows none. */
+export const observedLastIndex = (
+  { lastLogIndex, logLength, logTail, log, snapshot }: ObservedState = {},
+  snapshotIndex = 0,
+): number | undefined => {
+  if (logTail !== undefined) return logTail.from - 1 + logTail.entries.length
+  return (
+    lastLogIndex ??
+    logLength ??
+    (log && (snapshot?.lastIncludedIndex ?? snapshotIndex) + log.length)
+  )
+}
+
+const stateDirection = (
+  of: Observable,
+  state: ObservedState,
+  key: keyof ObservedState,
+): Direction => {
+  if (key === 'role') return state.role ?? 'different'
+  if (!LOG_FIELDS.includes(key)) return directionOf(comparisons[key].expected(of), state[key])
+  const last = lastIndex(of.view)
+  return lengthDirection(last, observedLastIndex(state, lastIncluded(of.view)) ?? last)
+}
+
 /**
  * Returns the logged state fields whose values differ from the server's values in the
  * specification, or an empty list if all match.
@@ -290,6 +362,7 @@ export const stateDifferences = (
       field: key,
       expected: showValue(comparisons[key].expected(of)),
       observed: JSON.stringify(state[key]),
+      direction: stateDirection(of, state, key),
     }))
 
 type MessageFields = Readonly<Record<string, unknown>>
@@ -325,5 +398,6 @@ export const messageDifferences = (
         field: key,
         expected: expected === undefined ? 'no such field' : showValue(expected),
         observed: JSON.stringify(given),
+        direction: expected === undefined ? 'set' : directionOf(expected, given),
       }
     })

@@ -20,19 +20,23 @@ export const fieldOf = (record: FunctionValue, name: string): Value => {
   return value
 }
 
+/** Returns the value of a record's integer field. Throws if the record has no such field. */
+export const numberAt = (record: FunctionValue, name: string): number =>
+  fieldOf(record, name) as number
+
 /** Returns the contents of a TLA+ string, or undefined for any other value. */
 export const textOf = (value: Value | undefined): string | undefined =>
   typeof value === 'object' && value.kind === 'String' ? value.text : undefined
 
 /** Returns the term of the entry at `index` in a log that starts at index 1. */
-export const termAt = (log: SequenceValue, index: number): Value =>
-  fieldOf(at(log, index) as FunctionValue, 'term')
+export const termAt = (log: SequenceValue, index: number): number =>
+  numberAt(at(log, index) as FunctionValue, 'term')
 
 /** The term and index of a log's last entry. Both are 0 if the log is empty. */
 export type LogEnd = readonly [term: number, index: number]
 
 export const logEndOf = (log: SequenceValue): LogEnd =>
-  log.length === 0 ? [0, 0] : [termAt(log, log.length) as number, log.length]
+  log.length === 0 ? [0, 0] : [termAt(log, log.length), log.length]
 
 /**
  * Returns true if a log ending at `end` is at least as up-to-date as one ending at `other`

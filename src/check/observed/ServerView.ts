@@ -12,7 +12,7 @@ import {
 } from '../../tla/Embedding.ts'
 import type { CompiledSpec, Specification, State, Value } from '../../tla/Tla.ts'
 import type { Variables } from '../../trace/Variables.ts'
-import { fieldOf } from './Records.ts'
+import { numberAt, termAt, textOf } from './Records.ts'
 
 /** The TLA+ value type, according to TypeOK, of a variable that has type `A` in the Raft core. */
 type InSpecification<A> = A extends number
@@ -34,11 +34,11 @@ export const viewOfValues = (values: ServerValues): ServerView => values as Serv
 
 /** Returns the last index that the server's snapshot covers, or 0 if it has no snapshot. */
 export const lastIncluded = ({ snapshot }: ServerView): number =>
-  fieldOf(snapshot as FunctionValue, 'lastIncludedIndex') as number
+  numberAt(snapshot as FunctionValue, 'lastIncludedIndex')
 
 /** Returns the term of the last entry that the server's snapshot covers, or 0 if it has none. */
-export const includedTerm = ({ snapshot }: ServerView): Value =>
-  fieldOf(snapshot as FunctionValue, 'lastIncludedTerm')
+export const includedTerm = ({ snapshot }: ServerView): number =>
+  numberAt(snapshot as FunctionValue, 'lastIncludedTerm')
 
 /** Returns the index of the server's last log entry, counting the entries in its snapshot. */
 export const lastIndex = (view: ServerView): number => lastIncluded(view) + view.log.length
@@ -89,3 +89,14 @@ export const createPut = ({ interner, specification }: CompiledSpec): Put => {
     return changed
   }
 }
+
+/** Returns the term of the entry at `index`, or undefined if it is compacted or past the end. */
+export const termOfEntry = (view: ServerView, index: number): number | undefined => {
+  const position = index - lastIncluded(view)
+  if (position === 0) return includedTerm(view)
+  return position < 0 || position > view.log.length ? undefined : termAt(view.log, position)
+}
+
+/** Returns the value for peer `j` in a leader's nextIndex or matchIndex. */
+export const peerIndex = (ofPeers: Value, j: Value): number =>
+  numberAt(ofPeers as FunctionValue, textOf(j) ?? '')

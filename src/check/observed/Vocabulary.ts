@@ -1,6 +1,7 @@
 /** Converts the server IDs, commands, entries and messages in a trace to TLA+ values. */
 import type { Configuration } from '../../raft/Configuration.ts'
 import type { Entry } from '../../raft/Log.ts'
+import type { Message } from '../../raft/Message.ts'
 import { optionsNamed, type Options } from '../../raft/Server.ts'
 import type { FunctionValue, Interner } from '../../tla/Embedding.ts'
 import type { Value } from '../../tla/Tla.ts'
@@ -60,6 +61,13 @@ export interface Vocabulary {
    * @param more Inferred values for fields that were not logged.
    */
   readonly completeMessage: (observed: ObservedMessage, more?: Fields) => FunctionValue | undefined
+  /** Converts a response. Its type, source, dest and term must be logged. Other fields default to 0. */
+  readonly response: (observed: ObservedMessage) => FunctionValue
+  /** Builds a request from a logged type, source, dest and term, and the values of all other fields. */
+  readonly request: (
+    observed: ObservedMessage,
+    fields: Readonly<Record<string, Value>>,
+  ) => FunctionValue
   /**
    * Returns `message` with its fields replaced by the logged ones. Returns undefined if the type or
    * source differs, or if a differing field was only partially logged.
@@ -122,6 +130,8 @@ const allKinds = new Map<string, ValueKind<unknown>>([
   ['term', { kind: 'number', defaultValue: () => 0 }],
   ...Object.entries<ValueKind<unknown>>(allMessageFields),
 ])
+
+const DEFAULT_FIELDS = forEachKind(allMessageFields, ({ defaultValue }) => defaultValue())
 
 /** Returns true if every field of a message was logged, including nested fields. */
 export const isComplete = (observed: ObservedMessage): boolean => {
@@ -226,6 +236,16 @@ export const createVocabulary = (
     },
     message: (observed) => completeMessage(observed) as FunctionValue,
     completeMessage,
+    response: (observed) => completeMessage(observed, DEFAULT_FIELDS) as FunctionValue,
+    request: (observed, fields) => {
+      const { type, source, dest, term } = observed as Message
+      return interner.record([
+        ...Object.entries({ type, source, dest }).map(
+          ([name, text]) => [name, interner.string(text)] as const,
+        ),
+        ...Object.entries({ term, ...fields }),
+      ]) as FunctionValue
+    },
     withObservedFields: (message, observed) => {
       const differing = messageDifferences(message, observed).map(({ field }) => field)
       const given: Readonly<Record<string, unknown>> = { ...observed }

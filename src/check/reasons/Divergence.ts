@@ -1,13 +1,8 @@
 /** Explains why a trace line matches no action sequence of the specification. */
 import { type ActionName, actions } from '../../raft/Actions.ts'
-import {
-  explainDisabled,
-  type FunctionValue,
-  prefix,
-  type SequenceValue,
-} from '../../tla/Embedding.ts'
+import { explainDisabled, type FunctionValue } from '../../tla/Embedding.ts'
 import type { CompiledSpec, Span, State, Value } from '../../tla/Tla.ts'
-import type { ObservedMessage, ObservedState } from '../../trace/Observed.ts'
+import type { ObservedMessage } from '../../trace/Observed.ts'
 import { namesOf, type LineLocation, type TraceLine } from '../../trace/RaftTrace.ts'
 import {
   messageDifferences,
@@ -17,16 +12,9 @@ import {
 } from '../observed/Observation.ts'
 import type { Overtaken } from '../sent/Links.ts'
 import type { Mismatch } from '../search/Path.ts'
-import type { PropertyViolation } from '../state/Properties.ts'
 import { field, fieldOf, textOf } from '../observed/Records.ts'
 import { serverVariables } from '../../mapping/Projection.ts'
-import {
-  durableIndex,
-  lastIncluded,
-  type ServerView,
-  viewOfValues,
-} from '../observed/ServerView.ts'
-import { isCompleteEntry, type Vocabulary } from '../observed/Vocabulary.ts'
+import { durableIndex, type ServerView } from '../observed/ServerView.ts'
 
 /** A false conjunct of an action, with the values of its subexpressions rendered as strings. */
 export interface RenderedConjunct {
@@ -114,7 +102,14 @@ export interface BlockedReceive extends LineLocation {
   readonly reasons: readonly Reason[]
 }
 
-/** A trace line that matches no action sequence or that violates a property, and the evidence. */
+/** One part of a trace line that neither the specification nor the catalog allows. */
+export interface UnexplainedDeviation {
+  /** The name to use in `accept` (see `DeviationNames.ts`). */
+  readonly name: string
+  readonly reason: Reason
+}
+
+/** A trace line with unexplained deviations, and the evidence. */
 export interface Divergence extends LineLocation {
   /** The 1-based position of the line among the checked events, or 0 for the header. */
   readonly event: number
@@ -124,9 +119,10 @@ export interface Divergence extends LineLocation {
   readonly fitting: number
   /** The variables in `before` that still have the specification's initial value. */
   readonly asAtStart: readonly string[]
+  /** The reasons why the attempts to match the line with the specification failed. */
   readonly reasons: readonly Reason[]
-  /** The property or safety rule that the logged values violate, if any. */
-  readonly property?: PropertyViolation
+  /** The differences from the closest valid step. There is at least one. */
+  readonly unexplained: readonly UnexplainedDeviation[]
 }
 
 /** Limits that keep a report short enough to read. */
@@ -204,7 +200,7 @@ const rejectionCauses = (
   return conjunctsOf(spec, { action: condition, args: guardArgs, state })
 }
 
-const reasonOf = (spec: CompiledSpec, mismatch: Mismatch, line: TraceLine): Reason => {
+export const reasonOf = (spec: CompiledSpec, mismatch: Mismatch, line: TraceLine): Reason => {
   switch (mismatch._tag) {
     case 'NotEnabled':
       return {
@@ -283,33 +279,3 @@ export const showView = (view: ServerView): readonly (readonly [string, string])
     .map((name): readonly [string, string] => [name, showValue(view[name])]),
   ...(view.stored.length === 0 ? [] : [['durableIndex', `${durableIndex(view)}`] as const]),
 ]
-
-/** Returns the log that a line shows, or undefined if the line does not determine every entry. */
-const observedLog = (
-  view: ServerView,
-  state: ObservedState,
-  { interner, observedEntry }: Vocabulary,
-): SequenceValue | undefined => {
-  const entries = state.logTail?.entries ?? state.log
-  const kept = state.logTail === undefined ? 0 : state.logTail.from - 1 - lastIncluded(view)
-  if (entries === undefined || kept < 0 || kept > view.log.length) return undefined
-  return entries.reduce<SequenceValue | undefined>(
-    (grown, observed) =>
-      grown === undefined || !isCompleteEntry(observed)
-        ? undefined
-        : interner.append(grown, observedEntry(observed)),
-    prefix(view.log, kept),
-  )
-}
-
-/** Returns a server's variables with the logged values substituted, for checking the properties. */
-export const overlay = (
-  view: ServerView,
-  state: ObservedState,
-  vocabulary: Vocabulary,
-): ServerView =>
-  viewOfValues({
-    ...view,
-    ...vocabulary.withObserved(view, state),
-    log: observedLog(view, state, vocabulary) ?? view.log,
-  })

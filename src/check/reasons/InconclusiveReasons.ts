@@ -1,8 +1,10 @@
 /** The reasons why a trace can be inconclusive, each with its message and a suggested remedy. */
+import type { LineLocation } from '../../trace/RaftTrace.ts'
+import type { Divergence } from './Divergence.ts'
 import type { CheckLimits } from '../state/CheckerState.ts'
 
 interface InconclusiveMessage {
-  readonly limit: (limits: CheckLimits, detail: string) => string
+  readonly reason: (limits: CheckLimits, detail: string) => string
   /** The field to log or the option to pass in order to get a conclusive verdict. */
   readonly remedy: string
 }
@@ -11,57 +13,76 @@ const counted = (n: number, noun: string): string => `${n} ${noun}${n === 1 ? ''
 
 const logActions = 'log the action on each line'
 
-export const inconclusiveReasons = {
+const inconclusiveReasons = {
   // The search was cut short, so it may have missed states or messages that a later line needs.
   tooManyInstances: {
-    limit: ({ perLine }) => `reached the limit of ${counted(perLine, 'action instance')} per line`,
+    reason: ({ perLine }) => `reached the limit of ${counted(perLine, 'action instance')} per line`,
     remedy: `${logActions} along with all of its messages, or raise --per-line`,
   },
   tooManySends: {
-    limit: ({ perLine }) =>
+    reason: ({ perLine }) =>
       `reached the limit of ${counted(perLine, 'action instance')} while listing the messages that this line may have sent`,
     remedy: 'log "sent" on each line, or raise --per-line',
   },
   tooManyStates: {
-    limit: ({ states }) => `reached the limit of ${counted(states, 'possible state')} per server`,
+    reason: ({ states }) => `reached the limit of ${counted(states, 'possible state')} per server`,
     remedy: `${logActions}, or raise --states`,
   },
   tooManyInitialStates: {
-    limit: ({ states }, server) =>
+    reason: ({ states }, server) =>
       `reached the limit of ${counted(states, 'possible initial state')} for ${server}`,
     remedy: 'add commitIndex and votedFor to "initial" in the header',
   },
 
   // The trace lacks information that is needed to match the line.
   lostSteps: {
-    limit: (_, missingField) =>
+    reason: (_, missingField) =>
       `this Restart line omits ${missingField}, so the steps lost in the crash cannot be reconstructed`,
     remedy: 'log all persistent state on each Restart line',
   },
   commandWithoutIndex: {
-    limit: () =>
+    reason: () =>
       'this line shows a command without its term or index, so the command cannot be matched to a log entry',
     remedy: 'log entries with their terms in "log" or "logTail"',
   },
   preTraceMessage: {
-    limit: () =>
+    reason: () =>
       "this line may have received a message from before the trace began, but it logs only some of the message's fields",
     remedy: 'log every field of each message, or begin the trace when the servers start',
   },
   preTraceSnapshot: {
-    limit: () => 'this line may continue a snapshot transfer that started before the trace began',
+    reason: () => 'this line may continue a snapshot transfer that started before the trace began',
     remedy: 'begin the trace before the snapshot is sent',
   },
   guessedEntry: {
-    limit: () => 'this line may depend on entries that a leader appended but did not log',
+    reason: () => 'this line may depend on entries that a leader appended but did not log',
     remedy: `${logActions}, and log each entry that a leader appends in "log" or "logTail"`,
   },
-  // A property is violated, but possibly only because the checker guessed the leader's log wrong.
-  guessedLog: {
-    limit: () =>
-      'a property may be violated, but the trace does not show which entries the leader appended',
-    remedy: `${logActions}, and log each entry that a leader appends in "log" or "logTail"`,
+  contradictoryHeader: {
+    reason: (_, server) => `the specification has no state that matches "initial" for ${server}`,
+    remedy: 'correct "initial" in the header',
   },
 } as const satisfies Readonly<Record<string, InconclusiveMessage>>
 
 export type InconclusiveReason = keyof typeof inconclusiveReasons
+
+/** The line at which the search stopped. Later lines were not checked for conformance. */
+export interface SearchStop extends LineLocation {
+  /** The limit that was reached or the information that is missing, as a clause. */
+  readonly reason: string
+  /** The way to get a conclusive result, as an imperative clause. */
+  readonly remedy: string
+  /** The deviation that came latest among the attempts to merge per-server trace files. */
+  readonly nearest?: Divergence
+}
+
+/** Describes a stop at `at`. `detail` is the server or field that the message names. */
+export const stopAt = (
+  at: LineLocation,
+  cause: InconclusiveReason,
+  limits: CheckLimits,
+  detail = '',
+): SearchStop => {
+  const { reason, remedy } = inconclusiveReasons[cause]
+  return { ...at, reason: reason(limits, detail), remedy }
+}

@@ -2,36 +2,22 @@
  * The context shared by all lines of a trace, and the state of the search for action sequences that
  * match one line.
  */
-import type { ActionName } from '../../raft/Actions.ts'
+import type { CatalogContext, Situation } from '../catalog/CatalogContext.ts'
+import { createTermRecords } from '../sent/TermRecords.ts'
+import { createUndoLog, type UndoLog } from '../UndoLog.ts'
 import { optionsNamed, type Options } from '../../raft/Server.ts'
 import type { CompiledSpec, State, Value } from '../../tla/Tla.ts'
 import type { TraceHeader, TraceLine } from '../../trace/RaftTrace.ts'
-import {
-  createPut,
-  createView,
-  type Put,
-  type ServerView,
-  type ViewOf,
-} from '../observed/ServerView.ts'
-import { createVocabulary, type Vocabulary } from '../observed/Vocabulary.ts'
+import { createPut, createView, type ServerView } from '../observed/ServerView.ts'
+import { createVocabulary } from '../observed/Vocabulary.ts'
 import { preTraceMessages, type MayPredateTrace } from '../sent/InFlight.ts'
 import { createLinks, type Links } from '../sent/Links.ts'
-import { createSentMessages, type SentMessages } from '../sent/SentMessages.ts'
+import { createSentMessages } from '../sent/SentMessages.ts'
 import { groupIgnoring, type GroupStates } from './StateGroups.ts'
 import { createConfigurations, type Configurations } from './Configurations.ts'
-import {
-  createAssign,
-  createTake,
-  type Assign,
-  type Budget,
-  type SearchNode,
-  type TakeAction,
-} from './Path.ts'
+import { createAssign, createRunAction, type Assign, type Budget, type SearchNode } from './Path.ts'
 
-/** The deviation reported when a leader sends from an index other than nextIndex. */
-export const nextIndexDeviation = 'AppendEntries.nextIndex'
-
-export const isMembershipFixed = (options: Options): boolean =>
+const isMembershipFixed = (options: Options): boolean =>
   !options.JointConsensus && !options.SingleServerChanges
 
 /** The values that determine a heartbeat from leader `i` to peer `j`. */
@@ -43,24 +29,19 @@ interface Heartbeat {
   readonly before: Value
 }
 
-export interface CheckContext {
-  readonly options: Options
+export interface CheckContext extends CatalogContext {
+  readonly undo: UndoLog
   /**
-   * True if leaders may send from any index above matchIndex, regardless of nextIndex. Set when the
-   * header accepts this deviation, or once the deviation has been reported.
+   * True if leaders may send from any index above matchIndex, regardless of nextIndex. Set once a line has
+   * shown this benign deviation, so that later lines need no second search.
    */
-  isNextIndexFree: boolean
-  readonly vocabulary: Vocabulary
-  readonly viewOf: ViewOf
-  readonly put: Put
-  readonly take: TakeAction
+  readonly isNextIndexFree: boolean
   readonly assign: Assign
   /**
    * Groups states that differ only in `heardFromLeader` and `stored`, which can change unlogged.
    */
   readonly groupForSubsumption: GroupStates
   readonly configurations: Configurations
-  readonly sent: SentMessages
   /** A cache of the heartbeats most recently recorded in `sent`. It may be cleared at any time. */
   readonly heartbeats: Heartbeat[]
   /** True if no server can ever form a quorum by itself. */
@@ -74,37 +55,49 @@ export interface CheckContext {
    * The servers that have logged a received message. Such a server is assumed to log every message
    * that it receives afterward.
    */
-  readonly logsMessages: Set<string>
+  readonly logsMessages: ReadonlySet<string>
 }
 
-export const createCheckContext = (machine: CompiledSpec, header: TraceHeader): CheckContext => {
-  const { interner, specification } = machine
+export const createCheckContext = (spec: CompiledSpec, header: TraceHeader): CheckContext => {
+  const { interner, specification } = spec
   const options = optionsNamed(header.options ?? [])
   const vocabulary = createVocabulary(interner, header.servers, options)
   const viewOf = createView(specification)
-  const sent = createSentMessages(interner, vocabulary.servers)
+  const undo = createUndoLog()
+  const sent = createSentMessages(undo, interner, vocabulary.servers)
   const mayPredateTrace = preTraceMessages(header)
   return {
     options,
-    isNextIndexFree: header.accept?.includes(nextIndexDeviation) === true,
+    undo,
+    isNextIndexFree: false,
     vocabulary,
     viewOf,
-    put: createPut(machine),
-    take: createTake(machine, viewOf),
-    assign: createAssign(machine, viewOf),
+    put: createPut(spec),
+    run: createRunAction(spec),
+    evaluate: spec.evaluate,
+    terms: createTermRecords(undo, vocabulary.servers),
+    assign: createAssign(spec, viewOf),
     groupForSubsumption: groupIgnoring(specification, ['heardFromLeader', 'stored']),
-    configurations: createConfigurations(machine),
+    configurations: createConfigurations(spec),
     sent,
     heartbeats: [],
     needsPeers: isMembershipFixed(options) && (header.initialVoters ?? header.servers).length > 1,
-    links: header.network === 'ordered' ? createLinks(sent.numberOf, mayPredateTrace) : undefined,
+    links:
+      header.network === 'ordered' ? createLinks(undo, sent.numberOf, mayPredateTrace) : undefined,
     inFlightUnknown: header.inFlight === 'unknown',
     mayPredateTrace,
     logsMessages: new Set(),
   }
 }
 
+/**
+ * The steps that a search may take besides the actions of the specification: none, the benign
+ * deviations of the catalog, or `anything`, which also lets a path continue past a mismatch.
+ */
+export type Tolerance = 'nothing' | 'benign' | 'anything'
+
 export interface LineSearch {
+  readonly tolerates: Tolerance
   readonly context: CheckContext
   readonly line: TraceLine
   /**
@@ -126,14 +119,18 @@ export const createLineSearch = (
   context: CheckContext,
   line: TraceLine,
   limit: number,
+  tolerates: Tolerance = 'nothing',
   commandSource = line,
 ): LineSearch => ({
+  tolerates,
   context,
   line,
   commandSource,
   i: context.vocabulary.server(line.server),
   budget: { left: limit, mismatches: [] },
 })
+
+const NONE: readonly never[] = []
 
 /** Returns the node from which the search starts in the possible state `state`. */
 export const rootNode = ({ context, i, line }: LineSearch, state: State): SearchNode => ({
@@ -145,23 +142,12 @@ export const rootNode = ({ context, i, line }: LineSearch, state: State): Search
   unmatchedSends: line.sent,
   actions: [],
   last: undefined,
-  movesNextIndex: false,
+  benign: NONE,
+  mismatches: NONE,
 })
 
-/** Takes an action on the line's server. Returns the successor node, or no nodes on failure. */
-export const attempt = (
-  { context, i, budget }: LineSearch,
-  node: SearchNode,
-  name: ActionName,
-  ...args: readonly Value[]
-): readonly SearchNode[] => context.take(node, name, [i, ...args], budget)
-
-/**
- * Takes an action that receives message `m`. Returns the successor node, or no nodes on failure.
- */
-export const receive = (
-  { context, budget }: LineSearch,
-  node: SearchNode,
-  name: ActionName,
-  m: Value,
-): readonly SearchNode[] => context.take(node, name, [m], budget)
+/** Returns the node in the form that the conditions of the catalog take. */
+export const situationOf = (
+  { context, line }: LineSearch,
+  { server, state, view }: SearchNode,
+): Situation => ({ context, line, server, state, view })

@@ -10,14 +10,8 @@ import { chain, commitEachIndex } from './Moves.ts'
 import { matchesState } from '../observed/Observation.ts'
 import type { SearchNode } from './Path.ts'
 import { candidateMessages, handlerOf, typeOf } from './Received.ts'
-import {
-  attempt,
-  createLineSearch,
-  rootNode,
-  receive,
-  type LineSearch,
-  type CheckContext,
-} from './CheckContext.ts'
+import { createLineSearch, rootNode, type LineSearch, type CheckContext } from './CheckContext.ts'
+import { attempt, receive } from './Take.ts'
 import { closure, contactVariants } from './InternalActions.ts'
 
 /** Whether an input is enabled in all, some or none of a server's possible states. */

@@ -2,6 +2,7 @@
  * Applies a line's input: the action that the line names or, if it names no action, every possible
  * input.
  */
+import { observedLastIndex } from '../observed/Observation.ts'
 import { type ActionName, actions } from '../../raft/Actions.ts'
 import type { Options } from '../../raft/Server.ts'
 import type { FunctionValue } from '../../tla/Embedding.ts'
@@ -19,7 +20,8 @@ import {
   type SearchMove,
 } from './Moves.ts'
 import type { SearchNode } from './Path.ts'
-import { attempt, receive, type LineSearch } from './CheckContext.ts'
+import type { LineSearch } from './CheckContext.ts'
+import { attempt, receive } from './Take.ts'
 import { lastIncluded, lastIndex } from '../observed/ServerView.ts'
 import type { Vocabulary } from '../observed/Vocabulary.ts'
 import {
@@ -53,18 +55,15 @@ const oneRequest: SearchMove = (search, node) =>
   chain(possibleCommands(search, node), (v) => attempt(search, node, 'ClientRequest', v))
 
 /** Returns the last log index after the line, or undefined if the line does not reveal it. */
-const observedLastIndex = ({ line }: LineSearch, { view }: SearchNode): number | undefined => {
-  const { lastLogIndex, logLength, logTail, log } = line.state ?? {}
-  if (logTail !== undefined) return logTail.from - 1 + logTail.entries.length
-  return lastLogIndex ?? logLength ?? (log && lastIncluded(view) + log.length)
-}
+const lastIndexAfter = ({ line }: LineSearch, { view }: SearchNode): number | undefined =>
+  observedLastIndex(line.state, lastIncluded(view))
 
 /**
  * Takes ClientRequest until the log reaches its logged length, and at least once. Many
  * implementations append a batch of commands in one step.
  */
 const clientRequest: SearchMove = (search, node) => {
-  const missing = (observedLastIndex(search, node) ?? 0) - lastIndex(node.view)
+  const missing = (lastIndexAfter(search, node) ?? 0) - lastIndex(node.view)
   const isBatch = search.line.args?.v === undefined && missing <= search.budget.left
   let reached = oneRequest(search, node)
   for (let n = 1; isBatch && n < missing && reached.length > 0; n++)
@@ -245,7 +244,7 @@ const allowedInputs = (options: Options): readonly ActionName[] => {
  */
 const rulesOutRestart = (search: LineSearch, node: SearchNode): boolean =>
   search.line.state?.role === 'Leader' ||
-  (node.view.stored.length < 2 && (observedLastIndex(search, node) ?? 0) > lastIndex(node.view))
+  (node.view.stored.length < 2 && (lastIndexAfter(search, node) ?? 0) > lastIndex(node.view))
 
 /**
  * Returns the successors for a line that names no action and receives no message: the node itself

@@ -16,7 +16,8 @@ import {
   isPreCandidate,
 } from './Moves.ts'
 import type { SearchNode } from './Path.ts'
-import { attempt, type LineSearch } from './CheckContext.ts'
+import type { LineSearch } from './CheckContext.ts'
+import { attempt } from './Take.ts'
 import { typeOf } from './Received.ts'
 import { fieldOf, textOf } from '../observed/Records.ts'
 

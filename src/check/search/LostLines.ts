@@ -4,6 +4,7 @@
  * the persistent state matches the line. A lost step cannot affect other servers, because a step's
  * messages are sent only after its line is written.
  */
+import { observedLastIndex } from '../observed/Observation.ts'
 import { at, type FunctionValue, sameState, type SequenceValue } from '../../tla/Embedding.ts'
 import type { State, Value } from '../../tla/Tla.ts'
 import type { ObservedState } from '../../trace/Observed.ts'
@@ -13,7 +14,7 @@ import type { SearchNode } from './Path.ts'
 import { typeOf } from './Received.ts'
 import { fieldOf, textOf } from '../observed/Records.ts'
 import type { CheckContext } from './CheckContext.ts'
-import { searchLine, type LineSearchResult } from './Search.ts'
+import { searchLine, type LineSearchResult, type SearchOptions } from './Search.ts'
 import { lastIncluded, lastIndex, type ServerView } from '../observed/ServerView.ts'
 import { hasHigherTerm } from './InternalActions.ts'
 
@@ -39,20 +40,6 @@ export const missingRestartField = ({ options }: CheckContext, state: ObservedSt
   return needed.find(([, logged]) => !logged)?.[0]
 }
 
-/** Returns the last log index according to a logged state, which must reveal where the log ends. */
-export const loggedLastIndex = ({
-  log,
-  logTail,
-  logLength,
-  lastLogIndex,
-  snapshot,
-}: ObservedState): number =>
-  logLength ??
-  lastLogIndex ??
-  (logTail === undefined
-    ? (snapshot?.lastIncludedIndex ?? 0) + (log?.length ?? 0)
-    : logTail.from - 1 + logTail.entries.length)
-
 /**
  * Returns false if the logged state is unreachable from the node. Terms never decrease, a vote
  * never changes within a term, and a leader never shortens its log.
@@ -64,7 +51,7 @@ const mayLeadTo = (node: SearchNode, logged: ObservedState): boolean => {
   const vote = textOf(view.votedFor) ?? null
   return (
     (vote === null || vote === votedFor) &&
-    (!isLeader(node) || lastIndex(view) <= loggedLastIndex(logged))
+    (!isLeader(node) || lastIndex(view) <= (observedLastIndex(logged) ?? 0))
   )
 }
 
@@ -110,10 +97,18 @@ const expandLostStep = (
     if (affectsRecovery(context, view, m)) messages.push(m)
     return --left > 0
   })
-  return searchLine(context, [state], { server: restart.server }, left, {
-    messages,
-    commandSource: restart,
-  })
+  return searchLine(
+    context,
+    [state],
+    { server: restart.server },
+    {
+      limit: left,
+      unlogged: {
+        messages: messages.map((message) => ({ message, unchecked: false })),
+        commandSource: restart,
+      },
+    },
+  )
 }
 
 /**
@@ -121,18 +116,17 @@ const expandLostStep = (
  * matches found with the fewest lost steps.
  *
  * @param states The server's possible states after its last logged line.
- * @param limit The maximum number of action instances and messages to try.
  */
 export const searchLostLines = (
   context: CheckContext,
   states: readonly State[],
   restart: TraceLine,
-  limit: number,
+  { limit, tolerates = 'nothing' }: SearchOptions,
 ): LineSearchResult => {
   const i = context.vocabulary.server(restart.server)
   const logged = restart.state ?? {}
   const reached = [...states]
-  let found: LineSearchResult = searchLine(context, states, restart, limit)
+  let found: LineSearchResult = searchLine(context, states, restart, { limit, tolerates })
   let left = found.left
   // `reached` grows during the loop and acts as the queue of a breadth-first search.
   for (const state of reached) {
@@ -145,7 +139,7 @@ export const searchLostLines = (
       .filter((next) => !reached.some((known) => sameState(known, next)))
     reached.push(...fresh)
     if (fresh.length === 0) continue
-    const tried = searchLine(context, fresh, restart, left)
+    const tried = searchLine(context, fresh, restart, { limit: left, tolerates })
     left = tried.left
     if (tried.nodes.length > 0) found = tried
   }

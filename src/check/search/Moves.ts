@@ -16,8 +16,9 @@ import {
 import { mappingOf } from '../../mapping/readValue.ts'
 import { nextUnappliedChange } from './MembershipChanges.ts'
 import { beforeEntries, beforeSnapshot } from './NextIndex.ts'
-import type { SearchNode } from './Path.ts'
-import { attempt, type LineSearch } from './CheckContext.ts'
+import { type SearchNode, withBenign } from './Path.ts'
+import type { LineSearch } from './CheckContext.ts'
+import { attempt, sendBenign } from './Take.ts'
 import { textOf } from '../observed/Records.ts'
 import { lastIncluded, lastIndex, durableIndex } from '../observed/ServerView.ts'
 import type { MessageType } from '../../trace/Variables.ts'
@@ -243,13 +244,12 @@ const chunkCounts = ({ line }: LineSearch, to: ObservedMessage): readonly number
 }
 
 /** Takes a send action with every parameter value that is consistent with the logged send `to`. */
-const sendMatching = (
+const takeSend = (
   search: LineSearch,
   node: SearchNode,
   name: SendName,
-  to: ObservedMessage | undefined,
+  to: ObservedMessage,
 ): readonly SearchNode[] => {
-  if (to === undefined) return []
   if (name === 'TimeoutNow') return attempt(search, node, name)
   return chain(destinations(search, to), (j) => {
     switch (name) {
@@ -265,6 +265,30 @@ const sendMatching = (
         return attempt(search, node, name, j)
     }
   })
+}
+
+/**
+ * Matches the logged send `to`. Prefers the specification's action to a benign deviation, and a
+ * benign deviation to a tolerated mismatch.
+ */
+const sendMatching = (
+  search: LineSearch,
+  node: SearchNode,
+  name: SendName,
+  to: ObservedMessage | undefined,
+): readonly SearchNode[] => {
+  if (to === undefined) return []
+  const reached = takeSend(search, node, name, to)
+  if (search.tolerates === 'nothing') return reached
+  const exact = reached.filter(({ mismatches }) => mismatches === node.mismatches)
+  if (exact.length > 0) return exact
+  if (node.unmatchedSends === undefined) {
+    // A leader can always send entries if it has kept the ones that its snapshot covers.
+    const mayKeepEntries = name === 'AppendEntries' && isLeader(node) && lastIncluded(node.view) > 0
+    return mayKeepEntries ? [withBenign(node, ['append-of-compacted-entries'])] : []
+  }
+  const benign = sendBenign(search, node, to)
+  return benign.length > 0 ? benign : reached.slice(0, 1)
 }
 
 /** Takes the send action `name` to match the first unmatched send of the corresponding type. */

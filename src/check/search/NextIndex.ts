@@ -6,14 +6,10 @@
 import type { FunctionValue } from '../../tla/Embedding.ts'
 import type { Value } from '../../tla/Tla.ts'
 import type { ObservedMessage } from '../../trace/Observed.ts'
-import type { SearchNode } from './Path.ts'
+import { type SearchNode, withBenign } from './Path.ts'
 import type { LineSearch } from './CheckContext.ts'
-import { fieldOf, textOf } from '../observed/Records.ts'
-import { lastIncluded, lastIndex } from '../observed/ServerView.ts'
-
-/** Returns the value for peer `j` in a leader's nextIndex or matchIndex. */
-export const peerIndex = (ofPeers: Value, j: Value): number =>
-  fieldOf(ofPeers as FunctionValue, textOf(j) ?? '') as number
+import { textOf } from '../observed/Records.ts'
+import { lastIncluded, lastIndex, peerIndex } from '../observed/ServerView.ts'
 
 /**
  * Returns the node with nextIndex[j] set to `N`, or no nodes if that would move it outside the
@@ -26,20 +22,29 @@ const moveNextIndex = (
   N: number,
 ): readonly SearchNode[] => {
   const { view } = node
-  if (N === peerIndex(view.nextIndex, j)) return [node]
+  const current = peerIndex(view.nextIndex, j)
+  if (N === current) return [node]
   if (N <= peerIndex(view.matchIndex, j) || N > lastIndex(view) + 1) return []
   const nextIndex = view.nextIndex as FunctionValue
   const place = nextIndex.domain.items.indexOf(j)
   const changed = context.vocabulary.interner.replace(nextIndex, place, N)
-  return [{ ...context.assign(node, 'nextIndex', changed), movesNextIndex: true }]
+  return [
+    withBenign(context.assign(node, 'nextIndex', changed), [
+      N > current ? 'pipelined-append' : 'next-index-lowered',
+    ]),
+  ]
 }
 
 /**
  * Returns true if leaders may change nextIndex freely, the node's server is a leader, and `j` is
  * not that server itself.
  */
-const canMoveNextIndex = ({ context, i }: LineSearch, { view }: SearchNode, j?: Value): boolean =>
-  context.isNextIndexFree && textOf(view.role) === 'Leader' && j !== i
+const canMoveNextIndex = (
+  { context, i, tolerates }: LineSearch,
+  { view }: SearchNode,
+  j?: Value,
+): boolean =>
+  (context.isNextIndexFree || tolerates !== 'nothing') && textOf(view.role) === 'Leader' && j !== i
 
 /** Returns a node for every value that nextIndex[j] may have. */
 const anyNextIndex = (search: LineSearch, node: SearchNode, j: Value): readonly SearchNode[] => {

@@ -6,12 +6,14 @@
  * separately in `SentMessages`. After an action is evaluated, `messages` therefore holds exactly
  * the messages that the action sent (see spec/CheckedRaft.tla).
  */
+import type { BenignDeviation } from '../catalog/Catalog.ts'
+import type { RunAction } from '../catalog/CatalogContext.ts'
 import type { ActionName } from '../../raft/Actions.ts'
 import { type FunctionValue, sameState, type SetValue, TlaError } from '../../tla/Embedding.ts'
 import type { Action, CompiledSpec, State, Value } from '../../tla/Tla.ts'
 import type { ObservedMessage } from '../../trace/Observed.ts'
 import type { Overtaken } from '../sent/Links.ts'
-import { matchesMessage, type FieldDifference, type Observable } from '../observed/Observation.ts'
+import type { FieldDifference, Observable } from '../observed/Observation.ts'
 import type { ServerVariable } from '../../mapping/Projection.ts'
 import type { ServerView, ViewOf } from '../observed/ServerView.ts'
 
@@ -46,11 +48,10 @@ export interface SearchNode {
    * list includes every repeat of an action.
    */
   readonly last: PathStep | undefined
-  /**
-   * True if reaching this node required a leader to change nextIndex without receiving a response,
-   * which deviates from the specification.
-   */
-  readonly movesNextIndex: boolean
+  /** The benign deviations on the path, without repeats. */
+  readonly benign: readonly BenignDeviation[]
+  /** The mismatches that the path has tolerated. Empty unless the search tolerates `anything`. */
+  readonly mismatches: readonly Mismatch[]
 }
 
 /** The reason why a path failed to match its trace line. */
@@ -120,27 +121,6 @@ export interface Budget {
 }
 
 /**
- * Evaluates one action instance and charges it to the budget. Returns the successor node, or no
- * nodes if the budget is exhausted, the action is not enabled, or it sends a message that is
- * missing from the logged sends. The last two cases record a mismatch.
- */
-export type TakeAction = (
-  node: SearchNode,
-  name: ActionName,
-  args: readonly Value[],
-  budget: Budget,
-) => readonly SearchNode[]
-
-/** Returns `observed` without its first match for `message`, or undefined if nothing matches. */
-const removeMatch = (
-  observed: readonly ObservedMessage[],
-  message: FunctionValue,
-): readonly ObservedMessage[] | undefined => {
-  const at = observed.findIndex((candidate) => matchesMessage(message, candidate))
-  return at < 0 ? undefined : observed.toSpliced(at, 1)
-}
-
-/**
  * Returns the state after an action, or undefined if the action is not enabled or raises a TLA+
  * evaluation error. A real server never causes such an error, but a wrong guess about a partially
  * logged message can.
@@ -154,70 +134,36 @@ const successor = (action: Action, args: readonly Value[], state: State): State 
   }
 }
 
-export const createTake = (machine: CompiledSpec, viewOf: ViewOf): TakeAction => {
-  const { emptySet } = machine.interner
+export const createRunAction = (spec: CompiledSpec): RunAction => {
   const compiled = new Map<ActionName, Action>()
-  const messages = machine.specification.variables.findIndex(({ name }) => name === 'messages')
+  const messages = spec.specification.variables.findIndex(({ name }) => name === 'messages')
   const actionOf = (name: ActionName): Action => {
     const known = compiled.get(name)
     if (known !== undefined) return known
-    const action = machine.action(name)
+    const action = spec.action(name)
     compiled.set(name, action)
     return action
   }
-  /**
-   * Clears `messages` in `next`, which is safe to mutate because it is the action's own copy.
-   * Returns `before` itself if nothing else changed, so that callers can reuse its view.
-   */
-  const withoutSends = (next: Value[], before: State): State => {
-    next[messages] = emptySet
-    return sameState(next, before) ? before : next
-  }
-  return (node, name, args, budget) => {
-    if (budget.left <= 0) return []
-    budget.left--
-    const { state } = node
-    const next = successor(actionOf(name), args, state)
-    if (next === undefined) {
-      budget.mismatches.push({ _tag: 'NotEnabled', action: name, args, state })
-      return []
-    }
+  return (name, args, state) => {
+    // The successor is the action's own copy, so it is safe to mutate.
+    const next = successor(actionOf(name), args, state) as Value[] | undefined
+    if (next === undefined) return undefined
     const sends = (next[messages] as SetValue).items as readonly FunctionValue[]
-    let unmatchedSends = node.unmatchedSends
-    for (const send of sends) {
-      if (unmatchedSends === undefined) break
-      const rest = removeMatch(unmatchedSends, send)
-      if (rest === undefined) {
-        const observed = unmatchedSends
-        budget.mismatches.push({
-          _tag: 'SendsOther',
-          action: name,
-          args,
-          state,
-          message: send,
-          observed,
-        })
-        return []
-      }
-      unmatchedSends = rest
-    }
-    const reached = withoutSends(next as Value[], state)
-    const { server, start, sent, actions, last, movesNextIndex } = node
-    return [
-      {
-        server,
-        start,
-        state: reached,
-        view: reached === state ? node.view : viewOf(reached, server),
-        sent: sends.length === 0 ? sent : [...sent, ...sends],
-        unmatchedSends,
-        actions: actions.at(-1) === name ? actions : [...actions, name],
-        last: { action: name, args, state, before: last },
-        movesNextIndex,
-      },
-    ]
+    next[messages] = spec.interner.emptySet
+    // Returning the same object for an unchanged state lets callers reuse its view.
+    return { state: sameState(next, state) ? state : next, sends }
   }
 }
+
+/** Returns the node with additional benign deviations. */
+export const withBenign = (node: SearchNode, names: readonly BenignDeviation[]): SearchNode =>
+  names.length === 0 ? node : { ...node, benign: [...new Set([...node.benign, ...names])] }
+
+/** Returns the node with an additional tolerated mismatch. */
+export const withMismatch = (node: SearchNode, mismatch: Mismatch): SearchNode => ({
+  ...node,
+  mismatches: [...node.mismatches, mismatch],
+})
 
 /** Returns the node with one of its server's variables replaced, without evaluating an action. */
 export type Assign = (

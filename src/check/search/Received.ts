@@ -1,4 +1,6 @@
 /** Finds the sent messages that match a line's received message, which may be partially logged. */
+import type { BenignDeviation } from '../catalog/Catalog.ts'
+import { truthfulReceipt } from '../catalog/TruthfulMessages.ts'
 import type { ActionName } from '../../raft/Actions.ts'
 import type { FunctionValue } from '../../tla/Embedding.ts'
 import type { Value } from '../../tla/Tla.ts'
@@ -34,6 +36,10 @@ export const handlerOf = (type: MessageType): ActionName => handlers.get(type) a
 export interface CandidateMessage {
   readonly message: FunctionValue
   readonly unchecked: boolean
+  /** The benign deviations by which the sender can have sent the message, if it needs any. */
+  readonly benign?: readonly BenignDeviation[]
+  /** Set if the message cannot have been sent, but the search tolerates that. */
+  readonly mismatch?: Mismatch
 }
 
 /**
@@ -125,7 +131,7 @@ interface Nearest {
  * Returns the sent message with the same type, source and destination that differs from `observed`
  * in the fewest fields, preferring the most recent. Returns undefined if there is none.
  */
-export const nearestSent = (
+const nearestSent = (
   { vocabulary, sent }: CheckContext,
   observed: ObservedMessage,
 ): Nearest | undefined => {
@@ -256,7 +262,7 @@ const matchingMessages = (
  * @param views The server's possible states. Responses that have the same effect in all of these
  *   states may be reduced to a single representative.
  */
-export const candidateMessages = (
+const deliverableMessages = (
   search: LineSearch,
   observed: ObservedMessage,
   views: readonly ServerView[],
@@ -270,4 +276,35 @@ export const candidateMessages = (
   if (deliverable.length === 0 && first !== undefined)
     search.budget.mismatches.push({ _tag: 'Overtaken', message: observed, ...first })
   return deliverable
+}
+
+/**
+ * Builds a complete message from a logged one, taking unlogged fields from `similar` or else from
+ * the most similar sent message. Returns undefined if that is not possible.
+ */
+export const reconstructMessage = (
+  context: CheckContext,
+  observed: ObservedMessage,
+  similar?: FunctionValue,
+): FunctionValue | undefined => {
+  const { completeMessage, withObservedFields } = context.vocabulary
+  const complete = completeMessage(observed)
+  if (complete !== undefined) return complete
+  const like = similar ?? nearestSent(context, observed)?.message
+  return like && withObservedFields(like, observed)
+}
+
+/**
+ * Returns the messages that the line could have received. If the specification has sent none,
+ * returns the logged message if the search tolerates it.
+ */
+export const candidateMessages: typeof deliverableMessages = (search, observed, views) => {
+  const { context, line, tolerates, budget } = search
+  const found = deliverableMessages(search, observed, views)
+  if (found.length > 0 || tolerates === 'nothing' || envelopeMismatch(line, observed)) return found
+  const mismatch = budget.mismatches.at(-1)
+  const truthful = mismatch?._tag === 'NeverSent' ? truthfulReceipt(context, observed) : undefined
+  if (truthful !== undefined) return [{ ...truthful, unchecked: false }]
+  const message = tolerates === 'anything' ? reconstructMessage(context, observed) : undefined
+  return message && mismatch ? [{ message, unchecked: false, mismatch }] : []
 }

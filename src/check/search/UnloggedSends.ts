@@ -10,13 +10,14 @@ import {
   isLeader,
   isPreCandidate,
 } from './Moves.ts'
-import { beforeSnapshot, peerIndex, lowestNextIndex } from './NextIndex.ts'
+import { beforeSnapshot, lowestNextIndex } from './NextIndex.ts'
 import type { SearchNode } from './Path.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
-import { attempt, createLineSearch, type LineSearch, type CheckContext } from './CheckContext.ts'
+import { createLineSearch, type LineSearch, type CheckContext } from './CheckContext.ts'
+import { attempt } from './Take.ts'
 import { matchesMessage } from '../observed/Observation.ts'
 import { fieldOf, textOf } from '../observed/Records.ts'
-import { lastIndex } from '../observed/ServerView.ts'
+import { lastIndex, peerIndex } from '../observed/ServerView.ts'
 
 /**
  * Returns the node after the leader completes all writes and commits as much as possible, or no
@@ -89,6 +90,7 @@ const recordPossibleHeartbeat = (
   if (isKnown) return
   const heartbeat = attempt(search, node, 'AppendEntries', j, 0)[0]?.sent[0]
   if (heartbeat === undefined) return
+  search.context.terms.recordSend(heartbeat)
   sent.addPossible(heartbeat, log, isNextIndexFree)
   if (heartbeats.unshift({ i, j, view, before }) > MAX_HEARTBEATS) heartbeats.pop()
 }

@@ -8,7 +8,7 @@ import type { Value } from '../../tla/Tla.ts'
 import type { LineLocation } from '../../trace/RaftTrace.ts'
 import { fieldOf, textOf } from '../observed/Records.ts'
 import type { MayPredateTrace } from './InFlight.ts'
-import { restoreAll, saveMaps, type Restore } from '../Restore.ts'
+import type { UndoLog } from '../UndoLog.ts'
 
 /** Evidence that a message can no longer be delivered on an ordered link. */
 export interface Overtaken {
@@ -37,22 +37,21 @@ export interface Links {
    */
   readonly counts: () => { readonly compared: number; readonly notCompared: number }
   readonly bytes: () => number
-  readonly save: () => Restore
 }
 
 /** The send history of one link. `pairs` alternates message numbers and sending line numbers. */
 interface Link {
   pairs: Int32Array
-  size: number
+  readonly size: number
   /** The index, in the link's send history, of the first message that may still be delivered. */
-  next: number
+  readonly next: number
   /**
    * The indexes of the messages that were already delivered and that were sent by the same trace
    * line as the message at `next`. Messages from one line may arrive in any order.
    */
-  arrived: readonly number[]
+  readonly arrived: readonly number[]
   /** The lines that sent and received the most recently delivered message. */
-  last: { readonly sentAt: number; readonly receivedAt: number } | undefined
+  readonly last: { readonly sentAt: number; readonly receivedAt: number } | undefined
 }
 
 const initialCapacity = 16
@@ -63,29 +62,29 @@ const grown = (pairs: Int32Array): Int32Array => {
   return copy
 }
 
-const numberAt = ({ pairs }: Link, at: number): number => pairs[2 * at] as number
+const messageAt = ({ pairs }: Link, at: number): number => pairs[2 * at] as number
 const lineAt = ({ pairs }: Link, at: number): number => pairs[2 * at + 1] as number
 
 /** Returns the position of the first deliverable send of `message`, or -1 if there is none. */
 const firstDeliverable = (link: Link, message: number): number => {
   for (let at = link.next; at < link.size; at++)
-    if (numberAt(link, at) === message && !link.arrived.includes(at)) return at
+    if (messageAt(link, at) === message && !link.arrived.includes(at)) return at
   return -1
 }
 
-const deliver = (link: Link, at: number, line: number): void => {
+const deliver = (undo: UndoLog, link: Link, at: number, line: number): void => {
   const sentAt = lineAt(link, at)
   let next = at
   while (next > link.next && lineAt(link, next - 1) === sentAt) next--
   const sameLine = link.arrived.length > 0 && lineAt(link, link.next) === sentAt
-  link.arrived = sameLine ? [...link.arrived, at] : [at]
-  link.next = next
-  link.last = { sentAt, receivedAt: line }
+  undo.assign(link, 'arrived', sameLine ? [...link.arrived, at] : [at])
+  undo.assign(link, 'next', next)
+  undo.assign(link, 'last', { sentAt, receivedAt: line })
 }
 
 const lastSend = (link: Link, message: number): number | undefined => {
   for (let at = link.size - 1; at >= 0; at--)
-    if (numberAt(link, at) === message) return lineAt(link, at)
+    if (messageAt(link, at) === message) return lineAt(link, at)
   return undefined
 }
 
@@ -97,11 +96,12 @@ const lastSend = (link: Link, message: number): number | undefined => {
  *   an identical message was also sent during it.
  */
 export const createLinks = (
+  undo: UndoLog,
   numberOf: (message: FunctionValue) => number,
   mayPredateTrace: MayPredateTrace,
 ): Links => {
   const links = new Map<Value, Map<Value, Link>>()
-  const lastUnloggedSend = new Map<Value, number>()
+  const lastUnloggedSend: ReadonlyMap<Value, number> = new Map()
   const counts = { compared: 0, notCompared: 0 }
   const linkOf = (message: FunctionValue): Link => {
     const [source, dest] = [fieldOf(message, 'source'), fieldOf(message, 'dest')]
@@ -124,9 +124,9 @@ export const createLinks = (
       const link = linkOf(message)
       if (2 * link.size === link.pairs.length) link.pairs = grown(link.pairs)
       link.pairs.set([numberOf(message), line], 2 * link.size)
-      link.size++
+      undo.assign(link, 'size', link.size + 1)
     },
-    markUnlogged: (server, line) => void lastUnloggedSend.set(server, line),
+    markUnlogged: (server, line) => undo.set(lastUnloggedSend, server, line),
     overtaken: (message) => {
       const link = linkOf(message)
       if (link.last === undefined || hasUnloggedSends(message, link)) return undefined
@@ -150,26 +150,13 @@ export const createLinks = (
       const isSentInTrace = link.last !== undefined || !mayPredateTrace(only)
       const isCertain = another === undefined && isSentInTrace && !hasUnloggedSends(only, link)
       const at = isCertain ? firstDeliverable(link, numberOf(only)) : -1
-      if (at < 0) counts.notCompared++
+      if (at < 0) undo.assign(counts, 'notCompared', counts.notCompared + 1)
       else {
-        counts.compared++
-        deliver(link, at, line)
+        undo.assign(counts, 'compared', counts.compared + 1)
+        deliver(undo, link, at, line)
       }
     },
     counts: () => ({ ...counts }),
     bytes: () => all().reduce((sum, { pairs }) => sum + pairs.byteLength, 0),
-    save: () => {
-      const saved = all().map((link) => ({ link, was: { ...link } }))
-      const before = { ...counts }
-      return restoreAll(saveMaps(lastUnloggedSend), () => {
-        Object.assign(counts, before)
-        const known = new Set(saved.map(({ link }) => link))
-        for (const link of all())
-          if (!known.has(link))
-            Object.assign(link, { size: 0, next: 0, arrived: [], last: undefined })
-        // Keep the current buffer, which may have grown. Later sends overwrite the discarded pairs.
-        for (const { link, was } of saved) Object.assign(link, { ...was, pairs: link.pairs })
-      })
-    },
   }
 }

@@ -2,7 +2,7 @@
  * A set of fixed-width integer rows, stored in typed arrays. An open-addressing hash table with
  * linear probing finds a row, and a linked list per key supports iteration.
  */
-import { saveMaps, type Restore } from '../Restore.ts'
+import type { UndoLog } from '../UndoLog.ts'
 
 const initialCapacity = 16
 
@@ -14,7 +14,6 @@ export interface Rows {
   /** Visits the rows that have any of the given keys, newest first, until `visit` returns false. */
   readonly each: (keys: readonly number[], visit: (row: Int32Array) => boolean) => void
   readonly size: () => number
-  readonly save: () => Restore
   /** Returns the allocated size in bytes, including unused capacity. */
   readonly bytes: () => number
 }
@@ -26,11 +25,15 @@ const copied = (from: Int32Array, length: number): Int32Array<ArrayBuffer> => {
 }
 
 /** Creates an empty set of rows with `width` integers each. */
-export const createRows = (width: number, keyOf: (row: Int32Array) => number): Rows => {
+export const createRows = (
+  undo: UndoLog,
+  width: number,
+  keyOf: (row: Int32Array) => number,
+): Rows => {
   let rows = new Int32Array(initialCapacity * width)
   let previous = new Int32Array(initialCapacity)
   let slots = new Int32Array(initialCapacity * 2)
-  const latest = new Map<number, number>()
+  const latest: ReadonlyMap<number, number> = new Map()
   let size = 0
 
   const hash = (from: Int32Array, offset: number): number => {
@@ -65,6 +68,12 @@ export const createRows = (width: number, keyOf: (row: Int32Array) => number): R
     while (slots[slot] !== 0 && !same(row, (slots[slot] as number) - 1)) slot = (slot + 1) & mask
     return slot
   }
+  /** Removing rows from newest to oldest never breaks a probe sequence. */
+  const removeNewest = (): void => {
+    size--
+    slots[find(rows.slice(size * width, (size + 1) * width))] = 0
+  }
+
   return {
     numberOf: (row) => (slots[find(row)] as number) - 1,
     has: (row: Int32Array): boolean => slots[find(row)] !== 0,
@@ -75,7 +84,8 @@ export const createRows = (width: number, keyOf: (row: Int32Array) => number): R
       const key = keyOf(row)
       rows.set(row, size * width)
       previous[size] = latest.get(key) ?? 0
-      latest.set(key, size + 1)
+      undo.set(latest, key, size + 1)
+      undo.record(removeNewest)
       slots[slot] = size + 1
       size++
       if (2 * size > slots.length) growSlots()
@@ -88,18 +98,6 @@ export const createRows = (width: number, keyOf: (row: Int32Array) => number): R
       }
     },
     size: () => size,
-    /**
-     * Returns a function that removes the rows added since this call. It removes the newest first,
-     * so that clearing a slot never breaks a probe sequence.
-     */
-    save: () => {
-      const kept = size
-      const restoreLatest = saveMaps(latest)
-      return () => {
-        for (; size > kept; size--) slots[find(rows.slice((size - 1) * width, size * width))] = 0
-        restoreLatest()
-      }
-    },
     bytes: () => rows.byteLength + previous.byteLength + slots.byteLength,
   }
 }

@@ -31,7 +31,7 @@ import {
 } from './MessageRows.ts'
 import { fieldOf, textOf, termAt } from '../observed/Records.ts'
 import { createRows, type Rows } from './Rows.ts'
-import { restoreAll, saveMaps, saveSet, type Restore } from '../Restore.ts'
+import type { UndoLog } from '../UndoLog.ts'
 
 export interface SentMessages {
   /** Records a message that the specification sent. `log` is the sender's full log at that time. */
@@ -81,7 +81,6 @@ export interface SentMessages {
   /** Returns the recorded log of a leader in the given term, or undefined if there is none. */
   readonly leaderLog: (leader: Value, term: number) => SequenceValue | undefined
   readonly size: () => number
-  readonly save: () => Restore
   /**
    * Returns the size in bytes of the message rows and their lookup tables, excluding leader logs
    * and verbatim messages.
@@ -99,8 +98,8 @@ const prevLogIndexOf = (message: FunctionValue): number =>
  * Creates a store of each leader's log per term. The entries of AppendEntries requests are
  * reconstructed from these logs.
  */
-const createLeaderLogs = (interner: Interner) => {
-  const logs = new Map<Value, Map<number, SequenceValue>>()
+const createLeaderLogs = (undo: UndoLog, interner: Interner) => {
+  const logs = new Map<Value, ReadonlyMap<number, SequenceValue>>()
   const logOf = (source: Value, term: number): SequenceValue | undefined =>
     logs.get(source)?.get(term)
   return {
@@ -111,7 +110,7 @@ const createLeaderLogs = (interner: Interner) => {
       const kept = ofSource.get(term)
       // One of the leader's possible logs may be a prefix of another. Keep the longer one.
       if (kept !== undefined && kept.length > log.length && prefix(kept, log.length) === log) return
-      ofSource.set(term, log)
+      if (kept !== log) undo.set(ofSource, term, log)
     },
     /**
      * Returns true if the sender's log has the request's entries immediately after prevLogIndex.
@@ -140,10 +139,10 @@ const createLeaderLogs = (interner: Interner) => {
     },
     rewrite: (fromTerm: number, change: (log: SequenceValue) => SequenceValue): void => {
       for (const ofSource of logs.values())
-        for (const [term, log] of ofSource) if (term >= fromTerm) ofSource.set(term, change(log))
+        for (const [term, log] of ofSource)
+          if (term >= fromTerm) undo.set(ofSource, term, change(log))
     },
     roots: (): readonly Value[] => [...logs.values()].flatMap((ofSource) => [...ofSource.values()]),
-    save: (): Restore => restoreAll(saveMaps(logs), saveMaps(...logs.values())),
   }
 }
 
@@ -161,7 +160,12 @@ const isSnapshot = (message: FunctionValue): boolean =>
 /**
  * Manages wildcard rows, each of which represents many possible unlogged AppendEntries requests.
  */
-const createWildcards = (rows: Rows, { encode, decode }: MessageCodec, logs: LeaderLogs) => {
+const createWildcards = (
+  undo: UndoLog,
+  rows: Rows,
+  { encode, decode }: MessageCodec,
+  logs: LeaderLogs,
+) => {
   /** Returns the wildcard row that represents the request with any number of entries. */
   const anyEntriesRow = (message: FunctionValue): Int32Array => {
     const row = encode(message)
@@ -182,10 +186,8 @@ const createWildcards = (rows: Rows, { encode, decode }: MessageCodec, logs: Lea
   }
   /**
    * Maps the row number of each `anyIndexRow` to the lowest prevLogIndex recorded for that row.
-   * Backtracking does not need to restore this map. Within a term, matchIndex only grows, so the
-   * line that adds a row also supplies the row's lowest prevLogIndex.
    */
-  const earliest = new Map<number, number>()
+  const earliest: ReadonlyMap<number, number> = new Map()
   const matchesAnyIndexRow = (message: FunctionValue): boolean => {
     const before = earliest.get(rows.numberOf(anyIndexRow(message)))
     return before !== undefined && prevLogIndexOf(message) > before && logs.hasEntryBefore(message)
@@ -236,19 +238,23 @@ const createWildcards = (rows: Rows, { encode, decode }: MessageCodec, logs: Lea
       rows.add(anyIndexRow(heartbeat))
       const row = rows.numberOf(anyIndexRow(heartbeat))
       const before = prevLogIndexOf(heartbeat)
-      earliest.set(row, isNew ? before : Math.min(before, mustGet(earliest, row)))
+      undo.set(earliest, row, isNew ? before : Math.min(before, mustGet(earliest, row)))
     },
   }
 }
 
-export const createSentMessages = (interner: Interner, servers: readonly Value[]): SentMessages => {
-  const rows = createRows(width, kindOf)
+export const createSentMessages = (
+  undo: UndoLog,
+  interner: Interner,
+  servers: readonly Value[],
+): SentMessages => {
+  const rows = createRows(undo, width, kindOf)
   const codec = createCodec(interner, servers)
   const { encode, kindsOf } = codec
-  const logs = createLeaderLogs(interner)
-  const wildcards = createWildcards(rows, codec, logs)
+  const logs = createLeaderLogs(undo, interner)
+  const wildcards = createWildcards(undo, rows, codec, logs)
   /** The messages that are not stored as rows: InstallSnapshot requests and divergent messages. */
-  const verbatim = new Set<FunctionValue>()
+  const verbatim: ReadonlySet<FunctionValue> = new Set()
   const has = (message: FunctionValue): boolean => {
     if (verbatim.has(message)) return true
     if (isSnapshot(message)) return false
@@ -260,13 +266,13 @@ export const createSentMessages = (interner: Interner, servers: readonly Value[]
   return {
     add: (message, log) => {
       if (isSnapshot(message)) {
-        verbatim.add(message)
+        undo.add(verbatim, message)
         return
       }
       if (isAppend(message)) logs.keep(fieldOf(message, 'source'), termOf(message), log)
       rows.add(encode(message))
     },
-    addDivergent: (message) => void verbatim.add(message),
+    addDivergent: (message) => undo.add(verbatim, message),
     isDivergent: (message) => verbatim.has(message) && !isSnapshot(message),
     addPossible: (heartbeat, log, orLater) => {
       logs.keep(fieldOf(heartbeat, 'source'), termOf(heartbeat), log)
@@ -306,7 +312,6 @@ export const createSentMessages = (interner: Interner, servers: readonly Value[]
     leaderLog: logs.logOf,
     snapshotsTo: (dest) => verbatimTo(dest).filter(isSnapshot),
     size: () => rows.size() + verbatim.size,
-    save: () => restoreAll(rows.save(), logs.save(), saveSet(verbatim)),
     bytes: rows.bytes,
     roots: () => [...logs.roots(), ...verbatim],
   }

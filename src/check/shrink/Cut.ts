@@ -61,7 +61,7 @@ const stateToJson = (view: ServerView): unknown => {
  * undefined if the logs are too long or a header cannot express that state.
  */
 export const headerFrom = (header: TraceHeader, checker: Checker): TraceHeader | undefined => {
-  const views = header.servers.map((id) => [id, checker.view(id)] as const)
+  const views = header.servers.map((id) => [id, checker.views(id)[0] as ServerView] as const)
   if (views.reduce((sum, [, { log }]) => sum + log.length, 0) > MAX_ENTRIES) return undefined
   const initial: Record<string, ObservedState> = {}
   for (const [id, view] of views) {

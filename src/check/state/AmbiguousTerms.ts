@@ -19,7 +19,8 @@ export const updateAmbiguousTerms = (
   checkerState: CheckerState,
   nodes: readonly SearchNode[],
 ): void => {
-  const { ambiguousTerms } = checkerState
+  const { ambiguousTerms, guessedTerms } = checkerState
+  const { undo } = checkerState.context
   if (nodes.length === 1 && ambiguousTerms.size === 0) return
   const leading = nodes.filter(isLeader)
   const [longest, ...others] = leading
@@ -29,26 +30,23 @@ export const updateAmbiguousTerms = (
   if (longest === undefined || term === undefined) return
   // Logs that are prefixes of the longest log do not conflict with it.
   if (others.some((log) => commonLength(longest, log) < log.length)) {
-    ambiguousTerms.add(term)
-    checkerState.guessedTerms.add(term)
-  } else ambiguousTerms.delete(term)
+    undo.add(ambiguousTerms, term)
+    undo.add(guessedTerms, term)
+  } else undo.remove(ambiguousTerms, term)
 }
 
 /**
  * Returns true if a line may depend on leader entries that the checker guessed, in which case a
  * mismatch is inconclusive. Returns false if the line lowers the term, which no guess could
  * explain.
- *
- * @param states the server's possible states before the line
  */
 export const mayDependOnGuessedLog = (
   checkerState: CheckerState,
   { message, server, state }: TraceLine,
-  states = statesOf(checkerState, server),
 ): boolean => {
   const { guessedTerms, context } = checkerState
   if (guessedTerms.size === 0) return false
-  const terms = states.map(
+  const terms = statesOf(checkerState, server).map(
     (one) => context.viewOf(one, context.vocabulary.server(server)).currentTerm,
   )
   if (terms.every((term) => term > (state?.currentTerm ?? Infinity))) return false
@@ -79,7 +77,7 @@ export const narrowLeaderStates = (checkerState: CheckerState, { message }: Trac
   })
   const logs = fitting.flatMap((state) => logWithEntries(state) ?? [])
   if (logs.length === 0 || fitting.length === before.length) return
-  states.set(leader.i, fitting)
+  context.undo.set(states, leader.i, fitting)
   for (const log of logs) context.sent.keepLog(leader.i, term, log)
   lookaheadCache.clear()
 }

@@ -1,21 +1,11 @@
 /** The checker's mutable state, with garbage collection and checkpoints for backtracking. */
-import { items, type SequenceValue } from '../../tla/Embedding.ts'
+import { items, prefix, type SequenceValue } from '../../tla/Embedding.ts'
 import type { CompiledSpec, State, Value } from '../../tla/Tla.ts'
 import type { ActionName } from '../../raft/Actions.ts'
 import type { ServerId } from '../../raft/Server.ts'
-import {
-  namesOf,
-  type LineLocation,
-  type TraceHeader,
-  type TraceLine,
-} from '../../trace/RaftTrace.ts'
-import { createCoverageTracker, type CoverageTracker } from '../observed/Coverage.ts'
-import type { ActionAttempt, SearchNode } from '../search/Path.ts'
+import { namesOf, type TraceHeader, type TraceLine } from '../../trace/RaftTrace.ts'
+import type { SearchNode } from '../search/Path.ts'
 import type { LineSearchResult } from '../search/Search.ts'
-import { createDigests, type Digests } from './Digests.ts'
-import { createPropertyMonitor, type PropertyMonitor, type ServerTransition } from './Properties.ts'
-import { restoreAll, saveMaps, saveSet, type Restore } from '../Restore.ts'
-import { createVoteAndAckHistory, type VoteAndAckHistory } from './VoteAndAckHistory.ts'
 import { createCheckContext, type CheckContext } from '../search/CheckContext.ts'
 import { initialStatesFromHeader, type ServerInitialStates } from './InitialStates.ts'
 import { lastIncluded, type ServerView } from '../observed/ServerView.ts'
@@ -38,15 +28,9 @@ export interface CheckLimits {
 
 export const defaultLimits: CheckLimits = { perLine: 10_000, states: 1_000, values: 8_000 }
 
-/** The count and first occurrence of lines on which a leader did not send from nextIndex. */
-export interface NextIndexDeviations {
-  readonly lines: number
-  readonly first: LineLocation & { readonly event: number }
-}
-
 /**
  * Everything that the checker knows about a trace so far. Maps and sets of `Value` are keyed by
- * server. A full log is a server's log with its compacted prefix restored.
+ * server. A full log is a server's log with its compacted prefix restored. Read-only fields change only through `context.undo`.
  */
 export interface CheckerState {
   readonly spec: CompiledSpec
@@ -58,74 +42,38 @@ export interface CheckerState {
   readonly context: CheckContext
   readonly initial: readonly State[]
   /** Each server's possible states: those that fit its trace lines so far. */
-  readonly states: Map<Value, readonly State[]>
+  readonly states: ReadonlyMap<Value, readonly State[]>
   /** Each server's alternative state after a deviation (see `searchFromFallback`). */
-  readonly fallbackStates: Map<ServerId, State>
+  readonly fallbackStates: ReadonlyMap<ServerId, State>
   /** For servers that have compacted their logs, the full log in each possible state, if known. */
-  readonly fullLogs: Map<Value, ReadonlyMap<State, SequenceValue>>
+  readonly fullLogs: ReadonlyMap<Value, ReadonlyMap<State, SequenceValue>>
   /** Each server's variables and full log at the last time it had exactly one possible state. */
-  readonly recorded: Map<Value, ViewWithFullLog>
+  readonly recorded: ReadonlyMap<Value, ViewWithFullLog>
   readonly unknownCommands: UnknownCommands
   /** Returns a server's log with placeholders for compacted entries that are unknown. */
   readonly withPlaceholderPrefix: (view: ServerView) => SequenceValue
-  /** Servers that may have restarted since their entry in `recorded` was last updated. */
-  readonly mayHaveRestarted: Set<Value>
   /** Terms whose leader currently has several possible logs that conflict with each other. */
-  readonly ambiguousTerms: Set<number>
+  readonly ambiguousTerms: ReadonlySet<number>
   /** Terms in which the leader's entries were guessed, so followers may have received others. */
-  readonly guessedTerms: Set<number>
-  readonly properties: PropertyMonitor
-  readonly digests: Digests
-  readonly history: VoteAndAckHistory
-  /** The highest term that each server has explicitly logged. */
-  readonly loggedTerms: Map<Value, number>
-  /**
-   * True as long as every sent message is known for certain. A received message then reveals no new
-   * vote or acknowledgment.
-   */
-  allSendsLogged: boolean
+  readonly guessedTerms: ReadonlySet<number>
+  /** The longest prefix that a server with one possible state has committed. */
+  readonly committed: SequenceValue
   /** Cache: servers whose possible unlogged sends are already recorded for their current states. */
-  readonly unloggedSendsRecorded: Set<Value>
-  /** Servers whose last log index is known, not guessed after a deviation. */
-  readonly logEndKnown: Set<Value>
-  readonly coverage: CoverageTracker
-  /** For each possible state, the actions that led to it but are not yet counted in `coverage`. */
-  readonly uncountedActions: Map<Value, ReadonlyMap<State, readonly ActionName[]>>
+  readonly unloggedSendsRecorded: ReadonlySet<Value>
+  /** For each possible state, the actions that led to it but are not yet counted as coverage. */
+  readonly uncountedActions: ReadonlyMap<Value, ReadonlyMap<State, readonly ActionName[]>>
   /** The values that live checkpoints refer to, which garbage collection must keep. */
   readonly checkpointRoots: Set<readonly Value[]>
   /** Search results from `lookAhead`. They are valid until the checker's state next changes. */
   readonly lookaheadCache: Map<TraceLine, LineSearchResult>
-  /** The search results for the last matched line, one per possible state. */
-  lastMatches: readonly SearchNode[]
-  /** The actions that were tried for the last line, if no action sequence matched it. */
-  failedAttempts: readonly ActionAttempt[]
-  events: number
-  /** True once the checker has resynchronized after a deviating line. */
-  hasResynchronized: boolean
-  movesOfNextIndex: NextIndexDeviations | undefined
-  unchecked: number
-  mostStates: number
+  /** The number of lines checked so far. */
+  readonly events: number
   sweepThreshold: number
 }
 
 const logsStartAtOne = ({ options = [], initial = {} }: TraceHeader): boolean =>
   !options.includes('Compaction') &&
   Object.values(initial).every(({ snapshot }) => (snapshot?.lastIncludedIndex ?? 0) === 0)
-
-/**
- * Returns the initial vote and acknowledgment history. Each matchIndex in the header counts as a
- * possible acknowledgment by that follower.
- */
-const initialHistory = (
-  { vocabulary }: CheckContext,
-  serverStarts: readonly ServerInitialStates[],
-): VoteAndAckHistory => {
-  const history = createVoteAndAckHistory()
-  for (const { start } of serverStarts)
-    for (const [peer, index] of Object.entries(start.declared.matchIndex ?? {}))
-      history.mayAcknowledge(vocabulary.server(peer), start.currentTerm, index)
-  return history
-}
 
 /**
  * Returns the checker's state before the first line. The caller must then call `loadInitialStates`
@@ -155,29 +103,16 @@ export const createCheckerState = (
     fallbackStates: new Map(),
     fullLogs: new Map(),
     recorded: new Map(),
-    unknownCommands: createUnknownCommands(vocabulary, logsStartAtOne(header)),
+    unknownCommands: createUnknownCommands(context.undo, vocabulary, logsStartAtOne(header)),
     withPlaceholderPrefix: createPlaceholderLogs(interner, vocabulary),
-    mayHaveRestarted: new Set(),
     ambiguousTerms: new Set(),
     guessedTerms: new Set(),
-    digests: createDigests(),
-    properties: createPropertyMonitor(interner.empty, interner.string('Leader')),
-    history: initialHistory(context, serverStarts),
-    loggedTerms: new Map(serverStarts.map(({ server, start }) => [server, start.currentTerm])),
-    allSendsLogged: true,
+    committed: interner.empty,
     unloggedSendsRecorded: new Set(),
-    logEndKnown: new Set(context.vocabulary.servers),
-    coverage: createCoverageTracker(context.options),
     uncountedActions: new Map(),
     checkpointRoots: new Set(),
     lookaheadCache: new Map(),
-    lastMatches: [],
-    failedAttempts: [],
     events: 0,
-    hasResynchronized: false,
-    movesOfNextIndex: undefined,
-    unchecked: 0,
-    mostStates: 1,
     sweepThreshold: limits.values,
   }
 }
@@ -186,7 +121,7 @@ export const createCheckerState = (
  * Returns a server's variables and full log from the last time it had exactly one possible state,
  * or the initial values if none were recorded.
  */
-export const recordedOf = (
+const recordedOf = (
   { recorded, context, initial, spec }: CheckerState,
   i: Value,
 ): ViewWithFullLog =>
@@ -202,7 +137,7 @@ export const fullLogAfter = (
     checkerState.spec.interner,
     recordedOf(checkerState, i),
     view,
-    checkerState.properties.committed(),
+    checkerState.committed,
   )
 
 /** Returns the full log at a search node, or undefined if its compacted entries are unknown. */
@@ -211,11 +146,11 @@ export const fullLogAt = (
   { server, start, view }: SearchNode,
 ): SequenceValue | undefined => {
   if (lastIncluded(view) === 0) return view.log
-  const { context, spec, fullLogs, properties } = checkerState
+  const { context, spec, fullLogs, committed } = checkerState
   const before = context.viewOf(start, server)
   const log = lastIncluded(before) === 0 ? before.log : fullLogs.get(server)?.get(start)
   return (
-    reconstructFullLog(spec.interner, { view: before, log }, view, properties.committed()) ??
+    reconstructFullLog(spec.interner, { view: before, log }, view, committed) ??
     fullLogAfter(checkerState, server, view)
   )
 }
@@ -232,27 +167,6 @@ export const statesOf = (
   server: ServerId,
 ): readonly State[] => states.get(context.vocabulary.server(server)) ?? initial
 
-/** Returns a server's transition to `after`, or undefined if its compacted entries are unknown. */
-export const transitionOf = (
-  checkerState: CheckerState,
-  at: LineLocation,
-  after: ServerView,
-  restarted: boolean,
-  node?: SearchNode,
-): ServerTransition | undefined => {
-  const i = checkerState.context.vocabulary.server(at.server)
-  const { view, log } = recordedOf(checkerState, i)
-  const fullLog = fullLogAfter(checkerState, i, after) ?? (node && fullLogAt(checkerState, node))
-  if (fullLog === undefined) return undefined
-  return { at, before: view, after, logs: { before: log ?? fullLog, after: fullLog }, restarted }
-}
-
-/** Returns a server's variables in the first of its possible states. */
-export const currentView = (checkerState: CheckerState, server: ServerId): ServerView => {
-  const { viewOf, vocabulary } = checkerState.context
-  return viewOf(statesOf(checkerState, server)[0] ?? [], vocabulary.server(server))
-}
-
 /** Returns a server's variables in each of its possible states. */
 export const viewsOf = (checkerState: CheckerState, server: ServerId): readonly ServerView[] => {
   const { viewOf, vocabulary } = checkerState.context
@@ -260,7 +174,7 @@ export const viewsOf = (checkerState: CheckerState, server: ServerId): readonly 
 }
 
 const rootsOf = (checkerState: CheckerState): readonly Value[] => {
-  const { initial, states, fullLogs, recorded, context, unknownCommands, properties } = checkerState
+  const { initial, states, fullLogs, recorded, context, unknownCommands, committed } = checkerState
   return [
     ...initial.flat(),
     ...[...states.values()].flat(2),
@@ -272,7 +186,8 @@ const rootsOf = (checkerState: CheckerState): readonly Value[] => {
     ]),
     ...context.sent.roots(),
     ...unknownCommands.roots(),
-    ...properties.roots(),
+    ...context.terms.roots(),
+    committed,
   ]
 }
 
@@ -290,8 +205,9 @@ export const sweep = (checkerState: CheckerState): void => {
 
 /** Replaces placeholders with newly learned commands in the logs that the checker stores. */
 const fillInCommands = (checkerState: CheckerState, learned: readonly LearnedCommand[]): void => {
-  const { spec, states, fullLogs, recorded, context, properties } = checkerState
+  const { spec, states, fullLogs, recorded, context, committed } = checkerState
   const { interner } = spec
+  const { undo } = context
   const rewrite = createRewrite(interner, learned)
   /** Returns a server's logs with the commands filled in, or undefined if nothing changes. */
   const logsOf = (view: ServerView): Pick<ServerView, 'log' | 'stored'> | undefined => {
@@ -309,16 +225,16 @@ const fillInCommands = (checkerState: CheckerState, learned: readonly LearnedCom
       if (log !== undefined) rewritten.set(state, rewrite(log))
       return state
     })
-    states.set(i, changed)
-    if (known !== undefined) fullLogs.set(i, rewritten)
+    undo.set(states, i, changed)
+    if (known !== undefined) undo.set(fullLogs, i, rewritten)
   }
   for (const [i, { view, log }] of recorded) {
     const logs = logsOf(view)
-    recorded.set(i, { view: logs ? { ...view, ...logs } : view, log: log && rewrite(log) })
+    undo.set(recorded, i, { view: logs ? { ...view, ...logs } : view, log: log && rewrite(log) })
   }
   const firstTerm = learned.reduce((least, { term }) => Math.min(least, term), Infinity)
   context.sent.rewriteLogs(firstTerm, rewrite)
-  properties.rewriteLogs(firstTerm, rewrite)
+  undo.assign(checkerState, 'committed', rewrite(committed))
 }
 
 /** Returns true if the line is a Restart and the crash may have lost the lines before it. */
@@ -335,60 +251,40 @@ export const learnCommands = (checkerState: CheckerState, line: TraceLine): void
 
 export interface CheckerCheckpoint {
   /** Rolls back to the checkpoint and invalidates later checkpoints. Can be called repeatedly. */
-  readonly restore: Restore
+  readonly restore: () => void
   /** Allows the checkpoint's values to be garbage-collected. */
   readonly release: () => void
 }
 
 /** Takes a checkpoint of the checker's state. Call `release` once it is no longer needed. */
 export const save = (checkerState: CheckerState): CheckerCheckpoint => {
-  const {
-    context,
-    states,
-    fullLogs,
-    recorded,
-    unknownCommands,
-    mayHaveRestarted,
-    properties,
-    coverage,
-  } = checkerState
-  const { events, hasResynchronized, movesOfNextIndex, unchecked, mostStates, checkpointRoots } =
-    checkerState
-  const { isNextIndexFree } = context
+  const { context, checkpointRoots, lookaheadCache } = checkerState
   const roots = rootsOf(checkerState)
+  const mark = context.undo.mark()
   checkpointRoots.add(roots)
-  const restore = restoreAll(
-    saveMaps(states),
-    saveMaps(checkerState.fallbackStates),
-    saveMaps(fullLogs),
-    saveMaps(recorded),
-    saveMaps(checkerState.uncountedActions),
-    saveSet(mayHaveRestarted),
-    saveSet(checkerState.ambiguousTerms),
-    saveSet(checkerState.guessedTerms),
-    saveSet(context.logsMessages),
-    context.sent.save(),
-    ...(context.links === undefined ? [] : [context.links.save()]),
-    unknownCommands.save(),
-    properties.save(),
-    checkerState.history.save(),
-    saveMaps(checkerState.loggedTerms),
-    checkerState.digests.save(),
-    saveSet(checkerState.logEndKnown),
-    saveSet(checkerState.unloggedSendsRecorded),
-    coverage.save(),
-    () => {
-      checkerState.lookaheadCache.clear()
+  return {
+    restore: () => {
+      context.undo.rollBack(mark)
+      lookaheadCache.clear()
       context.heartbeats.length = 0
-      Object.assign(checkerState, {
-        events,
-        hasResynchronized,
-        movesOfNextIndex,
-        unchecked,
-        mostStates,
-      })
-      context.isNextIndexFree = isNextIndexFree
     },
-  )
-  return { restore, release: () => void checkpointRoots.delete(roots) }
+    release: () => {
+      context.undo.release(mark)
+      checkpointRoots.delete(roots)
+    },
+  }
+}
+
+/** Records the only possible state of a server, and the entries that the server has committed. */
+export const recordCertain = (
+  checkerState: CheckerState,
+  i: Value,
+  certain: ViewWithFullLog,
+): void => {
+  const { context, recorded, committed } = checkerState
+  const { view, log } = certain
+  context.undo.set(recorded, i, certain)
+  const length = Math.min(view.commitIndex, log?.length ?? 0)
+  if (log !== undefined && length > committed.length)
+    context.undo.assign(checkerState, 'committed', prefix(log, length))
 }

@@ -1,6 +1,6 @@
 /**
- * Reconstructs a server's full log, including the prefix that its snapshot replaced, because the
- * Figure 3 properties are stated over full logs. A snapshot covers only committed entries, so the
+ * Reconstructs a server's full log, including the prefix that its snapshot replaced, because a
+ * leader's requests are stored as ranges of its full log. A snapshot covers only committed entries, so the
  * prefix can usually be copied from the checker's record of committed entries.
  */
 import {
@@ -92,7 +92,7 @@ export const createPlaceholderLogs = (
   }
   return (view) => {
     const index = lastIncluded(view)
-    const last = unknownCommand(includedTerm(view) as number, index)
+    const last = unknownCommand(includedTerm(view), index)
     return items(view.log).reduce(interner.append, interner.append(placeholders(index - 1), last))
   }
 }

@@ -1,8 +1,4 @@
-/**
- * Initializes the checker from the trace header. Keeps the initial states that match the header and
- * checks the Figure 3 properties on them. A server with several possible initial states is left out
- * of that check, so missing information cannot cause a false violation.
- */
+/** Initializes the checker with the initial states that match the trace header. */
 import { type FunctionValue, items, prefix } from '../../tla/Embedding.ts'
 import type { State, Value } from '../../tla/Tla.ts'
 import type { LineLocation } from '../../trace/RaftTrace.ts'
@@ -12,20 +8,17 @@ import {
   type FieldDifference,
   type Observable,
 } from '../observed/Observation.ts'
-import type { CheckerState } from './CheckerState.ts'
-import type { PropertyViolation } from './Properties.ts'
+import { type CheckerState, recordCertain } from './CheckerState.ts'
 import { field } from '../observed/Records.ts'
 import type { CheckContext } from '../search/CheckContext.ts'
 import { lastIncluded, type ServerView } from '../observed/ServerView.ts'
 import { initialFullLogs } from './InitialStates.ts'
-import type { ViewWithFullLog } from './FullLogs.ts'
 
 /** The reason why checking cannot start from the initial state in the trace header. */
 export type InitialStateError = { readonly at: LineLocation } & (
   | { readonly _tag: 'TooManyStates' }
   /** No state matches all of the fields that the header gives for the server. */
   | { readonly _tag: 'Contradicts'; readonly differences: readonly FieldDifference[] }
-  | { readonly _tag: 'Violates'; readonly property: PropertyViolation }
 )
 
 /**
@@ -52,25 +45,6 @@ const observable = (
   configuration: () => configurations.of({ server: i, state }),
 })
 
-/** Records a server's initial state. Returns the property that it violates, if any. */
-const recordInitialState = (
-  checkerState: CheckerState,
-  at: LineLocation,
-  i: Value,
-  initialView: ViewWithFullLog,
-): PropertyViolation | undefined => {
-  const { context, initial, recorded, properties } = checkerState
-  const { view: after, log } = initialView
-  recorded.set(i, initialView)
-  if (log === undefined) return undefined
-  const before = context.viewOf(initial[0] ?? [], i)
-  const logs = { before: before.log, after: log }
-  const change = { at, before, after, logs, restarted: true }
-  const violation = properties.violated(change)
-  if (violation === undefined) properties.record(change)
-  return violation
-}
-
 /** Loads the header's initial states into the checker. Returns the first error, or undefined. */
 export const loadInitialStates = (checkerState: CheckerState): InitialStateError | undefined => {
   const { context, states, serverStarts, limits } = checkerState
@@ -89,12 +63,14 @@ export const loadInitialStates = (checkerState: CheckerState): InitialStateError
       const differences = stateDifferences(nearest, start.declared)
       return { _tag: 'Contradicts', at, differences }
     }
-    states.set(server, fitting)
+    context.undo.set(states, server, fitting)
     const view = context.viewOf(state, server)
     registerUnknownCommands(checkerState, view)
-    const certain = fitting.length === 1 ? { view, log: logs.get(server) } : undefined
-    const property = certain && recordInitialState(checkerState, at, server, certain)
-    if (property !== undefined) return { _tag: 'Violates', at, property }
+    const log = logs.get(server)
+    if (fitting.length === 1) recordCertain(checkerState, server, { view, log })
+    context.terms.recordState(server, view, false)
+    if (log !== undefined && start.role === 'Leader')
+      context.sent.keepLog(server, view.currentTerm, log)
   }
   return undefined
 }

@@ -13,7 +13,7 @@ import {
 import type { Value } from '../../tla/Tla.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
 import { field, fieldOf } from '../observed/Records.ts'
-import { restoreAll, saveMaps, saveSet, type Restore } from '../Restore.ts'
+import type { UndoLog } from '../UndoLog.ts'
 import type { Vocabulary } from '../observed/Vocabulary.ts'
 import {
   observedCommands,
@@ -47,7 +47,6 @@ export interface UnknownCommands {
    * whether the command resolves a placeholder.
    */
   readonly isAmbiguous: (line: TraceLine) => boolean
-  readonly save: () => Restore
   /** Returns the values that garbage collection must keep. */
   readonly roots: () => readonly Value[]
 }
@@ -60,19 +59,20 @@ const keyOf = (term: number, index: number): string => `${term}/${index}`
  * @param logsStartAtOne true if no log is ever compacted, so that a logged `log` starts at index 1
  */
 export const createUnknownCommands = (
+  undo: UndoLog,
   { entry, command, isUnknownCommand }: Vocabulary,
   logsStartAtOne: boolean,
 ): UnknownCommands => {
   const covered = logsStartAtOne ? 0 : undefined
-  const unknown = new Map<string, Value>()
+  const unknown: ReadonlyMap<string, Value> = new Map()
   /** The keys of the placeholder entries that could be no-ops. */
-  const possibleNoOps = new Set<string>()
+  const possibleNoOps: ReadonlySet<string> = new Set()
   const learned = ({ term, index, value }: ObservedEntryValue): LearnedCommand | undefined => {
     if (term === undefined || index === undefined) return undefined
     const key = keyOf(term, index)
     const found = unknown.get(key)
     if (found === undefined || (value === null && !possibleNoOps.has(key))) return undefined
-    unknown.delete(key)
+    undo.set(unknown, key, undefined)
     return { term, index, unknown: found, known: entry(term, command(value)) }
   }
   return {
@@ -81,8 +81,8 @@ export const createUnknownCommands = (
       const last = request.last as FunctionValue
       if (!isUnknownCommand(fieldOf(last, 'value'))) return
       const key = keyOf(fieldOf(last, 'term') as number, before + request.length)
-      unknown.set(key, last)
-      if (mayBeNoOp) possibleNoOps.add(key)
+      undo.set(unknown, key, last)
+      if (mayBeNoOp) undo.add(possibleNoOps, key)
     },
     learn: (line) =>
       unknown.size === 0
@@ -95,7 +95,6 @@ export const createUnknownCommands = (
       (possibleNoOps.size > 0 ? observedEntryValues : observedCommands)(line, covered).some(
         ({ term, index }) => term === undefined || index === undefined,
       ),
-    save: () => restoreAll(saveMaps(unknown), saveSet(possibleNoOps)),
     roots: () => [...unknown.values()],
   }
 }

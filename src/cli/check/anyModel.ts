@@ -107,13 +107,13 @@ export const checkAgainstModel = async (
       if ('kind' in after)
         return right({
           ...subject,
-          verdict: 'diverges',
+          verdict: 'deviates',
           line,
           step: showStep(step),
           departure: after,
         })
       if (after.length > maxStates)
-        return right({ ...subject, verdict: 'undecided', line, states: after.length })
+        return right({ ...subject, verdict: 'inconclusive', line, states: after.length })
       states = after
       events++
     }

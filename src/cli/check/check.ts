@@ -1,32 +1,73 @@
 /** The `check` command, which validates traces against the TLA+ specification. */
 import { Option } from 'commander'
-import { isLeft, left } from 'fp-ts/lib/Either.js'
-import type { Verdict } from '../../check/Verdict.ts'
+import { type Either, isLeft, left, map } from 'fp-ts/lib/Either.js'
+import { checkRuns, type CheckRunsOptions, type PendingRun } from '../../check/runs/checkRuns.ts'
 import { defaultLimits } from '../../check/state/CheckerState.ts'
-import { checkedTraceToJson, showCheckedTrace, type CheckedTrace } from '../../report/Check.ts'
-import { count } from '../../report/Format.ts'
-import { showModelTraceResult } from '../../report/ModelTraceResult.ts'
-import { EXIT_FAILED, EXIT_OK, EXIT_INCONCLUSIVE, type ExitCode } from '../ExitCode.ts'
+import type { Verdict } from '../../check/Verdict.ts'
+import {
+  checkedRunToJson,
+  type ReportedRun,
+  showCheckedRun,
+  showLineExplanation,
+  showVerdictCounts,
+  type WrittenTrace,
+} from '../../report/Check.ts'
+import { count, plural } from '../../report/Format.ts'
+import { type ModelTraceResult, showModelTraceResult } from '../../report/ModelTraceResult.ts'
+import { EXIT_FAILED, EXIT_INCONCLUSIVE, EXIT_OK, type ExitCode } from '../ExitCode.ts'
 import type { Io } from '../io/Io.ts'
+import type { Problem } from '../Problem.ts'
 import { processTraces, type TraceHandler } from '../processTraces.ts'
-import { acceptOption, itfOptionsOption } from '../raftOptions.ts'
+import { progress } from '../progress.ts'
+import { acceptOption, itfOptionsOption, waiveOption } from '../raftOptions.ts'
 import { libraryOption, specOption } from '../spec/specOptions.ts'
 import { integer, reportProblem, subcommand, type Subcommand } from '../Subcommand.ts'
-import { tracesArgument } from '../traceFiles.ts'
+import { isSpecBehavior, sourceOf, type TraceOptions, tracesArgument } from '../traceFiles.ts'
 import type { ModelOptions } from './anyModel.ts'
-import { htmlOption, junitOption, writeReports, type ReportOptions } from './checkReports.ts'
-import { MAX_BUFFERED_LINES } from './divergenceFiles.ts'
-import { checkSafety } from './checkSafety.ts'
-import { follow } from './follow.ts'
-import { prepareChecks, type CheckRunOptions, type RunCheck } from './checkRuns.ts'
+import { htmlOption, junitOption, type ReportOptions, writeReports } from './checkReports.ts'
+import {
+  type DivergenceOptions,
+  MAX_MINIMIZED_LINES,
+  validateOutputFiles,
+  writeDivergenceFiles,
+} from './divergenceFiles.ts'
+import { follow, type FollowSession } from './follow.ts'
 
-type CheckOptions = CheckRunOptions &
-  ReportOptions & { readonly follow?: boolean; readonly safetyOnly?: boolean }
+type CheckFilesOptions = CheckRunsOptions & TraceOptions & DivergenceOptions
 
-const EXIT_CODES: Readonly<Record<Verdict['verdict'], ExitCode>> = {
+type CheckOptions = CheckFilesOptions & ReportOptions & { readonly follow?: boolean }
+
+/** The exit code for each verdict. */
+export const VERDICT_CODES: Readonly<Record<Verdict, ExitCode>> = {
+  passed: EXIT_OK,
+  failed: EXIT_FAILED,
+  inconclusive: EXIT_INCONCLUSIVE,
+}
+
+const MODEL_CODES: Readonly<Record<ModelTraceResult['verdict'], ExitCode>> = {
   conforms: EXIT_OK,
-  diverges: EXIT_FAILED,
-  undecided: EXIT_INCONCLUSIVE,
+  deviates: EXIT_FAILED,
+  inconclusive: EXIT_INCONCLUSIVE,
+}
+
+const LINE_NOT_CHECKED =
+  'cannot explain this line because it is not an event that the checker processed; choose an event before the line where checking stopped'
+
+/** Checks one run and writes the files that the options request. */
+const checkOne = async (
+  io: Io,
+  { name, check }: PendingRun,
+  options: CheckFilesOptions,
+): Promise<Either<Problem, ReportedRun>> => {
+  const started = io.now()
+  const checked = await check()
+  if (isLeft(checked)) return checked
+  if (options.explain !== undefined && checked.right.explanation === undefined)
+    return left({ file: name, line: options.explain, message: LINE_NOT_CHECKED })
+  const seconds = (io.now() - started) / 1000
+  return map((written: readonly WrittenTrace[]) => ({ ...checked.right, seconds, written }))(
+    await writeDivergenceFiles(io, checked.right, options),
+  )
 }
 
 /**
@@ -35,35 +76,64 @@ const EXIT_CODES: Readonly<Record<Verdict['verdict'], ExitCode>> = {
  */
 export const checkEach = async (
   files: readonly string[],
-  options: CheckRunOptions,
+  options: CheckFilesOptions & { readonly following?: FollowSession },
   io: Io,
-  presenter: Omit<TraceHandler<CheckedTrace>, 'run'>,
+  presenter: Omit<TraceHandler<ReportedRun>, 'run'>,
 ): Promise<ExitCode> => {
-  const runs = await prepareChecks(io, files, options)
-  if (runs._tag === 'Left') return reportProblem(io, options, runs.left)
-  const checks = runs.right
-  return processTraces(io, [...checks.keys()], options.json, {
+  const { following, itfOptions } = options
+  const status = progress(io)
+  const sources =
+    following?.sources ?? (await Promise.all(files.map((file) => sourceOf(io, file, itfOptions))))
+  const runs = await checkRuns(sources, {
+    ...options,
+    separateRuns: options.separateRuns === true || (!options.oneRun && files.some(isSpecBehavior)),
+    ...(following ?? {
+      onProgress: (events) => status.update(() => `${plural(events, 'event')} read`),
+    }),
+  })
+  if (isLeft(runs)) return reportProblem(io, options, runs.left)
+  const invalid = await validateOutputFiles(io, options, runs.right.length)
+  if (invalid !== undefined) return reportProblem(io, options, invalid)
+  const pending = new Map(runs.right.map((run) => [run.name, run]))
+  return processTraces(io, [...pending.keys()], options.json, {
     run: async (name) => {
-      const result = await (checks.get(name) as RunCheck)()
-      const problem = options.following?.problem()
+      const result = await checkOne(io, pending.get(name) as PendingRun, options).finally(
+        status.clear,
+      )
+      const problem = following?.problem()
       return problem === undefined ? result : left(problem)
     },
     ...presenter,
   })
 }
 
-/** Checks Raft traces, prints the verdicts, writes any reports, and returns the exit code. */
-export const runCheck = (
+/** Checks Raft traces, prints the results, writes any reports, and returns the exit code. */
+export const runCheck = async (
   files: readonly string[],
   options: CheckOptions,
   io: Io,
-): Promise<ExitCode> =>
-  checkEach(files, { ...options, ...(options.html !== undefined && { collect: 'steps' }) }, io, {
-    exit: ({ verdict }) => EXIT_CODES[verdict.verdict],
-    show: showCheckedTrace,
-    toJson: checkedTraceToJson,
+): Promise<ExitCode> => {
+  const following = options.follow ? await follow(io, files) : undefined
+  if (following !== undefined && isLeft(following))
+    return reportProblem(io, options, following.left)
+  const collect = [
+    ...(options.html === undefined ? [] : (['recent'] as const)),
+    ...((options.prefix ?? options.cause) === undefined ? [] : (['prefix'] as const)),
+  ]
+  const followed = following && { following: following.right, oneRun: files.length > 1 }
+  return checkEach(files, { ...options, collect, ...followed }, io, {
+    exit: ({ verdict }) => VERDICT_CODES[verdict],
+    show: (checked) => [
+      ...(checked.explanation ? showLineExplanation(checked.run.name, checked.explanation) : []),
+      ...showCheckedRun(checked, options.verbose),
+    ],
+    toJson: checkedRunToJson,
+    summarize: (results) => [
+      `${plural(results.length, 'run')}: ${showVerdictCounts(results.map(({ outcome }) => (isLeft(outcome) ? 'unusable' : outcome.right.verdict)))}`,
+    ],
     report: (results) => writeReports(io, options, results),
   })
+}
 
 const checkWithModel = async (
   files: readonly string[],
@@ -79,8 +149,8 @@ const checkWithModel = async (
   const model = await loadModel(io, options.model, options)
   if (model._tag === 'Left') return reportProblem(io, options, model.left)
   return processTraces(io, files, options.json, {
-    run: (file) => checkAgainstModel(io, model.right, file, options.states),
-    exit: ({ verdict }) => EXIT_CODES[verdict],
+    run: (file) => checkAgainstModel(io, model.right, file, options.states ?? defaultLimits.states),
+    exit: ({ verdict }) => MODEL_CODES[verdict],
     show: showModelTraceResult,
     toJson: (result) => result,
   })
@@ -88,44 +158,37 @@ const checkWithModel = async (
 
 const modelOption = (): Option =>
   new Option('--model <cfg>', 'check the traces against this TLA+ model instead of Raft').conflicts(
-    'itfOptions oneRun follow perLine accept explain prefix cause junit html'.split(' '),
+    'itfOptions oneRun follow perLine accept waive strict verbose explain prefix cause junit html'.split(
+      ' ',
+    ),
   )
 
 const safetyOnlyOption = (): Option =>
   new Option(
     '--safety-only',
-    'run only the safety monitor, which ignores deviations and reports a violation only if the logged lines prove it',
+    'check only safety, which is faster and ignores deviations',
   ).conflicts([
-    ...['follow', 'perLine', 'states', 'accept', 'explain', 'prefix', 'cause', 'junit', 'html'],
+    ...['perLine', 'states', 'accept', 'strict', 'explain', 'prefix', 'cause', 'html'],
     ...['model', 'spec', 'library', 'mapping'],
   ])
 
-const runFollowing: typeof runCheck = async (files, options, io) => {
-  const following = await follow(io, files)
-  return isLeft(following)
-    ? reportProblem(io, options, following.left)
-    : runCheck(files, { ...options, following: following.right, oneRun: files.length > 1 }, io)
-}
-
 const prefixOption = (): Option =>
-  new Option(
-    '--prefix <file>',
-    'if the trace diverges, write the lines before the divergence to a file',
-  )
+  new Option('--prefix <file>', 'write the lines before the first failing deviation to a file')
 
 const causeOption = (): Option =>
   new Option(
     '--cause <file>',
-    `if the trace diverges within ${count(MAX_BUFFERED_LINES)} events, write a minimized trace that reproduces the failure`,
+    `write a minimized trace that reproduces the first failing deviation, if it is within ${count(MAX_MINIMIZED_LINES)} events`,
   )
 
 const presentation = {
   name: 'check',
-  summary: 'check traces against the TLA+ specification of Raft',
-  description: `Check a trace of a Raft implementation (raft-trace format, one JSON line per step)
-against the TLA+ specification and the safety properties in Figure 3 of the Raft paper. If
-the specification does not allow a step, the report shows the trace line and either the
-condition that is false or the fields whose values are unexpected.
+  summary: 'check traces for safety and for conformance to the specification',
+  description: `Check a trace of a Raft implementation (raft-trace format, one JSON line per step) and report two results.
+
+Safety is "violates", "no violation found", or "inconclusive". A violation is reported only if the logged lines prove it, and the report shows those lines.
+
+Conformance is "conforms", "deviates", or "inconclusive". A line deviates if the TLA+ specification does not allow it. Deviations that are known to be benign, such as pipelining, do not fail a run.
 
 Each file normally holds one run and gets its own verdict. Servers can also write one file
 each. Such files are detected automatically and merged into one run by matching sent and
@@ -135,9 +198,9 @@ each run in its own directory.
 In GitHub Actions, the command also adds annotations and a job summary automatically.
 The report options can be combined.`,
   exits: {
-    ok: 'every trace has at least one event and conforms',
-    failed: 'a trace diverges: it violates a safety rule or has an unaccepted deviation',
-    inconclusive: 'a trace is undecided: the checker reached a limit or the trace lacks detail',
+    ok: 'no violation was found, and every deviation is benign or accepted',
+    failed: 'a run violates a safety rule or has an unexplained deviation',
+    inconclusive: 'a trace shows too little, or the search reached a limit',
   },
   examples: [
     ['raft-conformance check run.ndjson', 'check one trace'],
@@ -167,6 +230,10 @@ export const checkCommand: Subcommand = (io, finish) =>
   subcommand(presentation)
     .argument('<traces...>', tracesArgument)
     .addOption(safetyOnlyOption())
+    .option('--strict', 'fail on known benign deviations too, unless they are accepted')
+    .addOption(acceptOption())
+    .addOption(waiveOption())
+    .option('--verbose', 'show every finding in full, the fields to log, and coverage')
     .addOption(itfOptionsOption())
     .addOption(
       new Option('--one-run', 'treat the files as one run, with one file per server')
@@ -177,7 +244,7 @@ export const checkCommand: Subcommand = (io, finish) =>
     .addOption(
       new Option(
         '--follow',
-        'check one run as its files grow, until it diverges or you press Ctrl-C',
+        'check one run as its files grow, until it fails or you press Ctrl-C',
       ).conflicts('separateRuns'),
     )
     .addOption(
@@ -190,7 +257,6 @@ export const checkCommand: Subcommand = (io, finish) =>
         .argParser(integer(1))
         .default(defaultLimits.states),
     )
-    .addOption(acceptOption())
     .addOption(
       new Option(
         '--explain <line>',
@@ -209,9 +275,7 @@ export const checkCommand: Subcommand = (io, finish) =>
       'TLA+ operator that converts a trace line to a record with the fields action, args, and state (requires --model)',
     )
     .action(async (traces: readonly string[], options: CheckOptions & ModelOptions) => {
-      if (options.safetyOnly) return finish(await checkSafety(traces, options, io))
       const isRaft =
         (options.model ?? options.spec ?? options.mapping ?? options.library?.[0]) === undefined
-      const checkRaft = options.follow ? runFollowing : runCheck
-      finish(await (isRaft ? checkRaft : checkWithModel)(traces, options, io))
+      finish(await (isRaft ? runCheck : checkWithModel)(traces, options, io))
     })

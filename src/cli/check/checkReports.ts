@@ -2,18 +2,19 @@
 import { InvalidArgumentError, Option } from 'commander'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { left, right } from 'fp-ts/lib/Either.js'
-import type { CheckedTrace } from '../../report/Check.ts'
+import type { ReportedRun } from '../../report/Check.ts'
 import { junitOf } from '../../report/Junit.ts'
 import { junitCaseOf, outcomeOf, unusable, type TraceOutcome } from '../../report/TraceOutcome.ts'
 import { reportToGitHub } from './gitHubActions.ts'
 import type { Io } from '../io/Io.ts'
 import type { Problem } from '../Problem.ts'
 import type { TraceFileResult } from '../processTraces.ts'
-import { MAX_SHOWN_STEPS } from './checkRuns.ts'
+import { MAX_SHOWN_STEPS } from '../../check/runs/searchRun.ts'
 
 export interface ReportOptions {
   readonly junit?: string
   readonly html?: string
+  readonly verbose?: boolean
 }
 
 /**
@@ -36,21 +37,24 @@ export const junitOption = (): Option =>
 export const htmlOption = (): Option =>
   new Option(
     '--html <file>',
-    `write an HTML page showing the last ${MAX_SHOWN_STEPS} steps checked in the first trace that does not conform (or in the first trace, if all conform)`,
+    `write an HTML page showing the last ${MAX_SHOWN_STEPS} steps checked in the first trace that does not pass (or in the first trace, if all pass)`,
   ).argParser(parseReportPath)
 
-const outcomeOfResult = ({ file, outcome }: TraceFileResult<CheckedTrace>): TraceOutcome =>
+const outcomeOfResult = (
+  { file, outcome }: TraceFileResult<ReportedRun>,
+  verbose?: boolean,
+): TraceOutcome =>
   outcome._tag === 'Right'
-    ? outcomeOf(outcome.right)
+    ? outcomeOf(outcome.right, verbose)
     : unusable(outcome.left.file ?? file, outcome.left.line, outcome.left.message)
 
 const writeHtmlReport = async (
   io: Io,
   file: string,
-  results: readonly TraceFileResult<CheckedTrace>[],
+  results: readonly TraceFileResult<ReportedRun>[],
 ): Promise<Either<Problem, void>> => {
   const traces = results.flatMap(({ outcome }) => (outcome._tag === 'Right' ? [outcome.right] : []))
-  const shown = traces.find(({ verdict }) => verdict.verdict !== 'conforms') ?? traces[0]
+  const shown = traces.find(({ verdict }) => verdict !== 'passed') ?? traces[0]
   if (shown?.recent === undefined)
     return left({ file, message: 'not written because no trace could be checked' })
   const { runPage } = await import('../../report/run/Page.ts')
@@ -63,10 +67,10 @@ const writeHtmlReport = async (
  */
 export const writeReports = async (
   io: Io,
-  { junit, html }: ReportOptions,
-  results: readonly TraceFileResult<CheckedTrace>[],
+  { junit, html, verbose }: ReportOptions,
+  results: readonly TraceFileResult<ReportedRun>[],
 ): Promise<readonly Problem[]> => {
-  const outcomes = results.map(outcomeOfResult)
+  const outcomes = results.map((result) => outcomeOfResult(result, verbose))
   const cases = outcomes.map(junitCaseOf)
   const written = [
     await reportToGitHub(io, outcomes),

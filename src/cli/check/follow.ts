@@ -1,33 +1,17 @@
 /**
  * Implements `check --follow`, which checks the trace files of one run while the servers are still
- * appending to them. ADR 0022 explains why this cannot report a false divergence.
+ * appending to them. ADR 0022 explains why this cannot report a false deviation.
  */
-import type { Either } from 'fp-ts/lib/Either.js'
-import { isLeft, isRight, left, right } from 'fp-ts/lib/Either.js'
-import type { TolerantChecker } from '../../check/deviations/TolerantChecker.ts'
+import { type Either, isLeft, isRight, left, right } from 'fp-ts/lib/Either.js'
+import type { RunOptions } from '../../check/runs/checkRun.ts'
+import { openSource, type TraceSource } from '../../check/runs/TraceSources.ts'
 import { plural } from '../../report/Format.ts'
-import type { FileIo, Io, Watch } from '../io/Io.ts'
+import type { Io, Watch } from '../io/Io.ts'
 import type { Problem } from '../Problem.ts'
-import { groupsIn } from './groups.ts'
-import { createPreviewer } from './preview.ts'
 
-export interface FollowSession {
-  /**
-   * File access for files that are still growing. At the current end of a file, the stream signals
-   * that no data is available yet instead of ending.
-   */
-  readonly io: FileIo
-  /**
-   * Prints the verdict so far, at most once per second and only if new events have been checked.
-   */
-  readonly reportProgress: (checker: TolerantChecker) => void
-  /**
-   * Waits briefly after all available lines have been checked. Returns true if the files should be
-   * read again. Returns false if the verdict so far is not `conforms` or a file was removed,
-   * replaced, or truncated. After Ctrl-C, returns true one last time so that no written line is
-   * missed.
-   */
-  readonly waitForMore: (checker: TolerantChecker) => Promise<boolean>
+export interface FollowSession extends Required<Pick<RunOptions, 'waitForMore' | 'onProgress'>> {
+  /** Sources that signal that no data is available yet, instead of ending. */
+  readonly sources: readonly TraceSource[]
   /** Returns a problem that invalidates the verdict, such as a trace file that was truncated. */
   readonly problem: () => Problem | undefined
 }
@@ -48,17 +32,31 @@ const waitForFirstEvent = async (
       file,
       message: 'no such file; --follow requires existing files and does not support pipes',
     }
+  const source = { file, open: () => io.openFile(file) }
   for (let attempt = 0; ; attempt++) {
-    const first = await createPreviewer(io).preview(file)
-    if (isLeft(first)) return first.left
-    if (first.right.header.options === undefined)
+    const trace = await openSource(source)
+    if (isLeft(trace)) return trace.left
+    const { header, batches, close } = trace.right
+    if (header.options === undefined) {
+      await close()
       return {
         file,
         line: 1,
         message:
           '--follow requires "options" in the header; list the options in use, or [] for none',
       }
-    if (first.right.servers.length > 0) return undefined
+    }
+    for await (const batch of batches) {
+      if (isLeft(batch)) return { file, ...batch.left }
+      const [first] = batch.right.lines
+      if (first?.line.group !== undefined)
+        return {
+          file,
+          line: first.number,
+          message: '--follow does not support "group"; run check without --follow',
+        }
+      if (first !== undefined) return undefined
+    }
     if (attempt === 0) io.stderr([`${file}: waiting for the first event`])
     const paused = await pause()
     if (isRight(paused) && paused.right === 'interrupted') return undefined
@@ -78,27 +76,26 @@ export const follow = async (
   let problem: Problem | undefined
   for (const file of files) problem ??= await waitForFirstEvent(io, watch, file)
   if (problem !== undefined) return left(problem)
-  if ((await groupsIn(io, files)).length > 0)
-    return left({
-      message: '--follow does not support traces with "group" fields; run check without --follow',
-    })
-  let lastReport = { at: Number.NEGATIVE_INFINITY, events: 0 }
-  let isFinalRead = false
+  let [events, reported, reportedAt, isFinalRead] = [0, 0, Number.NEGATIVE_INFINITY, false]
+  const reportProgress = (): void => {
+    if (events === reported || io.now() - reportedAt < PROGRESS_INTERVAL_MS) return
+    ;[reported, reportedAt] = [events, io.now()]
+    io.stderr([`so far: ${plural(events, 'event')} read`])
+  }
   return right({
-    io: {
-      ...io,
-      stderrIsTerminal: false,
-      openFile: (file) => Promise.resolve(right(watch.read(file))),
+    sources: files.map((file) => ({
+      file,
+      open: () => Promise.resolve(right(watch.read(file))),
+      peek: () => io.openFile(file),
+    })),
+    onProgress: (count) => {
+      events = count
+      if (count % 1000 === 0) reportProgress()
     },
-    reportProgress: (checker) => {
-      if (io.now() - lastReport.at < PROGRESS_INTERVAL_MS) return
-      const { events } = checker.report()
-      if (events === lastReport.events) return
-      lastReport = { at: io.now(), events }
-      io.stderr([`so far: ${checker.end().verdict}, ${plural(events, 'event')}`])
-    },
-    waitForMore: async (checker) => {
-      if (isFinalRead || checker.end().verdict !== 'conforms') return false
+    // After Ctrl-C, the files are read one last time so that no written line is missed.
+    waitForMore: async () => {
+      if (isFinalRead) return false
+      reportProgress()
       const paused = await watch.pause()
       if (isLeft(paused)) problem = paused.left
       else isFinalRead = paused.right === 'interrupted'

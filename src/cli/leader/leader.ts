@@ -1,6 +1,5 @@
 /** The `leader` command, which reports the leader in a trace or explains why there is none. */
 import { Option } from 'commander'
-import { defaultLimits } from '../../check/state/CheckerState.ts'
 import { showLeadership } from '../../report/Leadership.ts'
 import { checkEach } from '../check/check.ts'
 import { EXIT_FAILED, EXIT_OK, EXIT_INCONCLUSIVE, type ExitCode } from '../ExitCode.ts'
@@ -23,21 +22,23 @@ export const runLeader = (
   { line, ...common }: LeaderOptions,
   io: Io,
 ): Promise<ExitCode> => {
-  const { perLine, states } = defaultLimits
   const options = {
-    ...{ ...common, perLine, states, accept: [], itfOptions: [], collect: 'leader' as const },
-    ...{ oneRun: false, separateRuns: false },
+    ...common,
+    itfOptions: [],
+    collect: ['leadership'] as const,
     ...(line !== undefined && { upTo: line }),
   }
   return checkEach(files, options, io, {
-    exit: ({ leadership, differences }) =>
-      differences?.ended === undefined
+    exit: ({ leadership, conformance }) =>
+      conformance?.stop === undefined
         ? EXIT_CODES[leadership?.isLed ?? 'unknown']
         : EXIT_INCONCLUSIVE,
     show: showLeadership,
-    toJson: ({ file, verdict: { verdict }, leadership, differences }) => ({
-      ...{ file, verdict, ...leadership },
-      ...(differences?.ended && { ended: differences.ended }),
+    toJson: ({ run, verdict, leadership, conformance }) => ({
+      file: run.name,
+      verdict,
+      ...leadership,
+      stop: conformance?.stop,
     }),
   })
 }

@@ -2,6 +2,8 @@
  * Implements `replay --adapter`, which sends inputs to an implementation in any language and checks
  * its responses against the specification (model-based testing).
  */
+import { findPolicyError } from '../../check/Verdict.ts'
+import { VERDICT_CODES } from '../check/check.ts'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { isLeft, left, right } from 'fp-ts/lib/Either.js'
 import { recordedSchedule } from '../../adapter/RecordedSchedule.ts'
@@ -16,7 +18,12 @@ import { sumReports, type RunTotals } from '../../adapter/RunTotals.ts'
 import { randomWalk } from '../../adapter/RandomWalk.ts'
 import { createSpecCache } from '../../check/RaftModel.ts'
 import { raftSpecification } from '../../check/raftSpecification.ts'
-import { adapterResultsToJson, showAdapterResults, type FailedRun } from '../../report/Adapter.ts'
+import {
+  adapterResultsToJson,
+  showAdapterResults,
+  type AdapterResults,
+  type FailedRun,
+} from '../../report/Adapter.ts'
 import { count, plural } from '../../report/Format.ts'
 import { serverIds } from '../../sim/Config.ts'
 import type { CompiledSpec } from '../../tla/Tla.ts'
@@ -39,7 +46,7 @@ import {
 import { findOptionConflict } from '../../raft/OptionConflicts.ts'
 import { headerText, lineText } from '../../trace/write.ts'
 import type { AdapterProcess } from '../io/adapterProcess.ts'
-import { EXIT_FAILED, EXIT_OK, EXIT_INCONCLUSIVE, type ExitCode } from '../ExitCode.ts'
+import type { ExitCode } from '../ExitCode.ts'
 import type { Io } from '../io/Io.ts'
 import type { Problem } from '../Problem.ts'
 import { progress } from '../progress.ts'
@@ -54,6 +61,8 @@ export interface AdapterOptions extends TraceOptions {
   readonly servers: number
   readonly options: readonly OptionName[]
   readonly accept: readonly string[]
+  readonly waive: readonly string[]
+  readonly strict?: boolean
   /** The time limit for `init` and `reset` requests, in seconds. */
   readonly initTimeout: number
   /** The time limit for each request other than `init` and `reset`, in seconds. */
@@ -133,7 +142,7 @@ async function* runPlans(
 const headerOf = (
   cluster: InitRequest,
   ready: ReadyResponse,
-  { accept }: AdapterOptions,
+  { accept, waive }: AdapterOptions,
 ): TraceHeader => ({
   format: FORMAT,
   version: VERSION,
@@ -141,6 +150,10 @@ const headerOf = (
   ...(ready.implementation && { implementation: ready.implementation }),
   options: ready.options ?? cluster.options,
   accept: [...(ready.accept ?? []), ...accept],
+  ...(waive.length > 0 && { waive }),
+  // Every step and every delivery is a request to the adapter, one at a time.
+  complete: ['steps', 'received'],
+  order: 'real-time',
 })
 
 /**
@@ -164,38 +177,40 @@ export const sendRequest = async <A>(
 interface CompletedRun {
   readonly header: TraceHeader
   readonly run: AdapterRun
+  readonly report: RunReport
   readonly ended?: FailedRun
 }
 
 /**
- * Sends inputs until the schedule is finished or the run fails. Returns the failure together with
- * the request and response that caused it, or undefined if the run conforms. Returns an error
- * message if the adapter breaks the protocol.
+ * Sends inputs until the schedule is finished or the run fails. Returns the run's report and, if it
+ * failed, the last request and response. Returns an error message if the adapter breaks the
+ * protocol.
  */
 const drive = async (
   adapter: AdapterProcess,
   { name }: RunPlan,
   run: AdapterRun,
   timeoutSeconds: number,
-): Promise<Either<string, FailedRun | undefined>> => {
-  const exchanges: Pick<FailedRun, 'asked' | 'answered'>[] = []
-  let ending: RunFailure | undefined
-  for (let input = run.next(); input !== undefined; input = run.next()) {
-    const asked = inputText(input)
-    const response = await sendRequest(adapter, asked, timeoutSeconds, readStepResponse)
-    if (response._tag === 'Left') return response
-    const [step, answered] = response.right
-    ending = run.checkReply(input, step)
-    // An input that the implementation did not execute produces no trace event. Leave it out of
-    // `exchanges`, unless it ends the run, so that event number k of a divergence corresponds to
-    // `exchanges[k - 1]`.
-    if ('state' in step || ending !== undefined) exchanges.push({ asked, answered })
-    if (ending !== undefined) break
+): Promise<Either<string, Pick<CompletedRun, 'report' | 'ended'>>> => {
+  let last = { request: '', response: '' }
+  let failure: RunFailure | undefined
+  for (let input; failure === undefined && (input = run.next()) !== undefined;) {
+    const request = inputText(input)
+    const received = await sendRequest(adapter, request, timeoutSeconds, readStepResponse)
+    if (isLeft(received)) return received
+    const [step, response] = received.right
+    last = { request, response }
+    failure = run.checkReply(input, step)
   }
-  ending ??= run.end()
-  const event = ending?.verdict === 'diverges' ? ending.divergence.event : exchanges.length
-  const exchange = exchanges[event - 1]
-  return right(ending && exchange && { name, ending, ...exchange })
+  if (failure?.kind === 'invalid') return left(`${failure.why}; the request was ${last.request}`)
+  const report = run.finish()
+  // Some violations are found only when the run has ended.
+  const ending =
+    failure ?? (report.verdict === 'failed' ? ({ kind: 'checked' } as const) : undefined)
+  return right({
+    report,
+    ...(ending && { ended: { name, ending, report, lines: run.lines(), ...last } }),
+  })
 }
 
 /** The state shared by all runs of one adapter. */
@@ -227,13 +242,13 @@ const executeRun = async (
   session.lastInit = 'refused' in ready ? '' : init
   if ('refused' in ready) return right(ready)
   const header = headerOf(plan.cluster, ready, options)
-  const conflict = findOptionConflict(header.options ?? [])
+  const conflict = findOptionConflict(header.options ?? []) ?? findPolicyError(header)
   if (conflict !== undefined) return left(`${conflict}; the request was ${request}`)
-  const run = createRun(specFor(header), header, ready.does, plan.schedule)
+  const run = createRun(specFor(header), header, ready.does, plan.schedule, {
+    strict: options.strict === true,
+  })
   const ended = await drive(adapter, plan, run, options.responseTimeout)
-  return ended._tag === 'Left'
-    ? ended
-    : right({ header, run, ...(ended.right && { ended: ended.right }) })
+  return ended._tag === 'Left' ? ended : right({ header, run, ...ended.right })
 }
 
 const save = (
@@ -254,7 +269,7 @@ interface Outcome {
 }
 
 /**
- * Executes the runs in order and stops after the first that does not conform. Returns a `Problem`
+ * Executes the runs in order and stops after the first that does not pass. Returns a `Problem`
  * if a trace is invalid or the adapter breaks the protocol.
  */
 const executeRuns = async (
@@ -277,7 +292,7 @@ const executeRuns = async (
     if ('refused' in result.right) declined.push([name, result.right.refused])
     else {
       last = result.right
-      reports.push(last.run.report())
+      reports.push(last.report)
       last.header.options?.forEach((option) => options.add(option))
       if (last.ended !== undefined) break
     }
@@ -285,11 +300,21 @@ const executeRuns = async (
   return right({ reports, options: [...options], declined, ...(last && { last }) })
 }
 
-const exitCodes: Readonly<Record<RunFailure['verdict'], ExitCode>> = {
-  diverges: EXIT_FAILED,
-  refused: EXIT_FAILED,
-  undone: EXIT_FAILED,
-  undecided: EXIT_INCONCLUSIVE,
+/** Returns the overall results. Short runs may be inconclusive as long as some run is not. */
+const verdictOfRuns = (
+  reports: readonly RunReport[],
+  ended: FailedRun | undefined,
+): Pick<AdapterResults, 'verdict' | 'safety'> => {
+  if (ended !== undefined) {
+    const { verdict, safety } = ended.report
+    return { verdict: ended.ending.kind === 'checked' ? verdict : 'failed', safety: safety.safety }
+  }
+  const found = (['violates', 'no violation found'] as const).find((result) =>
+    reports.some(({ safety }) => safety.safety === result),
+  )
+  return found
+    ? { verdict: 'passed', safety: found }
+    : { verdict: 'inconclusive', safety: 'inconclusive' }
 }
 
 /**
@@ -318,7 +343,7 @@ export const adapterProblem = (message: string, stderrTail: string): Problem => 
 
 /**
  * Tests an implementation with the inputs from `files`, or with random walks if `files` is empty.
- * Stops at the first run that does not conform, prints the report, and returns the exit code.
+ * Stops at the first run that does not pass, prints the report, and returns the exit code.
  */
 export const runAdapter = async (
   files: readonly string[],
@@ -343,7 +368,11 @@ export const runAdapter = async (
   const reason = last.ended === undefined ? vacuityReason(total) : undefined
   if (reason !== undefined) return fail(reason)
   const { implementation } = last.header
+  const { verdict, safety } = verdictOfRuns(reports, last.ended)
   const driven = {
+    verdict,
+    safety,
+    policy: { ...last.header, strict: options.strict === true },
     ...(implementation && { implementation }),
     options: result.right.options,
     total,
@@ -352,5 +381,5 @@ export const runAdapter = async (
   }
   if (options.json) await printJson(io, adapterResultsToJson(driven))
   else await io.stdout(showAdapterResults(driven))
-  return last.ended === undefined ? EXIT_OK : exitCodes[last.ended.ending.verdict]
+  return VERDICT_CODES[verdict]
 }

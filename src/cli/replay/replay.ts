@@ -14,7 +14,7 @@ import type { Io } from '../io/Io.ts'
 import { processTraces } from '../processTraces.ts'
 import type { TraceHeader } from '../../trace/RaftTrace.ts'
 import type { Problem } from '../Problem.ts'
-import { acceptOption, itfOptionsOption, raftOptions } from '../raftOptions.ts'
+import { acceptOption, itfOptionsOption, raftOptions, waiveOption } from '../raftOptions.ts'
 import { integer, reportProblem, subcommand, type Subcommand } from '../Subcommand.ts'
 import { openTraceFile, tracesArgument, type TraceOptions } from '../traceFiles.ts'
 
@@ -141,6 +141,8 @@ const adapterOptions = (): readonly Option[] => [
     .argParser(raftOptions)
     .default([], 'none'),
   acceptOption(),
+  waiveOption(),
+  new Option('--strict', 'fail on known benign deviations too, unless they are accepted'),
   new Option('--init-timeout <seconds>', 'time limit for the adapter to set up a cluster')
     .argParser(integer(1, 3600))
     .default(60),

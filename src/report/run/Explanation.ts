@@ -1,13 +1,14 @@
-/** Renders the explanation of a divergent or inconclusive verdict for the HTML report. */
-import { match } from 'ts-pattern'
+/** Renders the explanation of a failed or inconclusive run for the HTML report. */
 import type { Divergence, RenderedConjunct, Reason } from '../../check/reasons/Divergence.ts'
-import type { LineLocation } from '../../trace/RaftTrace.ts'
 import { sectionOf } from '../../mapping/sections.ts'
 import { showSpan } from '../../tla/Embedding.ts'
-import type { CheckedTrace } from '../Check.ts'
-import { showConjunctResult, showDifference, showViolation, showReason } from '../Divergence.ts'
-import { showFollowUp } from '../FollowUp.ts'
-import { showFigure2Rule } from '../DivergenceSummary.ts'
+import { failsRun } from '../../check/ConformanceResult.ts'
+import type { CheckedRun } from '../../check/runs/checkRun.ts'
+import type { TraceLocation } from '../../safety/Findings.ts'
+import { sectionsOf } from '../Check.ts'
+import { mostSeriousFirst } from '../ReportSection.ts'
+import { showConjunctResult, showReason } from '../Divergence.ts'
+import { describeDeviation, showFigure2Rule } from '../DivergenceSummary.ts'
 import { element, textOf, type Markup } from '../Markup.ts'
 
 const conjunct = ({ text, span, values, error }: RenderedConjunct): readonly Markup[] => [
@@ -40,69 +41,44 @@ const reason = (mismatch: Reason): readonly Markup[] => {
   ]
 }
 
-const explanation = (divergence: Divergence): readonly Markup[] => {
-  const { property, reasons } = divergence
-  const sentences =
-    property === undefined
-      ? showFigure2Rule(divergence)
-      : [`${property.property}: ${showViolation(property).trim()}`]
-  return [
-    ...sentences.map((sentence) => element('p', { class: 'property' }, sentence)),
-    ...reasons.flatMap(reason),
-  ]
-}
+const sentence = (text: string): Markup => element('p', { class: 'property' }, text)
 
-/** Returns a one-line summary of a divergence, for the step's row in the HTML report. */
-const summarize = ({ property, reasons }: Divergence): string => {
-  const [first] = reasons
-  if (first === undefined)
-    return property === undefined ? 'diverges' : `breaks ${property.property}`
-  const [falseConjunct] = first._tag === 'NotEnabled' ? first.conjuncts : []
-  if (falseConjunct !== undefined)
-    return `${falseConjunct.text} ${showConjunctResult(falseConjunct.error)}`
-  const [difference] = 'differences' in first ? first.differences : []
-  if (difference !== undefined) return showDifference(difference).trim()
-  return showReason(first)
-    .map((line) => line.trim())
-    .join(' ')
-}
+const showDeviation = ({ server, unexplained, reasons }: Divergence): readonly Markup[] => [
+  ...unexplained
+    .flatMap(({ reason: each }) => [describeDeviation(server, each), ...showFigure2Rule(each)])
+    .map(sentence),
+  ...reasons.flatMap(reason),
+]
 
-/** The trace line at which a run diverged or became inconclusive, and the reason. */
-export interface PageFailure extends LineLocation {
+/** The most serious finding of a run. */
+export interface PageFailure {
+  readonly at: TraceLocation | undefined
   /** A one-line summary, shown in the step's row. */
   readonly summary: string
   /** The full explanation, shown in the step's detail panel. */
   readonly explanation: Markup
 }
 
-const box = (...parts: readonly Markup[]): Markup =>
-  element('div', { class: 'explanation' }, ...parts)
-
-/** Returns the location and explanation of a failure, or undefined if the run conforms. */
-export const failureOf = ({ verdict, followUp = {} }: CheckedTrace): PageFailure | undefined =>
-  match(verdict)
-    .with({ verdict: 'conforms' }, () => undefined)
-    .with({ verdict: 'diverges' }, ({ divergence }) => ({
-      line: divergence.line,
-      server: divergence.server,
-      summary: summarize(divergence),
-      explanation: box(
-        ...explanation(divergence),
-        ...showFollowUp(followUp).map((line) => element('p', { class: 'place' }, line.trim())),
-      ),
-    }))
-    .with({ verdict: 'undecided' }, ({ line, limit, server, nearest }) => ({
-      line,
-      server,
-      summary: 'undecided',
-      explanation: box(
-        element('p', { class: 'property' }, `Undecided: ${limit}.`),
-        ...(nearest === undefined
-          ? []
-          : [
-              element('p', {}, 'The merge order that got furthest failed here:'),
-              ...explanation(nearest),
-            ]),
-      ),
-    }))
-    .exhaustive()
+/** Returns the location and explanation of the most serious finding, or undefined if none. */
+export const failureOf = (checked: CheckedRun): PageFailure | undefined => {
+  const sections = mostSeriousFirst(sectionsOf(checked)).filter(
+    ({ verdict }) => verdict !== 'passed',
+  )
+  const [first] = sections
+  if (first === undefined) return undefined
+  const { deviations = [] } = checked.conformance ?? {}
+  const { divergence } = deviations.find((each) => failsRun(each, checked.policy.strict)) ?? {}
+  const parts = sections
+    .filter(({ at }) => at?.line === first.at?.line && at?.file === first.at?.file)
+    .flatMap(({ headline, body: [summary = '', ...rest] }) => [
+      element('h3', {}, headline),
+      ...(headline.startsWith('conformance') && divergence !== undefined
+        ? showDeviation(divergence)
+        : [sentence(summary), element('pre', { class: 'reason' }, textOf(rest))]),
+    ])
+  return {
+    at: first.at,
+    summary: first.headline,
+    explanation: element('div', { class: 'explanation' }, ...parts),
+  }
+}

@@ -10,10 +10,11 @@ import type {
   ServerSummary,
 } from '../../check/RecentHistory.ts'
 import { kindOf } from '../../mapping/Correspondence.ts'
-import type { CheckedTrace } from '../Check.ts'
+import { locate } from '../../check/runs/perServerRun.ts'
+import type { ReportedRun } from '../Check.ts'
 import { plural } from '../Format.ts'
 import { element, textOf, type Markup } from '../Markup.ts'
-import { outcomeOf } from '../TraceOutcome.ts'
+import { outcomeOf, showPlace } from '../TraceOutcome.ts'
 import { chart, chartWidth, laneAt } from './Chart.ts'
 import { failureOf, type PageFailure } from './Explanation.ts'
 import { changes, logStrip, panel } from './Panel.ts'
@@ -77,8 +78,11 @@ const lanes = ({ servers }: RecentHistory): Markup =>
  * Returns true if the failure is at the given step. A failure in the header or in merging
  * per-server files may belong to none of the displayed steps.
  */
-const isAtStep = ({ line, server }: PageFailure, step: RecentStep | undefined): boolean =>
-  line === step?.line && server === step.server
+const isAtStep = (
+  { run }: ReportedRun,
+  { at }: PageFailure,
+  step: RecentStep | undefined,
+): boolean => step !== undefined && at?.line === step.line && at.file === locate(run, step).file
 
 /**
  * Renders the list of steps, with the last step selected.
@@ -132,17 +136,17 @@ const LEGEND =
   '○ marks a restart, and × marks a message that was not received. Each log shows the terms of its last entries, with committed entries underlined.'
 
 const header = (
-  trace: CheckedTrace,
+  trace: ReportedRun,
   title: string,
   shown: number,
   headerNotes: readonly Markup[],
 ): Markup => {
-  const omitted = trace.report.events - shown
-  const earlier = `${plural(omitted, 'earlier step is', 'earlier steps are')} not shown.`
+  const omitted = trace.safety.events - shown
+  const earlier = `${plural(omitted, 'other step is', 'other steps are')} not shown.`
   return element(
     'header',
     {},
-    element('h1', { class: trace.verdict.verdict }, title),
+    element('h1', { class: trace.verdict }, title),
     element('p', {}, KEYBOARD_HELP),
     ...(omitted > 0 ? [element('p', {}, earlier)] : []),
     ...headerNotes,
@@ -156,18 +160,18 @@ const footer = (text: readonly string[]): Markup => {
 }
 
 /** Returns the complete HTML document that shows a checked run's verdict and recent steps. */
-export const runPage = (trace: CheckedTrace, recent: RecentHistory): string => {
-  const { file, line, headline, text } = outcomeOf(trace)
-  const title = `${line === undefined ? file : `${file}:${line}`} ${headline}`
+export const runPage = (trace: ReportedRun, recent: RecentHistory): string => {
+  const outcome = outcomeOf(trace, true)
+  const title = `${showPlace(outcome)} ${outcome.headline}`
   const failure = failureOf(trace)
-  const stepFailure = failure && isAtStep(failure, recent.steps.at(-1)) ? failure : undefined
+  const stepFailure = failure && isAtStep(trace, failure, recent.steps.at(-1)) ? failure : undefined
   const headerNotes = failure === undefined || failure === stepFailure ? [] : [failure.explanation]
   const body = element(
     'body',
     {},
     header(trace, title, recent.steps.length, headerNotes),
     element('main', {}, lanes(recent), chart(recent), steps(recent, stepFailure)),
-    footer(text),
+    footer(outcome.text),
   )
   return `<!doctype html>\n${element('html', { lang: 'en' }, head(title, recent), body).markup}\n`
 }

@@ -23,7 +23,7 @@ html { scroll-padding: 90px 0 60px }
 body { margin: 0; background: var(--background); color: var(--text); font: 14px/1.45 system-ui, sans-serif }
 header, footer { padding: 12px 20px; max-width: 58vw }
 h1 { font-size: 19px; margin: 0 0 4px; overflow-wrap: anywhere }
-h1.diverges, h1.undecided { color: var(--error) }
+h1.failed, h1.inconclusive { color: var(--error) }
 header p, footer p { margin: 0; color: var(--muted) }
 h2 { font-size: 16px; margin: 0 0 10px; overflow-wrap: anywhere }
 h3 { font-size: 13px; margin: 16px 0 4px; color: var(--muted) }

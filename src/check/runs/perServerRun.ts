@@ -7,11 +7,13 @@ import { left, right } from 'fp-ts/lib/Either.js'
 import { defaultMaxSessions } from '../../raft/Server.ts'
 import { sameStructure } from '../../mapping/sameStructure.ts'
 import type { ObservedState } from '../../trace/Observed.ts'
-import type { TraceHeader, TraceLine } from '../../trace/RaftTrace.ts'
-import type { Problem } from '../Problem.ts'
+import type { LineLocation, TraceHeader, TraceLine } from '../../trace/RaftTrace.ts'
+import type { InputProblem, TraceSource } from './TraceSources.ts'
+import type { TraceLocation } from '../../safety/Findings.ts'
 
 /** A summary of a trace file's header and first lines. */
 export interface TracePreview {
+  readonly source: TraceSource
   readonly file: string
   readonly header: TraceHeader
   /** The servers that logged at least one of the previewed lines. */
@@ -22,29 +24,34 @@ export interface TracePreview {
 
 /** Summarizes which servers appear in a trace file's first lines. */
 export const previewOf = (
-  file: string,
+  source: TraceSource,
   header: TraceHeader,
   lines: readonly TraceLine[],
 ): TracePreview => {
   const servers = [...new Set(lines.map(({ server }) => server))]
   const receivesFromOthers = lines.some(({ message }) => {
-    const source = message?.source
-    return source !== undefined && !servers.includes(source)
+    const sender = message?.source
+    return sender !== undefined && !servers.includes(sender)
   })
-  return { file, header, servers, receivesFromOthers }
+  return { source, file: source.file, header, servers, receivesFromOthers }
 }
 
-/** One server's trace file. If the server took no steps, the file contains only a header. */
-export interface ServerFile {
-  readonly file: string
-  readonly server: string
+export interface RunFile {
+  readonly source: TraceSource
+  /** The only server whose lines the file may contain, if each server has its own file. */
+  readonly server?: string
 }
 
-/** One run that is stored as a separate trace file per server, with the combined header. */
-export interface PerServerRun {
+/** The files of one run: a single file, or one per server. */
+export interface RunFiles {
+  /** The name for reports, such as `run.ndjson` or `s1.ndjson + s2.ndjson`. */
+  readonly name: string
+  /** The header of the single file, or the combined header of the per-server files. */
   readonly header: TraceHeader
-  readonly logs: readonly ServerFile[]
-  readonly initialStates: DeclaredStates
+  readonly files: readonly [RunFile, ...RunFile[]]
+  /** The Raft group whose lines the run consists of, if the lines name groups. */
+  readonly group?: string
+  readonly initialStates?: DeclaredStates
 }
 
 /**
@@ -53,8 +60,14 @@ export interface PerServerRun {
  */
 type DeclaredStates = ReadonlyMap<string, { readonly state: ObservedState; readonly file: string }>
 
-/** Returns the display name of a run with per-server files, such as `s1.ndjson + s2.ndjson`. */
-export const nameOf = ({ logs }: PerServerRun): string => logs.map(({ file }) => file).join(' + ')
+/** Returns the file and line of a server's line. Line 1 is the header that declares its state. */
+export const locate = (
+  { files, initialStates }: RunFiles,
+  { server, line }: LineLocation,
+): TraceLocation => {
+  const { source } = files.find((each) => each.server === server) ?? files[0]
+  return { file: (line === 1 ? initialStates?.get(server)?.file : undefined) ?? source.file, line }
+}
 
 const SEPARATE_RUNS_HINT = 'or pass --separate-runs if each file is a separate run'
 
@@ -73,7 +86,7 @@ const sharedFields = (header: TraceHeader) => ({
   seed: header.seed ?? null,
 })
 
-const findHeaderConflict = (first: TracePreview, other: TracePreview): Problem | undefined => {
+const findHeaderConflict = (first: TracePreview, other: TracePreview): InputProblem | undefined => {
   const given = Object.entries(sharedFields(other.header))
   for (const [field, expected] of Object.entries(sharedFields(first.header))) {
     const [a, b] = [expected, given.find(([name]) => name === field)?.[1]].map((value) =>
@@ -90,7 +103,7 @@ const findHeaderConflict = (first: TracePreview, other: TracePreview): Problem |
 }
 
 /** Returns a problem if a file has lines from several servers or a server has several files. */
-const findServerConflict = (files: readonly TracePreview[]): Problem | undefined => {
+const findServerConflict = (files: readonly TracePreview[]): InputProblem | undefined => {
   const seen = new Map<string, string>()
   for (const { file, servers } of files) {
     const [server, another] = servers
@@ -112,7 +125,9 @@ const findServerConflict = (files: readonly TracePreview[]): Problem | undefined
 }
 
 /** Collects the initial states from all headers. Returns a problem if two headers conflict. */
-const collectInitialStates = (files: readonly TracePreview[]): Either<Problem, DeclaredStates> => {
+const collectInitialStates = (
+  files: readonly TracePreview[],
+): Either<InputProblem, DeclaredStates> => {
   const declared = new Map<string, { readonly state: ObservedState; readonly file: string }>()
   for (const { file, header, servers } of files)
     for (const [server, state] of Object.entries(header.initial ?? {})) {
@@ -141,7 +156,7 @@ const withInitial = (header: TraceHeader, declared: DeclaredStates): TraceHeader
  * Combines per-server trace files into one run. Returns a problem if the headers conflict or if the
  * files do not correspond one-to-one to the servers in the header.
  */
-export const combineIntoRun = (files: readonly TracePreview[]): Either<Problem, PerServerRun> => {
+export const combineIntoRun = (files: readonly TracePreview[]): Either<InputProblem, RunFiles> => {
   const [first, ...others] = files
   if (first === undefined) return left({ message: 'no trace files were given' })
   for (const other of others) {
@@ -160,18 +175,28 @@ export const combineIntoRun = (files: readonly TracePreview[]): Either<Problem, 
       message: `no trace file for ${absent.slice(idle.length).join(' or ')}, expected one per server in the header; add the file (a header is enough for an idle server), ${SEPARATE_RUNS_HINT}`,
     })
   const idleServers = absent[Symbol.iterator]()
+  const fileOf = ({ source, servers }: TracePreview): RunFile => ({
+    source,
+    server: servers[0] ?? idleServers.next().value ?? '',
+  })
+  const namesIn = (list: 'accept' | 'waive') => files.flatMap(({ header }) => header[list] ?? [])
   return right({
-    header: withInitial(first.header, declared.right),
+    name: files.map(({ file }) => file).join(' + '),
+    header: {
+      ...withInitial(first.header, declared.right),
+      accept: namesIn('accept'),
+      waive: namesIn('waive'),
+    },
     initialStates: declared.right,
-    logs: files.map(({ file, servers }) => ({
-      file,
-      server: servers[0] ?? idleServers.next().value ?? '',
-    })),
+    files: [fileOf(first), ...others.map(fileOf)],
   })
 }
 
-/**
- * Returns true if only one server logs to the file, and it receives messages from other servers.
- */
+/** Returns true if only one server logs to the file, and it receives messages from other servers. */
 export const isPerServerFile = ({ servers, receivesFromOthers }: TracePreview): boolean =>
   servers.length === 1 && receivesFromOthers
+
+/** Returns true if there is one file per server of the header, and no two share a server. */
+export const coversEachServerOnce = (files: readonly TracePreview[]): boolean =>
+  files.every(({ header }) => header.servers.length === files.length) &&
+  findServerConflict(files) === undefined

@@ -3,8 +3,10 @@
  * group is checked as a separate run. Lines from other groups are replaced by blank lines, so that
  * reported line numbers match the original file.
  */
-import { isRight, map } from 'fp-ts/lib/Either.js'
-import type { FileIo } from '../io/Io.ts'
+import { isLeft, left, map, right } from 'fp-ts/lib/Either.js'
+import type { NamedRun } from './grouping.ts'
+import type { RunFile } from './perServerRun.ts'
+import type { TraceSource } from './TraceSources.ts'
 
 /** The number of Raft groups is limited because the files are reread for every group. */
 const MAX_GROUPS = 1_000
@@ -36,16 +38,13 @@ const groupIn = (line: string): string | undefined => {
 
 /**
  * Returns the sorted names of the Raft groups in `files`, or 'too many' if there are more than
- * `MAX_GROUPS`. Skips pipes, and stops reading a file if its first event has no group.
+ * `MAX_GROUPS`. Skips long pipes, and stops reading a file if its first event has no group.
  */
-export const groupsIn = async (
-  io: FileIo,
-  files: readonly string[],
-): Promise<readonly string[] | 'too many'> => {
+const groupsIn = async (files: readonly RunFile[]): Promise<readonly string[] | 'too many'> => {
   const groups = new Set<string>()
-  for (const file of files) {
-    const opened = (await io.isFile(file)) ? await io.openFile(file) : undefined
-    if (opened === undefined || !isRight(opened)) continue
+  for (const { source } of files) {
+    const opened = source.peek === undefined ? await source.open() : undefined
+    if (opened === undefined || isLeft(opened)) continue
     let number = 0
     for await (const line of linesIn(opened.right)) {
       const group = groupIn(line)
@@ -70,9 +69,30 @@ async function* filterGroup(
   }
 }
 
-/** Wraps `io` so that the lines of every Raft group other than `group` read as blank. */
-export const ioForGroup = (io: FileIo, group: string): FileIo => ({
-  ...io,
-  openFile: async (path) =>
-    map((bytes: AsyncIterable<Uint8Array>) => filterGroup(bytes, group))(await io.openFile(path)),
+/** Returns a source in which the lines of every Raft group other than `group` are blank. */
+const sourceForGroup = ({ file, open }: TraceSource, group: string): TraceSource => ({
+  file,
+  open: async () =>
+    map((bytes: AsyncIterable<Uint8Array>) => filterGroup(bytes, group))(await open()),
 })
+
+/** Returns one run per Raft group, or the run itself if its lines name no groups. */
+export const splitIntoGroups = async (named: NamedRun): Promise<readonly NamedRun[]> => {
+  if (isLeft(named.run)) return [named]
+  const run = named.run.right
+  const groups = await groupsIn(run.files)
+  if (groups === 'too many') {
+    const message = 'the trace has more than 1,000 Raft groups; filter it to fewer groups'
+    return [{ name: run.name, run: left({ file: run.files[0].source.file, message }) }]
+  }
+  if (groups.length === 0) return [named]
+  return groups.map((group) => {
+    const name = `${run.name}, group ${group}`
+    const only = (file: RunFile): RunFile => ({
+      ...file,
+      source: sourceForGroup(file.source, group),
+    })
+    const [first, ...others] = run.files
+    return { name, run: right({ ...run, name, group, files: [only(first), ...others.map(only)] }) }
+  })
+}

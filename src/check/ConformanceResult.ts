@@ -1,0 +1,107 @@
+/** Summarizes the results of a trace's lines as its conformance verdict. */
+import { optionsNamed } from '../raft/Server.ts'
+import { type LineLocation, namesOf, type TraceHeader } from '../trace/RaftTrace.ts'
+import type { CheckedLine } from './Checker.ts'
+import { type CoverageReport, createCoverageTracker } from './observed/Coverage.ts'
+import type { Divergence } from './reasons/Divergence.ts'
+import type { SearchStop } from './reasons/InconclusiveReasons.ts'
+
+/** The lines that share one deviation. */
+export interface DeviationGroup {
+  readonly name: string
+  /** A `benign` deviation is an entry of the catalog. */
+  readonly kind: 'benign' | 'unexplained'
+  /** True if `accept` lists the deviation. */
+  readonly accepted: boolean
+  readonly lines: number
+  readonly first: LineLocation
+  /** The evidence for the first line of an unexplained deviation. */
+  readonly divergence?: Divergence
+}
+
+export interface ConformanceResult {
+  /**
+   * `conforms` if every line is a step of the specification. A search that stopped early is
+   * `inconclusive`, unless it had already found an unexplained deviation that is not accepted.
+   */
+  readonly conformance: 'conforms' | 'deviates' | 'inconclusive'
+  /** The deviations, in the order of their first lines. */
+  readonly deviations: readonly DeviationGroup[]
+  readonly stop?: SearchStop
+  readonly coverage: CoverageReport
+  /** The number of received messages that were assumed to have been sent before the trace began. */
+  readonly messagesBeforeTrace: number
+  /** The largest number of possible states that any server had at one time. */
+  readonly mostStates: number
+}
+
+export interface ConformanceTally {
+  readonly add: (checked: CheckedLine) => void
+  /** Returns the first deviation that fails the run, if there is one so far. */
+  readonly firstFailure: () => DeviationGroup | undefined
+  readonly hasStopped: () => boolean
+  readonly result: () => ConformanceResult
+}
+
+/** Returns true if a deviation fails its run. In strict mode, benign deviations do too. */
+export const failsRun = ({ kind, accepted }: DeviationGroup, strict = false): boolean =>
+  !accepted && (strict || kind === 'unexplained')
+
+const SHOWS_NOTHING = {
+  reason: 'no line shows an action, a state variable or a message',
+  remedy: 'log "action" and "state" on each line',
+}
+
+/** Returns a reducer over the lines of a trace, which must be added in the order of checking. */
+export const createTally = (
+  { options = [], accept = [] }: TraceHeader,
+  strict = false,
+): ConformanceTally => {
+  const coverage = createCoverageTracker(optionsNamed(options))
+  const groups = new Map<string, DeviationGroup>()
+  let [messagesBeforeTrace, mostStates, namesActions] = [0, 1, false]
+  let firstFailure: DeviationGroup | undefined
+  let last: CheckedLine | undefined
+  const count = ({ line, number }: CheckedLine, name: string, divergence?: Divergence): void => {
+    const known = groups.get(name) ?? {
+      name,
+      kind: divergence === undefined ? 'benign' : 'unexplained',
+      accepted: accept.includes(name),
+      lines: 0,
+      first: { server: divergence?.server ?? line.server, line: divergence?.line ?? number },
+      ...(divergence && { divergence }),
+    }
+    groups.set(name, { ...known, lines: known.lines + 1 })
+    if (failsRun(known, strict)) firstFailure ??= known
+  }
+  return {
+    add: (checked) => {
+      last = checked
+      for (const { name } of checked.divergence?.unexplained ?? [])
+        count(checked, name, checked.divergence)
+      for (const name of checked.benign) count(checked, name)
+      if (checked.stop !== undefined) return
+      coverage.line(checked.line, checked.actions)
+      namesActions ||= namesOf(checked.line).length > 0
+      if (checked.predatesTrace) messagesBeforeTrace++
+      mostStates = Math.max(mostStates, checked.nodes.length)
+    },
+    firstFailure: () => firstFailure,
+    hasStopped: () => last?.stop !== undefined,
+    result: () => {
+      const deviations = [...groups.values()]
+      const report = coverage.report()
+      const showsNothing = !namesActions && Object.keys(report.fields).length === 0
+      const stop =
+        last?.stop ??
+        (last && showsNothing
+          ? { server: last.line.server, line: last.number, ...SHOWS_NOTHING }
+          : undefined)
+      const ifComplete = deviations.length > 0 ? 'deviates' : 'conforms'
+      return {
+        conformance: stop === undefined || firstFailure !== undefined ? ifComplete : 'inconclusive',
+        ...{ deviations, ...(stop && { stop }), coverage: report, messagesBeforeTrace, mostStates },
+      }
+    },
+  }
+}

@@ -1,0 +1,157 @@
+/**
+ * The catalog of benign deviations: safe ways in which real implementations differ from the paper
+ * (docs/Deviations.md). A line is benign only if the search matches all of it with actions of the
+ * specification and entries of this catalog, so a benign deviation cannot hide a bug on its line.
+ *
+ * This file describes the entries. Their conditions are in `ActionVariants.ts` (other outcomes of an
+ * action), `TruthfulMessages.ts` (additional messages) and `../search/NextIndex.ts`.
+ */
+
+export interface CatalogEntry {
+  /** The behavior, as one sentence. */
+  readonly summary: string
+  /** The reason why the behavior is safe, as one sentence. */
+  readonly rationale: string
+  /** Implementations that behave this way, or the source that describes the behavior. */
+  readonly seenIn: string
+}
+
+export const CATALOG = {
+  // Elections
+  'vote-denied-without-need': {
+    summary: 'A server denies a vote or a pre-vote that it could grant.',
+    rationale: 'No safety property depends on a vote being granted.',
+    seenIn: 'raft-rs, hashicorp/raft',
+  },
+  'vote-request-disregarded': {
+    summary:
+      'A server that knows the leader of its term ignores the higher term of a vote request.',
+    rationale: 'The effect is the same as losing the request (dissertation §4.2.3).',
+    seenIn: 'hashicorp/raft',
+  },
+  'pre-vote-granted-without-need': {
+    summary:
+      'A server grants a pre-vote for an up-to-date log although it has a leader or has voted.',
+    rationale: 'A pre-vote does not bind the server that grants it.',
+    seenIn: 'etcd-io/raft, hashicorp/raft',
+  },
+  'candidate-steps-down': {
+    summary: 'A candidate or pre-candidate becomes a follower when a vote is denied.',
+    rationale: 'The server keeps its term and its vote.',
+    seenIn: 'etcd-io/raft, raft-rs',
+  },
+  'term-starts-with-no-op': {
+    summary: 'A new leader appends a no-op entry although the header does not list LeaderNoOp.',
+    rationale: 'A leader may append any entry of its own term (§8).',
+    seenIn: 'etcd-io/raft, hashicorp/raft',
+  },
+  'term-starts-with-configuration': {
+    summary: 'A new leader appends an entry that repeats its configuration.',
+    rationale: 'The entry changes no quorum.',
+    seenIn: 'NuRaft, SOFAJRaft, Apache Ratis',
+  },
+
+  // Requests of a leader
+  'pipelined-append': {
+    summary: 'A leader raises nextIndex without waiting for a response.',
+    rationale: 'The follower still runs the consistency check (dissertation §10.2.2).',
+    seenIn: 'etcd-io/raft, hashicorp/raft, raft-rs',
+  },
+  'next-index-lowered': {
+    summary:
+      'A leader lowers nextIndex further than the paper does, but not to matchIndex or below.',
+    rationale: 'The leader only resends entries.',
+    seenIn: 'etcd-io/raft, hashicorp/raft, raft-rs',
+  },
+  'append-before-match-index': {
+    summary:
+      'A leader sends a request whose prevLogIndex is below matchIndex, such as a heartbeat with prevLogIndex 0.',
+    rationale: 'The effect is the same as delaying an earlier request.',
+    seenIn: 'hashicorp/raft',
+  },
+  'append-of-compacted-entries': {
+    summary: 'A leader sends entries that its snapshot covers.',
+    rationale: 'The entries are committed, and the leader only kept them longer.',
+    seenIn: 'etcd-io/raft, hashicorp/raft',
+  },
+  'append-to-non-member': {
+    summary: 'A leader sends entries to a server outside its configuration.',
+    rationale: 'That server counts toward no quorum.',
+    seenIn: 'hashicorp/raft',
+  },
+  'append-after-step-down': {
+    summary:
+      'A former leader sends a request with the term, entries and commitIndex that it had as leader.',
+    rationale: 'The effect is the same as delaying the request in the network.',
+    seenIn: 'hashicorp/raft',
+  },
+  'leader-commit-understated': {
+    summary: 'A leader sends a leaderCommit below its commitIndex.',
+    rationale: 'The follower learns of the commit later.',
+    seenIn: 'hashicorp/raft, raft-rs',
+  },
+  'snapshot-sent-without-need': {
+    summary:
+      'A leader sends one of its snapshots although it could send entries or a newer snapshot.',
+    rationale: 'A snapshot contains only committed entries.',
+    seenIn: 'etcd-io/raft',
+  },
+
+  // Responses
+  'rejection-omitted': {
+    summary: 'A server does not respond to a request that it rejects.',
+    rationale: 'The effect is the same as losing the response.',
+    seenIn: 'etcd-io/raft',
+  },
+  'acknowledgment-delayed': {
+    summary: 'A follower acknowledges entries in a later step, when they are on stable storage.',
+    rationale: 'The follower has every entry that it acknowledges.',
+    seenIn: 'Ra',
+  },
+  'commit-index-acknowledged': {
+    summary: 'A follower responds with its commitIndex if prevLogIndex is below that index.',
+    rationale: 'The leader has every committed entry, so the two logs match through that index.',
+    seenIn: 'etcd-io/raft, raft-rs',
+  },
+  'match-index-understated': {
+    summary: 'A follower acknowledges fewer entries than it accepted.',
+    rationale: 'The leader commits later.',
+    seenIn: 'hashicorp/raft',
+  },
+  'append-rejected-in-snapshot': {
+    summary: 'A follower rejects a request whose prevLogIndex is covered by its snapshot.',
+    rationale: 'The leader retries.',
+    seenIn: 'hashicorp/raft',
+  },
+  'snapshot-acknowledged-as-entries': {
+    summary: 'A follower acknowledges a snapshot with an AppendEntries response.',
+    rationale: 'The follower has every entry that it acknowledges.',
+    seenIn: 'etcd-io/raft, raft-rs',
+  },
+
+  // Logs, commitment and snapshots
+  'conflict-truncated-on-rejection': {
+    summary: 'A follower deletes the conflicting entry at prevLogIndex when it rejects a request.',
+    rationale: 'The leader of the current term lacks that entry, so it is not committed.',
+    seenIn: 'NATS',
+  },
+  'earlier-term-committed-by-all': {
+    summary: 'A leader commits an entry from an earlier term that every voter has acknowledged.',
+    rationale: 'Every possible future leader has the entry (§5.4.2).',
+    seenIn: 'the Raft paper, §5.4.2',
+  },
+  'commit-index-recovered': {
+    summary: 'A restarted server recovers a commitIndex that it had before the restart.',
+    rationale: 'Committed entries stay committed.',
+    seenIn: 'etcd-io/raft, raft-rs',
+  },
+  'snapshot-before-last-applied': {
+    summary: 'A server takes a snapshot at an index below lastApplied.',
+    rationale: 'The log keeps the entries after the snapshot.',
+    seenIn: 'etcd-io/raft, hashicorp/raft',
+  },
+} as const satisfies Readonly<Record<string, CatalogEntry>>
+
+export type BenignDeviation = keyof typeof CATALOG
+
+export const isBenign = (name: string): name is BenignDeviation => Object.hasOwn(CATALOG, name)

@@ -1,0 +1,117 @@
+/** Handles a line that neither the specification nor the catalog allows. */
+import type { NumberedLine } from '../../trace/read.ts'
+import type { TraceLine } from '../../trace/RaftTrace.ts'
+import { stateDifferences } from '../observed/Observation.ts'
+import {
+  type Divergence,
+  type Reason,
+  reasonOf,
+  reasonsFor,
+  showView,
+} from '../reasons/Divergence.ts'
+import { createLineSearch, rootNode } from '../search/CheckContext.ts'
+import type { Mismatch, SearchNode } from '../search/Path.ts'
+import { receivedBy, reconstructMessage } from '../search/Received.ts'
+import { searchLine } from '../search/Search.ts'
+import { type AcceptedLine, acceptLine } from '../state/AcceptLine.ts'
+import { type CheckerState, statesOf, viewsOf } from '../state/CheckerState.ts'
+import { nameOf } from './DeviationNames.ts'
+import { setFallbackState } from './FallbackState.ts'
+import { resynchronize } from './Resynchronize.ts'
+
+/** Returns the number of logged fields and messages that a path fails to match. */
+const distance = (line: TraceLine, { mismatches }: SearchNode): number =>
+  mismatches.reduce(
+    (sum, mismatch) =>
+      sum +
+      (mismatch._tag === 'OtherState' ? stateDifferences(mismatch.of, line.state ?? {}).length : 1),
+    0,
+  )
+
+/** Returns the path with the fewest mismatches, or undefined if the line's input is not enabled. */
+const closestStep = (checkerState: CheckerState, line: TraceLine): SearchNode | undefined => {
+  const { context, limits } = checkerState
+  const options = { limit: limits.perLine, tolerates: 'anything' } as const
+  const [closest] = searchLine(context, statesOf(checkerState, line.server), line, options)
+    .nodes.map((node) => ({ node, distance: distance(line, node) }))
+    .toSorted((a, b) => a.distance - b.distance || a.node.benign.length - b.node.benign.length)
+  return closest?.node
+}
+
+/**
+ * Describes a deviating line, or the header if `event` is 0.
+ *
+ * @param differences the reasons that become the line's unexplained deviations
+ */
+export const divergenceAt = (
+  checkerState: CheckerState,
+  { server, line, event }: Pick<Divergence, 'server' | 'line' | 'event'>,
+  reasons: readonly Reason[],
+  differences: readonly Reason[],
+): Divergence => {
+  const { context, initial } = checkerState
+  const views = event === 0 ? [] : viewsOf(checkerState, server)
+  const before = views.slice(0, 1).flatMap(showView)
+  const atStart = new Map(
+    showView(context.viewOf(initial[0] ?? [], context.vocabulary.server(server))),
+  )
+  const named = differences.map((reason) => ({ name: nameOf(reason), reason }))
+  return {
+    ...{ server, line, event, before, reasons, fitting: views.length },
+    asAtStart: before.filter(([name, value]) => atStart.get(name) === value).map(([name]) => name),
+    unexplained: named.filter(
+      ({ name }, k) => named.findIndex((other) => other.name === name) === k,
+    ),
+  }
+}
+
+/** Records the messages of a deviating line as sent, so that they cause no further deviations. */
+const assumeSent = ({ context }: CheckerState, line: TraceLine, closest: SearchNode): void => {
+  const observed = closest.mismatches.some(({ _tag }) => _tag === 'NeverSent') && receivedBy(line)
+  const message = observed ? reconstructMessage(context, observed) : undefined
+  if (message !== undefined && !context.sent.has(message)) context.sent.addDivergent(message)
+}
+
+export interface DeviatingLine extends AcceptedLine {
+  readonly divergence: Divergence
+  /** The server's state after the line. */
+  readonly node: SearchNode
+}
+
+/**
+ * Names the differences between a line and the closest valid step, and advances past the line using
+ * the state that it logs.
+ *
+ * @param mismatches the reasons why the search with the specification alone failed
+ */
+export const acceptDeviatingLine = (
+  checkerState: CheckerState,
+  numbered: NumberedLine,
+  mismatches: readonly Mismatch[],
+): DeviatingLine => {
+  const { spec, context, events } = checkerState
+  const { line, number } = numbered
+  const [state = []] = statesOf(checkerState, line.server)
+  const closest =
+    closestStep(checkerState, line) ?? rootNode(createLineSearch(context, line, 0), state)
+  const failures = reasonsFor(spec, mismatches, line)
+  const differences = closest.mismatches.map((mismatch) => reasonOf(spec, mismatch, line))
+  const fallback: Reason = failures[0] ?? { _tag: 'OtherState', actions: [], differences: [] }
+  const divergence = divergenceAt(
+    checkerState,
+    { server: line.server, line: number, event: events },
+    // The specification's own objections would include the benign parts of the line.
+    closest.benign.length > 0 && differences.length > 0 ? differences : failures,
+    differences.length > 0 ? differences : [fallback],
+  )
+  assumeSent(checkerState, line, closest)
+  const { node, fallbackState, sent } = resynchronize(checkerState, closest, line)
+  setFallbackState(checkerState, line, fallbackState, [node])
+  const nodes = [line.sent === undefined ? node : { ...node, sent: [] }]
+  const accepted = acceptLine(checkerState, numbered, { nodes, received: [] })
+  for (const message of sent) {
+    if (!context.sent.has(message)) context.sent.addDivergent(message)
+    context.links?.sent(message, number)
+  }
+  return { ...accepted, divergence, node }
+}

@@ -1,0 +1,115 @@
+/** Reads the files of one run line by line, and rejects lines that do not belong in the run. */
+import { type Either, isLeft, left, right } from 'fp-ts/lib/Either.js'
+import { findContradiction } from '../../safety/Contradictions.ts'
+import type { TraceLocation } from '../../safety/Findings.ts'
+import type { Lines } from '../../trace/lines.ts'
+import type { TraceLine } from '../../trace/RaftTrace.ts'
+import type { NumberedLine, OpenTrace } from '../../trace/read.ts'
+import type { RunFile } from './perServerRun.ts'
+import { type InputProblem, openSource } from './TraceSources.ts'
+
+export interface FileReader extends RunFile {
+  /** Returns the next line, or undefined at the current end of the file or after any problem. */
+  readonly next: () => Promise<NumberedLine | undefined>
+}
+
+export interface RunReader {
+  readonly files: readonly FileReader[]
+  /** Returns the first problem that any of the files has had. */
+  readonly problem: () => InputProblem | undefined
+  /** The incomplete last lines, which are ignored. */
+  readonly tornLines: readonly TraceLocation[]
+  readonly close: () => Promise<void>
+}
+
+const MIXED_GROUPS =
+  'group differs from the earlier lines; set "group" on every line or on none, and save a long trace with several groups to a file instead of piping it'
+
+async function* batchesOf({ batches }: OpenTrace): AsyncGenerator<Lines<NumberedLine>, void> {
+  yield* batches
+}
+
+/**
+ * Opens the files of a run. Returns a problem if one cannot be opened.
+ *
+ * @param onLine is called with each valid line as it is read
+ */
+export const openRun = async (
+  runFiles: readonly RunFile[],
+  onLine: (file: string, line: NumberedLine) => void,
+): Promise<Either<InputProblem, RunReader>> => {
+  const traces: OpenTrace[] = []
+  const close = async (): Promise<void> => {
+    for (const trace of traces) await trace.close()
+  }
+  const tornLines: TraceLocation[] = []
+  let problem: InputProblem | undefined
+  let first: TraceLine | undefined
+
+  const errorIn = (line: TraceLine, server = line.server): string | undefined => {
+    if (line.server !== server)
+      return `server is "${line.server}", but the earlier lines are from ${server}; write one file per server`
+    first ??= line
+    return line.group === first.group ? findContradiction(line) : MIXED_GROUPS
+  }
+
+  const readerOf = (runFile: RunFile, trace: OpenTrace): FileReader => {
+    const { file } = runFile.source
+    const batches = batchesOf(trace)
+    let lines: readonly NumberedLine[] = []
+    let position = 0
+    const readBatch = async (): Promise<boolean> => {
+      const { done, value: batch } = await batches.next()
+      if (done) return false
+      if (isLeft(batch)) problem ??= { file, ...batch.left }
+      if (isLeft(batch) || batch.right.pauses) return false
+      if (batch.right.tornLine !== undefined) tornLines.push({ file, line: batch.right.tornLine })
+      lines = batch.right.lines
+      position = 0
+      return true
+    }
+    const next = async (): Promise<NumberedLine | undefined> => {
+      while (position === lines.length) if (!(await readBatch())) return undefined
+      const numbered = lines[position++] as NumberedLine
+      const message = errorIn(numbered.line, runFile.server)
+      if (message !== undefined) problem ??= { file, line: numbered.number, message }
+      if (problem !== undefined) return undefined
+      onLine(file, numbered)
+      return numbered
+    }
+    return { ...runFile, next }
+  }
+
+  const files: FileReader[] = []
+  for (const runFile of runFiles) {
+    const trace = await openSource(runFile.source)
+    if (isLeft(trace)) {
+      await close()
+      return left(trace.left)
+    }
+    traces.push(trace.right)
+    files.push(readerOf(runFile, trace.right))
+  }
+  return right({ files, problem: () => problem, tornLines, close })
+}
+
+/**
+ * Reads all files to their current ends, always from the server that is furthest behind. Any
+ * interleaving is sound for the safety monitor, but this one keeps related facts within its windows.
+ */
+export const readInStep = async (
+  { files }: RunReader,
+  progressOf: (server: string) => readonly [term: number, index: number],
+): Promise<void> => {
+  const open = files.map((reader) => ({ reader, progress: [0, 0] as readonly [number, number] }))
+  while (open.length > 0) {
+    const behind = open.reduce((best, file) =>
+      (file.progress[0] - best.progress[0] || file.progress[1] - best.progress[1]) < 0
+        ? file
+        : best,
+    )
+    const numbered = await behind.reader.next()
+    if (numbered === undefined) open.splice(open.indexOf(behind), 1)
+    else if (open.length > 1) behind.progress = progressOf(numbered.line.server)
+  }
+}

@@ -1,0 +1,92 @@
+/** The input of `checkRuns`: named byte streams, from files, pipes or memory. */
+import { type Either, isLeft, left, mapLeft, right } from 'fp-ts/lib/Either.js'
+import type { TraceProblem } from '../../trace/lines.ts'
+import { type OpenTrace, openTrace } from '../../trace/read.ts'
+
+/** An error in the input. `file` is absent if it concerns several files. */
+export type InputProblem = TraceProblem & { readonly file?: string }
+
+type Opened = Promise<Either<InputProblem, AsyncIterable<Uint8Array>>>
+
+export interface TraceSource {
+  /** The name to use in reports. */
+  readonly file: string
+  /**
+   * Opens the trace as UTF-8. An empty chunk means that a growing file has no new line yet. Leaving
+   * the iteration closes the input.
+   */
+  readonly open: () => Opened
+  /** Set if `open` can be called only once. `peek` yields the bytes that are available now. */
+  readonly peek?: () => Opened
+}
+
+const CHUNK_BYTES = 1 << 16
+
+async function* inChunks(bytes: Uint8Array): AsyncIterable<Uint8Array> {
+  for (let at = 0; at < bytes.length; at += CHUNK_BYTES)
+    yield await Promise.resolve(bytes.subarray(at, at + CHUNK_BYTES))
+}
+
+/** Returns a source for a trace that is in memory. */
+export const textSource = (file: string, text: string): TraceSource => {
+  const bytes = new TextEncoder().encode(text)
+  return { file, open: () => Promise.resolve(right(inChunks(bytes))) }
+}
+
+/** A pipe up to this size is buffered completely, so it is checked exactly like a file. */
+const MAX_BUFFERED_BYTES = 32 << 20
+
+async function* replay(
+  chunks: readonly Uint8Array[],
+  rest?: AsyncIterator<Uint8Array>,
+): AsyncIterable<Uint8Array> {
+  try {
+    yield* chunks
+    if (rest !== undefined) yield* { [Symbol.asyncIterator]: () => rest }
+  } finally {
+    await rest?.return?.()
+  }
+}
+
+/** Returns a source for a stream that can be read only once. */
+export const pipeSource = async (
+  file: string,
+  bytes: AsyncIterable<Uint8Array>,
+): Promise<TraceSource> => {
+  const rest = bytes[Symbol.asyncIterator]()
+  const chunks: Uint8Array[] = []
+  const buffered = () => Promise.resolve(right(replay(chunks)))
+  for (let size = 0; size < MAX_BUFFERED_BYTES;) {
+    const next = await rest.next()
+    if (next.done === true) return { file, open: buffered }
+    chunks.push(next.value)
+    size += next.value.length
+  }
+  return { file, peek: buffered, open: () => Promise.resolve(right(replay(chunks, rest))) }
+}
+
+/** Reads the header of a source. Returns a problem if it cannot be opened or is invalid. */
+export const openSource = async ({
+  file,
+  open,
+}: TraceSource): Promise<Either<InputProblem, OpenTrace>> => {
+  const bytes = await open()
+  if (isLeft(bytes)) return left(bytes.left)
+  return mapLeft((problem: TraceProblem) => ({ file, ...problem }))(await openTrace(bytes.right))
+}
+
+/** Returns a source that can be scanned before the check. For a long pipe, it has only a prefix. */
+export const forScanning = (source: TraceSource): TraceSource => ({
+  file: source.file,
+  open: source.peek ?? source.open,
+})
+
+/** Yields the lines of a source up to its first error. The check itself reports that error. */
+export async function* scanLines(source: TraceSource) {
+  const opened = await openSource(forScanning(source))
+  if (isLeft(opened)) return
+  for await (const batch of opened.right.batches) {
+    if (isLeft(batch)) return
+    yield* batch.right.lines
+  }
+}

@@ -1,0 +1,234 @@
+/** Checks one run: feeds its lines to the safety monitor and to the conformance search. */
+import { type Either, isLeft, left, right } from 'fp-ts/lib/Either.js'
+import { findHeaderContradiction } from '../../safety/Contradictions.ts'
+import type { TraceLocation } from '../../safety/Findings.ts'
+import { createMonitor, type SafetyMonitor } from '../../safety/Monitor.ts'
+import type { SafetyResult } from '../../safety/SafetyResult.ts'
+import type { CompiledSpec } from '../../tla/Tla.ts'
+import { createInferredOptions } from '../../trace/InferredOptions.ts'
+import type { LineLocation, TraceHeader, TraceLine } from '../../trace/RaftTrace.ts'
+import { checkInitialStates, noEvent } from '../../trace/read.ts'
+import type { ConformanceResult } from '../ConformanceResult.ts'
+import { type CheckPolicy, findPolicyError, isWaived, type Verdict, verdictOf } from '../Verdict.ts'
+import { searchInCausalOrder } from './outOfOrder.ts'
+import { locate, type RunFiles } from './perServerRun.ts'
+import { openRun, readInStep, type RunReader } from './RunReader.ts'
+import {
+  createRunSearch,
+  type RunSearch,
+  type RunSearchOptions,
+  type SearchDetails,
+} from './searchRun.ts'
+import { type InputProblem, scanLines } from './TraceSources.ts'
+
+export interface RunOptions extends RunSearchOptions, CheckPolicy {
+  /** Runs only the safety monitor. */
+  readonly safetyOnly?: boolean
+  /**
+   * Set if the files are still growing. It is called when all available lines have been checked and
+   * the run has not failed, and resolves to true to read the files again.
+   */
+  readonly waitForMore?: () => Promise<boolean>
+  /** Is called after each line with the number of lines that the safety monitor has read. */
+  readonly onProgress?: (events: number) => void
+}
+
+export interface CheckedRun extends Partial<SearchDetails> {
+  readonly run: RunFiles
+  /** The run's header, with the inferred options and the names given to `accept` and `waive`. */
+  readonly header: TraceHeader
+  readonly policy: CheckPolicy
+  readonly verdict: Verdict
+  readonly safety: SafetyResult
+  /** Absent if only the safety monitor ran. */
+  readonly conformance?: ConformanceResult
+  /** The contents of the lines that prove the most serious violation, if they could be reread. */
+  readonly witness: readonly (TraceLocation & { readonly content: TraceLine })[]
+  /** The first line that receives a message before it is sent, if the lines had to be reordered. */
+  readonly reorderedAt?: LineLocation
+  /** Incomplete last lines, which were ignored. */
+  readonly tornLines: readonly TraceLocation[]
+}
+
+/** Returns the compiled specification for a header. */
+export type SpecForHeader = (header: TraceHeader) => Promise<CompiledSpec>
+
+/** Returns the header with the options that its lines imply, and with the caller's names added. */
+const resolveHeader = async (
+  { header, files }: RunFiles,
+  options: RunOptions,
+): Promise<TraceHeader> => {
+  const inferred = createInferredOptions()
+  if (header.options === undefined)
+    for (const { source } of files)
+      for await (const { line } of scanLines(source)) inferred.add(line)
+  const accept = [...new Set([...(header.accept ?? []), ...(options.accept ?? [])])]
+  const waive = [...new Set([...(header.waive ?? []), ...(options.waive ?? [])])]
+  return {
+    ...header,
+    ...(inferred.names().length > 0 && { options: inferred.names() }),
+    ...(accept.length > 0 && { accept }),
+    ...(waive.length > 0 && { waive }),
+  }
+}
+
+const monitorFor = ({ header, files }: RunFiles, { waitForMore }: RunOptions): SafetyMonitor => {
+  const headerAt = { file: files[0]?.source.file ?? '', line: 1 }
+  if (files.length === 1) return createMonitor(header, header.order ?? 'causal', headerAt)
+  // Files that are still growing do not yet show every server's last steps.
+  const complete = (header.complete ?? []).filter((kind) => kind !== 'steps' || !waitForMore)
+  return createMonitor({ ...header, complete }, 'per-server', headerAt)
+}
+
+/** Rereads the lines that prove the most serious violation. */
+const readWitness = async (
+  { files }: RunFiles,
+  { violations }: SafetyResult,
+  policy: CheckPolicy,
+) => {
+  const { witness = [] } = violations.find((each) => !isWaived(each, policy)) ?? {}
+  const found: CheckedRun['witness'][number][] = []
+  for (const { source } of files) {
+    const wanted = new Set(
+      witness.filter(({ file, line }) => file === source.file && line > 1).map(({ line }) => line),
+    )
+    const last = Math.max(0, ...wanted)
+    if (last > 0)
+      for await (const { line: content, number: line } of scanLines(source)) {
+        if (line > last) break
+        if (wanted.has(line)) found.push({ file: source.file, line, content })
+      }
+  }
+  return found
+}
+
+/** The consumers of a run's lines. */
+interface Checkers {
+  readonly monitor: SafetyMonitor
+  readonly search: RunSearch | undefined
+  /** Returns true if the files should be read again. */
+  readonly waitForMore: () => Promise<boolean>
+  /** Returns true if the files are growing and the verdict can no longer be `passed`. */
+  readonly isDecided: () => boolean
+}
+
+/** Reads all files once. Returns the incomplete last lines, or the first problem. */
+const readRun = async (
+  { files }: RunFiles,
+  onLine: Parameters<typeof openRun>[1],
+  consume: (reader: RunReader) => Promise<void>,
+): Promise<Either<InputProblem, readonly TraceLocation[]>> => {
+  const reader = await openRun(files, onLine)
+  if (isLeft(reader)) return reader
+  await consume(reader.right).finally(reader.right.close)
+  const problem = reader.right.problem()
+  return problem === undefined ? right(reader.right.tornLines) : left(problem)
+}
+
+/** Feeds the search, if there is one. Reading a line also feeds the monitor. */
+const consumeLines = async (reader: RunReader, checkers: Checkers): Promise<void> => {
+  const { monitor, search, isDecided } = checkers
+  const waitForMore = async () => reader.problem() === undefined && checkers.waitForMore()
+  const logs = reader.files.map(({ server = '', next }) => ({
+    server,
+    next: () => (isDecided() ? Promise.resolve(undefined) : next()),
+  }))
+  const [only, another] = logs
+  if (search !== undefined && another !== undefined) await search.merge(logs, waitForMore)
+  else if (search !== undefined && only !== undefined)
+    do for (let line; (line = await only.next()) !== undefined;) search.add(line)
+    while (await waitForMore())
+  // The monitor reads every line, even if the search has stopped.
+  do if (!isDecided()) await readInStep(reader, monitor.progressOf)
+  while (search === undefined && (await waitForMore()))
+}
+
+/** Runs the monitor and the search. Returns the monitor's result, or the first problem. */
+const runCheckers = async (run: RunFiles, options: RunOptions, checkers: Checkers) => {
+  const { monitor, search } = checkers
+  let events = 0
+  const feedMonitor: Parameters<typeof openRun>[1] = (file, { line, number }) => {
+    monitor.add(line, { file, line: number })
+    options.onProgress?.(++events)
+  }
+  // The merge reads per-server files in an order of its own. The monitor gets a separate pass where
+  // possible, so that its result does not depend on the search.
+  const readsTwice =
+    search !== undefined &&
+    run.files.length > 1 &&
+    !options.waitForMore &&
+    run.files.every(({ source }) => !source.peek)
+  const first = readsTwice ? { ...checkers, search: undefined } : checkers
+  const tornLines = await readRun(run, feedMonitor, (reader) => consumeLines(reader, first))
+  if (isLeft(tornLines)) return tornLines
+  const safety = monitor.finish()
+  const second = readsTwice
+    ? await readRun(
+        run,
+        () => undefined,
+        ({ files }) => search.merge(files.map(({ server = '', next }) => ({ server, next }))),
+      )
+    : tornLines
+  return isLeft(second) ? second : right({ safety, tornLines: tornLines.right })
+}
+
+/** Returns the first error in a run's resolved header or in the options for that run. */
+const findSetupProblem = (
+  { header, files }: RunFiles,
+  options: RunOptions,
+): InputProblem | undefined => {
+  const message =
+    findPolicyError(header) ?? checkInitialStates(header) ?? findHeaderContradiction(header)
+  if (message !== undefined) return { file: files[0]?.source.file ?? '', line: 1, message }
+  return files.length > 1 && (options.explain ?? options.upTo) !== undefined
+    ? {
+        message:
+          'a line number requires a single trace file, but this run has one file per server; combine them into one file',
+      }
+    : undefined
+}
+
+/** Checks one run. Returns a problem if its input is invalid or has no events. */
+export const checkRun = async (
+  given: RunFiles,
+  specFor: SpecForHeader,
+  options: RunOptions,
+): Promise<Either<InputProblem, CheckedRun>> => {
+  const header = await resolveHeader(given, options)
+  const run = { ...given, header }
+  const problem = findSetupProblem(run, options)
+  if (problem !== undefined) return left(problem)
+  const { accept = [], waive = [] } = header
+  const policy = { accept, waive, strict: options.strict === true }
+
+  const monitor = monitorFor(run, options)
+  const violation = () => monitor.violations().find((each) => !isWaived(each, policy))
+  const isViolationAt = (at: LineLocation): boolean => {
+    const last = violation()?.witness.at(-1)
+    return last?.line === at.line && last.file === locate(run, at).file
+  }
+  const spec = options.safetyOnly ? undefined : await specFor(header)
+  const newSearch = spec && (() => createRunSearch(spec, header, options, isViolationAt))
+  const search = newSearch?.()
+  const isDecided = (): boolean =>
+    options.waitForMore !== undefined &&
+    ((violation() ?? search?.tally.firstFailure()) !== undefined ||
+      search?.tally.hasStopped() === true)
+  const waitForMore = async () => !isDecided() && (await options.waitForMore?.()) === true
+
+  const monitored = await runCheckers(run, options, { monitor, search, waitForMore, isDecided })
+  if (isLeft(monitored)) return monitored
+  const { safety, tornLines } = monitored.right
+  const [{ source }, another] = run.files
+  if (safety.events === 0) return left({ ...(another ? {} : { file: source.file }), ...noEvent })
+  const mayReorder = search && newSearch && !another && !options.collect?.includes('leadership')
+  const reordered = mayReorder ? await searchInCausalOrder(source, search, newSearch) : undefined
+  const reorderedAt = reordered && search?.tally.firstFailure()?.first
+  const searched = (reordered ?? search)?.result()
+  return right({
+    ...{ run: given, header, policy, safety, tornLines, ...searched },
+    verdict: verdictOf(safety, searched?.conformance, policy),
+    witness: await readWitness(run, safety, policy),
+    ...(reorderedAt && { reorderedAt }),
+  })
+}

@@ -1,0 +1,50 @@
+/**
+ * The entry point for checking traces. The command, the library and the website only create sources
+ * and present the results.
+ */
+import { type Either, isLeft, left, right } from 'fp-ts/lib/Either.js'
+import { createSpecCache } from '../RaftModel.ts'
+import { raftSpecification } from '../raftSpecification.ts'
+import { findPolicyError } from '../Verdict.ts'
+import { type CheckedRun, checkRun, type RunOptions, type SpecForHeader } from './checkRun.ts'
+import { groupIntoRuns, type GroupingOptions, type NamedRun } from './grouping.ts'
+import { splitIntoGroups } from './groups.ts'
+import type { InputProblem, TraceSource } from './TraceSources.ts'
+
+export type CheckRunsOptions = RunOptions & GroupingOptions
+
+/** A run that has not been checked yet. */
+export interface PendingRun {
+  readonly name: string
+  /** Resolves to the run's result, or to a problem if its input is invalid. */
+  readonly check: () => Promise<Either<InputProblem, CheckedRun>>
+}
+
+let specCache: Promise<ReturnType<typeof createSpecCache>> | undefined
+
+/** Loads the specification on first use, because the safety monitor does not need it. */
+const specFor: SpecForHeader = async (header) =>
+  (await (specCache ??= raftSpecification().then(createSpecCache)))(header)
+
+/**
+ * Groups sources into runs: a single file, one file per server, or one Raft group of either. The
+ * runs are checked on demand, so that a caller can present each result as soon as it is known.
+ * Returns a problem if the options are invalid or the files of one run are inconsistent.
+ */
+export const checkRuns = async (
+  sources: readonly TraceSource[],
+  options: CheckRunsOptions = {},
+): Promise<Either<InputProblem, readonly PendingRun[]>> => {
+  const message = findPolicyError(options)
+  if (message !== undefined) return left({ message })
+  const grouped = await groupIntoRuns(sources, options)
+  if (isLeft(grouped)) return grouped
+  const runs: NamedRun[] = []
+  for (const named of grouped.right) runs.push(...(await splitIntoGroups(named)))
+  return right(
+    runs.map(({ name, run }) => ({
+      name,
+      check: () => (isLeft(run) ? Promise.resolve(run) : checkRun(run.right, specFor, options)),
+    })),
+  )
+}

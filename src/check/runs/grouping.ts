@@ -1,0 +1,128 @@
+/** Groups trace files into runs. */
+import { type Either, isLeft, map, right } from 'fp-ts/lib/Either.js'
+import { pipe } from 'fp-ts/lib/function.js'
+import * as TE from 'fp-ts/lib/TaskEither.js'
+import type { TraceLine } from '../../trace/RaftTrace.ts'
+import {
+  combineIntoRun,
+  coversEachServerOnce,
+  isPerServerFile,
+  previewOf,
+  type RunFiles,
+  type TracePreview,
+} from './perServerRun.ts'
+import { forScanning, type InputProblem, openSource, type TraceSource } from './TraceSources.ts'
+
+/** Overrides for grouping files into runs. If neither is set, the files' contents decide. */
+export interface GroupingOptions {
+  readonly oneRun?: boolean
+  readonly separateRuns?: boolean
+}
+
+/** A run, or the problem with its header. An unreadable file must not block the other runs. */
+export interface NamedRun {
+  readonly name: string
+  readonly run: Either<InputProblem, RunFiles>
+}
+
+type Grouped = Promise<Either<InputProblem, readonly NamedRun[]>>
+
+/** The number of lines that are read to find out which servers write to a file. */
+const PREVIEW_LINES = 1000
+
+const preview = async (
+  source: TraceSource,
+  maxLines = PREVIEW_LINES,
+): Promise<Either<InputProblem, TracePreview>> => {
+  const trace = await openSource(forScanning(source))
+  if (isLeft(trace)) return trace
+  const lines: TraceLine[] = []
+  if (maxLines > 0)
+    for await (const batch of trace.right.batches) {
+      // The check reports an invalid line later, when it reaches the line.
+      if (isLeft(batch)) break
+      for (const { line } of batch.right.lines) lines.push(line)
+      if (lines.length >= maxLines) break
+    }
+  await trace.right.close()
+  return right(previewOf(source, trace.right.header, lines))
+}
+
+/**
+ * Returns previews of the files if they appear to be per-server files of one run, and undefined
+ * otherwise. Stops once there are more files than servers, because they cannot all belong to one
+ * run.
+ */
+const previewPerServerFiles = async (
+  sources: readonly TraceSource[],
+): Promise<readonly TracePreview[] | undefined> => {
+  const previews: TracePreview[] = []
+  for (const source of sources) {
+    const result = await preview(source)
+    if (isLeft(result)) return undefined
+    previews.push(result.right)
+    const { servers, header } = result.right
+    if (servers.length > 1 && !previews.some(isPerServerFile)) return undefined
+    if (previews.length > header.servers.length) break
+  }
+  return previews.some(isPerServerFile) || coversEachServerOnce(previews) ? previews : undefined
+}
+
+const asSeparateRuns = async (sources: readonly TraceSource[]): Grouped => {
+  const runs: NamedRun[] = []
+  for (const source of sources) {
+    const name = source.file
+    const toRun = ({ header }: TracePreview): RunFiles => ({ name, header, files: [{ source }] })
+    runs.push({ name, run: map(toRun)(await preview(source, 0)) })
+  }
+  return right(runs)
+}
+
+const asOneRun = (previews: readonly TracePreview[]): Either<InputProblem, readonly NamedRun[]> =>
+  map((run: RunFiles) => [{ name: run.name, run: right(run) }])(combineIntoRun(previews))
+
+/** Returns one run if the files are per-server files, and otherwise one run per file. */
+const runsAmong = async (sources: readonly TraceSource[]): Grouped => {
+  const parts = sources.length === 1 ? undefined : await previewPerServerFiles(sources)
+  return parts === undefined ? asSeparateRuns(sources) : asOneRun(parts)
+}
+
+const groupByDirectory = (sources: readonly TraceSource[]): readonly (readonly TraceSource[])[] => {
+  const directories = new Map<string, TraceSource[]>()
+  for (const source of sources) {
+    const directory = source.file.replace(/^(\.\/)+/, '').replace(/[^\\/]*$/, '')
+    directories.set(directory, [...(directories.get(directory) ?? []), source])
+  }
+  return [...directories.values()]
+}
+
+/** Returns one run if all files belong together, and otherwise groups them per directory. */
+const runsByDirectory = async (sources: readonly TraceSource[]): Grouped => {
+  const all = await runsAmong(sources)
+  const directories = groupByDirectory(sources)
+  const isOneRun = all._tag === 'Right' && all.right.length === 1
+  if (isOneRun || directories.length === 1 || directories.every(({ length }) => length === 1))
+    return all
+  return pipe(
+    directories,
+    TE.traverseSeqArray((directory) => () => runsAmong(directory)),
+    TE.map((runs) => runs.flat()),
+  )()
+}
+
+/**
+ * Groups trace files into runs. Returns a problem if files that appear to belong to one run are
+ * inconsistent with each other.
+ */
+export const groupIntoRuns = (
+  sources: readonly TraceSource[],
+  { oneRun, separateRuns }: GroupingOptions,
+): Grouped => {
+  if (separateRuns) return asSeparateRuns(sources)
+  if (!oneRun) return runsByDirectory(sources)
+  return pipe(
+    sources,
+    TE.traverseSeqArray((source) => () => preview(source)),
+    TE.flatMapEither(asOneRun),
+  )()
+}

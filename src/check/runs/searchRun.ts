@@ -1,0 +1,123 @@
+/** Runs the conformance search on the lines of one run, and collects the requested details. */
+import type { CompiledSpec } from '../../tla/Tla.ts'
+import type { LineLocation, TraceHeader } from '../../trace/RaftTrace.ts'
+import type { NumberedLine } from '../../trace/read.ts'
+import { lineText } from '../../trace/write.ts'
+import {
+  type CheckedLine,
+  type Checker,
+  createChecker,
+  type MessageStatistics,
+} from '../Checker.ts'
+import { type ConformanceResult, type ConformanceTally, createTally } from '../ConformanceResult.ts'
+import { createLeadershipTracker, type Leadership } from '../Leadership.ts'
+import { explainLine, type LineExplanation } from '../LineExplanation.ts'
+import { checkLogs, type ServerLog } from '../merge/Merge.ts'
+import { createRecentHistory, type ExplainedHistory } from '../RecentHistory.ts'
+import { type CheckLimits, defaultLimits } from '../state/CheckerState.ts'
+
+/** The maximum number of steps in an HTML report. This keeps the page to roughly a megabyte. */
+export const MAX_SHOWN_STEPS = 200
+
+/** The maximum number of lines that are kept for `prefix`. */
+export const MAX_PREFIX_LINES = 1_000_000
+
+export interface RunSearchOptions extends Partial<Pick<CheckLimits, 'perLine' | 'states'>> {
+  /** Makes benign deviations fail the run unless they are accepted. */
+  readonly strict?: boolean
+  /** The details to add to the result. */
+  readonly collect?: readonly ('recent' | 'leadership' | 'prefix')[]
+  /** The number of a line to explain. */
+  readonly explain?: number
+  /** The number of the last line to search. */
+  readonly upTo?: number
+}
+
+export interface SearchDetails {
+  readonly messages: MessageStatistics
+  /** The steps that lead up to the most serious finding, or else the last steps. */
+  readonly recent?: ExplainedHistory
+  readonly leadership?: Leadership
+  /** The lines through the first deviation that fails the run, as JSON, in the order of checking. */
+  readonly prefix?: readonly string[]
+  readonly explanation?: LineExplanation
+}
+
+export interface RunSearch {
+  readonly checker: Checker
+  readonly tally: ConformanceTally
+  /** Checks the next line of a trace that is in causal order. Does nothing after a stop. */
+  readonly add: (line: NumberedLine) => void
+  /** Merges and checks per-server logs. See `checkLogs`. */
+  readonly merge: (
+    logs: readonly ServerLog[],
+    waitForMore?: () => Promise<boolean>,
+  ) => Promise<void>
+  readonly result: () => { readonly conformance: ConformanceResult } & SearchDetails
+}
+
+/** Returns the limits of the search, with defaults for those that are not given. */
+export const limitsOf = ({ perLine, states }: RunSearchOptions): CheckLimits => ({
+  ...defaultLimits,
+  ...(perLine && { perLine }),
+  ...(states && { states }),
+})
+
+/**
+ * Creates the search for one run.
+ *
+ * @param isViolationAt returns true if the most serious violation so far ends at this line
+ */
+export const createRunSearch = (
+  spec: CompiledSpec,
+  header: TraceHeader,
+  options: RunSearchOptions,
+  isViolationAt: (at: LineLocation) => boolean = () => false,
+): RunSearch => {
+  const { collect = [], explain, upTo = Infinity } = options
+  const checker = createChecker(spec, header, limitsOf(options))
+  const tally = createTally(header, options.strict)
+  const history = collect.includes('recent')
+    ? createRecentHistory(checker, spec, header, MAX_SHOWN_STEPS)
+    : undefined
+  const leaders = collect.includes('leadership')
+    ? createLeadershipTracker(checker, header)
+    : undefined
+  const prefix: string[] | undefined = collect.includes('prefix') ? [] : undefined
+  let explanation: LineExplanation | undefined
+  let showsViolation = false
+  const onLine = (checked: CheckedLine): void => {
+    const hadFailed = tally.firstFailure() !== undefined
+    tally.add(checked)
+    leaders?.add(checked)
+    if (checked.number === explain) explanation = explainLine(checked)
+    if (prefix !== undefined && !hadFailed && prefix.length < MAX_PREFIX_LINES)
+      prefix.push(lineText(checked.line))
+    if (history === undefined) return
+    history.add(checked)
+    const violates = isViolationAt({ server: checked.line.server, line: checked.number })
+    showsViolation ||= violates
+    if (violates || (!showsViolation && !hadFailed && tally.firstFailure())) history.pin()
+  }
+  return {
+    checker,
+    tally,
+    add: (line) => {
+      if (!tally.hasStopped() && line.number <= upTo) onLine(checker.advance(line))
+    },
+    merge: (logs, waitForMore) =>
+      checkLogs(checker, logs, {
+        onLine,
+        accept: header.accept ?? [],
+        ...(waitForMore && { waitForMore }),
+      }),
+    result: () => ({
+      conformance: tally.result(),
+      messages: checker.messages(),
+      ...(history && { recent: history.result() }),
+      ...(leaders && { leadership: leaders.result() }),
+      ...(prefix && { prefix }),
+      ...(explanation && { explanation }),
+    }),
+  }
+}

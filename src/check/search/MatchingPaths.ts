@@ -1,0 +1,310 @@
+/** Finds the paths from one possible state that match a trace line (see `Search.ts`). */
+import { withRecoveredCommit } from '../catalog/ActionVariants.ts'
+import type { ActionName } from '../../raft/Actions.ts'
+import type { FunctionValue } from '../../tla/Embedding.ts'
+import type { ObservedMessage } from '../../trace/Observed.ts'
+import { isSend, namesOf } from '../../trace/RaftTrace.ts'
+import { anyInput, takeNamedAction } from './Inputs.ts'
+import {
+  advanceCommitIndex,
+  applyEntries,
+  applyListedEntries,
+  isCandidate,
+  chain,
+  isLeader,
+  namedSend,
+  isPreCandidate,
+  sendsOf,
+} from './Moves.ts'
+import { withNextIndex } from './NextIndex.ts'
+import { matchesState } from '../observed/Observation.ts'
+import { type Mismatch, type SearchNode, withBenign, withMismatch } from './Path.ts'
+import { handlerOf, typeOf } from './Received.ts'
+import { situationOf, type LineSearch } from './CheckContext.ts'
+import { attempt, receive, sendBenign } from './Take.ts'
+import type { MessageType } from '../../trace/Variables.ts'
+import {
+  afterSends,
+  beforeInput,
+  closure,
+  contactVariants,
+  hasHigherTerm,
+} from './InternalActions.ts'
+
+type Message = FunctionValue | undefined
+
+const hasUnmatchedSend = ({ unmatchedSends = [] }: SearchNode, type: MessageType): boolean =>
+  unmatchedSends.some((m) => 'type' in m && m.type === type)
+
+/**
+ * Takes BecomeLeader if the line logs the role Leader, or if the line logs no role but sends an
+ * AppendEntries request.
+ */
+const inferLeadership = (search: LineSearch, node: SearchNode): SearchNode => {
+  if (!isCandidate(node)) return node
+  const role = search.line.state?.role
+  const wanted =
+    role === 'Leader' || (role === undefined && hasUnmatchedSend(node, 'AppendEntriesRequest'))
+  const [leader] = wanted ? attempt(search, node, 'BecomeLeader') : []
+  return leader ?? node
+}
+
+/** Takes BecomeCandidate and then BecomeLeader, each if the line's role or sends require it. */
+const inferRoleChanges = (search: LineSearch, node: SearchNode): SearchNode => {
+  const wanted =
+    isPreCandidate(node) &&
+    (search.line.state?.role === 'Candidate' || hasUnmatchedSend(node, 'RequestVoteRequest'))
+  const [candidate] = wanted ? attempt(search, node, 'BecomeCandidate') : []
+  return inferLeadership(search, candidate ?? node)
+}
+
+/** Advances a leader's commitIndex to fit the logged commitIndex, lastApplied or leaderCommit. */
+const inferCommit = (search: LineSearch, node: SearchNode): readonly SearchNode[] => {
+  if (!isLeader(node)) return [node]
+  const { commitIndex, lastApplied = 0 } = search.line.state ?? {}
+  const sentCommits = (node.unmatchedSends ?? []).map((m) =>
+    'leaderCommit' in m ? (m.leaderCommit ?? 0) : 0,
+  )
+  const goal = commitIndex ?? Math.max(0, ...sentCommits)
+  if (goal > node.view.commitIndex) {
+    const [committed] = attempt(search, node, 'AdvanceCommitIndex', goal)
+    return [committed ?? node]
+  }
+  if (commitIndex !== undefined || lastApplied <= node.view.commitIndex) return [node]
+  return advanceCommitIndex(search, node).filter(({ view }) => view.commitIndex >= lastApplied)
+}
+
+const inferApply = (search: LineSearch, node: SearchNode): SearchNode => {
+  const goal = search.line.state?.lastApplied ?? 0
+  const [applied] = goal > node.view.lastApplied ? applyEntries(search, node) : []
+  return applied ?? node
+}
+
+/** Takes ServeRead if reads are pending but the line logs a readIndex of 0. */
+const inferServeRead = (search: LineSearch, node: SearchNode): SearchNode => {
+  const [served] =
+    search.line.state?.readIndex === 0 && node.view.readIndex > 0
+      ? takeNamedAction(search, node, 'ServeRead', undefined)
+      : []
+  return served ?? node
+}
+
+/** Takes the internal actions that the logged values require. */
+const inferInternalActions = (search: LineSearch, node: SearchNode): readonly SearchNode[] =>
+  inferCommit(search, inferRoleChanges(search, node)).map((committed) =>
+    inferServeRead(search, inferApply(search, committed)),
+  )
+
+const recordUnmatchedSends = (
+  search: LineSearch,
+  { actions, unmatchedSends = [] }: SearchNode,
+): void => {
+  search.budget.mismatches.push({ _tag: 'SendsMore', actions, observed: unmatchedSends })
+}
+
+/** Matches a logged send that no action sends, if the search tolerates it. */
+const matchExtraSend = (
+  search: LineSearch,
+  node: SearchNode,
+  logged: ObservedMessage,
+): readonly SearchNode[] => {
+  const benign = sendBenign(search, node, logged)
+  if (benign.length > 0 || search.tolerates !== 'anything') return benign
+  const { actions, unmatchedSends = [] } = node
+  const rest = { ...node, unmatchedSends: unmatchedSends.filter((m) => m !== logged) }
+  return [withMismatch(rest, { _tag: 'SendsMore', actions, observed: [logged] })]
+}
+
+/** Matches the sends that remain after the listed actions, if the search tolerates them. */
+const matchExtraSends = (search: LineSearch, start: SearchNode): SearchNode =>
+  (start.unmatchedSends ?? []).reduce(
+    (node, logged) => matchExtraSend(search, node, logged)[0] ?? node,
+    start,
+  )
+
+/** Takes one action to match the next logged send. Records a mismatch if no action can send it. */
+const matchNextSend = (
+  search: LineSearch,
+  node: SearchNode,
+  next: ObservedMessage,
+): readonly SearchNode[] => {
+  const type = 'type' in next ? next.type : undefined
+  const before = search.budget.mismatches.length
+  const reached = sendsOf(search, node, type)
+  if (reached.length > 0) return reached
+  if (search.budget.mismatches.length === before) recordUnmatchedSends(search, node)
+  return matchExtraSend(search, node, next)
+}
+
+/**
+ * Returns the nodes at which every logged send is matched. The depth-first search uses an explicit
+ * stack because a line can have enough sends to overflow the call stack.
+ */
+const matchSends = (
+  search: LineSearch,
+  start: SearchNode,
+  before: (node: SearchNode) => readonly SearchNode[] = (node) => [node],
+): readonly SearchNode[] => {
+  const done: SearchNode[] = []
+  const open = [start]
+  for (let node = open.pop(); node !== undefined; node = open.pop()) {
+    const [next] = node.unmatchedSends ?? []
+    if (next === undefined) done.push(node)
+    else
+      for (const ready of before(node).toReversed())
+        for (const reached of matchNextSend(search, ready, next).toReversed()) open.push(reached)
+  }
+  return done
+}
+
+/** Returns true if the line's sends have different leaderCommit values. */
+const committedBetweenSends = ({ line }: LineSearch): boolean =>
+  new Set((line.sent ?? []).flatMap((m) => ('leaderCommit' in m ? (m.leaderCommit ?? []) : [])))
+    .size > 1
+
+/** Matches the logged sends while allowing internal actions between them. */
+const matchInterleavedSends = (search: LineSearch, start: SearchNode): readonly SearchNode[] => {
+  const { mismatches } = search.budget
+  const mismatchCount = mismatches.length
+  const sent = matchSends(search, start, (node) => closure(search, node))
+  const settled = chain(sent, (node) => inferInternalActions(search, node))
+  mismatches.splice(mismatchCount)
+  return settled
+}
+
+/** Returns the node with the logged nextIndex values, if leaders may change nextIndex freely. */
+const withObservedNextIndex = (search: LineSearch, node: SearchNode): SearchNode => {
+  if (search.line.state?.nextIndex === undefined) return node
+  const logged = Object.entries(search.line.state.nextIndex)
+  return withNextIndex(
+    search,
+    node,
+    logged.map(([j, N]) => [search.context.vocabulary.server(j), N]),
+  )
+}
+
+/** Returns the node if it matches the line's sends and state. Otherwise, records a mismatch. */
+const matchState = (search: LineSearch, node: SearchNode): readonly SearchNode[] => {
+  if ((node.unmatchedSends ?? []).length > 0) {
+    recordUnmatchedSends(search, node)
+    return []
+  }
+  const of = { view: node.view, configuration: () => search.context.configurations.of(node) }
+  if (matchesState(of, search.line.state ?? {})) return [node]
+  const mismatch: Mismatch = { _tag: 'OtherState', actions: node.actions, last: node.last, of }
+  search.budget.mismatches.push(mismatch)
+  return search.tolerates === 'anything' ? [withMismatch(node, mismatch)] : []
+}
+
+/** Takes one action from a line's `actions` list. A send or ApplyEntry may repeat several times. */
+const takeRepeatedly = (
+  search: LineSearch,
+  start: SearchNode,
+  name: ActionName,
+  m: Message,
+): readonly SearchNode[] => {
+  if (name === 'ApplyEntry') return applyListedEntries(search, start)
+  const reached = [...takeNamedAction(search, start, name, m)]
+  if (isSend(name) && start.unmatchedSends !== undefined)
+    for (const node of reached) reached.push(...takeNamedAction(search, node, name, m))
+  return reached
+}
+
+/** Applies entries up front if the logged lastApplied requires it but ApplyEntry is not listed. */
+const inferEarlierApply = (search: LineSearch, start: SearchNode): SearchNode => {
+  const { actions = [], state } = search.line
+  const isBefore = !actions.includes('ApplyEntry')
+  return isBefore && (state?.lastApplied ?? 0) <= start.view.commitIndex
+    ? inferApply(search, start)
+    : start
+}
+
+/** Takes the actions in the line's `actions` list, in order. */
+const takeListedActions = (
+  search: LineSearch,
+  start: SearchNode,
+  m: Message,
+): readonly SearchNode[] =>
+  (search.line.actions ?? []).reduce<readonly SearchNode[]>(
+    (nodes, name) => chain(nodes, (node) => takeRepeatedly(search, node, name, m)),
+    [inferEarlierApply(search, start)],
+  )
+
+/** Handles a message, first taking UpdateTerm if the receiver must adopt the message's term. */
+const handleMessage = (
+  search: LineSearch,
+  node: SearchNode,
+  m: FunctionValue,
+): readonly SearchNode[] => {
+  const handle = (at: SearchNode): readonly SearchNode[] =>
+    receive(search, at, handlerOf(typeOf(m)), m)
+  const isNamed = search.line.action === 'UpdateTerm'
+  if (!isNamed && !hasHigherTerm(m, node)) return handle(node)
+  const taken = receive(search, node, 'UpdateTerm', m)
+  if (isNamed) return taken
+  // A line that names no action may also represent UpdateTerm alone, without the handler.
+  const alone = namesOf(search.line).length === 0 ? taken : []
+  // The specification's handler is not enabled before UpdateTerm, but a benign variant may be.
+  const before = taken.length === 0 || search.tolerates !== 'nothing' ? [node] : []
+  return [...chain([...taken, ...before], handle), ...alone]
+}
+
+/** Takes the line's input: its message, its named action, or else every possible input. */
+const takeInput = (search: LineSearch, node: SearchNode, m: Message): readonly SearchNode[] => {
+  if (m !== undefined) return handleMessage(search, node, m)
+  const { action } = search.line
+  if (action === undefined) return anyInput(search, node)
+  return isSend(action) ? namedSend(search, node, action) : takeNamedAction(search, node, action, m)
+}
+
+const takeInferredActions = (
+  search: LineSearch,
+  start: SearchNode,
+  m: Message,
+  all: boolean,
+): readonly SearchNode[] => {
+  const afterInput = takeInput(search, start, m)
+  const reached = all ? chain(afterInput, (node) => closure(search, node)) : afterInput
+  const settled = chain(reached, (node) => inferInternalActions(search, node))
+  const sent = chain(settled, (node) => matchSends(search, node))
+  return all && sent.length === 0 && committedBetweenSends(search)
+    ? chain(afterInput, (node) => matchInterleavedSends(search, node))
+    : sent
+}
+
+/** Returns the node and, if tolerated, the node after it has recovered an earlier commitIndex. */
+const withRecovery = (search: LineSearch, node: SearchNode): readonly SearchNode[] => {
+  if (search.tolerates === 'nothing') return [node]
+  const recovered = withRecoveredCommit(situationOf(search, node)).map((state) =>
+    withBenign({ ...node, state, view: search.context.viewOf(state, node.server) }, [
+      'commit-index-recovered',
+    ]),
+  )
+  return [node, ...recovered]
+}
+
+/**
+ * Returns the end nodes of the paths from `start` that match the line and receive `m`, if given.
+ *
+ * @param all If true, tries every internal action rather than only those that the line requires.
+ */
+export const matchingPaths = (
+  search: LineSearch,
+  start: SearchNode,
+  m: Message,
+  all: boolean,
+): readonly SearchNode[] => {
+  const variants = chain(withRecovery(search, start), (node) => contactVariants(search, node, m))
+  const starts = chain(variants, (node) =>
+    all ? closure(search, node) : beforeInput(search, node, m),
+  )
+  const reached = chain(starts, (node) =>
+    search.line.actions === undefined
+      ? takeInferredActions(search, node, m, all)
+      : takeListedActions(search, node, m),
+  )
+  const ended = chain(reached, (node) =>
+    afterSends(search, withObservedNextIndex(search, matchExtraSends(search, node))),
+  )
+  return chain(ended, (node) => matchState(search, node))
+}

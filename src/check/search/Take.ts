@@ -1,0 +1,125 @@
+/** The edges of the search graph: taking one action, and matching the messages that it sends. */
+import type { ActionName } from '../../raft/Actions.ts'
+import type { FunctionValue } from '../../tla/Embedding.ts'
+import type { Value } from '../../tla/Tla.ts'
+import type { ObservedMessage } from '../../trace/Observed.ts'
+import { variantsOf } from '../catalog/ActionVariants.ts'
+import type { ActionOutcome } from '../catalog/CatalogContext.ts'
+import { truthfulSend } from '../catalog/TruthfulMessages.ts'
+import { matchesMessage } from '../observed/Observation.ts'
+import { field, textOf } from '../observed/Records.ts'
+import { type LineSearch, situationOf } from './CheckContext.ts'
+import { type Mismatch, type PathStep, type SearchNode, withBenign } from './Path.ts'
+
+/** Returns the position of the logged send that `message` most likely corresponds to, or -1. */
+const counterpartOf = (observed: readonly ObservedMessage[], message: FunctionValue): number => {
+  const hasType = (m: ObservedMessage) =>
+    !('type' in m) || m.type === textOf(field(message, 'type'))
+  const at = observed.findIndex((m) => hasType(m) && m.dest === textOf(field(message, 'dest')))
+  return at < 0 ? observed.findIndex(hasType) : at
+}
+
+/**
+ * Returns the node after `step`. If the step sends a message that the line does not log, records a
+ * mismatch and returns no nodes, unless the search tolerates mismatches.
+ */
+const follow = (
+  { context, budget, tolerates }: LineSearch,
+  node: SearchNode,
+  step: PathStep,
+  { state, sends }: ActionOutcome,
+): readonly SearchNode[] => {
+  let { unmatchedSends, mismatches } = node
+  for (const message of sends) {
+    if (unmatchedSends === undefined) break
+    let at = unmatchedSends.findIndex((logged) => matchesMessage(message, logged))
+    if (at < 0) {
+      const mismatch: Mismatch = { _tag: 'SendsOther', ...step, message, observed: unmatchedSends }
+      budget.mismatches.push(mismatch)
+      if (tolerates !== 'anything') return []
+      mismatches = [...mismatches, mismatch]
+      at = counterpartOf(unmatchedSends, message)
+    }
+    if (at >= 0) unmatchedSends = unmatchedSends.toSpliced(at, 1)
+  }
+  const { server, start, sent, actions, benign } = node
+  return [
+    {
+      server,
+      start,
+      state,
+      view: state === node.state ? node.view : context.viewOf(state, server),
+      sent: sends.length === 0 ? sent : [...sent, ...sends],
+      unmatchedSends,
+      actions: actions.at(-1) === step.action ? actions : [...actions, step.action],
+      last: step,
+      benign,
+      mismatches,
+    },
+  ]
+}
+
+/**
+ * Evaluates one action instance and charges it to the budget. Returns the successor in the
+ * specification, if there is one, followed by the benign variants that the search tolerates.
+ */
+const take = (
+  search: LineSearch,
+  node: SearchNode,
+  action: ActionName,
+  args: readonly Value[],
+): readonly SearchNode[] => {
+  const { context, budget } = search
+  if (budget.left <= 0) return []
+  budget.left--
+  const step = { action, args, state: node.state, before: node.last }
+  const expected = context.run(action, args, node.state)
+  if (expected === undefined) budget.mismatches.push({ _tag: 'NotEnabled', ...step })
+  const reached = expected === undefined ? [] : follow(search, node, step, expected)
+  if (search.tolerates === 'nothing') return reached
+  // A variant must match exactly, so that mismatches are always relative to the specification.
+  const exactly: LineSearch = {
+    ...search,
+    tolerates: 'benign',
+    budget: { left: 0, mismatches: [] },
+  }
+  const variants = variantsOf({ ...situationOf(search, node), action, args, expected })
+  return [
+    ...reached,
+    ...variants.flatMap((variant) =>
+      follow(exactly, withBenign(node, variant.benign), step, variant),
+    ),
+  ]
+}
+
+/** Takes an action on the line's server. Returns the successor nodes, or no nodes on failure. */
+export const attempt = (
+  search: LineSearch,
+  node: SearchNode,
+  action: ActionName,
+  ...args: readonly Value[]
+): readonly SearchNode[] => take(search, node, action, [search.i, ...args])
+
+/** Takes an action that receives message `m`. Returns the successor nodes, or none on failure. */
+export const receive = (
+  search: LineSearch,
+  node: SearchNode,
+  action: ActionName,
+  m: Value,
+): readonly SearchNode[] => take(search, node, action, [m])
+
+/** Matches the unmatched send `logged` by a benign deviation. Returns no nodes if none applies. */
+export const sendBenign = (
+  search: LineSearch,
+  node: SearchNode,
+  logged: ObservedMessage,
+): readonly SearchNode[] => {
+  const { unmatchedSends = [] } = node
+  const at = search.tolerates === 'nothing' ? -1 : unmatchedSends.indexOf(logged)
+  const truthful = at < 0 ? undefined : truthfulSend(situationOf(search, node), logged)
+  if (truthful === undefined) return []
+  const sent = [...node.sent, truthful.message]
+  return [
+    withBenign({ ...node, sent, unmatchedSends: unmatchedSends.toSpliced(at, 1) }, truthful.benign),
+  ]
+}

@@ -1,0 +1,100 @@
+/**
+ * A summary of each server's steps in each term. The catalog of benign deviations uses it to decide
+ * whether a message that the specification does not send states only facts.
+ */
+import type { FunctionValue } from '../../tla/Embedding.ts'
+import type { Value } from '../../tla/Tla.ts'
+import { field, fieldOf, numberAt, textOf } from '../observed/Records.ts'
+import type { ServerView } from '../observed/ServerView.ts'
+import type { UndoLog } from '../UndoLog.ts'
+
+/** The highest values that one server may have had, or may have sent, in one term. */
+export interface TermRecord {
+  readonly commitIndex: number
+  readonly readRound: number
+  /** The last index that the server acknowledged, or -1 if it accepted no request of the leader. */
+  readonly acknowledged: number
+  /** True if one of the server's lines does not log its sends. */
+  readonly omitsSends: boolean
+  /** The server's snapshots, oldest first. */
+  readonly snapshots: readonly FunctionValue[]
+  /** The server's latest variables as the leader of the term, if it led the term. */
+  readonly asLeader: ServerView | undefined
+}
+
+export interface TermRecords {
+  readonly get: (server: Value, term: number) => TermRecord | undefined
+  /** Returns the highest commitIndex that a server has had in any term. */
+  readonly highestCommit: (server: Value) => number
+  readonly recordState: (server: Value, view: ServerView, omitsSends: boolean) => void
+  readonly recordSend: (message: FunctionValue) => void
+  /** Returns the values that garbage collection must keep. */
+  readonly roots: () => readonly Value[]
+}
+
+/** The number of snapshots kept per server and term, which bounds memory use. */
+const MAX_SNAPSHOTS = 16
+
+const acknowledgedBy = (message: FunctionValue): number => {
+  if (field(message, 'success') === true) return numberAt(message, 'matchIndex')
+  const isInstalled = field(message, 'done') === true && field(message, 'data') === undefined
+  return isInstalled ? numberAt(message, 'lastIncludedIndex') : -1
+}
+
+export const createTermRecords = (undo: UndoLog, servers: readonly Value[]): TermRecords => {
+  const records = new Map<Value, ReadonlyMap<number, TermRecord>>(
+    servers.map((server) => [server, new Map()]),
+  )
+  const commits: ReadonlyMap<Value, number> = new Map()
+  const recordOf = (server: Value, term: number): TermRecord => {
+    const ofServer = records.get(server) as ReadonlyMap<number, TermRecord>
+    const known = ofServer.get(term)
+    if (known !== undefined) return known
+    const record = {
+      commitIndex: 0,
+      readRound: 0,
+      acknowledged: -1,
+      omitsSends: false,
+      snapshots: [],
+      asLeader: undefined,
+    }
+    undo.set(ofServer, term, record)
+    return record
+  }
+  const raise = (
+    record: TermRecord,
+    key: 'commitIndex' | 'readRound' | 'acknowledged',
+    to: number,
+  ) => {
+    if (to > record[key]) undo.assign(record, key, to)
+  }
+  const highestCommit = (server: Value): number => commits.get(server) ?? 0
+  return {
+    get: (server, term) => records.get(server)?.get(term),
+    highestCommit,
+    recordState: (server, view, omitsSends) => {
+      const record = recordOf(server, view.currentTerm)
+      raise(record, 'commitIndex', view.commitIndex)
+      raise(record, 'readRound', view.readRound)
+      if (view.commitIndex > highestCommit(server)) undo.set(commits, server, view.commitIndex)
+      if (omitsSends && !record.omitsSends) undo.assign(record, 'omitsSends', true)
+      if (textOf(view.role) === 'Leader') undo.assign(record, 'asLeader', view)
+      const snapshot = view.snapshot as FunctionValue
+      if (record.snapshots.at(-1) !== snapshot && !record.snapshots.includes(snapshot))
+        undo.assign(record, 'snapshots', [...record.snapshots, snapshot].slice(-MAX_SNAPSHOTS))
+    },
+    recordSend: (message) => {
+      const acknowledged = acknowledgedBy(message)
+      const leaderCommit = field(message, 'leaderCommit') as number | undefined
+      if (acknowledged < 0 && leaderCommit === undefined) return
+      const record = recordOf(fieldOf(message, 'source'), numberAt(message, 'term'))
+      raise(record, 'acknowledged', acknowledged)
+      raise(record, 'commitIndex', leaderCommit ?? 0)
+      raise(record, 'readRound', (field(message, 'readRound') ?? 0) as number)
+    },
+    roots: () =>
+      [...records.values()].flatMap((ofServer) =>
+        [...ofServer.values()].flatMap(({ snapshots }) => snapshots),
+      ),
+  }
+}

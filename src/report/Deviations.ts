@@ -1,0 +1,124 @@
+/** Formats the conformance result of a run. */
+import { CATALOG, isBenign } from '../check/catalog/Catalog.ts'
+import {
+  type ConformanceResult,
+  type DeviationGroup,
+  failsRun,
+} from '../check/ConformanceResult.ts'
+import type { SearchStop } from '../check/reasons/InconclusiveReasons.ts'
+import type { TraceLocation } from '../safety/Findings.ts'
+import type { LineLocation } from '../trace/RaftTrace.ts'
+import { showDivergence } from './Divergence.ts'
+import { describeDeviation } from './DivergenceSummary.ts'
+import { plural } from './Format.ts'
+import type { ReportSection } from './ReportSection.ts'
+import { showLocation } from './Safety.ts'
+
+export interface DeviationContext {
+  readonly strict: boolean
+  readonly verbose: boolean
+  /** True if the run violates a safety rule, in which case accepting its deviations is bad advice. */
+  readonly isUnsafe: boolean
+  readonly locate: (at: LineLocation) => TraceLocation
+}
+
+/** Without `--verbose`, a report lists only this many further failing deviations. */
+const MAX_LISTED = 3
+
+const sentenceFor = ({ name, divergence }: DeviationGroup): string => {
+  if (isBenign(name)) return CATALOG[name].summary
+  const found = divergence?.unexplained.find((each) => each.name === name)
+  return divergence && found ? describeDeviation(divergence.server, found.reason) : name
+}
+
+const showGroups = (
+  title: string,
+  groups: readonly DeviationGroup[],
+  context: DeviationContext,
+  max = Infinity,
+) => {
+  if (groups.length === 0) return []
+  if (!context.verbose) {
+    const more = groups.length > max ? `, and ${groups.length - max} more` : ''
+    return [
+      `${title}: ${groups
+        .slice(0, max)
+        .map(({ name }) => name)
+        .join(', ')}${more}`,
+    ]
+  }
+  return [
+    `${title}:`,
+    ...groups.flatMap((group) => [
+      `  ${group.name}: ${plural(group.lines, 'line')}, first at ${showLocation(context.locate(group.first))}`,
+      `    ${sentenceFor(group)}`,
+    ]),
+  ]
+}
+
+const showStop = (
+  { reason, remedy, nearest, ...at }: SearchStop,
+  { locate, verbose }: DeviationContext,
+) => [
+  `The search stopped at ${showLocation(locate(at))}: ${reason}.`,
+  ...(nearest === undefined
+    ? []
+    : ['The merge order that got furthest failed there:', ...showDivergence(nearest, verbose)]),
+  `Next: ${remedy}.`,
+]
+
+const showFailure = (first: DeviationGroup, { verbose }: DeviationContext): readonly string[] =>
+  first.divergence === undefined
+    ? [sentenceFor(first), 'This deviation is benign. It fails the run only because of --strict.']
+    : showDivergence(first.divergence, verbose, first.name)
+
+const showNextStep = (
+  { name }: DeviationGroup,
+  { isUnsafe, verbose }: DeviationContext,
+): string => {
+  const details = verbose ? '' : ' Add --verbose for details.'
+  return isUnsafe
+    ? `Next: fix the safety violation. This deviation may be its cause.${details}`
+    : `Next: fix the server or its logging. If the behavior is intended and safe, pass --accept ${name}${verbose ? '' : ' (--verbose has details)'}.`
+}
+
+/** Returns the conformance section of a run's report. */
+export const conformanceSection = (
+  { conformance, deviations, stop }: Pick<ConformanceResult, 'conformance' | 'deviations' | 'stop'>,
+  context: DeviationContext,
+): ReportSection => {
+  const [first, ...others] = deviations.filter((each) => failsRun(each, context.strict))
+  const tolerated = deviations.filter((each) => !failsRun(each, context.strict))
+  const benign = tolerated.filter(({ kind }) => kind === 'benign')
+  const accepted = tolerated.filter(({ kind }) => kind !== 'benign')
+  const lists = [
+    ...showGroups('Known benign', benign, context),
+    ...showGroups('Accepted', accepted, context),
+  ]
+  if (first !== undefined)
+    return {
+      verdict: 'failed',
+      at: context.locate(first.first),
+      headline: `conformance: deviates (${first.kind}: ${first.name})`,
+      body: [
+        ...showFailure(first, context),
+        ...showGroups('Other failing deviations', others, context, MAX_LISTED),
+        ...lists,
+        ...(stop === undefined ? [] : showStop(stop, context).slice(0, 1)),
+        showNextStep(first, context),
+      ],
+    }
+  if (stop !== undefined)
+    return {
+      verdict: 'inconclusive',
+      at: context.locate(stop),
+      headline: `conformance: ${conformance}`,
+      body: [...lists, ...showStop(stop, context)],
+    }
+  const only = [
+    ...(benign.length > 0 ? ['known benign'] : []),
+    ...(accepted.length > 0 ? ['accepted'] : []),
+  ]
+  const suffix = only.length === 0 ? '' : ` (only ${only.join(' and ')} deviations)`
+  return { verdict: 'passed', headline: `conformance: ${conformance}${suffix}`, body: lists }
+}

@@ -1,0 +1,28 @@
+import type { Verdict } from '../check/Verdict.ts'
+import type { TraceLocation } from '../safety/Findings.ts'
+
+/** The safety part or the conformance part of a report. */
+export interface ReportSection {
+  /** The verdict that this part alone would give the run. */
+  readonly verdict: Verdict
+  /** The line that the headline refers to. Absent if it refers to the whole run. */
+  readonly at?: TraceLocation | undefined
+  readonly headline: string
+  /** The explanation, without the indentation that all of its lines share. */
+  readonly body: readonly string[]
+}
+
+/** The verdicts, most serious first. */
+export const VERDICTS = ['failed', 'unusable', 'inconclusive', 'passed'] as const
+
+/** Sorts sections by how serious they are. Equally serious sections keep their order. */
+export const mostSeriousFirst = <A extends { readonly verdict: (typeof VERDICTS)[number] }>(
+  sections: readonly A[],
+): readonly A[] =>
+  sections.toSorted((a, b) => VERDICTS.indexOf(a.verdict) - VERDICTS.indexOf(b.verdict))
+
+/** Formats a section as `location: headline`, followed by its indented body. */
+export const showSection = (
+  location: string,
+  { headline, body }: ReportSection,
+): readonly string[] => [`${location}: ${headline}`, ...body.map((line) => `  ${line}`)]
