@@ -22,7 +22,7 @@ mkdirSync('build/grammar', { recursive: true })
 for (const name of [WASM, 'LICENSE']) copyFileSync(join(PACKAGE, name), join('build/grammar', name))
 
 /** Large modules that the trace checker never loads, and that are therefore not parsed here. */
-const NOT_PREPARSED = ['Promises.tla', 'Safety.tla', 'TraceRaft.tla']
+const NOT_PREPARSED = ['SafetyRules.tla', 'Safety.tla', 'TraceRaft.tla']
 
 const grammar = await readGrammar()
 const modules = readdirSync('spec')

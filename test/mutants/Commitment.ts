@@ -42,7 +42,7 @@ export const commitmentMutants: readonly Mutant[] = [
     catalogNumber: 17,
     describe: 'a leader commits an entry from an earlier term by counting replicas (Figure 8)',
     section: '5.4.2',
-    replaces: strikableRules.CommitsOwnTerm.without,
+    replaces: strikableRules.CommitOwnTerm.without,
   }),
   defineMutant({
     name: 'SearchStopsAtAnOldTerm',

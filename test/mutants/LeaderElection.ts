@@ -67,7 +67,7 @@ const voting: readonly Mutant[] = [
     catalogNumber: 52,
     section: '5.2',
     describe: 'a server votes for every up-to-date candidate in a term',
-    replaces: strikableRules.OneVote.without,
+    replaces: strikableRules.SingleVote.without,
   }),
 ]
 

@@ -283,7 +283,7 @@ const membership: readonly SpecMutant[] = [
   /\\ SingleServerChanges =>
        commitIndex[i] > 0 /\\ TermAt(i, commitIndex[i]) = currentTerm[i]`,
     replacement: '',
-    breaks: { property: 'LeaderCompleteness', model: 'OwnTermFirst', depth: 41 },
+    breaks: { property: 'LeaderCompleteness', model: 'ChangeAfterOwnCommit', depth: 41 },
   },
   {
     name: 'CountsTheUnion',

@@ -147,7 +147,7 @@ const countsTask = (
  * where TLC expects to find it.
  */
 const safetyRuleJob =
-  (root: 'MCPromises' | 'MCKept', config: string): JobFactory =>
+  (root: 'MCSafetyRules' | 'MCRefinement', config: string): JobFactory =>
   (directory) => {
     const job = {
       config: join(directory, 'Model.cfg'),
@@ -190,16 +190,16 @@ const ownModelTasks = (jar: string, which: 'all' | 'small'): readonly Task[] => 
 
 /**
  * Returns tasks that compare the state counts of all models, or only the small ones. The small set
- * includes every MCPromises model and no MCKept model.
+ * includes every MCSafetyRules model and no MCRefinement model.
  */
 export const modelTasks = (jar: string, which: 'all' | 'small'): readonly Task[] => [
   ...ownModelTasks(jar, which),
   ...Object.entries(safetyRuleModels()).map(([model, expected]) => {
-    const job = safetyRuleJob('MCPromises', configOf(SAFETY_RULE_MODELS, model))
+    const job = safetyRuleJob('MCSafetyRules', configOf(SAFETY_RULE_MODELS, model))
     return countsTask(jar, `safety rules ${model}`, job, expected)
   }),
   ...Object.entries(which === 'all' ? ruleCheckModels() : {}).map(([model, expected]) => {
-    const job = safetyRuleJob('MCKept', checkingSafetyRules(configText(model)))
+    const job = safetyRuleJob('MCRefinement', checkingSafetyRules(configText(model)))
     return countsTask(jar, `safety rules hold in ${model}`, job, expected)
   }),
 ]
@@ -215,7 +215,7 @@ const disabledRuleTasks = (jar: string): readonly Task[] =>
       const expectedResult = `violates ${violation.property}, ${String(violation.depth)} states`
       const config = withoutSafetyRule(configOf(SAFETY_RULE_MODELS, model), rule, violation)
       const compareIn = async (directory: string) => {
-        const job = safetyRuleJob('MCPromises', config)(directory)
+        const job = safetyRuleJob('MCSafetyRules', config)(directory)
         return [compare(name, expectedResult, await explore(jar, job), showViolation)]
       }
       return { name, run: () => withTemporaryDirectory(compareIn) }

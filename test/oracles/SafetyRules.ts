@@ -1,6 +1,6 @@
 /**
- * Loads the models that test the safety rules. MCPromises models show that the rules imply Raft's
- * safety properties and that no rule is redundant. MCKept models show that the Raft specification
+ * Loads the models that test the safety rules. MCSafetyRules models show that the rules imply Raft's
+ * safety properties and that no rule is redundant. MCRefinement models show that the Raft specification
  * follows the rules.
  */
 import { readFileSync } from 'node:fs'
@@ -24,9 +24,9 @@ export interface SafetyRuleModel {
   readonly without: Readonly<Record<string, DisabledRuleResult>>
 }
 
-export const SAFETY_RULE_MODELS = 'spec/models/promises'
+export const SAFETY_RULE_MODELS = 'spec/models/rules'
 
-/** Returns the MCPromises models by name, with their expected counts when all rules are enabled. */
+/** Returns the MCSafetyRules models by name, with their expected counts when all rules are enabled. */
 export const safetyRuleModels = (): Readonly<Record<string, SafetyRuleModel>> =>
   JSON.parse(readFileSync(`${SAFETY_RULE_MODELS}/expected.json`, 'utf8')) as Readonly<
     Record<string, SafetyRuleModel>
@@ -39,7 +39,7 @@ export const withoutSafetyRule = (
   { instead = 'RuleDisabled', property }: DisabledRuleResult,
 ): string => `${checkingOnly(config, property)}  ${rule} <- ${instead}\n`
 
-/** The expected counts when MCKept checks the safety rules on a model from spec/models. */
+/** The expected counts when MCRefinement checks the safety rules on a model from spec/models. */
 export interface RuleCheckModel {
   readonly generated: number
   readonly distinct: number
@@ -47,20 +47,20 @@ export interface RuleCheckModel {
 }
 
 /**
- * Returns the Raft models that MCKept.tla checks against the safety rules, keyed by name, with
+ * Returns the Raft models that MCRefinement.tla checks against the safety rules, keyed by name, with
  * their expected state counts.
  */
 export const ruleCheckModels = (): Readonly<Record<string, RuleCheckModel>> =>
-  JSON.parse(readFileSync(`${SAFETY_RULE_MODELS}/kept.json`, 'utf8')) as Readonly<
+  JSON.parse(readFileSync(`${SAFETY_RULE_MODELS}/refinement.json`, 'utf8')) as Readonly<
     Record<string, RuleCheckModel>
   >
 
 /**
- * Converts the configuration of a model in spec/models into one for MCKept, which checks the safety
+ * Converts the configuration of a model in spec/models into one for MCRefinement, which checks the safety
  * rules instead of the model's own properties.
  */
 export const checkingSafetyRules = (config: string): string =>
-  readFileSync(`${SAFETY_RULE_MODELS}/Kept.cfg`, 'utf8') +
+  readFileSync(`${SAFETY_RULE_MODELS}/Refinement.cfg`, 'utf8') +
   config
     .replace(/^SPECIFICATION .*\n/m, '')
     .replace(/^(?:INVARIANTS|PROPERTIES)\n(?: {2}\w+\n)*/gm, '')

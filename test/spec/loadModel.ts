@@ -9,7 +9,7 @@ import type { Grammar, CompiledSpec } from '../../src/tla/Tla.ts'
 
 const spec = fileURLToPath(new URL('../../../spec/', import.meta.url))
 const models = join(spec, 'models')
-const promises = join(models, 'promises')
+const rules = join(models, 'rules')
 
 /** Returns the source to compile for a module, given its file name and its original source. */
 export type Edit = (file: string, text: string) => string
@@ -17,7 +17,7 @@ export type Edit = (file: string, text: string) => string
 const unedited: Edit = (_, text) => text
 
 const textOf = (file: string): string | undefined => {
-  for (const directory of [models, promises, spec]) {
+  for (const directory of [models, rules, spec]) {
     try {
       return readFileSync(join(directory, file), 'utf8')
     } catch {
@@ -49,12 +49,12 @@ const compiled = async (
 }
 
 /**
- * Returns the source of a file in `spec/`, `spec/models/` or `spec/models/promises/`. Throws if
+ * Returns the source of a file in `spec/`, `spec/models/` or `spec/models/rules/`. Throws if
  * there is no such file.
  */
 export const moduleText = (file: string): string => {
   const text = textOf(file)
-  if (text === undefined) throw new Error(`${file} not found in spec, spec/models or spec/models/promises`)
+  if (text === undefined) throw new Error(`${file} not found in spec, spec/models or spec/models/rules`)
   return text
 }
 
@@ -110,10 +110,8 @@ export const loadExploredModel = (config: string): Promise<CompiledSpec> =>
 export const loadSafetyModel = (config: string, edit = unedited): Promise<CompiledSpec> =>
   compiled('MCSafety', config, edit, (unchanged) => unchanged)
 
-/**
- * Compiles one of the two modules that check the safety rules, given the contents of a .cfg file.
- */
-export const loadPromisesModel = (
-  root: 'MCPromises' | 'MCKept' | 'MCScripted',
+/** Compiles a module in `spec/models/rules`, given the contents of a .cfg file. */
+export const loadRuleModel = (
+  root: string,
   config: string,
 ): Promise<CompiledSpec> => compiled(root, config, unedited, (unchanged) => unchanged)

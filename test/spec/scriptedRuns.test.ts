@@ -1,7 +1,7 @@
 /** The long counterexamples in MCScripted.tla, each of which needs one condition of the rules. */
 import test from 'ava'
 import { explore } from '../../src/tla/Tla.ts'
-import { loadPromisesModel } from './loadModel.ts'
+import { loadRuleModel } from './loadModel.ts'
 
 const FIXED = `Server = {"s1", "s2", "s3"} InitialConfiguration <- AllServers`
 const CHANGING = `Server = {"s1", "s2", "s3", "s4", "s5"} InitialConfiguration <- OldVoters
@@ -36,7 +36,7 @@ for (const { script, constants, weakened, violates, steps } of runs) {
     const config = `SPECIFICATION ScriptSpec CHECK_DEADLOCK FALSE
       INVARIANT ${violates} PROPERTY StepsAreWellFormed
       CONSTANTS Script <- ${script} Nil = Nil Term = {1, 2, 3} MaxLog = 3 ${constants} ${override}`
-    const result = explore(await loadPromisesModel('MCScripted', config), { memo: false })
+    const result = explore(await loadRuleModel('MCScripted', config), { memo: false })
     if (result._tag === 'Left') throw new Error(result.left.message)
     return result.right.outcome
   }

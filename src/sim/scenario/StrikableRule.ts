@@ -30,11 +30,11 @@ const grantsVote = ({ effects }: Step): boolean =>
 const VOTE_PREFIX = 'A server votes for a candidate only if'
 
 /**
- * The rules, keyed by the names of their conditions in the specification. StoredFirst has no such
- * condition, because the specification persists state and sends messages in one atomic action.
+ * The rules, keyed by the name of a safety rule or condition in the specification. StoredFirst has
+ * no such name, because the specification persists state and sends messages in one atomic action.
  */
 export const strikableRules = {
-  OneVote: {
+  SingleVote: {
     prefix: VOTE_PREFIX,
     condition: 'it has not voted for another candidate in this term',
     section: '5.2',
@@ -75,7 +75,7 @@ export const strikableRules = {
         }),
     },
   },
-  CommitsOwnTerm: {
+  CommitOwnTerm: {
     prefix: 'A leader commits an entry by counting replicas only if',
     condition: 'the entry is from the leader’s current term',
     section: '5.4.2',

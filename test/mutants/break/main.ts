@@ -1,7 +1,7 @@
 /**
  * Injects a bug into the specification and prints the counterexample that the model checker finds.
  * The bug is either a mutant from `test/mutants/spec.ts` or the removal of one safety rule from
- * `spec/Promises.tla`.
+ * `spec/SafetyRules.tla`.
  */
 import { spawnSync } from 'node:child_process'
 import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -112,9 +112,9 @@ const removeSafetyRule = (name: string): Injection | undefined => {
   return (directory) => {
     const config = readFileSync(`${SAFETY_RULE_MODELS}/${model}.cfg`, 'utf8')
     writeFileSync(`${directory}/${model}.cfg`, withoutSafetyRule(config, name, disabled))
-    copyFileSync(`${SAFETY_RULE_MODELS}/MCPromises.tla`, `${directory}/MCPromises.tla`)
+    copyFileSync(`${SAFETY_RULE_MODELS}/MCSafetyRules.tla`, `${directory}/MCSafetyRules.tla`)
     printLine(`All safety rules are enforced except ${name}.`)
-    return { model, root: 'MCPromises' }
+    return { model, root: 'MCSafetyRules' }
   }
 }
 

@@ -83,6 +83,6 @@ test('an invalid scenario reports the failing command and the reason', (t) => {
   t.regex(errorOf('cluster s1 s2\nhop') ?? '', /^hop: invalid command "hop"/)
   t.is(
     errorOf('cluster s1 s2\nstrike Quorum'),
-    'strike Quorum: cannot disable unknown rule Quorum; expected one of OneVote, UpToDate, LogMatches, CommitsOwnTerm, StoredFirst',
+    'strike Quorum: cannot disable unknown rule Quorum; expected one of SingleVote, UpToDate, LogMatches, CommitOwnTerm, StoredFirst',
   )
 })

@@ -1,13 +1,13 @@
------------------------------- MODULE Promises ------------------------------
+----------------------------- MODULE SafetyRules ----------------------------
 (* Safety rules for Raft implementations. Each rule restricts how one step may *)
 (* change the state of server i, or the history of a term that i leads. Any    *)
 (* step that satisfies all of the rules is allowed, whether or not it is an    *)
 (* action of the Raft module.                                                  *)
 (*                                                                             *)
-(* The rules are intended as sufficient conditions for the safety properties   *)
-(* of Figure 3. This claim has been checked only in the bounded models in      *)
-(* spec/models/promises. An algorithm that violates a rule may still be safe   *)
-(* for other reasons.                                                          *)
+(* The rules are sufficient for the safety properties of Figure 3, as far as   *)
+(* the bounded models in spec/models/rules can show. They are not necessary:   *)
+(* an algorithm that violates a rule may be safe for other reasons.            *)
+(* docs/SafetyRules.md relates them to the rules of the safety monitor.        *)
 (*                                                                             *)
 (* There are no messages and no roles. Instead, history variables record every *)
 (* vote, acknowledgment and leader's log, any of which may reach any server at *)
@@ -39,8 +39,8 @@ VARIABLES
   leaderCommit   \* leaderCommit[t]: the highest index that the leader of term t has committed by
                  \* counting replicas
 
-promisesVars == <<currentTerm, log, commitIndex, votes, leaders, leaderLog, acknowledged,
-                  leaderCommit>>
+ruleVars == <<currentTerm, log, commitIndex, votes, leaders, leaderLog, acknowledged,
+              leaderCommit>>
 
 Min(a, b) == IF a < b THEN a ELSE b
 SetMax(S) == CHOOSE n \in S : \A m \in S : m <= n
@@ -74,21 +74,23 @@ CommittedThroughTerm(a, t) == CommittedInTerms(a, {u \in Term : u <= t})
 -----------------------------------------------------------------------------
 (* Leader election (§5.1, §5.2, §5.4.1)                                        *)
 
-\* A server's term never decreases. It may increase by any amount.
-TermNeverFalls(i) == currentTerm'[i] >= currentTerm[i]
-
 \* The terms in which server i casts a vote in this step.
 VoteTerms(i) == {t \in Term : votes'[t][i] # votes[t][i]}
 
-\* A server votes at most once per term.
-OneVote(i) == \A t \in VoteTerms(i) : votes[t][i] = Nil
+TermNeverDecreases(i) == currentTerm'[i] >= currentTerm[i]
 
-\* After a server votes in term t, its current term is at least t.
-VoteBinds(i) == \A t \in VoteTerms(i) : currentTerm'[i] >= t
+VoteAdoptsTerm(i) == \A t \in VoteTerms(i) : currentTerm'[i] >= t
+
+\* A server's term never decreases, and it is at least every term in which the server has
+\* voted. It may increase by any amount.
+TermMonotonicity(i) == TermNeverDecreases(i) /\ VoteAdoptsTerm(i)
+
+\* A server votes at most once per term.
+SingleVote(i) == \A t \in VoteTerms(i) : votes[t][i] = Nil
 
 \* A server votes only for a candidate whose log is at least as up-to-date as its own (the
 \* election restriction).
-VoteForUpToDate(i) ==
+ElectionRestriction(i) ==
   \A t \in VoteTerms(i) : UpToDate(votes'[t][i].end, LastTermAndIndex(log[i]))
 
 \* TRUE if server i becomes the leader of term t in this step.
@@ -99,7 +101,7 @@ EndsBeforeTerm(a, t) == LastTermAndIndex(a)[1] < t
 \* A candidate requests votes with the actual last term and index of its log. Its log has
 \* the same last term and index when it becomes leader, and that term is lower than the
 \* term that it leads.
-AsksTruly(i) ==
+CandidateLogClaim(i) ==
   /\ \A t \in VoteTerms(i) :
        votes'[t][i].candidate = i => votes'[t][i].end = LastTermAndIndex(log[i])
   /\ \A t \in Term : BecomesLeader(i, t) =>
@@ -135,7 +137,7 @@ ConfigurationsOf(a, t) ==
                ELSE {before} \cup (IF latest <= CommittedThroughTerm(a, t) THEN {latest} ELSE {})}
 
 \* A server becomes the leader of a term only if a quorum voted for it in that term.
-LedByVotes(i) ==
+ElectionQuorum(i) ==
   \A t \in Term : BecomesLeader(i, t) =>
     LET voters == {j \in Server : votes[t][j] # Nil /\ votes[t][j].candidate = i}
     IN  \E configuration \in ConfigurationsOf(log[i], t) : IsQuorum(voters, configuration)
@@ -152,18 +154,18 @@ PriorLog(i, t) == IF <<t, i>> \in leaders THEN leaderLog[t] ELSE log[i]
 
 \* A leader only appends to its log, and every entry that it appends has the leader's
 \* term. It therefore creates at most one entry per index in that term.
-MadeByLeader(i) ==
+LeaderAppendsOwnTerm(i) ==
   \A t \in AppendTerms(i) :
     /\ IsPrefix(PriorLog(i, t), leaderLog'[t])
     /\ \A k \in (Len(PriorLog(i, t)) + 1)..Len(leaderLog'[t]) : leaderLog'[t][k].term = t
 
 \* Only leaders create entries: a server's new log must be a prefix of some leader's log.
-FromALeader(i) == log'[i] # log[i] => \E t \in Term : IsPrefix(log'[i], leaderLog'[t])
+EntriesFromLeader(i) == log'[i] # log[i] => \E t \in Term : IsPrefix(log'[i], leaderLog'[t])
 
 \* A server keeps every entry that it has acknowledged, unless the leader of its current
 \* term lacks one of them. In that case, it keeps all entries that match that leader's
 \* log.
-KeepsAcknowledged(i) ==
+AcknowledgedEntriesKept(i) ==
   log'[i] # log[i] =>
     LET kept == CommonPrefixLength(log[i], log'[i])
     IN  \/ \A t \in Term :
@@ -173,7 +175,7 @@ KeepsAcknowledged(i) ==
 
 \* A server acknowledges entries only in its current term, and only as far as its log
 \* matches the log of that term's leader.
-AcknowledgesWhatItHas(i) ==
+AcknowledgedEntriesHeld(i) ==
   \A t \in Term : acknowledged'[t][i] # acknowledged[t][i] =>
     /\ currentTerm'[i] = t
     /\ acknowledged'[t][i] <= CommonPrefixLength(log'[i], leaderLog'[t])
@@ -195,17 +197,17 @@ IsCommitQuorum(servers, configuration) ==
   ELSE IsQuorum(servers, configuration)
 
 \* A leader commits only entries that a quorum has acknowledged in the leader's term.
-CommitsByQuorum(i) ==
+CommitQuorum(i) ==
   \A t \in CommitTerms(i) : \E configuration \in ConfigurationsOf(leaderLog[t], t) :
     IsCommitQuorum({j \in Server : acknowledged[t][j] >= leaderCommit'[t]}, configuration)
 
 \* The last entry that a leader commits by counting replicas is from the leader's own term
 \* (Figure 8).
-CommitsOwnTerm(i) == \A t \in CommitTerms(i) : leaderLog[t][leaderCommit'[t]].term = t
+CommitOwnTerm(i) == \A t \in CommitTerms(i) : leaderLog[t][leaderCommit'[t]].term = t
 
 \* A server's commitIndex covers only entries that some leader has committed. It may lag
 \* behind, and may decrease at any time.
-KnowsCommitted(i) ==
+CommitIndexBound(i) ==
   commitIndex'[i] # commitIndex[i] \/ log'[i] # log[i] =>
     (commitIndex[i] <= CommittedLength(log[i]))'
 
@@ -227,7 +229,7 @@ OneChangeAtATime(i) ==
     change.oldIndex <= CommittedThroughTerm(PriorLog(i, t), t)
 
 \* Every quorum of a new configuration intersects every quorum of the previous one.
-QuorumsMeet(i) ==
+QuorumOverlap(i) ==
   \A t \in AppendTerms(i) : \A change \in NewChanges(i, t) : \A quorum \in SUBSET Server :
     IsQuorum(quorum, change.old) => ~IsQuorum(Server \ quorum, change.new)
 
@@ -235,7 +237,7 @@ QuorumsMeet(i) ==
 \* every quorum of the new configuration is also a quorum of the old one. A joint
 \* configuration can be followed only by its own C-new, which any leader may append
 \* without committing an entry first.
-OwnTermFirst(i) ==
+ChangeAfterOwnCommit(i) ==
   \A t \in AppendTerms(i) : \A change \in NewChanges(i, t) :
     IF IsJoint(change.old)
     THEN change.new.voters = change.old.newVoters /\ ~IsJoint(change.new)
@@ -251,12 +253,12 @@ OwnTermFirst(i) ==
 
 \* TRUE if there is a quorum in which no server has voted in a term after t. A leader
 \* learns this from heartbeat responses (ReadIndex) or from an unexpired lease.
-ReadsByQuorum(t) ==
+ReadQuorum(t) ==
   \E configuration \in ConfigurationsOf(leaderLog[t], t) :
     IsQuorum({i \in Server : \A u \in Term : u > t => votes[u][i] = Nil}, configuration)
 
 \* TRUE if the leader of term t has committed an entry from its own term.
-ReadsOwnTerm(t) == leaderCommit[t] > 0
+ReadAfterOwnCommit(t) == leaderCommit[t] > 0
 
 -----------------------------------------------------------------------------
 (* Well-formed steps. These conditions define the meaning of the variables.    *)
@@ -289,5 +291,5 @@ IsWellFormed(i, t) ==
   /\ leaderCommit'[t] <= Len(leaderLog[t])
   /\ MembershipIsFixed /\ t \in AppendTerms(i) => NewChanges(i, t) = {}
 
-StepsAreWellFormed == [][\E i \in Server, t \in Term : IsWellFormed(i, t)]_promisesVars
+StepsAreWellFormed == [][\E i \in Server, t \in Term : IsWellFormed(i, t)]_ruleVars
 =============================================================================

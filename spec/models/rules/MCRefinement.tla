@@ -1,11 +1,11 @@
-------------------------------- MODULE MCKept -------------------------------
-(* Checks that the Raft specification follows the safety rules of the Promises *)
+---------------------------- MODULE MCRefinement ----------------------------
+(* Checks that the Raft specification follows the rules of the SafetyRules     *)
 (* module. This module extends a model of Raft with the history variables that *)
 (* the rules need, and states each rule as an action property.                 *)
 EXTENDS MCSafety
 
 VARIABLES
-  votes, leaderLog, acknowledged, leaderCommit,  \* as in Promises
+  votes, leaderLog, acknowledged, leaderCommit,  \* as in SafetyRules
   readRulesHeld  \* readRulesHeld[i]: TRUE if the rules for reads held when
                  \* the current read round of server i began
 
@@ -22,9 +22,9 @@ FullLog ==
      ELSE [k \in 1..LastIndex(i) |->
              IF k <= LastIncluded(i) THEN committed[k].entry ELSE EntryAt(i, k)]]
 
-P == INSTANCE Promises WITH log <- FullLog
+Rules == INSTANCE SafetyRules WITH log <- FullLog
 
-KeptInit ==
+RefinementInit ==
   /\ SafetyInit
   /\ votes         = [t \in Term |-> [i \in Server |-> Nil]]
   /\ leaderLog     = [t \in Term |-> <<>>]
@@ -35,7 +35,7 @@ KeptInit ==
 \* The last log term and index of the candidate that server i votes for in this step. If i
 \* votes for another server, these values come from that candidate's request.
 CandidateLogEnd(i) ==
-  IF votedFor'[i] = i THEN P!LastTermAndIndex(FullLog[i])
+  IF votedFor'[i] = i THEN Rules!LastTermAndIndex(FullLog[i])
                       ELSE votes[currentTerm'[i]][votedFor'[i]].end
 
 \* The acknowledgments made in this step, as triples <<term, server, index>>. Each of the
@@ -47,6 +47,8 @@ Acknowledgments(leading) ==
   {<<m.term, m.source, m.lastIncludedIndex>> :
      m \in {n \in sent : n.type = "InstallSnapshotResponse" /\ n.done}} \cup
   {<<currentTerm'[i], i, DurableIndex(i)'>> : i \in leading}
+
+MayServeRead(t) == Rules!ReadQuorum(t) /\ Rules!ReadAfterOwnCommit(t)
 
 \* Updates the history variables. A step changes only one server, so at most one server
 \* has anything to record.
@@ -74,33 +76,32 @@ RecordHistory ==
        LET i == CHOOSE j \in commits : TRUE
        IN  [leaderCommit EXCEPT ![currentTerm[i]] = commitIndex'[i]]
   /\ readRulesHeld' = [i \in Server |->
-       IF i \in reads THEN P!ReadsByQuorum(currentTerm[i]) /\ P!ReadsOwnTerm(currentTerm[i])
+       IF i \in reads THEN MayServeRead(currentTerm[i])
                       ELSE readRulesHeld[i] /\ readIndex'[i] > 0]
 
-KeptSpec == KeptInit /\ [][SafetyNext /\ RecordHistory]_allVars
+RefinementSpec == RefinementInit /\ [][SafetyNext /\ RecordHistory]_allVars
 
 -----------------------------------------------------------------------------
-TermNeverFalls        == [][\A i \in Server : P!TermNeverFalls(i)]_allVars
-OneVote               == [][\A i \in Server : P!OneVote(i)]_allVars
-VoteBinds             == [][\A i \in Server : P!VoteBinds(i)]_allVars
-VoteForUpToDate       == [][\A i \in Server : P!VoteForUpToDate(i)]_allVars
-AsksTruly             == [][\A i \in Server : P!AsksTruly(i)]_allVars
-LedByVotes            == [][\A i \in Server : P!LedByVotes(i)]_allVars
-MadeByLeader          == [][\A i \in Server : P!MadeByLeader(i)]_allVars
-FromALeader           == [][\A i \in Server : P!FromALeader(i)]_allVars
-KeepsAcknowledged     == [][\A i \in Server : P!KeepsAcknowledged(i)]_allVars
-AcknowledgesWhatItHas == [][\A i \in Server : P!AcknowledgesWhatItHas(i)]_allVars
-CommitsByQuorum       == [][\A i \in Server : P!CommitsByQuorum(i)]_allVars
-CommitsOwnTerm        == [][\A i \in Server : P!CommitsOwnTerm(i)]_allVars
-KnowsCommitted        == [][\A i \in Server : P!KnowsCommitted(i)]_allVars
-OneChangeAtATime      == [][\A i \in Server : P!OneChangeAtATime(i)]_allVars
-QuorumsMeet           == [][\A i \in Server : P!QuorumsMeet(i)]_allVars
-OwnTermFirst          == [][\A i \in Server : P!OwnTermFirst(i)]_allVars
+TermMonotonicity        == [][\A i \in Server : Rules!TermMonotonicity(i)]_allVars
+SingleVote              == [][\A i \in Server : Rules!SingleVote(i)]_allVars
+ElectionRestriction     == [][\A i \in Server : Rules!ElectionRestriction(i)]_allVars
+CandidateLogClaim       == [][\A i \in Server : Rules!CandidateLogClaim(i)]_allVars
+ElectionQuorum          == [][\A i \in Server : Rules!ElectionQuorum(i)]_allVars
+LeaderAppendsOwnTerm    == [][\A i \in Server : Rules!LeaderAppendsOwnTerm(i)]_allVars
+EntriesFromLeader       == [][\A i \in Server : Rules!EntriesFromLeader(i)]_allVars
+AcknowledgedEntriesKept == [][\A i \in Server : Rules!AcknowledgedEntriesKept(i)]_allVars
+AcknowledgedEntriesHeld == [][\A i \in Server : Rules!AcknowledgedEntriesHeld(i)]_allVars
+CommitQuorum            == [][\A i \in Server : Rules!CommitQuorum(i)]_allVars
+CommitOwnTerm           == [][\A i \in Server : Rules!CommitOwnTerm(i)]_allVars
+CommitIndexBound        == [][\A i \in Server : Rules!CommitIndexBound(i)]_allVars
+OneChangeAtATime        == [][\A i \in Server : Rules!OneChangeAtATime(i)]_allVars
+QuorumOverlap           == [][\A i \in Server : Rules!QuorumOverlap(i)]_allVars
+ChangeAfterOwnCommit    == [][\A i \in Server : Rules!ChangeAfterOwnCommit(i)]_allVars
 
 \* The two rules for reads hold whenever a leader may serve a read, either because its
 \* read round is confirmed or because it holds a lease.
-ReadsKeepPromises ==
+ReadsFollowRules ==
   \A i \in Server :
     /\ readIndex[i] > 0 /\ IsConfirmed(i) => readRulesHeld[i]
-    /\ HoldsLease(i) => P!ReadsByQuorum(currentTerm[i]) /\ P!ReadsOwnTerm(currentTerm[i])
+    /\ HoldsLease(i) => MayServeRead(currentTerm[i])
 =============================================================================

@@ -1,9 +1,9 @@
 ----------------------------- MODULE MCScripted -----------------------------
 (* Three runs that are too long for the bounded models to find. Each one       *)
-(* violates Figure 3 if a single condition in the Promises module is weakened, *)
-(* and is blocked if it is not. A script only chooses among the actions of     *)
-(* MCPromises.                                                                 *)
-EXTENDS MCPromises
+(* violates Figure 3 if a single condition in the SafetyRules module is        *)
+(* weakened, and is blocked if it is not. A script only chooses among the      *)
+(* actions of MCSafetyRules.                                                   *)
+EXTENDS MCSafetyRules
 
 CONSTANT Script  \* a sequence of <<server, action, term, argument>>
 VARIABLE next    \* the index in Script of the next step
@@ -16,14 +16,14 @@ Take(i, action, t, x) ==
        [] action = "Acknowledge"   -> Acknowledge(i, t) /\ acknowledged'[t][i] = x
        [] action = "Commit"        -> Commit(i, t) /\ leaderCommit'[t] = x
   /\ currentTerm'[i] = SetMax({t, currentTerm[i]})
-  /\ SafetyRules(i)
+  /\ FollowsRules(i)
 
 ScriptNext ==
   /\ next <= Len(Script)
   /\ next' = next + 1
   /\ Take(Script[next][1], Script[next][2], Script[next][3], Script[next][4])
 
-ScriptSpec == Init /\ next = 1 /\ [][ScriptNext]_<<promisesVars, next>>
+ScriptSpec == Init /\ next = 1 /\ [][ScriptNext]_<<ruleVars, next>>
 
 \* Weakened replacements for EndsBeforeTerm and CommittedThroughTerm.
 EndsInAnyTerm(a, t)      == TRUE

@@ -1,12 +1,12 @@
------------------------------ MODULE MCPromises -----------------------------
-(* Bounded models of the safety rules in the Promises module. A step may make  *)
-(* any change within the bounds that satisfies all of the rules, and the       *)
-(* models check that the properties of Figure 3 still hold.                    *)
+---------------------------- MODULE MCSafetyRules ---------------------------
+(* Bounded models of the SafetyRules module. A step may make any change within *)
+(* the bounds that satisfies all of the rules, and the models check that the   *)
+(* properties of Figure 3 still hold.                                          *)
 (*                                                                             *)
 (* Replacing one rule with RuleDisabled leads to a violation in some model, so *)
 (* no rule follows from the others. For each rule, expected.json lists the     *)
 (* model, the violated property and the length of the counterexample.          *)
-EXTENDS Promises
+EXTENDS SafetyRules
 
 CONSTANT
   MaxLog  \* bound on Len(log[i])
@@ -94,17 +94,22 @@ Never(i) == FALSE
 -----------------------------------------------------------------------------
 \* TRUE if the step of server i satisfies every safety rule. Each guard skips rules that
 \* hold trivially when the guard is false, which speeds up model checking.
-SafetyRules(i) ==
-  /\ TermNeverFalls(i)
-  /\ votes' # votes => OneVote(i) /\ VoteBinds(i) /\ VoteForUpToDate(i)
-  /\ votes' # votes \/ leaders' # leaders => AsksTruly(i)
-  /\ leaders' # leaders => LedByVotes(i)
-  /\ log' # log => FromALeader(i) /\ KeepsAcknowledged(i)
+FollowsRules(i) ==
+  /\ TermMonotonicity(i)
+  /\ votes' # votes => SingleVote(i) /\ ElectionRestriction(i)
+  /\ votes' # votes \/ leaders' # leaders => CandidateLogClaim(i)
+  /\ leaders' # leaders => ElectionQuorum(i)
+  /\ log' # log => EntriesFromLeader(i) /\ AcknowledgedEntriesKept(i)
   /\ leaderLog' # leaderLog =>
-       MadeByLeader(i) /\ OneChangeAtATime(i) /\ QuorumsMeet(i) /\ OwnTermFirst(i)
-  /\ acknowledged' # acknowledged => AcknowledgesWhatItHas(i)
-  /\ leaderCommit' # leaderCommit => CommitsOwnTerm(i) /\ CommitsByQuorum(i)
-  /\ commitIndex' # commitIndex \/ log' # log => KnowsCommitted(i)
+       /\ LeaderAppendsOwnTerm(i)
+       /\ OneChangeAtATime(i) /\ QuorumOverlap(i) /\ ChangeAfterOwnCommit(i)
+  /\ acknowledged' # acknowledged => AcknowledgedEntriesHeld(i)
+  /\ leaderCommit' # leaderCommit => CommitOwnTerm(i) /\ CommitQuorum(i)
+  /\ commitIndex' # commitIndex \/ log' # log => CommitIndexBound(i)
+
+\* TRUE if the leader of term t satisfies both rules for reads.
+MayServeRead(t) ==
+  ReadQuorum(t) /\ ReadAfterOwnCommit(t)
 
 Entries ==
   UNION {[term : {t}, value : Values(t)] \cup [term : {t}, configuration : Configurations(t)] :
@@ -182,9 +187,9 @@ Next ==
                           /\ \/ Vote(i, t) \/ BecomeLeader(i, t) \/ CreateEntries(i, t)
                              \/ ReplaceLog(i, t) \/ Acknowledge(i, t) \/ Commit(i, t)
        \/ SetCommitIndex(i)
-    /\ SafetyRules(i)
+    /\ FollowsRules(i)
 
-Spec == Init /\ [][Next]_promisesVars
+Spec == Init /\ [][Next]_ruleVars
 
 -----------------------------------------------------------------------------
 (* The properties of Figure 3, and a property for read-only queries            *)
@@ -192,7 +197,7 @@ Spec == Init /\ [][Next]_promisesVars
 ElectionSafety == \A a, b \in leaders : a[1] = b[1] => a[2] = b[2]
 
 LeaderAppendOnly ==
-  [][\A l \in leaders : IsPrefix(leaderLog[l[1]], leaderLog'[l[1]])]_promisesVars
+  [][\A l \in leaders : IsPrefix(leaderLog[l[1]], leaderLog'[l[1]])]_ruleVars
 
 LogMatching ==
   \A i, j \in Server : \A k \in 1..Min(Len(log[i]), Len(log[j])) :
@@ -212,9 +217,8 @@ StateMachineSafety ==
     /\ \A u \in Term : Agree(CommittedIn(t), CommittedIn(u))
     /\ \A i \in Server : Agree(CommittedIn(t), Applied(i))
 
-\* No stale reads: a leader that satisfies both rules for reads has committed at least as
-\* many entries as the leader of any other term.
+\* No stale reads: a leader that may serve a read has committed at least as many entries
+\* as the leader of any other term.
 ReadsAreCurrent ==
-  \A t \in {l[1] : l \in leaders} : ReadsByQuorum(t) /\ ReadsOwnTerm(t)
-    => \A u \in Term : leaderCommit[u] <= leaderCommit[t]
+  \A t \in {l[1] : l \in leaders} : MayServeRead(t) => \A u \in Term : leaderCommit[u] <= leaderCommit[t]
 =============================================================================
