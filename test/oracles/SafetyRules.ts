@@ -14,6 +14,8 @@ export interface DisabledRuleResult {
   readonly property: string
   /** The number of states in the shortest counterexample. */
   readonly depth: number
+  /** The rule under which the safety monitor reports the counterexample, if its name differs. */
+  readonly reportedAs?: string
 }
 
 export interface SafetyRuleModel {

@@ -269,7 +269,10 @@ const ERROR_CASES: readonly (readonly [text: string, message: RegExp])[] = [
   ['cluster s1 s2\nabort', /^2: invalid command/],
   ['cluster s1 s2\nlapse s3', /^2: unknown server s3/],
   ['cluster s1\nstrike', /^2: invalid command/],
-  ['cluster s1\nstrike Quorum', /^2: cannot disable unknown rule Quorum; expected one of SingleVote/],
+  [
+    'cluster s1\nstrike Quorum',
+    /^2: cannot disable unknown rule Quorum; expected one of SingleVote/,
+  ],
   ['cluster s1\nstrike SingleVote\nstrike UpToDate', /^3: SingleVote is already disabled/],
   ['cluster s1 s2\nquietly timeout s1; explode', /^2: invalid command "explode"/],
 ]

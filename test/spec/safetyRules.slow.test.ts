@@ -1,7 +1,7 @@
 /**
  * Model checks the safety rules in `spec/SafetyRules.tla`. In the bounded models, the properties of
- * Figure 3 hold under all of the rules, and disabling any one rule leads to a violation. `npm run
- * verify -- oracles` cross-checks the results with TLC.
+ * Figure 3 hold under all of the rules, and disabling any one rule leads to a violation, which the safety
+ * monitor must report. `npm run verify -- oracles` cross-checks the results with TLC.
  */
 import { readFileSync } from 'node:fs'
 import test from 'ava'
@@ -12,15 +12,19 @@ import {
   safetyRuleModels,
   withoutSafetyRule,
 } from '../oracles/SafetyRules.ts'
-import { type Exploration, explore } from '../../src/tla/Tla.ts'
+import { SAFETY_RULE_NAMES, SAFETY_RULES } from '../../src/safety/Rules.ts'
+import { explore } from '../../src/tla/Tla.ts'
+import { readRun } from '../safety/specification/RuleState.ts'
+import { reportedRules, toTrace } from '../safety/specification/toTrace.ts'
 import { configText, loadRuleModel, moduleText } from './loadModel.ts'
 
-const explored = async (root: 'MCSafetyRules' | 'MCRefinement', config: string): Promise<Exploration> => {
+const explored = async (root: 'MCSafetyRules' | 'MCRefinement', config: string) => {
   // The MCSafetyRules models are so small that memoization costs more time than it saves.
   const memo = root === 'MCRefinement'
-  const result = explore(await loadRuleModel(root, config), { memo })
+  const compiled = await loadRuleModel(root, config)
+  const result = explore(compiled, { memo })
   if (result._tag === 'Left') throw new Error(result.left.message)
-  return result.right
+  return { ...result.right, compiled }
 }
 
 for (const [model, { without, ...counts }] of Object.entries(safetyRuleModels())) {
@@ -34,13 +38,15 @@ for (const [model, { without, ...counts }] of Object.entries(safetyRuleModels())
   })
 
   for (const [rule, expected] of Object.entries(without))
-    test(`${model}: disabling ${rule} violates ${expected.property}`, async (t) => {
-      const { outcome, states } = await explored(
+    test(`${model}: disabling ${rule} violates ${expected.property}, and the monitor reports it`, async (t) => {
+      const { outcome, states, compiled } = await explored(
         'MCSafetyRules',
         withoutSafetyRule(config, rule, expected),
       )
       t.is(outcome.ending._tag, 'Violated')
       t.is(states.length, expected.depth)
+      const reported: readonly string[] = reportedRules(toTrace(readRun(compiled, states)))
+      t.true(reported.includes(expected.reportedAs ?? rule), reported.join(', '))
     })
 }
 
@@ -70,4 +76,12 @@ test('every safety rule has a model that checks the effect of disabling it', (t)
   const partsOfRules = ['TermNeverDecreases', 'VoteAdoptsTerm', 'ConfigurationsOf']
   t.is(rules.length, 17)
   t.deepEqual([...rules, ...partsOfRules].toSorted(), disabled.toSorted())
+})
+
+test('the monitor has four precautions that the specification does not name', (t) => {
+  const named = Object.values(safetyRuleModels()).flatMap(({ without }) => Object.keys(without))
+  t.deepEqual(
+    SAFETY_RULE_NAMES.filter((rule) => SAFETY_RULES[rule].kind === 'precaution' && !named.includes(rule)),
+    ['VoteRetention', 'AcknowledgedEntriesDurable', 'ApplyOrder', 'SnapshotConfiguration'],
+  )
 })

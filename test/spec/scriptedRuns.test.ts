@@ -1,6 +1,8 @@
 /** The long counterexamples in MCScripted.tla, each of which needs one condition of the rules. */
 import test from 'ava'
 import { explore } from '../../src/tla/Tla.ts'
+import { readRun } from '../safety/specification/RuleState.ts'
+import { reportedRules, toTrace } from '../safety/specification/toTrace.ts'
 import { loadRuleModel } from './loadModel.ts'
 
 const FIXED = `Server = {"s1", "s2", "s3"} InitialConfiguration <- AllServers`
@@ -36,19 +38,23 @@ for (const { script, constants, weakened, violates, steps } of runs) {
     const config = `SPECIFICATION ScriptSpec CHECK_DEADLOCK FALSE
       INVARIANT ${violates} PROPERTY StepsAreWellFormed
       CONSTANTS Script <- ${script} Nil = Nil Term = {1, 2, 3} MaxLog = 3 ${constants} ${override}`
-    const result = explore(await loadRuleModel('MCScripted', config), { memo: false })
+    const compiled = await loadRuleModel('MCScripted', config)
+    const result = explore(compiled, { memo: false })
     if (result._tag === 'Left') throw new Error(result.left.message)
-    return result.right.outcome
+    return { ...result.right, compiled }
   }
 
-  test(`${script} violates ${violates} with ${weakened}`, async (t) => {
-    t.like(await play(weakened), {
+  test(`${script} violates ${violates} with ${weakened}, and the monitor reports it`, async (t) => {
+    const { outcome, states, compiled } = await play(weakened)
+    t.like(outcome, {
       ending: { _tag: 'Violated', violation: { name: violates } },
       distinct: steps.untilViolation + 1,
     })
+    const reported: readonly string[] = reportedRules(toTrace(readRun(compiled, states)))
+    t.true(reported.includes(violates), reported.join(', '))
   })
 
   test(`the safety rules block ${script} before it does damage`, async (t) => {
-    t.like(await play(''), { ending: { _tag: 'Complete' }, distinct: steps.untilBlocked + 1 })
+    t.like((await play('')).outcome, { ending: { _tag: 'Complete' }, distinct: steps.untilBlocked + 1 })
   })
 }

@@ -117,6 +117,17 @@ Entries ==
 Logs    == UNION {[1..n -> Entries] : n \in 0..MaxLog}
 LogEnds == {LastTermAndIndex(a) : a \in Logs}
 
+\* The logs that the leader of term t may try to create, and that any server may try to store.
+LogsToCreate(t) == Logs
+LogsToStore(i)  == Logs
+
+\* The header fields that describe this model when a test converts its runs to traces.
+TraceHeader ==
+  [servers       |-> Server,
+   initialVoters |-> InitialConfiguration.voters,
+   membership    |-> IF \A t \in Term : Configurations(t) = {} THEN "fixed"
+                     ELSE IF ConfigurationAppliedLate THEN "on-apply" ELSE "on-append"]
+
 Init ==
   /\ currentTerm  = [i \in Server |-> 0]
   /\ log          = [i \in Server |-> <<>>]
@@ -154,14 +165,15 @@ BecomeLeader(i, t) ==
 \* Server i, the leader of term t, sets both its own log and leaderLog[t] to a new log.
 CreateEntries(i, t) ==
   /\ <<t, i>> \in leaders
-  /\ \E a \in Logs \ {leaderLog[t]} : /\ leaderLog' = [leaderLog EXCEPT ![t] = a]
-                                      /\ log'       = [log       EXCEPT ![i] = a]
+  /\ \E a \in LogsToCreate(t) \ {leaderLog[t]} :
+       /\ leaderLog' = [leaderLog EXCEPT ![t] = a]
+       /\ log'       = [log       EXCEPT ![i] = a]
   /\ MayAdoptTerm(i, t)
   /\ UNCHANGED <<commitIndex, votes, leaders, acknowledged, leaderCommit>>
 
 \* Server i replaces its log. This covers accepting, truncating and losing entries.
 ReplaceLog(i, t) ==
-  /\ \E a \in Logs \ {log[i]} : log' = [log EXCEPT ![i] = a]
+  /\ \E a \in LogsToStore(i) \ {log[i]} : log' = [log EXCEPT ![i] = a]
   /\ MayAdoptTerm(i, t)
   /\ UNCHANGED <<commitIndex, votes, leaders, leaderLog, acknowledged, leaderCommit>>
 

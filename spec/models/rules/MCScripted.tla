@@ -9,19 +9,22 @@ CONSTANT Script  \* a sequence of <<server, action, term, argument>>
 VARIABLE next    \* the index in Script of the next step
 
 Take(i, action, t, x) ==
-  /\ CASE action = "Vote"          -> Vote(i, t) /\ votes'[t][i].candidate = x
-       [] action = "BecomeLeader"  -> BecomeLeader(i, t)
-       [] action = "CreateEntries" -> CreateEntries(i, t) /\ log'[i] = x
-       [] action = "ReplaceLog"    -> ReplaceLog(i, t) /\ log'[i] = x
-       [] action = "Acknowledge"   -> Acknowledge(i, t) /\ acknowledged'[t][i] = x
-       [] action = "Commit"        -> Commit(i, t) /\ leaderCommit'[t] = x
+  /\ CASE action = "Vote"           -> Vote(i, t) /\ votes'[t][i].candidate = x
+       [] action = "Campaign"       -> Vote(i, t) /\ votes'[t][i] = [candidate |-> i, end |-> x]
+       [] action = "BecomeLeader"   -> BecomeLeader(i, t)
+       [] action = "CreateEntries"  -> CreateEntries(i, t) /\ log'[i] = x
+       [] action = "ReplaceLog"     -> ReplaceLog(i, t) /\ log'[i] = x
+       [] action = "Acknowledge"    -> Acknowledge(i, t) /\ acknowledged'[t][i] = x
+       [] action = "Commit"         -> Commit(i, t) /\ leaderCommit'[t] = x
+       [] action = "SetCommitIndex" -> SetCommitIndex(i) /\ commitIndex'[i] = x
   /\ currentTerm'[i] = SetMax({t, currentTerm[i]})
   /\ FollowsRules(i)
 
 ScriptNext ==
   /\ next <= Len(Script)
   /\ next' = next + 1
-  /\ Take(Script[next][1], Script[next][2], Script[next][3], Script[next][4])
+  \* The quantifier keeps a primed expression in a rule from referring to the following step.
+  /\ \E step \in {Script[next]} : Take(step[1], step[2], step[3], step[4])
 
 ScriptSpec == Init /\ next = 1 /\ [][ScriptNext]_<<ruleVars, next>>
 
