@@ -232,5 +232,6 @@ StateMachineSafety ==
 \* No stale reads: a leader that may serve a read has committed at least as many entries
 \* as the leader of any other term.
 ReadsAreCurrent ==
-  \A t \in {l[1] : l \in leaders} : MayServeRead(t) => \A u \in Term : leaderCommit[u] <= leaderCommit[t]
+  \A t \in {l[1] : l \in leaders} :
+    MayServeRead(t) => \A u \in Term : leaderCommit[u] <= leaderCommit[t]
 =============================================================================
