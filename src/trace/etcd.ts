@@ -289,7 +289,7 @@ const headerOf = (
       ...(stepsDown ? (['CheckQuorum'] as const) : []),
     ],
     // etcd leaders pipeline AppendEntries requests, and may send heartbeats whose prevLogIndex
-    // precedes their snapshot. See docs/Differences.md.
+    // precedes their snapshot. See docs/Deviations.md.
     accept: [
       'AppendEntries.nextIndex',
       'AppendEntries.prevLogIndex',

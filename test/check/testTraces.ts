@@ -1,8 +1,8 @@
 /**
  * Generates valid traces and corrupted copies of them, and runs the checker on in-memory traces.
  */
-import { createChecker } from '../../src/check/Checker.ts'
-import type { Verdict } from '../../src/check/Verdict.ts'
+import { type CheckedLine, type Checker, createChecker } from '../../src/check/Checker.ts'
+import type { ConformanceResult } from '../../src/check/ConformanceResult.ts'
 import { createSpecCache } from '../../src/check/RaftModel.ts'
 import type { Constants, Server } from '../../src/raft/Server.ts'
 import { configurationOf } from '../../src/raft/ServerConfiguration.ts'
@@ -97,17 +97,30 @@ const seededChooser = (seed: number): Choose => {
   }
 }
 
+/** The conformance of a trace to the specification alone. Benign deviations count as deviations. */
+export interface FirstFinding {
+  readonly conformance: ConformanceResult['conformance']
+  /** The first line that does not conform. */
+  readonly checked?: CheckedLine
+}
+
+/** Checks lines up to the first one that does not conform. The first line has the number 2. */
+export const firstFinding = (checker: Checker, lines: Iterable<TraceLine>): FirstFinding => {
+  let number = 1
+  for (const line of lines) {
+    const checked = checker.advance({ line, number: ++number })
+    if (checked.divergence !== undefined || checked.benign.length > 0)
+      return { conformance: 'deviates', checked }
+    if (checked.stop !== undefined) return { conformance: 'inconclusive', checked }
+  }
+  return { conformance: 'conforms' }
+}
+
 /** Returns a function that checks a trace, reusing the compiled specification where possible. */
 export const createTraceChecker = (specification: Specification) => {
   const specFor = createSpecCache(specification)
-  return ({ header, lines }: InMemoryTrace): Verdict => {
-    const checker = createChecker(specFor(header), header)
-    for (const [k, line] of lines.entries()) {
-      const verdict = checker.line(line, k + 2)
-      if (verdict !== undefined) return verdict
-    }
-    return { verdict: 'conforms' }
-  }
+  return ({ header, lines }: InMemoryTrace): FirstFinding =>
+    firstFinding(createChecker(specFor(header), header), lines)
 }
 
 export interface CorruptedTrace extends InMemoryTrace {

@@ -15,7 +15,7 @@ test('a mismatched message is explained by its Figure 2 rule, a summary, and a l
   const report = await reportOf('differences/lower-leader-commit')
   t.regex(report[1] ?? '', /^ {2}Figure 2: an AppendEntries request carries the leader's term/)
   t.true(report.includes('        the AppendEntriesRequest has leaderCommit = 1, expected 2'))
-  t.true(report.some((line) => line.includes('docs/Differences.md')))
+  t.true(report.some((line) => line.includes('docs/Deviations.md')))
 })
 
 test('a safety violation is not explained by a Figure 2 rule', async (t) => {

@@ -12,7 +12,7 @@ use serde_json::{json, Map, Value};
 use super::raft_trace;
 
 /// The safe ways in which raft-rs deviates from the paper. The trace header tells the checker to
-/// accept them. See docs/Differences.md.
+/// accept them. See docs/Deviations.md.
 const ACCEPTED_DEVIATIONS: &[&str] = &[
     // A leader advances nextIndex optimistically, without waiting for a response.
     "AppendEntries.nextIndex",

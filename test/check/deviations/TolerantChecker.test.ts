@@ -33,7 +33,7 @@ const kinds: Readonly<Record<string, readonly string[]>> = {
   'voter-becomes-learner': ['RemoveServer.configuration'],
 }
 
-const directory = 'traces/differences'
+const directory = 'traces/deviations'
 
 test('every trace in the deviations directory has its expected deviations listed', (t) => {
   t.deepEqual(

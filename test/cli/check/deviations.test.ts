@@ -10,7 +10,7 @@ const check = async (text: string, ...flags: readonly string[]) => {
   return { code, stdout: stdout(), files }
 }
 
-const lowerLeaderCommit = readFileSync('traces/differences/lower-leader-commit.ndjson', 'utf8')
+const lowerLeaderCommit = readFileSync('traces/deviations/lower-leader-commit.ndjson', 'utf8')
 const kind = 'AppendEntriesRequest.leaderCommit'
 
 test('a deviation fails the check unless it is accepted', async (t) => {
@@ -146,7 +146,7 @@ const findings = async (files: Readonly<Record<string, string>>, ...flags: reado
 }
 
 test('splitting a trace into per-server files does not change the findings', async (t) => {
-  const traces = ['traces/differences', 'traces/peers'].flatMap((directory) =>
+  const traces = ['traces/deviations', 'traces/peers'].flatMap((directory) =>
     readdirSync(directory).map((name) => `${directory}/${name}`),
   )
   // Two traces are excluded. The etcd trace log is not in raft-trace format. In the MicroRaft

@@ -20,7 +20,7 @@ import (
 )
 
 // etcdDeviations lists the safe ways in which etcd's Raft library deviates from the paper. The
-// trace header tells the checker to accept them. See docs/Differences.md.
+// trace header tells the checker to accept them. See docs/Deviations.md.
 var etcdDeviations = []string{
 	"AppendEntries.nextIndex",
 	"AppendEntries.prevLogIndex",

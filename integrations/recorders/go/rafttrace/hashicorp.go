@@ -18,7 +18,7 @@ import (
 )
 
 // hashicorpDeviations lists the safe ways in which hashicorp/raft deviates from the paper. The
-// trace header tells the checker to accept them. See docs/Differences.md.
+// trace header tells the checker to accept them. See docs/Deviations.md.
 var hashicorpDeviations = []string{
 	"AppendEntries.Members",
 	"AppendEntries.nextIndex",

@@ -25,7 +25,7 @@ import java.util.function.Function;
 final class MicroRaftSteps {
     /**
      * The safe ways in which MicroRaft deviates from the paper. The trace header tells the checker
-     * to accept them. See docs/Differences.md.
+     * to accept them. See docs/Deviations.md.
      */
     private static final List<String> ACCEPTED_DEVIATIONS = List.of(
             // A leader lowers nextIndex only if a rejection matches the leader's outstanding
