@@ -12,6 +12,7 @@
  * message it receives. If each server writes its own trace file, the files are merged by
  * backtracking (`merge/`). The checker does not retain past lines, and it does not check safety.
  */
+import { noteFreeNextIndex, searchWithFreeNextIndex } from './state/FreeNextIndex.ts'
 import type { ActionName } from '../raft/Actions.ts'
 import type { ServerId } from '../raft/Server.ts'
 import type { CompiledSpec } from '../tla/Tla.ts'
@@ -172,19 +173,6 @@ const inconclusiveReasonOf = (
   return mayDependOnGuessedLog(checkerState, line) ? 'guessedEntry' : undefined
 }
 
-/** Lets leaders choose nextIndex freely from now on, if a line has shown that they do. */
-const noteFreeNextIndex = (
-  checkerState: CheckerState,
-  benign: readonly BenignDeviation[],
-): void => {
-  const { context, unloggedSendsRecorded } = checkerState
-  if (context.isNextIndexFree) return
-  if (!benign.includes('pipelined-append') && !benign.includes('next-index-lowered')) return
-  context.undo.assign(context, 'isNextIndexFree', true)
-  for (const server of unloggedSendsRecorded) context.undo.remove(unloggedSendsRecorded, server)
-  context.heartbeats.length = 0
-}
-
 type Outcome = Partial<Omit<CheckedLine, keyof NumberedLine | 'event' | 'before'>>
 
 /** Matches a line with the specification, else with the catalog, else with the closest step. */
@@ -201,7 +189,9 @@ const checkLine = (checkerState: CheckerState, numbered: NumberedLine): Outcome 
   const exact = search(checkerState, line, 'nothing')
   const isExact = exact.nodes.length > 0
   const startsTerm = !isExact && inferFirstEntry(checkerState, line)
-  const found = isExact ? exact : (searchBenign(checkerState, line) ?? exact)
+  const found = isExact
+    ? exact
+    : (searchBenign(checkerState, line) ?? searchWithFreeNextIndex(checkerState, line) ?? exact)
   const reason = inconclusiveReasonOf(checkerState, line, found)
   if (reason !== undefined) return { stop: stop(reason) }
 

@@ -111,6 +111,19 @@ const endsRole = (search: LineSearch, node: SearchNode, m: Message): boolean => 
     : hasHigherTerm(m, node) || typeOf(m) === 'TimeoutNowRequest'
 }
 
+const membershipChanges: ReadonlySet<string> = new Set([
+  'AddServer',
+  'RemoveServer',
+  'ChangeConfiguration',
+])
+
+/**
+ * Returns true if the line changes a leader's voters. The leader may have committed entries with
+ * its old quorums that it can no longer commit afterward.
+ */
+const changesQuorums = ({ line }: LineSearch): boolean =>
+  line.state?.commitIndex === undefined && namesOf(line).some((name) => membershipChanges.has(name))
+
 /**
  * Returns true if unlogged internal actions can change the messages that the server sends or how it
  * handles an input. The search must then try those actions instead of deferring them.
@@ -141,7 +154,7 @@ export const beforeInput = (
   node: SearchNode,
   m: Message,
 ): readonly SearchNode[] => {
-  if (dependsOnInternalActions(search, node) || endsRole(search, node, m))
+  if (dependsOnInternalActions(search, node) || endsRole(search, node, m) || changesQuorums(search))
     return closure(search, node)
   return dependsOnWrites(search, m) ? completions(search, node) : [node]
 }

@@ -69,6 +69,9 @@ export const createTermRecords = (undo: UndoLog, servers: readonly Value[]): Ter
     if (to > record[key]) undo.assign(record, key, to)
   }
   const highestCommit = (server: Value): number => commits.get(server) ?? 0
+  const raiseCommit = (server: Value, to: number): void => {
+    if (to > highestCommit(server)) undo.set(commits, server, to)
+  }
   return {
     get: (server, term) => records.get(server)?.get(term),
     highestCommit,
@@ -76,7 +79,7 @@ export const createTermRecords = (undo: UndoLog, servers: readonly Value[]): Ter
       const record = recordOf(server, view.currentTerm)
       raise(record, 'commitIndex', view.commitIndex)
       raise(record, 'readRound', view.readRound)
-      if (view.commitIndex > highestCommit(server)) undo.set(commits, server, view.commitIndex)
+      raiseCommit(server, view.commitIndex)
       if (omitsSends && !record.omitsSends) undo.assign(record, 'omitsSends', true)
       if (textOf(view.role) === 'Leader') undo.assign(record, 'asLeader', view)
       const snapshot = view.snapshot as FunctionValue
@@ -90,6 +93,7 @@ export const createTermRecords = (undo: UndoLog, servers: readonly Value[]): Ter
       const record = recordOf(fieldOf(message, 'source'), numberAt(message, 'term'))
       raise(record, 'acknowledged', acknowledged)
       raise(record, 'commitIndex', leaderCommit ?? 0)
+      raiseCommit(fieldOf(message, 'source'), leaderCommit ?? 0)
       raise(record, 'readRound', (field(message, 'readRound') ?? 0) as number)
     },
     roots: () =>
