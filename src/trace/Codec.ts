@@ -78,7 +78,7 @@ export const integer = (min: number, max = Number.MAX_SAFE_INTEGER): Codec<numbe
     `an integer from ${min} to ${max}`,
     { _tag: 'Integer', min, max },
     (value): value is number =>
-      Number.isSafeInteger(value) && Number(value) >= min && Number(value) <= max,
+      typeof value === 'number' && Number.isInteger(value) && value >= min && value <= max,
   )
 
 export const text = (expected: string, min = 0): Codec<string> =>
@@ -139,7 +139,7 @@ export const list = <A>(of: Codec<A>, bounds: Partial<ListBounds> = {}) => {
     `${array} of ${items}, each ${of.name}`,
     { _tag: 'List', of: of.form, min, max, unique },
     (value): value is readonly A[] =>
-      Array.isArray(value) && withinBounds(value) && value.every((item) => fits(of, item)),
+      Array.isArray(value) && withinBounds(value) && value.every(of.is),
     (value, context) => {
       if (!Array.isArray(value)) return t.failure(value, context)
       const at = value.findIndex((item) => !fits(of, item))
@@ -253,16 +253,28 @@ export const closed = <A extends object>(
     ]),
     atMostOne,
   }
+  const rules = entries.map(([key, field]) => ({
+    key,
+    is: field.codec.is,
+    needed: field.optional ? 0 : 1,
+    exclusive: atMostOne.some((each) => each === key) ? 1 : 0,
+  }))
+  const positions = new Map(entries.map(([key], position) => [key, position]))
   const is = (value: unknown): value is A => {
     if (!isObject(value)) return false
+    let missing = needed.length
+    let exclusive = 0
+    let position = -1
     for (const key in value) {
-      const field = byKey.get(key)
-      if (field === undefined || !fits(field.codec, value[key])) return false
+      // Keys usually follow the order of the fields, and a comparison is faster than a lookup.
+      position =
+        rules[position + 1]?.key === key ? position + 1 : (positions.get(key) ?? rules.length)
+      const rule = rules[position]
+      if (rule?.is(value[key]) !== true) return false
+      missing -= rule.needed
+      exclusive += rule.exclusive
     }
-    return (
-      needed.every((key) => Object.hasOwn(value, key)) &&
-      atMostOne.filter((key) => Object.hasOwn(value, key)).length <= 1
-    )
+    return missing === 0 && exclusive <= 1
   }
   return codec(OBJECT, form, is, explainClosed(byKey, atMostOne))
 }
@@ -279,9 +291,10 @@ export const cases = <A, B>(
   const known = new Map(Object.entries(byName))
   const tag = name([...known.keys()])
   const choose = (value: unknown): Codec<A | B> | undefined => {
-    if (!isObject(value) || !Object.hasOwn(value, by)) return otherwise
+    if (!isObject(value)) return otherwise
     const given = value[by]
-    return typeof given === 'string' ? known.get(given) : undefined
+    if (typeof given === 'string') return known.get(given)
+    return Object.hasOwn(value, by) ? undefined : otherwise
   }
   const form: Form = {
     _tag: 'Cases',

@@ -1,6 +1,7 @@
 /** Parses untrusted JSON and rejects duplicate keys. */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { left, right } from 'fp-ts/lib/Either.js'
+import { isObject } from './Codec.ts'
 import { show } from './explain.ts'
 
 const QUOTE = 0x22
@@ -25,10 +26,13 @@ const countKeys = (value: unknown): number => {
   const open = [value]
   while (open.length > 0) {
     const next = open.pop()
-    if (typeof next !== 'object' || next === null) continue
-    const items: readonly unknown[] = Array.isArray(next) ? next : Object.values(next)
-    if (items !== next) keys += items.length
-    for (const item of items) if (typeof item === 'object') open.push(item)
+    if (Array.isArray(next)) {
+      for (const item of next) if (typeof item === 'object') open.push(item)
+    } else if (isObject(next))
+      for (const key in next) {
+        keys++
+        if (typeof next[key] === 'object') open.push(next[key])
+      }
   }
   return keys
 }

@@ -1,4 +1,4 @@
-/** Splits a stream of UTF-8 chunks into numbered lines, yielding one batch of lines per chunk. */
+/** Splits a stream of UTF-8 chunks into numbered lines, yielding them in batches. */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { isLeft, left, right } from 'fp-ts/lib/Either.js'
 import { jsonValue } from './Json.ts'
@@ -73,6 +73,20 @@ export const decodeUtf8 = (bytes: Uint8Array): Either<string, string> => {
 export const notUtf8 = 'invalid UTF-8; convert the file to UTF-8, or fix the program that writes it'
 
 /**
+ * The preferred size of a batch in bytes. The strings and objects of a small batch stay in the CPU
+ * cache and die before the garbage collector has to move them.
+ */
+const BATCH_BYTES = 1 << 15
+
+/** Splits bytes that end with a newline into parts that each end with a newline. */
+function* intoBatches(bytes: Uint8Array): Generator<Uint8Array, void> {
+  for (let start = 0, end; start < bytes.length; start = end) {
+    end = bytes.indexOf(NEWLINE, start + BATCH_BYTES) + 1 || bytes.length
+    yield bytes.subarray(start, end)
+  }
+}
+
+/**
  * Regroups chunks so that each ends with a newline, except possibly the last. Passes empty chunks
  * through. Stops early if an unterminated line exceeds `maxBytes`.
  */
@@ -89,7 +103,9 @@ async function* alignToLines(
     }
     const end = chunk.lastIndexOf(NEWLINE) + 1
     if (end > 0) {
-      yield joined([...pending, chunk.subarray(0, end)])
+      const first = chunk.indexOf(NEWLINE, BATCH_BYTES) + 1 || end
+      yield joined([...pending, chunk.subarray(0, first)])
+      yield* intoBatches(chunk.subarray(first, end))
       pending = []
       length = 0
     }
@@ -124,7 +140,7 @@ const numbered = (texts: readonly string[], from: number, maxLength: number) => 
   const lines: NumberedText[] = []
   for (let k = 0; k < (excess < 0 ? texts.length : excess); k++) {
     const text = texts[k] ?? ''
-    if (/\S/.test(text)) lines.push({ number: from + k, text })
+    if (text.startsWith('{') || /\S/.test(text)) lines.push({ number: from + k, text })
   }
   return excess < 0 ? { lines } : { lines, problem: tooLong(from + excess, maxLength) }
 }

@@ -35,6 +35,10 @@ export interface OpenTrace {
 
 const kinds: Readonly<Partial<Record<string, ValueKind<unknown>>>> = variables
 
+const PER_PEER = Object.keys(kinds).filter(
+  (name): name is 'nextIndex' => kinds[name]?.kind === 'perPeer',
+)
+
 /** The default maximum line length, in UTF-16 code units. */
 export const MAX_LINE_LENGTH = 1 << 24
 
@@ -78,21 +82,34 @@ const unknownServerInState = (
   return null
 }
 
+const hasKey = (record: object | undefined, key: string): boolean =>
+  record !== undefined && Object.hasOwn(record, key)
+
 /**
  * Removes a server's entry for itself from per-peer variables such as matchIndex. Many
  * implementations keep such an entry, but the specification does not.
  */
 const withoutSelfEntries = (line: TraceLine): TraceLine => {
   const { server, state } = line
-  const own = Object.keys(state ?? {}).filter(
-    (name) => kinds[name]?.kind === 'perPeer' && server in (state?.[name as 'nextIndex'] ?? {}),
-  )
+  if (state === undefined) return line
+  const own = PER_PEER.filter((name) => hasKey(state[name], server))
   if (own.length === 0) return line
   const others = own.map((name) => {
-    const { [server]: _, ...peers } = state?.[name as 'nextIndex'] ?? {}
+    const { [server]: _, ...peers } = state[name] ?? {}
     return [name, peers]
   })
   return { ...line, state: { ...state, ...(Object.fromEntries(others) as ObservedState) } }
+}
+
+const isUnknown = (servers: ReadonlySet<string>, id: string | undefined): boolean =>
+  id !== undefined && !servers.has(id)
+
+const unknownServerInMessage = (
+  servers: ReadonlySet<string>,
+  { source, dest }: ObservedMessage,
+): string | null => {
+  if (isUnknown(servers, source)) return `source is ${show(source)}`
+  return isUnknown(servers, dest) ? `dest is ${show(dest)}` : null
 }
 
 /**
@@ -100,21 +117,18 @@ const withoutSelfEntries = (line: TraceLine): TraceLine => {
  * none.
  */
 const unknownServerInLine = (servers: ReadonlySet<string>, line: TraceLine): string | null => {
-  const unknown = (id: string | undefined): id is string => id !== undefined && !servers.has(id)
-  const inMessage = (m: ObservedMessage): boolean => unknown(m.source) || unknown(m.dest)
-  const which = (where: string, m: ObservedMessage): string =>
-    unknown(m.source) ? `${where}.source is ${show(m.source)}` : `${where}.dest is ${show(m.dest)}`
-  if (unknown(line.server)) return `server is ${show(line.server)}`
-  const { j, newVoters = [] } = line.args ?? {}
-  if (unknown(j)) return `args.j is ${show(j)}`
-  const voter = newVoters.find(unknown)
+  const { server, args, message, sent = [], state } = line
+  if (!servers.has(server)) return `server is ${show(server)}`
+  if (isUnknown(servers, args?.j)) return `args.j is ${show(args?.j)}`
+  const voter = args?.newVoters?.find((id) => !servers.has(id))
   if (voter !== undefined) return `args.newVoters contains ${show(voter)}`
-  if (line.message !== undefined && inMessage(line.message)) return which('message', line.message)
-  const sent = line.sent ?? []
-  const at = sent.findIndex(inMessage)
-  const wrong = sent[at]
-  if (wrong !== undefined) return which(`sent[${at}]`, wrong)
-  return line.state === undefined ? null : unknownServerInState(servers, line.state)
+  const inReceived = message === undefined ? null : unknownServerInMessage(servers, message)
+  if (inReceived !== null) return `message.${inReceived}`
+  for (const m of sent) {
+    const inSent = unknownServerInMessage(servers, m)
+    if (inSent !== null) return `sent[${sent.indexOf(m)}].${inSent}`
+  }
+  return state === undefined ? null : unknownServerInState(servers, state)
 }
 
 /**
