@@ -238,6 +238,8 @@ const typedMessage = (type: MessageType): Codec<TypedMessage, ClosedForm> =>
     type: required(constant(type)),
     ...envelope,
     ...optionalOf(messageFields[type]),
+    // A follower that fetches entries reports where its log ends. The core never sends this field.
+    ...(type === 'AppendEntriesResponse' && { lastLogIndex: optional(Natural) }),
   })
 
 export const ObservedMessage: Codec<ObservedMessage> = cases<TypedMessage, UntypedMessage>(
