@@ -1,11 +1,23 @@
 /** The safety rules for acknowledged entries: a server must have them and keep them (§5.3). */
-import { check, count, type TraceLocation } from './Findings.ts'
+import { assuming, check, count, countUnknown, type Witness } from './Findings.ts'
 import { commonPrefix, logOf } from './LeaderLogs.ts'
-import { acknowledgedIndex, type LoggedMessage, type MonitoredStep } from './MonitoredStep.ts'
+import {
+  acknowledgedIndex,
+  type LoggedMessage,
+  mayReceiveEntries,
+  type MonitoredStep,
+} from './MonitoredStep.ts'
 import { type LogPrefix, type MonitorState, type ServerFacts, termFacts } from './MonitorState.ts'
-import { isTermClosed } from './Quorums.ts'
+import { termClosure } from './Quorums.ts'
+import type { SafetyRule } from './Rules.ts'
 import { atLeast, type Truth } from './Unknown.ts'
 import { boundOf } from './UpperBounds.ts'
+
+const ACKNOWLEDGMENT_RULES: readonly SafetyRule[] = [
+  'AcknowledgedEntriesHeld',
+  'AcknowledgedEntriesDurable',
+  'AcknowledgedEntriesKept',
+]
 
 /** Returns false if `server` cannot have stored these entries during the term of their leader. */
 export const mayHaveAcknowledged = (
@@ -33,20 +45,23 @@ const checkCounted = (monitor: MonitorState, follower: ServerFacts, entries: Log
 }
 
 /**
- * Records that a leader counts `follower` as storing these entries. Returns true if the follower's
- * own lines confirm that it may have. If those lines are still to come, the check is postponed.
+ * Records that a leader counts `follower` as storing these entries. Returns a witness if the
+ * follower's own lines confirm that it may have. If they are still to come, the check is postponed.
  */
 export const recordCountedReplica = (
   monitor: MonitorState,
   follower: ServerFacts,
   entries: LogPrefix,
-): boolean => {
+): Witness | undefined => {
   const { term, index, at } = entries
   const { acks } = termFacts(monitor, term)
-  if ((acks.get(follower.id)?.index ?? 0) >= index) return false
-  const checked = isTermClosed(monitor, follower, term, false)
-  acks.set(follower.id, { index, at, checked })
-  return checked && checkCounted(monitor, follower, entries) === true
+  if ((acks.get(follower.id)?.index ?? 0) >= index) return undefined
+  const closure = termClosure(monitor, follower, term, false)
+  acks.set(follower.id, { index, at, checked: closure !== undefined })
+  const witness = closure && assuming(at, closure)
+  return witness && checkCounted(monitor, follower, { term, index, at: witness }) === true
+    ? witness
+    : undefined
 }
 
 /** Checks the replicas that `recordCountedReplica` postponed, after the last line. */
@@ -55,18 +70,18 @@ export const checkCountedReplicas = (monitor: MonitorState): void => {
     for (const [id, { index, at, checked }] of acks) {
       const follower = monitor.servers.get(id)
       if (checked || follower === undefined) continue
-      if (isTermClosed(monitor, follower, term, true))
-        checkCounted(monitor, follower, { term, index, at })
-      else count(monitor.findings, 'AcknowledgedEntriesHeld', false)
+      const closure = termClosure(monitor, follower, term, true)
+      if (closure === undefined) count(monitor.findings, 'AcknowledgedEntriesHeld', false)
+      else checkCounted(monitor, follower, { term, index, at: assuming(at, closure) })
     }
 }
 
 /** Returns whether the server's log contains these entries, and the lines that show it does not. */
-const contains = (
+export const contains = (
   { logs }: MonitorState,
   server: ServerFacts,
   { term, index }: LogPrefix,
-): { holds: Truth; witness: readonly (TraceLocation | undefined)[] } => {
+): { holds: Truth; witness: readonly (Witness | undefined)[] } => {
   const { least, most, witness } = commonPrefix(logs, server.logOwner, term)
   if (most < index) return { holds: false, witness: [server.logOwnerAt, ...witness] }
   if (server.maxLogLength < index) return { holds: false, witness: [] }
@@ -75,18 +90,30 @@ const contains = (
 
 /** Releases the acknowledged entries that a later leader may have replaced. */
 const releaseReplaced = (
-  { logs }: MonitorState,
+  { logs, findings }: MonitorState,
   { server, opaque, minTerm }: MonitoredStep,
 ): void => {
   const { acknowledged, maxLeaderTerm: term } = server
   if (acknowledged === undefined || term <= acknowledged.term) return
   const mayBeSeveralLeaders =
     term === Infinity || (opaque && term > Math.max(acknowledged.term + 1, minTerm))
-  const index = mayBeSeveralLeaders
-    ? 0
-    : Math.min(acknowledged.index, commonPrefix(logs, acknowledged.term, term).least)
+  const { least, most } = commonPrefix(
+    logs,
+    mayBeSeveralLeaders ? undefined : acknowledged.term,
+    term,
+  )
+  const index = Math.min(acknowledged.index, least)
+  if (index < Math.min(acknowledged.index, most)) count(findings, 'AcknowledgedEntriesKept', false)
   server.acknowledged = index > 0 ? { term, index, at: acknowledged.at } : undefined
 }
+
+/** Returns false if `m` is known to acknowledge no entry. */
+const mayAcknowledge = ({ type, success, matchIndex, done }: LoggedMessage): boolean =>
+  type === 'InstallSnapshotResponse'
+    ? done !== false
+    : (type ?? 'AppendEntriesResponse') === 'AppendEntriesResponse' &&
+      success !== false &&
+      matchIndex !== 0
 
 /** Returns the entries that `m` acknowledges, if it is known to be a response to their leader. */
 const acknowledgedBy = (
@@ -106,7 +133,7 @@ const acknowledgedBy = (
 
 const checkResponse = (monitor: MonitorState, step: MonitoredStep, m: LoggedMessage): void => {
   const entries = acknowledgedBy(monitor, step, m)
-  if (entries === undefined) return
+  if (entries === undefined) return countUnknown(monitor.findings, ACKNOWLEDGMENT_RULES)
   const { server, at } = step
   const { term, index } = entries
   // A response that is sent after the term has ended is only late, if it was true in its term.
@@ -139,7 +166,9 @@ const checkResponse = (monitor: MonitorState, step: MonitoredStep, m: LoggedMess
 export const checkAcknowledgments = (monitor: MonitorState, step: MonitoredStep): void => {
   const { server, at } = step
   releaseReplaced(monitor, step)
-  for (const m of step.sent) checkResponse(monitor, step, m)
+  if (!step.showsSent && mayReceiveEntries(step))
+    countUnknown(monitor.findings, ACKNOWLEDGMENT_RULES)
+  for (const m of step.sent) if (mayAcknowledge(m)) checkResponse(monitor, step, m)
   const { acknowledged } = server
   if (acknowledged === undefined) return
   const { holds, witness } = contains(monitor, server, acknowledged)

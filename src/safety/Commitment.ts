@@ -1,15 +1,26 @@
 /** The safety rules for committed entries and snapshots (§5.3, §5.4, §7). */
 import type { ObservedSnapshot } from '../trace/Observed.ts'
-import { mayHaveAcknowledged, requireKept } from './Acknowledgments.ts'
+import { contains, mayHaveAcknowledged, requireKept } from './Acknowledgments.ts'
 import { configurationsIn } from './Configurations.ts'
-import { check, count, type TraceLocation } from './Findings.ts'
+import { check, count, countUnknown, type Witness } from './Findings.ts'
 import { commonPrefix, logOf, recordEntry, termAt, votersOf } from './LeaderLogs.ts'
 import type { MonitoredStep } from './MonitoredStep.ts'
-import { type LogPrefix, type MonitorState, type TermFacts, termFacts } from './MonitorState.ts'
+import {
+  type LogPrefix,
+  type MonitorState,
+  type ServerFacts,
+  type TermFacts,
+  termFacts,
+} from './MonitorState.ts'
 import { checkQuorum, possibleConfigurations } from './Quorums.ts'
+import type { SafetyRule } from './Rules.ts'
 import { knownEqual, knownLess, reaches } from './Unknown.ts'
 import { boundOf, mayReachSince } from './UpperBounds.ts'
 import { sameVoters, showVoters } from './Voters.ts'
+
+/** The rules that apply to any entry that a server treats as committed. */
+const COMMIT_RULES: readonly SafetyRule[] = ['StateMachineSafety', 'CommitQuorum']
+const SNAPSHOT_RULES: readonly SafetyRule[] = [...COMMIT_RULES, 'SnapshotConfiguration']
 
 /** Checks that the leader of `term` has the entries that an earlier leader committed (§5.4.3). */
 export const checkLeaderCompleteness = (
@@ -35,13 +46,16 @@ export const checkAllLeaders = (monitor: MonitorState): void => {
     checkLeaderCompleteness(monitor, longest, term)
     if ((committed?.index ?? 0) > (longest?.index ?? 0)) longest = committed
   }
+  // Without the term in which an entry was committed, the leaders that must have it are unknown.
+  if ((monitor.committed?.index ?? 0) > (longest?.index ?? 0))
+    count(monitor.findings, 'LeaderCompleteness', false)
 }
 
 /**
  * Checks that these entries agree with all other committed entries. Returns true if they do and
  * include an entry that no line has treated as committed before.
  */
-const recordCommitted = (monitor: MonitorState, entries: LogPrefix, link?: TraceLocation) => {
+const recordCommitted = (monitor: MonitorState, entries: LogPrefix, link?: Witness) => {
   const known = monitor.committed
   if (known !== undefined) {
     const common = commonPrefix(monitor.logs, known.term, entries.term)
@@ -53,6 +67,7 @@ const recordCommitted = (monitor: MonitorState, entries: LogPrefix, link?: Trace
       link,
       entries.at,
     ])
+    if (agree === undefined) count(monitor.findings, 'CommitQuorum', false)
     if (agree === false || entries.index <= known.index) return false
   }
   monitor.committed = entries
@@ -60,7 +75,7 @@ const recordCommitted = (monitor: MonitorState, entries: LogPrefix, link?: Trace
 }
 
 /** Records a commit that no leader is seen to make. A quorum must have stored it in some term. */
-const recordLearnedCommit = (monitor: MonitorState, entries: LogPrefix, link?: TraceLocation) => {
+const recordLearnedCommit = (monitor: MonitorState, entries: LogPrefix, link?: Witness) => {
   if (!recordCommitted(monitor, entries, link) || monitor.initializing) return
   const { logs } = monitor
   const { term, index, at } = entries
@@ -71,7 +86,15 @@ const recordLearnedCommit = (monitor: MonitorState, entries: LogPrefix, link?: T
     term: Infinity,
     at,
     configurations: logs.votersMayChange ? undefined : [logs.initialConfiguration],
-    mayHaveActed: ({ may }) => mayReachSince(may.stored, since, index),
+    mayHaveActed: ({ may }) =>
+      mayReachSince(
+        may.held,
+        since,
+        index,
+        (owner) => commonPrefix(logs, owner, term).most >= index,
+      ),
+    // Storing an entry does not commit it (Figure 8), so the claim can be refuted but not confirmed.
+    hasActed: () => false,
     describe: (servers) =>
       `Entry ${index} is treated as committed, but only ${servers} can have stored it, which is not a quorum.`,
   })
@@ -80,11 +103,12 @@ const recordLearnedCommit = (monitor: MonitorState, entries: LogPrefix, link?: T
 /** Records a snapshot. Its entries must be committed, and its configuration must match them. */
 export const recordSnapshot = (
   monitor: MonitorState,
-  { lastIncludedIndex: index = 0, lastIncludedTerm: term, configuration }: ObservedSnapshot,
-  at: TraceLocation,
+  { lastIncludedIndex: index, lastIncludedTerm: term, configuration }: ObservedSnapshot,
+  at: Witness,
 ): void => {
-  if (index === 0 || term === undefined) return
   const { logs, findings } = monitor
+  if (index === 0) return
+  if (index === undefined || term === undefined) return countUnknown(findings, SNAPSHOT_RULES)
   const voters = votersOf(logs, configuration)
   if (voters !== undefined && !sameVoters(voters, logs.initialConfiguration))
     logs.votersMayChange = true
@@ -128,6 +152,21 @@ const checkCommitQuorum = (monitor: MonitorState, leaderId: string, commit: Lead
   const length = step?.server.logLength
   const log = length === undefined ? undefined : { index, length }
   const entries = { term, index, at }
+  const { acks } = termFacts(monitor, term)
+  const hasResponded = ({ id }: ServerFacts): boolean => {
+    const bound = boundOf(leader.may.acksReceived, term, id)
+    return bound >= index && bound < Infinity
+  }
+  const explainLate = (): string =>
+    [...monitor.servers.values()]
+      .filter(
+        (s) => s.minTerm > term && hasResponded(s) && !mayHaveAcknowledged(monitor, s, entries),
+      )
+      .map(
+        ({ id, minTerm }) =>
+          ` The response from ${id} does not count, because ${id} reached term ${minTerm} before it stored that entry.`,
+      )
+      .join('')
   // A later step may show voters that the leader adopted after the commit.
   const commits = knownLess(step?.before.commitIndex, index)
   const reliesOnLeader = checkQuorum(monitor, {
@@ -137,6 +176,9 @@ const checkCommitQuorum = (monitor: MonitorState, leaderId: string, commit: Lead
     at,
     configurations: possibleConfigurations(monitor, term, log, commits ? step : undefined),
     mayHaveActed: (server) => mayHaveAcknowledged(monitor, server, entries),
+    hasActed: (server) =>
+      (hasResponded(server) && (acks.get(server.id)?.index ?? 0) >= index) ||
+      contains(monitor, server, entries).holds === true,
     leader: {
       id: leaderId,
       logged,
@@ -145,10 +187,11 @@ const checkCommitQuorum = (monitor: MonitorState, leaderId: string, commit: Lead
     },
     describe: (servers) =>
       isInherited
-        ? `Leader ${leaderId} committed entry ${index} in term ${term}, but that entry is from an earlier term and only ${servers} can have acknowledged it (§5.4.2, Figure 8).`
-        : `Leader ${leaderId} committed entry ${index} in term ${term}, but only ${servers} can have stored and acknowledged it, which is not a quorum.`,
+        ? `Leader ${leaderId} committed entry ${index} in term ${term}, but that entry is from an earlier term and only ${servers} can have acknowledged it (§5.4.2, Figure 8).${explainLate()}`
+        : `Leader ${leaderId} committed entry ${index} in term ${term}, but only ${servers} can have stored and acknowledged it, which is not a quorum.${explainLate()}`,
   })
-  if (reliesOnLeader && step !== undefined && index >= firstOwn) requireKept(leader, entries)
+  if (reliesOnLeader !== undefined && step !== undefined && index >= firstOwn)
+    requireKept(leader, { term, index, at: reliesOnLeader })
 }
 
 const recordOwnCommit = (monitor: MonitorState, facts: TermFacts, commit: LeaderCommit): void => {
@@ -200,7 +243,10 @@ const recordLeaderCommits = (monitor: MonitorState, step: MonitoredStep): void =
       recordLeaderCommit(monitor, { term: m.term, index: m.leaderCommit ?? 0, at, logged: true })
 }
 
-const recordOwnSnapshot = (monitor: MonitorState, { server, state, at }: MonitoredStep): void => {
+const recordOwnSnapshot = (monitor: MonitorState, step: MonitoredStep): void => {
+  const { server, state, actions, at } = step
+  if (state.snapshot === undefined && actions.includes('TakeSnapshot'))
+    countUnknown(monitor.findings, SNAPSHOT_RULES)
   if (state.snapshot === undefined) return
   const { lastIncludedIndex: index = 0, lastIncludedTerm: term } = state.snapshot
   const { logOwner, logLength = 0 } = server
@@ -224,24 +270,54 @@ const checkFollowerCommit = (monitor: MonitorState, step: MonitoredStep, index: 
   ])
 }
 
+/**
+ * Returns the entries that a server is known to have. If its lines do not show the end of its log,
+ * these are the log that it wrote as a leader, or else the entries that it has acknowledged.
+ */
+const knownEntries = (
+  { terms }: MonitorState,
+  { server, at }: MonitoredStep,
+): LogPrefix | undefined => {
+  const { logOwner: term, logLength, logOwnerAt = at, acknowledged } = server
+  if (term !== undefined && logLength !== undefined)
+    return { term, index: logLength, at: logOwnerAt }
+  // Until a later leader reaches it, a leader has every entry that it can know to be committed.
+  if (
+    term !== undefined &&
+    server.maxLeaderTerm <= term &&
+    terms.get(term)?.leader?.id === server.id
+  )
+    return { term, index: Infinity, at: logOwnerAt }
+  return acknowledged?.at.assumes === undefined ? acknowledged : undefined
+}
+
+/** Counts a change of commitIndex by whether it can be tied to a log entry. */
+const countCommit = (monitor: MonitorState, step: MonitoredStep, knownLength: number): void => {
+  const { server } = step
+  const { commitIndex } = step.state
+  if (commitIndex === undefined || commitIndex === server.commitIndex) return
+  server.commitIndex = commitIndex
+  const { lastIncludedIndex = 0, lastIncludedTerm } = server.snapshot ?? {}
+  const inSnapshot = lastIncludedTerm !== undefined && commitIndex <= lastIncludedIndex
+  if (commitIndex > 0)
+    monitor.commits[commitIndex <= knownLength || inSnapshot ? 'identified' : 'unidentified']++
+}
+
 /** Checks every entry that a step commits, applies or includes in a snapshot. */
 export const checkCommitment = (monitor: MonitorState, step: MonitoredStep): void => {
-  const { server, at } = step
   recordLeaderCommits(monitor, step)
   recordOwnSnapshot(monitor, step)
-  const { commitIndex, lastApplied } = step.state
+  const { commitIndex = 0, lastApplied = 0 } = step.state
+  const known = knownEntries(monitor, step)
+  const length = known?.index ?? 0
+  countCommit(monitor, step, length)
   // Some implementations copy leaderCommit even if it is past the end of their log.
-  const withinLog = (index = 0): number => (index <= (server.logLength ?? 0) ? index : 0)
-  const index = Math.max(withinLog(commitIndex), withinLog(lastApplied))
-  if (commitIndex !== undefined && commitIndex !== server.commitIndex) {
-    server.commitIndex = commitIndex
-    const isIdentified = index > 0 && server.logOwner !== undefined
-    if (commitIndex > 0) monitor.commits[isIdentified ? 'identified' : 'unidentified']++
-  }
-  if (index === 0 || server.logOwner === undefined) {
-    if (commitIndex !== 0) count(monitor.findings, 'StateMachineSafety', false)
-    return
-  }
-  recordLearnedCommit(monitor, { term: server.logOwner, index, at }, server.logOwnerAt)
+  const index = Math.max(
+    commitIndex <= length ? commitIndex : 0,
+    lastApplied <= length ? lastApplied : 0,
+  )
+  if (index < Math.max(commitIndex, lastApplied)) countUnknown(monitor.findings, COMMIT_RULES)
+  if (known === undefined || index === 0) return
+  recordLearnedCommit(monitor, { term: known.term, index, at: step.at }, known.at)
   checkFollowerCommit(monitor, step, index)
 }

@@ -4,8 +4,8 @@
  */
 import {
   type ConfigurationFact,
+  contentOf,
   inheritedLength,
-  isContentKnown,
   type LeaderLogs,
   logOf,
   termAt,
@@ -14,27 +14,50 @@ import { sameVoters } from './Voters.ts'
 
 type ConfigurationList = readonly ConfigurationFact[]
 
-/** Appends the configurations that `term` has through index `length` to the `preceding` ones. */
+/** The entries of `term` through index `length`. */
+interface Segment {
+  readonly term: number
+  readonly length: number
+}
+
+/** Returns the number of configurations at or before `index`. */
+const countThrough = (list: ConfigurationList, index: number): number => {
+  let [low, high] = [0, list.length]
+  while (low < high) {
+    const middle = (low + high) >>> 1
+    if ((list[middle]?.index ?? Infinity) <= index) low = middle + 1
+    else high = middle
+  }
+  return low
+}
+
+/** Returns the last two configurations through index `from`, and the later ones through `to`. */
+const between = (list: ConfigurationList, from: number, to: number): ConfigurationList =>
+  list.slice(Math.max(0, countThrough(list, Math.min(from, to)) - 2), countThrough(list, to))
+
+/**
+ * Extends the history of a term to cover `segment`, and returns its configurations. Each entry is
+ * visited only once. The result may go past the end of the segment.
+ */
 const extend = (
   logs: LeaderLogs,
   preceding: ConfigurationList,
-  { term, length }: { readonly term: number; readonly length: number },
+  { term, length }: Segment,
 ): ConfigurationList | undefined => {
   const log = logOf(logs, term)
-  log.precedingConfigurations = preceding
   const start = log.initialSnapshot?.index ?? log.firstOwn - 1
-  log.contentKnownThrough = Math.max(log.contentKnownThrough, start)
-  while (log.contentKnownThrough < length) {
-    if (!isContentKnown(logs, term, log.contentKnownThrough + 1)) return undefined
-    log.contentKnownThrough++
-  }
-  const list = [...preceding]
-  for (const next of log.configurations) {
-    const last = list.at(-1) ?? logs.initialConfiguration
+  log.history ??= { configurations: [...between(preceding, start, start)], completeThrough: start }
+  const { history } = log
+  const { configurations } = history
+  for (; history.completeThrough < length; history.completeThrough++) {
+    const content = contentOf(logs, term, history.completeThrough + 1)
+    if (content === undefined) return undefined
+    const next = content.configuration
     // Some leaders start their term with an entry that repeats the voters. That is not a change.
-    if (next.index <= length && next.index > last.index && !sameVoters(next, last)) list.push(next)
+    if (next !== undefined && !sameVoters(next, configurations.at(-1) ?? logs.initialConfiguration))
+      configurations.push(next)
   }
-  return list
+  return configurations
 }
 
 /** Returns the configurations of a log's last term, preceded by up to two earlier ones. */
@@ -44,7 +67,7 @@ const allConfigurations = (
   logLength: number,
 ): ConfigurationList | undefined => {
   // Walk back to a term whose preceding configurations are known, and then extend term by term.
-  const segments: { term: number; length: number }[] = []
+  const segments: Segment[] = []
   let [owner, length] = [leaderTerm, logLength]
   let list: ConfigurationList | undefined
   while (list === undefined && length > 0) {
@@ -54,13 +77,13 @@ const allConfigurations = (
     const { initialSnapshot, inherited } = log
     if (initialSnapshot !== undefined && initialSnapshot.index > length) return undefined
     segments.push({ term, length })
-    list = initialSnapshot === undefined ? log.precedingConfigurations : [initialSnapshot]
+    list = initialSnapshot === undefined ? log.history?.configurations : [initialSnapshot]
     if (list === undefined && inheritedLength(log) === undefined) return undefined
     owner = inherited?.term ?? 0
     length = inherited?.index ?? 0
   }
   return segments.reduceRight<ConfigurationList | undefined>(
-    (preceding, segment) => preceding && extend(logs, preceding.slice(-2), segment),
+    (preceding, segment) => preceding && extend(logs, preceding, segment),
     list ?? [logs.initialConfiguration],
   )
 }
@@ -76,5 +99,5 @@ export const configurationsIn = (
   from = length,
 ): ConfigurationList | undefined => {
   const list = allConfigurations(logs, leaderTerm, length)
-  return list?.slice(Math.max(0, list.findLastIndex(({ index }) => index <= from) - 1))
+  return list && between(list, from, length)
 }

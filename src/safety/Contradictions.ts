@@ -1,7 +1,7 @@
 /** Finds input that contradicts itself. The monitor must not conclude anything from such input. */
 import type { ObservedState } from '../trace/Observed.ts'
 import { namesOf, type TraceHeader, type TraceLine } from '../trace/RaftTrace.ts'
-import { handlersOf, type LoggedMessage } from './MonitoredStep.ts'
+import { handledTypes, type LoggedMessage } from './MonitoredStep.ts'
 import { sameVoters, showServers } from './Voters.ts'
 
 const inLog = ({ lastLogIndex, logLength, logTail, log }: ObservedState): string | undefined => {
@@ -15,24 +15,45 @@ const inLog = ({ lastLogIndex, logLength, logTail, log }: ObservedState): string
     : undefined
 }
 
-const inMessages = (line: TraceLine): string | undefined => {
-  const { server, sent = [] } = line
-  const { type, dest = server }: LoggedMessage = line.message ?? {}
+/** Returns true if a response both fetches entries and accepts or rejects a request. */
+const mixesResponseFields = ({ lastLogIndex, success, matchIndex }: LoggedMessage): boolean =>
+  lastLogIndex !== undefined && (success ?? matchIndex) !== undefined
+
+const MIXED_RESPONSE =
+  'a response has lastLogIndex together with success or matchIndex, expected lastLogIndex alone; omit lastLogIndex unless the follower fetches entries'
+
+const inReceived = (line: TraceLine, message: LoggedMessage): string | undefined => {
+  const { server } = line
+  const { type, dest = server } = message
   if (dest !== server)
     return `message.dest is "${dest}", expected the line's server, ${server}; log a message on the server that receives it`
-  if (sent.some(({ source = server }) => source !== server))
-    return `a sent message has another source than the line's server, ${server}; log a message on the server that sends it`
-  const handlers = handlersOf(line)
-  return type === undefined || handlers.length === 0 || handlers.includes(`Handle${type}`)
+  if (mixesResponseFields(message)) return MIXED_RESPONSE
+  const handled = handledTypes(namesOf(line))
+  return type === undefined || handled.length === 0 || handled.includes(type)
     ? undefined
-    : `message.type is ${type}, expected the type that ${handlers.join(' or ')} handles; correct the action or the message`
+    : `message.type is ${type}, expected the type that ${handled.map((each) => `Handle${each}`).join(' or ')} handles; correct the action or the message`
+}
+
+const inSent = (server: string, sent: readonly LoggedMessage[]): string | undefined => {
+  for (const m of sent) {
+    if ((m.source ?? server) !== server)
+      return `a sent message has another source than the line's server, ${server}; log a message on the server that sends it`
+    if (mixesResponseFields(m)) return MIXED_RESPONSE
+  }
+  return undefined
 }
 
 /** Returns an error message if the fields of a line contradict each other. */
-export const findContradiction = (line: TraceLine): string | undefined =>
-  line.diskLost === true && !namesOf(line).includes('Restart')
-    ? 'diskLost is true, but the line is not a Restart; add "action":"Restart" or remove diskLost'
-    : (inMessages(line) ?? (line.state && inLog(line.state)))
+export const findContradiction = (line: TraceLine): string | undefined => {
+  const { server, message, sent, state, diskLost } = line
+  if (diskLost === true && !namesOf(line).includes('Restart'))
+    return 'diskLost is true, but the line is not a Restart; add "action":"Restart" or remove diskLost'
+  return (
+    (message && inReceived(line, message)) ??
+    (sent && inSent(server, sent)) ??
+    (state && inLog(state))
+  )
+}
 
 /** Returns an error message if a server starts with an empty log but not with `initialVoters`. */
 export const findHeaderContradiction = (header: TraceHeader): string | undefined => {

@@ -1,5 +1,5 @@
 /** The safety rules for terms, votes and elections (§5.1, §5.2, §5.4.1). */
-import { check, count, type TraceLocation } from './Findings.ts'
+import { assuming, check, count, countUnknown, type Witness } from './Findings.ts'
 import {
   type EntryFact,
   inheritedLength,
@@ -8,10 +8,16 @@ import {
   recordOwnFrom,
   termAt,
 } from './LeaderLogs.ts'
-import { acknowledgedIndex, grantsVote, type MonitoredStep } from './MonitoredStep.ts'
+import {
+  acknowledgedIndex,
+  grantsVote,
+  type LoggedMessage,
+  mayHandle,
+  type MonitoredStep,
+} from './MonitoredStep.ts'
 import { type MonitorState, type ServerFacts, termFacts, type VoteFact } from './MonitorState.ts'
 import { checkQuorum, possibleConfigurations } from './Quorums.ts'
-import { atLeast, knownLess } from './Unknown.ts'
+import { knownEqual, knownLess } from './Unknown.ts'
 import { boundOf } from './UpperBounds.ts'
 
 /** Returns true if a log that ends with `a` is less up to date than one that ends with `b`. */
@@ -25,7 +31,7 @@ const showLogEnd = ({ index, term }: EntryFact): string =>
 const knownEntry = (
   index: number | undefined,
   term: number | undefined,
-  at: TraceLocation | undefined,
+  at: Witness | undefined,
 ): EntryFact | undefined =>
   index === undefined || term === undefined || at === undefined ? undefined : { index, term, at }
 
@@ -86,7 +92,7 @@ export const recordVote = (monitor: MonitorState, voter: string, vote: VoteFact)
 export interface LeadershipFact {
   readonly leader: ServerFacts
   readonly term: number
-  readonly at: TraceLocation
+  readonly at: Witness
   /** True if the evidence is one of the leader's own lines. */
   readonly logged: boolean
   /** The leader's step, if the evidence is its state rather than a message. */
@@ -124,6 +130,7 @@ export const recordLeader = (monitor: MonitorState, fact: LeadershipFact): void 
       const vote = facts.votes.get(voter.id)
       return vote === undefined ? boundOf(voter.may.votedFor, term, id) > 0 : vote.candidate === id
     },
+    hasActed: (voter) => facts.votes.get(voter.id)?.candidate === id,
     leader: {
       id,
       logged,
@@ -135,22 +142,25 @@ export const recordLeader = (monitor: MonitorState, fact: LeadershipFact): void 
   })
 }
 
-const checkTerm = ({ findings }: MonitorState, { server, sent, term, at }: MonitoredStep): void => {
-  const reach = (reached: number | undefined): void => {
-    if (reached === undefined || reached <= server.minTerm) return
-    server.minTerm = reached
-    server.minTermAt = at
-  }
+const reachTerm = ({ server, at }: MonitoredStep, term: number | undefined): void => {
+  if (term === undefined || term <= server.minTerm) return
+  server.minTerm = term
+  server.minTermAt = at
+}
+
+const checkTerm = ({ findings }: MonitorState, step: MonitoredStep): void => {
+  const { server, sent, term, at } = step
   // Leading, voting and acknowledging all commit the sender to the message's term.
   for (const m of sent)
     if (m.type === 'AppendEntriesRequest' || grantsVote(m) || acknowledgedIndex(m) > 0)
-      reach(m.term)
-  check(findings, 'TermMonotonicity', atLeast(term, server.minTerm), () => [
-    `${server.id} has currentTerm ${String(term)}, but it had already reached term ${server.minTerm}.`,
+      reachTerm(step, m.term)
+  if (term === undefined) return
+  check(findings, 'TermMonotonicity', term >= server.minTerm, () => [
+    `${server.id} has currentTerm ${term}, but it had already reached term ${server.minTerm}.`,
     server.minTermAt,
     at,
   ])
-  reach(term)
+  reachTerm(step, term)
 }
 
 /**
@@ -180,10 +190,10 @@ const logEndOfCandidate = (monitor: MonitorState, step: MonitoredStep, vote: Vot
   const isRequest = type === 'RequestVoteRequest' && source === vote.candidate && term === vote.term
   const requested = isRequest ? knownEntry(lastLogIndex, lastLogTerm, step.at) : undefined
   if (requested !== undefined || monitor.order === 'per-server') return requested
-  return (
+  const end =
     termFacts(monitor, vote.term).claimedLogEnds.get(vote.candidate) ??
     candidateLogEnd(monitor, vote.term, vote.candidate)
-  )
+  return end && { ...end, at: assuming(end.at, ['causal']) }
 }
 
 /** Returns the last entry that the server is known to have, or to be required to have. */
@@ -208,37 +218,58 @@ const checkElectionRestriction = (monitor: MonitorState, step: MonitoredStep, vo
   ])
 }
 
-const checkVote = (monitor: MonitorState, step: MonitoredStep): void => {
-  const { server, term, at } = step
-  const vote = voteIn(step)
-  if (vote !== undefined) {
-    recordVote(monitor, server.id, vote)
-    if (server.vote?.term !== vote.term) server.vote = vote
-    const wasAsked = step.message?.type === 'RequestVoteRequest' || step.sent.some(grantsVote)
-    // A vote may be repeated after the term's leader has extended the voter's log.
-    if (wasAsked && vote.candidate !== server.id && server.maxLeaderTerm < vote.term)
-      checkElectionRestriction(monitor, step, vote)
-  }
-  const earlier = server.vote
-  if (earlier === undefined || earlier.term !== term) return
-  const { votedFor } = step.state
-  check(
-    monitor.findings,
-    'VoteRetention',
-    votedFor === undefined ? undefined : votedFor !== null,
-    () => [
-      `${server.id} voted for ${earlier.candidate} in term ${earlier.term}, but its votedFor is null later in that term.`,
-      earlier.at,
-      at,
-    ],
-  )
+const mayGrantVote = ({ type = 'RequestVoteResponse', voteGranted }: LoggedMessage): boolean =>
+  type === 'RequestVoteResponse' && voteGranted !== false
+
+/** Returns false if the line shows that its step casts no new vote. */
+const mayVote = (step: MonitoredStep): boolean => {
+  const { before, state, term } = step
+  if (!mayHandle(step, 'RequestVoteRequest') || state.votedFor === null) return false
+  if (step.showsSent) return step.sent.some(mayGrantVote)
+  return !(knownEqual(before.currentTerm, term) && knownEqual(before.votedFor, state.votedFor))
 }
+
+const checkVote = (monitor: MonitorState, step: MonitoredStep): void => {
+  const { server } = step
+  const vote = voteIn(step)
+  if (vote === undefined) {
+    if (mayVote(step)) countUnknown(monitor.findings, ['SingleVote', 'ElectionRestriction'])
+    return
+  }
+  recordVote(monitor, server.id, vote)
+  const isFirst = server.vote?.term !== vote.term
+  if (isFirst) server.vote = vote
+  if (vote.candidate === server.id) return
+  const wasAsked = step.message?.type === 'RequestVoteRequest' || step.sent.some(grantsVote)
+  // A vote may be repeated after the term's leader has extended the voter's log.
+  if (wasAsked && server.maxLeaderTerm < vote.term) checkElectionRestriction(monitor, step, vote)
+  else if (isFirst) count(monitor.findings, 'ElectionRestriction', false)
+}
+
+const checkVoteRetention = ({ findings }: MonitorState, step: MonitoredStep): void => {
+  const { server, state, term, at } = step
+  const { vote } = server
+  if (vote === undefined || vote.term !== term || state.votedFor === undefined) return
+  check(findings, 'VoteRetention', state.votedFor !== null, () => [
+    `${server.id} voted for ${vote.candidate} in term ${vote.term}, but its votedFor is null later in that term.`,
+    vote.at,
+    at,
+  ])
+}
+
+/** Returns true if a server that is not known to lead may send AppendEntries in an unlogged term. */
+const mayLeadUnseen = ({ sent, showsSent, actions, opaque, leaderTerm }: MonitoredStep): boolean =>
+  leaderTerm === undefined &&
+  (showsSent
+    ? sent.some(({ type, term }) => type === 'AppendEntriesRequest' && term === undefined)
+    : opaque || actions.includes('AppendEntries'))
 
 /** Checks the term and the vote of a step, and records candidates and senders of AppendEntries. */
 export const checkElections = (monitor: MonitorState, step: MonitoredStep): void => {
   const { server, term, at } = step
   checkTerm(monitor, step)
   checkVote(monitor, step)
+  checkVoteRetention(monitor, step)
   const { logLength: index, logOwner } = server
   const isCandidate = step.state.role === 'Candidate' && knownLess(server.maxLeaderTerm, term)
   if (isCandidate && term !== undefined && index !== undefined && logOwner !== undefined) {
@@ -248,4 +279,5 @@ export const checkElections = (monitor: MonitorState, step: MonitoredStep): void
   for (const m of step.sent)
     if (m.type === 'AppendEntriesRequest' && m.term !== undefined && m.term !== step.leaderTerm)
       recordLeader(monitor, { leader: server, term: m.term, at, logged: true })
+  if (mayLeadUnseen(step)) count(monitor.findings, 'ElectionSafety', false)
 }

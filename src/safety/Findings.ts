@@ -1,4 +1,5 @@
 /** Collects the outcome of every evaluation of a safety rule. */
+import type { Completeness, TraceLine } from '../trace/RaftTrace.ts'
 import { SAFETY_RULE_NAMES, type SafetyRule } from './Rules.ts'
 import type { Truth } from './Unknown.ts'
 
@@ -8,8 +9,33 @@ export interface TraceLocation {
   readonly line: number
 }
 
+/** A declaration that the monitor tracks per fact, rather than for the whole run. */
+export type FactAssumption =
+  Exclude<Completeness, 'changes'> | 'causal' | 'real-time' | 'fixed' | 'on-append'
+
+/** A line from which a fact follows. */
+export interface Witness extends TraceLocation {
+  /** The line itself. Absent for the header, and for facts that are too numerous to retain it. */
+  readonly content?: TraceLine | undefined
+  /** The declarations that are needed to derive the fact. */
+  readonly assumes?: readonly FactAssumption[]
+}
+
+export const locationOf = ({ file, line }: Witness): TraceLocation => ({ file, line })
+
+/** Returns a witness for a fact that also depends on `assumptions`. */
+export const assuming = (at: Witness, assumptions: readonly FactAssumption[]): Witness =>
+  assumptions.length === 0
+    ? at
+    : {
+        file: at.file,
+        line: at.line,
+        content: at.content,
+        assumes: at.assumes?.concat(assumptions) ?? assumptions,
+      }
+
 /** A sentence that describes a violation, followed by the lines that prove it. */
-export type Evidence = readonly [message: string, ...witness: (TraceLocation | undefined)[]]
+export type Evidence = readonly [message: string, ...witness: (Witness | undefined)[]]
 
 export interface RuleCounts {
   /** The number of evaluations in which the rule held. */
@@ -36,6 +62,11 @@ export const createFindings = (): Findings => ({
 export const count = ({ counts }: Findings, rule: SafetyRule, held: boolean): void => {
   if (held) counts[rule].held++
   else counts[rule].unknown++
+}
+
+/** Records that a step could have violated these rules without its line showing it. */
+export const countUnknown = ({ counts }: Findings, rules: readonly SafetyRule[]): void => {
+  for (const rule of rules) counts[rule].unknown++
 }
 
 /**

@@ -7,7 +7,7 @@
  * the possibilities. Facts that contradict each other violate Log Matching (§5.3).
  */
 import type { ObservedConfiguration, ObservedEntry } from '../trace/Observed.ts'
-import { check, count, type Evidence, type Findings, type TraceLocation } from './Findings.ts'
+import { check, count, type Evidence, type Findings, locationOf, type Witness } from './Findings.ts'
 import { showVoters, type VoterSets, votersKey } from './Voters.ts'
 import { createWindow, type SlidingWindow } from './Window.ts'
 
@@ -15,41 +15,48 @@ import { createWindow, type SlidingWindow } from './Window.ts'
 export interface EntryFact {
   readonly index: number
   readonly term: number
-  readonly at: TraceLocation
+  readonly at: Witness
 }
 
 /** A configuration and the index of its entry. The initial configuration has index 0. */
 export interface ConfigurationFact extends VoterSets {
   readonly index: number
-  readonly at?: TraceLocation
+  readonly at?: Witness
 }
 
 export interface LeaderLog {
   /** From this index on, every entry is from the leader's own term. Infinity if none is known. */
   firstOwn: number
-  firstOwnAt?: TraceLocation
+  firstOwnAt?: Witness
   /** The last entry that the leader is known to have inherited. */
   inherited?: EntryFact
-  /** The configuration entries of this term, in log order. */
-  readonly configurations: ConfigurationFact[]
+  /** The configuration entries of this term that await the membership rules, in log order. */
+  readonly uncheckedConfigurations: ConfigurationFact[]
   /** The configuration of a snapshot that ends in this term and existed when the trace began. */
   initialSnapshot?: ConfigurationFact
-  /** The last two configurations before the entries of this term, once they are known. */
-  precedingConfigurations?: readonly ConfigurationFact[] | undefined
-  /** The content of every entry of this term is known through this index. */
-  contentKnownThrough: number
+  /** Set once the configurations before the entries of this term are known. */
+  history?: ConfigurationHistory
+}
+
+export interface ConfigurationHistory {
+  /** Up to two configurations from before the term, followed by the term's membership changes. */
+  readonly configurations: ConfigurationFact[]
+  /** The list covers the entries through this index. */
+  completeThrough: number
 }
 
 interface Content {
+  readonly term: number
   readonly key: string
   readonly entry: ObservedEntry
-  readonly at: TraceLocation
+  readonly configuration: ConfigurationFact | undefined
+  readonly at: Witness
 }
 
 export interface LeaderLogs {
   readonly findings: Findings
   readonly byTerm: Map<number, LeaderLog>
-  readonly contents: SlidingWindow<string, Content>
+  readonly contents: SlidingWindow<number, Content>
   readonly initialConfiguration: ConfigurationFact
   /** True if the implementation has no joint consensus, so an absent `newVoters` is empty. */
   readonly neverJoint: boolean
@@ -73,7 +80,7 @@ export const createLeaderLogs = (
 export const logOf = ({ byTerm }: LeaderLogs, term: number): LeaderLog => {
   const known = byTerm.get(term)
   if (known !== undefined) return known
-  const log = { firstOwn: Infinity, configurations: [], contentKnownThrough: 0 }
+  const log = { firstOwn: Infinity, uncheckedConfigurations: [] }
   byTerm.set(term, log)
   return log
 }
@@ -169,7 +176,7 @@ export interface CommonPrefix {
   readonly least: number
   readonly most: number
   /** The lines that prove `most`. */
-  readonly witness: readonly (TraceLocation | undefined)[]
+  readonly witness: readonly (Witness | undefined)[]
 }
 
 const UNKNOWN_PREFIX: CommonPrefix = { least: 0, most: Infinity, witness: [] }
@@ -180,7 +187,7 @@ export const commonPrefix = (logs: LeaderLogs, a: number | undefined, b: number)
   let [high, low] = [Math.max(a, b), Math.min(a, b)]
   let [least, most] = [Infinity, Infinity]
   let witness = UNKNOWN_PREFIX.witness
-  let link: TraceLocation | undefined
+  let link: Witness | undefined
   for (let links = 0; high !== low; links++) {
     const { firstOwn, firstOwnAt, inherited } = logOf(logs, high)
     if (firstOwn <= least && firstOwn - 1 < most) {
@@ -196,16 +203,27 @@ export const commonPrefix = (logs: LeaderLogs, a: number | undefined, b: number)
   return { least, most, witness }
 }
 
-const contentId = (term: number, index: number): string => `${term}:${index}`
+/**
+ * Returns an entry's key in `contents`. Integer keys are much faster than strings. Entries at one
+ * index whose terms differ by a multiple of 64 share a key, so only one of them is remembered.
+ */
+const contentId = (term: number, index: number): number => index * 64 + (term % 64)
 
-/** Returns true if the content of an entry was logged and is still remembered. */
-export const isContentKnown = ({ contents }: LeaderLogs, term: number, index: number): boolean =>
-  contents.get(contentId(term, index)) !== undefined
+/** Returns the content of an entry, if it was logged and is still remembered. */
+export const contentOf = (
+  { contents }: LeaderLogs,
+  term: number,
+  index: number,
+): Content | undefined => {
+  const content = contents.get(contentId(term, index))
+  return content?.term === term ? content : undefined
+}
 
+/** Returns a key that identifies the content, except that a command may equal another kind's key. */
 const contentKey = (entry: ObservedEntry, voters: VoterSets | undefined): string | undefined => {
   if (entry.configuration !== undefined) return voters && votersKey(voters)
   if (entry.registration) return 'registration'
-  return entry.value === undefined ? undefined : JSON.stringify(entry.value)
+  return entry.value === null ? 'no-op' : entry.value
 }
 
 const showContent = ({ configuration, registration, value }: ObservedEntry): string => {
@@ -217,20 +235,25 @@ const recordContent = (logs: LeaderLogs, { index, term, at }: EntryFact, entry: 
   const voters = votersOf(logs, entry.configuration)
   const key = contentKey(entry, voters)
   if (key === undefined) return
-  const known = logs.contents.get(contentId(term, index))
+  const known = contentOf(logs, term, index)
   if (known !== undefined) {
-    check(logs.findings, 'LogMatching', known.key === key, () => [
-      `Entry ${index} of term ${term} contains both ${showContent(known.entry)} and ${showContent(entry)}.`,
-      known.at,
-      at,
-    ])
+    check(
+      logs.findings,
+      'LogMatching',
+      known.key === key && typeof known.entry.value === typeof entry.value,
+      () => [
+        `Entry ${index} of term ${term} contains both ${showContent(known.entry)} and ${showContent(entry)}.`,
+        known.at,
+        at,
+      ],
+    )
     return
   }
-  logs.contents.set(contentId(term, index), { key, entry, at })
-  const { configurations } = logOf(logs, term)
-  if (voters === undefined || configurations.some((each) => each.index === index)) return
-  configurations.push({ index, ...voters, at })
-  configurations.sort((a, b) => a.index - b.index)
+  const configuration = voters && { index, ...voters, at }
+  logs.contents.set(contentId(term, index), { term, key, entry, configuration, at: locationOf(at) })
+  if (configuration === undefined) return
+  const unchecked = logOf(logs, term).uncheckedConfigurations
+  unchecked.splice(unchecked.findLastIndex((each) => each.index < index) + 1, 0, configuration)
 }
 
 /** Consecutive entries of one log. */
@@ -242,7 +265,7 @@ export interface EntryRun {
   readonly previousTerm: number | undefined
   /** The term of a leader whose log is known to contain the entries. */
   readonly leaderTerm: number | undefined
-  readonly at: TraceLocation
+  readonly at: Witness
 }
 
 /** Records consecutive entries. Returns the term of the log's last entry, if it is known. */

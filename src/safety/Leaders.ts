@@ -3,10 +3,11 @@ import { recordCountedReplica } from './Acknowledgments.ts'
 import { checkLeaderCompleteness } from './Commitment.ts'
 import { configurationsIn } from './Configurations.ts'
 import { recordLeader } from './Elections.ts'
-import { check, count } from './Findings.ts'
-import { type ConfigurationFact, logOf, recordOwnFrom } from './LeaderLogs.ts'
+import { check, count, countUnknown } from './Findings.ts'
+import { type ConfigurationFact, contentOf, logOf, recordOwnFrom } from './LeaderLogs.ts'
 import type { MonitoredStep } from './MonitoredStep.ts'
 import { type MonitorState, termFacts } from './MonitorState.ts'
+import { MEMBERSHIP_RULES } from './Rules.ts'
 import { atLeast } from './Unknown.ts'
 import { addsQuorum, quorumsOverlap, showVoters } from './Voters.ts'
 
@@ -34,15 +35,9 @@ const checkMembershipChange = (
   monitor: MonitorState,
   { server, state: { commitIndex }, at }: MonitoredStep,
   term: number,
-  next: ConfigurationFact,
+  [previous, next]: readonly [ConfigurationFact, ConfigurationFact],
 ): void => {
   const { logs, findings } = monitor
-  const list = configurationsIn(logs, term, next.index)
-  if (list === undefined) return count(findings, 'QuorumOverlap', false)
-  monitor.checkedConfigurations.add(next)
-  const previous = list.at(-2)
-  // An entry that only repeats the voters is not in the list.
-  if (list.at(-1) !== next || previous === undefined) return
   check(findings, 'QuorumOverlap', quorumsOverlap(previous, next), () => [
     `Entry ${next.index} changes the voters from ${showVoters(previous)} to ${showVoters(next)}, and the two configurations have disjoint quorums.`,
     previous.at,
@@ -65,21 +60,49 @@ const checkMembershipChange = (
   ])
 }
 
+/** Returns true if the leader may have appended an entry whose content is not known yet. */
+const mayHideEntry = (monitor: MonitorState, { server }: MonitoredStep, term: number): boolean => {
+  const { logs } = monitor
+  const { logLength } = server
+  if (logLength === undefined) return true
+  const previous = termFacts(monitor, term).logLength?.index ?? logOf(logs, term).firstOwn - 1
+  for (let index = logLength; index > previous; index--)
+    if (contentOf(logs, term, index) === undefined) return true
+  return false
+}
+
+/** Checks the configuration entries that are new in the leader's log. */
+const checkMembershipChanges = (monitor: MonitorState, step: MonitoredStep, term: number): void => {
+  const { logs, findings } = monitor
+  const unchecked = logOf(logs, term).uncheckedConfigurations
+  for (let next; (next = unchecked[0]) !== undefined; unchecked.shift()) {
+    if (next.index > (step.server.logLength ?? 0)) return
+    const list = configurationsIn(logs, term, next.index)
+    if (list === undefined) return countUnknown(findings, MEMBERSHIP_RULES)
+    const previous = list.at(-2)
+    // An entry that only repeats the voters is not in the list.
+    if (list.at(-1) === next && previous !== undefined)
+      checkMembershipChange(monitor, step, term, [previous, next])
+  }
+}
+
 /** Checks a step after which its server is the leader of `term`. */
 export const checkLeader = (monitor: MonitorState, step: MonitoredStep, term: number): void => {
   const { server, at } = step
+  if (monitor.logs.votersMayChange && mayHideEntry(monitor, step, term))
+    countUnknown(monitor.findings, MEMBERSHIP_RULES)
   checkAppendOnly(monitor, step, term)
   recordLeader(monitor, { leader: server, term, at, logged: true, step })
   checkLeaderCompleteness(monitor, monitor.committedByLeader, term)
   if (monitor.initializing) return
-  const { firstOwn, configurations } = logOf(monitor.logs, term)
-  for (const [id, index] of Object.entries(step.state.matchIndex ?? {})) {
+  const { firstOwn } = logOf(monitor.logs, term)
+  const { matchIndex } = step.state
+  for (const id in matchIndex) {
+    const index = matchIndex[id] ?? 0
     const follower = monitor.servers.get(id)
     // Only a matchIndex that covers an entry of this term can commit anything.
     if (follower !== undefined && follower !== server && index >= firstOwn)
       recordCountedReplica(monitor, follower, { term, index, at })
   }
-  for (const next of configurations)
-    if (!monitor.checkedConfigurations.has(next) && next.index <= (server.logLength ?? 0))
-      checkMembershipChange(monitor, step, term, next)
+  checkMembershipChanges(monitor, step, term)
 }

@@ -1,8 +1,9 @@
 /** Records the facts that a message proves about its sender, whichever server logged the message. */
+import type { ObservedEntry } from '../trace/Observed.ts'
 import { recordCountedReplica, requireKept } from './Acknowledgments.ts'
 import { recordLeaderCommit, recordSnapshot } from './Commitment.ts'
 import { recordLeader, recordLogClaim, recordVote } from './Elections.ts'
-import { count, type TraceLocation } from './Findings.ts'
+import { assuming, count, type Witness } from './Findings.ts'
 import { recordEntries, recordEntry } from './LeaderLogs.ts'
 import {
   acknowledgedIndex,
@@ -18,8 +19,10 @@ interface MessageFact {
   readonly m: LoggedMessage
   readonly term: number
   readonly sender: ServerFacts | undefined
-  readonly at: TraceLocation
+  readonly at: Witness
 }
+
+const isConfiguration = ({ configuration }: ObservedEntry): boolean => configuration !== undefined
 
 const recordRequestEntries = ({ logs, findings }: MonitorState, { m, term, at }: MessageFact) => {
   const { prevLogIndex, prevLogTerm: previousTerm, entries = [] } = m
@@ -54,8 +57,8 @@ const recordReceivedResponse = (monitor: MonitorState, { m, term, sender, at }: 
   const confirmed = recordCountedReplica(monitor, sender, { term, index, at })
   const isCurrent =
     monitor.order !== 'per-server' && sender.maxLeaderTerm <= term && sender.diskLostInTerm < term
-  if (confirmed && isCurrent && m.type === 'AppendEntriesResponse')
-    requireKept(sender, { term, index, at })
+  if (confirmed !== undefined && isCurrent && m.type === 'AppendEntriesResponse')
+    requireKept(sender, { term, index, at: assuming(confirmed, ['causal']) })
 }
 
 /** Records the facts for which the sender's own lines are checked elsewhere. */
@@ -67,20 +70,26 @@ const recordReceived = (monitor: MonitorState, fact: MessageFact): void => {
   recordLeaderCommit(monitor, { term, index: m.leaderCommit ?? 0, at, logged: false })
 }
 
+/** Records the facts in any message. Returns undefined if the message's term is unknown. */
+const recordMessage = (
+  monitor: MonitorState,
+  m: LoggedMessage,
+  sender: ServerFacts | undefined,
+  at: Witness,
+): MessageFact | undefined => {
+  if (m.type === 'InstallSnapshotRequest') recordSnapshot(monitor, m, at)
+  monitor.logs.votersMayChange ||= m.entries?.some(isConfiguration) === true
+  if (m.term === undefined) return undefined
+  const fact = { m, term: m.term, sender, at }
+  recordContents(monitor, fact)
+  return fact
+}
+
 /** Records the messages that a step receives and sends. */
 export const recordMessages = (monitor: MonitorState, step: MonitoredStep): void => {
   const { server, message, sent, at } = step
-  const record = (m: LoggedMessage, sender: ServerFacts | undefined): MessageFact | undefined => {
-    if (m.type === 'InstallSnapshotRequest') recordSnapshot(monitor, m, at)
-    if (m.entries?.some(({ configuration }) => configuration !== undefined) === true)
-      monitor.logs.votersMayChange = true
-    if (m.term === undefined) return undefined
-    const fact = { m, term: m.term, sender, at }
-    recordContents(monitor, fact)
-    return fact
-  }
   const sender = message?.source === undefined ? undefined : monitor.servers.get(message.source)
-  const received = message && record(message, sender)
+  const received = message && recordMessage(monitor, message, sender, at)
   if (received !== undefined) recordReceived(monitor, received)
-  for (const m of sent) record(m, server)
+  for (const m of sent) recordMessage(monitor, m, server, at)
 }

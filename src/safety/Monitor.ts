@@ -13,15 +13,16 @@ import type { LineOrder, TraceHeader, TraceLine } from '../trace/RaftTrace.ts'
 import { checkAcknowledgments, checkCountedReplicas } from './Acknowledgments.ts'
 import { checkAllLeaders, checkCommitment } from './Commitment.ts'
 import { checkElections } from './Elections.ts'
-import type { TraceLocation } from './Findings.ts'
+import type { TraceLocation, Witness } from './Findings.ts'
 import { logOf, votersOf } from './LeaderLogs.ts'
 import { checkLeader } from './Leaders.ts'
 import { type MonitoredStep, readStep } from './MonitoredStep.ts'
 import { recordMessages } from './Messages.ts'
 import { createMonitorState, type MonitorState, type ServerFacts } from './MonitorState.ts'
+import { countOmissions, countVariables } from './Omissions.ts'
 import { trackPossibilities } from './Possibilities.ts'
 import { checkOpenClaims } from './Quorums.ts'
-import { resultOf, type SafetyResult } from './SafetyResult.ts'
+import { resultOf, type SafetyResult, type WitnessReplay } from './SafetyResult.ts'
 import { trackLog } from './ServerLog.ts'
 import { checkApplied, checkReads } from './StateMachine.ts'
 import { lift } from './UpperBounds.ts'
@@ -36,7 +37,8 @@ export interface SafetyMonitor {
   readonly finish: () => SafetyResult
 }
 
-const MEMBERSHIP_ACTIONS = new Set(['AddServer', 'RemoveServer', 'ChangeConfiguration'])
+const changesMembership = (action: string): boolean =>
+  action === 'AddServer' || action === 'RemoveServer' || action === 'ChangeConfiguration'
 
 /** Notes whether a step shows that logs can be compacted or that the voters can change. */
 const noteFeatures = (monitor: MonitorState, { state, message, actions }: MonitoredStep): void => {
@@ -45,10 +47,14 @@ const noteFeatures = (monitor: MonitorState, { state, message, actions }: Monito
     (state.snapshot?.lastIncludedIndex ?? 0) > 0 ||
     message?.type === 'InstallSnapshotRequest' ||
     actions.includes('TakeSnapshot')
-  const { voters, newVoters = [] } = state.configuration ?? {}
+  const voters = state.configuration?.voters
   logs.votersMayChange ||=
-    actions.some((name) => MEMBERSHIP_ACTIONS.has(name)) ||
-    (voters !== undefined && !sameVoters({ voters, newVoters }, logs.initialConfiguration))
+    actions.some(changesMembership) ||
+    (voters !== undefined &&
+      !sameVoters(
+        { voters, newVoters: state.configuration?.newVoters ?? [] },
+        logs.initialConfiguration,
+      ))
 }
 
 const isPreVoting = ({ actions, message, sent }: MonitoredStep): boolean =>
@@ -65,12 +71,7 @@ const loseDisk = (server: ServerFacts): void => {
 }
 
 /** Advances the facts about a server to its state after the line, and returns the line's step. */
-const advance = (
-  monitor: MonitorState,
-  server: ServerFacts,
-  line: TraceLine,
-  at: TraceLocation,
-) => {
+const advance = (monitor: MonitorState, server: ServerFacts, line: TraceLine, at: Witness) => {
   const step = readStep(monitor, server, line, at)
   noteFeatures(monitor, step)
   trackLog(monitor, step)
@@ -85,13 +86,9 @@ const advance = (
   return step
 }
 
-const checkLine = (
-  monitor: MonitorState,
-  server: ServerFacts,
-  line: TraceLine,
-  at: TraceLocation,
-) => {
+const checkLine = (monitor: MonitorState, server: ServerFacts, line: TraceLine, at: Witness) => {
   const step = advance(monitor, server, line, at)
+  if (!monitor.initializing) countVariables(monitor.knownVariables, step.state)
   recordMessages(monitor, step)
   checkElections(monitor, step)
   if (step.leaderTerm !== undefined) checkLeader(monitor, step, step.leaderTerm)
@@ -101,6 +98,17 @@ const checkLine = (
   checkReads(monitor, step)
 }
 
+const recordInitialSnapshot = (
+  { logs }: MonitorState,
+  { snapshot }: ObservedState,
+  at: TraceLocation,
+): void => {
+  const { lastIncludedIndex: index = 0, lastIncludedTerm: term, configuration } = snapshot ?? {}
+  const voters = votersOf(logs, configuration)
+  if (voters !== undefined && index > 0 && term !== undefined)
+    logOf(logs, term).initialSnapshot ??= { index, ...voters, at }
+}
+
 /** Reads a server's state from the header. The server may have done anything in earlier terms. */
 const initialize = (
   monitor: MonitorState,
@@ -108,12 +116,7 @@ const initialize = (
   initial: ObservedState,
   at: TraceLocation,
 ): void => {
-  const { logs } = monitor
   const { currentTerm = 0, snapshot = { lastIncludedIndex: 0, lastIncludedTerm: 0 } } = initial
-  const { lastIncludedIndex: index = 0, lastIncludedTerm: term } = snapshot
-  const voters = votersOf(logs, snapshot.configuration)
-  if (voters !== undefined && index > 0 && term !== undefined)
-    logOf(logs, term).initialSnapshot ??= { index, ...voters, at }
   const state = { snapshot, ...(initial.logTail === undefined && { log: [] }), ...initial }
   checkLine(monitor, server, { server: server.id, state }, at)
   for (const bounds of Object.values(server.may)) lift(bounds, 0, currentTerm - 1)
@@ -123,6 +126,7 @@ const initialize = (
 
 const initializeAll = (monitor: MonitorState, at: TraceLocation): void => {
   const initial = new Map(Object.entries(monitor.header.initial ?? {}))
+  for (const state of initial.values()) recordInitialSnapshot(monitor, state, at)
   monitor.initializing = true
   for (const [id, server] of monitor.servers) {
     const state = initial.get(id)
@@ -130,12 +134,55 @@ const initializeAll = (monitor: MonitorState, at: TraceLocation): void => {
   }
   monitor.initializing = false
   // The steps that appended these configurations are not in the trace.
-  for (const { configurations } of monitor.logs.byTerm.values())
-    for (const each of configurations) monitor.checkedConfigurations.add(each)
+  for (const log of monitor.logs.byTerm.values()) log.uncheckedConfigurations.length = 0
   // Only logged steps count as checked. Violations in the initial states remain.
   for (const counts of Object.values(monitor.findings.counts))
     Object.assign(counts, { held: 0, unknown: 0 })
+  Object.assign(monitor.commits, { identified: 0, unidentified: 0 })
 }
+
+const start = (header: TraceHeader, order: LineOrder, headerAt: TraceLocation): MonitorState => {
+  const monitor = createMonitorState(header, order)
+  initializeAll(monitor, headerAt)
+  return monitor
+}
+
+const addLine = (monitor: MonitorState, line: TraceLine, location: TraceLocation): void => {
+  const server = monitor.servers.get(line.server)
+  if (server === undefined) throw new Error(`server ${line.server} is not in the header`)
+  const at = { file: location.file, line: location.line, content: line }
+  if (line.diskLost === true) loseDisk(server)
+  if (monitor.header.mayLoseLines === true) {
+    // Missing lines are equivalent to an opaque line that shows nothing.
+    checkAcknowledgments(monitor, advance(monitor, server, { server: server.id }, at))
+    server.lastApplied = undefined
+  }
+  checkLine(monitor, server, line, at)
+}
+
+const checkAfterLastLine = (monitor: MonitorState): void => {
+  checkOpenClaims(monitor)
+  checkCountedReplicas(monitor)
+  checkAllLeaders(monitor)
+}
+
+/** Returns a function that runs a new monitor on only the witness lines of a violation. */
+const replayIn =
+  ({ header, mayCompact }: MonitorState, headerAt: TraceLocation): WitnessReplay =>
+  (rule, witness) => {
+    const { options } = header
+    const excerpt: TraceHeader = {
+      ...header,
+      mayLoseLines: true,
+      membership: 'on-apply',
+      ...(options && mayCompact && { options: [...options, 'Compaction'] }),
+    }
+    const monitor = start(excerpt, rule === 'ReadFreshness' ? 'real-time' : 'per-server', headerAt)
+    const lines = new Map(witness.toSorted((a, b) => a.line - b.line).map((at) => [at.content, at]))
+    for (const [line, at] of lines) if (line !== undefined) addLine(monitor, line, at)
+    checkAfterLastLine(monitor)
+    return monitor.findings.violations.has(rule)
+  }
 
 /**
  * Returns a monitor for one run of one Raft group.
@@ -148,21 +195,12 @@ export const createMonitor = (
   order: LineOrder,
   headerAt: TraceLocation,
 ): SafetyMonitor => {
-  const monitor = createMonitorState(header, order)
-  initializeAll(monitor, headerAt)
+  const monitor = start(header, order, headerAt)
   let events = 0
   return {
     add: (line, at) => {
-      const server = monitor.servers.get(line.server)
-      if (server === undefined) throw new Error(`server ${line.server} is not in the header`)
+      addLine(monitor, line, at)
       events++
-      if (line.diskLost === true) loseDisk(server)
-      if (header.mayLoseLines === true) {
-        // Missing lines are equivalent to an opaque line that shows nothing.
-        checkAcknowledgments(monitor, advance(monitor, server, { server: server.id }, at))
-        server.lastApplied = undefined
-      }
-      checkLine(monitor, server, line, at)
     },
     progressOf: (id) => {
       const { minTerm = 0, logLength = 0, state } = monitor.servers.get(id) ?? {}
@@ -170,10 +208,14 @@ export const createMonitor = (
       return [minTerm, state?.role === 'Leader' ? logLength - 0.5 : logLength]
     },
     finish: () => {
-      checkOpenClaims(monitor)
-      checkCountedReplicas(monitor)
-      checkAllLeaders(monitor)
-      return resultOf(monitor, events)
+      checkAfterLastLine(monitor)
+      countOmissions(monitor.findings, {
+        events,
+        known: monitor.knownVariables,
+        logsChanges: monitor.logsChanges,
+        mayLoseLines: header.mayLoseLines === true,
+      })
+      return resultOf(monitor, events, replayIn(monitor, headerAt))
     },
   }
 }

@@ -1,13 +1,10 @@
 /** The facts that the safety monitor keeps between lines. Their size grows with terms × servers. */
-import type { ObservedSnapshot, ObservedState } from '../trace/Observed.ts'
+import type { ObservedSnapshot } from '../trace/Observed.ts'
 import type { Completeness, LineOrder, TraceHeader } from '../trace/RaftTrace.ts'
-import { createFindings, type Findings, type TraceLocation } from './Findings.ts'
-import {
-  type ConfigurationFact,
-  createLeaderLogs,
-  type EntryFact,
-  type LeaderLogs,
-} from './LeaderLogs.ts'
+import { createFindings, type Findings, type Witness } from './Findings.ts'
+import { createLeaderLogs, type EntryFact, type LeaderLogs } from './LeaderLogs.ts'
+import { type KnownState, knownStateOf } from './MonitoredStep.ts'
+import { createVariableCounts, type VariableCounts } from './Omissions.ts'
 import { createBounds, type UpperBounds } from './UpperBounds.ts'
 import type { VoterSets } from './Voters.ts'
 import { createWindow, type SlidingWindow } from './Window.ts'
@@ -15,7 +12,7 @@ import { createWindow, type SlidingWindow } from './Window.ts'
 /** A log index and the line that shows it. */
 export interface IndexFact {
   readonly index: number
-  readonly at: TraceLocation
+  readonly at: Witness
 }
 
 /** The first `index` entries of the log of the leader of `term`, and the line that refers to them. */
@@ -26,13 +23,13 @@ export interface LogPrefix extends IndexFact {
 export interface VoteFact {
   readonly term: number
   readonly candidate: string
-  readonly at: TraceLocation
+  readonly at: Witness
 }
 
 export interface PendingRead {
   /** The highest index that another server had committed as leader when the read began. */
   readonly committed: IndexFact | undefined
-  readonly at: TraceLocation
+  readonly at: Witness
 }
 
 /** Upper bounds on the things that a server may have done in each term. */
@@ -42,6 +39,11 @@ export type Possibilities = Readonly<
     | 'votedFor'
     /** The number of the leader's entries that the server may have had on stable storage. */
     | 'stored'
+    /**
+     * The length of the server's log while it was a prefix of the leader's log, in any term. A log
+     * whose owner is unknown counts for the server's current term.
+     */
+    | 'held'
     /** The last index that the leader's requests may have delivered to the server. */
     | 'delivered'
     /** 1 if any request may have reached the server. */
@@ -57,20 +59,20 @@ export type Possibilities = Readonly<
 export interface ServerFacts {
   readonly id: string
   /** The server's latest line. Undefined until it logs one or the header gives its state. */
-  at?: TraceLocation
+  at: Witness | undefined
   hasLogged: boolean
   /** The variables known after the latest line. */
-  state: ObservedState
+  state: KnownState
   /** A lower bound on currentTerm. */
   minTerm: number
-  minTermAt?: TraceLocation
+  minTermAt: Witness | undefined
   /** The only term that the server can lead without starting another election, if it is known. */
   leadableTerm: number | undefined
   /** No leader of a later term has reached the server. */
   maxLeaderTerm: number
   /** The server's log is a prefix of the log of this term's leader. */
   logOwner: number | undefined
-  logOwnerAt?: TraceLocation
+  logOwnerAt: Witness | undefined
   logLength: number | undefined
   /** An upper bound on the log's length, which is useful when the length is unknown. */
   maxLogLength: number
@@ -84,19 +86,19 @@ export interface ServerFacts {
   diskLostInTerm: number
   /** The latest commitIndex that the server has shown. */
   commitIndex: number
-  snapshot?: ObservedSnapshot | undefined
+  snapshot: ObservedSnapshot | undefined
   /** Entries that the server has acknowledged and must keep. */
-  acknowledged?: LogPrefix | undefined
+  acknowledged: LogPrefix | undefined
   /** The server's first vote in the latest term in which it voted. */
-  vote?: VoteFact | undefined
-  lastApplied?: IndexFact | undefined
+  vote: VoteFact | undefined
+  lastApplied: IndexFact | undefined
   readonly reads: Map<string, PendingRead>
   readonly may: Possibilities
 }
 
 export interface TermFacts {
   /** `confirmed` is true once a line of the leader itself has shown that it leads. */
-  leader?: { readonly id: string; readonly at: TraceLocation; readonly confirmed: boolean }
+  leader?: { readonly id: string; readonly at: Witness; readonly confirmed: boolean }
   /** The first vote of each voter. */
   readonly votes: Map<string, VoteFact>
   /** The most up-to-date last entry that each candidate claimed in a RequestVote request. */
@@ -122,11 +124,13 @@ export interface QuorumClaim {
   readonly key: string
   /** The term in which the quorum must have acted, or Infinity for any term. */
   readonly term: number
-  readonly at: TraceLocation
+  readonly at: Witness
   /** The configurations that the leader may have used, or undefined if they are unknown. */
   readonly configurations: readonly VoterSets[] | undefined
   /** Returns false if a server's own lines so far show that it did not take part. */
   readonly mayHaveActed: (server: ServerFacts) => boolean
+  /** Returns true if a line shows that a server did take part. */
+  readonly hasActed: (server: ServerFacts) => boolean
   readonly leader?: {
     readonly id: string
     /** True if the claim comes from one of the leader's own lines. */
@@ -140,9 +144,10 @@ export interface QuorumClaim {
 }
 
 /** A quorum claim, together with the conclusions drawn about it so far. */
-export interface OpenClaim extends QuorumClaim {
+export interface OpenClaim {
+  readonly claim: QuorumClaim
   /** The servers that cannot have taken part, each with the line that proves it. */
-  readonly excluded: Map<string, TraceLocation | undefined>
+  readonly excluded: Map<string, Witness>
   /** The servers that had logged nothing when the claim was made. */
   readonly silent: Set<string>
   /** True if no line had shown a membership change when the claim was made. */
@@ -152,9 +157,11 @@ export interface OpenClaim extends QuorumClaim {
 export interface MonitorState {
   readonly header: TraceHeader
   readonly complete: ReadonlySet<Completeness>
+  /** True if `complete` has `changes`. */
+  readonly logsChanges: boolean
   order: LineOrder
   /** The line that contradicted the assumed order, after which the order is not relied on. */
-  outOfOrderAt?: TraceLocation
+  outOfOrderAt?: Witness
   /** True once the header or a line shows that logs can be compacted. */
   mayCompact: boolean
   /** True if the header does not say that the voters can change. */
@@ -174,21 +181,24 @@ export interface MonitorState {
   committedByLeader?: LogPrefix
   /** The highest commitIndex that each server has had as a leader. */
   readonly leaderCommits: Map<string, IndexFact>
-  readonly checkedConfigurations: Set<ConfigurationFact>
+  readonly knownVariables: VariableCounts
   /** How many changes of a commitIndex could and could not be tied to a log entry. */
   readonly commits: { identified: number; unidentified: number }
   /** State machine digests by lastApplied. */
-  readonly digests: SlidingWindow<number, { readonly digest: string; readonly at: TraceLocation }>
+  readonly digests: SlidingWindow<number, { readonly digest: string; readonly at: Witness }>
 }
 
 const createServer = (id: string): ServerFacts => ({
   id,
+  at: undefined,
   hasLogged: false,
-  state: {},
+  state: knownStateOf(undefined),
   minTerm: 0,
+  minTermAt: undefined,
   leadableTerm: undefined,
   maxLeaderTerm: 0,
   logOwner: 0,
+  logOwnerAt: undefined,
   logLength: 0,
   maxLogLength: 0,
   showsLogLength: false,
@@ -196,10 +206,15 @@ const createServer = (id: string): ServerFacts => ({
   mayBePreCandidate: false,
   diskLostInTerm: -1,
   commitIndex: 0,
+  snapshot: undefined,
+  acknowledged: undefined,
+  vote: undefined,
+  lastApplied: undefined,
   reads: new Map(),
   may: {
     votedFor: createBounds(),
     stored: createBounds(),
+    held: createBounds(),
     delivered: createBounds(),
     contacted: createBounds(),
     votesReceived: createBounds(),
@@ -216,6 +231,7 @@ export const createMonitorState = (header: TraceHeader, order: LineOrder): Monit
   return {
     header,
     complete: new Set(mayLoseLines ? [] : complete),
+    logsChanges: !mayLoseLines && complete.includes('changes'),
     order,
     // A lost line could be the only one that shows a snapshot.
     mayCompact: options.includes('Compaction') || (mayLoseLines && header.options === undefined),
@@ -231,7 +247,7 @@ export const createMonitorState = (header: TraceHeader, order: LineOrder): Monit
     latestLeaderTerm: 0,
     openClaims: new Map(),
     leaderCommits: new Map(),
-    checkedConfigurations: new Set(),
+    knownVariables: createVariableCounts(),
     commits: { identified: 0, unidentified: 0 },
     digests: createWindow(),
   }

@@ -1,27 +1,52 @@
 /** Reads one trace line as a step of its server, using only facts that the line states or implies. */
 import type { ObservedState, UntypedMessage } from '../trace/Observed.ts'
 import { namesOf, type TraceLine } from '../trace/RaftTrace.ts'
-import type { MessageType } from '../trace/Variables.ts'
-import type { TraceLocation } from './Findings.ts'
+import { type MessageType, messageTypes } from '../trace/Variables.ts'
+import type { Witness } from './Findings.ts'
 import type { MonitorState, ServerFacts } from './MonitorState.ts'
 
 export interface LoggedMessage extends UntypedMessage {
   readonly type?: MessageType | undefined
 }
 
+/**
+ * The variables that the monitor reads. Every key is present, so that all states have one shape and
+ * JavaScript engines can read them quickly.
+ */
+export type KnownState = {
+  readonly [
+    V in
+      | 'currentTerm'
+      | 'votedFor'
+      | 'role'
+      | 'commitIndex'
+      | 'lastApplied'
+      | 'durableIndex'
+      | 'configuration'
+      | 'matchIndex'
+      | 'snapshot'
+      | 'log'
+      | 'logTail'
+      | 'lastLogIndex'
+      | 'lastLogTerm'
+  ]: ObservedState[V]
+}
+
 export interface MonitoredStep {
   readonly line: TraceLine
-  readonly at: TraceLocation
+  readonly at: Witness
   readonly server: ServerFacts
   readonly actions: readonly string[]
   readonly message: LoggedMessage | undefined
   readonly sent: readonly LoggedMessage[]
+  /** True if `sent` is logged, so that the step sent nothing else. */
+  readonly showsSent: boolean
   readonly restarts: boolean
   /** True unless the line names exactly one input. An opaque line may stand for any sequence of steps. */
   readonly opaque: boolean
-  readonly before: ObservedState
+  readonly before: KnownState
   /** The variables known after the step. */
-  readonly state: ObservedState
+  readonly state: KnownState
   readonly term: number | undefined
   /** A lower bound on the server's term before the step. */
   readonly minTerm: number
@@ -55,13 +80,14 @@ const CAMPAIGNING = new Set([
 /** Actions that only a leader takes, and after which it still leads. */
 const LEADING = new Set(['ClientRequest', 'AddServer', 'RemoveServer', 'ChangeConfiguration'])
 
-const onlyLeads = (line: TraceLine): boolean =>
-  line.message === undefined &&
-  namesOf(line).length > 0 &&
-  namesOf(line).every((name) => LEADING.has(name))
+/** The type of message that each `Handle...` action receives. */
+const RECEIVES: ReadonlyMap<string, MessageType> = new Map(
+  messageTypes.map((type) => [`Handle${type}`, type]),
+)
 
-/** The variables that keep their value when the header declares that all changes are logged. */
-const CARRIED = ['currentTerm', 'votedFor', 'role', 'commitIndex', 'lastApplied'] as const
+const isInput = (name: string): boolean => !INTERNAL.has(name)
+const isCampaigning = (name: string): boolean => CAMPAIGNING.has(name)
+const isLeading = (name: string): boolean => LEADING.has(name)
 
 /** Returns true if the step may have handled a message of this type. */
 export const mayHandle = ({ opaque, message }: MonitoredStep, type: MessageType): boolean =>
@@ -87,68 +113,99 @@ export const acknowledgedIndex = (m: LoggedMessage): number => {
 export const grantsVote = (m: LoggedMessage): boolean =>
   m.type === 'RequestVoteResponse' && m.voteGranted === true
 
-/** Returns the actions of a line that handle a message. */
-export const handlersOf = (line: TraceLine): readonly string[] =>
-  namesOf(line).filter((name) => name.startsWith('Handle'))
+/** Returns the types of the messages that these actions handle. */
+export const handledTypes = (actions: readonly string[]): readonly MessageType[] => {
+  const types: MessageType[] = []
+  for (const name of actions) {
+    const type = RECEIVES.get(name)
+    if (type !== undefined) types.push(type)
+  }
+  return types
+}
 
 /** Returns the step's only received message. A `Handle...` action implies the message's type. */
-const receivedMessage = (line: TraceLine): LoggedMessage | undefined => {
-  const [handler, another] = handlersOf(line)
-  if (another !== undefined) return undefined
-  if (line.message === undefined && handler === undefined) return undefined
-  const type = handler?.slice('Handle'.length) as MessageType | undefined
-  return { type, dest: line.server, ...line.message }
+const receivedMessage = (
+  { server, message }: TraceLine,
+  handled: readonly MessageType[],
+): LoggedMessage | undefined => {
+  if (handled.length > 1) return undefined
+  if (message !== undefined && 'type' in message && message.dest !== undefined) return message
+  const type = handled[0]
+  if (message === undefined && type === undefined) return undefined
+  return { type, dest: server, ...message }
 }
 
 /**
  * Returns true if the variables on a server's previous line keep their values unless they are logged
  * again. A variable in the header's initial state does not, because it may never be logged.
  */
-export const carriesOver = ({ complete }: MonitorState, server: ServerFacts): boolean =>
-  complete.has('changes') && server.hasLogged
+export const carriesOver = ({ logsChanges }: MonitorState, server: ServerFacts): boolean =>
+  logsChanges && server.hasLogged
 
-const withUnchanged = (
-  shown: ObservedState,
-  before: ObservedState,
+type MutableState = { -readonly [V in keyof KnownState]: KnownState[V] }
+
+/** Returns the variables that `shown` states. */
+export const knownStateOf = (shown: ObservedState | undefined): MutableState => ({
+  currentTerm: shown?.currentTerm,
+  votedFor: shown?.votedFor,
+  role: shown?.role,
+  commitIndex: shown?.commitIndex,
+  lastApplied: shown?.lastApplied,
+  durableIndex: shown?.durableIndex,
+  configuration: shown?.configuration,
+  matchIndex: shown?.matchIndex,
+  snapshot: shown?.snapshot,
+  log: shown?.log,
+  logTail: shown?.logTail,
+  lastLogIndex: shown?.lastLogIndex ?? shown?.logLength,
+  lastLogTerm: shown?.lastLogTerm,
+})
+
+/** Fills in the variables that a line omits because they have not changed. */
+const addUnchanged = (
+  state: MutableState,
+  before: KnownState,
   keepsDurableIndex: boolean,
-): ObservedState => {
-  const state: Record<string, unknown> = { ...shown }
-  for (const name of CARRIED) if (state[name] === undefined) state[name] = before[name]
-  if (keepsDurableIndex) state['durableIndex'] ??= before.durableIndex
-  return state
+): void => {
+  state.currentTerm ??= before.currentTerm
+  if (state.votedFor === undefined) state.votedFor = before.votedFor
+  state.role ??= before.role
+  state.commitIndex ??= before.commitIndex
+  state.lastApplied ??= before.lastApplied
+  if (keepsDurableIndex) state.durableIndex ??= before.durableIndex
 }
 
 const namesCampaign = (actions: readonly string[], message: LoggedMessage | undefined): boolean =>
-  actions.some((name) => CAMPAIGNING.has(name)) || CAMPAIGNING.has(`Handle${message?.type ?? ''}`)
+  actions.some(isCampaigning) ||
+  message?.type === 'PreVoteResponse' ||
+  message?.type === 'TimeoutNowRequest'
+
+const onlyLeads = (line: TraceLine, actions: readonly string[]): boolean =>
+  line.message === undefined && actions.length > 0 && actions.every(isLeading)
 
 /** Returns the step that a line describes. Does not change any facts. */
 export const readStep = (
   monitor: MonitorState,
   server: ServerFacts,
   line: TraceLine,
-  at: TraceLocation,
+  at: Witness,
 ): MonitoredStep => {
   const actions = namesOf(line)
-  const message = receivedMessage(line)
+  const handled = handledTypes(actions)
+  const message = receivedMessage(line, handled)
   const restarts = actions.includes('Restart')
-  const namesInput =
-    message === undefined ? actions.some((name) => !INTERNAL.has(name)) : message.type !== undefined
+  const namesInput = message === undefined ? actions.some(isInput) : message.type !== undefined
   const opaque =
-    !namesInput ||
-    handlersOf(line).length > 1 ||
-    (restarts && monitor.header.logMayLoseTail === true)
+    !namesInput || handled.length > 1 || (restarts && monitor.header.logMayLoseTail === true)
   const mayCampaign = opaque || restarts || namesCampaign(actions, message)
   const leadableTerm = mayCampaign ? undefined : server.leadableTerm
-  const { state: shown = {}, sent = [] } = line
   const { state: before, minTerm } = server
-  let state = carriesOver(monitor, server)
-    ? withUnchanged(shown, before, !restarts && !opaque)
-    : shown
-  if (state.role === undefined && before.role === 'Leader' && onlyLeads(line))
-    state = { ...state, role: 'Leader' }
+  const { state: shown, sent } = line
+  const state = knownStateOf(shown)
+  if (carriesOver(monitor, server)) addUnchanged(state, before, !restarts && !opaque)
+  if (before.role === 'Leader' && onlyLeads(line, actions)) state.role ??= 'Leader'
   // A server cannot lead a later term than it last showed without starting an election.
-  if (state.role === 'Leader' && state.currentTerm === undefined && leadableTerm !== undefined)
-    state = { ...state, currentTerm: leadableTerm }
+  if (state.role === 'Leader') state.currentTerm ??= leadableTerm
   const term = state.currentTerm
   const leaderTerm = state.role === 'Leader' ? term : undefined
   return {
@@ -157,7 +214,8 @@ export const readStep = (
     server,
     actions,
     message,
-    sent,
+    sent: sent ?? [],
+    showsSent: sent !== undefined,
     restarts,
     opaque,
     before,

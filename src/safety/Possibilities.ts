@@ -2,6 +2,7 @@
 import { commonPrefix } from './LeaderLogs.ts'
 import {
   lastIndexDelivered,
+  type LoggedMessage,
   type MonitoredStep,
   mayHandle,
   mayReceiveEntries,
@@ -26,6 +27,18 @@ const mayHaveStored = ({ logs }: MonitorState, step: MonitoredStep, term: number
   return Math.min(server.maxLogLength, durable ?? Infinity, matching)
 }
 
+/** Records the entries that the server may have stored while it was in `term`. */
+const recordStored = (monitor: MonitorState, step: MonitoredStep, term: StepTerm): void => {
+  const { may, logOwner } = step.server
+  const length = mayHaveStored(monitor, step, term.term)
+  raise(may.stored, term, length)
+  raise(
+    may.held,
+    logOwner === undefined || term.term === undefined ? term : { term: logOwner, minTerm: 0 },
+    length,
+  )
+}
+
 const recordRequests = (monitor: MonitorState, step: MonitoredStep, received: StepTerm): void => {
   const { server } = step
   const asksForVote = mayHandle(step, 'RequestVoteRequest')
@@ -36,19 +49,29 @@ const recordRequests = (monitor: MonitorState, step: MonitoredStep, received: St
   if (!mayReceiveEntries(step)) return
   server.maxLeaderTerm = Math.max(server.maxLeaderTerm, received.term ?? Infinity)
   raise(server.may.delivered, received, lastIndexDelivered(step.message))
-  if (received.term !== step.term)
-    raise(server.may.stored, received, mayHaveStored(monitor, step, received.term))
+  if (received.term !== step.term) recordStored(monitor, step, received)
 }
 
-const recordResponses = (step: MonitoredStep, received: StepTerm): void => {
-  const { votesReceived, acksReceived } = step.server.may
-  const { source, voteGranted, success, matchIndex, done, lastIncludedIndex } = step.message ?? {}
-  if (mayHandle(step, 'RequestVoteResponse') && voteGranted !== false)
-    raise(votesReceived, received, 1, source)
-  if (mayHandle(step, 'AppendEntriesResponse') && success !== false)
-    raise(acksReceived, received, matchIndex ?? Infinity, source)
-  if (mayHandle(step, 'InstallSnapshotResponse') && done !== false)
-    raise(acksReceived, received, lastIncludedIndex ?? Infinity, source)
+/** Returns an upper bound on the last index that a leader can count for a response. */
+const countableIndex = (m: LoggedMessage): number => {
+  if (m.type === 'InstallSnapshotResponse')
+    return m.done === false ? 0 : (m.lastIncludedIndex ?? Infinity)
+  // A follower that fetches entries can count for no more than the length of its log.
+  return m.success === false ? 0 : (m.matchIndex ?? m.lastLogIndex ?? Infinity)
+}
+
+const recordResponses = ({ server, message, opaque }: MonitoredStep, received: StepTerm): void => {
+  const { votesReceived, acksReceived } = server.may
+  if (opaque) {
+    raise(votesReceived, received, 1)
+    raise(acksReceived, received, Infinity)
+  } else if (message?.type === 'RequestVoteResponse') {
+    if (message.voteGranted !== false) raise(votesReceived, received, 1, message.source)
+  } else if (
+    message?.type === 'AppendEntriesResponse' ||
+    message?.type === 'InstallSnapshotResponse'
+  )
+    raise(acksReceived, received, countableIndex(message), message.source)
 }
 
 /** Raises the server's upper bounds. Call this after `trackLog`, because it reads the new log. */
@@ -57,9 +80,11 @@ export const trackPossibilities = (monitor: MonitorState, step: MonitoredStep): 
   const received = { term: step.message?.term ?? term, minTerm }
   recordRequests(monitor, step, received)
   recordResponses(step, received)
-  raise(server.may.stored, step, mayHaveStored(monitor, step, term))
+  recordStored(monitor, step, step)
   if (term === undefined) return
   server.maxLeaderTerm = Math.min(server.maxLeaderTerm, term)
+  // The bounds are already closed if the previous line showed the same term.
+  if (step.before.currentTerm === term && term === minTerm) return
   for (const bounds of Object.values(server.may)) {
     // An opaque line may stand for steps in every term that it passes through.
     if (step.opaque && term > minTerm) lift(bounds, minTerm, term - 1)

@@ -6,25 +6,28 @@
  * from the leader's lines only if the header declares that all received responses are logged.
  */
 import { configurationsIn } from './Configurations.ts'
-import { check, count } from './Findings.ts'
+import { assuming, check, count, type FactAssumption, type Witness } from './Findings.ts'
 import { votersOf } from './LeaderLogs.ts'
 import type { MonitoredStep } from './MonitoredStep.ts'
 import type { MonitorState, OpenClaim, QuorumClaim, ServerFacts } from './MonitorState.ts'
-import { boundOf } from './UpperBounds.ts'
 import { isQuorum, sameVoters, showServers, type VoterSets } from './Voters.ts'
 
-/** Returns true if every line in which `server` could have acted in `term` has been read. */
-export const isTermClosed = (
+/** The declarations that a conclusion depends on, or undefined if it cannot be drawn. */
+type Premises = readonly FactAssumption[] | undefined
+
+/** Returns the premises for concluding that all of a server's lines in `term` have been read. */
+export const termClosure = (
   { header, complete, order }: MonitorState,
   server: ServerFacts,
   term: number,
   atEnd: boolean,
-): boolean => {
-  if (server.minTerm > term) return true
-  if (header.mayLoseLines === true) return false
-  if (order === 'per-server') return atEnd && complete.has('steps')
+): Premises => {
+  if (server.minTerm > term) return []
+  if (header.mayLoseLines === true) return undefined
+  if (order === 'per-server') return atEnd && complete.has('steps') ? ['steps'] : undefined
+  if (server.hasLogged) return ['causal']
   // A server without any line may be idle, or it may not be logged at all.
-  return server.hasLogged || complete.has('steps')
+  return complete.has('steps') ? ['causal', 'steps'] : undefined
 }
 
 /** Returns the configuration that a step shows both before and after it, if there is one. */
@@ -88,98 +91,121 @@ const suffice = (
     return isQuorum(configuration, includes)
   })
 
-/** Returns true if all responses that the claim's leader acted on have been read. */
-const knowsResponses = (monitor: MonitorState, { leader, term }: QuorumClaim, atEnd: boolean) => {
-  if (!monitor.complete.has('received') || leader === undefined) return false
-  if (leader.logged) return true
+/** Returns the premises for concluding that all responses to the claim's leader have been read. */
+const responseClosure = (
+  monitor: MonitorState,
+  { leader, term }: QuorumClaim,
+  atEnd: boolean,
+): Premises => {
+  if (!monitor.complete.has('received') || leader === undefined) return undefined
+  if (leader.logged) return ['received']
   // The claim comes from another server's line, and the leader's own log may end before it.
   const server = monitor.servers.get(leader.id)
-  return server !== undefined && isTermClosed(monitor, server, term, atEnd)
+  return server && termClosure(monitor, server, term, atEnd)?.concat('received')
 }
 
 /**
- * Adds the servers that cannot have taken part to `claim.excluded`. Returns true if later lines
+ * Adds the servers that cannot have taken part to `excluded`. Returns true if later lines
  * could exclude more of them.
  */
-const exclude = (monitor: MonitorState, claim: OpenClaim, atEnd: boolean): boolean => {
-  const { leader, excluded, silent } = claim
-  const byResponses = knowsResponses(monitor, claim, atEnd)
+const exclude = (
+  monitor: MonitorState,
+  { claim, excluded, silent }: OpenClaim,
+  atEnd: boolean,
+): boolean => {
+  const { leader } = claim
+  const byResponses = responseClosure(monitor, claim, atEnd)
   const isOrdered = monitor.order !== 'per-server' && monitor.header.mayLoseLines !== true
   let isOpen = false
   for (const [id, server] of monitor.servers) {
-    if (id === leader?.id) continue
-    const closed = isTermClosed(monitor, server, claim.term, atEnd)
-    if (byResponses && leader?.mayHaveHeard(id) === false) excluded.set(id, claim.at)
-    else if (!closed) isOpen ||= !byResponses
-    else if (!excluded.has(id) && (silent.has(id) || !claim.mayHaveActed(server)))
-      excluded.set(id, server.at)
-    // A server without a line so far has done nothing, provided that it turns out to be logged.
-    if (!closed && !atEnd && isOrdered && !claim.mayHaveActed(server)) silent.add(id)
+    if (id === leader?.id || excluded.has(id)) continue
+    const closure = termClosure(monitor, server, claim.term, atEnd)
+    const mayHaveActed = claim.mayHaveActed(server)
+    if (closure !== undefined && (!mayHaveActed || silent.has(id)))
+      excluded.set(id, assuming(server.at ?? claim.at, mayHaveActed ? ['causal'] : closure))
+    else if (byResponses !== undefined && leader?.mayHaveHeard(id) === false)
+      excluded.set(id, assuming(claim.at, byResponses))
+    else if (closure === undefined) {
+      isOpen ||= byResponses === undefined
+      // A server without a line so far has done nothing, provided that it turns out to be logged.
+      if (!atEnd && isOrdered && !mayHaveActed) silent.add(id)
+    }
   }
   return isOpen
 }
 
+/** Returns the claim's line, with the declarations that determine the claim's configurations. */
+const claimWitness = (
+  { header }: MonitorState,
+  { claim: { at }, assumesFixedVoters }: OpenClaim,
+): Witness => {
+  if (assumesFixedVoters) return assuming(at, ['fixed'])
+  return header.membership === 'on-append' ? assuming(at, ['on-append']) : at
+}
+
 /** Keeps a claim until the end of the trace. At most one claim per key is kept, to bound memory. */
-const postpone = ({ openClaims, order, findings }: MonitorState, claim: OpenClaim): void => {
-  const hasEarlier = openClaims.has(claim.key)
-  if (hasEarlier) count(findings, claim.rule, false)
-  if (!hasEarlier || order === 'per-server') openClaims.set(claim.key, claim)
+const postpone = ({ openClaims, order, findings }: MonitorState, open: OpenClaim): void => {
+  const { key, rule } = open.claim
+  const hasEarlier = openClaims.has(key)
+  if (hasEarlier) count(findings, rule, false)
+  if (!hasEarlier || order === 'per-server') openClaims.set(key, open)
 }
 
 /** Evaluates or postpones a claim. Returns false if it is refuted, and otherwise true. */
-const evaluate = (monitor: MonitorState, claim: OpenClaim, atEnd: boolean): boolean => {
-  const { leader, excluded, silent, term } = claim
-  const isOpen = exclude(monitor, claim, atEnd)
+const evaluate = (monitor: MonitorState, open: OpenClaim, atEnd: boolean): boolean => {
+  const { claim, excluded, silent } = open
+  const { leader } = claim
+  const isOpen = exclude(monitor, open, atEnd)
   const mayCount = (id: string): boolean => !excluded.has(id)
   const possible = suffice(monitor, claim, mayCount)
   const staysCounted = (id: string): boolean =>
     mayCount(id) && !silent.has(id) && (id === leader?.id || monitor.order !== 'per-server')
   if (possible && isOpen && !atEnd && !suffice(monitor, claim, staysCounted)) {
-    postpone(monitor, claim)
+    postpone(monitor, open)
     return true
   }
   const hasEvidence = (id: string): boolean => {
-    if (id === leader?.id || knowsResponses(monitor, claim, atEnd)) return true
     const server = monitor.servers.get(id)
-    if (server === undefined || !isTermClosed(monitor, server, term, atEnd)) return false
-    return boundOf(server.may.stored, term) < Infinity
+    return id === leader?.id || (server !== undefined && claim.hasActed(server))
   }
   const supported = suffice(monitor, claim, (id) => mayCount(id) && hasEvidence(id))
   check(monitor.findings, claim.rule, possible && (supported || undefined), () => [
     claim.describe(showServers([...monitor.servers.keys()].filter(mayCount))),
     ...excluded.values(),
-    claim.at,
+    claimWitness(monitor, open),
   ])
   return possible
 }
 
 /**
- * Checks a claim now, or at the end of the trace if later lines could refute it. Returns true if the
- * claim is not refuted and depends on the leader counting itself.
+ * Checks a claim now, or at the end of the trace if later lines could refute it. If the claim is not
+ * refuted and depends on the leader counting itself, returns the witness for that conclusion.
  */
-export const checkQuorum = (monitor: MonitorState, claim: QuorumClaim): boolean => {
+export const checkQuorum = (monitor: MonitorState, claim: QuorumClaim): Witness | undefined => {
   if (claim.configurations === undefined) {
     count(monitor.findings, claim.rule, false)
-    return false
+    return undefined
   }
   const { leader } = claim
   const open: OpenClaim = {
-    ...claim,
+    claim,
     excluded: new Map(),
     silent: new Set(),
     assumesFixedVoters: !monitor.logs.votersMayChange,
   }
   if (leader?.countsItself === false) open.excluded.set(leader.id, claim.at)
-  return (
-    evaluate(monitor, open, false) &&
-    !suffice(monitor, claim, (id) => id !== leader?.id && !open.excluded.has(id))
-  )
+  const isOther = (id: string): boolean => id !== leader?.id && !open.excluded.has(id)
+  if (!evaluate(monitor, open, false) || suffice(monitor, claim, isOther)) return undefined
+  const premises = new Set<FactAssumption>()
+  for (const { assumes = [] } of open.excluded.values())
+    for (const each of assumes) premises.add(each)
+  return assuming(claimWitness(monitor, open), [...premises])
 }
 
 /** Checks the postponed claims after the last line. */
 export const checkOpenClaims = (monitor: MonitorState): void => {
-  for (const claim of monitor.openClaims.values())
-    if (claim.assumesFixedVoters && monitor.logs.votersMayChange)
-      count(monitor.findings, claim.rule, false)
-    else evaluate(monitor, claim, true)
+  for (const open of monitor.openClaims.values())
+    if (open.assumesFixedVoters && monitor.logs.votersMayChange)
+      count(monitor.findings, open.claim.rule, false)
+    else evaluate(monitor, open, true)
 }

@@ -22,7 +22,9 @@ export const SAFETY_RULES = {
   StateMachineSafety: property(`state.commitIndex, ${LOG_END}`),
   LeaderCompleteness: property(`state.commitIndex, ${LOG_END}`),
   ElectionSafety: property('state.role and state.currentTerm'),
-  LogMatching: property('state.logTail, or prevLogIndex and prevLogTerm in AppendEntries requests'),
+  LogMatching: property(
+    'state.log or state.logTail, and prevLogIndex and prevLogTerm in AppendEntries requests',
+  ),
   LeaderAppendOnly: property('state.lastLogIndex'),
   StateMachineDigest: property('digest and state.lastApplied'),
   ReadFreshness: property('reads, with "order":"real-time" in the header'),
@@ -32,7 +34,7 @@ export const SAFETY_RULES = {
   ElectionRestriction: precaution(`message, ${LOG_END}`),
   CandidateLogClaim: precaution(`RequestVote requests, ${LOG_END}`),
   ElectionQuorum: precaution(`state.votedFor on every server, and ${ENTRIES} if voters change`),
-  AcknowledgedEntriesHeld: precaution(`sent or message, ${LOG_END}`),
+  AcknowledgedEntriesHeld: precaution(`sent, ${LOG_END}`),
   AcknowledgedEntriesDurable: precaution('sent and state.durableIndex'),
   AcknowledgedEntriesKept: precaution(`sent, ${LOG_END}`),
   CommitQuorum: precaution(`state.lastLogIndex on every server, and ${ENTRIES} if voters change`),
@@ -46,5 +48,12 @@ export const SAFETY_RULES = {
 } as const
 
 export type SafetyRule = keyof typeof SAFETY_RULES
+
+/** The rules that are evaluated when a leader appends a configuration entry. */
+export const MEMBERSHIP_RULES: readonly SafetyRule[] = [
+  'QuorumOverlap',
+  'OneChangeAtATime',
+  'ChangeAfterOwnCommit',
+]
 
 export const SAFETY_RULE_NAMES = Object.keys(SAFETY_RULES) as readonly SafetyRule[]

@@ -1,12 +1,17 @@
 /** The result of monitoring one run. */
-import type { Completeness } from '../trace/RaftTrace.ts'
-import type { Evidence, RuleCounts, TraceLocation } from './Findings.ts'
+import {
+  type Evidence,
+  type FactAssumption,
+  locationOf,
+  type RuleCounts,
+  type TraceLocation,
+  type Witness,
+} from './Findings.ts'
 import type { MonitorState } from './MonitorState.ts'
 import { SAFETY_RULE_NAMES, SAFETY_RULES, type SafetyRule, type SafetyRuleInfo } from './Rules.ts'
 
 /** A header declaration, or the default for an absent one, that a violation may depend on. */
-export type TraceAssumption =
-  Completeness | 'no-lost-lines' | 'causal' | 'real-time' | 'fixed' | 'on-append'
+export type TraceAssumption = 'no-lost-lines' | 'changes' | FactAssumption
 
 export interface SafetyViolation {
   readonly rule: SafetyRule
@@ -14,17 +19,20 @@ export interface SafetyViolation {
   readonly message: string
   /** The lines that prove the violation. The last one is the line that completes the proof. */
   readonly witness: readonly TraceLocation[]
+  /** The violation stands whether or not any other declaration is true. */
   readonly assumptions: readonly TraceAssumption[]
 }
 
 export interface RuleOutcome extends Readonly<RuleCounts> {
-  /** `partly checked` means that the logged facts left most evaluations unsettled. */
+  /** `checked` means that the rule held in at least one evaluation, and that none was unsettled. */
   readonly status: 'violated' | 'checked' | 'partly checked' | 'not checked'
 }
 
 export interface SafetyResult {
-  /** `inconclusive` means that the trace shows no leader, or omits most terms or commits. */
+  /** `inconclusive` means that the trace shows no term, or does not tie most commits to an entry. */
   readonly safety: 'violates' | 'no violation found' | 'inconclusive'
+  /** The fields to log, as the object of "Log ...". Present only if safety is inconclusive. */
+  readonly missing?: string
   readonly events: number
   /** The first violation of each rule, most serious first. */
   readonly violations: readonly SafetyViolation[]
@@ -33,71 +41,90 @@ export interface SafetyResult {
   readonly outOfOrderAt?: TraceLocation
 }
 
-/** The rules that conclude from the absence of a step. */
-const QUORUM_RULES: readonly SafetyRule[] = ['ElectionQuorum', 'CommitQuorum', 'CommitOwnTerm']
+/** Returns true if the witness lines violate `rule` even if any other lines are missing. */
+export type WitnessReplay = (rule: SafetyRule, witness: readonly Witness[]) => boolean
 
-const ORDER_RULES: readonly SafetyRule[] = [
-  ...QUORUM_RULES,
-  'AcknowledgedEntriesHeld',
-  'AcknowledgedEntriesKept',
-  'ElectionRestriction',
-  'ReadFreshness',
+const FACT_ASSUMPTIONS: readonly FactAssumption[] = [
+  'steps',
+  'received',
+  'causal',
+  'real-time',
+  'fixed',
+  'on-append',
 ]
 
-/** Returns the assumptions in effect that `rule` can use. Not every violation uses all of them. */
-const assumptionsOf = (monitor: MonitorState, rule: SafetyRule): readonly TraceAssumption[] => {
-  const { header, complete, order, outOfOrderAt } = monitor
-  const [usesOrder, usesQuorums] = [ORDER_RULES.includes(rule), QUORUM_RULES.includes(rule)]
-  const wasOrdered = order !== 'per-server' || outOfOrderAt !== undefined
-  const candidates: readonly (readonly [TraceAssumption, boolean])[] = [
-    ['no-lost-lines', header.mayLoseLines !== true],
-    ['changes', complete.has('changes')],
-    ['steps', usesOrder && complete.has('steps')],
-    ['received', usesQuorums && complete.has('received')],
-    [rule === 'ReadFreshness' ? 'real-time' : 'causal', usesOrder && wasOrdered],
-    ['fixed', usesQuorums && monitor.fixedByDefault],
-    ['on-append', usesQuorums && header.membership === 'on-append'],
-  ]
-  return candidates.flatMap(([assumption, applies]) => (applies ? [assumption] : []))
+/**
+ * Returns the declarations that a violation may depend on. Most declarations are tracked per fact.
+ * The two that carry state from line to line affect almost every fact, so they are listed unless
+ * the witness lines suffice by themselves.
+ */
+const assumptionsOf = (
+  { header, logsChanges }: MonitorState,
+  rule: SafetyRule,
+  witness: readonly Witness[],
+  replay: WitnessReplay,
+): readonly TraceAssumption[] => {
+  const tracked = FACT_ASSUMPTIONS.filter((name) =>
+    witness.some(({ assumes }) => assumes?.includes(name)),
+  )
+  // Digests are compared only if each line shows its own lastApplied.
+  if (header.mayLoseLines === true || rule === 'StateMachineDigest' || replay(rule, witness))
+    return tracked
+  return ['no-lost-lines', ...(logsChanges ? (['changes'] as const) : []), ...tracked]
 }
 
 const violationOf = (
   monitor: MonitorState,
   rule: SafetyRule,
   [message, ...lines]: Evidence,
+  replay: WitnessReplay,
 ): SafetyViolation => {
   const known = lines.filter((at) => at !== undefined)
+  const distinct = known.filter(
+    (at, k) => known.findLastIndex(({ file, line }) => file === at.file && line === at.line) === k,
+  )
   return {
     rule,
     kind: SAFETY_RULES[rule].kind,
     message,
-    witness: known.filter((at, k) => known.lastIndexOf(at) === k),
-    assumptions: assumptionsOf(monitor, rule),
+    witness: distinct.map(locationOf),
+    assumptions: assumptionsOf(monitor, rule, known, replay),
   }
 }
 
 const statusOf = ({ held, unknown, violated }: RuleCounts): RuleOutcome['status'] => {
   if (violated > 0) return 'violated'
   if (held === 0) return 'not checked'
-  return unknown > held ? 'partly checked' : 'checked'
+  return unknown > 0 ? 'partly checked' : 'checked'
+}
+
+/** Returns the fields that a trace must add for a verdict, or undefined if it shows enough. */
+const missingFields = ({ knownVariables, commits }: MonitorState): string | undefined => {
+  const logEnd = 'state.lastLogIndex and state.lastLogTerm'
+  if (knownVariables.currentTerm === 0)
+    return `state.currentTerm, preferably with state.votedFor, state.role, state.commitIndex, ${logEnd}`
+  return commits.unidentified > commits.identified
+    ? `${logEnd} on every line that has state.commitIndex`
+    : undefined
 }
 
 /** Returns the result for the findings so far. */
-export const resultOf = (monitor: MonitorState, events: number): SafetyResult => {
-  const { findings, commits, outOfOrderAt } = monitor
+export const resultOf = (
+  monitor: MonitorState,
+  events: number,
+  replay: WitnessReplay,
+): SafetyResult => {
+  const { findings, outOfOrderAt } = monitor
   const { counts } = findings
   const violations = SAFETY_RULE_NAMES.flatMap((rule) => {
     const evidence = findings.violations.get(rule)
-    return evidence === undefined ? [] : [violationOf(monitor, rule, evidence)]
+    return evidence === undefined ? [] : [violationOf(monitor, rule, evidence, replay)]
   })
-  const showsEnough =
-    statusOf(counts.TermMonotonicity) === 'checked' &&
-    counts.ElectionSafety.held > 0 &&
-    commits.unidentified <= commits.identified &&
-    counts.StateMachineSafety.unknown <= counts.StateMachineSafety.held
-  const withoutViolation = showsEnough ? 'no violation found' : 'inconclusive'
+  const missing = violations.length > 0 ? undefined : missingFields(monitor)
+  const withoutViolation = missing === undefined ? 'no violation found' : 'inconclusive'
   return {
     safety: violations.length > 0 ? 'violates' : withoutViolation,
+    ...(missing !== undefined && { missing }),
     events,
     violations,
     rules: Object.fromEntries(

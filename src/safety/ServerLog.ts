@@ -1,8 +1,10 @@
 /** Tracks each server's log as a length and the term of the leader whose log it is a prefix of. */
-import type { LogTail, ObservedState } from '../trace/Observed.ts'
+import type { LogTail } from '../trace/Observed.ts'
+import { count } from './Findings.ts'
 import { commonPrefix, recordEntries, recordEntry, termAt } from './LeaderLogs.ts'
 import {
   carriesOver,
+  type KnownState,
   lastIndexDelivered,
   type MonitoredStep,
   mayHandle,
@@ -23,26 +25,21 @@ interface ShownLog {
 
 /** `log` starts after the snapshot, so its indexes are known only if one of its ends is. */
 const tailOf = (
-  { log, logTail, lastLogIndex, logLength }: ObservedState,
+  { log, logTail, lastLogIndex: length }: KnownState,
   snapshotIndex: number | undefined,
 ): LogTail | undefined => {
   if (log === undefined) return logTail
-  const length = lastLogIndex ?? logLength
   const offset = length === undefined ? snapshotIndex : length - log.length
   return offset === undefined || offset < 0 ? logTail : { from: offset + 1, entries: log }
 }
 
-const shownLog = ({ complete, mayCompact }: MonitorState, step: MonitoredStep): ShownLog => {
-  const { server } = step
-  const { state: shown = {} } = step.line
+const shownLog = ({ logsChanges, mayCompact }: MonitorState, step: MonitoredStep): ShownLog => {
+  const { server, state: shown } = step
   const snapshotIndex = server.snapshot?.lastIncludedIndex ?? (mayCompact ? undefined : 0)
   const tail = tailOf(shown, snapshotIndex)
-  const length =
-    tail === undefined
-      ? (shown.lastLogIndex ?? shown.logLength)
-      : tail.from - 1 + tail.entries.length
+  const length = tail === undefined ? shown.lastLogIndex : tail.from - 1 + tail.entries.length
   const omitsLog = (length ?? shown.log ?? shown.lastLogTerm) === undefined
-  if (!omitsLog || !complete.has('changes') || !server.showsLogLength)
+  if (!omitsLog || !logsChanges || !server.showsLogLength)
     return { length, tail, snapshotIndex, unchanged: false }
   const previous = server.logLength
   return {
@@ -73,8 +70,8 @@ const untouchedThrough = (monitor: MonitorState, step: MonitoredStep, log: Shown
   const existing = mayAppendAsLeader(step) ? (server.logLength ?? 0) : server.maxLogLength
   // An unchanged length alone does not rule out that entries were replaced.
   const showsAllChanges =
-    monitor.complete.has('changes') &&
-    (step.line.state?.logTail !== undefined || (log.unchanged && server.showsLogTerms))
+    monitor.logsChanges &&
+    (step.state.logTail !== undefined || (log.unchanged && server.showsLogTerms))
   if (!mayHandle(step, 'AppendEntriesRequest') || delivered === 0 || showsAllChanges)
     return existing
   if (step.opaque || message === undefined) return 0
@@ -102,13 +99,21 @@ const readEntries = (
   untouched: number,
 ): number | undefined => {
   const { tail, length, snapshotIndex, unchanged } = log
-  const { lastLogTerm, snapshot } = step.line.state ?? {}
+  const { lastLogTerm, snapshot } = step.state
   let lastTerm = lastLogTerm
   if (tail !== undefined) {
     const previousTerm = termBeforeTail(monitor, step, log, { index: tail.from - 1, untouched })
     const leaderTerm = lastLogTerm ?? step.leaderTerm
-    const derived = recordEntries(monitor.logs, { ...tail, previousTerm, leaderTerm, at: step.at })
+    const derived = recordEntries(monitor.logs, {
+      from: tail.from,
+      entries: tail.entries,
+      previousTerm,
+      leaderTerm,
+      at: step.at,
+    })
     lastTerm ??= derived
+    if (tail.entries.length > 0)
+      count(monitor.findings, 'LogMatching', tail.from === 1 || previousTerm !== undefined)
   }
   if (length === 0) return 0
   const endsWithSnapshot =
@@ -122,15 +127,30 @@ const mayDiscardLog = (step: MonitoredStep, { snapshotIndex, length }: ShownLog)
   knownLess(0, snapshotIndex) &&
   !knownLess(snapshotIndex, length)
 
-const noteShownFields = ({ server, line }: MonitoredStep, { length, tail }: ShownLog): void => {
+/**
+ * Counts Log Matching as unsettled if a follower's line omits entries after `untouched`, because
+ * then nothing shows which of its old entries the new ones follow.
+ */
+const countHiddenEntries = (
+  { findings }: MonitorState,
+  { leaderTerm }: MonitoredStep,
+  { tail, length = Infinity, snapshotIndex = 0 }: ShownLog,
+  untouched: number,
+): void => {
+  const lastHidden = tail === undefined ? length : tail.from - 1
+  if (leaderTerm === undefined && lastHidden > Math.max(untouched, snapshotIndex))
+    count(findings, 'LogMatching', false)
+}
+
+const noteShownFields = ({ server, state }: MonitoredStep, { length, tail }: ShownLog): void => {
   server.showsLogLength ||= length !== undefined
-  server.showsLogTerms ||= (tail ?? line.state?.lastLogTerm) !== undefined
+  server.showsLogTerms ||= (tail ?? state.lastLogTerm) !== undefined
 }
 
 /** Updates the facts about the server's log and snapshot, and records the entries that it shows. */
 export const trackLog = (monitor: MonitorState, step: MonitoredStep): void => {
   const { server, at, leaderTerm } = step
-  const snapshot = step.line.state?.snapshot
+  const { snapshot } = step.state
   if (snapshot !== undefined || !carriesOver(monitor, server)) server.snapshot = snapshot
   const log = shownLog(monitor, step)
   const { length, tail } = log
@@ -145,6 +165,7 @@ export const trackLog = (monitor: MonitorState, step: MonitoredStep): void => {
   if (owner !== undefined) server.logOwnerAt = at
   const keepsOwner =
     maxLength <= untouched && !mayDiscardLog(step, log) && (tail?.entries.length ?? 0) === 0
+  if (!keepsOwner && maxLength > 0) countHiddenEntries(monitor, step, log, untouched)
   server.logOwner = owner ?? (keepsOwner ? server.logOwner : undefined)
   server.logLength = length
   server.maxLogLength = maxLength

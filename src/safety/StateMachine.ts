@@ -1,5 +1,5 @@
 /** The safety rules for applying entries and serving reads (§5.3, §8). */
-import { check } from './Findings.ts'
+import { assuming, check, count, locationOf } from './Findings.ts'
 import { logOf } from './LeaderLogs.ts'
 import { type MonitoredStep, mayHandle } from './MonitoredStep.ts'
 import type { IndexFact, MonitorState, PendingRead } from './MonitorState.ts'
@@ -8,20 +8,26 @@ import { atLeast } from './Unknown.ts'
 /** Checks that lastApplied does not decrease, and that digests agree at each lastApplied. */
 export const checkApplied = ({ findings, digests }: MonitorState, step: MonitoredStep): void => {
   const { server, at } = step
-  if (step.restarts || mayHandle(step, 'InstallSnapshotRequest')) server.lastApplied = undefined
-  const index = step.state.lastApplied
+  const { lastApplied: index } = step.state
+  const previous = server.lastApplied
+  const mayReset = step.restarts || mayHandle(step, 'InstallSnapshotRequest')
+  if (mayReset) server.lastApplied = undefined
   if (index === undefined) return
-  const earlier = server.lastApplied
-  check(findings, 'ApplyOrder', atLeast(index, earlier?.index), () => [
-    `The lastApplied of ${server.id} decreased from ${String(earlier?.index)} to ${index} without a restart.`,
-    earlier?.at,
-    at,
-  ])
   server.lastApplied = { index, at }
+  if (previous !== undefined && !mayReset)
+    check(findings, 'ApplyOrder', index >= previous.index, () => [
+      `The lastApplied of ${server.id} decreased from ${previous.index} to ${index} without a restart.`,
+      previous.at,
+      at,
+    ])
+  else if (step.opaque) count(findings, 'ApplyOrder', false)
   const { digest } = step.line
-  if (digest === undefined) return
+  if (digest === undefined || step.line.state?.lastApplied === undefined) {
+    if (index !== (previous?.index ?? 0)) count(findings, 'StateMachineDigest', false)
+    return
+  }
   const known = digests.get(index)
-  if (known === undefined) return digests.set(index, { digest, at })
+  if (known === undefined) return digests.set(index, { digest, at: locationOf(at) })
   check(findings, 'StateMachineDigest', known.digest === digest, () => [
     `Two state machines have different digests after applying entry ${index}.`,
     known.at,
@@ -39,12 +45,12 @@ const beginRead = ({ leaderCommits }: MonitorState, { server, at }: MonitoredSte
 /** Returns the reads that a step serves. A read whose start is not logged is undefined. */
 const servedReads = (monitor: MonitorState, step: MonitoredStep): (PendingRead | undefined)[] => {
   const { server, actions } = step
-  const { begun = [], served } = step.line.reads ?? {}
+  const { reads: marks } = step.line
   if (step.restarts) server.reads.clear()
-  for (const id of begun) server.reads.set(id, beginRead(monitor, step))
-  if (served !== undefined) {
-    const reads = served.map((id) => server.reads.get(id))
-    for (const id of served) server.reads.delete(id)
+  for (const id of marks?.begun ?? []) server.reads.set(id, beginRead(monitor, step))
+  if (marks?.served !== undefined) {
+    const reads = marks.served.map((id) => server.reads.get(id))
+    for (const id of marks.served) server.reads.delete(id)
     return reads
   }
   // A lease read begins and ends in a single step.
@@ -63,7 +69,7 @@ export const checkReads = (monitor: MonitorState, step: MonitoredStep): void => 
       `${server.id} served a stale read at index ${String(index)}, although entry ${String(required)} was committed before the read began.`,
       read?.committed?.at,
       read?.at,
-      at,
+      assuming(at, ['real-time']),
     ])
     if (leaderTerm === undefined) continue
     const { inherited, firstOwn } = logOf(monitor.logs, leaderTerm)

@@ -3,9 +3,17 @@
  * these bounds. A missing field can only raise a bound, so logging less never creates a violation.
  */
 
+interface TermBounds {
+  readonly term: number
+  /** The bound that applies to every peer. */
+  forAll: number
+  byPeer: Map<string, number> | undefined
+}
+
 export interface UpperBounds {
-  /** The bound for each term and peer. The key `undefined` applies to every peer. */
-  readonly byTerm: Map<number, Map<string | undefined, number>>
+  readonly byTerm: Map<number, TermBounds>
+  /** The bounds that were raised last. Most steps are in the same term as the previous one. */
+  recent: TermBounds | undefined
   /** Ranges of terms in which anything may have happened, in ascending order. */
   readonly unbounded: { from: number; to: number }[]
   /** Anything may have happened from this term on, until the server shows its term again. */
@@ -22,10 +30,14 @@ export interface StepTerm {
 
 export const createBounds = (): UpperBounds => ({
   byTerm: new Map(),
+  recent: undefined,
   unbounded: [],
   unboundedFrom: Infinity,
   latestTerm: 0,
 })
+
+const inTerm = ({ recent, byTerm }: UpperBounds, term: number): TermBounds | undefined =>
+  recent?.term === term ? recent : byTerm.get(term)
 
 /** Raises the bound for `peer`, or for every peer if `peer` is unknown, to at least `value`. */
 export const raise = (
@@ -38,10 +50,15 @@ export const raise = (
     bounds.unboundedFrom = Math.min(bounds.unboundedFrom, minTerm)
     return
   }
-  bounds.latestTerm = Math.max(bounds.latestTerm, term)
-  const byPeer = bounds.byTerm.get(term)
-  if (byPeer === undefined) bounds.byTerm.set(term, new Map([[peer, value]]))
-  else if ((byPeer.get(peer) ?? 0) < value) byPeer.set(peer, value)
+  let known = inTerm(bounds, term)
+  if (known === undefined) {
+    known = { term, forAll: 0, byPeer: undefined }
+    bounds.byTerm.set(term, known)
+    bounds.latestTerm = Math.max(bounds.latestTerm, term)
+  }
+  bounds.recent = known
+  if (peer === undefined) known.forAll = Math.max(known.forAll, value)
+  else if ((known.byPeer?.get(peer) ?? 0) < value) (known.byPeer ??= new Map()).set(peer, value)
 }
 
 /** Records that anything may have happened in the terms `from` through `to`. */
@@ -62,17 +79,24 @@ export const boundOf = (bounds: UpperBounds, term: number, peer?: string): numbe
   if (term >= bounds.unboundedFrom) return Infinity
   const range = bounds.unbounded.findLast(({ from, to }) => from <= term || to < term)
   if (range !== undefined && range.to >= term) return Infinity
-  const byPeer = bounds.byTerm.get(term)
-  return Math.max(byPeer?.get(peer) ?? 0, byPeer?.get(undefined) ?? 0)
+  const known = inTerm(bounds, term)
+  return Math.max(known?.forAll ?? 0, peer === undefined ? 0 : (known?.byPeer?.get(peer) ?? 0))
 }
 
 /** The number of terms that `mayReachSince` scans before it assumes that the bound is reached. */
 const MAX_SCANNED_TERMS = 1_000
 
-/** Returns false only if the bound is below `value` in every term from `since` on. */
-export const mayReachSince = (bounds: UpperBounds, since: number, value: number): boolean => {
+/** Returns false only if the bound is below `value` in every term from `since` on that `counts`. */
+export const mayReachSince = (
+  bounds: UpperBounds,
+  since: number,
+  value: number,
+  counts: (term: number) => boolean,
+): boolean => {
   if (bounds.unboundedFrom < Infinity || (bounds.unbounded.at(-1)?.to ?? -1) >= since) return true
-  for (let term = bounds.latestTerm; term >= since; term--)
-    if (boundOf(bounds, term) >= value || bounds.latestTerm - term > MAX_SCANNED_TERMS) return true
+  for (let term = bounds.latestTerm; term >= since; term--) {
+    if (bounds.latestTerm - term > MAX_SCANNED_TERMS) return true
+    if (boundOf(bounds, term) >= value && counts(term)) return true
+  }
   return false
 }

@@ -24,6 +24,16 @@ const invalid: readonly (readonly [string, Omit<TraceLine, 'server'>, RegExp])[]
   ['a message for another server', { message: { dest: 's2' } }, /message\.dest is "s2"/],
   ['a message sent by another server', { sent: [{ source: 's2' }] }, /another source/],
   [
+    'a received fetch that also has success',
+    { message: { lastLogIndex: 1, success: true } },
+    /lastLogIndex alone/,
+  ],
+  [
+    'a sent fetch that also has matchIndex',
+    { sent: [{ lastLogIndex: 1, matchIndex: 1 }] },
+    /lastLogIndex alone/,
+  ],
+  [
     'a message that its action does not handle',
     { action: 'HandleAppendEntriesRequest', message: { type: 'RequestVoteResponse' } },
     /message\.type is RequestVoteResponse/,

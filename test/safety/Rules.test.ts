@@ -173,6 +173,11 @@ for (const [title, logs] of Object.entries(INCONSISTENT_LOGS))
     t.deepEqual(violated(logs.map((log, k) => follower(`s${k + 1}`, 3, log))), ['LogMatching'])
   })
 
+test('entries at one index may differ if their terms do, however far apart the terms are', (t) => {
+  const lines = [1, 2, 65, 129].map((term) => follower('s1', term, [{ term, value: `v${term}` }]))
+  t.deepEqual(violated(lines), [])
+})
+
 test('a server without any line may have voted, unless the header declares all steps', (t) => {
   t.deepEqual(violated(TRACES.ElectionQuorum(true)), [])
 })
@@ -195,6 +200,62 @@ test('a leader that logs every response needs logged votes', (t) => {
 
 test('a stale read is not a violation unless the lines are in real-time order', (t) => {
   t.deepEqual(violated(TRACES.ReadFreshness(true)), [])
+})
+
+test('a snapshot needs a quorum that stored its entry, not another entry at that index', (t) => {
+  const timeout = (line: TraceLine): TraceLine => ({ ...line, action: 'Timeout' })
+  const withSnapshotOf = (lastIncludedTerm: number): readonly TraceLine[] => [
+    timeout(candidate('s1', 1, [])),
+    grantVote(follower('s2', 1, []), 's1'),
+    { ...leader('s1', 1, [1]), action: 'ClientRequest' },
+    grantVote(follower('s3', 1, []), 's1'),
+    timeout(candidate('s2', 2, [])),
+    grantVote(follower('s3', 2, []), 's2'),
+    { ...leader('s2', 2, [2]), action: 'ClientRequest' },
+    { ...follower('s3', 2, [2]), action: 'HandleAppendEntriesRequest' },
+    {
+      server: 's1',
+      action: 'TakeSnapshot',
+      state: { snapshot: { lastIncludedIndex: 1, lastIncludedTerm } },
+    },
+  ]
+  t.deepEqual(violated(withSnapshotOf(1)), ['CommitQuorum'])
+  t.false(violated(withSnapshotOf(2)).includes('CommitQuorum'))
+})
+
+test("acknowledgments tie a follower's commits to entries if its log is not logged", (t) => {
+  const commit = (server: string, currentTerm: number): readonly TraceLine[] => [
+    { server, state: { currentTerm } },
+    acknowledge({ server, state: { currentTerm, commitIndex: 1 } }, [currentTerm]),
+  ]
+  t.is(monitorLines([...commit('s2', 1), ...commit('s3', 1)]).safety, 'no violation found')
+  t.deepEqual(violated([...commit('s2', 1), ...commit('s3', 2)]), ['StateMachineSafety'])
+})
+
+test('a leader can count a fetching follower only up to its lastLogIndex', (t) => {
+  const fetching = (lastLogIndex: number): readonly TraceLine[] => [
+    { ...candidate('s1', 1, []), action: 'Timeout' },
+    {
+      ...leader('s1', 1, [1, 1]),
+      message: { type: 'RequestVoteResponse', source: 's2', term: 1, voteGranted: true },
+    },
+    {
+      ...leader('s1', 1, [1, 1], { commitIndex: 2 }),
+      message: { type: 'AppendEntriesResponse', source: 's2', term: 1, lastLogIndex },
+    },
+  ]
+  t.deepEqual(violated(fetching(1), { complete: ['received'] }), ['CommitQuorum'])
+  t.deepEqual(violated(fetching(2), { complete: ['received'] }), [])
+})
+
+test('a rule is checked only if no step could have violated it unseen', (t) => {
+  const statusAfter = (line: TraceLine, header?: Partial<TraceHeader>) =>
+    monitorLines([follower('s1', 1, []), follower('s1', 1, []), line], header).rules
+      .TermMonotonicity.status
+  t.is(statusAfter(follower('s1', 2, [])), 'checked')
+  t.is(statusAfter({ server: 's1' }), 'partly checked')
+  t.is(statusAfter({ server: 's1' }, { complete: ['changes'] }), 'checked')
+  t.is(statusAfter(follower('s1', 2, []), { mayLoseLines: true }), 'partly checked')
 })
 
 test('a server that lost its disk need not keep its term or its entries', (t) => {

@@ -1,7 +1,6 @@
 import test from 'ava'
 import { ACTIONS, TraceHeader, TraceLine } from '../../src/trace/RaftTrace.ts'
-import { runAdversary } from './adversary/runAdversary.ts'
-import { type AdversaryBug, BUGS, faultySwitches } from './adversary/Switches.ts'
+import { FAULTS, falseAssurancesOf, faultyRun } from './adversary/faults.ts'
 import { thin } from './adversary/thin.ts'
 import { alarmsOf, correctRun, monitorTrace } from './adversary/verdicts.ts'
 
@@ -52,10 +51,7 @@ test('correct runs exercise every feature, and the monitor checks every applicab
     t.true(lines.filter(occurs).length >= 10, name)
 
   const results = runs.map(monitorTrace)
-  for (const [k, { safety }] of results.entries()) {
-    const hasLeader = runs[k]?.lines.some(({ state }) => state?.role === 'Leader')
-    t.is(safety, hasLeader ? 'no violation found' : 'inconclusive')
-  }
+  for (const { safety } of results) t.is(safety, 'no violation found')
   const checked = new Set(
     results.flatMap(({ rules }) =>
       Object.entries(rules).flatMap(([rule, { held }]) => (held > 0 ? [rule] : [])),
@@ -68,36 +64,15 @@ test('correct runs exercise every feature, and the monitor checks every applicab
   )
 })
 
-/** A seed with which each bug causes damage, and a rule that the monitor must then report. */
-const PINNED: Record<AdversaryBug, readonly [seed: number, rule: string]> = {
-  voteTwice: [5, 'SingleVote'],
-  forgetVote: [2688, 'VoteRetention'],
-  voteForAnyLog: [1, 'ElectionRestriction'],
-  compareLogsByLength: [1, 'ElectionRestriction'],
-  countStaleVotes: [42, 'ElectionQuorum'],
-  countPreVotesAsVotes: [20, 'ElectionQuorum'],
-  loseLastEntry: [3, 'AcknowledgedEntriesKept'],
-  commitWithoutQuorum: [0, 'CommitQuorum'],
-  commitEarlierTerm: [16, 'CommitOwnTerm'],
-  ignorePrevLogTerm: [0, 'LogMatching'],
-  keepConflictingEntries: [5, 'LogMatching'],
-  alwaysTruncate: [6, 'AcknowledgedEntriesKept'],
-  acknowledgeWholeLog: [6, 'AcknowledgedEntriesHeld'],
-  commitBeyondRequest: [32, 'StateMachineSafety'],
-  snapshotUncommitted: [0, 'CommitQuorum'],
-  overlapChanges: [2, 'LeaderCompleteness'],
-  skipJointConfiguration: [1, 'QuorumOverlap'],
-  ignoreOldVoters: [6, 'LeaderCompleteness'],
-  readWithoutQuorum: [8, 'ReadFreshness'],
-  readBeforeOwnCommit: [0, 'ReadAfterOwnCommit'],
-}
-
-for (const bug of Object.keys(BUGS) as AdversaryBug[]) {
-  const [seed, expected] = PINNED[bug]
-  test(`the bug ${bug} causes damage, and the monitor reports ${expected}`, (t) => {
-    const run = runAdversary(seed, faultySwitches(bug), 300)
+for (const [bug, { seed, reported }] of FAULTS)
+  test(`the bug ${bug} causes damage, and the monitor reports ${reported}`, (t) => {
+    const run = faultyRun(bug, seed)
     t.not(run.damage, undefined)
-    const rules: readonly string[] = monitorTrace(run).violations.map(({ rule }) => rule)
-    t.true(rules.includes(expected), `the monitor reported [${rules.join(', ')}]`)
+    const rules = monitorTrace(run).violations.map(({ rule }) => rule)
+    t.true(rules.includes(reported), `the monitor reported [${rules.join(', ')}]`)
   })
-}
+
+for (const [bug, { seed }] of FAULTS)
+  test(`no thinned trace of the bug ${bug} reports the broken rule as checked`, (t) => {
+    t.deepEqual(falseAssurancesOf(bug, seed, 30), [])
+  })

@@ -96,6 +96,16 @@ const UNSAFE: readonly (readonly [name: string, rule: SafetyRule, description: s
     'A leader counts a fetch from a diverging log (apache/kafka#11136)',
   ],
   [
+    'kraft-diverging-fetch-no-offset',
+    'CommitQuorum',
+    'The same run, with fetches that show no index',
+  ],
+  [
+    'kraft-diverging-fetch-with-success',
+    'CommitQuorum',
+    'The same run, with fetches logged as ordinary responses',
+  ],
+  [
     'aeron-replay-past-commit',
     'CommitQuorum',
     'A restarted follower applies an uncommitted entry (aeron-io/aeron#1898)',
@@ -104,6 +114,12 @@ const UNSAFE: readonly (readonly [name: string, rule: SafetyRule, description: s
     'jraft-lease-read',
     'ReadFreshness',
     'A follower elects a new leader during the lease of the old one (sofastack/sofa-jraft#25)',
+  ],
+  ['jraft-lease-read-noop', 'ReadFreshness', 'The same run, with terms that start with a no-op'],
+  [
+    'jraft-lease-read-rounds',
+    'ReadFreshness',
+    'The same run, with heartbeats logged as read rounds',
   ],
   [
     'tarantool-acknowledgment-from-later-term',
@@ -120,6 +136,7 @@ const UNSAFE: readonly (readonly [name: string, rule: SafetyRule, description: s
     'ApplyOrder',
     'A server that rejoins applies old entries again (ClickHouse/ClickHouse#118740)',
   ],
+  ['keeper-applies-twice-digest', 'StateMachineDigest', 'The same run, with digests'],
   [
     'redisraft-read-before-commit',
     'ReadAfterOwnCommit',
@@ -155,6 +172,11 @@ const SAFE: readonly Case[] = [
     'kraft-diverging-fetch-ignored',
     'A leader does not count a fetch from a diverging log (apache/kafka#11136)',
   ],
+  ['kraft-diverging-fetch-ignored-no-offset', 'The same run, with fetches that show no index'],
+  [
+    'kraft-diverging-fetch-ignored-with-success',
+    'The same run, with fetches logged as ordinary responses',
+  ],
   [
     'aeron-replay-to-commit',
     'A restarted follower applies only committed entries (aeron-io/aeron#1898)',
@@ -163,6 +185,8 @@ const SAFE: readonly Case[] = [
     'jraft-lease-respected',
     'A follower denies votes while it hears from its leader (sofastack/sofa-jraft#25)',
   ],
+  ['jraft-lease-respected-noop', 'The same run, with terms that start with a no-op'],
+  ['jraft-lease-respected-rounds', 'The same run, with heartbeats logged as read rounds'],
   [
     'tarantool-leader-steps-down',
     'An acknowledgment from a later term deposes the leader (tarantool/tarantool#7253)',
@@ -183,21 +207,14 @@ const SAFE: readonly Case[] = [
     'redisraft-read-after-commit',
     'A new leader commits a no-op before it serves a read (RedisLabs/redisraft#22)',
   ],
-]
-
-/** Runs that show too little for either of the other verdicts. */
-const INCONCLUSIVE: readonly Case[] = [
   ['role-only-in-header', 'The role is given in the header and never logged'],
   ['log-only-in-header', 'The log is given in the header and never logged'],
   ['snapshot-only-in-header', 'A snapshot is taken but never logged'],
   ['snapshot-line-lost', 'The only line that shows a snapshot is lost'],
   ['unlogged-election-after-pre-vote', 'A pre-candidate wins a term that it never logs'],
   ['two-messages-on-one-line', 'One line handles two messages'],
-  ['most-commits-unidentified', 'Idle heartbeats outnumber commits that name no entry'],
   ['single-line', 'One line shows a term and no leader'],
-  ['state-only-in-header', 'Only the header shows any state'],
   ['joining-server-read-first', "A joining server's file is read before the membership change"],
-  ['server-field-only', 'The lines name a server and nothing else'],
   [
     'stale-response-counted',
     'A response from an earlier term raises matchIndex, but nothing is committed',
@@ -213,6 +230,13 @@ const INCONCLUSIVE: readonly Case[] = [
   ['idle-servers', 'Two of three files have only a header'],
 ]
 
+/** Runs that show too little for either of the other verdicts. */
+const INCONCLUSIVE: readonly Case[] = [
+  ['most-commits-unidentified', 'Idle heartbeats outnumber commits that name no entry'],
+  ['state-only-in-header', 'Only the header shows any state'],
+  ['server-field-only', 'The lines name a server and nothing else'],
+]
+
 const check = async (name: string) => {
   const path = `traces/safety/${name}`
   const files = existsSync(path)
@@ -224,8 +248,9 @@ const check = async (name: string) => {
   const grouping = files.length > 1 ? ['--one-run'] : []
   const code = await main(['check', '--safety-only', '--json', ...grouping, ...files], io)
   const runs = JSON.parse(stdout()) as readonly MonitoredRun[]
-  const violations = runs.flatMap(({ results }) => results).flatMap((result) => result.violations)
-  return { code, violations, rules: violations.map(({ rule }) => rule) }
+  const results = runs.flatMap((run) => run.results)
+  const violations = results.flatMap((result) => result.violations)
+  return { code, results, violations, rules: violations.map(({ rule }) => rule) }
 }
 
 for (const [name, rule, description] of UNSAFE)
@@ -250,6 +275,27 @@ test('a late leader of an old term is reported before the committed entry is los
     violations.map(({ rule, witness }) => [rule, witness.at(-1)?.line]),
   )
   t.like(lines, { LogMatching: 17, LeaderCompleteness: 26 })
+})
+
+test('the report says that a response does not count because of its term', async (t) => {
+  const { violations } = await check('unsafe/tarantool-acknowledgment-from-later-term')
+  t.regex(
+    violations.find(({ rule }) => rule === 'CommitQuorum')?.message ?? '',
+    /The response from s2 does not count, because s2 reached term 2 before it stored that entry/,
+  )
+})
+
+test('only an inconclusive result names missing fields', async (t) => {
+  const missing = async (name: string) => (await check(name)).results[0]?.missing
+  t.regex((await missing('inconclusive/server-field-only')) ?? '', /^state\.currentTerm/)
+  t.regex((await missing('inconclusive/most-commits-unidentified')) ?? '', /^state\.lastLogIndex/)
+  t.is(await missing('safe/single-line'), undefined)
+})
+
+test('a run without commitIndex does not count as checking the commit rules', async (t) => {
+  const [result] = (await check('safe/commit-index-not-logged')).results
+  for (const rule of ['StateMachineSafety', 'LeaderCompleteness', 'CommitQuorum'] as const)
+    t.regex(result?.rules[rule].status ?? '', /^(partly|not) checked$/, rule)
 })
 
 test('the tables list every run in traces/safety', (t) => {

@@ -96,8 +96,7 @@ for (const name of ['etcd-restart', 'etcd-snapshot', 'etcd-restart-before-apply'
     test(`${['check', ...flags].join(' ')} finds no fault in ${name}, a log of unmodified etcd`, async (t) => {
       const text = readFileSync(`test/trace/etcd/${name}.ndjson`, 'utf8')
       const { code, output } = await check(text, ...flags)
-      // The shortest log elects no leader, which is too little for the safety monitor.
-      t.is(code, name === 'etcd-restart' && flags.length > 0 ? 3 : 0, output)
+      t.is(code, 0, output)
     })
 
 test('detects an etcd server that loses its term in a restart', async (t) => {

@@ -26,12 +26,17 @@ const check = (trace: string, ...flags: readonly string[]) =>
   checkFiles({ 'run.ndjson': trace }, ...flags)
 
 test('a violation exits with 1 and shows its evidence and assumptions', async (t) => {
-  t.deepEqual(await check(traceOf(TWO_LEADERS)), {
+  const lines = [
+    leader('s1', 1),
+    { server: 's2', action: 'Timeout', state: { currentTerm: 1 } },
+    { server: 's2', action: 'HandleRequestVoteResponse', state: { role: 'Leader' } },
+  ]
+  t.deepEqual(await check(traceOf(lines)), {
     code: 1,
-    stdout: `run.ndjson:3: violates ElectionSafety
+    stdout: `run.ndjson:4: violates ElectionSafety
   s1 and s2 are both leaders in term 1.
   This violates a safety property of Raft.
-  Evidence: run.ndjson:2, run.ndjson:3
+  Evidence: run.ndjson:2, run.ndjson:4
   The evidence may rely on these assumptions. If one is false, correct the header:
     no lines are missing (see "mayLoseLines")
 `,

@@ -66,8 +66,11 @@ const splitByServer = (dice: Dice, { header, lines }: AdversaryTrace, cut: boole
   return merged
 }
 
-/** Returns a thinned copy of a full trace, without the declarations that are no longer true. */
-export const thin = (full: AdversaryTrace, seed: number): AdversaryTrace => {
+/** Returns a thinned copy of a full trace, without the declarations that are no longer true. `cut` is true if servers' logs may end before the run does. */
+export const thin = (
+  full: AdversaryTrace,
+  seed: number,
+): AdversaryTrace & { readonly cut: boolean } => {
   const dice = createDice(seed)
   const everywhere = dice.pick([0, 0.05, 0.15, 0.4])
   const perLine = dice.pick([0, 0, 0, 0.03, 0.15, 0.5])
@@ -93,5 +96,5 @@ export const thin = (full: AdversaryTrace, seed: number): AdversaryTrace => {
     ...(membership !== undefined && dice.chance(0.7) && { membership }),
     ...(lossRate > 0 && { mayLoseLines: true }),
   } as const
-  return { header, lines }
+  return { header, lines, cut }
 }
