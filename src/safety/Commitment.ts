@@ -4,7 +4,7 @@ import { mayHaveAcknowledged, requireKept } from './Acknowledgments.ts'
 import { configurationsIn } from './Configurations.ts'
 import { check, count, type TraceLocation } from './Findings.ts'
 import { commonPrefix, logOf, recordEntry, termAt, votersOf } from './LeaderLogs.ts'
-import type { MonitoredStep } from './MonitoredStep.ts'
+import { isStaleRequest, type MonitoredStep } from './MonitoredStep.ts'
 import { type LogPrefix, type MonitorState, type TermFacts, termFacts } from './MonitorState.ts'
 import { checkQuorum, possibleConfigurations } from './Quorums.ts'
 import { knownEqual, knownLess, reaches } from './Unknown.ts'
@@ -196,7 +196,7 @@ const recordLeaderCommits = (monitor: MonitorState, step: MonitoredStep): void =
       step,
     })
   for (const m of step.sent)
-    if (m.type === 'AppendEntriesRequest' && m.term !== undefined)
+    if (m.type === 'AppendEntriesRequest' && m.term !== undefined && !isStaleRequest(step, m))
       recordLeaderCommit(monitor, { term: m.term, index: m.leaderCommit ?? 0, at, logged: true })
 }
 

@@ -7,6 +7,7 @@ import { recordEntries, recordEntry } from './LeaderLogs.ts'
 import {
   acknowledgedIndex,
   grantsVote,
+  isStaleRequest,
   type LoggedMessage,
   type MonitoredStep,
 } from './MonitoredStep.ts'
@@ -67,6 +68,13 @@ const recordReceived = (monitor: MonitorState, fact: MessageFact): void => {
   recordLeaderCommit(monitor, { term, index: m.leaderCommit ?? 0, at, logged: false })
 }
 
+/** Returns the part of a message that is evidence. A stale request shows only who led its term. */
+const evidenceIn = (step: MonitoredStep, m: LoggedMessage): LoggedMessage => {
+  if (!isStaleRequest(step, m)) return m
+  const { prevLogIndex: _index, leaderCommit: _commit, ...rest } = m
+  return rest
+}
+
 /** Records the messages that a step receives and sends. */
 export const recordMessages = (monitor: MonitorState, step: MonitoredStep): void => {
   const { server, message, sent, at } = step
@@ -80,7 +88,7 @@ export const recordMessages = (monitor: MonitorState, step: MonitoredStep): void
     return fact
   }
   const sender = message?.source === undefined ? undefined : monitor.servers.get(message.source)
-  const received = message && record(message, sender)
+  const received = message && record(evidenceIn(step, message), sender)
   if (received !== undefined) recordReceived(monitor, received)
-  for (const m of sent) record(m, server)
+  for (const m of sent) record(evidenceIn(step, m), server)
 }

@@ -84,6 +84,14 @@ export const acknowledgedIndex = (m: LoggedMessage): number => {
   return m.type === 'InstallSnapshotResponse' && m.done === true ? (m.lastIncludedIndex ?? 0) : 0
 }
 
+/**
+ * Returns true if a request is from a term that the step's server had already left. Its entries and
+ * leaderCommit then prove nothing: in hashicorp/raft, a deposed leader can build a request with its
+ * old term from the log that a later leader has given it.
+ */
+export const isStaleRequest = ({ minTerm }: MonitoredStep, m: LoggedMessage): boolean =>
+  m.type === 'AppendEntriesRequest' && m.term !== undefined && m.term < minTerm
+
 export const grantsVote = (m: LoggedMessage): boolean =>
   m.type === 'RequestVoteResponse' && m.voteGranted === true
 

@@ -135,6 +135,10 @@ const UNSAFE: readonly (readonly [name: string, rule: SafetyRule, description: s
 const SAFE: readonly Case[] = [
   ['entry-replaced-at-same-length', 'An entry is replaced while the logged length stays the same'],
   ['ack-in-flight-at-disk-loss', 'An acknowledgment arrives after its sender has lost its disk'],
+  [
+    'deposed-leader-reads-new-log',
+    'A deposed leader sends its new log and commitIndex with its old term (hashicorp/raft)',
+  ],
   ['response-after-write', 'A follower responds when its write completes'],
   ['file-per-server', 'Each server has its own file and does not log sent messages'],
   ['pipelining-file-per-server', 'A leader pipelines requests, and each server has its own file'],
