@@ -64,5 +64,11 @@ export const EtcdEvent = t.readonly(
 
 export type EtcdEvent = t.TypeOf<typeof EtcdEvent>
 
+/** An etcd event with its line number in the file. */
+export interface NumberedEvent {
+  readonly number: number
+  readonly event: EtcdEvent
+}
+
 /** Distinguishes trace events from other lines that the same logger writes. */
 export const EtcdLine = t.readonly(t.type({ tag: t.literal('trace'), event: t.unknown }))

@@ -63,17 +63,35 @@ export const requestOf = (m: EtcdMessage, sender: Sender): ObservedMessage => {
   }
 }
 
+/** Translates a request that its sender did not log, omitting the fields that depend on the sender. */
+export const receivedRequestOf = (m: EtcdMessage): ObservedMessage => {
+  const request = {
+    type: 'AppendEntriesRequest',
+    source: m.from,
+    dest: m.to,
+    term: m.term,
+  } as const
+  if (m.type === 'MsgHeartbeat') return { ...request, entries: [] }
+  return m.type === 'MsgSnap' ? request : requestOf(m, { commit: 0, match: 0 })
+}
+
 /**
  * Translates an etcd response.
  *
- * @param requestTerm the term of the request. etcd responds to a request from an earlier term
+ * @param requestTerm the term of the request, if it is known. etcd responds to a request from an earlier term
  *   without setting `reject`, so a different term also counts as a rejection.
  */
-export const responseOf = (m: EtcdMessage, requestTerm: number): ObservedMessage => {
+export const responseOf = (m: EtcdMessage, requestTerm?: number): ObservedMessage => {
   const envelope = { source: m.from, dest: m.to, term: m.term }
   if (m.type === 'MsgVoteResp')
     return { type: 'RequestVoteResponse', ...envelope, voteGranted: !m.reject }
-  const success = !m.reject && requestTerm === m.term
+  if (requestTerm === undefined && !m.reject && m.index === 0)
+    return {
+      type: 'AppendEntriesResponse',
+      ...envelope,
+      ...(m.type === 'MsgAppResp' && { matchIndex: 0 }),
+    }
+  const success = !m.reject && (requestTerm ?? m.term) === m.term
   return {
     type: 'AppendEntriesResponse',
     ...envelope,

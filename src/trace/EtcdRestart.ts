@@ -1,66 +1,67 @@
 /**
- * Translates the restart of an etcd server. `newRaft` logs InitState and ApplyConfChange before it
- * loads the term, the vote, and commitIndex. Only its last event, BecomeFollower, shows the state
- * that the server recovered.
+ * Finds the restarts in one server's events, and the steps that each crash undid.
+ *
+ * etcd logs a step before it is persisted. The application persists state and sends messages only
+ * when it handles a Ready, so a crash undoes the steps after the last Ready. If the application had
+ * not finished persisting that Ready, the crash also undoes the steps that the Ready contains.
  */
-import type { EtcdEvent } from './EtcdEvent.ts'
-import { add, endStep, type EtcdCluster, type EventHandler, type EtcdServer } from './EtcdSteps.ts'
+import type { EtcdEvent, NumberedEvent } from './EtcdEvent.ts'
 
-const persistentKey = ({ state, log }: EtcdEvent): string =>
-  [state.term, state.vote, state.commit, log].join(' ')
+export interface SurvivingEvents {
+  /** The events that no crash undid. Each start is one InitState event with the recovered state. */
+  readonly events: readonly NumberedEvent[]
+  /** True if a crash undid a Ready of a leader, which may have sent that Ready's messages. */
+  readonly mayOmitSends: boolean
+}
+
+const isCheckpoint = ({ event }: NumberedEvent): boolean =>
+  event.name === 'Ready' || event.name === 'InitState'
+
+/** Returns true if the server is told that its own vote or entries have been persisted. */
+const confirmsWrite = ({ event: { name, msg } }: NumberedEvent): boolean =>
+  name.startsWith('Receive') && msg !== undefined && msg.from === msg.to
 
 /**
- * Discards the steps after the server's last Ready if the crash undid them. The application
- * persists state and sends messages only when it handles a Ready, so no other server saw them.
+ * Returns the position of the checkpoint that a restarted server recovered. Returns undefined if no
+ * crash explains the recovered state, which the Restart line then shows.
  */
-const discardLostSteps = (
-  { discarded }: EtcdCluster,
-  server: EtcdServer,
+const recoveredPosition = (
+  events: readonly NumberedEvent[],
   recovered: EtcdEvent,
-): void => {
-  const { ready, beforeCrash } = server
-  if (ready === undefined || beforeCrash === undefined) return
-  const key = persistentKey(recovered)
-  if (key !== persistentKey(ready.event) || key === persistentKey(beforeCrash.event)) return
-  for (const draft of server.sinceReady) discarded.add(draft)
-}
-
-/** Handles the InitState event of a server that has run before. */
-export const beginRestart: EventHandler = (_, server, { number }) => {
-  server.beforeCrash ??= { number, event: server.previous }
-}
-
-/** Handles the other events of `newRaft`, and emits the Restart line at the last one. */
-export const continueRestart: EventHandler = (cluster, server, now) => {
-  const { event } = now
-  const { beforeCrash } = server
-  if (beforeCrash === undefined || event.name !== 'BecomeFollower') return
-  discardLostSteps(cluster, server, event)
-  delete server.beforeCrash
-  server.lastLeaderTerm = 0
-  server.concededTerm = 0
-  // An application that restarts from a snapshot applies the later membership changes again.
-  const voters = event.conf[0].join()
-  server.replayed = server.appliedVoters.slice(server.appliedVoters.lastIndexOf(voters) + 1)
-  add(cluster, server, beforeCrash.number, ['Restart'])
-  endReady(cluster, server, now)
-}
-
-/** Ends a step at a point where the server's state is handed to, or read from, its storage. */
-export const endReady: EventHandler = (cluster, server, now) => {
-  endStep(cluster, server, now)
-  server.ready = now
-  server.sinceReady = []
+): number | undefined => {
+  const last = events.findLastIndex(isCheckpoint)
+  const isPersisted = events[last]?.event.name !== 'Ready' || events.slice(last).some(confirmsWrite)
+  const earlier = isPersisted ? [] : [events.findLastIndex((it, k) => k < last && isCheckpoint(it))]
+  const matches = [last, ...earlier].filter((k) => {
+    const { state, log } = events[k]?.event ?? {}
+    const { term, vote } = recovered.state
+    return state?.term === term && state.vote === vote && log === recovered.log
+  })
+  // An application need not persist a Ready that changes only commitIndex.
+  return matches.find((k) => events[k]?.event.state.commit === recovered.state.commit) ?? matches[0]
 }
 
 /**
- * Records that a server switched to `voters`. Returns false if the server had applied this change
- * before it restarted. The specification keeps the applied configuration across a restart.
+ * Returns a server's events without those that a crash undid. `newRaft` logs InitState and
+ * ApplyConfChange before it loads the term, the vote, and commitIndex, so the recovered state comes
+ * from its last event, BecomeFollower.
  */
-export const recordVoters = (server: EtcdServer, voters: readonly string[]): boolean => {
-  const key = voters.join()
-  const at = server.replayed.indexOf(key)
-  server.replayed = at < 0 ? [] : server.replayed.slice(at + 1)
-  if (at < 0 && server.appliedVoters.at(-1) !== key) server.appliedVoters.push(key)
-  return at < 0
+export const survivingEvents = (logged: readonly NumberedEvent[]): SurvivingEvents => {
+  const events: NumberedEvent[] = []
+  let mayOmitSends = false
+  let startLine: number | undefined
+  for (const now of logged) {
+    const { event, number } = now
+    if (event.name === 'InitState') startLine = number
+    else if (startLine === undefined) events.push(now)
+    else if (event.name === 'BecomeFollower') {
+      const at = recoveredPosition(events, event)
+      // If nothing has survived, the server starts for the first time and may bootstrap again.
+      const undone = at === undefined ? [] : events.splice(at === 0 ? 0 : at + 1)
+      mayOmitSends ||= undone.some((it) => isCheckpoint(it) && it.event.role === 'StateLeader')
+      events.push({ number: startLine, event: { ...event, name: 'InitState' } })
+      startLine = undefined
+    }
+  }
+  return { events, mayOmitSends }
 }

@@ -1,30 +1,17 @@
 /** The state of the translation of an etcd trace log, and the functions that start and end a step. */
-import type { ActionName } from '../raft/Actions.ts'
-import type { EtcdEvent, EtcdMessage } from './EtcdEvent.ts'
-import type { TraceProblem } from './lines.ts'
+import type { EtcdEvent, EtcdMessage, NumberedEvent } from './EtcdEvent.ts'
 import type { ObservedMessage, ObservedState } from './Observed.ts'
 import type { TraceLine } from './RaftTrace.ts'
-
-/** An etcd event with its line number in the file. */
-export interface NumberedEvent {
-  readonly number: number
-  readonly event: EtcdEvent
-}
 
 /** A trace line whose resulting state may not be known yet. */
 interface Draft {
   readonly number: number
-  readonly line: TraceLine
+  line: TraceLine
   state?: ObservedState
 }
 
 export interface EtcdServer {
   readonly id: string
-  /**
-   * The voters after each bootstrap entry. Undefined once the server has finished bootstrapping.
-   */
-  bootstrapVoters: (readonly string[])[] | undefined
-  initial?: ObservedState
   previous: EtcdEvent
   /** The server's most recent trace line. */
   draft?: Draft
@@ -32,36 +19,36 @@ export interface EtcdServer {
   request?: NumberedEvent & { readonly message: EtcdMessage }
   /** The server's matchIndex for each peer, reconstructed from responses while it is the leader. */
   readonly match: Map<string, number>
+  /** The last term in which the server gave up an election or a pre-vote. */
+  concededTerm?: number
+  /** The last term that the server reached without voting, but its lines reach by timeouts. */
+  timedOutTerm?: number
+  /** The server's vote in each term of the whole log. */
+  readonly votes: ReadonlyMap<number, string>
   /**
-   * The last term in which the server heard from a leader, and the last in which it lost an
-   * election.
+   * True if the server has joined or restarted, and may still be applying old membership changes.
+   * The specification keeps the applied configuration across a restart.
    */
-  lastLeaderTerm: number
-  concededTerm: number
-  /** The last event whose state reached the server's storage, and the server's lines since then. */
-  ready?: NumberedEvent
-  sinceReady: Draft[]
-  /** During a restart, the line number of InitState and the last event before the crash. */
-  beforeCrash?: NumberedEvent
-  /** The voters of each configuration that the server has applied, joined with commas. */
-  readonly appliedVoters: string[]
-  /** The last elements of `appliedVoters`, which a restarted server has yet to apply again. */
-  replayed: readonly string[]
+  isCatchingUp: boolean
+  /** The events of the entries that the leader is about to append. */
+  proposals: NumberedEvent[]
 }
 
-/** The state of the translation for the whole cluster. */
+/** The state of the translation for all servers in one file. */
 export interface EtcdCluster {
-  readonly servers: Map<string, EtcdServer>
   readonly drafts: Draft[]
-  /** The drafts of steps that a crash undid. They are omitted from the trace. */
-  readonly discarded: Set<Draft>
   /** The translated messages, keyed by fields that the sender and the recipient both log. */
   readonly messages: Map<string, ObservedMessage>
-  /** The keys of vote denials that the paper might not allow. They are omitted from the trace. */
-  readonly omittedDenials: Set<string>
-  /** The voters that a server with an empty log found in its storage, instead of bootstrapping. */
-  storedVoters?: readonly string[]
-  problem?: TraceProblem
+  /** The keys of messages that were received before any event had sent them. */
+  readonly unmatched: Set<string>
+  /** True if some event shows joint consensus. */
+  readonly isJoint: boolean
+  /** True if the events mention a server that logs nothing in this file. */
+  readonly isPartial: boolean
+  /** True once a server has applied a membership change, which shows whether changes are joint. */
+  hasAppliedChange: boolean
+  /** Membership changes whose lines get their action once `hasAppliedChange` is true. */
+  readonly openChanges: { readonly draft: Draft; readonly action: Partial<TraceLine> }[]
 }
 
 const ROLES = new Map([
@@ -77,21 +64,21 @@ const ROLES = new Map([
  */
 const stateOf = (
   { state, role, log, conf }: EtcdEvent,
-  { concededTerm, replayed }: EtcdServer,
+  { concededTerm, timedOutTerm, isCatchingUp }: EtcdServer,
 ): ObservedState => {
   const known = [...ROLES].find(([name]) => name === role)?.[1]
-  const [voters, before] = conf
+  const [incoming, outgoing] = conf
+  const configuration =
+    outgoing.length === 0
+      ? { voters: incoming, newVoters: [] }
+      : { voters: outgoing, newVoters: incoming }
   return {
     currentTerm: state.term,
-    votedFor: state.vote === '0' ? null : state.vote,
+    ...(timedOutTerm !== state.term && { votedFor: state.vote === '0' ? null : state.vote }),
     ...(known !== undefined && concededTerm !== state.term && { role: known }),
     commitIndex: state.commit,
     logLength: log,
-    // A joining server knows no voters until it applies a configuration entry. A restarted
-    // server may show an old configuration until it has applied its log again.
-    ...(voters.length > 0 &&
-      before.length === 0 &&
-      replayed.length === 0 && { configuration: { voters } }),
+    ...(!isCatchingUp && { configuration }),
   }
 }
 
@@ -103,21 +90,18 @@ const differs = (before: ObservedState, after: ObservedState): boolean =>
 
 export type EventHandler = (cluster: EtcdCluster, server: EtcdServer, now: NumberedEvent) => void
 
-const push = ({ drafts }: EtcdCluster, server: EtcdServer, draft: Draft): void => {
-  server.draft = draft
-  server.sinceReady.push(draft)
-  drafts.push(draft)
-}
-
+/** Appends a line for a step of the server, and returns its draft. */
 export const add = (
-  cluster: EtcdCluster,
+  { drafts }: EtcdCluster,
   server: EtcdServer,
   number: number,
-  actions: readonly ActionName[],
-  details: Partial<TraceLine> = {},
-): void => {
+  details: Partial<TraceLine>,
+): Draft => {
   // etcd logs every send as an event, so any other step is known to have sent nothing.
-  push(cluster, server, { number, line: { server: server.id, actions, sent: [], ...details } })
+  const draft = { number, line: { server: server.id, sent: [], ...details } }
+  server.draft = draft
+  drafts.push(draft)
+  return draft
 }
 
 /**
@@ -130,8 +114,6 @@ export const endStep: EventHandler = (cluster, server, { event, number }) => {
   const state = stateOf(event, server)
   if (draft === undefined) return
   draft.state ??= state
-  if (differs(draft.state, state)) {
-    // The state changed without an event. Emit a line with no action and let the checker infer one.
-    push(cluster, server, { number, line: { server: server.id, sent: [] }, state })
-  }
+  // If the state changed without an event, emit a line with no action and let the checker infer one.
+  if (differs(draft.state, state)) add(cluster, server, number, {}).state = state
 }

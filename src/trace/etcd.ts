@@ -6,18 +6,25 @@
  *
  * etcd logs only the length of a log and the number of entries in a message, not their contents.
  */
-import type { Either } from 'fp-ts/lib/Either.js'
-import { left, right } from 'fp-ts/lib/Either.js'
+import { type Either, isLeft, left, right } from 'fp-ts/lib/Either.js'
 import type { ActionName } from '../raft/Actions.ts'
-import type { EtcdEvent, EtcdMessage } from './EtcdEvent.ts'
-import { responseOf, requestOf } from './EtcdMessages.ts'
-import { beginRestart, continueRestart, endReady, recordVoters } from './EtcdRestart.ts'
+import type { EtcdEvent, EtcdMessage, NumberedEvent } from './EtcdEvent.ts'
+import { ETCD_NOTE, etcdHeaderCompletion } from './EtcdHeader.ts'
+import {
+  appendProposals,
+  applyConfiguration,
+  propose,
+  showsJointConsensus,
+} from './EtcdMembership.ts'
+import { receivedRequestOf, responseOf, requestOf } from './EtcdMessages.ts'
+import { survivingEvents } from './EtcdRestart.ts'
+import { type EtcdStart, startOfServer } from './EtcdStart.ts'
 import { add, endStep } from './EtcdSteps.ts'
-import type { EtcdCluster, EventHandler, NumberedEvent, EtcdServer } from './EtcdSteps.ts'
+import type { EtcdCluster, EventHandler, EtcdServer } from './EtcdSteps.ts'
 import { show } from './explain.ts'
 import type { TraceProblem } from './lines.ts'
 import type { TraceHeader } from './RaftTrace.ts'
-import { FORMAT, VERSION } from './RaftTrace.ts'
+import { FORMAT, MAX_SERVERS, VERSION } from './RaftTrace.ts'
 import type { NumberedLine } from './read.ts'
 
 export interface EtcdTrace {
@@ -28,6 +35,13 @@ export interface EtcdTrace {
 const messageKey = (m: EtcdMessage): string =>
   [m.type, m.from, m.to, m.term, m.index, m.entries, m.commit, m.reject].join(' ')
 
+/** Returns the translation that the sender of a message produced, if the file has shown the send. */
+const asSent = ({ messages, unmatched }: EtcdCluster, m: EtcdMessage) => {
+  const sent = messages.get(messageKey(m))
+  if (sent === undefined) unmatched.add(messageKey(m))
+  return sent
+}
+
 const sendRequest: EventHandler = (cluster, server, now) => {
   endStep(cluster, server, now)
   const { msg, state } = now.event
@@ -36,7 +50,7 @@ const sendRequest: EventHandler = (cluster, server, now) => {
   const sent = requestOf(msg, { commit: state.commit, match })
   cluster.messages.set(messageKey(msg), sent)
   const action = msg.type === 'MsgVote' ? 'RequestVote' : 'AppendEntries'
-  add(cluster, server, now.number, [action], { sent: [sent] })
+  add(cluster, server, now.number, { actions: [action], sent: [sent] })
 }
 
 const receiveRequest: EventHandler = (cluster, server, now) => {
@@ -49,34 +63,28 @@ const receiveRequest: EventHandler = (cluster, server, now) => {
  * Combines a response with its pending request into one line. A request that gets no response
  * produces no line, as if the network had lost it.
  */
-const sendResponse: EventHandler = (cluster, server, { event }) => {
-  const { msg, state } = event
+const sendResponse: EventHandler = (cluster, server, now) => {
+  const { msg, state } = now.event
   const { request } = server
+  if (msg?.type === 'MsgAppResp' && msg.from === msg.to) appendProposals(cluster, server, now)
   if (msg === undefined || msg.from === msg.to || request === undefined) return
   delete server.request
   const { message } = request
   const response = responseOf(msg, message.term)
   cluster.messages.set(messageKey(msg), response)
   const isVote = message.type === 'MsgVote'
-  // etcd denies a vote if it knows the leader of its term, even if it has not voted. The paper has
-  // no such rule. A denial changes no state, so treat the request as lost.
-  if (isVote && msg.reject && state.vote === '0' && server.lastLeaderTerm === state.term) {
-    cluster.omittedDenials.add(messageKey(msg))
-    return
-  }
-  if (!isVote && message.term === state.term) {
-    server.lastLeaderTerm = state.term
-    server.concededTerm = 0
-  }
-  const handle = isVote ? 'HandleRequestVoteRequest' : 'HandleAppendEntriesRequest'
-  const received =
-    cluster.messages.get(messageKey(message)) ?? requestOf(message, { commit: 0, match: 0 })
   const adoptsTerm = message.term > request.event.state.term
+  // etcd denies a vote if it knows the leader of its term, even if it has not voted. The paper has
+  // no such rule. Such a denial changes no state, so treat the request as lost.
+  if (isVote && msg.reject && state.vote === '0' && !adoptsTerm) return
+  if (!isVote && message.term === state.term) delete server.concededTerm
+  const handle = isVote ? 'HandleRequestVoteRequest' : 'HandleAppendEntriesRequest'
   const actions: ActionName[] = adoptsTerm ? ['UpdateTerm', handle] : [handle]
   // A server that restores a snapshot also switches to the snapshot's configuration.
   if (server.previous.name === 'ApplyConfChange') actions.push('ApplyEntry')
-  add(cluster, server, request.number, actions, {
-    message: received,
+  add(cluster, server, request.number, {
+    actions,
+    message: asSent(cluster, message) ?? receivedRequestOf(message),
     sent: [response],
   })
 }
@@ -87,102 +95,87 @@ const receiveResponse: EventHandler = (cluster, server, now) => {
   // A response from a server to itself only signals that a disk write has finished.
   if (msg === undefined || msg.from === msg.to) return
   const adoptsTerm = msg.term > state.term
-  // A heartbeat response changes none of the paper's variables unless it has a higher term.
-  if (
-    cluster.omittedDenials.has(messageKey(msg)) ||
-    (msg.type === 'MsgHeartbeatResp' && !adoptsTerm)
-  )
-    return
   const isVote = msg.type === 'MsgVoteResp'
+  // Denials and heartbeat responses change none of the paper's variables, except for the term.
+  if (!adoptsTerm && ((isVote && msg.reject) || msg.type === 'MsgHeartbeatResp')) return
   if (msg.type === 'MsgAppResp' && !msg.reject && msg.term === state.term)
     server.match.set(msg.from, Math.max(server.match.get(msg.from) ?? 0, msg.index))
   const handle = isVote ? 'HandleRequestVoteResponse' : 'HandleAppendEntriesResponse'
-  add(cluster, server, now.number, adoptsTerm ? ['UpdateTerm', handle] : [handle], {
-    message: cluster.messages.get(messageKey(msg)) ?? responseOf(msg, msg.term),
+  add(cluster, server, now.number, {
+    actions: adoptsTerm ? ['UpdateTerm', handle] : [handle],
+    message: asSent(cluster, msg) ?? responseOf(msg),
   })
+  // Winning an election and committing are separate events, so the logged state is unchanged.
+  if (!adoptsTerm) endStep(cluster, server, now)
+}
+
+/** Limits the lines that `adoptUnloggedTerm` emits for one event. */
+const MAX_TIMEOUTS = 100
+
+/**
+ * Translates the adoption of a term from a message that etcd does not log, usually a rejected
+ * pre-vote. No logged message need carry that term to the server, for example if the server has been
+ * removed. Unless the server votes in that term, election timeouts have the same effect.
+ */
+const adoptUnloggedTerm: EventHandler = (cluster, server, { event, number }) => {
+  const { id, previous, votes } = server
+  const { term } = event.state
+  const [source, timeouts] = [votes.get(term), term - previous.state.term]
+  const mayCampaign = previous.role !== 'StateLeader' && event.conf.flat().includes(id)
+  if (source !== undefined) {
+    const message = { type: 'RequestVoteRequest', source, dest: id, term } as const
+    add(cluster, server, number, { actions: ['UpdateTerm'], message })
+  } else if (mayCampaign && timeouts <= MAX_TIMEOUTS) {
+    server.concededTerm = server.timedOutTerm = term
+    for (let k = 0; k < timeouts; k++) add(cluster, server, number, { actions: ['Timeout'] })
+  } else add(cluster, server, number, { actions: ['UpdateTerm'] })
 }
 
 /**
- * Emits a trace line if a leader steps down on its own, and remembers the term if a candidate gives
- * up after losing an election. Other transitions to follower are part of handling a message or
- * restarting.
+ * Emits a trace line if a server adopts a term or a leader steps down without a logged message, and
+ * remembers the term if a candidate gives up. Other transitions are part of handling a message.
  */
-const becomeFollower: EventHandler = (cluster, server, { event, number }) => {
-  const { previous, request } = server
-  // A request from an earlier term may get no response, and never causes this transition.
-  if (request !== undefined && request.message.term >= event.state.term) return
-  if (event.state.term > previous.state.term) {
-    // etcd does not log some messages that can carry a higher term, such as a rejected pre-vote.
-    if (server.bootstrapVoters === undefined && previous.msg?.term !== event.state.term)
-      add(cluster, server, number, ['UpdateTerm'])
-  } else if (previous.role === 'StateLeader') {
-    const [voters] = event.conf
-    add(cluster, server, number, [voters.includes(server.id) ? 'QuorumContactLapsed' : 'StepDown'])
-  } else if (previous.name === 'ReceiveRequestVoteResponse') server.concededTerm = event.state.term
-}
-
-const CHANGES: Readonly<Record<string, ActionName>> = {
-  AddNewServer: 'AddServer',
-  RemoveServer: 'RemoveServer',
-  AddLearner: 'AddLearner',
-}
-
-const changeConfiguration: EventHandler = (cluster, server, now) => {
-  endStep(cluster, server, now)
-  const changes = now.event.prop?.cc?.changes ?? []
-  const [change, ...more] = changes
-  const action = CHANGES[change?.action ?? '']
-  if (change === undefined || action === undefined || more.length > 0)
-    cluster.problem ??= {
-      line: now.number,
-      message: `unsupported membership change ${show(changes.map((each) => each.action))}, expected exactly one of ${Object.keys(CHANGES).join(', ')}; record a run that changes one server at a time`,
-    }
-  else add(cluster, server, now.number, [action], { args: { j: change.nid } })
-}
-
-const applyConfiguration: EventHandler = (cluster, server, now) => {
+const becomeFollower: EventHandler = (cluster, server, now) => {
   const { event, number } = now
-  const voters = event.prop?.cc?.newconf ?? []
-  if (server.bootstrapVoters !== undefined) {
-    if (event.log > 0) server.bootstrapVoters.push(voters)
-    else if (voters.length > 0) cluster.storedVoters ??= voters
-    recordVoters(server, voters)
-    return
-  }
-  const [before] = event.conf
-  // restore() clears the configuration and logs this event before it responds to the snapshot.
-  const isRestore = server.request?.message.type === 'MsgSnap' && before.length === 0
-  if (!isRestore) endStep(cluster, server, now)
-  const isNew = recordVoters(server, voters)
-  if (isNew && before.length > 0 && before.join() !== voters.join())
-    add(cluster, server, number, ['ApplyEntry'])
+  const { previous, request } = server
+  const { term } = event.state
+  if (request?.message.term === term) return
+  if (term > previous.state.term) {
+    if (previous.msg?.term !== term) adoptUnloggedTerm(cluster, server, now)
+  } else if (previous.role === 'StateLeader') {
+    const isVoter = event.conf.flat().includes(server.id)
+    add(cluster, server, number, { actions: [isVoter ? 'QuorumContactLapsed' : 'StepDown'] })
+  } else server.concededTerm = term
 }
 
 const HANDLERS: Readonly<Record<string, EventHandler>> = {
   InitState: (cluster, server, now) => {
-    if (server.bootstrapVoters === undefined) beginRestart(cluster, server, now)
+    delete server.concededTerm
+    server.isCatchingUp = true
+    add(cluster, server, now.number, { actions: ['Restart'] })
+    endStep(cluster, server, now)
   },
   BecomeFollower: becomeFollower,
   BecomeCandidate: (cluster, server, { number }) => {
-    add(cluster, server, number, ['Timeout'])
+    // A server campaigns only after it has applied all committed membership changes.
+    server.isCatchingUp = false
+    add(cluster, server, number, { actions: ['Timeout'] })
   },
   BecomeLeader: (cluster, server, { number }) => {
     server.match.clear()
-    add(cluster, server, number, ['BecomeLeader'])
+    add(cluster, server, number, { actions: ['BecomeLeader'] })
   },
-  // A new leader's first entry is its no-op, which is part of BecomeLeader.
-  Replicate: (cluster, server, now) => {
-    if (server.previous.name === 'BecomeLeader') return
-    endStep(cluster, server, now)
-    add(cluster, server, now.number, ['ClientRequest'])
-  },
+  Replicate: propose,
   // etcd logs Commit on every attempt, even if commitIndex does not advance.
   Commit: (cluster, server, { event, number }) => {
     if (event.state.commit > server.previous.state.commit)
-      add(cluster, server, number, ['AdvanceCommitIndex'], { args: { N: event.state.commit } })
+      add(cluster, server, number, {
+        actions: ['AdvanceCommitIndex'],
+        args: { N: event.state.commit },
+      })
   },
-  Ready: endReady,
-  ChangeConf: changeConfiguration,
+  Ready: endStep,
+  ChangeConf: propose,
   ApplyConfChange: applyConfiguration,
   SendRequestVoteRequest: sendRequest,
   SendAppendEntriesRequest: sendRequest,
@@ -196,95 +189,46 @@ const HANDLERS: Readonly<Record<string, EventHandler>> = {
   ReceiveAppendEntriesResponse: receiveResponse,
 }
 
-/**
- * The events that occur while a server starts, or bootstraps its log with one configuration entry
- * per voter.
- */
-const BOOTSTRAP_EVENTS: ReadonlySet<string> = new Set([
-  'InitState',
-  'BecomeFollower',
-  'ApplyConfChange',
-])
-
-const endBootstrap: EventHandler = (cluster, server, { event, number }) => {
-  const { log } = event
-  // The event may be BecomeCandidate, which shows the state after the server's first step.
-  const { state } = server.previous
-  const entries = (server.bootstrapVoters ?? []).slice(0, log)
-  server.bootstrapVoters = undefined
-  if (entries.length < log)
-    cluster.problem ??= {
-      line: number,
-      message: `server ${server.id} starts with last log index ${log}, expected ${entries.length} from its bootstrap events; record the trace from the creation of the cluster`,
+/** Translates the events after the servers' starts, in the order of the file. */
+const translateSteps = (cluster: EtcdCluster, starts: readonly EtcdStart[]): void => {
+  const steps = starts.flatMap(({ event, voters, steps: events }) => {
+    const server: EtcdServer = {
+      id: event.nid,
+      previous: event,
+      match: new Map(),
+      votes: new Map(
+        events.flatMap(({ event: { state } }) =>
+          state.vote === '0' ? [] : [[state.term, state.vote]],
+        ),
+      ),
+      isCatchingUp: voters.length === 0,
+      proposals: [],
     }
-  if (state.term === 0) return
-  server.initial = {
-    currentTerm: state.term,
-    votedFor: null,
-    role: 'Follower',
-    log: entries.map((voters) => ({
-      term: state.term,
-      configuration: { voters, newVoters: [], learners: [] },
-    })),
-    commitIndex: state.commit,
-    lastApplied: log,
+    return events.map((now) => ({ server, now }))
+  })
+  for (const { server, now } of steps.toSorted((a, b) => a.now.number - b.now.number)) {
+    HANDLERS[now.event.name]?.(cluster, server, now)
+    server.previous = now.event
   }
-}
-
-const serverOf = ({ servers }: EtcdCluster, event: EtcdEvent): EtcdServer => {
-  const known = servers.get(event.nid)
-  if (known !== undefined) return known
-  const server: EtcdServer = {
-    id: event.nid,
-    bootstrapVoters: [],
-    previous: event,
-    match: new Map(),
-    lastLeaderTerm: 0,
-    concededTerm: 0,
-    sinceReady: [],
-    appliedVoters: [],
-    replayed: [],
-  }
-  servers.set(event.nid, server)
-  return server
-}
-
-const handleEvent = (cluster: EtcdCluster, now: NumberedEvent): void => {
-  const { event, number } = now
-  const server = serverOf(cluster, event)
-  if (server.bootstrapVoters !== undefined && !BOOTSTRAP_EVENTS.has(event.name))
-    endBootstrap(cluster, server, now)
-  const step = HANDLERS[event.name]
-  if (step === undefined)
-    cluster.problem ??= {
-      line: number,
-      message: `event.name is ${show(event.name)}, expected one of ${Object.keys(HANDLERS).join(', ')}; correct or remove the line`,
-    }
-  else if (server.beforeCrash !== undefined && BOOTSTRAP_EVENTS.has(event.name))
-    continueRestart(cluster, server, now)
-  else step(cluster, server, now)
-  server.previous = event
 }
 
 const headerOf = (
-  { servers, drafts, storedVoters }: EtcdCluster,
-  ids: readonly string[],
+  { drafts, messages, unmatched, isJoint }: EtcdCluster,
+  servers: readonly string[],
+  starts: readonly EtcdStart[],
+  mayOmitSends: boolean,
 ): TraceHeader => {
-  const initial = [...servers.values()].flatMap((server) =>
-    server.initial === undefined ? [] : [[server.id, server.initial] as const],
-  )
-  const [, first] = initial[0] ?? []
-  const voters = first?.log?.at(-1)?.configuration?.voters ?? storedVoters
+  const initialVoters = starts.find(({ voters }) => voters.length > 0)?.voters
   const stepsDown = drafts.some(({ line }) => line.actions?.includes('QuorumContactLapsed'))
   return {
     format: FORMAT,
     version: VERSION,
-    servers: ids,
-    ...(voters !== undefined && { initialVoters: voters }),
+    servers,
+    ...(initialVoters !== undefined && { initialVoters }),
     implementation: { name: 'go.etcd.io/raft/v3' },
     options: [
       'LeaderNoOp',
-      'SingleServerChanges',
+      isJoint ? 'JointConsensus' : 'SingleServerChanges',
       'ConfigurationAppliedLate',
       ...(stepsDown ? (['CheckQuorum'] as const) : []),
     ],
@@ -295,7 +239,15 @@ const headerOf = (
       'AppendEntries.prevLogIndex',
       'AppendEntriesResponse.matchIndex',
     ],
-    initial: Object.fromEntries(initial),
+    initial: Object.fromEntries(
+      starts.flatMap(({ event, initial }) => (initial === undefined ? [] : [[event.nid, initial]])),
+    ),
+    // Other servers may know of a commit whose acknowledgments are among the omitted steps.
+    complete: mayOmitSends ? [] : ['received'],
+    // The file may be a concatenation of several logs, or sorted by unsynchronized clocks.
+    order: [...unmatched].some((key) => messages.has(key)) ? 'per-server' : 'causal',
+    membership: 'on-apply',
+    note: ETCD_NOTE,
   }
 }
 
@@ -308,29 +260,63 @@ const serversIn = ({ nid, msg, conf, prop }: EtcdEvent): readonly string[] => [
   ...(prop?.cc?.changes ?? []).map((change) => change.nid),
 ]
 
+const groupByServer = (events: readonly NumberedEvent[]): readonly (readonly NumberedEvent[])[] => {
+  const groups = new Map<string, NumberedEvent[]>()
+  for (const now of events) {
+    const group = groups.get(now.event.nid) ?? []
+    group.push(now)
+    groups.set(now.event.nid, group)
+  }
+  return [...groups.values()]
+}
+
 /**
  * Translates etcd events to a raft-trace. Each trace line gets the line number of its first event
- * in the etcd file. Returns an error for an unknown event, an unsupported membership change, or a
- * recording that starts after the cluster was created.
+ * in the etcd file. Returns an error for an unknown event, too many servers, or a recording that
+ * starts after the cluster was created.
  */
 export const traceOfEtcd = (events: readonly NumberedEvent[]): Either<TraceProblem, EtcdTrace> => {
-  const cluster: EtcdCluster = {
-    servers: new Map(),
-    drafts: [],
-    discarded: new Set(),
-    messages: new Map(),
-    omittedDenials: new Set(),
+  const unknown = events.find(({ event }) => !Object.hasOwn(HANDLERS, event.name))
+  if (unknown !== undefined)
+    return left({
+      line: unknown.number,
+      message: `event.name is ${show(unknown.event.name)}, expected one of ${Object.keys(HANDLERS).join(', ')}; correct or remove the line`,
+    })
+  const ids = [...new Set(events.flatMap(({ event }) => serversIn(event)))]
+  if (ids.length > MAX_SERVERS)
+    return left({
+      message: `the log mentions ${ids.length} servers, expected at most ${MAX_SERVERS}; record a smaller cluster`,
+    })
+  const histories = groupByServer(events).map(survivingEvents)
+  const starts: EtcdStart[] = []
+  for (const { events: own } of histories) {
+    const start = own[0] && startOfServer(own[0], own, events)
+    if (start !== undefined && isLeft(start)) return start
+    if (start !== undefined) starts.push(start.right)
   }
-  for (const now of events) handleEvent(cluster, now)
-  if (cluster.problem !== undefined) return left(cluster.problem)
-  const ids = new Set(events.flatMap(({ event }) => serversIn(event)))
+  const cluster: EtcdCluster = {
+    drafts: [],
+    messages: new Map(),
+    unmatched: new Set(),
+    isJoint: events.some(({ event }) => showsJointConsensus(event)),
+    isPartial: histories.length < ids.length,
+    hasAppliedChange: false,
+    openChanges: [],
+  }
+  translateSteps(cluster, starts)
+  const header = headerOf(
+    cluster,
+    ids,
+    starts,
+    histories.some(({ mayOmitSends }) => mayOmitSends),
+  )
+  const completion = etcdHeaderCompletion([header])
+  if (isLeft(completion)) return left({ message: completion.left })
   return right({
-    header: headerOf(cluster, [...ids]),
-    lines: cluster.drafts
-      .filter((draft) => !cluster.discarded.has(draft))
-      .map(({ number, line, state }) => ({
-        number,
-        line: state === undefined ? line : { ...line, state },
-      })),
+    header: cluster.isPartial ? header : completion.right(header),
+    lines: cluster.drafts.map(({ number, line, state }) => ({
+      number,
+      line: state === undefined ? line : { ...line, state: { ...line.state, ...state } },
+    })),
   })
 }

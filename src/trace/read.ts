@@ -218,13 +218,13 @@ async function* decoded(
   }
 }
 
-/** Yields a batch that was already read, followed by the rest of the stream. */
+/** Yields batches that were already read, followed by the rest of the stream. */
 async function* resumed(
-  first: Lines<NumberedText>,
+  first: readonly Lines<NumberedText>[],
   rest: AsyncGenerator<Lines<NumberedText>, void>,
 ): AsyncGenerator<Lines<NumberedText>, void> {
   try {
-    yield first
+    yield* first
     yield* rest
   } finally {
     await rest.return()
@@ -242,6 +242,27 @@ const empty = left({
     'the file is empty, expected a raft-trace; write a header line followed by one line per event',
 })
 
+/** The number of lines that an application may log before the first etcd trace event. */
+const MAX_PREAMBLE_LINES = 1_000
+
+/** Reads up to the first etcd trace event. Returns the batches read, or undefined if there is none. */
+const findEtcdEvent = async (
+  first: Lines<NumberedText>,
+  rest: AsyncGenerator<Lines<NumberedText>, void>,
+): Promise<readonly Lines<NumberedText>[] | undefined> => {
+  const batches = [first]
+  for (let batch = first; isRight(batch) && batch.right.pauses !== true;) {
+    const lines = batch.right.lines.filter(({ number }) => number <= MAX_PREAMBLE_LINES + 1)
+    if (lines.some(({ text }) => isEtcdLine(text))) return batches
+    if (lines.length < batch.right.lines.length) break
+    const next = await rest.next()
+    if (next.done === true) break
+    batch = next.value
+    batches.push(batch)
+  }
+  return undefined
+}
+
 const openAfter = async (
   batch: Lines<NumberedText>,
   rest: AsyncGenerator<Lines<NumberedText>, void>,
@@ -253,17 +274,19 @@ const openAfter = async (
       line: 1,
       message: `the first line is incomplete or invalid JSON (${headerHint})`,
     })
-  if (isEtcdLine(first.text)) return openEtcd(resumed(batch, rest))
+  const value = jsonValue(first.text)
+  const etcd = isObject(value) && 'format' in value ? undefined : await findEtcdEvent(batch, rest)
+  if (etcd !== undefined) return openEtcd(resumed(etcd, rest))
   return map((header: TraceHeader) => ({
     header,
-    batches: decoded(header, first.text, resumed(right({ ...batch.right, lines }), rest)),
+    batches: decoded(header, first.text, resumed([right({ ...batch.right, lines })], rest)),
   }))(decodeHeader(first))
 }
 
 /**
  * Reads and validates the header of a trace. Returns the header with a stream of the remaining
- * lines, or the first error. If the first line is an etcd trace event, translates the whole input
- * from etcd's format instead.
+ * lines, or the first error. If the input has etcd trace events and no header, translates the whole
+ * input from etcd's format instead.
  *
  * @param chunks the UTF-8 input, split at arbitrary points
  * @param maxLineLength the maximum line length in UTF-16 code units

@@ -3,13 +3,11 @@
  */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { isLeft, left, right } from 'fp-ts/lib/Either.js'
-import { EtcdEvent, EtcdLine } from './EtcdEvent.ts'
+import { EtcdEvent, EtcdLine, type NumberedEvent } from './EtcdEvent.ts'
 import { traceOfEtcd } from './etcd.ts'
-import type { NumberedEvent } from './EtcdSteps.ts'
 import { show } from './explain.ts'
 import { jsonValue, parseJson } from './Json.ts'
 import type { Lines, NumberedText, TraceProblem } from './lines.ts'
-import { MAX_SERVERS } from './RaftTrace.ts'
 import type { OpenTrace } from './read.ts'
 
 /**
@@ -89,9 +87,5 @@ export const openEtcd = async (
   const trace = traceOfEtcd(events)
   if (trace._tag === 'Left') return trace
   const { header, lines } = trace.right
-  if (header.servers.length > MAX_SERVERS)
-    return left({
-      message: `the log mentions ${header.servers.length} servers, expected at most ${MAX_SERVERS}; record a smaller cluster`,
-    })
   return right({ header, batches: [right({ lines, ...end })] })
 }

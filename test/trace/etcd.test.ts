@@ -1,72 +1,36 @@
 /** Tests the translation of individual etcd trace events to raft-trace lines. */
 import test from 'ava'
-import type { EtcdEvent, EtcdMessage } from '../../src/trace/EtcdEvent.ts'
-import { traceOfEtcd } from '../../src/trace/etcd.ts'
-import type { TraceLine } from '../../src/trace/RaftTrace.ts'
+import type { EtcdEvent } from '../../src/trace/EtcdEvent.ts'
+import {
+  applies,
+  bootstrapped,
+  event,
+  leader,
+  linesOf,
+  message,
+  restart,
+  traceOf,
+  translated,
+} from './etcdEvents.ts'
 
-const message = (type: string, from: string, to: string, more: Partial<EtcdMessage>) => ({
-  ...{ type, from, to, term: 1, entries: 0, logTerm: 0, index: 0, commit: 0, reject: false },
-  ...more,
-})
+const actionsOf = (...events: readonly EtcdEvent[]) =>
+  linesOf(...events).flatMap(({ actions }) => actions)
 
-/**
- * Returns an etcd event of server 2, a follower in term 1 with one committed log entry and a
- * configuration of three voters.
- */
-const event = (name: string, more: Partial<EtcdEvent> = {}): EtcdEvent => ({
-  ...{ name, nid: '2', state: { term: 1, vote: '0', commit: 1 }, role: 'StateFollower', log: 1 },
-  conf: [['1', '2', '3'], []],
-  ...more,
-})
+const toItself = message('MsgAppResp', '2', '2', {})
+const appended = event('SendAppendEntriesResponse', { ...leader, msg: toItself })
 
-const bootstrapped: readonly EtcdEvent[] = [
-  event('InitState', { state: { term: 0, vote: '0', commit: 0 }, log: 0, conf: [[], []] }),
-  event('ApplyConfChange', { conf: [[], []], prop: { cc: { newconf: ['1', '2', '3'] } } }),
+const proposes = (...changes: readonly (readonly [action: string, nid: string])[]) => [
+  event('ChangeConf', {
+    ...leader,
+    prop: { cc: { changes: changes.map(([action, nid]) => ({ action, nid })) } },
+  }),
+  appended,
 ]
-
-const leader = { role: 'StateLeader', state: { term: 1, vote: '2', commit: 1 } } as const
-
-/** Returns the events of `newRaft`. Only the last one shows the recovered state. */
-const restart = (recovered: Partial<EtcdEvent> = {}): readonly EtcdEvent[] => {
-  const unloaded = { state: { term: 0, vote: '0', commit: 0 }, conf: [[], []] } as const
-  return [
-    event('InitState', unloaded),
-    event('ApplyConfChange', unloaded),
-    event('BecomeFollower', recovered),
-  ]
-}
-
-const applies = (before: string[], newconf: string[]): EtcdEvent =>
-  event('ApplyConfChange', { conf: [before, []], prop: { cc: { newconf } } })
-
-const translated = (...events: readonly EtcdEvent[]) =>
-  traceOfEtcd([...bootstrapped, ...events].map((one, k) => ({ event: one, number: k + 1 })))
-
-const linesOf = (...events: readonly EtcdEvent[]): readonly TraceLine[] => {
-  const trace = translated(...events)
-  if (trace._tag === 'Left') throw new Error(trace.left.message)
-  return trace.right.lines.map(({ line }) => line)
-}
 
 const settled = {
   ...{ currentTerm: 1, votedFor: null, role: 'Follower', commitIndex: 1, logLength: 1 },
-  configuration: { voters: ['1', '2', '3'] },
+  configuration: { voters: ['1', '2', '3'], newVoters: [] },
 } as const
-
-test('the bootstrap entries of an etcd server become its initial state', (t) => {
-  const trace = translated(event('Ready'))
-  const configuration = { voters: ['1', '2', '3'], newVoters: [], learners: [] }
-  t.like(trace, {
-    right: {
-      header: {
-        servers: ['2', '1', '3'],
-        initialVoters: ['1', '2', '3'],
-        initial: { '2': { currentTerm: 1, log: [{ term: 1, configuration }], lastApplied: 1 } },
-      },
-      lines: [],
-    },
-  })
-})
 
 test('an etcd request and its response become one line, with the state of the next event', (t) => {
   const request = message('MsgApp', '1', '2', { index: 1, logTerm: 1, entries: 2, commit: 1 })
@@ -146,26 +110,34 @@ test('the role is omitted after an etcd candidate loses an election and reverts 
     event('ReceiveRequestVoteResponse', { ...candidate, msg: denial }),
     event('BecomeFollower', { ...candidate, role: 'StateFollower' }),
     event('Ready', { ...candidate, role: 'StateFollower' }),
+    event('ReceiveRequestVoteResponse', {
+      ...candidate,
+      role: 'StateFollower',
+      msg: { ...denial, reject: false },
+    }),
   )
   const { role: _, ...withoutRole } = { ...settled, currentTerm: 2, votedFor: '2' }
-  t.deepEqual(lines.at(-1)?.state, withoutRole)
+  t.deepEqual(
+    lines.map(({ state }) => state),
+    [{ ...withoutRole, role: 'Candidate' }, withoutRole],
+  )
 })
 
 test('an etcd leader that steps down implies CheckQuorum, or StepDown if it was removed', (t) => {
-  const idle = translated(event('Ready', leader), event('BecomeFollower'))
-  t.true(idle._tag === 'Right' && idle.right.header.options?.includes('CheckQuorum'))
+  const idle = traceOf(...bootstrapped, event('Ready', leader), event('BecomeFollower'))
+  t.true(idle.header.options?.includes('CheckQuorum'))
   const removed = event('BecomeFollower', { conf: [['1', '3'], []] })
   t.deepEqual(linesOf(event('Ready', leader), removed)[0]?.actions, ['StepDown'])
 })
 
 test('etcd membership changes, commits, and restarts each produce a line', (t) => {
-  const change = { changes: [{ nid: '4', action: 'AddNewServer' }] }
   const lines = linesOf(
-    event('ChangeConf', { ...leader, prop: { cc: change } }),
+    ...proposes(['AddNewServer', '4']),
     event('Replicate', leader),
+    appended,
     event('Commit', { ...leader, state: { term: 1, vote: '2', commit: 3 }, log: 3 }),
     event('ApplyConfChange', { ...leader, prop: { cc: { newconf: ['1', '2', '3', '4'] } } }),
-    ...restart(),
+    ...restart({ state: { term: 1, vote: '2', commit: 3 }, log: 3 }),
   )
   t.deepEqual(
     lines.map(({ actions, args }) => [actions?.[0], args]),
@@ -180,34 +152,137 @@ test('etcd membership changes, commits, and restarts each produce a line', (t) =
 })
 
 test('an etcd restart shows the recovered state, even if the server lost its vote', (t) => {
+  const { configuration: _, ...state } = settled
   t.deepEqual(linesOf(event('Ready', leader), ...restart()), [
-    { server: '2', actions: ['Restart'], sent: [], state: settled },
+    { server: '2', actions: ['Restart'], sent: [], state },
   ])
 })
 
+const candidate = { state: { term: 2, vote: '2', commit: 1 } }
+const campaign = [event('Ready'), event('BecomeCandidate', candidate)]
+
 test('an etcd restart discards the steps after the last Ready only if they were lost', (t) => {
-  const candidate = { state: { term: 2, vote: '2', commit: 1 } }
-  const actionsAfter = (recovered: Partial<EtcdEvent>) =>
-    linesOf(event('Ready'), event('BecomeCandidate', candidate), ...restart(recovered)).flatMap(
-      ({ actions }) => actions,
-    )
-  t.deepEqual(actionsAfter({}), ['Restart'])
-  t.deepEqual(actionsAfter(candidate), ['Timeout', 'Restart'])
+  t.deepEqual(actionsOf(...campaign, ...restart()), ['Restart'])
+  t.deepEqual(actionsOf(...campaign, ...restart(candidate)), ['Timeout', 'Restart'])
 })
 
-test('membership changes that a restarted etcd server applies again produce no line', (t) => {
+test('an etcd restart discards the last Ready only if the server may not have persisted it', (t) => {
+  const ready = [...campaign, event('Ready', candidate)]
+  const ownVote = event('ReceiveRequestVoteResponse', {
+    ...candidate,
+    msg: message('MsgVoteResp', '2', '2', { term: 2 }),
+  })
+  t.deepEqual(actionsOf(...ready, ...restart()), ['Restart'])
+  t.deepEqual(actionsOf(...ready, ownVote, ...restart()), ['Timeout', 'Restart'])
+  t.deepEqual(actionsOf(...ready, event('Ready', candidate), ...restart()), ['Timeout', 'Restart'])
+})
+
+test('received responses are not declared complete if a crash undid a Ready of a leader', (t) => {
+  const completeAfter = (log: number) =>
+    traceOf(
+      ...bootstrapped,
+      event('Ready', leader),
+      event('Ready', { ...leader, log: 2 }),
+      ...restart({ state: leader.state, log }),
+    ).header.complete
+  t.deepEqual([completeAfter(2), completeAfter(1)], [['received'], []])
+})
+
+test('a restarted etcd server shows no configuration until it campaigns', (t) => {
   const lines = linesOf(
     event('Ready'),
-    applies(['1', '2', '3'], ['1', '2']),
     ...restart(),
-    applies(['1', '2', '3'], ['1', '2']),
-    applies(['1', '2'], ['2']),
+    applies(['1', '2'], ['1', '2', '3']),
+    event('BecomeCandidate', candidate),
+    event('Ready', candidate),
+  )
+  t.deepEqual(
+    lines.map(({ actions, state }) => [actions, state?.configuration]),
+    [
+      [['Restart'], undefined],
+      [['Timeout'], settled.configuration],
+    ],
+  )
+})
+
+test('an etcd joint configuration is entered and left by separate actions', (t) => {
+  const joint = {
+    ...leader,
+    conf: [
+      ['1', '2', '4'],
+      ['1', '2', '3'],
+    ],
+  } as const
+  const lines = linesOf(
+    ...proposes(['AddNewServer', '4'], ['RemoveServer', '3']),
+    applies(['1', '2', '3'], ['1', '2', '4'], leader),
+    event('Ready', joint),
+    { ...appended, ...joint },
+    applies([], ['1', '2', '4'], joint),
   )
   t.deepEqual(
     lines.flatMap(({ actions }) => actions),
-    ['ApplyEntry', 'Restart', 'ApplyEntry'],
+    ['ChangeConfiguration', 'ApplyEntry', 'AppendNewConfiguration', 'ApplyEntry'],
   )
-  t.is(lines[1]?.state?.configuration, undefined)
+  t.deepEqual(lines[0]?.args, { newVoters: ['1', '2', '4'] })
+  t.deepEqual(lines[1]?.state?.configuration, {
+    voters: ['1', '2', '3'],
+    newVoters: ['1', '2', '4'],
+  })
+})
+
+test('etcd changes that keep the voters concern learners or change nothing', (t) => {
+  t.deepEqual(
+    actionsOf(
+      ...proposes(['AddLearner', '4']),
+      ...proposes(['RemoveServer', '4']),
+      ...proposes(['AddNewServer', '3']),
+    ),
+    ['AddLearner', 'RemoveLearner', 'ClientRequest'],
+  )
+})
+
+test("in one server's file, a change has no action until it is known not to be joint", (t) => {
+  const removal = proposes(['RemoveServer', '3'])
+  const [open] = linesOf(...removal, event('Ready', leader))
+  t.like(open, {
+    actions: undefined,
+    state: { logTail: { from: 2, entries: [{ term: 1, configuration: {} }] } },
+  })
+  t.deepEqual(actionsOf(...removal, applies(['1', '2', '3'], ['1', '2'], leader)), [
+    'RemoveServer',
+    'ApplyEntry',
+  ])
+})
+
+test('an etcd proposal produces a line per entry, and none if the leader drops it', (t) => {
+  const entry = event('Replicate', leader)
+  const batch = linesOf(entry, entry, appended, event('Ready', { ...leader, log: 3 }))
+  t.deepEqual(
+    batch.map(({ state }) => state?.logLength),
+    [undefined, 3],
+  )
+  const dropped = proposes(['RemoveServer', '3']).slice(0, 1)
+  t.deepEqual(actionsOf(...dropped, event('Ready', leader), entry, appended), ['ClientRequest'])
+})
+
+test('a message whose sender is not in the file omits the fields that only the sender knows', (t) => {
+  const lines = linesOf(
+    ...['MsgHeartbeat', 'MsgSnap'].flatMap((type) => [
+      event('ReceiveAppendEntriesRequest', { msg: message(type, '1', '2', { commit: 1 }) }),
+      event('SendAppendEntriesResponse', { msg: message('MsgAppResp', '2', '1', {}) }),
+    ]),
+    event('ReceiveAppendEntriesResponse', { msg: message('MsgAppResp', '1', '2', {}) }),
+  )
+  const envelope = { source: '1', dest: '2', term: 1 }
+  t.deepEqual(
+    lines.map((line) => line.message),
+    [
+      { type: 'AppendEntriesRequest', ...envelope, entries: [] },
+      { type: 'AppendEntriesRequest', ...envelope },
+      { type: 'AppendEntriesResponse', ...envelope, matchIndex: 0 },
+    ],
+  )
 })
 
 test('an etcd server restores a snapshot and responds in one line', (t) => {
@@ -232,38 +307,32 @@ test('an etcd snapshot omits the entries that its recipient has acknowledged', (
   t.like(lines.at(-1)?.sent?.[0], { prevLogIndex: 2, entries: [{}] })
 })
 
-test('a higher term from a message that etcd does not log produces UpdateTerm', (t) => {
-  const follower = event('BecomeFollower', { state: { term: 3, vote: '0', commit: 1 } })
-  t.deepEqual(linesOf(event('Ready'), follower)[0]?.actions, ['UpdateTerm'])
+test('a term from a message that etcd does not log is reached by timeouts or by UpdateTerm', (t) => {
+  const state = { term: 3, vote: '0', commit: 1 }
+  const adopts = [event('BecomeFollower', { state }), event('Ready', { state })]
+  const lines = linesOf(event('Ready'), ...adopts)
+  t.deepEqual(
+    lines.flatMap(({ actions }) => actions),
+    ['Timeout', 'Timeout'],
+  )
+  t.like(lines.at(-1)?.state, { currentTerm: 3, votedFor: undefined, role: undefined })
+  t.deepEqual(actionsOf(event('Ready', leader), ...adopts), ['UpdateTerm'])
+  const [update] = linesOf(...adopts, event('Ready', { state: { ...state, vote: '1' } }))
+  t.like(update, { actions: ['UpdateTerm'], message: { source: '1', term: 3 } })
 })
 
 test('a state change without an etcd event produces a line with no action', (t) => {
   const voted = { ...leader, state: { ...leader.state, vote: '3' } }
-  const lines = linesOf(event('Replicate', leader), event('Ready', leader), event('Ready', voted))
+  const lines = linesOf(appended, event('Ready', leader), event('Ready', voted))
   t.deepEqual(lines.at(-1), {
     ...{ server: '2', sent: [] },
     state: { ...settled, role: 'Leader', votedFor: '3' },
   })
 })
 
-for (const [description, wrong, expected] of [
-  ['an unknown event', event('Elect'), /^event\.name is "Elect", expected one of InitState, /],
-  [
-    'a membership change of two servers at once',
-    event('ChangeConf', {
-      prop: { cc: { changes: ['3', '4'].map((nid) => ({ nid, action: 'RemoveServer' })) } },
-    }),
-    /^unsupported membership change \["RemoveServer","RemoveServer"\], expected exactly one of /,
-  ],
-  [
-    'a log that starts after bootstrapping',
-    event('Ready', { log: 9 }),
-    /^server 2 starts with last log index 9, expected 1 from its bootstrap events; record the trace/,
-  ],
-] as const)
-  test(`the etcd translation rejects ${description} and reports the line number`, (t) => {
-    const trace = translated(wrong)
-    if (trace._tag === 'Right') return t.fail('expected the translation to fail')
-    t.is(trace.left.line, 3)
-    t.regex(trace.left.message, expected)
-  })
+test('the etcd translation rejects an unknown event and reports the line number', (t) => {
+  const trace = translated([...bootstrapped, event('toString')])
+  if (trace._tag === 'Right') return t.fail('expected the translation to fail')
+  t.is(trace.left.line, 6)
+  t.regex(trace.left.message, /^event\.name is "toString", expected one of InitState, /)
+})

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs'
 import test from 'ava'
 import { main } from '../../src/cli/program.ts'
+import { openTrace } from '../../src/trace/read.ts'
 import { specIo } from '../cli/specIo.ts'
 
 const log = readFileSync('traces/peers/etcd-3.7.0-trace-log.ndjson', 'utf8')
@@ -87,8 +88,17 @@ test('ignores lines in an etcd log that are not trace events', async (t) => {
     '{"tag":"other","event":1}',
     'raft2024/01/01 12:00:00 INFO: 1 became follower at term 0',
   ]
-  const { code } = await check(log.replace('\n', `\n${others.join('\n')}\n`))
-  t.is(code, 0)
+  t.is((await check(log.replace('\n', `\n${others.join('\n')}\n`))).code, 0)
+  for (const other of others) t.is((await check(`${other}\n${log}`)).code, 0, other)
+})
+
+test('looks for the first etcd event in a limited number of lines, across chunks', async (t) => {
+  async function* chunks(preamble: number) {
+    for (let k = 0; k < preamble; k++) yield await Promise.resolve(Buffer.from('INFO: starting\n'))
+    yield Buffer.from(log)
+  }
+  t.is((await openTrace(chunks(1000)))._tag, 'Right')
+  t.like(await openTrace(chunks(1001)), { left: { line: 1 } })
 })
 
 for (const name of ['etcd-restart', 'etcd-snapshot', 'etcd-restart-before-apply'])
