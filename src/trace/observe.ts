@@ -217,12 +217,21 @@ export const lineOf = (constants: Constants, step: LoggedStep): TraceLine => {
 /**
  * Returns the trace line for a restart. The line always includes currentTerm, votedFor, and the end
  * of the log, so that `check` can verify that they survived the crash.
+ *
+ * @param before the state before the crash, or null if it is unknown, to log every variable
  */
-export const restartLine = (constants: Constants, before: Server, after: Server): TraceLine => ({
+export const restartLine = (
+  constants: Constants,
+  before: Server | null,
+  after: Server,
+): TraceLine => ({
   server: after.id,
   action: 'Restart',
   state: {
-    ...changedVariables(constants, before, after),
+    ...(before === null
+      ? variablesOf(constants, after)
+      : changedVariables(constants, before, after)),
+    ...storedOf(after),
     currentTerm: after.currentTerm,
     votedFor: after.votedFor,
     logLength: after.log.length,
