@@ -19,6 +19,7 @@ import {
   LOOPBACK,
   assignAddresses,
 } from '../../examples/store/cluster/Cluster.ts'
+import { auditDeclarations, readLocatedLines } from '../integrations/recorders/declarations.ts'
 import { TEST_TIMEOUT_MS } from '../timeout.ts'
 import { temporaryDirectory } from './temporaryDirectory.ts'
 
@@ -26,9 +27,10 @@ const createTestCluster = async (
   t: ExecutionContext,
   ids: readonly string[],
   config: (id: string) => Partial<Config>,
+  recordTraces = false,
 ) => {
   const [directory, servers] = [temporaryDirectory(t), assignAddresses(ids, await reservePorts())]
-  const cluster = createStoreCluster({ directory, servers, recordTraces: false, config })
+  const cluster = createStoreCluster({ directory, servers, recordTraces, config })
   t.teardown(() => cluster.kill())
   return { directory, servers, cluster }
 }
@@ -73,6 +75,24 @@ test('a server responds to each batched write, executes a session request once, 
     (await fetch(url, { method: 'POST', headers: { origin: 'http://example.org' } })).status,
     403,
   )
+})
+
+test('the traces of killed servers contain every vote and acknowledgment that was counted', async (t) => {
+  const ids = ['s1', 's2', 's3']
+  const { cluster } = await createTestCluster(t, ids, () => ({ snapshotEvery: 3 }), true)
+  for (const value of ['a', 'b']) {
+    await cluster.start()
+    for (const key of ['k', 'l', 'm']) await sendWithRetry(cluster, ['PUT', `/keys/${key}`, value])
+    await cluster.kill()
+  }
+  const traces = await Promise.all(cluster.traces.map(readLocatedLines))
+  const lines = traces.flatMap((trace) => trace.lines)
+  t.true(lines.some(({ state }) => (state?.commitIndex ?? 0) >= 6))
+  for (const { header } of traces) {
+    t.deepEqual(header.complete, ['changes', 'steps', 'received'])
+    // trace.test.ts checks "changes" against the real state.
+    t.deepEqual(auditDeclarations({ ...header, complete: ['steps', 'received'] }, lines), [])
+  }
 })
 
 const failsToStart = test.macro(async (t, config: Partial<Config>, reason: string) => {

@@ -11,6 +11,9 @@ import type { Constants, Outcome, Server } from 'raft-conformance'
 import { headerWith, lineOf, restartLine } from 'raft-conformance/record'
 import { openRecorder } from '../../../integrations/recorders/typescript/raftTrace.ts'
 
+/** The host logs every step, with all changed variables, before it sends the step's messages. */
+const DECLARATIONS = { complete: ['changes', 'steps', 'received'], membership: 'on-append' }
+
 /** A trace line that is about to be written, and its byte offset `at` in the trace file. */
 export interface PendingTraceLine {
   readonly line: object
@@ -34,13 +37,14 @@ export const openTrace = (
   server: Server,
   last?: PendingTraceLine,
 ): StepTracer | undefined => {
-  const { on, record, flush } = openRecorder(server.id, constants.servers, headerWith(constants))
+  const header = { ...headerWith(constants), ...DECLARATIONS }
+  const { on, record, flush } = openRecorder(server.id, constants.servers, header)
   if (!on) return undefined
   const path = join(process.env['RAFT_TRACE'] ?? '', `${server.id}.ndjson`)
   const line = (before: Server, { server: after, effects, labels }: Outcome): object =>
     lineOf(constants, { before, after, effects, labels })
   if (last?.at === statSync(path).size) record(last.line)
-  record(restartLine(constants, server, server))
+  record(restartLine(constants, null, server))
   flush()
   return {
     prepare: (before, outcome) => ({ line: line(before, outcome), at: statSync(path).size }),

@@ -295,7 +295,7 @@ class Recorder:
             self.state["configuration"] = {"voters": voters_of(server)}
         end = {"lastLogIndex": index_of(last), "lastLogTerm": log[-1][2]}
         tail = {"from": index_of(first), "entries": [entry_of(entry) for entry in entries]}
-        state = self.state | ({"logTail": tail} if entries or last + 1 < self.next_index else end)
+        state = self.state | end | ({"logTail": tail} if entries or last + 1 < self.next_index else {})
         # PySyncObj ignores some requests that the paper rejects. Omitting `sent` lets the checker
         # assume that the rejection was sent and lost.
         has_no_response = line.get("message", {}).get("type", "").endswith("Request") and not self.sent
@@ -370,6 +370,7 @@ HEADER = {
     "implementation": {"name": "pysyncobj", "version": VERSION},
     "network": "ordered",
     "logMayLoseTail": True,
+    "complete": ["steps", "received"],
     "accept": [
         "AppendEntries.nextIndex",  # the leader advances nextIndex optimistically
         "TakeSnapshot.snapshot",  # more entries can be applied while a snapshot is written

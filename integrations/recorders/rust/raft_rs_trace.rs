@@ -123,6 +123,7 @@ impl Recorder {
         new.last_state = new.state(node);
         let mut header = json!({
             "initialVoters": names(initial_voters), "implementation": {"name": "raft-rs", "version": "0.7.0"}, "accept": ACCEPTED_DEVIATIONS,
+            "complete": ["steps", "received"], "membership": "on-apply",
         });
         // A cluster can be bootstrapped from a snapshot, which then belongs to the initial state.
         if log.first_index() > 1 {
@@ -399,7 +400,11 @@ impl Recorder {
                 self.snapshot = index;
                 let taken = json!({"lastIncludedIndex": index, "lastIncludedTerm": m.get_snapshot().get_metadata().term});
                 self.last_state["snapshot"] = taken.clone();
-                let state = json!({"snapshot": taken});
+                let last = &self.last_state;
+                let state = json!({
+                    "currentTerm": last["currentTerm"], "votedFor": last["votedFor"], "role": last["role"], "commitIndex": last["commitIndex"],
+                    "lastLogIndex": self.end.0, "lastLogTerm": self.end.1, "snapshot": taken,
+                });
                 self.trace.record(json!({"action": "TakeSnapshot", "state": state}));
             }
         }

@@ -12,7 +12,7 @@ from tempfile import TemporaryDirectory
 from pysyncobj.version import VERSION
 
 from cluster import Cluster, Id
-from pysyncobj_trace import private
+from pysyncobj_trace import index_of, private
 
 
 def receive(cluster, i, j):
@@ -205,7 +205,9 @@ def run(options, ids, voters, directory):
     while logged < options.steps:
         line = random_step(cluster, options, rng, waits, f"v{logged}")
         if line is not None:
-            write({**line, "state": cluster.observe(line["server"])})
+            _, index, term = private(cluster.servers[line["server"]], "raftLog")[-1]
+            end = {"lastLogIndex": index_of(index), "lastLogTerm": term}
+            write({**line, "state": cluster.observe(line["server"]) | end})
             logged += 1
 
 

@@ -240,7 +240,10 @@ func (s *server) open() {
 	}
 	// Accept leaders that resend entries from before nextIndex. Also tell the checker that a
 	// server's last steps before a crash may be missing from the trace.
-	s.trace = Open(serverID(s.me), servers, Object{"accept": []string{"AppendEntries.nextIndex"}, "logMayLoseTail": true})
+	s.trace = Open(serverID(s.me), servers, Object{
+		"accept": []string{"AppendEntries.nextIndex"}, "logMayLoseTail": true,
+		"complete": []string{"changes"}, "membership": "fixed",
+	})
 }
 
 func (s *server) write(line Object) {
@@ -314,7 +317,8 @@ func (s *server) observe() (Object, bool) {
 	return state, s.observeLog(state) || changed
 }
 
-// observeLog adds the changed part of the log to state and reports whether the log has changed.
+// observeLog adds the end and the changed part of the log to state, and reports whether the log
+// has changed.
 func (s *server) observeLog(state Object) bool {
 	log := s.fields["log"]
 	dummies := 0 // 1 if the log starts with a dummy entry at index 0
@@ -323,10 +327,13 @@ func (s *server) observeLog(state Object) bool {
 	} else if s.log.Len() > 0 && nonNegative(mustFindField(s.log.Index(0), "entry.term")) == 0 {
 		must(errors.New("the log was compacted, but this recorder does not support snapshots; skip the snapshot tests"))
 	}
+	state["lastLogIndex"], state["lastLogTerm"] = log.Len()-dummies, 0
+	if log.Len() > 0 {
+		state["lastLogTerm"] = nonNegative(mustFindField(log.Index(log.Len()-1), "entry.term"))
+	}
 	common := commonPrefixLen(s.log, log)
 	changed := common < log.Len() || common < s.log.Len()
 	if !changed && common > 0 {
-		state["lastLogIndex"] = common - dummies
 		return false
 	}
 	s.log = reflect.AppendSlice(s.log.Slice(0, common), log.Slice(common, log.Len()))

@@ -146,6 +146,7 @@ func startEtcd(raft view, cluster Cluster) *etcdServer {
 	header := Object{
 		"implementation": Object{"name": "etcd raft"}, "options": options, "accept": etcdDeviations,
 		"initialVoters": etcdNames(cluster.InitialVoters),
+		"complete":      []string{"steps", "received"}, "membership": "on-apply",
 	}
 	if s.recorded.last > 0 {
 		// Bootstrap appends configuration entries that only repeat initialVoters, so record just
@@ -200,7 +201,7 @@ func (s *etcdServer) sentBy(call func()) (sent []view) {
 func (s *etcdServer) recordSnapshot(index uint64) {
 	if index > s.recorded.snapshotIndex {
 		s.recorded.snapshotIndex = index
-		state := Object{"snapshot": Object{"lastIncludedIndex": index}}
+		state := with(s.recorded.basics(), Object{"snapshot": Object{"lastIncludedIndex": index}})
 		s.trace.Record(Object{"action": "TakeSnapshot", "state": state, "sent": []Object{}})
 	}
 }
@@ -308,12 +309,17 @@ func (s *etcdServer) observe() etcdState {
 	return now
 }
 
-func (s *etcdServer) state(now etcdState) Object {
-	state := Object{
+// basics returns the variables that every trace line contains.
+func (now etcdState) basics() Object {
+	return Object{
 		"currentTerm": now.term, "votedFor": etcdNameOrNil(now.vote), "role": now.role, "commitIndex": now.commit,
 		"lastLogIndex": now.last, "lastLogTerm": now.lastTerm,
-		"snapshot": Object{"lastIncludedIndex": now.snapshotIndex, "lastIncludedTerm": s.termAt(now.snapshotIndex)},
 	}
+}
+
+func (s *etcdServer) state(now etcdState) Object {
+	state := now.basics()
+	state["snapshot"] = Object{"lastIncludedIndex": now.snapshotIndex, "lastIncludedTerm": s.termAt(now.snapshotIndex)}
 	if !now.replaying {
 		state["lastApplied"] = max(now.applied, now.snapshotIndex)
 	}

@@ -94,6 +94,7 @@ type watcher struct {
 	role           string
 	term, commit   uint64
 	last, snapshot position // last entry of the log and of the snapshot
+	vote           Object   // the votedFor field, or empty if a restart has left the vote unknown
 	extraState     Object   // additional state fields for the next trace line
 	handling       Object   // the request that the main goroutine is handling
 	elected        bool     // the candidate won and is about to append its no-op
@@ -191,20 +192,23 @@ func (w *watcher) open(c Hashicorp, stable raft.StableStore) {
 		// voter. This is safe because every majority of the two voters includes the original voter.
 		accept = append(slices.Clone(accept), "CommitsByQuorum")
 	}
+	// The header declares no "membership", because a sole voter commits its change under the old
+	// configuration.
 	w.trace = Open(w.me, slices.Concat(c.InitialVoters, c.Joining), Object{
 		"implementation": Object{"name": "hashicorp/raft"}, "options": options, "accept": accept,
+		"complete":      []string{"steps", "received"},
 		"initialVoters": c.InitialVoters, "initial": Object{w.me: Object{
 			"currentTerm": bootstrapEntry.term, "votedFor": nil, "role": "Follower", "commitIndex": 0,
 			"log": []Object{{"term": bootstrapEntry.term, "value": nil}},
 		}},
 	})
-	w.extraState = Object{}
+	w.extraState, w.vote = Object{}, Object{"votedFor": nil}
 	if w.trace.Restarted() {
 		// The store contains the address of the candidate that the server voted for, not its ID.
 		// Record votedFor only if the server has not voted in the current term.
 		votedIn, _ := stable.GetUint64([]byte(voteTermKey))
-		if vote, _ := stable.Get([]byte(voteKey)); votedIn != w.term || vote == nil {
-			w.extraState["votedFor"] = nil
+		if vote, _ := stable.Get([]byte(voteKey)); votedIn == w.term && vote != nil {
+			w.vote = Object{}
 		}
 		w.record(Object{"action": "Restart"})
 	}
@@ -217,7 +221,10 @@ func (w *watcher) record(line Object, sent ...Object) {
 	}
 	w.commit = max(w.raft.CommitIndex(), w.snapshot.index)
 	line["sent"] = append([]Object{}, sent...)
-	line["state"] = with(w.extraState, Object{
+	if vote, changed := w.extraState["votedFor"]; changed {
+		w.vote["votedFor"] = vote
+	}
+	line["state"] = with(with(w.extraState, w.vote), Object{
 		"currentTerm": w.term, "role": w.role, "commitIndex": w.commit,
 		"lastLogIndex": w.last.index, "lastLogTerm": w.last.term, "snapshot": Object{"lastIncludedIndex": w.snapshot.index},
 	})

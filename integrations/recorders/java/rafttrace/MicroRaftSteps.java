@@ -62,6 +62,7 @@ final class MicroRaftSteps {
         this.formatOperation = formatOperation;
         trace = new Recorder(name(state.localEndpoint()), names(servers), fields(
                 "initialVoters", names(state.initialMembers().getVotingMembers()),
+                "complete", List.of("steps", "received"), "membership", "on-append",
                 "implementation", fields("name", "MicroRaft", "version", "0.7"), "accept", ACCEPTED_DEVIATIONS));
         before = variables();
         lastSnapshotIndex = log.snapshotIndex();
