@@ -95,6 +95,10 @@ export interface LibraryCluster {
    * must either conform or show one of these bugs.
    */
   readonly bugs?: readonly LibraryBug[]
+  /** For each feature or fault that the runs must exercise, a pattern that some trace must match. */
+  readonly features?: Readonly<Record<string, RegExp>>
+  /** The number of seeds that run regardless of `--seeds`, so that all `features` occur. */
+  readonly minSeeds?: number
   /** True if the traces record enough state for the checker to detect any corrupted value. */
   readonly logsFullState?: boolean
   /**

@@ -26,6 +26,7 @@ export const compileGo = async (
   directory: string,
   target: 'program' | 'tests',
   source: string,
+  ...flags: readonly string[]
 ): Promise<string> => {
   const program = join(directory, source, target)
   const subcommand = target === 'tests' ? ['test', '-c', '-vet=off'] : ['build']
@@ -33,6 +34,7 @@ export const compileGo = async (
     '-C',
     join(directory, source),
     ...subcommand,
+    ...flags,
     '-ldflags=-s',
     '-o',
     program,

@@ -9,6 +9,7 @@ import type { GalleryFinding } from '../../../src/adapter/gallery/GalleryBug.ts'
 import { printLine, reportError, parseIntegerOption } from '../../../scripts/running/CommandLine.ts'
 import { adapted } from './adapterOnly.ts'
 import { etcd } from './etcd.ts'
+import { etcdTraceLog } from './etcdTraceLog.ts'
 import { hashicorp, hashicorpFaults } from './hashicorp.ts'
 import { lab } from './lab.ts'
 import { microRaft09, microRaft } from './microraft.ts'
@@ -21,9 +22,9 @@ import { runJson } from './tools.ts'
 import { report, traceOf, testCluster, runGoTest, testWalks } from './testCluster.ts'
 
 const RECORDED = [etcd, pysyncobj, raftRs, microRaft]
-const IN_CI = [...RECORDED, hashicorp, lab]
+const IN_CI = [...RECORDED, etcdTraceLog, hashicorp, lab]
 const IN_TABLE = [...RECORDED, hashicorpFaults, microRaft09, ...adapted]
-const SUITES = [...IN_TABLE, hashicorp, lab]
+const SUITES = [...IN_TABLE, etcdTraceLog, hashicorp, lab]
 
 const namesOf = (suites: readonly LibrarySuite[]): string =>
   suites.map(({ name }) => name).join(', ')

@@ -16,6 +16,7 @@ import { basename, join, resolve, sep } from 'node:path'
 import process from 'node:process'
 import { printLine } from '../../../scripts/running/CommandLine.ts'
 import { run } from '../../../scripts/running/Process.ts'
+import { falseDeclarations } from '../../integrations/recorders/declarations.ts'
 import { drive, readSchedule } from './drive.ts'
 import { PROGRAM, type LibraryBug, type LibraryCluster, type GoTest } from './LibrarySuite.ts'
 import { BUILD_ROOT, SOURCES, runJson } from './tools.ts'
@@ -157,6 +158,15 @@ const problemsOf = async (
   return problems
 }
 
+/** Returns a message for each feature or fault that no run exercised. */
+const missingFeatures = (
+  { features = {} }: LibraryCluster,
+  runs: readonly Run[],
+): readonly string[] =>
+  Object.entries(features)
+    .filter(([, pattern]) => !runs.flat().some((file) => pattern.test(readFileSync(file, 'utf8'))))
+    .map(([feature]) => `no run shows ${feature}; increase --seeds or --steps`)
+
 const summaryOf = (
   { name, bugs = [] }: LibraryCluster,
   verdicts: readonly CheckOutput[],
@@ -185,8 +195,8 @@ export const testCluster = async (
   seeds: number,
   steps: number,
 ): Promise<{ readonly passed: boolean; readonly verdicts: readonly CheckOutput[] }> => {
-  const { bugs = [], logsFullState = false } = cluster
-  const first = Array.from({ length: seeds }, (_, k) => k + 1)
+  const { bugs = [], logsFullState = false, minSeeds = 0 } = cluster
+  const first = Array.from({ length: Math.max(seeds, minSeeds) }, (_, k) => k + 1)
   const all = [...new Set([...first, ...bugs.flatMap((bug) => bug.schedule ?? bug.seed ?? [])])]
   const runs: Run[] = []
   for (let k = 0; k < all.length; k += CONCURRENCY) {
@@ -203,6 +213,8 @@ export const testCluster = async (
   )
   const problems = [
     ...(await problemsOf(cluster, verdicts)),
+    ...missingFeatures(cluster, runs),
+    ...(await Promise.all(runs.map(falseDeclarations))).flat(),
     ...copies
       .filter(({ verdict }) => verdict !== 'diverges')
       .map(

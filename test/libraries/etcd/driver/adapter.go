@@ -123,7 +123,7 @@ func (a *adapter) start() object {
 	check(os.RemoveAll(a.dir))
 	a.servers, a.sent, a.withheld = map[string]*server{}, nil, map[string][]Message{}
 	a.read, a.states = map[uint64]int{}, map[uint64]object{}
-	for _, s := range startAll(a.library, len(a.names), len(a.voters), a.options) {
+	for _, s := range startAll(a.library, len(a.names), len(a.voters), a.options, nil) {
 		a.servers[name(s.id)], a.states[s.id] = s, object{}
 	}
 	return object{

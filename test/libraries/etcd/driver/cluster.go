@@ -15,6 +15,7 @@ type cluster struct {
 	random      *rand.Rand
 	checksum    hash.Hash32
 	options     []string
+	log         *TraceLog
 	servers     []*server
 	network     []Message
 	partitioned *server
@@ -28,9 +29,12 @@ func (c *cluster) has(option string) bool { return slices.Contains(c.options, op
 func (c *cluster) finishStep(s *server) {
 	c.steps++
 	if status := s.Status(); status.IsLeader {
-		for _, id := range status.Voters {
-			s.lastVoterTerm[id] = status.Term
+		for _, id := range slices.Concat(status.Voters, status.Learners) {
+			s.lastMemberTerm[id] = status.Term
 		}
+	}
+	if c.has("EarlyCrashes") && !s.Paused() {
+		c.crashEarly(s)
 	}
 	for _, sent := range s.ProcessReady() {
 		fmt.Fprint(c.checksum, sent.Type, sent.From, sent.To)
@@ -42,6 +46,19 @@ func (c *cluster) finishStep(s *server) {
 			s.Restart()
 		}
 		c.finishStep(s)
+	}
+}
+
+// crashEarly occasionally restarts a server that has taken a step but has not persisted it.
+func (c *cluster) crashEarly(s *server) {
+	switch c.random.IntN(200) {
+	case 0:
+		c.log.Fault(s.id, "crash before Ready")
+		s.Restart()
+	case 1:
+		s.TakeReady()
+		c.log.Fault(s.id, "crash before write")
+		s.Restart()
 	}
 }
 
@@ -83,6 +100,10 @@ func (c *cluster) proposeChange(s *server) {
 	if !status.Stable || !slices.Contains(voters, s.id) {
 		return
 	}
+	if c.has("Learners") && c.random.IntN(2) == 0 {
+		c.toggleLearner(s, c.randomServer().id)
+		return
+	}
 	change := Change{Joint: c.has("JointConsensus")}
 	wanted := slices.Clone(voters)
 	for _, each := range c.servers {
@@ -92,7 +113,7 @@ func (c *cluster) proposeChange(s *server) {
 		case isVoter && len(wanted) > 2:
 			change.Remove = append(change.Remove, each.id)
 			wanted = slices.DeleteFunc(wanted, func(id uint64) bool { return id == each.id })
-		case !isVoter && s.lastVoterTerm[each.id] != status.Term:
+		case slices.Contains(status.Learners, each.id) || !isVoter && s.lastMemberTerm[each.id] != status.Term:
 			change.Add = append(change.Add, each.id)
 			wanted = append(wanted, each.id)
 		}
@@ -101,6 +122,16 @@ func (c *cluster) proposeChange(s *server) {
 		return
 	}
 	c.do(s, func() { check(s.ProposeChange(change)) })
+}
+
+// toggleLearner asks a leader to remove server id if it is a learner, or to add it as a learner if it
+// has not been a member in the leader's term.
+func (c *cluster) toggleLearner(s *server, id uint64) {
+	if status := s.Status(); slices.Contains(status.Learners, id) {
+		c.do(s, func() { check(s.ProposeChange(Change{Remove: []uint64{id}})) })
+	} else if s.lastMemberTerm[id] != status.Term {
+		c.do(s, func() { check(s.ProposeChange(Change{AddLearner: []uint64{id}})) })
+	}
 }
 
 func check(err error) {
@@ -136,6 +167,17 @@ func (c *cluster) deliver() {
 	}
 	isPartitioned := c.partitioned != nil && (msg.From == c.partitioned.id || msg.To == c.partitioned.id)
 	isLost := isPartitioned || chance >= 1000-lostPer1000
+	isSameLink := func(other Message) bool { return other.From == msg.From && other.To == msg.To }
+	switch {
+	case isPartitioned:
+		c.log.Fault(msg.To, "partition")
+	case isLost:
+		c.log.Fault(msg.To, "loss")
+	case chance < duplicatedPer1000:
+		c.log.Fault(msg.To, "duplication")
+	case slices.ContainsFunc(c.network[:at], isSameLink):
+		c.log.Fault(msg.To, "reordering")
+	}
 	if msg.Type == "MsgSnap" {
 		sender := c.servers[msg.From-1]
 		c.do(sender, func() { sender.ReportSnapshot(msg.To, !isLost) })
@@ -190,13 +232,13 @@ func (c *cluster) step() {
 
 // run runs a cluster for the given number of steps and returns a checksum of the messages sent. The
 // seed determines the entire run.
-func run(library Library, size, steps int, seed uint64, options []string) (checksum uint32) {
-	c := &cluster{random: rand.New(rand.NewPCG(seed, 0)), checksum: crc32.NewIEEE(), options: options}
+func run(library Library, size, steps int, seed uint64, options []string, log *TraceLog) (checksum uint32) {
+	c := &cluster{random: rand.New(rand.NewPCG(seed, 0)), checksum: crc32.NewIEEE(), options: options, log: log}
 	voters := size
 	if c.has("JointConsensus") || c.has("SingleServerChanges") {
 		voters = size/2 + 1
 	}
-	c.servers = startAll(library, size, voters, options)
+	c.servers = startAll(library, size, voters, options, log)
 	for c.steps < steps {
 		c.step()
 	}

@@ -6,20 +6,28 @@ import "raft-conformance/libraries/etcd/rafttrace"
 type Settings struct {
 	rafttrace.Cluster
 	PreVote, CheckQuorum bool
+	// By default, a server starts with an empty log and finds the initial voters in its storage.
+	// With Bootstrap or StartFromSnapshot, only the initial voters know the configuration.
+	Bootstrap, StartFromSnapshot bool
+	// Reapply makes a restarted server apply all entries after its snapshot again.
+	Reapply bool
+	// TraceLog is nil unless the run records the library's own trace events.
+	TraceLog *TraceLog
 }
 
 // Change is a membership change. If Joint is true, it goes through a joint configuration.
 type Change struct {
-	Joint       bool
-	Add, Remove []uint64
+	Joint                   bool
+	Add, AddLearner, Remove []uint64
 }
 
 // Library is the driver's view of one released version of etcd's Raft library.
 type Library struct {
 	Version string
-	// Options lists the options that a run may enable, named as in docs/Options.md.
+	// Options lists the options that a run may enable, named as in docs/Options.md or
+	// described in Main.
 	Options []string
-	// Start creates a server that has an empty log and knows the initial voters.
+	// Start creates a server with new storage.
 	Start func(id uint64, settings Settings) Node
 }
 
@@ -47,6 +55,8 @@ type Node interface {
 	// ProcessReady persists, applies, and advances each pending Ready, and returns the messages to
 	// send. It pauses before applying a configuration change, which the next call then applies.
 	ProcessReady() []Message
+	// TakeReady takes the pending Ready, if any, without persisting it. Only Restart may follow.
+	TakeReady()
 	// Paused reports whether ProcessReady has paused before a configuration change.
 	Paused() bool
 	Status() Status
@@ -64,6 +74,7 @@ type Status struct {
 	IsLeader bool
 	Term     uint64
 	Voters   []uint64
+	Learners []uint64
 	// Stable is true if no membership change or leadership transfer is in progress and the server
 	// has applied an entry from its current term.
 	Stable bool

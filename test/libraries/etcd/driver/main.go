@@ -12,12 +12,17 @@ import (
 
 // Main parses the command line, runs a cluster, and prints a checksum of the messages sent. With
 // -adapter, it serves the adapter protocol on standard input and output instead.
+//
+// Besides Raft options and the fields of Settings, -options accepts Learners (membership changes
+// include learners), EarlyCrashes (servers also crash before they persist a step), and
+// FilePerServer (for -trace-log).
 func Main(library Library) {
 	servers := flag.Int("servers", 3, "number of servers")
 	steps := flag.Int("steps", 2000, "total number of steps to run")
 	seed := flag.Uint64("seed", 1, "random seed for the schedule")
 	optionList := flag.String("options", "", "comma-separated options to enable (see docs/Options.md)")
 	adapter := flag.Bool("adapter", false, "run as an adapter for raft-conformance replay --adapter")
+	traceLog := flag.String("trace-log", "", "directory for the library's own trace events; requires the with_tla build tag")
 	flag.Parse()
 	if *adapter {
 		check(serveAdapter(library, os.Stdin, os.Stdout))
@@ -30,5 +35,6 @@ func Main(library Library) {
 			os.Exit(2)
 		}
 	}
-	fmt.Printf("%08x\n", run(library, *servers, *steps, *seed, options))
+	log := newTraceLog(*traceLog, slices.Contains(options, "FilePerServer"))
+	fmt.Printf("%08x\n", run(library, *servers, *steps, *seed, options, log))
 }

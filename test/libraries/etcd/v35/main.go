@@ -104,9 +104,10 @@ func (n *node) ProcessReady() (sent []driver.Message) {
 	return sent
 }
 
-// The v3.5 driver does not support membership changes or snapshots, so these methods are stubs.
+// The v3.5 driver does not support any options, so these methods are stubs.
 func (n *node) ProposeChange(driver.Change) error { return errors.ErrUnsupported }
 func (n *node) Paused() bool                      { return false }
+func (n *node) TakeReady()                        {}
 func (n *node) Compact()                          {}
 func (n *node) ReportSnapshot(uint64, bool)       {}
 

@@ -65,17 +65,44 @@ func must[T any](value T, err error) T {
 }
 
 func start(id uint64, settings driver.Settings) driver.Node {
-	n := &node{
-		id:       id,
-		disk:     &disk{raft.NewMemoryStorage(), &pb.ConfState{Voters: settings.InitialVoters}, 0},
-		settings: settings,
+	n := &node{id: id, disk: &disk{raft.NewMemoryStorage(), &pb.ConfState{}, 0}, settings: settings}
+	initial, isVoter := &pb.ConfState{Voters: settings.InitialVoters}, slices.Contains(settings.InitialVoters, id)
+	if !settings.Bootstrap && !settings.StartFromSnapshot {
+		n.disk.configuration = initial
+	} else if settings.StartFromSnapshot && isVoter {
+		n.write(raft.Ready{
+			Snapshot:  &pb.Snapshot{Metadata: &pb.SnapshotMetadata{Index: new(uint64(10)), Term: new(uint64(2)), ConfState: initial}},
+			HardState: &pb.HardState{Term: new(uint64(3)), Commit: new(uint64(10))},
+		})
 	}
 	n.Restart()
+	if settings.Bootstrap && isVoter {
+		n.bootstrap()
+	}
 	return n
 }
 
+// bootstrap appends, persists, and applies one configuration entry per initial voter.
+func (n *node) bootstrap() {
+	var peers []raft.Peer
+	for _, id := range n.settings.InitialVoters {
+		peers = append(peers, raft.Peer{ID: id})
+	}
+	check(n.Bootstrap(peers))
+	for n.Paused() || n.HasReady() {
+		n.ProcessReady()
+	}
+}
+
+// TraceEvent implements raft.TraceLogger. The library calls it only if built with the with_tla tag.
+func (n *node) TraceEvent(event *raft.TracingEvent) { n.settings.TraceLog.Event(n.id, event) }
+
 func (n *node) Restart() {
 	n.pending = nil
+	if n.settings.Reapply {
+		last := must(n.disk.MemoryStorage.Snapshot()).GetMetadata()
+		n.disk.applied, n.disk.configuration = last.GetIndex(), pb.EnsureConfState(last.GetConfState())
+	}
 	n.RawNode = must(raft.NewRawNode(&raft.Config{
 		ID:                n.id,
 		Storage:           n.disk,
@@ -87,6 +114,7 @@ func (n *node) Restart() {
 		PreVote:           n.settings.PreVote,
 		CheckQuorum:       n.settings.CheckQuorum,
 		StepDownOnRemoval: true,
+		TraceLogger:       n,
 		Logger:            &raft.DefaultLogger{Logger: log.New(io.Discard, "", 0)},
 	}))
 	n.trace = rafttrace.Etcd(n.RawNode, n.settings.Cluster)
@@ -105,14 +133,14 @@ func (n *node) ProposeChange(change driver.Change) error {
 	if change.Joint {
 		proposed.Transition = pb.ConfChangeTransitionJointImplicit.Enum()
 	}
-	for _, id := range change.Add {
-		single := &pb.ConfChangeSingle{Type: pb.ConfChangeAddNode.Enum(), NodeId: new(id)}
-		proposed.Changes = append(proposed.Changes, single)
+	include := func(kind pb.ConfChangeType, ids []uint64) {
+		for _, id := range ids {
+			proposed.Changes = append(proposed.Changes, &pb.ConfChangeSingle{Type: kind.Enum(), NodeId: new(id)})
+		}
 	}
-	for _, id := range change.Remove {
-		single := &pb.ConfChangeSingle{Type: pb.ConfChangeRemoveNode.Enum(), NodeId: new(id)}
-		proposed.Changes = append(proposed.Changes, single)
-	}
+	include(pb.ConfChangeAddNode, change.Add)
+	include(pb.ConfChangeAddLearnerNode, change.AddLearner)
+	include(pb.ConfChangeRemoveNode, change.Remove)
 	return n.ProposeConfChange(proposed)
 }
 
@@ -160,6 +188,12 @@ func (n *node) ProcessReady() (sent []driver.Message) {
 	return sent
 }
 
+func (n *node) TakeReady() {
+	if n.HasReady() {
+		n.Ready()
+	}
+}
+
 func (n *node) Paused() bool { return n.pending != nil }
 
 func (n *node) write(ready raft.Ready) {
@@ -176,12 +210,23 @@ func (n *node) write(ready raft.Ready) {
 
 func isChange(entry *pb.Entry) bool { return entry.GetType() != pb.EntryNormal }
 
+// changeIn decodes a configuration entry. Only Bootstrap writes the older ConfChange type.
+func changeIn(entry *pb.Entry) pb.ConfChangeI {
+	var change interface {
+		proto.Message
+		pb.ConfChangeI
+	} = &pb.ConfChangeV2{}
+	if entry.GetType() == pb.EntryConfChange {
+		change = &pb.ConfChange{}
+	}
+	check(proto.Unmarshal(entry.GetData(), change))
+	return change
+}
+
 func (n *node) apply(entries []*pb.Entry) {
 	for _, entry := range entries {
 		if isChange(entry) {
-			change := &pb.ConfChangeV2{}
-			check(proto.Unmarshal(entry.GetData(), change))
-			n.Act(func() { n.disk.configuration = n.ApplyConfChange(change) })
+			n.Act(func() { n.disk.configuration = n.ApplyConfChange(changeIn(entry)) })
 		}
 		n.disk.applied = entry.GetIndex()
 	}
@@ -196,6 +241,7 @@ func (n *node) Status() driver.Status {
 		IsLeader: status.RaftState == raft.StateLeader,
 		Term:     status.GetTerm(),
 		Voters:   slices.Concat(configuration.GetVoters(), configuration.GetVotersOutgoing()),
+		Learners: configuration.GetLearners(),
 		Stable: len(configuration.GetVotersOutgoing()) == 0 && !slices.ContainsFunc(unapplied, isChange) &&
 			status.LeadTransferee == 0 && must(n.disk.Term(n.disk.applied)) == status.GetTerm(),
 	}
@@ -210,6 +256,7 @@ func main() {
 		Version: "3.7.0",
 		Options: []string{
 			"PreVote", "CheckQuorum", "LeadershipTransfer", "JointConsensus", "SingleServerChanges", "Compaction",
+			"Learners", "Bootstrap", "StartFromSnapshot", "Reapply", "EarlyCrashes", "FilePerServer",
 		},
 		Start: start,
 	})

@@ -1,0 +1,60 @@
+/** Tests the reader of etcd's own trace format against the released library. Requires Go. */
+import { join } from 'node:path'
+import { compileGo, withRecorder } from './go.ts'
+import type { LibrarySuite } from './LibrarySuite.ts'
+import { runOrThrow, SOURCES } from './tools.ts'
+
+/** The driver's options for each run. Successive seeds cycle through this list. */
+const OPTIONS = [
+  'Bootstrap,PreVote,CheckQuorum,LeadershipTransfer,Compaction,Reapply',
+  'Bootstrap,SingleServerChanges,Learners,Compaction,Reapply',
+  'StartFromSnapshot,JointConsensus,Learners,Compaction,PreVote',
+  'JointConsensus,LeadershipTransfer',
+  'Bootstrap,JointConsensus',
+  'StartFromSnapshot,SingleServerChanges,Compaction,PreVote,CheckQuorum,Reapply',
+  'SingleServerChanges,Learners,CheckQuorum,LeadershipTransfer',
+] as const
+
+const injected = (fault: string): RegExp => new RegExp(`"fault":"${fault}"`)
+
+const FEATURES = {
+  'a restart': /"InitState","nid":"(\d)"[^]*"InitState","nid":"\1"/,
+  'a crash before Ready': injected('crash before Ready'),
+  'a crash before a Ready is persisted': injected('crash before write'),
+  'a restored snapshot': /"ReceiveAppendEntriesRequest".*"MsgSnap".*\n.*"ApplyConfChange"/,
+  PreVote: /"StatePreCandidate"/,
+  'an added voter': /"changes":\[\{"nid":"\d","action":"AddNewServer"\}\]/,
+  'a removed server': /"changes":\[\{"nid":"\d","action":"RemoveServer"\}\]/,
+  'a learner': /"action":"AddLearner"/,
+  'a change of several servers': /"changes":\[\{[^}]*\},/,
+  'the end of a joint configuration': /"ApplyConfChange".*"conf":\[\[[^\]]*\],\["/,
+  Bootstrap: /"ApplyConfChange".*"term":1,.*"conf":\[\[\],\[\]\].*"newconf":\["1"\]/,
+  'a start from a snapshot': /^.*\n.*"InitState".*"log":10,/,
+  'a first line that is not JSON': /^INFO/,
+  'message loss': injected('loss'),
+  'message duplication': injected('duplication'),
+  'message reordering': injected('reordering'),
+  'a partition': injected('partition'),
+}
+
+export const etcdTraceLog: LibrarySuite = {
+  name: 'etcd-trace-log',
+  prepare: async () => {
+    const directory = await withRecorder(join(SOURCES, 'etcd'), 'etcd-trace-log', '--recorder=etcd')
+    const program = await compileGo(directory, 'program', 'v37', '-tags=with_tla')
+    return [
+      {
+        name: 'etcd-3.7.0-trace-log',
+        log: (folder, seed, steps) =>
+          runOrThrow(program, [
+            `-trace-log=${folder}`,
+            `-servers=${Math.floor(seed / OPTIONS.length) % 2 === 0 ? 5 : 3}`,
+            `-options=EarlyCrashes,${OPTIONS[seed % OPTIONS.length] ?? ''}`,
+            ...[`-seed=${seed}`, `-steps=${steps}`],
+          ]),
+        features: FEATURES,
+        minSeeds: 2 * OPTIONS.length,
+      },
+    ]
+  },
+}
