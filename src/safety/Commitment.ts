@@ -4,7 +4,7 @@ import { contains, mayHaveAcknowledged, requireKept } from './Acknowledgments.ts
 import { configurationsIn } from './Configurations.ts'
 import { check, count, countUnknown, type Witness } from './Findings.ts'
 import { commonPrefix, logOf, recordEntry, termAt, votersOf } from './LeaderLogs.ts'
-import type { MonitoredStep } from './MonitoredStep.ts'
+import { isStaleRequest, type MonitoredStep } from './MonitoredStep.ts'
 import {
   type LogPrefix,
   type MonitorState,
@@ -239,7 +239,7 @@ const recordLeaderCommits = (monitor: MonitorState, step: MonitoredStep): void =
       step,
     })
   for (const m of step.sent)
-    if (m.type === 'AppendEntriesRequest' && m.term !== undefined)
+    if (m.type === 'AppendEntriesRequest' && m.term !== undefined && !isStaleRequest(step, m))
       recordLeaderCommit(monitor, { term: m.term, index: m.leaderCommit ?? 0, at, logged: true })
 }
 

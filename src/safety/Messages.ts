@@ -8,6 +8,7 @@ import { recordEntries, recordEntry } from './LeaderLogs.ts'
 import {
   acknowledgedIndex,
   grantsVote,
+  isStaleRequest,
   type LoggedMessage,
   type MonitoredStep,
 } from './MonitoredStep.ts'
@@ -85,11 +86,18 @@ const recordMessage = (
   return fact
 }
 
+/** Returns the part of a message that is evidence. A stale request shows only who led its term. */
+const evidenceIn = (step: MonitoredStep, m: LoggedMessage): LoggedMessage => {
+  if (!isStaleRequest(step, m)) return m
+  const { prevLogIndex: _index, leaderCommit: _commit, ...rest } = m
+  return rest
+}
+
 /** Records the messages that a step receives and sends. */
 export const recordMessages = (monitor: MonitorState, step: MonitoredStep): void => {
   const { server, message, sent, at } = step
   const sender = message?.source === undefined ? undefined : monitor.servers.get(message.source)
-  const received = message && recordMessage(monitor, message, sender, at)
+  const received = message && recordMessage(monitor, evidenceIn(step, message), sender, at)
   if (received !== undefined) recordReceived(monitor, received)
-  for (const m of sent) recordMessage(monitor, m, server, at)
+  for (const m of sent) recordMessage(monitor, evidenceIn(step, m), server, at)
 }

@@ -34,7 +34,6 @@ export interface SafetyResult {
   /** The fields to log, as the object of "Log ...". Present only if safety is inconclusive. */
   readonly missing?: string
   readonly events: number
-  readonly missing?: string
   /** The first violation of each rule, most serious first. */
   readonly violations: readonly SafetyViolation[]
   readonly rules: Readonly<Record<SafetyRule, RuleOutcome>>
