@@ -1,33 +1,31 @@
 import test from 'ava'
 import { createChecker } from '../../src/check/Checker.ts'
-import type { Verdict } from '../../src/check/Verdict.ts'
 import { compileRaftSpec } from '../../src/check/RaftModel.ts'
 import { raftSpecification } from '../../src/check/raftSpecification.ts'
 import type { ObservedState } from '../../src/trace/Observed.ts'
-import type { TraceHeader, TraceLine } from '../../src/trace/RaftTrace.ts'
+import type { TraceHeader } from '../../src/trace/RaftTrace.ts'
+import { checkLines, deviationsOf } from './testTraces.ts'
 
-test('CommitIndexMonotonic is skipped on a restart and checked again afterward', async (t) => {
+test('commitIndex may decrease on a restart but not on other lines', async (t) => {
   const header: TraceHeader = { format: 'raft-trace', version: 1, servers: ['s1'] }
   const checker = createChecker(compileRaftSpec(await raftSpecification(), header), header)
-  const commits: TraceLine = {
-    server: 's1',
-    actions: ['Timeout', 'BecomeLeader', 'ClientRequest', 'AdvanceCommitIndex'],
-    state: { commitIndex: 1 },
-  }
-  const evaluations = [{ server: 's1', action: 'Restart' } as const, commits].map((line, k) => {
-    t.is(checker.line(line, k + 2), undefined)
-    return checker.report().properties['CommitIndexMonotonic']
-  })
-  t.deepEqual(evaluations, [0, 1])
+  const actions = ['Timeout', 'BecomeLeader', 'ClientRequest', 'AdvanceCommitIndex'] as const
+  const results = checkLines(checker, [
+    { server: 's1', actions, state: { commitIndex: 1 } },
+    { server: 's1', action: 'Restart', state: { commitIndex: 0 } },
+    { server: 's1', actions, state: { commitIndex: 2 } },
+    { server: 's1', actions: ['ClientRequest'], state: { commitIndex: 1 } },
+  ])
+  t.deepEqual(results.map(deviationsOf), [[], [], [], ['ClientRequest.commitIndex-lower']])
 })
 
-const firstDivergence = async (initial: ObservedState): Promise<Verdict | undefined> => {
+const firstDivergence = async (initial: ObservedState) => {
   const header: TraceHeader = {
     ...{ format: 'raft-trace', version: 1, servers: ['s1'] },
     initial: { s1: { role: 'Follower', currentTerm: 1, log: [{ term: 1 }], ...initial } },
   }
   const checker = createChecker(compileRaftSpec(await raftSpecification(), header), header)
-  return checker.line({ server: 's1', state: { currentTerm: 9 } }, 2)
+  return checker.advance({ line: { server: 's1', state: { currentTerm: 9 } }, number: 2 })
 }
 
 test('the initial states of a server are those that match the header', async (t) => {

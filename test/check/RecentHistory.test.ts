@@ -2,25 +2,22 @@ import test from 'ava'
 import { createChecker } from '../../src/check/Checker.ts'
 import { compileRaftSpec } from '../../src/check/RaftModel.ts'
 import {
-  withRecentHistory,
+  createRecentHistory,
   type ExplainedHistory,
-  type RecentHistory,
 } from '../../src/check/RecentHistory.ts'
 import type { TraceHeader, TraceLine } from '../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../src/check/raftSpecification.ts'
+import { checkedRunOf } from './testTraces.ts'
 
 const servers = ['s1', 's2', 's3']
 const header: TraceHeader = { format: 'raft-trace', version: 1, servers }
 
-const checkerOf = async (most: number) => {
+const recentOf = async (lines: readonly TraceLine[], most = 100): Promise<ExplainedHistory> => {
   const spec = compileRaftSpec(await raftSpecification(), header)
-  return withRecentHistory(createChecker(spec, header), spec, header, most)
-}
-
-const recentOf = async (lines: readonly TraceLine[], most = 100): Promise<RecentHistory> => {
-  const checker = await checkerOf(most)
-  const verdicts = lines.map((line, k) => checker.line(line, k + 2))
-  return checker.recent(verdicts.at(-1) !== undefined)
+  const checker = createChecker(spec, header)
+  const history = createRecentHistory(checker, spec, header, most)
+  for (const [k, line] of lines.entries()) history.add(checker.advance({ line, number: k + 2 }))
+  return history.result()
 }
 
 const envelope = { source: 's1', dest: 's2', term: 1 } as const
@@ -110,33 +107,16 @@ test('a recorded step reports the number of possible states', async (t) => {
   t.true((steps[1]?.states ?? 0) > 1)
 })
 
-test('restoring a checkpoint discards the steps recorded after it', async (t) => {
-  const checker = await checkerOf(10)
-  checker.line({ server: 's1', action: 'Timeout' }, 2)
-  const saved = checker.save()
-  checker.line({ server: 's2', action: 'Timeout' }, 2)
-  saved.restore()
-  t.deepEqual(
-    checker.recent(false).steps.map(({ server }) => server),
-    ['s1'],
-  )
-})
-
-test('the divergence that came latest is reported even after backtracking', async (t) => {
-  const checker = await checkerOf(10)
-  const saved = checker.save()
-  checker.line({ server: 's1', action: 'Timeout' }, 2)
-  checker.line({ server: 's1', action: 'BecomeLeader' }, 3)
-  saved.restore()
-  checker.line({ server: 's2', action: 'BecomeLeader' }, 2)
-  t.deepEqual(
-    checker.recent(true).steps.map(({ server, line }) => [server, line]),
-    [
-      ['s1', 2],
-      ['s1', 3],
-    ],
-  )
-  t.is(checker.recent(true).now['s1']?.role, 'Candidate')
+test('the history of a failed run ends at its first unexplained deviation', async (t) => {
+  const lines: readonly TraceLine[] = [
+    { server: 's1', action: 'Timeout' },
+    { server: 's2', action: 'BecomeLeader' },
+    { server: 's3', action: 'Timeout' },
+    { server: 's3', action: 'ClientRequest' },
+  ]
+  const { recent } = await checkedRunOf([header, ...lines], { collect: ['recent'] })
+  t.deepEqual(recent?.steps.map(({ line }) => line), [2, 3])
+  t.like(recent?.now, { s1: { role: 'Candidate' }, s3: { role: 'Follower' } })
 })
 
 /** Returns each action that was tried at a step, as its name followed by its false conjuncts. */
@@ -150,14 +130,12 @@ const triedAt = (recent: ExplainedHistory, step: number) =>
   ])
 
 test('each recorded step lists the attempted actions and their conjuncts', async (t) => {
-  const checker = await checkerOf(10)
   const lines = [
     ...election,
     { server: 's1', action: 'AdvanceCommitIndex', args: { N: 1 } } as const,
   ]
-  const verdicts = lines.map((line, k) => checker.line(line, k + 2)?.verdict)
-  t.deepEqual(verdicts, [undefined, undefined, undefined, undefined, 'diverges'])
-  const recent = checker.recent(true)
+  const recent = await recentOf(lines)
+  t.deepEqual(recent.steps.map(({ after }) => after !== undefined), [true, true, true, true, false])
   t.deepEqual(triedAt(recent, 1), [['RequestVote']])
   t.deepEqual(triedAt(recent, 2), [['UpdateTerm'], ['HandleRequestVoteRequest']])
   t.deepEqual(triedAt(recent, 3), [['HandleRequestVoteResponse'], ['BecomeLeader']])

@@ -5,20 +5,17 @@ import { compileRaftSpec } from '../../src/check/RaftModel.ts'
 import type { ObservedState } from '../../src/trace/Observed.ts'
 import type { TraceHeader, TraceLine } from '../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../src/check/raftSpecification.ts'
+import { checkLines, deviationsOf, firstFinding } from './testTraces.ts'
 
 const header: TraceHeader = { format: 'raft-trace', version: 1, servers: ['s1', 's2', 's3'] }
 
 /** Returns a short summary of the verdict, because a full verdict can contain a very long log. */
 const verdictOn = async (of: TraceHeader, lines: readonly TraceLine[]): Promise<string> => {
   const checker = createChecker(compileRaftSpec(await raftSpecification(), of), of)
-  for (const [k, line] of lines.entries()) {
-    const verdict = checker.line(line, k + 2)
-    if (verdict === undefined) continue
-    const isLast = k === lines.length - 1
-    const where = isLast ? 'at the last line' : `at line ${k + 2}`
-    return `${verdict.verdict} ${where}${'limit' in verdict ? `: ${verdict.limit}` : ''}`
-  }
-  return 'conforms'
+  const { conformance, checked } = firstFinding(checker, lines)
+  if (checked === undefined) return conformance
+  const where = checked.event === lines.length ? 'at the last line' : `at line ${checked.number}`
+  return `${conformance} ${where}: ${checked.stop?.reason ?? deviationsOf(checked).join(', ')}`
 }
 
 const asksForVote = {
@@ -49,7 +46,7 @@ test('a line may send thousands of messages, up to the per-line limit', async (t
   t.is(await verdictOn(header, sends(8_000)), 'conforms')
   t.is(
     await verdictOn(header, sends(11_000)),
-    'undecided at the last line: reached the limit of 10000 action instances per line',
+    'inconclusive at the last line: reached the limit of 10000 action instances per line',
   )
 })
 
@@ -64,14 +61,17 @@ test('thousands of pending writes do not overflow the stack', async (t) => {
   const restarts: TraceLine = { server: 's1', action: 'Restart' }
   t.is(
     await verdictOn(of, [...election, ...requests(5_000, { sent: [] }), restarts]),
-    'undecided at the last line: reached the limit of 10000 action instances per line',
+    'inconclusive at the last line: reached the limit of 10000 action instances per line',
   )
 })
 
 test('a leader with a long log and an unconstrained nextIndex stays within the per-line limit', async (t) => {
-  const of: TraceHeader = { ...header, accept: ['AppendEntries.nextIndex'] }
-  const lines = [...election, ...requests(11_000, { sent: [] }), { server: 's1' }]
-  t.is(await verdictOn(of, lines), 'conforms')
+  const checker = createChecker(compileRaftSpec(await raftSpecification(), header), header)
+  const pipelines = requests(1, { sent: [], state: { nextIndex: { s2: 2 } } })
+  const lines = [...election, ...pipelines, ...requests(11_000, { sent: [] }), { server: 's1' }]
+  const results = checkLines(checker, lines)
+  t.deepEqual([...new Set(results.flatMap(deviationsOf))], ['pipelined-append'])
+  t.is(results.at(-1)?.stop, undefined)
 })
 
 test('an initial snapshot may cover hundreds of thousands of entries', async (t) => {

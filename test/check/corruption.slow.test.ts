@@ -11,7 +11,7 @@ const { full, partial } = await checkCorruptions()
 test('valid simulated traces conform', async (t) => {
   const check = createTraceChecker(await raftSpecification())
   for (let seed = 0; seed < 20; seed++)
-    t.deepEqual(check(validTrace(seed)), { verdict: 'conforms' }, `seed ${String(seed)}`)
+    t.deepEqual(check(validTrace(seed)), { conformance: 'conforms' }, `seed ${String(seed)}`)
 })
 
 test('valid traces still conform when only some of their fields are logged', async (t) => {
@@ -19,21 +19,21 @@ test('valid traces still conform when only some of their fields are logged', asy
   for (let seed = 0; seed < 60; seed++)
     t.deepEqual(
       check(partiallyLogged(validTrace(seed), seed)),
-      { verdict: 'conforms' },
+      { conformance: 'conforms' },
       `seed ${String(seed)}`,
     )
 })
 
 test('every kind of corruption is detected at least once and is never inconclusive', (t) => {
   t.deepEqual([...full.keys()].toSorted(), corruptions.map(({ kind }) => kind).toSorted())
-  for (const [kind, { diverges, undecided }] of full) {
-    t.true(diverges > 0, kind)
-    t.is(undecided, 0, kind)
+  for (const [kind, { deviates, inconclusive }] of full) {
+    t.true(deviates > 0, kind)
+    t.is(inconclusive, 0, kind)
   }
 })
 
 test('with partial logging, every kind of corruption fails to conform at least once', (t) => {
-  for (const [kind, { diverges, undecided }] of partial) t.true(diverges + undecided > 0, kind)
+  for (const [kind, { deviates, inconclusive }] of partial) t.true(deviates + inconclusive > 0, kind)
 })
 
 test('docs/Conformance.md shows the current table of missed corruptions', (t) => {

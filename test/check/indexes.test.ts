@@ -13,7 +13,7 @@ const check = createTraceChecker(await raftSpecification())
 const verdict = (given: Partial<TraceHeader>, lines: readonly TraceLine[]): string => {
   const servers = ['s1', 's2', 's3']
   const header = { format: 'raft-trace', version: 1, servers, ...given } as const
-  return check({ header, lines }).verdict
+  return check({ header, lines }).conformance
 }
 
 const voters = (...ids: readonly string[]): ObservedConfiguration => ({
@@ -54,7 +54,7 @@ test('with ConfigurationAppliedLate, a server may log each configuration as it a
     'conforms',
   )
   t.is(verdict(bootstrapped, [applies('s1', 's2'), applies('s1', 's2', 's3')]), 'conforms')
-  t.is(verdict(bootstrapped, [applies('s1', 's2'), applies('s1')]), 'diverges')
+  t.is(verdict(bootstrapped, [applies('s1', 's2'), applies('s1')]), 'deviates')
 })
 
 const envelope = { source: 's1', dest: 's2', term: 1 } as const
@@ -119,7 +119,7 @@ test('a request with unlogged entry contents is matched by its indexes and entry
       ? { ...line, message: { ...line.message, entries: entries(2) }, state: { logLength: 2 } }
       : line,
   )
-  t.is(verdict({}, others as readonly TraceLine[]), 'diverges')
+  t.is(verdict({}, others as readonly TraceLine[]), 'deviates')
 })
 
 test('committing many entries at once stays within the search limits', (t) => {

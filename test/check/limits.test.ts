@@ -9,7 +9,7 @@ import {
 import { compileRaftSpec } from '../../src/check/RaftModel.ts'
 import type { TraceHeader, TraceLine } from '../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../src/check/raftSpecification.ts'
-import { validTrace } from './testTraces.ts'
+import { checkedRunOf, firstFinding, validTrace } from './testTraces.ts'
 
 const header: TraceHeader = { format: 'raft-trace', version: 1, servers: ['s1', 's2', 's3'] }
 
@@ -21,9 +21,9 @@ const checkerWith = async (limits: Partial<CheckLimits>, of: TraceHeader = heade
 
 test('exceeding the per-line limit while matching a line is inconclusive', async (t) => {
   const checker = await checkerWith({ perLine: 1 })
-  t.like(checker.line({ server: 's1' }, 2), {
-    ...{ verdict: 'undecided', server: 's1', line: 2 },
-    limit: 'reached the limit of 1 action instance per line',
+  t.like(checker.advance({ line: { server: 's1' }, number: 2 }).stop, {
+    server: 's1', line: 2,
+ reason: 'reached the limit of 1 action instance per line',
   })
 })
 
@@ -32,19 +32,19 @@ test('exceeding the per-line limit while listing unlogged sends is inconclusive'
     { perLine: 3 },
     { ...header, servers: ['s1', 's2', 's3', 's4'] },
   )
-  t.like(checker.line({ server: 's1', action: 'Timeout' }, 2), {
-    ...{ verdict: 'undecided', server: 's1', line: 2 },
-    limit:
+  t.like(checker.advance({ line: { server: 's1', action: 'Timeout' }, number: 2 }).stop, {
+    server: 's1', line: 2,
+ reason:
       'reached the limit of 3 action instances while listing the messages that this line may have sent',
   })
 })
 
 test('exceeding the limit on possible states per server is inconclusive', async (t) => {
   const checker = await checkerWith({ states: 1 })
-  t.is(checker.line({ server: 's1', action: 'Timeout' }, 2), undefined)
-  t.like(checker.line({ server: 's2' }, 3), {
-    ...{ verdict: 'undecided', server: 's2', line: 3 },
-    limit: 'reached the limit of 1 possible state per server',
+  t.is(firstFinding(checker, [{ server: 's1', action: 'Timeout' }]).conformance, 'conforms')
+  t.like(checker.advance({ line: { server: 's2' }, number: 3 }).stop, {
+    server: 's2', line: 3,
+ reason: 'reached the limit of 1 possible state per server',
   })
 })
 
@@ -59,10 +59,7 @@ test('the state limit bounds the number of initial states that are generated', a
     serverStarts.map(({ states }) => states.length),
     [11 * 4],
   )
-  t.like((await checkerWith({ states: 10 }, of)).line({ server: 's2' }, 2), {
-    verdict: 'undecided',
-    line: 1,
-  })
+  t.like(firstFinding(await checkerWith({ states: 10 }, of), [{ server: 's2' }]), { conformance: 'inconclusive', checked: { stop: { line: 1 } } })
 })
 
 test('a leader with an ambiguous entry may send either version, but sending both is inconclusive', async (t) => {
@@ -82,21 +79,18 @@ test('a leader with an ambiguous entry may send either version, but sending both
     // The new entry could be a client command or a session registration.
     { server: 's1', state: { logLength: 1 } },
   ]
-  for (const [k, line] of lines.entries()) t.is(checker.line(line, k + 2), undefined)
   const entries = [{ term: 1, value: 'x' }]
   const message = { type: 'AppendEntriesRequest', ...sends, entries, leaderCommit: 0 } as const
-  t.is(checker.line({ server: 's2', message }, 6), undefined)
   const other = { ...message, dest: 's3', entries: [{ term: 1, registration: true }] } as const
-  t.like(checker.line({ server: 's3', message: other }, 7), { verdict: 'undecided', line: 7 })
+  const receives = [{ server: 's2', message }, { server: 's3', message: other }]
+  t.like(firstFinding(checker, [...lines, ...receives]), { conformance: 'inconclusive', checked: { number: 7 } })
 })
 
 test('garbage collection of interned values does not change the verdict', async (t) => {
   for (const seed of [0, 1, 2]) {
     const trace = validTrace(seed)
     const checker = await checkerWith({ values: 1 }, trace.header)
-    for (const [k, line] of trace.lines.entries())
-      t.is(checker.line(line, k + 2), undefined, `seed ${String(seed)}, line ${String(k + 2)}`)
-    t.is(checker.report().events, trace.lines.length)
+    t.is(firstFinding(checker, trace.lines).conformance, 'conforms', `seed ${String(seed)}`)
   }
 })
 
@@ -111,27 +105,21 @@ const handlesRequest: TraceLine = {
 }
 
 test('a message with no known send is accepted and counted only if inFlight is unknown', async (t) => {
-  t.is((await checkerWith({})).line(handlesRequest, 2)?.verdict, 'diverges')
-  const checker = await checkerWith({}, { ...header, inFlight: 'unknown' })
-  t.is(checker.line(handlesRequest, 2), undefined)
-  t.is(checker.report().unchecked, 1)
+  t.is(firstFinding(await checkerWith({}), [handlesRequest]).checked?.divergence?.line, 2)
+  const run = await checkedRunOf([{ ...header, inFlight: 'unknown' }, handlesRequest])
+  t.like(run.conformance, { conformance: 'conforms', messagesBeforeTrace: 1 })
 })
 
-test('a server with several possible states raises mostStates and skips the property checks', async (t) => {
-  const checker = await checkerWith({})
-  t.is(checker.line({ server: 's1' }, 2), undefined)
-  const { mostStates, properties } = checker.report()
-  t.true(mostStates > 1)
-  t.true(Object.values(properties).every((count) => count === 0))
+test('a server with several possible states raises mostStates', async (t) => {
+  const mostStates = async (line: TraceLine) => (await checkedRunOf([header, line])).conformance?.mostStates ?? 0
+  t.is(await mostStates({ server: 's1', action: 'Timeout' }), 1)
+  t.true((await mostStates({ server: 's1' })) > 1)
 })
 
 test('a partially logged message is found among more sent messages than the per-line limit', async (t) => {
   const checker = await checkerWith({ perLine: 100 })
-  for (let term = 1; term <= 300; term++) {
-    const sent = [{ ...request, term }]
-    t.is(checker.line({ server: 's1', action: 'Timeout', sent }, term + 1), undefined)
-  }
+  const campaigns = Array.from({ length: 300 }, (_, k): TraceLine => ({ server: 's1', action: 'Timeout', sent: [{ ...request, term: k + 1 }] }))
   const message = { type: 'RequestVoteRequest', source: 's1', term: 5 } as const
   const receives: TraceLine = { server: 's2', message, state: { currentTerm: 5, votedFor: 's1' } }
-  t.is(checker.line(receives, 302), undefined)
+  t.is(firstFinding(checker, [...campaigns, receives]).conformance, 'conforms')
 })

@@ -3,7 +3,7 @@ import test from 'ava'
 import { createReplay } from '../../src/conform/replay/Replay.ts'
 import type { TraceHeader, TraceLine } from '../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../src/check/raftSpecification.ts'
-import { createTraceChecker, clusters } from './testTraces.ts'
+import { clusters, createTraceChecker, unexplainedLine } from './testTraces.ts'
 import { randomRun } from './randomRun.ts'
 
 test('random runs with membership changes conform and replay on the core', async (t) => {
@@ -18,7 +18,7 @@ test('random runs with membership changes conform and replay on the core', async
       seed: k + 1,
     })
     const lines = steps.map(({ line }) => line)
-    t.deepEqual(check({ header, lines }), { verdict: 'conforms' }, `run ${String(k + 1)}`)
+    t.deepEqual(check({ header, lines }), { conformance: 'conforms' }, `run ${String(k + 1)}`)
     const replay = createReplay(header)
     for (const line of lines) t.like(replay.line(line), { _tag: 'Right', right: undefined })
     for (const { action, actions: several = [] } of lines)
@@ -30,19 +30,17 @@ test('random runs with membership changes conform and replay on the core', async
     t.true(actions.has(action), action)
 })
 
-/** Returns the number of the line at which a trace diverges, or null if it does not diverge. */
-const divergence = async (
+const deviatingLine = async (
   cluster: Partial<TraceHeader>,
   lines: readonly TraceLine[],
-): Promise<number | null> => {
+) => {
   const header: TraceHeader = {
     format: 'raft-trace',
     version: 1,
     servers: ['s1', 's2', 's3'],
     ...cluster,
   }
-  const verdict = createTraceChecker(await raftSpecification())({ header, lines })
-  return verdict.verdict === 'diverges' ? verdict.divergence.line : null
+  return unexplainedLine(createTraceChecker(await raftSpecification())({ header, lines }))
 }
 
 const vote = { type: 'RequestVoteRequest', lastLogIndex: 0, lastLogTerm: 0 } as const
@@ -68,14 +66,14 @@ const checkQuorum: Partial<TraceHeader> = { options: ['CheckQuorum'] }
 
 test('leader contact may time out before an election without being logged', async (t) => {
   const timesOut: TraceLine = { server: 's2', action: 'Timeout', state: { role: 'Candidate' } }
-  t.is(await divergence(checkQuorum, [...s1Leads, timesOut]), null)
+  t.is(await deviatingLine(checkQuorum, [...s1Leads, timesOut]), null)
 })
 
 test('a follower that still hears from its leader cannot start an election', async (t) => {
   const hears: TraceLine = { server: 's2', state: { heardFromLeader: true } }
   const campaigns: TraceLine = { server: 's2', state: { heardFromLeader: true, currentTerm: 2 } }
-  t.is(await divergence(checkQuorum, [...s1Leads, hears]), null)
-  t.is(await divergence(checkQuorum, [...s1Leads, hears, campaigns]), 7)
+  t.is(await deviatingLine(checkQuorum, [...s1Leads, hears]), null)
+  t.is(await deviatingLine(checkQuorum, [...s1Leads, hears, campaigns]), 7)
 })
 
 const s3VoteRequest = {
@@ -95,15 +93,15 @@ const handled: TraceLine = {
 const disregarded: TraceLine = { ...handled, state: { currentTerm: 1 }, sent: [] }
 
 test('with CheckQuorum, a vote request may be disregarded, or handled after an unlogged timeout', async (t) => {
-  t.is(await divergence(checkQuorum, [...s1Leads, s3Campaigns, disregarded]), null)
-  t.is(await divergence(checkQuorum, [...s1Leads, s3Campaigns, handled]), null)
+  t.is(await deviatingLine(checkQuorum, [...s1Leads, s3Campaigns, disregarded]), null)
+  t.is(await deviatingLine(checkQuorum, [...s1Leads, s3Campaigns, handled]), null)
   // A request that the server disregarded can be delivered again and then handled.
   const both = [...s1Leads, s3Campaigns, disregarded, handled]
-  t.is(await divergence(checkQuorum, both), null)
+  t.is(await deviatingLine(checkQuorum, both), null)
 })
 
-test('without CheckQuorum, disregarding a vote request diverges', async (t) => {
-  t.is(await divergence({}, [...s1Leads, s3Campaigns, disregarded]), 7)
+test('without CheckQuorum, disregarding a vote request is a benign deviation', async (t) => {
+  t.is(await deviatingLine({}, [...s1Leads, s3Campaigns, disregarded]), 'vote-request-disregarded, rejection-omitted at line 7')
 })
 
 const preVote = { ...voteRequest('s2'), type: 'PreVoteRequest' } as const
@@ -119,9 +117,9 @@ test('a pre-candidate with a quorum of pre-votes may become a candidate without 
     { server: 's1', action: 'HandlePreVoteResponse', message: grants, sent: [] },
     { server: 's1', action: 'RequestVote', sent: [voteRequest('s3')] },
   ]
-  t.is(await divergence({ options: ['PreVote'] }, lines), null)
-  t.is(await divergence({ options: ['PreVote'] }, lines.toSpliced(2, 1)), 4)
-  t.is(await divergence({}, lines), 2)
+  t.is(await deviatingLine({ options: ['PreVote'] }, lines), null)
+  t.is(await deviatingLine({ options: ['PreVote'] }, lines.toSpliced(2, 1)), 4)
+  t.is(await deviatingLine({}, lines), 2)
 })
 
 const alone = { voters: ['s1'], newVoters: [], learners: [] }
@@ -150,20 +148,20 @@ const s2Receives: TraceLine = {
 }
 
 test('a leader may append the new configuration unlogged once the joint configuration commits', async (t) => {
-  t.is(await divergence(joins, [leads, changes, s2Receives, completes]), null)
-  t.is(await divergence(joins, [leads, changes, completes]), 4)
+  t.is(await deviatingLine(joins, [leads, changes, s2Receives, completes]), null)
+  t.is(await deviatingLine(joins, [leads, changes, completes]), 4)
 })
 
 test('only the logged fields of a configuration are compared, and their order is ignored', async (t) => {
   const wrong: TraceLine = { ...changes, state: { configuration: { learners: ['s3'] } } }
-  t.is(await divergence(joins, [leads, wrong]), 3)
+  t.is(await deviatingLine(joins, [leads, wrong]), 3)
   const skips: TraceLine = { ...changes, state: { configuration: both } }
-  t.is(await divergence(joins, [leads, skips]), 3)
+  t.is(await deviatingLine(joins, [leads, skips]), 3)
 })
 
 test('the arguments of ChangeConfiguration may be omitted', async (t) => {
   const { args: _args, ...withoutArgs } = changes
-  t.is(await divergence(joins, [leads, withoutArgs, s2Receives, completes]), null)
+  t.is(await deviatingLine(joins, [leads, withoutArgs, s2Receives, completes]), null)
 })
 
 test('a leader that removes itself may step down unlogged once the removal commits', async (t) => {
@@ -181,6 +179,6 @@ test('a leader that removes itself may step down unlogged once the removal commi
     { server: 's2', action: 'HandleAppendEntriesRequest', state: { logLength: 2 } },
     { server: 's1', action: 'HandleAppendEntriesResponse', state: { role: 'Follower' } },
   ]
-  t.is(await divergence(single, lines), null)
-  t.is(await divergence(single, lines.toSpliced(6, 1)), 8)
+  t.is(await deviatingLine(single, lines), null)
+  t.is(await deviatingLine(single, lines.toSpliced(6, 1)), 8)
 })

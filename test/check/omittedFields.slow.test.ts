@@ -1,6 +1,6 @@
 /**
  * An omitted field means "not observed". Removing fields from a conforming trace may make it
- * inconclusive, but must never make it diverge.
+ * inconclusive, but must never make it deviate.
  */
 import test from 'ava'
 import { draw, seeded } from '../../src/sim/Random.ts'
@@ -89,16 +89,16 @@ for (const [percent, conforming] of [
   [33, 0.5],
   [50, 0.2],
 ] as const)
-  test(`no run diverges with ${percent} percent of its fields omitted`, async (t) => {
+  test(`no run deviates with ${percent} percent of its fields omitted`, async (t) => {
     const check = createTraceChecker(await raftSpecification())
     let conforms = 0
     for (let seed = 1; seed <= RUNS; seed++)
       for (const perField of [true, false]) {
         const { header, lines } = runOf(seed)
         const drops = dropping(seed, percent, perField)
-        const verdict = check({ header, lines: lines.map((line) => thinned(line, drops)) })
-        if (verdict.verdict === 'conforms') conforms++
-        t.not(verdict.verdict, 'diverges', `seed ${seed}, ${perField ? 'fields' : 'values'}`)
+        const { conformance } = check({ header, lines: lines.map((line) => thinned(line, drops)) })
+        if (conformance === 'conforms') conforms++
+        t.not(conformance, 'deviates', `seed ${seed}, ${perField ? 'fields' : 'values'}`)
       }
     t.true(conforms >= conforming * 2 * RUNS, `only ${conforms} of ${2 * RUNS} runs conform`)
   })

@@ -52,7 +52,7 @@ for (const options of [byRounds, byLeases])
     const check = createTraceChecker(await raftSpecification())
     const { header, lines } = simulated(options, 7)
     t.true(lines.some((line) => namesOf(line).includes('ServeRead')))
-    t.deepEqual(check({ header, lines }), { verdict: 'conforms' })
+    t.deepEqual(check({ header, lines }), { conformance: 'conforms' })
     const replay = createReplay(header)
     for (const line of lines) t.like(replay.line(line), { _tag: 'Right', right: undefined })
   })
@@ -62,10 +62,10 @@ test('ServeRead and ApplyEntry may be omitted from a trace', async (t) => {
   for (const options of [byRounds, byLeases]) {
     const { header, lines } = simulated(options, 8)
     t.deepEqual(check({ header, lines: lines.map(unlogged('ServeRead', 'ApplyEntry')) }), {
-      verdict: 'conforms',
+      conformance: 'conforms',
     })
     t.deepEqual(check({ header, lines: lines.map(unlogged('ApplyEntry')) }), {
-      verdict: 'conforms',
+      conformance: 'conforms',
     })
   }
 })
@@ -78,10 +78,10 @@ test('ServeRead is inferred when readIndex returns to 0', async (t) => {
     return actions?.includes('ServeRead') === true ? rest : line
   })
   t.notDeepEqual(withoutActions, lines)
-  t.deepEqual(check({ header, lines: withoutActions }), { verdict: 'conforms' })
+  t.deepEqual(check({ header, lines: withoutActions }), { conformance: 'conforms' })
 })
 
-test('serving a read before a quorum confirms its round diverges', async (t) => {
+test('serving a read before a quorum confirms its round deviates', async (t) => {
   const check = createTraceChecker(await raftSpecification())
   for (const [options, wrong] of [
     [byRounds, 'ServeRead'],
@@ -92,6 +92,6 @@ test('serving a read before a quorum confirms its round diverges', async (t) => 
     const early: TraceLine = { server: lines[at]?.server ?? '', action: wrong, sent: [] }
     const verdict = check({ header, lines: lines.toSpliced(at + 1, 0, early) })
     // Line numbers are 1-based and the header is line 1.
-    t.like(verdict, { verdict: 'diverges', divergence: { line: at + 3 } })
+    t.like(verdict, { checked: { divergence: { line: at + 3 } } })
   }
 })

@@ -20,6 +20,6 @@ test('every scenario conforms to the specification unless it disables a rule', a
     const ran = runScenario(readFileSync(new URL(file, traces), 'utf8'))
     if (ran._tag === 'Left') return t.fail(`${file}: ${ran.left.message}`)
     const { disabledRule } = lastOf(ran.right.moments).cluster
-    t.is(check(ran.right).verdict, disabledRule === null ? 'conforms' : 'diverges', file)
+    t.is(check(ran.right).conformance, disabledRule === null ? 'conforms' : 'deviates', file)
   }
 })

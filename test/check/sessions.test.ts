@@ -39,7 +39,7 @@ const runs = [...allRuns.slice(0, 8), ...allRuns.filter(sendsSessions).slice(0, 
 test('runs with sessions and snapshots conform and replay on the core', async (t) => {
   const check = createTraceChecker(await raftSpecification())
   for (const { header, lines } of runs) {
-    t.deepEqual(check({ header, lines }), { verdict: 'conforms' })
+    t.deepEqual(check({ header, lines }), { conformance: 'conforms' })
     const replay = createReplay(header)
     for (const line of lines) t.like(replay.line(line), { _tag: 'Right', right: undefined })
   }
@@ -50,7 +50,7 @@ test('the arguments of a session request may be omitted if the line shows the ne
   const check = createTraceChecker(await raftSpecification())
   for (const { header, lines } of runs) {
     const withoutArgs = lines.map(({ args: _, ...line }) => line)
-    t.deepEqual(check({ header, lines: withoutArgs }), { verdict: 'conforms' })
+    t.deepEqual(check({ header, lines: withoutArgs }), { conformance: 'conforms' })
   }
 })
 
@@ -74,21 +74,21 @@ const alone: TraceHeader = {
 test('a session entry must match the arguments of its request', async (t) => {
   const check = createTraceChecker(await raftSpecification())
   const entry = { term: 1, value: 'x', clientId: 7, sequenceNum: 2 }
-  t.is(check({ header: alone, lines: requestLines(2, entry) }).verdict, 'conforms')
-  t.is(check({ header: alone, lines: requestLines(3, entry) }).verdict, 'diverges')
+  t.is(check({ header: alone, lines: requestLines(2, entry) }).conformance, 'conforms')
+  t.is(check({ header: alone, lines: requestLines(3, entry) }).conformance, 'deviates')
   t.is(
-    check({ header: alone, lines: requestLines(2, { ...entry, clientId: 8 }) }).verdict,
-    'diverges',
+    check({ header: alone, lines: requestLines(2, { ...entry, clientId: 8 }) }).conformance,
+    'deviates',
   )
   t.is(
-    check({ header: alone, lines: requestLines(2, { term: 1, registration: true }) }).verdict,
-    'diverges',
+    check({ header: alone, lines: requestLines(2, { term: 1, registration: true }) }).conformance,
+    'deviates',
   )
   const { options: _, ...without } = alone
-  t.is(check({ header: without, lines: requestLines(2, entry) }).verdict, 'diverges')
+  t.is(check({ header: without, lines: requestLines(2, entry) }).conformance, 'deviates')
 })
 
-test('sending a snapshot without its sessions diverges', async (t) => {
+test('sending a snapshot without its sessions deviates', async (t) => {
   const check = createTraceChecker(await raftSpecification())
   const withoutSessions = (line: TraceLine): TraceLine => ({
     ...line,
@@ -106,5 +106,5 @@ test('sending a snapshot without its sessions diverges', async (t) => {
   const withSessions = runs.filter(sendsSessions)
   t.is(withSessions.length, 4)
   for (const { header, lines } of withSessions)
-    t.is(check({ header, lines: lines.map(withoutSessions) }).verdict, 'diverges')
+    t.is(check({ header, lines: lines.map(withoutSessions) }).conformance, 'deviates')
 })

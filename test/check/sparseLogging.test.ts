@@ -24,6 +24,7 @@ test('an inferred action is counted in coverage once a later line confirms it', 
     ]
       .map((line) => JSON.stringify(line))
       .join('\n'),
+{ verbose: true },
   )
   t.regex(explanation, /actions .*BecomeLeader 1,/)
 })
@@ -34,5 +35,5 @@ test("a wrong guess about the leader's log is inconclusive instead of a violatio
     header,
     lines: lines.map(envelopeOnly),
   })
-  t.is(verdict.verdict, 'undecided')
+  t.is(verdict.conformance, 'inconclusive')
 })

@@ -1,9 +1,13 @@
 /**
  * Generates valid traces and corrupted copies of them, and runs the checker on in-memory traces.
  */
+import { isLeft } from 'fp-ts/lib/Either.js'
 import { type CheckedLine, type Checker, createChecker } from '../../src/check/Checker.ts'
 import type { ConformanceResult } from '../../src/check/ConformanceResult.ts'
 import { createSpecCache } from '../../src/check/RaftModel.ts'
+import type { CheckedRun } from '../../src/check/runs/checkRun.ts'
+import { checkRuns, type CheckRunsOptions } from '../../src/check/runs/checkRuns.ts'
+import { textSource } from '../../src/check/runs/TraceSources.ts'
 import type { Constants, Server } from '../../src/raft/Server.ts'
 import { configurationOf } from '../../src/raft/ServerConfiguration.ts'
 import { constantsOf, defaultConfig, type SimulationConfig } from '../../src/sim/Config.ts'
@@ -121,6 +125,57 @@ export const createTraceChecker = (specification: Specification) => {
   const specFor = createSpecCache(specification)
   return ({ header, lines }: InMemoryTrace): FirstFinding =>
     firstFinding(createChecker(specFor(header), header), lines)
+}
+
+/**
+ * Returns null if the trace conforms, and the line number if its first finding is an unexplained
+ * deviation. Describes a benign deviation or a stop in words, so that it equals neither.
+ */
+export const unexplainedLine = ({ checked }: FirstFinding): number | string | null => {
+  if (checked === undefined) return null
+  const { divergence, stop, benign, number } = checked
+  return divergence?.line ?? `${stop?.reason ?? benign.join(', ')} at line ${number}`
+}
+
+/** Checks lines until they end or the checker stops. The first line has the number 2. */
+export const checkLines = (checker: Checker, lines: readonly TraceLine[]): readonly CheckedLine[] => {
+  const results: CheckedLine[] = []
+  for (const [k, line] of lines.entries())
+    if (results.at(-1)?.stop === undefined) results.push(checker.advance({ line, number: k + 2 }))
+  return results
+}
+
+/** Returns the names of a line's benign and unexplained deviations. */
+export const deviationsOf = ({ benign, divergence }: CheckedLine): readonly string[] => [
+  ...benign,
+  ...(divergence?.unexplained ?? []).map(({ name }) => name),
+]
+
+/** Checks a trace, given as text or as its header and lines, in the same way as the command. */
+export const checkedRunOf = async (
+  trace: string | readonly object[],
+  options?: CheckRunsOptions,
+): Promise<CheckedRun> => {
+  const text =
+    typeof trace === 'string' ? trace : trace.map((line) => JSON.stringify(line)).join('\n')
+  const runs = await checkRuns([textSource('trace', text)], options)
+  const checked = isLeft(runs) ? runs : await runs.right[0]?.check()
+  if (checked === undefined || isLeft(checked))
+    throw new Error(`the trace is unusable: ${JSON.stringify(checked?.left)}`)
+  return checked.right
+}
+
+/** Lists a run's violations and deviations, each as its name and its first line. */
+export const findingsOf = ({ safety, conformance }: CheckedRun) => {
+  const deviations = (wanted: 'benign' | 'unexplained') =>
+    (conformance?.deviations ?? [])
+      .filter(({ kind }) => kind === wanted)
+      .map(({ name, first }) => `${name} at ${first.line}`)
+  return {
+    violations: safety.violations.map(({ rule, witness }) => `${rule} at ${witness.at(-1)?.line}`),
+    unexplained: deviations('unexplained'),
+    benign: deviations('benign'),
+  }
 }
 
 export interface CorruptedTrace extends InMemoryTrace {

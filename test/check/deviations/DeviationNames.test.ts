@@ -1,33 +1,157 @@
-/** Accepting a harmless deviation must not hide bugs that look similar. */
+/** Deviation names are specific, so that accepting a harmless deviation hides no similar bug. */
 import test from 'ava'
+import { CATALOG } from '../../../src/check/catalog/Catalog.ts'
+import { isDeviationName, nameOf } from '../../../src/check/deviations/DeviationNames.ts'
 import { checkTrace } from '../../../src/report/checkTrace.ts'
 import { headerOf } from '../../../src/sim/Simulation.ts'
-import { configOf, linesOf } from '../../mutants/killByCheck.ts'
 import { mutants } from '../../mutants/mutants.ts'
+import { configOf, linesOf } from '../../mutants/killByCheck.ts'
+import { checkedRunOf, findingsOf } from '../testTraces.ts'
 
-for (const [name, accepted, reported] of [
-  [
-    'AcknowledgesItsLastIndex',
-    'AppendEntriesResponse.matchIndex',
-    'AppendEntriesResponse.Acknowledged',
-  ],
-  ['PreVoteForAnyLog', 'PreVoteResponse.voteGranted', 'PreVoteResponse.UpToDate'],
-  ['ElectionWithoutPreVotes', 'BecomeCandidate.servers', 'BecomeCandidate.voteGranted'],
-  ['PreVoteRefusalCounts', 'BecomeCandidate.servers', 'BecomeCandidate.voteGranted'],
-  ['UnionGrantsPreVotes', 'BecomeCandidate.servers', 'BecomeCandidate.voteGranted'],
-  ['EqualLogRefused', 'RequestVoteResponse.voteGranted', 'RequestVoteResponse.Refused'],
-  ['CampaignersRefuseOneAnother', 'PreVoteResponse.voteGranted', 'PreVoteResponse.Refused'],
-] as const)
-  test(`the bug ${name} is detected even if ${accepted} is accepted`, async (t) => {
-    const mutant = mutants.find((one) => one.name === name) ?? t.fail(`no mutant is named ${name}`)
-    const config = configOf(3, mutant)
-    const header = { ...headerOf(config, { name }), accept: [accepted] }
-    const lines = [header, ...linesOf(config, mutant.replaces)]
-    const { explanation } = await checkTrace(lines.map((line) => JSON.stringify(line)).join('\n'))
-    t.true(explanation.includes(`"accept":["${reported}"]`), explanation)
+const entries = [{ term: 1, value: 'x' }, { term: 1, value: 'y' }]
+const state = { currentTerm: 1, votedFor: 's1', log: entries, commitIndex: 1, lastApplied: 0 }
+
+/** A header in which s1 leads term 1. All servers have two entries, and the first is committed. */
+const header = {
+  ...{ format: 'raft-trace', version: 1, servers: ['s1', 's2', 's3'], options: [] },
+  initial: {
+    s1: { ...state, role: 'Leader', nextIndex: { s2: 3, s3: 3 }, matchIndex: { s2: 1, s3: 1 } },
+    s2: { ...state, role: 'Follower' },
+    s3: { ...state, role: 'Follower', votedFor: null },
+  },
+}
+
+const heartbeat = {
+  ...{ type: 'AppendEntriesRequest', source: 's1', dest: 's2', term: 1 },
+  ...{ prevLogIndex: 2, prevLogTerm: 1, entries: [], leaderCommit: 1 },
+}
+const sends = (fields: object = {}, state: object = {}) => ({
+  ...{ server: 's1', actions: ['AppendEntries'], state },
+  sent: [{ ...heartbeat, ...fields }],
+})
+const receives = { server: 's2', actions: ['HandleAppendEntriesRequest'], message: heartbeat }
+const responds = (fields: object) => ({
+  ...receives,
+  sent: [{ type: 'AppendEntriesResponse', dest: 's1', success: true, matchIndex: 2, ...fields }],
+})
+const restarts = (state: object, server = 's2') => ({ server, actions: ['Restart'], state })
+
+const examples: Readonly<Record<string, readonly object[]>> = {
+  'Restart.currentTerm-higher': [restarts({ currentTerm: 2 })],
+  'Restart.currentTerm-lower': [restarts({ currentTerm: 0 })],
+  'Restart.log-longer': [restarts({ lastLogIndex: 3 })],
+  'Restart.log-shorter': [restarts({ logLength: 1, log: entries.slice(0, 1) })],
+  'Restart.log-different': [restarts({ log: entries.toReversed() })],
+  'Restart.votedFor-set': [restarts({ votedFor: 's2' }, 's3')],
+  'Restart.votedFor-cleared': [restarts({ votedFor: null })],
+  'Restart.votedFor-different': [restarts({ votedFor: 's3' })],
+  'Restart.role-Candidate': [restarts({ role: 'Candidate' })],
+  'Restart.role-Leader': [restarts({ role: 'Leader' }, 's1')],
+  'Restart.heardFromLeader-true': [restarts({ heardFromLeader: true })],
+  'Restart.currentTerm-lower+log-shorter': [restarts({ lastLogIndex: 1, currentTerm: 0 })],
+  'AppendEntries.matchIndex-higher': [sends({}, { matchIndex: { s2: 2, s3: 1 } })],
+  'AppendEntries.matchIndex-lower': [sends({}, { matchIndex: { s2: 0, s3: 0 } })],
+  'AppendEntries.matchIndex-different': [sends({}, { matchIndex: { s2: 2, s3: 0 } })],
+  'AppendEntriesRequest.leaderCommit-higher': [sends({ leaderCommit: 2 })],
+  'AppendEntriesRequest.prevLogTerm-lower+term-higher': [sends({ term: 2, prevLogTerm: 0 })],
+  'AppendEntriesResponse.matchIndex-higher': [sends(), responds({ matchIndex: 3 })],
+  'AppendEntriesResponse.matchIndex-lower+success-false': [sends(), responds({ success: false, matchIndex: 0 })],
+  'AppendEntriesResponse.not-sent': [sends(), { ...receives, sent: [] }],
+  'AppendEntriesRequest.sent-unexpectedly': [{ ...restarts({}), sent: [{ ...heartbeat, source: 's2', dest: 's3' }] }],
+  'RequestVoteRequest.never-sent': [{ server: 's2', message: { type: 'RequestVoteRequest', source: 's3', term: 1, lastLogIndex: 2, lastLogTerm: 1 } }],
+  'AppendEntriesRequest.wrong-recipient': [sends(), { ...receives, server: 's3' }],
+  'HandleRequestVoteRequest.wrong-message': [sends(), { ...receives, actions: ['HandleRequestVoteRequest'] }],
+  'ClientRequest.disabled-by-role': [{ server: 's2', actions: ['ClientRequest'] }],
+  'TakeSnapshot.option-missing': [{ server: 's2', actions: ['TakeSnapshot'] }],
+}
+
+for (const [name, lines] of Object.entries(examples))
+  test(`${name} is reported, and accepting it accepts no other example`, async (t) => {
+    const others = Object.keys(examples).filter((other) => other !== name)
+    const failuresWith = async (accept: readonly string[]) => {
+      const { conformance } = await checkedRunOf([header, ...lines], { accept })
+      return conformance?.deviations.filter(({ accepted }) => !accepted).map(({ name }) => name)
+    }
+    t.deepEqual(await failuresWith(others), [name])
+    t.deepEqual(await failuresWith([name]), [])
   })
 
-test('a pre-vote granted despite a current leader is not blamed on an up-to-date log', async (t) => {
+test('a line with two differences fails although each is accepted on its own', async (t) => {
+  const accept = ['AppendEntries.matchIndex-lower', 'AppendEntries.commitIndex-lower']
+  const verdictOn = async (state: object) =>
+    (await checkedRunOf([header, sends({}, state)], { accept })).verdict
+  t.not(await verdictOn({ matchIndex: { s2: 0 } }), 'failed')
+  t.not(await verdictOn({ commitIndex: 0 }), 'failed')
+  t.is(await verdictOn({ matchIndex: { s2: 0 }, commitIndex: 0 }), 'failed')
+})
+
+test('a difference in the state does not hide one in a message on the same line', async (t) => {
+  const line = sends({ prevLogTerm: 0 }, { matchIndex: { s2: 0 } })
+  const names = ['AppendEntriesRequest.prevLogTerm-lower', 'AppendEntries.matchIndex-lower']
+  for (const name of names) t.is((await checkedRunOf([header, line], { accept: [name] })).verdict, 'failed', name)
+  t.not((await checkedRunOf([header, line], { accept: names })).verdict, 'failed')
+})
+
+test('a disabled action does not hide a difference in the state on the same line', async (t) => {
+  const line = { server: 's2', actions: ['ClientRequest'] }
+  const accept = ['ClientRequest.disabled-by-role']
+  t.not((await checkedRunOf([header, line], { accept })).verdict, 'failed')
+  t.is((await checkedRunOf([header, { ...line, state: { commitIndex: 0 } }], { accept })).verdict, 'failed')
+})
+
+test('a line with a benign deviation and a bug is unexplained', async (t) => {
+  const findings = async (line: object) => findingsOf(await checkedRunOf([header, line]))
+  const benign = ['leader-commit-understated at 2']
+  t.deepEqual(await findings(sends({ leaderCommit: 0 })), { violations: [], unexplained: [], benign })
+  t.deepEqual(await findings(sends({ leaderCommit: 0 }, { matchIndex: { s2: 2 } })), {
+    ...{ violations: [], benign },
+    unexplained: ['AppendEntries.matchIndex-higher at 2'],
+  })
+  t.deepEqual((await findings(sends({ leaderCommit: 0, prevLogTerm: 0 }))).unexplained, [
+    'AppendEntriesRequest.leaderCommit-lower+prevLogTerm-lower at 2',
+  ])
+})
+
+test('a message that arrives out of order is named after its type', async (t) => {
+  const run = await checkedRunOf([{ ...header, network: 'ordered' }, sends(), receives, receives])
+  t.deepEqual(findingsOf(run).unexplained, ['AppendEntriesRequest.out-of-order at 4'])
+})
+
+test('a name has a general subject or condition if the line shows no specific one', (t) => {
+  const differences = [{ field: 'role', expected: '', observed: '', direction: 'Follower' }] as const
+  t.is(nameOf({ _tag: 'OtherState', actions: [], differences }), 'Server.role-Follower')
+  t.is(nameOf({ _tag: 'NeverSent', message: { term: 1 } }), 'Message.never-sent')
+  t.is(nameOf({ _tag: 'NotEnabled', action: 'Timeout("s1")', conjuncts: [] }), 'Timeout.disabled')
+  t.is(nameOf({ _tag: 'Circle', waits: [] }), 'Message.received-before-sent')
+})
+
+test('isDeviationName takes catalog entries and rejects malformed names', (t) => {
+  t.true(Object.keys(CATALOG).every(isDeviationName))
+  const malformed = [
+    ...['', 'toString', 'Restart', 'Restart.', 'Reboot.currentTerm-lower', 'ElectionSafety'],
+    ...['AppendEntries.nextIndex', 'Restart.currentTerm-bigger', 'Restart.epoch-lower'],
+    ...['Restart.currentTerm-lower+', 'Restart.currentTerm-lower.x', 'Timeout.disabled-by-epoch'],
+  ]
+  t.deepEqual(malformed.filter(isDeviationName), [])
+})
+
+for (const [name, reported] of [
+  ['AcknowledgesItsLastIndex', 'AppendEntriesResponse.matchIndex-higher'],
+  ['PreVoteForAnyLog', 'PreVoteResponse.voteGranted-true'],
+  ['ElectionWithoutPreVotes', 'BecomeCandidate.disabled-by-votesGranted'],
+  ['PreVoteRefusalCounts', 'BecomeCandidate.disabled-by-votesGranted'],
+  ['UnionGrantsPreVotes', 'BecomeCandidate.disabled-by-votesGranted'],
+  ['EqualLogRefused', 'vote-denied-without-need'],
+  ['CampaignersRefuseOneAnother', 'vote-denied-without-need'],
+] as const)
+  test(`the bug ${name} is reported as ${reported}`, async (t) => {
+    const mutant = mutants.find((one) => one.name === name) ?? t.fail(`no mutant is named ${name}`)
+    const config = configOf(3, mutant)
+    const run = await checkedRunOf([headerOf(config, { name }), ...linesOf(config, mutant.replaces)])
+    t.is(run.conformance?.deviations[0]?.name, reported)
+  })
+
+test('a pre-vote granted despite a current leader is benign if the log is up to date', async (t) => {
   const asks = { source: 's2', dest: 's1', term: 2, lastLogIndex: 1, lastLogTerm: 1 }
   const heartbeat = {
     source: 's3',
@@ -68,8 +192,7 @@ test('a pre-vote granted despite a current leader is not blamed on an up-to-date
       sent: [{ type: 'PreVoteResponse', voteGranted: true }],
     },
   ]
-  const { explanation } = await checkTrace(lines.map((line) => JSON.stringify(line)).join('\n'))
-  t.true(explanation.includes('"accept":["PreVoteResponse.voteGranted"]'), explanation)
+  t.deepEqual(findingsOf(await checkedRunOf(lines)), { violations: [], unexplained: [], benign: ['pre-vote-granted-without-need at 4'] })
 })
 
 test('a witness conforms if it logs entries without commands, and the report suggests doing so', async (t) => {
@@ -90,6 +213,6 @@ test('a witness conforms if it logs entries without commands, and the report sug
         .map((line) => JSON.stringify(line))
         .join('\n'),
     )
-  t.like(await receiving({ term: 1 }), { verdict: 'conforms' })
+  t.like(await receiving({ term: 1 }), { conformance: 'conforms' })
   t.regex((await receiving({ term: 1, value: 'metadata' })).explanation, /If s2 is a witness/)
 })

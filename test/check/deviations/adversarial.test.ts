@@ -1,14 +1,14 @@
 /** Fuzzes resynchronization: no well-formed trace line may crash the checker. */
 import test from 'ava'
 import { createChecker } from '../../../src/check/Checker.ts'
-import { tolerating } from '../../../src/check/deviations/TolerantChecker.ts'
-import { safetyRuleNames } from '../../../src/check/deviations/SafetyRules.ts'
-import { propertyNames } from '../../../src/check/state/Properties.ts'
+import { isDeviationName } from '../../../src/check/deviations/DeviationNames.ts'
 import { createSpecCache } from '../../../src/check/RaftModel.ts'
 import { raftSpecification } from '../../../src/check/raftSpecification.ts'
 import { draw, seeded } from '../../../src/sim/Random.ts'
 import { TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { membershipRun } from '../partialRuns.ts'
+import { checkLines, corruptedTraces, deviationsOf } from '../testTraces.ts'
+import { corruptions } from '../corruptions.ts'
 
 const RUNS = 40
 const servers = ['s1', 's2', 's3']
@@ -36,27 +36,36 @@ const distorted = (value: unknown, randomInt: RandomInt): unknown => {
   return names === undefined ? value : names[randomInt(names.length)]
 }
 
-test('randomly distorted lines never crash the checker', async (t) => {
-  const specFor = createSpecCache(await raftSpecification())
+const specFor = createSpecCache(await raftSpecification())
+
+test('corrupted traces are checked to the end, and `accept` takes every reported name', (t) => {
+  const names = new Set<string>()
+  for (const { header, lines, kind, seed } of corruptedTraces(3 * corruptions.length)) {
+    const results = checkLines(createChecker(specFor(header), header), lines)
+    t.is(results.at(-1)?.stop, undefined, `${kind}, seed ${seed}`)
+    for (const name of results.flatMap(deviationsOf)) names.add(name)
+  }
+  t.deepEqual([...names].filter((name) => !isDeviationName(name)), [])
+  t.true(names.size > 100, `only ${names.size} names`)
+})
+
+test('randomly distorted lines never crash the checker', (t) => {
   let state = seeded(1)
   const randomInt: RandomInt = (of) => {
     const [drawn, next] = draw(state, of)
     state = next
     return drawn
   }
-  let distortions = 0
+  let deviations = 0
   for (let run = 1; run <= RUNS; run++) {
     const { header, steps } = membershipRun(run)
-    const checker = tolerating(createChecker(specFor(header), header), [
-      ...propertyNames,
-      ...safetyRuleNames,
-    ])
-    steps.forEach(({ line }, k) => {
+    const lines = steps.map(({ line }) => {
       const other = { ...(distorted(line, randomInt) as TraceLine), server: line.server }
-      const isOther = randomInt(10) === 0 && TraceLine.is(other)
-      if (isOther) distortions++
-      checker.line(isOther ? other : line, k + 2)
+      return randomInt(10) === 0 && TraceLine.is(other) ? other : line
     })
+    const names = checkLines(createChecker(specFor(header), header), lines).flatMap(deviationsOf)
+    t.deepEqual(names.filter((name) => !isDeviationName(name)), [], `run ${run}`)
+    deviations += names.length
   }
-  t.true(distortions > RUNS)
+  t.true(deviations > RUNS)
 })

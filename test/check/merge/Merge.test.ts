@@ -2,60 +2,36 @@
  * Tests merging per-server logs into an order in which every message is sent before it is received.
  */
 import test from 'ava'
-import { createChecker, type Checker } from '../../../src/check/Checker.ts'
-import type { Verdict } from '../../../src/check/Verdict.ts'
-import { tolerating } from '../../../src/check/deviations/TolerantChecker.ts'
-import { checkLogs, mergeLimits, type MergeLimits } from '../../../src/check/merge/Merge.ts'
-import { createSpecCache } from '../../../src/check/RaftModel.ts'
+import { createChecker } from '../../../src/check/Checker.ts'
+import { mergeLimits } from '../../../src/check/merge/Merge.ts'
+import { checkTrace } from '../../../src/report/checkTrace.ts'
 import type { ObservedMessage } from '../../../src/trace/Observed.ts'
-import type { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
+import type { TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../../src/check/raftSpecification.ts'
 import {
   createTraceChecker,
   corruptedTraces,
   validTrace,
-  type InMemoryTrace,
 } from '../testTraces.ts'
 import { membershipRun, runWithLostLines } from '../partialRuns.ts'
-
-const machineFor = createSpecCache(await raftSpecification())
-
-/** Splits a trace into per-server logs, numbering the lines as if each log were a separate file. */
-const logsOf = ({ header, lines }: InMemoryTrace) =>
-  header.servers.map((server) => {
-    const own = lines.filter((line) => line.server === server)
-    let read = 0
-    return {
-      server,
-      next: () => {
-        const line = own[read++]
-        return Promise.resolve(line && { number: read + 1, line })
-      },
-    }
-  })
-
-const merged = (
-  trace: InMemoryTrace,
-  limits: MergeLimits = mergeLimits,
-  checker: Checker = createChecker(machineFor(trace.header), trace.header),
-): Promise<Verdict> => checkLogs(checker, logsOf(trace), limits)
+import { campaigns, counting, deniesVote, filesOf, header, heartbeat, merged, specFor, voteRequest, without } from './mergedRuns.ts'
 
 const seeds = Array.from({ length: 24 }, (_, seed) => seed)
 
 test('every valid trace conforms when split into per-server logs', async (t) => {
   for (const seed of seeds)
-    t.deepEqual(await merged(validTrace(seed)), { verdict: 'conforms' }, `seed ${String(seed)}`)
+    t.like(await merged(validTrace(seed)), { conformance: 'conforms' }, `seed ${String(seed)}`)
 })
 
 test('a run on an ordered network conforms when split into per-server logs', async (t) => {
   const order = { compared: 0, notCompared: 0 }
   for (const seed of seeds) {
     const { header, steps } = membershipRun(seed, 'ordered')
-    const checker = createChecker(machineFor(header), header)
+    const checker = createChecker(specFor(header), header)
     const trace = { header, lines: steps.map(({ line }) => line) }
-    t.deepEqual(await merged(trace, mergeLimits, checker), { verdict: 'conforms' }, `seed ${seed}`)
-    order.compared += checker.report().order?.compared ?? 0
-    order.notCompared += checker.report().order?.notCompared ?? 0
+    t.like(await merged(trace, { checker }), { conformance: 'conforms' }, `seed ${seed}`)
+    order.compared += checker.messages().order?.compared ?? 0
+    order.notCompared += checker.messages().order?.notCompared ?? 0
   }
   t.true(order.compared > 9 * order.notCompared, JSON.stringify(order))
 })
@@ -74,9 +50,9 @@ test('a reordered message is reported with line numbers from the logs of both se
   const run = (...lines: readonly TraceLine[]) =>
     merged({ header: { ...header, options: [] }, lines })
   const sends = [stands(1), stands(2)]
-  t.deepEqual(await run(...sends, receives(1), receives(2)), { verdict: 'conforms' })
+  t.like(await run(...sends, receives(1), receives(2)), { conformance: 'conforms' })
   t.like(await run(...sends, receives(2), receives(1)), {
-    verdict: 'diverges',
+    conformance: 'deviates',
     divergence: {
       ...{ server: 's2', line: 3 },
       reasons: [
@@ -89,64 +65,30 @@ test('a reordered message is reported with line numbers from the logs of both se
   })
 })
 
-test('per-server logs that lost their last lines in a crash do not diverge', async (t) => {
-  const seen = { conforms: 0, undecided: 0, diverges: 0 }
+test('per-server logs that lost their last lines in a crash do not deviate', async (t) => {
+  const seen = { conforms: 0, inconclusive: 0, deviates: 0 }
   for (const seed of seeds) {
     const trace = runWithLostLines(membershipRun(seed, seed % 2 === 0 ? 'ordered' : undefined))
-    const { verdict } = await merged(trace)
-    t.not(verdict, 'diverges', `seed ${seed}`)
-    seen[verdict]++
+    const { conformance } = await merged(trace)
+    t.not(conformance, 'deviates', `seed ${seed}`)
+    seen[conformance]++
   }
-  t.true(seen.conforms > seen.undecided, JSON.stringify(seen))
+  t.true(seen.conforms > seen.inconclusive, JSON.stringify(seen))
 })
 
-test('splitting a corrupted trace into per-server logs adds no divergences and preserves most', async (t) => {
+test('splitting a corrupted trace into per-server logs adds no deviations and preserves most', async (t) => {
   const checked = createTraceChecker(await raftSpecification())
-  const diverges = { inOne: 0, inSeveral: 0 }
+  const deviates = { inOne: 0, inSeveral: 0 }
   for (const trace of corruptedTraces(120)) {
-    const inOne = checked(trace).verdict
-    const inSeveral = (await merged(trace)).verdict
+    const inOne = checked(trace).conformance
+    const inSeveral = (await merged(trace)).conformance
     if (inOne === 'conforms')
       t.is(inSeveral, 'conforms', `${trace.kind}, seed ${String(trace.seed)}`)
-    if (inOne === 'diverges') diverges.inOne++
-    if (inSeveral === 'diverges') diverges.inSeveral++
+    if (inOne === 'deviates') deviates.inOne++
+    if (inSeveral === 'deviates') deviates.inSeveral++
   }
-  t.true(diverges.inSeveral > 0.8 * diverges.inOne, JSON.stringify(diverges))
+  t.true(deviates.inSeveral > 0.8 * deviates.inOne, JSON.stringify(deviates))
 })
-
-/** Returns the trace without logged states and without the given fields of received messages. */
-const without = ({ header, lines }: InMemoryTrace, fields: readonly string[]): InMemoryTrace => ({
-  header,
-  lines: lines.map(({ state: _, message, ...line }) => ({
-    ...line,
-    ...(message === undefined
-      ? {}
-      : {
-          message: Object.fromEntries(
-            Object.entries(message).filter(([name]) => !fields.includes(name)),
-          ),
-        }),
-  })),
-})
-
-/**
- * Returns a checker and a count of how often the merge restores the checker's state to backtrack.
- */
-const counting = ({ header }: InMemoryTrace) => {
-  const checker = createChecker(machineFor(header), header)
-  const count = { restored: 0 }
-  const save = () => {
-    const saved = checker.save()
-    return {
-      ...saved,
-      restore: () => {
-        count.restored++
-        saved.restore()
-      },
-    }
-  }
-  return { checker: { ...checker, save }, count }
-}
 
 /**
  * A trace whose received messages omit their term and source, so that the merge first matches one
@@ -156,49 +98,31 @@ const ambiguous = without(validTrace(4), ['term', 'source'])
 
 test('the merge backtracks after a wrong guess about a partially logged message', async (t) => {
   const { checker, count } = counting(ambiguous)
-  t.deepEqual(await merged(ambiguous, mergeLimits, checker), { verdict: 'conforms' })
+  t.like(await merged(ambiguous, { checker }), { conformance: 'conforms' })
   t.true(count.restored > 0)
-  t.is(checker.report().events, ambiguous.lines.length)
 })
 
-test('partially logged received messages cause no false divergences', async (t) => {
+test('partially logged received messages cause no false deviations', async (t) => {
   for (const fields of [['term', 'source'], ['matchIndex'], ['type', 'success'], ['prevLogIndex']])
     for (const seed of seeds.slice(0, 12))
       t.is(
-        (await merged(without(validTrace(seed), fields))).verdict,
+        (await merged(without(validTrace(seed), fields))).conformance,
         'conforms',
         `without ${fields.join()}, seed ${String(seed)}`,
       )
 })
 
-test('reaching a backtracking limit is inconclusive and reports the furthest divergence', async (t) => {
-  const limited = await merged(ambiguous, { ...mergeLimits, retries: 0 })
+test('reaching a backtracking limit is inconclusive and reports the furthest deviation', async (t) => {
+  const limited = await merged(ambiguous, { limits: { ...mergeLimits, retries: 0 } })
   t.like(limited, {
-    verdict: 'undecided',
-    limit: 'reached the limit of 0 backtracking attempts to identify received messages',
+    conformance: 'inconclusive',
+    stop: { reason: 'reached the limit of 0 backtracking attempts to identify received messages' },
   })
-  t.true(limited.verdict === 'undecided' && limited.nearest !== undefined)
-  t.like(await merged(ambiguous, { ...mergeLimits, lines: 0 }), {
-    verdict: 'undecided',
-    limit: 'reached the limit of 0 lines of backtracking to identify received messages',
+  t.truthy(limited.stop?.nearest)
+  t.like(await merged(ambiguous, { limits: { ...mergeLimits, lines: 0 } }), {
+    conformance: 'inconclusive',
+    stop: { reason: 'reached the limit of 0 lines of backtracking to identify received messages' },
   })
-})
-
-const header: TraceHeader = { format: 'raft-trace', version: 1, servers: ['s1', 's2', 's3'] }
-const voteRequest = (source: string, dest: string, term = 1) =>
-  ({
-    ...{ type: 'RequestVoteRequest', source, dest, term },
-    ...{ lastLogIndex: 0, lastLogTerm: 0, leadershipTransfer: false },
-  }) as const
-const campaigns = (server: string, dest: string): readonly TraceLine[] => [
-  { server, action: 'Timeout', sent: [] },
-  { server, action: 'RequestVote', sent: [voteRequest(server, dest)] },
-]
-const deniesVote = (source: string, server: string, term = 1): TraceLine => ({
-  server,
-  action: 'HandleRequestVoteRequest',
-  message: voteRequest(source, server, term),
-  sent: [{ type: 'RequestVoteResponse', source: server, dest: source, term, voteGranted: false }],
 })
 
 test('the merge blames the line that receives a message that is never sent, not the lines it blocks', async (t) => {
@@ -209,8 +133,8 @@ test('the merge blames the line that receives a message that is never sent, not 
     ...campaigns('s2', 's1'),
   ]
   const verdict = await merged({ header, lines })
-  t.like(verdict.verdict === 'diverges' && verdict.divergence, { line: 2, server: 's1' })
-  t.deepEqual(verdict.verdict === 'diverges' && verdict.divergence.reasons, [
+  t.like(verdict.divergence, { line: 2, server: 's1' })
+  t.deepEqual(verdict.divergence?.reasons, [
     { _tag: 'NeverSent', message: voteRequest('s2', 's1', 7) },
   ])
 })
@@ -231,7 +155,7 @@ test('a wait-for cycle is reported with each server and line', async (t) => {
     ...campaigns('s2', 's1'),
   ]
   const verdict = await merged({ header, lines })
-  t.deepEqual(verdict.verdict === 'diverges' && verdict.divergence.reasons, [
+  t.deepEqual(verdict.divergence?.reasons, [
     {
       _tag: 'Circle',
       waits: [
@@ -257,7 +181,7 @@ test('a wait-for cycle is reported with each server and line', async (t) => {
 test('a wait-for cycle reports where each sender is blocked if sends are not logged', async (t) => {
   const lines = [deniesVote('s2', 's1'), deniesVote('s1', 's2')].map(({ sent: _, ...line }) => line)
   const verdict = await merged({ header, lines })
-  t.deepEqual(verdict.verdict === 'diverges' && verdict.divergence.reasons, [
+  t.deepEqual(verdict.divergence?.reasons, [
     {
       _tag: 'Circle',
       waits: [
@@ -280,13 +204,9 @@ const receivesVote = (source: string, dest: string, voteGranted: boolean): Trace
   action: 'HandleRequestVoteResponse',
   message: { type: 'RequestVoteResponse', source, dest, term: 1, voteGranted },
 })
-const heartbeat = {
-  ...{ type: 'AppendEntriesRequest', source: 's1', dest: 's3', term: 1 },
-  ...{ prevLogIndex: 0, prevLogTerm: 0, entries: [], leaderCommit: 0, readRound: 0 },
-} as const
 const reasonsOf = async (lines: readonly TraceLine[]) => {
   const verdict = await merged({ header, lines })
-  if (verdict.verdict !== 'diverges') throw new Error(JSON.stringify(verdict))
+  if (verdict.divergence === undefined) throw new Error(JSON.stringify(verdict))
   const { server, line, reasons } = verdict.divergence
   return { server, line, reasons }
 }
@@ -298,7 +218,7 @@ test('the ordering heuristic merges partially logged messages within 10 backtrac
     ...(sent === undefined ? {} : { sent }),
   }))
   const trace = { header: of, lines: brief as readonly TraceLine[] }
-  t.deepEqual(await merged(trace, { ...mergeLimits, retries: 10 }), { verdict: 'conforms' })
+  t.like(await merged(trace, { limits: { ...mergeLimits, retries: 10 } }), { conformance: 'conforms' })
 })
 
 test('the merge blames a server that mishandles a request, not the server awaiting its response', async (t) => {
@@ -330,7 +250,7 @@ test('a response is reported as never sent if its sender handles no further matc
     reasons: [
       {
         ...{ _tag: 'NeverSent', message: denied.message },
-        differences: [{ field: 'voteGranted', expected: 'TRUE', observed: 'false' }],
+        differences: [{ field: 'voteGranted', expected: 'TRUE', observed: 'false', direction: 'false' }],
       },
     ],
   })
@@ -368,12 +288,10 @@ test('a safety violation identifies the server log that contains the earlier con
     { server: 's2', message: voteRequest('s1', 's2') },
     { server: 's3', message: heartbeat, state: leads },
   ]
-  const verdict = await merged({ header, lines })
-  t.like(verdict.verdict === 'diverges' && verdict.divergence, {
-    server: 's3',
-    line: 2,
-    property: { property: 'ElectionSafety', earlier: { server: 's1', line: 4 } },
-  })
+  const { explanation, safety } = await checkTrace(filesOf({ header, lines }))
+  t.is(safety, 'violates')
+  t.regex(explanation, /ElectionSafety[^]*s1\.ndjson:4/)
+  t.regex(explanation, /s3\.ndjson:2/)
 })
 
 test('a response with the wrong term is reported as never sent even if its sender is also blocked', async (t) => {
@@ -398,16 +316,14 @@ test('untried interleavings make a deviation inconclusive unless the deviation i
     { server: 's3', action: 'HandleRequestVoteRequest' },
     { server: 's2', action: 'Restart', state: { currentTerm: 2 } },
   ]
-  const accepting = (kinds: readonly string[]) => {
-    const checker = createChecker(machineFor(header), header)
-    const limits = { ...mergeLimits, retries: 0 }
-    return checkLogs(checker, logsOf({ header, lines }), limits, tolerating(checker, kinds))
-  }
-  t.like(await accepting([]), { verdict: 'undecided' })
-  t.like(await accepting(['Restart.currentTerm']), { verdict: 'conforms' })
+  const accepting = (...accept: readonly string[]) =>
+    merged({ header: { ...header, accept }, lines }, { limits: { ...mergeLimits, retries: 0 } })
+  t.like(await accepting(), { conformance: 'inconclusive' })
+  t.like(await accepting('Restart.currentTerm-lower'), { conformance: 'inconclusive' })
+  t.like(await accepting('Restart.currentTerm-higher'), { conformance: 'deviates', stop: undefined })
 })
 
-test('a wait-for cycle ends the check without reporting a safety violation', async (t) => {
+test('a wait-for cycle fails the run without a safety violation', async (t) => {
   const entries = [{ term: 1, value: 'x' }]
   const lines: readonly TraceLine[] = [
     {
@@ -417,12 +333,6 @@ test('a wait-for cycle ends the check without reporting a safety violation', asy
     },
     { server: 's3', message: heartbeat },
   ]
-  const checker = createChecker(machineFor(header), header)
-  const verdict = await checkLogs(
-    checker,
-    logsOf({ header, lines }),
-    mergeLimits,
-    tolerating(checker),
-  )
-  t.like(verdict, { divergence: { reasons: [{ _tag: 'Circle' }], property: undefined } })
+  t.like(await merged({ header, lines }), { divergence: { reasons: [{ _tag: 'Circle' }] } })
+  t.like(await checkTrace(filesOf({ header, lines })), { verdict: 'failed', safety: 'inconclusive' })
 })

@@ -1,26 +1,18 @@
-/** The reasons that the checker gives for a divergent line. */
+/** The reasons that the checker gives for a deviating line. */
 import test from 'ava'
-import { createChecker } from '../../../src/check/Checker.ts'
 import type { Divergence, Reason } from '../../../src/check/reasons/Divergence.ts'
-import { compileRaftSpec } from '../../../src/check/RaftModel.ts'
 import type { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../../src/check/raftSpecification.ts'
+import { checkedRunOf, createTraceChecker, findingsOf, unexplainedLine } from '../testTraces.ts'
 
 const header: TraceHeader = { format: 'raft-trace', version: 1, servers: ['s1', 's2', 's3'] }
 
-/**
- * Checks the lines and returns the divergence at the last one. Throws if that line does not
- * diverge, or if checking stops at an earlier line.
- */
+/** Returns the divergence at the last line. Throws unless that line is the first to deviate. */
 const divergenceOf = async (...lines: readonly TraceLine[]): Promise<Divergence> => {
-  const checker = createChecker(compileRaftSpec(await raftSpecification(), header), header)
-  for (const [k, line] of lines.entries()) {
-    const verdict = checker.line(line, k + 2)
-    if (verdict === undefined) continue
-    if (verdict.verdict === 'diverges' && k === lines.length - 1) return verdict.divergence
-    throw new Error(`line ${String(k + 2)}: ${JSON.stringify(verdict)}`)
-  }
-  throw new Error('expected the last line to diverge')
+  const finding = createTraceChecker(await raftSpecification())({ header, lines })
+  const divergence = finding.checked?.divergence
+  if (divergence?.event === lines.length) return divergence
+  throw new Error(`expected the last line to deviate, but got ${unexplainedLine(finding)}`)
 }
 
 const reasonsOf = async (...lines: readonly TraceLine[]): Promise<readonly Reason[]> =>
@@ -66,7 +58,7 @@ test('NeverSent lists the fields that differ from a message that the sender did 
   const [reason] = await reasonsOf(...wins.slice(0, 2), handles)
   t.deepEqual(reason, {
     ...{ _tag: 'NeverSent', message: later },
-    differences: [{ field: 'term', expected: '1', observed: '2' }],
+    differences: [{ field: 'term', expected: '1', observed: '2', direction: 'higher' }],
   })
 })
 
@@ -126,8 +118,8 @@ test('OtherState lists each mismatched field', async (t) => {
     _tag: 'OtherState',
     actions: ['Timeout'],
     differences: [
-      { field: 'currentTerm', expected: '1', observed: '2' },
-      { field: 'votedFor', expected: '"s1"', observed: 'null' },
+      { field: 'currentTerm', expected: '1', observed: '2', direction: 'higher' },
+      { field: 'votedFor', expected: '"s1"', observed: 'null', direction: 'cleared' },
     ],
   })
 })
@@ -158,26 +150,22 @@ test('a long log is abbreviated to its last entries', async (t) => {
   t.regex(reason.differences[0]?.expected ?? '', /^<<\.\.\. 2 entries, .*"y"\]>>$/)
 })
 
-test('properties are not checked against a log whose entries are only partly logged', async (t) => {
-  const asks: TraceLine = { server: 's1', action: 'ClientRequest', args: { v: 'x' } }
-  const cuts = (entries: readonly { readonly term?: number; readonly value?: string }[]) =>
-    divergenceOf(...wins, asks, asks, {
-      server: 's1',
-      action: 'ClientRequest',
-      state: { log: entries },
-    })
-  t.is((await cuts([{ term: 1 }])).property, undefined)
-  t.is((await cuts([{ term: 1, value: 'y' }])).property?.property, 'LeaderAppendOnly')
+test('a leader that shortens its log violates LeaderAppendOnly even if commands are not logged', async (t) => {
+  const appends = (...log: readonly object[]) => ({
+    ...{ server: 's1', action: 'ClientRequest' },
+    state: { role: 'Leader', currentTerm: 1, log },
+  })
+  const [x, y] = [{ term: 1, value: 'x' }, { term: 1, value: 'y' }]
+  const cuts = async (entry: object) =>
+    findingsOf(await checkedRunOf([header, ...wins, appends(x), appends(x, x), appends(entry)]))
+  t.deepEqual(await cuts({ term: 1 }), { unexplained: ['ClientRequest.log-shorter at 8'], violations: ['LeaderAppendOnly at 8'], benign: [] })
+  t.deepEqual((await cuts(y)).violations, ['LogMatching at 8', 'LeaderAppendOnly at 8'])
 })
 
-test('properties are not checked against a logTail that starts beyond the known log', async (t) => {
-  const { property, reasons } = await divergenceOf({
+test('a logTail that starts beyond the known log is reported as OtherState', async (t) => {
+  const reasons = await reasonsOf({
     ...{ server: 's1', actions: ['Timeout'] },
     state: { logTail: { from: 5, entries: [{ term: 1, value: 'x' }] } },
   })
-  t.is(property, undefined)
-  t.deepEqual(
-    reasons.map(({ _tag }) => _tag),
-    ['OtherState'],
-  )
+  t.deepEqual(reasons.map(({ _tag }) => _tag), ['OtherState'])
 })

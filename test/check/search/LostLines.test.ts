@@ -8,19 +8,19 @@ import { createSpecCache } from '../../../src/check/RaftModel.ts'
 import { createTraceChecker } from '../testTraces.ts'
 import { membershipRun, runWithLostLines } from '../partialRuns.ts'
 
-test('a trace that lost the last lines before each crash does not diverge', async (t) => {
+test('a trace that lost the last lines before each crash does not deviate', async (t) => {
   const check = createTraceChecker(await raftSpecification())
-  const seen = { conforms: 0, undecided: 0, needed: 0 }
+  const seen = { conforms: 0, inconclusive: 0, needed: 0 }
   for (let seed = 0; seed < 48; seed++) {
     const trace = runWithLostLines(membershipRun(seed, seed % 2 === 0 ? 'ordered' : undefined))
-    const { verdict } = check(trace)
-    if (verdict === 'diverges') return t.fail(`seed ${String(seed)}`)
-    seen[verdict]++
+    const { conformance } = check(trace)
+    if (conformance === 'deviates') return t.fail(`seed ${String(seed)}`)
+    seen[conformance]++
     const { logMayLoseTail, ...strictHeader } = trace.header
-    if (logMayLoseTail && check({ ...trace, header: strictHeader }).verdict === 'diverges')
+    if (logMayLoseTail && check({ ...trace, header: strictHeader }).conformance === 'deviates')
       seen.needed++
   }
-  t.true(seen.needed > 0 && seen.conforms > seen.undecided, JSON.stringify(seen))
+  t.true(seen.needed > 0 && seen.conforms > seen.inconclusive, JSON.stringify(seen))
 })
 
 const header: TraceHeader = {
@@ -35,29 +35,27 @@ const disk = { currentTerm: 1, votedFor: 's1', lastLogIndex: 0, lastLogTerm: 0 }
 test('logMayLoseTail allows a restart to recover the term and vote of an unlogged election', async (t) => {
   const check = createTraceChecker(await raftSpecification())
   const verdictOn = (of: TraceHeader) =>
-    check({ header: of, lines: [campaigns, restarts({ ...disk, currentTerm: 2 })] }).verdict
+    check({ header: of, lines: [campaigns, restarts({ ...disk, currentTerm: 2 })] }).conformance
   t.is(verdictOn(header), 'conforms')
-  t.is(verdictOn({ ...header, logMayLoseTail: false }), 'diverges')
+  t.is(verdictOn({ ...header, logMayLoseTail: false }), 'deviates')
 })
 
-test('a restart that forgets a vote diverges even if lines may have been lost', async (t) => {
+test('a restart that forgets a vote deviates even if lines may have been lost', async (t) => {
   const check = createTraceChecker(await raftSpecification())
   const lines = [campaigns, restarts({ ...disk, votedFor: null })]
-  t.like(check({ header, lines }), { verdict: 'diverges', divergence: { line: 3 } })
+  t.like(check({ header, lines }), { checked: { divergence: { line: 3 } } })
 })
 
 test('a Restart line that omits persistent state is inconclusive if lines may have been lost', async (t) => {
   const check = createTraceChecker(await raftSpecification())
   t.like(check({ header, lines: [campaigns, restarts({ currentTerm: 1 })] }), {
-    ...{ verdict: 'undecided', server: 's1', line: 3 },
-    limit:
-      'this Restart line omits votedFor, so the steps lost in the crash cannot be reconstructed',
+conformance: 'inconclusive', checked: { stop: { server: 's1', line: 3, reason: 'this Restart line omits votedFor, so the steps lost in the crash cannot be reconstructed' } },
   })
 })
 
 test('a Restart line waits for the logs of other servers only if steps were lost before it', async (t) => {
   const checker = createChecker(createSpecCache(await raftSpecification())(header), header)
-  checker.line(campaigns, 2)
+  checker.advance({ line: campaigns, number: 2 })
   t.is(checker.readiness(restarts(disk)), 'Ready')
   t.is(checker.readiness(restarts({ ...disk, currentTerm: 2 })), 'Open')
 })

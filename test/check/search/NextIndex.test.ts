@@ -2,16 +2,16 @@
 import { readFileSync } from 'node:fs'
 import test from 'ava'
 import type { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
-import { raftSpecification } from '../../../src/check/raftSpecification.ts'
-import { createTraceChecker } from '../testTraces.ts'
+import { checkedRunOf, findingsOf } from '../testTraces.ts'
 
-const strictHeader: TraceHeader = { format: 'raft-trace', version: 1, servers: ['s1', 's2'] }
-const header: TraceHeader = { ...strictHeader, accept: ['AppendEntries.nextIndex'] }
+const header: TraceHeader = { format: 'raft-trace', version: 1, servers: ['s1', 's2'] }
 
-const divergence = async (of: TraceHeader, ...lines: readonly TraceLine[]) => {
-  const verdict = createTraceChecker(await raftSpecification())({ header: of, lines })
-  return verdict.verdict === 'diverges' ? verdict.divergence.line : null
+const findings = async (...lines: readonly TraceLine[]) => {
+  const run = await checkedRunOf([header, ...lines])
+  return { ...findingsOf(run), stop: run.conformance?.stop }
 }
+
+const noFailure = { violations: [], unexplained: [], stop: undefined }
 
 const request = (prevLogIndex: number, ...values: readonly string[]) =>
   ({
@@ -28,14 +28,13 @@ const election: readonly TraceLine[] = [
   { server: 's1', action: 'ClientRequest', args: { v: 'x' }, sent: [request(0, 'x')] },
 ]
 
-test('a leader may raise and lower nextIndex without a response if the deviation is accepted', async (t) => {
+test('raising and lowering nextIndex without a response are benign deviations', async (t) => {
   const pipelines: TraceLine = {
     ...{ server: 's1', action: 'ClientRequest', args: { v: 'y' }, sent: [request(1, 'y')] },
     state: { nextIndex: { s2: 3 } },
   }
   const again: TraceLine = { server: 's1', action: 'AppendEntries', sent: [request(0, 'x', 'y')] }
-  t.is(await divergence(header, ...election, pipelines, again), null)
-  t.is(await divergence(strictHeader, ...election, pipelines), 6)
+  t.deepEqual(await findings(...election, pipelines, again), { ...noFailure, benign: ['pipelined-append at 6', 'next-index-lowered at 7'] })
 })
 
 test('a pipelined request can be received even if its prevLogIndex or its send is not logged', async (t) => {
@@ -45,9 +44,10 @@ test('a pipelined request can be received even if its prevLogIndex or its send i
     { server: 's2', message: request(0, 'x') },
     { server: 's2', message: request(1, 'y'), state: { lastLogIndex: 2 } },
   ]
-  t.is(await divergence(header, ...election, { ...pipelines, sent: [anywhere] }, ...receives), null)
-  t.is(await divergence(header, ...election, pipelines, ...receives), null)
-  t.is(await divergence(header, ...election, { ...pipelines, sent: [] }, ...receives), 8)
+  t.deepEqual(await findings(...election, { ...pipelines, sent: [anywhere] }, ...receives), { ...noFailure, benign: ['pipelined-append at 6'] })
+  t.deepEqual(await findings(...election, pipelines, ...receives), { ...noFailure, benign: ['pipelined-append at 8'] })
+  const { unexplained } = await findings(...election, { ...pipelines, sent: [] }, ...receives)
+  t.deepEqual(unexplained, ['AppendEntriesRequest.never-sent at 8'])
 })
 
 test('nextIndex cannot exceed the last log index plus one', async (t) => {
@@ -55,25 +55,12 @@ test('nextIndex cannot exceed the last log index plus one', async (t) => {
     ...{ server: 's1', action: 'AppendEntries', sent: [request(0, 'x')] },
     state: { nextIndex: { s2: nextIndex } },
   })
-  t.is(await divergence(header, ...election, moves(2)), null)
-  t.is(await divergence(header, ...election, moves(3)), 6)
+  t.deepEqual(await findings(...election, moves(2)), { ...noFailure, benign: ['pipelined-append at 6'] })
+  t.deepEqual((await findings(...election, moves(3))).unexplained, ['AppendEntries.nextIndex-higher at 6'])
 })
 
-test('etcd raft 3.5.0 lowers nextIndex to matchIndex, which is reported as NextIndexAboveMatchIndex', async (t) => {
-  const text = readFileSync('traces/peers/etcd-3.5.0.ndjson', 'utf8')
-  const [first, ...lines] = text
-    .trimEnd()
-    .split('\n')
-    .map((line) => JSON.parse(line) as unknown)
-  const verdict = createTraceChecker(await raftSpecification())({
-    header: first as TraceHeader,
-    lines: lines as readonly TraceLine[],
-  })
-  t.like(verdict, {
-    verdict: 'diverges',
-    divergence: {
-      line: 90,
-      property: { property: 'NextIndexAboveMatchIndex' },
-    },
-  })
+test('etcd raft 3.5.0 lowers nextIndex to matchIndex, which is an unexplained deviation', async (t) => {
+  const run = await checkedRunOf(readFileSync('traces/peers/etcd-3.5.0.ndjson', 'utf8'))
+  t.deepEqual(findingsOf(run).unexplained, ['HandleAppendEntriesResponse.nextIndex-lower at 90'])
+  t.deepEqual(run.safety.violations, [])
 })

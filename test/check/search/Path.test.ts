@@ -1,11 +1,11 @@
 import test from 'ava'
 import { compileRaftSpec } from '../../../src/check/RaftModel.ts'
 import {
-  attempt,
   createCheckContext,
   createLineSearch,
   rootNode,
 } from '../../../src/check/search/CheckContext.ts'
+import { attempt } from '../../../src/check/search/Take.ts'
 import type { FunctionValue } from '../../../src/tla/Embedding.ts'
 import type { TraceHeader } from '../../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../../src/check/raftSpecification.ts'

@@ -15,6 +15,7 @@ import {
   type ObservedArguments,
 } from '../../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../../src/check/raftSpecification.ts'
+import { firstFinding } from '../testTraces.ts'
 
 const traces = fileURLToPath(new URL('../../../../traces/', import.meta.url))
 const files = readdirSync(traces, { recursive: true, encoding: 'utf8' })
@@ -46,7 +47,7 @@ test('a line no longer matches if any one of its action arguments is changed', a
     const last = lines.at(-1)
     if (last === undefined) throw new Error(`the trace for ${action} has no lines`)
     const checker = createChecker(machineFor(header), header)
-    for (const [k, line] of lines.slice(0, -1).entries()) t.is(checker.line(line, k + 2), undefined)
+    t.is(firstFinding(checker, lines.slice(0, -1)).conformance, 'conforms', action)
     t.true(checker.lookAhead(last).explained, action)
     t.deepEqual(Object.keys(last.args ?? {}).sort(), [...argumentsOf(action)].sort(), action)
     const wrong: Readonly<Record<string, unknown>> = { ...others(last, header.servers) }

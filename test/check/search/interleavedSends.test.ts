@@ -46,9 +46,9 @@ const commits = (...sent: readonly number[]): TraceLine => ({
 test('sends in one line may carry intermediate commit indexes but none above the final one', async (t) => {
   const check = createTraceChecker(await raftSpecification())
   const verdictOn = (...sent: readonly number[]) =>
-    check({ header, lines: [commits(...sent)] }).verdict
+    check({ header, lines: [commits(...sent)] }).conformance
   t.is(verdictOn(2), 'conforms')
   t.is(verdictOn(1, 2), 'conforms')
   t.is(verdictOn(0, 1, 2), 'conforms')
-  t.is(verdictOn(1, 3), 'diverges')
+  t.is(verdictOn(1, 3), 'deviates')
 })

@@ -5,7 +5,7 @@ import test from 'ava'
 import type { ObservedState } from '../../../src/trace/Observed.ts'
 import type { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../../src/check/raftSpecification.ts'
-import { createTraceChecker } from '../testTraces.ts'
+import { createTraceChecker, unexplainedLine } from '../testTraces.ts'
 
 const header: TraceHeader = { format: 'raft-trace', version: 1, servers: ['s1', 's2', 's3'] }
 
@@ -15,41 +15,38 @@ const request = {
   ...{ lastLogIndex: 0, lastLogTerm: 0 },
 } as const
 
-/** Returns the line number at which the trace diverges, or null if it does not diverge. */
-const divergence = async (...lines: readonly TraceLine[]): Promise<number | null> => {
-  const verdict = createTraceChecker(await raftSpecification())({ header, lines })
-  return verdict.verdict === 'diverges' ? verdict.divergence.line : null
-}
+const deviatingLine = async (...lines: readonly TraceLine[]) =>
+  unexplainedLine(createTraceChecker(await raftSpecification())({ header, lines }))
 
 test('a line that names a send action must include the message in its logged sends', async (t) => {
-  t.is(await divergence(campaigns, { server: 's1', action: 'RequestVote', sent: [] }), 3)
-  t.is(await divergence(campaigns, { server: 's1', action: 'RequestVote', sent: [request] }), null)
+  t.is(await deviatingLine(campaigns, { server: 's1', action: 'RequestVote', sent: [] }), 3)
+  t.is(await deviatingLine(campaigns, { server: 's1', action: 'RequestVote', sent: [request] }), null)
 })
 
-test('a line that names a send action diverges if the action is not enabled', async (t) => {
-  t.is(await divergence(campaigns, { server: 's1', action: 'AppendEntries', sent: [] }), 3)
+test('a line that names a send action deviates if the action is not enabled', async (t) => {
+  t.is(await deviatingLine(campaigns, { server: 's1', action: 'AppendEntries', sent: [] }), 3)
 })
 
 test('the destination of a sent message must match the argument j', async (t) => {
   const sendTo = (j: string): TraceLine => ({
     ...{ server: 's1', action: 'RequestVote', args: { j }, sent: [request] },
   })
-  t.is(await divergence(campaigns, sendTo('s2')), null)
-  t.is(await divergence(campaigns, sendTo('s3')), 3)
+  t.is(await deviatingLine(campaigns, sendTo('s2')), null)
+  t.is(await deviatingLine(campaigns, sendTo('s3')), 3)
 })
 
 test('a line that names UpdateTerm must receive a higher term', async (t) => {
   const takes: TraceLine = { server: 's2', action: 'UpdateTerm', message: request }
-  t.is(await divergence(campaigns, takes), null)
-  t.is(await divergence(campaigns, takes, takes), 4)
+  t.is(await deviatingLine(campaigns, takes), null)
+  t.is(await deviatingLine(campaigns, takes, takes), 4)
 })
 
 test('a line that names Timeout cannot receive a message', async (t) => {
-  t.is(await divergence(campaigns, { server: 's2', action: 'Timeout', message: request }), 3)
+  t.is(await deviatingLine(campaigns, { server: 's2', action: 'Timeout', message: request }), 3)
 })
 
 test('a server cannot receive a message addressed to another server', async (t) => {
-  t.is(await divergence(campaigns, { server: 's3', message: request }), 3)
+  t.is(await deviatingLine(campaigns, { server: 's3', message: request }), 3)
 })
 
 test('an unlogged AppendEntries request may have carried entries', async (t) => {
@@ -61,13 +58,13 @@ test('an unlogged AppendEntries request may have carried entries', async (t) => 
     { server: 's2', state: { logLength: 1 } },
     { server: 's1', state: { commitIndex: 1 } },
   ]
-  t.is(await divergence(...silent), null)
+  t.is(await deviatingLine(...silent), null)
 })
 
 test('a client command can be inferred from the entries that the leader sends', async (t) => {
   const entries = [{ term: 1, value: 'x' }]
   t.is(
-    await divergence(
+    await deviatingLine(
       campaigns,
       { server: 's2', action: 'HandleRequestVoteRequest', message: request },
       { server: 's1', actions: ['HandleRequestVoteResponse', 'BecomeLeader'] },
@@ -99,11 +96,11 @@ test('a ClientRequest line may append a batch of commands, up to the logged log 
     { log: entries },
     { logTail: { from: 2, entries: entries.slice(1) } },
   ]
-  for (const state of shown) t.is(await divergence(...leads, takes(state)), null)
-  t.is(await divergence(...leads, takes({ lastLogIndex: 0 })), 5)
-  t.is(await divergence(...leads, takes({ lastLogIndex: 3 }, { args: { v: 'a' } })), 5)
-  t.is(await divergence(campaigns, takes({ lastLogIndex: 3 })), 3)
-  t.is(await divergence(...leads, takes({ lastLogIndex: 1_000_000 })), 5)
+  for (const state of shown) t.is(await deviatingLine(...leads, takes(state)), null)
+  t.is(await deviatingLine(...leads, takes({ lastLogIndex: 0 })), 5)
+  t.is(await deviatingLine(...leads, takes({ lastLogIndex: 3 }, { args: { v: 'a' } })), 5)
+  t.is(await deviatingLine(campaigns, takes({ lastLogIndex: 3 })), 3)
+  t.is(await deviatingLine(...leads, takes({ lastLogIndex: 1_000_000 })), 5)
 })
 
 test('a line that logs only its server may have handled a message', async (t) => {
@@ -112,5 +109,5 @@ test('a line that logs only its server may have handled a message', async (t) =>
     { server: 's2' },
     { server: 's1', state: { role: 'Leader' } },
   ]
-  t.is(await divergence(...silent), null)
+  t.is(await deviatingLine(...silent), null)
 })

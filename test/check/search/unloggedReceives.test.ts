@@ -2,10 +2,9 @@
  * Tests that a server's lines may omit the received message until one of its lines includes one.
  */
 import test from 'ava'
-import { createChecker } from '../../../src/check/Checker.ts'
-import { compileRaftSpec } from '../../../src/check/RaftModel.ts'
 import type { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../../src/check/raftSpecification.ts'
+import { createTraceChecker, unexplainedLine } from '../testTraces.ts'
 
 const header: TraceHeader = { format: 'raft-trace', version: 1, servers: ['s1', 's2', 's3'] }
 const request = (term: number) =>
@@ -20,23 +19,17 @@ const campaigns = (term: number): TraceLine => ({
 })
 const voted: TraceLine = { server: 's2', state: { currentTerm: 2, votedFor: 's1' } }
 
-const verdicts = async (lines: readonly TraceLine[]) => {
-  const checker = createChecker(compileRaftSpec(await raftSpecification(), header), header)
-  return lines.map((line, k) => checker.line(line, k + 2)?.verdict)
-}
+const deviatingLine = async (lines: readonly TraceLine[]) =>
+  unexplainedLine(createTraceChecker(await raftSpecification())({ header, lines }))
 
 test('a server that never logs received messages may have received any sent message', async (t) => {
-  t.deepEqual(await verdicts([campaigns(1), campaigns(2), voted]), [
-    undefined,
-    undefined,
-    undefined,
-  ])
+  t.is(await deviatingLine([campaigns(1), campaigns(2), voted]), null)
 })
 
 test('once a server logs a received message, later lines must log theirs or name the handler', async (t) => {
   const logged: TraceLine = { server: 's2', message: request(1) }
   const prefix = [campaigns(1), logged, campaigns(2)]
-  t.deepEqual(await verdicts([...prefix, voted]), [undefined, undefined, undefined, 'diverges'])
+  t.is(await deviatingLine([...prefix, voted]), 5)
   const named: TraceLine = { ...voted, action: 'HandleRequestVoteRequest' }
-  t.deepEqual(await verdicts([...prefix, named]), [undefined, undefined, undefined, undefined])
+  t.is(await deviatingLine([...prefix, named]), null)
 })

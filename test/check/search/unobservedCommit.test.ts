@@ -25,12 +25,12 @@ test('simulated runs conform when sends and commitIndex are not logged', async (
     const trace = validTrace(seed)
     const lines = trace.lines.map(withoutCommit)
     carried += lines.filter(carriesCommit).length
-    t.deepEqual(check({ ...trace, lines }), { verdict: 'conforms' }, `seed ${seed}`)
+    t.deepEqual(check({ ...trace, lines }), { conformance: 'conforms' }, `seed ${seed}`)
   }
   t.true(carried > 0)
 })
 
-test('a leaderCommit that the leader cannot have reached diverges even if commitIndex is not logged', async (t) => {
+test('a leaderCommit that the leader cannot have reached deviates even if commitIndex is not logged', async (t) => {
   const check = createTraceChecker(await raftSpecification())
   const trace = validTrace(1)
   const at = trace.lines.findIndex(carriesCommit)
@@ -40,5 +40,5 @@ test('a leaderCommit that the leader cannot have reached diverges even if commit
       ? { ...line, message: { ...message, leaderCommit: (message.leaderCommit ?? 0) + 1 } }
       : line
   })
-  t.like(check({ ...trace, lines }), { verdict: 'diverges', divergence: { event: at + 1 } })
+  t.like(check({ ...trace, lines }), { checked: { divergence: { event: at + 1 } } })
 })

@@ -1,6 +1,7 @@
 import test from 'ava'
 import fc from 'fast-check'
 import { createLinks } from '../../../src/check/sent/Links.ts'
+import { createUndoLog } from '../../../src/check/UndoLog.ts'
 import { createInterner, type FunctionValue } from '../../../src/tla/Embedding.ts'
 import type { LineLocation } from '../../../src/trace/RaftTrace.ts'
 
@@ -17,8 +18,9 @@ const message = (number: number) =>
 const ofS1 = (line: number): LineLocation => ({ server: 's1', line })
 const ofS2 = (line: number): LineLocation => ({ server: 's2', line })
 
-const links = () =>
+const links = (undo = createUndoLog()) =>
   createLinks(
+ undo,
     (m) => m.values[m.domain.items.length - 1] as number,
     () => false,
   )
@@ -71,14 +73,15 @@ test('an ordered link delivers exactly the subsequences of the sent messages', (
   )
 })
 
-test('restoring a saved link undoes later sends and deliveries', (t) => {
-  const link = links()
+test('rolling back undoes later sends and deliveries', (t) => {
+  const undo = createUndoLog()
+  const link = links(undo)
   link.sent(message(1), 2)
-  const restore = link.save()
+  const mark = undo.mark()
   link.sent(message(2), 3)
   link.received([message(2)], 4)
   t.truthy(link.overtaken(message(1)))
-  restore()
+  undo.rollBack(mark)
   t.is(link.overtaken(message(1)), undefined)
   t.deepEqual(link.counts(), { compared: 0, notCompared: 0 })
   link.received([message(1)], 5)

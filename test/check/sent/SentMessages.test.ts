@@ -1,6 +1,7 @@
 import test from 'ava'
 import fc from 'fast-check'
 import { createSentMessages } from '../../../src/check/sent/SentMessages.ts'
+import { createUndoLog } from '../../../src/check/UndoLog.ts'
 import { createVocabulary } from '../../../src/check/observed/Vocabulary.ts'
 import {
   createInterner,
@@ -21,7 +22,7 @@ const setUp = () => {
     ])
   const log = (...terms: readonly number[]): SequenceValue =>
     interner.sequence(terms.map((term, k) => entry(term, `v${k + 1}`)))
-  return { interner, vocabulary, sent: createSentMessages(interner, vocabulary.servers), log }
+  return { interner, vocabulary, sent: createSentMessages(createUndoLog(), interner, vocabulary.servers), log }
 }
 
 const vote: ObservedMessage = {

@@ -5,6 +5,7 @@ import { compileRaftSpec } from '../../../src/check/RaftModel.ts'
 import type { ObservedMessage } from '../../../src/trace/Observed.ts'
 import type { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../../src/check/raftSpecification.ts'
+import { firstFinding } from '../testTraces.ts'
 
 const header: TraceHeader = {
   ...{ format: 'raft-trace', version: 1, servers: ['s1', 's2', 's3'], network: 'ordered' },
@@ -32,27 +33,25 @@ const cut: TraceHeader = {
 
 const check = async (lines: readonly TraceLine[], of: TraceHeader = header) => {
   const checker = createChecker(compileRaftSpec(await raftSpecification(), of), of)
-  const verdicts = lines.map((line, k) => checker.line(line, k + 2))
-  return { verdict: verdicts.find((verdict) => verdict !== undefined), report: checker.report() }
+  return { ...firstFinding(checker, lines), order: checker.messages().order }
 }
 
 test('messages delivered in send order conform even if some are dropped', async (t) => {
   const sends = [1, 2, 3].map((term) => campaigns(term, request(term)))
-  const { verdict, report } = await check([...sends, receives(request(1)), receives(request(3))])
-  t.is(verdict, undefined)
-  t.deepEqual(report.order, { compared: 2, notCompared: 0 })
+  const { conformance, order } = await check([...sends, receives(request(1)), receives(request(3))])
+  t.is(conformance, 'conforms')
+  t.deepEqual(order, { compared: 2, notCompared: 0 })
 })
 
-test('a reordered message diverges, and the report names the conflicting lines', async (t) => {
+test('a reordered message deviates, and the report names the conflicting lines', async (t) => {
   const lines = [
     campaigns(1, request(1)),
     campaigns(2, request(2)),
     receives(request(2)),
     receives(request(1)),
   ]
-  const { verdict } = await check(lines)
-  t.like(verdict, {
-    verdict: 'diverges',
+  const { checked } = await check(lines)
+  t.like(checked, {
     divergence: {
       line: 5,
       reasons: [
@@ -63,28 +62,28 @@ test('a reordered message diverges, and the report names the conflicting lines',
       ],
     },
   })
-  t.is((await check(lines, { ...header, network: 'unordered' })).verdict, undefined)
+  t.is((await check(lines, { ...header, network: 'unordered' })).conformance, 'conforms')
 })
 
 test('a message cannot be delivered more often than it was sent', async (t) => {
   const once = [campaigns(1, request(1)), receives(request(1))]
-  t.is((await check([...once, receives(request(1))])).verdict?.verdict, 'diverges')
+  t.is((await check([...once, receives(request(1))])).conformance, 'deviates')
   const again: TraceLine = { server: 's1', action: 'RequestVote', sent: [request(1)] }
-  t.is((await check([...once, again, receives(request(1))])).verdict, undefined)
+  t.is((await check([...once, again, receives(request(1))])).conformance, 'conforms')
 })
 
 test('delivery order is reported as not compared if sends are not logged', async (t) => {
   const lines = [silent, silent, receives(request(2)), receives(request(1))]
-  const { verdict, report } = await check(lines)
-  t.is(verdict, undefined)
-  t.deepEqual(report.order, { compared: 0, notCompared: 2 })
+  const { conformance, order } = await check(lines)
+  t.is(conformance, 'conforms')
+  t.deepEqual(order, { compared: 0, notCompared: 2 })
 })
 
 test('a message sent before the trace cannot arrive after one sent during the trace', async (t) => {
   const sends = campaigns(2, request(2))
-  t.is((await check([sends, receives(request(1)), receives(request(2))], cut)).verdict, undefined)
+  t.is((await check([sends, receives(request(1)), receives(request(2))], cut)).conformance, 'conforms')
   t.like(await check([sends, receives(request(2)), receives(request(1))], cut), {
-    verdict: {
+    checked: {
       divergence: { line: 4, reasons: [{ _tag: 'Overtaken', by: { sentAt: { line: 2 } } }] },
     },
   })
@@ -94,11 +93,11 @@ test('a message sent during the trace may also have been sent before the trace b
   const again: TraceLine = { server: 's1', action: 'RequestVote', sent: [request(1)] }
   const sends = [again, campaigns(2, request(2)), { ...again, sent: [request(2)] }]
   const lines = [...sends, receives(request(1)), receives(request(1))]
-  t.is((await check(lines, cut)).verdict, undefined)
-  t.is((await check(lines, { ...cut, inFlight: 'none' })).verdict?.verdict, 'diverges')
+  t.is((await check(lines, cut)).conformance, 'conforms')
+  t.is((await check(lines, { ...cut, inFlight: 'none' })).conformance, 'deviates')
 })
 
 test('a message cannot predate the trace if its term exceeds the initial term of its sender', async (t) => {
-  t.is((await check([receives(request(1))], cut)).verdict, undefined)
-  t.is((await check([receives(request(2))], cut)).verdict?.verdict, 'diverges')
+  t.is((await check([receives(request(1))], cut)).conformance, 'conforms')
+  t.is((await check([receives(request(2))], cut)).conformance, 'deviates')
 })

@@ -2,15 +2,21 @@ import test from 'ava'
 import { createChecker } from '../../../src/check/Checker.ts'
 import { createSpecCache } from '../../../src/check/RaftModel.ts'
 import { causalPast } from '../../../src/check/shrink/CausalPast.ts'
-import { reasonKey, shrink } from '../../../src/check/shrink/Shrink.ts'
+import { shrink } from '../../../src/check/shrink/Shrink.ts'
 import { defaultConfig, type SimulationConfig } from '../../../src/sim/Config.ts'
 import { headerOf, simulate } from '../../../src/sim/Simulation.ts'
 import type { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
-import { createTraceChecker, corruptedTraces } from '../testTraces.ts'
+import { corruptedTraces, createTraceChecker, type FirstFinding, firstFinding } from '../testTraces.ts'
 import { raftSpecification } from '../../../src/check/raftSpecification.ts'
 
 const header: TraceHeader = { format: 'raft-trace', version: 1, servers: ['s1', 's2', 's3'] }
 const campaigns = (server: string): TraceLine => ({ server, action: 'Timeout', sent: [] })
+
+/** Returns the arguments of `shrink` that select the first deviation of a trace. */
+const targetOf = ({ checked }: FirstFinding) => ({
+  name: checked?.divergence?.unexplained[0]?.name ?? checked?.benign[0] ?? '',
+  strict: true,
+})
 
 test('the causal past includes the lines that lead to a received message and no unrelated lines', (t) => {
   const request = { type: 'RequestVoteRequest', source: 's1', dest: 's2', term: 1 } as const
@@ -29,52 +35,48 @@ test('the causal past includes every possible sender if sends or sources are not
   t.deepEqual(causalPast([silent, campaigns('s3'), unknown]), [silent, campaigns('s3'), unknown])
 })
 
-test('a shrunk trace diverges at its last line for the same reason as the original', async (t) => {
+test('a shrunk trace deviates at its last line for the same reason as the original', async (t) => {
   const specification = await raftSpecification()
   const machineFor = createSpecCache(specification)
   const check = createTraceChecker(specification)
   const shrunk: number[] = []
   for (const trace of corruptedTraces(40)) {
-    const verdict = check(trace)
-    if (verdict.verdict !== 'diverges') continue
-    const { divergence } = verdict
+    const finding = check(trace)
+    if (finding.conformance !== 'deviates') continue
+    const target = targetOf(finding)
     const newChecker = (of: TraceHeader) => createChecker(machineFor(of), of)
-    const upTo = trace.lines.slice(0, divergence.line - 1)
-    const small = shrink(newChecker, { header: trace.header, lines: upTo }, divergence, {
+    const upTo = trace.lines.slice(0, finding.checked?.event)
+    const small = shrink(newChecker, { header: trace.header, lines: upTo }, target, {
       checked: 20_000,
     })
     if (small === undefined) return t.fail(`seed ${String(trace.seed)}`)
     const { lines, limitReached } = small
     const again = check({ header: trace.header, lines })
-    if (again.verdict !== 'diverges') return t.fail(`seed ${String(trace.seed)}: ${again.verdict}`)
-    t.is(again.divergence.line, lines.length + 1)
-    t.is(reasonKey(again.divergence), reasonKey(divergence))
+    t.is(again.checked?.event, lines.length, `seed ${String(trace.seed)}`)
+    t.deepEqual(targetOf(again), target)
     t.is(lines.at(-1), upTo.at(-1))
     if (!limitReached) shrunk.push(lines.length / upTo.length)
   }
   t.true(shrunk.length > 10 && shrunk.some((share) => share < 0.5), shrunk.join(' '))
 })
 
-test('shrinking returns a divergent trace even if it reaches its limit', async (t) => {
+test('shrinking returns a deviating trace even if it reaches its limit', async (t) => {
   const machineFor = createSpecCache(await raftSpecification())
   const newChecker = (of: TraceHeader) => createChecker(machineFor(of), of)
   const lines: readonly TraceLine[] = [
     ...[campaigns('s1'), campaigns('s2'), campaigns('s3')],
     { server: 's1', action: 'BecomeLeader' },
   ]
-  const checker = newChecker(header)
-  const verdict = lines.map((line, k) => checker.line(line, k + 2)).at(-1)
-  if (verdict?.verdict !== 'diverges') return t.fail()
-  const { divergence } = verdict
-  t.deepEqual(shrink(newChecker, { header, lines }, divergence, { checked: 1 }), {
+  const target = targetOf(firstFinding(newChecker(header), lines))
+  t.deepEqual(shrink(newChecker, { header, lines }, target, { checked: 1 }), {
     ...{ header, lines, limitReached: true },
   })
-  t.deepEqual(shrink(newChecker, { header, lines }, divergence), {
+  t.deepEqual(shrink(newChecker, { header, lines }, target), {
     header,
     lines: [campaigns('s1'), lines[3]],
     limitReached: false,
   })
-  t.is(shrink(newChecker, { header, lines: lines.slice(0, 3) }, divergence), undefined)
+  t.is(shrink(newChecker, { header, lines: lines.slice(0, 3) }, target), undefined)
 })
 
 test('a long trace shrinks to a suffix whose header holds the earlier state', async (t) => {
@@ -86,12 +88,11 @@ test('a long trace shrinks to a suffix whose header holds the earlier state', as
   const state = { ...logged[at]?.state, commitIndex: 1 }
   const lines = [...logged.slice(0, at), { ...logged[at], server: logged[at]?.server ?? '', state }]
   const trace = { header: headerOf(config, { name: 'simulator' }), lines }
-  const verdict = createTraceChecker(specification)(trace)
-  if (verdict.verdict !== 'diverges' || at < 300) return t.fail()
-  const { divergence } = verdict
-  const small = shrink((of) => createChecker(machineFor(of), of), trace, divergence)
+  const target = targetOf(createTraceChecker(specification)(trace))
+  t.true(at >= 300)
+  const small = shrink((of) => createChecker(machineFor(of), of), trace, target)
   t.true(small !== undefined && small.lines.length < 10 && !small.limitReached)
   t.truthy(small?.header.initial)
   const again = small && createTraceChecker(specification)(small)
-  t.like(again, { verdict: 'diverges', divergence: { event: small?.lines.length } })
+  t.like(again, { checked: { divergence: { event: small?.lines.length } } })
 })

@@ -1,12 +1,11 @@
 /**
- * Traces that start from the states in their header. Omitted fields must not cause a divergence.
+ * Traces that start from the states in their header. Omitted fields must not cause a deviation.
  */
 import test from 'ava'
-import type { Verdict } from '../../../src/check/Verdict.ts'
 import type { ObservedState } from '../../../src/trace/Observed.ts'
 import type { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../../src/check/raftSpecification.ts'
-import { createTraceChecker } from '../testTraces.ts'
+import { checkedRunOf, createTraceChecker, findingsOf, unexplainedLine } from '../testTraces.ts'
 import { membershipRun, suffixOfRun, withoutOptionalFields } from '../partialRuns.ts'
 
 const header: TraceHeader = { format: 'raft-trace', version: 1, servers: ['s1', 's2', 's3'] }
@@ -19,20 +18,17 @@ const everywhere = (state: ObservedState): TraceHeader => ({
 const check = async (of: TraceHeader, ...lines: readonly TraceLine[]) =>
   createTraceChecker(await raftSpecification())({ header: of, lines })
 
-const lineOf = (verdict: Verdict): number | string =>
-  verdict.verdict === 'diverges' ? verdict.divergence.line : verdict.verdict
-
 test('a trace that starts in the middle of a run conforms', async (t) => {
   const checked = createTraceChecker(await raftSpecification())
   for (let seed = 0; seed < 24; seed++) {
     const at = 20 + seed
     t.deepEqual(
       checked(suffixOfRun(membershipRun(seed), at)),
-      { verdict: 'conforms' },
+      { conformance: 'conforms' },
       `seed ${seed}`,
     )
     const ordered = suffixOfRun(membershipRun(seed, 'ordered'), at)
-    t.deepEqual(checked(ordered), { verdict: 'conforms' }, `seed ${seed}, ordered`)
+    t.deepEqual(checked(ordered), { conformance: 'conforms' }, `seed ${seed}, ordered`)
   }
 })
 
@@ -41,18 +37,18 @@ test('a trace that starts mid-run conforms even if the header omits optional fie
   for (let seed = 0; seed < 24; seed++)
     t.deepEqual(
       checked(suffixOfRun(membershipRun(seed), 20 + seed, withoutOptionalFields)),
-      { verdict: 'conforms' },
+      { conformance: 'conforms' },
       `seed ${seed}`,
     )
 })
 
-test('a trace that starts mid-run diverges if the header has no initial states', async (t) => {
+test('a trace that starts mid-run deviates if the header has no initial states', async (t) => {
   const { header: cut, lines } = suffixOfRun(membershipRun(0), 40)
   const { initial, ...without } = cut
   t.truthy(initial)
   t.is(
-    createTraceChecker(await raftSpecification())({ header: without, lines }).verdict,
-    'diverges',
+    createTraceChecker(await raftSpecification())({ header: without, lines }).conformance,
+    'deviates',
   )
 })
 
@@ -73,13 +69,13 @@ const requestsVote = (term: number, lastLogTerm: number): TraceLine => ({
 const campaigns: TraceLine = { server: 's1', action: 'Timeout' }
 
 test('servers may start with a log entry, which their vote requests must reflect', async (t) => {
-  t.is((await check(withEntry, campaigns, requestsVote(1, 0))).verdict, 'conforms')
-  t.is(lineOf(await check(header, campaigns, requestsVote(1, 0))), 3)
+  t.is((await check(withEntry, campaigns, requestsVote(1, 0))).conformance, 'conforms')
+  t.is(unexplainedLine(await check(header, campaigns, requestsVote(1, 0))), 3)
 })
 
 test('servers may start with a snapshot, which their vote requests must reflect', async (t) => {
-  t.is((await check(withSnapshot, campaigns, requestsVote(2, 1))).verdict, 'conforms')
-  t.is(lineOf(await check(withSnapshot, campaigns, requestsVote(2, 0))), 3)
+  t.is((await check(withSnapshot, campaigns, requestsVote(2, 1))).conformance, 'conforms')
+  t.is(unexplainedLine(await check(withSnapshot, campaigns, requestsVote(2, 0))), 3)
 })
 
 test('a server whose initial votedFor is set cannot vote for another candidate in that term', async (t) => {
@@ -92,9 +88,9 @@ test('a server whose initial votedFor is set cannot vote for another candidate i
   const cut = (state: ObservedState): TraceHeader => ({
     ...{ ...header, inFlight: 'unknown', initial: { s2: state } },
   })
-  t.is((await check(cut({ ...follower, votedFor: null }), grants)).verdict, 'conforms')
-  t.is((await check(cut(follower), grants)).verdict, 'conforms')
-  t.is(lineOf(await check(cut({ ...follower, votedFor: 's3' }), grants)), 2)
+  t.is((await check(cut({ ...follower, votedFor: null }), grants)).conformance, 'conforms')
+  t.is((await check(cut(follower), grants)).conformance, 'conforms')
+  t.is(unexplainedLine(await check(cut({ ...follower, votedFor: 's3' }), grants)), 2)
 })
 
 test('two initial leaders in the same term violate Election Safety', async (t) => {
@@ -104,22 +100,18 @@ test('two initial leaders in the same term violate Election Safety', async (t) =
     matchIndex: { [peer]: 0, s3: 0 },
   })
   const initial = { s1: leader('s1', 's2'), s2: leader('s2', 's1') }
-  const verdict = await check({ ...header, initial }, campaigns)
-  t.like(verdict, {
-    verdict: 'diverges',
-    divergence: { line: 1, event: 0, server: 's2', property: { property: 'ElectionSafety' } },
-  })
+  const run = await checkedRunOf([{ ...header, initial }, { server: 's3', action: 'Timeout' }])
+  t.deepEqual(findingsOf(run).violations, ['ElectionSafety at 1'])
 })
 
-test('an initial configuration that contradicts the initial log diverges at the header', async (t) => {
+test('an initial configuration that contradicts the initial log deviates at the header', async (t) => {
   const configuration = { voters: ['s1'] }
   const log = [{ term: 1, configuration: { voters: ['s2'], newVoters: [], learners: [] } }]
   const state: ObservedState = {
     ...{ currentTerm: 1, role: 'Follower', log, configuration },
   }
-  const verdict = await check(everywhere(state), campaigns)
-  t.like(verdict, {
-    verdict: 'diverges',
+  const { checked } = await check(everywhere(state), campaigns)
+  t.like(checked, {
     divergence: {
       line: 1,
       reasons: [{ _tag: 'OtherState', differences: [{ field: 'configuration' }] }],
@@ -127,11 +119,11 @@ test('an initial configuration that contradicts the initial log diverges at the 
   })
 })
 
-test('an unreachable initial state diverges at the header', async (t) => {
+test('an unreachable initial state deviates at the header', async (t) => {
   const differing = async (of: TraceHeader) => {
-    const verdict = await check(of, campaigns)
-    if (verdict.verdict !== 'diverges') return verdict.verdict
-    return verdict.divergence.reasons.flatMap((reason) =>
+    const { conformance, checked } = await check(of, campaigns)
+    if (checked?.divergence === undefined) return conformance
+    return checked.divergence.reasons.flatMap((reason) =>
       reason._tag === 'OtherState' ? reason.differences.map(({ field }) => field) : [],
     )
   }
@@ -149,14 +141,14 @@ test('an unreachable initial state diverges at the header', async (t) => {
 test('a header that allows too many initial states is inconclusive', async (t) => {
   const log = Array.from({ length: 300 }, () => ({ term: 1, value: 'x' }))
   const verdict = await check(everywhere({ currentTerm: 1, role: 'Follower', log }), campaigns)
-  t.like(verdict, { verdict: 'undecided', line: 1 })
+  t.like(verdict, { conformance: 'inconclusive', checked: { stop: { line: 1 } } })
 })
 
 test('a trace that starts in the middle of a snapshot transfer is inconclusive', async (t) => {
   const cut = suffixOfRun(membershipRun(4), 40)
-  t.like(await check(cut.header, ...cut.lines), { verdict: 'undecided', line: 3 })
+  t.like(await check(cut.header, ...cut.lines), { conformance: 'inconclusive', checked: { stop: { line: 3 } } })
   const beforeTransfer = suffixOfRun(membershipRun(4), 30)
-  t.is((await check(beforeTransfer.header, ...beforeTransfer.lines)).verdict, 'conforms')
+  t.is((await check(beforeTransfer.header, ...beforeTransfer.lines)).conformance, 'conforms')
 })
 
 test('a partially logged message from before the trace began is inconclusive', async (t) => {
@@ -164,6 +156,6 @@ test('a partially logged message from before the trace began is inconclusive', a
     ...{ server: 's2', action: 'HandleRequestVoteRequest', state: { votedFor: 's1' } },
     message: { type: 'RequestVoteRequest', source: 's1' },
   }
-  t.is((await check({ ...header, inFlight: 'unknown' }, line)).verdict, 'undecided')
-  t.is((await check(header, line)).verdict, 'diverges')
+  t.is((await check({ ...header, inFlight: 'unknown' }, line)).conformance, 'inconclusive')
+  t.is((await check(header, line)).conformance, 'deviates')
 })

@@ -41,17 +41,12 @@ const shows = (server: string, ...values: readonly string[]): TraceLine => ({
   ...{ server, state: { log: entries(...values) } },
 })
 
-/** Returns the verdict as a string, including the line number unless the trace conforms. */
+/** Returns the conformance as a string, including the line number unless the trace conforms. */
 const verdictOf = async (...lines: readonly TraceLine[]): Promise<string> => {
-  const verdict = createTraceChecker(await raftSpecification())({ header, lines })
-  switch (verdict.verdict) {
-    case 'conforms':
-      return 'conforms'
-    case 'diverges':
-      return `diverges at ${verdict.divergence.line}`
-    case 'undecided':
-      return `undecided at ${verdict.line}: ${verdict.limit}`
-  }
+  const { conformance, checked } = createTraceChecker(await raftSpecification())({ header, lines })
+  if (checked === undefined) return conformance
+  const details = checked.stop === undefined ? checked.benign : [checked.stop.reason]
+  return [`${conformance} at ${checked.number}`, ...details].join(': ')
 }
 
 test('a leader may reveal unlogged commands on a later line', async (t) => {
@@ -77,15 +72,15 @@ test('a follower may reveal unlogged commands before the leader does', async (t)
 test('a command cannot change once a line has revealed it', async (t) => {
   t.is(
     await verdictOf(...unloggedRequests, receives(append('x')), shows('s1', 'z', 'y')),
-    'diverges at 8',
+    'deviates at 8',
   )
   t.is(
     await verdictOf(...unloggedRequests, shows('s1', 'x', 'y'), receives(append('z'))),
-    'diverges at 8',
+    'deviates at 8',
   )
   t.is(
     await verdictOf(...unloggedRequests, shows('s1', 'x', 'y'), shows('s1', 'x', 'z')),
-    'diverges at 8',
+    'deviates at 8',
   )
 })
 
@@ -101,7 +96,7 @@ test('a command may remain unknown until the end of the trace', async (t) => {
 
 test('an unlogged client command cannot turn out to be a no-op', async (t) => {
   const log = [{ term: 1, value: null }, ...entries('y')]
-  t.is(await verdictOf(...unloggedRequests, { server: 's1', state: { log } }), 'diverges at 7')
+  t.is(await verdictOf(...unloggedRequests, { server: 's1', state: { log } }), 'deviates at 7')
 })
 
 test('a command logged without its index makes the trace inconclusive', async (t) => {
@@ -111,7 +106,7 @@ test('a command logged without its index makes the trace inconclusive', async (t
   } as const
   t.is(
     await verdictOf(...unloggedRequests, receives(message)),
-    'undecided at 7: this line shows a command without its term or index, so the command cannot be matched to a log entry',
+    'inconclusive at 7: this line shows a command without its term or index, so the command cannot be matched to a log entry',
   )
 })
 
@@ -143,7 +138,7 @@ test('simulated runs conform when ClientRequest lines omit their commands', asyn
     const trace = validTrace(seed)
     const lines = trace.lines.map(withoutCommand)
     hidden += lines.filter((line, k) => line !== trace.lines[k]).length
-    t.deepEqual(check({ ...trace, lines }), { verdict: 'conforms' }, `seed ${seed}`)
+    t.deepEqual(check({ ...trace, lines }), { conformance: 'conforms' }, `seed ${seed}`)
   }
   t.true(hidden > 0)
 })

@@ -1,0 +1,93 @@
+/** Tests merging per-server logs that contain deviations. */
+import { readdirSync, readFileSync } from 'node:fs'
+import test from 'ava'
+import { mergeLimits } from '../../../src/check/merge/Merge.ts'
+import type { TraceLine } from '../../../src/trace/RaftTrace.ts'
+import { checkedRunOf, corruptedTraces, type InMemoryTrace, validTrace } from '../testTraces.ts'
+import { campaigns, counting, deniesVote, header, merged, without } from './mergedRuns.ts'
+
+const namesIn = ({ deviations }: { readonly deviations: readonly { readonly name: string }[] }) =>
+  deviations.map(({ name }) => name).toSorted()
+
+for (const file of readdirSync('traces/deviations'))
+  test(`${file} has the same deviations when split into per-server logs`, async (t) => {
+    const text = readFileSync(`traces/deviations/${file}`, 'utf8')
+    const run = await checkedRunOf(text)
+    const lines = text.trimEnd().split('\n').slice(1).map((line) => JSON.parse(line) as TraceLine)
+    const result = await merged({ header: run.header, lines })
+    t.is(result.stop, undefined)
+    t.deepEqual(namesIn(result), run.conformance && namesIn(run.conformance))
+  })
+
+const receivesDenial: TraceLine = {
+  ...{ server: 's1', action: 'HandleRequestVoteResponse' },
+  message: { type: 'RequestVoteResponse', source: 's2', dest: 's1', term: 1, voteGranted: false },
+}
+
+test('a message that is sent in a benign deviation unblocks its receiver', async (t) => {
+  const lines = [...campaigns('s1', 's2'), deniesVote('s1', 's2'), receivesDenial]
+  t.like(await merged({ header, lines }), {
+    divergence: undefined,
+    deviations: { length: 1, 0: { name: 'vote-denied-without-need', lines: 1, first: { server: 's2', line: 2 } } },
+  })
+})
+
+test('a line waits for a message that is sent later instead of assuming a benign deviation', async (t) => {
+  // After its first line, s2 could have denied the vote without need. It does so for a reason later.
+  const handles = (source: string): TraceLine => ({
+    ...{ server: 's2', action: 'HandleRequestVoteRequest' },
+    message: { type: 'RequestVoteRequest', source },
+  })
+  const lines: readonly TraceLine[] = [
+    { server: 's1', action: 'Timeout' },
+    handles('s1'),
+    { server: 's3', action: 'Timeout' },
+    { server: 's3', action: 'Timeout' },
+    { ...handles('s3'), state: { currentTerm: 2 } },
+    { server: 's1', action: 'Timeout' },
+    { ...handles('s1'), message: { type: 'RequestVoteRequest', source: 's1', term: 2 } },
+    { ...receivesDenial, message: { ...receivesDenial.message, term: 2 } },
+  ]
+  t.like(await merged({ header, lines }), { conformance: 'conforms' })
+})
+
+test('an unexplained deviation is reported after a benign one', async (t) => {
+  const forgets: TraceLine = { server: 's1', action: 'Restart', state: { votedFor: null } }
+  const lines = [...campaigns('s1', 's2'), deniesVote('s1', 's2'), receivesDenial, forgets]
+  const result = await merged({ header, lines })
+  t.deepEqual(namesIn(result), ['Restart.votedFor-cleared', 'vote-denied-without-need'])
+  t.like(result.divergence, { server: 's1', line: 5 })
+})
+
+/** Returns a trace in which s2 and s3 deny `count` vote requests that are not logged. */
+const denials = (count: number): InMemoryTrace => {
+  const round = (server: string): readonly TraceLine[] => [
+    { server: 's1', action: 'Timeout' },
+    { server, action: 'HandleRequestVoteRequest', sent: [{ type: 'RequestVoteResponse', voteGranted: false }], state: { votedFor: null } },
+  ]
+  return { header, lines: Array.from({ length: count }, (_, k) => round(k % 2 === 0 ? 's2' : 's3')).flat() }
+}
+
+test('a benign deviation is not inconclusive even if no other interleaving may be tried', async (t) => {
+  const result = await merged(denials(6), { limits: { ...mergeLimits, retries: 0 } })
+  t.is(result.stop, undefined)
+  t.deepEqual(namesIn(result), ['vote-denied-without-need'])
+})
+
+test('a line is reported once and in the order of its log, even after backtracking', async (t) => {
+  let restored = 0
+  for (const full of [validTrace(4), ...corruptedTraces(12)]) {
+    const trace = without(full, ['term', 'source'])
+    const { checker, count } = counting(trace)
+    const { lines, stop } = await merged(trace, { checker, limits: { ...mergeLimits, retries: 20 } })
+    restored += count.restored
+    t.deepEqual(lines.map(({ event }) => event), lines.map((_, k) => k + 1))
+    if (stop === undefined) t.is(lines.length, trace.lines.length)
+    for (const server of trace.header.servers) {
+      const reported = lines.map(({ line }) => line).filter((line) => line.server === server)
+      const own = trace.lines.filter((line) => line.server === server)
+      t.deepEqual(reported, own.slice(0, reported.length))
+    }
+  }
+  t.true(restored > 0)
+})
