@@ -45,11 +45,13 @@ const nameFor = (
   condition: (typeof CONDITIONS)[number],
   differences: readonly FieldDifference[] = [],
 ): string => {
-  const parts = differences.map(
-    ({ field, direction }) => `${LOG_FIELDS.includes(field) ? 'log' : field}-${direction}`,
-  )
+  const parts = differences.map(({ field, direction }) => `${field}-${direction}`)
   return `${subject}.${[...new Set(parts)].toSorted().join('+') || condition}`
 }
+
+/** Gives one name to all state fields that describe the log. Message fields keep their names. */
+const asLogField = (difference: FieldDifference): FieldDifference =>
+  LOG_FIELDS.includes(difference.field) ? { ...difference, field: 'log' } : difference
 
 const nameForDisabled = (action: string, conjunct = ''): string => {
   const words = new Set(conjunct.match(/\w+/g))
@@ -67,7 +69,11 @@ export const nameOf = (reason: Reason): string => {
     case 'NotAllowed':
       return nameFor(reason.action, 'option-missing')
     case 'OtherState':
-      return nameFor(mainAction(reason.actions) ?? 'Server', 'disabled', reason.differences)
+      return nameFor(
+        mainAction(reason.actions) ?? 'Server',
+        'disabled',
+        reason.differences.map(asLogField),
+      )
     case 'SendsOther':
       return nameFor(reason.type, 'not-sent', reason.differences)
     case 'SendsMore':

@@ -222,7 +222,8 @@ export const reasonOf = (spec: CompiledSpec, mismatch: Mismatch, line: TraceLine
     case 'OtherState':
       return {
         _tag: 'OtherState',
-        actions: mismatch.actions,
+        // A benign send takes no action of the specification.
+        actions: mismatch.actions.length > 0 ? mismatch.actions : namesOf(line),
         differences: stateDifferences(mismatch.of, line.state ?? {}),
       }
     case 'NeverSent': {
