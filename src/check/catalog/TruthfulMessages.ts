@@ -199,6 +199,9 @@ const receiveAppend = (context: CatalogContext, m: Addressed) => {
   const leader = leaderFacts(context, m)
   const message = leader && truthfulAppend(context, m, leader)
   if (leader === undefined || message === undefined) return undefined
+  const record = context.terms.get(context.vocabulary.server(m.source), m.term)
+  const end = numberAt(message, 'prevLogIndex') + (m.entries?.length ?? 0)
+  if (end > (record?.lastSendableIndex ?? 0)) return undefined
   const own = numberAt(message, 'leaderCommit')
   const last = Math.min(leader.commitIndex, own + MAX_COMMIT_PROBES)
   for (let leaderCommit = own + 1; leaderCommit <= last; leaderCommit++) {

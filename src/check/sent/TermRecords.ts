@@ -5,7 +5,7 @@
 import type { FunctionValue } from '../../tla/Embedding.ts'
 import type { Value } from '../../tla/Tla.ts'
 import { field, fieldOf, numberAt, textOf } from '../observed/Records.ts'
-import type { ServerView } from '../observed/ServerView.ts'
+import { lastIndex, type ServerView } from '../observed/ServerView.ts'
 import type { UndoLog } from '../UndoLog.ts'
 
 /** The highest values that one server may have had, or may have sent, in one term. */
@@ -16,6 +16,8 @@ export interface TermRecord {
   readonly acknowledged: number
   /** True if one of the server's lines does not log its sends. */
   readonly omitsSends: boolean
+  /** The highest last log index after a line that does not log its sends. */
+  readonly lastSendableIndex: number
   /** The server's snapshots, oldest first. */
   readonly snapshots: readonly FunctionValue[]
   /** The server's latest variables as the leader of the term, if it led the term. */
@@ -55,6 +57,7 @@ export const createTermRecords = (undo: UndoLog, servers: readonly Value[]): Ter
       readRound: 0,
       acknowledged: -1,
       omitsSends: false,
+      lastSendableIndex: 0,
       snapshots: [],
       asLeader: undefined,
     }
@@ -63,7 +66,7 @@ export const createTermRecords = (undo: UndoLog, servers: readonly Value[]): Ter
   }
   const raise = (
     record: TermRecord,
-    key: 'commitIndex' | 'readRound' | 'acknowledged',
+    key: 'commitIndex' | 'readRound' | 'acknowledged' | 'lastSendableIndex',
     to: number,
   ) => {
     if (to > record[key]) undo.assign(record, key, to)
@@ -78,6 +81,7 @@ export const createTermRecords = (undo: UndoLog, servers: readonly Value[]): Ter
       raise(record, 'readRound', view.readRound)
       if (view.commitIndex > highestCommit(server)) undo.set(commits, server, view.commitIndex)
       if (omitsSends && !record.omitsSends) undo.assign(record, 'omitsSends', true)
+      if (omitsSends) raise(record, 'lastSendableIndex', lastIndex(view))
       if (textOf(view.role) === 'Leader') undo.assign(record, 'asLeader', view)
       const snapshot = view.snapshot as FunctionValue
       if (record.snapshots.at(-1) !== snapshot && !record.snapshots.includes(snapshot))
