@@ -78,6 +78,8 @@ export interface MergeOptions {
   readonly onLine: (checked: CheckedLine) => void
   /** The names of accepted deviations. The merge does not backtrack to avoid them. */
   readonly accept?: readonly string[]
+  /** True if benign deviations fail the run, so they must be as certain as unexplained ones. */
+  readonly strict?: boolean
   readonly limits?: MergeLimits
   /** Called once all lines are checked. Resolves to true to read the logs again. */
   readonly waitForMore?: () => Promise<boolean>
@@ -376,6 +378,7 @@ const asStop = (
   { divergence: nearest, ...checked }: CheckedLine,
 ): CheckedLine => ({
   ...checked,
+  benign: [],
   stop: {
     server: checked.line.server,
     line: checked.number,
@@ -388,7 +391,7 @@ const asStop = (
 })
 
 /** Backtracks after a failed interleaving, or settles on the best one. Returns false to stop. */
-const handleFailure = (run: MergeState): boolean => {
+const handleFailure = (run: MergeState, strict: boolean): boolean => {
   const { choices, limits, furthest } = run
   if (furthest === undefined)
     throw new Error('internal error: a line was postponed before any interleaving failed')
@@ -399,7 +402,8 @@ const handleFailure = (run: MergeState): boolean => {
   }
   const { last } = furthest
   const isUncertain =
-    (run.forgotten || choices.length > 0) && !isExpected(run, { ...last, benign: [] })
+    (run.forgotten || choices.length > 0) &&
+    !isExpected(run, strict ? last : { ...last, benign: [] })
   settleOn(run, isUncertain ? { ...furthest, last: asStop(run, last) } : furthest)
   return !isUncertain
 }
@@ -413,7 +417,7 @@ const handleFailure = (run: MergeState): boolean => {
 export const checkLogs = async (
   checker: Checker,
   logs: readonly ServerLog[],
-  { onLine, accept = [], limits = mergeLimits, waitForMore }: MergeOptions,
+  { onLine, accept = [], strict = false, limits = mergeLimits, waitForMore }: MergeOptions,
 ): Promise<void> => {
   const run: MergeState = {
     checker,
@@ -437,7 +441,7 @@ export const checkLogs = async (
     const result = next === 'stuck' && run.postponed.size === 0 ? await blame(run) : next
     if (result === 'done') goesOn = (await waitForMore?.()) === true
     else if (result !== undefined)
-      goesOn = (result === 'stuck' || result.stop === undefined) && handleFailure(run)
+      goesOn = (result === 'stuck' || result.stop === undefined) && handleFailure(run, strict)
   }
   flush(run)
 }

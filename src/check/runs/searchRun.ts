@@ -109,6 +109,7 @@ export const createRunSearch = (
       checkLogs(checker, logs, {
         onLine,
         accept: header.accept ?? [],
+        strict: options.strict === true,
         ...(waitForMore && { waitForMore }),
       }),
     result: () => ({
