@@ -1,7 +1,7 @@
 /** Handles a line that neither the specification nor the catalog allows. */
 import type { NumberedLine } from '../../trace/read.ts'
-import type { TraceLine } from '../../trace/RaftTrace.ts'
-import { stateDifferences } from '../observed/Observation.ts'
+import { namesOf, type TraceLine } from '../../trace/RaftTrace.ts'
+import { LOG_FIELDS, stateDifferences } from '../observed/Observation.ts'
 import {
   type Divergence,
   type Reason,
@@ -36,6 +36,31 @@ const closestStep = (checkerState: CheckerState, line: TraceLine): SearchNode | 
     .nodes.map((node) => ({ node, distance: distance(line, node) }))
     .toSorted((a, b) => a.distance - b.distance || a.node.benign.length - b.node.benign.length)
   return closest?.node
+}
+
+/** The variables that only a restart or a received message can decrease. */
+const GROWING_FIELDS = ['currentTerm', 'commitIndex', 'lastApplied', ...LOG_FIELDS]
+
+/**
+ * Returns the state differences that a disabled action could not have caused even if it were
+ * enabled. They get their own name, so that accepting the disabled action does not accept them.
+ */
+const decreasesOf = (checkerState: CheckerState, line: TraceLine): readonly Reason[] => {
+  const { context } = checkerState
+  const actions = namesOf(line)
+  if (receivedBy(line) !== undefined || actions.includes('Restart')) return []
+  const search = createLineSearch(context, line, 0)
+  const [differences = []] = statesOf(checkerState, line.server)
+    .map((state) => {
+      const node = rootNode(search, state)
+      const of = { view: node.view, configuration: () => context.configurations.of(node) }
+      return stateDifferences(of, line.state ?? {}).filter(
+        ({ field, direction }) =>
+          GROWING_FIELDS.includes(field) && (direction === 'lower' || direction === 'shorter'),
+      )
+    })
+    .toSorted((a, b) => a.length - b.length)
+  return differences.length === 0 ? [] : [{ _tag: 'OtherState', actions, differences }]
 }
 
 /**
@@ -102,7 +127,7 @@ export const acceptDeviatingLine = (
     { server: line.server, line: number, event: events },
     // The specification's own objections would include the benign parts of the line.
     closest.benign.length > 0 && differences.length > 0 ? differences : failures,
-    differences.length > 0 ? differences : [fallback],
+    differences.length > 0 ? differences : [fallback, ...decreasesOf(checkerState, line)],
   )
   assumeSent(checkerState, line, closest)
   const { node, fallbackState, sent } = resynchronize(checkerState, closest, line)
