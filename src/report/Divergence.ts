@@ -126,6 +126,19 @@ const showMissingSendHint = (reason: Reason): readonly string[] =>
     : []
 
 /**
+ * Suggests how to log a witness, which receives placeholders instead of commands. The checker
+ * cannot distinguish a placeholder from a corrupted command.
+ */
+const showWitnessHint = (server: string, reason: Reason): readonly string[] =>
+  reason._tag === 'NeverSent' &&
+  reason.differences?.length === 1 &&
+  reason.differences[0]?.field === 'entries'
+    ? [
+        `If ${server} is a witness that receives entries without their commands, omit "value" from those entries.`,
+      ]
+    : []
+
+/**
  * Formats the server's state before the deviating line. Variables that still have their initial
  * values are only counted, except for the few that are always shown.
  */
@@ -199,5 +212,6 @@ export const showDivergence = (
     ...(details ?? []),
     ...showInitialLogHint(divergence, reason),
     ...showMissingSendHint(reason),
+    ...showWitnessHint(server, reason),
   ]
 }
