@@ -1,10 +1,7 @@
 import test from 'ava'
 import { createChecker } from '../../src/check/Checker.ts'
 import { compileRaftSpec } from '../../src/check/RaftModel.ts'
-import {
-  createRecentHistory,
-  type ExplainedHistory,
-} from '../../src/check/RecentHistory.ts'
+import { createRecentHistory, type ExplainedHistory } from '../../src/check/RecentHistory.ts'
 import type { TraceHeader, TraceLine } from '../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../src/check/raftSpecification.ts'
 import { checkedRunOf } from './testTraces.ts'
@@ -115,7 +112,10 @@ test('the history of a failed run ends at its first unexplained deviation', asyn
     { server: 's3', action: 'ClientRequest' },
   ]
   const { recent } = await checkedRunOf([header, ...lines], { collect: ['recent'] })
-  t.deepEqual(recent?.steps.map(({ line }) => line), [2, 3])
+  t.deepEqual(
+    recent?.steps.map(({ line }) => line),
+    [2, 3],
+  )
   t.like(recent?.now, { s1: { role: 'Candidate' }, s3: { role: 'Follower' } })
 })
 
@@ -135,7 +135,10 @@ test('each recorded step lists the attempted actions and their conjuncts', async
     { server: 's1', action: 'AdvanceCommitIndex', args: { N: 1 } } as const,
   ]
   const recent = await recentOf(lines)
-  t.deepEqual(recent.steps.map(({ after }) => after !== undefined), [true, true, true, true, false])
+  t.deepEqual(
+    recent.steps.map(({ after }) => after !== undefined),
+    [true, true, true, true, false],
+  )
   t.deepEqual(triedAt(recent, 1), [['RequestVote']])
   t.deepEqual(triedAt(recent, 2), [['UpdateTerm'], ['HandleRequestVoteRequest']])
   t.deepEqual(triedAt(recent, 3), [['HandleRequestVoteResponse'], ['BecomeLeader']])

@@ -8,7 +8,13 @@ import { defaultLimits } from '../../src/check/state/CheckerState.ts'
 import { createUndoLog, type UndoMark } from '../../src/check/UndoLog.ts'
 import type { TraceLine } from '../../src/trace/RaftTrace.ts'
 import { membershipRun } from './partialRuns.ts'
-import { checkLines, corrupted, deviationsOf, type InMemoryTrace, validTrace } from './testTraces.ts'
+import {
+  checkLines,
+  corrupted,
+  deviationsOf,
+  type InMemoryTrace,
+  validTrace,
+} from './testTraces.ts'
 
 test('rolling back undoes recorded changes in reverse order, and only once', (t) => {
   const undo = createUndoLog()
@@ -34,7 +40,16 @@ test('changes are forgotten once no mark needs them', (t) => {
   t.deepEqual(undone, [])
 })
 
-const operations = ['set', 'delete', 'add', 'remove', 'assign', 'mark', 'rollBack', 'release'] as const
+const operations = [
+  'set',
+  'delete',
+  'add',
+  'remove',
+  'assign',
+  'mark',
+  'rollBack',
+  'release',
+] as const
 
 test('rolling back restores the values at the mark, whichever other marks were released', (t) => {
   const steps = fc.array(fc.tuple(fc.constantFrom(...operations), fc.nat(3)), { size: 'large' })
@@ -42,7 +57,11 @@ test('rolling back restores the values at the mark, whichever other marks were r
     fc.property(steps, (drawn) => {
       const undo = createUndoLog()
       const data = { map: new Map<number, number>(), set: new Set<number>(), value: 0 }
-      const contents = () => ({ map: [...data.map].sort(), set: [...data.set].sort(), value: data.value })
+      const contents = () => ({
+        map: [...data.map].sort(),
+        set: [...data.set].sort(),
+        value: data.value,
+      })
       const held: { readonly mark: UndoMark; readonly saved: ReturnType<typeof contents> }[] = []
       const release = (from: number, count: number) => {
         for (const { mark } of held.splice(from, count)) undo.release(mark)
@@ -82,7 +101,12 @@ const observe = (checker: Checker, { header, lines }: InMemoryTrace) => {
     ])
   const results = checkLines(checker, lines).map(summarize)
   const { count, order } = checker.messages()
-  return { results, count, order, views: header.servers.map((id) => checker.views(id).map(showView)) }
+  return {
+    results,
+    count,
+    order,
+    views: header.servers.map((id) => checker.views(id).map(showView)),
+  }
 }
 
 const orderedTrace = (seed: number): InMemoryTrace => {
@@ -118,7 +142,12 @@ for (const [name, traceOf, log] of [
         restore()
       }
       // The lines that follow are corrupted too, so that stale sends and records would excuse them.
-      const rest = { header, lines: wrong(40).filter((_, k) => k % 9 !== 4).map(log) }
+      const rest = {
+        header,
+        lines: wrong(40)
+          .filter((_, k) => k % 9 !== 4)
+          .map(log),
+      }
       t.deepEqual(observe(checker, rest), observe(afterPrefix(), rest), `seed ${seed}`)
     }
     t.true(undoneDeviations > 0)

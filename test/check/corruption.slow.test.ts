@@ -33,7 +33,8 @@ test('every kind of corruption is detected at least once and is never inconclusi
 })
 
 test('with partial logging, every kind of corruption fails to conform at least once', (t) => {
-  for (const [kind, { deviates, inconclusive }] of partial) t.true(deviates + inconclusive > 0, kind)
+  for (const [kind, { deviates, inconclusive }] of partial)
+    t.true(deviates + inconclusive > 0, kind)
 })
 
 test('docs/Conformance.md shows the current table of missed corruptions', (t) => {

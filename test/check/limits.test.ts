@@ -22,8 +22,9 @@ const checkerWith = async (limits: Partial<CheckLimits>, of: TraceHeader = heade
 test('exceeding the per-line limit while matching a line is inconclusive', async (t) => {
   const checker = await checkerWith({ perLine: 1 })
   t.like(checker.advance({ line: { server: 's1' }, number: 2 }).stop, {
-    server: 's1', line: 2,
- reason: 'reached the limit of 1 action instance per line',
+    server: 's1',
+    line: 2,
+    reason: 'reached the limit of 1 action instance per line',
   })
 })
 
@@ -33,8 +34,9 @@ test('exceeding the per-line limit while listing unlogged sends is inconclusive'
     { ...header, servers: ['s1', 's2', 's3', 's4'] },
   )
   t.like(checker.advance({ line: { server: 's1', action: 'Timeout' }, number: 2 }).stop, {
-    server: 's1', line: 2,
- reason:
+    server: 's1',
+    line: 2,
+    reason:
       'reached the limit of 3 action instances while listing the messages that this line may have sent',
   })
 })
@@ -43,8 +45,9 @@ test('exceeding the limit on possible states per server is inconclusive', async 
   const checker = await checkerWith({ states: 1 })
   t.is(firstFinding(checker, [{ server: 's1', action: 'Timeout' }]).conformance, 'conforms')
   t.like(checker.advance({ line: { server: 's2' }, number: 3 }).stop, {
-    server: 's2', line: 3,
- reason: 'reached the limit of 1 possible state per server',
+    server: 's2',
+    line: 3,
+    reason: 'reached the limit of 1 possible state per server',
   })
 })
 
@@ -59,7 +62,10 @@ test('the state limit bounds the number of initial states that are generated', a
     serverStarts.map(({ states }) => states.length),
     [11 * 4],
   )
-  t.like(firstFinding(await checkerWith({ states: 10 }, of), [{ server: 's2' }]), { conformance: 'inconclusive', checked: { stop: { line: 1 } } })
+  t.like(firstFinding(await checkerWith({ states: 10 }, of), [{ server: 's2' }]), {
+    conformance: 'inconclusive',
+    checked: { stop: { line: 1 } },
+  })
 })
 
 test('a leader with an ambiguous entry may send either version, but sending both is inconclusive', async (t) => {
@@ -82,8 +88,14 @@ test('a leader with an ambiguous entry may send either version, but sending both
   const entries = [{ term: 1, value: 'x' }]
   const message = { type: 'AppendEntriesRequest', ...sends, entries, leaderCommit: 0 } as const
   const other = { ...message, dest: 's3', entries: [{ term: 1, registration: true }] } as const
-  const receives = [{ server: 's2', message }, { server: 's3', message: other }]
-  t.like(firstFinding(checker, [...lines, ...receives]), { conformance: 'inconclusive', checked: { number: 7 } })
+  const receives = [
+    { server: 's2', message },
+    { server: 's3', message: other },
+  ]
+  t.like(firstFinding(checker, [...lines, ...receives]), {
+    conformance: 'inconclusive',
+    checked: { number: 7 },
+  })
 })
 
 test('garbage collection of interned values does not change the verdict', async (t) => {
@@ -111,14 +123,19 @@ test('a message with no known send is accepted and counted only if inFlight is u
 })
 
 test('a server with several possible states raises mostStates', async (t) => {
-  const mostStates = async (line: TraceLine) => (await checkedRunOf([header, line])).conformance?.mostStates ?? 0
+  const mostStates = async (line: TraceLine) =>
+    (await checkedRunOf([header, line])).conformance?.mostStates ?? 0
   t.is(await mostStates({ server: 's1', action: 'Timeout' }), 1)
   t.true((await mostStates({ server: 's1' })) > 1)
 })
 
 test('a partially logged message is found among more sent messages than the per-line limit', async (t) => {
   const checker = await checkerWith({ perLine: 100 })
-  const campaigns = Array.from({ length: 300 }, (_, k): TraceLine => ({ server: 's1', action: 'Timeout', sent: [{ ...request, term: k + 1 }] }))
+  const campaigns = Array.from({ length: 300 }, (_, k): TraceLine => ({
+    server: 's1',
+    action: 'Timeout',
+    sent: [{ ...request, term: k + 1 }],
+  }))
   const message = { type: 'RequestVoteRequest', source: 's1', term: 5 } as const
   const receives: TraceLine = { server: 's2', message, state: { currentTerm: 5, votedFor: 's1' } }
   t.is(firstFinding(checker, [...campaigns, receives]).conformance, 'conforms')

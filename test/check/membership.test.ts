@@ -30,10 +30,7 @@ test('random runs with membership changes conform and replay on the core', async
     t.true(actions.has(action), action)
 })
 
-const deviatingLine = async (
-  cluster: Partial<TraceHeader>,
-  lines: readonly TraceLine[],
-) => {
+const deviatingLine = async (cluster: Partial<TraceHeader>, lines: readonly TraceLine[]) => {
   const header: TraceHeader = {
     format: 'raft-trace',
     version: 1,
@@ -101,7 +98,10 @@ test('with CheckQuorum, a vote request may be disregarded, or handled after an u
 })
 
 test('without CheckQuorum, disregarding a vote request is a benign deviation', async (t) => {
-  t.is(await deviatingLine({}, [...s1Leads, s3Campaigns, disregarded]), 'vote-request-disregarded, rejection-omitted at line 7')
+  t.is(
+    await deviatingLine({}, [...s1Leads, s3Campaigns, disregarded]),
+    'vote-request-disregarded, rejection-omitted at line 7',
+  )
 })
 
 const preVote = { ...voteRequest('s2'), type: 'PreVoteRequest' } as const

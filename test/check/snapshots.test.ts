@@ -40,5 +40,7 @@ test('a leader may commit, send, and compact an entry in one line', async (t) =>
     },
     { server: 's3', message: request('s3', 1), state: { commitIndex: 1 } },
   ]
-  t.like(createTraceChecker(await raftSpecification())({ header, lines }), { conformance: 'conforms' })
+  t.like(createTraceChecker(await raftSpecification())({ header, lines }), {
+    conformance: 'conforms',
+  })
 })

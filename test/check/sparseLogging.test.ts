@@ -24,7 +24,7 @@ test('an inferred action is counted in coverage once a later line confirms it', 
     ]
       .map((line) => JSON.stringify(line))
       .join('\n'),
-{ verbose: true },
+    { verbose: true },
   )
   t.regex(explanation, /actions .*BecomeLeader 1,/)
 })

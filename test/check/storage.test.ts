@@ -4,10 +4,10 @@ import { createReplay } from '../../src/conform/replay/Replay.ts'
 import { optionsNamed } from '../../src/raft/Server.ts'
 import { type SimulationConfig, defaultConfig } from '../../src/sim/Config.ts'
 import { headerOf, simulate } from '../../src/sim/Simulation.ts'
-import type { ObservedMessage } from '../../src/trace/Observed.ts'
+import type { ObservedMessage, ObservedState } from '../../src/trace/Observed.ts'
 import { namesOf, type TraceHeader, type TraceLine } from '../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../src/check/raftSpecification.ts'
-import { createTraceChecker } from './testTraces.ts'
+import { createTraceChecker, unexplainedLine } from './testTraces.ts'
 
 const simulated = (seed: number) => {
   const config: SimulationConfig = {
@@ -57,7 +57,7 @@ test('CompleteWrite and durableIndex may be omitted from a trace', async (t) => 
   }
 })
 
-test('acknowledging an entry that cannot be durable yet deviates', async (t) => {
+test('acknowledging an entry that is not durable yet is an unexplained deviation', async (t) => {
   const check = createTraceChecker(await raftSpecification())
   const { header, lines } = simulated(1)
   const acknowledges = ({ sent = [], state }: TraceLine): boolean =>
@@ -65,11 +65,21 @@ test('acknowledging an entry that cannot be durable yet deviates', async (t) => 
     sent.some((m) => 'success' in m && m.success && m.matchIndex === 0)
   const at = lines.findIndex(acknowledges)
   t.true(at >= 0)
-  const early = lines.map((line, k) =>
-    k === at ? { ...line, sent: (line.sent ?? []).map((m) => ({ ...m, matchIndex: 1 })) } : line,
-  )
-  console.log(JSON.stringify(early[at]), check({ header, lines: early }).checked?.benign, check({ header, lines: early }).checked?.number, at+2)
-  t.like(check({ header, lines: early }), { checked: { divergence: { event: at + 1 } } })
+  const early = (state: ObservedState) => {
+    const changed = lines.map((line, k) =>
+      k === at
+        ? {
+            ...line,
+            state: { ...line.state, ...state },
+            sent: (line.sent ?? []).map((m) => ({ ...m, matchIndex: 1 })),
+          }
+        : line,
+    )
+    return unexplainedLine(check({ header, lines: changed }))
+  }
+  t.is(early({ durableIndex: 0 }), at + 2)
+  // Without durableIndex, the write may have completed within the line.
+  t.is(early({}), `acknowledgment-delayed at line ${at + 2}`)
 })
 
 test('acknowledging one of two entries conforms only if they could have been written separately', async (t) => {

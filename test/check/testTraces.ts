@@ -138,7 +138,10 @@ export const unexplainedLine = ({ checked }: FirstFinding): number | string | nu
 }
 
 /** Checks lines until they end or the checker stops. The first line has the number 2. */
-export const checkLines = (checker: Checker, lines: readonly TraceLine[]): readonly CheckedLine[] => {
+export const checkLines = (
+  checker: Checker,
+  lines: readonly TraceLine[],
+): readonly CheckedLine[] => {
   const results: CheckedLine[] = []
   for (const [k, line] of lines.entries())
     if (results.at(-1)?.stop === undefined) results.push(checker.advance({ line, number: k + 2 }))

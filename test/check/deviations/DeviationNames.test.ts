@@ -8,7 +8,10 @@ import { mutants } from '../../mutants/mutants.ts'
 import { configOf, linesOf } from '../../mutants/killByCheck.ts'
 import { checkedRunOf, findingsOf } from '../testTraces.ts'
 
-const entries = [{ term: 1, value: 'x' }, { term: 1, value: 'y' }]
+const entries = [
+  { term: 1, value: 'x' },
+  { term: 1, value: 'y' },
+]
 const state = { currentTerm: 1, votedFor: 's1', log: entries, commitIndex: 1, lastApplied: 0 }
 
 /** A header in which s1 leads term 1. All servers have two entries, and the first is committed. */
@@ -35,6 +38,13 @@ const responds = (fields: object) => ({
   sent: [{ type: 'AppendEntriesResponse', dest: 's1', success: true, matchIndex: 2, ...fields }],
 })
 const restarts = (state: object, server = 's2') => ({ server, actions: ['Restart'], state })
+const campaigns = (fields: object) => [
+  {
+    server: 's2',
+    actions: ['Timeout', 'RequestVote'],
+    sent: [{ type: 'RequestVoteRequest', dest: 's3', ...fields }],
+  },
+]
 
 const examples: Readonly<Record<string, readonly object[]>> = {
   'Restart.currentTerm-higher': [restarts({ currentTerm: 2 })],
@@ -55,12 +65,28 @@ const examples: Readonly<Record<string, readonly object[]>> = {
   'AppendEntriesRequest.leaderCommit-higher': [sends({ leaderCommit: 2 })],
   'AppendEntriesRequest.prevLogTerm-lower+term-higher': [sends({ term: 2, prevLogTerm: 0 })],
   'AppendEntriesResponse.matchIndex-higher': [sends(), responds({ matchIndex: 3 })],
-  'AppendEntriesResponse.matchIndex-lower+success-false': [sends(), responds({ success: false, matchIndex: 0 })],
+  'AppendEntriesResponse.matchIndex-lower+success-false': [
+    sends(),
+    responds({ success: false, matchIndex: 0 }),
+  ],
   'AppendEntriesResponse.not-sent': [sends(), { ...receives, sent: [] }],
-  'AppendEntriesRequest.sent-unexpectedly': [{ ...restarts({}), sent: [{ ...heartbeat, source: 's2', dest: 's3' }] }],
-  'RequestVoteRequest.never-sent': [{ server: 's2', message: { type: 'RequestVoteRequest', source: 's3', term: 1, lastLogIndex: 2, lastLogTerm: 1 } }],
-  'AppendEntriesRequest.wrong-recipient': [sends(), { ...receives, server: 's3' }],
-  'HandleRequestVoteRequest.wrong-message': [sends(), { ...receives, actions: ['HandleRequestVoteRequest'] }],
+  'AppendEntriesRequest.sent-unexpectedly': [
+    { ...restarts({}), sent: [{ ...heartbeat, source: 's2', dest: 's3' }] },
+  ],
+  'RequestVoteRequest.never-sent': [
+    {
+      server: 's2',
+      message: {
+        type: 'RequestVoteRequest',
+        source: 's3',
+        term: 1,
+        lastLogIndex: 2,
+        lastLogTerm: 1,
+      },
+    },
+  ],
+  'RequestVoteRequest.lastLogIndex-higher': campaigns({ lastLogIndex: 3 }),
+  'RequestVoteRequest.lastLogTerm-higher': campaigns({ lastLogTerm: 2 }),
   'ClientRequest.disabled-by-role': [{ server: 's2', actions: ['ClientRequest'] }],
   'TakeSnapshot.option-missing': [{ server: 's2', actions: ['TakeSnapshot'] }],
 }
@@ -86,23 +112,31 @@ test('a line with two differences fails although each is accepted on its own', a
 })
 
 test('a difference in the state does not hide one in a message on the same line', async (t) => {
-  const line = sends({ prevLogTerm: 0 }, { matchIndex: { s2: 0 } })
-  const names = ['AppendEntriesRequest.prevLogTerm-lower', 'AppendEntries.matchIndex-lower']
-  for (const name of names) t.is((await checkedRunOf([header, line], { accept: [name] })).verdict, 'failed', name)
+  const line = sends({ readRound: 1 }, { matchIndex: { s2: 0 } })
+  const names = ['AppendEntriesRequest.readRound-higher', 'AppendEntries.matchIndex-lower']
+  for (const name of names)
+    t.is((await checkedRunOf([header, line], { accept: [name] })).verdict, 'failed', name)
   t.not((await checkedRunOf([header, line], { accept: names })).verdict, 'failed')
 })
 
-test('a disabled action does not hide a difference in the state on the same line', async (t) => {
+test('a disabled action does not hide a decreased commitIndex on the same line', async (t) => {
   const line = { server: 's2', actions: ['ClientRequest'] }
   const accept = ['ClientRequest.disabled-by-role']
   t.not((await checkedRunOf([header, line], { accept })).verdict, 'failed')
-  t.is((await checkedRunOf([header, { ...line, state: { commitIndex: 0 } }], { accept })).verdict, 'failed')
+  t.is(
+    (await checkedRunOf([header, { ...line, state: { commitIndex: 0 } }], { accept })).verdict,
+    'failed',
+  )
 })
 
 test('a line with a benign deviation and a bug is unexplained', async (t) => {
   const findings = async (line: object) => findingsOf(await checkedRunOf([header, line]))
   const benign = ['leader-commit-understated at 2']
-  t.deepEqual(await findings(sends({ leaderCommit: 0 })), { violations: [], unexplained: [], benign })
+  t.deepEqual(await findings(sends({ leaderCommit: 0 })), {
+    violations: [],
+    unexplained: [],
+    benign,
+  })
   t.deepEqual(await findings(sends({ leaderCommit: 0 }, { matchIndex: { s2: 2 } })), {
     ...{ violations: [], benign },
     unexplained: ['AppendEntries.matchIndex-higher at 2'],
@@ -118,11 +152,19 @@ test('a message that arrives out of order is named after its type', async (t) =>
 })
 
 test('a name has a general subject or condition if the line shows no specific one', (t) => {
-  const differences = [{ field: 'role', expected: '', observed: '', direction: 'Follower' }] as const
+  const differences = [
+    { field: 'role', expected: '', observed: '', direction: 'Follower' },
+  ] as const
   t.is(nameOf({ _tag: 'OtherState', actions: [], differences }), 'Server.role-Follower')
   t.is(nameOf({ _tag: 'NeverSent', message: { term: 1 } }), 'Message.never-sent')
   t.is(nameOf({ _tag: 'NotEnabled', action: 'Timeout("s1")', conjuncts: [] }), 'Timeout.disabled')
   t.is(nameOf({ _tag: 'Circle', waits: [] }), 'Message.received-before-sent')
+})
+
+test('a message for another server or another handler has its own name', (t) => {
+  const message = { type: 'RequestVoteRequest' } as const
+  t.is(nameOf({ _tag: 'NotAddressed', message }), 'RequestVoteRequest.wrong-recipient')
+  t.is(nameOf({ _tag: 'NotHandled', actions: ['Timeout'], message }), 'Timeout.wrong-message')
 })
 
 test('isDeviationName takes catalog entries and rejects malformed names', (t) => {
@@ -137,17 +179,20 @@ test('isDeviationName takes catalog entries and rejects malformed names', (t) =>
 
 for (const [name, reported] of [
   ['AcknowledgesItsLastIndex', 'AppendEntriesResponse.matchIndex-higher'],
-  ['PreVoteForAnyLog', 'PreVoteResponse.voteGranted-true'],
-  ['ElectionWithoutPreVotes', 'BecomeCandidate.disabled-by-votesGranted'],
-  ['PreVoteRefusalCounts', 'BecomeCandidate.disabled-by-votesGranted'],
-  ['UnionGrantsPreVotes', 'BecomeCandidate.disabled-by-votesGranted'],
+  ['PreVoteForAnyLog', 'PreVoteResponse.term-higher+voteGranted-true'],
+  ['ElectionWithoutPreVotes', 'BecomeCandidate.disabled'],
+  ['PreVoteRefusalCounts', 'BecomeCandidate.disabled'],
+  ['UnionGrantsPreVotes', 'BecomeCandidate.disabled'],
   ['EqualLogRefused', 'vote-denied-without-need'],
   ['CampaignersRefuseOneAnother', 'vote-denied-without-need'],
 ] as const)
   test(`the bug ${name} is reported as ${reported}`, async (t) => {
     const mutant = mutants.find((one) => one.name === name) ?? t.fail(`no mutant is named ${name}`)
     const config = configOf(3, mutant)
-    const run = await checkedRunOf([headerOf(config, { name }), ...linesOf(config, mutant.replaces)])
+    const run = await checkedRunOf([
+      headerOf(config, { name }),
+      ...linesOf(config, mutant.replaces),
+    ])
     t.is(run.conformance?.deviations[0]?.name, reported)
   })
 
@@ -192,7 +237,11 @@ test('a pre-vote granted despite a current leader is benign if the log is up to 
       sent: [{ type: 'PreVoteResponse', voteGranted: true }],
     },
   ]
-  t.deepEqual(findingsOf(await checkedRunOf(lines)), { violations: [], unexplained: [], benign: ['pre-vote-granted-without-need at 4'] })
+  t.deepEqual(findingsOf(await checkedRunOf(lines)), {
+    violations: [],
+    unexplained: [],
+    benign: ['pre-vote-granted-without-need at 4'],
+  })
 })
 
 test('a witness conforms if it logs entries without commands, and the report suggests doing so', async (t) => {

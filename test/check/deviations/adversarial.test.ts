@@ -45,7 +45,10 @@ test('corrupted traces are checked to the end, and `accept` takes every reported
     t.is(results.at(-1)?.stop, undefined, `${kind}, seed ${seed}`)
     for (const name of results.flatMap(deviationsOf)) names.add(name)
   }
-  t.deepEqual([...names].filter((name) => !isDeviationName(name)), [])
+  t.deepEqual(
+    [...names].filter((name) => !isDeviationName(name)),
+    [],
+  )
   t.true(names.size > 100, `only ${names.size} names`)
 })
 
@@ -64,7 +67,11 @@ test('randomly distorted lines never crash the checker', (t) => {
       return randomInt(10) === 0 && TraceLine.is(other) ? other : line
     })
     const names = checkLines(createChecker(specFor(header), header), lines).flatMap(deviationsOf)
-    t.deepEqual(names.filter((name) => !isDeviationName(name)), [], `run ${run}`)
+    t.deepEqual(
+      names.filter((name) => !isDeviationName(name)),
+      [],
+      `run ${run}`,
+    )
     deviations += names.length
   }
   t.true(deviations > RUNS)

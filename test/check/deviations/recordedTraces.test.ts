@@ -5,33 +5,35 @@ import { isBenign } from '../../../src/check/catalog/Catalog.ts'
 import { checkedRunOf, findingsOf } from '../testTraces.ts'
 
 const expected: Readonly<Record<string, readonly string[]>> = {
-'append-after-step-down': ['append-after-step-down'],
-'append-from-term-before-trace': ['AppendEntries.disabled-by-role'],
-'append-of-compacted-entries': ['append-of-compacted-entries'],
-'append-to-future-member': ['pipelined-append'],
-'background-snapshot': ['snapshot-before-last-applied'],
-'commit-index-beyond-log': ['HandleAppendEntriesRequest.commitIndex-higher'],
-'commit-index-survives-restart': ['commit-index-recovered'],
-'commit-on-empty-heartbeat': ['append-before-match-index', 'leader-commit-understated'],
-'commit-on-pre-vote-response': ['HandlePreVoteResponse.commitIndex-higher+configuration-different+lastApplied-higher'],
-'follower-acknowledges-commit-index': ['commit-index-acknowledged'],
-'grantable-vote-denied': ['vote-denied-without-need'],
-'heartbeat-after-partly-logged-snapshot': ['snapshot-before-last-applied'],
-'heartbeat-with-zero-indexes': ['append-before-match-index', 'leader-commit-understated'],
-'leader-snapshot-partly-logged': ['snapshot-before-last-applied'],
-'leader-truncates-log-and-votes': ['HandleRequestVoteRequest.log-shorter+votedFor-set'],
-'lower-leader-commit': ['leader-commit-understated'],
-'new-server-without-configuration': ['Server.configuration-different'],
-'pre-vote-granted-despite-leader': ['pre-vote-granted-without-need'],
-'single-server-commits-no-op': ['term-starts-with-no-op'],
-'step-down-increments-term': ['Server.currentTerm-higher'],
-'term-kept-after-denied-pre-vote': ['HandlePreVoteResponse.currentTerm-lower'],
-'term-starts-with-two-entries': ['HandleRequestVoteResponse.log-longer'],
-'timeout-now-before-catch-up': ['TimeoutNow.disabled-by-matchIndex+disabled-by-transferTarget'],
-'truncation-on-rejection': ['conflict-truncated-on-rejection'],
-'two-learners-in-one-entry': ['AddLearner.configuration-different'],
-'vote-repeated-after-log-grows': ['RequestVoteResponse.voteGranted-true'],
-'voter-becomes-learner': ['RemoveServer.configuration-different'],
+  'append-after-step-down': ['append-after-step-down'],
+  'append-from-term-before-trace': ['AppendEntries.disabled-by-role'],
+  'append-of-compacted-entries': ['append-of-compacted-entries'],
+  'append-to-future-member': ['pipelined-append'],
+  'background-snapshot': ['snapshot-before-last-applied'],
+  'commit-index-beyond-log': ['HandleAppendEntriesRequest.commitIndex-higher'],
+  'commit-index-survives-restart': ['commit-index-recovered'],
+  'commit-on-empty-heartbeat': ['append-before-match-index', 'leader-commit-understated'],
+  'commit-on-pre-vote-response': [
+    'HandlePreVoteResponse.commitIndex-higher+configuration-different+lastApplied-higher',
+  ],
+  'follower-acknowledges-commit-index': ['commit-index-acknowledged'],
+  'grantable-vote-denied': ['vote-denied-without-need'],
+  'heartbeat-after-partly-logged-snapshot': ['snapshot-before-last-applied'],
+  'heartbeat-with-zero-indexes': ['append-before-match-index', 'leader-commit-understated'],
+  'leader-snapshot-partly-logged': ['snapshot-before-last-applied'],
+  'leader-truncates-log-and-votes': ['HandleRequestVoteRequest.log-shorter+votedFor-set'],
+  'lower-leader-commit': ['leader-commit-understated'],
+  'new-server-without-configuration': ['Server.configuration-different'],
+  'pre-vote-granted-despite-leader': ['pre-vote-granted-without-need'],
+  'single-server-commits-no-op': ['term-starts-with-no-op'],
+  'step-down-increments-term': ['Server.currentTerm-higher'],
+  'term-kept-after-denied-pre-vote': ['HandlePreVoteResponse.currentTerm-lower'],
+  'term-starts-with-two-entries': ['HandleRequestVoteResponse.log-longer'],
+  'timeout-now-before-catch-up': ['TimeoutNow.disabled-by-matchIndex+disabled-by-transferTarget'],
+  'truncation-on-rejection': ['conflict-truncated-on-rejection'],
+  'two-learners-in-one-entry': ['AddLearner.configuration-different'],
+  'vote-repeated-after-log-grows': ['RequestVoteResponse.voteGranted-true'],
+  'voter-becomes-learner': ['RemoveServer.configuration-different'],
 }
 
 const directory = 'traces/deviations'
@@ -48,7 +50,10 @@ for (const [file, names] of Object.entries(expected))
     const trace = readFileSync(`${directory}/${file}.ndjson`, 'utf8')
     const { verdict, safety, conformance } = await checkedRunOf(trace)
     t.deepEqual(safety.violations, [])
-    t.deepEqual(conformance?.deviations.map(({ name }) => name), names)
+    t.deepEqual(
+      conformance?.deviations.map(({ name }) => name),
+      names,
+    )
     t.is(conformance?.stop, undefined)
 
     const otherwise = safety.safety === 'inconclusive' ? 'inconclusive' : 'passed'
@@ -76,5 +81,9 @@ test('after a deviation, a leader may still commit and change its configuration 
       state: { commitIndex: 1 },
     },
   ]
-  t.deepEqual(findingsOf(await checkedRunOf(lines)), { violations: [], unexplained: ['Restart.currentTerm-higher at 2'], benign: [] })
+  t.deepEqual(findingsOf(await checkedRunOf(lines)), {
+    violations: [],
+    unexplained: ['Restart.currentTerm-higher at 2'],
+    benign: [],
+  })
 })

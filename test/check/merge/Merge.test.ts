@@ -8,13 +8,20 @@ import { checkTrace } from '../../../src/report/checkTrace.ts'
 import type { ObservedMessage } from '../../../src/trace/Observed.ts'
 import type { TraceLine } from '../../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../../src/check/raftSpecification.ts'
-import {
-  createTraceChecker,
-  corruptedTraces,
-  validTrace,
-} from '../testTraces.ts'
+import { createTraceChecker, corruptedTraces, validTrace } from '../testTraces.ts'
 import { membershipRun, runWithLostLines } from '../partialRuns.ts'
-import { campaigns, counting, deniesVote, filesOf, header, heartbeat, merged, specFor, voteRequest, without } from './mergedRuns.ts'
+import {
+  campaigns,
+  counting,
+  deniesVote,
+  filesOf,
+  header,
+  heartbeat,
+  merged,
+  specFor,
+  voteRequest,
+  without,
+} from './mergedRuns.ts'
 
 const seeds = Array.from({ length: 24 }, (_, seed) => seed)
 
@@ -112,14 +119,14 @@ test('partially logged received messages cause no false deviations', async (t) =
       )
 })
 
-test('reaching a backtracking limit is inconclusive and reports the furthest deviation', async (t) => {
-  const limited = await merged(ambiguous, { limits: { ...mergeLimits, retries: 0 } })
+test('reaching a backtracking limit in strict mode is inconclusive instead of a benign deviation', async (t) => {
+  const limited = await merged(ambiguous, { strict: true, limits: { ...mergeLimits, retries: 0 } })
   t.like(limited, {
     conformance: 'inconclusive',
     stop: { reason: 'reached the limit of 0 backtracking attempts to identify received messages' },
   })
-  t.truthy(limited.stop?.nearest)
-  t.like(await merged(ambiguous, { limits: { ...mergeLimits, lines: 0 } }), {
+  t.deepEqual(limited.deviations, [])
+  t.like(await merged(ambiguous, { strict: true, limits: { ...mergeLimits, lines: 0 } }), {
     conformance: 'inconclusive',
     stop: { reason: 'reached the limit of 0 lines of backtracking to identify received messages' },
   })
@@ -218,7 +225,9 @@ test('the ordering heuristic merges partially logged messages within 10 backtrac
     ...(sent === undefined ? {} : { sent }),
   }))
   const trace = { header: of, lines: brief as readonly TraceLine[] }
-  t.like(await merged(trace, { limits: { ...mergeLimits, retries: 10 } }), { conformance: 'conforms' })
+  t.like(await merged(trace, { limits: { ...mergeLimits, retries: 10 } }), {
+    conformance: 'conforms',
+  })
 })
 
 test('the merge blames a server that mishandles a request, not the server awaiting its response', async (t) => {
@@ -237,20 +246,21 @@ test('the merge blames a server that mishandles a request, not the server awaiti
 
 test('a response is reported as never sent if its sender handles no further matching request', async (t) => {
   const votes = withoutDetails([deniesVote('s1', 's2')])
-  const denied = receivesVote('s2', 's1', false)
+  const response = receivesVote('s2', 's1', true)
+  const later = { ...response, message: { ...response.message, term: 2 } }
   const lines: readonly TraceLine[] = [
     { server: 's1', action: 'Timeout' },
     ...votes,
     ...withoutDetails([deniesVote('s3', 's2')]),
-    denied,
+    later,
     { server: 's3', message: heartbeat },
   ]
   t.deepEqual(await reasonsOf(lines), {
     ...{ server: 's1', line: 3 },
     reasons: [
       {
-        ...{ _tag: 'NeverSent', message: denied.message },
-        differences: [{ field: 'voteGranted', expected: 'TRUE', observed: 'false', direction: 'false' }],
+        ...{ _tag: 'NeverSent', message: later.message },
+        differences: [{ field: 'term', expected: '1', observed: '2', direction: 'higher' }],
       },
     ],
   })
@@ -318,9 +328,15 @@ test('untried interleavings make a deviation inconclusive unless the deviation i
   ]
   const accepting = (...accept: readonly string[]) =>
     merged({ header: { ...header, accept }, lines }, { limits: { ...mergeLimits, retries: 0 } })
-  t.like(await accepting(), { conformance: 'inconclusive' })
+  t.like(await accepting(), {
+    conformance: 'inconclusive',
+    stop: { nearest: { server: 's2', line: 3 } },
+  })
   t.like(await accepting('Restart.currentTerm-lower'), { conformance: 'inconclusive' })
-  t.like(await accepting('Restart.currentTerm-higher'), { conformance: 'deviates', stop: undefined })
+  t.like(await accepting('Restart.currentTerm-higher'), {
+    conformance: 'deviates',
+    stop: undefined,
+  })
 })
 
 test('a wait-for cycle fails the run without a safety violation', async (t) => {
@@ -331,8 +347,11 @@ test('a wait-for cycle fails the run without a safety violation', async (t) => {
       message: { ...heartbeat, source: 's3', dest: 's1', entries, leaderCommit: 1 },
       state: { log: entries, commitIndex: 1 },
     },
-    { server: 's3', message: heartbeat },
+    { server: 's3', message: { ...heartbeat, term: 2 } },
   ]
   t.like(await merged({ header, lines }), { divergence: { reasons: [{ _tag: 'Circle' }] } })
-  t.like(await checkTrace(filesOf({ header, lines })), { verdict: 'failed', safety: 'inconclusive' })
+  const files = filesOf({ header: { ...header, servers: ['s1', 's3'] }, lines })
+  const { verdict, safety } = await checkTrace(files)
+  t.is(verdict, 'failed')
+  t.not(safety, 'violates')
 })

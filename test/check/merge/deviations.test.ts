@@ -13,7 +13,11 @@ for (const file of readdirSync('traces/deviations'))
   test(`${file} has the same deviations when split into per-server logs`, async (t) => {
     const text = readFileSync(`traces/deviations/${file}`, 'utf8')
     const run = await checkedRunOf(text)
-    const lines = text.trimEnd().split('\n').slice(1).map((line) => JSON.parse(line) as TraceLine)
+    const lines = text
+      .trimEnd()
+      .split('\n')
+      .slice(1)
+      .map((line) => JSON.parse(line) as TraceLine)
     const result = await merged({ header: run.header, lines })
     t.is(result.stop, undefined)
     t.deepEqual(namesIn(result), run.conformance && namesIn(run.conformance))
@@ -28,7 +32,10 @@ test('a message that is sent in a benign deviation unblocks its receiver', async
   const lines = [...campaigns('s1', 's2'), deniesVote('s1', 's2'), receivesDenial]
   t.like(await merged({ header, lines }), {
     divergence: undefined,
-    deviations: { length: 1, 0: { name: 'vote-denied-without-need', lines: 1, first: { server: 's2', line: 2 } } },
+    deviations: {
+      length: 1,
+      0: { name: 'vote-denied-without-need', lines: 1, first: { server: 's2', line: 2 } },
+    },
   })
 })
 
@@ -63,9 +70,17 @@ test('an unexplained deviation is reported after a benign one', async (t) => {
 const denials = (count: number): InMemoryTrace => {
   const round = (server: string): readonly TraceLine[] => [
     { server: 's1', action: 'Timeout' },
-    { server, action: 'HandleRequestVoteRequest', sent: [{ type: 'RequestVoteResponse', voteGranted: false }], state: { votedFor: null } },
+    {
+      server,
+      action: 'HandleRequestVoteRequest',
+      sent: [{ type: 'RequestVoteResponse', voteGranted: false }],
+      state: { votedFor: null },
+    },
   ]
-  return { header, lines: Array.from({ length: count }, (_, k) => round(k % 2 === 0 ? 's2' : 's3')).flat() }
+  return {
+    header,
+    lines: Array.from({ length: count }, (_, k) => round(k % 2 === 0 ? 's2' : 's3')).flat(),
+  }
 }
 
 test('a benign deviation is not inconclusive even if no other interleaving may be tried', async (t) => {
@@ -79,9 +94,15 @@ test('a line is reported once and in the order of its log, even after backtracki
   for (const full of [validTrace(4), ...corruptedTraces(12)]) {
     const trace = without(full, ['term', 'source'])
     const { checker, count } = counting(trace)
-    const { lines, stop } = await merged(trace, { checker, limits: { ...mergeLimits, retries: 20 } })
+    const { lines, stop } = await merged(trace, {
+      checker,
+      limits: { ...mergeLimits, retries: 20 },
+    })
     restored += count.restored
-    t.deepEqual(lines.map(({ event }) => event), lines.map((_, k) => k + 1))
+    t.deepEqual(
+      lines.map(({ event }) => event),
+      lines.map((_, k) => k + 1),
+    )
     if (stop === undefined) t.is(lines.length, trace.lines.length)
     for (const server of trace.header.servers) {
       const reported = lines.map(({ line }) => line).filter((line) => line.server === server)

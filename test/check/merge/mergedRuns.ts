@@ -42,21 +42,30 @@ export const merged = async (
   trace: InMemoryTrace,
   {
     limits = mergeLimits,
+    strict = false,
     checker = createChecker(specFor(trace.header), trace.header),
-  }: { readonly limits?: MergeLimits; readonly checker?: Checker } = {},
+  }: { readonly limits?: MergeLimits; readonly strict?: boolean; readonly checker?: Checker } = {},
 ) => {
-  const tally = createTally(trace.header)
+  const tally = createTally(trace.header, strict)
   const lines: CheckedLine[] = []
   const onLine = (checked: CheckedLine): void => {
     tally.add(checked)
     lines.push(checked)
   }
-  await checkLogs(checker, logsOf(trace), { onLine, limits, accept: trace.header.accept ?? [] })
+  await checkLogs(checker, logsOf(trace), {
+    onLine,
+    limits,
+    strict,
+    accept: trace.header.accept ?? [],
+  })
   return { ...tally.result(), divergence: tally.firstFailure()?.divergence, lines }
 }
 
 /** Returns the trace without logged states and without the given fields of received messages. */
-export const without = ({ header, lines }: InMemoryTrace, fields: readonly string[]): InMemoryTrace => ({
+export const without = (
+  { header, lines }: InMemoryTrace,
+  fields: readonly string[],
+): InMemoryTrace => ({
   header,
   lines: lines.map(({ state: _, message, ...line }) => ({
     ...line,
@@ -86,7 +95,8 @@ export const counting = ({ header }: InMemoryTrace) => {
       },
     }
   }
-  return { checker: { ...checker, save }, count }
+  const counted: Checker = { ...checker, save }
+  return { checker: counted, count }
 }
 
 export const header: TraceHeader = { format: 'raft-trace', version: 1, servers: ['s1', 's2', 's3'] }

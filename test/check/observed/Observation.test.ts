@@ -123,8 +123,8 @@ test('a message matches any subset of its fields', (t) => {
 
 test('message differences include expected and observed values, even for a nonexistent field', (t) => {
   t.deepEqual(messageDifferences(vocabulary.message(append), { dest: 's3', voteGranted: true }), [
-    { field: 'dest', expected: '"s2"', observed: '"s3"' },
-    { field: 'voteGranted', expected: 'no such field', observed: 'true' },
+    { field: 'dest', expected: '"s2"', observed: '"s3"', direction: 'different' },
+    { field: 'voteGranted', expected: 'no such field', observed: 'true', direction: 'set' },
   ])
 })
 

@@ -155,10 +155,17 @@ test('a leader that shortens its log violates LeaderAppendOnly even if commands 
     ...{ server: 's1', action: 'ClientRequest' },
     state: { role: 'Leader', currentTerm: 1, log },
   })
-  const [x, y] = [{ term: 1, value: 'x' }, { term: 1, value: 'y' }]
+  const [x, y] = [
+    { term: 1, value: 'x' },
+    { term: 1, value: 'y' },
+  ]
   const cuts = async (entry: object) =>
     findingsOf(await checkedRunOf([header, ...wins, appends(x), appends(x, x), appends(entry)]))
-  t.deepEqual(await cuts({ term: 1 }), { unexplained: ['ClientRequest.log-shorter at 8'], violations: ['LeaderAppendOnly at 8'], benign: [] })
+  t.deepEqual(await cuts({ term: 1 }), {
+    unexplained: ['ClientRequest.log-shorter at 8'],
+    violations: ['LeaderAppendOnly at 8'],
+    benign: [],
+  })
   t.deepEqual((await cuts(y)).violations, ['LogMatching at 8', 'LeaderAppendOnly at 8'])
 })
 
@@ -167,5 +174,8 @@ test('a logTail that starts beyond the known log is reported as OtherState', asy
     ...{ server: 's1', actions: ['Timeout'] },
     state: { logTail: { from: 5, entries: [{ term: 1, value: 'x' }] } },
   })
-  t.deepEqual(reasons.map(({ _tag }) => _tag), ['OtherState'])
+  t.deepEqual(
+    reasons.map(({ _tag }) => _tag),
+    ['OtherState'],
+  )
 })

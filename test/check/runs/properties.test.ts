@@ -11,7 +11,10 @@ const header = { format: 'raft-trace', version: 1, servers: ['s1', 's2', 's3'] }
 const inRole =
   (role: 'Follower' | 'Leader') =>
   (server: string, currentTerm: number, entries = '', more: ObservedState = {}): TraceLine => {
-    const log = (entries.match(/\w+/g) ?? []).map((text) => ({ term: Number(text[0]), value: text.slice(1) }))
+    const log = (entries.match(/\w+/g) ?? []).map((text) => ({
+      term: Number(text[0]),
+      value: text.slice(1),
+    }))
     return { server, state: { role, currentTerm, log, commitIndex: 0, ...more } }
   }
 const follower = inRole('Follower')
@@ -62,7 +65,7 @@ test('Leader Completeness rejects a later leader that lacks a committed entry', 
 })
 
 test('Leader Completeness uses the term in which an entry was committed, not created', async (t) => {
-  const isViolation = violates('LeaderCompleteness', leader('s1', 4, '1a', { commitIndex: 1 }))
+  const isViolation = violates('LeaderCompleteness', leader('s1', 4, '1a 4b', { commitIndex: 2 }))
   t.false(await isViolation(leader('s2', 3)))
   t.true(await isViolation(leader('s2', 5)))
 })
@@ -81,7 +84,9 @@ test('servers with the same lastApplied must report the same digest', async (t) 
 })
 
 test('a digest without lastApplied is rejected as invalid input', async (t) => {
-  const { verdict, explanation } = await checkTrace(`${JSON.stringify(header)}\n{"server":"s1","digest":"a"}`)
+  const { verdict, explanation } = await checkTrace(
+    `${JSON.stringify(header)}\n{"server":"s1","digest":"a"}`,
+  )
   t.is(verdict, 'unusable')
   t.regex(explanation, /has a digest but no state\.lastApplied/)
 })

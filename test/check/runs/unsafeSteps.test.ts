@@ -1,4 +1,4 @@
-/** Runs that the safety monitor and the search check together. Each has one unsafe or unusual step. */
+/** Runs with one unsafe or unusual step, checked by both the safety monitor and the search. */
 import { readFileSync } from 'node:fs'
 import test from 'ava'
 import type { ObservedMessage, ObservedState } from '../../../src/trace/Observed.ts'
@@ -8,9 +8,12 @@ import { checkedRunOf, findingsOf } from '../testTraces.ts'
 type Trace = readonly [header: Partial<TraceHeader>, ...lines: TraceLine[]]
 
 const check = async ([header, ...lines]: Trace) => {
-  const run = await checkedRunOf([{ format: 'raft-trace', version: 1, servers: ['s1', 's2', 's3'], ...header }, ...lines])
-  console.log(JSON.stringify(findingsOf(run)), run.verdict, run.conformance?.stop?.reason ?? '')
-  return findingsOf(run)
+  const run = await checkedRunOf([
+    { format: 'raft-trace', version: 1, servers: ['s1', 's2', 's3'], ...header },
+    ...lines,
+  ])
+  const { violations, unexplained } = findingsOf(run)
+  return { violations, unexplained }
 }
 
 const requestVote = (
@@ -86,10 +89,9 @@ const appendsConfigurations = (
   },
 ]
 
-/** For each safety rule except CommitsOwnTerm, a trace whose first violation is of that rule. */
-const violatingTraces: Readonly<Record<string, Trace>> = {
-  TermNeverFalls: [withLeader(), { server: 's2', state: { currentTerm: 0 } }],
-  OneVote: [
+const unsafeTraces = {
+  'a server lowers its term': [withLeader(), { server: 's2', state: { currentTerm: 0 } }],
+  'a server votes twice in one term': [
     {},
     campaigns('s2'),
     campaigns('s3'),
@@ -102,7 +104,7 @@ const violatingTraces: Readonly<Record<string, Trace>> = {
       sent: [vote('s1', 's3', 1)],
     },
   ],
-  VoteBinds: [
+  'a server grants a vote without adopting its term': [
     {},
     campaigns('s2'),
     {
@@ -110,7 +112,7 @@ const violatingTraces: Readonly<Record<string, Trace>> = {
       ...{ state: { currentTerm: 0, votedFor: null }, sent: [vote('s1', 's2', 1)] },
     },
   ],
-  VoteForUpToDate: [
+  'a server votes for an out-of-date log': [
     withLeader(),
     { server: 's2', action: 'Timeout', state: { currentTerm: 2 } },
     {
@@ -123,20 +125,23 @@ const violatingTraces: Readonly<Record<string, Trace>> = {
       ...{ state: { currentTerm: 2, votedFor: 's2' }, sent: [vote('s1', 's2', 2)] },
     },
   ],
-  AsksTruly: [
+  'a candidate overstates its log': [
     {},
     { server: 's1', action: 'Timeout' },
     { server: 's1', action: 'RequestVote', sent: [requestVote('s1', 's2', 1, [1, 3])] },
   ],
-  LedByVotes: [{}, { server: 's1', action: 'Timeout', state: { role: 'Leader' } }],
-  MadeByLeader: [
+  'a server leads without votes': [
+    {},
+    { server: 's1', action: 'Timeout', state: { role: 'Leader' } },
+  ],
+  'a leader appends an entry from a later term': [
     withLeader(),
     {
       ...{ server: 's1', action: 'ClientRequest' },
       state: { logTail: { from: 2, entries: [{ term: 3, value: 'b' }] } },
     },
   ],
-  FromALeader: [
+  'a follower has an entry that no leader created': [
     withLeader(),
     sends,
     { server: 's3', action: 'Timeout' },
@@ -162,44 +167,121 @@ const violatingTraces: Readonly<Record<string, Trace>> = {
     // no log still contains the leader's entry.
     { server: 's2', state: { log: [{ term: 1, value: 'c' }] } },
   ],
-  KeepsAcknowledged: [
+  'a restart loses an acknowledged entry': [
     withLeader(),
     sends,
     receives({ logLength: 1 }),
     { server: 's2', action: 'Restart', state: { logLength: 0 } },
   ],
-  AcknowledgesWhatItHas: [withLeader(), sends, receives({ logLength: 1 }, 5)],
-  CommitsByQuorum: [
+  'a follower acknowledges entries that it lacks': [
+    withLeader(),
+    sends,
+    receives({ logLength: 1 }, 5),
+  ],
+  'a leader commits without a quorum': [
     withLeader(),
     { server: 's1', action: 'AdvanceCommitIndex', state: { commitIndex: 1 } },
   ],
-  KnowsCommitted: [withLeader(), sends, receives({ logLength: 1, commitIndex: 1 })],
-  OneChangeAtATime: appendsConfigurations({ commitIndex: 1 }, ['s1', 's2', 's3'], ['s1', 's2']),
-  QuorumsMeet: appendsConfigurations({ commitIndex: 1 }, ['s3']),
-  OwnTermFirst: appendsConfigurations({}, ['s1', 's2', 's3']),
+  'a follower commits before its leader': [
+    withLeader(),
+    sends,
+    receives({ logLength: 1, commitIndex: 1 }),
+  ],
+  'a leader starts two membership changes at once': appendsConfigurations(
+    { commitIndex: 1 },
+    ['s1', 's2', 's3'],
+    ['s1', 's2'],
+  ),
+  'a leader replaces all voters at once': appendsConfigurations({ commitIndex: 1 }, ['s3']),
+  'a leader changes the membership before its first commit': appendsConfigurations({}, [
+    's1',
+    's2',
+    's3',
+  ]),
+} satisfies Readonly<Record<string, Trace>>
+
+/**
+ * The violations and the unexplained deviations of each trace. If a trace logs too little for the
+ * monitor to prove a violation, the deviation alone fails the run.
+ */
+const expected: Readonly<Record<keyof typeof unsafeTraces, readonly [string[], string[]]>> = {
+  'a server lowers its term': [['TermMonotonicity at 2'], ['Server.currentTerm-lower at 2']],
+  'a server votes twice in one term': [
+    ['SingleVote at 5'],
+    ['RequestVoteResponse.voteGranted-true at 5'],
+  ],
+  'a server grants a vote without adopting its term': [
+    ['TermMonotonicity at 3'],
+    ['HandleRequestVoteRequest.currentTerm-lower+votedFor-cleared at 3'],
+  ],
+  'a server votes for an out-of-date log': [
+    [],
+    ['RequestVoteResponse.voteGranted-true at 4', 'HandleRequestVoteRequest.votedFor-set at 4'],
+  ],
+  'a candidate overstates its log': [
+    [],
+    ['RequestVoteRequest.lastLogIndex-higher+lastLogTerm-higher at 3'],
+  ],
+  'a server leads without votes': [[], ['Timeout.role-Leader at 2']],
+  'a leader appends an entry from a later term': [
+    ['LogMatching at 2'],
+    ['ClientRequest.log-different at 2'],
+  ],
+  'a follower has an entry that no leader created': [
+    ['LogMatching at 7'],
+    ['Server.log-longer at 7'],
+  ],
+  'a restart loses an acknowledged entry': [
+    ['AcknowledgedEntriesKept at 4'],
+    ['Restart.log-shorter at 4'],
+  ],
+  'a follower acknowledges entries that it lacks': [
+    ['AcknowledgedEntriesHeld at 3'],
+    ['AppendEntriesResponse.matchIndex-higher at 3'],
+  ],
+  'a leader commits without a quorum': [[], ['AdvanceCommitIndex.disabled at 2']],
+  'a follower commits before its leader': [
+    [],
+    ['HandleAppendEntriesRequest.commitIndex-higher at 3'],
+  ],
+  'a leader starts two membership changes at once': [[], ['RemoveServer.log-longer at 2']],
+  'a leader replaces all voters at once': [
+    ['QuorumOverlap at 2'],
+    ['RemoveServer.log-different at 2'],
+  ],
+  'a leader changes the membership before its first commit': [
+    [],
+    ['RemoveServer.disabled-by-commitIndex at 2'],
+  ],
 }
 
-for (const [property, trace] of Object.entries(violatingTraces))
-  test.serial(`a deviating line that violates ${property} is detected`, async (t) => {
-    t.like(await check(trace), { verdict: 'diverges', divergence: { property: { property } } })
+for (const [description, trace] of Object.entries<Trace>(unsafeTraces))
+  test(`a run fails if ${description}`, async (t) => {
+    const [violations, unexplained] = expected[description as keyof typeof expected]
+    t.deepEqual(await check(trace), { violations, unexplained })
   })
 
 const commits: TraceLine = { server: 's1', action: 'AdvanceCommitIndex', state: { commitIndex: 1 } }
-const onlyDeviates = { verdict: 'diverges', divergence: { server: 's1', property: undefined } }
-const lacksQuorum = { divergence: { property: { property: 'CommitsByQuorum' } } }
+const lacksQuorum = (line: number) => ({
+  violations: [],
+  unexplained: [`AdvanceCommitIndex.disabled at ${line}`],
+})
 
-test.serial('two of four servers may commit, as in MicroRaft, unless membership can change', async (t) => {
+test('a commit by two of four servers, as in MicroRaft, deviates without a violation', async (t) => {
   const four = {
     ...withLeader({ nextIndex: { s2: 1, s3: 1, s4: 1 }, matchIndex: { s2: 0, s3: 0, s4: 0 } }),
     servers: ['s1', 's2', 's3', 's4'],
   }
   const lines = [sends, receives({ logLength: 1 }), commits]
-  t.like(await check([four, ...lines]), onlyDeviates)
-  t.like(await check([four, commits]), lacksQuorum)
-  t.like(await check([{ ...four, options: ['SingleServerChanges'] }, ...lines]), lacksQuorum)
+  t.deepEqual(await check([four, ...lines]), lacksQuorum(4))
+  t.deepEqual(await check([four, commits]), lacksQuorum(2))
+  t.deepEqual(
+    await check([{ ...four, options: ['SingleServerChanges'] }, ...lines]),
+    lacksQuorum(4),
+  )
 })
 
-test.serial("a rejection may count as an acknowledgment of the follower's log, as in RabbitMQ", async (t) => {
+test('a commit based on a rejection, as in RabbitMQ, deviates without a violation', async (t) => {
   const log = ['a', 'b'].map((value) => ({ term: 1, value }))
   const { initial } = withLeader({ log, nextIndex: { s2: 3, s3: 3 } })
   const has = (n: number) => ({
@@ -210,23 +292,25 @@ test.serial("a rejection may count as an acknowledgment of the follower's log, a
     { ...sends, sent: [message] },
     { server: 's2', message, sent: [{ type: 'AppendEntriesResponse', success: false }] },
   ]
-  t.like(await check([has(1), ...rejection, commits]), onlyDeviates)
-  t.like(await check([has(0), ...rejection, commits]), lacksQuorum)
-  t.like(await check([has(1), commits]), lacksQuorum)
+  t.deepEqual(await check([has(1), ...rejection, commits]), lacksQuorum(4))
+  t.deepEqual(await check([has(0), ...rejection, commits]), lacksQuorum(4))
+  t.deepEqual(await check([has(1), commits]), lacksQuorum(2))
 })
 
-test.serial('with unlogged responses, losing entries violates KeepsAcknowledged on a request but not a crash', async (t) => {
+test('with unlogged responses, losing entries deviates without a violation', async (t) => {
   const before: Trace = [
     withLeader(),
     { server: 's1', action: 'AppendEntries' },
     { server: 's2', message: sendsEntry, state: { logLength: 1 } },
   ]
   const loses = { server: 's2', state: { logLength: 0 } }
-  t.like(await check([...before, { ...loses, message: { ...sendsEntry, entries: [] } }]), {
-    divergence: { property: { property: 'KeepsAcknowledged' } },
+  t.deepEqual(await check([...before, { ...loses, message: { ...sendsEntry, entries: [] } }]), {
+    violations: [],
+    unexplained: ['HandleAppendEntriesRequest.log-shorter at 4'],
   })
-  t.like(await check([...before, { ...loses, action: 'Restart' }]), {
-    divergence: { line: 4, property: undefined },
+  t.deepEqual(await check([...before, { ...loses, action: 'Restart' }]), {
+    violations: [],
+    unexplained: ['Restart.log-shorter at 4'],
   })
 })
 
@@ -235,15 +319,15 @@ const heartbeat: ObservedMessage = {
   ...{ prevLogIndex: 0, prevLogTerm: 0, entries: [], leaderCommit: 0 },
 }
 
-test.serial('a server that sends a heartbeat counts as a leader regardless of its role', async (t) => {
-  const verdict = await check([
+test('a server that sends a heartbeat counts as a leader regardless of its role', async (t) => {
+  const { violations } = await check([
     withLeader(),
     { server: 's3', action: 'AppendEntries', sent: [heartbeat] },
   ])
-  t.like(verdict, { divergence: { property: { property: 'LedByVotes' } } })
+  t.deepEqual(violations, ['ElectionSafety at 2'])
 })
 
-test.serial('TermNeverFalls ignores a term that was inferred but never logged', async (t) => {
+test('TermMonotonicity ignores a term that was inferred but never logged', async (t) => {
   const denial = {
     type: 'RequestVoteResponse',
     source: 's1',
@@ -257,29 +341,30 @@ test.serial('TermNeverFalls ignores a term that was inferred but never logged', 
   }
   const shows: TraceLine = { server: 's2', action: 'Timeout', state: { currentTerm: 1 } }
   const header = { ...withLeader(), inFlight: 'unknown' } as const
-  t.like(await check([header, received, shows]), { divergence: { property: undefined } })
-  t.like(await check([header, { ...received, state: { currentTerm: 4 } }, shows]), {
-    divergence: { property: { property: 'TermNeverFalls' } },
-  })
+  t.deepEqual((await check([header, received, shows])).violations, [])
+  const { violations } = await check([header, { ...received, state: { currentTerm: 4 } }, shows])
+  t.deepEqual(violations, ['TermMonotonicity at 3'])
 })
 
-test.serial('entries that a leader sends are added to its log even if no earlier line showed them', async (t) => {
+test('entries that a leader sends are added to its log even if no earlier line showed them', async (t) => {
   const first = { ...sendsEntry, dest: 's3', prevLogIndex: 1, prevLogTerm: 1 }
   const next = { ...first, prevLogIndex: 2, entries: [{ term: 1, value: 'c' }] }
-  const verdict = await check([
+  const findings = await check([
     withLeader(),
     { server: 's1', action: 'AppendEntries', sent: [first] },
     { server: 's1', action: 'ClientRequest', args: { v: 'c' } },
     { server: 's1', action: 'AppendEntries', sent: [next], state: { logLength: 3 } },
   ])
-  t.like(verdict, { divergence: { line: 2, property: undefined } })
+  t.deepEqual(findings, {
+    violations: [],
+    unexplained: ['AppendEntriesRequest.prevLogIndex-higher+prevLogTerm-higher at 2'],
+  })
 })
 
-test.serial('the leader in Figure 8 violates CommitsOwnTerm', async (t) => {
+test('the leader in Figure 8 violates CommitOwnTerm', async (t) => {
   const [header = '', ...lines] = readFileSync('traces/examples/old-term-committed.ndjson', 'utf8')
     .trimEnd()
     .split('\n')
   const trace = [JSON.parse(header), ...lines.map((line) => JSON.parse(line) as TraceLine)] as Trace
-  t.like(await check(trace), { divergence: { property: { property: 'CommitsOwnTerm' } } })
+  t.deepEqual((await check(trace)).violations, ['CommitOwnTerm at 25'])
 })
-

@@ -49,7 +49,15 @@ test('a restart that forgets a vote deviates even if lines may have been lost', 
 test('a Restart line that omits persistent state is inconclusive if lines may have been lost', async (t) => {
   const check = createTraceChecker(await raftSpecification())
   t.like(check({ header, lines: [campaigns, restarts({ currentTerm: 1 })] }), {
-conformance: 'inconclusive', checked: { stop: { server: 's1', line: 3, reason: 'this Restart line omits votedFor, so the steps lost in the crash cannot be reconstructed' } },
+    conformance: 'inconclusive',
+    checked: {
+      stop: {
+        server: 's1',
+        line: 3,
+        reason:
+          'this Restart line omits votedFor, so the steps lost in the crash cannot be reconstructed',
+      },
+    },
   })
 })
 

@@ -34,7 +34,10 @@ test('raising and lowering nextIndex without a response are benign deviations', 
     state: { nextIndex: { s2: 3 } },
   }
   const again: TraceLine = { server: 's1', action: 'AppendEntries', sent: [request(0, 'x', 'y')] }
-  t.deepEqual(await findings(...election, pipelines, again), { ...noFailure, benign: ['pipelined-append at 6', 'next-index-lowered at 7'] })
+  t.deepEqual(await findings(...election, pipelines, again), {
+    ...noFailure,
+    benign: ['pipelined-append at 6', 'next-index-lowered at 7'],
+  })
 })
 
 test('a pipelined request can be received even if its prevLogIndex or its send is not logged', async (t) => {
@@ -44,10 +47,18 @@ test('a pipelined request can be received even if its prevLogIndex or its send i
     { server: 's2', message: request(0, 'x') },
     { server: 's2', message: request(1, 'y'), state: { lastLogIndex: 2 } },
   ]
-  t.deepEqual(await findings(...election, { ...pipelines, sent: [anywhere] }, ...receives), { ...noFailure, benign: ['pipelined-append at 6'] })
-  t.deepEqual(await findings(...election, pipelines, ...receives), { ...noFailure, benign: ['pipelined-append at 8'] })
+  t.deepEqual(await findings(...election, { ...pipelines, sent: [anywhere] }, ...receives), {
+    ...noFailure,
+    benign: ['pipelined-append at 6'],
+  })
+  t.deepEqual(await findings(...election, pipelines, ...receives), {
+    ...noFailure,
+    benign: ['pipelined-append at 8'],
+  })
   const { unexplained } = await findings(...election, { ...pipelines, sent: [] }, ...receives)
-  t.deepEqual(unexplained, ['AppendEntriesRequest.never-sent at 8'])
+  t.deepEqual(unexplained, [
+    'AppendEntriesRequest.entries-different+prevLogIndex-higher+prevLogTerm-higher at 8',
+  ])
 })
 
 test('nextIndex cannot exceed the last log index plus one', async (t) => {
@@ -55,8 +66,13 @@ test('nextIndex cannot exceed the last log index plus one', async (t) => {
     ...{ server: 's1', action: 'AppendEntries', sent: [request(0, 'x')] },
     state: { nextIndex: { s2: nextIndex } },
   })
-  t.deepEqual(await findings(...election, moves(2)), { ...noFailure, benign: ['pipelined-append at 6'] })
-  t.deepEqual((await findings(...election, moves(3))).unexplained, ['AppendEntries.nextIndex-higher at 6'])
+  t.deepEqual(await findings(...election, moves(2)), {
+    ...noFailure,
+    benign: ['pipelined-append at 6'],
+  })
+  t.deepEqual((await findings(...election, moves(3))).unexplained, [
+    'AppendEntries.nextIndex-higher at 6',
+  ])
 })
 
 test('etcd raft 3.5.0 lowers nextIndex to matchIndex, which is an unexplained deviation', async (t) => {

@@ -20,7 +20,10 @@ const deviatingLine = async (...lines: readonly TraceLine[]) =>
 
 test('a line that names a send action must include the message in its logged sends', async (t) => {
   t.is(await deviatingLine(campaigns, { server: 's1', action: 'RequestVote', sent: [] }), 3)
-  t.is(await deviatingLine(campaigns, { server: 's1', action: 'RequestVote', sent: [request] }), null)
+  t.is(
+    await deviatingLine(campaigns, { server: 's1', action: 'RequestVote', sent: [request] }),
+    null,
+  )
 })
 
 test('a line that names a send action deviates if the action is not enabled', async (t) => {

@@ -20,7 +20,7 @@ const ofS2 = (line: number): LineLocation => ({ server: 's2', line })
 
 const links = (undo = createUndoLog()) =>
   createLinks(
- undo,
+    undo,
     (m) => m.values[m.domain.items.length - 1] as number,
     () => false,
   )

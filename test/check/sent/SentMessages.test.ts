@@ -22,7 +22,12 @@ const setUp = () => {
     ])
   const log = (...terms: readonly number[]): SequenceValue =>
     interner.sequence(terms.map((term, k) => entry(term, `v${k + 1}`)))
-  return { interner, vocabulary, sent: createSentMessages(createUndoLog(), interner, vocabulary.servers), log }
+  return {
+    interner,
+    vocabulary,
+    sent: createSentMessages(createUndoLog(), interner, vocabulary.servers),
+    log,
+  }
 }
 
 const vote: ObservedMessage = {

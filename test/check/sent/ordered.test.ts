@@ -81,7 +81,10 @@ test('delivery order is reported as not compared if sends are not logged', async
 
 test('a message sent before the trace cannot arrive after one sent during the trace', async (t) => {
   const sends = campaigns(2, request(2))
-  t.is((await check([sends, receives(request(1)), receives(request(2))], cut)).conformance, 'conforms')
+  t.is(
+    (await check([sends, receives(request(1)), receives(request(2))], cut)).conformance,
+    'conforms',
+  )
   t.like(await check([sends, receives(request(2)), receives(request(1))], cut), {
     checked: {
       divergence: { line: 4, reasons: [{ _tag: 'Overtaken', by: { sentAt: { line: 2 } } }] },

@@ -6,7 +6,12 @@ import { shrink } from '../../../src/check/shrink/Shrink.ts'
 import { defaultConfig, type SimulationConfig } from '../../../src/sim/Config.ts'
 import { headerOf, simulate } from '../../../src/sim/Simulation.ts'
 import type { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
-import { corruptedTraces, createTraceChecker, type FirstFinding, firstFinding } from '../testTraces.ts'
+import {
+  corruptedTraces,
+  createTraceChecker,
+  type FirstFinding,
+  firstFinding,
+} from '../testTraces.ts'
 import { raftSpecification } from '../../../src/check/raftSpecification.ts'
 
 const header: TraceHeader = { format: 'raft-trace', version: 1, servers: ['s1', 's2', 's3'] }

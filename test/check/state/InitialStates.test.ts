@@ -100,7 +100,10 @@ test('two initial leaders in the same term violate Election Safety', async (t) =
     matchIndex: { [peer]: 0, s3: 0 },
   })
   const initial = { s1: leader('s1', 's2'), s2: leader('s2', 's1') }
-  const run = await checkedRunOf([{ ...header, initial }, { server: 's3', action: 'Timeout' }])
+  const run = await checkedRunOf([
+    { ...header, initial },
+    { server: 's3', action: 'Timeout' },
+  ])
   t.deepEqual(findingsOf(run).violations, ['ElectionSafety at 1'])
 })
 
@@ -146,7 +149,10 @@ test('a header that allows too many initial states is inconclusive', async (t) =
 
 test('a trace that starts in the middle of a snapshot transfer is inconclusive', async (t) => {
   const cut = suffixOfRun(membershipRun(4), 40)
-  t.like(await check(cut.header, ...cut.lines), { conformance: 'inconclusive', checked: { stop: { line: 3 } } })
+  t.like(await check(cut.header, ...cut.lines), {
+    conformance: 'inconclusive',
+    checked: { stop: { line: 3 } },
+  })
   const beforeTransfer = suffixOfRun(membershipRun(4), 30)
   t.is((await check(beforeTransfer.header, ...beforeTransfer.lines)).conformance, 'conforms')
 })
