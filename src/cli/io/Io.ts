@@ -91,9 +91,9 @@ export type Watch = {
 
 /** A file that is open for writing. The caller must finish with either `commit` or `discard`. */
 export type TextSink = {
-  /** Appends text, and resolves when the operating system has accepted it. */
+  /** Appends text, and resolves when the write has finished. `commit` reports a failed write. */
   readonly write: (text: string) => Promise<void>
-  /** Moves the file to its final path, which makes it visible to readers. */
+  /** Moves the file to its final path, or discards it and returns a problem if a write failed. */
   readonly commit: () => Promise<Either<Problem, void>>
   /** Deletes the partially written file. */
   readonly discard: () => Promise<void>

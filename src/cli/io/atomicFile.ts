@@ -59,46 +59,56 @@ const destination = async (path: string, exists: boolean): Promise<Destination> 
   }
 }
 
-const writeAll = async (handle: FileHandle, text: string): Promise<void> => {
-  await handle.appendFile(text, 'utf8')
+/** An open file. Unlike the operations of a `TextSink`, its operations throw on failure. */
+interface OpenFile {
+  readonly handle: FileHandle
+  /** Makes the written data visible at the final path. */
+  readonly publish: () => Promise<void>
+  /** Closes the file and deletes any data that was not published. */
+  readonly close: () => Promise<void>
 }
 
 /** Opens a device or pipe, such as `/dev/null`, for direct writing. A rename would replace it. */
-const specialSink = async (path: string): Promise<TextSink> => {
+const openSpecial = async (path: string): Promise<OpenFile> => {
   const handle = await open(path, 'w')
+  return { handle, publish: () => Promise.resolve(), close: () => handle.close() }
+}
+
+const openAtomic = async ({ temporary, final }: Destination): Promise<OpenFile> => {
+  const handle = await open(temporary, 'w')
+  const stopListening = removeOnExit(temporary)
   return {
-    write: (text) => writeAll(handle, text),
-    commit: async () => {
-      await handle.close()
-      return right(undefined)
+    handle,
+    publish: async () => {
+      await handle.sync()
+      await rename(temporary, final)
     },
-    discard: () => handle.close(),
+    close: async () => {
+      await handle.close()
+      await rm(temporary, { force: true })
+      stopListening()
+    },
   }
 }
 
-const atomicSink = async (name: string, { temporary, final }: Destination): Promise<TextSink> => {
-  const handle = await open(temporary, 'w')
-  const stopListening = removeOnExit(temporary)
-  const discard = async (): Promise<void> => {
-    await handle.close()
-    await rm(temporary, { force: true })
-    stopListening()
+/** Returns a sink that skips all writes after the first failure, and reports it on commit. */
+const sinkOf = (name: string, { handle, publish, close }: OpenFile): TextSink => {
+  let problem: Problem | undefined
+  const attempt = async (work: () => Promise<void>): Promise<void> => {
+    try {
+      if (problem === undefined) await work()
+    } catch (error) {
+      problem = problemOfSystemError(name, error)
+    }
   }
   return {
-    write: (text) => writeAll(handle, text),
+    write: (text) => attempt(() => handle.appendFile(text, 'utf8')),
     commit: async () => {
-      try {
-        await handle.sync()
-        await rename(temporary, final)
-      } catch (error) {
-        await discard()
-        return left(problemOfSystemError(name, error))
-      }
-      stopListening()
-      await handle.close()
-      return right(undefined)
+      await attempt(publish)
+      await close()
+      return problem === undefined ? right(undefined) : left(problem)
     },
-    discard,
+    discard: close,
   }
 }
 
@@ -118,11 +128,11 @@ export const createText = async (
     const kind = await kindOf(path)
     if (kind === 'directory')
       return left({ file: name, message: 'is a directory, expected a file' })
-    return right(
+    const file =
       kind === 'special'
-        ? await specialSink(path)
-        : await atomicSink(name, await destination(path, kind === 'file')),
-    )
+        ? await openSpecial(path)
+        : await openAtomic(await destination(path, kind === 'file'))
+    return right(sinkOf(name, file))
   } catch (error) {
     return left(problemOfSystemError(name, error))
   }
