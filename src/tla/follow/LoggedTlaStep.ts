@@ -65,8 +65,17 @@ const fieldsOf = (value: Value | undefined, subject: string): ReadonlyMap<string
     : fail('type', `${subject} is ${describe(value)}, expected a record`)
 }
 
+/** The keys of a line. `note` is for custom data and is ignored. */
+const LINE_KEYS = ['action', 'args', 'state', 'note']
+
 const toLoggedStep = ({ specification, interner }: CompiledSpec, record: Value): LoggedTlaStep => {
   const fields = fieldsOf(record, 'the line')
+  const unknown = [...fields.keys()].find((key) => !LINE_KEYS.includes(key))
+  if (unknown !== undefined)
+    fail(
+      'argument',
+      `the line has the unknown key ${JSON.stringify(unknown)}, expected one of ${LINE_KEYS.join(', ')}; correct the key, move custom data to "note", or provide a mapping that produces only these keys`,
+    )
   const [named, args = interner.empty] = [fields.get('action'), fields.get('args')]
   if (typeof args !== 'object' || args.kind !== 'Sequence')
     return fail('type', `args is ${describe(args)}, expected an array`)
