@@ -23,7 +23,7 @@ export interface RunReader {
 }
 
 const MIXED_GROUPS =
-  'group differs from the earlier lines; set "group" on every line or on none, and save a long trace with several groups to a file instead of piping it'
+  'group does not match the earlier lines; set "group" on every line or on none, and save a long trace with several groups to a file instead of piping it'
 
 async function* batchesOf({ batches }: OpenTrace): AsyncGenerator<Lines<NumberedLine>, void> {
   yield* batches

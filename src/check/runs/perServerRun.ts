@@ -8,6 +8,7 @@ import { defaultMaxSessions } from '../../raft/Server.ts'
 import { sameStructure } from '../../mapping/sameStructure.ts'
 import type { ObservedState } from '../../trace/Observed.ts'
 import type { LineLocation, TraceHeader, TraceLine } from '../../trace/RaftTrace.ts'
+import { findPolicyError } from '../Verdict.ts'
 import type { InputProblem, TraceSource } from './TraceSources.ts'
 import type { TraceLocation } from '../../safety/Findings.ts'
 
@@ -136,7 +137,7 @@ const collectInitialStates = (
         return left({
           file,
           line: 1,
-          message: `initial.${server} differs from its value in ${known.file}; make the two match or remove one, ${SEPARATE_RUNS_HINT}`,
+          message: `initial.${server} does not match its value in ${known.file}; make the two match or remove one, ${SEPARATE_RUNS_HINT}`,
         })
       if (known === undefined || servers.includes(server)) declared.set(server, { state, file })
     }
@@ -159,6 +160,10 @@ const withInitial = (header: TraceHeader, declared: DeclaredStates): TraceHeader
 export const combineIntoRun = (files: readonly TracePreview[]): Either<InputProblem, RunFiles> => {
   const [first, ...others] = files
   if (first === undefined) return left({ message: 'no trace files were given' })
+  for (const { file, header } of files) {
+    const message = findPolicyError(header)
+    if (message !== undefined) return left({ file, line: 1, message })
+  }
   for (const other of others) {
     const problem = findHeaderConflict(first, other)
     if (problem !== undefined) return left(problem)
