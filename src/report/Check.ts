@@ -8,7 +8,7 @@ import { conformanceSection } from './Deviations.ts'
 import { showReason } from './Divergence.ts'
 import { count, plural } from './Format.ts'
 import { mostSeriousFirst, type ReportSection, showSection, VERDICTS } from './ReportSection.ts'
-import { safetySection, showLocation } from './Safety.ts'
+import { safetySection, showLocation, showViolationRemedy } from './Safety.ts'
 import { uncheckedAspects } from './UncheckedAspects.ts'
 
 /** A trace that `--prefix` or `--cause` was asked to write. */
@@ -76,16 +76,23 @@ export const showOptionsSuffix = ({ options }: { readonly options: readonly stri
 
 /** Returns the sections of a run's report, most serious first. Safety comes first in a tie. */
 export const sectionsOf = (checked: CheckedRun, verbose = false): readonly ReportSection[] => {
-  const safety = safetySection(checked, verbose)
-  if (checked.conformance === undefined) return [safety]
-  const conformance = conformanceSection(checked.conformance, {
+  const { violations } = checked.safety
+  const violation = violations.find((each) => !isWaived(each, checked.policy))
+  const found = safetySection(checked, verbose)
+  const conformance = checked.conformance && conformanceSection(checked.conformance, {
     strict: checked.policy.strict === true,
     verbose,
-    isUnsafe: safety.verdict === 'failed',
+    isUnsafe: violation !== undefined,
     locate: (at) => locate(checked.run, at),
   })
+  // A failing deviation gives the next step for both sections.
+  const safety =
+    violation === undefined || conformance?.verdict === 'failed'
+      ? found
+      : { ...found, body: [...found.body, showViolationRemedy(violation)] }
+  if (conformance === undefined) return [safety]
   // The first line of a report always shows a waived violation.
-  const hasWaiver = checked.safety.violations.some((each) => isWaived(each, checked.policy))
+  const hasWaiver = violations.some((each) => isWaived(each, checked.policy))
   return hasWaiver ? [safety, conformance] : mostSeriousFirst([safety, conformance])
 }
 
@@ -125,7 +132,7 @@ const showStatistics = ({
 }
 
 /** Formats the ways in which the input was adjusted, and the files that were written. */
-const showNotes = ({
+export const showNotes = ({
   run,
   header,
   conformance,

@@ -54,7 +54,7 @@ export const showReason = (reason: Reason): readonly string[] =>
       ...(differences.length === 0
         ? []
         : [
-            `  The closest message that ${message.source ?? 'a server'} could have sent differs in these fields:`,
+            `  The closest message that ${message.source ?? 'a server'} could have sent does not match in these fields:`,
             ...differences.map(showDifference),
           ]),
     ])

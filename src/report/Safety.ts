@@ -24,6 +24,10 @@ const CONSEQUENCES: Readonly<Record<SafetyViolation['kind'], string>> = {
   precaution: 'This rule prevents data loss. The run violates it even if nothing was lost.',
 }
 
+/** In some implementations, a server with a higher ID can lead with the same term number. */
+const PAIRED_TERMS_HINT =
+  'If terms are (number, server ID) pairs, log each as number * (count of servers) + (position of the ID).'
+
 export const showLocation = ({ file, line }: TraceLocation): string => `${file}:${line}`
 
 /** The state fields that a witness line shows, if it logs them. */
@@ -112,6 +116,10 @@ const showUncheckedRules = (rules: SafetyResult['rules'], verbose: boolean): rea
   ]
 }
 
+/** Returns the next step for a violation. */
+export const showViolationRemedy = ({ rule, kind }: SafetyViolation): string =>
+  `Next: fix the server or its logging.${kind === 'precaution' ? ` To tolerate a known bug, pass --waive ${rule}.` : ''}`
+
 type SafetyOfRun = Pick<CheckedRun, 'safety' | 'witness' | 'policy'> &
   Partial<Pick<CheckedRun, 'run'>>
 
@@ -128,7 +136,7 @@ export const safetySection = (checked: SafetyOfRun, verbose: boolean): ReportSec
       : [
           `${showLocation(outOfOrderAt)} receives a response before it can have been sent, so the order of later lines was not relied on.`,
         ]),
-    ...(first === undefined || verbose ? showUncheckedRules(rules, verbose) : []),
+    ...(verbose || (first ?? missing) === undefined ? showUncheckedRules(rules, verbose) : []),
   ]
   if (first === undefined)
     return {
@@ -148,6 +156,7 @@ export const safetySection = (checked: SafetyOfRun, verbose: boolean): ReportSec
       CONSEQUENCES[first.kind],
       ...showWitness(checked, first, verbose),
       ...showAssumptions(first),
+      ...(first.rule === 'ElectionSafety' ? [PAIRED_TERMS_HINT] : []),
       ...showOthers('Also violated', others, verbose),
       ...notes,
     ],

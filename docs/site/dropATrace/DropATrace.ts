@@ -1,6 +1,6 @@
 /** A drop zone that checks trace files in the browser and displays the results. */
 import { defineComponent, h, nextTick, ref, shallowRef, type VNode } from 'vue'
-import { check, type SerializedRun, type TextFile } from '../worker/client.ts'
+import { check, type DisplayedSection, type SerializedRun, type TextFile } from '../worker/client.ts'
 import { RunView } from './RunView.ts'
 import './dropATrace.css'
 
@@ -15,17 +15,20 @@ const loadExample = async (): Promise<readonly TextFile[]> => {
 const readFiles = (files: FileList): Promise<readonly TextFile[]> =>
   Promise.all(Array.from(files, async (file) => ({ name: file.name, text: await file.text() })))
 
-const renderRun = ({ file, verdict, text, recent, report }: SerializedRun, run: number): VNode => {
+const renderSection = ({ verdict, text }: DisplayedSection): readonly VNode[] => {
   const [headline = '', ...rest] = text.trimEnd().split('\n')
-  return h('section', { key: file }, [
-    h('h2', { class: verdict }, headline),
-    rest.length === 0 ? null : h('pre', rest.join('\n')),
+  const body = rest.map((line) => line.replace(/^ {2}/, '')).join('\n')
+  return [h('h2', { class: verdict }, headline), ...(body === '' ? [] : [h('pre', body)])]
+}
+
+const renderRun = ({ file, sections, recent, report }: SerializedRun, run: number): VNode =>
+  h('section', { key: file }, [
+    ...sections.flatMap(renderSection),
     recent && recent.steps.length > 0 ? h(RunView, { recent, run }) : null,
     report === undefined
       ? null
-      : h('details', [h('summary', 'Coverage of this check'), h('pre', report)]),
+      : h('details', [h('summary', 'Full report and coverage'), h('pre', report)]),
   ])
-}
 
 export const dropATrace = defineComponent(() => {
   const runs = shallowRef<readonly SerializedRun[]>([])

@@ -5,6 +5,6 @@ export interface LiveStatus {
   readonly servers: readonly (readonly [id: string, frame: ServerFrame])[]
   /** True if `check --follow` has found no problem so far. */
   readonly holds: boolean
-  /** The checker's latest verdict. */
+  /** The checker's latest progress line, or its final report. */
   readonly summary: string
 }

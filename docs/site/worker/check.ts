@@ -5,7 +5,8 @@ import { checkRuns } from '../../../src/check/runs/checkRuns.ts'
 import { textSource } from '../../../src/check/runs/TraceSources.ts'
 import type { Verdict } from '../../../src/check/Verdict.ts'
 import { showProblem, type Problem } from '../../../src/cli/Problem.ts'
-import { showCheckedRun } from '../../../src/report/Check.ts'
+import { locationOf, sectionsOf, showCheckedRun, showNotes } from '../../../src/report/Check.ts'
+import { showSection } from '../../../src/report/ReportSection.ts'
 import { sanitizeLines } from '../../../src/report/Sanitize.ts'
 
 export interface TextFile {
@@ -13,12 +14,18 @@ export interface TextFile {
   readonly text: string
 }
 
+/** The safety result, the conformance result, or an error in the input. */
+export interface DisplayedSection {
+  readonly verdict: Verdict | 'unusable'
+  /** A headline and its explanation, as `check` prints them. */
+  readonly text: string
+}
+
 /** The result for one run, which is either a single trace file or a set of per-server files. */
 export interface DisplayedRun {
   readonly file: string
   readonly verdict: Verdict | 'unusable'
-  /** The verdict and its explanation, as `check` prints them. */
-  readonly text: string
+  readonly sections: readonly DisplayedSection[]
   /** The report of `check --verbose`. */
   readonly report?: string
   /** The last steps of the run. Absent if they were not recorded or exceed MAX_DRAWN_RUNS. */
@@ -27,7 +34,7 @@ export interface DisplayedRun {
 
 const unusable = (problem: Problem, file = problem.file ?? ''): DisplayedRun => ({
   ...{ file, verdict: 'unusable' },
-  text: sanitizeLines(showProblem(problem)),
+  sections: [{ verdict: 'unusable', text: sanitizeLines(showProblem(problem)) }],
 })
 
 /** Only this many runs get a diagram, because a multi-Raft trace can have thousands of groups. */
@@ -37,7 +44,13 @@ const runOf = (file: string, trace: CheckedRun, isDrawn: boolean): DisplayedRun 
   const { recent, verdict } = trace
   return {
     ...{ file, verdict },
-    text: sanitizeLines(showCheckedRun(trace)),
+    sections: sectionsOf(trace).map((section, k, { length }) => ({
+      verdict: section.verdict,
+      text: sanitizeLines([
+        ...showSection(locationOf(trace, section), section),
+        ...(k === length - 1 ? showNotes(trace) : []),
+      ]),
+    })),
     report: sanitizeLines(showCheckedRun(trace, true)),
     ...(recent && isDrawn && { recent }),
   }

@@ -11,7 +11,7 @@ import type {
 } from '../../check/RecentHistory.ts'
 import { kindOf } from '../../mapping/Correspondence.ts'
 import { locate } from '../../check/runs/perServerRun.ts'
-import type { ReportedRun } from '../Check.ts'
+import { locationOf, type ReportedRun, sectionsOf } from '../Check.ts'
 import { plural } from '../Format.ts'
 import { element, textOf, type Markup } from '../Markup.ts'
 import { outcomeOf, showPlace } from '../TraceOutcome.ts'
@@ -135,9 +135,18 @@ const KEYBOARD_HELP =
 const LEGEND =
   '○ marks a restart, and × marks a message that was not received. Each log shows the terms of its last entries, with committed entries underlined.'
 
+/** Renders the safety and conformance verdicts in the order of the text report. */
+const headlines = (trace: ReportedRun): readonly Markup[] =>
+  sectionsOf(trace).map((section, k) =>
+    element(
+      k === 0 ? 'h1' : 'p',
+      { class: `verdict ${section.verdict}` },
+      `${locationOf(trace, section)}: ${section.headline}`,
+    ),
+  )
+
 const header = (
   trace: ReportedRun,
-  title: string,
   shown: number,
   headerNotes: readonly Markup[],
 ): Markup => {
@@ -146,7 +155,7 @@ const header = (
   return element(
     'header',
     {},
-    element('h1', { class: trace.verdict }, title),
+    ...headlines(trace),
     element('p', {}, KEYBOARD_HELP),
     ...(omitted > 0 ? [element('p', {}, earlier)] : []),
     ...headerNotes,
@@ -162,14 +171,14 @@ const footer = (text: readonly string[]): Markup => {
 /** Returns the complete HTML document that shows a checked run's verdict and recent steps. */
 export const runPage = (trace: ReportedRun, recent: RecentHistory): string => {
   const outcome = outcomeOf(trace, true)
-  const title = `${showPlace(outcome)} ${outcome.headline}`
+  const title = `${showPlace(outcome)}: ${outcome.headline}`
   const failure = failureOf(trace)
   const stepFailure = failure && isAtStep(trace, failure, recent.steps.at(-1)) ? failure : undefined
   const headerNotes = failure === undefined || failure === stepFailure ? [] : [failure.explanation]
   const body = element(
     'body',
     {},
-    header(trace, title, recent.steps.length, headerNotes),
+    header(trace, recent.steps.length, headerNotes),
     element('main', {}, lanes(recent), chart(recent), steps(recent, stepFailure)),
     footer(outcome.text),
   )

@@ -6,13 +6,13 @@ const COLORS = `
 :root {
   color-scheme: light dark;
   --background: #fff; --text: #1f2328; --muted: #59636e; --border: #d1d9e0; --raised: #f6f8fa;
-  --accent: #0969da; --error: #cf222e; --error-background: #ffebe9; --changed: #fff8c5; --selected: #ddf4ff;
+  --accent: #0969da; --warning: #9a6700; --error: #cf222e; --error-background: #ffebe9; --changed: #fff8c5; --selected: #ddf4ff;
   --t0: #d8dee4; --t1: #b6e3ff; --t2: #ffd8b5; --t3: #aceebb; --t4: #ecd8ff; --t5: #ffd3eb; --t6: #f5e08c; --t7: #a9e5e0;
 }
 @media (prefers-color-scheme: dark) {
   :root {
     --background: #0d1117; --text: #e6edf3; --muted: #9198a1; --border: #3d444d; --raised: #151b23;
-    --accent: #58a6ff; --error: #ff7b72; --error-background: #3c1618; --changed: #3b2e0a; --selected: #14304f;
+    --accent: #58a6ff; --warning: #d29922; --error: #ff7b72; --error-background: #3c1618; --changed: #3b2e0a; --selected: #14304f;
     --t0: #3d444d; --t1: #0c4a80; --t2: #7a3d10; --t3: #14602c; --t4: #55348c; --t5: #7d2457; --t6: #6b5310; --t7: #0f5f5c;
   }
 }`
@@ -23,8 +23,11 @@ html { scroll-padding: 90px 0 60px }
 body { margin: 0; background: var(--background); color: var(--text); font: 14px/1.45 system-ui, sans-serif }
 header, footer { padding: 12px 20px; max-width: 58vw }
 h1 { font-size: 19px; margin: 0 0 4px; overflow-wrap: anywhere }
-h1.failed, h1.inconclusive { color: var(--error) }
-header p, footer p { margin: 0; color: var(--muted) }
+header > p, footer p { margin: 0; color: var(--muted) }
+header > p.verdict { margin-bottom: 6px; font-weight: 600; overflow-wrap: anywhere }
+header > .passed { color: var(--text) }
+header > .inconclusive { color: var(--warning) }
+header > .failed { color: var(--error) }
 h2 { font-size: 16px; margin: 0 0 10px; overflow-wrap: anywhere }
 h3 { font-size: 13px; margin: 16px 0 4px; color: var(--muted) }
 code, pre, td, .change, .number { font-family: ui-monospace, SFMono-Regular, Menlo, Consolas, monospace; font-size: 12px }
@@ -69,6 +72,7 @@ input:checked ~ .panel { display: block }
 .explanation { background: var(--error-background); border-left: 4px solid var(--error); padding: 2px 12px 10px }
 .explanation h3 { color: var(--text); margin-top: 10px }
 .explanation p { margin: 4px 0 }
+.explanation pre { margin: 4px 0 }
 .false { font-size: 14px; font-weight: 700; color: var(--error) }
 .property { font-weight: 600 }
 .place { color: var(--muted) }
