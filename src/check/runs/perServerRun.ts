@@ -184,13 +184,14 @@ export const combineIntoRun = (files: readonly TracePreview[]): Either<InputProb
     source,
     server: servers[0] ?? idleServers.next().value ?? '',
   })
-  const namesIn = (list: 'accept' | 'waive') => files.flatMap(({ header }) => header[list] ?? [])
+  const accept = files.flatMap(({ header }) => header.accept ?? [])
+  const waive = files.flatMap(({ header }) => header.waive ?? [])
   return right({
     name: files.map(({ file }) => file).join(' + '),
     header: {
       ...withInitial(first.header, declared.right),
-      accept: namesIn('accept'),
-      waive: namesIn('waive'),
+      ...(accept.length > 0 && { accept }),
+      ...(waive.length > 0 && { waive }),
     },
     initialStates: declared.right,
     files: [fileOf(first), ...others.map(fileOf)],
