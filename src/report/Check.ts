@@ -79,12 +79,14 @@ export const sectionsOf = (checked: CheckedRun, verbose = false): readonly Repor
   const { violations } = checked.safety
   const violation = violations.find((each) => !isWaived(each, checked.policy))
   const found = safetySection(checked, verbose)
-  const conformance = checked.conformance && conformanceSection(checked.conformance, {
-    strict: checked.policy.strict === true,
-    verbose,
-    isUnsafe: violation !== undefined,
-    locate: (at) => locate(checked.run, at),
-  })
+  const conformance =
+    checked.conformance &&
+    conformanceSection(checked.conformance, {
+      strict: checked.policy.strict === true,
+      verbose,
+      isUnsafe: violation !== undefined,
+      locate: (at) => locate(checked.run, at),
+    })
   // A failing deviation gives the next step for both sections.
   const safety =
     violation === undefined || conformance?.verdict === 'failed'

@@ -44,7 +44,7 @@ test('a write survives a rolling restart, and the dashboard tracks the servers a
     '.node.Leader',
     '.node.Down',
     '.box.committed',
-    '.verdict.holds:has-text("conforms")',
+    '.verdict.holds:has-text("so far")',
   ])
     await page.locator(selector).first().waitFor()
   await page.screenshot({ path: 'build/Cluster.png' })

@@ -51,7 +51,7 @@ test('the HTML report opens at the divergent line and highlights the false conju
   const { page, requests, errors, panel } = example
   t.regex(await panel(), /^Line 25: s1, AdvanceCommitIndex\n/)
   t.is(await page.locator('.panel:visible .false').innerText(), 'TermAt(i, N) = currentTerm[i]')
-  t.true(await page.locator('label', { hasText: 'TermAt(i, N)' }).isVisible())
+  t.true(await page.locator('label', { hasText: 'violates CommitOwnTerm' }).isVisible())
   t.is(requests.length, 1, 'the report must not load any other resource')
   t.deepEqual(errors, [])
   // Copy this screenshot to docs/screenshots when the report's appearance changes.

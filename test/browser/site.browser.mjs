@@ -36,8 +36,12 @@ for (const window of [WIDE, NARROW]) {
     const { page, errors } = await openPage(browser, '/DropATrace', window)
     await page.locator('input[type=file]').setInputFiles(TRACE)
     const verdict = page.locator('.drop-a-trace section > h2').first()
-    t.regex(await verdict.innerText(), /^old-term-committed\.ndjson:25: breaks CommitsOwnTerm/)
-    const text = await page.locator('.drop-a-trace pre').first().innerText()
+    t.regex(
+      await verdict.innerText(),
+      /^old-term-committed\.ndjson:25: safety: violates CommitOwnTerm/,
+    )
+    t.is(await page.locator('.drop-a-trace h2.failed').count(), 2)
+    const text = await page.locator('.drop-a-trace pre').nth(1).innerText()
     t.true(text.includes('TermAt(i, N) = currentTerm[i] is false'))
     const now = ['s1 leader term 3 1 x', 's2 leader term 2 2 y', 's3 follower term 3 1 x']
     t.deepEqual(await servers(page), now)
@@ -76,8 +80,8 @@ test('per-server trace files that are dropped together are checked as one run', 
     area.dispatchEvent(new DragEvent('drop', { dataTransfer, bubbles: true, cancelable: true }))
   }, logs)
   const verdicts = page.locator('.drop-a-trace section > h2')
-  t.regex(await verdicts.innerText(), /^s1\.ndjson:\d+: breaks CommitsOwnTerm/)
-  t.is(await verdicts.count(), 1)
+  t.regex(await verdicts.first().innerText(), /^s1\.ndjson:\d+: safety: violates CommitOwnTerm/)
+  t.is(await page.locator('.drop-a-trace .results > section').count(), 1)
 })
 
 test('a file that is not a trace is rejected with a description of the expected format', async (t) => {

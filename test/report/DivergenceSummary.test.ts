@@ -2,22 +2,26 @@ import { readFileSync } from 'node:fs'
 import test from 'ava'
 import { checkTrace } from '../../src/report/checkTrace.ts'
 
-const reportOf = async (trace: string): Promise<readonly string[]> =>
-  (await checkTrace(readFileSync(`traces/${trace}.ndjson`, 'utf8'))).explanation.split('\n')
+/** Returns the first lines after the conformance headline of a trace in traces/. */
+const explanationOf = async (trace: string): Promise<readonly string[]> => {
+  const { explanation } = await checkTrace(readFileSync(`traces/${trace}.ndjson`, 'utf8'))
+  return explanation.split(/: conformance: .*\n/)[1]?.split('\n') ?? []
+}
 
-test('a mismatched variable is explained by its Figure 2 rule before any TLA+', async (t) => {
-  const report = await reportOf('peers/lab-vote-forgotten')
-  t.regex(report[1] ?? '', /^ {2}Figure 2: a server votes at most once per term/)
-  t.true(report.includes(`        the server has votedFor = null, expected "s1"`))
+test('a mismatched variable is explained by its values and its Figure 2 rule', async (t) => {
+  const [sentence = '', rule = ''] = await explanationOf('peers/lab-vote-forgotten')
+  t.is(sentence, '  s2 has votedFor = null (expected "s1") after HandleAppendEntriesRequest.')
+  t.regex(rule, /^ {2}Figure 2: a server votes at most once per term/)
 })
 
-test('a mismatched message is explained by its Figure 2 rule, a summary, and a link to the docs', async (t) => {
-  const report = await reportOf('differences/lower-leader-commit')
-  t.regex(report[1] ?? '', /^ {2}Figure 2: an AppendEntries request carries the leader's term/)
-  t.true(report.includes('        the AppendEntriesRequest has leaderCommit = 1, expected 2'))
-  t.true(report.some((line) => line.includes('docs/Deviations.md')))
+test('a mismatched message is explained by its values and its Figure 2 rule', async (t) => {
+  const [sentence = '', rule = ''] = await explanationOf('peers/gaggle-2.1.4-heartbeat')
+  t.is(sentence, '  s3 sent an AppendEntriesResponse with matchIndex = 1 (expected 0).')
+  t.regex(rule, /^ {2}Figure 2: a server replies with its current term/)
 })
 
-test('a safety violation is not explained by a Figure 2 rule', async (t) => {
-  t.notRegex((await reportOf('examples/old-term-committed')).join(), /Figure 2/)
+test('a disabled action is explained by its Figure 2 rule before any TLA+', async (t) => {
+  const [, rule = '', conjunct = ''] = await explanationOf('examples/old-term-committed')
+  t.regex(rule, /^ {2}Figure 2: a leader commits an index once a majority/)
+  t.regex(conjunct, /^ {2}spec\/Commitment\.tla:/)
 })

@@ -22,14 +22,14 @@ test('simulated runs conform when their options are omitted from the header', as
       [],
       `seed ${seed}`,
     )
-    const { verdict, explanation } = await checkTrace(
+    const { safety, conformance, explanation } = await checkTrace(
       [headerText(plain), ...lines.map(lineText)].join('\n'),
     )
     const isUndetected = mayBeUndetected.some(
       (name) => options.includes(name) && !shown.names().includes(name),
     )
-    t.true(verdict === 'conforms' || isUndetected, `seed ${seed}: ${explanation.slice(0, 500)}`)
-    t.false(/: breaks /.test(explanation), `seed ${seed}`)
+    t.true(conformance === 'conforms' || isUndetected, `seed ${seed}: ${explanation.slice(0, 500)}`)
+    t.is(safety, 'no violation found', `seed ${seed}`)
   }
   // Every option must be inferred at least once, except ClientSessions and CatchUp. These runs use
   // no sessions and are rarely long enough for a catch-up round.
@@ -69,6 +69,6 @@ test('a log that does not start empty produces a hint to declare the initial sta
   const { explanation } = await checkTrace(lines.map((line) => JSON.stringify(line)).join('\n'))
   t.regex(
     explanation,
-    /If s1 starts with an entry in its log, declare each server's initial log in the header:\n {6}"initial"/,
+    /If s1 starts with entries in its log, declare them in the header: "initial"/,
   )
 })

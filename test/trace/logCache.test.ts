@@ -72,17 +72,17 @@ test('check detects a changed entry in a long log that was cached earlier', asyn
     checkTrace(
       [
         { format: 'raft-trace', version: 1, servers: ['s1'], options: [] },
-        { server: 's1', actions: ['Timeout', 'BecomeLeader'] },
+        { server: 's1', actions: ['Timeout', 'BecomeLeader'], state: { currentTerm: 1 } },
         ...[40, 42].map((length) => ({ ...shown(logOf(length)), action: 'ClientRequest' })),
         { ...shown(last), action: 'Restart' },
       ]
         .map((line) => JSON.stringify(line))
         .join('\n'),
     )
-  t.like(await verdictOn(logOf(42)), { verdict: 'conforms' })
+  t.like(await verdictOn(logOf(42)), { verdict: 'passed' })
   for (const index of [0, 20, 40, 41])
     t.like(await verdictOn(logOf(42).with(index, { term: 1, value: 'other' })), {
-      verdict: 'diverges',
+      verdict: 'failed',
       line: 5,
     })
 })

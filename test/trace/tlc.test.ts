@@ -49,7 +49,7 @@ const actions = states.slice(1).map(({ action, picks }, k) => {
 
 const check = async (document: unknown) => {
   const { io, stdout, stderr } = specIo({ 'run.json': JSON.stringify(document) })
-  const code = await main(['check', 'run.json'], io)
+  const code = await main(['check', 'run.json', '--verbose'], io)
   return { code, output: stdout() + stderr() }
 }
 

@@ -1,6 +1,11 @@
 /** A drop zone that checks trace files in the browser and displays the results. */
 import { defineComponent, h, nextTick, ref, shallowRef, type VNode } from 'vue'
-import { check, type DisplayedSection, type SerializedRun, type TextFile } from '../worker/client.ts'
+import {
+  check,
+  type DisplayedSection,
+  type SerializedRun,
+  type TextFile,
+} from '../worker/client.ts'
 import { RunView } from './RunView.ts'
 import './dropATrace.css'
 

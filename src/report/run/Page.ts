@@ -145,11 +145,7 @@ const headlines = (trace: ReportedRun): readonly Markup[] =>
     ),
   )
 
-const header = (
-  trace: ReportedRun,
-  shown: number,
-  headerNotes: readonly Markup[],
-): Markup => {
+const header = (trace: ReportedRun, shown: number, headerNotes: readonly Markup[]): Markup => {
   const omitted = trace.safety.events - shown
   const earlier = `${plural(omitted, 'other step is', 'other steps are')} not shown.`
   return element(

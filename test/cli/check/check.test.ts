@@ -101,14 +101,17 @@ test('an initial state that violates a property is reported at the header line',
   const initial = `"initial":{"s1":${entry('x')},"s2":${entry('y')}}`
   const { code, stdout } = await check([`${header.slice(0, -1)},${initial}}`, timeout])
   t.is(code, 1)
-  t.regex(stdout, /^run\.ndjson:1: breaks LogMatching in the initial state, on server s2\n {2}/)
+  t.regex(
+    stdout,
+    /^run\.ndjson:1: safety: violates LogMatching\n[^]*line 1: the initial state in the header\n/,
+  )
 })
 
 test('a missing file does not prevent other files from being checked', async (t) => {
   const { io, stdout, stderr } = specIo({ 'run.ndjson': textOf([header, timeout]) })
   t.is(await main(['check', 'no.ndjson', 'run.ndjson'], io), 2)
   t.is(stderr(), 'no.ndjson: no such file or directory; check the path\n')
-  t.regex(stdout(), /^run\.ndjson: conforms, 1 event\n/)
+  t.regex(stdout(), /^run\.ndjson: conformance: conforms\n2 runs: 1 unusable, 1 passed\n$/m)
 })
 
 test('server IDs such as __proto__ and constructor are treated as ordinary names', async (t) => {
@@ -123,28 +126,25 @@ test('server IDs such as __proto__ and constructor are treated as ordinary names
   t.is(code, 0)
 })
 
-test('a divergence shows the false conjunct and its location in the specification', async (t) => {
+test('a deviation shows the false conjunct and its location in the specification', async (t) => {
   const { code, stdout } = await check([header, '{"server":"s1","action":"BecomeLeader"}'])
   t.is(code, 1)
   t.regex(
     stdout,
-    /^run\.ndjson:2: [^\n]* at event 1, on server s1[^\n]*\n {2}Figure 2: a candidate becomes leader.*\n {2}BecomeLeader\("s1"\) is not enabled:\n {6}spec\/LeaderElection\.tla:\d+:\d+: role\[i\] = "Candidate" is false \(sections 5\.2 and 5\.4\.1 of the paper\)\n {8}role\[i\] = "Follower"\n/,
+    /^run\.ndjson:2: conformance: deviates .*\n {2}s1 took BecomeLeader, which is not enabled\.\n {2}Figure 2: a candidate becomes leader.*\n {2}spec\/LeaderElection\.tla:\d+:\d+: role\[i\] = "Candidate" is false \(sections 5\.2 and 5\.4\.1 of the paper\)\n {4}role\[i\] = "Follower"\n/,
   )
 })
 
-test('a divergence shows the expected and observed values of a mismatched field', async (t) => {
+test('a deviation shows the expected and observed values of a mismatched field', async (t) => {
   const { code, stdout } = await check([
     header,
     timeout.replace('"currentTerm":1', '"currentTerm":2'),
   ])
   t.is(code, 1)
-  t.regex(
-    stdout,
-    /The logged state does not match the specification after Timeout:\n {6}currentTerm: expected 1, observed 2\n/,
-  )
+  t.regex(stdout, /\n {2}s1 has currentTerm = 2 \(expected 1\) after Timeout\.\n/)
 })
 
-test('a divergence names the violated Figure 3 property', async (t) => {
+test('a violation names the Figure 3 property', async (t) => {
   const lead = '"state":{"role":"Leader","currentTerm":1}}'
   const single = '{"format":"raft-trace","version":1,"servers":["s1","s2","s3"]}'
   const vote = (from: string, granted: boolean): string =>
@@ -162,7 +162,7 @@ test('a divergence names the violated Figure 3 property', async (t) => {
   t.is(code, 1)
   t.regex(
     stdout,
-    /^run\.ndjson:6: breaks ElectionSafety at event 5, on server s3\n {2}s3 is leader of term 1, but s1 was already leader of that term \(see line 5, server s1\)\.\n/,
+    /^run\.ndjson:6: safety: violates ElectionSafety\n {2}s1 and s3 are both leaders in term 1\.\n[^]* {4}line 5: s1 .*\n {4}line 6: s3/,
   )
 })
 
@@ -171,13 +171,16 @@ test('check reports a received message that was never sent', async (t) => {
     header,
     '{"server":"s1","message":{"type":"RequestVoteResponse","source":"s2","dest":"s1","term":0,"voteGranted":true}}',
   ])
-  t.regex(stdout, /The received message was never sent:/)
+  t.regex(stdout, /s1 received a RequestVoteResponse that no earlier line of s2 can have sent/)
 })
 
 test('reaching the --per-line limit makes the verdict inconclusive', async (t) => {
   const { code, stdout } = await check([header, timeout, '{"server":"s1"}'], '--per-line', '1')
   t.is(code, 3)
-  t.regex(stdout, /^run\.ndjson:\d: undecided: reached the limit of 1 action instance per line\n/)
+  t.regex(
+    stdout,
+    /^run\.ndjson:\d: conformance: inconclusive\n.*: reached the limit of 1 action instance per line\.\n {2}Next: /,
+  )
 })
 
 test('check --json prints one document with a verdict per trace', async (t) => {
@@ -187,5 +190,11 @@ test('check --json prints one document with a verdict per trace', async (t) => {
   )
   t.is(code, 1)
   const [document] = JSON.parse(stdout) as readonly Record<string, unknown>[]
-  t.like(document, { file: 'run.ndjson', verdict: 'diverges', events: 1 })
+  t.like(document, {
+    file: 'run.ndjson',
+    verdict: 'failed',
+    safety: 'inconclusive',
+    conformance: 'deviates',
+    events: 1,
+  })
 })

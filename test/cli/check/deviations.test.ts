@@ -1,63 +1,65 @@
 /** Tests how `check` reports runs that deviate from the paper or are logged in an unusual way. */
 import { readdirSync, readFileSync } from 'node:fs'
 import test from 'ava'
-import { main } from '../../../src/cli/program.ts'
-import { specIo } from '../specIo.ts'
+import { checkFiles, checkText as check, headlinesOf, RUNS, traceOf } from './runCheck.ts'
 
-const check = async (text: string, ...flags: readonly string[]) => {
-  const { io, stdout, files } = specIo({ 'run.ndjson': text })
-  const code = await main(['check', 'run.ndjson', ...flags], io)
-  return { code, stdout: stdout(), files }
-}
+const skipsTerms = traceOf(RUNS.unexplained)
+const name = 'Timeout.currentTerm-higher'
+const restart = '{"server":"s2","action":"Restart","state":{"role":"Candidate"}}\n'
 
-const lowerLeaderCommit = readFileSync('traces/deviations/lower-leader-commit.ndjson', 'utf8')
-const kind = 'AppendEntriesRequest.leaderCommit'
-
-test('a deviation fails the check unless it is accepted', async (t) => {
-  const failed = await check(lowerLeaderCommit)
+test('an unexplained deviation fails the check unless it is accepted', async (t) => {
+  const failed = await check(skipsTerms)
   t.is(failed.code, 1)
-  t.regex(
-    failed.stdout,
-    /^run\.ndjson:8: differs from the paper at event 7, on server s3; no safety rule is violated\n/,
-  )
-  const accepted = await check(lowerLeaderCommit, '--accept', `Restart.role,${kind}`)
+  t.deepEqual(headlinesOf(failed.stdout), [
+    `run.ndjson:5: conformance: deviates (unexplained: ${name})`,
+    'run.ndjson: safety: no violation found in 4 events',
+  ])
+  const accepted = await check(skipsTerms, '--accept', `pipelined-append,${name}`, '--verbose')
   t.is(accepted.code, 0)
-  t.true(
-    accepted.stdout.includes(
-      `Accepted deviations from the paper:\n      ${kind}  1 line, first at line 8\n`,
-    ),
-  )
+  t.true(accepted.stdout.includes(`Accepted:\n    ${name}: 1 line, first at run.ndjson:5\n`))
 })
 
 test('--accept can be repeated', async (t) => {
-  t.like(await check(lowerLeaderCommit, '--accept', kind, '--accept', 'Restart.role'), { code: 0 })
+  t.like(await check(skipsTerms, '--accept', name, '--accept', 'pipelined-append'), { code: 0 })
 })
 
 test('an unaccepted deviation after an accepted deviation fails the check', async (t) => {
-  const restart = '{"server":"s2","action":"Restart","state":{"commitIndex":1}}\n'
-  const { code, stdout } = await check(lowerLeaderCommit + restart, '--accept', kind)
+  const { code, stdout } = await check(skipsTerms + restart, '--accept', name)
   t.is(code, 1)
-  t.regex(
-    stdout,
-    /^run\.ndjson:9: differs from the paper at event 8, on server s2; no safety rule is violated\n/,
-  )
-  t.regex(stdout, /"accept":\["Restart\.commitIndex"\]/)
+  t.regex(stdout, /^run\.ndjson:6: conformance: deviates \(unexplained: Restart\.role-Candidate\)/)
+  t.regex(stdout, /pass --accept Restart\.role-Candidate /)
 })
 
 test('a safety violation after a deviation is reported and minimized', async (t) => {
+  const benign = readFileSync('traces/deviations/lower-leader-commit.ndjson', 'utf8')
   const acknowledged =
     '{"server":"s1","action":"HandleAppendEntriesResponse","message":{"type":"AppendEntriesResponse","source":"s3","dest":"s1","term":1,"success":true,"matchIndex":1}}\n'
   const forgets = '{"server":"s3","action":"Restart","state":{"lastLogIndex":0}}\n'
-  const text = lowerLeaderCommit + acknowledged + forgets
+  const text = benign + acknowledged + forgets
   const { code, stdout, files } = await check(text, '--cause', 'cause.ndjson', '--html', 'run.html')
   t.is(code, 1)
   t.regex(
     stdout,
-    /^run\.ndjson:10: breaks KeepsAcknowledged at .*\n {2}s3 removed the entry at index 1 /,
+    /^run\.ndjson:10: safety: violates AcknowledgedEntriesKept\n {2}s3 no longer has entry 1/,
   )
-  t.notRegex(stdout, /rules satisfied .*KeepsAcknowledged/)
-  t.true(files.get('cause.ndjson')?.trimEnd().endsWith(forgets.trimEnd()))
-  t.regex(files.get('run.html') ?? '', /KeepsAcknowledged/)
+  t.true(files.get('cause.ndjson')?.endsWith(forgets))
+  t.regex(files.get('run.html') ?? '', /<em>✗ safety: violates AcknowledgedEntriesKept<\/em>/)
+})
+
+test('the HTML report ends at a violation that comes after an unexplained deviation', async (t) => {
+  const lines = [
+    ...RUNS.unexplained,
+    ...RUNS.lostVote.slice(-1),
+    { server: 's1', action: 'Restart' },
+  ]
+  const { files } = await check(traceOf(lines), '--html', 'run.html')
+  t.is(
+    files
+      .get('run.html')
+      ?.match(/(?<=aria-label="Line )\d+/g)
+      ?.at(-1),
+    '6',
+  )
 })
 
 const elected = [
@@ -71,16 +73,16 @@ test('a trace conforms if a receive is merely logged before its send', async (t)
   const [header = '', timeout = '', votes = '', leads = ''] = elected
   const { code, stdout } = await check([header, votes, timeout, leads, ''].join('\n'))
   t.is(code, 0)
-  t.regex(
-    stdout,
-    /^run\.ndjson: conforms, 3 events\n {2}Line 2 receives a message that is not sent until line 3, /,
-  )
+  t.regex(stdout, /: conformance: conforms\n {2}Line 2 receives a message before it is sent, /)
 })
 
 test('a process may repeat the trace header when it restarts', async (t) => {
   const [header = ''] = elected
   const restart = '{"server":"s1","action":"Restart","state":{"currentTerm":1}}'
-  t.regex((await check([...elected, header, restart, ''].join('\n'))).stdout, /conforms, 4 events/)
+  t.regex(
+    (await check([...elected, header, restart, ''].join('\n'))).stdout,
+    /in 4 events\n[^]*: conforms\n/,
+  )
 })
 
 test('the report names the option that an action requires or conflicts with', async (t) => {
@@ -90,13 +92,13 @@ test('the report names the option that an action requires or conflicts with', as
   const { stdout } = await check([without, takeSnapshot, ''].join('\n'))
   t.regex(
     stdout,
-    /^.*\n {2}TakeSnapshot requires the option Compaction, which is not listed in the header\.\n/,
+    /^.*\n {2}s1 took TakeSnapshot, but "options" in the header does not list Compaction\.\n/,
   )
   const withPreVote = header.replace('{', '{"options":["PreVote"],')
   const timesOut = '{"server":"s1","action":"Timeout"}'
   t.regex(
     (await check([withPreVote, timesOut, ''].join('\n'))).stdout,
-    /\n {2}Timeout cannot occur while the option PreVote is enabled\.\n/,
+    /\n {2}s1 took Timeout, which cannot occur with the option PreVote\.\n/,
   )
 })
 
@@ -104,10 +106,7 @@ test('two leaders in one term produce a hint about terms that include a server I
   const again = elected.slice(1).map((line) => line.replaceAll('"s1"', '"s3"'))
   const { code, stdout } = await check([...elected, ...again, ''].join('\n'))
   t.is(code, 1)
-  t.regex(
-    stdout,
-    /: breaks ElectionSafety .*\n {2}s3 is leader of term 1.*\n {2}If your implementation's terms are \(number, server ID\) pairs/,
-  )
+  t.regex(stdout, /: violates ElectionSafety\n[^]*\n {2}If terms are \(number, server ID\) pairs/)
 })
 
 test('two votes in one term are detected from votedFor even if responses are not logged', async (t) => {
@@ -125,24 +124,22 @@ test('two votes in one term are detected from votedFor even if responses are not
   t.is(code, 1)
   t.regex(
     stdout,
-    /^run\.ndjson:5: breaks OneVote .*\n {2}s2 voted for s3 in term 1, but it had already voted for s1/,
+    /^run\.ndjson:5: safety: violates SingleVote\n {2}s2 voted for both s1 and s3 in term 1/,
   )
 })
 
 interface JsonResult {
   readonly verdict: string
-  readonly divergence?: { readonly property?: { readonly property: string } }
-  readonly differences: { readonly kinds: readonly { readonly kind: string }[] }
+  readonly violations: readonly { readonly rule: string }[]
+  readonly deviations: readonly { readonly name: string }[]
 }
 
-/** Runs `check` and returns the verdict, the violated rule or property, and the deviation names. */
+/** Runs `check` and returns the verdict, the most serious violated rule, and the deviation names. */
 const findings = async (files: Readonly<Record<string, string>>, ...flags: readonly string[]) => {
-  const { io, stdout } = specIo(files)
-  await main(['check', '--json', ...flags, ...Object.keys(files)], io)
-  const [result] = JSON.parse(stdout()) as readonly [JsonResult]
-  const { verdict, divergence, differences } = result
-  const kinds = differences.kinds.map(({ kind }) => kind)
-  return { verdict, broken: divergence?.property?.property, kinds }
+  const { stdout } = await checkFiles(files, '--json', ...flags)
+  const [{ verdict, violations, deviations }] = JSON.parse(stdout) as readonly [JsonResult]
+  const names = deviations.map((each) => each.name).toSorted()
+  return { verdict, rule: violations[0]?.rule, names }
 }
 
 test('splitting a trace into per-server files does not change the findings', async (t) => {
@@ -155,6 +152,7 @@ test('splitting a trace into per-server files does not change the findings', asy
   const named = traces.filter((path) =>
     /(?<!trace-log|microraft-0\.9-own-vote)\.ndjson$/.test(path),
   )
+  const needingOrder: string[] = []
   for (const path of named) {
     const text = readFileSync(path, 'utf8')
     const [header = '', ...lines] = text.trimEnd().split('\n')
@@ -163,17 +161,20 @@ test('splitting a trace into per-server files does not change the findings', asy
       const own = lines.filter((line) => (JSON.parse(line) as { server: string }).server === server)
       return [`${server}.ndjson`, [header, ...own, ''].join('\n')] as const
     })
-    t.deepEqual(
-      await findings(Object.fromEntries(logs), '--one-run'),
-      await findings({ 'run.ndjson': text }),
-      path,
-    )
+    const { rule: splitRule, ...split } = await findings(Object.fromEntries(logs), '--one-run')
+    const { rule, ...whole } = await findings({ 'run.ndjson': text })
+    t.deepEqual(split, whole, path)
+    if (splitRule !== rule) needingOrder.push(`${path}: ${rule}, split: ${splitRule ?? 'none'}`)
   }
+  // Only the order of lines proves that a commit came too early.
+  t.deepEqual(needingOrder, [
+    'traces/peers/pysyncobj-0.3.11-169.ndjson: CommitOwnTerm, split: none',
+  ])
   t.true(named.length > 20)
 })
 
 test('--cause minimizes a deviation that follows an accepted deviation', async (t) => {
-  const restart = '{"server":"s3","action":"Restart","state":{"commitIndex":1}}\n'
-  const { files } = await check(lowerLeaderCommit + restart, '--accept', kind, '--cause', 'cause')
-  t.regex((await check(files.get('cause') ?? '')).stdout, /"accept":\["Restart\.commitIndex"\]/)
+  const { files } = await check(skipsTerms + restart, '--accept', name, '--cause', 'cause')
+  const { stdout } = await check(files.get('cause') ?? '')
+  t.regex(stdout, /^run\.ndjson:2: conformance: deviates \(unexplained: Restart\.role-Candidate\)/)
 })

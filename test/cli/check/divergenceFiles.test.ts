@@ -20,16 +20,16 @@ const check = async (files: Readonly<Record<string, string>>, ...args: readonly 
   return { code, stdout: stdout(), stderr: stderr(), read }
 }
 
-test('--prefix writes the lines before a divergence as a conforming trace', async (t) => {
+test('--prefix writes the lines before a deviation as a conforming trace', async (t) => {
   const { code, stdout, read } = await check({ 'run.ndjson': run }, 'run.ndjson', '--prefix', 'p')
   t.is(code, 1)
-  t.regex(stdout, /\n {2}p: wrote 3 events from before the divergence\n/)
+  t.regex(stdout, /\n {2}p: wrote 3 events from before the deviation\n/)
   const prefix = read('p')
   t.is(prefix, run.slice(0, run.indexOf(invalidStep)))
   t.is((await check({ p: prefix }, 'p')).code, 0)
 })
 
-test('--cause writes a minimized trace that reproduces the divergence', async (t) => {
+test('--cause writes a minimized trace that reproduces the deviation', async (t) => {
   const { stdout, read } = await check(
     { 'run.ndjson': run },
     'run.ndjson',
@@ -38,25 +38,25 @@ test('--cause writes a minimized trace that reproduces the divergence', async (t
     '--json',
   )
   t.is(read('c'), textOf(causeHeader, timeout('s1', 1), invalidStep))
-  t.like(JSON.parse(stdout), [
-    { followUp: { cause: { file: 'c', events: 2 }, command: 'raft-conformance check c' } },
-  ])
+  t.like(JSON.parse(stdout), [{ written: [{ file: 'c', events: 2 }] }])
   const again = await check({ c: read('c') }, 'c')
   t.regex(
     again.stdout,
-    /^c:3: [^\n]* at event 2, on server s1[^\n]*\n {2}Figure 2: a candidate becomes leader.*\n {2}BecomeLeader\("s1"\) is not/,
+    /^c:3: conformance: deviates .*\n {2}s1 took BecomeLeader, which is not enabled/,
   )
 })
 
-test('the command to reproduce a divergence quotes file names and repeats the limits', async (t) => {
-  const { stdout } = await check({ "it's run": run }, "it's run", '--per-line', '500')
-  t.regex(stdout, /\n {2}To reproduce: raft-conformance check 'it'\\''s run' --per-line 500\n/)
+test('--prefix and --cause work on standard input', async (t) => {
+  const { io, files } = specIo({ '-': run }, { isFile: () => Promise.resolve(false) })
+  t.is(await main(['check', '-', '--prefix', 'p', '--cause', 'c'], io), 1)
+  t.is(files.get('p'), run.slice(0, run.indexOf(invalidStep)))
+  t.is(files.get('c'), textOf(causeHeader, timeout('s1', 1), invalidStep))
 })
 
-test('--prefix writes nothing if the first event diverges', async (t) => {
+test('--prefix writes nothing if the first event deviates', async (t) => {
   const files = { 'run.ndjson': textOf(header, invalidStep) }
   const { stdout, read } = await check(files, 'run.ndjson', '--prefix', 'p')
-  t.regex(stdout, /\n {2}p: not written: the trace has no events before the divergence\n/)
+  t.regex(stdout, /\n {2}p: not written: the run has no events before the deviation\n/)
   t.is(read('p'), 'not written')
 })
 
@@ -70,13 +70,17 @@ test('--prefix and --cause merge per-server files into one trace', async (t) => 
     s2: textOf(header, `${response},"state":{"votedFor":"s3"}}`),
     s3: textOf(header, timeout('s3', 1)),
   }
+  const mergedHeader = header.replace(
+    /}$/,
+    ',"mayLoseLines":true,"complete":[],"order":"per-server"}',
+  )
   const flags = ['--prefix', 'p', '--cause', 'c'] as const
   const { code, read } = await check(files, 's1', 's2', 's3', ...flags)
   t.is(code, 1)
   t.is((await check({ p: read('p') }, 'p')).code, 0)
   t.is(
     read('c'),
-    textOf(causeHeader, timeout('s1', 1), request, `${response},"state":{"votedFor":"s3"}}`),
+    textOf(mergedHeader, timeout('s1', 1), request, `${response},"state":{"votedFor":"s3"}}`),
   )
 })
 
@@ -99,12 +103,6 @@ test(
   rejects,
   ['run.ndjson', 'other', '--cause', 'c'],
   '--cause supports only one run, but 2 were given; check each run separately',
-)
-test(
-  'standard input',
-  rejects,
-  ['-', '--prefix', 'p'],
-  '--prefix must read the trace twice, so it cannot use standard input; save the trace to a file first',
 )
 test(
   'the same output file for both options',

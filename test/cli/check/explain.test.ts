@@ -27,12 +27,12 @@ test('--explain shows the matched actions, the compared fields, and the changed 
 })
 
 test('--explain shows the reasons for a deviation other than the first', async (t) => {
-  const differs = '{"server":"s3","action":"ApplyEntry","state":{"lastApplied":0}}'
-  const { io, stdout } = specIo({ 'run.ndjson': `${run}${differs}\n${differs}\n` })
+  const disabled = '{"server":"s3","action":"ApplyEntry","state":{"lastApplied":0}}'
+  const { io, stdout } = specIo({ 'run.ndjson': `${run}${disabled}\n${disabled}\n` })
   t.is(await main(['check', 'run.ndjson', '--explain', '5'], io), 1)
   t.regex(
     stdout(),
-    /^run\.ndjson:5: matches no action .*; it differs in .*\n {2}ApplyEntry\("s3"\) is not enabled/,
+    /^run\.ndjson:5: matches no action .*, except for ApplyEntry.*\n {2}ApplyEntry\("s3"\) is not enabled/,
   )
 })
 

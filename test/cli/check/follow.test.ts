@@ -16,7 +16,8 @@ const { openFile, isFile, watch } = nodeIo()
 const text = (...lines: readonly object[]): string =>
   lines.map((line) => `${JSON.stringify(line)}\n`).join('')
 const header = { format: 'raft-trace', version: 1, servers: ['s1', 's2'], options: [] }
-const start = (server: string): string => text(header, { server, action: 'Restart' })
+const start = (server: string): string =>
+  text(header, { server, action: 'Restart', state: { currentTerm: 0 } })
 const request = {
   type: 'RequestVoteRequest',
   source: 's1',
@@ -25,7 +26,7 @@ const request = {
   lastLogIndex: 0,
   lastLogTerm: 0,
 }
-const sendRequest = { server: 's1', action: 'Timeout', sent: [request] }
+const sendRequest = { server: 's1', action: 'Timeout', state: { currentTerm: 1 }, sent: [request] }
 const grantVote = { server: 's2', action: 'HandleRequestVoteRequest', message: request }
 
 test.beforeEach(() => {
@@ -43,7 +44,7 @@ const append = (file: string, line: object) => () => appendFileSync(file, text(l
  * @param atEnd called whenever the checker reaches the current end of a file
  */
 const follow = async (
-  files: readonly string[],
+  args: readonly string[],
   script: (() => void)[] = [],
   atEnd?: (file: string) => void,
 ) => {
@@ -66,7 +67,7 @@ const follow = async (
     {},
     { openFile, isFile, watch: () => scripted, now: () => (time += 1000) },
   )
-  const code = await main(['check', '--follow', ...files], io)
+  const code = await main(['check', '--follow', ...args], io)
   process.emit('SIGINT')
   return { code, stdout: stdout(), stderr: stderr(), left: script.length }
 }
@@ -78,8 +79,8 @@ test.serial(
       [s1, s2],
       [append(s1, sendRequest), append(s2, grantVote)],
     )
-    t.regex(stderr, /so far: conforms, 3 events\n/)
-    t.regex(stdout, /: conforms, 4 events/)
+    t.regex(stderr, /so far: 3 events read\n/)
+    t.regex(stdout, /in 4 events\n[^]*: conforms\n/)
     t.is(code, 0)
   },
 )
@@ -92,7 +93,7 @@ test.serial(
     const { stdout } = await follow([s1, s2], [arm], (file) => {
       if (file === s1) for (const write of pending.splice(0)) write()
     })
-    t.regex(stdout, /: conforms, 4 events/)
+    t.regex(stdout, /in 4 events\n[^]*: conforms\n/)
   },
 )
 
@@ -120,7 +121,10 @@ test.serial('--follow ignores a long partial line that is later truncated', asyn
   const long = { ...sendRequest, note: 'x'.repeat(600_000) }
   const tear = (): void => appendFileSync(s1, text(long).slice(0, 500_000))
   const repair = (): void => truncateSync(s1, start('s1').length)
-  t.regex((await follow([s1], [tear, repair, append(s1, long)])).stdout, /: conforms, 2 events/)
+  t.regex(
+    (await follow([s1], [tear, repair, append(s1, long)])).stdout,
+    /in 2 events\n[^]*: conforms\n/,
+  )
 })
 
 test.serial('--follow waits for the first event and gives no verdict without one', async (t) => {
@@ -129,6 +133,55 @@ test.serial('--follow waits for the first event and gives no verdict without one
   const { code, stderr } = await follow([s1, s2], [append(s1, sendRequest), append(s2, grantVote)])
   t.regex(stderr, /s1: waiting for the first event/)
   t.is(code, 0)
+})
+
+const leads = (server: string) => ({ server, state: { currentTerm: 1, role: 'Leader' } })
+const vote = { type: 'RequestVoteResponse', source: 's2', term: 1, voteGranted: true }
+const write = (file: string, part: string) => () => appendFileSync(file, part)
+const idle = (): void => undefined
+
+for (const flags of [[], ['--safety-only']]) {
+  const mode = ['--follow', ...flags].join(' ')
+  const fallsBack = { server: 's1', action: 'Restart', state: { currentTerm: 0 } }
+
+  test.serial(`${mode} checks a last line that has no newline`, async (t) => {
+    const script = [append(s1, sendRequest), write(s1, JSON.stringify(fallsBack)), idle]
+    const followed = await follow([s1, ...flags], script)
+    t.regex(followed.stdout, /^\S*s1:4: safety: violates TermMonotonicity\n/)
+    t.like(followed, { code: 1, left: 1 })
+  })
+
+  for (const [name, late] of [
+    ['alone', ['\n', text(fallsBack)]],
+    ['with the next line', [`\n${text(fallsBack)}`]],
+    ['as CR and then LF', ['\r', '\n', JSON.stringify(fallsBack)]],
+  ] as const)
+    test.serial(`${mode} keeps line numbers if a newline arrives later ${name}`, async (t) => {
+      const script = [JSON.stringify(sendRequest), ...late].map((part) => write(s1, part))
+      const { stdout } = await follow([s1, ...flags], script)
+      t.regex(stdout, /^\S*s1:4: safety: violates TermMonotonicity\n[^]* line 3: s1 Timeout/)
+    })
+
+  test.serial(`${mode} stops at a violation that spans the files of two servers`, async (t) => {
+    const wins = { ...leads('s1'), message: vote }
+    const elect = [append(s1, sendRequest), append(s2, grantVote), append(s1, wins)]
+    const script = [...elect, append(s2, leads('s2')), idle]
+    const followed = await follow([s1, s2, ...flags], script)
+    t.regex(
+      followed.stdout,
+      /^\S*s2:4: safety: violates ElectionSafety\n[^]*s1:4: s1 .*role=Leader/,
+    )
+    t.like(followed, { code: 1, left: 1 })
+  })
+}
+
+test.serial('--follow --safety-only continues after a deviation until Ctrl-C', async (t) => {
+  const skipsTerms = { server: 's1', action: 'Timeout', state: { currentTerm: 7 } }
+  const script = [append(s1, skipsTerms), append(s2, { server: 's2', action: 'Timeout' })]
+  const followed = await follow([s1, s2, '--safety-only'], script)
+  t.regex(followed.stdout, /: safety: no violation found in 4 events\n/)
+  t.notRegex(followed.stdout, /conformance/)
+  t.like(followed, { code: 0, left: 0 })
 })
 
 const rejects = test.macro(async (t, following: () => ReturnType<typeof follow>, why: RegExp) => {
@@ -155,7 +208,7 @@ test.serial(
   '--follow rejects Raft groups',
   rejects,
   followFileWith(header, { ...sendRequest, group: 'a' }),
-  /"group" fields/,
+  /does not support "group"/,
 )
 test.serial(
   '--follow rejects an etcd trace log',

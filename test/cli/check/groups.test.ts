@@ -17,11 +17,11 @@ test('each Raft group is checked separately and keeps its original line numbers'
   const lines = [timeout('7', 's1', 1), timeout('12', 's1', 1), timeout('7', 's1', 2)]
   const right = await check(lines)
   t.is(right.code, 0)
-  t.regex(right.stdout, /^run\.ndjson, group 7: conforms, 2 events\n/)
-  t.regex(right.stdout, /\nrun\.ndjson, group 12: conforms, 1 event\n/)
+  t.regex(right.stdout, /^run\.ndjson, group 7: safety: no violation found in 2 events\n/)
+  t.regex(right.stdout, /\nrun\.ndjson, group 12: safety: no violation found in 1 event\n/)
   const wrong = await check([...lines, timeout('12', 's1', 1)])
   t.is(wrong.code, 1)
-  t.regex(wrong.stdout, /\nrun\.ndjson, group 12:5: [^\n]* at event 2, on server s1/)
+  t.regex(wrong.stdout, /\nrun\.ndjson:5, group 12: conformance: deviates/)
 })
 
 test('a line without a group is rejected if other lines have one', async (t) => {
@@ -29,6 +29,6 @@ test('a line without a group is rejected if other lines have one', async (t) => 
   t.is(code, 2)
   t.regex(
     stderr,
-    /^run\.ndjson:3: group differs from the earlier lines; set "group" on every line or on none/,
+    /^run\.ndjson:3: group does not match the earlier lines; set "group" on every line or on none/,
   )
 })

@@ -26,39 +26,56 @@ const check = (trace: string, ...flags: readonly string[]) =>
   checkFiles({ 'run.ndjson': trace }, ...flags)
 
 test('a violation exits with 1 and shows its evidence and assumptions', async (t) => {
-  t.deepEqual(await check(traceOf(TWO_LEADERS)), {
+  const lines = [
+    leader('s1', 1),
+    { server: 's2', action: 'Timeout', state: { currentTerm: 1 } },
+    { server: 's2', action: 'HandleRequestVoteResponse', state: { role: 'Leader' } },
+  ]
+  t.deepEqual(await check(traceOf(lines)), {
     code: 1,
-    stdout: `run.ndjson:3: violates ElectionSafety
+    stdout: `run.ndjson:4: safety: violates ElectionSafety
   s1 and s2 are both leaders in term 1.
-  This violates a safety property of Raft.
-  Evidence: run.ndjson:2, run.ndjson:3
-  The evidence may rely on these assumptions. If one is false, correct the header:
-    no lines are missing (see "mayLoseLines")
+  This is a safety property of Raft, so damage has been done.
+  Evidence:
+    line 2: s1: role=Leader currentTerm=1 commitIndex=0
+    line 4: s2 HandleRequestVoteResponse: role=Leader
+  This assumes that no lines are missing ("mayLoseLines"). Otherwise, correct the header.
+  If terms are (number, server ID) pairs, log each as number * (count of servers) + (position of the ID).
+  Next: fix the server or its logging.
 `,
     stderr: '',
   })
 })
 
-test('each further violated rule gets one line', async (t) => {
-  const { stdout } = await check(traceOf([leader('s1', 2), ...TWO_LEADERS], { mayLoseLines: true }))
-  t.regex(stdout, /^run\.ndjson:4: violates ElectionSafety\n/)
-  t.regex(stdout, /^run\.ndjson:3: violates TermMonotonicity: s1 has currentTerm 1, .*\n$/m)
-  t.notRegex(stdout, /assumptions/)
+test('further violated rules are named, and --verbose explains them', async (t) => {
+  const trace = traceOf([leader('s1', 2), ...TWO_LEADERS], { mayLoseLines: true })
+  const { stdout } = await check(trace)
+  t.regex(stdout, /^run\.ndjson:4: safety: violates ElectionSafety\n/)
+  t.regex(stdout, /^ {2}Also violated: TermMonotonicity$/m)
+  t.notRegex(stdout, /assumes/)
+  t.regex(
+    (await check(trace, '--verbose')).stdout,
+    /^ {4}TermMonotonicity \(run\.ndjson:2, run\.ndjson:3\): s1 has currentTerm 1, /m,
+  )
 })
 
 test('a run without a violation exits with 0 and lists the unchecked rules', async (t) => {
   const { code, stdout } = await check(traceOf([leader('s1', 1)]))
   t.is(code, 0)
-  t.regex(stdout, /^run\.ndjson: no violation found \(1 event\)\n {2}Checked \d+ of 24 rules\.\n/)
-  t.regex(stdout, /^ {4}LeaderAppendOnly: log state\.lastLogIndex$/m)
-  t.regex(stdout, /no logged step exercises them: .*ReadFreshness/)
+  t.regex(
+    stdout,
+    /^run\.ndjson: safety: no violation found in 1 event\n {2}Not fully checked \(\d+ of 24 rules; .*LeaderAppendOnly.*\n$/,
+  )
+  const verbose = await check(traceOf([leader('s1', 1)]), '--verbose')
+  t.regex(verbose.stdout, /^ {4}LeaderAppendOnly: log state\.lastLogIndex$/m)
+  t.regex(verbose.stdout, /^ {4}ReadFreshness: no logged step exercises it/m)
 })
 
 test('a run that shows no term exits with 3 and names the field to log', async (t) => {
   const { code, stdout } = await check(traceOf([{ server: 's1' }]))
   t.is(code, 3)
-  t.regex(stdout, /^run\.ndjson: inconclusive \(1 event\)\n/)
-  t.regex(stdout, /TermMonotonicity: log state\.currentTerm/)
+  t.regex(stdout, /^run\.ndjson: safety: inconclusive in 1 event\n/)
+  t.regex(stdout, /The trace shows too little\. Log state\.currentTerm/)
 })
 
 test('--json gives the violations and the status of every rule', async (t) => {
@@ -71,11 +88,11 @@ test('--json gives the violations and the status of every rule', async (t) => {
     rules: { ElectionSafety: { status: 'violated' }, ApplyOrder: { status: 'not checked' } },
   }
   t.is(code, 1)
-  t.like(JSON.parse(stdout), [{ file: 'run.ndjson', results: [result] }])
+  t.like(JSON.parse(stdout), [{ file: 'run.ndjson', verdict: 'failed', ...result }])
 })
 
 test('accept in the header has no effect', async (t) => {
-  const accepting = traceOf(TWO_LEADERS, { accept: ['ElectionSafety'] })
+  const accepting = traceOf(TWO_LEADERS, { accept: ['HandleRequestVoteResponse.role-Leader'] })
   t.deepEqual(await check(accepting), await check(traceOf(TWO_LEADERS)))
 })
 
@@ -84,15 +101,15 @@ test('each group is checked separately', async (t) => {
   t.like(await check(traceOf(lines)), { code: 0 })
   const { code, stdout } = await check(traceOf([...lines, leader('s3', 1, { group: 'b' })]))
   t.is(code, 1)
-  t.regex(stdout, /^run\.ndjson: no violation found in group a /m)
-  t.regex(stdout, /^run\.ndjson:4: violates ElectionSafety in group b$/m)
+  t.regex(stdout, /^run\.ndjson, group a: safety: no violation found /m)
+  t.regex(stdout, /^run\.ndjson:4, group b: safety: violates ElectionSafety$/m)
 })
 
 test('the evidence can come from the files of several servers', async (t) => {
   const files = { s1: traceOf([leader('s1', 1)]), s2: traceOf([leader('s2', 1)]), s3: traceOf([]) }
   const { code, stdout } = await checkFiles(files, '--one-run')
   t.is(code, 1)
-  t.regex(stdout, /Evidence: s1:2, s2:2\n/)
+  t.regex(stdout, /Evidence:\n {4}s1:2: s1: role=Leader .*\n {4}s2:2: s2: role=Leader /)
 })
 
 test('the files of one run must have the same declarations', async (t) => {
@@ -110,7 +127,7 @@ test('a response that precedes its sender disproves the order of lines', async (
   const message = { type: 'RequestVoteResponse', source: 's2', term: 1, voteGranted: true }
   const { code, stdout } = await check(traceOf([leader('s1', 1, { message })]))
   t.is(code, 0)
-  t.regex(stdout, /run\.ndjson:2 receives a response that no earlier line can have sent/)
+  t.regex(stdout, /run\.ndjson:2 receives a response before it can have been sent/)
 })
 
 test('an incomplete last line is reported and ignored', async (t) => {
@@ -134,7 +151,7 @@ const UNUSABLE: readonly (readonly [string, string, RegExp])[] = [
   [
     'a group on only some lines',
     traceOf([leader('s1', 1), leader('s2', 1, { group: 'a' })]),
-    /only some lines have a group/,
+    /^run\.ndjson:3: .*set "group" on every line or on none/,
   ],
 ]
 
@@ -145,7 +162,12 @@ for (const [title, trace, message] of UNUSABLE)
     t.regex(stderr, message)
   })
 
-for (const flags of [['--follow'], ['--accept', 'x'], ['--cause', 'x'], ['--model', 'x']])
+for (const flags of [
+  ['--strict'],
+  ['--accept', 'pipelined-append'],
+  ['--cause', 'x'],
+  ['--model', 'x'],
+])
   test(`--safety-only conflicts with ${flags.join(' ')}`, async (t) => {
     const { code, stderr } = await check(traceOf(TWO_LEADERS), ...flags)
     t.is(code, 2)

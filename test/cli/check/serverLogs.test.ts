@@ -15,7 +15,7 @@ const vote = {
   voteGranted: true,
 } as const
 const s1Lines: readonly TraceLine[] = [
-  { server: 's1', action: 'Timeout' },
+  { server: 's1', action: 'Timeout', state: { currentTerm: 1 } },
   { server: 's1', action: 'HandleRequestVoteResponse', message: vote, state: { role: 'Leader' } },
 ]
 const s2Lines: readonly TraceLine[] = [
@@ -39,7 +39,7 @@ test('per-server files that exchange messages are merged into one run', async (t
   t.is(stderr, '')
   t.regex(
     stdout,
-    /^s1\.ndjson \+ s2\.ndjson: conforms, 3 events\n {2}merged files {4}s1\.ndjson, s2\.ndjson\n/,
+    /^s1\.ndjson \+ s2\.ndjson: safety: .* in 3 events\n.*\ns1\.ndjson \+ s2\.ndjson: conformance: conforms\n$/,
   )
   t.is(code, 0)
 })
@@ -47,7 +47,7 @@ test('per-server files that exchange messages are merged into one run', async (t
 test('files with lines from several servers are checked as separate runs', async (t) => {
   const run = file([...s1Lines.slice(0, 1), ...s2Lines, ...s1Lines.slice(1)])
   const { code, stdout } = await check({ 'a.ndjson': run, 'b.ndjson': run })
-  t.regex(stdout, /^a\.ndjson: conforms, 3 events\n[^]*^b\.ndjson: conforms, 3 events\n/m)
+  t.regex(stdout, /^a\.ndjson: conformance: conforms\n[^]*^b\.ndjson: conformance: conforms\n/m)
   t.is(code, 0)
 })
 
@@ -61,16 +61,16 @@ test('per-server files are grouped into runs by directory', async (t) => {
     'b/s2.ndjson': file(s2Lines),
   })
   t.deepEqual(stdout.match(/^\S.*conforms/gm), [
-    'sample.ndjson: conforms',
-    'a/s1.ndjson + a/s2.ndjson: conforms',
-    'b/s1.ndjson + b/s2.ndjson: conforms',
+    'sample.ndjson: conformance: conforms',
+    'a/s1.ndjson + a/s2.ndjson: conformance: conforms',
+    'b/s1.ndjson + b/s2.ndjson: conformance: conforms',
   ])
   t.is(code, 0)
 })
 
 test('the per-server files of one run may be in different directories', async (t) => {
   const logs = { 's1/log.ndjson': file(s1Lines), 's2/log.ndjson': file(s2Lines) }
-  t.regex((await check(logs)).stdout, /^s1\/log\.ndjson \+ s2\/log\.ndjson: conforms/)
+  t.regex((await check(logs)).stdout, /^s1\/log\.ndjson \+ s2\/log\.ndjson: conformance: conforms/m)
 })
 
 test('per-server files may be pipes, which are opened only once', async (t) => {
@@ -86,7 +86,7 @@ test('per-server files may be pipes, which are opened only once', async (t) => {
     },
   }
   t.is(await main(['check', 's1.ndjson', 's2.ndjson'], pipes), 0)
-  t.regex(stdout(), /^s1\.ndjson \+ s2\.ndjson: conforms/)
+  t.regex(stdout(), /^s1\.ndjson \+ s2\.ndjson: conformance: conforms/m)
 })
 
 test('a directory whose per-server files do not form a run is rejected', async (t) => {
@@ -99,28 +99,25 @@ test('a directory whose per-server files do not form a run is rejected', async (
 })
 
 test('--one-run and --separate-runs override the automatic grouping of files', async (t) => {
-  const silent = {
-    's1.ndjson': file(s1Lines.slice(0, 1)),
-    's2.ndjson': file([{ server: 's2', action: 'Timeout' }]),
-  }
-  t.regex((await check(silent)).stdout, /^s1\.ndjson: conforms, 1 event\n/)
-  t.regex(
-    (await check(silent, '--one-run')).stdout,
-    /^s1\.ndjson \+ s2\.ndjson: conforms, 2 events\n/,
-  )
   const logs = { 's1.ndjson': file(s1Lines), 's2.ndjson': file(s2Lines) }
   const { code, stdout } = await check(logs, '--separate-runs')
-  t.regex(stdout, /^s1\.ndjson:3: [^\n]* at event 2[^]*was never sent/)
+  t.regex(stdout, /^s1\.ndjson:3: .*RequestVoteResponse\.never-sent[^]*\n2 runs: 2 failed\n$/)
   t.is(code, 1)
+  const servers = ['s1', 's2', 's3']
+  const silent = {
+    's1.ndjson': file(s1Lines.slice(0, 1), { servers }),
+    's2.ndjson': file([{ server: 's2', action: 'Timeout', state: { currentTerm: 1 } }], {
+      servers,
+    }),
+  }
+  t.regex((await check(silent)).stdout, /\n2 runs: 2 passed\n$/)
+  t.regex((await check(silent, '--one-run')).stderr, /^no trace file for s3/)
 })
 
-test('a divergence in a merged run names the file, the line, and all merged files', async (t) => {
+test('a deviation in a merged run names the file, the line, and all merged files', async (t) => {
   const wrong = s2Lines.map((line) => ({ ...line, state: { currentTerm: 4 } }))
   const { code, stdout } = await check({ 's1.ndjson': file(s1Lines), 's2.ndjson': file(wrong) })
-  t.regex(
-    stdout,
-    /^s2\.ndjson:2: [^\n]* at event 2, on server s2[^]*merged files {4}s1\.ndjson, s2/,
-  )
+  t.regex(stdout, /^s2\.ndjson:2: conformance: deviates [^]*^s1\.ndjson \+ s2\.ndjson: safety: /m)
   t.is(code, 1)
 })
 
@@ -142,11 +139,14 @@ test('every report attributes an invalid initial state to the header that declar
   t.is(await main(['check', 's1.ndjson', 's2.ndjson', ...options], inGitHub), 1)
   t.regex(
     stdout(),
-    /^s2\.ndjson:1: breaks ElectionSafety in the initial state, on server s2\n {2}s2 is leader of term 2, but s1 was already leader of that term \(see line 1, server s1\)\.\n/,
+    /^s2\.ndjson:1: safety: violates ElectionSafety\n[^]* {4}s1\.ndjson:1: the initial state in the header\n {4}s2\.ndjson:1: the initial/,
   )
   t.regex(stderr(), /^::error file=s2\.ndjson,line=1,/m)
-  t.regex(files.get('report.xml') ?? '', /name="s2\.ndjson"/)
-  t.regex(stdout(), /not written: the divergence is in the header/)
+  t.regex(
+    files.get('report.xml') ?? '',
+    /<failure message="safety: violates ElectionSafety.*>s2\.ndjson:1: /,
+  )
+  t.regex(stdout(), /not written: the run has no failing deviation/)
 })
 
 test("an invalid initial state declared in another server's file is reported in that file", async (t) => {
@@ -156,7 +156,7 @@ test("an invalid initial state declared in another server's file is reported in 
   }
   t.regex(
     (await check(logs, '--one-run')).stdout,
-    /^s1\.ndjson:1: [^\n]* in the initial state, on server s2\n/,
+    /^s1\.ndjson:1: safety: violates ElectionSafety\n/,
   )
 })
 
@@ -167,7 +167,10 @@ test("too many possible initial states are reported as inconclusive in that serv
     's2.ndjson': file([restarts('s2')], { initial }),
   }
   const { code, stdout } = await check(logs, '--one-run', '--states', '1')
-  t.regex(stdout, /^s2\.ndjson:1: undecided: reached the limit of 1 possible initial state for s2/)
+  t.regex(
+    stdout,
+    /^s2\.ndjson:1: conformance: inconclusive\n.*: reached the limit of 1 possible initial state for s2/m,
+  )
   t.is(code, 3)
 })
 
@@ -181,11 +184,15 @@ test("--json points to the header when a violation involves another server's ini
   }
   const { stdout } = await check(logs, '--one-run', '--json')
   t.like((JSON.parse(stdout) as readonly object[])[0], {
-    file: 's2.ndjson',
-    divergence: {
-      ...{ server: 's2', line: 3 },
-      property: { property: 'ElectionSafety', earlier: { server: 's1', line: 1 } },
-    },
+    violations: [
+      {
+        rule: 'ElectionSafety',
+        witness: [
+          { file: 's1.ndjson', line: 1 },
+          { file: 's2.ndjson', line: 3 },
+        ],
+      },
+    ],
   })
 })
 
@@ -204,7 +211,7 @@ test("checking only one server's file suggests passing the other files", async (
   t.is(code, 1)
   t.regex(
     stdout,
-    /\n {2}This file has lines from s1 only\. If each server writes its own file, pass all of the files\.\n/,
+    /the sender's line is missing\. If each server writes its own file, pass all of the files\.\n/,
   )
 })
 
@@ -223,7 +230,7 @@ test('an incomplete last line in a per-server file is ignored', async (t) => {
     's1.ndjson': `${file(s1Lines)}{"server":"s1","act`,
     's2.ndjson': file(s2Lines),
   })
-  t.regex(stdout, /\n {2}s1\.ndjson:4 is incomplete and was ignored\n/)
+  t.regex(stdout, /\n {2}s1\.ndjson:4 is incomplete and was ignored\.\n/)
   t.is(code, 0)
 })
 
@@ -273,7 +280,7 @@ test(
   'files without events',
   rejects,
   { 's1.ndjson': file([]), 's2.ndjson': file([]) },
-  'the trace files contain only headers, expected at least one event',
+  'the trace has no complete event, expected at least one; make sure that the servers log their steps and flush their output',
   '--one-run',
 )
 test(

@@ -1,6 +1,7 @@
 import { spawnSync } from 'node:child_process'
 import {
   chmodSync,
+  existsSync,
   mkdirSync,
   mkdtempSync,
   readFileSync,
@@ -195,4 +196,26 @@ test('the path - reads standard input', (t) => {
     timeout: TEST_TIMEOUT_MS,
   })
   t.deepEqual(JSON.parse(ended.stdout), { _tag: 'Right', right: 'a\nb' })
+})
+
+/** /dev/full, on which every write fails with ENOSPC, is not available on all systems. */
+if (existsSync('/dev/full'))
+  test('writeText returns a problem if the device is full', async (t) => {
+    assertFails(t, await io.writeText('/dev/full', 'text'), /^no space left on device/)
+  })
+
+test('a failed write keeps the old file and leaves no temporary file', (t) => {
+  const cwd = directory(t)
+  writeFileSync(join(cwd, 'run.html'), 'old')
+  const example = join(io.packageRoot, 'traces/examples/follower-commits-rightly.ndjson')
+  const bin = join(io.packageRoot, 'build/src/cli/bin.js')
+  // The limit on the size of files makes the write fail with EFBIG.
+  const script = 'ulimit -f 1; exec "$0" "$1" check "$2" --html run.html'
+  const { status, stderr } = spawnSync('sh', ['-c', script, process.execPath, bin, example], {
+    cwd,
+    encoding: 'utf8',
+  })
+  t.deepEqual([status, stderr], [2, 'run.html: operating system error EFBIG\n'])
+  t.deepEqual(readdirSync(cwd), ['run.html'])
+  t.is(readFileSync(join(cwd, 'run.html'), 'utf8'), 'old')
 })

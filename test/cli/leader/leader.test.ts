@@ -183,7 +183,7 @@ test('leader --line works on a single file and is rejected for per-server files'
   t.regex(merged.lines[0] ?? '', /: s1 is the leader in term 1$/)
   const rejected = await runLeader(logs, '--line', '3')
   t.is(rejected.code, 2)
-  t.regex(rejected.stderr, /--line requires a single trace file/)
+  t.regex(rejected.stderr, /a line number requires a single trace file/)
 })
 
 test('leader --json prints the analysis as one document', async (t) => {

@@ -1,9 +1,11 @@
 /** Tests the markup of the HTML report. Browser tests cover its layout and navigation. */
+import { readFileSync } from 'node:fs'
 import test from 'ava'
-import type { Verdict } from '../../../src/check/Verdict.ts'
-import type { Divergence, Reason } from '../../../src/check/reasons/Divergence.ts'
+import type { CheckedRun, RunOptions } from '../../../src/check/runs/checkRun.ts'
 import type { RecentHistory, RecentStep, ServerSummary } from '../../../src/check/RecentHistory.ts'
 import { runPage } from '../../../src/report/run/Page.ts'
+import { RUNS, traceOf } from '../../cli/check/runCheck.ts'
+import { checkedRun } from '../checkedRun.ts'
 
 const server: ServerSummary = {
   variables: {
@@ -39,7 +41,7 @@ const step = (line: number, id: string, given: Partial<RecentStep> = {}): Recent
   ...given,
 })
 
-const { after: _, ...divergentStep } = step(7, 's1', { actions: ['AdvanceCommitIndex'] })
+const { after: _, ...deviatingStep } = step(7, 's1', { actions: ['AdvanceCommitIndex'] })
 
 const recent: RecentHistory = {
   servers: ['s1', 's2', 's3'],
@@ -47,7 +49,7 @@ const recent: RecentHistory = {
     step(4, 's2', { after: grown }),
     step(5, 's1', { actions: ['Restart'], states: 3 }),
     step(6, 's1', { actions: ['BecomeLeader'] }),
-    divergentStep,
+    deviatingStep,
   ],
   messages: [
     { type: 'AppendEntriesRequest', from: 's1', to: 's2', receivedAt: 0 },
@@ -57,38 +59,20 @@ const recent: RecentHistory = {
   now: { s1: server, s2: grown, s3: server },
 }
 
-const span = { file: 'spec/Commitment.tla', line: 13, column: 6, endLine: 13, endColumn: 9 }
-const notEnabled: Reason = {
-  _tag: 'NotEnabled',
-  action: 'AdvanceCommitIndex("s1", 1)',
-  conjuncts: [{ text: 'x < 1', span, values: [{ text: 'x', shown: '2' }] }],
-}
-const divergence: Divergence = {
-  line: 7,
-  event: 106,
-  server: 's1',
-  before: [],
-  fitting: 1,
-  asAtStart: [],
-  reasons: [notEnabled],
-}
-const diverges = (given: Partial<Divergence> = {}): Verdict => ({
-  verdict: 'diverges',
-  divergence: { ...divergence, ...given },
-})
+const FIGURE_8 = await checkedRun(
+  readFileSync('traces/examples/old-term-committed.ndjson', 'utf8'),
+  {
+    collect: ['recent'],
+  },
+)
+const conforming = await checkedRun(traceOf(RUNS.conforming))
 
-const pageOf = (verdict: Verdict, shown: RecentHistory = recent, events = 106): string =>
-  runPage(
-    {
-      ...{ file: 'run.ndjson', options: [], verdict, seconds: 1 },
-      report: {
-        events,
-        coverage: { actions: {}, actionsNeverTaken: [], fields: {}, fieldsNeverObserved: [] },
-        ...{ properties: {}, unchecked: 0, mostStates: 1, messages: { count: 0, bytes: 0 } },
-      },
-    },
-    shown,
-  )
+/** Returns the page for a checked run, with its own steps unless it recorded none. */
+const pageOf = (checked: CheckedRun, shown: RecentHistory = checked.recent ?? recent): string =>
+  runPage(checked, shown)
+
+const pageOfTrace = async (text: string, options: RunOptions = {}): Promise<string> =>
+  pageOf(await checkedRun(text, { collect: ['recent'], ...options }))
 
 /** Returns the text content of each element that has the given class. */
 const textsOf = (page: string, className: string): readonly string[] =>
@@ -98,22 +82,21 @@ const textsOf = (page: string, className: string): readonly string[] =>
     ),
   ].map(([, text = '']) => text.replace(/<[^>]*>/g, ''))
 
-test('the divergent step shows the false conjunct in its row and its detail panel', (t) => {
-  const page = pageOf(diverges())
+test('the failing step shows the violation in its row and the false conjunct in its panel', (t) => {
+  const page = pageOf(FIGURE_8)
+  t.regex(page, /<h1 class="verdict failed">run\.ndjson:25: safety: violates CommitOwnTerm<\/h1>/)
+  t.regex(page, /<em>✗ safety: violates CommitOwnTerm<\/em>/)
+  t.deepEqual(textsOf(page, 'false'), ['TermAt(i, N) = currentTerm[i]'])
   t.regex(
-    page,
-    /<h1 class="diverges">run\.ndjson:7 differs from the paper at event 106, on server s1<\/h1>/,
+    textsOf(page, 'place').join(),
+    /^spec\/Commitment\.tla:\d+:\d+ \(sections 5\.3 and 5\.4\.2 of the paper\)$/,
   )
-  t.regex(page, /<em>✗ x &lt; 1 is false<\/em>/)
-  t.deepEqual(textsOf(page, 'false'), ['x &lt; 1'])
-  t.deepEqual(textsOf(page, 'place'), [
-    'spec/Commitment.tla:13:6 (sections 5.3 and 5.4.2 of the paper)',
-  ])
-  t.regex(page, /102 earlier steps are not shown\./)
+  t.notRegex(page, /not shown/)
+  t.regex(pageOf(FIGURE_8, recent), /20 other steps are not shown\./)
 })
 
 test("a step's row shows its actions, its changed variables, and the end of a changed log", (t) => {
-  const page = pageOf(diverges())
+  const page = pageOf(conforming)
   t.deepEqual(textsOf(page, 'actions'), [
     'HandleAppendEntriesRequest',
     'Restart',
@@ -128,13 +111,13 @@ test("a step's row shows its actions, its changed variables, and the end of a ch
   t.regex(page, /<span class="change">commit 11<\/span>/)
   const unsure = step(4, 's2', { after: { ...grown, sureUpTo: 11 } })
   t.regex(
-    pageOf(diverges(), { ...recent, steps: [unsure] }),
+    pageOf(conforming, { ...recent, steps: [unsure] }),
     /<b class="t2 c">2<\/b><b class="t0">\?<\/b>/,
   )
 })
 
 test('the sequence diagram marks delivered messages, lost messages, and downtime', (t) => {
-  const page = pageOf(diverges())
+  const page = pageOf(conforming)
   t.deepEqual(
     [...page.matchAll(/<path class="(message[^"]*|down)"/g)].map(([, name]) => name),
     ['down', 'message of0', 'message of0 of2', 'message of0 lost'],
@@ -145,80 +128,100 @@ test('the sequence diagram marks delivered messages, lost messages, and downtime
   )
 })
 
-const reasons: readonly (readonly [string, Partial<Divergence>, string])[] = [
+const FAILURES = [
   [
     'a mismatched field',
-    {
-      reasons: [
-        {
-          _tag: 'OtherState',
-          actions: ['Timeout'],
-          differences: [{ field: 'commitIndex', expected: '0', observed: '1' }],
-        },
-      ],
-    },
-    'commitIndex: expected 0, observed 1',
+    RUNS.unexplained,
+    'conformance: deviates (unexplained: Timeout.currentTerm-higher)',
+    /^s3 has currentTerm = 7 \(expected 1\)/,
   ],
   [
     'a message that was never sent',
-    { reasons: [{ _tag: 'NeverSent', message: { term: 1 } }] },
-    'The received message was never sent: {&quot;term&quot;:1}',
+    RUNS.conforming.slice(1, 2),
+    'conformance: deviates (unexplained: RequestVoteRequest.never-sent)',
+    /^s2 received a RequestVoteRequest that no earlier line/,
   ],
+  ['a violated property', RUNS.twoLeaders, 'safety: violates ElectionSafety', /are both leaders/],
   [
-    'a violated property',
-    { reasons: [], property: { property: 'ElectionSafety', because: 'two leaders' } },
-    'breaks ElectionSafety',
+    'a benign deviation in strict mode',
+    RUNS.benign,
+    'conformance: deviates (benign: vote-denied-without-need)',
+    /^A server denies a vote/,
   ],
-  ['a divergence without a reason', { reasons: [] }, 'diverges'],
-]
-for (const [name, given, summary] of reasons)
-  test(`the row of a divergent step summarizes ${name}`, (t) => {
-    t.true(pageOf(diverges(given)).includes(`<em>✗ ${summary}</em>`))
+] as const
+
+for (const [name, lines, summary, sentence] of FAILURES)
+  test(`the row and the panel of a failing step explain ${name}`, async (t) => {
+    const page = await pageOfTrace(traceOf(lines), { strict: true })
+    t.true(page.includes(`<em>✗ ${summary}</em>`))
+    t.regex(textsOf(page, 'property')[0] ?? '', sentence)
   })
 
 test('the detail panel shows the number of possible states if there are several', (t) => {
-  const page = pageOf(diverges())
+  const page = pageOf(conforming)
   t.is(page.match(/after this line \(one of 3 possible states\)/g)?.length, 1)
 })
 
-test('the page for an inconclusive run shows the limit and the furthest merge attempt', (t) => {
-  const undecided = {
-    verdict: 'undecided',
-    server: 's1',
-    line: 7,
-    limit: 'reached the limit of 10 states',
-  } as const
-  t.regex(pageOf(undecided), /<em>✗ undecided<\/em>.*Undecided: reached the limit of 10 states\./s)
-  const page = pageOf({ ...undecided, server: 's1', nearest: divergence })
-  t.deepEqual(textsOf(page, 'false'), ['x &lt; 1'])
-  t.notRegex(pageOf({ ...undecided, server: 's2' }), /<em>/)
+test('the page for an inconclusive run shows the limit at the line that reached it', async (t) => {
+  const page = await pageOfTrace(traceOf(RUNS.conforming), { perLine: 1 })
+  t.regex(page, /<h1 class="verdict inconclusive">/)
+  t.regex(page, /<em>✗ conformance: inconclusive<\/em>.*reached the limit of 1 action instance/s)
 })
 
-test('a divergence in the header is shown above the list of steps', (t) => {
-  const page = pageOf(diverges({ line: 1, event: 0 }), recent, 0)
-  t.regex(page, /<div class="explanation">.*<main>/s)
-  t.notRegex(page, /<em>|earlier steps? \w+ not shown/)
+test('the page for a merge that stopped shows the attempt that got furthest', (t) => {
+  const { conformance } = FIGURE_8
+  const nearest = conformance?.deviations[0]?.divergence
+  if (conformance === undefined || nearest === undefined) throw new Error('expected a deviation')
+  const stop = { server: 's1', line: 7, reason: 'a limit', remedy: 'log more', nearest }
+  const page = pageOf({
+    ...conforming,
+    conformance: { ...conformance, conformance: 'inconclusive', deviations: [], stop },
+  })
+  t.regex(
+    textsOf(page, 'reason').join(),
+    /got furthest.*TermAt\(i, N\) = currentTerm\[i\] is false/s,
+  )
+})
+
+test('a violation in the header is shown above the list of steps', async (t) => {
+  const holding = (value: string) => ({
+    currentTerm: 1,
+    role: 'Follower',
+    log: [{ term: 1, value }],
+  })
+  const initial = { s1: holding('x'), s2: holding('y') }
+  const page = await pageOfTrace(traceOf([{ server: 's3', action: 'Timeout' }], { initial }))
+  t.regex(page, /<div class="explanation"><h3>safety: violates LogMatching.*<main>/s)
+  t.notRegex(page, /<em>|not shown/)
 })
 
 test('the page renders for a conforming run, even if it has no steps', (t) => {
-  const conforms = { verdict: 'conforms' } as const
-  const page = pageOf(conforms)
-  t.regex(page, /<h1 class="conforms">run\.ndjson conforms, 106 events<\/h1>/)
+  const page = pageOf(conforming)
+  t.deepEqual(textsOf(page, 'verdict passed'), [
+    'run.ndjson: safety: no violation found in 3 events',
+    'run.ndjson: conformance: conforms',
+  ])
   t.notRegex(page, /class="explanation"/)
-  t.regex(pageOf(conforms, { ...recent, steps: [], messages: [] }), /<ol class="steps"><\/ol>/)
+  t.regex(pageOf(conforming, { ...recent, steps: [], messages: [] }), /<ol class="steps"><\/ol>/)
 })
 
-test('the page blocks scripts and external resources and escapes trace content', (t) => {
+test('the page blocks scripts and external resources and escapes trace content', async (t) => {
   const evil = '</style></script><script>alert(1)</script><img src=x onerror=alert(2)>'
-  const page = pageOf(diverges({ server: evil }), {
-    ...recent,
-    servers: [evil],
-    steps: [
-      step(7, evil, { logged: evil, before: { ...server, role: evil, variables: { role: evil } } }),
-    ],
-    messages: [{ type: evil, from: evil, to: evil, receivedAt: 0 }],
-    now: {},
-  })
+  const page = pageOf(
+    await checkedRun(traceOf([{ server: evil, action: 'BecomeLeader' }], { servers: [evil] })),
+    {
+      ...recent,
+      servers: [evil],
+      steps: [
+        step(7, evil, {
+          logged: evil,
+          before: { ...server, role: evil, variables: { role: evil } },
+        }),
+      ],
+      messages: [{ type: evil, from: evil, to: evil, receivedAt: 0 }],
+      now: {},
+    },
+  )
   t.true(
     page.includes(`content="default-src &apos;none&apos;; style-src &apos;unsafe-inline&apos;"`),
   )

@@ -8,7 +8,7 @@ import type { ExplainedHistory } from '../../../src/check/RecentHistory.ts'
 
 const checkTrace = async (name: string, text: string): Promise<ExplainedHistory> => {
   const [run] = await check([{ name, text }])
-  if (run?.recent === undefined) throw new Error(run?.text)
+  if (run?.recent === undefined) throw new Error(run?.sections[0]?.text)
   return run.recent
 }
 
