@@ -2,6 +2,7 @@
 import type { CoverageReport } from '../check/observed/Coverage.ts'
 import type { DeviationGroup } from '../check/ConformanceResult.ts'
 import { SAFETY_RULE_NAMES, type SafetyRule } from '../safety/Rules.ts'
+import type { SafetyViolation } from '../safety/SafetyResult.ts'
 import type { RunReport } from './AdapterRun.ts'
 
 export interface RunTotals extends Omit<RunReport, 'verdict' | 'safety' | 'conformance'> {
@@ -10,6 +11,8 @@ export interface RunTotals extends Omit<RunReport, 'verdict' | 'safety' | 'confo
   readonly idle: number
   readonly coverage: CoverageReport
   readonly deviations: readonly DeviationGroup[]
+  /** The first violation of each rule. */
+  readonly violations: readonly SafetyViolation[]
   /** The safety rules that no run checked fully. */
   readonly uncheckedRules: readonly SafetyRule[]
 }
@@ -38,11 +41,12 @@ const sumDeviations = (all: readonly DeviationGroup[]): readonly DeviationGroup[
   return [...groups.values()]
 }
 
-/** Returns the sums of the counts, coverage, and deviations in `reports`. */
+/** Returns the sums of the counts, coverage, and findings in `reports`. */
 export const sumReports = (reports: readonly RunReport[]): RunTotals => {
   const coverages = reports.map(({ conformance }) => conformance.coverage)
   const fields = sumCounts(coverages.map((coverage) => coverage.fields))
   const actions = sumCounts(coverages.map((coverage) => coverage.actions))
+  const violations = reports.flatMap(({ safety }) => safety.violations)
   return {
     runs: reports.length,
     idle: reports.filter(({ driven }) => driven === 0).length,
@@ -63,6 +67,9 @@ export const sumReports = (reports: readonly RunReport[]): RunTotals => {
       ),
     },
     deviations: sumDeviations(reports.flatMap(({ conformance }) => conformance.deviations)),
+    violations: SAFETY_RULE_NAMES.flatMap(
+      (name) => violations.find(({ rule }) => rule === name) ?? [],
+    ),
     uncheckedRules: SAFETY_RULE_NAMES.filter((rule) =>
       reports.every(({ safety }) => !['checked', 'violated'].includes(safety.rules[rule].status)),
     ),

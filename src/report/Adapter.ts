@@ -2,7 +2,7 @@
 import { match } from 'ts-pattern'
 import { ADAPTER_TRACE, type RunFailure, type RunReport } from '../adapter/AdapterRun.ts'
 import type { RunTotals } from '../adapter/RunTotals.ts'
-import type { CheckPolicy, Verdict } from '../check/Verdict.ts'
+import { type CheckPolicy, isWaived, type Verdict } from '../check/Verdict.ts'
 import type { TraceHeader, TraceLine } from '../trace/RaftTrace.ts'
 import { showCoverage, showNames, showOptionsSuffix } from './Check.ts'
 import { conformanceSection } from './Deviations.ts'
@@ -48,27 +48,46 @@ const conformanceOf = ({ total, ended }: AdapterResults) =>
     deviations: total.deviations,
   } as const)
 
-const deviationSection = (results: AdapterResults, isUnsafe = false): ReportSection =>
+const deviationSection = (
+  results: AdapterResults,
+  verbose: boolean,
+  isUnsafe = false,
+): ReportSection =>
   conformanceSection(conformanceOf(results), {
-    ...{ strict: results.policy.strict === true, verbose: false, isUnsafe },
+    ...{ strict: results.policy.strict === true, verbose, isUnsafe },
     locate: ({ line }) => ({ file: ADAPTER_TRACE, line }),
   })
 
 const showFindings = (
   results: AdapterResults,
   { name, report, lines }: FailedRun,
+  verbose: boolean,
 ): readonly string[] => {
   const witness = lines.map((content, k) => ({ file: ADAPTER_TRACE, line: k + 2, content }))
-  const safety = safetySection({ safety: report.safety, witness, policy: results.policy }, false)
-  return mostSeriousFirst([safety, deviationSection(results, safety.verdict === 'failed')]).flatMap(
-    (section) =>
-      showSection(section.at === undefined ? name : `${name}, line ${section.at.line}`, section),
+  // The adapter protocol guarantees what a trace can only declare in its header.
+  const violations = report.safety.violations.map((each) => ({ ...each, assumptions: [] }))
+  const safety = safetySection(
+    { safety: { ...report.safety, violations }, witness, policy: results.policy },
+    verbose,
   )
+  const conformance = deviationSection(results, verbose, safety.verdict === 'failed')
+  // A run that a deviation cut short says little about safety, unless it violates a rule.
+  const sections = violations.length > 0 ? [safety, conformance] : [conformance]
+  return [
+    ...mostSeriousFirst(sections).flatMap((section) =>
+      showSection(section.at === undefined ? name : `${name}, line ${section.at.line}`, section),
+    ),
+    '  Line numbers refer to the trace that --save writes.',
+  ]
 }
 
-const showFailure = (results: AdapterResults, failed: FailedRun): readonly string[] => [
+const showFailure = (
+  results: AdapterResults,
+  failed: FailedRun,
+  verbose: boolean,
+): readonly string[] => [
   ...match(failed.ending)
-    .with({ kind: 'checked' }, () => showFindings(results, failed))
+    .with({ kind: 'checked' }, () => showFindings(results, failed, verbose))
     .with({ kind: 'rejected' }, ({ input, why }) => [
       `${failed.name}: server ${input.server} rejected ${input.action}, which the specification enables`,
       `  Reason given: ${why}`,
@@ -82,10 +101,10 @@ const showFailure = (results: AdapterResults, failed: FailedRun): readonly strin
   `  last response: ${failed.response}`,
 ]
 
-const showSuccess = (results: AdapterResults): readonly string[] => {
+const showSuccess = (results: AdapterResults, verbose: boolean): readonly string[] => {
   const { total, safety } = results
   const waived =
-    safety === 'violates' ? ` ${(results.policy.waive ?? []).join(' or ')} (waived)` : ''
+    safety === 'violates' ? ` ${total.violations.map(({ rule }) => rule).join(', ')} (waived)` : ''
   return [
     `${nameOf(results)}: safety: ${safety}${waived} in ${plural(total.driven, 'event')} of ${plural(total.runs, 'run')}${showOptionsSuffix(results)}`,
     ...(safety === 'inconclusive'
@@ -94,7 +113,7 @@ const showSuccess = (results: AdapterResults): readonly string[] => {
         ]
       : []),
     ...showNames('not checked', total.uncheckedRules),
-    ...showSection(nameOf(results), deviationSection(results)),
+    ...showSection(nameOf(results), deviationSection(results, verbose)),
   ]
 }
 
@@ -115,10 +134,10 @@ const showDeclined = (declined: AdapterResults['declined']): readonly string[] =
   })
 
 /** Formats the results or the first failure, followed by the totals and coverage of all runs. */
-export const showAdapterResults = (results: AdapterResults): readonly string[] => {
+export const showAdapterResults = (results: AdapterResults, verbose = false): readonly string[] => {
   const { total, declined, ended } = results
   return [
-    ...(ended === undefined ? showSuccess(results) : showFailure(results, ended)),
+    ...(ended === undefined ? showSuccess(results, verbose) : showFailure(results, ended, verbose)),
     ...showDeclined(declined),
     ...showEvents(total),
     ...showCoverage(total.coverage),
@@ -127,16 +146,15 @@ export const showAdapterResults = (results: AdapterResults): readonly string[] =
 
 /** Returns the results of `replay --adapter` as a JSON document for `--json`. */
 export const adapterResultsToJson = (results: AdapterResults) => {
-  const { verdict, safety, implementation, options, total, declined, ended } = results
+  const { verdict, safety, policy, implementation, options, total, declined, ended } = results
+  // A rejected input or an omitted action is a deviation that leaves no line in the trace.
+  const isOutsideTrace = ended !== undefined && ended.ending.kind !== 'checked'
   return {
-    ...{
-      verdict,
-      safety,
-      conformance: conformanceOf(results).conformance,
-      implementation,
-      options,
-    },
-    violations: ended?.report.safety.violations ?? [],
+    verdict,
+    safety,
+    conformance: isOutsideTrace ? 'deviates' : conformanceOf(results).conformance,
+    implementation,
+    options,
     stop: ended?.report.conformance.stop,
     failure: ended && {
       run: ended.name,
@@ -146,5 +164,6 @@ export const adapterResultsToJson = (results: AdapterResults) => {
     },
     declined: declined.map(([run, why]) => ({ run, why })),
     ...total,
+    violations: total.violations.map((each) => ({ ...each, waived: isWaived(each, policy) })),
   }
 }

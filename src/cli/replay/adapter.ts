@@ -2,8 +2,6 @@
  * Implements `replay --adapter`, which sends inputs to an implementation in any language and checks
  * its responses against the specification (model-based testing).
  */
-import { findPolicyError } from '../../check/Verdict.ts'
-import { VERDICT_CODES } from '../check/check.ts'
 import type { Either } from 'fp-ts/lib/Either.js'
 import { isLeft, left, right } from 'fp-ts/lib/Either.js'
 import { recordedSchedule } from '../../adapter/RecordedSchedule.ts'
@@ -18,6 +16,7 @@ import { sumReports, type RunTotals } from '../../adapter/RunTotals.ts'
 import { randomWalk } from '../../adapter/RandomWalk.ts'
 import { createSpecCache } from '../../check/RaftModel.ts'
 import { raftSpecification } from '../../check/raftSpecification.ts'
+import { findPolicyError } from '../../check/Verdict.ts'
 import {
   adapterResultsToJson,
   showAdapterResults,
@@ -45,6 +44,7 @@ import {
 } from '../../trace/RaftTrace.ts'
 import { findOptionConflict } from '../../raft/OptionConflicts.ts'
 import { headerText, lineText } from '../../trace/write.ts'
+import { VERDICT_CODES } from '../check/check.ts'
 import type { AdapterProcess } from '../io/adapterProcess.ts'
 import type { ExitCode } from '../ExitCode.ts'
 import type { Io } from '../io/Io.ts'
@@ -63,6 +63,7 @@ export interface AdapterOptions extends TraceOptions {
   readonly accept: readonly string[]
   readonly waive: readonly string[]
   readonly strict?: boolean
+  readonly verbose?: boolean
   /** The time limit for `init` and `reset` requests, in seconds. */
   readonly initTimeout: number
   /** The time limit for each request other than `init` and `reset`, in seconds. */
@@ -205,8 +206,7 @@ const drive = async (
   if (failure?.kind === 'invalid') return left(`${failure.why}; the request was ${last.request}`)
   const report = run.finish()
   // Some violations are found only when the run has ended.
-  const ending =
-    failure ?? (report.verdict === 'failed' ? ({ kind: 'checked' } as const) : undefined)
+  const ending = report.verdict === 'failed' ? ({ kind: 'checked' } as const) : failure
   return right({
     report,
     ...(ending && { ended: { name, ending, report, lines: run.lines(), ...last } }),
@@ -380,6 +380,6 @@ export const runAdapter = async (
     ...(last.ended && { ended: last.ended }),
   }
   if (options.json) await printJson(io, adapterResultsToJson(driven))
-  else await io.stdout(showAdapterResults(driven))
+  else await io.stdout(showAdapterResults(driven, options.verbose))
   return VERDICT_CODES[verdict]
 }

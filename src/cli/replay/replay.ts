@@ -93,9 +93,10 @@ With --adapter and --bugs, test the implementation for bugs that were found in o
 implementations. Pass bug names instead of traces to run only those tests. See
 docs/BugGallery.md for the list.`,
   exits: {
-    ok: 'the implementation matches the specification, or passed the --bugs tests',
-    failed: 'the implementation does not match the specification, or has a known bug',
-    inconclusive: 'inconclusive: a limit was reached, or --bugs aborted a test or ran none',
+    ok: 'the implementation passed every run or every --bugs test',
+    failed: 'the implementation violates a safety rule, deviates, or has a known bug',
+    inconclusive:
+      'inconclusive: a limit was reached, the responses show too little, or --bugs aborted a test or ran none',
   },
   examples: [
     [
@@ -143,6 +144,7 @@ const adapterOptions = (): readonly Option[] => [
   acceptOption(),
   waiveOption(),
   new Option('--strict', 'fail on known benign deviations too, unless they are accepted'),
+  new Option('--verbose', 'show the details of each violation and deviation, with --adapter'),
   new Option('--init-timeout <seconds>', 'time limit for the adapter to set up a cluster')
     .argParser(integer(1, 3600))
     .default(60),

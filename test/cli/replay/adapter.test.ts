@@ -3,28 +3,115 @@ import { none } from 'fp-ts/lib/Option.js'
 import { spawnAdapter } from '../../../src/cli/io/adapterProcess.ts'
 import { main } from '../../../src/cli/program.ts'
 import { HandleRequestVoteRequest } from '../../../src/raft/LeaderElection.ts'
+import { HandlePreVoteRequest } from '../../../src/raft/PreVote.ts'
 import { coreAdapter, type CoreAdapterOptions } from '../../adapter/coreAdapter.ts'
 import { specIo } from '../specIo.ts'
 import { replay, replayOn } from './replayOn.ts'
 
-test('an incorrect rule is reported as a divergence, and the saved trace also fails check', async (t) => {
-  const wrong: CoreAdapterOptions = {
-    grain: 'step',
-    rules: {
-      HandleRequestVoteRequest: (constants, server, argument) =>
-        HandleRequestVoteRequest(constants, { ...server, votedFor: null }, argument),
-    },
-  }
-  const { code, stdout, io, files } = await replay(wrong, '--save', 'run.ndjson')
+const header = '{"format":"raft-trace","version":1,"servers":["s1","s2","s3"]}'
+
+const forgetsVote: CoreAdapterOptions = {
+  grain: 'step',
+  rules: {
+    HandleRequestVoteRequest: (constants, server, argument) =>
+      HandleRequestVoteRequest(constants, { ...server, votedFor: null }, argument),
+  },
+}
+
+test('an incorrect rule is reported as a violation and a deviation, and the saved trace also fails check', async (t) => {
+  const { code, stdout, io, files } = await replay(forgetsVote, '--save', 'run.ndjson')
   t.is(code, 1)
-  t.regex(
-    stdout,
-    /^seed \d: [^\n]* at event \d+, on server s\d\n {2}Figure 2.*\n.*HandleRequestVoteRequest:/,
-  )
+  const lastLine = files.get('run.ndjson')?.trimEnd().split('\n').length ?? 0
+  t.true(stdout.startsWith(`seed 1, line ${lastLine}: safety: violates VoteRetention\n`), stdout)
+  t.regex(stdout, /: deviates \(unexplained: HandleRequestVoteRequest\.votedFor-cleared\)\n/)
   t.regex(stdout, /\n {2}last request: {2}\{"event":\{[^\n]+\n {2}last response: \{"state":/)
-  t.true(files.has('run.ndjson'))
+  t.notRegex(stdout, /header/, 'an adapter has no header to correct')
   t.is(await main(['check', 'run.ndjson'], io), 1)
 })
+
+test('--verbose adds the details of a finding', async (t) => {
+  t.notRegex((await replay(forgetsVote)).stdout, /Not fully checked/)
+  t.regex((await replay(forgetsVote, '--verbose')).stdout, /Not fully checked/)
+})
+
+test('neither accepting its deviation nor waiving another rule hides a violation', async (t) => {
+  const accept = ['--accept', 'HandleRequestVoteRequest.votedFor-cleared']
+  const { code, stdout } = await replay(forgetsVote, ...accept, '--waive', 'ApplyOrder', '--json')
+  t.is(code, 1)
+  t.like(JSON.parse(stdout), {
+    violations: [{ rule: 'VoteRetention', waived: false }],
+    deviations: [{ accepted: true }],
+  })
+})
+
+/** Understates leaderCommit in every request, which is a benign deviation. */
+const understatesCommit = (): ((line: string) => string) => {
+  const core = coreAdapter({ grain: 'step' })
+  return (line) => core(line).replaceAll(/"leaderCommit":\d+/g, '"leaderCommit":0')
+}
+
+test('a benign deviation fails a run only with --strict, unless it is accepted', async (t) => {
+  const lenient = await replayOn(understatesCommit())
+  t.is(lenient.code, 0, lenient.stdout)
+  t.regex(
+    lenient.stdout,
+    /: deviates \(only known benign deviations\)\n.*leader-commit-understated/,
+  )
+  const strict = await replayOn(understatesCommit(), ['--strict'])
+  t.is(strict.code, 1)
+  t.regex(strict.stdout, /^seed \d, line \d+: .* \(benign: leader-commit-understated\)\n/)
+  const flags = ['--strict', '--accept', 'leader-commit-understated']
+  t.is((await replayOn(understatesCommit(), flags)).code, 0)
+})
+
+test('overstating matchIndex is an unexplained deviation', async (t) => {
+  const core = coreAdapter({ grain: 'step' })
+  const { code, stdout } = await replayOn((line) =>
+    core(line).replace(/("success":true[^}]*"matchIndex":)\d+/, '$199'),
+  )
+  t.is(code, 1)
+  t.regex(stdout, /deviates \(unexplained: AppendEntriesResponse\.matchIndex-higher\)/)
+})
+
+test('granting a pre-vote for a stale log is an unexplained deviation', async (t) => {
+  const ignoresLog: CoreAdapterOptions = {
+    grain: 'step',
+    rules: {
+      HandlePreVoteRequest: (constants, server, { m }) =>
+        HandlePreVoteRequest(constants, server, {
+          m: m.type === 'PreVoteRequest' ? { ...m, lastLogTerm: m.term } : m,
+        }),
+    },
+  }
+  const { code, stdout } = await replay(ignoresLog, '--options', 'PreVote', '--walks', '20')
+  t.is(code, 1, stdout)
+  t.regex(stdout, /deviates \(unexplained: PreVoteResponse\./)
+})
+
+test('a waived violation passes, and the report names only the rules that were violated', async (t) => {
+  const core = coreAdapter({ grain: 'step' })
+  const forgets = (line: string): string =>
+    line.includes('"Restart"')
+      ? core(line).replace(/"votedFor":"s\d"/, '"votedFor":null')
+      : core(line)
+  const trace = `${header}\n{"server":"s1","action":"Timeout"}\n{"server":"s1","action":"Restart"}\n`
+  const flags = ['--accept', 'Restart.votedFor-cleared', '--waive', 'SingleVote,VoteRetention']
+  const { code, stdout } = await replayOn(forgets, ['run.ndjson', ...flags], {
+    'run.ndjson': trace,
+  })
+  t.is(code, 0, stdout)
+  t.regex(stdout, /^the core 1: safety: violates VoteRetention \(waived\) in 2 events of 1 run\n/)
+})
+
+for (const [option, name, message] of [
+  ['--accept', 'AppendEntries.nextIndex', /--accept has the unknown name/],
+  ['--waive', 'ElectionSafety', /--waive names ElectionSafety, a safety property/],
+] as const)
+  test(`${option} ${name} is rejected before the first request`, async (t) => {
+    const { code, stderr } = await replayOn(() => t.fail('expected no request'), [option, name])
+    t.is(code, 2)
+    t.regex(stderr, message)
+  })
 
 test('rejecting an input that the specification enables is a failure', async (t) => {
   const { code, stdout } = await replay({
@@ -53,7 +140,8 @@ test('a rejection is only counted if the reported state cannot show that it is w
     { grain: 'step', show: ({ currentTerm, role }) => ({ currentTerm, role }) },
     ...['--options', 'Compaction'],
   )
-  t.is(code, 0, stdout)
+  t.is(code, 3, stdout)
+  t.regex(stdout, /^the core 1: safety: inconclusive [^]*: conformance: conforms\n/)
   t.regex(stdout, /\n {2}events +\d+ accepted, [1-9]\d* rejected\n/)
 })
 
@@ -119,7 +207,7 @@ for (const [title, respond, message] of invalidResponses)
 test('the Raft options that the adapter reports override the requested options', async (t) => {
   const { code, stdout } = await replay({ grain: 'step', options: ['LeaderNoOp'] })
   t.is(code, 0, stdout)
-  t.regex(stdout, /^the core 1: conforms, 600 events in 3 runs, with the option LeaderNoOp\n/)
+  t.regex(stdout, /^the core 1: .* in 600 events of 3 runs, with the option LeaderNoOp\n/)
 })
 
 test('the note field of a message is delivered to the recipient and is not checked', async (t) => {
@@ -140,8 +228,6 @@ test('the note field of a message is delivered to the recipient and is not check
   t.true(returned.size > 100)
   t.true([...returned].every((note) => typeof note === 'number' && note < sent))
 })
-
-const header = '{"format":"raft-trace","version":1,"servers":["s1","s2","s3"]}'
 
 test('a trace that provides no inputs does not pass', async (t) => {
   const trace = `${header}\n{"server":"s1","action":"BecomeLeader"}\n{"server":"s1"}\n`
@@ -166,16 +252,27 @@ test('runs that the adapter declines are skipped and counted', async (t) => {
     'a.ndjson': `${header.replace('}', ',"options":["PreVote"]}')}\n{"server":"s1","action":"Timeout"}\n`,
     'b.ndjson': `${header}\n{"server":"s1","action":"Timeout"}\n{"server":"s1","action":"ServeRead"}\n`,
   })
-  t.is(code, 0)
-  t.regex(stdout, /^the core 1: conforms, 1 event in 1 run\n {2}declined +2 runs: no PreVote\n/)
+  t.is(code, 3, 'one event shows too little for a safety verdict')
+  t.regex(stdout, /^the core 1: .* in 1 event of 1 run\n[^]*\n {2}declined +2 runs: no PreVote\n/)
 })
 
 test('--json prints one document for both a passing and a failing run', async (t) => {
   const good = await replay({ grain: 'step' }, '--json')
-  t.like(JSON.parse(good.stdout), { verdict: 'conforms', runs: 3, driven: 600, refused: 0 })
+  t.like(JSON.parse(good.stdout), {
+    verdict: 'passed',
+    safety: 'no violation found',
+    conformance: 'conforms',
+    runs: 3,
+    driven: 600,
+    refused: 0,
+  })
   const bad = await replay({ grain: 'step', rules: { Timeout: () => none } }, '--json')
   t.is(bad.code, 1)
-  t.like(JSON.parse(bad.stdout), { verdict: 'refused', run: 'seed 1', why: 'no rule is enabled' })
+  t.like(JSON.parse(bad.stdout), {
+    verdict: 'failed',
+    conformance: 'deviates',
+    failure: { kind: 'rejected', run: 'seed 1', why: 'no rule is enabled' },
+  })
 })
 
 const tooLong = `${header}\n${'{"server":"s1"}\n'.repeat(100_001)}`
@@ -251,5 +348,5 @@ test('the report lists the Raft options of all runs, not only the last run', asy
     'a.ndjson': `${header.replace('}', ',"options":["LeaderNoOp"]}')}\n${step}`,
     'b.ndjson': `${header}\n${step}`,
   })
-  t.regex(stdout, /^the core 1: conforms, 2 events in 2 runs, with the option LeaderNoOp\n/)
+  t.regex(stdout, /^the core 1: .* in 2 events of 2 runs, with the option LeaderNoOp\n/)
 })

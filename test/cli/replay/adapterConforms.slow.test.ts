@@ -16,12 +16,15 @@ const optionSets = [
   'AsynchronousStorage',
 ]
 
+const CONFORMS = /^the core 1: conformance: conforms$/m
+
 for (const grain of ['step', 'rule'] as const)
   for (const options of optionSets)
     test(`the core conforms on random walks, one ${grain} per input, with ${options || 'no options'}`, async (t) => {
       const { code, stdout, stderr } = await replay({ grain }, '--options', options)
       t.deepEqual([code, stderr], [0, ''], stdout)
-      t.regex(stdout, /^the core 1: conforms, 600 events in 3 runs/)
+      t.regex(stdout, /^the core 1: safety: no violation found in 600 events of 3 runs/)
+      t.regex(stdout, CONFORMS)
       t.regex(stdout, /\n {2}events +600 accepted, 0 rejected\n/)
     })
 
@@ -36,13 +39,14 @@ const names = Object.keys(golden)
 test('a core that runs one rule per input accepts every input of the golden traces', async (t) => {
   const { code, stdout, stderr } = await replayOn(coreAdapter({ grain: 'rule' }), names, golden)
   t.deepEqual([code, stderr], [0, ''], stdout)
-  t.true(stdout.startsWith(`the core 1: conforms, `))
-  t.true(stdout.includes(` in ${names.length} runs`))
+  t.regex(stdout, CONFORMS)
+  t.true(stdout.includes(` of ${names.length} runs`))
   t.notRegex(stdout, /skipped/)
 })
 
 test('a core that runs a full step per input conforms, and skipped inputs are counted', async (t) => {
   const { code, stdout, stderr } = await replayOn(coreAdapter({ grain: 'step' }), names, golden)
   t.deepEqual([code, stderr], [0, ''], stdout)
+  t.regex(stdout, CONFORMS)
   t.regex(stdout, /\n {2}skipped +\d+ inputs \(not enabled when scheduled\)\n/)
 })

@@ -10,16 +10,17 @@ import { specIo } from '../specIo.ts'
 /** Maps the command of each example to its injectable bugs and the report expected for each bug. */
 const examples = {
   'python3 examples/adapters/raft.py': {
-    VotesTwice: /HandleRequestVoteRequest sends [^]*voteGranted: expected FALSE, observed true/,
-    CommitsOldTerm: /AdvanceCommitIndex[^]*TermAt\(i, N\) = currentTerm\[i\] is false/,
+    VotesTwice: /violates SingleVote\n[^]*unexplained: RequestVoteResponse\.voteGranted-true/,
+    CommitsOldTerm: /violates CommitOwnTerm\n/,
     CutsLog:
-      /does not match the specification after .*HandleAppendEntriesRequest:\n +log: expected/,
+      /violates AcknowledgedEntriesKept\n[^]*unexplained: HandleAppendEntriesRequest\.log-shorter/,
   },
   'node examples/adapters/raft.mjs': {
-    VoteNotOnDisk:
-      /does not match the specification after .*Restart:\n +votedFor: expected "s\d", observed null/,
-    LongestLogWins: /HandleRequestVoteRequest sends [^]*voteGranted: expected/,
-    MatchesWholeLog: /HandleAppendEntriesRequest sends [^]*matchIndex: expected \d+, observed \d+/,
+    VoteNotOnDisk: /violates VoteRetention\n[^]*unexplained: Restart\.votedFor-cleared/,
+    LongestLogWins:
+      /violates ElectionRestriction\n[^]*unexplained: RequestVoteResponse\.voteGranted-true/,
+    MatchesWholeLog:
+      /violates AcknowledgedEntriesHeld\n[^]*unexplained: AppendEntriesResponse\.matchIndex-higher/,
   },
 }
 
@@ -44,7 +45,8 @@ for (const [command, bugs] of Object.entries(examples)) {
   test(`${command} conforms`, async (t) => {
     const { code, stdout, stderr } = await replay(command, '--walks', '10')
     t.deepEqual([code, stderr], [0, ''], stdout)
-    t.regex(stdout, /^raft\.\w+: conforms, 2,000 events in 10 runs\n/)
+    t.regex(stdout, /^raft\.\w+: safety: no violation found in 2,000 events of 10 runs\n/)
+    t.regex(stdout, /^raft\.\w+: conformance: conforms$/m)
     // The random walks must have exercised the main actions.
     for (const action of ['BecomeLeader', 'AdvanceCommitIndex', 'ClientRequest', 'Restart'])
       t.regex(stdout, new RegExp(`\\n {2}actions .*\\b${action} [1-9]`))
@@ -61,7 +63,7 @@ for (const [command, bugs] of Object.entries(examples)) {
     test(`${command} with the bug ${bug} fails for the expected reason`, async (t) => {
       const { code, stdout } = await replay(`RAFT_BUG=${bug} ${command}`)
       t.is(code, 1)
-      t.regex(stdout, /^seed \d+: [^\n]* at event \d+, on server s\d\n/)
+      t.regex(stdout, /^seed \d+, line \d+: safety: violates /)
       t.regex(stdout, reason)
     })
 }
