@@ -1,6 +1,7 @@
 /**
- * Mutants of the checkers themselves. Each weakens one check in `conform` or `check` and names the
- * test that must fail as a result. The change is applied to a temporary copy of the build.
+ * Mutants of the checkers themselves. Each weakens one check in `conform`, the search, the safety
+ * monitor, the catalog or the verdict, and names the test that must fail as a result. The change is
+ * applied to a temporary copy of the build.
  */
 import { execFile } from 'node:child_process'
 import { cp, readFile, symlink, writeFile } from 'node:fs/promises'
@@ -18,12 +19,12 @@ export interface CheckerMutant {
   /** The text to replace. It must occur exactly once in the compiled file. */
   readonly passage: string
   readonly replacement: string
-  /** The test that must fail: its file (relative to `test`, without `.test.ts`) and its title. */
+  /** The test that must fail: its file (relative to `test`, without `.test.ts`) and title pattern. */
   readonly test: readonly [file: string, name: string]
 }
 
 const OBSERVATION = 'check/observed/Observation'
-const PROPERTIES = 'check/state/Properties'
+const ADAPTER = 'cli/replay/adapter'
 const snapshots = [
   OBSERVATION,
   'snapshot comparison covers the term, session fields and state machine state',
@@ -99,28 +100,53 @@ export const checkerMutants: readonly CheckerMutant[] = [
     test: snapshots,
   },
   {
-    name: 'CompletenessLastTermOnly',
-    file: PROPERTIES,
-    passage: 'committedIn < after.currentTerm',
-    replacement: 'committedIn === after.currentTerm - 1',
-    test: [PROPERTIES, 'Leader Completeness rejects a later leader that lacks a committed entry'],
+    name: 'LeaderMayShortenLog',
+    file: 'safety/Leaders',
+    passage: 'length >= longest.index',
+    replacement: 'length >= longest.index - 1',
+    test: ['safety/Rules', 'the faulty trace for LeaderAppendOnly violates only that rule'],
   },
   {
-    name: 'LogMatchingFrom',
-    file: PROPERTIES,
-    passage: 'commonLength(logs.before, logs.after) + 1',
-    replacement: 'commonLength(logs.before, logs.after) + 2',
-    test: [PROPERTIES, 'Log Matching also checks the first newly appended entry'],
+    name: 'HalfIsAQuorum',
+    file: 'safety/Voters',
+    passage: '.length * 2 > ids.length',
+    replacement: '.length * 2 >= ids.length',
+    test: ['safety/Voters', 'isQuorum agrees with brute force*'],
   },
   {
-    name: 'RestartedForever',
-    file: 'check/Checker',
-    passage: 'checkerState.mayHaveRestarted.delete(server)',
-    replacement: '',
-    test: [
-      'check/Checker',
-      'CommitIndexMonotonic is skipped on a restart and checked again afterward',
-    ],
+    name: 'QuorumsAlwaysOverlap',
+    file: 'safety/Voters',
+    passage: 'undefined : !disjoint',
+    replacement: 'undefined : true',
+    test: ['safety/Rules', 'the faulty trace for QuorumOverlap violates only that rule'],
+  },
+  {
+    name: 'OverstatedMatchIndexIsBenign',
+    file: 'check/catalog/ActionVariants',
+    passage: "matchIndex < numberAt(response, 'matchIndex')",
+    replacement: 'Number.isFinite(matchIndex)',
+    test: [ADAPTER, 'overstating matchIndex is an unexplained deviation'],
+  },
+  {
+    name: 'StaleVoteIsBenign',
+    file: 'check/catalog/ActionVariants',
+    passage: "context.evaluate('UpToDate', [request, server], state) === true",
+    replacement: 'true',
+    test: [ADAPTER, 'granting a pre-vote for a stale log is an unexplained deviation'],
+  },
+  {
+    name: 'AnyWaiverWaivesAll',
+    file: 'check/Verdict',
+    passage: 'waive.includes(rule)',
+    replacement: 'waive.length > 0',
+    test: [ADAPTER, 'neither accepting its deviation nor waiving another rule hides a violation'],
+  },
+  {
+    name: 'StrictIgnored',
+    file: 'check/ConformanceResult',
+    passage: '(strict || ',
+    replacement: '(',
+    test: [ADAPTER, 'a benign deviation fails a run only with --strict, unless it is accepted'],
   },
   {
     name: 'EndsWithAllGone',
@@ -148,7 +174,7 @@ export const killByTest = ({
 }: CheckerMutant): Promise<MutantResult> =>
   withTemporaryDirectory(async (directory) => {
     await cp(join(root, 'build'), join(directory, 'build'), { recursive: true })
-    for (const name of ['node_modules', 'package.json', 'spec', 'test', 'src'])
+    for (const name of ['node_modules', 'package.json', 'spec', 'test', 'src', 'traces'])
       await symlink(join(root, name), join(directory, name))
     const weakened = join(directory, 'build', 'src', `${file}.js`)
     await writeFile(weakened, replaceOnce(await readFile(weakened, 'utf8'), passage, replacement))

@@ -2,7 +2,7 @@
  * Lists the mutation checks in reporting order. Each check tries to detect one mutant with one
  * method.
  */
-import { makeSpecCache, killByCheck } from './killByCheck.ts'
+import { killByCheck } from './killByCheck.ts'
 import { killedBy } from './killedBy.ts'
 import { baseModels } from '../spec/loadModel.ts'
 import { checkerMutants, killByTest } from './checkerMutants.ts'
@@ -24,7 +24,6 @@ export interface Check {
 }
 
 const correctModels = makeModels()
-const machines = { made: undefined as ReturnType<typeof makeSpecCache> | undefined }
 
 const ruleChecks: readonly Check[] = mutants.flatMap((mutant): readonly Check[] => {
   const { name, catalogNumber, replaces } = mutant
@@ -39,7 +38,7 @@ const ruleChecks: readonly Check[] = mutants.flatMap((mutant): readonly Check[] 
     {
       ...common,
       by: 'check',
-      run: async () => killByCheck(await (machines.made ??= makeSpecCache()), mutant, replaces),
+      run: () => killByCheck(mutant, replaces),
     },
   ]
 })

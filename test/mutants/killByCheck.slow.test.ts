@@ -1,25 +1,23 @@
 import test from 'ava'
 import { Timeout } from '../../src/raft/LeaderElection.ts'
-import { makeSpecCache, SEEDS, killByCheck } from './killByCheck.ts'
+import { SEEDS, killByCheck } from './killByCheck.ts'
 import { noRequirements } from './Mutant.ts'
 import { mutants } from './mutants.ts'
 
-const specs = await makeSpecCache()
-
-test('every simulated trace of the correct rules conforms', (t) => {
-  t.deepEqual(killByCheck(specs, noRequirements, {}), {
+test('every simulated trace of the correct rules conforms', async (t) => {
+  t.deepEqual(await killByCheck(noRequirements, {}), {
     _tag: 'Survived',
     detail: `in ${String(SEEDS)} traces`,
   })
 })
 
-test('a faulty rule is detected, and the result names the seed and the trace line', (t) => {
+test('a faulty rule is detected, and the result names the seed and the trace line', async (t) => {
   const Wrong: typeof Timeout = (c, s, a) => Timeout(c, { ...s, currentTerm: 7 }, a)
-  t.deepEqual(killByCheck(specs, noRequirements, { Timeout: Wrong }), {
+  t.deepEqual(await killByCheck(noRequirements, { Timeout: Wrong }), {
     _tag: 'Killed',
     model: 'seed 1',
     depth: 2,
-    detail: 'no action of the specification matches',
+    detail: 'violates SingleVote, deviates (RequestVoteRequest.term-higher)',
   })
 })
 
@@ -36,16 +34,16 @@ const multiStep = [
 ]
 
 for (const name of multiStep) {
-  test(`${name} is detected in a simulated trace`, (t) => {
+  test(`${name} is detected in a simulated trace`, async (t) => {
     const mutant = mutants.find((each) => each.name === name)
     if (mutant === undefined) throw new Error(`unknown mutant ${name}`)
-    t.is(killByCheck(specs, mutant, mutant.replaces)._tag, 'Killed')
+    t.like(await killByCheck(mutant, mutant.replaces), { _tag: 'Killed' })
   })
 }
 
-test('traces do not reveal mutants that only apply entries or respond to clients incorrectly', (t) => {
+test('traces do not reveal mutants that only apply entries or respond to clients incorrectly', async (t) => {
   const applying = mutants.filter(({ breaks }) => breaks === 'application')
   t.is(applying.length, 8)
   for (const mutant of applying)
-    t.is(killByCheck(specs, mutant, mutant.replaces, 3)._tag, 'Survived')
+    t.like(await killByCheck(mutant, mutant.replaces, 3), { _tag: 'Survived' }, mutant.name)
 })

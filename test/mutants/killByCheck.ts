@@ -3,24 +3,20 @@
  * with fault injection, and checks the resulting traces. Some mutants cannot be detected this way,
  * because incorrect writes appear only after a crash and Apply effects are not logged.
  */
-import { createChecker } from '../../src/check/Checker.ts'
-import { createSpecCache } from '../../src/check/RaftModel.ts'
+import { isLeft } from 'fp-ts/lib/Either.js'
+import { failsRun } from '../../src/check/ConformanceResult.ts'
+import type { CheckedRun } from '../../src/check/runs/checkRun.ts'
+import { checkRuns } from '../../src/check/runs/checkRuns.ts'
+import { textSource } from '../../src/check/runs/TraceSources.ts'
 import type { Rules } from '../../src/raft/Actions.ts'
 import { type Options, optionsNamed } from '../../src/raft/Server.ts'
 import { plural } from '../../src/report/Format.ts'
 import { type SimulationConfig, defaultConfig } from '../../src/sim/Config.ts'
-import { headerOf, simulate } from '../../src/sim/Simulation.ts'
-import type { CompiledSpec } from '../../src/tla/Tla.ts'
-import type { TraceHeader, TraceLine } from '../../src/trace/RaftTrace.ts'
-import { raftSpecification } from '../../src/check/raftSpecification.ts'
+import { completeHeaderOf, simulate } from '../../src/sim/Simulation.ts'
+import type { TraceLine } from '../../src/trace/RaftTrace.ts'
+import { headerText, lineText } from '../../src/trace/write.ts'
 import type { MutantResult } from './kill.ts'
 import type { RequiredOptions } from './Mutant.ts'
-
-/** Returns the compiled specification for a trace header. Results are cached by constants. */
-type SpecForHeader = (header: TraceHeader) => CompiledSpec
-
-export const makeSpecCache = async (): Promise<SpecForHeader> =>
-  createSpecCache(await raftSpecification())
 
 /** The number of traces to simulate per mutant. Each has at most LINES lines. */
 export const SEEDS = 20
@@ -77,44 +73,56 @@ export function* linesOf(config: SimulationConfig, faulty: Rules): Generator<Tra
   }
 }
 
-/** The result of checking one trace. */
-type TraceResult = MutantResult | { readonly _tag: 'Undecided' }
+/** Checks one simulated run as `check` does by default. Returns a problem if it is unusable. */
+const checkSimulation = async (config: SimulationConfig, faulty: Rules) => {
+  const header = headerText(completeHeaderOf(config, { name: 'mutant' }))
+  const text = [header, ...Array.from(linesOf(config, faulty), lineText), ''].join('\n')
+  const runs = await checkRuns([textSource('trace', text)])
+  if (isLeft(runs)) return runs
+  const [run] = runs.right
+  if (run === undefined) throw new Error('expected the trace to contain a run')
+  return run.check()
+}
 
-const tryTrace = (specs: SpecForHeader, config: SimulationConfig, faulty: Rules): TraceResult => {
-  const header = headerOf(config, { name: 'mutant' })
-  const checker = createChecker(specs(header), header)
-  let number = 1
-  for (const line of linesOf(config, faulty)) {
-    number += 1
-    const verdict = checker.line(line, number)
-    if (verdict?.verdict === 'undecided') return { _tag: 'Undecided' }
-    if (verdict?.verdict !== 'diverges') continue
-    const { property } = verdict.divergence
-    const detail =
-      property === undefined
-        ? 'no action of the specification matches'
-        : `${property.property} is violated`
-    return { _tag: 'Killed', model: `seed ${String(config.seed)}`, depth: number, detail }
-  }
-  return { _tag: 'Survived', detail: '' }
+/** Returns the most serious violation and the first unexplained deviation, where they exist. */
+const findingsOf = ({ safety, conformance }: CheckedRun) => {
+  const [violation] = safety.violations
+  const deviation = conformance?.deviations.find((each) => failsRun(each))
+  return [
+    violation && { line: violation.witness.at(-1)?.line ?? 1, text: `violates ${violation.rule}` },
+    deviation && { line: deviation.first.line, text: `deviates (${deviation.name})` },
+  ].filter((finding) => finding !== undefined)
 }
 
 /**
- * Checks one simulated trace per seed. Returns 'Killed' with the first seed and line that do not
- * conform, or 'Survived' if there is none.
+ * Checks one simulated trace per seed. Returns 'Killed' with the first seed and line that `check`
+ * rejects. Otherwise, returns 'Survived' and lists the benign deviations that occurred.
  */
-export const killByCheck = (
-  specs: SpecForHeader,
+export const killByCheck = async (
   wanted: RequiredOptions,
   faulty: Rules,
   seeds = SEEDS,
-): MutantResult => {
+): Promise<MutantResult> => {
+  const benign = new Set<string>()
   let inconclusive = 0
   for (let seed = 1; seed <= seeds; seed++) {
-    const end = tryTrace(specs, configOf(seed, wanted), faulty)
-    if (end._tag === 'Killed') return end
-    if (end._tag === 'Undecided') inconclusive += 1
+    const killed = { _tag: 'Killed', model: `seed ${String(seed)}` } as const
+    const checked = await checkSimulation(configOf(seed, wanted), faulty)
+    if (isLeft(checked))
+      return { ...killed, depth: checked.left.line ?? 1, detail: checked.left.message }
+    const { verdict, conformance } = checked.right
+    if (verdict === 'failed') {
+      const findings = findingsOf(checked.right)
+      const depth = Math.min(...findings.map(({ line }) => line))
+      return { ...killed, depth, detail: findings.map(({ text }) => text).join(', ') }
+    }
+    if (verdict === 'inconclusive') inconclusive += 1
+    for (const { name } of conformance?.deviations ?? []) benign.add(name)
   }
-  const limits = inconclusive === 0 ? '' : `, ${String(inconclusive)} of them inconclusive`
-  return { _tag: 'Survived', detail: `in ${plural(seeds, 'trace')}${limits}` }
+  const details = [
+    `in ${plural(seeds, 'trace')}`,
+    ...(inconclusive === 0 ? [] : [`${String(inconclusive)} of them inconclusive`]),
+    ...(benign.size === 0 ? [] : [`known benign: ${[...benign].join(', ')}`]),
+  ]
+  return { _tag: 'Survived', detail: details.join(', ') }
 }
