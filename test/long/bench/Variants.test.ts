@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
 import test from 'ava'
-import { writeVariant, variants } from './Variants.ts'
+import { type Variant, writeVariant, variants } from './Variants.ts'
 import type { Io } from '../../../src/cli/io/Io.ts'
 import { nodeIo } from '../../../src/cli/io/nodeIo.ts'
 import { main } from '../../../src/cli/program.ts'
@@ -26,7 +26,7 @@ const derived = async (name: string): Promise<Readonly<Record<string, unknown>>>
   writeFileSync(trace, [header, ...lines].map((line) => `${JSON.stringify(line)}\n`).join(''))
   const variant = variants.find((candidate) => candidate.name === name)
   if (variant === undefined) throw new Error(`unknown variant: ${name}`)
-  const { files } = await writeVariant(trace, directory, variant)
+  const files = await writeVariant(trace, directory, variant)
   return Object.fromEntries(
     files.map((file) => {
       const [first = '', ...rest] = readFileSync(file, 'utf8').trimEnd().split('\n')
@@ -75,12 +75,19 @@ test('every variant of a valid trace conforms, and no variant conforms if a term
     invalid,
     `${readFileSync(valid, 'utf8')}{"server":"s1","state":{"currentTerm":0}}\n`,
   )
-  for (const variant of variants)
-    for (const [trace, code] of [
-      [valid, 0],
-      [invalid, 1],
-    ] as const) {
-      const { files } = await writeVariant(trace, directory, variant)
-      t.is(await run('check', ...files), code, `${variant.name}, ${basename(trace)}`)
-    }
+  const check = async (trace: string, variant: Variant): Promise<unknown> => {
+    const files = await writeVariant(trace, directory, variant)
+    const output: string[] = []
+    const stdout: Io['stdout'] = (chunks) => Promise.resolve(void output.push(...chunks))
+    await main(['check', '--json', ...files], { ...silent, stdout })
+    return JSON.parse(output.join(''))
+  }
+  for (const variant of variants) {
+    // Without any log field, the safety monitor cannot tell which entries are committed.
+    const hidesLog = variant.name === 'state: term, role, commitIndex'
+    const safety = hidesLog ? 'inconclusive' : 'no violation found'
+    t.like(await check(valid, variant), [{ safety, conformance: 'conforms' }], variant.name)
+    const failed = { safety: 'violates', conformance: 'deviates' }
+    t.like(await check(invalid, variant), [failed], variant.name)
+  }
 })

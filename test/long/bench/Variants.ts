@@ -146,13 +146,13 @@ const parseLines = async function* (rawLines: AsyncIterator<string>, maxLines = 
 /**
  * Writes a variant of the trace file `trace` into `directory`.
  *
- * @returns the paths of the new files and their total number of lines, excluding headers
+ * @returns the paths of the new files
  */
 export const writeVariant = async (
   trace: string,
   directory: string,
   { perServer, maxLines, lines }: Variant,
-): Promise<{ readonly files: readonly string[]; readonly lines: number }> => {
+): Promise<readonly string[]> => {
   const input = createReadStream(trace)
   const rawLines = createInterface({ input })[Symbol.asyncIterator]()
   const header = String((await rawLines.next()).value)
@@ -160,13 +160,10 @@ export const writeVariant = async (
   const names = perServer === true ? servers : ['all']
   const paths = names.map((name) => join(directory, `${name}.ndjson`))
   const files = paths.map(createFile)
-  let written = 0
   for (const file of files) file.add(header)
-  for await (const line of lines(parseLines(rawLines, maxLines))) {
+  for await (const line of lines(parseLines(rawLines, maxLines)))
     files[perServer === true ? servers.indexOf(line.server) : 0]?.add(JSON.stringify(line))
-    written++
-  }
   for (const file of files) file.close()
   input.destroy()
-  return { files: paths, lines: written }
+  return paths
 }

@@ -6,8 +6,8 @@ import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import process from 'node:process'
 import { parseArgs } from 'node:util'
-import type { CheckReport } from '../../../src/check/Checker.ts'
-import { count, megabytes, percent } from '../../../src/report/Format.ts'
+import type { checkedRunToJson } from '../../../src/report/Check.ts'
+import { count, megabytes } from '../../../src/report/Format.ts'
 import { showTable, type Column } from '../../../src/report/Table.ts'
 import { printLine, reportError, parseIntegerOption } from '../../../scripts/running/CommandLine.ts'
 import { withTemporaryDirectory, run } from '../../../scripts/running/Process.ts'
@@ -16,19 +16,17 @@ import { writeVariant, variants } from './Variants.ts'
 
 const USAGE = `npm run verify -- bench [--lines N] [--seed N]
 
-Simulate one trace, derive variants that log less detail, and measure how fast each is checked.
+Simulate one trace, derive variants that log less detail, and measure how fast each is checked,
+both in full and with --safety-only.
 Requires 2 GB of free space in the system's temporary directory.
 
   --lines N   length of the trace (default: 1000000)
   --seed N    seed for the simulation (default: 1)
 
-Exit code: 0 if no variant diverges, 1 if any variant diverges, 2 if the benchmark could not run.
+Exit code: 0 if no variant fails, 1 if a variant violates a safety rule or deviates, 2 if the benchmark could not run.
 `
 
-/** The fields of a `check --json` report that the benchmark uses. */
-type CheckSummary = Pick<CheckReport, 'events' | 'messages' | 'mostStates'> & {
-  readonly verdict: string
-}
+type CheckDocument = ReturnType<typeof checkedRunToJson>
 
 const built = (...path: readonly string[]): string => join('build', ...path)
 
@@ -38,54 +36,76 @@ const runNode = async (...args: readonly string[]): Promise<string> => {
   return stdout
 }
 
-const measureCheck = async (files: readonly string[]) => {
+const measureCheck = async (...args: readonly string[]) => {
   const program = built('test', 'long', 'bench', 'measured.js')
-  const measured = JSON.parse(await runNode(program, 'check', '--json', ...files)) as Measured
-  const documents = JSON.parse(measured.stdout) as readonly CheckSummary[]
+  const measured = JSON.parse(await runNode(program, 'check', '--json', ...args)) as Measured
+  const documents = JSON.parse(measured.stdout) as readonly (
+    CheckDocument | { readonly verdict: 'unusable' }
+  )[]
   const [document] = documents
   if (document === undefined || documents.length > 1 || document.verdict === 'unusable')
-    throw new Error(`check ${files.join(' ')} did not produce a single verdict: ${measured.stdout}`)
-  return { ...measured, ...document }
+    throw new Error(`check ${args.join(' ')} did not produce a single verdict: ${measured.stdout}`)
+  return { ...document, ...measured }
 }
 
-const columns: readonly Column[] = [
-  { heading: 'trace', align: 'left' },
-  { heading: 'verdict', align: 'left' },
-  { heading: 'inconclusive', align: 'right' },
-  { heading: 'lines/s', align: 'right' },
-  { heading: 'lines/CPU s', align: 'right' },
-  { heading: 'memory', align: 'right' },
-  { heading: 'bytes/message', align: 'right' },
-  { heading: 'states', align: 'right' },
+type MeasuredCheck = Awaited<ReturnType<typeof measureCheck>>
+
+const columnsOf = (verdict: string, ...figures: readonly string[]): readonly Column[] => [
+  ...['trace', verdict].map((heading): Column => ({ heading, align: 'left' })),
+  ...['lines/s', 'lines/CPU s', 'memory', ...figures].map((heading): Column => ({
+    heading,
+    align: 'right',
+  })),
 ]
 
-/** Returns the percentage of lines left unchecked because the search reached its limit. */
-const inconclusiveShare = ({ verdict, events }: CheckSummary, lines: number): string =>
-  percent(verdict === 'undecided' ? lines - events + 1 : 0, lines)
+const costCells = ({ events, seconds, cpuSeconds, peakMemoryBytes }: MeasuredCheck) => [
+  count(events / seconds),
+  count(events / cpuSeconds),
+  megabytes(peakMemoryBytes),
+]
+
+const searchCells = ({ messages, mostStates = 0 }: MeasuredCheck) => [
+  ((messages?.bytes ?? 0) / Math.max(1, messages?.count ?? 0)).toFixed(0),
+  count(mostStates),
+]
+
+/**
+ * Returns a row for a full check. If the search stopped early, only the safety monitor has read the
+ * remaining lines, so the row shows no figures.
+ */
+const fullRow = (name: string, full: MeasuredCheck): readonly string[] =>
+  full.stop === undefined
+    ? [name, String(full.conformance), ...costCells(full), ...searchCells(full)]
+    : [name, `${String(full.conformance)}, stopped at line ${count(full.stop.line)}`]
 
 const bench = async (lines: number, seed: number): Promise<number> =>
   withTemporaryDirectory(async (directory) => {
     const trace = join(directory, 'simulated.ndjson')
     const simulation = ['--steps', String(lines), '--seed', String(seed), '--out', trace]
     await runNode(built('src', 'cli', 'bin.js'), 'simulate', ...simulation)
-    const rows: (readonly string[])[] = []
-    const verdicts: string[] = []
+    const fullRows: (readonly string[])[] = []
+    const safetyRows: (readonly string[])[] = []
+    let hasFailed = false
     for (const variant of variants) {
-      const { files, lines: written } = await writeVariant(trace, directory, variant)
-      const result = await measureCheck(files)
+      const files = await writeVariant(trace, directory, variant)
+      const full = await measureCheck('--strict', ...files)
+      const safetyOnly = await measureCheck('--safety-only', ...files)
       for (const file of files) rmSync(file)
-      const { verdict, events, seconds, cpuSeconds, peakMemoryBytes, messages, mostStates } = result
-      verdicts.push(verdict)
-      rows.push([
-        ...[variant.name, verdict, inconclusiveShare(result, written)],
-        ...[count(events / seconds), count(events / cpuSeconds), megabytes(peakMemoryBytes)],
-        ...[(messages.bytes / Math.max(1, messages.count)).toFixed(0), count(mostStates)],
-      ])
-      process.stderr.write(`${variant.name}: ${verdict}\n`)
+      hasFailed ||= full.verdict === 'failed' || safetyOnly.verdict === 'failed'
+      fullRows.push(fullRow(variant.name, full))
+      safetyRows.push([variant.name, safetyOnly.safety, ...costCells(safetyOnly)])
+      process.stderr.write(`${variant.name}: ${full.verdict}\n`)
     }
-    printLine(`${count(lines)} simulated lines, seed ${String(seed)}, Node ${process.version}`)
-    printLine(showTable(columns, rows).join('\n'))
-    return verdicts.includes('diverges') ? 1 : 0
+    printLine(
+      [
+        `${count(lines)} simulated lines, seed ${String(seed)}, Node ${process.version}`,
+        ...['', 'check --strict'],
+        ...showTable(columnsOf('conformance', 'bytes/message', 'states'), fullRows),
+        ...['', 'check --safety-only'],
+        ...showTable(columnsOf('safety'), safetyRows),
+      ].join('\n'),
+    )
+    return hasFailed ? 1 : 0
   })
 
 /** Runs the benchmark and returns the exit code described in USAGE. */

@@ -17,14 +17,14 @@ const columns: readonly Column[] = [
   { heading: 'inconclusive (partial)', align: 'right' },
 ]
 
-const totalOf = ({ conforms, diverges, undecided }: CorruptionVerdictCounts): number =>
-  conforms + diverges + undecided
+const totalOf = ({ conforms, deviates, inconclusive }: CorruptionVerdictCounts): number =>
+  conforms + deviates + inconclusive
 
 const formatMissed = (tally: CorruptionVerdictCounts | undefined): string =>
   tally === undefined ? '-' : `${String(tally.conforms)} of ${String(totalOf(tally))}`
 
 const isMissed = (tally: CorruptionVerdictCounts | undefined): boolean =>
-  tally !== undefined && tally.conforms + tally.undecided > 0
+  tally !== undefined && tally.conforms + tally.inconclusive > 0
 
 type CountsByKind = ReadonlyMap<string, CorruptionVerdictCounts>
 
@@ -48,7 +48,7 @@ export const showMissed = (full: CountsByKind, partial: CountsByKind): string =>
     kind,
     formatMissed(full.get(kind)),
     formatMissed(partial.get(kind)),
-    String(partial.get(kind)?.undecided ?? 0),
+    String(partial.get(kind)?.inconclusive ?? 0),
   ])
   const alwaysDetected = kinds.filter((kind) => !missed.includes(kind))
   return `${showTable(columns, rows).join('\n')}\n\nalways detected: ${alwaysDetected.join(', ')}\n\n${plural(TRACES, 'full trace')} and ${plural(TRACES, 'partial trace')}, each with one corruption\n`

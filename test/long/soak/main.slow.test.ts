@@ -23,7 +23,7 @@ test('a seed passes if its history is linearizable', async (t) => {
 })
 
 test('a seed whose history is not accepted fails with the commands that reproduce it', async (t) => {
-  for (const verdict of ['not linearizable', 'undecided'] as const) {
+  for (const verdict of ['not linearizable', 'inconclusive'] as const) {
     const { code, output } = await runSoak(1, 1000, () => Promise.resolve(verdict))
     t.is(code, 1)
     t.true(

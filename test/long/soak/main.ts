@@ -1,6 +1,6 @@
 /**
  * `npm run verify -- soak` simulates many seeds with faults and clients. For each seed, it checks
- * the trace against the specification and the client history for linearizability.
+ * the trace for safety and strict conformance, and the client history for linearizability.
  */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -43,7 +43,7 @@ const checkSeed = async (
     ...[PROGRAM, 'simulate', ...simulateArguments(seed, steps), ...files],
   ])
   if (simulated.status !== 0) return `simulate: ${simulated.output}`
-  const checked = await run(process.execPath, [PROGRAM, 'check', trace])
+  const checked = await run(process.execPath, [PROGRAM, 'check', '--strict', trace])
   if (checked.status !== 0) return `check: ${checked.output}`
   // Parse the history even without Porcupine, so that a run with no completed operation fails.
   const operations = readHistory(history, readFileSync(history, 'utf8'))
@@ -73,7 +73,7 @@ const runSeed = async (
 const rerunCommand = (seed: number, steps: number): string =>
   [
     `raft-conformance simulate ${simulateArguments(seed, steps).join(' ')} --out run.ndjson --history run.history.ndjson`,
-    'raft-conformance check run.ndjson',
+    'raft-conformance check --strict run.ndjson',
     'npm run verify -- oracles run.history.ndjson',
   ].join(' && ')
 
