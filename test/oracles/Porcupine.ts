@@ -4,12 +4,12 @@ import { join, resolve } from 'node:path'
 import { type ClientOperation, formatOperation } from '../../src/sim/History.ts'
 import { run } from '../../scripts/running/Process.ts'
 
-export type LinearizabilityVerdict = 'linearizable' | 'not linearizable' | 'undecided'
+export type LinearizabilityVerdict = 'linearizable' | 'not linearizable' | 'inconclusive'
 
 const VERDICTS: readonly LinearizabilityVerdict[] = [
   'linearizable',
   'not linearizable',
-  'undecided',
+  'inconclusive',
 ]
 
 const parseVerdict = (text: string): LinearizabilityVerdict => {

@@ -10,8 +10,8 @@ const comparisonOf = (result: string, kind?: string, agrees = true): OracleCompa
 test('accepted and rejected traces are counted per kind', (t) => {
   const comparisons = [
     comparisonOf('conforms', 'full'),
-    comparisonOf('diverges at line 3', 'partial'),
-    comparisonOf('diverges at line 4', 'full'),
+    comparisonOf('deviates at line 3', 'partial'),
+    comparisonOf('deviates at line 4', 'full'),
     comparisonOf('conforms', 'full'),
     comparisonOf('the same counts'),
   ]
@@ -22,7 +22,7 @@ test('accepted and rejected traces are counted per kind', (t) => {
 })
 
 test('a disagreement counts as neither accepted nor rejected', (t) => {
-  t.deepEqual(tally([comparisonOf('built-in: conforms; TLC: diverges at line 3', 'full', false)]), [
+  t.deepEqual(tally([comparisonOf('built-in: conforms; TLC: deviates at line 3', 'full', false)]), [
     { kind: 'full', accepted: 0, rejected: 0 },
   ])
 })

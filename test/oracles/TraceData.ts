@@ -4,7 +4,7 @@
  */
 import { observedSessionRequests } from '../../src/check/observed/Commands.ts'
 import { withImpliedFields } from '../../src/check/observed/ImpliedFields.ts'
-import { loggedLastIndex } from '../../src/check/search/LostLines.ts'
+import { observedLastIndex } from '../../src/check/observed/Observation.ts'
 import { isComplete } from '../../src/check/observed/Vocabulary.ts'
 import { actions } from '../../src/raft/Actions.ts'
 import { defaultMaxSessions, optionsNamed, type ServerId } from '../../src/raft/Server.ts'
@@ -84,7 +84,8 @@ const lostBefore = (header: TraceHeader, line: TraceLine): readonly Field[] => {
   const { state = {} } = line
   const entries = state.log ?? state.logTail?.entries ?? []
   const { currentTerm: term = 0 } = state
-  return [['found', { term, from: loggedLastIndex(state) - entries.length + 1, entries }]]
+  const lastIndex = observedLastIndex(state) ?? 0
+  return [['found', { term, from: lastIndex - entries.length + 1, entries }]]
 }
 
 /** Returns the session requests that the line may carry, as [clientId, sequenceNum, command]. */

@@ -1,4 +1,7 @@
-/** Cross-checks the verdicts of `check` against TLC running spec/TraceRaft.tla. */
+/**
+ * Cross-checks the verdicts of `check` against TLC running spec/TraceRaft.tla. TLC knows only the
+ * specification, so the comparison uses strict conformance: benign deviations count as deviations.
+ */
 import { copyFileSync, createReadStream, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { createTraceChecker, corruptedTraces, validTrace } from '../check/testTraces.ts'
@@ -33,7 +36,7 @@ const FULL = 'with all fields'
 const PARTIAL = 'with some fields removed'
 
 /** A verdict on a trace. `line` is the first nonconforming line, counting the header as line 1. */
-type Verdict = { readonly line: number } | 'conforms' | 'undecided'
+type Verdict = { readonly line: number } | 'conforms' | 'inconclusive'
 
 interface Case extends OracleTrace {
   readonly kind?: string
@@ -42,13 +45,14 @@ interface Case extends OracleTrace {
 }
 
 const show = (verdict: Verdict): string =>
-  typeof verdict === 'string' ? verdict : `diverges at line ${String(verdict.line)}`
+  typeof verdict === 'string' ? verdict : `deviates at line ${String(verdict.line)}`
 
 const ourVerdicts = async (): Promise<(trace: OracleTrace) => Verdict> => {
   const check = createTraceChecker(await raftSpecification())
   return (trace) => {
-    const verdict = check(trace)
-    return verdict.verdict === 'diverges' ? { line: verdict.divergence.line } : verdict.verdict
+    const { conformance, checked } = check(trace)
+    if (conformance !== 'deviates') return conformance
+    return { line: checked?.divergence?.line ?? checked?.number ?? 1 }
   }
 }
 
@@ -64,7 +68,7 @@ const compare = (
     accepted === undefined
       ? `failed: ${output.trim().slice(-500)}`
       : show(tlcVerdict(accepted, trace))
-  const agrees = ours !== 'undecided' && tlc === show(ours)
+  const agrees = ours !== 'inconclusive' && tlc === show(ours)
   const result = agrees ? tlc : `built-in: ${show(ours)}; TLC: ${tlc}`
   return { subject, agrees, result, ...(kind === undefined ? {} : { kinds: [`traces ${kind}`] }) }
 }

@@ -64,7 +64,7 @@ const RESULTS: Readonly<Record<string, string>> = {
  * which varies between runs because the manifests were recorded with several TLC workers.
  */
 const compare = (model: Model, { verdict, violation, problem, states }: ExploreOutput) => {
-  if (verdict === 'undecided') return ['undecided', '', '', '', '']
+  if (verdict === 'inconclusive') return ['inconclusive', '', '', '', '']
   if (verdict === 'unusable' || !states) return ['refused', '', '', '', problem?.message ?? '']
   const { generated, distinct } = states
   const ours = [RESULTS[violation?.kind ?? verdict] ?? verdict, generated, distinct]
@@ -116,12 +116,12 @@ const exploreAll = async (args: readonly string[]): Promise<number> => {
   const count = (wanted: string): number =>
     rows.filter(([, compared]) => compared === wanted).length
   printLine(
-    ['same', 'different', 'refused', 'undecided']
+    ['same', 'different', 'refused', 'inconclusive']
       .map((word) => `${count(word)} ${word}`)
       .join(', '),
   )
   const hasEnoughResults =
-    count('same') > 0 && count('refused') + count('undecided') <= MAX_UNCHECKED_MODELS
+    count('same') > 0 && count('refused') + count('inconclusive') <= MAX_UNCHECKED_MODELS
   return hasEnoughResults && count('different') === 0 ? 0 : 1
 }
 

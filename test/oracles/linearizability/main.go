@@ -155,7 +155,7 @@ func check(from io.Reader) (verdict, error) {
 	names := map[porcupine.CheckResult]string{
 		porcupine.Ok:      "linearizable",
 		porcupine.Illegal: "not linearizable",
-		porcupine.Unknown: "undecided",
+		porcupine.Unknown: "inconclusive",
 	}
 	result := porcupine.CheckOperationsTimeout(store, history, timeLimit)
 	return verdict{names[result], len(history), completed}, nil
