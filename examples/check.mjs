@@ -9,4 +9,4 @@ const log = [
 const { verdict, explanation } = await checkTrace(
   log.map((line) => JSON.stringify(line)).join('\n'),
 )
-if (verdict !== 'conforms') console.log(explanation)
+if (verdict !== 'passed') console.log(explanation)

@@ -3,7 +3,7 @@
  * file, run by bash in the user's workspace, with the inputs in environment variables.
  */
 import { spawnSync } from 'node:child_process'
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -45,13 +45,16 @@ const run = (t: ExecutionContext, inputs: Readonly<Record<string, string>>) => {
   t.teardown(() => {
     rmSync(workspace, { recursive: true })
   })
-  const header = '{"format":"raft-trace","version":1,"servers":["s1","s2","s3"]}'
   mkdirSync(join(workspace, 'traces', 'last night'), { recursive: true })
-  for (const [file, actionName] of [
-    ['traces/good.ndjson', 'Timeout'],
-    ['traces/last night/bad.ndjson', 'BecomeLeader'],
-  ] as const)
-    writeFileSync(join(workspace, file), `${header}\n{"server":"s1","action":"${actionName}"}\n`)
+  copyFileSync(
+    'traces/examples/follower-commits-rightly.ndjson',
+    join(workspace, 'traces/good.ndjson'),
+  )
+  const header = '{"format":"raft-trace","version":1,"servers":["s1","s2","s3"]}'
+  writeFileSync(
+    join(workspace, 'traces/last night/bad.ndjson'),
+    `${header}\n{"server":"s1","action":"BecomeLeader"}\n`,
+  )
   // Replace npm with a stub that fails. An already built clone must not reinstall its packages,
   // which would break other running tests.
   const npm = join(workspace, 'npm.js')
@@ -93,18 +96,18 @@ test('the GitHub action passes for a conforming trace', (t) => {
     results.map(({ status }) => status),
     [0, 0],
   )
-  t.regex(results[1]?.stdout ?? '', /^traces\/good\.ndjson: conforms, 1 event\n/)
-  t.regex(read('summary.md'), /^### Raft traces: 1 conforms\n/)
+  t.regex(results[1]?.stdout ?? '', /^traces\/good\.ndjson: conformance: conforms$/m)
+  t.regex(read('summary.md'), /^### Raft traces: 1 passed\n/)
 })
 
-test('the GitHub action expands recursive globs, allows spaces in paths, and fails on a divergence', (t) => {
+test('the GitHub action expands recursive globs, allows spaces in paths, and fails on a deviation', (t) => {
   const { results, read } = run(t, {
     traces: 'traces/**/*.ndjson\n',
     arguments: '--html=run.html\n--junit=report.xml\n',
   })
   t.is(results[1]?.status, 1)
   t.regex(results[1]?.stderr ?? '', /^::error file=traces\/last night\/bad\.ndjson,line=2,/m)
-  t.regex(read('summary.md'), /^### Raft traces: 1 diverges, 1 conforms\n/)
+  t.regex(read('summary.md'), /^### Raft traces: 1 failed, 1 passed\n/)
   t.regex(read('report.xml'), /<testsuites tests="2" failures="1"/)
   t.regex(read('run.html'), /^<!doctype html>/)
 })

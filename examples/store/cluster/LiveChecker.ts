@@ -5,8 +5,10 @@ import { createInterface } from 'node:readline'
 import { text } from 'node:stream/consumers'
 
 export interface LiveCheckStatus {
-  /** True if the traces conform so far and the checker is working. */
+  /** True if the run has passed so far and the checker is working. */
   readonly passed: boolean
+  /** True if the checker has reported a safety violation or an unexplained deviation. */
+  readonly failed: boolean
   /** The checker's latest progress line, or its final report once it has exited. */
   readonly summary: string
 }
@@ -26,15 +28,18 @@ export const startLiveChecker = async (traces: readonly string[]): Promise<LiveC
   })
   const kill = (): void => void child.kill('SIGKILL')
   process.on('exit', kill)
-  let status: LiveCheckStatus = { passed: false, summary: '' }
+  let status: LiveCheckStatus = { passed: false, failed: false, summary: '' }
   const lines = createInterface(child.stderr).on('line', (summary) => {
-    status = { passed: summary.startsWith('so far: conforms'), summary }
+    // The checker exits as soon as the run can no longer pass.
+    status = { passed: summary.startsWith('so far:'), failed: false, summary }
   })
   const ended = Promise.all([text(child.stdout), once(child, 'close')]).then(([report]) => {
     process.off('exit', kill)
-    const summary = report.replace(`${traces.join(' + ')}: `, '').trimEnd()
+    const summary = report.replaceAll(`${traces.join(' + ')}: `, '').trimEnd()
     status = {
       passed: child.exitCode === 0,
+      // A crash also has exit code 1, but prints no report.
+      failed: child.exitCode === 1 && summary !== '',
       summary: summary || `the checker failed: ${status.summary}`,
     }
     return status

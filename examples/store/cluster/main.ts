@@ -54,7 +54,7 @@ files  ${directory}\n\n${HELP}`)
   page.close().closeAllConnections()
   await cluster.kill()
   const { passed, summary } = await checker.finish()
-  printLine(passed ? summary.replace(/, with the options[^]*/, '') : summary)
+  printLine(summary)
   return passed
 }
 
@@ -63,7 +63,7 @@ const options = {
   folder: { type: 'string', default: join('build', 'cluster') },
 } as const
 
-/** Runs the demo. Returns exit code 0 if the traces conform, and 1 otherwise. */
+/** Runs the demo. Returns exit code 0 if the traces pass the check, and 1 otherwise. */
 export const main = async (args: string[]): Promise<number> => {
   exitOnSignals()
   try {

@@ -40,7 +40,7 @@ export interface TrialResult {
   /** Each oracle's latest result, and the time at which it first found a violation, if it did. */
   readonly verdicts: Map<
     Oracle,
-    LiveCheckStatus & { readonly foundAfterSeconds: number | undefined }
+    Omit<LiveCheckStatus, 'failed'> & { readonly foundAfterSeconds: number | undefined }
   >
   /** Other failures, such as an unexpected server crash or a cluster that did not recover. */
   readonly errors: string[]
@@ -106,8 +106,8 @@ const createOracles = ({ porcupine }: Trial, workload: Workload, { verdicts }: T
       foundAfterSeconds: verdicts.get(oracle)?.foundAfterSeconds ?? now,
     })
   }
-  return async ({ passed, summary }: LiveCheckStatus): Promise<void> => {
-    record('check --follow', passed, /^.*: (breaks|differs|diverges)\b/.test(summary), summary)
+  return async ({ passed, failed, summary }: LiveCheckStatus): Promise<void> => {
+    record('check --follow', passed, failed, summary)
     const { acknowledged, checked, lost } = auditWrites(workload.history)
     const auditSummary = `${figure(lost.length)} lost; ${figure(checked)} of ${figure(acknowledged)} checked`
     record(
