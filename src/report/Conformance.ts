@@ -61,8 +61,8 @@ const modelRow = (
 ]
 
 const verdictOf = ({ result, failures }: ModelComparison): string => {
-  if (result.difference !== undefined) return 'DIFFERS'
-  return failures.length > 0 ? 'FAILS' : 'agrees'
+  if (result.difference !== undefined) return 'DEVIATES'
+  return failures.length > 0 ? 'FAILS' : 'conforms'
 }
 
 const modelTable = ({ models, seconds }: ConformanceReport): readonly string[] => {
@@ -173,9 +173,15 @@ export const showConformance = (conformance: ConformanceReport): readonly string
   ...showSummary(conformance),
 ]
 
+/** Returns `failed` if no mismatch was found but another check failed, such as a state count. */
+const overallVerdictOf = (conformance: ConformanceReport): 'conforms' | 'deviates' | 'failed' => {
+  if (conformance.models.some(({ result }) => result.difference !== undefined)) return 'deviates'
+  return isPassing(conformance) ? 'conforms' : 'failed'
+}
+
 /** Returns the `conform` report as a JSON document for `--json`. */
 export const conformanceToJson = (conformance: ConformanceReport) => ({
-  verdict: isPassing(conformance) ? 'conforms' : 'differs',
+  verdict: overallVerdictOf(conformance),
   seconds: conformance.seconds,
   workers: conformance.workers,
   never: conformance.never,

@@ -24,13 +24,13 @@ export type TimedExploration = {
 
 /**
  * Returns the verdict of a model checking run. The exit codes are 0 for `holds`, 1 for `violated`,
- * 2 for `unusable`, and 3 for `undecided`.
+ * 2 for `unusable`, and 3 for `inconclusive`.
  */
-export const verdictOf = (ending: Ending): 'holds' | 'violated' | 'undecided' | 'unusable' =>
+export const verdictOf = (ending: Ending): 'holds' | 'violated' | 'inconclusive' | 'unusable' =>
   match(ending)
     .with({ _tag: 'Complete' }, () => 'holds' as const)
     .with({ _tag: 'Violated' }, () => 'violated' as const)
-    .with({ _tag: 'LimitReached' }, () => 'undecided' as const)
+    .with({ _tag: 'LimitReached' }, () => 'inconclusive' as const)
     .with({ _tag: 'EvaluationError' }, () => 'unusable' as const)
     .exhaustive()
 
@@ -111,7 +111,7 @@ const describeEnding = (ending: Ending): string =>
     )
     .with(
       { _tag: 'LimitReached' },
-      ({ limit }) => `Undecided: reached the limit of ${limit} without finding a violation.`,
+      ({ limit }) => `Inconclusive: reached the limit of ${limit} without finding a violation.`,
     )
     .exhaustive()
 

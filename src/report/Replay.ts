@@ -25,7 +25,7 @@ const showMismatch = (mismatch: ReplayMismatch): readonly string[] =>
       `      ${JSON.stringify(label)}`,
     ])
     .with({ _tag: 'OtherState' }, ({ differences }) => [
-      "  The core's state differs from the trace (expected is the core, observed is the trace):",
+      "  The core's state does not match the trace (expected is the core, observed is the trace):",
       ...differences.map(showDifference),
     ])
     .with({ _tag: 'OtherSends' }, ({ extra, missing }) => [
@@ -44,8 +44,8 @@ export const showReplayedTrace = ({
   tornLine,
 }: ReplayedTrace): readonly string[] => [
   mismatch === undefined
-    ? `${file}: the core agrees, ${plural(report.events, 'event')}`
-    : `${file}:${mismatch.line}: the core differs`,
+    ? `${file}: the core conforms, ${plural(report.events, 'event')}`
+    : `${file}:${mismatch.line}: the core deviates`,
   ...(mismatch === undefined ? [] : showMismatch(mismatch.mismatch)),
   ...showCoverage(report.coverage),
   ...(tornLine === undefined ? [] : [`  line ${tornLine} is incomplete and was ignored`]),
@@ -54,7 +54,7 @@ export const showReplayedTrace = ({
 /** Returns the result of a replay as a JSON document for `--json`. */
 export const replayedTraceToJson = ({ file, mismatch, report, ...rest }: ReplayedTrace) => ({
   file,
-  verdict: mismatch === undefined ? 'agrees' : 'differs',
+  verdict: mismatch === undefined ? 'conforms' : 'deviates',
   ...mismatch,
   ...report,
   ...rest,

@@ -42,8 +42,8 @@ test('a passing conform report has a row per model, a row per action, and totals
   t.is(
     shown(conformance),
     `\
-model  verdict  states  by rules  by network  disabled  steps   time
-Small  agrees        3     1,000          20         7      4  1.5 s
+model  verdict   states  by rules  by network  disabled  steps   time
+Small  conforms       3     1,000          20         7      4  1.5 s
 
 action   kind  occurred  in models
 Timeout  rule     1,000          1
@@ -146,7 +146,7 @@ test('a mismatch hides the other failures of its model', (t) => {
     models: [{ result: { ...result, difference }, seconds: 1, failures: ['hidden failure'] }],
   }
   const text = shown(differing)
-  t.regex(text, /\nSmall +DIFFERS /)
+  t.regex(text, /\nSmall +DEVIATES /)
   t.true(text.includes(sanitizeLines(showConformMismatch('Small', difference))))
   t.false(text.includes('hidden failure'))
 })
@@ -157,5 +157,7 @@ test('the conform JSON output has an overall verdict and the counts for each mod
     workers: 2,
     models: [{ model: 'Small', distinct: 3 }],
   })
-  t.is(conformanceToJson({ ...conformance, never: ['Restart'] }).verdict, 'differs')
+  t.is(conformanceToJson({ ...conformance, never: ['Restart'] }).verdict, 'failed')
+  const models = [{ result: { ...result, difference }, seconds: 1, failures: [] }]
+  t.is(conformanceToJson({ ...conformance, models }).verdict, 'deviates')
 })

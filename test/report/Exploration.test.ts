@@ -118,19 +118,19 @@ test('each kind of model checking outcome has its own headline', (t) => {
       'Jugs: Deadlock: reached a state that has no successor.',
       'Jugs: An assertion failed: M.tla:3:5: not a set [TLA305].',
       'Jugs: M.tla:3:5: not a set [TLA305].',
-      'Jugs: Undecided: reached the limit of 10 distinct states without finding a violation.',
+      'Jugs: Inconclusive: reached the limit of 10 distinct states without finding a violation.',
       'Jugs: Evaluation failed: M.tla:3:5: not a set [TLA305]',
     ],
   )
 })
 
 test('an incomplete search reports the number of queued states', (t) => {
-  const undecided: ExplorationOutcome = {
+  const inconclusive: ExplorationOutcome = {
     ...outcome,
     ending: { _tag: 'LimitReached', limit: 'depth 3' },
     queued: 1200,
   }
-  const text = shown({ outcome: undecided, seconds: 0, peakMemory: undefined })
+  const text = shown({ outcome: inconclusive, seconds: 0, peakMemory: undefined })
   t.true(text.endsWith('depth 12, 1,200 still queued (0 ms, built-in model checker)\n'), text)
   t.false(text.includes('WARNING'), 'unused actions are known only after a complete search')
 })
@@ -165,6 +165,6 @@ test('each kind of model checking outcome maps to a verdict', (t) => {
   const diagnostic = { code: 'TLA305', message: 'not a set' }
   t.is(verdictOf({ _tag: 'Complete' }), 'holds')
   t.is(verdictOf({ _tag: 'Violated', violation: { kind: 'deadlock', trace: [] } }), 'violated')
-  t.is(verdictOf({ _tag: 'LimitReached', limit: 'depth 3' }), 'undecided')
+  t.is(verdictOf({ _tag: 'LimitReached', limit: 'depth 3' }), 'inconclusive')
   t.is(verdictOf({ _tag: 'EvaluationError', diagnostic, trace: [] }), 'unusable')
 })

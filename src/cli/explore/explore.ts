@@ -104,7 +104,7 @@ const limitsOf = (options: ExploreCommandOptions, io: Io, startedMs: number): Li
 const exitCodes: Readonly<Record<ReturnType<typeof verdictOf>, ExitCode>> = {
   holds: EXIT_OK,
   violated: EXIT_FAILED,
-  undecided: EXIT_INCONCLUSIVE,
+  inconclusive: EXIT_INCONCLUSIVE,
   unusable: EXIT_INVALID_INPUT,
 }
 

@@ -67,7 +67,7 @@ export const checkAppliedEntries = (
     if (index > after.log.length)
       return `the core applied index ${String(index)}, which is past the end of the log`
     if (!sameStructure(entry, entryAt(after.log, index))) {
-      return `the entry applied at index ${String(index)} differs from the entry in the log`
+      return `the entry applied at index ${String(index)} does not match the entry in the log`
     }
     const expected = advanced === 1 ? expectedResponse(before, after, entry, index) : reply
     if (!sameStructure(reply, expected)) {

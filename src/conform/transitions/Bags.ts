@@ -66,7 +66,7 @@ const makeMessages = (projection: SpecProjection) => {
       const number = valueNumber(projection.alphaMessage(given))
       if (!sameStructure(message(number), given)) {
         throw new Error(
-          'gamma(alpha(m)) differs from m: a message has a field that the specification does not model',
+          'gamma(alpha(m)) does not match m: a message has a field that the specification does not model',
         )
       }
       return number
@@ -137,7 +137,7 @@ const bagOf = (
   const isSame =
     back.length === 2 * network.size &&
     back.every((cell, k) => k % 2 === 1 || network.get(cell) === back[k + 1])
-  if (!isSame) throw new Error('gamma(alpha(network)) differs from the network')
+  if (!isSame) throw new Error('gamma(alpha(network)) does not match the network')
   return bag
 }
 

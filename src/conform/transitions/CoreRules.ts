@@ -109,7 +109,7 @@ const checkRuleEffects = (
 ): string | undefined => {
   const disk = diskBefore(constants, before, label.action)
   if (!sameDisk(diskAfter(disk, effects), diskOf(constants, after))) {
-    return 'after the effects of the rule, the disk differs from the persistent part of the next state'
+    return 'after the effects of the rule, the disk does not match the persistent part of the next state'
   }
   if (label.action === 'Restart') {
     const recovered = recover(constants, before.id, diskOf(constants, before))
@@ -171,7 +171,7 @@ const stepOnce = (side: CoreSide, event: Event, serverIndex: number, state: numb
     const atEvent = event._tag === 'WriteCompleted' ? afterWrite(disk) : disk
     if (!sameDisk(diskAfter(atEvent, outcome.effects), diskOf(side.constants, outcome.server))) {
       return failed(
-        'after the effects of step(), the disk differs from the persistent part of the next state',
+        'after the effects of step(), the disk does not match the persistent part of the next state',
       )
     }
     const fault = checkAppliedEntries(before, outcome.server, outcome.effects)

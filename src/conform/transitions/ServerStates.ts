@@ -200,7 +200,7 @@ export const makeServerStates = (
       const state = numberOf(serverIndex)
       if (!sameStructure(comparable(find(state).server), comparable(server))) {
         throw new Error(
-          'gamma(alpha(s)) differs from s: a server has a field that the specification does not model',
+          'gamma(alpha(s)) does not match s: a server has a field that the specification does not model',
         )
       }
       return state

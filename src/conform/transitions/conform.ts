@@ -162,7 +162,7 @@ const compareInit = ({ setup, table, current }: Search): ConformFinding | undefi
   space.encode(initial, current.row)
   if (!sameRow(core, current.row)) {
     return {
-      ...plainFinding('Init differs from the initial state of the core', -1, -1),
+      ...plainFinding('Init does not match the initial state of the core', -1, -1),
       spec: current.row.slice(),
       core,
     }

@@ -38,8 +38,8 @@ const runConform = async (args: readonly string[], { expected, files }: PackageO
   return { code, stdout: memory.stdout(), stderr: memory.stderr() }
 }
 
-const CONFORMING_REPORT = `model  verdict  states  by rules  by network  disabled  steps  time
-Small  agrees      175     1,018         256    18,462  1,178  0 ms
+const CONFORMING_REPORT = `model  verdict   states  by rules  by network  disabled  steps  time
+Small  conforms     175     1,018         256    18,462  1,178  0 ms
 
 action                       kind      occurred  in models
 Timeout                      rule           272          1

@@ -78,7 +78,9 @@ test('reaching the state or depth limit causes exit code 3', async (t) => {
   ] as const) {
     const { code, stdout } = await runExplore(['m/M.cfg', flag, '2'], files)
     t.is(code, 3)
-    t.true(stdout.includes(`Undecided: reached the limit of ${limit} without finding a violation.`))
+    t.true(
+      stdout.includes(`Inconclusive: reached the limit of ${limit} without finding a violation.`),
+    )
   }
 })
 

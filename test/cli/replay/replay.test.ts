@@ -26,7 +26,10 @@ const textOf = (...lines: readonly string[]): string => lines.map((line) => `${l
 test('a matching trace passes, and the report lists the replayed actions', async (t) => {
   const { code, stdout, stderr } = await replayText(textOf(header, timeout, requestVote))
   t.deepEqual([code, stderr], [0, ''])
-  t.regex(stdout, /^run\.ndjson: the core agrees, 2 events\n {2}actions +Timeout 1, RequestVote 1/)
+  t.regex(
+    stdout,
+    /^run\.ndjson: the core conforms, 2 events\n {2}actions +Timeout 1, RequestVote 1/,
+  )
 })
 
 test('an action that the core does not enable is reported as a mismatch', async (t) => {
@@ -36,7 +39,7 @@ test('an action that the core does not enable is reported as a mismatch', async 
   t.is(code, 1)
   t.regex(
     stdout,
-    /^run\.ndjson:2: the core differs\n {2}The rule is not enabled in the core:\n {6}\{"action":"BecomeLeader","i":"s1"\}\n/,
+    /^run\.ndjson:2: the core deviates\n {2}The rule is not enabled in the core:\n {6}\{"action":"BecomeLeader","i":"s1"\}\n/,
   )
 })
 
@@ -69,7 +72,7 @@ test('a line without the arguments of its action cannot be replayed', async (t) 
 test('a truncated last line is skipped and reported', async (t) => {
   const { code, stdout } = await replayText(`${textOf(header, timeout)}{"server":"s1"`)
   t.is(code, 0)
-  t.regex(stdout, /agrees, 1 event\n[^]*line 3 is incomplete and was ignored\n/)
+  t.regex(stdout, /conforms, 1 event\n[^]*line 3 is incomplete and was ignored\n/)
 })
 
 test('an empty file is rejected', async (t) => {
@@ -102,7 +105,7 @@ test('each trace gets its own verdict, and the most severe verdict sets the exit
     'bad.ndjson': textOf(header, timeout.replace(':1,', ':2,')),
   })
   t.is(await main(['replay', 'good.ndjson', 'bad.ndjson'], io), 1)
-  t.regex(stdout(), /^good\.ndjson: the core agrees[^]*\nbad\.ndjson:2: the core differs\n/)
+  t.regex(stdout(), /^good\.ndjson: the core conforms[^]*\nbad\.ndjson:2: the core deviates\n/)
   t.is(await main(['replay', 'none.ndjson', 'bad.ndjson'], io), 2)
   t.is(stderr(), 'none.ndjson: no such file or directory; check the path\n')
 })
@@ -111,7 +114,7 @@ test('--json prints one document with a verdict for each trace', async (t) => {
   const { io, stdout } = memoryIo({ 'good.ndjson': textOf(header, timeout) })
   t.is(await main(['replay', '--json', 'good.ndjson', 'none.ndjson'], io), 2)
   t.like(JSON.parse(stdout()), [
-    { file: 'good.ndjson', verdict: 'agrees' },
+    { file: 'good.ndjson', verdict: 'conforms' },
     { file: 'none.ndjson', verdict: 'unusable' },
   ])
 })

@@ -4,24 +4,20 @@ import { generated, existingFiles } from '../../../scripts/generate.ts'
 import { specIo } from '../../cli/specIo.ts'
 import { runCheck } from '../../../src/cli/check/check.ts'
 import { runReplay } from '../../../src/cli/replay/replay.ts'
-import { defaultLimits } from '../../../src/check/state/CheckerState.ts'
 import { ACTIONS } from '../../../src/trace/RaftTrace.ts'
 
 const read = (name: string): string => readFileSync(`traces/${name}`, 'utf8')
 const ndjson = existingFiles(generated.golden).filter((name) => name.endsWith('.ndjson'))
 
-/**
- * Runs a command on the named golden traces with the real specification and returns the verdicts.
- */
-const verdicts = async (
-  names: readonly string[],
-  run: typeof runReplay,
-): Promise<readonly string[]> => {
+/** Runs a command on the named golden traces and returns its JSON document for each. */
+const resultsOf = async (names: readonly string[], run: typeof runReplay) => {
   const { io, stdout } = specIo(Object.fromEntries(names.map((name) => [name, read(name)])))
   await run(names, { json: true, debug: false, itfOptions: [] }, io)
-  const documents = JSON.parse(stdout()) as readonly { readonly verdict: string }[]
-  return documents.map(({ verdict }) => verdict)
+  return JSON.parse(stdout()) as readonly Readonly<Record<string, unknown>>[]
 }
+
+const replayVerdicts = async (names: readonly string[]) =>
+  (await resultsOf(names, runReplay)).map(({ verdict }) => verdict)
 
 test('the golden traces include a shortest run to every action', (t) => {
   for (const action of ACTIONS)
@@ -29,20 +25,22 @@ test('the golden traces include a shortest run to every action', (t) => {
 })
 
 test('the core agrees with every golden trace', async (t) => {
-  const found = await verdicts(ndjson, runReplay)
+  const found = await replayVerdicts(ndjson)
   t.true(found.length > 100)
-  t.deepEqual(new Set(found), new Set(['agrees']))
+  t.deepEqual(new Set(found), new Set(['conforms']))
 })
 
 test('a golden trace in the Informal Trace Format can be replayed', async (t) => {
-  t.deepEqual(await verdicts(['walks/seed1.itf.json'], runReplay), ['agrees'])
+  t.deepEqual(await replayVerdicts(['walks/seed1.itf.json']), ['conforms'])
 })
 
 test('every golden trace conforms to the specification that generated it', async (t) => {
-  const limits = { perLine: defaultLimits.perLine, states: defaultLimits.states, accept: [] }
-  const found = await verdicts(ndjson, (names, options, io) =>
-    runCheck(names, { ...options, ...limits }, io),
+  const found = await resultsOf(ndjson, (names, options, io) =>
+    runCheck(names, { ...options, separateRuns: true }, io),
   )
-  t.true(found.length > 100)
-  t.deepEqual(new Set(found), new Set(['conforms']))
+  t.is(found.length, ndjson.length)
+  t.deepEqual(
+    found.filter(({ conformance, safety }) => conformance !== 'conforms' || safety === 'violates'),
+    [],
+  )
 })

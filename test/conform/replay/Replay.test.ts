@@ -60,7 +60,7 @@ test('replay reports a mismatch when a logged action is not enabled', (t) => {
 test('replay reports a state mismatch with the expected and observed values', (t) => {
   t.deepEqual(replay([{ ...timeout, state: { currentTerm: 2 } }]), {
     _tag: 'OtherState',
-    differences: [{ field: 'currentTerm', expected: '1', observed: '2' }],
+    differences: [{ field: 'currentTerm', expected: '1', observed: '2', direction: 'higher' }],
   })
 })
 

@@ -60,7 +60,7 @@ test('reports an Apply effect that is missing, duplicated, out of order, or has 
   )
   t.regex(
     checkAppliedEntries(at(2), at(3), [apply(3, entryAt(log, 1))]) ?? '',
-    /differs from the entry/,
+    /does not match the entry/,
   )
   t.regex(
     checkAppliedEntries(at(3), at(4), [apply(4, entryAt(log, 1))]) ?? '',

@@ -145,7 +145,7 @@ test('detects a rule that never starts its asynchronous write', async (t) => {
   })
   t.is(
     difference?.what,
-    'after the effects of the rule, the disk differs from the persistent part of the next state',
+    'after the effects of the rule, the disk does not match the persistent part of the next state',
   )
 })
 
@@ -269,7 +269,7 @@ test('detects an Init that differs from the initial state of the core', async (t
       'currentTerm        = [i \\in Server |-> 1]',
     ),
   })
-  t.regex(difference?.what ?? '', /^Init differs/)
+  t.regex(difference?.what ?? '', /^Init does not match/)
 })
 
 test('the search skips an excluded action, but step can still take it', async (t) => {
@@ -418,5 +418,5 @@ test('detects that step omits a Persist effect', async (t) => {
       ),
     },
   })
-  t.regex(difference?.what ?? '', /after the effects of step\(\), the disk differs/)
+  t.regex(difference?.what ?? '', /after the effects of step\(\), the disk does not match/)
 })
