@@ -3,7 +3,7 @@
  * (docs/Deviations.md). A line is benign only if the search matches all of it with actions of the
  * specification and entries of this catalog, so a benign deviation cannot hide a bug on its line.
  *
- * This file describes the entries. Their conditions are in `ActionVariants.ts` (other outcomes of an
+ * This file describes the entries. Their conditions are in `*Variants.ts` (other outcomes of an
  * action), `TruthfulMessages.ts` (additional messages) and `../search/NextIndex.ts`.
  */
 
@@ -23,6 +23,12 @@ export const CATALOG = {
     rationale: 'No safety property depends on a vote being granted.',
     seenIn: 'raft-rs, hashicorp/raft',
   },
+  'vote-repeated': {
+    summary:
+      'A server grants its vote again to the same candidate, although its own log is now ahead.',
+    rationale: 'The candidate already has that vote.',
+    seenIn: 'MicroRaft',
+  },
   'vote-request-disregarded': {
     summary:
       'A server that knows the leader of its term ignores the higher term of a vote request.',
@@ -35,10 +41,27 @@ export const CATALOG = {
     rationale: 'A pre-vote does not bind the server that grants it.',
     seenIn: 'etcd-io/raft, hashicorp/raft',
   },
+  'pre-vote-denial-ignored': {
+    summary: 'A server ignores the higher term of a denied pre-vote.',
+    rationale: 'The effect is the same as losing the response.',
+    seenIn: 'raft-io',
+  },
+  'stale-pre-vote-counted': {
+    summary:
+      'A pre-candidate counts pre-votes that were granted for its current term instead of the next one.',
+    rationale: 'The election itself still needs a quorum of votes.',
+    seenIn: 'raft-rs',
+  },
   'candidate-steps-down': {
     summary: 'A candidate or pre-candidate becomes a follower when a vote is denied.',
     rationale: 'The server keeps its term and its vote.',
     seenIn: 'etcd-io/raft, raft-rs',
+  },
+  'campaign-continues-after-snapshot': {
+    summary:
+      'A candidate or pre-candidate keeps its role when it receives a snapshot that leaves its configuration unchanged.',
+    rationale: 'The term already has a leader, so the candidate cannot win it.',
+    seenIn: 'hashicorp/raft',
   },
   'term-starts-with-no-op': {
     summary: 'A new leader appends a no-op entry although the header does not list LeaderNoOp.',
@@ -90,6 +113,11 @@ export const CATALOG = {
     rationale: 'The follower learns of the commit later.',
     seenIn: 'hashicorp/raft, raft-rs',
   },
+  'timeout-now-sent-early': {
+    summary: 'A leader sends TimeoutNow before the target of the transfer has its whole log.',
+    rationale: 'Voters still apply the election restriction.',
+    seenIn: 'MicroRaft, openraft',
+  },
   'snapshot-sent-without-need': {
     summary:
       'A leader sends one of its snapshots although it could send entries or a newer snapshot.',
@@ -135,15 +163,39 @@ export const CATALOG = {
     rationale: 'The leader of the current term lacks that entry, so it is not committed.',
     seenIn: 'NATS',
   },
+  'snapshot-only-committed': {
+    summary:
+      "A follower that has a snapshot's last entry commits and acknowledges that entry instead of installing the snapshot.",
+    rationale: 'Its log matches the committed entries in the snapshot.',
+    seenIn: 'raft-rs',
+  },
   'earlier-term-committed-by-all': {
-    summary: 'A leader commits an entry from an earlier term that every voter has acknowledged.',
+    summary:
+      'With a fixed membership, a leader commits an entry from an earlier term that every voter has acknowledged.',
     rationale: 'Every possible future leader has the entry (§5.4.2).',
     seenIn: 'the Raft paper, §5.4.2',
+  },
+  'second-voter-committed-alone': {
+    summary:
+      'A sole voter commits the entry that adds a second voter without waiting for that voter.',
+    rationale: 'Every majority of the two voters includes the first one.',
+    seenIn: 'hashicorp/raft',
+  },
+  'commit-index-learned-from-vote': {
+    summary:
+      "A server raises its commitIndex, at most to the sender's, when it handles a vote or pre-vote message.",
+    rationale: 'A leader has committed that very entry.',
+    seenIn: 'raft-rs',
   },
   'commit-index-recovered': {
     summary: 'A restarted server recovers a commitIndex that it had before the restart.',
     rationale: 'Committed entries stay committed.',
     seenIn: 'etcd-io/raft, raft-rs',
+  },
+  'unwritten-entries-lost': {
+    summary: 'A leader that crashes loses uncommitted entries from its own term.',
+    rationale: 'It has not counted its own copies toward a commit (dissertation §10.2.1).',
+    seenIn: 'MicroRaft',
   },
   'snapshot-before-last-applied': {
     summary: 'A server takes a snapshot at an index below lastApplied.',

@@ -180,6 +180,14 @@ const sendAcknowledgment = ({ context, view }: Situation, m: Addressed) => {
     : undefined
 }
 
+/** A leader with a read lease must give it up first, which only the specification's action does. */
+const sendTimeoutNow = ({ context, view }: Situation, m: Addressed) =>
+  !context.options.LeaseRead &&
+  m.term === view.currentTerm &&
+  textOf(view.transferTarget) === m.dest
+    ? named(context.vocabulary.request(m, {}), 'timeout-now-sent-early')
+    : undefined
+
 /** Returns the message that a line logs as sent if the catalog allows it, or else undefined. */
 export const truthfulSend = (
   situation: Situation,
@@ -189,6 +197,7 @@ export const truthfulSend = (
   if (!isAddressed(m) || m.source !== situation.line.server) return undefined
   if (m.type === 'AppendEntriesRequest') return sendAppend(situation, m)
   if (m.type === 'InstallSnapshotRequest') return sendSnapshot(situation, m)
+  if (m.type === 'TimeoutNowRequest') return sendTimeoutNow(situation, m)
   return m.type === 'AppendEntriesResponse' ? sendAcknowledgment(situation, m) : undefined
 }
 

@@ -1,5 +1,5 @@
 /** Finds the paths from one possible state that match a trace line (see `Search.ts`). */
-import { withRecoveredCommit } from '../catalog/ActionVariants.ts'
+import { withRecoveredCommit } from '../catalog/CommitVariants.ts'
 import type { ActionName } from '../../raft/Actions.ts'
 import type { FunctionValue } from '../../tla/Embedding.ts'
 import type { ObservedMessage } from '../../trace/Observed.ts'
@@ -272,6 +272,13 @@ const takeInferredActions = (
     : sent
 }
 
+/** Returns the node and, if tolerated, the node after a removed leader's last sends and StepDown. */
+const withLateStepDown = (search: LineSearch, node: SearchNode): readonly SearchNode[] => {
+  const stepsDown = isLeader(node) && node.sent.length > 0 && search.line.state?.role === 'Follower'
+  if (search.tolerates === 'nothing' || !stepsDown) return [node]
+  return [node, ...attempt(search, withBenign(node, ['append-after-step-down']), 'StepDown')]
+}
+
 /** Returns the node and, if tolerated, the node after it has recovered an earlier commitIndex. */
 const withRecovery = (search: LineSearch, node: SearchNode): readonly SearchNode[] => {
   if (search.tolerates === 'nothing') return [node]
@@ -306,5 +313,6 @@ export const matchingPaths = (
   const ended = chain(reached, (node) =>
     afterSends(search, withObservedNextIndex(search, matchExtraSends(search, node))),
   )
-  return chain(ended, (node) => matchState(search, node))
+  const final = chain(ended, (node) => withLateStepDown(search, node))
+  return chain(final, (node) => matchState(search, node))
 }

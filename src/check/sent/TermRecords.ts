@@ -24,6 +24,8 @@ export interface TermRecord {
 
 export interface TermRecords {
   readonly get: (server: Value, term: number) => TermRecord | undefined
+  /** Returns a server's records by term. */
+  readonly of: (server: Value) => ReadonlyMap<number, TermRecord>
   /** Returns the highest commitIndex that a server has had in any term. */
   readonly highestCommit: (server: Value) => number
   readonly recordState: (server: Value, view: ServerView, omitsSends: boolean) => void
@@ -46,8 +48,9 @@ export const createTermRecords = (undo: UndoLog, servers: readonly Value[]): Ter
     servers.map((server) => [server, new Map()]),
   )
   const commits: ReadonlyMap<Value, number> = new Map()
+  const of = (server: Value) => records.get(server) as ReadonlyMap<number, TermRecord>
   const recordOf = (server: Value, term: number): TermRecord => {
-    const ofServer = records.get(server) as ReadonlyMap<number, TermRecord>
+    const ofServer = of(server)
     const known = ofServer.get(term)
     if (known !== undefined) return known
     const record = {
@@ -71,6 +74,7 @@ export const createTermRecords = (undo: UndoLog, servers: readonly Value[]): Ter
   const highestCommit = (server: Value): number => commits.get(server) ?? 0
   return {
     get: (server, term) => records.get(server)?.get(term),
+    of,
     highestCommit,
     recordState: (server, view, omitsSends) => {
       const record = recordOf(server, view.currentTerm)

@@ -1,6 +1,6 @@
 /** Infers the benign deviation `term-starts-with-configuration` if the leader did not log its log. */
 import type { TraceLine } from '../../trace/RaftTrace.ts'
-import { repeatedConfiguration, withFirstEntry } from '../catalog/ActionVariants.ts'
+import { repeatedConfiguration, withFirstEntry } from '../catalog/ElectionVariants.ts'
 import { matchesEntry } from '../observed/Observation.ts'
 import { lastIndex, termOfEntry } from '../observed/ServerView.ts'
 import { createLineSearch, rootNode, situationOf } from '../search/CheckContext.ts'

@@ -1,0 +1,138 @@
+/** The benign variants that commit entries, take a snapshot, or recover after a crash. */
+import { prefix, type SetValue } from '../../tla/Embedding.ts'
+import type { State, Value } from '../../tla/Tla.ts'
+import { observedLastIndex } from '../observed/Observation.ts'
+import { fieldOf, termAt, textOf } from '../observed/Records.ts'
+import {
+  durableIndex,
+  lastIncluded,
+  lastIndex,
+  peerIndex,
+  termOfEntry,
+} from '../observed/ServerView.ts'
+import { type AttemptedAction, messageOf, type Variant } from './AttemptedAction.ts'
+import type { ActionOutcome, Situation } from './CatalogContext.ts'
+
+/** Returns true if a leader of the server's term, or of an earlier one, committed its entry at `index`. */
+const isCommitted = (
+  { context: { vocabulary, terms, sent }, view }: Situation,
+  index: number,
+): boolean =>
+  vocabulary.servers.some((leader) =>
+    [...terms.of(leader)].some(([term, { asLeader, commitIndex }]) => {
+      if (asLeader === undefined || term > view.currentTerm || commitIndex < index) return false
+      const log = sent.leaderLog(leader, term)
+      return (
+        log !== undefined && index <= log.length && termAt(log, index) === termOfEntry(view, index)
+      )
+    }),
+  )
+
+/** Returns the voters of the latest configuration in the server's log through `index`. */
+const votersAt = ({ context, server, state }: Situation, index: number): readonly Value[] => {
+  const configuration = context.evaluate('LatestConfiguration', [server, index], state)
+  return (context.evaluate('Voters', [configuration], state) as SetValue).items
+}
+
+/** Commits the index that AdvanceCommitIndex refuses, if the leader stores it and `isSafe` holds. */
+const commitIf = (
+  { context, server, state, view, args, expected }: AttemptedAction,
+  isSafe: (index: number) => boolean,
+): ActionOutcome | undefined => {
+  const index = args[1] as number
+  if (expected !== undefined || textOf(view.role) !== 'Leader') return undefined
+  return index > view.commitIndex && index <= durableIndex(view) && isSafe(index)
+    ? { state: context.put(state, server, { commitIndex: index }), sends: [] }
+    : undefined
+}
+
+/**
+ * With membership changes, a server outside the leader's configuration can be a voter in its own.
+ * It can then win an election without the entry, so the membership must be fixed.
+ */
+export const commitStoredByAll: Variant = (attempt) => {
+  const { context, server, view } = attempt
+  if (context.options.JointConsensus || context.options.SingleServerChanges) return undefined
+  return commitIf(attempt, (index) =>
+    votersAt(attempt, index).every((j) => j === server || peerIndex(view.matchIndex, j) >= index),
+  )
+}
+
+export const commitSecondVoter: Variant = (attempt) =>
+  commitIf(attempt, (index) => {
+    const { server, view } = attempt
+    const [before, after] = [votersAt(attempt, index - 1), votersAt(attempt, index)]
+    const addsSecondVoter =
+      before.length === 1 && before[0] === server && after.length === 2 && after.includes(server)
+    return addsSecondVoter && termOfEntry(view, index) === view.currentTerm
+  })
+
+/** Returns `outcome` with the logged commitIndex, if the sender of the vote message had reached it. */
+export const withCommitFromVote = (
+  attempt: AttemptedAction,
+  outcome: ActionOutcome,
+): State | undefined => {
+  const { context, line, server, view } = attempt
+  const commitIndex = line.state?.commitIndex ?? 0
+  const isKnownToSender =
+    commitIndex <= context.terms.highestCommit(fieldOf(messageOf(attempt), 'source'))
+  const rises = commitIndex > view.commitIndex && textOf(view.role) !== 'Leader'
+  return rises && isKnownToSender && isCommitted(attempt, commitIndex)
+    ? context.put(outcome.state, server, { commitIndex })
+    : undefined
+}
+
+/**
+ * Returns the states in which a restarted server has recovered an earlier commitIndex: the logged
+ * one or, if the line logs none, the highest one.
+ */
+export const withRecoveredCommit = (situation: Situation, atLeast = 0): readonly State[] => {
+  const { context, server, state, view, line } = situation
+  const highest = Math.min(Math.max(context.terms.highestCommit(server), atLeast), lastIndex(view))
+  const commitIndex = Math.min(line.state?.commitIndex ?? highest, highest)
+  if (commitIndex <= view.commitIndex) return []
+  // A crash can undo a pending write and so restore entries that the committed ones had replaced.
+  const isIntact = !context.options.AsynchronousStorage || isCommitted(situation, commitIndex)
+  return isIntact ? [context.put(state, server, { commitIndex })] : []
+}
+
+export const keepCommitIndex: Variant = (attempt) => {
+  const { context, server, expected } = attempt
+  if (expected === undefined) return undefined
+  const restarted = {
+    ...attempt,
+    state: expected.state,
+    view: context.viewOf(expected.state, server),
+  }
+  const [state] = withRecoveredCommit(restarted, attempt.view.commitIndex)
+  return state && { state, sends: [] }
+}
+
+export const snapshotBeforeLastApplied: Variant = ({ context, line, server, state, view }) => {
+  const index = line.state?.snapshot?.lastIncludedIndex ?? Infinity
+  const { lastApplied } = view
+  // The session table at an earlier index is not known.
+  if (index >= lastApplied || context.options.ClientSessions) return undefined
+  const taken = context.run(
+    'TakeSnapshot',
+    [server],
+    context.put(state, server, { lastApplied: index }),
+  )
+  return taken && { ...taken, state: context.put(taken.state, server, { lastApplied }) }
+}
+
+/**
+ * A leader that writes in parallel with replication counts itself only for written entries, so a
+ * crash can take only entries that it has not committed.
+ */
+export const loseUnwrittenEntries: Variant = ({ context, line, server, view, expected }) => {
+  const kept = observedLastIndex(line.state, lastIncluded(view)) ?? Infinity
+  const record = context.terms.get(server, view.currentTerm)
+  if (expected === undefined || context.options.AsynchronousStorage || record === undefined)
+    return undefined
+  if (textOf(view.role) !== 'Leader' || kept < Math.max(view.commitIndex, record.commitIndex))
+    return undefined
+  if (termOfEntry(view, kept + 1) !== view.currentTerm) return undefined
+  const log = prefix(view.log, kept - lastIncluded(view))
+  return { state: context.put(expected.state, server, { log }), sends: [] }
+}

@@ -1,0 +1,149 @@
+/** The benign variants of the actions that elect a leader. */
+import type { State, Value } from '../../tla/Tla.ts'
+import type { ObservedEntry } from '../../trace/Observed.ts'
+import { matchesEntry, observedLastIndex } from '../observed/Observation.ts'
+import { field, fieldOf, numberAt, textOf } from '../observed/Records.ts'
+import { lastIncluded, lastIndex } from '../observed/ServerView.ts'
+import {
+  type AttemptedAction,
+  isCurrent,
+  messageOf,
+  respond,
+  responseField,
+  type Variant,
+  withLog,
+} from './AttemptedAction.ts'
+import type { ActionOutcome, Situation } from './CatalogContext.ts'
+
+export const denyVote: Variant = (attempt) => {
+  const { action, state, expected } = attempt
+  const type = action === 'HandlePreVoteRequest' ? 'PreVoteResponse' : 'RequestVoteResponse'
+  return expected === undefined || responseField(attempt, 'voteGranted') === false
+    ? undefined
+    : { state, sends: respond(attempt, { type, voteGranted: false }) }
+}
+
+export const repeatVote: Variant = (attempt) =>
+  responseField(attempt, 'voteGranted') === false &&
+  isCurrent(attempt) &&
+  attempt.view.votedFor === fieldOf(messageOf(attempt), 'source')
+    ? {
+        state: attempt.state,
+        sends: respond(attempt, { type: 'RequestVoteResponse', voteGranted: true }),
+      }
+    : undefined
+
+export const disregardVoteRequest: Variant = (attempt) => {
+  const { context, server, state, view, expected } = attempt
+  const record = context.terms.get(server, view.currentTerm)
+  const knowsLeader = textOf(view.role) === 'Leader' || (record?.acknowledged ?? -1) >= 0
+  return expected === undefined && knowsLeader
+    ? { state, sends: respond(attempt, { type: 'RequestVoteResponse', voteGranted: false }) }
+    : undefined
+}
+
+export const grantPreVote: Variant = (attempt) => {
+  const { context, server, state, view } = attempt
+  const request = messageOf(attempt)
+  const term = numberAt(request, 'term')
+  return responseField(attempt, 'voteGranted') === false &&
+    term >= view.currentTerm &&
+    context.evaluate('UpToDate', [request, server], state) === true
+    ? { state, sends: respond(attempt, { type: 'PreVoteResponse', term, voteGranted: true }) }
+    : undefined
+}
+
+export const ignorePreVoteDenial: Variant = (attempt) =>
+  numberAt(messageOf(attempt), 'term') > attempt.view.currentTerm &&
+  field(messageOf(attempt), 'voteGranted') === false
+    ? { state: attempt.state, sends: [] }
+    : undefined
+
+/** The previous round of pre-votes asked about the term that is now the current one. */
+export const countStalePreVotes: Variant = ({ context, line, server, state, view, expected }) => {
+  if (expected !== undefined || textOf(view.role) !== 'PreCandidate') return undefined
+  const { vocabulary, sent } = context
+  const grant = {
+    type: 'PreVoteResponse',
+    dest: line.server,
+    term: view.currentTerm,
+    voteGranted: true,
+  } as const
+  const stale = vocabulary
+    .peersOf(server)
+    .filter((j) => sent.has(vocabulary.response({ ...grant, source: textOf(j) ?? '' })))
+  const votesGranted = vocabulary.interner.set([...view.votesGranted.items, ...stale])
+  return context.run('BecomeCandidate', [server], context.put(state, server, { votesGranted }))
+}
+
+/** A new configuration could turn the candidate's votes into a quorum, so it must stay the same. */
+export const continueCampaign: Variant = (attempt) => {
+  const { context, server, state, view, expected } = attempt
+  if (expected === undefined || !isCurrent(attempt) || textOf(view.role) === 'Follower')
+    return undefined
+  const configurationIn = (each: State) => context.evaluate('ConfigurationOf', [server], each)
+  const { role, votesGranted, leadershipTransfer, heardFromLeader } = view
+  const candidate = { role, votesGranted, leadershipTransfer, heardFromLeader }
+  return configurationIn(expected.state) === configurationIn(state)
+    ? { ...expected, state: context.put(expected.state, server, candidate) }
+    : undefined
+}
+
+export const stepDown: Variant = (attempt) => {
+  const { context, server, view, action, expected } = attempt
+  const role = action === 'HandlePreVoteResponse' ? 'PreCandidate' : 'Candidate'
+  const isDenied = field(messageOf(attempt), 'voteGranted') === false && isCurrent(attempt)
+  if (expected === undefined || !isDenied || textOf(view.role) !== role) return undefined
+  const { interner } = context.vocabulary
+  const follower = {
+    role: interner.string('Follower'),
+    votesGranted: interner.emptySet,
+    leadershipTransfer: false,
+  }
+  return { state: context.put(expected.state, server, follower), sends: [] }
+}
+
+/** Returns the entry at `index` as far as the line's state or sent requests show it. */
+const shownEntry = ({ line, view }: Situation, index: number): ObservedEntry | undefined => {
+  const { logTail, log } = line.state ?? {}
+  const sent = line.sent?.find(
+    ({ prevLogIndex, entries }) => prevLogIndex === index - 1 && entries?.length,
+  )
+  const isInLog = (observedLastIndex(line.state, lastIncluded(view)) ?? 0) >= index
+  return (
+    logTail?.entries[index - logTail.from] ??
+    log?.[index - 1 - lastIncluded(view)] ??
+    sent?.entries?.[0] ??
+    (isInLog ? {} : undefined)
+  )
+}
+
+/** Returns the entry with which a leader repeats its configuration. */
+export const repeatedConfiguration = ({ context, server, state, view }: Situation): Value =>
+  context.vocabulary.interner.record([
+    ['term', view.currentTerm],
+    ['configuration', context.evaluate('LatestConfiguration', [server, lastIndex(view)], state)],
+  ])
+
+/** Returns the state in which a new leader has appended `entry` as its first entry. */
+export const withFirstEntry = (situation: Situation, state: State, entry: Value): State =>
+  withLog(situation, state, situation.context.vocabulary.interner.append(situation.view.log, entry))
+
+const startTermWith = (attempt: AttemptedAction, entry: Value): ActionOutcome | undefined => {
+  const { expected, view } = attempt
+  const shown = shownEntry(attempt, lastIndex(view) + 1)
+  return expected !== undefined && shown !== undefined && matchesEntry(entry, shown)
+    ? { state: withFirstEntry(attempt, expected.state, entry), sends: [] }
+    : undefined
+}
+
+export const startWithNoOp: Variant = (attempt) => {
+  const { vocabulary, options } = attempt.context
+  const noOp = vocabulary.entry(attempt.view.currentTerm, vocabulary.nil)
+  return options.LeaderNoOp ? undefined : startTermWith(attempt, noOp)
+}
+
+export const startWithConfiguration: Variant = (attempt) =>
+  shownEntry(attempt, lastIndex(attempt.view) + 1)?.configuration === undefined
+    ? undefined
+    : startTermWith(attempt, repeatedConfiguration(attempt))

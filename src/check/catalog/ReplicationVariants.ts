@@ -1,0 +1,97 @@
+/** The benign variants of the actions by which a follower handles entries and snapshots. */
+import { prefix } from '../../tla/Embedding.ts'
+import { field, fieldOf, numberAt, textOf } from '../observed/Records.ts'
+import { durableIndex, lastIncluded, lastIndex, termOfEntry } from '../observed/ServerView.ts'
+import {
+  type AttemptedAction,
+  isCurrent,
+  messageOf,
+  respond,
+  responseField,
+  type Variant,
+  withLog,
+} from './AttemptedAction.ts'
+
+/** Handles the request as if it were a heartbeat that follows the entry at `prevLogIndex`. */
+const handleAsHeartbeat = (attempt: AttemptedAction, prevLogIndex: number, leaderCommit = 0) => {
+  const { context, line, state, view } = attempt
+  const { vocabulary } = context
+  const request = messageOf(attempt)
+  const source = textOf(fieldOf(request, 'source')) ?? ''
+  const heartbeat = vocabulary.request(
+    { type: 'AppendEntriesRequest', source, dest: line.server, term: view.currentTerm },
+    {
+      prevLogIndex,
+      prevLogTerm: termOfEntry(view, prevLogIndex) ?? 0,
+      entries: vocabulary.interner.sequence([]),
+      leaderCommit,
+      readRound: field(request, 'readRound') ?? 0,
+    },
+  )
+  return context.run('HandleAppendEntriesRequest', [heartbeat], state)
+}
+
+export const acknowledgeCommitIndex: Variant = (attempt) => {
+  const { view } = attempt
+  return isCurrent(attempt) && numberAt(messageOf(attempt), 'prevLogIndex') < view.commitIndex
+    ? handleAsHeartbeat(attempt, view.commitIndex)
+    : undefined
+}
+
+export const understateMatchIndex: Variant = (attempt) => {
+  const { context, line, expected } = attempt
+  const matchIndex = line.sent?.find((m) => m.matchIndex !== undefined)?.matchIndex ?? Infinity
+  const [response] = expected?.sends ?? []
+  if (expected === undefined || response === undefined) return undefined
+  const lower =
+    matchIndex < numberAt(response, 'matchIndex') &&
+    context.vocabulary.withObservedFields(response, { matchIndex })
+  return lower ? { state: expected.state, sends: [lower] } : undefined
+}
+
+/** The first half of a delayed acknowledgment. `TruthfulMessages.ts` allows the second half. */
+export const withholdAcknowledgment: Variant = (attempt) => {
+  const { context, server, expected } = attempt
+  if (expected === undefined || responseField(attempt, 'success') !== true) return undefined
+  const after = context.viewOf(expected.state, server)
+  return durableIndex(after) < lastIndex(after) ? { state: expected.state, sends: [] } : undefined
+}
+
+export const rejectInSnapshot: Variant = (attempt) => {
+  const { view } = attempt
+  const index = numberAt(messageOf(attempt), 'prevLogIndex')
+  return isCurrent(attempt) && index > 0 && index <= lastIncluded(view)
+    ? handleAsHeartbeat(attempt, lastIndex(view) + 1)
+    : undefined
+}
+
+export const truncateOnRejection: Variant = (attempt) => {
+  const { view, expected } = attempt
+  const index = numberAt(messageOf(attempt), 'prevLogIndex')
+  const conflicts = isCurrent(attempt) && responseField(attempt, 'success') === false
+  if (expected === undefined || !conflicts || index <= view.commitIndex || index > lastIndex(view))
+    return undefined
+  const log = prefix(view.log, index - 1 - lastIncluded(view))
+  return { ...expected, state: withLog(attempt, expected.state, log) }
+}
+
+export const acknowledgeSnapshotAsEntries: Variant = (attempt) => {
+  const { context, server, line, expected } = attempt
+  if (expected === undefined || responseField(attempt, 'done') !== true) return undefined
+  // A follower that already has the snapshot's entries may acknowledge its commitIndex instead.
+  const { commitIndex } = context.viewOf(expected.state, server)
+  const matchIndex = line.sent?.some((m) => m.matchIndex === commitIndex)
+    ? commitIndex
+    : numberAt(messageOf(attempt), 'lastIncludedIndex')
+  const sends = respond(attempt, { type: 'AppendEntriesResponse', success: true, matchIndex })
+  return { state: expected.state, sends }
+}
+
+export const commitThroughSnapshot: Variant = (attempt) => {
+  const { view } = attempt
+  const index = numberAt(messageOf(attempt), 'lastIncludedIndex')
+  const hasEntry = termOfEntry(view, index) === numberAt(messageOf(attempt), 'lastIncludedTerm')
+  return isCurrent(attempt) && index > view.commitIndex && hasEntry
+    ? handleAsHeartbeat(attempt, index, index)
+    : undefined
+}
