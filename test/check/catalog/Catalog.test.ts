@@ -1,0 +1,60 @@
+import test from 'ava'
+import { type BenignDeviation, CATALOG } from '../../../src/check/catalog/Catalog.ts'
+import { createChecker } from '../../../src/check/Checker.ts'
+import { createSpecCache } from '../../../src/check/RaftModel.ts'
+import { raftSpecification } from '../../../src/check/raftSpecification.ts'
+import { FORMAT, type TraceHeader, VERSION } from '../../../src/trace/RaftTrace.ts'
+import type { CatalogCase, Lines } from './catalogLines.ts'
+import { ELECTION_CASES } from './electionCases.ts'
+import { REPLICATION_CASES } from './replicationCases.ts'
+import { REQUEST_CASES } from './requestCases.ts'
+
+const CASES: Readonly<Record<BenignDeviation, readonly CatalogCase[]>> = {
+  ...ELECTION_CASES,
+  ...REQUEST_CASES,
+  ...REPLICATION_CASES,
+}
+
+const specFor = createSpecCache(await raftSpecification())
+
+/** Returns the benign deviations of a trace, and the positions of its other findings. */
+const findingsOf = (fields: Partial<TraceHeader>, lines: Lines) => {
+  const header: TraceHeader = {
+    format: FORMAT,
+    version: VERSION,
+    servers: ['s1', 's2', 's3'],
+    options: [],
+    ...fields,
+  }
+  const checker = createChecker(specFor(header), header)
+  const checked = lines.map((line, number) => checker.advance({ line, number }))
+  return {
+    benign: [...new Set(checked.flatMap(({ benign }) => benign))],
+    unexplained: checked.filter(({ divergence }) => divergence).map(({ number }) => number),
+    stops: checked.flatMap(({ stop }) => stop ?? []),
+  }
+}
+
+test('every entry of the catalog has a test case', (t) => {
+  const tested = Object.entries(CASES).flatMap(([name, cases]) => (cases.length > 0 ? name : []))
+  t.deepEqual(tested.toSorted(), Object.keys(CATALOG).toSorted())
+})
+
+for (const [name, cases] of Object.entries(CASES))
+  for (const { variant, header = {}, before, benign, nearMiss = benign, nearMissHeader } of cases) {
+    const title = variant === undefined ? name : `${name}, ${variant}`
+
+    test(`${title}: a trace that meets the condition is benign under this name alone`, (t) => {
+      t.deepEqual(findingsOf(header, [...before, ...benign]), {
+        benign: [name],
+        unexplained: [],
+        stops: [],
+      })
+    })
+
+    test(`${title}: a near miss is unexplained`, (t) => {
+      const lines = [...before, ...nearMiss]
+      const { unexplained, stops } = findingsOf({ ...header, ...nearMissHeader }, lines)
+      t.deepEqual({ unexplained, stops }, { unexplained: [lines.length - 1], stops: [] })
+    })
+  }

@@ -1,0 +1,188 @@
+/** The test cases for the catalog's entries about elections. */
+import {
+  accepted,
+  act,
+  append,
+  campaign,
+  type CatalogCase,
+  COMMITTED,
+  COMPACTED,
+  elect,
+  ELECTED,
+  FIRST_REQUEST,
+  installed,
+  omitSends,
+  preCampaign,
+  preVote,
+  preVoteRequest,
+  receive,
+  replicate,
+  sendSnapshot,
+  snapshot,
+  takeSnapshot,
+  vote,
+  voteRequest,
+} from './catalogLines.ts'
+
+const PRE_VOTE = { options: ['PreVote'] } as const
+const rival = voteRequest('s3', 's2', 1)
+const later = voteRequest('s3', 's2', 2)
+const poll = preVoteRequest('s1', 's2', 1)
+const slowPoll = preVoteRequest('s1', 's3', 1)
+const rivalPoll = preVoteRequest('s3', 's2', 1)
+const laterPoll = preVoteRequest('s2', 's3', 2)
+
+/** With PreVote, s1 becomes a candidate of term 1. */
+const POLLED = [
+  act('s1', 'BecomePreCandidate', {}, [poll, slowPoll]),
+  receive(poll, [preVote(poll, true)]),
+  receive(preVote(poll, true), [FIRST_REQUEST], { role: 'Candidate' }),
+]
+const VOTED = [...POLLED, receive(FIRST_REQUEST, [vote(FIRST_REQUEST, true)])]
+const SECOND_ROUND = act('s1', 'BecomePreCandidate')
+
+const firstEntry = (first: object) => ({ logTail: { from: 1, entries: [{ term: 1, ...first }] } })
+const configuration = (...voters: readonly string[]) => ({
+  configuration: { voters, newVoters: [], learners: [] },
+})
+const receiveFirst = (first: object) => {
+  const request = append('s2', [0, 0], firstEntry(first).logTail.entries)
+  return receive(request, [accepted(request, 1)])
+}
+
+const toS3 = snapshot('s3', 2)
+const withLearner = snapshot('s3', 3)
+const LEARNER_ADDED = [
+  ...COMMITTED,
+  { ...act('s1', 'AddLearner'), args: { j: 's4' } },
+  ...replicate(append('s2', [2, 1], [{ term: 1 }], 2), { commitIndex: 3 }),
+]
+
+export const ELECTION_CASES = {
+  'vote-denied-without-need': [
+    {
+      before: [campaign(FIRST_REQUEST), campaign(rival)],
+      benign: [receive(FIRST_REQUEST, [vote(FIRST_REQUEST, false)])],
+      nearMiss: [
+        receive(FIRST_REQUEST, [vote(FIRST_REQUEST, true)]),
+        receive(rival, [vote(rival, true)]),
+      ],
+    },
+    {
+      variant: 'without sent',
+      before: omitSends('s2', [
+        campaign(FIRST_REQUEST),
+        campaign(rival),
+        receive(FIRST_REQUEST, [], { votedFor: 's1' }),
+        receive(rival),
+      ]),
+      benign: [receive(vote(FIRST_REQUEST, false))],
+      nearMiss: [receive(vote(rival, true))],
+    },
+  ],
+  'vote-repeated': [
+    {
+      before: [campaign(rival), ...COMMITTED],
+      benign: [receive(FIRST_REQUEST, [vote(FIRST_REQUEST, true)])],
+      nearMiss: [receive(rival, [vote(rival, true)])],
+    },
+  ],
+  'vote-request-disregarded': [
+    {
+      before: [...ELECTED, act('s3', 'Timeout'), campaign(later)],
+      benign: [
+        ...replicate(append('s2', [0, 0])),
+        receive(later, [vote(later, false, 1)], { currentTerm: 1 }),
+      ],
+      nearMiss: [receive(later, [vote(later, false, 1)], { currentTerm: 1 })],
+    },
+  ],
+  'pre-vote-granted-without-need': [
+    {
+      header: PRE_VOTE,
+      before: [...VOTED, preCampaign(rivalPoll)],
+      benign: [receive(rivalPoll, [preVote(rivalPoll, true)])],
+      nearMiss: [
+        receive(vote(FIRST_REQUEST, true), [], { role: 'Leader' }),
+        ...COMMITTED.slice(ELECTED.length),
+        receive(rivalPoll, [preVote(rivalPoll, true)]),
+      ],
+    },
+  ],
+  'pre-vote-denial-ignored': [
+    {
+      header: PRE_VOTE,
+      before: [...VOTED, preCampaign(rivalPoll), receive(rivalPoll, [preVote(rivalPoll, false)])],
+      benign: [receive(preVote(rivalPoll, false), [], { currentTerm: 0, role: 'PreCandidate' })],
+      nearMiss: [
+        preCampaign(laterPoll),
+        receive(preVote(rivalPoll, false), [], { currentTerm: 0, role: 'Candidate' }),
+      ],
+    },
+  ],
+  'stale-pre-vote-counted': [
+    {
+      header: PRE_VOTE,
+      before: [
+        act('s3', 'BecomePreCandidate'),
+        ...POLLED,
+        receive(slowPoll, [preVote(slowPoll, true)]),
+        SECOND_ROUND,
+      ],
+      benign: [receive(preVote(slowPoll, true), [], { currentTerm: 2, role: 'Candidate' })],
+      nearMiss: [
+        receive(preVote(slowPoll, true), [], { currentTerm: 2, role: 'Candidate' }),
+        SECOND_ROUND,
+        receive(preVote(slowPoll, true), [], { currentTerm: 3, role: 'Candidate' }),
+      ],
+    },
+  ],
+  'candidate-steps-down': [
+    {
+      before: [...ELECTED, campaign(rival), receive(rival, [vote(rival, false)])],
+      benign: [receive(vote(rival, false), [], { role: 'Follower', votedFor: 's3' })],
+      nearMiss: [receive(vote(rival, false), [], { role: 'Follower', votedFor: null })],
+    },
+  ],
+  'campaign-continues-after-snapshot': [
+    {
+      header: {
+        servers: ['s1', 's2', 's3', 's4'],
+        initialVoters: ['s1', 's2', 's3'],
+        options: ['Compaction', 'SingleServerChanges'],
+      },
+      before: [act('s3', 'Timeout')],
+      benign: [
+        ...COMPACTED,
+        sendSnapshot(toS3),
+        receive(toS3, [installed(toS3)], { role: 'Candidate' }),
+      ],
+      nearMiss: [
+        ...LEARNER_ADDED,
+        takeSnapshot('s1', 3),
+        sendSnapshot(withLearner),
+        receive(withLearner, [installed(withLearner)], { role: 'Candidate' }),
+      ],
+    },
+  ],
+  'term-starts-with-no-op': [
+    {
+      before: [],
+      benign: elect(FIRST_REQUEST, firstEntry({ value: null })),
+      nearMiss: elect(FIRST_REQUEST, firstEntry({ value: null, term: 2 })),
+    },
+  ],
+  'term-starts-with-configuration': [
+    {
+      before: [],
+      benign: elect(FIRST_REQUEST, firstEntry(configuration('s1', 's2', 's3'))),
+      nearMiss: elect(FIRST_REQUEST, firstEntry(configuration('s1', 's2'))),
+    },
+    {
+      variant: 'without sent',
+      before: omitSends('s1', ELECTED),
+      benign: [receiveFirst(configuration('s1', 's2', 's3'))],
+      nearMiss: [receiveFirst(configuration('s1', 's2'))],
+    },
+  ],
+} satisfies Record<string, readonly CatalogCase[]>

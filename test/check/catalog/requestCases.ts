@@ -1,0 +1,170 @@
+/** The test cases for the catalog's entries about the requests of a leader. */
+import {
+  accepted,
+  act,
+  append,
+  campaign,
+  type CatalogCase,
+  COMMITTED,
+  COMPACTED,
+  entry,
+  installed,
+  type Lines,
+  omitSends,
+  propose,
+  PROPOSED,
+  receive,
+  replicate,
+  send,
+  sendSnapshot,
+  snapshot,
+  TWO_ENTRIES,
+  vote,
+  voteRequest,
+  elect,
+} from './catalogLines.ts'
+
+type Request = ReturnType<typeof append>
+
+const COMPACTION = { options: ['Compaction'] } as const
+
+/** Returns a case in which the leader logs the request, and one in which only the follower does. */
+const onBothSides = (
+  common: Pick<CatalogCase, 'header' | 'before'>,
+  benign: Request,
+  nearMiss: Request,
+): readonly CatalogCase[] => {
+  const received = (request: Request): Lines => [{ server: request.dest, message: request }]
+  return [
+    { ...common, benign: [send(benign)], nearMiss: [send(nearMiss)] },
+    {
+      ...common,
+      variant: 'without sent',
+      before: omitSends('s1', common.before),
+      benign: received(benign),
+      nearMiss: received(nearMiss),
+    },
+  ]
+}
+
+const challenge = voteRequest('s2', 's1', 2, [2, 1])
+const ofTerm2 = (request: Request) => ({ ...request, source: 's2', term: 2 })
+const timeoutNow = (dest: string) =>
+  ({ type: 'TimeoutNowRequest', source: 's1', dest, term: 1 }) as const
+const TRANSFERRING = [...PROPOSED, { ...act('s1', 'TransferLeadership'), args: { j: 's2' } }]
+
+const removal = append('s2', [2, 1], [{ term: 1 }], 2)
+const removalToS3 = append('s3', [0, 0], [...TWO_ENTRIES, { term: 1 }], 2)
+const farewell = (leaderCommit: number) =>
+  receive(accepted(removalToS3, 3), [append('s2', [3, 1], [], leaderCommit)], {
+    role: 'Follower',
+    commitIndex: 3,
+  })
+
+export const REQUEST_CASES = {
+  'pipelined-append': onBothSides(
+    { before: PROPOSED },
+    append('s2', [1, 1], [entry(1)]),
+    append('s2', [2, 1], [entry(1)]),
+  ),
+  'next-index-lowered': [
+    {
+      before: [...COMMITTED, ...elect(challenge)],
+      benign: [
+        act('s2', 'AppendEntries', { nextIndex: { s3: 1 } }, [
+          ofTerm2(append('s3', [0, 0], TWO_ENTRIES)),
+        ]),
+      ],
+      nearMiss: [
+        ...replicate(ofTerm2(append('s1', [2, 1]))),
+        act('s2', 'AppendEntries', { nextIndex: { s1: 2 } }, [ofTerm2(append('s3', [2, 1]))]),
+      ],
+    },
+  ],
+  'append-before-match-index': [
+    {
+      before: COMMITTED,
+      benign: [send(append('s2', [1, 1], [], 2))],
+      nearMiss: [send(append('s2', [1, 2], [], 2))],
+    },
+    {
+      variant: 'without sent',
+      before: omitSends('s1', COMMITTED),
+      benign: [{ server: 's2', message: append('s2', [1, 1], [], 2) }],
+      nearMiss: [{ server: 's2', message: append('s2', [1, 2], [], 2) }],
+    },
+  ],
+  'append-of-compacted-entries': onBothSides(
+    { header: COMPACTION, before: COMPACTED },
+    append('s3', [1, 1], [entry(1)], 2),
+    append('s3', [1, 1], [{ term: 1, value: 'y' }], 2),
+  ),
+  'append-to-non-member': [
+    {
+      header: { initialVoters: ['s1', 's2'], options: ['SingleServerChanges'] },
+      before: PROPOSED,
+      benign: [send(append('s3', [0, 0], TWO_ENTRIES))],
+      nearMiss: [send(append('s3', [0, 0], TWO_ENTRIES, 1))],
+    },
+  ],
+  'append-after-step-down': [
+    {
+      before: [...COMMITTED, campaign(challenge), receive(challenge, [vote(challenge, true)])],
+      benign: [send(append('s3', [0, 0], TWO_ENTRIES, 2))],
+      // The former leader sends an entry of its successor under its own term.
+      nearMiss: [
+        receive(vote(challenge, true), [], { role: 'Leader' }),
+        propose('s2'),
+        ...replicate(ofTerm2(append('s1', [2, 1], [entry(2)]))),
+        send(append('s3', [0, 0], [...TWO_ENTRIES, entry(2)], 2)),
+      ],
+    },
+    {
+      variant: 'by a removed leader',
+      header: { options: ['SingleServerChanges'] },
+      before: [
+        ...COMMITTED,
+        { ...act('s1', 'RemoveServer'), args: { j: 's1' } },
+        ...replicate(removal),
+        ...replicate(removalToS3).slice(0, -1),
+      ],
+      benign: [farewell(3)],
+      nearMiss: [farewell(4)],
+    },
+  ],
+  'leader-commit-understated': onBothSides(
+    { before: COMMITTED },
+    append('s2', [2, 1], [], 1),
+    append('s2', [2, 1], [], 3),
+  ),
+  'timeout-now-sent-early': [
+    {
+      header: { options: ['LeadershipTransfer'] },
+      before: TRANSFERRING,
+      benign: [act('s1', 'TimeoutNow', {}, [timeoutNow('s2')])],
+      nearMiss: [act('s1', 'TimeoutNow', {}, [timeoutNow('s3')])],
+    },
+    {
+      variant: 'except with a read lease',
+      header: { options: ['LeadershipTransfer'] },
+      before: TRANSFERRING,
+      benign: [act('s1', 'TimeoutNow', {}, [timeoutNow('s2')])],
+      nearMissHeader: { options: ['LeadershipTransfer', 'CheckQuorum', 'ReadIndex', 'LeaseRead'] },
+    },
+  ],
+  'snapshot-sent-without-need': [
+    {
+      header: COMPACTION,
+      before: COMPACTED,
+      benign: [sendSnapshot(snapshot('s2', 2))],
+      nearMiss: [sendSnapshot(snapshot('s2', 1))],
+    },
+    {
+      variant: 'without sent',
+      header: COMPACTION,
+      before: omitSends('s1', COMPACTED),
+      benign: [receive(snapshot('s2', 2), [installed(snapshot('s2', 2))])],
+      nearMiss: [receive(snapshot('s2', 1), [installed(snapshot('s2', 1))])],
+    },
+  ],
+} satisfies Record<string, readonly CatalogCase[]>
