@@ -26,6 +26,8 @@ export interface TermRecord {
 
 export interface TermRecords {
   readonly get: (server: Value, term: number) => TermRecord | undefined
+  /** Returns a server's records by term. */
+  readonly of: (server: Value) => ReadonlyMap<number, TermRecord>
   /** Returns the highest commitIndex that a server has had in any term. */
   readonly highestCommit: (server: Value) => number
   readonly recordState: (server: Value, view: ServerView, omitsSends: boolean) => void
@@ -48,8 +50,9 @@ export const createTermRecords = (undo: UndoLog, servers: readonly Value[]): Ter
     servers.map((server) => [server, new Map()]),
   )
   const commits: ReadonlyMap<Value, number> = new Map()
+  const of = (server: Value) => records.get(server) as ReadonlyMap<number, TermRecord>
   const recordOf = (server: Value, term: number): TermRecord => {
-    const ofServer = records.get(server) as ReadonlyMap<number, TermRecord>
+    const ofServer = of(server)
     const known = ofServer.get(term)
     if (known !== undefined) return known
     const record = {
@@ -77,6 +80,7 @@ export const createTermRecords = (undo: UndoLog, servers: readonly Value[]): Ter
   }
   return {
     get: (server, term) => records.get(server)?.get(term),
+    of,
     highestCommit,
     recordState: (server, view, omitsSends) => {
       const record = recordOf(server, view.currentTerm)
