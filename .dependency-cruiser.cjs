@@ -18,7 +18,17 @@ const LAYERS = [
 ]
 
 /** The subdirectories of `src/check`, lowest layer first. */
-const CHECK_LAYERS = [['observed'], ['sent'], ['search'], ['state'], ['reasons'], ['merge']]
+const CHECK_LAYERS = [
+  'observed',
+  'sent',
+  'catalog',
+  'search',
+  'state',
+  'reasons',
+  'deviations',
+  'merge',
+  'runs',
+].map((name) => [name])
 
 /** The modules of `src/raft` that implement §5 of the paper. */
 const BASIC_RAFT = ['Terms', 'LeaderElection', 'LogReplication', 'Commitment', 'Restart']

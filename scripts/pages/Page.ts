@@ -5,16 +5,18 @@
  *   <!-- region spec/LeaderElection.tla Timeout BecomeLeader -->   ...   <!-- /region -->
  *   <!-- adds PreVote: TermComesFirst BecomePreCandidate -->       ...   <!-- /adds -->
  *   <!-- api src/raft/Raft.ts -->                                  ...   <!-- /api -->
+ *   <!-- catalog -->                                               ...   <!-- /catalog -->
  *   <!-- run: raft-conformance check traces/x.ndjson -->           ...   <!-- /run -->
  *   <!-- run exit=1: raft-conformance check broken.ndjson -->      ...   <!-- /run -->
  *   <!-- run unseen: grep commits traces/x.scenario -->            ...   <!-- /run -->
  *
  * `region` quotes source code, `adds` shows how an option changes the specification, and `api`
- * inserts an API reference. `run` shows a command and its output, and `run unseen` shows only the
- * output.
+ * inserts an API reference. `catalog` lists the benign deviations. `run` shows a command and its
+ * output, and `run unseen` shows only the output.
  */
 import type { Either } from 'fp-ts/lib/Either.js'
 import { getOrElse, isLeft, left, right } from 'fp-ts/lib/Either.js'
+import { CATALOG } from '../../src/check/catalog/Catalog.ts'
 import { apiOf } from './Api.ts'
 import { diffLines } from './Diff.ts'
 import { extractRegion } from './Region.ts'
@@ -44,6 +46,7 @@ type Block =
   | { readonly _tag: 'Region'; readonly file: string; readonly names: readonly string[] }
   | { readonly _tag: 'Adds'; readonly option: string; readonly names: readonly string[] }
   | { readonly _tag: 'Api'; readonly file: string }
+  | { readonly _tag: 'Catalog' }
   | {
       readonly _tag: 'Run'
       readonly command: string
@@ -59,6 +62,7 @@ const CLOSE = {
   Region: '<!-- /region -->',
   Adds: '<!-- /adds -->',
   Api: '<!-- /api -->',
+  Catalog: '<!-- /catalog -->',
   Run: '<!-- /run -->',
 } as const
 
@@ -73,6 +77,7 @@ const LANGUAGES: Readonly<Record<string, string>> = {
 }
 
 const blockOf = (line: string): Block | undefined => {
+  if (line === '<!-- catalog -->') return { _tag: 'Catalog' }
   const region = REGION.exec(line)
   if (region !== null)
     return { _tag: 'Region', file: region[1] ?? '', names: (region[2] ?? '').split(' ') }
@@ -136,6 +141,18 @@ const addsText = (
   return right(blocks.map(({ language, text }) => fenced(language, text)).join('\n'))
 }
 
+const catalogText = (): string =>
+  [
+    '',
+    '| Name | Behavior | Why it is safe | Seen in |',
+    '|---|---|---|---|',
+    ...Object.entries(CATALOG).map(
+      ([name, { summary, rationale, seenIn }]) =>
+        `| \`${name}\` | ${summary} | ${rationale} | ${seenIn} |`,
+    ),
+    '',
+  ].join('\n')
+
 const runText = (
   { command, exit, unseen }: Extract<Block, { readonly _tag: 'Run' }>,
   sources: PageSources,
@@ -173,6 +190,8 @@ const expandBlock = (block: Block, sources: PageSources): Either<string, string>
       return addsText(block.option, block.names, sources)
     case 'Api':
       return apiOf(block.file, sources.read)
+    case 'Catalog':
+      return right(catalogText())
     case 'Run':
       return runText(block, sources)
   }

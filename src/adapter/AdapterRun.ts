@@ -90,7 +90,7 @@ export const createRun = (
 ): AdapterRun => {
   const search = createRunSearch(spec, header, options)
   const { checker, tally } = search
-  const monitor = createMonitor(header, 'real-time', { file: ADAPTER_TRACE, line: 1 })
+  const monitor = createMonitor(header, 'real-time', () => ({ file: ADAPTER_TRACE, line: 1 }))
   const network = createNetwork()
   /** The state that each server reported most recently. */
   const reportedStates = new Map<ServerId, ObservedState>()

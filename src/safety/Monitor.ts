@@ -22,7 +22,12 @@ import { createMonitorState, type MonitorState, type ServerFacts } from './Monit
 import { countOmissions, countVariables } from './Omissions.ts'
 import { trackPossibilities } from './Possibilities.ts'
 import { checkOpenClaims } from './Quorums.ts'
-import { resultOf, type SafetyResult, type SafetyViolation, type WitnessReplay } from './SafetyResult.ts'
+import {
+  resultOf,
+  type SafetyResult,
+  type SafetyViolation,
+  type WitnessReplay,
+} from './SafetyResult.ts'
 import { trackLog } from './ServerLog.ts'
 import { checkApplied, checkReads } from './StateMachine.ts'
 import { lift } from './UpperBounds.ts'
@@ -126,13 +131,16 @@ const initialize = (
   server.maxLeaderTerm = currentTerm
 }
 
-const initializeAll = (monitor: MonitorState, at: TraceLocation): void => {
+/** Returns the location of the header that declares a server's initial state. */
+type HeaderOf = (server: string) => TraceLocation
+
+const initializeAll = (monitor: MonitorState, headerAt: HeaderOf): void => {
   const initial = new Map(Object.entries(monitor.header.initial ?? {}))
-  for (const state of initial.values()) recordInitialSnapshot(monitor, state, at)
+  for (const [id, state] of initial) recordInitialSnapshot(monitor, state, headerAt(id))
   monitor.initializing = true
   for (const [id, server] of monitor.servers) {
     const state = initial.get(id)
-    if (state !== undefined) initialize(monitor, server, state, at)
+    if (state !== undefined) initialize(monitor, server, state, headerAt(id))
   }
   monitor.initializing = false
   // The steps that appended these configurations are not in the trace.
@@ -143,7 +151,7 @@ const initializeAll = (monitor: MonitorState, at: TraceLocation): void => {
   Object.assign(monitor.commits, { identified: 0, unidentified: 0 })
 }
 
-const start = (header: TraceHeader, order: LineOrder, headerAt: TraceLocation): MonitorState => {
+const start = (header: TraceHeader, order: LineOrder, headerAt: HeaderOf): MonitorState => {
   const monitor = createMonitorState(header, order)
   initializeAll(monitor, headerAt)
   return monitor
@@ -170,7 +178,7 @@ const checkAfterLastLine = (monitor: MonitorState): void => {
 
 /** Returns a function that runs a new monitor on only the witness lines of a violation. */
 const replayIn =
-  ({ header, mayCompact }: MonitorState, headerAt: TraceLocation): WitnessReplay =>
+  ({ header, mayCompact }: MonitorState, headerAt: HeaderOf): WitnessReplay =>
   (rule, witness) => {
     const { options } = header
     const excerpt: TraceHeader = {
@@ -190,12 +198,12 @@ const replayIn =
  * Returns a monitor for one run of one Raft group.
  *
  * @param order the order in which the lines of different servers will be added
- * @param headerAt the location of the header, which is the witness for initial states
+ * @param headerAt locates the witness for a server's initial state
  */
 export const createMonitor = (
   header: TraceHeader,
   order: LineOrder,
-  headerAt: TraceLocation,
+  headerAt: HeaderOf,
 ): SafetyMonitor => {
   const monitor = start(header, order, headerAt)
   let events = 0

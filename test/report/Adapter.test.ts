@@ -20,7 +20,7 @@ const stop = {
 
 const report: RunReport = {
   ...{ driven: 11, refused: 0, lost: 0, leftOut: 0, verdict: 'inconclusive' },
-  safety: createMonitor(header, 'real-time', { file: 'trace', line: 1 }).finish(),
+  safety: createMonitor(header, 'real-time', () => ({ file: 'trace', line: 1 })).finish(),
   conformance: { ...createTally(header).result(), conformance: 'inconclusive', stop },
 }
 

@@ -1,15 +1,14 @@
 import test from 'ava'
-import { monitorRun } from '../../src/safety/monitorRun.ts'
-import { right } from 'fp-ts/lib/Either.js'
+import { checkTrace } from '../../src/report/checkTrace.ts'
 import type { TraceHeader, TraceLine } from '../../src/trace/RaftTrace.ts'
 
 const HEADER: TraceHeader = { format: 'raft-trace', version: 1, servers: ['s1', 's2', 's3'] }
 
 /** Returns the error for a trace with one event, as `line: message`, or '' if there is none. */
 const errorOf = async (line: Omit<TraceLine, 'server'>, header = HEADER): Promise<string> => {
-  const batches = [right({ lines: [{ number: 2, line: { server: 's1', ...line } }] })]
-  const result = await monitorRun(header, [{ file: 'run.ndjson', batches }])
-  return result._tag === 'Left' ? `${String(result.left.line)}: ${result.left.message}` : ''
+  const trace = [header, { server: 's1', ...line }].map((each) => JSON.stringify(each)).join('\n')
+  const { verdict, explanation } = await checkTrace(trace, { safetyOnly: true })
+  return verdict === 'unusable' ? explanation.replace(/^trace:/, '') : ''
 }
 
 const invalid: readonly (readonly [string, Omit<TraceLine, 'server'>, RegExp])[] = [

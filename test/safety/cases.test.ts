@@ -3,7 +3,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { basename } from 'node:path'
 import test from 'ava'
 import { main } from '../../src/cli/program.ts'
-import type { MonitoredRun } from '../../src/safety/monitorRun.ts'
+import type { SafetyResult } from '../../src/safety/SafetyResult.ts'
 import type { SafetyRule } from '../../src/safety/Rules.ts'
 import { memoryIo } from '../cli/memoryIo.ts'
 
@@ -249,10 +249,8 @@ const check = async (name: string) => {
   const { io, stdout } = memoryIo(
     Object.fromEntries(files.map((file) => [file, readFileSync(file, 'utf8')])),
   )
-  const grouping = files.length > 1 ? ['--one-run'] : []
-  const code = await main(['check', '--safety-only', '--json', ...grouping, ...files], io)
-  const runs = JSON.parse(stdout()) as readonly MonitoredRun[]
-  const results = runs.flatMap((run) => run.results)
+  const code = await main(['check', '--safety-only', '--json', ...files], io)
+  const results = JSON.parse(stdout()) as readonly SafetyResult[]
   const violations = results.flatMap((result) => result.violations)
   return { code, results, violations, rules: violations.map(({ rule }) => rule) }
 }

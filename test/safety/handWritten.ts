@@ -66,7 +66,7 @@ export const monitorLines = (
   const monitor = createMonitor(
     { format: FORMAT, version: VERSION, servers: ['s1', 's2', 's3'], ...header },
     header.order ?? 'causal',
-    { file: 'run', line: 1 },
+    () => ({ file: 'run', line: 1 }),
   )
   for (const [k, line] of lines.entries()) monitor.add(line, { file: 'run', line: k + 2 })
   return monitor.finish()

@@ -72,8 +72,9 @@ const resolveHeader = async (
   }
 }
 
-const monitorFor = ({ header, files }: RunFiles, { waitForMore }: RunOptions): SafetyMonitor => {
-  const headerAt = { file: files[0]?.source.file ?? '', line: 1 }
+const monitorFor = (run: RunFiles, { waitForMore }: RunOptions): SafetyMonitor => {
+  const { header, files } = run
+  const headerAt = (server: string): TraceLocation => locate(run, { server, line: 1 })
   if (files.length === 1) return createMonitor(header, header.order ?? 'causal', headerAt)
   // Files that are still growing do not yet show every server's last steps.
   const complete = (header.complete ?? []).filter((kind) => kind !== 'steps' || !waitForMore)

@@ -61,9 +61,10 @@ const previewPerServerFiles = async (
     const result = await preview(source)
     if (isLeft(result)) return undefined
     previews.push(result.right)
-    const { servers, header } = result.right
+    const { servers } = result.right
     if (servers.length > 1 && !previews.some(isPerServerFile)) return undefined
-    if (previews.length > header.servers.length) break
+    // The header of an etcd log lists only the servers that its own events mention.
+    if (previews.length > new Set(previews.flatMap(({ header }) => header.servers)).size) break
   }
   return previews.some(isPerServerFile) || coversEachServerOnce(previews) ? previews : undefined
 }

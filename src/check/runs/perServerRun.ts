@@ -6,6 +6,7 @@ import type { Either } from 'fp-ts/lib/Either.js'
 import { left, right } from 'fp-ts/lib/Either.js'
 import { defaultMaxSessions } from '../../raft/Server.ts'
 import { sameStructure } from '../../mapping/sameStructure.ts'
+import { etcdHeaderCompletion } from '../../trace/EtcdHeader.ts'
 import type { ObservedState } from '../../trace/Observed.ts'
 import type { LineLocation, TraceHeader, TraceLine } from '../../trace/RaftTrace.ts'
 import { findPolicyError } from '../Verdict.ts'
@@ -157,7 +158,10 @@ const withInitial = (header: TraceHeader, declared: DeclaredStates): TraceHeader
  * Combines per-server trace files into one run. Returns a problem if the headers conflict or if the
  * files do not correspond one-to-one to the servers in the header.
  */
-export const combineIntoRun = (files: readonly TracePreview[]): Either<InputProblem, RunFiles> => {
+export const combineIntoRun = (given: readonly TracePreview[]): Either<InputProblem, RunFiles> => {
+  const completion = etcdHeaderCompletion(given.map(({ header }) => header))
+  if (completion._tag === 'Left') return left({ message: completion.left })
+  const files = given.map((file) => ({ ...file, header: completion.right(file.header) }))
   const [first, ...others] = files
   if (first === undefined) return left({ message: 'no trace files were given' })
   for (const { file, header } of files) {

@@ -281,7 +281,9 @@ const withLateStepDown = (search: LineSearch, node: SearchNode): readonly Search
 
 /** Returns the node and, if tolerated, the node after it has recovered an earlier commitIndex. */
 const withRecovery = (search: LineSearch, node: SearchNode): readonly SearchNode[] => {
-  if (search.tolerates === 'nothing') return [node]
+  // A commitIndex that a leader logs is its own commit, which needs a quorum.
+  const isOwnCommit = isLeader(node) && search.line.state?.commitIndex !== undefined
+  if (search.tolerates === 'nothing' || isOwnCommit) return [node]
   const recovered = withRecoveredCommit(situationOf(search, node)).map((state) =>
     withBenign({ ...node, state, view: search.context.viewOf(state, node.server) }, [
       'commit-index-recovered',

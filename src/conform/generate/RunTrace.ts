@@ -95,6 +95,7 @@ export const tryTraceOfRun = (run: JsonRun): Either<string, RunTrace> => {
     ...(run.initialVoters && { initialVoters: run.initialVoters }),
     implementation: { name: 'spec/Raft.tla' },
     options: run.options,
+    complete: ['changes'],
   })
   if (header._tag === 'Left') return left(explain('the run', header.left))
   const lines: TraceLine[] = []

@@ -9,10 +9,13 @@ const OPTIONS = [
   'Bootstrap,PreVote,CheckQuorum,LeadershipTransfer,Compaction,Reapply',
   'Bootstrap,SingleServerChanges,Learners,Compaction,Reapply',
   'StartFromSnapshot,JointConsensus,Learners,Compaction,PreVote',
+  'FilePerServer,Bootstrap,Compaction,PreVote',
   'JointConsensus,LeadershipTransfer',
   'Bootstrap,JointConsensus',
   'StartFromSnapshot,SingleServerChanges,Compaction,PreVote,CheckQuorum,Reapply',
   'SingleServerChanges,Learners,CheckQuorum,LeadershipTransfer',
+  'FilePerServer,Bootstrap,JointConsensus,Learners,Compaction,CheckQuorum,Reapply',
+  'FilePerServer,StartFromSnapshot,SingleServerChanges,Learners,Compaction,PreVote,CheckQuorum',
 ] as const
 
 const injected = (fault: string): RegExp => new RegExp(`"fault":"${fault}"`)
@@ -30,6 +33,7 @@ const FEATURES = {
   'the end of a joint configuration': /"ApplyConfChange".*"conf":\[\[[^\]]*\],\["/,
   Bootstrap: /"ApplyConfChange".*"term":1,.*"conf":\[\[\],\[\]\].*"newconf":\["1"\]/,
   'a start from a snapshot': /^.*\n.*"InitState".*"log":10,/,
+  'a file per server': /^.*\n.*"InitState","nid":"2"/,
   'a first line that is not JSON': /^INFO/,
   'message loss': injected('loss'),
   'message duplication': injected('duplication'),

@@ -6,7 +6,7 @@ import { thin } from './thin.ts'
 
 export const monitorTrace = ({ header, lines }: AdversaryTrace) => {
   const file = 'adversary'
-  const monitor = createMonitor(header, header.order ?? 'causal', { file, line: 1 })
+  const monitor = createMonitor(header, header.order ?? 'causal', () => ({ file, line: 1 }))
   for (const [k, line] of lines.entries()) monitor.add(line, { file, line: k + 2 })
   return monitor.finish()
 }
