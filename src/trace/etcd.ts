@@ -232,13 +232,6 @@ const headerOf = (
       'ConfigurationAppliedLate',
       ...(stepsDown ? (['CheckQuorum'] as const) : []),
     ],
-    // etcd leaders pipeline AppendEntries requests, and may send heartbeats whose prevLogIndex
-    // precedes their snapshot. See docs/Deviations.md.
-    accept: [
-      'AppendEntries.nextIndex',
-      'AppendEntries.prevLogIndex',
-      'AppendEntriesResponse.matchIndex',
-    ],
     initial: Object.fromEntries(
       starts.flatMap(({ event, initial }) => (initial === undefined ? [] : [[event.nid, initial]])),
     ),

@@ -371,13 +371,6 @@ HEADER = {
     "network": "ordered",
     "logMayLoseTail": True,
     "complete": ["steps", "received"],
-    "accept": [
-        "AppendEntries.nextIndex",  # the leader advances nextIndex optimistically
-        "TakeSnapshot.snapshot",  # more entries can be applied while a snapshot is written
-        "ApplyEntry.snapshot",
-        "AppendEntriesResponse.success",  # rejects a request whose prevLogIndex is compacted
-        "Server.commitIndex",  # commitIndex is persisted
-    ],
 }
 
 recorders = WeakKeyDictionary()

@@ -11,41 +11,6 @@ use serde_json::{json, Map, Value};
 
 use super::raft_trace;
 
-/// The safe ways in which raft-rs deviates from the paper. The trace header tells the checker to
-/// accept them. See docs/Deviations.md.
-const ACCEPTED_DEVIATIONS: &[&str] = &[
-    // A leader advances nextIndex optimistically, without waiting for a response.
-    "AppendEntries.nextIndex",
-    "AppendEntriesRequest.leaderCommit",
-    "AppendEntriesResponse.matchIndex",
-    "Restart.commitIndex",
-    // Storage may keep entries that a snapshot covers, and the leader may send those entries.
-    "TakeSnapshot.snapshot",
-    "AppendEntries.prevLogIndex",
-    "Restart.snapshot",
-    "ApplyEntry.snapshot",
-    // A follower acknowledges a snapshot with an AppendEntries response. If the follower already
-    // has the snapshot's last entry, it only advances commitIndex.
-    "InstallSnapshotResponse.sent",
-    "HandleInstallSnapshotRequest.snapshot",
-    // A leader forgets the matchIndex of a server that it removes and then adds again.
-    "MatchIndexMonotonic",
-    // Vote and pre-vote messages carry a commit index, which can advance the recipient's
-    // commitIndex.
-    "HandlePreVoteRequest.commitIndex",
-    "HandlePreVoteResponse.commitIndex",
-    "HandleRequestVoteRequest.commitIndex",
-    "HandleRequestVoteResponse.commitIndex",
-    // A candidate steps down when a majority denies its vote requests. A server that knows the
-    // leader rejects vote requests.
-    "HandlePreVoteResponse.role",
-    "HandleRequestVoteResponse.role",
-    "ApplyEntry.role",
-    "RequestVoteResponse.voteGranted",
-    "PreVoteResponse.voteGranted",
-    "BecomeCandidate.servers",
-];
-
 /// Records the steps of one [`RawNode`].
 ///
 /// If the `RAFT_TRACE` environment variable is not set, the recorder only forwards calls to the
@@ -122,7 +87,7 @@ impl Recorder {
         let mut new = Recorder { configuration: configuration(&node.raft.prs().conf().to_conf_state()), ..Default::default() };
         new.last_state = new.state(node);
         let mut header = json!({
-            "initialVoters": names(initial_voters), "implementation": {"name": "raft-rs", "version": "0.7.0"}, "accept": ACCEPTED_DEVIATIONS,
+            "initialVoters": names(initial_voters), "implementation": {"name": "raft-rs", "version": "0.7.0"},
             "complete": ["steps", "received"], "membership": "on-apply",
         });
         // A cluster can be bootstrapped from a snapshot, which then belongs to the initial state.
@@ -132,6 +97,7 @@ impl Recorder {
         }
         new.trace = raft_trace::Recorder::open(id, &names(&[initial_voters, joining].concat()), header);
         if new.trace.restarted() {
+            new.snapshot = recorded_snapshot(new.trace.last_line_before_restart());
             new.record_step(node, json!({"action": "Restart"}), &[], None);
             new.flush();
         }
@@ -176,11 +142,6 @@ impl Recorder {
                 encoded.as_object_mut().expect("message should be a JSON object").remove(*field);
             }
             line = json!({"action": format!("Handle{}", encoded["type"].as_str().expect("message should have a type")), "message": encoded});
-        }
-        if received.get_msg_type() == MessageType::MsgSnapshot {
-            // The response deviates from the paper, and the checker is told to accept that. Record
-            // the state on a separate line, so that an error in it is not accepted too.
-            self.record_step(node, line.clone(), &[], None);
         }
         self.record_step(node, line, queued_since(node, before), Some(&received));
         handled
@@ -429,13 +390,18 @@ impl Recorder {
         }
         state["lastLogIndex"] = end.0.into();
         state["lastLogTerm"] = end.1.into();
-        state["lastApplied"] = self.applied.max(log.first_index() - 1).into();
+        state["lastApplied"] = self.applied.max(self.snapshot).max(log.first_index() - 1).into();
         line["state"] = state;
-        if !sent.is_empty() || line["action"] != "HandleInstallSnapshotRequest" {
-            line["sent"] = sent.into();
-        }
+        line["sent"] = sent.into();
         self.trace.record(line);
     }
+}
+
+/// Returns the last included index of the snapshot in a trace line, or 0 if it shows none. The
+/// server may not have compacted its log that far.
+fn recorded_snapshot(line: &str) -> u64 {
+    let line: Value = serde_json::from_str(line).expect("trace line should be JSON");
+    line["state"]["snapshot"]["lastIncludedIndex"].as_u64().unwrap_or(0)
 }
 
 /// Returns the node's outgoing messages from position `first` on. `RawNode::ready` drains them.

@@ -21,7 +21,7 @@ pub struct Recorder {
     file: Option<File>,
     server: String,
     lines: String,
-    restarted: bool,
+    last_line: String,
 }
 
 impl Recorder {
@@ -40,10 +40,10 @@ impl Recorder {
         let name = server.to_string().replace(|c: char| !c.is_alphanumeric() && !".-".contains(c), "_");
         let path = Path::new(&dir).join(name + ".ndjson");
         let opened = create_dir_all(&dir).and_then(|()| resume(&path));
-        let (file, restarted) = opened.unwrap_or_else(|error| panic!("RAFT_TRACE: {}: {}", path.display(), error));
+        let (file, last_line) = opened.unwrap_or_else(|error| panic!("RAFT_TRACE: {}: {}", path.display(), error));
         let server = format!(r#""server":{}"#, quoted(server));
-        let mut recorder = Recorder { file: Some(file), server, lines: String::new(), restarted };
-        if !restarted {
+        let mut recorder = Recorder { file: Some(file), server, lines: String::new(), last_line };
+        if !recorder.restarted() {
             let mut all: Vec<String> = servers.iter().map(quoted).collect();
             all.sort();
             let first = format!(r#""format":"raft-trace","version":1,"servers":[{}]"#, all.join(","));
@@ -60,9 +60,14 @@ impl Recorder {
 
     /// Returns `true` if the server has already run in this trace. If so, the caller must record a
     /// line with the `Restart` action first.
-    #[allow(dead_code)] // unused if the implementation never restarts servers
     pub fn restarted(&self) -> bool {
-        self.restarted
+        !self.last_line.is_empty()
+    }
+
+    /// Returns the last line that the server wrote before it restarted, or `""` on its first start.
+    #[allow(dead_code)] // only some recorders need it
+    pub fn last_line_before_restart(&self) -> &str {
+        &self.last_line
     }
 
     /// Buffers the trace line for one step until [`flush`](Self::flush) is called.
@@ -83,14 +88,15 @@ impl Recorder {
 }
 
 /// Opens a file for appending, after removing the partial line that a killed server may have left
-/// at its end. Also returns whether the file contains a complete line.
-fn resume(path: &Path) -> io::Result<(File, bool)> {
+/// at its end. Also returns the file's last complete line, which is empty if there is none.
+fn resume(path: &Path) -> io::Result<(File, String)> {
     let mut old = vec![];
     let mut file = OpenOptions::new().create(true).truncate(false).read(true).write(true).open(path)?;
     file.read_to_end(&mut old)?;
     let complete_len = old.iter().rposition(|byte| *byte == b'\n').map_or(0, |at| at + 1);
     file.set_len(complete_len as u64)?;
-    Ok((OpenOptions::new().append(true).open(path)?, complete_len > 0))
+    let last_line = String::from_utf8_lossy(&old[..complete_len]).lines().last().unwrap_or_default().to_string();
+    Ok((OpenOptions::new().append(true).open(path)?, last_line))
 }
 
 /// Returns a JSON line that contains the fields in `first`, followed by the fields of `object`.

@@ -20,21 +20,25 @@ export interface BugAnalysis {
 }
 
 /**
- * A bug in a released version of a library. If it has neither a `seed` nor a `schedule`, the bug
+ * A bug in a released version of a library. If it has no `seed`, `schedule` or `savedTrace`, the bug
  * gallery must reproduce it.
  */
 export interface LibraryBug {
   /** A short description, for the summary and the tables. */
   readonly what: string
-  /** Matches the JSON of a divergence or deviation that the bug causes. */
+  /** Matches the names of the deviations and the violated safety rules that the bug causes. */
   readonly pattern?: RegExp
+  /** True if the bug causes no findings other than those that `pattern` matches. */
+  readonly isContained?: boolean
   /** A seed that reproduces the bug. It always runs, regardless of `--seeds`. */
   readonly seed?: number
   /** A schedule that reproduces the bug through the adapter: `test/libraries/NAME.schedule`. */
   readonly schedule?: string
+  /** A file in `traces/peers` that shows the bug, if no seed or schedule can reproduce it. */
+  readonly savedTrace?: string
   /**
    * For a liveness bug, the action that a server fails to take in the schedule. The trace still
-   * conforms, so `replay` has to detect the bug instead of `check`.
+   * passes, so `replay` has to detect the bug instead of `check`.
    */
   readonly missingAction?: string
   /**
@@ -88,11 +92,11 @@ export interface LibraryCluster {
   readonly library?: Library
   /** Runs the cluster and writes its trace to an empty directory, as one file or one per server. */
   readonly log: (folder: string, seed: number, steps: number) => Promise<unknown>
-  /** The deviations to accept, in addition to those that the recorder lists in the trace header. */
-  readonly differs?: readonly string[]
+  /** The deviations to accept that are intended and safe, but not in the catalog. */
+  readonly accept?: readonly string[]
   /**
    * The known bugs of this version. Each bug's seed or schedule must reproduce it, and every trace
-   * must either conform or show one of these bugs.
+   * must either pass or fail because of these bugs.
    */
   readonly bugs?: readonly LibraryBug[]
   /** For each feature or fault that the runs must exercise, a pattern that some trace must match. */

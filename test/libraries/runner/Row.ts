@@ -5,15 +5,18 @@
 import type { GalleryFinding } from '../../../src/adapter/gallery/GalleryBug.ts'
 import type { LibraryBug, LibraryCluster, Library, BugAnalysis } from './LibrarySuite.ts'
 import { sectionOf, type TableSection } from './sections.ts'
-import { matchesBug, type CheckOutput } from './CheckOutput.ts'
+import { isShownBy, isViolatedBy, type CheckOutput } from './CheckOutput.ts'
 
 export interface ClusterResult {
   readonly cluster: Pick<LibraryCluster, 'name' | 'bugs'>
   readonly verdicts: readonly CheckOutput[]
 }
 
-export interface ConfirmedBug extends BugAnalysis, Pick<LibraryBug, 'what' | 'seed' | 'schedule'> {
+export interface ConfirmedBug
+  extends BugAnalysis, Pick<LibraryBug, 'what' | 'seed' | 'schedule' | 'savedTrace'> {
   readonly cluster: string
+  /** The most serious result that the bug caused in `check`. Absent if only `replay` found it. */
+  readonly result?: 'violates' | 'deviates'
 }
 
 export interface Row extends Library {
@@ -23,8 +26,8 @@ export interface Row extends Library {
   readonly events: number
   /** For each section of the paper, the number of times that its actions occurred in the runs. */
   readonly taken: Partial<Record<TableSection, number>>
-  /** The deviations that are not caused by one of the library's known bugs. */
-  readonly differs: readonly string[]
+  /** The benign and accepted deviations. */
+  readonly deviations: readonly string[]
   readonly bugs: readonly ConfirmedBug[]
   /** For each gallery run, `AFFECTED`, `NOT_AFFECTED`, or the reason why it was not tested. */
   readonly gallery?: Readonly<Record<string, string>>
@@ -40,11 +43,20 @@ const outcomeOf = ({ isOrdered = false }: Library, finding: GalleryFinding): str
     : finding.verdict
 }
 
+const resultOf = (
+  bug: LibraryBug,
+  verdicts: readonly CheckOutput[],
+): Pick<ConfirmedBug, 'result'> => {
+  if (verdicts.some((one) => isViolatedBy(bug, one))) return { result: 'violates' }
+  return verdicts.some((one) => isShownBy(bug, one)) ? { result: 'deviates' } : {}
+}
+
 /** Returns the known bugs, one per source location. Throws if a bug has no analysis. */
 const confirmedBugs = (results: readonly ClusterResult[]): readonly ConfirmedBug[] =>
   results
-    .flatMap(({ cluster: { name, bugs = [] } }) =>
-      bugs.map(({ what, seed, schedule, analysis }) => {
+    .flatMap(({ cluster: { name, bugs = [] }, verdicts }) =>
+      bugs.map((bug) => {
+        const { what, seed, schedule, savedTrace, analysis } = bug
         if (analysis === undefined)
           throw new Error(
             `${name}: bug "${what}" has no analysis; find its cause in the source code`,
@@ -54,6 +66,8 @@ const confirmedBugs = (results: readonly ClusterResult[]): readonly ConfirmedBug
           cluster: name,
           ...(seed && { seed }),
           ...(schedule && { schedule }),
+          ...(savedTrace && { savedTrace }),
+          ...resultOf(bug, verdicts),
           ...analysis,
         }
       }),
@@ -72,7 +86,6 @@ export const rowOf = (
   findings?: readonly GalleryFinding[],
 ): Row => {
   const verdicts = results.flatMap((one) => one.verdicts)
-  const bugs = results.flatMap(({ cluster }) => cluster.bugs ?? [])
   const taken: Row['taken'] = {}
   for (const [action, count] of verdicts.flatMap(({ coverage }) =>
     Object.entries(coverage.actions),
@@ -80,16 +93,16 @@ export const rowOf = (
     const section = sectionOf(action)
     if (section !== undefined) taken[section] = (taken[section] ?? 0) + count
   }
-  const kinds = verdicts
-    .flatMap(({ differences }) => differences.kinds)
-    .filter((one) => !bugs.some((bug) => matchesBug(bug, one)))
+  const harmless = verdicts
+    .flatMap(({ deviations }) => deviations)
+    .filter(({ kind, accepted }) => kind === 'benign' || accepted)
   return {
     ...library,
     command,
     runs: verdicts.length,
     events: verdicts.reduce((sum, { events }) => sum + events, 0),
     taken,
-    differs: [...new Set(kinds.map(({ kind }) => kind))].toSorted(),
+    deviations: [...new Set(harmless.map(({ name }) => name))].toSorted(),
     bugs: confirmedBugs(results),
     ...(findings && {
       gallery: Object.fromEntries(findings.map((one) => [one.name, outcomeOf(library, one)])),
@@ -113,8 +126,9 @@ export const unsupportedClaims = ({ bugs, gallery = {}, excused = {} }: Row): re
       ),
     ...bugs
       .filter(
-        ({ seed, schedule, like = [] }) =>
-          (seed ?? schedule) === undefined && !like.some((name) => reproduced.includes(name)),
+        ({ seed, schedule, savedTrace, like = [] }) =>
+          (seed ?? schedule ?? savedTrace) === undefined &&
+          !like.some((name) => reproduced.includes(name)),
       )
       .map(({ what }) => `the gallery does not reproduce this known bug: ${what}`),
   ]

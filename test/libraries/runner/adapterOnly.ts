@@ -28,7 +28,7 @@ import {
   python,
 } from './tools.ts'
 
-interface AdaptedLibrary extends Pick<LibraryCluster, 'differs' | 'bugs' | 'logsFullState'> {
+interface AdaptedLibrary extends Pick<LibraryCluster, 'accept' | 'bugs' | 'logsFullState'> {
   readonly library: Library
   /** Builds the adapter and returns the `env` arguments that run it. */
   readonly build: () => Promise<readonly string[]>
@@ -71,12 +71,6 @@ const dragonboat: AdaptedLibrary = {
   },
   runs: [[5], [3]],
   logsFullState: true,
-  differs: [
-    'AppendEntries.nextIndex',
-    'AppendEntriesRequest.leaderCommit',
-    'AppendEntriesResponse.matchIndex',
-    'HandleRequestVoteResponse.role',
-  ],
   bugs: [staleRejection('internal/raft/remote.go:193', reportLink('dragonboat-late-refusal'))],
 }
 
@@ -88,19 +82,12 @@ const raftIo: AdaptedLibrary = {
     [3, 'PreVote', 'Compaction'],
     [3, 'PreVote'],
   ],
-  differs: [
-    'AppendEntries.nextIndex',
-    'AppendEntries.prevLogIndex',
-    'AppendEntriesResponse.matchIndex',
-    'PreVoteResponse.voteGranted',
-    'HandlePreVoteResponse.currentTerm',
-  ],
   bugs: [
     scheduledBug(
       'raft-io/change-too-early',
       {
         what: 'a leader changes the membership before committing an entry from its term',
-        pattern: /OwnTermFirst/,
+        pattern: /ChangeAfterOwnCommit|Server.disabled-by-commitIndex/,
       },
       {
         section: 'membership',
@@ -111,7 +98,10 @@ const raftIo: AdaptedLibrary = {
     ),
     scheduledBug(
       'raft-io/learner-dropped',
-      { what: "a new leader's no-op drops the learners", pattern: /LogMatching/ },
+      {
+        what: "a new leader's no-op drops the learners",
+        pattern: /HandleRequestVoteResponse.log-longer|AppendEntriesRequest.sent-unexpectedly/,
+      },
       { section: 'membership', code: 'src/node.rs:888', losesData: false },
     ),
     {
@@ -126,7 +116,7 @@ const raftIo: AdaptedLibrary = {
     },
     {
       what: 'commitIndex decreases',
-      pattern: /CommitIndexMonotonic/,
+      pattern: /HandleAppendEntriesRequest.commitIndex-lower/,
       seed: 1,
       analysis: {
         section: 'replication',
@@ -151,28 +141,22 @@ const simpleRaft: AdaptedLibrary = {
   },
   build: async () => [await cargoBuild('simple-raft', 'simple-raft-adapter')],
   runs: [[5], [3]],
-  differs: [
-    'AppendEntries.nextIndex',
-    'AppendEntriesRequest.leaderCommit',
-    'HandleAppendEntriesResponse.nextIndex',
-    'NextIndexAboveMatchIndex',
-  ],
+  // After a rejection, the leader deliberately backs up by a full batch, even below matchIndex.
+  accept: ['HandleAppendEntriesResponse.nextIndex-lower'],
 }
 
 const raftos: AdaptedLibrary = {
   library: { name: 'raftos', version: '0.2.6', language: 'Python' },
   build: () => python('raftos', '0.2.6', 'adapter.py'),
   runs: [[5], [3]],
-  // The `.sent` deviations are accepted because a raftos server does not respond to a request that
-  // makes it step down.
-  differs: ['AppendEntries.nextIndex', 'AppendEntriesResponse.sent', 'RequestVoteResponse.sent'],
+  // A server does not respond to a request that makes it step down.
+  accept: ['AppendEntriesResponse.not-sent', 'RequestVoteResponse.not-sent'],
   bugs: [
     scheduledBug(
       'raftos/half-is-a-majority',
       {
         what: 'half of an even-sized cluster counts as a majority',
-        pattern:
-          /LedByVotes.*"s1 acted as leader of term 1 without a quorum: only s1, s2 could have voted for it"/,
+        pattern: /ElectionQuorum/,
       },
       { section: 'elections', code: 'raftos/state.py:548', losesData: true },
     ),
@@ -180,7 +164,7 @@ const raftos: AdaptedLibrary = {
       'raftos/old-vote',
       {
         what: 'a candidate counts stale and duplicate votes',
-        pattern: /LedByVotes|BecomeLeader.servers/,
+        pattern: /ElectionQuorum|role-Leader|AppendEntriesRequest.sent-unexpectedly/,
       },
       {
         section: 'elections',
@@ -193,7 +177,7 @@ const raftos: AdaptedLibrary = {
       'raftos/vote-erased',
       {
         what: 'a server that restarts or steps down forgets its vote',
-        pattern: /OneVote|"field":"votedFor"[^}]*"observed":"null"/,
+        pattern: /SingleVote|VoteRetention|votedFor-cleared/,
       },
       {
         section: 'crashes',
@@ -206,7 +190,7 @@ const raftos: AdaptedLibrary = {
       'raftos/vote-kept',
       {
         what: 'a follower keeps its old vote after adopting a higher term',
-        pattern: /voteGranted \|-> TRUE|"field":"votedFor","expected":"Nil"/,
+        pattern: /votedFor-set/,
       },
       { section: 'terms', code: 'raftos/state.py:22-27, 440', losesData: false },
     ),
@@ -214,7 +198,7 @@ const raftos: AdaptedLibrary = {
       'raftos/old-answer',
       {
         what: 'a leader counts a response from an earlier term',
-        pattern: /HandleAppendEntriesResponse.matchIndex/,
+        pattern: /HandleAppendEntriesResponse.matchIndex-higher/,
       },
       {
         section: 'replication',
@@ -225,7 +209,7 @@ const raftos: AdaptedLibrary = {
     ),
     {
       what: 'a follower truncates entries that it has acknowledged',
-      pattern: /KeepsAcknowledged/,
+      pattern: /AcknowledgedEntriesKept|HandleAppendEntriesRequest.log-shorter/,
       seed: 1,
       analysis: {
         section: 'replication',
@@ -237,7 +221,7 @@ const raftos: AdaptedLibrary = {
     },
     {
       what: 'matchIndex decreases',
-      pattern: /MatchIndexMonotonic/,
+      pattern: /matchIndex-lower/,
       analysis: {
         section: 'replication',
         code: 'raftos/state.py:231',
@@ -271,12 +255,6 @@ const gaggle: AdaptedLibrary = {
   },
   // Gaggle computes the correct quorum size only for an even number of servers.
   runs: [[4]],
-  differs: [
-    'AppendEntries.nextIndex',
-    'AppendEntries.prevLogIndex',
-    'AppendEntriesRequest.prevLogIndex',
-    'AppendEntriesResponse.matchIndex',
-  ],
   bugs: [
     scheduledBug(
       'gaggle/needs-all',
@@ -287,7 +265,8 @@ const gaggle: AdaptedLibrary = {
       'gaggle/heartbeat',
       {
         what: 'a heartbeat makes a follower acknowledge and commit unverified entries',
-        pattern: /AcknowledgesWhatItHas|KnowsCommitted|AppendEntriesResponse.Acknowledged/,
+        pattern:
+          /AcknowledgedEntriesHeld|AppendEntriesResponse.matchIndex-higher|HandleAppendEntriesRequest.commitIndex-higher/,
       },
       {
         section: 'commitment',
@@ -298,7 +277,10 @@ const gaggle: AdaptedLibrary = {
     ),
     scheduledBug(
       'gaggle/conflict',
-      { what: 'a follower keeps conflicting entries', pattern: /"field":"log"/ },
+      {
+        what: 'a follower keeps conflicting entries',
+        pattern: /LogMatching|HandleAppendEntriesRequest.log-different/,
+      },
       {
         section: 'replication',
         code: 'lib/gaggle.js:592-604',

@@ -85,7 +85,15 @@ export const drive = async (adapter: string, { cluster, next }: DriveScript): Pr
       isEnabled: (input) => isPlausible(input, options, lastStates.get(input.server)),
     }
     const lines = [
-      headerText({ format: FORMAT, version: VERSION, ...cluster, options, implementation }),
+      // The driver gives every input and sees every message, so it logs every step.
+      headerText({
+        format: FORMAT,
+        version: VERSION,
+        ...cluster,
+        options,
+        implementation,
+        complete: ['steps', 'received'],
+      }),
     ]
     for (let input = next(view); input !== undefined; input = next(view)) {
       const { server, action, args, received } = input

@@ -33,7 +33,8 @@ const logOf = (program: string, options: readonly string[]): LibraryCluster['log
 /** Returns the bug fixed by etcd-io/raft#149, which raft-rs and dragonboat also have. */
 export const staleRejection = (code: string, report: string): LibraryBug => ({
   what: 'a stale rejection lowers nextIndex to matchIndex or below',
-  pattern: /NextIndexAboveMatchIndex/,
+  pattern: /^HandleAppendEntriesResponse\.nextIndex-lower$/,
+  isContained: true,
   analysis: {
     section: 'replication',
     code,
@@ -42,18 +43,6 @@ export const staleRejection = (code: string, report: string): LibraryBug => ({
     like: ['RefusalBelowMatchIndex'],
   },
 })
-
-/**
- * The deviations to accept when using the adapter, which has no trace header to list them in. For
- * example, a leader advances nextIndex optimistically and sends heartbeats from matchIndex.
- */
-const DEVIATIONS = [
-  'AppendEntries.nextIndex',
-  'AppendEntries.prevLogIndex',
-  'AppendEntriesResponse.matchIndex',
-  'BecomeCandidate.servers',
-  'PreVoteResponse.voteGranted',
-]
 
 export const etcd: LibrarySuite = {
   name: 'etcd',
@@ -67,7 +56,6 @@ export const etcd: LibrarySuite = {
         library: { ...LIBRARY, version: '3.7.0' },
         log: logOf(v37, OPTIONS),
         logsFullState: true,
-        differs: DEVIATIONS,
         adapter: `'${v37}' -adapter`,
         walks: true,
       },

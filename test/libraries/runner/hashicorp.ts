@@ -1,7 +1,7 @@
 /** Tests hashicorp/raft. Requires Go. */
 import { join } from 'node:path'
 import { compileGo, withRecorder } from './go.ts'
-import type { Library, LibrarySuite } from './LibrarySuite.ts'
+import type { Library, LibraryBug, LibrarySuite } from './LibrarySuite.ts'
 import { recorded } from './tools.ts'
 
 const build = async (name: string): Promise<string> =>
@@ -19,6 +19,19 @@ const library: Library = {
     'the library has no adapter, because its goroutines and random timers take steps that a driver cannot control',
 }
 
+/** A replication goroutine can outlive its leadership, and it reads the server's current log. */
+const deposedLeader: LibraryBug = {
+  what: "a deposed leader sends its successor's entries and commitIndex under its own term",
+  pattern: /^(AppendEntries\.disabled-by-role|LogMatching)$/,
+  savedTrace: 'traces/peers/hashicorp-1.8.0-deposed-leader.ndjson',
+  analysis: {
+    section: 'replication',
+    code: 'replication.go:572-579',
+    losesData: true,
+    report: '[new](#hashicorpraft)',
+  },
+}
+
 /** Runs hashicorp/raft with a fixed sequence of faults, so the verdict is deterministic. */
 export const hashicorp: LibrarySuite = {
   name: 'hashicorp',
@@ -30,7 +43,7 @@ export const hashicorp: LibrarySuite = {
       args: () => args(1),
       flags: ['-check', '-forgetful'],
       passes: false,
-      expectedOutput: 'breaks TermNeverFalls',
+      expectedOutput: 'violates TermMonotonicity',
     }
     return [{ name: 'hashicorp-1.8.0', log: recorded(args), goTest }]
   },
@@ -47,6 +60,6 @@ export const hashicorpFaults: LibrarySuite = {
       `-seed=${seed}`,
       `-steps=${steps}`,
     ])
-    return [{ name: 'hashicorp-1.8.0-faults', library, log }]
+    return [{ name: 'hashicorp-1.8.0-faults', library, log, bugs: [deposedLeader] }]
   },
 }

@@ -1,6 +1,6 @@
 /**
  * Tests the `init --lab` recorder on a sample solution to the course labs. The correct solution
- * must conform, and the checker must find each injected bug that the lab's own tests miss. Requires
+ * must pass, and the checker must find each injected bug that the lab's own tests miss. Requires
  * Go.
  */
 import { readFileSync, writeFileSync } from 'node:fs'
@@ -30,21 +30,21 @@ const INJECTED_BUGS: readonly InjectedBug[] = [
     name: 'vote-not-persisted',
     what: 'votedFor is not persisted',
     errors: [['{rf.currentTerm, rf.votedFor, rf.log}', '{rf.currentTerm, -1, rf.log}']],
-    pattern: /Restart.votedFor/,
+    pattern: /Restart.votedFor-cleared/,
     seed: 1,
   },
   {
     name: 'vote-forgotten',
     what: 'a follower clears votedFor when it hears from the leader',
     errors: [['rf.role = Follower\n', 'rf.role, rf.votedFor = Follower, -1\n']],
-    pattern: /HandleAppendEntriesRequest.votedFor/,
+    pattern: /HandleAppendEntriesRequest.votedFor-cleared/,
     seed: 1,
   },
   {
     name: 'match-kept',
     what: 'a reelected leader does not reset matchIndex',
     errors: [['\t\t\trf.matchIndex[j] = 0\n', '']],
-    pattern: /NextIndexAboveMatchIndex/,
+    pattern: /matchIndex-higher/,
     seed: 25,
   },
   {
@@ -56,14 +56,14 @@ const INJECTED_BUGS: readonly InjectedBug[] = [
         'args.PrevLogIndex + len(args.Entries)',
       ],
     ],
-    pattern: /MatchIndexMonotonic/,
+    pattern: /matchIndex-lower/,
     seed: 1,
   },
   {
     name: 'old-term-counted',
     what: 'a leader commits an entry from an earlier term by counting replicas',
     errors: [[' && rf.log[n].Term == rf.currentTerm; n--', '; n--']],
-    pattern: /CommitsOwnTerm/,
+    pattern: /CommitOwnTerm|commitIndex-higher/,
     seed: 25,
   },
   {
@@ -77,7 +77,7 @@ const INJECTED_BUGS: readonly InjectedBug[] = [
         'max(1, args.PrevLogIndex)',
       ],
     ],
-    pattern: /KeepsAcknowledged/,
+    pattern: /AcknowledgedEntriesKept|log-shorter/,
     seed: 1,
   },
 ]
@@ -126,7 +126,9 @@ const buildLab = async (
 export const lab: LibrarySuite = {
   name: 'lab',
   prepare: async () => {
-    const clusters = [await buildLab('right', [], { passes: true, expectedOutput: ': conforms' })]
+    const clusters = [
+      await buildLab('right', [], { passes: true, expectedOutput: 'safety: no violation found' }),
+    ]
     for (const { name, errors, ...bug } of INJECTED_BUGS) {
       const verdict =
         name === 'vote-forgotten'

@@ -72,7 +72,8 @@ const cluster = (
 
 const ownVote = (line: number): LibraryBug => ({
   what: 'a removed server counts its own vote',
-  pattern: /"action":"BecomeLeader\(/,
+  pattern:
+    /ElectionQuorum|ElectionSafety|role-Leader|RequestVoteResponse.*log-longer|AppendEntriesRequest.sent-unexpectedly/,
   analysis: {
     section: 'membership',
     code: `RaftState.java:${line}`,
@@ -91,13 +92,13 @@ export const microRaft: LibrarySuite = {
     cluster('0.7', await java('Cluster', 'io.microraft:microraft:0.7'), [
       {
         what: 'commitIndex decreases',
-        pattern: /CommitIndexMonotonic/,
+        pattern: /HandleAppendEntriesRequest.commitIndex-lower/,
         seed: 5,
         analysis: { ...fixed, code: 'AppendEntriesRequestHandler.java:125', losesData: false },
       },
       {
         what: 'a leader counts a response from an earlier term',
-        pattern: /HandleAppendEntriesResponse.matchIndex/,
+        pattern: /HandleAppendEntriesResponse.*matchIndex-higher/,
         seed: 22,
         analysis: {
           ...fixed,
@@ -121,7 +122,6 @@ export const microRaft09: LibrarySuite = {
     return [
       {
         ...cluster('0.9', command, [{ ...ownVote(522), schedule: 'microraft/own-vote' }]),
-        differs: ['AppendEntriesResponse.matchIndex'],
         adapter: withTrace('microraft', [...command, 'Adapter']),
       },
     ]

@@ -33,9 +33,6 @@ const cluster = async (
       runOrThrow('env', [...main, '--seed', String(seed), '--steps', String(steps), ...flags]),
     ),
     logsFullState: true,
-    // PySyncObj truncates acknowledged entries whenever a request is resent. Accept that violation
-    // so that the rest of the trace is still checked.
-    differs: ['AppendEntries.nextIndex', 'KeepsAcknowledged'],
     bugs,
   }
 }
@@ -56,25 +53,25 @@ const newBugAnalysis = (
 
 const issue166 = {
   what: 'commitIndex decreases (bakwc/PySyncObj#166)',
-  pattern: /CommitIndexMonotonic/,
+  pattern: /HandleAppendEntriesRequest.commitIndex-lower/,
 }
 const issue167 = {
   what: 'nextIndex is not greater than matchIndex (bakwc/PySyncObj#167)',
-  pattern: /HandleAppendEntriesResponse.nextIndex/,
+  pattern: /HandleAppendEntriesResponse.nextIndex-lower/,
 }
 const issue169 = {
   what: 'a leader commits an entry from an earlier term (bakwc/PySyncObj#169)',
-  pattern: /TermAt\(i, N\) = currentTerm\[i\]/,
+  pattern: /CommitOwnTerm|AdvanceCommitIndex.disabled-by-currentTerm/,
 }
 
 const truncatesAcknowledged = {
   what: 'a follower truncates entries that it has acknowledged',
-  pattern: /KeepsAcknowledged/,
+  pattern: /AcknowledgedEntriesKept|HandleAppendEntriesRequest.*log-shorter/,
   analysis: newBugAnalysis('replication', 'syncobj.py:991-1004', 'removed', 'CutsWhatMatches'),
 }
 const countsStaleResponse = {
   what: 'a leader counts a response from an earlier term',
-  pattern: /"field":"matchIndex"/,
+  pattern: /HandleAppendEntriesResponse.matchIndex-higher/,
   analysis: newBugAnalysis(
     'replication',
     'syncobj.py:1070-1082',
@@ -87,7 +84,7 @@ const countsStaleResponse = {
 const nextIndexTooLow = {
   ...truncatesAcknowledged,
   what: 'truncating acknowledged entries makes nextIndex drop below matchIndex',
-  pattern: /NextIndexAboveMatchIndex/,
+  pattern: /HandleAppendEntriesResponse.nextIndex-lower/,
 }
 const losesCommitted = {
   ...truncatesAcknowledged,
@@ -97,12 +94,12 @@ const losesCommitted = {
 
 const chunkCommits = {
   what: 'a snapshot chunk makes a follower commit unverified entries',
-  pattern: /"differences":\[\{"field":"commitIndex"/,
+  pattern: /HandleAppendEntriesRequest.commitIndex-higher/,
   analysis: newBugAnalysis('snapshots', 'syncobj.py:1032-1033', 'not-compared', 'ChunkCommits'),
 }
 const installsStaleSnapshot = {
   what: 'a stale snapshot discards committed entries',
-  pattern: /KeepsAcknowledged/,
+  pattern: /AcknowledgedEntriesKept|HandleAppendEntriesRequest.*log-shorter/,
   analysis: newBugAnalysis(
     'snapshots',
     'syncobj.py:1022-1025',
@@ -112,7 +109,7 @@ const installsStaleSnapshot = {
 }
 const losesLog = {
   what: 'a crash during compaction empties the log',
-  pattern: /"actions":\["Restart"/,
+  pattern: /Restart.*log-shorter/,
   analysis: newBugAnalysis(
     'crashes',
     'journal.py:252-256',
@@ -122,7 +119,7 @@ const losesLog = {
 }
 const concurrentChanges = {
   what: 'a membership change starts before the previous change is committed',
-  pattern: /LatestConfigurationIndex\(i, LastIndex\(i\)\)/,
+  pattern: /OneChangeAtATime|Server.disabled-by-commitIndex/,
   analysis: newBugAnalysis(
     'membership',
     'syncobj.py:1361-1369',
@@ -132,7 +129,7 @@ const concurrentChanges = {
 }
 const reappliesChange = {
   what: 'a superseded membership change takes effect again when it is applied',
-  pattern: /"actions":\["ApplyEntry"/,
+  pattern: /ApplyEntry.configuration-different/,
   analysis: newBugAnalysis(
     'membership',
     'syncobj.py:887-890',
@@ -142,7 +139,7 @@ const reappliesChange = {
 }
 const wrongSnapshotConfiguration = {
   what: 'a snapshot includes a membership change from after its last index',
-  pattern: /"HandleAppendEntriesRequest","ApplyEntry"\],"differences":\[\{"field":"configuration"/,
+  pattern: /SnapshotConfiguration|HandleAppendEntriesRequest.configuration-different/,
   analysis: newBugAnalysis(
     'snapshots',
     'syncobj.py:1469-1470',

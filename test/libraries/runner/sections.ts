@@ -2,21 +2,24 @@
 
 /**
  * Each section's column heading, and a pattern that matches the names of its actions, messages, and
- * variables. If several patterns match a name, the last one wins.
+ * benign deviations. If several patterns match a name, the last one wins.
  */
 export const SECTIONS = {
   terms: ['terms (§5.1)', /Term/],
-  elections: ['elections (§5.2, §5.4.1)', /Timeout|Vote|BecomeLeader|Contact|role/],
-  replication: ['replication (§5.3)', /AppendEntries|ClientRequest|MatchIndex|log/],
-  commitment: ['commitment (§5.4.2)', /commitIndex|ApplyEntry|lastApplied/i],
-  crashes: ['crashes (§5.5)', /Restart|CompleteWrite/],
+  elections: [
+    'elections (§5.2, §5.4.1)',
+    /Timeout|[Vv]ote|BecomeLeader|Contact|candidate|term-starts/,
+  ],
+  replication: ['replication (§5.3)', /append|ClientRequest|-index-|acknowledg|rejection/i],
+  commitment: ['commitment (§5.4.2)', /commit|ApplyEntry/i],
+  crashes: ['crashes (§5.5)', /Restart|CompleteWrite|recovered|unwritten/],
   membership: [
     'membership (§6, dissertation §4)',
-    /configuration|\wServer|Learner|StepDown|StartRound/i,
+    /configuration|\wServer|Learner|StepDown|StartRound|member|voter/i,
   ],
-  snapshots: ['snapshots (§7)', /snapshot/i],
-  preVotes: ['pre-vote (dissertation §9.6)', /PreVote|Candidate/],
-  transfer: ['leadership transfer (dissertation §3.10)', /Transfer|TimeoutNow/],
+  snapshots: ['snapshots (§7)', /snapshot|compacted/i],
+  preVotes: ['pre-vote (dissertation §9.6)', /PreVote|Candidate|pre-vote/],
+  transfer: ['leadership transfer (dissertation §3.10)', /Transfer|TimeoutNow|timeout-now/],
 } as const
 
 export type TableSection = keyof typeof SECTIONS

@@ -1,10 +1,11 @@
 import { readFileSync, readdirSync } from 'node:fs'
 import test from 'ava'
+import { CATALOG } from '../../../src/check/catalog/Catalog.ts'
 import type { LibraryBug, Library, BugAnalysis } from './LibrarySuite.ts'
 import { rowOf, unsupportedClaims, type Row } from './Row.ts'
 import { sectionOf } from './sections.ts'
 import { PAGE, measured, withTables } from './tables.ts'
-import type { CheckOutput } from './CheckOutput.ts'
+import { type CheckOutput, isExpected } from './CheckOutput.ts'
 
 const library: Library = { name: 'toy', version: '1', language: 'Go' }
 const analysis: BugAnalysis = {
@@ -18,9 +19,13 @@ const forgets: LibraryBug = { what: 'votedFor is lost', pattern: /Restart.votedF
 
 const verdict: CheckOutput = {
   file: 'run.ndjson',
-  verdict: 'diverges',
+  verdict: 'failed',
   events: 9,
-  differences: { kinds: [{ kind: 'AppendEntries.nextIndex' }, { kind: 'Restart.votedFor' }] },
+  violations: [],
+  deviations: [
+    { name: 'pipelined-append', kind: 'benign', accepted: false },
+    { name: 'Restart.votedFor-cleared', kind: 'unexplained', accepted: false },
+  ],
   coverage: { actions: { Timeout: 2, BecomeLeader: 1, AppendEntries: 5, Restart: 1 } },
 }
 
@@ -57,10 +62,28 @@ test('a table cell shows the grade and action count of a section, or that the se
   t.deepEqual(cellsOf('bySections', rowWith([forgets], 'affected'))?.slice(1, 6), [
     'not tested',
     'conforms (3)',
-    'differs (5)',
+    'deviates (5)',
     'not tested',
-    '[**diverges, can lose data**](#the-bugs)',
+    'deviates: [**bug, can lose data**](#the-bugs)',
   ])
+})
+
+test('a failed run is expected only if known bugs account for its findings', (t) => {
+  const other = { name: 'Timeout.disabled', kind: 'unexplained', accepted: false } as const
+  const violating = { ...verdict, violations: [{ rule: 'ElectionSafety', waived: false }] }
+  t.true(isExpected([forgets], verdict))
+  t.false(isExpected([], verdict))
+  t.false(isExpected([forgets], { ...verdict, deviations: [other, ...verdict.deviations] }))
+  t.true(isExpected([forgets], violating))
+  t.false(isExpected([{ ...forgets, isContained: true }], violating))
+  t.false(isExpected([forgets], { ...verdict, verdict: 'inconclusive' }))
+})
+
+test('every entry of the catalog belongs to a section', (t) => {
+  t.deepEqual(
+    Object.keys(CATALOG).filter((name) => sectionOf(name) === undefined),
+    [],
+  )
 })
 
 test('a library is not marked as unaffected if another run shows the bug or the gallery run needs non-FIFO links', (t) => {
@@ -93,8 +116,8 @@ test('docs/Implementations.md matches the saved results (update with npm run ver
 })
 
 test('every measured deviation belongs to a section that the library was tested on', (t) => {
-  const hidden = measured().flatMap(({ differs, taken }) =>
-    differs.filter((kind) => !Object.hasOwn(taken, sectionOf(kind) ?? '')),
+  const hidden = measured().flatMap(({ deviations, taken }) =>
+    deviations.filter((name) => !Object.hasOwn(taken, sectionOf(name) ?? '')),
   )
   t.deepEqual(hidden, [])
 })

@@ -29,13 +29,16 @@ const table = (head: readonly string[], rows: readonly (readonly string[])[]): s
 
 const code = (text: string): string => `\`${text}\``
 
-const gradeOf = ({ bugs, taken, differs }: Row, section: TableSection): string => {
+const gradeOf = ({ bugs, taken, deviations }: Row, section: TableSection): string => {
   const found = bugs.filter((bug) => bug.section === section)
-  if (found.some((bug) => bug.losesData)) return '[**diverges, can lose data**](#the-bugs)'
-  if (found.length > 0) return '[diverges](#the-bugs)'
+  if (found.length > 0) {
+    const result = ['violates', 'deviates'].find((one) => found.some((bug) => bug.result === one))
+    const bug = found.some(({ losesData }) => losesData) ? '**bug, can lose data**' : 'bug'
+    return `${result === undefined ? '' : `${result}: `}[${bug}](#the-bugs)`
+  }
   const steps = taken[section]
   if (steps === undefined) return 'not tested'
-  return `${differs.some((kind) => sectionOf(kind) === section) ? 'differs' : 'conforms'} (${count(steps)})`
+  return `${deviations.some((name) => sectionOf(name) === section) ? 'deviates' : 'conforms'} (${count(steps)})`
 }
 
 const bySections = (rows: readonly Row[]): string =>
@@ -49,17 +52,24 @@ const bySections = (rows: readonly Row[]): string =>
 
 const runs = (rows: readonly Row[]): string =>
   table(
-    ['implementation', code('npm run verify -- libraries'), 'runs', 'lines checked', 'deviations'],
+    [
+      'implementation',
+      code('npm run verify -- libraries'),
+      'runs',
+      'lines checked',
+      'harmless deviations',
+    ],
     rows.map((row) => [
       titleOf(row),
       code(row.command),
       count(row.runs),
       count(row.events),
-      row.differs.map(code).join(', '),
+      row.deviations.map(code).join(', '),
     ]),
   )
 
-const runOf = ({ cluster, seed, schedule, like = [] }: ConfirmedBug): string => {
+const runOf = ({ cluster, seed, schedule, savedTrace, like = [] }: ConfirmedBug): string => {
+  if (savedTrace !== undefined) return `[trace](../${savedTrace})`
   if (schedule !== undefined)
     return `[schedule](../test/libraries/${schedule}.schedule), [trace](../${savedTracePath(cluster, schedule)})`
   return seed === undefined

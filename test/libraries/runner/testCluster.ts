@@ -1,6 +1,6 @@
 /**
  * Runs a library's cluster and checks its traces. As a negative control, it also checks corrupted
- * copies of a conforming trace, each of which must fail.
+ * copies of a passing trace, each of which must fail.
  */
 import {
   chmodSync,
@@ -20,7 +20,7 @@ import { falseDeclarations } from '../../integrations/recorders/declarations.ts'
 import { drive, readSchedule } from './drive.ts'
 import { PROGRAM, type LibraryBug, type LibraryCluster, type GoTest } from './LibrarySuite.ts'
 import { BUILD_ROOT, SOURCES, runJson } from './tools.ts'
-import { isShownBy, type CheckOutput } from './CheckOutput.ts'
+import { isExpected, isShownBy, type CheckOutput } from './CheckOutput.ts'
 
 const CONCURRENCY = 2
 /** Each `check` process has a warm-up cost, so a second process helps only above this many runs. */
@@ -96,8 +96,8 @@ const corrupted = (cluster: LibraryCluster, files: Run): readonly Run[] => {
   })
 }
 
-const acceptFlags = ({ differs = [] }: LibraryCluster): readonly string[] =>
-  differs.length === 0 ? [] : ['--accept', differs.join()]
+const acceptFlags = ({ accept = [] }: LibraryCluster): readonly string[] =>
+  accept.length === 0 ? [] : ['--accept', accept.join()]
 
 const checkAll = async (
   runs: readonly Run[],
@@ -137,8 +137,10 @@ const isReproduced = async (
       (one) => one.file.includes(directoryOf(cluster, run) + sep) && isShownBy(bug, one),
     )
   const replay = ['replay', '--adapter', adapterOf(cluster), traceOf(cluster, String(run))]
-  const { verdict, action } = (await runJson(replay)) as Readonly<Record<string, unknown>>
-  return verdict === 'undone' && action === bug.missingAction
+  const { failure } = (await runJson(replay)) as {
+    readonly failure?: { readonly kind: string; readonly action?: string }
+  }
+  return failure?.kind === 'omitted' && failure.action === bug.missingAction
 }
 
 /** Returns a message for each unexpected failure and each known bug that was not reproduced. */
@@ -148,7 +150,7 @@ const problemsOf = async (
 ): Promise<readonly string[]> => {
   const { bugs = [] } = cluster
   const problems = verdicts
-    .filter((one) => one.verdict !== 'conforms' && !bugs.some((bug) => isShownBy(bug, one)))
+    .filter((one) => !isExpected(bugs, one))
     .map((one) => `${one.verdict}: ${recheckCommand(cluster, one)}`)
   for (const bug of bugs) {
     const run = bug.schedule ?? bug.seed
@@ -171,13 +173,14 @@ const summaryOf = (
   { name, bugs = [] }: LibraryCluster,
   verdicts: readonly CheckOutput[],
 ): string => {
-  const conforming = verdicts.filter(({ verdict }) => verdict === 'conforms')
-  const events = conforming.reduce((sum, one) => sum + one.events, 0)
+  const passing = verdicts.filter(({ verdict }) => verdict === 'passed')
+  const violating = verdicts.filter(({ violations }) => violations.length > 0)
+  const events = verdicts.reduce((sum, one) => sum + one.events, 0)
   const found = bugs.flatMap((bug) => {
     const { length } = verdicts.filter((one) => isShownBy(bug, one))
     return length === 0 ? [] : [`; ${bug.what} (${length} of ${verdicts.length})`]
   })
-  return `${name}: ${conforming.length} of ${verdicts.length} traces conform, ${events} events${found.join('')}`
+  return `${name}: ${passing.length} of ${verdicts.length} runs passed, ${violating.length} with a safety violation, ${events} events${found.join('')}`
 }
 
 /** Prints a result with any problems listed below it. Returns true if there are no problems. */
@@ -187,8 +190,8 @@ export const report = (summary: string, problems: readonly string[]): boolean =>
 }
 
 /**
- * Runs and checks a cluster with seeds 1 through `seeds`, plus the seed or schedule of each known
- * bug. Prints a summary, and returns whether the results were as expected along with the verdicts.
+ * Runs and checks a cluster with seeds 1 through `seeds`, plus the seed, schedule or saved trace of
+ * each known bug. Prints a summary, and returns whether the results were as expected along with the verdicts.
  */
 export const testCluster = async (
   cluster: LibraryCluster,
@@ -203,12 +206,13 @@ export const testCluster = async (
     const next = all.slice(k, k + CONCURRENCY)
     runs.push(...(await Promise.all(next.map((seed) => log(cluster, seed, steps)))))
   }
-  const verdicts = await checkAll(runs, cluster)
-  const conformingRun = runs.find(([first = '']) =>
-    verdicts.some(({ file, verdict }) => verdict === 'conforms' && file.includes(first)),
+  const saved = bugs.flatMap(({ savedTrace }) => (savedTrace === undefined ? [] : [[savedTrace]]))
+  const verdicts = [...(await checkAll(runs, cluster)), ...(await checkAll(saved, cluster))]
+  const passingRun = runs.find(([first = '']) =>
+    verdicts.some(({ file, verdict }) => verdict === 'passed' && file.includes(first)),
   )
   const copies = await checkAll(
-    conformingRun !== undefined && logsFullState ? corrupted(cluster, conformingRun) : [],
+    passingRun !== undefined && logsFullState ? corrupted(cluster, passingRun) : [],
     cluster,
   )
   const problems = [
@@ -216,7 +220,7 @@ export const testCluster = async (
     ...missingFeatures(cluster, runs),
     ...(await Promise.all(runs.map(falseDeclarations))).flat(),
     ...copies
-      .filter(({ verdict }) => verdict !== 'diverges')
+      .filter(({ verdict }) => verdict !== 'failed')
       .map(
         (one) =>
           `the checker did not reject a corrupted copy of a trace: ${recheckCommand(cluster, one)}`,
@@ -227,7 +231,7 @@ export const testCluster = async (
 
 /**
  * Drives the cluster's adapter with `seeds` random walks of the specification. Returns true if they
- * all conform.
+ * all pass.
  */
 export const testWalks = async (cluster: LibraryCluster, seeds: number): Promise<boolean> => {
   const replay = [

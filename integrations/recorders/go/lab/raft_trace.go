@@ -238,11 +238,9 @@ func (s *server) open() {
 	for i := range s.peers {
 		servers = append(servers, serverID(i))
 	}
-	// Accept leaders that resend entries from before nextIndex. Also tell the checker that a
-	// server's last steps before a crash may be missing from the trace.
+	// Tell the checker that a server's last steps before a crash may be missing from the trace.
 	s.trace = Open(serverID(s.me), servers, Object{
-		"accept": []string{"AppendEntries.nextIndex"}, "logMayLoseTail": true,
-		"complete": []string{"changes"}, "membership": "fixed",
+		"logMayLoseTail": true, "complete": []string{"changes"}, "membership": "fixed",
 	})
 }
 

@@ -19,18 +19,6 @@ import (
 	"unsafe"
 )
 
-// etcdDeviations lists the safe ways in which etcd's Raft library deviates from the paper. The
-// trace header tells the checker to accept them. See docs/Deviations.md.
-var etcdDeviations = []string{
-	"AppendEntries.nextIndex",
-	"AppendEntries.prevLogIndex",
-	"AppendEntriesResponse.matchIndex",
-	"BecomeCandidate.servers",
-	"InstallSnapshotResponse.lastIncludedIndex",
-	"PreVoteResponse.voteGranted",
-	"TakeSnapshot.snapshot",
-}
-
 // Cluster describes the membership of a recorded cluster. It must be identical on all servers.
 type Cluster struct {
 	InitialVoters []uint64 // IDs of the voters in the initial configuration
@@ -144,7 +132,7 @@ func startEtcd(raft view, cluster Cluster) *etcdServer {
 	}
 	slices.Sort(options)
 	header := Object{
-		"implementation": Object{"name": "etcd raft"}, "options": options, "accept": etcdDeviations,
+		"implementation": Object{"name": "etcd raft"}, "options": options,
 		"initialVoters": etcdNames(cluster.InitialVoters),
 		"complete":      []string{"steps", "received"}, "membership": "on-apply",
 	}
@@ -462,7 +450,9 @@ func (s *etcdServer) encodeOutgoing(m view, request Object) Object {
 		// sent, not when received.
 		return withEnvelope(m, "AppendEntriesResponse", Object{"success": true})
 	case "MsgAppResp":
-		if request["type"] == "InstallSnapshotRequest" {
+		// A follower that has committed more than a snapshot covers acknowledges its commitIndex
+		// instead, which only an AppendEntries response can express.
+		if request["lastIncludedIndex"] == m.at("Index").number() {
 			m.at("Context").SetBytes([]byte(snapshotResponseMarker))
 		} else if request["term"] != term {
 			m.at("Context").SetBytes([]byte(staleTermMarker))

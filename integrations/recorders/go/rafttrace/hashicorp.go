@@ -17,20 +17,6 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// hashicorpDeviations lists the safe ways in which hashicorp/raft deviates from the paper. The
-// trace header tells the checker to accept them. See docs/Deviations.md.
-var hashicorpDeviations = []string{
-	"AppendEntries.Members",
-	"AppendEntries.nextIndex",
-	"AppendEntries.prevLogIndex",
-	"AppendEntries.role",
-	"AppendEntriesRequest.leaderCommit",
-	"AppendEntriesRequest.prevLogIndex",
-	"AppendEntriesResponse.success",
-	"HandleInstallSnapshotRequest.role",
-	"PreVoteResponse.voteGranted",
-}
-
 // Hashicorp describes the membership of a recorded hashicorp/raft cluster. It must be identical on
 // all servers.
 type Hashicorp struct {
@@ -186,16 +172,10 @@ func (w *watcher) open(c Hashicorp, stable raft.StableStore) {
 	if w.preVote {
 		options = append(options, "PreVote")
 	}
-	accept := hashicorpDeviations
-	if len(c.InitialVoters) == 1 {
-		// A sole voter commits the entry that adds a second voter without waiting for the new
-		// voter. This is safe because every majority of the two voters includes the original voter.
-		accept = append(slices.Clone(accept), "CommitsByQuorum")
-	}
 	// The header declares no "membership", because a sole voter commits its change under the old
 	// configuration.
 	w.trace = Open(w.me, slices.Concat(c.InitialVoters, c.Joining), Object{
-		"implementation": Object{"name": "hashicorp/raft"}, "options": options, "accept": accept,
+		"implementation": Object{"name": "hashicorp/raft"}, "options": options,
 		"complete":      []string{"steps", "received"},
 		"initialVoters": c.InitialVoters, "initial": Object{w.me: Object{
 			"currentTerm": bootstrapEntry.term, "votedFor": nil, "role": "Follower", "commitIndex": 0,

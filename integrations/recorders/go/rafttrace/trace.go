@@ -170,7 +170,7 @@ type Test interface {
 }
 
 // Check records a test in a new subdirectory of RAFT_TRACE. When the test ends, Check runs the
-// checker and fails the test unless the trace conforms. flags are passed to `raft-conformance
+// checker and fails the test unless the check passes. flags are passed to `raft-conformance
 // check`.
 //
 // Call Check before starting the first server, and stop all servers before the test ends. If

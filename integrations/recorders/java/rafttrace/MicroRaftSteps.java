@@ -23,30 +23,6 @@ import java.util.function.Function;
  * mapping.
  */
 final class MicroRaftSteps {
-    /**
-     * The safe ways in which MicroRaft deviates from the paper. The trace header tells the checker
-     * to accept them. See docs/Deviations.md.
-     */
-    private static final List<String> ACCEPTED_DEVIATIONS = List.of(
-            // A leader lowers nextIndex only if a rejection matches the leader's outstanding
-            // request.
-            "AppendEntries.nextIndex",
-            // A snapshot ends at a multiple of the snapshot interval. The log keeps some earlier
-            // entries for a while. Once they are compacted, a prevLogIndex among them is rejected.
-            "TakeSnapshot.snapshot", "AppendEntries.prevLogIndex", "AppendEntriesResponse.success",
-            // A follower pulls the snapshot's chunks and acknowledges the last chunk with an
-            // AppendEntries response.
-            "InstallSnapshotRequest.sent", "InstallSnapshotResponse.sent",
-            // A leader writes its log in parallel with replication. A restarted server that finds
-            // two membership changes in its log knows that the first is committed.
-            "Restart.logTail", "Restart.commitIndex",
-            // A server that knows the leader rejects vote requests. A server that has already voted
-            // for a candidate grants that candidate the vote again.
-            "RequestVoteResponse.Refused", "RequestVoteResponse.voteGranted",
-            // A leader sends TimeoutNow without waiting for the target to catch up, and the target
-            // checks its own log instead. A removed leader sends one last round of requests.
-            "TimeoutNow.matchIndex", "AppendEntries.role");
-
     private final RaftState state;
     private final RaftLog log;
     private final Function<Object, String> formatOperation;
@@ -63,7 +39,7 @@ final class MicroRaftSteps {
         trace = new Recorder(name(state.localEndpoint()), names(servers), fields(
                 "initialVoters", names(state.initialMembers().getVotingMembers()),
                 "complete", List.of("steps", "received"), "membership", "on-append",
-                "implementation", fields("name", "MicroRaft", "version", "0.7"), "accept", ACCEPTED_DEVIATIONS));
+                "implementation", fields("name", "MicroRaft", "version", "0.7")));
         before = variables();
         lastSnapshotIndex = log.snapshotIndex();
         if (!trace.restarted()) return;
@@ -138,8 +114,7 @@ final class MicroRaftSteps {
         var message = log.snapshotIndex() != lastSnapshotIndex ? fullSnapshot : with(fullSnapshot, "data", List.of(), "done", false);
         var line = fields("action", "HandleInstallSnapshotRequest", "state", with(now, "snapshot", snapshot()));
         if (!now.equals(before)) trace.record(with(line, "message", message));
-        // The response deviates from the paper, and the checker is told to accept that. Record it
-        // on a separate line, so that an error in the state is not accepted along with it.
+        // The response acknowledges the whole snapshot, even if the chunk did not complete it.
         if (!sent.isEmpty()) trace.record(with(line, "message", fullSnapshot, "sent", sent));
         lastSnapshotIndex = log.snapshotIndex();
     }
