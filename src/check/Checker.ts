@@ -157,6 +157,9 @@ const searchBenign = (
   return found.nodes.length > 0 ? found : searchFromFallback(checkerState, line)
 }
 
+/** Continuing after a deviating snapshot needs a placeholder for each entry that it covers. */
+const MAX_UNKNOWN_ENTRIES = 100_000
+
 /** Returns the reason why a line's search result is inconclusive, or undefined if it is not. */
 const inconclusiveReasonOf = (
   checkerState: CheckerState,
@@ -170,6 +173,9 @@ const inconclusiveReasonOf = (
   if (unknownCommands.isAmbiguous(line)) return 'commandWithoutIndex'
   if (mayReceivePreTraceMessage(context, line)) return 'preTraceMessage'
   if (mayContinueSnapshot(context, line)) return 'preTraceSnapshot'
+  const covered = [line.state?.snapshot, line.message].map((each) => each?.lastIncludedIndex ?? 0)
+  if (Math.max(...covered) > checkerState.committed.length + MAX_UNKNOWN_ENTRIES)
+    return 'unknownSnapshot'
   return mayDependOnGuessedLog(checkerState, line) ? 'guessedEntry' : undefined
 }
 

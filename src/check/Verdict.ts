@@ -46,6 +46,8 @@ const acceptError = (name: string): string | undefined => {
 }
 
 const waiveError = (name: string): string | undefined => {
+  if (isDeviationName(name))
+    return `waive names the deviation ${name}, expected only safety rules; move it to "accept"`
   if (!isRule(name))
     return `waive has the unknown name ${JSON.stringify(name)}, expected one of ${WAIVABLE.join(', ')}; correct or remove it`
   return WAIVABLE.includes(name)

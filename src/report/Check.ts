@@ -138,6 +138,7 @@ export const showNotes = ({
   run,
   header,
   conformance,
+  safety,
   reorderedAt,
   tornLines,
   written = [],
@@ -153,6 +154,11 @@ export const showNotes = ({
       ? []
       : [
           `Line ${reorderedAt.line} receives a message before it is sent, so the search reordered the lines of different servers.`,
+          ...(safety.violations.some(({ assumptions }) => assumptions.includes('causal'))
+            ? [
+                'The violation assumes causal order, so it may be false. Add "order":"per-server" to the header and check again.',
+              ]
+            : []),
         ]),
     ...(before === 0
       ? []

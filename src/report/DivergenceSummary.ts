@@ -49,9 +49,9 @@ const VARIABLE_RULES: Sentences<string> = {
     'commitIndex never decreases; a leader advances it to an entry stored by a majority, and a follower to min(leaderCommit, index of last new entry)',
   lastApplied: 'a server applies entries in log order, and only up to commitIndex',
   votesGranted:
-    'a candidate counts only the votes granted in its current term, and counts each server once',
+    'a candidate counts only the votes granted in its current term, and counts each server once; in any other role, votesGranted is empty',
   nextIndex:
-    "nextIndex starts at the leader's last log index + 1, advances when AppendEntries succeeds, and decreases when it is rejected",
+    "nextIndex starts at the leader's last log index + 1, advances when AppendEntries succeeds, and decreases when it is rejected, but stays above matchIndex",
   matchIndex:
     'matchIndex starts at 0 after each election and only increases, up to the last index that the follower has acknowledged',
 } satisfies Sentences<keyof ObservedState>

@@ -211,7 +211,7 @@ export const readStep = (
   const { state: shown, sent } = line
   const state = knownStateOf(shown)
   if (carriesOver(monitor, server)) addUnchanged(state, before, !restarts && !opaque)
-  if (before.role === 'Leader' && onlyLeads(line, actions)) state.role ??= 'Leader'
+  if (onlyLeads(line, actions)) state.role ??= 'Leader'
   // A server cannot lead a later term than it last showed without starting an election.
   if (state.role === 'Leader') state.currentTerm ??= leadableTerm
   const term = state.currentTerm

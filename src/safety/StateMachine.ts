@@ -35,10 +35,15 @@ export const checkApplied = ({ findings, digests }: MonitorState, step: Monitore
   ])
 }
 
-const beginRead = ({ leaderCommits }: MonitorState, { server, at }: MonitoredStep): PendingRead => {
+const beginRead = (
+  { leaderCommits }: MonitorState,
+  { server, state, at }: MonitoredStep,
+): PendingRead => {
+  // A leader may serve a read before it has applied entries that it has just committed.
+  const exempt = (state.role ?? 'Leader') === 'Leader' ? server.id : undefined
   let committed: IndexFact | undefined
   for (const [id, commit] of leaderCommits)
-    if (id !== server.id && commit.index > (committed?.index ?? 0)) committed = commit
+    if (id !== exempt && commit.index > (committed?.index ?? 0)) committed = commit
   return { committed, at }
 }
 

@@ -156,7 +156,7 @@ test('only the logged fields of a configuration are compared, and their order is
   const wrong: TraceLine = { ...changes, state: { configuration: { learners: ['s3'] } } }
   t.is(await deviatingLine(joins, [leads, wrong]), 3)
   const skips: TraceLine = { ...changes, state: { configuration: both } }
-  t.is(await deviatingLine(joins, [leads, skips]), 3)
+  t.is(await deviatingLine(joins, [leads, skips]), 'second-voter-committed-alone at line 3')
 })
 
 test('the arguments of ChangeConfiguration may be omitted', async (t) => {

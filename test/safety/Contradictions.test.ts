@@ -47,7 +47,10 @@ for (const [description, line, message] of invalid)
   })
 
 test('the voters of a server with an empty log must be initialVoters', async (t) => {
-  const header = { ...HEADER, initial: { s1: { configuration: { voters: ['s1'] } } } }
+  const header = {
+    ...HEADER,
+    initial: { s1: { currentTerm: 0, log: [], configuration: { voters: ['s1'] } } },
+  }
   t.regex(await errorOf({}, header), /^1: initial\.s1 has an empty log/)
   t.is(await errorOf({}, { ...header, initialVoters: ['s1'] }), '')
 })

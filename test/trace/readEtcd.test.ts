@@ -12,14 +12,11 @@ const check = async (text: string, ...flags: readonly string[]) => {
   return { code, output: stdout() + stderr() }
 }
 
-test('a recorded etcd log conforms, and the report lists its accepted deviations', async (t) => {
+test('a recorded etcd log passes, and the report lists its benign deviations', async (t) => {
   const { code, output } = await check(log)
   t.is(code, 0, output)
-  t.regex(
-    output,
-    /ConfigurationAppliedLate\n {2}Accepted deviations from the paper:\n {6}AppendEntries\.nextIndex /,
-  )
-  t.regex(output, /state: .*logLength \d\d\d?,/)
+  t.regex(output, /safety: no violation found in 91 events\n/)
+  t.regex(output, /\n {2}Known benign: pipelined-append, next-index-lowered\n/)
 })
 
 test('detects an etcd follower whose log grows by more entries than it received', async (t) => {
@@ -32,7 +29,7 @@ test('detects an etcd follower whose log grows by more entries than it received'
     .join('\n')
   const { code, output } = await check(longer)
   t.is(code, 1, output)
-  t.regex(output, /^etcd\.ndjson:\d+: differs [^]*logLength: expected \d+, observed 1\d+/)
+  t.regex(output, /conformance: deviates \(unexplained: [^]*logLength = 1\d+ \(expected \d+\)/)
 })
 
 const [first = ''] = log.split('\n')

@@ -1,8 +1,8 @@
 /** The benign deviations in which an action has another outcome than in the specification. */
 import type { ActionName } from '../../raft/Actions.ts'
 import type { FunctionValue } from '../../tla/Embedding.ts'
-import { field, numberAt } from '../observed/Records.ts'
-import type { AttemptedAction, Variant } from './AttemptedAction.ts'
+import { field, numberAt, textOf } from '../observed/Records.ts'
+import type { ActionInSearch, ActionVariant } from './ActionInSearch.ts'
 import type { BenignDeviation } from './Catalog.ts'
 import type { ActionOutcome } from './CatalogContext.ts'
 import {
@@ -35,7 +35,7 @@ import {
   withholdAcknowledgment,
 } from './ReplicationVariants.ts'
 
-type NamedVariants = Partial<Record<BenignDeviation, Variant>>
+type NamedVariants = Partial<Record<BenignDeviation, ActionVariant>>
 
 /** The benign variants of each action. If several match a line, the first one names it. */
 const VARIANTS: Partial<Record<ActionName, NamedVariants>> = {
@@ -101,7 +101,7 @@ const VOTE_HANDLERS: readonly ActionName[] = [
 
 /** Returns the outcome without its rejection, if the line logs its sends. */
 const omitRejection = (
-  { line }: AttemptedAction,
+  { line }: ActionInSearch,
   { state, sends, benign }: VariantOutcome,
 ): readonly VariantOutcome[] =>
   line.sent !== undefined && sends.some(isRejection)
@@ -109,7 +109,7 @@ const omitRejection = (
     : []
 
 const learnCommit = (
-  attempt: AttemptedAction,
+  attempt: ActionInSearch,
   outcome: VariantOutcome,
 ): readonly VariantOutcome[] => {
   const state = VOTE_HANDLERS.includes(attempt.action)
@@ -121,8 +121,11 @@ const learnCommit = (
 }
 
 /** Returns every outcome of an action that the catalog allows in addition to the expected one. */
-export const variantsOf = (attempt: AttemptedAction): readonly VariantOutcome[] => {
-  const { action, expected } = attempt
+export const variantsOf = (attempt: ActionInSearch): readonly VariantOutcome[] => {
+  const { action, args, expected } = attempt
+  // A line can name a handler for a message of another type.
+  const handled = action.startsWith('Handle') && textOf(field(args[0] as FunctionValue, 'type'))
+  if (handled !== false && action !== `Handle${handled ?? ''}`) return []
   const variants = Object.entries(VARIANTS[action] ?? {}).flatMap(([name, variant]) => {
     const outcome = variant(attempt)
     return outcome === undefined ? [] : [{ ...outcome, benign: [name as BenignDeviation] }]

@@ -7,7 +7,7 @@
  * action), `TruthfulMessages.ts` (additional messages) and `../search/NextIndex.ts`.
  */
 
-export interface CatalogEntry {
+export interface BenignEntry {
   /** The behavior, as one sentence. */
   readonly summary: string
   /** The reason why the behavior is safe, as one sentence. */
@@ -202,7 +202,7 @@ export const CATALOG = {
     rationale: 'The log keeps the entries after the snapshot.',
     seenIn: 'etcd-io/raft, hashicorp/raft',
   },
-} as const satisfies Readonly<Record<string, CatalogEntry>>
+} as const satisfies Readonly<Record<string, BenignEntry>>
 
 export type BenignDeviation = keyof typeof CATALOG
 

@@ -10,7 +10,7 @@ import {
   peerIndex,
   termOfEntry,
 } from '../observed/ServerView.ts'
-import { type AttemptedAction, messageOf, type Variant } from './AttemptedAction.ts'
+import { type ActionInSearch, messageOf, type ActionVariant } from './ActionInSearch.ts'
 import type { ActionOutcome, Situation } from './CatalogContext.ts'
 
 /** Returns true if a leader of the server's term, or of an earlier one, committed its entry at `index`. */
@@ -36,7 +36,7 @@ const votersAt = ({ context, server, state }: Situation, index: number): readonl
 
 /** Commits the index that AdvanceCommitIndex refuses, if the leader stores it and `isSafe` holds. */
 const commitIf = (
-  { context, server, state, view, args, expected }: AttemptedAction,
+  { context, server, state, view, args, expected }: ActionInSearch,
   isSafe: (index: number) => boolean,
 ): ActionOutcome | undefined => {
   const index = args[1] as number
@@ -50,7 +50,7 @@ const commitIf = (
  * With membership changes, a server outside the leader's configuration can be a voter in its own.
  * It can then win an election without the entry, so the membership must be fixed.
  */
-export const commitStoredByAll: Variant = (attempt) => {
+export const commitStoredByAll: ActionVariant = (attempt) => {
   const { context, server, view } = attempt
   if (context.options.JointConsensus || context.options.SingleServerChanges) return undefined
   return commitIf(attempt, (index) =>
@@ -58,7 +58,7 @@ export const commitStoredByAll: Variant = (attempt) => {
   )
 }
 
-export const commitSecondVoter: Variant = (attempt) =>
+export const commitSecondVoter: ActionVariant = (attempt) =>
   commitIf(attempt, (index) => {
     const { server, view } = attempt
     const [before, after] = [votersAt(attempt, index - 1), votersAt(attempt, index)]
@@ -69,7 +69,7 @@ export const commitSecondVoter: Variant = (attempt) =>
 
 /** Returns `outcome` with the logged commitIndex, if the sender of the vote message had reached it. */
 export const withCommitFromVote = (
-  attempt: AttemptedAction,
+  attempt: ActionInSearch,
   outcome: ActionOutcome,
 ): State | undefined => {
   const { context, line, server, view } = attempt
@@ -96,7 +96,7 @@ export const withRecoveredCommit = (situation: Situation, atLeast = 0): readonly
   return isIntact ? [context.put(state, server, { commitIndex })] : []
 }
 
-export const keepCommitIndex: Variant = (attempt) => {
+export const keepCommitIndex: ActionVariant = (attempt) => {
   const { context, server, expected } = attempt
   if (expected === undefined) return undefined
   const restarted = {
@@ -108,7 +108,13 @@ export const keepCommitIndex: Variant = (attempt) => {
   return state && { state, sends: [] }
 }
 
-export const snapshotBeforeLastApplied: Variant = ({ context, line, server, state, view }) => {
+export const snapshotBeforeLastApplied: ActionVariant = ({
+  context,
+  line,
+  server,
+  state,
+  view,
+}) => {
   const index = line.state?.snapshot?.lastIncludedIndex ?? Infinity
   const { lastApplied } = view
   // The session table at an earlier index is not known.
@@ -125,7 +131,7 @@ export const snapshotBeforeLastApplied: Variant = ({ context, line, server, stat
  * A leader that writes in parallel with replication counts itself only for written entries, so a
  * crash can take only entries that it has not committed.
  */
-export const loseUnwrittenEntries: Variant = ({ context, line, server, view, expected }) => {
+export const loseUnwrittenEntries: ActionVariant = ({ context, line, server, view, expected }) => {
   const kept = observedLastIndex(line.state, lastIncluded(view)) ?? Infinity
   const record = context.terms.get(server, view.currentTerm)
   if (expected === undefined || context.options.AsynchronousStorage || record === undefined)

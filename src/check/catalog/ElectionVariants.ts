@@ -5,17 +5,17 @@ import { matchesEntry, observedLastIndex } from '../observed/Observation.ts'
 import { field, fieldOf, numberAt, textOf } from '../observed/Records.ts'
 import { lastIncluded, lastIndex } from '../observed/ServerView.ts'
 import {
-  type AttemptedAction,
+  type ActionInSearch,
   isCurrent,
   messageOf,
   respond,
   responseField,
-  type Variant,
+  type ActionVariant,
   withLog,
-} from './AttemptedAction.ts'
+} from './ActionInSearch.ts'
 import type { ActionOutcome, Situation } from './CatalogContext.ts'
 
-export const denyVote: Variant = (attempt) => {
+export const denyVote: ActionVariant = (attempt) => {
   const { action, state, expected } = attempt
   const type = action === 'HandlePreVoteRequest' ? 'PreVoteResponse' : 'RequestVoteResponse'
   return expected === undefined || responseField(attempt, 'voteGranted') === false
@@ -23,7 +23,7 @@ export const denyVote: Variant = (attempt) => {
     : { state, sends: respond(attempt, { type, voteGranted: false }) }
 }
 
-export const repeatVote: Variant = (attempt) =>
+export const repeatVote: ActionVariant = (attempt) =>
   responseField(attempt, 'voteGranted') === false &&
   isCurrent(attempt) &&
   attempt.view.votedFor === fieldOf(messageOf(attempt), 'source')
@@ -33,7 +33,7 @@ export const repeatVote: Variant = (attempt) =>
       }
     : undefined
 
-export const disregardVoteRequest: Variant = (attempt) => {
+export const disregardVoteRequest: ActionVariant = (attempt) => {
   const { context, server, state, view, expected } = attempt
   const record = context.terms.get(server, view.currentTerm)
   const knowsLeader = textOf(view.role) === 'Leader' || (record?.acknowledged ?? -1) >= 0
@@ -42,7 +42,7 @@ export const disregardVoteRequest: Variant = (attempt) => {
     : undefined
 }
 
-export const grantPreVote: Variant = (attempt) => {
+export const grantPreVote: ActionVariant = (attempt) => {
   const { context, server, state, view } = attempt
   const request = messageOf(attempt)
   const term = numberAt(request, 'term')
@@ -53,14 +53,21 @@ export const grantPreVote: Variant = (attempt) => {
     : undefined
 }
 
-export const ignorePreVoteDenial: Variant = (attempt) =>
+export const ignorePreVoteDenial: ActionVariant = (attempt) =>
   numberAt(messageOf(attempt), 'term') > attempt.view.currentTerm &&
   field(messageOf(attempt), 'voteGranted') === false
     ? { state: attempt.state, sends: [] }
     : undefined
 
 /** The previous round of pre-votes asked about the term that is now the current one. */
-export const countStalePreVotes: Variant = ({ context, line, server, state, view, expected }) => {
+export const countStalePreVotes: ActionVariant = ({
+  context,
+  line,
+  server,
+  state,
+  view,
+  expected,
+}) => {
   if (expected !== undefined || textOf(view.role) !== 'PreCandidate') return undefined
   const { vocabulary, sent } = context
   const grant = {
@@ -77,7 +84,7 @@ export const countStalePreVotes: Variant = ({ context, line, server, state, view
 }
 
 /** A new configuration could turn the candidate's votes into a quorum, so it must stay the same. */
-export const continueCampaign: Variant = (attempt) => {
+export const continueCampaign: ActionVariant = (attempt) => {
   const { context, server, state, view, expected } = attempt
   if (expected === undefined || !isCurrent(attempt) || textOf(view.role) === 'Follower')
     return undefined
@@ -89,7 +96,7 @@ export const continueCampaign: Variant = (attempt) => {
     : undefined
 }
 
-export const stepDown: Variant = (attempt) => {
+export const stepDown: ActionVariant = (attempt) => {
   const { context, server, view, action, expected } = attempt
   const role = action === 'HandlePreVoteResponse' ? 'PreCandidate' : 'Candidate'
   const isDenied = field(messageOf(attempt), 'voteGranted') === false && isCurrent(attempt)
@@ -129,7 +136,7 @@ export const repeatedConfiguration = ({ context, server, state, view }: Situatio
 export const withFirstEntry = (situation: Situation, state: State, entry: Value): State =>
   withLog(situation, state, situation.context.vocabulary.interner.append(situation.view.log, entry))
 
-const startTermWith = (attempt: AttemptedAction, entry: Value): ActionOutcome | undefined => {
+const startTermWith = (attempt: ActionInSearch, entry: Value): ActionOutcome | undefined => {
   const { expected, view } = attempt
   const shown = shownEntry(attempt, lastIndex(view) + 1)
   return expected !== undefined && shown !== undefined && matchesEntry(entry, shown)
@@ -137,13 +144,13 @@ const startTermWith = (attempt: AttemptedAction, entry: Value): ActionOutcome | 
     : undefined
 }
 
-export const startWithNoOp: Variant = (attempt) => {
+export const startWithNoOp: ActionVariant = (attempt) => {
   const { vocabulary, options } = attempt.context
   const noOp = vocabulary.entry(attempt.view.currentTerm, vocabulary.nil)
   return options.LeaderNoOp ? undefined : startTermWith(attempt, noOp)
 }
 
-export const startWithConfiguration: Variant = (attempt) =>
+export const startWithConfiguration: ActionVariant = (attempt) =>
   shownEntry(attempt, lastIndex(attempt.view) + 1)?.configuration === undefined
     ? undefined
     : startTermWith(attempt, repeatedConfiguration(attempt))

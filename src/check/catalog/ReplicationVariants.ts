@@ -3,17 +3,17 @@ import { prefix } from '../../tla/Embedding.ts'
 import { field, fieldOf, numberAt, textOf } from '../observed/Records.ts'
 import { durableIndex, lastIncluded, lastIndex, termOfEntry } from '../observed/ServerView.ts'
 import {
-  type AttemptedAction,
+  type ActionInSearch,
   isCurrent,
   messageOf,
   respond,
   responseField,
-  type Variant,
+  type ActionVariant,
   withLog,
-} from './AttemptedAction.ts'
+} from './ActionInSearch.ts'
 
 /** Handles the request as if it were a heartbeat that follows the entry at `prevLogIndex`. */
-const handleAsHeartbeat = (attempt: AttemptedAction, prevLogIndex: number, leaderCommit = 0) => {
+const handleAsHeartbeat = (attempt: ActionInSearch, prevLogIndex: number, leaderCommit = 0) => {
   const { context, line, state, view } = attempt
   const { vocabulary } = context
   const request = messageOf(attempt)
@@ -31,14 +31,14 @@ const handleAsHeartbeat = (attempt: AttemptedAction, prevLogIndex: number, leade
   return context.run('HandleAppendEntriesRequest', [heartbeat], state)
 }
 
-export const acknowledgeCommitIndex: Variant = (attempt) => {
+export const acknowledgeCommitIndex: ActionVariant = (attempt) => {
   const { view } = attempt
   return isCurrent(attempt) && numberAt(messageOf(attempt), 'prevLogIndex') < view.commitIndex
     ? handleAsHeartbeat(attempt, view.commitIndex)
     : undefined
 }
 
-export const understateMatchIndex: Variant = (attempt) => {
+export const understateMatchIndex: ActionVariant = (attempt) => {
   const { context, line, expected } = attempt
   const matchIndex = line.sent?.find((m) => m.matchIndex !== undefined)?.matchIndex ?? Infinity
   const [response] = expected?.sends ?? []
@@ -50,14 +50,14 @@ export const understateMatchIndex: Variant = (attempt) => {
 }
 
 /** The first half of a delayed acknowledgment. `TruthfulMessages.ts` allows the second half. */
-export const withholdAcknowledgment: Variant = (attempt) => {
+export const withholdAcknowledgment: ActionVariant = (attempt) => {
   const { context, server, expected } = attempt
   if (expected === undefined || responseField(attempt, 'success') !== true) return undefined
   const after = context.viewOf(expected.state, server)
   return durableIndex(after) < lastIndex(after) ? { state: expected.state, sends: [] } : undefined
 }
 
-export const rejectInSnapshot: Variant = (attempt) => {
+export const rejectInSnapshot: ActionVariant = (attempt) => {
   const { view } = attempt
   const index = numberAt(messageOf(attempt), 'prevLogIndex')
   return isCurrent(attempt) && index > 0 && index <= lastIncluded(view)
@@ -65,7 +65,7 @@ export const rejectInSnapshot: Variant = (attempt) => {
     : undefined
 }
 
-export const truncateOnRejection: Variant = (attempt) => {
+export const truncateOnRejection: ActionVariant = (attempt) => {
   const { view, expected } = attempt
   const index = numberAt(messageOf(attempt), 'prevLogIndex')
   const conflicts = isCurrent(attempt) && responseField(attempt, 'success') === false
@@ -75,7 +75,7 @@ export const truncateOnRejection: Variant = (attempt) => {
   return { ...expected, state: withLog(attempt, expected.state, log) }
 }
 
-export const acknowledgeSnapshotAsEntries: Variant = (attempt) => {
+export const acknowledgeSnapshotAsEntries: ActionVariant = (attempt) => {
   const { context, server, line, expected } = attempt
   if (expected === undefined || responseField(attempt, 'done') !== true) return undefined
   // A follower that already has the snapshot's entries may acknowledge its commitIndex instead.
@@ -87,7 +87,7 @@ export const acknowledgeSnapshotAsEntries: Variant = (attempt) => {
   return { state: expected.state, sends }
 }
 
-export const commitThroughSnapshot: Variant = (attempt) => {
+export const commitThroughSnapshot: ActionVariant = (attempt) => {
   const { view } = attempt
   const index = numberAt(messageOf(attempt), 'lastIncludedIndex')
   const hasEntry = termOfEntry(view, index) === numberAt(messageOf(attempt), 'lastIncludedTerm')

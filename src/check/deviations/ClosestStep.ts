@@ -97,6 +97,10 @@ const assumeSent = ({ context }: CheckerState, line: TraceLine, closest: SearchN
   if (message !== undefined && !context.sent.has(message)) context.sent.addDivergent(message)
 }
 
+/** Returns true for a wrong role, which is reported first because it causes the wrong sends. */
+const hasOtherRole = (reason: Reason): boolean =>
+  reason._tag === 'OtherState' && reason.differences.some(({ field }) => field === 'role')
+
 export interface DeviatingLine extends AcceptedLine {
   readonly divergence: Divergence
   /** The server's state after the line. */
@@ -120,7 +124,9 @@ export const acceptDeviatingLine = (
   const closest =
     closestStep(checkerState, line) ?? rootNode(createLineSearch(context, line, 0), state)
   const failures = reasonsFor(spec, mismatches, line)
-  const differences = closest.mismatches.map((mismatch) => reasonOf(spec, mismatch, line))
+  const differences = closest.mismatches
+    .map((mismatch) => reasonOf(spec, mismatch, line))
+    .toSorted((a, b) => Number(hasOtherRole(b)) - Number(hasOtherRole(a)))
   const fallback: Reason = failures[0] ?? { _tag: 'OtherState', actions: [], differences: [] }
   const divergence = divergenceAt(
     checkerState,

@@ -58,6 +58,12 @@ const inconclusiveReasons = {
     reason: () => 'this line may depend on entries that a leader appended but did not log',
     remedy: `${logActions}, and log each entry that a leader appends in "log" or "logTail"`,
   },
+  unknownSnapshot: {
+    reason: () =>
+      'this line deviates, and it shows a snapshot far beyond every entry that is known to be committed',
+    remedy:
+      'declare an existing snapshot under "initial" in the header, or correct lastIncludedIndex',
+  },
   contradictoryHeader: {
     reason: (_, server) => `the specification has no state that matches "initial" for ${server}`,
     remedy: 'correct "initial" in the header',

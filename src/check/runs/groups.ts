@@ -3,13 +3,16 @@
  * group is checked as a separate run. Lines from other groups are replaced by blank lines, so that
  * reported line numbers match the original file.
  */
-import { isLeft, left, map, right } from 'fp-ts/lib/Either.js'
+import { type Either, isLeft, left, map, right } from 'fp-ts/lib/Either.js'
+import { linesOf } from '../../trace/lines.ts'
+import { MAX_LINE_LENGTH } from '../../trace/read.ts'
 import type { NamedRun } from './grouping.ts'
 import type { RunFile } from './perServerRun.ts'
-import type { TraceSource } from './TraceSources.ts'
+import type { InputProblem, TraceSource } from './TraceSources.ts'
 
 /** The number of Raft groups is limited because the files are reread for every group. */
 const MAX_GROUPS = 1_000
+const TOO_MANY_GROUPS = 'the trace has more than 1,000 Raft groups; filter it to fewer groups'
 
 async function* linesIn(bytes: AsyncIterable<Uint8Array>): AsyncIterable<string> {
   const decoder = new TextDecoder()
@@ -37,23 +40,30 @@ const groupIn = (line: string): string | undefined => {
 }
 
 /**
- * Returns the sorted names of the Raft groups in `files`, or 'too many' if there are more than
- * `MAX_GROUPS`. Skips long pipes, and stops reading a file if its first event has no group.
+ * Returns the sorted names of the Raft groups in `files`, or a problem if there are too many or a
+ * file is not valid text. Skips long pipes, and stops reading a file if its first events have no group.
  */
-const groupsIn = async (files: readonly RunFile[]): Promise<readonly string[] | 'too many'> => {
+const groupsIn = async (
+  files: readonly RunFile[],
+): Promise<Either<InputProblem, readonly string[]>> => {
   const groups = new Set<string>()
   for (const { source } of files) {
+    const { file } = source
     const opened = source.peek === undefined ? await source.open() : undefined
     if (opened === undefined || isLeft(opened)) continue
-    let number = 0
-    for await (const line of linesIn(opened.right)) {
-      const group = groupIn(line)
-      if (group !== undefined) groups.add(group)
-      if (++number === 2 && group === undefined) break
-      if (groups.size > MAX_GROUPS) return 'too many'
+    let [count, hasGroups] = [0, false]
+    for await (const batch of linesOf(opened.right, MAX_LINE_LENGTH)) {
+      if (isLeft(batch) && hasGroups) return left({ file, ...batch.left })
+      if (isLeft(batch)) break
+      const found = batch.right.lines.flatMap(({ text }) => groupIn(text) ?? [])
+      for (const group of found) groups.add(group)
+      if (groups.size > MAX_GROUPS) return left({ file, message: TOO_MANY_GROUPS })
+      count += batch.right.lines.length
+      hasGroups ||= found.length > 0
+      if (count > 1 && !hasGroups) break
     }
   }
-  return [...groups].toSorted((a, b) => a.localeCompare(b, undefined, { numeric: true }))
+  return right([...groups].toSorted((a, b) => a.localeCompare(b, undefined, { numeric: true })))
 }
 
 async function* filterGroup(
@@ -80,11 +90,9 @@ const sourceForGroup = ({ file, open }: TraceSource, group: string): TraceSource
 export const splitIntoGroups = async (named: NamedRun): Promise<readonly NamedRun[]> => {
   if (isLeft(named.run)) return [named]
   const run = named.run.right
-  const groups = await groupsIn(run.files)
-  if (groups === 'too many') {
-    const message = 'the trace has more than 1,000 Raft groups; filter it to fewer groups'
-    return [{ name: run.name, run: left({ file: run.files[0].source.file, message }) }]
-  }
+  const found = await groupsIn(run.files)
+  if (isLeft(found)) return [{ name: run.name, run: found }]
+  const groups = found.right
   if (groups.length === 0) return [named]
   return groups.map((group) => {
     const name = `${run.name}, group ${group}`

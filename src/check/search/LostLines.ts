@@ -14,7 +14,7 @@ import type { SearchNode } from './Path.ts'
 import { typeOf } from './Received.ts'
 import { fieldOf, textOf } from '../observed/Records.ts'
 import type { CheckContext } from './CheckContext.ts'
-import { searchLine, type LineSearchResult, type SearchOptions } from './Search.ts'
+import { searchLine, type LineSearchResult, type LineSearchOptions } from './Search.ts'
 import { lastIncluded, lastIndex, type ServerView } from '../observed/ServerView.ts'
 import { hasHigherTerm } from './InternalActions.ts'
 
@@ -121,7 +121,7 @@ export const searchLostLines = (
   context: CheckContext,
   states: readonly State[],
   restart: TraceLine,
-  { limit, tolerates = 'nothing' }: SearchOptions,
+  { limit, tolerates = 'nothing' }: LineSearchOptions,
 ): LineSearchResult => {
   const i = context.vocabulary.server(restart.server)
   const logged = restart.state ?? {}

@@ -17,7 +17,7 @@ import type { CheckContext } from './CheckContext.ts'
 const knownMatchIndex = (view: ServerView, source: string, term: number): number => {
   const role = textOf(view.role)
   if (role === 'Follower' || view.currentTerm !== term) return Infinity
-  return role === 'Leader' ? (fieldOf(view.matchIndex as FunctionValue, source) as number) : 0
+  return role === 'Leader' ? ((field(view.matchIndex as FunctionValue, source) ?? 0) as number) : 0
 }
 
 /**

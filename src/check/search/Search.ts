@@ -112,7 +112,7 @@ const receiving = (
   { benign = [], mismatch }: Partial<CandidateMessage> = {},
 ): SearchNode => withBenign(mismatch === undefined ? start : withMismatch(start, mismatch), benign)
 
-export interface SearchOptions {
+export interface LineSearchOptions {
   /** The maximum number of action instances and messages to try. */
   readonly limit: number
   readonly tolerates?: Tolerance
@@ -137,7 +137,7 @@ export const searchLine = (
   context: CheckContext,
   states: readonly State[],
   line: TraceLine,
-  { limit, tolerates = 'nothing', unlogged }: SearchOptions,
+  { limit, tolerates = 'nothing', unlogged }: LineSearchOptions,
 ): LineSearchResult => {
   const search = createLineSearch(context, line, limit, tolerates, unlogged?.commandSource)
   const { budget } = search

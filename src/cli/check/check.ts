@@ -62,7 +62,9 @@ const checkOne = async (
   const started = io.now()
   const checked = await check()
   if (isLeft(checked)) return checked
-  if (options.explain !== undefined && checked.right.explanation === undefined)
+  // In a trace with several Raft groups, the line belongs to only one of the runs.
+  const { explanation, run } = checked.right
+  if (options.explain !== undefined && explanation === undefined && run.group === undefined)
     return left({ file: name, line: options.explain, message: LINE_NOT_CHECKED })
   const seconds = (io.now() - started) / 1000
   return map((written: readonly WrittenTrace[]) => ({ ...checked.right, seconds, written }))(
@@ -260,7 +262,7 @@ export const checkCommand: Subcommand = (io, finish) =>
     .addOption(
       new Option(
         '--explain <line>',
-        'show the actions that matched this line and the fields that were compared',
+        'show the actions that matched this line and the fields that were compared (single file only)',
       ).argParser(integer(2)),
     )
     .addOption(prefixOption())

@@ -4,7 +4,7 @@ import { createChecker } from '../../../src/check/Checker.ts'
 import { createSpecCache } from '../../../src/check/RaftModel.ts'
 import { raftSpecification } from '../../../src/check/raftSpecification.ts'
 import { FORMAT, type TraceHeader, VERSION } from '../../../src/trace/RaftTrace.ts'
-import type { CatalogCase, Lines } from './catalogLines.ts'
+import type { CatalogCase, CatalogLines } from './catalogLines.ts'
 import { ELECTION_CASES } from './electionCases.ts'
 import { REPLICATION_CASES } from './replicationCases.ts'
 import { REQUEST_CASES } from './requestCases.ts'
@@ -18,7 +18,7 @@ const CASES: Readonly<Record<BenignDeviation, readonly CatalogCase[]>> = {
 const specFor = createSpecCache(await raftSpecification())
 
 /** Returns the benign deviations of a trace, and the positions of its other findings. */
-const findingsOf = (fields: Partial<TraceHeader>, lines: Lines) => {
+const findingsOf = (fields: Partial<TraceHeader>, lines: CatalogLines) => {
   const header: TraceHeader = {
     format: FORMAT,
     version: VERSION,

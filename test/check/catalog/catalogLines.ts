@@ -2,17 +2,17 @@
 import type { ObservedEntry, ObservedMessage, ObservedState } from '../../../src/trace/Observed.ts'
 import type { TraceHeader, TraceLine } from '../../../src/trace/RaftTrace.ts'
 
-export type Lines = readonly TraceLine[]
+export type CatalogLines = readonly TraceLine[]
 
 export interface CatalogCase {
   /** Distinguishes the cases of one entry. */
   readonly variant?: string
   readonly header?: Partial<TraceHeader>
   /** Conforming lines that precede both `benign` and `nearMiss`. */
-  readonly before: Lines
-  readonly benign: Lines
+  readonly before: CatalogLines
+  readonly benign: CatalogLines
   /** Lines of which only the last is unexplained. They default to `benign`. */
-  readonly nearMiss?: Lines
+  readonly nearMiss?: CatalogLines
   /** The header fields that differ for the near miss. */
   readonly nearMissHeader?: Partial<TraceHeader>
 }
@@ -108,7 +108,7 @@ export const receive = (
 ): TraceLine => ({ server: message.dest, message, state, sent })
 
 /** Returns the lines without the `sent` lists of one server. */
-export const omitSends = (server: string, lines: Lines): Lines =>
+export const omitSends = (server: string, lines: CatalogLines): CatalogLines =>
   lines.map(({ sent = [], ...line }) => (line.server === server ? line : { ...line, sent }))
 
 export const campaign = (request: Message): TraceLine =>
@@ -118,7 +118,7 @@ export const preCampaign = (request: Message): TraceLine =>
   act(request.source, 'BecomePreCandidate', {}, [request])
 
 /** Returns an election that the sender of `request` wins with the recipient's vote. */
-export const elect = (request: Message, state: ObservedState = {}): Lines => [
+export const elect = (request: Message, state: ObservedState = {}): CatalogLines => [
   campaign(request),
   receive(request, [vote(request, true)]),
   receive(vote(request, true), [], { role: 'Leader', ...state }),
@@ -133,7 +133,7 @@ export const propose = (server: string): TraceLine => ({
 export const replicate = (
   request: Omit<ReturnType<typeof append>, 'source' | 'term'> & Message,
   leaderState: ObservedState = {},
-): Lines => {
+): CatalogLines => {
   const response = accepted(request, request.prevLogIndex + request.entries.length)
   return [send(request), receive(request, [response]), receive(response, [], leaderState)]
 }

@@ -9,7 +9,7 @@ import {
   COMPACTED,
   entry,
   installed,
-  type Lines,
+  type CatalogLines,
   omitSends,
   propose,
   PROPOSED,
@@ -34,7 +34,7 @@ const onBothSides = (
   benign: Request,
   nearMiss: Request,
 ): readonly CatalogCase[] => {
-  const received = (request: Request): Lines => [{ server: request.dest, message: request }]
+  const received = (request: Request): CatalogLines => [{ server: request.dest, message: request }]
   return [
     { ...common, benign: [send(benign)], nearMiss: [send(nearMiss)] },
     {

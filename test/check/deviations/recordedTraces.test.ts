@@ -13,9 +13,7 @@ const expected: Readonly<Record<string, readonly string[]>> = {
   'commit-index-beyond-log': ['HandleAppendEntriesRequest.commitIndex-higher'],
   'commit-index-survives-restart': ['commit-index-recovered'],
   'commit-on-empty-heartbeat': ['append-before-match-index', 'leader-commit-understated'],
-  'commit-on-pre-vote-response': [
-    'HandlePreVoteResponse.commitIndex-higher+configuration-different+lastApplied-higher',
-  ],
+  'commit-on-pre-vote-response': ['commit-index-learned-from-vote'],
   'follower-acknowledges-commit-index': ['commit-index-acknowledged'],
   'grantable-vote-denied': ['vote-denied-without-need'],
   'heartbeat-after-partly-logged-snapshot': ['snapshot-before-last-applied'],
@@ -27,12 +25,12 @@ const expected: Readonly<Record<string, readonly string[]>> = {
   'pre-vote-granted-despite-leader': ['pre-vote-granted-without-need'],
   'single-server-commits-no-op': ['term-starts-with-no-op'],
   'step-down-increments-term': ['Server.currentTerm-higher'],
-  'term-kept-after-denied-pre-vote': ['HandlePreVoteResponse.currentTerm-lower'],
+  'term-kept-after-denied-pre-vote': ['pre-vote-denial-ignored'],
   'term-starts-with-two-entries': ['HandleRequestVoteResponse.log-longer'],
-  'timeout-now-before-catch-up': ['TimeoutNow.disabled-by-matchIndex+disabled-by-transferTarget'],
+  'timeout-now-before-catch-up': ['timeout-now-sent-early'],
   'truncation-on-rejection': ['conflict-truncated-on-rejection'],
   'two-learners-in-one-entry': ['AddLearner.configuration-different'],
-  'vote-repeated-after-log-grows': ['RequestVoteResponse.voteGranted-true'],
+  'vote-repeated-after-log-grows': ['vote-repeated'],
   'voter-becomes-learner': ['RemoveServer.configuration-different'],
 }
 

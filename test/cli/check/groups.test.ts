@@ -24,6 +24,12 @@ test('each Raft group is checked separately and keeps its original line numbers'
   t.regex(wrong.stdout, /\nrun\.ndjson:5, group 12: conformance: deviates/)
 })
 
+test('a blank line after the header does not hide the groups', async (t) => {
+  const { code, stdout } = await check(['', timeout('a', 's1', 1), timeout('b', 's1', 1)])
+  t.is(code, 0)
+  t.regex(stdout, /\n2 runs: 2 passed\n$/)
+})
+
 test('a line without a group is rejected if other lines have one', async (t) => {
   const { code, stderr } = await check([timeout('7', 's1', 1), '{"server":"s1"}'])
   t.is(code, 2)

@@ -140,8 +140,8 @@ test('a rejection is only counted if the reported state cannot show that it is w
     { grain: 'step', show: ({ currentTerm, role }) => ({ currentTerm, role }) },
     ...['--options', 'Compaction'],
   )
-  t.is(code, 3, stdout)
-  t.regex(stdout, /^the core 1: safety: inconclusive [^]*: conformance: conforms\n/)
+  t.is(code, 0, stdout)
+  t.regex(stdout, /^the core 1: safety: no violation found [^]*: conformance: conforms\n/)
   t.regex(stdout, /\n {2}events +\d+ accepted, [1-9]\d* rejected\n/)
 })
 
@@ -252,7 +252,7 @@ test('runs that the adapter declines are skipped and counted', async (t) => {
     'a.ndjson': `${header.replace('}', ',"options":["PreVote"]}')}\n{"server":"s1","action":"Timeout"}\n`,
     'b.ndjson': `${header}\n{"server":"s1","action":"Timeout"}\n{"server":"s1","action":"ServeRead"}\n`,
   })
-  t.is(code, 3, 'one event shows too little for a safety verdict')
+  t.is(code, 0, stdout)
   t.regex(stdout, /^the core 1: .* in 1 event of 1 run\n[^]*\n {2}declined +2 runs: no PreVote\n/)
 })
 

@@ -83,9 +83,7 @@ test('every variant of a valid trace conforms, and no variant conforms if a term
     return JSON.parse(output.join(''))
   }
   for (const variant of variants) {
-    // Without any log field, the safety monitor cannot tell which entries are committed.
-    const hidesLog = variant.name === 'state: term, role, commitIndex'
-    const safety = hidesLog ? 'inconclusive' : 'no violation found'
+    const safety = 'no violation found'
     t.like(await check(valid, variant), [{ safety, conformance: 'conforms' }], variant.name)
     const failed = { safety: 'violates', conformance: 'deviates' }
     t.like(await check(invalid, variant), [failed], variant.name)

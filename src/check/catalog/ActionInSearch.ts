@@ -6,7 +6,7 @@ import type { ObservedMessage } from '../../trace/Observed.ts'
 import { field, fieldOf, numberAt, textOf } from '../observed/Records.ts'
 import type { ActionOutcome, Situation } from './CatalogContext.ts'
 
-export interface AttemptedAction extends Situation {
+export interface ActionInSearch extends Situation {
   readonly action: ActionName
   readonly args: readonly Value[]
   /** The outcome in the specification, or undefined if the action is not enabled. */
@@ -14,23 +14,23 @@ export interface AttemptedAction extends Situation {
 }
 
 /** Returns the outcome of a benign deviation, or undefined if its condition does not hold. */
-export type Variant = (attempt: AttemptedAction) => ActionOutcome | undefined
+export type ActionVariant = (attempt: ActionInSearch) => ActionOutcome | undefined
 
 /** Returns the message that the action handles. */
-export const messageOf = ({ args }: AttemptedAction): FunctionValue => args[0] as FunctionValue
+export const messageOf = ({ args }: ActionInSearch): FunctionValue => args[0] as FunctionValue
 
-export const isCurrent = (attempt: AttemptedAction): boolean =>
+export const isCurrent = (attempt: ActionInSearch): boolean =>
   numberAt(messageOf(attempt), 'term') === attempt.view.currentTerm
 
 /** Returns a field of the response that the specification sends, if it sends one. */
-export const responseField = ({ expected }: AttemptedAction, name: string): Value | undefined => {
+export const responseField = ({ expected }: ActionInSearch, name: string): Value | undefined => {
   const response = expected?.sends[0]
   return response && field(response, name)
 }
 
 /** Returns a response to the handled message. Fields that are not given have neutral values. */
 export const respond = (
-  attempt: AttemptedAction,
+  attempt: ActionInSearch,
   fields: ObservedMessage,
 ): readonly FunctionValue[] => [
   attempt.context.vocabulary.response({
