@@ -14,6 +14,7 @@ import {
   withCommitFromVote,
 } from './CommitVariants.ts'
 import {
+  adoptPreVoteTerm,
   continueCampaign,
   countStalePreVotes,
   denyVote,
@@ -52,6 +53,7 @@ const VARIANTS: Partial<Record<ActionName, NamedVariants>> = {
   HandlePreVoteResponse: {
     'candidate-steps-down': stepDown,
     'pre-vote-denial-ignored': ignorePreVoteDenial,
+    'pre-vote-term-adopted': adoptPreVoteTerm,
   },
   BecomeCandidate: { 'stale-pre-vote-counted': countStalePreVotes },
   BecomeLeader: {

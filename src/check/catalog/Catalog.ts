@@ -39,11 +39,16 @@ export const CATALOG = {
     summary:
       'A server grants a pre-vote for an up-to-date log although it has a leader or has voted.',
     rationale: 'A pre-vote does not bind the server that grants it.',
-    seenIn: 'etcd-io/raft, hashicorp/raft',
+    seenIn: 'etcd-io/raft, hashicorp/raft, raft-rs',
   },
   'pre-vote-denial-ignored': {
     summary: 'A server ignores the higher term of a denied pre-vote.',
     rationale: 'The effect is the same as losing the response.',
+    seenIn: 'hashicorp/raft',
+  },
+  'pre-vote-term-adopted': {
+    summary: 'A server adopts the term of a granted pre-vote whose sender is already in that term.',
+    rationale: 'The effect is the same as receiving any other message from that term.',
     seenIn: 'raft-io',
   },
   'stale-pre-vote-counted': {
@@ -55,7 +60,7 @@ export const CATALOG = {
   'candidate-steps-down': {
     summary: 'A candidate or pre-candidate becomes a follower when a vote is denied.',
     rationale: 'The server keeps its term and its vote.',
-    seenIn: 'etcd-io/raft, raft-rs',
+    seenIn: 'etcd-io/raft, raft-rs, dragonboat',
   },
   'campaign-continues-after-snapshot': {
     summary:
@@ -66,12 +71,12 @@ export const CATALOG = {
   'term-starts-with-no-op': {
     summary: 'A new leader appends a no-op entry although the header does not list LeaderNoOp.',
     rationale: 'A leader may append any entry of its own term (§8).',
-    seenIn: 'etcd-io/raft, hashicorp/raft',
+    seenIn: 'raft-io',
   },
   'term-starts-with-configuration': {
     summary: 'A new leader appends an entry that repeats its configuration.',
     rationale: 'The entry changes no quorum.',
-    seenIn: 'NuRaft, SOFAJRaft, Apache Ratis',
+    seenIn: 'NuRaft, raft-io',
   },
 
   // Requests of a leader
@@ -106,7 +111,7 @@ export const CATALOG = {
     summary:
       'A former leader sends a request with the term, entries and commitIndex that it had as leader.',
     rationale: 'The effect is the same as delaying the request in the network.',
-    seenIn: 'hashicorp/raft',
+    seenIn: 'hashicorp/raft, MicroRaft',
   },
   'leader-commit-understated': {
     summary: 'A leader sends a leaderCommit below its commitIndex.',
@@ -129,7 +134,7 @@ export const CATALOG = {
   'rejection-omitted': {
     summary: 'A server does not respond to a request that it rejects.',
     rationale: 'The effect is the same as losing the response.',
-    seenIn: 'etcd-io/raft',
+    seenIn: 'raftos, PySyncObj',
   },
   'acknowledgment-delayed': {
     summary: 'A follower acknowledges entries in a later step, when they are on stable storage.',
@@ -149,12 +154,12 @@ export const CATALOG = {
   'append-rejected-in-snapshot': {
     summary: 'A follower rejects a request whose prevLogIndex is covered by its snapshot.',
     rationale: 'The leader retries.',
-    seenIn: 'hashicorp/raft',
+    seenIn: 'hashicorp/raft, MicroRaft',
   },
   'snapshot-acknowledged-as-entries': {
     summary: 'A follower acknowledges a snapshot with an AppendEntries response.',
     rationale: 'The follower has every entry that it acknowledges.',
-    seenIn: 'etcd-io/raft, raft-rs',
+    seenIn: 'etcd-io/raft, raft-rs, MicroRaft',
   },
 
   // Logs, commitment and snapshots
@@ -190,17 +195,18 @@ export const CATALOG = {
   'commit-index-recovered': {
     summary: 'A restarted server recovers a commitIndex that it had before the restart.',
     rationale: 'Committed entries stay committed.',
-    seenIn: 'etcd-io/raft, raft-rs',
+    seenIn: 'raft-rs, MicroRaft, openraft',
   },
   'unwritten-entries-lost': {
-    summary: 'A leader that crashes loses uncommitted entries from its own term.',
+    summary:
+      'A server that has led its current term loses uncommitted entries from that term in a crash.',
     rationale: 'It has not counted its own copies toward a commit (dissertation §10.2.1).',
     seenIn: 'MicroRaft',
   },
   'snapshot-before-last-applied': {
     summary: 'A server takes a snapshot at an index below lastApplied.',
     rationale: 'The log keeps the entries after the snapshot.',
-    seenIn: 'etcd-io/raft, hashicorp/raft',
+    seenIn: 'hashicorp/raft, raft-rs, MicroRaft',
   },
 } as const satisfies Readonly<Record<string, CatalogEntry>>
 

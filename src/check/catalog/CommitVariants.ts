@@ -128,10 +128,13 @@ export const snapshotBeforeLastApplied: Variant = ({ context, line, server, stat
 export const loseUnwrittenEntries: Variant = ({ context, line, server, view, expected }) => {
   const kept = observedLastIndex(line.state, lastIncluded(view)) ?? Infinity
   const record = context.terms.get(server, view.currentTerm)
-  if (expected === undefined || context.options.AsynchronousStorage || record === undefined)
+  if (
+    expected === undefined ||
+    context.options.AsynchronousStorage ||
+    record?.asLeader === undefined
+  )
     return undefined
-  if (textOf(view.role) !== 'Leader' || kept < Math.max(view.commitIndex, record.commitIndex))
-    return undefined
+  if (kept < Math.max(view.commitIndex, record.commitIndex)) return undefined
   if (termOfEntry(view, kept + 1) !== view.currentTerm) return undefined
   const log = prefix(view.log, kept - lastIncluded(view))
   return { state: context.put(expected.state, server, { log }), sends: [] }

@@ -59,6 +59,18 @@ export const ignorePreVoteDenial: Variant = (attempt) =>
     ? { state: attempt.state, sends: [] }
     : undefined
 
+/** Treats the grant like a denial, which tells the pre-candidate that the term has begun. */
+export const adoptPreVoteTerm: Variant = (attempt) => {
+  const { context, state } = attempt
+  const grant = messageOf(attempt)
+  const hasBegun =
+    context.terms.get(fieldOf(grant, 'source'), numberAt(grant, 'term')) !== undefined
+  const denial = context.vocabulary.withObservedFields(grant, { voteGranted: false })
+  return field(grant, 'voteGranted') === true && hasBegun && denial !== undefined
+    ? context.run('UpdateTerm', [denial], state)
+    : undefined
+}
+
 /** The previous round of pre-votes asked about the term that is now the current one. */
 export const countStalePreVotes: Variant = ({ context, line, server, state, view, expected }) => {
   if (expected !== undefined || textOf(view.role) !== 'PreCandidate') return undefined

@@ -40,6 +40,7 @@ const POLLED = [
 ]
 const VOTED = [...POLLED, receive(FIRST_REQUEST, [vote(FIRST_REQUEST, true)])]
 const SECOND_ROUND = act('s1', 'BecomePreCandidate')
+const adoptTerm = receive(preVote(slowPoll, true), [], { currentTerm: 1, votedFor: null })
 
 const firstEntry = (first: object) => ({ logTail: { from: 1, entries: [{ term: 1, ...first }] } })
 const configuration = (...voters: readonly string[]) => ({
@@ -118,6 +119,20 @@ export const ELECTION_CASES = {
         preCampaign(laterPoll),
         receive(preVote(rivalPoll, false), [], { currentTerm: 0, role: 'Candidate' }),
       ],
+    },
+  ],
+  'pre-vote-term-adopted': [
+    {
+      header: PRE_VOTE,
+      before: [preCampaign(slowPoll)],
+      benign: [
+        preCampaign(rivalPoll),
+        receive(rivalPoll, [preVote(rivalPoll, true)]),
+        receive(slowPoll, [preVote(slowPoll, true)]),
+        receive(preVote(rivalPoll, true), [], { role: 'Candidate' }),
+        adoptTerm,
+      ],
+      nearMiss: [receive(slowPoll, [preVote(slowPoll, true)]), adoptTerm],
     },
   ],
   'stale-pre-vote-counted': [

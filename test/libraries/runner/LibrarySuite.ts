@@ -103,6 +103,11 @@ export interface LibraryCluster {
   readonly features?: Readonly<Record<string, RegExp>>
   /** The number of seeds that run regardless of `--seeds`, so that all `features` occur. */
   readonly minSeeds?: number
+  /**
+   * True if `drive` writes the traces. It logs every input itself, so its declarations are not
+   * audited. The audit would mistake a library's wrong quorum for a missing line.
+   */
+  readonly isDriven?: boolean
   /** True if the traces record enough state for the checker to detect any corrupted value. */
   readonly logsFullState?: boolean
   /**

@@ -47,7 +47,16 @@ const suiteOf = ({ library, build, runs, ...known }: AdaptedLibrary): LibrarySui
         ...randomWalk(seed, steps),
       })
     })
-    return [{ name: `${library.name}-${library.version}`, library, adapter, log, ...known }]
+    return [
+      {
+        name: `${library.name}-${library.version}`,
+        library,
+        adapter,
+        log,
+        isDriven: true,
+        ...known,
+      },
+    ]
   },
 })
 

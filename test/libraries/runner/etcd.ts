@@ -33,7 +33,7 @@ const logOf = (program: string, options: readonly string[]): LibraryCluster['log
 /** Returns the bug fixed by etcd-io/raft#149, which raft-rs and dragonboat also have. */
 export const staleRejection = (code: string, report: string): LibraryBug => ({
   what: 'a stale rejection lowers nextIndex to matchIndex or below',
-  pattern: /^HandleAppendEntriesResponse\.nextIndex-lower$/,
+  pattern: /^(HandleAppendEntriesResponse|AppendEntries)\.nextIndex-lower$/,
   isContained: true,
   analysis: {
     section: 'replication',

@@ -22,7 +22,7 @@ const library: Library = {
 /** A replication goroutine can outlive its leadership, and it reads the server's current log. */
 const deposedLeader: LibraryBug = {
   what: "a deposed leader sends its successor's entries and commitIndex under its own term",
-  pattern: /^(AppendEntries\.disabled-by-role|LogMatching)$/,
+  pattern: /^AppendEntries\.disabled-by-role$/,
   savedTrace: 'traces/peers/hashicorp-1.8.0-deposed-leader.ndjson',
   analysis: {
     section: 'replication',

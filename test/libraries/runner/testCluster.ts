@@ -198,7 +198,7 @@ export const testCluster = async (
   seeds: number,
   steps: number,
 ): Promise<{ readonly passed: boolean; readonly verdicts: readonly CheckOutput[] }> => {
-  const { bugs = [], logsFullState = false, minSeeds = 0 } = cluster
+  const { bugs = [], logsFullState = false, isDriven = false, minSeeds = 0 } = cluster
   const first = Array.from({ length: Math.max(seeds, minSeeds) }, (_, k) => k + 1)
   const all = [...new Set([...first, ...bugs.flatMap((bug) => bug.schedule ?? bug.seed ?? [])])]
   const runs: Run[] = []
@@ -218,7 +218,7 @@ export const testCluster = async (
   const problems = [
     ...(await problemsOf(cluster, verdicts)),
     ...missingFeatures(cluster, runs),
-    ...(await Promise.all(runs.map(falseDeclarations))).flat(),
+    ...(await Promise.all((isDriven ? [] : runs).map(falseDeclarations))).flat(),
     ...copies
       .filter(({ verdict }) => verdict !== 'failed')
       .map(
