@@ -60,7 +60,7 @@ export const ignorePreVoteDenial: ActionVariant = (attempt) =>
     : undefined
 
 /** Treats the grant like a denial, which tells the pre-candidate that the term has begun. */
-export const adoptPreVoteTerm: Variant = (attempt) => {
+export const adoptPreVoteTerm: ActionVariant = (attempt) => {
   const { context, state } = attempt
   const grant = messageOf(attempt)
   const hasBegun =
