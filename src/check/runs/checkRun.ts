@@ -180,13 +180,30 @@ const findSetupProblem = (
 ): InputProblem | undefined => {
   const message =
     findPolicyError(header) ?? checkInitialStates(header) ?? findHeaderContradiction(header)
-  if (message !== undefined) return { file: files[0]?.source.file ?? '', line: 1, message }
+  if (message !== undefined) return { file: files[0].source.file, line: 1, message }
   return files.length > 1 && (options.explain ?? options.upTo) !== undefined
     ? {
         message:
           'a line number requires a single trace file, but this run has one file per server; combine them into one file',
       }
     : undefined
+}
+
+const hasEnded = (search: RunSearch | undefined): boolean =>
+  search !== undefined && (search.tally.firstFailure() !== undefined || search.tally.hasStopped())
+
+/** Returns the result of a search, or of a second one if the lines were only out of order. */
+const resultOfSearch = async (
+  { files }: RunFiles,
+  search: RunSearch,
+  newSearch: () => RunSearch,
+) => {
+  const result = search.result()
+  const failure = search.tally.firstFailure()
+  // The analysis of leadership needs the lines in the order of the file.
+  if (failure === undefined || files.length > 1 || result.leadership !== undefined) return result
+  const reordered = await searchInCausalOrder(files[0].source, search, newSearch)
+  return reordered === undefined ? result : { ...reordered.result(), reorderedAt: failure.first }
 }
 
 /** Checks one run. Returns a problem if its input is invalid or has no events. */
@@ -212,9 +229,7 @@ export const checkRun = async (
   const newSearch = spec && (() => createRunSearch(spec, header, options, isViolationAt))
   const search = newSearch?.()
   const isDecided = (): boolean =>
-    options.waitForMore !== undefined &&
-    ((violation() ?? search?.tally.firstFailure()) !== undefined ||
-      search?.tally.hasStopped() === true)
+    options.waitForMore !== undefined && (violation() !== undefined || hasEnded(search))
   const waitForMore = async () => !isDecided() && (await options.waitForMore?.()) === true
 
   const monitored = await runCheckers(run, options, { monitor, search, waitForMore, isDecided })
@@ -222,14 +237,10 @@ export const checkRun = async (
   const { safety, tornLines } = monitored.right
   const [{ source }, another] = run.files
   if (safety.events === 0) return left({ ...(another ? {} : { file: source.file }), ...noEvent })
-  const mayReorder = search && newSearch && !another && !options.collect?.includes('leadership')
-  const reordered = mayReorder ? await searchInCausalOrder(source, search, newSearch) : undefined
-  const reorderedAt = reordered && search?.tally.firstFailure()?.first
-  const searched = (reordered ?? search)?.result()
+  const searched = search && newSearch && (await resultOfSearch(run, search, newSearch))
   return right({
     ...{ run: given, header, policy, safety, tornLines, ...searched },
     verdict: verdictOf(safety, searched?.conformance, policy),
     witness: await readWitness(run, safety, policy),
-    ...(reorderedAt && { reorderedAt }),
   })
 }

@@ -214,7 +214,7 @@ const createWildcards = (
     const first = mustGet(earliest, rows.numberOf(row)) + 1
     for (let before = first; before <= log.length; before++) {
       const following = row.with(0, head & ~anyIndexFlag).with(prevLogIndexSlot, before)
-      following[prevLogTermSlot] = termAt(log, before) as number
+      following[prevLogTermSlot] = termAt(log, before)
       if (!everyRow(following, visit)) return false
     }
     return true
@@ -284,7 +284,7 @@ export const createSentMessages = (
       const before = prevLogIndexOf(heartbeat)
       if (log === undefined || before + entries > log.length) return undefined
       const row = encode(heartbeat)
-      row[prevLogTermSlot] = before === 0 ? 0 : (termAt(log, before) as number)
+      row[prevLogTermSlot] = before === 0 ? 0 : termAt(log, before)
       row[entriesSlot] = entries
       const message = wildcards.decodeRow(row)
       return has(message) ? message : undefined

@@ -36,7 +36,7 @@ export const electionViewsOf = (
     const view = viewOf(state, server)
     const [term] = logEndOf(view.log)
     const configuration = configurations.of({ server, state })
-    const end: LogEnd = [view.log.length > 0 ? term : (includedTerm(view) as Term), lastIndex(view)]
+    const end: LogEnd = [view.log.length > 0 ? term : includedTerm(view), lastIndex(view)]
     return {
       role: textOf(view.role) as RoleTag,
       currentTerm: view.currentTerm,
