@@ -62,9 +62,9 @@ export interface CheckedLine extends NumberedLine {
   readonly event: number
   readonly benign: readonly BenignDeviation[]
   /** Set if a part of the line is allowed by neither the specification nor the catalog. */
-  readonly divergence?: Divergence
+  readonly divergence?: Divergence | undefined
   /** Set if the checker cannot advance past the line. It must not be given further lines. */
-  readonly stop?: SearchStop
+  readonly stop?: SearchStop | undefined
   /** Returns the server's variables in each state that was possible before the line. */
   readonly before: () => readonly ServerView[]
   /** One path for each state that is possible after the line. */
@@ -256,12 +256,13 @@ const advance = (
     event: checkerState.events,
     before: () =>
       states.map((state) => context.viewOf(state, context.vocabulary.server(line.server))),
-    benign: NONE,
-    nodes: NONE,
-    actions: NONE,
-    mismatches: NONE,
-    predatesTrace: false,
-    ...outcome,
+    benign: outcome.benign ?? NONE,
+    nodes: outcome.nodes ?? NONE,
+    actions: outcome.actions ?? NONE,
+    mismatches: outcome.mismatches ?? NONE,
+    predatesTrace: outcome.predatesTrace ?? false,
+    divergence: outcome.divergence,
+    stop: outcome.stop,
   }
 }
 

@@ -3,19 +3,18 @@
  * example in the test suite of your Raft implementation.
  */
 import { isLeft } from 'fp-ts/lib/Either.js'
-import type { ConformanceResult } from '../check/ConformanceResult.ts'
-import { checkRuns, type CheckRunsOptions } from '../check/runs/checkRuns.ts'
+import { checkRuns } from '../check/runs/checkRuns.ts'
 import { type InputProblem, textSource } from '../check/runs/TraceSources.ts'
-import type { SafetyResult } from '../safety/SafetyResult.ts'
 import { mostSeriousFirst } from './ReportSection.ts'
 import { sanitizeLines } from './Sanitize.ts'
 import { outcomeOf } from './TraceOutcome.ts'
 
 /** The options of `raft-conformance check` that have the same names. */
-export type CheckTraceOptions = Pick<
-  CheckRunsOptions,
-  'accept' | 'waive' | 'strict' | 'safetyOnly'
-> & {
+export interface CheckTraceOptions {
+  readonly accept?: readonly string[]
+  readonly waive?: readonly string[]
+  readonly strict?: boolean
+  readonly safetyOnly?: boolean
   readonly verbose?: boolean
 }
 
@@ -31,9 +30,9 @@ export interface CheckTraceResult {
    */
   readonly verdict: 'passed' | 'failed' | 'unusable' | 'inconclusive'
   /** Absent if the input is unusable. */
-  readonly safety?: SafetyResult['safety']
+  readonly safety?: 'violates' | 'no violation found' | 'inconclusive'
   /** Absent if the input is unusable or `safetyOnly` is set. */
-  readonly conformance?: ConformanceResult['conformance']
+  readonly conformance?: 'conforms' | 'deviates' | 'inconclusive'
   /** The 1-based trace line that caused the verdict. Absent if no single line did. */
   readonly line?: number
   /** The report that `raft-conformance check` prints, or the error message. */

@@ -211,11 +211,13 @@ export const readStep = (
   const { state: shown, sent } = line
   const state = knownStateOf(shown)
   if (carriesOver(monitor, server)) addUnchanged(state, before, !restarts && !opaque)
-  if (onlyLeads(line, actions)) state.role ??= 'Leader'
+  const actsAsLeader = state.role === undefined && onlyLeads(line, actions)
+  // A role that the server has never logged must stay out of its state, or it would carry over.
+  if (actsAsLeader && before.role === 'Leader') state.role = 'Leader'
   // A server cannot lead a later term than it last showed without starting an election.
   if (state.role === 'Leader') state.currentTerm ??= leadableTerm
   const term = state.currentTerm
-  const leaderTerm = state.role === 'Leader' ? term : undefined
+  const leaderTerm = state.role === 'Leader' || actsAsLeader ? term : undefined
   return {
     line,
     at,
