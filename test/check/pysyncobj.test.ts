@@ -51,7 +51,7 @@ test('PySyncObj loses a committed entry, which violates Leader Completeness', as
 test('a PySyncObj follower commits unverified entries when it receives a snapshot chunk', async (t) => {
   const { unexplained, violations } = await findingsIn('0.3.17-not-compared')
   t.deepEqual(unexplained, ['HandleAppendEntriesRequest.commitIndex-higher at 56'])
-  t.deepEqual(violations, [])
+  t.deepEqual(violations, ['StateMachineSafety at 56'])
 })
 
 test('a delayed snapshot lowers the commitIndex of a PySyncObj follower', async (t) => {
@@ -63,7 +63,7 @@ test('a delayed snapshot lowers the commitIndex of a PySyncObj follower', async 
 test('a crash during compaction empties the log of a PySyncObj server', async (t) => {
   const { unexplained, violations } = await findingsIn('0.3.17-crash')
   t.deepEqual(unexplained, ['Restart.log-shorter at 32'])
-  t.deepEqual(violations, [])
+  t.deepEqual(violations, ['AcknowledgedEntriesKept at 32'])
 })
 
 test('a PySyncObj leader starts a membership change before the previous one is committed', async (t) => {

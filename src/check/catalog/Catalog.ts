@@ -127,7 +127,7 @@ export const CATALOG = {
     summary:
       'A leader sends one of its snapshots although it could send entries or a newer snapshot.',
     rationale: 'A snapshot contains only committed entries.',
-    seenIn: 'etcd-io/raft',
+    seenIn: 'no tested library',
   },
 
   // Responses
@@ -149,7 +149,7 @@ export const CATALOG = {
   'match-index-understated': {
     summary: 'A follower acknowledges fewer entries than it accepted.',
     rationale: 'The leader commits later.',
-    seenIn: 'hashicorp/raft',
+    seenIn: 'no tested library',
   },
   'append-rejected-in-snapshot': {
     summary: 'A follower rejects a request whose prevLogIndex is covered by its snapshot.',

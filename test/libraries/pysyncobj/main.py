@@ -76,7 +76,8 @@ def tick(cluster, i, compacts=False, crashes=False, timeout_now=None):
     received = {"message": timeout_now} if obeys else {}
     line = {"server": i, "actions": actions, **received, "sent": sent}
     if compacts and applied > 0 and crashes:
-        write(line)
+        # The crash interrupts this step, so only the term is certain.
+        write({**line, "state": {"currentTerm": before[0] + term}})
         return restart(cluster, i)
     return line if actions else None
 
@@ -196,7 +197,7 @@ def run(options, ids, voters, directory):
     # Short timeouts produce many leaders. Long timeouts keep one leader through many link failures.
     election_timeout_secs = rng.choice((1, 3, 6))
     # Usually deliver each snapshot in one step. Otherwise, a known bug with partial chunks would
-    # end most runs at their first snapshot.
+    # appear in most runs and hide other bugs.
     atomic_snapshots = options.snapshots and rng.random() < 0.8
     # Usually wait for each membership change to commit before requesting the next.
     waits = options.changes and rng.random() < 0.8
