@@ -179,6 +179,19 @@ const inconclusiveReasonOf = (
   return mayDependOnGuessedLog(checkerState, line) ? 'guessedEntry' : undefined
 }
 
+/** Retries a line that the specification does not match. Returns `exact` if nothing else does. */
+const searchAgain = (
+  checkerState: CheckerState,
+  line: TraceLine,
+  exact: LineSearchResult,
+): LineSearchResult => {
+  const benign = searchBenign(checkerState, line)
+  // If the line may have failed only for lack of detail, it is no evidence about nextIndex.
+  if (benign !== undefined || inconclusiveReasonOf(checkerState, line, exact) !== undefined)
+    return benign ?? exact
+  return searchWithFreeNextIndex(checkerState, line) ?? exact
+}
+
 type Outcome = Partial<Omit<CheckedLine, keyof NumberedLine | 'event' | 'before'>>
 
 /** Matches a line with the specification, else with the catalog, else with the closest step. */
@@ -195,9 +208,7 @@ const checkLine = (checkerState: CheckerState, numbered: NumberedLine): Outcome 
   const exact = search(checkerState, line, 'nothing')
   const isExact = exact.nodes.length > 0
   const startsTerm = !isExact && inferFirstEntry(checkerState, line)
-  const found = isExact
-    ? exact
-    : (searchBenign(checkerState, line) ?? searchWithFreeNextIndex(checkerState, line) ?? exact)
+  const found = isExact ? exact : searchAgain(checkerState, line, exact)
   const reason = inconclusiveReasonOf(checkerState, line, found)
   if (reason !== undefined) return { stop: stop(reason) }
 
