@@ -80,7 +80,10 @@ test('per-server trace files that are dropped together are checked as one run', 
     area.dispatchEvent(new DragEvent('drop', { dataTransfer, bubbles: true, cancelable: true }))
   }, logs)
   const verdicts = page.locator('.drop-a-trace section > h2')
-  t.regex(await verdicts.first().innerText(), /^s1\.ndjson:\d+: safety: violates CommitOwnTerm/)
+  t.regex(
+    await verdicts.first().innerText(),
+    /^s1\.ndjson:\d+: conformance: deviates .*AdvanceCommitIndex/,
+  )
   t.is(await page.locator('.drop-a-trace .results > section').count(), 1)
 })
 
