@@ -15,7 +15,7 @@ export const SECTIONS = {
   crashes: ['crashes (§5.5)', /Restart|CompleteWrite|recovered|unwritten/],
   membership: [
     'membership (§6, dissertation §4)',
-    /configuration|\wServer|Learner|StepDown|StartRound|member|voter/i,
+    /configuration|\wServer|Learner|StepDown|StartRound|-member|-voter/i,
   ],
   snapshots: ['snapshots (§7)', /snapshot|compacted/i],
   preVotes: ['pre-vote (dissertation §9.6)', /PreVote|Candidate|pre-vote/],

@@ -26,7 +26,15 @@ const verdict: CheckOutput = {
     { name: 'pipelined-append', kind: 'benign', accepted: false },
     { name: 'Restart.votedFor-cleared', kind: 'unexplained', accepted: false },
   ],
-  coverage: { actions: { Timeout: 2, BecomeLeader: 1, AppendEntries: 5, Restart: 1 } },
+  coverage: {
+    actions: {
+      Timeout: 1,
+      HandleRequestVoteResponse: 1,
+      BecomeLeader: 1,
+      AppendEntries: 5,
+      Restart: 1,
+    },
+  },
 }
 
 const rowWith = (

@@ -1,0 +1,119 @@
+/** Pins the result of every saved trace of a released library. */
+import { readdirSync, readFileSync } from 'node:fs'
+import test from 'ava'
+import { checkedRunOf, findingsOf } from '../check/testTraces.ts'
+
+const DIRECTORY = 'traces/peers'
+
+/**
+ * The violated safety rules of each trace, followed by its unexplained deviations. A trace with
+ * neither passes: it is correct, or shows a liveness bug that only `replay --adapter` detects.
+ */
+const FINDINGS: Readonly<Record<string, readonly string[]>> = {
+  'etcd-3.5.0': ['HandleAppendEntriesResponse.nextIndex-lower at 90'],
+  'etcd-3.7.0-trace-log': [],
+  'gaggle-2.1.4-conflict': ['LogMatching', 'HandleAppendEntriesRequest.log-different at 30'],
+  'gaggle-2.1.4-heartbeat': [
+    'StateMachineSafety',
+    'AcknowledgedEntriesHeld',
+    'AppendEntriesResponse.matchIndex-higher at 29',
+    'HandleAppendEntriesRequest.commitIndex-higher at 29',
+  ],
+  'gaggle-2.1.4-needs-all': [],
+  'hashicorp-1.8.0-deposed-leader': ['AppendEntries.disabled-by-role at 169'],
+  'hashicorp-term-forgotten': [
+    'TermMonotonicity',
+    'Restart.currentTerm-lower+votedFor-cleared at 134',
+  ],
+  'lab-vote-forgotten': ['VoteRetention', 'HandleAppendEntriesRequest.votedFor-cleared at 7'],
+  'microraft-0.9-own-vote': [
+    'ElectionSafety',
+    'AppendEntriesRequest.sent-unexpectedly at 40',
+    'HandleRequestVoteResponse.log-longer+nextIndex-higher+role-Leader at 40',
+  ],
+  'pysyncobj-0.3.11-166': ['HandleAppendEntriesRequest.commitIndex-lower at 22'],
+  'pysyncobj-0.3.11-167': ['HandleAppendEntriesResponse.nextIndex-lower at 35'],
+  'pysyncobj-0.3.11-169': ['CommitOwnTerm', 'AdvanceCommitIndex.disabled-by-currentTerm at 16'],
+  'pysyncobj-0.3.12-restart': [
+    'TermMonotonicity',
+    'Restart.currentTerm-lower+votedFor-cleared at 4',
+  ],
+  'pysyncobj-0.3.17-changes-again': ['ApplyEntry.configuration-different at 37'],
+  'pysyncobj-0.3.17-changes-at-once': [
+    'OneChangeAtATime',
+    'RemoveServer.disabled-by-commitIndex+disabled-by-lastApplied at 14',
+  ],
+  'pysyncobj-0.3.17-covers-too-much': ['HandleAppendEntriesRequest.configuration-different at 52'],
+  'pysyncobj-0.3.17-crash': ['AcknowledgedEntriesKept', 'Restart.log-shorter at 32'],
+  'pysyncobj-0.3.17-lost': [
+    'LeaderCompleteness',
+    'AcknowledgedEntriesKept',
+    'HandleAppendEntriesRequest.log-shorter at 106',
+  ],
+  'pysyncobj-0.3.17-not-compared': [
+    'StateMachineSafety',
+    'HandleAppendEntriesRequest.commitIndex-higher at 56',
+  ],
+  'pysyncobj-0.3.17-old-answer': ['HandleAppendEntriesResponse.matchIndex-higher at 35'],
+  'pysyncobj-0.3.17-removed': [
+    'AcknowledgedEntriesKept',
+    'HandleAppendEntriesRequest.commitIndex-lower+log-shorter at 61',
+  ],
+  'pysyncobj-0.3.17-taken-back': [
+    'AcknowledgedEntriesKept',
+    'HandleAppendEntriesRequest.commitIndex-lower+log-shorter at 56',
+  ],
+  'raft-io-1.0.0-change-too-early': [
+    'LeaderCompleteness',
+    'ChangeAfterOwnCommit',
+    'RemoveServer.disabled-by-commitIndex at 11',
+  ],
+  'raft-io-1.0.0-learner-dropped': [
+    'AppendEntriesRequest.sent-unexpectedly at 19',
+    'HandleRequestVoteResponse.log-longer at 19',
+  ],
+  'raft-rs-0.7.0': ['HandleAppendEntriesResponse.nextIndex-lower at 152'],
+  'raftos-0.2.6-half-is-a-majority': [
+    'ElectionSafety',
+    'ElectionQuorum',
+    'AppendEntriesRequest.sent-unexpectedly at 4',
+    'HandleRequestVoteResponse.role-Leader at 4',
+  ],
+  'raftos-0.2.6-old-answer': [
+    'VoteRetention',
+    'HandleAppendEntriesResponse.matchIndex-higher at 20',
+    'Restart.votedFor-cleared at 8',
+  ],
+  'raftos-0.2.6-old-vote': [
+    'ElectionQuorum',
+    'AppendEntriesRequest.sent-unexpectedly at 5',
+    'HandleRequestVoteResponse.role-Leader at 5',
+  ],
+  'raftos-0.2.6-stalls': [],
+  'raftos-0.2.6-vote-erased': [
+    'ElectionSafety',
+    'SingleVote',
+    'VoteRetention',
+    'Restart.votedFor-cleared at 6',
+  ],
+  'raftos-0.2.6-vote-kept': ['HandleRequestVoteRequest.votedFor-set at 10'],
+}
+
+test('every saved trace of a library has a pinned result', (t) => {
+  t.deepEqual(
+    Object.keys(FINDINGS)
+      .map((name) => `${name}.ndjson`)
+      .toSorted(),
+    readdirSync(DIRECTORY)
+      .filter((file) => file !== 'measured.json')
+      .toSorted(),
+  )
+})
+
+for (const [name, findings] of Object.entries(FINDINGS))
+  test(`${name} has its pinned result`, async (t) => {
+    const checked = await checkedRunOf(readFileSync(`${DIRECTORY}/${name}.ndjson`, 'utf8'))
+    const rules = checked.safety.violations.map(({ rule }) => rule)
+    t.deepEqual([...rules, ...findingsOf(checked).unexplained.toSorted()], findings)
+    t.is(checked.verdict, findings.length === 0 ? 'passed' : 'failed')
+  })
