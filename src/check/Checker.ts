@@ -62,9 +62,9 @@ export interface CheckedLine extends NumberedLine {
   readonly event: number
   readonly benign: readonly BenignDeviation[]
   /** Set if a part of the line is allowed by neither the specification nor the catalog. */
-  readonly divergence?: Divergence
+  readonly divergence?: Divergence | undefined
   /** Set if the checker cannot advance past the line. It must not be given further lines. */
-  readonly stop?: SearchStop
+  readonly stop?: SearchStop | undefined
   /** Returns the server's variables in each state that was possible before the line. */
   readonly before: () => readonly ServerView[]
   /** One path for each state that is possible after the line. */
@@ -179,6 +179,19 @@ const inconclusiveReasonOf = (
   return mayDependOnGuessedLog(checkerState, line) ? 'guessedEntry' : undefined
 }
 
+/** Retries a line that the specification does not match. Returns `exact` if nothing else does. */
+const searchAgain = (
+  checkerState: CheckerState,
+  line: TraceLine,
+  exact: LineSearchResult,
+): LineSearchResult => {
+  const benign = searchBenign(checkerState, line)
+  // If the line may have failed only for lack of detail, it is no evidence about nextIndex.
+  if (benign !== undefined || inconclusiveReasonOf(checkerState, line, exact) !== undefined)
+    return benign ?? exact
+  return searchWithFreeNextIndex(checkerState, line) ?? exact
+}
+
 type Outcome = Partial<Omit<CheckedLine, keyof NumberedLine | 'event' | 'before'>>
 
 /** Matches a line with the specification, else with the catalog, else with the closest step. */
@@ -195,9 +208,7 @@ const checkLine = (checkerState: CheckerState, numbered: NumberedLine): Outcome 
   const exact = search(checkerState, line, 'nothing')
   const isExact = exact.nodes.length > 0
   const startsTerm = !isExact && inferFirstEntry(checkerState, line)
-  const found = isExact
-    ? exact
-    : (searchBenign(checkerState, line) ?? searchWithFreeNextIndex(checkerState, line) ?? exact)
+  const found = isExact ? exact : searchAgain(checkerState, line, exact)
   const reason = inconclusiveReasonOf(checkerState, line, found)
   if (reason !== undefined) return { stop: stop(reason) }
 
@@ -256,12 +267,13 @@ const advance = (
     event: checkerState.events,
     before: () =>
       states.map((state) => context.viewOf(state, context.vocabulary.server(line.server))),
-    benign: NONE,
-    nodes: NONE,
-    actions: NONE,
-    mismatches: NONE,
-    predatesTrace: false,
-    ...outcome,
+    benign: outcome.benign ?? NONE,
+    nodes: outcome.nodes ?? NONE,
+    actions: outcome.actions ?? NONE,
+    mismatches: outcome.mismatches ?? NONE,
+    predatesTrace: outcome.predatesTrace ?? false,
+    divergence: outcome.divergence,
+    stop: outcome.stop,
   }
 }
 
