@@ -13,15 +13,21 @@ import type { LineOrder, TraceHeader, TraceLine } from '../trace/RaftTrace.ts'
 import { checkAcknowledgments, checkCountedReplicas } from './Acknowledgments.ts'
 import { checkAllLeaders, checkCommitment } from './Commitment.ts'
 import { checkElections } from './Elections.ts'
-import type { TraceLocation } from './Findings.ts'
+import type { TraceLocation, Witness } from './Findings.ts'
 import { logOf, votersOf } from './LeaderLogs.ts'
 import { checkLeader } from './Leaders.ts'
 import { type MonitoredStep, readStep } from './MonitoredStep.ts'
 import { recordMessages } from './Messages.ts'
 import { createMonitorState, type MonitorState, type ServerFacts } from './MonitorState.ts'
+import { countOmissions, countVariables } from './Omissions.ts'
 import { trackPossibilities } from './Possibilities.ts'
 import { checkOpenClaims } from './Quorums.ts'
-import { resultOf, type SafetyResult } from './SafetyResult.ts'
+import {
+  resultOf,
+  type SafetyResult,
+  type SafetyViolation,
+  type WitnessReplay,
+} from './SafetyResult.ts'
 import { trackLog } from './ServerLog.ts'
 import { checkApplied, checkReads } from './StateMachine.ts'
 import { lift } from './UpperBounds.ts'
@@ -32,11 +38,14 @@ export interface SafetyMonitor {
   readonly add: (line: TraceLine, at: TraceLocation) => void
   /** Returns a rough measure of how far a server has progressed, for interleaving several files. */
   readonly progressOf: (server: string) => readonly [term: number, index: number]
+  /** Returns the violations found so far, most serious first. */
+  readonly violations: () => readonly SafetyViolation[]
   /** Runs the checks that had to wait for the end of the trace. Call it once, after the last line. */
   readonly finish: () => SafetyResult
 }
 
-const MEMBERSHIP_ACTIONS = new Set(['AddServer', 'RemoveServer', 'ChangeConfiguration'])
+const changesMembership = (action: string): boolean =>
+  action === 'AddServer' || action === 'RemoveServer' || action === 'ChangeConfiguration'
 
 /** Notes whether a step shows that logs can be compacted or that the voters can change. */
 const noteFeatures = (monitor: MonitorState, { state, message, actions }: MonitoredStep): void => {
@@ -45,10 +54,14 @@ const noteFeatures = (monitor: MonitorState, { state, message, actions }: Monito
     (state.snapshot?.lastIncludedIndex ?? 0) > 0 ||
     message?.type === 'InstallSnapshotRequest' ||
     actions.includes('TakeSnapshot')
-  const { voters, newVoters = [] } = state.configuration ?? {}
+  const voters = state.configuration?.voters
   logs.votersMayChange ||=
-    actions.some((name) => MEMBERSHIP_ACTIONS.has(name)) ||
-    (voters !== undefined && !sameVoters({ voters, newVoters }, logs.initialConfiguration))
+    actions.some(changesMembership) ||
+    (voters !== undefined &&
+      !sameVoters(
+        { voters, newVoters: state.configuration?.newVoters ?? [] },
+        logs.initialConfiguration,
+      ))
 }
 
 const isPreVoting = ({ actions, message, sent }: MonitoredStep): boolean =>
@@ -65,12 +78,7 @@ const loseDisk = (server: ServerFacts): void => {
 }
 
 /** Advances the facts about a server to its state after the line, and returns the line's step. */
-const advance = (
-  monitor: MonitorState,
-  server: ServerFacts,
-  line: TraceLine,
-  at: TraceLocation,
-) => {
+const advance = (monitor: MonitorState, server: ServerFacts, line: TraceLine, at: Witness) => {
   const step = readStep(monitor, server, line, at)
   noteFeatures(monitor, step)
   trackLog(monitor, step)
@@ -85,13 +93,9 @@ const advance = (
   return step
 }
 
-const checkLine = (
-  monitor: MonitorState,
-  server: ServerFacts,
-  line: TraceLine,
-  at: TraceLocation,
-) => {
+const checkLine = (monitor: MonitorState, server: ServerFacts, line: TraceLine, at: Witness) => {
   const step = advance(monitor, server, line, at)
+  if (!monitor.initializing) countVariables(monitor.knownVariables, step.state)
   recordMessages(monitor, step)
   checkElections(monitor, step)
   if (step.leaderTerm !== undefined) checkLeader(monitor, step, step.leaderTerm)
@@ -101,6 +105,17 @@ const checkLine = (
   checkReads(monitor, step)
 }
 
+const recordInitialSnapshot = (
+  { logs }: MonitorState,
+  { snapshot }: ObservedState,
+  at: TraceLocation,
+): void => {
+  const { lastIncludedIndex: index = 0, lastIncludedTerm: term, configuration } = snapshot ?? {}
+  const voters = votersOf(logs, configuration)
+  if (voters !== undefined && index > 0 && term !== undefined)
+    logOf(logs, term).initialSnapshot ??= { index, ...voters, at }
+}
+
 /** Reads a server's state from the header. The server may have done anything in earlier terms. */
 const initialize = (
   monitor: MonitorState,
@@ -108,12 +123,7 @@ const initialize = (
   initial: ObservedState,
   at: TraceLocation,
 ): void => {
-  const { logs } = monitor
   const { currentTerm = 0, snapshot = { lastIncludedIndex: 0, lastIncludedTerm: 0 } } = initial
-  const { lastIncludedIndex: index = 0, lastIncludedTerm: term } = snapshot
-  const voters = votersOf(logs, snapshot.configuration)
-  if (voters !== undefined && index > 0 && term !== undefined)
-    logOf(logs, term).initialSnapshot ??= { index, ...voters, at }
   const state = { snapshot, ...(initial.logTail === undefined && { log: [] }), ...initial }
   checkLine(monitor, server, { server: server.id, state }, at)
   for (const bounds of Object.values(server.may)) lift(bounds, 0, currentTerm - 1)
@@ -121,59 +131,107 @@ const initialize = (
   server.maxLeaderTerm = currentTerm
 }
 
-const initializeAll = (monitor: MonitorState, at: TraceLocation): void => {
+/** Returns the location of the header that declares a server's initial state. */
+type HeaderOf = (server: string) => TraceLocation
+
+const initializeAll = (monitor: MonitorState, headerAt: HeaderOf): void => {
   const initial = new Map(Object.entries(monitor.header.initial ?? {}))
+  for (const [id, state] of initial) recordInitialSnapshot(monitor, state, headerAt(id))
   monitor.initializing = true
   for (const [id, server] of monitor.servers) {
     const state = initial.get(id)
-    if (state !== undefined) initialize(monitor, server, state, at)
+    if (state !== undefined) initialize(monitor, server, state, headerAt(id))
   }
   monitor.initializing = false
   // The steps that appended these configurations are not in the trace.
-  for (const { configurations } of monitor.logs.byTerm.values())
-    for (const each of configurations) monitor.checkedConfigurations.add(each)
+  for (const log of monitor.logs.byTerm.values()) log.uncheckedConfigurations.length = 0
   // Only logged steps count as checked. Violations in the initial states remain.
   for (const counts of Object.values(monitor.findings.counts))
     Object.assign(counts, { held: 0, unknown: 0 })
+  Object.assign(monitor.commits, { identified: 0, unidentified: 0 })
 }
+
+const start = (header: TraceHeader, order: LineOrder, headerAt: HeaderOf): MonitorState => {
+  const monitor = createMonitorState(header, order)
+  initializeAll(monitor, headerAt)
+  return monitor
+}
+
+const addLine = (monitor: MonitorState, line: TraceLine, location: TraceLocation): void => {
+  const server = monitor.servers.get(line.server)
+  if (server === undefined) throw new Error(`server ${line.server} is not in the header`)
+  const at = { file: location.file, line: location.line, content: line }
+  if (line.diskLost === true) loseDisk(server)
+  if (monitor.header.mayLoseLines === true) {
+    // Missing lines are equivalent to an opaque line that shows nothing.
+    checkAcknowledgments(monitor, advance(monitor, server, { server: server.id }, at))
+    server.lastApplied = undefined
+  }
+  checkLine(monitor, server, line, at)
+}
+
+const checkAfterLastLine = (monitor: MonitorState): void => {
+  checkOpenClaims(monitor)
+  checkCountedReplicas(monitor)
+  checkAllLeaders(monitor)
+}
+
+/** Returns a function that runs a new monitor on only the witness lines of a violation. */
+const replayIn =
+  ({ header, mayCompact }: MonitorState, headerAt: HeaderOf): WitnessReplay =>
+  (rule, witness) => {
+    const { options } = header
+    const excerpt: TraceHeader = {
+      ...header,
+      mayLoseLines: true,
+      membership: 'on-apply',
+      ...(options && mayCompact && { options: [...options, 'Compaction'] }),
+    }
+    const monitor = start(excerpt, rule === 'ReadFreshness' ? 'real-time' : 'per-server', headerAt)
+    const lines = new Map(witness.toSorted((a, b) => a.line - b.line).map((at) => [at.content, at]))
+    for (const [line, at] of lines) if (line !== undefined) addLine(monitor, line, at)
+    checkAfterLastLine(monitor)
+    return monitor.findings.violations.has(rule)
+  }
 
 /**
  * Returns a monitor for one run of one Raft group.
  *
  * @param order the order in which the lines of different servers will be added
- * @param headerAt the location of the header, which is the witness for initial states
+ * @param headerAt locates the witness for a server's initial state
  */
 export const createMonitor = (
   header: TraceHeader,
   order: LineOrder,
-  headerAt: TraceLocation,
+  headerAt: HeaderOf,
 ): SafetyMonitor => {
-  const monitor = createMonitorState(header, order)
-  initializeAll(monitor, headerAt)
+  const monitor = start(header, order, headerAt)
   let events = 0
+  let violations: readonly SafetyViolation[] = []
   return {
     add: (line, at) => {
-      const server = monitor.servers.get(line.server)
-      if (server === undefined) throw new Error(`server ${line.server} is not in the header`)
+      addLine(monitor, line, at)
       events++
-      if (line.diskLost === true) loseDisk(server)
-      if (header.mayLoseLines === true) {
-        // Missing lines are equivalent to an opaque line that shows nothing.
-        checkAcknowledgments(monitor, advance(monitor, server, { server: server.id }, at))
-        server.lastApplied = undefined
-      }
-      checkLine(monitor, server, line, at)
     },
     progressOf: (id) => {
       const { minTerm = 0, logLength = 0, state } = monitor.servers.get(id) ?? {}
       // A leader goes first, because its lines explain its followers' entries.
       return [minTerm, state?.role === 'Leader' ? logLength - 0.5 : logLength]
     },
+    violations: () => {
+      if (violations.length < monitor.findings.violations.size)
+        violations = resultOf(monitor, events, replayIn(monitor, headerAt)).violations
+      return violations
+    },
     finish: () => {
-      checkOpenClaims(monitor)
-      checkCountedReplicas(monitor)
-      checkAllLeaders(monitor)
-      return resultOf(monitor, events)
+      checkAfterLastLine(monitor)
+      countOmissions(monitor.findings, {
+        events,
+        known: monitor.knownVariables,
+        logsChanges: monitor.logsChanges,
+        mayLoseLines: header.mayLoseLines === true,
+      })
+      return resultOf(monitor, events, replayIn(monitor, headerAt))
     },
   }
 }

@@ -35,6 +35,10 @@ export interface OpenTrace {
 
 const kinds: Readonly<Partial<Record<string, ValueKind<unknown>>>> = variables
 
+const PER_PEER = Object.keys(kinds).filter(
+  (name): name is 'nextIndex' => kinds[name]?.kind === 'perPeer',
+)
+
 /** The default maximum line length, in UTF-16 code units. */
 export const MAX_LINE_LENGTH = 1 << 24
 
@@ -78,21 +82,34 @@ const unknownServerInState = (
   return null
 }
 
+const hasKey = (record: object | undefined, key: string): boolean =>
+  record !== undefined && Object.hasOwn(record, key)
+
 /**
  * Removes a server's entry for itself from per-peer variables such as matchIndex. Many
  * implementations keep such an entry, but the specification does not.
  */
 const withoutSelfEntries = (line: TraceLine): TraceLine => {
   const { server, state } = line
-  const own = Object.keys(state ?? {}).filter(
-    (name) => kinds[name]?.kind === 'perPeer' && server in (state?.[name as 'nextIndex'] ?? {}),
-  )
+  if (state === undefined) return line
+  const own = PER_PEER.filter((name) => hasKey(state[name], server))
   if (own.length === 0) return line
   const others = own.map((name) => {
-    const { [server]: _, ...peers } = state?.[name as 'nextIndex'] ?? {}
+    const { [server]: _, ...peers } = state[name] ?? {}
     return [name, peers]
   })
   return { ...line, state: { ...state, ...(Object.fromEntries(others) as ObservedState) } }
+}
+
+const isUnknown = (servers: ReadonlySet<string>, id: string | undefined): boolean =>
+  id !== undefined && !servers.has(id)
+
+const unknownServerInMessage = (
+  servers: ReadonlySet<string>,
+  { source, dest }: ObservedMessage,
+): string | null => {
+  if (isUnknown(servers, source)) return `source is ${show(source)}`
+  return isUnknown(servers, dest) ? `dest is ${show(dest)}` : null
 }
 
 /**
@@ -100,21 +117,18 @@ const withoutSelfEntries = (line: TraceLine): TraceLine => {
  * none.
  */
 const unknownServerInLine = (servers: ReadonlySet<string>, line: TraceLine): string | null => {
-  const unknown = (id: string | undefined): id is string => id !== undefined && !servers.has(id)
-  const inMessage = (m: ObservedMessage): boolean => unknown(m.source) || unknown(m.dest)
-  const which = (where: string, m: ObservedMessage): string =>
-    unknown(m.source) ? `${where}.source is ${show(m.source)}` : `${where}.dest is ${show(m.dest)}`
-  if (unknown(line.server)) return `server is ${show(line.server)}`
-  const { j, newVoters = [] } = line.args ?? {}
-  if (unknown(j)) return `args.j is ${show(j)}`
-  const voter = newVoters.find(unknown)
+  const { server, args, message, sent = [], state } = line
+  if (!servers.has(server)) return `server is ${show(server)}`
+  if (isUnknown(servers, args?.j)) return `args.j is ${show(args?.j)}`
+  const voter = args?.newVoters?.find((id) => !servers.has(id))
   if (voter !== undefined) return `args.newVoters contains ${show(voter)}`
-  if (line.message !== undefined && inMessage(line.message)) return which('message', line.message)
-  const sent = line.sent ?? []
-  const at = sent.findIndex(inMessage)
-  const wrong = sent[at]
-  if (wrong !== undefined) return which(`sent[${at}]`, wrong)
-  return line.state === undefined ? null : unknownServerInState(servers, line.state)
+  const inReceived = message === undefined ? null : unknownServerInMessage(servers, message)
+  if (inReceived !== null) return `message.${inReceived}`
+  for (const m of sent) {
+    const inSent = unknownServerInMessage(servers, m)
+    if (inSent !== null) return `sent[${sent.indexOf(m)}].${inSent}`
+  }
+  return state === undefined ? null : unknownServerInState(servers, state)
 }
 
 /**
@@ -218,13 +232,13 @@ async function* decoded(
   }
 }
 
-/** Yields a batch that was already read, followed by the rest of the stream. */
+/** Yields batches that were already read, followed by the rest of the stream. */
 async function* resumed(
-  first: Lines<NumberedText>,
+  first: readonly Lines<NumberedText>[],
   rest: AsyncGenerator<Lines<NumberedText>, void>,
 ): AsyncGenerator<Lines<NumberedText>, void> {
   try {
-    yield first
+    yield* first
     yield* rest
   } finally {
     await rest.return()
@@ -242,6 +256,27 @@ const empty = left({
     'the file is empty, expected a raft-trace; write a header line followed by one line per event',
 })
 
+/** The number of lines that an application may log before the first etcd trace event. */
+const MAX_PREAMBLE_LINES = 1_000
+
+/** Reads up to the first etcd trace event. Returns the batches read, or undefined if there is none. */
+const findEtcdEvent = async (
+  first: Lines<NumberedText>,
+  rest: AsyncGenerator<Lines<NumberedText>, void>,
+): Promise<readonly Lines<NumberedText>[] | undefined> => {
+  const batches = [first]
+  for (let batch = first; isRight(batch) && batch.right.pauses !== true;) {
+    const lines = batch.right.lines.filter(({ number }) => number <= MAX_PREAMBLE_LINES + 1)
+    if (lines.some(({ text }) => isEtcdLine(text))) return batches
+    if (lines.length < batch.right.lines.length) break
+    const next = await rest.next()
+    if (next.done === true) break
+    batch = next.value
+    batches.push(batch)
+  }
+  return undefined
+}
+
 const openAfter = async (
   batch: Lines<NumberedText>,
   rest: AsyncGenerator<Lines<NumberedText>, void>,
@@ -253,17 +288,19 @@ const openAfter = async (
       line: 1,
       message: `the first line is incomplete or invalid JSON (${headerHint})`,
     })
-  if (isEtcdLine(first.text)) return openEtcd(resumed(batch, rest))
+  const value = jsonValue(first.text)
+  const etcd = isObject(value) && 'format' in value ? undefined : await findEtcdEvent(batch, rest)
+  if (etcd !== undefined) return openEtcd(resumed(etcd, rest))
   return map((header: TraceHeader) => ({
     header,
-    batches: decoded(header, first.text, resumed(right({ ...batch.right, lines }), rest)),
+    batches: decoded(header, first.text, resumed([right({ ...batch.right, lines })], rest)),
   }))(decodeHeader(first))
 }
 
 /**
  * Reads and validates the header of a trace. Returns the header with a stream of the remaining
- * lines, or the first error. If the first line is an etcd trace event, translates the whole input
- * from etcd's format instead.
+ * lines, or the first error. If the input has etcd trace events and no header, translates the whole
+ * input from etcd's format instead.
  *
  * @param chunks the UTF-8 input, split at arbitrary points
  * @param maxLineLength the maximum line length in UTF-16 code units

@@ -4,10 +4,10 @@ import { createReplay } from '../../src/conform/replay/Replay.ts'
 import { optionsNamed } from '../../src/raft/Server.ts'
 import { type SimulationConfig, defaultConfig } from '../../src/sim/Config.ts'
 import { headerOf, simulate } from '../../src/sim/Simulation.ts'
-import type { ObservedMessage } from '../../src/trace/Observed.ts'
+import type { ObservedMessage, ObservedState } from '../../src/trace/Observed.ts'
 import { namesOf, type TraceHeader, type TraceLine } from '../../src/trace/RaftTrace.ts'
 import { raftSpecification } from '../../src/check/raftSpecification.ts'
-import { createTraceChecker } from './testTraces.ts'
+import { createTraceChecker, unexplainedLine } from './testTraces.ts'
 
 const simulated = (seed: number) => {
   const config: SimulationConfig = {
@@ -36,7 +36,7 @@ test('a simulated run with asynchronous storage conforms and replays on the core
   const check = createTraceChecker(await raftSpecification())
   const { header, lines } = simulated(1)
   t.true(lines.filter(isWrite).length > 20)
-  t.deepEqual(check({ header, lines }), { verdict: 'conforms' })
+  t.deepEqual(check({ header, lines }), { conformance: 'conforms' })
   const replay = createReplay(header)
   for (const line of lines) t.like(replay.line(line), { _tag: 'Right', right: undefined })
 })
@@ -53,11 +53,11 @@ test('CompleteWrite and durableIndex may be omitted from a trace', async (t) => 
         return named.length === 0 ? line : { ...line, actions: named }
       })
     t.true(others.length < lines.length)
-    t.deepEqual(check({ header, lines: others }), { verdict: 'conforms' }, `seed ${seed}`)
+    t.deepEqual(check({ header, lines: others }), { conformance: 'conforms' }, `seed ${seed}`)
   }
 })
 
-test('acknowledging an entry that cannot be durable yet diverges', async (t) => {
+test('acknowledging an entry that is not durable yet is an unexplained deviation', async (t) => {
   const check = createTraceChecker(await raftSpecification())
   const { header, lines } = simulated(1)
   const acknowledges = ({ sent = [], state }: TraceLine): boolean =>
@@ -65,10 +65,21 @@ test('acknowledging an entry that cannot be durable yet diverges', async (t) => 
     sent.some((m) => 'success' in m && m.success && m.matchIndex === 0)
   const at = lines.findIndex(acknowledges)
   t.true(at >= 0)
-  const early = lines.map((line, k) =>
-    k === at ? { ...line, sent: (line.sent ?? []).map((m) => ({ ...m, matchIndex: 1 })) } : line,
-  )
-  t.like(check({ header, lines: early }), { verdict: 'diverges', divergence: { event: at + 1 } })
+  const early = (state: ObservedState) => {
+    const changed = lines.map((line, k) =>
+      k === at
+        ? {
+            ...line,
+            state: { ...line.state, ...state },
+            sent: (line.sent ?? []).map((m) => ({ ...m, matchIndex: 1 })),
+          }
+        : line,
+    )
+    return unexplainedLine(check({ header, lines: changed }))
+  }
+  t.is(early({ durableIndex: 0 }), at + 2)
+  // Without durableIndex, the write may have completed within the line.
+  t.is(early({}), `acknowledgment-delayed at line ${at + 2}`)
 })
 
 test('acknowledging one of two entries conforms only if they could have been written separately', async (t) => {
@@ -103,9 +114,9 @@ test('acknowledging one of two entries conforms only if they could have been wri
   }
   const check = createTraceChecker(await raftSpecification())
   const verdict = (lines: readonly TraceLine[]) =>
-    check({ header, lines: [...leads, ...lines, acknowledgesOne] }).verdict
+    check({ header, lines: [...leads, ...lines, acknowledgesOne] }).conformance
   t.is(verdict([step, hasBoth]), 'conforms')
-  t.is(verdict([hasBoth]), 'diverges')
+  t.is(verdict([hasBoth]), 'deviates')
 })
 
 test('a state that needs an unlogged write is kept even if another state matches without one', async (t) => {
@@ -133,5 +144,5 @@ test('a state that needs an unlogged write is kept even if another state matches
     { ...hears('s2'), state: { commitIndex: 1 } },
     { server: 's1', action: 'AppendEntries', state: { matchIndex: { s3: 0 } } },
   ]
-  t.deepEqual(check({ header, lines }), { verdict: 'conforms' })
+  t.deepEqual(check({ header, lines }), { conformance: 'conforms' })
 })

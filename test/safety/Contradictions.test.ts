@@ -1,15 +1,14 @@
 import test from 'ava'
-import { monitorRun } from '../../src/safety/monitorRun.ts'
-import { right } from 'fp-ts/lib/Either.js'
+import { checkTrace } from '../../src/report/checkTrace.ts'
 import type { TraceHeader, TraceLine } from '../../src/trace/RaftTrace.ts'
 
 const HEADER: TraceHeader = { format: 'raft-trace', version: 1, servers: ['s1', 's2', 's3'] }
 
 /** Returns the error for a trace with one event, as `line: message`, or '' if there is none. */
 const errorOf = async (line: Omit<TraceLine, 'server'>, header = HEADER): Promise<string> => {
-  const batches = [right({ lines: [{ number: 2, line: { server: 's1', ...line } }] })]
-  const result = await monitorRun(header, [{ file: 'run.ndjson', batches }])
-  return result._tag === 'Left' ? `${String(result.left.line)}: ${result.left.message}` : ''
+  const trace = [header, { server: 's1', ...line }].map((each) => JSON.stringify(each)).join('\n')
+  const { verdict, explanation } = await checkTrace(trace, { safetyOnly: true })
+  return verdict === 'unusable' ? explanation.replace(/^trace:/, '') : ''
 }
 
 const invalid: readonly (readonly [string, Omit<TraceLine, 'server'>, RegExp])[] = [
@@ -23,6 +22,16 @@ const invalid: readonly (readonly [string, Omit<TraceLine, 'server'>, RegExp])[]
   ['more entries than indexes', { state: { lastLogIndex: 1, log: [{}, {}] } }, /has 2 entries/],
   ['a message for another server', { message: { dest: 's2' } }, /message\.dest is "s2"/],
   ['a message sent by another server', { sent: [{ source: 's2' }] }, /another source/],
+  [
+    'a received fetch that also has success',
+    { message: { lastLogIndex: 1, success: true } },
+    /lastLogIndex alone/,
+  ],
+  [
+    'a sent fetch that also has matchIndex',
+    { sent: [{ lastLogIndex: 1, matchIndex: 1 }] },
+    /lastLogIndex alone/,
+  ],
   [
     'a message that its action does not handle',
     { action: 'HandleAppendEntriesRequest', message: { type: 'RequestVoteResponse' } },
@@ -38,7 +47,10 @@ for (const [description, line, message] of invalid)
   })
 
 test('the voters of a server with an empty log must be initialVoters', async (t) => {
-  const header = { ...HEADER, initial: { s1: { configuration: { voters: ['s1'] } } } }
+  const header = {
+    ...HEADER,
+    initial: { s1: { currentTerm: 0, log: [], configuration: { voters: ['s1'] } } },
+  }
   t.regex(await errorOf({}, header), /^1: initial\.s1 has an empty log/)
   t.is(await errorOf({}, { ...header, initialVoters: ['s1'] }), '')
 })

@@ -3,7 +3,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { basename } from 'node:path'
 import test from 'ava'
 import { main } from '../../src/cli/program.ts'
-import type { MonitoredRun } from '../../src/safety/monitorRun.ts'
+import type { SafetyResult } from '../../src/safety/SafetyResult.ts'
 import type { SafetyRule } from '../../src/safety/Rules.ts'
 import { memoryIo } from '../cli/memoryIo.ts'
 
@@ -96,6 +96,16 @@ const UNSAFE: readonly (readonly [name: string, rule: SafetyRule, description: s
     'A leader counts a fetch from a diverging log (apache/kafka#11136)',
   ],
   [
+    'kraft-diverging-fetch-no-offset',
+    'CommitQuorum',
+    'The same run, with fetches that show no index',
+  ],
+  [
+    'kraft-diverging-fetch-with-success',
+    'CommitQuorum',
+    'The same run, with fetches logged as ordinary responses',
+  ],
+  [
     'aeron-replay-past-commit',
     'CommitQuorum',
     'A restarted follower applies an uncommitted entry (aeron-io/aeron#1898)',
@@ -104,6 +114,12 @@ const UNSAFE: readonly (readonly [name: string, rule: SafetyRule, description: s
     'jraft-lease-read',
     'ReadFreshness',
     'A follower elects a new leader during the lease of the old one (sofastack/sofa-jraft#25)',
+  ],
+  ['jraft-lease-read-noop', 'ReadFreshness', 'The same run, with terms that start with a no-op'],
+  [
+    'jraft-lease-read-rounds',
+    'ReadFreshness',
+    'The same run, with heartbeats logged as read rounds',
   ],
   [
     'tarantool-acknowledgment-from-later-term',
@@ -120,6 +136,7 @@ const UNSAFE: readonly (readonly [name: string, rule: SafetyRule, description: s
     'ApplyOrder',
     'A server that rejoins applies old entries again (ClickHouse/ClickHouse#118740)',
   ],
+  ['keeper-applies-twice-digest', 'StateMachineDigest', 'The same run, with digests'],
   [
     'redisraft-read-before-commit',
     'ReadAfterOwnCommit',
@@ -135,6 +152,10 @@ const UNSAFE: readonly (readonly [name: string, rule: SafetyRule, description: s
 const SAFE: readonly Case[] = [
   ['entry-replaced-at-same-length', 'An entry is replaced while the logged length stays the same'],
   ['ack-in-flight-at-disk-loss', 'An acknowledgment arrives after its sender has lost its disk'],
+  [
+    'deposed-leader-reads-new-log',
+    'A deposed leader sends its new log and commitIndex with its old term (hashicorp/raft)',
+  ],
   ['response-after-write', 'A follower responds when its write completes'],
   ['file-per-server', 'Each server has its own file and does not log sent messages'],
   ['pipelining-file-per-server', 'A leader pipelines requests, and each server has its own file'],
@@ -155,6 +176,11 @@ const SAFE: readonly Case[] = [
     'kraft-diverging-fetch-ignored',
     'A leader does not count a fetch from a diverging log (apache/kafka#11136)',
   ],
+  ['kraft-diverging-fetch-ignored-no-offset', 'The same run, with fetches that show no index'],
+  [
+    'kraft-diverging-fetch-ignored-with-success',
+    'The same run, with fetches logged as ordinary responses',
+  ],
   [
     'aeron-replay-to-commit',
     'A restarted follower applies only committed entries (aeron-io/aeron#1898)',
@@ -163,6 +189,8 @@ const SAFE: readonly Case[] = [
     'jraft-lease-respected',
     'A follower denies votes while it hears from its leader (sofastack/sofa-jraft#25)',
   ],
+  ['jraft-lease-respected-noop', 'The same run, with terms that start with a no-op'],
+  ['jraft-lease-respected-rounds', 'The same run, with heartbeats logged as read rounds'],
   [
     'tarantool-leader-steps-down',
     'An acknowledgment from a later term deposes the leader (tarantool/tarantool#7253)',
@@ -183,21 +211,14 @@ const SAFE: readonly Case[] = [
     'redisraft-read-after-commit',
     'A new leader commits a no-op before it serves a read (RedisLabs/redisraft#22)',
   ],
-]
-
-/** Runs that show too little for either of the other verdicts. */
-const INCONCLUSIVE: readonly Case[] = [
   ['role-only-in-header', 'The role is given in the header and never logged'],
   ['log-only-in-header', 'The log is given in the header and never logged'],
   ['snapshot-only-in-header', 'A snapshot is taken but never logged'],
   ['snapshot-line-lost', 'The only line that shows a snapshot is lost'],
   ['unlogged-election-after-pre-vote', 'A pre-candidate wins a term that it never logs'],
   ['two-messages-on-one-line', 'One line handles two messages'],
-  ['most-commits-unidentified', 'Idle heartbeats outnumber commits that name no entry'],
   ['single-line', 'One line shows a term and no leader'],
-  ['state-only-in-header', 'Only the header shows any state'],
   ['joining-server-read-first', "A joining server's file is read before the membership change"],
-  ['server-field-only', 'The lines name a server and nothing else'],
   [
     'stale-response-counted',
     'A response from an earlier term raises matchIndex, but nothing is committed',
@@ -213,6 +234,13 @@ const INCONCLUSIVE: readonly Case[] = [
   ['idle-servers', 'Two of three files have only a header'],
 ]
 
+/** Runs that show too little for either of the other verdicts. */
+const INCONCLUSIVE: readonly Case[] = [
+  ['most-commits-unidentified', 'Idle heartbeats outnumber commits that name no entry'],
+  ['state-only-in-header', 'Only the header shows any state'],
+  ['server-field-only', 'The lines name a server and nothing else'],
+]
+
 const check = async (name: string) => {
   const path = `traces/safety/${name}`
   const files = existsSync(path)
@@ -221,11 +249,10 @@ const check = async (name: string) => {
   const { io, stdout } = memoryIo(
     Object.fromEntries(files.map((file) => [file, readFileSync(file, 'utf8')])),
   )
-  const grouping = files.length > 1 ? ['--one-run'] : []
-  const code = await main(['check', '--safety-only', '--json', ...grouping, ...files], io)
-  const runs = JSON.parse(stdout()) as readonly MonitoredRun[]
-  const violations = runs.flatMap(({ results }) => results).flatMap((result) => result.violations)
-  return { code, violations, rules: violations.map(({ rule }) => rule) }
+  const code = await main(['check', '--safety-only', '--json', ...files], io)
+  const results = JSON.parse(stdout()) as readonly SafetyResult[]
+  const violations = results.flatMap((result) => result.violations)
+  return { code, results, violations, rules: violations.map(({ rule }) => rule) }
 }
 
 for (const [name, rule, description] of UNSAFE)
@@ -250,6 +277,27 @@ test('a late leader of an old term is reported before the committed entry is los
     violations.map(({ rule, witness }) => [rule, witness.at(-1)?.line]),
   )
   t.like(lines, { LogMatching: 17, LeaderCompleteness: 26 })
+})
+
+test('the report says that a response does not count because of its term', async (t) => {
+  const { violations } = await check('unsafe/tarantool-acknowledgment-from-later-term')
+  t.regex(
+    violations.find(({ rule }) => rule === 'CommitQuorum')?.message ?? '',
+    /The response from s2 does not count, because s2 reached term 2 before it stored that entry/,
+  )
+})
+
+test('only an inconclusive result names missing fields', async (t) => {
+  const missing = async (name: string) => (await check(name)).results[0]?.missing
+  t.regex((await missing('inconclusive/server-field-only')) ?? '', /^state\.currentTerm/)
+  t.regex((await missing('inconclusive/most-commits-unidentified')) ?? '', /^state\.lastLogIndex/)
+  t.is(await missing('safe/single-line'), undefined)
+})
+
+test('a run without commitIndex does not count as checking the commit rules', async (t) => {
+  const [result] = (await check('safe/commit-index-not-logged')).results
+  for (const rule of ['StateMachineSafety', 'LeaderCompleteness', 'CommitQuorum'] as const)
+    t.regex(result?.rules[rule].status ?? '', /^(partly|not) checked$/, rule)
 })
 
 test('the tables list every run in traces/safety', (t) => {

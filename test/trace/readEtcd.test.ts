@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs'
 import test from 'ava'
 import { main } from '../../src/cli/program.ts'
+import { openTrace } from '../../src/trace/read.ts'
 import { specIo } from '../cli/specIo.ts'
 
 const log = readFileSync('traces/peers/etcd-3.7.0-trace-log.ndjson', 'utf8')
@@ -11,14 +12,11 @@ const check = async (text: string, ...flags: readonly string[]) => {
   return { code, output: stdout() + stderr() }
 }
 
-test('a recorded etcd log conforms, and the report lists its accepted deviations', async (t) => {
+test('a recorded etcd log passes, and the report lists its benign deviations', async (t) => {
   const { code, output } = await check(log)
   t.is(code, 0, output)
-  t.regex(
-    output,
-    /ConfigurationAppliedLate\n {2}Accepted deviations from the paper:\n {6}AppendEntries\.nextIndex /,
-  )
-  t.regex(output, /state: .*logLength \d\d\d?,/)
+  t.regex(output, /safety: no violation found in 91 events\n/)
+  t.regex(output, /\n {2}Known benign: pipelined-append, next-index-lowered\n/)
 })
 
 test('detects an etcd follower whose log grows by more entries than it received', async (t) => {
@@ -31,7 +29,7 @@ test('detects an etcd follower whose log grows by more entries than it received'
     .join('\n')
   const { code, output } = await check(longer)
   t.is(code, 1, output)
-  t.regex(output, /^etcd\.ndjson:\d+: differs [^]*logLength: expected \d+, observed 1\d+/)
+  t.regex(output, /conformance: deviates \(unexplained: [^]*logLength = 1\d+ \(expected \d+\)/)
 })
 
 const [first = ''] = log.split('\n')
@@ -87,8 +85,17 @@ test('ignores lines in an etcd log that are not trace events', async (t) => {
     '{"tag":"other","event":1}',
     'raft2024/01/01 12:00:00 INFO: 1 became follower at term 0',
   ]
-  const { code } = await check(log.replace('\n', `\n${others.join('\n')}\n`))
-  t.is(code, 0)
+  t.is((await check(log.replace('\n', `\n${others.join('\n')}\n`))).code, 0)
+  for (const other of others) t.is((await check(`${other}\n${log}`)).code, 0, other)
+})
+
+test('looks for the first etcd event in a limited number of lines, across chunks', async (t) => {
+  async function* chunks(preamble: number) {
+    for (let k = 0; k < preamble; k++) yield await Promise.resolve(Buffer.from('INFO: starting\n'))
+    yield Buffer.from(log)
+  }
+  t.is((await openTrace(chunks(1000)))._tag, 'Right')
+  t.like(await openTrace(chunks(1001)), { left: { line: 1 } })
 })
 
 for (const name of ['etcd-restart', 'etcd-snapshot', 'etcd-restart-before-apply'])
@@ -96,8 +103,7 @@ for (const name of ['etcd-restart', 'etcd-snapshot', 'etcd-restart-before-apply'
     test(`${['check', ...flags].join(' ')} finds no fault in ${name}, a log of unmodified etcd`, async (t) => {
       const text = readFileSync(`test/trace/etcd/${name}.ndjson`, 'utf8')
       const { code, output } = await check(text, ...flags)
-      // The shortest log elects no leader, which is too little for the safety monitor.
-      t.is(code, name === 'etcd-restart' && flags.length > 0 ? 3 : 0, output)
+      t.is(code, 0, output)
     })
 
 test('detects an etcd server that loses its term in a restart', async (t) => {

@@ -19,18 +19,6 @@ import (
 	"unsafe"
 )
 
-// etcdDeviations lists the safe ways in which etcd's Raft library deviates from the paper. The
-// trace header tells the checker to accept them. See docs/Differences.md.
-var etcdDeviations = []string{
-	"AppendEntries.nextIndex",
-	"AppendEntries.prevLogIndex",
-	"AppendEntriesResponse.matchIndex",
-	"BecomeCandidate.servers",
-	"InstallSnapshotResponse.lastIncludedIndex",
-	"PreVoteResponse.voteGranted",
-	"TakeSnapshot.snapshot",
-}
-
 // Cluster describes the membership of a recorded cluster. It must be identical on all servers.
 type Cluster struct {
 	InitialVoters []uint64 // IDs of the voters in the initial configuration
@@ -144,8 +132,9 @@ func startEtcd(raft view, cluster Cluster) *etcdServer {
 	}
 	slices.Sort(options)
 	header := Object{
-		"implementation": Object{"name": "etcd raft"}, "options": options, "accept": etcdDeviations,
+		"implementation": Object{"name": "etcd raft"}, "options": options,
 		"initialVoters": etcdNames(cluster.InitialVoters),
+		"complete":      []string{"steps", "received"}, "membership": "on-apply",
 	}
 	if s.recorded.last > 0 {
 		// Bootstrap appends configuration entries that only repeat initialVoters, so record just
@@ -200,7 +189,7 @@ func (s *etcdServer) sentBy(call func()) (sent []view) {
 func (s *etcdServer) recordSnapshot(index uint64) {
 	if index > s.recorded.snapshotIndex {
 		s.recorded.snapshotIndex = index
-		state := Object{"snapshot": Object{"lastIncludedIndex": index}}
+		state := with(s.recorded.basics(), Object{"snapshot": Object{"lastIncludedIndex": index}})
 		s.trace.Record(Object{"action": "TakeSnapshot", "state": state, "sent": []Object{}})
 	}
 }
@@ -308,12 +297,17 @@ func (s *etcdServer) observe() etcdState {
 	return now
 }
 
-func (s *etcdServer) state(now etcdState) Object {
-	state := Object{
+// basics returns the variables that every trace line contains.
+func (now etcdState) basics() Object {
+	return Object{
 		"currentTerm": now.term, "votedFor": etcdNameOrNil(now.vote), "role": now.role, "commitIndex": now.commit,
 		"lastLogIndex": now.last, "lastLogTerm": now.lastTerm,
-		"snapshot": Object{"lastIncludedIndex": now.snapshotIndex, "lastIncludedTerm": s.termAt(now.snapshotIndex)},
 	}
+}
+
+func (s *etcdServer) state(now etcdState) Object {
+	state := now.basics()
+	state["snapshot"] = Object{"lastIncludedIndex": now.snapshotIndex, "lastIncludedTerm": s.termAt(now.snapshotIndex)}
 	if !now.replaying {
 		state["lastApplied"] = max(now.applied, now.snapshotIndex)
 	}
@@ -456,7 +450,9 @@ func (s *etcdServer) encodeOutgoing(m view, request Object) Object {
 		// sent, not when received.
 		return withEnvelope(m, "AppendEntriesResponse", Object{"success": true})
 	case "MsgAppResp":
-		if request["type"] == "InstallSnapshotRequest" {
+		// A follower that has committed more than a snapshot covers acknowledges its commitIndex
+		// instead, which only an AppendEntries response can express.
+		if request["lastIncludedIndex"] == m.at("Index").number() {
 			m.at("Context").SetBytes([]byte(snapshotResponseMarker))
 		} else if request["term"] != term {
 			m.at("Context").SetBytes([]byte(staleTermMarker))

@@ -1,0 +1,144 @@
+/** The benign deviations in which an action has another outcome than in the specification. */
+import type { ActionName } from '../../raft/Actions.ts'
+import type { FunctionValue } from '../../tla/Embedding.ts'
+import { field, numberAt, textOf } from '../observed/Records.ts'
+import type { ActionInSearch, ActionVariant } from './ActionInSearch.ts'
+import type { BenignDeviation } from './Catalog.ts'
+import type { ActionOutcome } from './CatalogContext.ts'
+import {
+  commitSecondVoter,
+  commitStoredByAll,
+  keepCommitIndex,
+  loseUnwrittenEntries,
+  snapshotBeforeLastApplied,
+  withCommitFromVote,
+} from './CommitVariants.ts'
+import {
+  adoptPreVoteTerm,
+  continueCampaign,
+  countStalePreVotes,
+  denyVote,
+  disregardVoteRequest,
+  grantPreVote,
+  ignorePreVoteDenial,
+  repeatVote,
+  startWithConfiguration,
+  startWithNoOp,
+  stepDown,
+} from './ElectionVariants.ts'
+import {
+  acknowledgeCommitIndex,
+  acknowledgeSnapshotAsEntries,
+  commitThroughSnapshot,
+  rejectInSnapshot,
+  truncateOnRejection,
+  understateMatchIndex,
+  withholdAcknowledgment,
+} from './ReplicationVariants.ts'
+
+type NamedVariants = Partial<Record<BenignDeviation, ActionVariant>>
+
+/** The benign variants of each action. If several match a line, the first one names it. */
+const VARIANTS: Partial<Record<ActionName, NamedVariants>> = {
+  HandleRequestVoteRequest: {
+    'vote-denied-without-need': denyVote,
+    'vote-repeated': repeatVote,
+    'vote-request-disregarded': disregardVoteRequest,
+  },
+  HandlePreVoteRequest: {
+    'vote-denied-without-need': denyVote,
+    'pre-vote-granted-without-need': grantPreVote,
+  },
+  HandleRequestVoteResponse: { 'candidate-steps-down': stepDown },
+  HandlePreVoteResponse: {
+    'candidate-steps-down': stepDown,
+    'pre-vote-denial-ignored': ignorePreVoteDenial,
+    'pre-vote-term-adopted': adoptPreVoteTerm,
+  },
+  BecomeCandidate: { 'stale-pre-vote-counted': countStalePreVotes },
+  BecomeLeader: {
+    'term-starts-with-no-op': startWithNoOp,
+    'term-starts-with-configuration': startWithConfiguration,
+  },
+  HandleAppendEntriesRequest: {
+    'commit-index-acknowledged': acknowledgeCommitIndex,
+    'match-index-understated': understateMatchIndex,
+    'acknowledgment-delayed': withholdAcknowledgment,
+    'append-rejected-in-snapshot': rejectInSnapshot,
+    'conflict-truncated-on-rejection': truncateOnRejection,
+  },
+  HandleInstallSnapshotRequest: {
+    'snapshot-acknowledged-as-entries': acknowledgeSnapshotAsEntries,
+    'snapshot-only-committed': commitThroughSnapshot,
+    'campaign-continues-after-snapshot': continueCampaign,
+  },
+  AdvanceCommitIndex: {
+    'earlier-term-committed-by-all': commitStoredByAll,
+    'second-voter-committed-alone': commitSecondVoter,
+  },
+  Restart: {
+    'commit-index-recovered': keepCommitIndex,
+    'unwritten-entries-lost': loseUnwrittenEntries,
+  },
+  TakeSnapshot: { 'snapshot-before-last-applied': snapshotBeforeLastApplied },
+}
+
+export interface VariantOutcome extends ActionOutcome {
+  readonly benign: readonly BenignDeviation[]
+}
+
+const isRejection = (message: FunctionValue): boolean =>
+  field(message, 'voteGranted') === false ||
+  field(message, 'success') === false ||
+  (field(message, 'done') === false &&
+    field(message, 'data') === undefined &&
+    numberAt(message, 'offset') === 0)
+
+const VOTE_HANDLERS: readonly ActionName[] = [
+  'HandleRequestVoteRequest',
+  'HandleRequestVoteResponse',
+  'HandlePreVoteRequest',
+  'HandlePreVoteResponse',
+]
+
+/** Returns the outcome without its rejection, if the line logs its sends. */
+const omitRejection = (
+  { line }: ActionInSearch,
+  { state, sends, benign }: VariantOutcome,
+): readonly VariantOutcome[] =>
+  line.sent !== undefined && sends.some(isRejection)
+    ? [{ state, sends: [], benign: [...benign, 'rejection-omitted'] }]
+    : []
+
+const learnCommit = (
+  attempt: ActionInSearch,
+  outcome: VariantOutcome,
+): readonly VariantOutcome[] => {
+  const state = VOTE_HANDLERS.includes(attempt.action)
+    ? withCommitFromVote(attempt, outcome)
+    : undefined
+  return state === undefined
+    ? []
+    : [{ ...outcome, state, benign: [...outcome.benign, 'commit-index-learned-from-vote'] }]
+}
+
+/** Returns every outcome of an action that the catalog allows in addition to the expected one. */
+export const variantsOf = (attempt: ActionInSearch): readonly VariantOutcome[] => {
+  const { action, args, expected } = attempt
+  // A line can name a handler for a message of another type.
+  const handled = action.startsWith('Handle') && textOf(field(args[0] as FunctionValue, 'type'))
+  if (handled !== false && action !== `Handle${handled ?? ''}`) return []
+  const variants = Object.entries(VARIANTS[action] ?? {}).flatMap(([name, variant]) => {
+    const outcome = variant(attempt)
+    return outcome === undefined ? [] : [{ ...outcome, benign: [name as BenignDeviation] }]
+  })
+  const outcomes: readonly VariantOutcome[] = expected
+    ? [{ ...expected, benign: [] }, ...variants]
+    : variants
+  // These two deviations combine with any outcome.
+  return [
+    ...variants,
+    ...outcomes.flatMap((outcome) => omitRejection(attempt, outcome)),
+    ...outcomes.flatMap((outcome) => learnCommit(attempt, outcome)),
+  ]
+}

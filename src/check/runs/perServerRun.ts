@@ -1,0 +1,212 @@
+/**
+ * Recognizes and validates per-server trace files. If a file has lines from only one server but
+ * shows messages received from other servers, it must be one part of a larger run (ADR 0009).
+ */
+import type { Either } from 'fp-ts/lib/Either.js'
+import { left, right } from 'fp-ts/lib/Either.js'
+import { defaultMaxSessions } from '../../raft/Server.ts'
+import { sameStructure } from '../../mapping/sameStructure.ts'
+import { etcdHeaderCompletion } from '../../trace/EtcdHeader.ts'
+import type { ObservedState } from '../../trace/Observed.ts'
+import type { LineLocation, TraceHeader, TraceLine } from '../../trace/RaftTrace.ts'
+import { findPolicyError } from '../Verdict.ts'
+import type { InputProblem, TraceSource } from './TraceSources.ts'
+import type { TraceLocation } from '../../safety/Findings.ts'
+
+/** A summary of a trace file's header and first lines. */
+export interface TracePreview {
+  readonly source: TraceSource
+  readonly file: string
+  readonly header: TraceHeader
+  /** The servers that logged at least one of the previewed lines. */
+  readonly servers: readonly string[]
+  /** True if a previewed line receives a message from a server that is not in `servers`. */
+  readonly receivesFromOthers: boolean
+}
+
+/** Summarizes which servers appear in a trace file's first lines. */
+export const previewOf = (
+  source: TraceSource,
+  header: TraceHeader,
+  lines: readonly TraceLine[],
+): TracePreview => {
+  const servers = [...new Set(lines.map(({ server }) => server))]
+  const receivesFromOthers = lines.some(({ message }) => {
+    const sender = message?.source
+    return sender !== undefined && !servers.includes(sender)
+  })
+  return { source, file: source.file, header, servers, receivesFromOthers }
+}
+
+export interface RunFile {
+  readonly source: TraceSource
+  /** The only server whose lines the file may contain, if each server has its own file. */
+  readonly server?: string
+}
+
+/** The files of one run: a single file, or one per server. */
+export interface RunFiles {
+  /** The name for reports, such as `run.ndjson` or `s1.ndjson + s2.ndjson`. */
+  readonly name: string
+  /** The header of the single file, or the combined header of the per-server files. */
+  readonly header: TraceHeader
+  readonly files: readonly [RunFile, ...RunFile[]]
+  /** The Raft group whose lines the run consists of, if the lines name groups. */
+  readonly group?: string
+  readonly initialStates?: DeclaredStates
+}
+
+/**
+ * Each server's declared initial state and the file whose header declares it. If several headers
+ * do, the server's own file is preferred.
+ */
+type DeclaredStates = ReadonlyMap<string, { readonly state: ObservedState; readonly file: string }>
+
+/** Returns the file and line of a server's line. Line 1 is the header that declares its state. */
+export const locate = (
+  { files, initialStates }: RunFiles,
+  { server, line }: LineLocation,
+): TraceLocation => {
+  const { source } = files.find((each) => each.server === server) ?? files[0]
+  return { file: (line === 1 ? initialStates?.get(server)?.file : undefined) ?? source.file, line }
+}
+
+const SEPARATE_RUNS_HINT = 'or pass --separate-runs if each file is a separate run'
+
+/** Returns the header fields that all files of a run must agree on, with defaults filled in. */
+const sharedFields = (header: TraceHeader) => ({
+  servers: header.servers.toSorted(),
+  initialVoters: (header.initialVoters ?? header.servers).toSorted(),
+  options: (header.options ?? []).toSorted(),
+  maxSessions: header.maxSessions ?? defaultMaxSessions,
+  network: header.network ?? 'unordered',
+  inFlight: header.inFlight ?? 'none',
+  logMayLoseTail: header.logMayLoseTail ?? false,
+  mayLoseLines: header.mayLoseLines ?? false,
+  complete: (header.complete ?? []).toSorted(),
+  membership: header.membership ?? null,
+  seed: header.seed ?? null,
+})
+
+const findHeaderConflict = (first: TracePreview, other: TracePreview): InputProblem | undefined => {
+  const given = Object.entries(sharedFields(other.header))
+  for (const [field, expected] of Object.entries(sharedFields(first.header))) {
+    const [a, b] = [expected, given.find(([name]) => name === field)?.[1]].map((value) =>
+      JSON.stringify(value),
+    )
+    if (a !== b)
+      return {
+        file: other.file,
+        line: 1,
+        message: `${field} is ${b ?? ''} here but ${a ?? ''} in ${first.file}, expected the same value in all files of a run; correct the header, ${SEPARATE_RUNS_HINT}`,
+      }
+  }
+  return undefined
+}
+
+/** Returns a problem if a file has lines from several servers or a server has several files. */
+const findServerConflict = (files: readonly TracePreview[]): InputProblem | undefined => {
+  const seen = new Map<string, string>()
+  for (const { file, servers } of files) {
+    const [server, another] = servers
+    if (server === undefined) continue
+    if (another !== undefined)
+      return {
+        file,
+        message: `the file has lines from both ${server} and ${another}, expected one file per server; split the file, ${SEPARATE_RUNS_HINT}`,
+      }
+    const earlier = seen.get(server)
+    if (earlier !== undefined)
+      return {
+        file,
+        message: `both this file and ${earlier} have lines from ${server}, expected one file per server; concatenate them, put each run in its own directory, ${SEPARATE_RUNS_HINT}`,
+      }
+    seen.set(server, file)
+  }
+  return undefined
+}
+
+/** Collects the initial states from all headers. Returns a problem if two headers conflict. */
+const collectInitialStates = (
+  files: readonly TracePreview[],
+): Either<InputProblem, DeclaredStates> => {
+  const declared = new Map<string, { readonly state: ObservedState; readonly file: string }>()
+  for (const { file, header, servers } of files)
+    for (const [server, state] of Object.entries(header.initial ?? {})) {
+      const known = declared.get(server)
+      if (known !== undefined && !sameStructure(known.state, state))
+        return left({
+          file,
+          line: 1,
+          message: `initial.${server} does not match its value in ${known.file}; make the two match or remove one, ${SEPARATE_RUNS_HINT}`,
+        })
+      if (known === undefined || servers.includes(server)) declared.set(server, { state, file })
+    }
+  return right(declared)
+}
+
+/** Returns the header with its `initial` field set to the states collected from all files. */
+const withInitial = (header: TraceHeader, declared: DeclaredStates): TraceHeader =>
+  declared.size === 0
+    ? header
+    : {
+        ...header,
+        initial: Object.fromEntries(Array.from(declared, ([id, { state }]) => [id, state])),
+      }
+
+/**
+ * Combines per-server trace files into one run. Returns a problem if the headers conflict or if the
+ * files do not correspond one-to-one to the servers in the header.
+ */
+export const combineIntoRun = (given: readonly TracePreview[]): Either<InputProblem, RunFiles> => {
+  const completion = etcdHeaderCompletion(given.map(({ header }) => header))
+  if (completion._tag === 'Left') return left({ message: completion.left })
+  const files = given.map((file) => ({ ...file, header: completion.right(file.header) }))
+  const [first, ...others] = files
+  if (first === undefined) return left({ message: 'no trace files were given' })
+  for (const { file, header } of files) {
+    const message = findPolicyError(header)
+    if (message !== undefined) return left({ file, line: 1, message })
+  }
+  for (const other of others) {
+    const problem = findHeaderConflict(first, other)
+    if (problem !== undefined) return left(problem)
+  }
+  const declared = collectInitialStates(files)
+  if (declared._tag === 'Left') return declared
+  const problem = findServerConflict(files)
+  if (problem !== undefined) return left(problem)
+  const { servers: ids } = first.header
+  const absent = ids.filter((id) => !files.some(({ servers }) => servers.includes(id)))
+  const idle = files.filter(({ servers }) => servers.length === 0)
+  if (absent.length !== idle.length)
+    return left({
+      message: `no trace file for ${absent.slice(idle.length).join(' or ')}, expected one per server in the header; add the file (a header is enough for an idle server), ${SEPARATE_RUNS_HINT}`,
+    })
+  const idleServers = absent[Symbol.iterator]()
+  const fileOf = ({ source, servers }: TracePreview): RunFile => ({
+    source,
+    server: servers[0] ?? idleServers.next().value ?? '',
+  })
+  const accept = files.flatMap(({ header }) => header.accept ?? [])
+  const waive = files.flatMap(({ header }) => header.waive ?? [])
+  return right({
+    name: files.map(({ file }) => file).join(' + '),
+    header: {
+      ...withInitial(first.header, declared.right),
+      ...(accept.length > 0 && { accept }),
+      ...(waive.length > 0 && { waive }),
+    },
+    initialStates: declared.right,
+    files: [fileOf(first), ...others.map(fileOf)],
+  })
+}
+
+/** Returns true if only one server logs to the file, and it receives messages from other servers. */
+export const isPerServerFile = ({ servers, receivesFromOthers }: TracePreview): boolean =>
+  servers.length === 1 && receivesFromOthers
+
+/** Returns true if there is one file per server of the header, and no two share a server. */
+export const coversEachServerOnce = (files: readonly TracePreview[]): boolean =>
+  files.every(({ header }) => header.servers.length === files.length) &&
+  findServerConflict(files) === undefined
