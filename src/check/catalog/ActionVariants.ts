@@ -30,6 +30,7 @@ import {
   acknowledgeCommitIndex,
   acknowledgeSnapshotAsEntries,
   commitThroughSnapshot,
+  installCommittedSnapshot,
   rejectInSnapshot,
   truncateOnRejection,
   understateMatchIndex,
@@ -70,6 +71,7 @@ const VARIANTS: Partial<Record<ActionName, NamedVariants>> = {
   HandleInstallSnapshotRequest: {
     'snapshot-acknowledged-as-entries': acknowledgeSnapshotAsEntries,
     'snapshot-only-committed': commitThroughSnapshot,
+    'snapshot-installed-without-need': installCommittedSnapshot,
     'campaign-continues-after-snapshot': continueCampaign,
   },
   AdvanceCommitIndex: {

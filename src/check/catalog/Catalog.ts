@@ -174,6 +174,12 @@ export const CATALOG = {
     rationale: 'Its log matches the committed entries in the snapshot.',
     seenIn: 'raft-rs',
   },
+  'snapshot-installed-without-need': {
+    summary:
+      'A follower installs a snapshot that is newer than its own although it has committed those entries.',
+    rationale: 'It keeps its commitIndex and the entries after the snapshot.',
+    seenIn: 'hashicorp/raft',
+  },
   'earlier-term-committed-by-all': {
     summary:
       'With a fixed membership, a leader commits an entry from an earlier term that every voter has acknowledged.',

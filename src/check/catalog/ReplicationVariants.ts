@@ -95,3 +95,15 @@ export const commitThroughSnapshot: ActionVariant = (attempt) => {
     ? handleAsHeartbeat(attempt, index, index)
     : undefined
 }
+
+/** Installs the snapshot as if its last entry were not committed yet, but keeps commitIndex. */
+export const installCommittedSnapshot: ActionVariant = (attempt) => {
+  const { context, server, state, view, action, args } = attempt
+  const { commitIndex } = view
+  const index = numberAt(messageOf(attempt), 'lastIncludedIndex')
+  const hasEntry = termOfEntry(view, index) === numberAt(messageOf(attempt), 'lastIncludedTerm')
+  if (!isCurrent(attempt) || !hasEntry || index <= lastIncluded(view) || index > commitIndex)
+    return undefined
+  const outcome = context.run(action, args, context.put(state, server, { commitIndex: index - 1 }))
+  return outcome && { ...outcome, state: context.put(outcome.state, server, { commitIndex }) }
+}

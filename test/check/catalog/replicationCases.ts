@@ -11,6 +11,7 @@ import {
   elect,
   ELECTED,
   entry,
+  installed,
   omitSends,
   propose,
   PROPOSED,
@@ -108,6 +109,13 @@ const overwrite = ofS3(append('s1', [0, 0], [entry(2), entry(2)], 2))
 const recover = (lastLogTerm: number) =>
   act('s1', 'Restart', { commitIndex: 2, lastLogIndex: 2, lastLogTerm })
 
+const committedToS3 = append('s3', [0, 0], TWO_ENTRIES, 2)
+const installFirst = (lastLogIndex: number) =>
+  receive(snapshot('s3', 1), [installed(snapshot('s3', 1))], {
+    snapshot: { lastIncludedIndex: 1 },
+    lastLogIndex,
+  })
+
 const APPLIED = [...COMMITTED, act('s1', 'ApplyEntry', { lastApplied: 2 })]
 
 export const REPLICATION_CASES = {
@@ -190,6 +198,20 @@ export const REPLICATION_CASES = {
         sendSnapshot(toS3),
         receive(toS3, [accepted(toS3, 2)], { commitIndex: 2, snapshot: { lastIncludedIndex: 0 } }),
       ],
+    },
+  ],
+  'snapshot-installed-without-need': [
+    {
+      header: COMPACTION,
+      before: [
+        ...COMMITTED,
+        send(committedToS3),
+        takeSnapshot('s1', 1),
+        sendSnapshot(snapshot('s3', 1)),
+        receive(committedToS3, [accepted(committedToS3, 2)]),
+      ],
+      benign: [installFirst(2)],
+      nearMiss: [installFirst(1)],
     },
   ],
   'earlier-term-committed-by-all': [
