@@ -16,7 +16,12 @@ import {
 import type { ActionOutcome, Situation } from './CatalogContext.ts'
 
 export const denyVote: ActionVariant = (attempt) => {
-  const { action, state, expected } = attempt
+  const { action, state, expected, line, view } = attempt
+  // Without `sent`, a denial looks like a granted vote that the server forgot to record. Assume a
+  // denial only if the server was already in this term, where it may know the leader.
+  const isNewTerm = attempt.context.terms.get(attempt.server, view.currentTerm) === undefined
+  if (line.sent === undefined && action === 'HandleRequestVoteRequest' && isNewTerm)
+    return undefined
   const type = action === 'HandlePreVoteRequest' ? 'PreVoteResponse' : 'RequestVoteResponse'
   return expected === undefined || responseField(attempt, 'voteGranted') === false
     ? undefined

@@ -73,3 +73,15 @@ test('a deviating snapshot of a billion entries stops the search', async (t) => 
   const line = { server: 's1', action: 'TakeSnapshot', state: { ...state, snapshot } } as const
   t.like(await check([line]), { verdict: 'inconclusive', conformance: 'inconclusive' })
 })
+
+test('a vote that is not recorded is no benign denial unless the line shows the denial', async (t) => {
+  const forgets = {
+    server: 's2',
+    action: 'HandleRequestVoteRequest',
+    state: { ...state, votedFor: null },
+  } as const
+  const timeout = { server: 's1', action: 'Timeout', state } as const
+  t.like(await check([timeout, forgets]), { verdict: 'failed' })
+  const sent = [{ type: 'RequestVoteResponse', voteGranted: false }] as const
+  t.like(await check([timeout, { ...forgets, sent }]), { verdict: 'passed' })
+})

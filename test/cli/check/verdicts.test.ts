@@ -126,7 +126,8 @@ const INVALID_NAMES = [
   ['accept', 'AppendEntries.nextIndex', /accept has the unknown name "AppendEntries\.nextIndex"/],
   ['accept', 'VoteRetention', /accept names the safety rule VoteRetention, .* move it to "waive"/],
   ['accept', 'ElectionSafety', /accept names the safety rule ElectionSafety, .*; remove it/],
-  ['waive', 'pipelined-append', /waive has the unknown name .* expected one of .*VoteRetention/],
+  ['waive', 'OneVote', /waive has the unknown name .* expected one of .*VoteRetention/],
+  ['waive', 'pipelined-append', /waive names the deviation .* move it to "accept"/],
   ['waive', 'ElectionSafety', /waive names ElectionSafety, a safety property .*; remove it/],
 ] as const
 
