@@ -209,8 +209,8 @@ test('a failed write keeps the old file and leaves no temporary file', (t) => {
   writeFileSync(join(cwd, 'run.html'), 'old')
   const example = join(io.packageRoot, 'traces/examples/follower-commits-rightly.ndjson')
   const bin = join(io.packageRoot, 'build/src/cli/bin.js')
-  // The limit on the size of files makes the write fail with EFBIG.
-  const script = 'ulimit -f 1; exec "$0" "$1" check "$2" --html run.html'
+  // The limit on the size of files makes the write fail with EFBIG. It would truncate coverage data too.
+  const script = 'unset NODE_V8_COVERAGE; ulimit -f 1; exec "$0" "$1" check "$2" --html run.html'
   const { status, stderr } = spawnSync('sh', ['-c', script, process.execPath, bin, example], {
     cwd,
     encoding: 'utf8',
