@@ -1,16 +1,17 @@
 /**
  * The import rules. Each layer of `src` may import only the layers to its left:
  *
- *   raft, tla <- trace <- safety, mapping, sim <- check <- conform, adapter <- report <- cli
+ *   raft, tla <- trace, host <- safety, mapping, sim, node <- check <- conform, adapter
+ *     <- report <- cli
  *
- * Directories in the same layer do not import each other. Only `src/cli` may use Node built-ins,
- * so everything else also runs in a browser.
+ * Directories in the same layer do not import each other. Only `src/cli` and `src/node` may use Node
+ * built-ins, so everything else also runs in a browser.
  */
 
 const LAYERS = [
   ['raft', 'tla'],
-  ['trace'],
-  ['safety', 'mapping', 'sim'],
+  ['trace', 'host'],
+  ['safety', 'mapping', 'sim', 'node'],
   ['check'],
   ['conform', 'adapter'],
   ['report'],
@@ -68,10 +69,11 @@ module.exports = {
     ...oneWay('src', LAYERS),
     ...oneWay('src/check', CHECK_LAYERS),
     {
-      name: 'no-model-checker-in-trace-or-sim',
-      comment: 'The trace formats and the simulator are independent of the model checker.',
+      name: 'no-model-checker-in-lower-layers',
+      comment:
+        'The trace formats, the host and the simulator are independent of the model checker.',
       severity: 'error',
-      from: { path: '^src/(trace|sim)/' },
+      from: { path: '^src/(trace|host|sim|node)/' },
       to: { path: '^src/tla/' },
     },
     {
@@ -96,12 +98,19 @@ module.exports = {
       to: { path: '^src/tla/', pathNot: '^src/tla/(Tla|Embedding)[.]ts$' },
     },
     {
-      name: 'node-built-ins-only-in-cli',
+      name: 'node-built-ins-only-in-cli-and-node',
       comment:
-        'Only src/cli may import Node built-ins. Pass I/O and workers to other code as arguments.',
+        'Only src/cli and src/node may import Node built-ins. Pass I/O and workers to other code as arguments.',
       severity: 'error',
-      from: { path: '^src/', pathNot: '^src/cli/' },
+      from: { path: '^src/', pathNot: '^src/(cli|node)/' },
       to: { dependencyTypes: ['core'] },
+    },
+    {
+      name: 'no-import-of-the-runtime',
+      comment: 'src/node loads a native addon, which the command line and the site must not need.',
+      severity: 'error',
+      from: { path: '^src/', pathNot: '^src/node/' },
+      to: { path: '^src/node/' },
     },
     {
       name: 'no-import-of-bin',

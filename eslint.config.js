@@ -51,7 +51,7 @@ const restrictedGlobals = [
 ]
 
 const NO_NODE_GLOBALS =
-  'Only src/cli may use Node globals, because the rest of src must also run in a browser.'
+  'Only src/cli and src/node may use Node globals, because the rest of src must also run in a browser.'
 
 const everywhere = {
   files: ['**/*.ts'],
@@ -102,7 +102,7 @@ const tests = {
 
 const browserCompatible = {
   files: ['src/**/*.ts'],
-  ignores: ['src/cli/**'],
+  ignores: ['src/{cli,node}/**'],
   rules: {
     'no-restricted-globals': [
       'error',
@@ -131,11 +131,11 @@ const compiler = {
 }
 
 /**
- * The core must be purely functional. A function may mutate only a value that it created, and must
+ * The core and the host must be pure. A function may mutate only a value that it created, and must
  * give that value a name that starts with `mutable`.
  */
 const core = {
-  files: ['src/raft/**/*.ts'],
+  files: ['src/{raft,host}/**/*.ts'],
   plugins: { functional },
   rules: {
     'functional/immutable-data': [

@@ -3,9 +3,15 @@
  * network, and the script at the end stands in for the timers. A real host performs the same steps
  * in the same order.
  */
-import { applyChange, constantsOf, emptyDisk, recover, step } from 'raft-conformance'
+import * as t from 'io-ts'
+import { applyChange, configure, emptyDisk, encodeCommand, recover, step } from 'raft-conformance'
 
-const constants = constantsOf(['s1', 's2', 's3'])
+const machine = {
+  codecs: { state: t.string, command: t.string, response: t.null },
+  initial: '',
+  apply: (state, command) => ({ state: state + command, response: null }),
+}
+const { right: constants } = configure({ initialVoters: ['s1', 's2', 's3'], machine })
 /** Each server's stable storage: one line of JSON per change. */
 const disks = { s1: [], s2: [], s3: [] }
 const running = new Map()
@@ -34,11 +40,11 @@ const dispatch = (id, firstEvent) => {
 
 constants.servers.forEach(start)
 dispatch('s1', { _tag: 'ElectionTimeout' }) // s1 starts an election and wins.
-dispatch('s1', { _tag: 'ClientRequest', value: 'x' })
+dispatch('s1', { _tag: 'ClientRequest', value: encodeCommand(machine, 'x') })
 console.log('s1 crashes') // x is committed, so it must survive the crash.
 running.delete('s1')
 dispatch('s2', { _tag: 'ElectionTimeout' })
-dispatch('s2', { _tag: 'ClientRequest', value: 'y' })
+dispatch('s2', { _tag: 'ClientRequest', value: encodeCommand(machine, 'y') })
 console.log('s1 restarts')
 start('s1')
 dispatch('s2', { _tag: 'HeartbeatTimeout' }) // The heartbeat tells the followers the commit index.

@@ -5,7 +5,7 @@
  * copies only one bucket's contents instead of every key.
  */
 import { crc32 } from 'node:zlib'
-import type { Json, StateMachine } from 'raft-conformance'
+import type { Json, EncodedMachine } from 'raft-conformance'
 
 /** A write to one key. Its JSON encoding is a state machine command. */
 export type StoreWrite = readonly [verb: 'set' | 'append' | 'delete', key: string, value: string]
@@ -24,7 +24,7 @@ export const getValue = (state: Json, key: string): string | null =>
  * The store's state machine. Each log entry is a batch with one command per line. The response
  * lists the previous value of each command's key.
  */
-export const store: StateMachine = {
+export const store: EncodedMachine = {
   initial: Array.from({ length: BUCKETS }, () => []),
   apply: (state, batch) => {
     const buckets = [...(state as Buckets)]

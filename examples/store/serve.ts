@@ -2,7 +2,7 @@
 import { once } from 'node:events'
 import http from 'node:http'
 import https from 'node:https'
-import { constantsOf } from 'raft-conformance'
+import { constantsOf } from '../../src/raft/Server.ts'
 import { createApiHandler } from './Api.ts'
 import { readConfig } from './Config.ts'
 import { type HostSettings, start } from './host/Host.ts'

@@ -30,8 +30,10 @@ const VALUES: Readonly<Record<string, string>> = {
 
 /**
  * Replacements for function calls in the core. Without membership changes, every server is a voter.
+ * `updated` is only a faster spread.
  */
 const CALLS = {
+  updated: ([s = '', changes = '']: readonly string[]) => `{ ...${s}, ${changes.slice(1)}`,
   isVoter: () => 'true',
   membersOf: () => 'constants.servers',
   'constants.servers.includes': () => 'true',

@@ -193,8 +193,8 @@ export const runRule = <A extends ActionName>(
   constants: Constants,
   server: Server,
   label: Label<A>,
-  rules: Rules = {},
+  rules?: Rules,
 ): Option<Step> => {
-  const rule = rules[label.action] ?? actions[label.action].rule
+  const rule = rules?.[label.action] ?? actions[label.action].rule
   return rule(constants, server, label)
 }

@@ -4,11 +4,11 @@
  * committed entries to its state machine in log order.
  */
 import { none } from 'fp-ts/lib/Option.js'
-import { persist } from './Effect.ts'
+import { type Effect, persist } from './Effect.ts'
 import { entryAt, termAt } from './Log.ts'
 import { isQuorum } from './Quorum.ts'
 import { type NoParameters, type Rule, taken } from './Rule.ts'
-import { type Index, ofPeer, peersOf } from './Server.ts'
+import { type Index, ofPeer, peersOf, updated } from './Server.ts'
 import { configurationOf } from './ServerConfiguration.ts'
 import { applied } from './StateMachine.ts'
 import { durableIndex } from './Storage.ts'
@@ -47,9 +47,11 @@ export const ApplyEntry: Rule<NoParameters> = (constants, s) => {
   const index = s.lastApplied + 1
   const entry = entryAt(s.log, index)
   const { machine, reply } = applied(constants, s.machine, entry, index)
-  const change = { lastApplied: index, machine }
-  return taken({ ...s, ...change }, [
-    ...(constants.options.ConfigurationAppliedLate ? [persist(change)] : []),
-    { _tag: 'Apply', index, entry, reply },
-  ])
+  const apply: Effect = { _tag: 'Apply', index, entry, reply }
+  return taken(
+    updated(s, { lastApplied: index, machine }),
+    constants.options.ConfigurationAppliedLate
+      ? [persist({ lastApplied: index, machine }), apply]
+      : [apply],
+  )
 }

@@ -18,8 +18,11 @@ export interface Configuration {
 export const serverSet = (servers: readonly ServerId[]): readonly ServerId[] =>
   [...new Set(servers)].toSorted()
 
+const union = (a: readonly ServerId[], b: readonly ServerId[]): readonly ServerId[] =>
+  b.length === 0 ? a : serverSet([...a, ...b])
+
 export const withServer = (servers: readonly ServerId[], id: ServerId): readonly ServerId[] =>
-  serverSet([...servers, id])
+  union(servers, [id])
 
 export const withoutServers = (
   servers: readonly ServerId[],
@@ -37,11 +40,11 @@ export const isJoint = ({ newVoters }: Configuration): boolean => newVoters.leng
 
 /** Returns all servers that vote, including the new voters of a joint configuration. */
 export const votersOf = ({ voters, newVoters }: Configuration): readonly ServerId[] =>
-  serverSet([...voters, ...newVoters])
+  union(voters, newVoters)
 
 /** Returns all servers that receive the log: old voters, new voters and learners. */
 export const membersOf = (configuration: Configuration): readonly ServerId[] =>
-  serverSet([...votersOf(configuration), ...configuration.learners])
+  union(votersOf(configuration), configuration.learners)
 
 export const isVoter = ({ voters, newVoters }: Configuration, id: ServerId): boolean =>
   voters.includes(id) || newVoters.includes(id)

@@ -2,6 +2,27 @@
 import type { Message } from './Message.ts'
 import type { Command, Index, ServerId } from './Server.ts'
 
+/** An event that can also be part of a Batch. */
+export type BatchableEvent =
+  /** A client submits a command. A leader appends it at index `log.length + 1` (§5.3). */
+  | { readonly _tag: 'ClientRequest'; readonly value: Command }
+  /**
+   * With `ClientSessions`: a client opens a session, or submits a command within its session (§8,
+   * dissertation §6.3).
+   */
+  | { readonly _tag: 'RegisterClient' }
+  | {
+      readonly _tag: 'SessionRequest'
+      readonly clientId: Index
+      readonly sequenceNum: number
+      readonly value: Command
+    }
+  /**
+   * With `AsynchronousStorage`: the oldest Write in progress has reached stable storage
+   * (dissertation §10.2.1).
+   */
+  | { readonly _tag: 'WriteCompleted' }
+
 /** An input to a server. An event that belongs to an option is ignored if that option is off. */
 export type Event =
   /** The randomized election timeout has passed since the election timer was last reset (§5.2). */
@@ -31,24 +52,13 @@ export type Event =
    * If this event is overdue, as it can be after a pause, the host must deliver it before any Read.
    */
   | { readonly _tag: 'LeaseTimeout' }
+  | BatchableEvent
   /**
-   * With `AsynchronousStorage`: the oldest Write in progress has reached stable storage
-   * (dissertation §10.2.1).
+   * Several events in one step. A leader that appends a batch of commands sends each follower one
+   * request, instead of one per command (dissertation §10.2.2). It accepts all of the commands or
+   * none, and appends them at consecutive indexes.
    */
-  | { readonly _tag: 'WriteCompleted' }
-  /** A client submits a command. A leader appends it at index `log.length + 1` (§5.3). */
-  | { readonly _tag: 'ClientRequest'; readonly value: Command }
-  /**
-   * With `ClientSessions`: a client opens a session, or submits a command within its session (§8,
-   * dissertation §6.3).
-   */
-  | { readonly _tag: 'RegisterClient' }
-  | {
-      readonly _tag: 'SessionRequest'
-      readonly clientId: Index
-      readonly sequenceNum: number
-      readonly value: Command
-    }
+  | { readonly _tag: 'Batch'; readonly events: readonly BatchableEvent[] }
   /**
    * With `ReadIndex`: one or more clients want to read the state machine. Unless the leader holds a
    * lease, each Read starts a new round and discards the confirmations collected so far. The host

@@ -12,7 +12,7 @@ import {
   type AppliedState,
   register,
   type SnapshotChunk,
-  type StateMachine,
+  type EncodedMachine,
 } from './StateMachine.ts'
 
 /** A string that uniquely identifies a server in its cluster. */
@@ -137,6 +137,27 @@ export interface Server extends Disk {
   readonly role: Role
 }
 
+/**
+ * Returns `{ ...s, ...changes }`. The rules that run once per entry use this function, because on
+ * Node 20 a spread takes about ten times as long as an object literal.
+ */
+export const updated = (
+  s: Server,
+  changes: Partial<Pick<Server, 'log' | 'stored' | 'lastApplied' | 'machine'>>,
+): Server => ({
+  id: s.id,
+  currentTerm: s.currentTerm,
+  votedFor: s.votedFor,
+  log: changes.log ?? s.log,
+  stored: changes.stored ?? s.stored,
+  snapshot: s.snapshot,
+  commitIndex: s.commitIndex,
+  lastApplied: changes.lastApplied ?? s.lastApplied,
+  machine: changes.machine ?? s.machine,
+  incoming: s.incoming,
+  role: s.role,
+})
+
 export const follower: Role = { _tag: 'Follower', heardFromLeader: false }
 /** A follower that has recently heard from a leader, or must assume that it has. */
 export const followerWithLeaderContact: Role = { _tag: 'Follower', heardFromLeader: true }
@@ -148,7 +169,7 @@ export interface Constants {
   /** The voters in the initial configuration (§6), sorted. */
   readonly initialVoters: readonly ServerId[]
   /** The state machine that the servers replicate. */
-  readonly machine: StateMachine
+  readonly machine: EncodedMachine
   /** The maximum number of client sessions that a server keeps (§8). Must be at least 1. */
   readonly maxSessions: number
   readonly options: Options
@@ -196,6 +217,9 @@ export interface Options {
   readonly ConfigurationAppliedLate: boolean
 }
 
+/** The name of an option, such as 'PreVote'. */
+export type OptionName = keyof Options
+
 /** Returns the options with exactly the named ones enabled. Ignores unknown names. */
 export const optionsNamed = (names: readonly string[]): Options => ({
   ConflictHint: names.includes('ConflictHint'),
@@ -214,7 +238,8 @@ export const optionsNamed = (names: readonly string[]): Options => ({
   ConfigurationAppliedLate: names.includes('ConfigurationAppliedLate'),
 })
 
-const findUnknownOption = (names: readonly string[]): string | undefined => {
+/** Returns an error message if one of the names is not an option, or undefined if all are. */
+export const findUnknownOption = (names: readonly string[]): string | undefined => {
   const known = Object.keys(optionsNamed([]))
   const unknown = names.find((name) => !known.includes(name))
   return unknown && `unknown option ${unknown}; expected one of ${known.join(', ')}`
@@ -225,7 +250,8 @@ export const defaultMaxSessions = 64
 
 /**
  * Returns the constants for a cluster of `servers`. By default, all servers are initial voters, no
- * options are enabled, and the state machine is `register`.
+ * options are enabled, and the state machine is `register`. This function is for settings that are
+ * known to be valid. Use `configure` for any others.
  *
  * @throws Error if an option name is unknown or the options cannot be used together
  */
@@ -234,7 +260,7 @@ export const constantsOf = (
   settings: {
     readonly options?: readonly string[]
     readonly initialVoters?: readonly ServerId[]
-    readonly machine?: StateMachine
+    readonly machine?: EncodedMachine
     readonly maxSessions?: number
   } = {},
 ): Constants => {

@@ -17,11 +17,10 @@ export type Json =
   null | boolean | number | string | readonly Json[] | { readonly [key: string]: Json }
 
 /**
- * An application's state machine. Its functions must be pure, so that the same state and command
- * produce the same result on every server. Report an invalid command in the response instead of
- * throwing, because an exception would crash every server that applies the command.
+ * A state machine as the rules see it, with commands as strings and everything else as JSON. Its
+ * functions must be pure, so that the same state and command produce the same result on every server.
  */
-export interface StateMachine {
+export interface EncodedMachine {
   /** The state before any command is applied. */
   readonly initial: Json
   /** Executes a command. Returns the new state and the response for the client. */
@@ -36,7 +35,7 @@ export interface StateMachine {
 }
 
 /** The default state machine: each command replaces the state and returns the previous state. */
-export const register: StateMachine = {
+export const register: EncodedMachine = {
   initial: null,
   apply: (state, command) => ({ state: command, response: state }),
   snapshot: (state) => [state],
@@ -180,5 +179,5 @@ export const applied = (
   if (isSessionRequest(entry)) return afterSessionRequest(constants, machine, entry, index)
   if (entry.value === null) return { machine, reply: null }
   const { state, response } = constants.machine.apply(machine.state, entry.value)
-  return { machine: { ...machine, state }, reply: { _tag: 'Executed', response } }
+  return { machine: { state, sessions: machine.sessions }, reply: { _tag: 'Executed', response } }
 }

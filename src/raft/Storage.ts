@@ -9,17 +9,14 @@ import { type Option, some } from 'fp-ts/lib/Option.js'
 import { type Effect, type LogChange, persist } from './Effect.ts'
 import { append, type Entry, type Log, commonPrefixLength } from './Log.ts'
 import type { Step } from './Rule.ts'
-import type { Constants, Index, Server } from './Server.ts'
+import { type Constants, type Index, type Server, updated } from './Server.ts'
 
 /**
  * Returns the server with its log replaced. With AsynchronousStorage, also records the write as in
  * progress.
  */
-export const withLog = ({ options }: Constants, s: Server, log: Log): Server => ({
-  ...s,
-  log,
-  stored: options.AsynchronousStorage ? [...s.stored, log] : s.stored,
-})
+export const withLog = ({ options }: Constants, s: Server, log: Log): Server =>
+  updated(s, { log, stored: options.AsynchronousStorage ? [...s.stored, log] : s.stored })
 
 /**
  * Returns the effect that writes a log change to stable storage. With AsynchronousStorage, the

@@ -1,35 +1,19 @@
 /**
- * Combines the rules into a server. For each event, `step` runs the event's own actions, then
- * internal actions until none is enabled, and finally the actions that send requests. It also
- * returns the actions that it took, so every run can be checked against the specification.
+ * Combines the rules into a server. `step` folds three groups of actions over the server's state:
+ * the event's own actions, then internal actions until none is enabled, and finally the actions that
+ * send requests. It also returns the actions that it took, so every run can be checked against the
+ * specification.
  */
-import { isNone } from 'fp-ts/lib/Option.js'
+import { flow, pipe } from 'fp-ts/lib/function.js'
+import * as O from 'fp-ts/lib/Option.js'
+import * as RA from 'fp-ts/lib/ReadonlyArray.js'
+import { match, P } from 'ts-pattern'
 import { type Label, type Rules, runRule } from './Actions.ts'
-import { membersOf, votersOf, withoutServers } from './Configuration.ts'
 import type { Effect } from './Effect.ts'
-import type { Event } from './Event.ts'
-import {
-  type Constants,
-  type Index,
-  type Leader,
-  ofPeer,
-  type Server,
-  type ServerId,
-} from './Server.ts'
-import { configurationOf } from './ServerConfiguration.ts'
-import { dataOf } from './StateMachine.ts'
+import type { BatchableEvent, Event } from './Event.ts'
+import { defaultPolicy, type Policy, sendActions } from './Policy.ts'
+import type { Constants, Index, Server, ServerId } from './Server.ts'
 import { durableIndex } from './Storage.ts'
-
-/** Limits on the size of messages, which the paper leaves to the implementation. */
-export interface Policy {
-  /** The maximum number of entries per AppendEntries request. Must be at least 1. */
-  readonly maxEntries: number
-  /** The maximum number of chunks per InstallSnapshot request. Must be at least 1. */
-  readonly maxChunks: number
-}
-
-/** The policy that `step` uses if none is given. */
-export const defaultPolicy: Policy = { maxEntries: 64, maxChunks: 1 }
 
 /** The result of handling one event. */
 export interface Outcome {
@@ -65,7 +49,9 @@ type InternalAction = (typeof internalActions)[number]
  */
 const commitCandidates = (s: Server): readonly Index[] =>
   s.role._tag === 'Leader'
-    ? [...new Set([durableIndex(s), ...Object.values(s.role.matchIndex)])].toSorted((a, b) => b - a)
+    ? [durableIndex(s), ...Object.values(s.role.matchIndex)]
+        .filter((N) => N > s.commitIndex)
+        .sort((a, b) => b - a)
     : []
 
 /**
@@ -73,15 +59,11 @@ const commitCandidates = (s: Server): readonly Index[] =>
  * AdvanceCommitIndex has several choices, one for each index that it might commit.
  */
 const instances = (action: InternalAction, s: Server): readonly Label[] => {
-  switch (action) {
-    case 'AdvanceCommitIndex':
-      return commitCandidates(s).map((N) => ({ action, i: s.id, N }))
-    case 'UpdateTerm':
-      // UpdateTerm needs a message, so eventActions runs it just before that message's handler.
-      return []
-    default:
-      return [{ action, i: s.id }]
-  }
+  // UpdateTerm needs a message, so eventActions runs it just before that message's handler.
+  if (action === 'UpdateTerm') return []
+  return action === 'AdvanceCommitIndex'
+    ? commitCandidates(s).map((N) => ({ action, i: s.id, N }))
+    : [{ action, i: s.id }]
 }
 
 /** For each event without a payload, the actions to try, in order. */
@@ -99,150 +81,132 @@ export const actionsByEvent = {
   Read: ['ServeLeaseRead', 'BeginReadRound'],
 } as const
 
-/** Returns the actions that `event` directly triggers on server `i`, in the order to try them. */
-export const eventActions = (i: ServerId, event: Event): readonly Label[] => {
+/** Returns the action for one event of a batch. This runs once per command, hence the switch. */
+const batchableAction = (i: ServerId, event: BatchableEvent): Label => {
   switch (event._tag) {
     case 'ClientRequest':
-      return [{ action: 'ClientRequest', i, v: event.value }]
-    case 'SessionRequest': {
-      const { clientId: c, sequenceNum: n, value: v } = event
-      return [{ action: 'SessionRequest', i, c, n, v }]
-    }
-    case 'TransferLeadership':
-      return [{ action: 'TransferLeadership', i, j: event.to }]
-    case 'ChangeConfiguration':
-      return [{ action: 'ChangeConfiguration', i, newVoters: event.newVoters }]
-    case 'AddLearner':
-    case 'RemoveLearner':
-    case 'StartRound':
-    case 'AddServer':
-    case 'RemoveServer':
-      return [{ action: event._tag, i, j: event.server }]
-    case 'Receive':
-      return [
-        { action: 'UpdateTerm', m: event.message },
-        { action: `Handle${event.message.type}`, m: event.message },
-      ]
-    default:
-      return actionsByEvent[event._tag].map((action) => ({ action, i }))
+      return { action: 'ClientRequest', i, v: event.value }
+    case 'SessionRequest':
+      return {
+        action: 'SessionRequest',
+        i,
+        c: event.clientId,
+        n: event.sequenceNum,
+        v: event.value,
+      }
+    case 'RegisterClient':
+      return { action: 'RegisterClient', i }
+    case 'WriteCompleted':
+      return { action: 'CompleteWrite', i }
   }
 }
 
+/** Returns the actions that `event` directly triggers on server `i`, in the order to try them. */
+export const eventActions = (i: ServerId, event: Event): readonly Label[] =>
+  match<Event, readonly Label[]>(event)
+    .with({ _tag: 'Receive' }, ({ message: m }) => [
+      { action: 'UpdateTerm', m },
+      { action: `Handle${m.type}`, m },
+    ])
+    .with({ _tag: 'Batch' }, ({ events }) => events.map((each) => batchableAction(i, each)))
+    .with({ _tag: 'ClientRequest' }, { _tag: 'SessionRequest' }, (each) => [
+      batchableAction(i, each),
+    ])
+    .with({ _tag: 'TransferLeadership' }, ({ to: j }) => [{ action: 'TransferLeadership', i, j }])
+    .with({ _tag: 'ChangeConfiguration' }, ({ newVoters }) => [
+      { action: 'ChangeConfiguration', i, newVoters },
+    ])
+    .with({ server: P.string }, ({ _tag: action, server: j }) => [{ action, i, j }])
+    .with({ _tag: P.string }, ({ _tag }) => actionsByEvent[_tag].map((action) => ({ action, i })))
+    .exhaustive()
+
 /**
- * Returns false for a message that is misaddressed or not from a peer, and for a membership request
- * that names an unknown server or no voters.
+ * Returns false for a message that is misaddressed, and for a membership change to no voters. Without
+ * membership changes, also returns false for a message from outside the cluster. With them, a message
+ * can come from a member that this server has not yet heard of (dissertation §4.1).
  */
-const isValidEvent = ({ servers }: Constants, s: Server, event: Event): boolean => {
-  if (event._tag === 'Receive') {
-    const { source, dest } = event.message
-    return dest === s.id && source !== s.id && servers.includes(source)
+const isValidEvent = ({ servers, options }: Constants, s: Server, event: Event): boolean => {
+  if (event._tag === 'ChangeConfiguration') return event.newVoters.length > 0
+  if (event._tag !== 'Receive') return true
+  const { source, dest } = event.message
+  const isOpen = options.JointConsensus || options.SingleServerChanges
+  return dest === s.id && source !== s.id && (isOpen || servers.includes(source))
+}
+
+/**
+ * The accumulator of the fold: the server's state so far, and the actions that led to it. The actions
+ * form a linked list, newest first, so that adding one does not copy the others.
+ */
+interface Progress {
+  readonly server: Server
+  readonly last: {
+    readonly label: Label
+    readonly effects: readonly Effect[]
+    readonly before: Progress
+  } | null
+}
+
+/** Takes one more action, or returns `none` if that action is not enabled. */
+type Take = (progress: Progress, label: Label) => O.Option<Progress>
+
+const takeWith =
+  (constants: Constants, rules?: Rules): Take =>
+  (before, label) =>
+    pipe(
+      runRule(constants, before.server, label, rules),
+      O.map(({ server, effects }) => ({ server, last: { label, effects, before } })),
+    )
+
+/** Takes the first enabled action in the list. */
+const takeFirst = (take: Take, progress: Progress, labels: readonly Label[]): O.Option<Progress> =>
+  pipe(
+    labels,
+    RA.findFirstMap((label) => take(progress, label)),
+  )
+
+/** Takes each action in the list that is enabled when its turn comes. */
+const takeEach = (take: Take, start: Progress, labels: readonly Label[]): Progress =>
+  labels.reduce((progress, label) => O.toNullable(take(progress, label)) ?? progress, start)
+
+/** Takes the first internal action that is enabled. */
+const takeInternal = (take: Take, progress: Progress): O.Option<Progress> =>
+  pipe(
+    internalActions,
+    RA.findFirstMap((action) => takeFirst(take, progress, instances(action, progress.server))),
+  )
+
+/**
+ * Takes internal actions until none is enabled. Applying an entry enables no action that precedes
+ * ApplyEntry in the list, so consecutive entries are applied without trying those actions again. The
+ * exception is ConfigurationAppliedLate, where applying an entry can change the configuration.
+ */
+const settle = ({ options }: Constants, take: Take, start: Progress): Progress => {
+  const next = (progress: Progress): O.Option<Progress> => {
+    const label = progress.last?.label
+    const isApplying = label?.action === 'ApplyEntry' && !options.ConfigurationAppliedLate
+    const applied = isApplying ? take(progress, label) : O.none
+    return O.isSome(applied) ? applied : takeInternal(take, progress)
   }
-  if (event._tag === 'ChangeConfiguration')
-    return event.newVoters.length > 0 && event.newVoters.every((j) => servers.includes(j))
-  return !('server' in event) || servers.includes(event.server)
-}
-
-/**
- * Returns the servers to which the leader should send entries or snapshot chunks after `event`.
- *
- * The leader sends to all members when it is elected, on a heartbeat, when its log grows, and when
- * it starts a read round. Otherwise, it sends only to a member that still lacks entries and whose
- * response changed nextIndex or snapshotOffset. If it sent a request after every response, each
- * duplicated message would start another chain of requests for as long as the log keeps growing.
- */
-const recipients = (
-  constants: Constants,
-  before: Server,
-  s: Server,
-  { nextIndex, snapshotOffset, readRound }: Leader,
-  event: Event,
-): readonly ServerId[] => {
-  const previous = before.role._tag === 'Leader' ? before.role : null
-  const members = withoutServers(membersOf(configurationOf(constants, s)), [s.id])
-  if (
-    previous === null ||
-    event._tag === 'HeartbeatTimeout' ||
-    s.log.length > before.log.length ||
-    readRound > previous.readRound
-  )
-    return members
-  return members.filter(
-    (j) =>
-      (ofPeer(previous.nextIndex, j) !== ofPeer(nextIndex, j) ||
-        ofPeer(previous.snapshotOffset, j) !== ofPeer(snapshotOffset, j)) &&
-      ofPeer(nextIndex, j) <= s.log.length,
+  return (
+    RA.unfold(
+      start,
+      flow(
+        next,
+        O.map((after) => [after, after]),
+      ),
+    ).at(-1) ?? start
   )
 }
 
-/**
- * Returns true if the leader should try TimeoutNow, because the transfer has just started or the
- * target's matchIndex has advanced. The rule itself checks that the target has caught up.
- */
-const shouldSendTimeoutNow = (
-  { role: previous }: Server,
-  { transferTarget, matchIndex }: Leader,
-): boolean =>
-  transferTarget !== null &&
-  !(
-    previous._tag === 'Leader' &&
-    previous.transferTarget === transferTarget &&
-    ofPeer(previous.matchIndex, transferTarget) === ofPeer(matchIndex, transferTarget)
-  )
-
-/** Returns the action that sends `j` its next entries, or chunks if the entries are compacted. */
-const replicationAction = (
-  constants: Constants,
-  s: Server,
-  { nextIndex, snapshotOffset }: Leader,
-  j: ServerId,
-  { maxEntries, maxChunks }: Policy,
-): Label => {
-  const i = s.id
-  const next = ofPeer(nextIndex, j)
-  if (next > s.snapshot.lastIncludedIndex)
-    return { action: 'AppendEntries', i, j, n: Math.min(s.log.length - next + 1, maxEntries) }
-  const chunks = dataOf(constants, s.snapshot.machine).length - ofPeer(snapshotOffset, j)
-  return { action: 'InstallSnapshot', i, j, n: Math.min(chunks, maxChunks) }
-}
-
-const leaderSendActions = (
-  constants: Constants,
-  before: Server,
-  s: Server,
-  role: Leader,
-  event: Event,
-  policy: Policy,
-): readonly Label[] => {
-  const i = s.id
-  const entries = recipients(constants, before, s, role, event).map((j) =>
-    replicationAction(constants, s, role, j, policy),
-  )
-  return shouldSendTimeoutNow(before, role) ? [...entries, { action: 'TimeoutNow', i }] : entries
-}
-
-/** Returns the actions that send requests, given the server's state before and after `event`. */
-const sendActions = (
-  constants: Constants,
-  before: Server,
-  s: Server,
-  event: Event,
-  policy: Policy,
-): readonly Label[] => {
-  const voters = withoutServers(votersOf(configurationOf(constants, s)), [s.id])
-  const campaigns =
-    event._tag === 'ElectionTimeout' ||
-    s.role._tag !== before.role._tag ||
-    s.currentTerm !== before.currentTerm
-  switch (s.role._tag) {
-    case 'Follower':
-      return []
-    case 'PreCandidate':
-      return campaigns ? voters.map((j) => ({ action: 'RequestPreVote', i: s.id, j })) : []
-    case 'Candidate':
-      return campaigns ? voters.map((j) => ({ action: 'RequestVote', i: s.id, j })) : []
-    case 'Leader':
-      return leaderSendActions(constants, before, s, s.role, event, policy)
+/** Converts the accumulator to arrays. This is a loop because flatMap is several times as slow. */
+const outcomeOf = (end: Progress): Outcome => {
+  const mutableEffects: Effect[] = []
+  const mutableLabels: Label[] = []
+  for (let taken = end.last; taken !== null; taken = taken.before.last) {
+    mutableEffects.push(...taken.effects.toReversed())
+    mutableLabels.push(taken.label)
   }
+  return { server: end.server, effects: mutableEffects.reverse(), labels: mutableLabels.reverse() }
 }
 
 /**
@@ -251,7 +215,7 @@ const sendActions = (
  *
  * If the event does not apply, returns the same server with no effects and no labels. Examples are
  * a client request or heartbeat timeout on a follower, an election timeout on a leader, and a
- * message that is addressed to another server or comes from an unknown one.
+ * message that is addressed to another server.
  *
  * @param rules replacements for some of the rules, used in mutation testing
  */
@@ -262,26 +226,17 @@ export const step = (
   policy: Policy = defaultPolicy,
   rules?: Rules,
 ): Outcome => {
-  let current = server
-  const mutableEffects: Effect[] = []
-  const mutableLabels: Label[] = []
-  const attempt = (label: Label): boolean => {
-    const result = runRule(constants, current, label, rules)
-    if (isNone(result)) return false
-    current = result.value.server
-    mutableEffects.push(...result.value.effects)
-    mutableLabels.push(label)
-    return true
-  }
-  if (isValidEvent(constants, server, event)) {
-    const labels = eventActions(server.id, event)
-    // Serve a read under the lease if possible, and start a read round only otherwise.
-    if (event._tag === 'Read') labels.some(attempt)
-    else labels.forEach(attempt)
-  }
-  const heartbeat = event._tag === 'HeartbeatTimeout' && server.role._tag === 'Leader'
-  if (mutableLabels.length === 0 && !heartbeat) return { server, effects: [], labels: [] }
-  while (internalActions.some((action) => instances(action, current).some(attempt)));
-  sendActions(constants, server, current, event, policy).forEach(attempt)
-  return { server: current, effects: mutableEffects, labels: mutableLabels }
+  const take = takeWith(constants, rules)
+  const idle: Progress = { server, last: null }
+  const triggered = isValidEvent(constants, server, event) ? eventActions(server.id, event) : []
+  // A read is served under the lease if possible, and starts a read round only otherwise.
+  const begun =
+    event._tag === 'Read'
+      ? (O.toNullable(takeFirst(take, idle, triggered)) ?? idle)
+      : takeEach(take, idle, triggered)
+  const isHeartbeat = event._tag === 'HeartbeatTimeout' && server.role._tag === 'Leader'
+  if (begun === idle && !isHeartbeat) return outcomeOf(idle)
+  const settled = settle(constants, take, begun)
+  const sends = sendActions(constants, server, settled.server, event, policy)
+  return outcomeOf(takeEach(take, settled, sends))
 }

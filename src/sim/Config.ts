@@ -12,7 +12,7 @@ import {
 } from '../raft/Server.ts'
 import { register } from '../raft/StateMachine.ts'
 import { keyValueStore } from './KeyValueStore.ts'
-import type { Policy } from '../raft/step.ts'
+import type { Policy } from '../raft/Policy.ts'
 
 type Milliseconds = number
 

@@ -10,7 +10,7 @@
  * A value may contain spaces, but a key may not. Because `append` is not idempotent, it exposes a
  * request that executes twice.
  */
-import type { Json, StateMachine } from '../raft/StateMachine.ts'
+import type { Json, EncodedMachine } from '../raft/StateMachine.ts'
 
 /** The store's state, an immutable map from keys to values. */
 export type Store = Readonly<Record<string, string>>
@@ -68,7 +68,7 @@ const chunksOf = <A>(items: readonly A[], length: number): readonly (readonly A[
 }
 
 /** Returns a key-value store whose snapshot chunks hold at most the given number of keys (>= 1). */
-export const chunkedKeyValueStore = (keysPerChunk: number): StateMachine => ({
+export const chunkedKeyValueStore = (keysPerChunk: number): EncodedMachine => ({
   initial: {},
   apply: (state, command) => {
     const store = storeOf(state)
@@ -84,4 +84,4 @@ export const chunkedKeyValueStore = (keysPerChunk: number): StateMachine => ({
 })
 
 /** A key-value store whose state fits in one snapshot chunk, as in the specification. */
-export const keyValueStore: StateMachine = chunkedKeyValueStore(Number.MAX_SAFE_INTEGER)
+export const keyValueStore: EncodedMachine = chunkedKeyValueStore(Number.MAX_SAFE_INTEGER)

@@ -18,7 +18,8 @@ import type { Event } from '../../src/raft/Event.ts'
 import { contentOf, isRegistration } from '../../src/raft/Log.ts'
 import type { Message } from '../../src/raft/Message.ts'
 import type { Constants, Disk, Index, Server, ServerId } from '../../src/raft/Server.ts'
-import { type actionsByEvent, type Policy, step } from '../../src/raft/step.ts'
+import type { Policy } from '../../src/raft/Policy.ts'
+import { type actionsByEvent, step } from '../../src/raft/step.ts'
 import { deepFreeze } from './deepFreeze.ts'
 
 const membershipEvents = [

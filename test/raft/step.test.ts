@@ -2,7 +2,7 @@ import test from 'ava'
 import type { Event } from '../../src/raft/Event.ts'
 import { constantsOf } from '../../src/raft/Server.ts'
 import { none } from 'fp-ts/lib/Option.js'
-import { defaultPolicy } from '../../src/raft/step.ts'
+import { defaultPolicy } from '../../src/raft/Policy.ts'
 import {
   aCandidate,
   aFollower,

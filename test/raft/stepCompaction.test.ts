@@ -2,7 +2,7 @@
 import test from 'ava'
 import { stable } from '../../src/raft/Configuration.ts'
 import type { InstallSnapshotResponse } from '../../src/raft/Message.ts'
-import { defaultPolicy } from '../../src/raft/step.ts'
+import { defaultPolicy } from '../../src/raft/Policy.ts'
 import {
   aFollower,
   aLeader,

@@ -97,7 +97,7 @@ test('StartRound sends nothing, and RemoveLearner sends nothing to the removed l
   ])
 })
 
-test('a membership change with no voters or with an unknown server is ignored', (t) => {
+test('a membership change with no voters is ignored', (t) => {
   const s = aLeader(
     { s2: 1, s3: 1 },
     { s2: 0, s3: 0 },
@@ -109,16 +109,6 @@ test('a membership change with no voters or with an unknown server is ignored', 
     },
   )
   const idle = { server: s, effects: [], labels: [] }
-  const unknown: readonly Event[] = [
-    { _tag: 'ChangeConfiguration', newVoters: [] },
-    { _tag: 'ChangeConfiguration', newVoters: ['s1', 's9'] },
-    { _tag: 'AddLearner', server: 's9' },
-  ]
-  unknown.forEach((event) => {
-    t.deepEqual(on(s, event, changing({ JointConsensus: true })), idle)
-  })
-  t.deepEqual(
-    on(s, { _tag: 'AddServer', server: 's9' }, changing({ SingleServerChanges: true })),
-    idle,
-  )
+  const event: Event = { _tag: 'ChangeConfiguration', newVoters: [] }
+  t.deepEqual(on(s, event, changing({ JointConsensus: true })), idle)
 })

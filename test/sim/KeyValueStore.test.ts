@@ -1,10 +1,10 @@
 import test from 'ava'
 import { fc, testProp } from '@fast-check/ava'
 import { keyValueStore, chunkedKeyValueStore } from '../../src/sim/KeyValueStore.ts'
-import { register, type Json, type StateMachine } from '../../src/raft/StateMachine.ts'
+import { register, type Json, type EncodedMachine } from '../../src/raft/StateMachine.ts'
 
 /** Applies the commands in order, and returns the final state and the last response. */
-const after = (machine: StateMachine, commands: readonly string[]) =>
+const after = (machine: EncodedMachine, commands: readonly string[]) =>
   commands.reduce<{ readonly state: Json; readonly response: Json }>(
     ({ state }, command) => machine.apply(state, command),
     { state: machine.initial, response: null },
@@ -75,7 +75,7 @@ const command = fc
 const commands = fc.array(command, { maxLength: 20 })
 
 /** Tests the properties that Raft requires of any state machine, on randomly reached states. */
-const testStateMachine = (name: string, machine: StateMachine): void => {
+const testStateMachine = (name: string, machine: EncodedMachine): void => {
   testProp(`restoring a snapshot of ${name} reproduces its state`, [commands], (t, given) => {
     const reached = after(machine, given).state
     t.deepEqual(machine.restore(machine.snapshot(reached)), reached)

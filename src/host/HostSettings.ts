@@ -1,0 +1,56 @@
+/** The settings of a host. Durations are in milliseconds. */
+import type { Rules } from '../raft/Actions.ts'
+import type { Policy } from '../raft/Policy.ts'
+import type { Constants } from '../raft/Server.ts'
+
+/** A range of durations, including both ends. */
+export interface RangeMs {
+  readonly least: number
+  readonly most: number
+}
+
+/** The settings that tune a server. Apart from `leaseMs`, none of them affects safety. */
+export interface Tuning {
+  /** The range from which each election timeout is drawn (§5.2). */
+  readonly electionTimeoutMs: RangeMs
+  /** The interval between a leader's heartbeats. It must be well below the election timeout. */
+  readonly heartbeatMs: number
+  /**
+   * With LeaseRead, the duration of a lease. It must not exceed any server's minimum election timeout
+   * divided by the bound on clock drift (dissertation §6.4.1).
+   */
+  readonly leaseMs: number
+  /** With Compaction, the number of entries that the server applies between snapshots. */
+  readonly snapshotEvery: number
+  /** The maximum number of client requests that the leader appends in one step. */
+  readonly maxBatchSize: number
+  /** The maximum number of uncommitted batches. Further requests wait, and form the next batch. */
+  readonly maxBatchesInFlight: number
+  readonly policy: Policy
+}
+
+/** The default tuning, with the election timeout that the paper recommends (§9.3). */
+export const defaultTuning: Tuning = {
+  electionTimeoutMs: { least: 150, most: 300 },
+  heartbeatMs: 30,
+  leaseMs: 135,
+  snapshotEvery: 10_000,
+  maxBatchSize: 128,
+  maxBatchesInFlight: 2,
+  policy: { maxEntries: 256, maxChunks: 2 },
+}
+
+/** Everything about a host that stays the same while it runs. */
+export interface HostSettings extends Tuning {
+  readonly constants: Constants
+  /** Replacements for some of the core's rules, used in mutation testing. */
+  readonly rules?: Rules | undefined
+}
+
+/** The inputs that a pure function cannot obtain by itself. */
+export interface Moment {
+  /** The time on a monotonic clock, with any origin. */
+  readonly nowMs: number
+  /** A new random number in [0, 1). */
+  readonly random: number
+}

@@ -1,0 +1,213 @@
+/** The host's state, and the reducer that advances it. */
+import * as RA from 'fp-ts/lib/ReadonlyArray.js'
+import { recover } from '../raft/Disk.ts'
+import type { Event } from '../raft/Event.ts'
+import type { AppendEntriesRequest, Message } from '../raft/Message.ts'
+import type { Disk, Server, ServerId, Term } from '../raft/Server.ts'
+import { step } from '../raft/step.ts'
+import { hearsFromLeader, tracksLeaderContact } from '../raft/Terms.ts'
+import type { HostSettings, Moment } from './HostSettings.ts'
+import { type HostStep, leaderRequestIn } from './HostStep.ts'
+import { emptyOutbox, type IoEffect, ioOf, type Outbox } from './Outbox.ts'
+import {
+  abandon,
+  admit,
+  complete,
+  nextRequestEvent,
+  nothingPending,
+  type Pending,
+} from './Pending.ts'
+import type { HostReply, Submission } from './Requests.ts'
+import { expireTimer, nextDeadlineMs, startTimers, type Timers, timersAfter } from './Timers.ts'
+
+/**
+ * A server and the volatile state around it. `Id` is the caller's type for request ids. Callers should
+ * read only `server`.
+ */
+export interface Host<Id> {
+  readonly server: Server
+  readonly timers: Timers
+  readonly pending: Pending<Id>
+  readonly outbox: Outbox
+  /** On a follower, a request whose entries have become durable and can now be acknowledged. */
+  readonly unacknowledged: AppendEntriesRequest | null
+  /** The sender of the latest request from a leader. */
+  readonly lastLeader: { readonly id: ServerId; readonly term: Term } | null
+  /** The value of lastApplied when the host last asked for a snapshot. */
+  readonly compactedAt: number
+}
+
+/** An input to a host. */
+export type HostInput<Id> =
+  /** A message has arrived. Decode it with `messageCodec` first. */
+  | { readonly _tag: 'Receive'; readonly message: Message }
+  /** Requests have arrived. The host queues them, and appends them in batches on later ticks. */
+  | { readonly _tag: 'Submit'; readonly submissions: readonly Submission<Id>[] }
+  /** The oldest Write in progress has reached stable storage. */
+  | { readonly _tag: 'WriteCompleted' }
+  /** The time that `nextTickMs` returned has come. An early tick does nothing. */
+  | { readonly _tag: 'Tick' }
+
+/** An operation for the caller to perform. */
+export type HostEffect<Id> = IoEffect | HostReply<Id>
+
+/** The result of one input. */
+export interface HostOutcome<Id> {
+  readonly host: Host<Id>
+  /**
+   * The effects, which belong to at most one step of the core. Perform them in order, and before the
+   * effects of the next input.
+   */
+  readonly effects: readonly HostEffect<Id>[]
+}
+
+/** Returns the host of a server that starts from `disk`, for the first time or after a crash. */
+export const startHost = <Id>(
+  settings: HostSettings,
+  id: ServerId,
+  disk: Disk,
+  moment: Moment,
+): Host<Id> => ({
+  server: recover(settings.constants, id, disk),
+  timers: startTimers(settings, moment),
+  pending: nothingPending,
+  outbox: emptyOutbox,
+  unacknowledged: null,
+  lastLeader: null,
+  compactedAt: 0,
+})
+
+/**
+ * Returns the server that this server believes to be the leader, or null if it knows of none. The
+ * result is only a hint, because that server may have been deposed.
+ */
+export const leaderOf = (
+  { constants }: HostSettings,
+  { server, lastLeader }: Pick<Host<unknown>, 'server' | 'lastLeader'>,
+): ServerId | null => {
+  if (server.role._tag === 'Leader') return server.id
+  const hasLostContact = tracksLeaderContact(constants) && !hearsFromLeader(server)
+  return lastLeader?.term === server.currentTerm && !hasLostContact ? lastLeader.id : null
+}
+
+/** Passes an event to the core. Returns null if the core ignores it. */
+const dispatch = <Id>(
+  settings: HostSettings,
+  host: Host<Id>,
+  event: Event,
+  moment: Moment,
+): HostOutcome<Id> | null => {
+  const { constants, policy, rules } = settings
+  const { server, effects, labels } = step(constants, host.server, event, policy, rules)
+  if (labels.length === 0) return null
+  const taken: HostStep = { event, before: host.server, after: server, effects, labels }
+  const request = leaderRequestIn(taken)
+  const lastLeader = request === null ? host.lastLeader : { id: request.source, term: request.term }
+  const timers = timersAfter(settings, host.timers, taken, moment)
+  const { outbox, effects: io } = ioOf(host.outbox, taken)
+  const { pending, replies } = complete(host.pending, {
+    settings,
+    step: taken,
+    leader: leaderOf(settings, { server, lastLeader }),
+    respondedAtMs: timers.respondedAtMs,
+    nowMs: moment.nowMs,
+  })
+  const { unacknowledged, compactedAt } = host
+  return {
+    host: { server, timers, pending, outbox, unacknowledged, lastLeader, compactedAt },
+    effects: [...io, ...replies],
+  }
+}
+
+const dispatchOrIgnore = <Id>(
+  settings: HostSettings,
+  host: Host<Id>,
+  event: Event | null,
+  moment: Moment,
+): HostOutcome<Id> => (event && dispatch(settings, host, event, moment)) ?? { host, effects: [] }
+
+const completeWrite = <Id>(settings: HostSettings, host: Host<Id>, moment: Moment) => {
+  const [write, ...writes] = host.outbox.writes
+  if (write === undefined) return { host, effects: [] }
+  const unacknowledged = write.request ?? host.unacknowledged
+  const events = RA.replicate(write.count, { _tag: 'WriteCompleted' } as const)
+  const after = { ...host, outbox: { ...host.outbox, writes }, unacknowledged }
+  return dispatchOrIgnore(settings, after, { _tag: 'Batch', events }, moment)
+}
+
+const isSnapshotDue = <Id>(settings: HostSettings, { server, compactedAt }: Host<Id>): boolean =>
+  settings.constants.options.Compaction &&
+  server.lastApplied - Math.max(compactedAt, server.snapshot.lastIncludedIndex) >=
+    settings.snapshotEvery
+
+/**
+ * Performs the most urgent task that is due. Timeouts come first, so that a read is never served under
+ * a lease that has expired.
+ */
+const tick = <Id>(settings: HostSettings, host: Host<Id>, moment: Moment): HostOutcome<Id> => {
+  const { server, unacknowledged: message } = host
+  const expired = expireTimer(settings, server, host.timers, moment)
+  if (expired !== null) {
+    const event = expired.timeout && { _tag: expired.timeout }
+    return dispatchOrIgnore(settings, { ...host, timers: expired.timers }, event, moment)
+  }
+  if (message !== null) {
+    // Handling the request again is safe, because the network could have duplicated it.
+    const event =
+      message.term === server.currentTerm ? ({ _tag: 'Receive', message } as const) : null
+    return dispatchOrIgnore(settings, { ...host, unacknowledged: null }, event, moment)
+  }
+  if (isSnapshotDue(settings, host)) {
+    const after = { ...host, compactedAt: server.lastApplied }
+    return dispatchOrIgnore(settings, after, { _tag: 'TakeSnapshot' }, moment)
+  }
+  const next = nextRequestEvent(settings, server, host.pending)
+  if (next === null) return { host, effects: [] }
+  const outcome = dispatch(settings, { ...host, pending: next.accept() }, next.event, moment)
+  if (outcome !== null) return outcome
+  // The core can decline a request that the host accepted, such as a transfer to a server that has
+  // since been removed. Failing the pending requests keeps the host from retrying forever.
+  const { pending, replies } = abandon(host.pending, server.id)
+  return { host: { ...host, pending }, effects: replies }
+}
+
+/**
+ * Returns the time at which the host needs its next Tick, on the clock of `Moment`. The time can be in
+ * the past, and is -Infinity if a task is waiting. Call this function again after every input.
+ */
+export const nextTickMs = <Id>(settings: HostSettings, host: Host<Id>): number =>
+  host.unacknowledged !== null ||
+  isSnapshotDue(settings, host) ||
+  nextRequestEvent(settings, host.server, host.pending) !== null
+    ? -Infinity
+    : nextDeadlineMs(settings, host.server, host.timers)
+
+/** Handles one input. Returns the host's new state and the effects to perform. */
+export const advance = <Id>(
+  settings: HostSettings,
+  host: Host<Id>,
+  input: HostInput<Id>,
+  moment: Moment,
+): HostOutcome<Id> => {
+  switch (input._tag) {
+    case 'Receive':
+      return dispatchOrIgnore(settings, host, input, moment)
+    case 'WriteCompleted':
+      return completeWrite(settings, host, moment)
+    case 'Tick':
+      return tick(settings, host, moment)
+    case 'Submit': {
+      const { pending, replies } = admit(
+        settings.constants,
+        host.server,
+        host.pending,
+        input.submissions,
+        {
+          leader: leaderOf(settings, host),
+          nowMs: moment.nowMs,
+        },
+      )
+      return { host: { ...host, pending }, effects: replies }
+    }
+  }
+}

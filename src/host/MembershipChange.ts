@@ -1,0 +1,135 @@
+/**
+ * Carries out a membership change on a leader. Reaching the target can take several configurations:
+ * one for each learner, and then either a joint configuration or one for each voter.
+ *
+ * With CatchUp, a new voter first joins as a learner and catches up in rounds (dissertation §4.2.1).
+ * Each round replicates the entries that the leader had when the round started. The learner has caught
+ * up once a round takes less than an election timeout.
+ */
+import { sameConfiguration, sameServers, withoutServers } from '../raft/Configuration.ts'
+import type { Event } from '../raft/Event.ts'
+import { latestIsCommitted, mayChange } from '../raft/Membership.ts'
+import { type Constants, type Leader, ofPeer, type Server, type ServerId } from '../raft/Server.ts'
+import { configurationOf } from '../raft/ServerConfiguration.ts'
+import type { HostSettings } from './HostSettings.ts'
+import type { HostStep } from './HostStep.ts'
+import type { Membership } from './Requests.ts'
+
+/** A learner's latest catch-up round. */
+interface CatchUpRound {
+  /** The round's number, starting at 1. */
+  readonly number: number
+  readonly startedAtMs: number
+  /** Null while the round is in progress. */
+  readonly durationMs: number | null
+}
+
+/** A membership change in progress. The lists in `target` are sorted. */
+export interface MembershipChange<Id> {
+  readonly id: Id
+  readonly target: Membership
+  readonly startedAtMs: number
+  readonly rounds: ReadonlyMap<ServerId, CatchUpRound>
+}
+
+/** A change fails if a learner is still too slow after this many rounds. */
+const MAX_ROUNDS = 10
+/** A change fails if a learner does not respond for this many maximum election timeouts. */
+const MAX_SILENT_TIMEOUTS = 20
+
+const hasEndedRound = ({ matchIndex, roundEnd }: Leader, id: ServerId): boolean =>
+  ofPeer(matchIndex, id) >= ofPeer(roundEnd, id)
+
+const hasCaughtUp = ({ electionTimeoutMs }: HostSettings, round?: CatchUpRound): boolean =>
+  (round?.durationMs ?? Infinity) < electionTimeoutMs.least
+
+/** Returns the learners that must catch up before the change can make them voters. */
+const lagging = <Id>(
+  settings: HostSettings,
+  server: Server,
+  { target, rounds }: MembershipChange<Id>,
+): readonly ServerId[] =>
+  configurationOf(settings.constants, server).learners.filter(
+    (id) =>
+      settings.constants.options.CatchUp &&
+      target.voters.includes(id) &&
+      !hasCaughtUp(settings, rounds.get(id)),
+  )
+
+const learnerChange = (constants: Constants, server: Server, target: Membership): Event | null => {
+  const { voters, learners } = configurationOf(constants, server)
+  const [unwanted] = withoutServers(learners, [...target.voters, ...target.learners])
+  if (unwanted !== undefined) return { _tag: 'RemoveLearner', server: unwanted }
+  const wanted = [...target.learners, ...(constants.options.CatchUp ? target.voters : [])]
+  const [missing] = withoutServers(wanted, [...voters, ...learners])
+  return missing === undefined ? null : { _tag: 'AddLearner', server: missing }
+}
+
+const voterChange = (constants: Constants, server: Server, target: Membership): Event | null => {
+  const { voters } = configurationOf(constants, server)
+  if (sameServers(voters, target.voters)) return null
+  if (constants.options.JointConsensus)
+    return { _tag: 'ChangeConfiguration', newVoters: target.voters }
+  const [added] = withoutServers(target.voters, voters)
+  if (added !== undefined) return { _tag: 'AddServer', server: added }
+  // The leader removes itself last, because it cannot make further changes afterward.
+  const [removed = server.id] = withoutServers(voters, [...target.voters, server.id])
+  return { _tag: 'RemoveServer', server: removed }
+}
+
+/** Returns the event that moves a change forward, or null if the leader must wait. */
+export const nextMembershipEvent = <Id>(
+  settings: HostSettings,
+  server: Server,
+  change: MembershipChange<Id>,
+): Event | null => {
+  const { constants } = settings
+  const leader = mayChange(constants, server)
+  if (leader === null) return null
+  const behind = lagging(settings, server, change)
+  const idle = behind.find((id) => hasEndedRound(leader, id))
+  if (idle !== undefined) return { _tag: 'StartRound', server: idle }
+  return (
+    learnerChange(constants, server, change.target) ??
+    (behind.length > 0 ? null : voterChange(constants, server, change.target))
+  )
+}
+
+/** Returns the change with the rounds that a leader's step started or ended. */
+export const changeAfter = <Id>(
+  change: MembershipChange<Id>,
+  { after: { role }, event }: HostStep,
+  nowMs: number,
+): MembershipChange<Id> => {
+  const mutableRounds = new Map(change.rounds)
+  if (event._tag === 'StartRound') {
+    const number = (change.rounds.get(event.server)?.number ?? 0) + 1
+    mutableRounds.set(event.server, { number, startedAtMs: nowMs, durationMs: null })
+  }
+  for (const [id, round] of mutableRounds)
+    if (round.durationMs === null && role._tag === 'Leader' && hasEndedRound(role, id))
+      mutableRounds.set(id, { ...round, durationMs: nowMs - round.startedAtMs })
+  return { ...change, rounds: mutableRounds }
+}
+
+/** Returns true if the server knows that a configuration with the target membership is committed. */
+export const hasReached = (constants: Constants, server: Server, target: Membership): boolean =>
+  latestIsCommitted(constants, server) &&
+  sameConfiguration(configurationOf(constants, server), { ...target, newVoters: [] })
+
+/** Returns true if a learner is too slow or unavailable, so that the leader should give up. */
+export const hasFailed = <Id>(
+  settings: HostSettings,
+  server: Server,
+  change: MembershipChange<Id>,
+  respondedAtMs: ReadonlyMap<ServerId, number>,
+  nowMs: number,
+): boolean =>
+  lagging(settings, server, change).some((id) => {
+    const round = change.rounds.get(id)
+    const silenceMs = nowMs - Math.max(respondedAtMs.get(id) ?? -Infinity, change.startedAtMs)
+    return (
+      (round?.number === MAX_ROUNDS && round.durationMs !== null) ||
+      silenceMs > MAX_SILENT_TIMEOUTS * settings.electionTimeoutMs.most
+    )
+  })

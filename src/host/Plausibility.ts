@@ -1,0 +1,37 @@
+/**
+ * Detects well-formed messages that no correct server could have sent. Raft assumes that there are
+ * none (§2), and such a message could corrupt the recipient's state. This check protects against
+ * accidents, such as a server that lost its disk. It is not Byzantine fault tolerance.
+ */
+import { termAt } from '../raft/Log.ts'
+import type { AppendEntriesRequest, Message } from '../raft/Message.ts'
+import type { Index, Server } from '../raft/Server.ts'
+
+/** Returns the first committed index at which the request has a different term than the log. */
+const findCommittedConflict = (s: Server, m: AppendEntriesRequest): Index | undefined => {
+  const position = m.entries.findIndex(({ term }, k) => {
+    const index = m.prevLogIndex + 1 + k
+    const isKnown = index >= s.snapshot.lastIncludedIndex && index <= s.commitIndex
+    return isKnown && termAt(s.log, index) !== term
+  })
+  return position < 0 ? undefined : m.prevLogIndex + 1 + position
+}
+
+const acknowledgedIn = (m: Message): Index => {
+  if (m.type === 'AppendEntriesResponse') return m.matchIndex
+  return m.type === 'InstallSnapshotResponse' ? m.lastIncludedIndex : 0
+}
+
+/**
+ * Returns the reason that no correct peer could have sent `m` to server `s`, or undefined if one
+ * could have. A host should drop such a message.
+ */
+export const findImplausibility = (s: Server, m: Message): string | undefined => {
+  if (m.dest !== s.id) return `it is addressed to ${m.dest}`
+  if (m.term < s.currentTerm) return undefined
+  const conflict = m.type === 'AppendEntriesRequest' ? findCommittedConflict(s, m) : undefined
+  if (conflict !== undefined) return `it would replace the committed entry at index ${conflict}`
+  return s.role._tag === 'Leader' && m.term === s.currentTerm && acknowledgedIn(m) > s.log.length
+    ? `it acknowledges index ${acknowledgedIn(m)}, but the leader's log ends at ${s.log.length}`
+    : undefined
+}

@@ -1,0 +1,92 @@
+/** The requests that clients and administrators make of a server, and their results. */
+import type { BatchableEvent } from '../raft/Event.ts'
+import type { ServerId } from '../raft/Server.ts'
+import type { AppliedState, ClientResponse } from '../raft/StateMachine.ts'
+
+/** A request that appends an entry for a client. */
+export type Proposal = Exclude<BatchableEvent, { readonly _tag: 'WriteCompleted' }>
+
+/** The voters and the learners of a cluster. No server may be both. */
+export interface Membership {
+  readonly voters: readonly ServerId[]
+  readonly learners: readonly ServerId[]
+}
+
+/** A request to the leader. */
+export type HostRequest =
+  | Proposal
+  /** A linearizable read, which requires ReadIndex (dissertation §6.4). */
+  | { readonly _tag: 'Read' }
+  /** Changes the membership to `target`, through as many configurations as necessary (§6). */
+  | { readonly _tag: 'ChangeMembership'; readonly target: Membership }
+  | { readonly _tag: 'TransferLeadership'; readonly to: ServerId }
+
+/** The reason that a request was rejected. */
+export type RejectionReason =
+  | 'NotLeader'
+  /** The leader is transferring leadership, and accepts only reads until it is done. */
+  | 'TransferInProgress'
+  /** The target of the transfer did not take over within an election timeout. */
+  | 'TransferTimedOut'
+  /** The leader has no entry from its term, so it cannot serve reads. LeaderNoOp prevents this. */
+  | 'NoEntryInTerm'
+  /** An earlier membership change has not finished. */
+  | 'ChangeInProgress'
+  /** A new voter did not respond or was too slow. It remains a learner (dissertation §4.2.1). */
+  | 'CatchUpFailed'
+  /**
+   * The membership has no voter or lists a server as both voter and learner, or the target of the
+   * transfer is not another voter.
+   */
+  | 'InvalidTarget'
+  /** The request needs an option that is off. */
+  | 'OptionDisabled'
+
+/** The result of a request that did not succeed. */
+export type RequestFailure =
+  /** The request will never take effect, so it is safe to retry. `leader` is a hint, if known. */
+  | {
+      readonly _tag: 'Rejected'
+      readonly reason: RejectionReason
+      readonly leader: ServerId | null
+    }
+  /**
+   * The server lost leadership after it accepted the request, which may still take effect. It is safe
+   * to retry a command only within a session (§8).
+   */
+  | { readonly _tag: 'OutcomeUnknown'; readonly leader: ServerId | null }
+
+/** The result of a request. Every request gets exactly one, unless the server crashes first. */
+export type HostResult =
+  /** The proposal's entry was committed and applied. */
+  | ClientResponse
+  /** The read may be served from this state. */
+  | { readonly _tag: 'Read'; readonly machine: AppliedState }
+  /** The new membership is committed, or the leader stepped down during the transfer. */
+  | { readonly _tag: 'Done' }
+  | RequestFailure
+
+/** A request with the caller's id for it. The host does not inspect the id, so it can be any value. */
+export interface Submission<Id, Request extends HostRequest = HostRequest> {
+  readonly id: Id
+  readonly request: Request
+}
+
+/** The effect that completes a request. */
+export interface HostReply<Id> {
+  readonly _tag: 'Reply'
+  readonly id: Id
+  readonly result: HostResult
+}
+
+export const reply = <Id>(id: Id, result: HostResult): HostReply<Id> => ({
+  _tag: 'Reply',
+  id,
+  result,
+})
+
+export const rejected = (reason: RejectionReason, leader: ServerId | null): RequestFailure => ({
+  _tag: 'Rejected',
+  reason,
+  leader,
+})

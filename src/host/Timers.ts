@@ -1,0 +1,174 @@
+/**
+ * A server's timers. Each timer is a deadline, which steps move and the host polls. A timer runs only
+ * while its timeout applies to the server's state, so a timer never has to be canceled.
+ */
+import { quorumContact } from '../raft/CheckQuorum.ts'
+import { membersOf, withoutServers } from '../raft/Configuration.ts'
+import type { Message } from '../raft/Message.ts'
+import type { Server, ServerId } from '../raft/Server.ts'
+import { configurationOf } from '../raft/ServerConfiguration.ts'
+import type { HostSettings, Moment } from './HostSettings.ts'
+import { type HostStep, leaderRequestIn } from './HostStep.ts'
+
+/** The timeout events, in the order in which they are delivered if several are due. */
+const TIMEOUTS = [
+  'LeaseTimeout',
+  'LeaderContactTimeout',
+  'QuorumContactTimeout',
+  'TransferTimeout',
+  'ElectionTimeout',
+  'HeartbeatTimeout',
+] as const
+
+export type TimeoutName = (typeof TIMEOUTS)[number]
+
+/** The state of a server's timers. */
+export interface Timers {
+  /** The time at which each timeout is due, if its timer is running. */
+  readonly deadlinesMs: Readonly<Record<TimeoutName, number>>
+  /** On a leader, the time of each peer's last response, initially the time that it became a peer. */
+  readonly respondedAtMs: ReadonlyMap<ServerId, number>
+}
+
+const electionDeadline = (settings: HostSettings, { nowMs, random }: Moment): number => {
+  const { least, most } = settings.electionTimeoutMs
+  return nowMs + least + random * (most - least)
+}
+
+/** Returns each timer's deadline if the timer were started now. */
+const deadlinesFrom = (settings: HostSettings, moment: Moment): Timers['deadlinesMs'] => {
+  const { electionTimeoutMs, heartbeatMs, leaseMs } = settings
+  return {
+    LeaseTimeout: moment.nowMs + leaseMs,
+    LeaderContactTimeout: moment.nowMs + electionTimeoutMs.least,
+    QuorumContactTimeout: moment.nowMs + electionTimeoutMs.most,
+    TransferTimeout: moment.nowMs + electionTimeoutMs.most,
+    ElectionTimeout: electionDeadline(settings, moment),
+    HeartbeatTimeout: moment.nowMs + heartbeatMs,
+  }
+}
+
+/** Returns the timers of a server that has just started. */
+export const startTimers = (settings: HostSettings, moment: Moment): Timers => ({
+  deadlinesMs: deadlinesFrom(settings, moment),
+  respondedAtMs: new Map(),
+})
+
+const isRunning = ({ constants }: HostSettings, { role }: Server, name: TimeoutName): boolean => {
+  switch (name) {
+    case 'LeaseTimeout':
+      return role._tag === 'Leader' && role.leaseWindow === 'Open'
+    case 'LeaderContactTimeout':
+      return role._tag === 'Follower' && role.heardFromLeader
+    case 'QuorumContactTimeout':
+      return role._tag === 'Leader' && constants.options.CheckQuorum
+    case 'TransferTimeout':
+      return role._tag === 'Leader' && role.transferTarget !== null
+    case 'ElectionTimeout':
+      return role._tag !== 'Leader'
+    case 'HeartbeatTimeout':
+      return role._tag === 'Leader'
+  }
+}
+
+/** Returns the earliest deadline of a running timer. */
+export const nextDeadlineMs = (settings: HostSettings, server: Server, timers: Timers): number =>
+  TIMEOUTS.reduce(
+    (earliest, name) =>
+      isRunning(settings, server, name) ? Math.min(earliest, timers.deadlinesMs[name]) : earliest,
+    Infinity,
+  )
+
+/**
+ * Restarts the first timer that has expired. Returns the timers and the timeout to deliver, or null if
+ * no timer has expired. The timeout is null if the quorum timer expired but a quorum has responded
+ * since it started, because responses do not move that deadline until it is reached.
+ */
+export const expireTimer = (
+  settings: HostSettings,
+  server: Server,
+  timers: Timers,
+  moment: Moment,
+): { readonly timers: Timers; readonly timeout: TimeoutName | null } | null => {
+  const { nowMs } = moment
+  const name = TIMEOUTS.find(
+    (each) => timers.deadlinesMs[each] <= nowMs && isRunning(settings, server, each),
+  )
+  if (name === undefined) return null
+  const dueMs =
+    name === 'QuorumContactTimeout'
+      ? quorumContact(settings.constants, server, timers.respondedAtMs, nowMs) +
+        settings.electionTimeoutMs.most
+      : nowMs
+  const nextMs = dueMs > nowMs ? dueMs : deadlinesFrom(settings, moment)[name]
+  return {
+    timers: { ...timers, deadlinesMs: { ...timers.deadlinesMs, [name]: nextMs } },
+    timeout: dueMs > nowMs ? null : name,
+  }
+}
+
+const isResponse = ({ type }: Message): boolean =>
+  type === 'AppendEntriesResponse' || type === 'InstallSnapshotResponse'
+
+/**
+ * Returns the peers that count as responding in this step. These include every peer of a new leader
+ * and every new member, which would otherwise count as unresponsive before receiving any request.
+ */
+const respondersIn = ({ constants }: HostSettings, step: HostStep): readonly ServerId[] => {
+  const { before, after, event } = step
+  if (after.role._tag !== 'Leader') return []
+  const [was, is] = [configurationOf(constants, before), configurationOf(constants, after)]
+  if (before.role._tag !== 'Leader') return membersOf(is)
+  const joined = was === is ? [] : withoutServers(membersOf(is), membersOf(was))
+  const m = event._tag === 'Receive' ? event.message : null
+  return m !== null && isResponse(m) && m.term === after.currentTerm
+    ? [...joined, m.source]
+    : joined
+}
+
+/** Returns true if `step` restarts the named timer. */
+const restarts = (step: HostStep, name: TimeoutName): boolean => {
+  const { before, after, effects, labels } = step
+  switch (name) {
+    case 'LeaseTimeout':
+      return effects.some(({ _tag }) => _tag === 'ResetLeaseTimer')
+    case 'LeaderContactTimeout':
+      return leaderRequestIn(step) !== null
+    case 'TransferTimeout':
+      return labels[0]?.action === 'TransferLeadership'
+    case 'ElectionTimeout':
+      return (
+        (before.role._tag === 'Leader' && after.role._tag !== 'Leader') ||
+        effects.some(({ _tag }) => _tag === 'ResetElectionTimer')
+      )
+    case 'QuorumContactTimeout':
+    case 'HeartbeatTimeout':
+      return before.role._tag !== 'Leader' && after.role._tag === 'Leader'
+  }
+}
+
+/** Returns the timers after a step. */
+export const timersAfter = (
+  settings: HostSettings,
+  { deadlinesMs, respondedAtMs }: Timers,
+  step: HostStep,
+  moment: Moment,
+): Timers => {
+  const restarted = deadlinesFrom(settings, moment)
+  const deadline = (name: TimeoutName): number =>
+    restarts(step, name) ? restarted[name] : deadlinesMs[name]
+  return {
+    deadlinesMs: {
+      LeaseTimeout: deadline('LeaseTimeout'),
+      LeaderContactTimeout: deadline('LeaderContactTimeout'),
+      QuorumContactTimeout: deadline('QuorumContactTimeout'),
+      TransferTimeout: deadline('TransferTimeout'),
+      ElectionTimeout: deadline('ElectionTimeout'),
+      HeartbeatTimeout: deadline('HeartbeatTimeout'),
+    },
+    respondedAtMs: respondersIn(settings, step).reduce(
+      (times, id) => new Map(times).set(id, moment.nowMs),
+      respondedAtMs,
+    ),
+  }
+}

@@ -1,0 +1,170 @@
+/** The event loop that connects a host to a storage, a transport and the clock. */
+import * as E from 'fp-ts/lib/Either.js'
+import {
+  advance,
+  type Host,
+  type HostEffect,
+  type HostInput,
+  type HostRequest,
+  type HostResult,
+  type HostSettings,
+  type Moment,
+  nextTickMs,
+  type Submission,
+} from '../host/Host.ts'
+import type { DiskChange } from '../raft/Effect.ts'
+import { toEntries } from '../raft/Log.ts'
+import type { Message } from '../raft/Message.ts'
+import type { Server } from '../raft/Server.ts'
+import type { StableStorage } from './Storage.ts'
+import type { Tracer } from './Trace.ts'
+import type { Transport } from './Transport.ts'
+
+/** The id of a request is the function that completes it. */
+export type Resolver = (result: HostResult) => void
+
+/** The mutable state of a running server. */
+export interface Driver {
+  readonly settings: HostSettings
+  readonly storage: StableStorage
+  readonly transport: Transport
+  readonly tracer: Tracer | undefined
+  /** Throws if a snapshot could not be read back. */
+  readonly checkSnapshot: (change: DiskChange) => void
+  /** Returns false for a message that must be dropped in the server's current state. */
+  readonly admits: (server: Server, message: Message) => boolean
+  /** Called once, when the server stops. */
+  readonly onStop: (error: Error | null) => void
+  host: Host<Resolver>
+  readonly inbox: HostInput<Resolver>[]
+  readonly submissions: Submission<Resolver>[]
+  /** The requests that have no result yet. */
+  readonly waiting: Set<Resolver>
+  /** True if `drain` is running or is about to run. */
+  isBusy: boolean
+  isStopped: boolean
+  timer: { readonly handle: NodeJS.Timeout; readonly dueMs: number } | null
+}
+
+/** Messages are dropped while this many inputs are waiting, which happens if the disk stalls. */
+const MAX_INBOX = 4096
+/** The number of consecutive ticks after which the driver lets other I/O run. */
+const MAX_TICKS = 64
+
+export const currentMoment = (): Moment => ({ nowMs: performance.now(), random: Math.random() })
+
+/** Returns the changes that recreate a server's entire persistent state on an empty disk. */
+const fullState = ({ currentTerm, votedFor, snapshot, log }: Server): readonly DiskChange[] => [
+  { currentTerm, votedFor, snapshot },
+  { log: { keep: snapshot.lastIncludedIndex, append: toEntries(log) } },
+]
+
+/** Stops the server. A request that has no result yet may still take effect on other servers. */
+export const stop = (driver: Driver, error: Error | null): void => {
+  if (driver.isStopped) return
+  driver.isStopped = true
+  clearTimeout(driver.timer?.handle)
+  for (const resolve of driver.waiting) resolve({ _tag: 'OutcomeUnknown', leader: null })
+  driver.waiting.clear()
+  driver.onStop(error)
+}
+
+const persist = (driver: Driver, changes: readonly DiskChange[]): Promise<void> => {
+  const snapshot = changes.find((change) => change.snapshot !== undefined)
+  if (snapshot === undefined) return driver.storage.append(changes)
+  driver.checkSnapshot(snapshot)
+  return driver.storage.replace(fullState(driver.host.server))
+}
+
+const perform = (
+  driver: Driver,
+  effect: Exclude<HostEffect<Resolver>, { _tag: 'Persist' }>,
+): void => {
+  switch (effect._tag) {
+    case 'Record':
+      return driver.tracer?.record(effect.step)
+    case 'Write':
+      return void driver.storage.append([{ log: effect.change }]).then(
+        () => deliver(driver, { _tag: 'WriteCompleted' }),
+        (error: unknown) => stop(driver, E.toError(error)),
+      )
+    case 'Send':
+      return driver.transport.send(effect.message)
+    case 'Reply':
+      driver.waiting.delete(effect.id)
+      return effect.id(effect.result)
+  }
+}
+
+/** Handles one input. Nothing else happens on this server while a Persist is in progress. */
+const handle = async (driver: Driver, input: HostInput<Resolver>): Promise<void> => {
+  if (driver.isStopped) return
+  if (input._tag === 'Receive' && !driver.admits(driver.host.server, input.message)) return
+  const { host, effects } = advance(driver.settings, driver.host, input, currentMoment())
+  driver.host = host
+  for (const effect of effects) {
+    if (effect._tag !== 'Persist') {
+      perform(driver, effect)
+      continue
+    }
+    const record = effects.find((each) => each._tag === 'Record')
+    if (record !== undefined) driver.tracer?.prepare(record.step)
+    await persist(driver, effect.changes)
+    if (hasStopped(driver)) return
+  }
+}
+
+/** Returns `isStopped`. TypeScript would assume that the field is unchanged after an `await`. */
+const hasStopped = ({ isStopped }: Driver): boolean => isStopped
+
+/** Makes sure that `drain` runs no later than `dueMs`. An earlier timer is left running. */
+const wakeAt = (driver: Driver, dueMs: number): void => {
+  if (driver.timer !== null && driver.timer.dueMs <= dueMs) return
+  clearTimeout(driver.timer?.handle)
+  const onTimer = (): void => {
+    driver.timer = null
+    wake(driver)
+  }
+  driver.timer = { handle: setTimeout(onTimer, Math.ceil(dueMs - performance.now())), dueMs }
+}
+
+/**
+ * Handles the waiting inputs, and then the tasks that are due. Messages come first, so that a server
+ * that was paused reads the leader's heartbeats before it considers an election.
+ */
+const drain = async (driver: Driver): Promise<void> => {
+  const { inbox, submissions, settings } = driver
+  for (const input of inbox.splice(0)) await handle(driver, input)
+  if (submissions.length > 0)
+    await handle(driver, { _tag: 'Submit', submissions: submissions.splice(0) })
+  const isDue = (): boolean => nextTickMs(settings, driver.host) <= performance.now()
+  for (let ticks = 0; ticks < MAX_TICKS && isDue(); ticks++) await handle(driver, { _tag: 'Tick' })
+  driver.isBusy = false
+  if (driver.isStopped) return
+  const dueMs =
+    inbox.length + submissions.length > 0 ? -Infinity : nextTickMs(settings, driver.host)
+  if (dueMs <= performance.now()) wake(driver)
+  else wakeAt(driver, dueMs)
+}
+
+/** Schedules `drain` after the current round of I/O, so that requests that arrive together share a batch. */
+export const wake = (driver: Driver): void => {
+  if (driver.isBusy || driver.isStopped) return
+  driver.isBusy = true
+  setImmediate(() => void drain(driver).catch((error: unknown) => stop(driver, E.toError(error))))
+}
+
+/** Queues a message or a completed write. */
+export const deliver = (driver: Driver, input: HostInput<Resolver>): void => {
+  if (input._tag !== 'Receive' || driver.inbox.length < MAX_INBOX) driver.inbox.push(input)
+  wake(driver)
+}
+
+/** Queues a request, and resolves to its result. */
+export const submit = (driver: Driver, request: HostRequest): Promise<HostResult> =>
+  new Promise((resolve) => {
+    if (driver.isStopped) return resolve({ _tag: 'Rejected', reason: 'NotLeader', leader: null })
+    driver.waiting.add(resolve)
+    driver.submissions.push({ id: resolve, request })
+    wake(driver)
+  })

@@ -1,0 +1,216 @@
+/**
+ * The default storage: a write-ahead log in a single file, inside a locked data directory. The first
+ * record holds the server's identity and its state as of the last snapshot. It is always written to a
+ * temporary file and renamed, so it can never be torn. Each later record holds one atomic write.
+ *
+ * After an I/O error, the journal accepts no further writes. The file's contents are then unknown, and
+ * retrying an fsync can report success without writing the data.
+ */
+import fs from 'node:fs'
+import { dirname, join, resolve } from 'node:path'
+import * as E from 'fp-ts/lib/Either.js'
+import { parse } from 'fp-ts/lib/Json.js'
+import { tryLock } from 'fs-native-extensions'
+import * as t from 'io-ts'
+import { serverIdCodec } from '../raft/Codecs.ts'
+import { serverSet } from '../raft/Configuration.ts'
+import type { DiskChange } from '../raft/Effect.ts'
+import { decodeJournal, encodeRecord } from './JournalFormat.ts'
+import { identityCodec, type ServerIdentity, type StableStorage } from './Storage.ts'
+
+const FORMAT = 'raft-journal 1'
+const REPLACE_SERVER =
+  'This server may have acknowledged data that it no longer has. Remove it from the cluster, and add ' +
+  'a server with a new id and a new data directory.'
+
+const firstRecordCodec = t.type({
+  format: t.literal(FORMAT),
+  identity: identityCodec,
+  changes: t.UnknownArray,
+})
+
+/** Syncs a directory, which makes the creation or renaming of its files durable. */
+const syncDirectory = (directory: string): void => {
+  const fd = fs.openSync(directory, 'r')
+  try {
+    fs.fsyncSync(fd)
+  } finally {
+    fs.closeSync(fd)
+  }
+}
+
+/**
+ * Locks a data directory until the returned descriptor is closed or the process ends. The lock is on a
+ * separate file, because the journal itself is replaced after each snapshot.
+ */
+const lock = (directory: string): number => {
+  const fd = fs.openSync(join(directory, 'lock'), 'a')
+  if (tryLock(fd)) return fd
+  fs.closeSync(fd)
+  throw new Error(
+    `${directory} is in use by a running server. Stop that server, or give each server its own directory.`,
+  )
+}
+
+/** Atomically replaces the journal with a first record. Returns the new file, open for appending. */
+const writeFirstRecord = (
+  path: string,
+  identity: ServerIdentity,
+  changes: readonly DiskChange[],
+): number => {
+  const fd = fs.openSync(`${path}.new`, 'w')
+  fs.appendFileSync(fd, encodeRecord(1, { format: FORMAT, identity, changes }))
+  fs.fdatasyncSync(fd)
+  fs.renameSync(`${path}.new`, path)
+  syncDirectory(dirname(path))
+  return fd
+}
+
+/**
+ * Creates the data directory of a new server, including any missing parents. Call this function once
+ * per server id, and never to recover from a lost disk. A server that returns without its data can vote
+ * twice in a term and help to overwrite committed entries.
+ *
+ * @throws Error if the identity is invalid, the directory already has a journal, or I/O fails
+ */
+export const createJournal = (directory: string, identity: ServerIdentity): void => {
+  const { cluster, id, initialVoters } = identity
+  const isValid: boolean = identityCodec.is(identity)
+  if (!isValid || cluster === '' || initialVoters.length === 0)
+    throw new Error(
+      `Invalid server identity ${JSON.stringify(identity)}. Expected a cluster name, an id and at ` +
+        `least one initial voter, where each id is ${serverIdCodec.name}.`,
+    )
+  const absolute = resolve(directory)
+  const firstCreated = fs.mkdirSync(absolute, { recursive: true }) ?? absolute
+  const lockFd = lock(directory)
+  try {
+    const path = join(directory, 'journal')
+    if (fs.existsSync(path))
+      throw new Error(
+        `${directory} already has a journal. Start that server, or use another directory.`,
+      )
+    const stored = { cluster, id, initialVoters: serverSet(initialVoters) }
+    fs.closeSync(writeFirstRecord(path, stored, []))
+    for (let child = absolute; child !== dirname(firstCreated); child = dirname(child))
+      syncDirectory(dirname(child))
+  } finally {
+    fs.closeSync(lockFd)
+  }
+}
+
+/** Reads and validates the journal, without changing it. */
+const readJournal = (path: string) => {
+  const fail = (line: number, problem: string): never => {
+    throw new Error(`${path}:${line}: ${problem}. ${REPLACE_SERVER}`)
+  }
+  const decoded = decodeJournal(fs.readFileSync(path))
+  if (E.isLeft(decoded)) return fail(decoded.left.line, decoded.left.problem)
+  const { payloads, length } = decoded.right
+  const [first, ...rest]: readonly unknown[] = payloads.map((json) => E.toUnion(parse(json)))
+  if (first === undefined) return fail(1, 'the first record is incomplete')
+  if (!firstRecordCodec.is(first))
+    return fail(1, `the first record is not in the format "${FORMAT}"`)
+  const later = rest.flatMap((changes, k) =>
+    t.UnknownArray.is(changes) ? changes : fail(k + 2, 'the record is not a list of changes'),
+  )
+  return {
+    identity: first.identity,
+    changes: [...first.changes, ...later],
+    records: payloads.length,
+    length,
+  }
+}
+
+/** A journal that is open for writing. */
+interface OpenJournal {
+  readonly path: string
+  fd: number
+  records: number
+  /** The latest sync that was requested. It rejects if any earlier sync failed. */
+  lastSync: Promise<void>
+  /** True if `lastSync` has not started, so that it will cover a write made now. */
+  isSyncQueued: boolean
+  /** The first write error. */
+  error: Error | null
+}
+
+const fdatasync = (fd: number): Promise<void> =>
+  new Promise((done, fail) => fs.fdatasync(fd, (error) => (error === null ? done() : fail(error))))
+
+/** Resolves once all earlier writes are durable. Writes made during a sync share the next one. */
+const sync = (journal: OpenJournal): Promise<void> => {
+  if (journal.isSyncQueued) return journal.lastSync
+  journal.isSyncQueued = true
+  journal.lastSync = journal.lastSync.then(() => {
+    journal.isSyncQueued = false
+    return fdatasync(journal.fd)
+  })
+  return journal.lastSync
+}
+
+/** Runs a function that writes to the journal, and then syncs. */
+const write = (journal: OpenJournal, perform: () => void): Promise<void> => {
+  try {
+    if (journal.error === null) perform()
+  } catch (cause) {
+    journal.error = E.toError(cause)
+  }
+  return journal.error === null ? sync(journal) : Promise.reject(journal.error)
+}
+
+const openLocked = (path: string, lockFd: number): StableStorage => {
+  const { identity, changes, records, length } = readJournal(path)
+  const fd = fs.openSync(path, 'a')
+  fs.ftruncateSync(fd, length) // Discard a torn write.
+  fs.fdatasyncSync(fd) // A killed process can leave records that are complete but not durable.
+  syncDirectory(dirname(path))
+  const lastSync = Promise.resolve()
+  const journal: OpenJournal = { path, fd, records, lastSync, isSyncQueued: false, error: null }
+  /** Closes a descriptor after any sync that may be using it. */
+  const release = (old: number): Promise<void> =>
+    journal.lastSync.catch(() => undefined).then(() => fs.closeSync(old))
+  let closed: Promise<void> | undefined
+  return {
+    name: path,
+    identity,
+    // Hand the changes over, so that they are not kept in memory after they are compacted.
+    recover: () => changes.splice(0),
+    append: (record) =>
+      write(journal, () => fs.appendFileSync(journal.fd, encodeRecord(++journal.records, record))),
+    replace: (record) =>
+      write(journal, () => {
+        const old = journal.fd
+        journal.fd = writeFirstRecord(path, identity, record)
+        journal.records = 1
+        void release(old)
+      }),
+    close: () => {
+      journal.error ??= new Error(`${path} is closed`)
+      return (closed ??= release(journal.fd).then(() => fs.closeSync(lockFd)))
+    },
+  }
+}
+
+/**
+ * Locks and opens a data directory that `createJournal` created. Discards an incomplete last record,
+ * which is what a torn write leaves. A file that has lost its end for another reason looks the same.
+ *
+ * @throws Error if the directory has no journal, is in use, or is corrupt. The message names the file
+ *   and line, and says what to do. A corrupt journal is left unchanged.
+ */
+export const openJournal = (directory: string): StableStorage => {
+  const path = join(directory, 'journal')
+  if (!fs.existsSync(path))
+    throw new Error(
+      `${directory} has no journal. If this server has never run, create its data directory first. ` +
+        'If it has lost its data, remove it from the cluster and add a server with a new id.',
+    )
+  const lockFd = lock(directory)
+  try {
+    return openLocked(path, lockFd)
+  } catch (error) {
+    fs.closeSync(lockFd)
+    throw error
+  }
+}

@@ -1,0 +1,12 @@
+/**
+ * The `raft-conformance/node` entry point, which runs a Raft server in a Node process. Create the
+ * server's data directory once with `createJournal`, and then call `startNode` on every start.
+ */
+export { startNode } from './startNode.ts'
+export type { NodeSettings } from './startNode.ts'
+export type { NodeError, NodeResult, NodeStatus, RaftNode, SessionPosition } from './RaftNode.ts'
+export { createJournal, openJournal } from './Journal.ts'
+export type { ServerIdentity, StableStorage } from './Storage.ts'
+export { addressOf, isLoopback, tcpTransport } from './Tcp.ts'
+export type { TcpAddress, TcpSettings } from './Tcp.ts'
+export type { Transport, TransportListener } from './Transport.ts'

@@ -1,0 +1,184 @@
+/** The typed, promise-based interface of a running server. */
+import * as E from 'fp-ts/lib/Either.js'
+import { type HostResult, leaderOf, type Membership, type RequestFailure } from '../host/Host.ts'
+import { serverIdCodec } from '../raft/Codecs.ts'
+import type { Configuration } from '../raft/Configuration.ts'
+import type { Index, Role, Server, ServerId, Term } from '../raft/Server.ts'
+import { configurationOf } from '../raft/ServerConfiguration.ts'
+import type { Json } from '../raft/StateMachine.ts'
+import { encodeCommand, responseOf, type StateMachine, stateOf } from '../raft/TypedMachine.ts'
+import { type Driver, stop, submit } from './Driver.ts'
+
+/** The reason that a request failed. */
+export type NodeError =
+  | RequestFailure
+  /** The request itself is invalid, so it was not submitted. `message` says why. */
+  | { readonly _tag: 'Invalid'; readonly message: string }
+  /** The session has expired or never existed. An earlier attempt may have been executed (§8). */
+  | { readonly _tag: 'UnknownSession' }
+  /** The session has already executed a request with a higher sequence number (§8). */
+  | { readonly _tag: 'Superseded' }
+
+/** The result of a request. The promise never rejects. */
+export type NodeResult<A> = Promise<E.Either<NodeError, A>>
+
+/** Identifies a command within a client session (dissertation §6.3). */
+export interface SessionPosition {
+  /** The id that `openSession` returned. */
+  readonly clientId: Index
+  /** The command's number, starting at 1. Send a session's commands one at a time. */
+  readonly sequenceNum: number
+}
+
+/** One server's view of the cluster, which may be stale. */
+export interface NodeStatus<S> {
+  readonly id: ServerId
+  readonly role: Role['_tag']
+  readonly term: Term
+  /** The server that this server believes to be the leader, or null if it knows of none. */
+  readonly leader: ServerId | null
+  readonly commitIndex: Index
+  readonly configuration: Configuration
+  /** The state machine's local state. Use `read` for a state that is guaranteed to be current. */
+  readonly state: S
+  /** The complete state of the core, for debugging. */
+  readonly server: Server
+}
+
+/**
+ * A running server. Only the leader accepts requests. Any other server rejects them and names the leader
+ * if it knows one. States and responses are shared with the server, so they must not be modified.
+ */
+export interface RaftNode<S, C, R> {
+  /**
+   * Replicates a command of at most 256 KiB as JSON. Resolves to its response once it is committed and
+   * applied. Concurrent commands are batched. With `session`, a retry is executed at most once.
+   */
+  readonly propose: (command: C, session?: SessionPosition) => NodeResult<R>
+  /** Resolves to a state that includes every command that completed before the call (dissertation §6.4). */
+  readonly read: () => NodeResult<S>
+  /** Opens a client session and resolves to its id. */
+  readonly openSession: () => NodeResult<Index>
+  /**
+   * Changes the membership to exactly these voters and learners, and resolves once that is committed.
+   * Start a new server first, because it must catch up before it becomes a voter.
+   */
+  readonly changeMembership: (
+    target: Pick<Membership, 'voters'> & Partial<Membership>,
+  ) => NodeResult<void>
+  /** Asks another voter to take over, and resolves once this server has stepped down. */
+  readonly transferLeadership: (to: ServerId) => NodeResult<void>
+  readonly status: () => Promise<NodeStatus<S>>
+  /** Stops the server and releases its port and its storage. Pending requests end as OutcomeUnknown. */
+  readonly stop: () => Promise<void>
+  /**
+   * Settles after the server has stopped. It rejects if the storage failed or the state machine threw an
+   * exception. Unless the program handles that rejection, Node terminates the process.
+   */
+  readonly stopped: Promise<void>
+}
+
+/** The limit keeps a request with `maxEntries` commands within the transport's message size. */
+const MAX_COMMAND_BYTES = 1 << 18
+
+const invalid = (message: string): NodeResult<never> =>
+  Promise.resolve(E.left({ _tag: 'Invalid', message }))
+
+const errorOf = (result: HostResult): E.Either<NodeError, never> => {
+  switch (result._tag) {
+    case 'Executed':
+    case 'Registered':
+    case 'Read':
+    case 'Done':
+      return E.left({ _tag: 'Invalid', message: `unexpected result ${result._tag}` })
+    default:
+      return E.left(result)
+  }
+}
+
+const done = (result: HostResult): E.Either<NodeError, void> =>
+  result._tag === 'Done' ? E.right(undefined) : errorOf(result)
+
+/**
+ * Encodes a command and checks the encoding, which is what other servers will see. The two can differ:
+ * NaN is a number, but its JSON encoding is null.
+ */
+const encode = <S extends Json, C extends Json, R extends Json>(
+  machine: StateMachine<S, C, R>,
+  command: C,
+): E.Either<string, string> => {
+  const { is, name } = machine.codecs.command
+  try {
+    const text = encodeCommand(machine, command)
+    if (Buffer.byteLength(text) > MAX_COMMAND_BYTES)
+      return E.left(`the command is larger than ${MAX_COMMAND_BYTES} bytes as JSON`)
+    return is(JSON.parse(text))
+      ? E.right(text)
+      : E.left(`the command's JSON encoding is not ${name}`)
+  } catch {
+    return E.left('the command is not a JSON value')
+  }
+}
+
+const isPositive = (n: number): boolean => Number.isSafeInteger(n) && n > 0
+
+/** Returns the interface of the server that `driver` runs. */
+export const nodeOf = <S extends Json, C extends Json, R extends Json>(
+  driver: Driver,
+  machine: StateMachine<S, C, R>,
+  stopped: Promise<void>,
+): RaftNode<S, C, R> => {
+  const executed = (result: HostResult): E.Either<NodeError, R> =>
+    result._tag === 'Executed' ? E.right(responseOf(machine, result)) : errorOf(result)
+  const findIdProblem = (id: unknown): string | undefined =>
+    serverIdCodec.is(id)
+      ? driver.transport.findIdProblem(id)
+      : `a server id must be ${serverIdCodec.name}`
+  return {
+    propose: (command, session) => {
+      const encoded = encode(machine, command)
+      if (E.isLeft(encoded)) return invalid(encoded.left)
+      const value = encoded.right
+      if (session === undefined)
+        return submit(driver, { _tag: 'ClientRequest', value }).then(executed)
+      const { clientId, sequenceNum } = session
+      return isPositive(clientId) && isPositive(sequenceNum)
+        ? submit(driver, { _tag: 'SessionRequest', clientId, sequenceNum, value }).then(executed)
+        : invalid('clientId and sequenceNum must be positive integers')
+    },
+    read: async () => {
+      const result = await submit(driver, { _tag: 'Read' })
+      return result._tag === 'Read' ? E.right(stateOf(machine, result.machine)) : errorOf(result)
+    },
+    openSession: async () => {
+      const result = await submit(driver, { _tag: 'RegisterClient' })
+      return result._tag === 'Registered' ? E.right(result.clientId) : errorOf(result)
+    },
+    changeMembership: ({ voters, learners = [] }) => {
+      const problem = [...voters, ...learners].map(findIdProblem).find((each) => each !== undefined)
+      return problem === undefined
+        ? submit(driver, { _tag: 'ChangeMembership', target: { voters, learners } }).then(done)
+        : invalid(problem)
+    },
+    transferLeadership: (to) => submit(driver, { _tag: 'TransferLeadership', to }).then(done),
+    status: () => {
+      const { settings, host } = driver
+      const { server } = host
+      return Promise.resolve({
+        id: server.id,
+        role: server.role._tag,
+        term: server.currentTerm,
+        leader: leaderOf(settings, host),
+        commitIndex: server.commitIndex,
+        configuration: configurationOf(settings.constants, server),
+        state: stateOf(machine, server.machine),
+        server,
+      })
+    },
+    stop: () => {
+      stop(driver, null)
+      return stopped
+    },
+    stopped,
+  }
+}

@@ -1,0 +1,37 @@
+/** The interface between the runtime and stable storage. */
+import * as t from 'io-ts'
+import { serverIdCodec } from '../raft/Codecs.ts'
+import type { DiskChange } from '../raft/Effect.ts'
+import type { ServerId } from '../raft/Server.ts'
+
+/** The identity of a server. It is stored with the server's data, and never changes. */
+export interface ServerIdentity {
+  /** A name for the cluster. Servers reject messages from a cluster with a different name. */
+  readonly cluster: string
+  readonly id: ServerId
+  /** The voters with which the cluster was created, even if this server joins later. */
+  readonly initialVoters: readonly ServerId[]
+}
+
+export const identityCodec: t.Type<ServerIdentity> = t.type({
+  cluster: t.string,
+  id: serverIdCodec,
+  initialVoters: t.readonlyArray(serverIdCodec),
+})
+
+/**
+ * One server's stable storage, opened for exclusive use. Writes must take effect in the order of the
+ * calls, and their promises must resolve in that order, once the data is durable. A crash must leave
+ * each write either complete or absent. If a write fails, the server stops.
+ */
+export interface StableStorage {
+  /** The location of the data, for error messages. */
+  readonly name: string
+  readonly identity: ServerIdentity
+  /** Returns the changes that were stored before opening, in order. The runtime validates them. */
+  readonly recover: () => readonly unknown[]
+  readonly append: (changes: readonly DiskChange[]) => Promise<void>
+  /** Atomically replaces all stored changes. The runtime calls this function after each snapshot. */
+  readonly replace: (changes: readonly DiskChange[]) => Promise<void>
+  readonly close: () => Promise<void>
+}

@@ -1,0 +1,198 @@
+/**
+ * The default transport: one outgoing TCP connection per peer, and one line of JSON per message. The
+ * first line on a connection is the sender's identity. A message that cannot be sent immediately is
+ * dropped, because Raft retries as needed.
+ *
+ * A server's id has the form NAME@HOST:PORT. Since the id includes the address, the configuration in the
+ * log tells every server how to reach a new member.
+ */
+import { isUtf8 } from 'node:buffer'
+import { once } from 'node:events'
+import net from 'node:net'
+import tls from 'node:tls'
+import * as E from 'fp-ts/lib/Either.js'
+import { parse } from 'fp-ts/lib/Json.js'
+import { sameServers } from '../raft/Configuration.ts'
+import type { ServerId } from '../raft/Server.ts'
+import { identityCodec } from './Storage.ts'
+import type { Transport, TransportListener } from './Transport.ts'
+
+/** The parts of a server id. */
+export interface TcpAddress {
+  readonly name: string
+  /** A host name or an IP address. An IPv6 address has brackets in the id, but not here. */
+  readonly host: string
+  readonly port: number
+}
+
+/** The settings of the TCP transport. */
+export interface TcpSettings {
+  /**
+   * The CA certificate and this server's certificate and private key, in PEM format, for mutual TLS. The
+   * common name in a server's certificate must be the NAME in its id.
+   */
+  readonly tls?: Readonly<Record<'ca' | 'cert' | 'key', string>> | undefined
+  /**
+   * Allows addresses other than loopback without TLS. Any program that can reach the port can then act as
+   * a server, and read or overwrite the data.
+   */
+  readonly trustNetwork?: boolean
+  /** Returns the address to use instead of the one in an id, for example that of a proxy. */
+  readonly redirect?: (address: TcpAddress) => TcpAddress
+}
+
+/** Messages to a peer are dropped while at least this many bytes are waiting to be sent to it. */
+const MAX_BACKLOG_BYTES = 1 << 20
+const MAX_IDENTITY_BYTES = 1 << 16
+/** The maximum length of a message, and therefore of a snapshot chunk. */
+const MAX_MESSAGE_BYTES = 1 << 28
+const RECONNECT_MS = 100
+const IDLE_TIMEOUT_MS = 10_000
+const NEWLINE = 0x0a
+
+/** Returns the parts of an id of the form NAME@HOST:PORT, or undefined if it has another form. */
+export const addressOf = (id: ServerId): TcpAddress | undefined => {
+  const [, name, ipv6, host = ipv6, port] =
+    /^([\w.-]+)@(?:\[([\da-fA-F:.]+)\]|([\w.-]+)):([1-9]\d{0,4})$/.exec(id) ?? []
+  return name === undefined || host === undefined || Number(port) > 65_535
+    ? undefined
+    : { name, host, port: Number(port) }
+}
+
+/** Returns true for `localhost` and for a literal loopback address. */
+export const isLoopback = (host: string): boolean =>
+  host === 'localhost' || host === '::1' || (net.isIPv4(host) && host.startsWith('127.'))
+
+const findIdProblem = (settings: TcpSettings, id: ServerId): string | undefined => {
+  const address = addressOf(id)
+  if (address === undefined)
+    return `the server id ${JSON.stringify(id)} has no address; expected NAME@HOST:PORT, such as s1@127.0.0.1:7001`
+  return isLoopback(address.host) || settings.tls !== undefined || settings.trustNetwork === true
+    ? undefined
+    : `${id} is not on a loopback address; set "tls" or "trustNetwork" in the transport's settings`
+}
+
+const connect = (settings: TcpSettings, { name, host, port }: TcpAddress): net.Socket => {
+  const checkServerIdentity = (_host: string, { subject }: tls.PeerCertificate) =>
+    subject.CN === name ? undefined : new Error(`the certificate's common name is not ${name}`)
+  return settings.tls === undefined
+    ? net.connect({ host, port })
+    : tls.connect({ host, port, ...settings.tls, checkServerIdentity })
+}
+
+/** Returns the id in the first line of a connection, or the reason to reject the connection. */
+const authenticate = (
+  { identity }: TransportListener,
+  socket: net.Socket,
+  peer: unknown,
+): E.Either<string, ServerId> => {
+  if (!identityCodec.is(peer)) return E.left('the first line is not the identity of a server')
+  if (
+    socket instanceof tls.TLSSocket &&
+    socket.getPeerCertificate().subject.CN !== addressOf(peer.id)?.name
+  )
+    return E.left(`the certificate's common name does not match ${peer.id}`)
+  if (peer.cluster !== identity.cluster)
+    return E.left(`${peer.id} belongs to the cluster ${JSON.stringify(peer.cluster.slice(0, 100))}`)
+  return sameServers(peer.initialVoters, identity.initialVoters)
+    ? E.right(peer.id)
+    : E.left(
+        `${peer.id} was created with other initial voters than ${identity.initialVoters.join(', ')}`,
+      )
+}
+
+/** Reads messages from an incoming connection, and closes it after the first invalid one. */
+const serve = (listener: TransportListener, socket: net.Socket): void => {
+  let from: ServerId | undefined
+  let parts: Buffer[] = []
+  let length = 0
+  const handleLine = (line: Buffer): string | undefined => {
+    const value = isUtf8(line) ? parse(line.toString()) : E.left(undefined)
+    if (E.isLeft(value)) return 'a line is not JSON in UTF-8'
+    if (from !== undefined) return listener.receive(value.right, from)
+    const id = authenticate(listener, socket, value.right)
+    if (E.isLeft(id)) return id.left
+    from = id.right
+    return undefined
+  }
+  const handleData = (data: Buffer): string | undefined => {
+    for (let start = 0; start < data.length;) {
+      const end = data.indexOf(NEWLINE, start)
+      const part = data.subarray(start, end < 0 ? data.length : end)
+      parts.push(part)
+      length += part.length
+      if (length > (from === undefined ? MAX_IDENTITY_BYTES : MAX_MESSAGE_BYTES))
+        return 'a line is too long'
+      if (end < 0) break
+      const problem = handleLine(parts.length === 1 ? part : Buffer.concat(parts))
+      if (problem !== undefined) return problem
+      ;[parts, length, start] = [[], 0, end + 1]
+    }
+    return undefined
+  }
+  socket.on('data', (data: Buffer) => {
+    const problem = socket.destroyed ? undefined : handleData(data)
+    if (problem === undefined) return
+    listener.warn(
+      `closed a connection from ${from ?? socket.remoteAddress ?? 'a peer'}: ${problem}`,
+    )
+    socket.destroy()
+  })
+}
+
+/** Returns a transport that uses TCP, or TLS if the settings include certificates. */
+export const tcpTransport = (settings: TcpSettings = {}): Transport => {
+  const redirect = settings.redirect ?? ((address) => address)
+  const server: net.Server =
+    settings.tls === undefined
+      ? net.createServer()
+      : tls.createServer({ ...settings.tls, requestCert: true })
+  const sockets = new Set<net.Socket>()
+  /** The connection to each peer. A closed one stays here for a while, to delay reconnecting. */
+  const outgoing = new Map<ServerId, net.Socket>()
+  let listener: TransportListener | undefined
+  const manage = (socket: net.Socket): net.Socket => {
+    const drop = (): void => void socket.destroy()
+    sockets.add(socket)
+    return socket.on('error', drop).on('close', () => sockets.delete(socket))
+  }
+  const watch = (socket: net.Socket): net.Socket =>
+    manage(socket).setTimeout(IDLE_TIMEOUT_MS, () => socket.destroy())
+  const open = (dest: ServerId): net.Socket | undefined => {
+    const address = findIdProblem(settings, dest) === undefined ? addressOf(dest) : undefined
+    if (address === undefined || listener === undefined) return undefined
+    const socket = watch(connect(settings, redirect(address)))
+      .setNoDelay()
+      .resume()
+    socket.on('close', () => setTimeout(() => outgoing.delete(dest), RECONNECT_MS).unref())
+    socket.write(`${JSON.stringify(listener.identity)}\n`)
+    outgoing.set(dest, socket)
+    return socket
+  }
+  return {
+    findIdProblem: (id) => findIdProblem(settings, id),
+    listen: async (given) => {
+      const address = addressOf(given.identity.id)
+      if (address === undefined) throw new Error(findIdProblem(settings, given.identity.id))
+      const { host, port } = redirect(address)
+      if (settings.tls !== undefined) server.on('connection', manage)
+      server.on(
+        settings.tls === undefined ? 'connection' : 'secureConnection',
+        (socket: net.Socket) => serve(given, watch(socket)),
+      )
+      await once(server.listen({ host, port }), 'listening')
+      server.on('error', ({ message }) => given.warn(`could not accept a connection: ${message}`))
+      listener = given
+    },
+    send: (message) => {
+      const socket = outgoing.get(message.dest) ?? open(message.dest)
+      if (socket?.writable === true && socket.writableLength < MAX_BACKLOG_BYTES)
+        socket.write(`${JSON.stringify(message)}\n`)
+    },
+    close: () => {
+      listener = undefined
+      for (const socket of sockets) socket.destroy()
+      return new Promise((done) => server.close(() => done()))
+    },
+  }
+}

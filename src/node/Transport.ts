@@ -1,0 +1,30 @@
+/** The interface between the runtime and the network. */
+import type { Message } from '../raft/Message.ts'
+import type { ServerId } from '../raft/Server.ts'
+import type { ServerIdentity } from './Storage.ts'
+
+/** The runtime's side of a transport. */
+export interface TransportListener {
+  readonly identity: ServerIdentity
+  /**
+   * Validates and delivers a parsed JSON value that server `from` sent. Returns undefined if it is a
+   * valid message, and otherwise the problem, in which case the transport should disconnect the sender.
+   */
+  readonly receive: (value: unknown, from: ServerId) => string | undefined
+  /** Reports a problem that the server survives, such as a rejected connection. */
+  readonly warn: (warning: string) => void
+}
+
+/**
+ * Carries messages between the servers of one cluster. It may lose, duplicate, delay and reorder them,
+ * but it must not deliver messages from another cluster.
+ */
+export interface Transport {
+  /** Returns the reason that the transport cannot address a server with this id, if there is one. */
+  readonly findIdProblem: (id: ServerId) => string | undefined
+  /** Starts receiving. The runtime calls this function once, before it sends any message. */
+  readonly listen: (listener: TransportListener) => Promise<void>
+  /** Sends a message to `message.dest` on a best-effort basis, without blocking or throwing. */
+  readonly send: (message: Message) => void
+  readonly close: () => Promise<void>
+}

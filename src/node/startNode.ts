@@ -1,0 +1,213 @@
+/** Assembles a server from a state machine, a storage and a transport. */
+import * as E from 'fp-ts/lib/Either.js'
+import type * as t from 'io-ts'
+import { defaultTuning, findImplausibility, type HostSettings, startHost } from '../host/Host.ts'
+import type { Rules } from '../raft/Actions.ts'
+import { diskChangeCodec, messageCodec } from '../raft/Codecs.ts'
+import { applyChange, emptyDisk } from '../raft/Disk.ts'
+import type { DiskChange } from '../raft/Effect.ts'
+import type { Message } from '../raft/Message.ts'
+import type { Constants, Disk, OptionName, ServerId } from '../raft/Server.ts'
+import { configure } from '../raft/Settings.ts'
+import type { Json } from '../raft/StateMachine.ts'
+import type { StateMachine } from '../raft/TypedMachine.ts'
+import { currentMoment, deliver, type Driver, wake } from './Driver.ts'
+import { openJournal } from './Journal.ts'
+import { nodeOf, type RaftNode } from './RaftNode.ts'
+import type { StableStorage } from './Storage.ts'
+import { tcpTransport } from './Tcp.ts'
+import { openTrace } from './Trace.ts'
+import type { Transport } from './Transport.ts'
+
+/** The settings of a server. */
+export interface NodeSettings<S extends Json, C extends Json, R extends Json> {
+  /** The server's id, which must be the one in its storage. With TCP, its form is NAME@HOST:PORT. */
+  readonly id: ServerId
+  /** The state machine, which must be the same on all servers. */
+  readonly machine: StateMachine<S, C, R>
+  /** A data directory that `createJournal` has created, or another storage. */
+  readonly storage: string | StableStorage
+  /** The default is `tcpTransport()`, which allows only loopback addresses. */
+  readonly transport?: Transport
+  /**
+   * The minimum election timeout in milliseconds, from 10 to 3,600,000. The maximum is twice as long, and
+   * the heartbeat interval is a fifth. The default is 500.
+   */
+  readonly electionTimeoutMs?: number
+  /** The number of entries between snapshots. The default is 10,000. */
+  readonly snapshotEvery?: number
+  /**
+   * A directory in which to record a trace for `raft-conformance check`. The default is the value of the
+   * environment variable RAFT_TRACE, if it is set. A trace must begin with the server's first start.
+   */
+  readonly trace?: string
+  /** Reports a problem that the server survives. The default prints it to stderr. */
+  readonly warn?: (warning: string) => void
+  /** Replacements for some of the core's rules, used in mutation testing. */
+  readonly rules?: Rules | undefined
+}
+
+/** The runtime's options. It does not use leases, so its safety does not depend on clocks. */
+const OPTIONS: readonly OptionName[] = [
+  'AsynchronousStorage',
+  'CatchUp',
+  'CheckQuorum',
+  'ClientSessions',
+  'Compaction',
+  'ConflictHint',
+  'JointConsensus',
+  'LeaderNoOp',
+  'LeadershipTransfer',
+  'PreVote',
+  'ReadIndex',
+]
+
+/** Describes the most deeply nested validation error, which is the most specific one for a union. */
+const describe = (errors: t.Errors): string => {
+  const [{ context } = { context: [] }] = errors.toSorted(
+    (a, b) => b.context.length - a.context.length,
+  )
+  const keys = context.map(({ key }) => key).filter((key) => /\D/.test(key))
+  return `${keys.join('.').slice(0, 100) || 'it'} should be ${context.at(-1)?.type.name ?? 'valid'}`
+}
+
+/** Decodes an untrusted value. A recursive codec throws if the value is nested too deeply. */
+const decode = <A>(codec: t.Type<A>, value: unknown): E.Either<string, A> => {
+  try {
+    return codec.is(value) ? E.right(value) : E.mapLeft(describe)(codec.decode(value))
+  } catch (error) {
+    return E.left(E.toError(error).message)
+  }
+}
+
+const recoverDisk = (
+  constants: Constants,
+  storage: StableStorage,
+  codec: t.Type<DiskChange>,
+): Disk =>
+  storage.recover().reduce<Disk>((disk, stored, k) => {
+    const change = decode(codec, stored)
+    if (E.isLeft(change))
+      throw new Error(
+        `${storage.name}: change ${k + 1} is invalid: ${change.left}. ` +
+          'Start the server with the state machine that wrote the data.',
+      )
+    const keep = change.right.log?.keep ?? disk.log.length
+    if (keep > disk.log.length || keep < disk.snapshot.lastIncludedIndex)
+      throw new Error(
+        `${storage.name}: change ${k + 1} continues the log after index ${keep}, which is not in the ` +
+          'log. The storage has lost data, so replace this server with one that has a new id.',
+      )
+    return applyChange(disk, change.right)
+  }, emptyDisk(constants))
+
+const hostSettingsOf = <S extends Json, C extends Json, R extends Json>(
+  settings: NodeSettings<S, C, R>,
+  { name, identity }: StableStorage,
+  transport: Transport,
+): HostSettings => {
+  const { id, machine, rules, electionTimeoutMs: least = 500 } = settings
+  const { snapshotEvery = defaultTuning.snapshotEvery } = settings
+  if (identity.id !== id)
+    throw new Error(
+      `${name} belongs to ${identity.id}, not ${id}. Give each server its own storage.`,
+    )
+  if (!(least >= 10 && least <= 3_600_000))
+    throw new Error(`electionTimeoutMs is ${least}; expected a number from 10 to 3600000`)
+  if (!(snapshotEvery >= 1))
+    throw new Error(`snapshotEvery is ${snapshotEvery}; expected at least 1`)
+  const { initialVoters } = identity
+  const problem = [id, ...initialVoters]
+    .map(transport.findIdProblem)
+    .find((each) => each !== undefined)
+  if (problem !== undefined) throw new Error(problem)
+  const constants = configure({ initialVoters, machine, options: OPTIONS })
+  if (E.isLeft(constants)) throw new Error(constants.left)
+  const timing = { electionTimeoutMs: { least, most: 2 * least }, heartbeatMs: least / 5 }
+  return { ...defaultTuning, ...timing, snapshotEvery, constants: constants.right, rules }
+}
+
+/** Returns a function that reports a warning unless it repeats the previous one. */
+const withoutRepeats = (warn: (warning: string) => void): ((warning: string) => void) => {
+  let previous = ''
+  return (warning) => {
+    if (warning !== previous) warn(warning)
+    previous = warning
+  }
+}
+
+/** Throws if a snapshot would be unreadable, while the log that it replaces still exists. */
+const checkSnapshot = (codec: t.Type<DiskChange>, change: DiskChange): void => {
+  const decoded = decode(codec, JSON.parse(JSON.stringify(change)))
+  if (E.isLeft(decoded))
+    throw new Error(`The state machine's state does not match its codecs as JSON: ${decoded.left}.`)
+}
+
+const run = async <S extends Json, C extends Json, R extends Json>(
+  given: NodeSettings<S, C, R>,
+  storage: StableStorage,
+  transport: Transport,
+): Promise<RaftNode<S, C, R>> => {
+  const { id, machine, trace = process.env['RAFT_TRACE'] ?? '' } = given
+  const settings = hostSettingsOf(given, storage, transport)
+  const [messages, changes] = [messageCodec(machine), diskChangeCodec(machine)]
+  const disk = recoverDisk(settings.constants, storage, changes)
+  const host: Driver['host'] = startHost(settings, id, disk, currentMoment())
+  const warn = withoutRepeats(given.warn ?? ((text) => process.stderr.write(`${id}: ${text}\n`)))
+  let onStop: Driver['onStop'] = () => undefined
+  const stopped = new Promise<Error | null>((resolve) => (onStop = resolve)).then(async (error) => {
+    await Promise.all([transport.close(), storage.close()])
+    if (error !== null) throw error
+  })
+  const driver: Driver = {
+    settings,
+    storage,
+    transport,
+    tracer: trace === '' ? undefined : openTrace(trace, settings.constants, host.server),
+    checkSnapshot: (change) => checkSnapshot(changes, change),
+    admits: (server, message) => {
+      const problem = findImplausibility(server, message)
+      if (problem !== undefined) warn(`dropped ${message.type} from ${message.source}: ${problem}`)
+      return problem === undefined
+    },
+    onStop,
+    host,
+    inbox: [],
+    submissions: [],
+    waiting: new Set(),
+    isBusy: false,
+    isStopped: false,
+    timer: null,
+  }
+  const receive = (value: unknown, from: ServerId): string | undefined => {
+    const decoded: E.Either<string, Message> = decode(messages, value)
+    if (E.isLeft(decoded)) return `a message is invalid: ${decoded.left}`
+    const { source, dest } = decoded.right
+    if (source !== from || dest !== id) return `a message is from ${source} to ${dest}`
+    deliver(driver, { _tag: 'Receive', message: decoded.right })
+    return undefined
+  }
+  await transport.listen({ identity: storage.identity, receive, warn })
+  wake(driver)
+  return nodeOf(driver, machine, stopped)
+}
+
+/**
+ * Recovers a server from its storage and starts it. Resolves once the server is listening, which is
+ * usually before a leader is known. Every start is a crash recovery, so a server may be killed at any time.
+ *
+ * @throws Error (as a rejection) if a setting is invalid, the address is in use, or the storage is
+ *   missing, locked, corrupt or another server's. The message says what to do.
+ */
+export const startNode = async <S extends Json, C extends Json, R extends Json>(
+  settings: NodeSettings<S, C, R>,
+): Promise<RaftNode<S, C, R>> => {
+  const storage =
+    typeof settings.storage === 'string' ? openJournal(settings.storage) : settings.storage
+  try {
+    return await run(settings, storage, settings.transport ?? tcpTransport())
+  } catch (error) {
+    await storage.close()
+    throw error
+  }
+}

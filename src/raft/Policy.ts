@@ -1,0 +1,124 @@
+/**
+ * Decides when a server sends requests, and how much each one carries. The specification allows a
+ * request of any size at any time, so these choices affect performance but not safety.
+ */
+import { match } from 'ts-pattern'
+import type { Label } from './Actions.ts'
+import { membersOf, votersOf, withoutServers } from './Configuration.ts'
+import type { Event } from './Event.ts'
+import { type Constants, type Leader, ofPeer, type Server, type ServerId } from './Server.ts'
+import { configurationOf } from './ServerConfiguration.ts'
+import { dataOf } from './StateMachine.ts'
+
+/** Limits on the size of messages, which the paper leaves to the implementation. */
+export interface Policy {
+  /** The maximum number of entries per AppendEntries request. Must be at least 1. */
+  readonly maxEntries: number
+  /** The maximum number of chunks per InstallSnapshot request. Must be at least 1. */
+  readonly maxChunks: number
+}
+
+/** The policy that `step` uses if none is given. */
+export const defaultPolicy: Policy = { maxEntries: 64, maxChunks: 1 }
+
+/**
+ * Returns the servers to which the leader should send entries or snapshot chunks after `event`.
+ *
+ * The leader sends to all members when it is elected, on a heartbeat, when its log grows, and when
+ * it starts a read round. Otherwise, it sends only to a member that still lacks entries and whose
+ * response changed nextIndex or snapshotOffset. If it sent a request after every response, each
+ * duplicated message would start another chain of requests for as long as the log keeps growing.
+ */
+const recipients = (
+  constants: Constants,
+  before: Server,
+  s: Server,
+  { nextIndex, snapshotOffset, readRound }: Leader,
+  event: Event,
+): readonly ServerId[] => {
+  const previous = before.role._tag === 'Leader' ? before.role : null
+  const members = withoutServers(membersOf(configurationOf(constants, s)), [s.id])
+  if (
+    previous === null ||
+    event._tag === 'HeartbeatTimeout' ||
+    s.log.length > before.log.length ||
+    readRound > previous.readRound
+  )
+    return members
+  return members.filter(
+    (j) =>
+      (previous.nextIndex[j] !== nextIndex[j] ||
+        previous.snapshotOffset[j] !== snapshotOffset[j]) &&
+      ofPeer(nextIndex, j) <= s.log.length,
+  )
+}
+
+/**
+ * Returns true if the leader should try TimeoutNow, because the transfer has just started or the
+ * target's matchIndex has advanced. The rule itself checks that the target has caught up.
+ */
+const shouldSendTimeoutNow = (
+  { role: previous }: Server,
+  { transferTarget, matchIndex }: Leader,
+): boolean =>
+  transferTarget !== null &&
+  !(
+    previous._tag === 'Leader' &&
+    previous.transferTarget === transferTarget &&
+    ofPeer(previous.matchIndex, transferTarget) === ofPeer(matchIndex, transferTarget)
+  )
+
+/** Returns the action that sends `j` its next entries, or chunks if the entries are compacted. */
+const replicationAction = (
+  constants: Constants,
+  s: Server,
+  { nextIndex, snapshotOffset }: Leader,
+  j: ServerId,
+  { maxEntries, maxChunks }: Policy,
+): Label => {
+  const i = s.id
+  const next = ofPeer(nextIndex, j)
+  if (next > s.snapshot.lastIncludedIndex)
+    return { action: 'AppendEntries', i, j, n: Math.min(s.log.length - next + 1, maxEntries) }
+  const chunks = dataOf(constants, s.snapshot.machine).length - ofPeer(snapshotOffset, j)
+  return { action: 'InstallSnapshot', i, j, n: Math.min(chunks, maxChunks) }
+}
+
+const leaderSendActions = (
+  constants: Constants,
+  before: Server,
+  s: Server,
+  role: Leader,
+  event: Event,
+  policy: Policy,
+): readonly Label[] => {
+  const i = s.id
+  const entries = recipients(constants, before, s, role, event).map((j) =>
+    replicationAction(constants, s, role, j, policy),
+  )
+  return shouldSendTimeoutNow(before, role) ? [...entries, { action: 'TimeoutNow', i }] : entries
+}
+
+/** Returns the actions that send requests, given the server's state before and after `event`. */
+export const sendActions = (
+  constants: Constants,
+  before: Server,
+  s: Server,
+  event: Event,
+  policy: Policy,
+): readonly Label[] => {
+  const { id: i, role } = s
+  if (role._tag === 'Leader') return leaderSendActions(constants, before, s, role, event, policy)
+  const campaigns =
+    event._tag === 'ElectionTimeout' ||
+    role._tag !== before.role._tag ||
+    s.currentTerm !== before.currentTerm
+  if (!campaigns) return []
+  const voters = withoutServers(votersOf(configurationOf(constants, s)), [i])
+  return match(role._tag)
+    .returnType<readonly Label[]>()
+    .with('Follower', () => [])
+    .with('PreCandidate', () => voters.map((j) => ({ action: 'RequestPreVote', i, j })))
+    .with('Candidate', () => voters.map((j) => ({ action: 'RequestVote', i, j })))
+    .exhaustive()
+}

@@ -1,0 +1,68 @@
+/** Validates a cluster's settings and converts them to the constants that `step` takes. */
+import * as E from 'fp-ts/lib/Either.js'
+import { pipe } from 'fp-ts/lib/function.js'
+import { serverIdCodec } from './Codecs.ts'
+import { serverSet } from './Configuration.ts'
+import { findOptionConflict } from './OptionConflicts.ts'
+import {
+  type Constants,
+  constantsOf,
+  defaultMaxSessions,
+  findUnknownOption,
+  type OptionName,
+  type ServerId,
+} from './Server.ts'
+import type { Json } from './StateMachine.ts'
+import { encodeMachine, type StateMachine } from './TypedMachine.ts'
+
+/** The settings that all servers of a cluster must share. They never change. */
+export interface ClusterSettings<S extends Json, C extends Json, R extends Json> {
+  /**
+   * The voters with which the cluster was created. A server that joins later uses the same list, and
+   * learns the current membership from the leader.
+   */
+  readonly initialVoters: readonly ServerId[]
+  readonly machine: StateMachine<S, C, R>
+  /** The extensions to enable, as an array or a set. The default is basic Raft. */
+  readonly options?: readonly OptionName[] | ReadonlySet<OptionName>
+  /** The maximum number of client sessions that a server keeps (§8). The default is 64. */
+  readonly maxSessions?: number
+}
+
+const findVoterProblem = (voters: readonly ServerId[]): string | undefined => {
+  if (voters.length === 0) return 'initialVoters is empty; list at least one server'
+  if (serverSet(voters).length < voters.length)
+    return `initialVoters has a duplicate: ${voters.join(', ')}; list each server once`
+  const invalid = voters.findIndex((id): boolean => !serverIdCodec.is(id))
+  return invalid < 0
+    ? undefined
+    : `initialVoters has the id ${JSON.stringify(voters[invalid])}; expected ${serverIdCodec.name}`
+}
+
+/**
+ * Returns the constants for a cluster, or a message that describes the first problem: no voters, a
+ * repeated or invalid id, an unknown option, options that conflict, a maxSessions below 1, or an
+ * initial state that the machine's own codec rejects.
+ */
+export const configure = <S extends Json, C extends Json, R extends Json>(
+  settings: ClusterSettings<S, C, R>,
+): E.Either<string, Constants> => {
+  const { initialVoters, machine, maxSessions = defaultMaxSessions } = settings
+  const options = [...(settings.options ?? [])]
+  const problem =
+    findVoterProblem(initialVoters) ?? findUnknownOption(options) ?? findOptionConflict(options)
+  return pipe(
+    problem === undefined ? E.right(machine) : E.left(problem),
+    E.filterOrElse(
+      () => Number.isInteger(maxSessions) && maxSessions >= 1,
+      () => `maxSessions is ${maxSessions}; expected an integer of at least 1`,
+    ),
+    E.filterOrElse(
+      ({ codecs, initial }): boolean => codecs.state.is(initial),
+      ({ codecs }) => `the machine's initial state is invalid; expected ${codecs.state.name}`,
+    ),
+    E.map(() =>
+      constantsOf(initialVoters, { options, maxSessions, machine: encodeMachine(machine) }),
+    ),
+  )
+}

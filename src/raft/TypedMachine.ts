@@ -1,0 +1,72 @@
+/**
+ * State machines with their own types. The rules store commands as strings and state as JSON, as
+ * other Raft libraries store bytes. This module converts between those encodings and an application's
+ * types.
+ */
+import type * as t from 'io-ts'
+import type { Command } from './Server.ts'
+import type { AppliedState, EncodedMachine, Json } from './StateMachine.ts'
+
+/**
+ * An application's state machine, with state `S`, commands `C` and responses `R`. All three must be
+ * JSON values, because they are written to disk and sent to other servers. Declare them with `type`,
+ * since TypeScript does not consider an `interface` to be JSON.
+ *
+ * The functions must be pure, so that every server computes the same result. Report an invalid
+ * command in the response instead of throwing, because an exception stops every server that applies
+ * the command.
+ */
+export interface StateMachine<S extends Json, C extends Json, R extends Json> {
+  /** The io-ts codecs that check values from the network and the disk. */
+  readonly codecs: {
+    readonly state: t.Type<S>
+    readonly command: t.Type<C>
+    readonly response: t.Type<R>
+  }
+  /** The state before any command is applied. */
+  readonly initial: NoInfer<S>
+  /** Executes a command. Returns the new state and the response, without modifying `state`. */
+  readonly apply: (state: S, command: C) => NoInfer<{ readonly state: S; readonly response: R }>
+  /**
+   * Splits a large state into partial states that each fit in a message, and merges them again (§7).
+   * By default, a snapshot has the whole state in one chunk.
+   */
+  readonly chunks?: {
+    readonly split: (state: S) => readonly NoInfer<S>[]
+    readonly merge: (chunks: readonly S[]) => NoInfer<S>
+  }
+}
+
+/** Returns the string that represents `command` in an event and in the log. */
+export const encodeCommand = <S extends Json, C extends Json, R extends Json>(
+  _machine: StateMachine<S, C, R>,
+  command: NoInfer<C>,
+): Command => JSON.stringify(command)
+
+// The assertions below hold because the rules never inspect or construct a state, command or
+// response. Each one comes from the machine's own functions, `encodeCommand`, or a codec.
+
+/** Returns the state in `server.machine`, for a server that was configured with `machine`. */
+export const stateOf = <S extends Json, C extends Json, R extends Json>(
+  _machine: StateMachine<S, C, R>,
+  applied: AppliedState,
+): S => applied.state as S
+
+/** Returns the response in an `Executed` reply from a server that was configured with `machine`. */
+export const responseOf = <S extends Json, C extends Json, R extends Json>(
+  _machine: StateMachine<S, C, R>,
+  reply: { readonly _tag: 'Executed'; readonly response: Json },
+): R => reply.response as R
+
+/** Returns the state machine in the form that the rules use. */
+export const encodeMachine = <S extends Json, C extends Json, R extends Json>({
+  initial,
+  apply,
+  chunks,
+}: StateMachine<S, C, R>): EncodedMachine => ({
+  initial,
+  apply: (state, command) => apply(state as S, JSON.parse(command) as C),
+  snapshot: (state) => chunks?.split(state as S) ?? [state],
+  restore: (parts) =>
+    chunks === undefined ? (parts[0] as S) : chunks.merge(parts as readonly S[]),
+})
