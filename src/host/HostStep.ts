@@ -5,7 +5,7 @@ import type { Event } from '../raft/Event.ts'
 import type { AppendEntriesRequest, InstallSnapshotRequest } from '../raft/Message.ts'
 import type { Server } from '../raft/Server.ts'
 
-/** A step in which the server took at least one action. `lineOf` converts it to a trace line. */
+/** A step in which the server took at least one action. `stepLines` converts it to trace lines. */
 export interface HostStep {
   readonly event: Event
   readonly before: Server

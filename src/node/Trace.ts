@@ -14,7 +14,7 @@ import type { HostStep } from '../host/HostStep.ts'
 import { membersOf, serverSet } from '../raft/Configuration.ts'
 import type { Constants, Server, ServerId } from '../raft/Server.ts'
 import { configurationOf } from '../raft/ServerConfiguration.ts'
-import { headerWith, lineOf, restartLine } from '../trace/observe.ts'
+import { headerWith, restartLine, stepLines } from '../trace/observe.ts'
 
 /** The runtime logs every step, with all changed variables, before it sends the step's messages. */
 const DECLARATIONS = { complete: ['changes', 'steps', 'received'], membership: 'on-append' }
@@ -67,7 +67,7 @@ export const openTrace = (directory: string, constants: Constants, server: Serve
   const textOf = (step: HostStep): string => {
     const source = step.event._tag === 'Receive' ? [step.event.message.source] : []
     declare([...source, ...membersOf(configurationOf(constants, step.after))])
-    return jsonLine(lineOf(constants, step))
+    return stepLines(constants, step).map(jsonLine).join('')
   }
   declare([server.id, ...constants.servers])
   const prepared: unknown = E.toUnion(parse(read(preparedPath).toString()))

@@ -2,7 +2,7 @@
 import { sameServers } from '../raft/Configuration.ts'
 import { type Effect, logChangeOf } from '../raft/Effect.ts'
 import type { Label } from '../raft/Actions.ts'
-import { lastTerm, slice, toEntries } from '../raft/Log.ts'
+import { append, lastTerm, slice, toEntries } from '../raft/Log.ts'
 import type { Message } from '../raft/Message.ts'
 import {
   type Command,
@@ -30,7 +30,7 @@ import {
   VERSION,
 } from './RaftTrace.ts'
 import type { Json, Session, SnapshotChunk } from '../raft/StateMachine.ts'
-import { durableIndex } from '../raft/Storage.ts'
+import { durableIndex, withLog } from '../raft/Storage.ts'
 import { forEachKind, type Variables, variables } from './Variables.ts'
 
 const kinds = Object.entries(variables)
@@ -199,7 +199,7 @@ export interface LoggedStep {
   readonly labels: readonly Label[]
 }
 
-/** Returns the trace line for a step, with its actions, changed state, and messages. */
+/** Returns the trace line for a step without a batch: its actions, changed state, and messages. */
 export const lineOf = (constants: Constants, step: LoggedStep): TraceLine => {
   const message = messageOf(step.labels)
   const args = argumentsOfAll(step.labels)
@@ -212,6 +212,42 @@ export const lineOf = (constants: Constants, step: LoggedStep): TraceLine => {
     ...(Object.keys(state).length > 0 && { state }),
     sent: sentIn(step.effects).map(observedMessage),
   }
+}
+
+const BATCHABLE: ReadonlySet<Label['action']> = new Set([
+  'ClientRequest',
+  'SessionRequest',
+  'RegisterClient',
+  'CompleteWrite',
+] as const)
+
+/**
+ * Returns the server after one action of a batch. The new entry is read from `end`, the server after
+ * the whole step, so that the trace shows what the server appended rather than what it should have.
+ */
+const afterBatched = (constants: Constants, s: Server, { action }: Label, end: Server): Server => {
+  if (action === 'CompleteWrite') return { ...s, stored: s.stored.slice(1) }
+  const entries = slice(end.log, s.log.length + 1, s.log.length + 1)
+  return withLog(constants, s, entries.reduce(append, s.log))
+}
+
+/**
+ * Returns the trace lines for a step. A step has one line, unless it handled a Batch. Each event of a
+ * batch has its own line, and the last one includes the step's internal actions and sends.
+ */
+export const stepLines = (constants: Constants, step: LoggedStep): readonly TraceLine[] => {
+  const leading = step.labels.filter(({ action }) => BATCHABLE.has(action)).slice(0, -1)
+  let before = step.before
+  const lines = leading.map((label) => {
+    const after = afterBatched(constants, before, label, step.after)
+    const line = lineOf(constants, { before, after, effects: [], labels: [label] })
+    before = after
+    return line
+  })
+  // The effects begin with one log change per appended entry.
+  const effects = step.effects.slice(before.log.length - step.before.log.length)
+  const labels = step.labels.slice(leading.length)
+  return [...lines, lineOf(constants, { before, after: step.after, effects, labels })]
 }
 
 /**
