@@ -10,7 +10,7 @@ import { readSpecRun } from '../trace/tlc.ts'
 import type { Lines, TraceProblem } from '../trace/lines.ts'
 import type { OptionName, TraceHeader } from '../trace/RaftTrace.ts'
 import { noEvent, type NumberedLine, type OpenTrace } from '../trace/read.ts'
-import type { FileIo } from './io/Io.ts'
+import type { FileIo, Io } from './io/Io.ts'
 import type { Problem } from './Problem.ts'
 import { progress } from './progress.ts'
 import type { CommonOptions } from './Subcommand.ts'
@@ -23,6 +23,31 @@ export interface TraceOptions extends CommonOptions {
 
 export const tracesArgument =
   "trace files, or - for standard input. Each file is a raft-trace, a trace log of etcd-io/raft, or a .json file in the Informal Trace Format (ITF) or from TLC's -dumpTrace json"
+
+export const runsArgument = `${tracesArgument}. A directory stands for its .ndjson files`
+
+/** Replaces each directory with its `.ndjson` files. Returns a problem if a directory has none. */
+export const expandDirectories = async (
+  io: Io,
+  paths: readonly string[],
+): Promise<Either<Problem, readonly string[]>> => {
+  const files: string[] = []
+  for (const path of paths) {
+    const listed = path === '-' ? undefined : await io.listDirectory(path)
+    if (listed === undefined || isLeft(listed)) {
+      files.push(path)
+      continue
+    }
+    const names = listed.right.filter((name) => name.endsWith('.ndjson'))
+    if (names.length === 0)
+      return left({
+        file: path,
+        message: 'the directory has no .ndjson files; name the trace files, or another directory',
+      })
+    for (const name of names) files.push(`${path.replace(/\/+$/, '')}/${name}`)
+  }
+  return right(files)
+}
 
 /**
  * Returns true if `file` ends in `.json` and is therefore read as a behavior of the specification.

@@ -3,7 +3,7 @@
  *
  * A process can be killed after it persists a step but before it logs the step. To close this gap, the
  * line is first saved in a separate file. On restart, the saved line is appended to the trace if the
- * step turns out to be on disk.
+ * step turns out to be on disk. The files are not synced, so they survive kill -9 but not a power loss.
  */
 import fs from 'node:fs'
 import { join } from 'node:path'
@@ -11,16 +11,17 @@ import * as E from 'fp-ts/lib/Either.js'
 import { parse } from 'fp-ts/lib/Json.js'
 import * as t from 'io-ts'
 import type { HostStep } from '../host/HostStep.ts'
-import { membersOf, serverSet } from '../raft/Configuration.ts'
+import { serverSet } from '../raft/Configuration.ts'
 import type { Constants, Server, ServerId } from '../raft/Server.ts'
-import { configurationOf } from '../raft/ServerConfiguration.ts'
 import { headerWith, restartLine, stepLines } from '../trace/observe.ts'
+import type { ObservedState } from '../trace/Observed.ts'
+import { TraceLine } from '../trace/RaftTrace.ts'
 
 /** The runtime logs every step, with all changed variables, before it sends the step's messages. */
 const DECLARATIONS = { complete: ['changes', 'steps', 'received'], membership: 'on-append' }
 
 export interface Tracer {
-  /** Saves a step's line before its Persist effect is performed. */
+  /** Saves a step's lines before its Persist effect is performed. */
   readonly prepare: (step: HostStep) => void
   readonly record: (step: HostStep) => void
 }
@@ -29,55 +30,143 @@ const preparedCodec = t.type({ offset: t.number, persisted: t.string, text: t.st
 const headerCodec = t.type({ servers: t.readonlyArray(t.string) })
 
 const jsonLine = (value: object): string => `${JSON.stringify(value)}\n`
+const jsonIn = (bytes: Buffer): unknown => E.toUnion(parse(bytes.toString()))
+
+const read = (path: string): Buffer =>
+  fs.existsSync(path) ? fs.readFileSync(path) : Buffer.alloc(0)
+
+/**
+ * Returns a file name that is unique to the id, even on a file system that ignores case. A colon becomes
+ * an underscore, and other special characters are percent-encoded.
+ */
+const fileNameOf = (id: ServerId): string =>
+  id
+    .replace(/^[.-]|[^a-z\d.@:-]/gu, (c) => Buffer.from(c).toString('hex').replace(/../g, '%$&'))
+    .replaceAll(':', '_')
+
+const headerText = (constants: Constants, servers: readonly ServerId[]): string =>
+  jsonLine({
+    ...headerWith({ ...constants, servers }),
+    initialVoters: constants.initialVoters,
+    ...DECLARATIONS,
+  })
 
 /** Returns a string that every Persist effect changes. The log is written by Write effects. */
 const persistedState = ({ currentTerm, votedFor, snapshot }: Server): string =>
   JSON.stringify([currentTerm, votedFor, snapshot.lastIncludedIndex])
 
-const read = (path: string): Buffer =>
-  fs.existsSync(path) ? fs.readFileSync(path) : Buffer.alloc(0)
+/**
+ * Returns the ids that a line can introduce: the sender of its message, and the members of each
+ * configuration that it receives or appends. A server has no other way to learn an id.
+ */
+const idsIn = ({ message = {}, state }: TraceLine): readonly ServerId[] => [
+  ...(message.source === undefined ? [] : [message.source]),
+  ...[message, ...(message.entries ?? []), ...(state?.logTail?.entries ?? [])].flatMap(
+    ({ configuration }) => Object.values<readonly ServerId[]>({ ...configuration }).flat(),
+  ),
+]
 
-/** Opens the server's trace in `directory` and logs a restart with the recovered state. */
+/** Returns the state in the last of the complete `lines` that satisfies `accepts`. */
+const findLastState = (
+  lines: Buffer,
+  accepts: (state: ObservedState) => boolean,
+): ObservedState | undefined => {
+  for (let end = lines.length; end > 1;) {
+    const start = lines.lastIndexOf('\n', end - 2) + 1
+    const line = TraceLine.decode(jsonIn(lines.subarray(start, end)))
+    const state = E.isRight(line) ? line.right.state : undefined
+    if (state !== undefined && accepts(state)) return state
+    end = start
+  }
+  return undefined
+}
+
+/** Returns the highest log index that a line's state shows, or 0 if it shows none. */
+const lastIndexIn = ({ logLength = 0, logTail }: ObservedState): number =>
+  logTail === undefined ? logLength : logTail.from + logTail.entries.length - 1
+
+/**
+ * Returns the reason that `lines` are not the history of the recovered server, if there is one. A server
+ * that has lost only part of its state is accepted, because that is a violation for `check` to report.
+ */
+const findMismatch = (lines: Buffer, { currentTerm, log }: Server): string | undefined => {
+  const term = findLastState(lines, (state) => state.currentTerm !== undefined)?.currentTerm ?? 0
+  if (term > 0 && currentTerm === 0 && log.length === 0)
+    return `the trace ends in term ${term}, but the server's storage is new`
+  if (currentTerm > term)
+    return `the server is in term ${currentTerm}, but the trace has no steps after term ${term}`
+  return log.length > 0 && !findLastState(lines, (state) => lastIndexIn(state) >= log.length)
+    ? `the server has an entry at index ${log.length}, but the trace does not show it`
+    : undefined
+}
+
+/**
+ * Reads an earlier trace, if there is one. Returns its servers, its complete lines, and the text of a
+ * step that was persisted but not logged. Throws if the server cannot continue the trace.
+ */
+const recoverTrace = (path: string, preparedPath: string, constants: Constants, server: Server) => {
+  const existing = read(path)
+  const header = existing.subarray(0, existing.indexOf('\n') + 1)
+  const lines = existing.subarray(header.length, existing.lastIndexOf('\n') + 1)
+  const declared = jsonIn(header)
+  const servers = headerCodec.is(declared) ? declared.servers : []
+  const prepared = jsonIn(read(preparedPath))
+  const unlogged =
+    existing.length > 0 &&
+    preparedCodec.is(prepared) &&
+    prepared.offset === lines.length &&
+    prepared.persisted === persistedState(server)
+      ? prepared.text
+      : ''
+  const problem =
+    existing.length > 0 && header.toString() !== headerText(constants, servers)
+      ? "the header does not match this server's settings"
+      : findMismatch(Buffer.concat([lines, Buffer.from(unlogged)]), server)
+  if (problem !== undefined)
+    throw new Error(
+      `${path}: ${problem}. A trace must cover a server's whole life. Turn tracing off, or trace a ` +
+        'new cluster into an empty directory.',
+    )
+  return { servers, headerLength: header.length, linesLength: lines.length, unlogged }
+}
+
+/**
+ * Opens the server's trace in `directory` and logs a restart with the recovered state.
+ *
+ * @throws Error if the server has run without the trace, or if the trace belongs to an earlier storage
+ */
 export const openTrace = (directory: string, constants: Constants, server: Server): Tracer => {
-  fs.mkdirSync(directory, { recursive: true })
-  const name = server.id.replace(/[^\w.@-]/g, '_')
+  const name = fileNameOf(server.id)
   const path = join(directory, `${name}.ndjson`)
   const preparedPath = join(directory, `.${name}.prepared`)
-  const existing = read(path)
-  const header: unknown = E.toUnion(parse(existing.toString('utf8', 0, existing.indexOf('\n'))))
-  let servers = headerCodec.is(header) ? header.servers : []
-  /** The length of the complete lines after the header, in bytes. */
-  let offset = existing.lastIndexOf('\n') - existing.indexOf('\n')
-  if (existing.length > 0) fs.truncateSync(path, existing.lastIndexOf('\n') + 1)
+  const temporaryPath = join(directory, `.${name}.new`)
+  const earlier = recoverTrace(path, preparedPath, constants, server)
+  fs.mkdirSync(directory, { recursive: true })
+  let { servers } = earlier
+  /** The length of the lines after the header, in bytes. */
+  let offset = earlier.linesLength
+  if (earlier.headerLength > 0) fs.truncateSync(path, earlier.headerLength + offset)
   /** Adds any new ids to the header. This copies the file, but happens only when a server joins. */
   const declare = (ids: readonly ServerId[]): void => {
     if (ids.every((id) => servers.includes(id))) return
     servers = serverSet([...servers, ...ids])
-    const { initialVoters } = constants
-    const first = { ...headerWith({ ...constants, servers }), initialVoters, ...DECLARATIONS }
     const old = read(path)
-    fs.writeFileSync(`${preparedPath}.new`, jsonLine(first))
-    fs.appendFileSync(`${preparedPath}.new`, old.subarray(old.indexOf('\n') + 1))
-    fs.renameSync(`${preparedPath}.new`, path)
+    fs.writeFileSync(temporaryPath, headerText(constants, servers))
+    fs.appendFileSync(temporaryPath, old.subarray(old.indexOf('\n') + 1))
+    fs.renameSync(temporaryPath, path)
   }
   const append = (text: string): void => {
     fs.appendFileSync(path, text)
     offset += Buffer.byteLength(text)
   }
   const textOf = (step: HostStep): string => {
-    const source = step.event._tag === 'Receive' ? [step.event.message.source] : []
-    declare([...source, ...membersOf(configurationOf(constants, step.after))])
-    return stepLines(constants, step).map(jsonLine).join('')
+    const lines = stepLines(constants, step)
+    declare(lines.flatMap(idsIn))
+    return lines.map(jsonLine).join('')
   }
   declare([server.id, ...constants.servers])
-  const prepared: unknown = E.toUnion(parse(read(preparedPath).toString()))
-  if (
-    preparedCodec.is(prepared) &&
-    prepared.offset === offset &&
-    prepared.persisted === persistedState(server)
-  )
-    append(prepared.text)
-  append(jsonLine(restartLine(constants, null, server)))
+  append(earlier.unlogged + jsonLine(restartLine(constants, null, server)))
+  fs.rmSync(preparedPath, { force: true })
   return {
     prepare: (step) =>
       fs.writeFileSync(

@@ -59,6 +59,7 @@ const OPTIONS: readonly OptionName[] = [
   'LeaderNoOp',
   'LeadershipTransfer',
   'PreVote',
+  'ProgressReset',
   'ReadIndex',
 ]
 

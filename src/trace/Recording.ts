@@ -1,7 +1,7 @@
 /**
  * The `raft-conformance/record` entry point, which lets a host of the Raft core record a trace for
- * `check`. Each function returns an object to write as one line of JSON. Write the header first,
- * then one line per restart and per step that took at least one action.
+ * `check`. Write each returned object as one line of JSON: the header first, and then the lines for
+ * each restart and for each step that took at least one action.
  */
-export { headerWith, lineOf, restartLine } from './observe.ts'
+export { headerWith, lineOf, restartLine, stepLines } from './observe.ts'
 export type { LoggedStep } from './observe.ts'

@@ -5,7 +5,7 @@ import type { TraceLocation } from '../../safety/Findings.ts'
 import type { Lines } from '../../trace/lines.ts'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
 import type { NumberedLine, OpenTrace } from '../../trace/read.ts'
-import type { RunFile } from './perServerRun.ts'
+import type { RunFile, RunFiles } from './perServerRun.ts'
 import { type InputProblem, openSource } from './TraceSources.ts'
 
 export interface FileReader extends RunFile {
@@ -30,12 +30,13 @@ async function* batchesOf({ batches }: OpenTrace): AsyncGenerator<Lines<Numbered
 }
 
 /**
- * Opens the files of a run. Returns a problem if one cannot be opened.
+ * Opens the files of a run. Returns a problem if one cannot be opened, or if its header has gained a
+ * server since the run was assembled.
  *
  * @param onLine is called with each valid line as it is read
  */
 export const openRun = async (
-  runFiles: readonly RunFile[],
+  { header, files: runFiles }: RunFiles,
   onLine: (file: string, line: NumberedLine) => void,
 ): Promise<Either<InputProblem, RunReader>> => {
   const traces: OpenTrace[] = []
@@ -88,6 +89,12 @@ export const openRun = async (
       return left(trace.left)
     }
     traces.push(trace.right)
+    const joined = trace.right.header.servers.find((id) => !header.servers.includes(id))
+    if (joined !== undefined) {
+      await close()
+      const message = `${joined} was added to the header during the check; run the check again`
+      return left({ file: runFile.source.file, line: 1, message })
+    }
     files.push(readerOf(runFile, trace.right))
   }
   return right({ files, problem: () => problem, tornLines, close })

@@ -115,11 +115,11 @@ interface Checkers {
 
 /** Reads all files once. Returns the incomplete last lines, or the first problem. */
 const readRun = async (
-  { files }: RunFiles,
+  run: RunFiles,
   onLine: Parameters<typeof openRun>[1],
   consume: (reader: RunReader) => Promise<void>,
 ): Promise<Either<InputProblem, readonly TraceLocation[]>> => {
-  const reader = await openRun(files, onLine)
+  const reader = await openRun(run, onLine)
   if (isLeft(reader)) return reader
   await consume(reader.right).finally(reader.right.close)
   const problem = reader.right.problem()

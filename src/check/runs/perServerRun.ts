@@ -8,7 +8,12 @@ import { defaultMaxSessions } from '../../raft/Server.ts'
 import { sameStructure } from '../../mapping/sameStructure.ts'
 import { etcdHeaderCompletion } from '../../trace/EtcdHeader.ts'
 import type { ObservedState } from '../../trace/Observed.ts'
-import type { LineLocation, TraceHeader, TraceLine } from '../../trace/RaftTrace.ts'
+import {
+  type LineLocation,
+  MAX_SERVERS,
+  type TraceHeader,
+  type TraceLine,
+} from '../../trace/RaftTrace.ts'
 import { findPolicyError } from '../Verdict.ts'
 import type { InputProblem, TraceSource } from './TraceSources.ts'
 import type { TraceLocation } from '../../safety/Findings.ts'
@@ -155,13 +160,26 @@ const withInitial = (header: TraceHeader, declared: DeclaredStates): TraceHeader
       }
 
 /**
+ * Adds the servers of all files to each header, provided that all headers state their initial voters. A
+ * server then needs to list only the ids that it has heard of. Without `initialVoters`, `servers` defines
+ * the initial configuration, so a difference is an error.
+ */
+const withAllServers = (files: readonly TracePreview[]): readonly TracePreview[] => {
+  if (files.some(({ header }) => header.initialVoters === undefined)) return files
+  const servers = [...new Set(files.flatMap(({ header }) => header.servers))]
+  return files.map((file) => ({ ...file, header: { ...file.header, servers } }))
+}
+
+/**
  * Combines per-server trace files into one run. Returns a problem if the headers conflict or if the
  * files do not correspond one-to-one to the servers in the header.
  */
 export const combineIntoRun = (given: readonly TracePreview[]): Either<InputProblem, RunFiles> => {
   const completion = etcdHeaderCompletion(given.map(({ header }) => header))
   if (completion._tag === 'Left') return left({ message: completion.left })
-  const files = given.map((file) => ({ ...file, header: completion.right(file.header) }))
+  const files = withAllServers(
+    given.map((file) => ({ ...file, header: completion.right(file.header) })),
+  )
   const [first, ...others] = files
   if (first === undefined) return left({ message: 'no trace files were given' })
   for (const { file, header } of files) {
@@ -177,6 +195,10 @@ export const combineIntoRun = (given: readonly TracePreview[]): Either<InputProb
   const problem = findServerConflict(files)
   if (problem !== undefined) return left(problem)
   const { servers: ids } = first.header
+  if (ids.length > MAX_SERVERS)
+    return left({
+      message: `the headers list ${ids.length} servers, expected at most ${MAX_SERVERS}; record a run with fewer servers, ${SEPARATE_RUNS_HINT}`,
+    })
   const absent = ids.filter((id) => !files.some(({ servers }) => servers.includes(id)))
   const idle = files.filter(({ servers }) => servers.length === 0)
   if (absent.length !== idle.length)
@@ -208,5 +230,5 @@ export const isPerServerFile = ({ servers, receivesFromOthers }: TracePreview): 
 
 /** Returns true if there is one file per server of the header, and no two share a server. */
 export const coversEachServerOnce = (files: readonly TracePreview[]): boolean =>
-  files.every(({ header }) => header.servers.length === files.length) &&
+  withAllServers(files).every(({ header }) => header.servers.length === files.length) &&
   findServerConflict(files) === undefined

@@ -22,7 +22,13 @@ import { progress } from '../progress.ts'
 import { acceptOption, itfOptionsOption, waiveOption } from '../raftOptions.ts'
 import { libraryOption, specOption } from '../spec/specOptions.ts'
 import { integer, reportProblem, subcommand, type Subcommand } from '../Subcommand.ts'
-import { isSpecBehavior, sourceOf, type TraceOptions, tracesArgument } from '../traceFiles.ts'
+import {
+  expandDirectories,
+  isSpecBehavior,
+  sourceOf,
+  type TraceOptions,
+  runsArgument,
+} from '../traceFiles.ts'
 import type { ModelOptions } from './anyModel.ts'
 import { htmlOption, junitOption, type ReportOptions, writeReports } from './checkReports.ts'
 import {
@@ -31,11 +37,13 @@ import {
   validateOutputFiles,
   writeDivergenceFiles,
 } from './divergenceFiles.ts'
-import { follow, type FollowSession } from './follow.ts'
+import { follow } from './follow.ts'
 
-type CheckFilesOptions = CheckRunsOptions & TraceOptions & DivergenceOptions
+type CheckFilesOptions = CheckRunsOptions &
+  TraceOptions &
+  DivergenceOptions & { readonly follow?: boolean }
 
-type CheckOptions = CheckFilesOptions & ReportOptions & { readonly follow?: boolean }
+type CheckOptions = CheckFilesOptions & ReportOptions
 
 /** The exit code for each verdict. */
 export const VERDICT_CODES: Readonly<Record<Verdict, ExitCode>> = {
@@ -72,58 +80,54 @@ const checkOne = async (
   )
 }
 
+/** Groups complete files into runs. */
+const runsIn = async (io: Io, paths: readonly string[], options: CheckFilesOptions) => {
+  const expanded = await expandDirectories(io, paths)
+  if (isLeft(expanded)) return expanded
+  const files = expanded.right
+  const sources = await Promise.all(files.map((file) => sourceOf(io, file, options.itfOptions)))
+  return checkRuns(sources, {
+    ...options,
+    separateRuns: options.separateRuns === true || (!options.oneRun && files.some(isSpecBehavior)),
+  })
+}
+
 /**
- * Groups `files` into runs, checks each run, and prints the results with `presenter`. Returns the
- * most severe exit code among the runs.
+ * Groups files and directories into runs, checks each run, and prints the results with `presenter`.
+ * Returns the most severe exit code among the runs.
  */
 export const checkEach = async (
-  files: readonly string[],
-  options: CheckFilesOptions & { readonly following?: FollowSession },
+  paths: readonly string[],
+  options: CheckFilesOptions,
   io: Io,
   presenter: Omit<TraceHandler<ReportedRun>, 'run'>,
 ): Promise<ExitCode> => {
-  const { following, itfOptions } = options
   const status = progress(io)
-  const sources =
-    following?.sources ?? (await Promise.all(files.map((file) => sourceOf(io, file, itfOptions))))
-  const runs = await checkRuns(sources, {
-    ...options,
-    separateRuns: options.separateRuns === true || (!options.oneRun && files.some(isSpecBehavior)),
-    ...(following ?? {
-      onProgress: (events) => status.update(() => `${plural(events, 'event')} read`),
-    }),
-  })
+  const onProgress = (events: number) => status.update(() => `${plural(events, 'event')} read`)
+  const runs = await (options.follow
+    ? follow(io, paths, options)
+    : runsIn(io, paths, { ...options, onProgress }))
   if (isLeft(runs)) return reportProblem(io, options, runs.left)
   const invalid = await validateOutputFiles(io, options, runs.right.length)
   if (invalid !== undefined) return reportProblem(io, options, invalid)
   const pending = new Map(runs.right.map((run) => [run.name, run]))
   return processTraces(io, [...pending.keys()], options.json, {
-    run: async (name) => {
-      const result = await checkOne(io, pending.get(name) as PendingRun, options).finally(
-        status.clear,
-      )
-      const problem = following?.problem()
-      return problem === undefined ? result : left(problem)
-    },
+    run: (name) => checkOne(io, pending.get(name) as PendingRun, options).finally(status.clear),
     ...presenter,
   })
 }
 
 /** Checks Raft traces, prints the results, writes any reports, and returns the exit code. */
-export const runCheck = async (
+export const runCheck = (
   files: readonly string[],
   options: CheckOptions,
   io: Io,
 ): Promise<ExitCode> => {
-  const following = options.follow ? await follow(io, files) : undefined
-  if (following !== undefined && isLeft(following))
-    return reportProblem(io, options, following.left)
   const collect = [
     ...(options.html === undefined ? [] : (['recent'] as const)),
     ...((options.prefix ?? options.cause) === undefined ? [] : (['prefix'] as const)),
   ]
-  const followed = following && { following: following.right, oneRun: files.length > 1 }
-  return checkEach(files, { ...options, collect, ...followed }, io, {
+  return checkEach(files, { ...options, collect }, io, {
     exit: ({ verdict }) => VERDICT_CODES[verdict],
     show: (checked) => [
       ...(checked.explanation ? showLineExplanation(checked.run.name, checked.explanation) : []),
@@ -230,7 +234,7 @@ The report options can be combined.`,
 
 export const checkCommand: Subcommand = (io, finish) =>
   subcommand(presentation)
-    .argument('<traces...>', tracesArgument)
+    .argument('<traces...>', runsArgument)
     .optionsGroup('Verdict options:')
     .addOption(safetyOnlyOption())
     .option('--strict', 'fail on known benign deviations too, unless they are accepted')

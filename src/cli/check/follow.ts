@@ -3,18 +3,12 @@
  * appending to them. ADR 0022 explains why this cannot report a false deviation.
  */
 import { type Either, isLeft, isRight, left, right } from 'fp-ts/lib/Either.js'
-import type { RunOptions } from '../../check/runs/checkRun.ts'
-import { openSource, type TraceSource } from '../../check/runs/TraceSources.ts'
+import { checkRuns, type CheckRunsOptions, type PendingRun } from '../../check/runs/checkRuns.ts'
+import { openSource } from '../../check/runs/TraceSources.ts'
 import { plural } from '../../report/Format.ts'
 import type { Io, Watch } from '../io/Io.ts'
 import type { Problem } from '../Problem.ts'
-
-export interface FollowSession extends Required<Pick<RunOptions, 'waitForMore' | 'onProgress'>> {
-  /** Sources that signal that no data is available yet, instead of ending. */
-  readonly sources: readonly TraceSource[]
-  /** Returns a problem that invalidates the verdict, such as a trace file that was truncated. */
-  readonly problem: () => Problem | undefined
-}
+import { expandDirectories } from '../traceFiles.ts'
 
 const PROGRESS_INTERVAL_MS = 1000
 
@@ -63,32 +57,25 @@ const waitForFirstEvent = async (
   }
 }
 
-/**
- * Waits until every file has an event, then returns a session for following the files. Returns a
- * problem if a file is missing or is a pipe, if a header omits `options`, or if the trace has
- * several Raft groups.
- */
-export const follow = async (
-  io: Io,
-  files: readonly string[],
-): Promise<Either<Problem, FollowSession>> => {
-  const watch = io.watch()
+/** Returns the servers in a file's current header, or none if the header cannot be read. */
+const serversIn = async (io: Io, file: string): Promise<readonly string[]> => {
+  const trace = await openSource({ file, open: () => io.openFile(file) })
+  if (isLeft(trace)) return []
+  await trace.right.close()
+  return trace.right.header.servers
+}
+
+/** Returns the options that make a check wait for new lines, and the problem that ended the wait. */
+const waitingWith = (io: Io, watch: Watch) => {
   let problem: Problem | undefined
-  for (const file of files) problem ??= await waitForFirstEvent(io, watch, file)
-  if (problem !== undefined) return left(problem)
   let [events, reported, reportedAt, isFinalRead] = [0, 0, Number.NEGATIVE_INFINITY, false]
   const reportProgress = (): void => {
     if (events === reported || io.now() - reportedAt < PROGRESS_INTERVAL_MS) return
     ;[reported, reportedAt] = [events, io.now()]
     io.stderr([`so far: ${plural(events, 'event')} read`])
   }
-  return right({
-    sources: files.map((file) => ({
-      file,
-      open: () => Promise.resolve(right(watch.read(file))),
-      peek: () => io.openFile(file),
-    })),
-    onProgress: (count) => {
+  return {
+    onProgress: (count: number) => {
       events = count
       if (count % 1000 === 0) reportProgress()
     },
@@ -102,5 +89,50 @@ export const follow = async (
       return problem === undefined
     },
     problem: () => problem,
-  })
+  }
+}
+
+/**
+ * Waits until every file has an event, then returns the run that the files form. Its check starts over
+ * if a server adds an id to its header, and then includes any new files in the given directories.
+ * Returns a problem if a file is missing or is a pipe, if a header omits `options`, or if the trace has
+ * several Raft groups.
+ */
+export const follow = async (
+  io: Io,
+  paths: readonly string[],
+  options: CheckRunsOptions,
+  watch: Watch = io.watch(),
+): Promise<Either<Problem, readonly PendingRun[]>> => {
+  const files = await expandDirectories(io, paths)
+  if (isLeft(files)) return files
+  const declared = new Map<string, readonly string[]>()
+  for (const file of files.right) {
+    const problem = await waitForFirstEvent(io, watch, file)
+    if (problem !== undefined) return left(problem)
+    declared.set(file, await serversIn(io, file))
+  }
+  const sources = files.right.map((file) => ({
+    file,
+    open: () => Promise.resolve(right(watch.read(file))),
+    peek: () => io.openFile(file),
+  }))
+  const { problem: watchProblem, ...waiting } = waitingWith(io, watch)
+  const runs = await checkRuns(sources, { ...options, ...waiting, oneRun: sources.length > 1 })
+  const checkOrStartOver = async ({ check }: PendingRun): ReturnType<PendingRun['check']> => {
+    const checked = await check()
+    const problem = watchProblem() ?? (isLeft(checked) ? checked.left : undefined)
+    if (problem === undefined) return checked
+    const { file = '' } = problem
+    const before = declared.get(file)
+    if (before === undefined || (await serversIn(io, file)).every((id) => before.includes(id)))
+      return left(problem)
+    io.stderr([`${file}: the header lists a new server; starting over`])
+    const again = await follow(io, paths, options, watch)
+    // The files form one run, because Raft groups were rejected.
+    return isLeft(again) ? again : (again.right[0] as PendingRun).check()
+  }
+  return isLeft(runs)
+    ? runs
+    : right(runs.right.map((run) => ({ ...run, check: () => checkOrStartOver(run) })))
 }

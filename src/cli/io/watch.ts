@@ -67,7 +67,7 @@ const FILE_CHANGED =
  * terminates the process, and is reported by `Watch.pause` instead.
  */
 export const watch = (): Watch => {
-  const followedFiles: FollowedFile[] = []
+  const followedFiles = new Map<string, FollowedFile>()
   let isInterrupted = false
   // Remove the handlers after the first signal, so that a second signal terminates the process.
   const interrupt = (): void => {
@@ -78,12 +78,12 @@ export const watch = (): Watch => {
   return {
     read: (file) => {
       const followed = { file, position: 0 }
-      followedFiles.push(followed)
+      followedFiles.set(file, followed)
       return tail(followed)
     },
     pause: async () => {
       await setTimeout(PAUSE_MS)
-      for (const { file, position, inode } of followedFiles) {
+      for (const { file, position, inode } of followedFiles.values()) {
         const now = await stat(file).catch(() => undefined)
         if (now?.ino !== inode || (now?.size ?? 0) < position)
           return left({ file, message: FILE_CHANGED })

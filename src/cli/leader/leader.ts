@@ -5,7 +5,7 @@ import { checkEach } from '../check/check.ts'
 import { EXIT_FAILED, EXIT_OK, EXIT_INCONCLUSIVE, type ExitCode } from '../ExitCode.ts'
 import type { Io } from '../io/Io.ts'
 import { integer, subcommand, type CommonOptions, type Subcommand } from '../Subcommand.ts'
-import { tracesArgument } from '../traceFiles.ts'
+import { runsArgument } from '../traceFiles.ts'
 
 interface LeaderOptions extends CommonOptions {
   readonly line?: number
@@ -74,7 +74,7 @@ partitioned after it loses four heartbeats or vote requests in a row.`,
 
 export const leaderCommand: Subcommand = (io, finish) =>
   subcommand(presentation)
-    .argument('<traces...>', tracesArgument)
+    .argument('<traces...>', runsArgument)
     .addOption(new Option('--line <n>', 'report the state after line n').argParser(integer(2)))
     .action(async (traces: readonly string[], options: LeaderOptions) => {
       finish(await runLeader(traces, options, io))
