@@ -13,9 +13,11 @@ import * as t from 'io-ts'
 import type { HostStep } from '../host/HostStep.ts'
 import { serverSet } from '../raft/Configuration.ts'
 import type { Constants, Server, ServerId } from '../raft/Server.ts'
+import { durableIndex } from '../raft/Storage.ts'
 import { headerWith, restartLine, stepLines } from '../trace/observe.ts'
 import type { ObservedState } from '../trace/Observed.ts'
 import { TraceLine } from '../trace/RaftTrace.ts'
+import { inTwoChunks } from './SnapshotChunks.ts'
 
 /** The runtime logs every step, with all changed variables, before it sends the step's messages. */
 const DECLARATIONS = { complete: ['changes', 'steps', 'received'], membership: 'on-append' }
@@ -65,6 +67,21 @@ const idsIn = ({ message = {}, state }: TraceLine): readonly ServerId[] => [
     ({ configuration }) => Object.values<readonly ServerId[]>({ ...configuration }).flat(),
   ),
 ]
+
+/**
+ * Returns the lines for a step. A leader with writes in progress logs commitIndex and durableIndex even if
+ * they are unchanged, because `check` would otherwise consider every commit that those writes could enable.
+ */
+const linesFor = (constants: Constants, step: HostStep): readonly TraceLine[] => {
+  const { role, stored, commitIndex } = step.before
+  const lines = stepLines(constants, step)
+  if (role._tag !== 'Leader' || stored.length < 2) return lines
+  let durable = durableIndex(step.before)
+  return lines.map((line) => {
+    durable = line.state?.durableIndex ?? durable
+    return { ...line, state: { commitIndex, ...line.state, durableIndex: durable } }
+  })
+}
 
 /** Returns the state in the last of the complete `lines` that satisfies `accepts`. */
 const findLastState = (
@@ -133,9 +150,15 @@ const recoverTrace = (path: string, preparedPath: string, constants: Constants, 
 /**
  * Opens the server's trace in `directory` and logs a restart with the recovered state.
  *
+ * @param splitsState true if the state machine splits its snapshots into chunks
  * @throws Error if the server has run without the trace, or if the trace belongs to an earlier storage
  */
-export const openTrace = (directory: string, constants: Constants, server: Server): Tracer => {
+export const openTrace = (
+  directory: string,
+  constants: Constants,
+  server: Server,
+  splitsState = false,
+): Tracer => {
   const name = fileNameOf(server.id)
   const path = join(directory, `${name}.ndjson`)
   const preparedPath = join(directory, `.${name}.prepared`)
@@ -160,9 +183,9 @@ export const openTrace = (directory: string, constants: Constants, server: Serve
     offset += Buffer.byteLength(text)
   }
   const textOf = (step: HostStep): string => {
-    const lines = stepLines(constants, step)
+    const lines = linesFor(constants, step)
     declare(lines.flatMap(idsIn))
-    return lines.map(jsonLine).join('')
+    return (splitsState ? lines.map(inTwoChunks) : lines).map(jsonLine).join('')
   }
   declare([server.id, ...constants.servers])
   append(earlier.unlogged + jsonLine(restartLine(constants, null, server)))

@@ -164,7 +164,10 @@ const run = async <S extends Json, C extends Json, R extends Json>(
     settings,
     storage,
     transport,
-    tracer: trace === '' ? undefined : openTrace(trace, settings.constants, host.server),
+    tracer:
+      trace === ''
+        ? undefined
+        : openTrace(trace, settings.constants, host.server, machine.chunks !== undefined),
     checkSnapshot: (change) => checkSnapshot(changes, change),
     admits: (server, message) => {
       const problem = findImplausibility(server, message)

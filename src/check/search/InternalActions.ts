@@ -20,6 +20,7 @@ import type { LineSearch } from './CheckContext.ts'
 import { attempt } from './Take.ts'
 import { typeOf } from './Received.ts'
 import { fieldOf, textOf } from '../observed/Records.ts'
+import { durableIndex } from '../observed/ServerView.ts'
 
 type Message = FunctionValue | undefined
 
@@ -39,10 +40,26 @@ const completions = (search: LineSearch, start: SearchNode): readonly SearchNode
  */
 const MAX_PENDING_WRITES = 2_000
 
+const truncatingActions: ReadonlySet<string> = new Set([
+  'HandleAppendEntriesRequest',
+  'HandleInstallSnapshotRequest',
+])
+
+/** Returns an upper bound for durableIndex during the line. Only discarding entries can lower it. */
+const maxDurableIndex = ({ line, tolerates }: LineSearch): number => {
+  const logged = line.state?.durableIndex
+  if (logged === undefined || tolerates !== 'nothing') return Infinity
+  const names = namesOf(line)
+  const mayTruncate = names.length === 0 || names.some((name) => truncatingActions.has(name))
+  return mayTruncate ? Infinity : logged
+}
+
 const completeOne = (search: LineSearch, node: SearchNode): readonly SearchNode[] => {
   const { length } = node.view.stored
   if (length > MAX_PENDING_WRITES) search.budget.left = 0
-  return length > 1 ? attempt(search, node, 'CompleteWrite') : []
+  const completed = length > 1 ? attempt(search, node, 'CompleteWrite') : []
+  const bound = maxDurableIndex(search)
+  return completed.filter(({ view }) => bound === Infinity || durableIndex(view) <= bound)
 }
 
 /** The internal actions that take no parameters and are specific to each role. */
@@ -52,12 +69,20 @@ const internalActionsByRole: Readonly<Partial<Record<string, readonly ActionName
   Leader: ['AppendNewConfiguration', 'StepDown', 'ServeRead'],
 }
 
-const internalActions = (search: LineSearch, node: SearchNode): readonly SearchNode[] => [
-  ...(isLeader(node) ? commitEachIndex(search, node) : []),
+/**
+ * Returns the nodes that follow by one internal action. After a commit, further commits and completed
+ * writes are skipped, because the node before that commit leads to the same states.
+ */
+const internalActions = (
+  search: LineSearch,
+  node: SearchNode,
+  followsCommit: boolean,
+): readonly SearchNode[] => [
+  ...(isLeader(node) && !followsCommit ? commitEachIndex(search, node) : []),
   ...(internalActionsByRole[textOf(node.view.role) ?? ''] ?? [])
     .filter((name) => isPossible(name, search.context.options))
     .flatMap((name) => attempt(search, node, name)),
-  ...completeOne(search, node),
+  ...(followsCommit ? [] : completeOne(search, node)),
   ...(search.context.options.ConfigurationAppliedLate ? applyNextChange(search, node) : []),
   ...(hasWaitingReads(node) ? applyOne(search, node) : []),
 ]
@@ -70,9 +95,13 @@ export const closure = (search: LineSearch, start: SearchNode): readonly SearchN
   const { mismatches } = search.budget
   const before = mismatches.length
   const reached = [start]
+  const committed = new Set<SearchNode>()
   for (const node of reached)
-    for (const next of internalActions(search, node))
-      if (!reached.some((known) => sameState(known.state, next.state))) reached.push(next)
+    for (const next of internalActions(search, node, committed.has(node))) {
+      if (reached.some((known) => sameState(known.state, next.state))) continue
+      reached.push(next)
+      if (next.view.commitIndex > node.view.commitIndex) committed.add(next)
+    }
   // These actions were speculative, so their failures do not explain why a line diverges.
   mismatches.splice(before)
   return reached
@@ -146,6 +175,13 @@ const dependsOnWrites = ({ line }: LineSearch, m: Message): boolean => {
 }
 
 /**
+ * Returns true if the line restarts a leader that has pending writes. Unless other internal actions depend
+ * on a commit, the restart erases it, so the search need not pair each commit with each completed write.
+ */
+const restartsWritingLeader = ({ line }: LineSearch, node: SearchNode): boolean =>
+  line.action === 'Restart' && isLeader(node) && node.view.stored.length > 1
+
+/**
  * Returns the nodes from which to try the line's input. They include the results of any unlogged
  * internal actions or completed writes that can affect the input or that it would disable.
  */
@@ -154,8 +190,9 @@ export const beforeInput = (
   node: SearchNode,
   m: Message,
 ): readonly SearchNode[] => {
-  if (dependsOnInternalActions(search, node) || endsRole(search, node, m) || changesQuorums(search))
-    return closure(search, node)
+  if (dependsOnInternalActions(search, node)) return closure(search, node)
+  if (restartsWritingLeader(search, node)) return completions(search, node)
+  if (endsRole(search, node, m) || changesQuorums(search)) return closure(search, node)
   return dependsOnWrites(search, m) ? completions(search, node) : [node]
 }
 

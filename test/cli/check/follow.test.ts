@@ -1,5 +1,12 @@
 /** Tests `check --follow` with files that are modified each time the checker pauses. */
-import { appendFileSync, mkdtempSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
+import {
+  appendFileSync,
+  mkdtempSync,
+  renameSync,
+  rmSync,
+  truncateSync,
+  writeFileSync,
+} from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import test from 'ava'
@@ -11,7 +18,7 @@ import { memoryIo } from '../memoryIo.ts'
 const directory = mkdtempSync(join(tmpdir(), 'raft-follow-'))
 test.after.always(() => rmSync(directory, { recursive: true }))
 const [s1, s2] = [join(directory, 's1'), join(directory, 's2')]
-const { openFile, isFile, watch } = nodeIo()
+const { openFile, isFile, listDirectory, watch } = nodeIo()
 
 const text = (...lines: readonly object[]): string =>
   lines.map((line) => `${JSON.stringify(line)}\n`).join('')
@@ -65,7 +72,7 @@ const follow = async (
   let time = 0
   const { io, stdout, stderr } = memoryIo(
     {},
-    { openFile, isFile, watch: () => scripted, now: () => (time += 1000) },
+    { openFile, isFile, listDirectory, watch: () => scripted, now: () => (time += 1000) },
   )
   const code = await main(['check', '--follow', ...args], io)
   process.emit('SIGINT')
@@ -106,6 +113,23 @@ test.serial(
     })
   },
 )
+
+test.serial('--follow starts over when a header gains a server, and finds its file', async (t) => {
+  const run = mkdtempSync(join(directory, 'run-'))
+  const write = (server: string, servers: readonly string[]): void => {
+    const first = { ...header, servers, initialVoters: ['s1', 's2'] }
+    writeFileSync(join(run, 'new'), text(first, { server, action: 'Restart' }))
+    renameSync(join(run, 'new'), join(run, `${server}.ndjson`))
+  }
+  for (const server of header.servers) write(server, header.servers)
+  const addServer = (): void => {
+    for (const server of ['s3', 's1']) write(server, [...header.servers, 's3'])
+  }
+  const { code, stdout, stderr } = await follow([run], [addServer])
+  t.regex(stderr, /s1\.ndjson: the header lists a new server; starting over\n/)
+  t.regex(stdout, /s3\.ndjson: safety: .* 3 events/)
+  t.not(code, 2)
+})
 
 test.serial('--follow on a single file stops at the first deviation', async (t) => {
   const wrong = { server: 's1', action: 'Timeout', state: { currentTerm: 7 } }
