@@ -2,7 +2,8 @@
  * An end-to-end test of a new user's experience. Installs the packed package in an empty directory,
  * and follows the quick start and the examples exactly.
  */
-import { spawnSync } from 'node:child_process'
+import { type ChildProcess, spawn, spawnSync } from 'node:child_process'
+import { once } from 'node:events'
 import {
   copyFileSync,
   mkdtempSync,
@@ -11,8 +12,10 @@ import {
   rmSync,
   writeFileSync,
 } from 'node:fs'
+import { type AddressInfo, createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
 import test from 'ava'
 import { commandsBelow } from '../scripts/pages/Page.ts'
 import { TEST_TIMEOUT_MS } from './timeout.ts'
@@ -81,8 +84,78 @@ test('the example host runs against the installed package and loses no entry in 
   t.is(end, 'node host.mjs: 0', output)
   const [, afterwards = ''] = stdout.split('s1 restarts\n')
   for (const id of ['s1', 's3'])
-    t.true(afterwards.includes(`${id} applies x\n${id} applies y\n`), stdout)
+    t.true(afterwards.includes(`${id} applies "x"\n${id} applies "y"\n`), stdout)
 })
+
+/** Returns ports that were free a moment ago. */
+const freePorts = async (count: number): Promise<readonly number[]> => {
+  const servers = Array.from({ length: count }, () => createServer().listen(0, '127.0.0.1'))
+  await Promise.all(servers.map((server) => once(server, 'listening')))
+  const ports = servers.map((server) => (server.address() as AddressInfo).port)
+  await Promise.all(servers.map((server) => once(server.close(), 'close')))
+  return ports
+}
+
+/** Sends a request to each port in turn until one succeeds. Returns that port's position and the body. */
+const askLeader = async (ports: readonly number[], method: string, path: string) => {
+  for (let k = 0; ; k = (k + 1) % ports.length) {
+    const response = await fetch(`http://127.0.0.1:${ports[k] ?? 0}${path}`, { method }).catch(
+      () => null,
+    )
+    const body = await response?.text().catch(() => undefined)
+    if (response?.ok === true && body !== undefined) return { leader: k, body }
+    await sleep(50)
+  }
+}
+
+// The other tests block the event loop, so this one runs before them.
+test.serial(
+  'the counter survives kill -9, adds a server under a new id, and conforms',
+  async (t) => {
+    const source = readFileSync('examples/counter.ts', 'utf8')
+    t.true(source.split('\n').length <= 41)
+    t.notRegex(source, /\b(as (?!t )|any\b)/)
+    writeFileSync(join(directory, 'counter.mts'), source)
+    const compiler = `'${process.execPath}' '${resolve('node_modules/typescript-7/bin/tsc')}'`
+    const types = `--types node --typeRoots '${resolve('node_modules/@types')}'`
+    const compiled = runIn(directory, `${compiler} --strict --module nodenext ${types} counter.mts`)
+    t.regex(compiled.end, /: 0$/, compiled.output)
+
+    const ports = await freePorts(8)
+    const ids = ports.slice(4).map((port, k) => `s${k + 1}@127.0.0.1:${port}`)
+    const running = new Map<number, ChildProcess>()
+    const start = (k: number): void => {
+      const args = ['counter.mjs', 'run', ids[k] ?? '', String(ports[k])]
+      const env = { ...process.env, RAFT_TRACE: 'trace' }
+      running.set(k, spawn(process.execPath, args, { cwd: directory, env, stdio: 'inherit' }))
+    }
+    const kill = async (k: number): Promise<void> => {
+      const child = running.get(k)
+      running.delete(k)
+      if (child?.kill('SIGKILL') === true) await once(child, 'exit')
+    }
+    const killAll = () => Promise.all([...running.keys()].map(kill))
+    t.teardown(async () => void (await killAll()))
+    const ask = (method: string, path: string) => askLeader(ports.slice(0, 4), method, path)
+    for (const id of ids)
+      runIn(directory, `node counter.mjs init ${id} ${ids.slice(0, 3).join(' ')}`)
+
+    for (const k of [0, 1, 2]) start(k)
+    // A retry may add again, so the total is compared with the last response rather than with 5.
+    const { leader, body: total } = await ask('POST', '/add/5')
+    await kill(leader)
+    t.is((await ask('GET', '/')).body, total)
+    for (const k of [leader, 3]) start(k)
+    await ask('PUT', `/voters/${ids.join('/')}`)
+    await killAll()
+    // Three of the four voters are a quorum only if the new server counts.
+    for (const k of [1, 2, 3]) start(k)
+    t.is((await ask('GET', '/')).body, total)
+    await killAll()
+    const checked = runIn(directory, 'npx raft-conformance check --strict trace/*.ndjson')
+    t.regex(checked.end, /: 0$/, checked.output)
+  },
+)
 
 test('TypeScript finds type declarations for every entry point of the package', (t) => {
   const { exports } = JSON.parse(readFileSync('package.json', 'utf8')) as { exports: object }
