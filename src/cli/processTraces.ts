@@ -2,7 +2,7 @@
  * Runs a command on several trace files and reports the results, for `check`, `leader`, and
  * `replay`.
  */
-import type { Either } from 'fp-ts/lib/Either.js'
+import * as E from 'fp-ts/lib/Either.js'
 import {
   EXIT_FAILED,
   EXIT_OK,
@@ -24,12 +24,12 @@ const mostSevere = (codes: readonly ExitCode[]): ExitCode =>
 /** The outcome for one trace file. */
 export interface TraceFileResult<A> {
   readonly file: string
-  readonly outcome: Either<Problem, A>
+  readonly outcome: E.Either<Problem, A>
 }
 
 /** Defines how a command processes one trace and reports the outcome. */
 export interface TraceHandler<A> {
-  readonly run: (file: string) => Promise<Either<Problem, A>>
+  readonly run: (file: string) => Promise<E.Either<Problem, A>>
   readonly exit: (outcome: A) => ExitCode
   readonly show: (outcome: A) => readonly string[]
   readonly toJson: (outcome: A) => unknown
@@ -55,7 +55,7 @@ export const processTraces = async <A>(
   for (const file of files) {
     const outcome = await run(file)
     results.push({ file, outcome })
-    if (outcome._tag === 'Left') {
+    if (E.isLeft(outcome)) {
       io.stderr(showProblem(outcome.left))
       codes.push(EXIT_INVALID_INPUT)
       documents.push({ file, verdict: 'unusable', problem: outcome.left })

@@ -1,8 +1,7 @@
 /** Opens trace files for `check`, `leader`, and `replay`. */
 import { openSource, pipeSource, textSource, type TraceSource } from '../check/runs/TraceSources.ts'
 import { headerText, lineText } from '../trace/write.ts'
-import type { Either } from 'fp-ts/lib/Either.js'
-import { bimap, flatMap, isLeft, left, mapLeft, right } from 'fp-ts/lib/Either.js'
+import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import { runOfItf } from '../conform/generate/RunItf.ts'
 import { tryTraceOfRun } from '../conform/generate/RunTrace.ts'
@@ -50,28 +49,28 @@ async function* readLines(
   let events = 0
   try {
     for await (const batch of batches) {
-      if (isLeft(batch)) {
-        yield left({ file, ...batch.left })
+      if (E.isLeft(batch)) {
+        yield E.left({ file, ...batch.left })
         return
       }
       events += batch.right.lines.length
       progressLine.update(() => `${file}: ${plural(events, 'event')}`)
       yield batch
     }
-    if (events === 0) yield left({ file, ...noEvent })
+    if (events === 0) yield E.left({ file, ...noEvent })
   } finally {
     progressLine.clear()
   }
 }
 
 /** Converts a behavior of the specification into the raft-trace that the servers would log. */
-const traceOfRun = (text: string, options: readonly OptionName[]): Either<TraceProblem, string> =>
+const traceOfRun = (text: string, options: readonly OptionName[]): E.Either<TraceProblem, string> =>
   pipe(
     readSpecRun(text),
-    mapLeft(({ message }) => message),
-    flatMap((trace) => runOfItf(trace, options)),
-    flatMap(tryTraceOfRun),
-    bimap(
+    E.mapLeft(({ message }) => message),
+    E.flatMap((trace) => runOfItf(trace, options)),
+    E.flatMap(tryTraceOfRun),
+    E.bimap(
       (message) => ({ message }),
       ({ header, lines }) => [headerText(header), ...lines.map(lineText), ''].join('\n'),
     ),
@@ -88,16 +87,20 @@ export const sourceOf = async (
 ): Promise<TraceSource> => {
   const failing = (problem: Problem): TraceSource => ({
     file,
-    open: () => Promise.resolve(left(problem)),
+    open: () => Promise.resolve(E.left(problem)),
   })
-  if (isSpecBehavior(file)) {
-    const text = await io.readText(file)
-    const trace = isLeft(text) ? text : traceOfRun(text.right, itfOptions)
-    return isLeft(trace) ? failing({ file, ...trace.left }) : textSource(file, trace.right)
-  }
+  if (isSpecBehavior(file))
+    return pipe(
+      await io.readText(file),
+      E.flatMap((text) => traceOfRun(text, itfOptions)),
+      E.match(
+        (problem) => failing({ file, ...problem }),
+        (trace) => textSource(file, trace),
+      ),
+    )
   if (await io.isFile(file)) return { file, open: () => io.openFile(file) }
   const stream = await io.openFile(file)
-  return isLeft(stream) ? failing(stream.left) : pipeSource(file, stream.right)
+  return E.isLeft(stream) ? failing(stream.left) : pipeSource(file, stream.right)
 }
 
 /**
@@ -110,9 +113,8 @@ export const openTraceFile = async (
   io: FileIo,
   file: string,
   itfOptions: readonly OptionName[],
-): Promise<Either<Problem, TraceFile>> => {
-  const trace = await openSource(await sourceOf(io, file, itfOptions))
-  return isLeft(trace)
-    ? trace
-    : right({ header: trace.right.header, batches: readLines(io, file, trace.right) })
-}
+): Promise<E.Either<Problem, TraceFile>> =>
+  pipe(
+    await openSource(await sourceOf(io, file, itfOptions)),
+    E.map((trace) => ({ header: trace.header, batches: readLines(io, file, trace) })),
+  )

@@ -2,7 +2,7 @@
  * The `raft-conformance/check` module lets you check a trace from JavaScript or TypeScript, for
  * example in the test suite of your Raft implementation.
  */
-import { isLeft } from 'fp-ts/lib/Either.js'
+import * as E from 'fp-ts/lib/Either.js'
 import { checkRuns } from '../check/runs/checkRuns.ts'
 import { type InputProblem, textSource } from '../check/runs/TraceSources.ts'
 import { mostSeriousFirst } from './ReportSection.ts'
@@ -65,11 +65,11 @@ export const checkTrace = async (
     files.map(([name, text]) => textSource(name, text)),
     options,
   )
-  if (isLeft(runs)) return unusable(runs.left)
+  if (E.isLeft(runs)) return unusable(runs.left)
   const results: CheckTraceResult[] = []
   for (const { check } of runs.right) {
     const checked = await check()
-    if (isLeft(checked)) return unusable(checked.left)
+    if (E.isLeft(checked)) return unusable(checked.left)
     const { verdict, safety, conformance } = checked.right
     const { line, text } = outcomeOf(checked.right, verbose)
     results.push({

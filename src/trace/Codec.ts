@@ -5,6 +5,7 @@
  * The codecs only validate and never transform a value. Valid input takes a fast path, and the
  * context for an error message is built only after validation fails.
  */
+import * as E from 'fp-ts/lib/Either.js'
 import * as t from 'io-ts'
 
 /** A description of the values that a codec accepts. */
@@ -119,7 +120,7 @@ export const nullable = <A>(of: Codec<A>): Codec<A | null> =>
  */
 const validateChild = (key: string, part: Codec<unknown>, value: unknown, context: t.Context) => {
   const found = part.validate(value, t.appendContext(context, key, part, value))
-  return found._tag === 'Left' ? found : t.failures<never>([])
+  return E.isLeft(found) ? found : t.failures<never>([])
 }
 
 interface ListBounds {
@@ -311,7 +312,7 @@ export const cases = <A, B>(
       const chosen = choose(value)
       if (chosen === undefined) return validateChild(by, tag, value[by], context)
       const found = chosen.validate(value, context)
-      return found._tag === 'Left' ? found : t.failure(value, context)
+      return E.isLeft(found) ? found : t.failure(value, context)
     },
   )
 }

@@ -1,5 +1,5 @@
 /** Completes the headers of translated etcd logs with facts that only the whole run shows. */
-import { type Either, left, right } from 'fp-ts/lib/Either.js'
+import * as E from 'fp-ts/lib/Either.js'
 import { RECORD_FROM_CREATION } from './EtcdStart.ts'
 import { OPTIONS, type TraceHeader } from './RaftTrace.ts'
 
@@ -14,21 +14,21 @@ export const ETCD_NOTE = 'translated from the trace log of etcd-io/raft'
  */
 export const etcdHeaderCompletion = (
   headers: readonly TraceHeader[],
-): Either<string, (header: TraceHeader) => TraceHeader> => {
-  if (headers.some(({ note }) => note !== ETCD_NOTE)) return right((header) => header)
+): E.Either<string, (header: TraceHeader) => TraceHeader> => {
+  if (headers.some(({ note }) => note !== ETCD_NOTE)) return E.right((header) => header)
   const logs = headers
     .flatMap(({ initial = {} }) => Object.values(initial))
     .map((it) => it.log ?? [])
   const lengths = new Set(logs.map(({ length }) => length).filter((length) => length > 0))
   const [term = 1, another] = new Set(logs.flatMap((log) => log.at(-1)?.term ?? []))
   if (lengths.size > 1 || another !== undefined)
-    return left(
+    return E.left(
       `the servers start with different logs, expected the same entries or none; ${RECORD_FROM_CREATION}`,
     )
   const used = new Set(headers.flatMap(({ options = [] }) => options))
   if (used.has('JointConsensus')) used.delete('SingleServerChanges')
   const [initialVoters] = headers.flatMap((it) => (it.initialVoters ? [it.initialVoters] : []))
-  return right((header) => ({
+  return E.right((header) => ({
     ...(initialVoters !== undefined && { initialVoters }),
     ...header,
     servers: [...new Set(headers.flatMap(({ servers }) => servers))],

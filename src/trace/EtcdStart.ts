@@ -1,5 +1,5 @@
 /** Derives the initial state of an etcd server from its first events. */
-import { type Either, left, right } from 'fp-ts/lib/Either.js'
+import * as E from 'fp-ts/lib/Either.js'
 import type { EtcdEvent, NumberedEvent } from './EtcdEvent.ts'
 import type { TraceProblem } from './lines.ts'
 import type { ObservedEntry, ObservedState } from './Observed.ts'
@@ -72,11 +72,11 @@ export const startOfServer = (
   first: NumberedEvent,
   events: readonly NumberedEvent[],
   all: readonly NumberedEvent[],
-): Either<TraceProblem, EtcdStart> => {
+): E.Either<TraceProblem, EtcdStart> => {
   const { event, number } = first
   const { name, nid, state, log, conf } = event
   const problem = (what: string) =>
-    left({ line: number, message: `server ${nid} starts with ${what}; ${RECORD_FROM_CREATION}` })
+    E.left({ line: number, message: `server ${nid} starts with ${what}; ${RECORD_FROM_CREATION}` })
   if (name !== 'InitState') return problem(`the event ${name}, expected InitState`)
   if (log !== state.commit)
     return problem(`last log index ${log}, expected its commit index, ${state.commit}`)
@@ -91,5 +91,5 @@ export const startOfServer = (
     ...(k === log - 1 && configurationEntry(voters)),
   }))
   const initial = log === 0 && state.term === 0 ? undefined : stateWith(event, entries)
-  return right(bootstrapped(events) ?? { event, initial, voters, steps: events.slice(1) })
+  return E.right(bootstrapped(events) ?? { event, initial, voters, steps: events.slice(1) })
 }

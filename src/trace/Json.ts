@@ -1,6 +1,5 @@
 /** Parses untrusted JSON and rejects duplicate keys. */
-import type { Either } from 'fp-ts/lib/Either.js'
-import { left, right } from 'fp-ts/lib/Either.js'
+import * as E from 'fp-ts/lib/Either.js'
 import { isObject } from './Codec.ts'
 import { show } from './explain.ts'
 
@@ -95,11 +94,14 @@ export const jsonValue = (text: string): unknown => {
  *
  * @param expected describes the expected input in the message for invalid syntax
  */
-export const parseJson = (text: string, expected = 'one JSON object'): Either<string, unknown> => {
+export const parseJson = (
+  text: string,
+  expected = 'one JSON object',
+): E.Either<string, unknown> => {
   const value = jsonValue(text)
-  if (value === undefined) return left(`invalid JSON: ${show(text)}, expected ${expected}`)
+  if (value === undefined) return E.left(`invalid JSON: ${show(text)}, expected ${expected}`)
   const repeated = maxKeyCount(text) > countKeys(value) ? repeatedKey(text) : undefined
   return repeated === undefined
-    ? right(value)
-    : left(`an object has the key ${show(repeated)} twice, expected unique keys`)
+    ? E.right(value)
+    : E.left(`an object has the key ${show(repeated)} twice, expected unique keys`)
 }

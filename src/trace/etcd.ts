@@ -6,7 +6,7 @@
  *
  * etcd logs only the length of a log and the number of entries in a message, not their contents.
  */
-import { type Either, isLeft, left, right } from 'fp-ts/lib/Either.js'
+import * as E from 'fp-ts/lib/Either.js'
 import type { ActionName } from '../raft/Actions.ts'
 import type { EtcdEvent, EtcdMessage, NumberedEvent } from './EtcdEvent.ts'
 import { ETCD_NOTE, etcdHeaderCompletion } from './EtcdHeader.ts'
@@ -268,23 +268,25 @@ const groupByServer = (events: readonly NumberedEvent[]): readonly (readonly Num
  * in the etcd file. Returns an error for an unknown event, too many servers, or a recording that
  * starts after the cluster was created.
  */
-export const traceOfEtcd = (events: readonly NumberedEvent[]): Either<TraceProblem, EtcdTrace> => {
+export const traceOfEtcd = (
+  events: readonly NumberedEvent[],
+): E.Either<TraceProblem, EtcdTrace> => {
   const unknown = events.find(({ event }) => !Object.hasOwn(HANDLERS, event.name))
   if (unknown !== undefined)
-    return left({
+    return E.left({
       line: unknown.number,
       message: `event.name is ${show(unknown.event.name)}, expected one of ${Object.keys(HANDLERS).join(', ')}; correct or remove the line`,
     })
   const ids = [...new Set(events.flatMap(({ event }) => serversIn(event)))]
   if (ids.length > MAX_SERVERS)
-    return left({
+    return E.left({
       message: `the log mentions ${ids.length} servers, expected at most ${MAX_SERVERS}; record a smaller cluster`,
     })
   const histories = groupByServer(events).map(survivingEvents)
   const starts: EtcdStart[] = []
   for (const { events: own } of histories) {
     const start = own[0] && startOfServer(own[0], own, events)
-    if (start !== undefined && isLeft(start)) return start
+    if (start !== undefined && E.isLeft(start)) return start
     if (start !== undefined) starts.push(start.right)
   }
   const cluster: EtcdCluster = {
@@ -304,8 +306,8 @@ export const traceOfEtcd = (events: readonly NumberedEvent[]): Either<TraceProbl
     histories.some(({ mayOmitSends }) => mayOmitSends),
   )
   const completion = etcdHeaderCompletion([header])
-  if (isLeft(completion)) return left({ message: completion.left })
-  return right({
+  if (E.isLeft(completion)) return E.left({ message: completion.left })
+  return E.right({
     header: cluster.isPartial ? header : completion.right(header),
     lines: cluster.drafts.map(({ number, line, state }) => ({
       number,

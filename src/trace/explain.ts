@@ -2,8 +2,7 @@
  * Turns codec validation errors into messages that give the path, the actual value, and the
  * expected value.
  */
-import type { Either } from 'fp-ts/lib/Either.js'
-import { left, right } from 'fp-ts/lib/Either.js'
+import * as E from 'fp-ts/lib/Either.js'
 import type * as t from 'io-ts'
 import type { Codec, Form } from './Codec.ts'
 
@@ -109,9 +108,9 @@ export const decodeValue = <A>(
   codec: Codec<A>,
   subject: string,
   value: unknown,
-): Either<string, A> => {
-  if (codec.is(value)) return right(value)
+): E.Either<string, A> => {
+  if (codec.is(value)) return E.right(value)
   const errors = codec.validate(value, [{ key: '', type: codec }])
-  const message = errors._tag === 'Left' ? explain(subject, errors.left) : `${subject} is invalid`
-  return left(`${message}${advice(message, codec.form)}`)
+  const message = E.isLeft(errors) ? explain(subject, errors.left) : `${subject} is invalid`
+  return E.left(`${message}${advice(message, codec.form)}`)
 }

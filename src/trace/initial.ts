@@ -3,8 +3,8 @@
  * the checker can enumerate its possible values. Other omissions and impossible states are
  * rejected.
  */
-import type { Either } from 'fp-ts/lib/Either.js'
-import { left, right } from 'fp-ts/lib/Either.js'
+import * as E from 'fp-ts/lib/Either.js'
+import { pipe } from 'fp-ts/lib/function.js'
 import type { Index, ServerId, Term } from '../raft/Server.ts'
 import { isObject } from './Codec.ts'
 import { show } from './explain.ts'
@@ -58,17 +58,19 @@ const missing = ([{ servers, options = [] }, id, state]: Declaration): readonly 
  */
 const MAX_SNAPSHOT_INDEX = 1_000_000
 
-const snapshotOf = ({ snapshot = {} }: ObservedState): Either<string, ServerStart['snapshot']> => {
+const snapshotOf = ({
+  snapshot = {},
+}: ObservedState): E.Either<string, ServerStart['snapshot']> => {
   const { lastIncludedIndex = 0, lastIncludedTerm, configuration } = snapshot
   if (lastIncludedIndex > 0 && lastIncludedTerm === undefined)
-    return left(
+    return E.left(
       'is missing snapshot.lastIncludedTerm, which cannot be inferred; add it to the header',
     )
   if (lastIncludedIndex > MAX_SNAPSHOT_INDEX)
-    return left(
+    return E.left(
       `has snapshot.lastIncludedIndex ${lastIncludedIndex}, expected at most ${MAX_SNAPSHOT_INDEX}; subtract a fixed offset from every index in the trace`,
     )
-  return right({
+  return E.right({
     lastIncludedIndex,
     lastIncludedTerm: lastIncludedTerm ?? 0,
     ...(configuration !== undefined && { configuration }),
@@ -99,28 +101,35 @@ const checkIndexes = (state: ObservedState, covered: Index, last: Index): string
   )
 }
 
-const start = (declared: Declaration): Either<string, ServerStart> => {
+const start = (declared: Declaration): E.Either<string, ServerStart> => {
   const [{ options = [] }, , state] = declared
   const [field] = missing(declared)
   if (field !== undefined)
-    return left(`is missing ${field}, which cannot be inferred; add it to the header`)
+    return E.left(`is missing ${field}, which cannot be inferred; add it to the header`)
   const snapshot = snapshotOf(state)
-  if (snapshot._tag === 'Left') return snapshot
+  if (E.isLeft(snapshot)) return snapshot
   const covered = snapshot.right.lastIncludedIndex
   if (covered > 0 && options.includes('ClientSessions'))
-    return left(
+    return E.left(
       'has a snapshot, which is not supported with ClientSessions because the header cannot describe its sessions; start the trace before the first snapshot',
     )
   const log = entriesOf(state, covered)
   if (log?.every(hasTerm) !== true)
-    return left(
+    return E.left(
       `is missing log terms, expected the term of every entry from index ${covered + 1}; add "log":[{"term":...},...]`,
     )
   const last = covered + log.length
   const wrong = checkIndexes(state, covered, last)
-  if (wrong !== undefined) return left(wrong)
+  if (wrong !== undefined) return E.left(wrong)
   const { currentTerm = 0, role = 'Follower', durableIndex = last } = state
-  return right({ currentTerm, role, snapshot: snapshot.right, log, durableIndex, declared: state })
+  return E.right({
+    currentTerm,
+    role,
+    snapshot: snapshot.right,
+    log,
+    durableIndex,
+    declared: state,
+  })
 }
 
 /**
@@ -130,11 +139,11 @@ const start = (declared: Declaration): Either<string, ServerStart> => {
 export const startOf = (
   header: TraceHeader,
   id: ServerId,
-): Either<string, ServerStart | undefined> => {
+): E.Either<string, ServerStart | undefined> => {
   const state = header.initial?.[id]
-  if (state === undefined) return right(undefined)
-  const started = start([header, id, state])
-  return started._tag === 'Left'
-    ? left(`the initial state of ${show(id)} ${started.left}`)
-    : started
+  if (state === undefined) return E.right(undefined)
+  return pipe(
+    start([header, id, state]),
+    E.mapLeft((reason) => `the initial state of ${show(id)} ${reason}`),
+  )
 }

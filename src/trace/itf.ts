@@ -7,8 +7,8 @@
  * `mbt::` variables, and both encodings of None. The writer is canonical: it uses `#bigint`, sorts
  * sets and maps, and always emits `varTypes`.
  */
-import type { Either } from 'fp-ts/lib/Either.js'
-import { left, right } from 'fp-ts/lib/Either.js'
+import * as E from 'fp-ts/lib/Either.js'
+import { pipe } from 'fp-ts/lib/function.js'
 import { invariantViolated } from '../raft/Invariant.ts'
 import { isObject } from './Codec.ts'
 import { show } from './explain.ts'
@@ -49,7 +49,7 @@ export interface ItfProblem {
   readonly message: string
 }
 
-type Read<A> = Either<ItfProblem, A>
+type Read<A> = E.Either<ItfProblem, A>
 
 const ACTION_VARIABLE = 'mbt::actionTaken'
 const PICKS_VARIABLE = 'mbt::nondetPicks'
@@ -59,22 +59,11 @@ const TOOL_VARIABLES: readonly string[] = [ACTION_VARIABLE, PICKS_VARIABLE]
 const MAX_DEPTH = 200
 
 const problem = (where: string, description: string): Read<never> =>
-  left({ message: `${where}: ${description}` })
-
-/** Maps `read` over the items, stopping at the first error. */
-const every = <A, B>(items: readonly A[], read: (item: A, at: number) => Read<B>): Read<B[]> => {
-  const done: B[] = []
-  for (const [at, item] of items.entries()) {
-    const one = read(item, at)
-    if (one._tag === 'Left') return one
-    done.push(one.right)
-  }
-  return right(done)
-}
+  E.left({ message: `${where}: ${description}` })
 
 const readInteger = (text: unknown, where: string): Read<bigint> =>
   typeof text === 'string' && /^-?\d+$/.test(text)
-    ? right(BigInt(text))
+    ? E.right(BigInt(text))
     : problem(where, `#bigint is ${show(text)}, expected a string of decimal digits`)
 
 const readItems = (
@@ -85,39 +74,51 @@ const readItems = (
 ): Read<ItfValue> => {
   if (!Array.isArray(items))
     return problem(where, `found ${show(items)}, expected an array of values`)
-  const read = every<unknown, ItfValue>(items, (item, at) =>
-    readValue(item, `${where}[${at}]`, depth + 1),
+  return pipe(
+    items,
+    E.traverseArrayWithIndex((at, item) => readValue(item, `${where}[${at}]`, depth + 1)),
+    E.map((values) => ({ _tag: tag, items: values })),
   )
-  return read._tag === 'Left' ? read : right({ _tag: tag, items: read.right })
 }
+
+const readPair = (
+  pair: unknown,
+  where: string,
+  depth: number,
+): Read<readonly [ItfValue, ItfValue]> =>
+  E.flatMap(readItems('Tuple', pair, where, depth), (tuple) => {
+    const [key, value, ...rest] =
+      typeof tuple === 'object' && tuple._tag === 'Tuple' ? tuple.items : []
+    return key === undefined || value === undefined || rest.length > 0
+      ? problem(where, `found ${show(pair)}, expected a [key, value] pair`)
+      : E.right([key, value] as const)
+  })
 
 const readMap = (pairs: unknown, where: string, depth: number): Read<ItfValue> => {
   if (!Array.isArray(pairs))
     return problem(where, `#map is ${show(pairs)}, expected an array of [key, value] pairs`)
-  const read = every<unknown, readonly [ItfValue, ItfValue]>(pairs, (pair, at) => {
-    const pairPath = `${where}[${at}]`
-    const items = readItems('Tuple', pair, pairPath, depth)
-    if (items._tag === 'Left') return items
-    const [key, value, ...rest] =
-      typeof items.right === 'object' && items.right._tag === 'Tuple' ? items.right.items : []
-    return key === undefined || value === undefined || rest.length > 0
-      ? problem(pairPath, `found ${show(pair)}, expected a [key, value] pair`)
-      : right([key, value])
-  })
-  return read._tag === 'Left' ? read : right({ _tag: 'Map', pairs: read.right })
+  return pipe(
+    pairs,
+    E.traverseArrayWithIndex((at, pair) => readPair(pair, `${where}[${at}]`, depth)),
+    E.map((read) => ({ _tag: 'Map', pairs: read })),
+  )
 }
 
 export const readFields = (
   fields: Readonly<Record<string, unknown>>,
   where: string,
   depth: number,
-): Read<Readonly<Record<string, ItfValue>>> => {
-  const read = every(Object.entries(fields), ([name, value]) => {
-    const field = readValue(value, `${where}.${name}`, depth + 1)
-    return field._tag === 'Left' ? field : right([name, field.right] as const)
-  })
-  return read._tag === 'Left' ? read : right(Object.fromEntries(read.right))
-}
+): Read<Readonly<Record<string, ItfValue>>> =>
+  pipe(
+    Object.entries(fields),
+    E.traverseArray(([name, value]) =>
+      pipe(
+        readValue(value, `${where}.${name}`, depth + 1),
+        E.map((field) => [name, field] as const),
+      ),
+    ),
+    E.map((entries) => Object.fromEntries(entries)),
+  )
 
 const readObject = (
   value: Readonly<Record<string, unknown>>,
@@ -125,10 +126,11 @@ const readObject = (
   depth: number,
 ): Read<ItfValue> => {
   const [marker, ...others] = Object.keys(value)
-  if (marker === undefined || !marker.startsWith('#')) {
-    const fields = readFields(value, where, depth)
-    return fields._tag === 'Left' ? fields : right({ _tag: 'Record', fields: fields.right })
-  }
+  if (marker === undefined || !marker.startsWith('#'))
+    return pipe(
+      readFields(value, where, depth),
+      E.map((fields) => ({ _tag: 'Record', fields })),
+    )
   if (others.length > 0)
     return problem(
       where,
@@ -145,7 +147,7 @@ const readObject = (
     case '#map':
       return readMap(content, where, depth)
     case '#unserializable':
-      return right({ _tag: 'Unserializable', text: String(content) })
+      return E.right({ _tag: 'Unserializable', text: String(content) })
     default:
       return problem(
         where,
@@ -157,10 +159,10 @@ const readObject = (
 const readValue = (value: unknown, where: string, depth = 0): Read<ItfValue> => {
   if (depth > MAX_DEPTH)
     return problem(where, `the value is nested more than ${MAX_DEPTH} levels deep`)
-  if (typeof value === 'boolean' || typeof value === 'string') return right(value)
+  if (typeof value === 'boolean' || typeof value === 'string') return E.right(value)
   if (typeof value === 'number')
     return Number.isSafeInteger(value)
-      ? right(BigInt(value))
+      ? E.right(BigInt(value))
       : problem(
           where,
           `found ${value}, expected an integer; write large integers as {"#bigint":"..."}`,
@@ -191,10 +193,11 @@ const readPicks = (
   where: string,
 ): Read<Readonly<Record<string, ItfValue>>> => {
   const given = state[PICKS_VARIABLE] ?? objectOr(state['#meta'])['picks']
-  const read = readFields(objectOr(given), `${where} picks`, 0)
-  if (read._tag === 'Left') return read
-  const picks = Object.entries(read.right).filter(([, pick]) => isPresent(pick))
-  return right(Object.fromEntries(picks.map(([name, pick]) => [name, unwrapSome(pick)])))
+  return pipe(
+    readFields(objectOr(given), `${where} picks`, 0),
+    E.map((fields) => Object.entries(fields).filter(([, pick]) => isPresent(pick))),
+    E.map((picks) => Object.fromEntries(picks.map(([name, pick]) => [name, unwrapSome(pick)]))),
+  )
 }
 
 const readAction = (state: Readonly<Record<string, unknown>>): string | null => {
@@ -221,23 +224,26 @@ const readState = (state: unknown, vars: readonly string[], where: string): Read
       `unknown variable ${unknown}, expected one of ${vars.join(', ')}; add it to vars`,
     )
   const values = Object.fromEntries(ours.map((name) => [name, state[name]]))
-  const variables = readFields(values, where, 0)
-  if (variables._tag === 'Left') return variables
-  const picks = readPicks(state, where)
-  if (picks._tag === 'Left') return picks
-  return right({ action: readAction(state), picks: picks.right, variables: variables.right })
+  return pipe(
+    E.Do,
+    E.bind('variables', () => readFields(values, where, 0)),
+    E.bind('picks', () => readPicks(state, where)),
+    E.map(({ picks, variables }) => ({ action: readAction(state), picks, variables })),
+  )
 }
 
 const readVars = (vars: unknown): Read<readonly string[]> => {
   if (!Array.isArray(vars))
     return problem('vars', `found ${show(vars)}, expected an array of variable names`)
-  const names = every<unknown, string>(vars, (name, at) =>
-    typeof name === 'string'
-      ? right(name)
-      : problem(`vars[${at}]`, `found ${show(name)}, expected a string`),
+  return pipe(
+    vars,
+    E.traverseArrayWithIndex((at, name) =>
+      typeof name === 'string'
+        ? E.right(name)
+        : problem(`vars[${at}]`, `found ${show(name)}, expected a string`),
+    ),
+    E.map((names) => [...new Set(names)].filter((name) => !TOOL_VARIABLES.includes(name))),
   )
-  if (names._tag === 'Left') return names
-  return right([...new Set(names.right)].filter((name) => !TOOL_VARIABLES.includes(name)))
 }
 
 const readVarTypes = (meta: unknown): Readonly<Record<string, string>> =>
@@ -247,31 +253,34 @@ const readVarTypes = (meta: unknown): Readonly<Record<string, string>> =>
     ),
   )
 
+const readStates = (states: unknown, vars: readonly string[]): Read<readonly ItfState[]> =>
+  Array.isArray(states) && states.length > 0
+    ? pipe(
+        states,
+        E.traverseArrayWithIndex((at, state) => readState(state, vars, `states[${at}]`)),
+      )
+    : problem('states', `found ${show(states)}, expected a non-empty array of states`)
+
+const readLoop = (loop: unknown, states: readonly ItfState[]): Read<number | null> => {
+  if (loop === undefined) return E.right(null)
+  return typeof loop === 'number' && Object.hasOwn(states, `${loop}`)
+    ? E.right(loop)
+    : problem('loop', `found ${show(loop)}, expected the index of a state`)
+}
+
 const readTrace = (document: unknown): Read<ItfTrace> => {
   if (!isObject(document))
     return problem(
       'the document',
       `found ${show(document)}, expected an object with vars and states`,
     )
-  const vars = readVars(document['vars'])
-  if (vars._tag === 'Left') return vars
-  const states = document['states']
-  if (!Array.isArray(states) || states.length === 0)
-    return problem('states', `found ${show(states)}, expected a non-empty array of states`)
-  const read = every<unknown, ItfState>(states, (state, at) =>
-    readState(state, vars.right, `states[${at}]`),
+  return pipe(
+    E.Do,
+    E.bind('vars', () => readVars(document['vars'])),
+    E.bind('states', ({ vars }) => readStates(document['states'], vars)),
+    E.bind('loop', ({ states }) => readLoop(document['loop'], states)),
+    E.map((trace) => ({ varTypes: readVarTypes(document['#meta']), ...trace })),
   )
-  if (read._tag === 'Left') return read
-  const loop = document['loop']
-  const isState = typeof loop === 'number' && Object.hasOwn(states, `${loop}`)
-  if (loop !== undefined && !isState)
-    return problem('loop', `found ${show(loop)}, expected the index of a state`)
-  return right({
-    varTypes: readVarTypes(document['#meta']),
-    vars: vars.right,
-    states: read.right,
-    loop: typeof loop === 'number' ? loop : null,
-  })
 }
 
 /** Reads one ITF trace from parsed JSON. Returns the trace or the first error. */

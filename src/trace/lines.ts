@@ -1,6 +1,5 @@
 /** Splits a stream of UTF-8 chunks into numbered lines, yielding them in batches. */
-import type { Either } from 'fp-ts/lib/Either.js'
-import { isLeft, left, right } from 'fp-ts/lib/Either.js'
+import * as E from 'fp-ts/lib/Either.js'
 import { jsonValue } from './Json.ts'
 
 /**
@@ -14,7 +13,7 @@ export interface TraceProblem {
 }
 
 /** A batch of consecutive lines, or the error that ends the stream. */
-export type Lines<Line, Problem = TraceProblem> = Either<
+export type Lines<Line, Problem = TraceProblem> = E.Either<
   Problem,
   {
     readonly lines: readonly Line[]
@@ -45,26 +44,26 @@ const utf8 = decoder()
 /**
  * Decodes one line at a time, which is slower but locates the first line that is not valid UTF-8.
  */
-const lineByLine = (bytes: Uint8Array): Either<string, string> => {
+const lineByLine = (bytes: Uint8Array): E.Either<string, string> => {
   const lines: string[] = []
   for (let start = 0, end = 0; start < bytes.length; start = end) {
     end = bytes.indexOf(NEWLINE, start) + 1 || bytes.length
     try {
       lines.push(decoder().decode(bytes.subarray(start, end), { stream: true }))
     } catch {
-      return left(lines.join(''))
+      return E.left(lines.join(''))
     }
   }
-  return right(lines.join(''))
+  return E.right(lines.join(''))
 }
 
 /**
  * Decodes UTF-8, dropping an incomplete character at the end. If the bytes are invalid, returns
  * `left` with the text that precedes the first invalid line.
  */
-export const decodeUtf8 = (bytes: Uint8Array): Either<string, string> => {
+export const decodeUtf8 = (bytes: Uint8Array): E.Either<string, string> => {
   try {
-    return right(utf8.decode(bytes))
+    return E.right(utf8.decode(bytes))
   } catch {
     return lineByLine(bytes)
   }
@@ -159,19 +158,19 @@ export async function* linesOf(
   let from = 1
   // A UTF-16 code unit takes at most three bytes in UTF-8.
   for await (const bytes of alignToLines(chunks, 3 * maxLength)) {
-    if (bytes.length === 0 && from > 1) yield right({ lines: [], pauses: true })
+    if (bytes.length === 0 && from > 1) yield E.right({ lines: [], pauses: true })
     const decoded = decodeUtf8(bytes)
-    const text = isLeft(decoded) ? decoded.left : decoded.right
+    const text = E.isLeft(decoded) ? decoded.left : decoded.right
     const texts = (from === 1 ? text.replace(BYTE_ORDER_MARK, '') : text).split('\n')
     const { lines, problem } = numbered(texts, from, maxLength)
     from += texts.length - 1
     const last = lines.at(-1)
     if (problem === undefined && last?.number === from && jsonValue(last.text) === undefined)
-      yield right({ lines: lines.slice(0, -1), tornLine: from })
-    else if (lines.length > 0) yield right({ lines })
-    const wrong = problem ?? (isLeft(decoded) ? { line: from, message: notUtf8 } : undefined)
+      yield E.right({ lines: lines.slice(0, -1), tornLine: from })
+    else if (lines.length > 0) yield E.right({ lines })
+    const wrong = problem ?? (E.isLeft(decoded) ? { line: from, message: notUtf8 } : undefined)
     if (wrong !== undefined) {
-      yield left(wrong)
+      yield E.left(wrong)
       return
     }
   }

@@ -3,14 +3,13 @@
  * repeats earlier entries. If a log starts with the exact text of a recent log, only the new suffix
  * is parsed and the earlier entry objects are reused.
  */
-import type { Either } from 'fp-ts/lib/Either.js'
-import { isLeft, right } from 'fp-ts/lib/Either.js'
+import * as E from 'fp-ts/lib/Either.js'
 import { endOfArray } from './Json.ts'
 import type { NumberedText, TraceProblem } from './lines.ts'
 import type { ObservedEntry } from './Observed.ts'
 import type { TraceLine } from './RaftTrace.ts'
 
-type Decode = (numbered: NumberedText) => Either<TraceProblem, TraceLine>
+type Decode = (numbered: NumberedText) => E.Either<TraceProblem, TraceLine>
 
 /** A cached non-empty log: the JSON between its brackets and the decoded entries. */
 interface CachedLog {
@@ -46,7 +45,7 @@ export const withLogCache = (decode: Decode): Decode => {
     // the original line is.
     const short = known && { number, text: `${text.slice(0, begin)}{}${text.slice(rest)}` }
     const decoded = decode(short ?? numbered)
-    if (isLeft(decoded) || logOf(decoded.right).length === 0)
+    if (E.isLeft(decoded) || logOf(decoded.right).length === 0)
       return short ? decode(numbered) : decoded
     const line = decoded.right
     const entries = known?.entries.concat(logOf(line).slice(1)) ?? logOf(line)
@@ -55,6 +54,6 @@ export const withLogCache = (decode: Decode): Decode => {
         0,
         CACHE_SIZE,
       )
-    return right({ ...line, state: { ...line.state, log: entries } })
+    return E.right({ ...line, state: { ...line.state, log: entries } })
   }
 }

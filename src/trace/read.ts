@@ -2,8 +2,8 @@
  * Reads a raft-trace as a stream, turning chunks of bytes into batches of validated lines. Lines
  * are not accumulated, so a trace can be larger than memory.
  */
-import type { Either } from 'fp-ts/lib/Either.js'
-import { isLeft, isRight, left, map, right } from 'fp-ts/lib/Either.js'
+import * as E from 'fp-ts/lib/Either.js'
+import { pipe } from 'fp-ts/lib/function.js'
 import { checkArguments } from './Arguments.ts'
 import { type Codec, isObject } from './Codec.ts'
 import { findOptionConflict } from '../raft/OptionConflicts.ts'
@@ -46,12 +46,12 @@ const decode = <A>(
   codec: Codec<A>,
   subject: string,
   { text, number }: NumberedText,
-): Either<TraceProblem, A> => {
+): E.Either<TraceProblem, A> => {
   const value = parseJson(text, 'one JSON object per line')
-  if (isLeft(value))
-    return left({ line: number, message: `${value.left}; correct or remove the line` })
+  if (E.isLeft(value))
+    return E.left({ line: number, message: `${value.left}; correct or remove the line` })
   const decoded = decodeValue(codec, subject, value.right)
-  return isLeft(decoded) ? left({ line: number, message: decoded.left }) : decoded
+  return E.isLeft(decoded) ? E.left({ line: number, message: decoded.left }) : decoded
 }
 
 /** Returns the server IDs that occur in the value of a state variable. */
@@ -137,17 +137,17 @@ const unknownServerInLine = (servers: ReadonlySet<string>, line: TraceLine): str
 const lineDecoder = (header: TraceHeader) => {
   const servers = new Set(header.servers)
   const decodeLine = withLogCache((numbered) => decode(TraceLine, 'the line', numbered))
-  return (numbered: NumberedText): Either<TraceProblem, NumberedLine> => {
+  return (numbered: NumberedText): E.Either<TraceProblem, NumberedLine> => {
     const decoded = decodeLine(numbered)
-    if (decoded._tag === 'Left') return decoded
+    if (E.isLeft(decoded)) return decoded
     const unknown = unknownServerInLine(servers, decoded.right)
     const message =
       unknown === null
         ? checkArguments(decoded.right)
         : `${unknown}, expected a server listed in the header (${header.servers.join(', ')}); correct the ID or add it to the header`
     return message === null
-      ? right({ number: numbered.number, line: withoutSelfEntries(decoded.right) })
-      : left({ line: numbered.number, message })
+      ? E.right({ number: numbered.number, line: withoutSelfEntries(decoded.right) })
+      : E.left({ line: numbered.number, message })
   }
 }
 
@@ -158,7 +158,7 @@ const headerHint = `a trace must begin with a header: {"format":"${FORMAT}","ver
  * inconsistent under the header's options. Returns undefined if all are valid.
  */
 export const checkInitialStates = (header: TraceHeader): string | undefined => {
-  const wrong = header.servers.map((id) => startOf(header, id)).find(isLeft)
+  const wrong = header.servers.map((id) => startOf(header, id)).find(E.isLeft)
   return wrong?.left
 }
 
@@ -175,11 +175,11 @@ const missingHeader = (line: number): TraceProblem => {
   }
 }
 
-const decodeHeader = (first: NumberedText): Either<TraceProblem, TraceHeader> => {
-  if (looksLikeEvent(jsonValue(first.text))) return left(missingHeader(first.number))
+const decodeHeader = (first: NumberedText): E.Either<TraceProblem, TraceHeader> => {
+  if (looksLikeEvent(jsonValue(first.text))) return E.left(missingHeader(first.number))
   const header = decode(TraceHeader, 'the header', first)
-  if (header._tag === 'Left')
-    return left({
+  if (E.isLeft(header))
+    return E.left({
       ...header.left,
       message: `${header.left.message} (${headerHint})`,
     })
@@ -191,15 +191,15 @@ const decodeHeader = (first: NumberedText): Either<TraceProblem, TraceHeader> =>
   for (const [where, ids] of mentioned) {
     const unknown = ids.find((id) => !servers.includes(id))
     if (unknown !== undefined)
-      return left({
+      return E.left({
         line: first.number,
         message: `${where} has the unknown server ${show(unknown)}, expected one of ${servers.join(', ')}; correct the ID or add it to "servers"`,
       })
   }
   const invalidStart = checkInitialStates(header.right)
-  if (invalidStart !== undefined) return left({ line: first.number, message: invalidStart })
+  if (invalidStart !== undefined) return E.left({ line: first.number, message: invalidStart })
   const message = findOptionConflict(header.right.options ?? [])
-  return message === undefined ? header : left({ line: first.number, message })
+  return message === undefined ? header : E.left({ line: first.number, message })
 }
 
 /**
@@ -213,7 +213,7 @@ async function* decoded(
 ): AsyncGenerator<Lines<NumberedLine>, void> {
   const decodeLine = lineDecoder(header)
   for await (const batch of texts) {
-    if (isLeft(batch)) {
+    if (E.isLeft(batch)) {
       yield batch
       return
     }
@@ -221,14 +221,14 @@ async function* decoded(
     for (const text of batch.right.lines) {
       if (text.text === first) continue
       const line = decodeLine(text)
-      if (isRight(line)) lines.push(line.right)
+      if (E.isRight(line)) lines.push(line.right)
       else {
-        yield right({ lines })
+        yield E.right({ lines })
         yield line
         return
       }
     }
-    yield right({ ...batch.right, lines })
+    yield E.right({ ...batch.right, lines })
   }
 }
 
@@ -251,7 +251,7 @@ export const noEvent: TraceProblem = {
     'the trace has no complete event, expected at least one; make sure that the servers log their steps and flush their output',
 }
 
-const empty = left({
+const empty = E.left({
   message:
     'the file is empty, expected a raft-trace; write a header line followed by one line per event',
 })
@@ -265,7 +265,7 @@ const findEtcdEvent = async (
   rest: AsyncGenerator<Lines<NumberedText>, void>,
 ): Promise<readonly Lines<NumberedText>[] | undefined> => {
   const batches = [first]
-  for (let batch = first; isRight(batch) && batch.right.pauses !== true;) {
+  for (let batch = first; E.isRight(batch) && batch.right.pauses !== true;) {
     const lines = batch.right.lines.filter(({ number }) => number <= MAX_PREAMBLE_LINES + 1)
     if (lines.some(({ text }) => isEtcdLine(text))) return batches
     if (lines.length < batch.right.lines.length) break
@@ -280,21 +280,24 @@ const findEtcdEvent = async (
 const openAfter = async (
   batch: Lines<NumberedText>,
   rest: AsyncGenerator<Lines<NumberedText>, void>,
-): Promise<Either<TraceProblem, Omit<OpenTrace, 'close'>>> => {
-  if (isLeft(batch)) return batch
+): Promise<E.Either<TraceProblem, Omit<OpenTrace, 'close'>>> => {
+  if (E.isLeft(batch)) return batch
   const [first, ...lines] = batch.right.lines
   if (first === undefined)
-    return left({
+    return E.left({
       line: 1,
       message: `the first line is incomplete or invalid JSON (${headerHint})`,
     })
   const value = jsonValue(first.text)
   const etcd = isObject(value) && 'format' in value ? undefined : await findEtcdEvent(batch, rest)
   if (etcd !== undefined) return openEtcd(resumed(etcd, rest))
-  return map((header: TraceHeader) => ({
-    header,
-    batches: decoded(header, first.text, resumed([right({ ...batch.right, lines })], rest)),
-  }))(decodeHeader(first))
+  return pipe(
+    decodeHeader(first),
+    E.map((header) => ({
+      header,
+      batches: decoded(header, first.text, resumed([E.right({ ...batch.right, lines })], rest)),
+    })),
+  )
 }
 
 /**
@@ -308,11 +311,14 @@ const openAfter = async (
 export const openTrace = async (
   chunks: AsyncIterable<Uint8Array>,
   maxLineLength = MAX_LINE_LENGTH,
-): Promise<Either<TraceProblem, OpenTrace>> => {
+): Promise<E.Either<TraceProblem, OpenTrace>> => {
   const texts = linesOf(chunks, maxLineLength)
   const close = async (): Promise<void> => void (await texts.return())
   const first = await texts.next()
   const opened = await openAfter(first.value ?? empty, texts)
-  if (isLeft(opened)) await close()
-  return map((trace: Omit<OpenTrace, 'close'>) => ({ ...trace, close }))(opened)
+  if (E.isLeft(opened)) await close()
+  return pipe(
+    opened,
+    E.map((trace) => ({ ...trace, close })),
+  )
 }

@@ -1,8 +1,8 @@
 /**
  * Reads the trace log that `go.etcd.io/raft/v3` writes when it is built with the `with_tla` tag.
  */
-import type { Either } from 'fp-ts/lib/Either.js'
-import { isLeft, left, right } from 'fp-ts/lib/Either.js'
+import * as E from 'fp-ts/lib/Either.js'
+import { pipe } from 'fp-ts/lib/function.js'
 import { EtcdEvent, EtcdLine, type NumberedEvent } from './EtcdEvent.ts'
 import { traceOfEtcd } from './etcd.ts'
 import { show } from './explain.ts'
@@ -34,16 +34,16 @@ const EVENT_LIKE = /^\s*\{|"tag":\s*"trace"|"nid":/
 const eventOf = ({
   number,
   text,
-}: NumberedText): Either<TraceProblem, NumberedEvent | undefined> => {
+}: NumberedText): E.Either<TraceProblem, NumberedEvent | undefined> => {
   const line = jsonValue(text)
   // Skip other log lines before checking for duplicate keys, which etcd's logger can produce.
-  if (line === undefined ? !EVENT_LIKE.test(text) : !EtcdLine.is(line)) return right(undefined)
+  if (line === undefined ? !EVENT_LIKE.test(text) : !EtcdLine.is(line)) return E.right(undefined)
   const parsed = parseJson(text)
-  if (isLeft(parsed)) return left({ line: number, message: parsed.left })
+  if (E.isLeft(parsed)) return E.left({ line: number, message: parsed.left })
   const event = EtcdLine.is(line) ? line.event : undefined
   return EtcdEvent.is(event)
-    ? right({ number, event })
-    : left({
+    ? E.right({ number, event })
+    : E.left({
         line: number,
         message: `event is ${show(event)}, expected ${KEYS}; correct or remove the line`,
       })
@@ -55,37 +55,37 @@ const eventOf = ({
  */
 export const openEtcd = async (
   texts: AsyncIterable<Lines<NumberedText>>,
-): Promise<Either<TraceProblem, Omit<OpenTrace, 'close'>>> => {
+): Promise<E.Either<TraceProblem, Omit<OpenTrace, 'close'>>> => {
   const events: NumberedEvent[] = []
   let entries = 0
   let end: { readonly tornLine?: number } = {}
   for await (const batch of texts) {
-    if (isLeft(batch)) return batch
+    if (E.isLeft(batch)) return batch
     const { lines, pauses, ...rest } = batch.right
     if (pauses)
-      return left({
+      return E.left({
         message: 'an etcd log must be read in full before it can be checked; run without --follow',
       })
     end = rest
     for (const line of lines) {
       const event = eventOf(line)
-      if (event._tag === 'Left') return event
+      if (E.isLeft(event)) return event
       if (event.right === undefined) continue
       events.push(event.right)
       entries += event.right.event.msg?.entries ?? 0
       if (entries > MAX_ENTRIES)
-        return left({
+        return E.left({
           line: line.number,
           message: `the messages up to this line contain more than ${MAX_ENTRIES} entries, the limit for an etcd log; truncate the file before this line`,
         })
     }
     if (events.length > MAX_EVENTS)
-      return left({
+      return E.left({
         message: `the file has more than ${MAX_EVENTS} events, the limit for an etcd log; check a shorter prefix of the file`,
       })
   }
-  const trace = traceOfEtcd(events)
-  if (trace._tag === 'Left') return trace
-  const { header, lines } = trace.right
-  return right({ header, batches: [right({ lines, ...end })] })
+  return pipe(
+    traceOfEtcd(events),
+    E.map(({ header, lines }) => ({ header, batches: [E.right({ lines, ...end })] })),
+  )
 }

@@ -2,8 +2,8 @@
  * Reads the states and actions that TLC writes with `-dumpTrace json`. TLC turns the record keys of
  * the `messages` bag into strings, so the network is treated as unknown.
  */
-import type { Either } from 'fp-ts/lib/Either.js'
-import { left, right } from 'fp-ts/lib/Either.js'
+import * as E from 'fp-ts/lib/Either.js'
+import { pipe } from 'fp-ts/lib/function.js'
 import { isObject } from './Codec.ts'
 import { show } from './explain.ts'
 import { parseJson } from './Json.ts'
@@ -47,23 +47,20 @@ const stateOf = (
   action: string | null,
   context: Fields,
   [number, { messages: _, ...variables }]: Numbered,
-): Either<ItfProblem, ItfState> => {
-  const picks = readFields(context, `the parameters of ${action ?? ''}`, 0)
-  if (picks._tag === 'Left') return picks
-  const values = readFields(variables, `state ${number}`, 0)
-  if (values._tag === 'Left') return values
+): E.Either<ItfProblem, ItfState> => {
   const unknown: ItfValue = { _tag: 'Unserializable', text: 'the network' }
-  return right({
-    action,
-    picks: picks.right,
-    variables: { ...values.right, messages: unknown },
-  })
+  return pipe(
+    E.Do,
+    E.bind('picks', () => readFields(context, `the parameters of ${action ?? ''}`, 0)),
+    E.bind('values', () => readFields(variables, `state ${number}`, 0)),
+    E.map(({ picks, values }) => ({ action, picks, variables: { ...values, messages: unknown } })),
+  )
 }
 
-const problem = (message: string): Either<ItfProblem, never> => left({ message })
+const problem = (message: string): E.Either<ItfProblem, never> => E.left({ message })
 
 /** Reads a TLC trace. If the run ends in a cycle, omits the step back to the earlier state. */
-const readTlcTrace = (document: Fields): Either<ItfProblem, ItfTrace> => {
+const readTlcTrace = (document: Fields): E.Either<ItfProblem, ItfTrace> => {
   const edges = document['action'] as readonly unknown[]
   const steps: Step[] = []
   for (const [k, edge] of edges.entries()) {
@@ -81,25 +78,24 @@ const readTlcTrace = (document: Fields): Either<ItfProblem, ItfTrace> => {
   steps.sort((a, b) => a.from[0] - b.from[0])
   const [first] = steps
   if (first === undefined) return problem('action is empty, expected at least one step')
-  const states: ItfState[] = []
   const taken = [
     [null, {}, first.from] as const,
     ...steps.map((s) => [s.name, s.context, s.to] as const),
   ]
-  for (const [name, context, state] of taken) {
-    const read = stateOf(name, context, state)
-    if (read._tag === 'Left') return read
-    states.push(read.right)
-  }
-  return right({ varTypes: {}, vars: Object.keys(first.from[1]), states, loop: null })
+  return pipe(
+    taken,
+    E.traverseArray(([name, context, state]) => stateOf(name, context, state)),
+    E.map((states) => ({ varTypes: {}, vars: Object.keys(first.from[1]), states, loop: null })),
+  )
 }
 
 /**
  * Parses a run of a specification in TLC's JSON format or the Informal Trace Format. Returns the
  * run or the first error.
  */
-export const readSpecRun = (text: string): Either<ItfProblem, ItfTrace> => {
-  const document = parseJson(text, 'a trace from TLC or in the Informal Trace Format')
-  if (document._tag === 'Left') return left({ message: document.left })
-  return isTlcTrace(document.right) ? readTlcTrace(document.right) : readItf(document.right)
-}
+export const readSpecRun = (text: string): E.Either<ItfProblem, ItfTrace> =>
+  pipe(
+    parseJson(text, 'a trace from TLC or in the Informal Trace Format'),
+    E.mapLeft((message) => ({ message })),
+    E.flatMap((document) => (isTlcTrace(document) ? readTlcTrace(document) : readItf(document))),
+  )

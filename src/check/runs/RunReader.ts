@@ -1,5 +1,5 @@
 /** Reads the files of one run line by line, and rejects lines that do not belong in the run. */
-import { type Either, isLeft, left, right } from 'fp-ts/lib/Either.js'
+import * as E from 'fp-ts/lib/Either.js'
 import { findContradiction } from '../../safety/Contradictions.ts'
 import type { TraceLocation } from '../../safety/Findings.ts'
 import type { Lines } from '../../trace/lines.ts'
@@ -37,7 +37,7 @@ async function* batchesOf({ batches }: OpenTrace): AsyncGenerator<Lines<Numbered
 export const openRun = async (
   runFiles: readonly RunFile[],
   onLine: (file: string, line: NumberedLine) => void,
-): Promise<Either<InputProblem, RunReader>> => {
+): Promise<E.Either<InputProblem, RunReader>> => {
   const traces: OpenTrace[] = []
   const close = async (): Promise<void> => {
     for (const trace of traces) await trace.close()
@@ -61,8 +61,8 @@ export const openRun = async (
     const readBatch = async (): Promise<boolean> => {
       const { done, value: batch } = await batches.next()
       if (done) return false
-      if (isLeft(batch)) problem ??= { file, ...batch.left }
-      if (isLeft(batch) || batch.right.pauses) return false
+      if (E.isLeft(batch)) problem ??= { file, ...batch.left }
+      if (E.isLeft(batch) || batch.right.pauses) return false
       if (batch.right.tornLine !== undefined) tornLines.push({ file, line: batch.right.tornLine })
       lines = batch.right.lines
       position = 0
@@ -83,14 +83,14 @@ export const openRun = async (
   const files: FileReader[] = []
   for (const runFile of runFiles) {
     const trace = await openSource(runFile.source)
-    if (isLeft(trace)) {
+    if (E.isLeft(trace)) {
       await close()
-      return left(trace.left)
+      return E.left(trace.left)
     }
     traces.push(trace.right)
     files.push(readerOf(runFile, trace.right))
   }
-  return right({ files, problem: () => problem, tornLines, close })
+  return E.right({ files, problem: () => problem, tornLines, close })
 }
 
 /**

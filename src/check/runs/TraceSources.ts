@@ -1,12 +1,13 @@
 /** The input of `checkRuns`: named byte streams, from files, pipes or memory. */
-import { type Either, isLeft, left, mapLeft, right } from 'fp-ts/lib/Either.js'
+import * as E from 'fp-ts/lib/Either.js'
+import { pipe } from 'fp-ts/lib/function.js'
 import type { TraceProblem } from '../../trace/lines.ts'
 import { type OpenTrace, openTrace } from '../../trace/read.ts'
 
 /** An error in the input. `file` is absent if it concerns several files. */
 export type InputProblem = TraceProblem & { readonly file?: string }
 
-type Opened = Promise<Either<InputProblem, AsyncIterable<Uint8Array>>>
+type Opened = Promise<E.Either<InputProblem, AsyncIterable<Uint8Array>>>
 
 export interface TraceSource {
   /** The name to use in reports. */
@@ -30,7 +31,7 @@ async function* inChunks(bytes: Uint8Array): AsyncIterable<Uint8Array> {
 /** Returns a source for a trace that is in memory. */
 export const textSource = (file: string, text: string): TraceSource => {
   const bytes = new TextEncoder().encode(text)
-  return { file, open: () => Promise.resolve(right(inChunks(bytes))) }
+  return { file, open: () => Promise.resolve(E.right(inChunks(bytes))) }
 }
 
 /** A pipe up to this size is buffered completely, so it is checked exactly like a file. */
@@ -55,24 +56,27 @@ export const pipeSource = async (
 ): Promise<TraceSource> => {
   const rest = bytes[Symbol.asyncIterator]()
   const chunks: Uint8Array[] = []
-  const buffered = () => Promise.resolve(right(replay(chunks)))
+  const buffered = () => Promise.resolve(E.right(replay(chunks)))
   for (let size = 0; size < MAX_BUFFERED_BYTES;) {
     const next = await rest.next()
     if (next.done === true) return { file, open: buffered }
     chunks.push(next.value)
     size += next.value.length
   }
-  return { file, peek: buffered, open: () => Promise.resolve(right(replay(chunks, rest))) }
+  return { file, peek: buffered, open: () => Promise.resolve(E.right(replay(chunks, rest))) }
 }
 
 /** Reads the header of a source. Returns a problem if it cannot be opened or is invalid. */
 export const openSource = async ({
   file,
   open,
-}: TraceSource): Promise<Either<InputProblem, OpenTrace>> => {
+}: TraceSource): Promise<E.Either<InputProblem, OpenTrace>> => {
   const bytes = await open()
-  if (isLeft(bytes)) return left(bytes.left)
-  return mapLeft((problem: TraceProblem) => ({ file, ...problem }))(await openTrace(bytes.right))
+  if (E.isLeft(bytes)) return bytes
+  return pipe(
+    await openTrace(bytes.right),
+    E.mapLeft((problem) => ({ file, ...problem })),
+  )
 }
 
 /** Returns a source that can be scanned before the check. For a long pipe, it has only a prefix. */
@@ -84,9 +88,9 @@ export const forScanning = (source: TraceSource): TraceSource => ({
 /** Yields the lines of a source up to its first error. The check itself reports that error. */
 export async function* scanLines(source: TraceSource) {
   const opened = await openSource(forScanning(source))
-  if (isLeft(opened)) return
+  if (E.isLeft(opened)) return
   for await (const batch of opened.right.batches) {
-    if (isLeft(batch)) return
+    if (E.isLeft(batch)) return
     yield* batch.right.lines
   }
 }

@@ -1,5 +1,5 @@
 /** Checks one run: feeds its lines to the safety monitor and to the conformance search. */
-import { type Either, isLeft, left, right } from 'fp-ts/lib/Either.js'
+import * as E from 'fp-ts/lib/Either.js'
 import { findHeaderContradiction } from '../../safety/Contradictions.ts'
 import type { TraceLocation } from '../../safety/Findings.ts'
 import { createMonitor, type SafetyMonitor } from '../../safety/Monitor.ts'
@@ -118,12 +118,12 @@ const readRun = async (
   { files }: RunFiles,
   onLine: Parameters<typeof openRun>[1],
   consume: (reader: RunReader) => Promise<void>,
-): Promise<Either<InputProblem, readonly TraceLocation[]>> => {
+): Promise<E.Either<InputProblem, readonly TraceLocation[]>> => {
   const reader = await openRun(files, onLine)
-  if (isLeft(reader)) return reader
+  if (E.isLeft(reader)) return reader
   await consume(reader.right).finally(reader.right.close)
   const problem = reader.right.problem()
-  return problem === undefined ? right(reader.right.tornLines) : left(problem)
+  return problem === undefined ? E.right(reader.right.tornLines) : E.left(problem)
 }
 
 /** Feeds the search, if there is one. Reading a line also feeds the monitor. */
@@ -161,7 +161,7 @@ const runCheckers = async (run: RunFiles, options: RunOptions, checkers: Checker
     run.files.every(({ source }) => !source.peek)
   const first = readsTwice ? { ...checkers, search: undefined } : checkers
   const tornLines = await readRun(run, feedMonitor, (reader) => consumeLines(reader, first))
-  if (isLeft(tornLines)) return tornLines
+  if (E.isLeft(tornLines)) return tornLines
   const safety = monitor.finish()
   const second = readsTwice
     ? await readRun(
@@ -170,7 +170,7 @@ const runCheckers = async (run: RunFiles, options: RunOptions, checkers: Checker
         ({ files }) => search.merge(files.map(({ server = '', next }) => ({ server, next }))),
       )
     : tornLines
-  return isLeft(second) ? second : right({ safety, tornLines: tornLines.right })
+  return E.as(second, { safety, tornLines: tornLines.right })
 }
 
 /** Returns the first error in a run's resolved header or in the options for that run. */
@@ -211,11 +211,11 @@ export const checkRun = async (
   given: RunFiles,
   specFor: SpecForHeader,
   options: RunOptions,
-): Promise<Either<InputProblem, CheckedRun>> => {
+): Promise<E.Either<InputProblem, CheckedRun>> => {
   const header = await resolveHeader(given, options)
   const run = { ...given, header }
   const problem = findSetupProblem(run, options)
-  if (problem !== undefined) return left(problem)
+  if (problem !== undefined) return E.left(problem)
   const { accept = [], waive = [] } = header
   const policy = { accept, waive, strict: options.strict === true }
 
@@ -233,12 +233,12 @@ export const checkRun = async (
   const waitForMore = async () => !isDecided() && (await options.waitForMore?.()) === true
 
   const monitored = await runCheckers(run, options, { monitor, search, waitForMore, isDecided })
-  if (isLeft(monitored)) return monitored
+  if (E.isLeft(monitored)) return monitored
   const { safety, tornLines } = monitored.right
   const [{ source }, another] = run.files
-  if (safety.events === 0) return left({ ...(another ? {} : { file: source.file }), ...noEvent })
+  if (safety.events === 0) return E.left({ ...(another ? {} : { file: source.file }), ...noEvent })
   const searched = search && newSearch && (await resultOfSearch(run, search, newSearch))
-  return right({
+  return E.right({
     ...{ run: given, header, policy, safety, tornLines, ...searched },
     verdict: verdictOf(safety, searched?.conformance, policy),
     witness: await readWitness(run, safety, policy),

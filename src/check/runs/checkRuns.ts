@@ -2,7 +2,8 @@
  * The entry point for checking traces. The command, the library and the website only create sources
  * and present the results.
  */
-import { type Either, isLeft, left, right } from 'fp-ts/lib/Either.js'
+import * as E from 'fp-ts/lib/Either.js'
+import * as TE from 'fp-ts/lib/TaskEither.js'
 import { createSpecCache } from '../RaftModel.ts'
 import { raftSpecification } from '../raftSpecification.ts'
 import { findPolicyError } from '../Verdict.ts'
@@ -17,7 +18,7 @@ export type CheckRunsOptions = RunOptions & GroupingOptions
 export interface PendingRun {
   readonly name: string
   /** Resolves to the run's result, or to a problem if its input is invalid. */
-  readonly check: () => Promise<Either<InputProblem, CheckedRun>>
+  readonly check: () => Promise<E.Either<InputProblem, CheckedRun>>
 }
 
 let specCache: Promise<ReturnType<typeof createSpecCache>> | undefined
@@ -34,17 +35,17 @@ const specFor: SpecForHeader = async (header) =>
 export const checkRuns = async (
   sources: readonly TraceSource[],
   options: CheckRunsOptions = {},
-): Promise<Either<InputProblem, readonly PendingRun[]>> => {
+): Promise<E.Either<InputProblem, readonly PendingRun[]>> => {
   const message = findPolicyError(options)
-  if (message !== undefined) return left({ message })
+  if (message !== undefined) return E.left({ message })
   const grouped = await groupIntoRuns(sources, options)
-  if (isLeft(grouped)) return grouped
+  if (E.isLeft(grouped)) return grouped
   const runs: NamedRun[] = []
   for (const named of grouped.right) runs.push(...(await splitIntoGroups(named)))
-  return right(
+  return E.right(
     runs.map(({ name, run }) => ({
       name,
-      check: () => (isLeft(run) ? Promise.resolve(run) : checkRun(run.right, specFor, options)),
+      check: TE.flatMap(TE.fromEither(run), (files) => () => checkRun(files, specFor, options)),
     })),
   )
 }

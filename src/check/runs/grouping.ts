@@ -1,5 +1,5 @@
 /** Groups trace files into runs. */
-import { type Either, isLeft, map, right } from 'fp-ts/lib/Either.js'
+import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import * as TE from 'fp-ts/lib/TaskEither.js'
 import type { TraceLine } from '../../trace/RaftTrace.ts'
@@ -22,10 +22,10 @@ export interface GroupingOptions {
 /** A run, or the problem with its header. An unreadable file must not block the other runs. */
 export interface NamedRun {
   readonly name: string
-  readonly run: Either<InputProblem, RunFiles>
+  readonly run: E.Either<InputProblem, RunFiles>
 }
 
-type Grouped = Promise<Either<InputProblem, readonly NamedRun[]>>
+type Grouped = Promise<E.Either<InputProblem, readonly NamedRun[]>>
 
 /** The number of lines that are read to find out which servers write to a file. */
 const PREVIEW_LINES = 1000
@@ -33,19 +33,19 @@ const PREVIEW_LINES = 1000
 const preview = async (
   source: TraceSource,
   maxLines = PREVIEW_LINES,
-): Promise<Either<InputProblem, TracePreview>> => {
+): Promise<E.Either<InputProblem, TracePreview>> => {
   const trace = await openSource(forScanning(source))
-  if (isLeft(trace)) return trace
+  if (E.isLeft(trace)) return trace
   const lines: TraceLine[] = []
   if (maxLines > 0)
     for await (const batch of trace.right.batches) {
       // The check reports an invalid line later, when it reaches the line.
-      if (isLeft(batch)) break
+      if (E.isLeft(batch)) break
       for (const { line } of batch.right.lines) lines.push(line)
       if (lines.length >= maxLines) break
     }
   await trace.right.close()
-  return right(previewOf(source, trace.right.header, lines))
+  return E.right(previewOf(source, trace.right.header, lines))
 }
 
 /**
@@ -59,7 +59,7 @@ const previewPerServerFiles = async (
   const previews: TracePreview[] = []
   for (const source of sources) {
     const result = await preview(source)
-    if (isLeft(result)) return undefined
+    if (E.isLeft(result)) return undefined
     previews.push(result.right)
     const { servers } = result.right
     if (servers.length > 1 && !previews.some(isPerServerFile)) return undefined
@@ -74,13 +74,16 @@ const asSeparateRuns = async (sources: readonly TraceSource[]): Grouped => {
   for (const source of sources) {
     const name = source.file
     const toRun = ({ header }: TracePreview): RunFiles => ({ name, header, files: [{ source }] })
-    runs.push({ name, run: map(toRun)(await preview(source, 0)) })
+    runs.push({ name, run: pipe(await preview(source, 0), E.map(toRun)) })
   }
-  return right(runs)
+  return E.right(runs)
 }
 
-const asOneRun = (previews: readonly TracePreview[]): Either<InputProblem, readonly NamedRun[]> =>
-  map((run: RunFiles) => [{ name: run.name, run: right(run) }])(combineIntoRun(previews))
+const asOneRun = (previews: readonly TracePreview[]): E.Either<InputProblem, readonly NamedRun[]> =>
+  pipe(
+    combineIntoRun(previews),
+    E.map((run) => [{ name: run.name, run: E.right(run) }]),
+  )
 
 /** Returns one run if the files are per-server files, and otherwise one run per file. */
 const runsAmong = async (sources: readonly TraceSource[]): Grouped => {
@@ -101,7 +104,7 @@ const groupByDirectory = (sources: readonly TraceSource[]): readonly (readonly T
 const runsByDirectory = async (sources: readonly TraceSource[]): Grouped => {
   const all = await runsAmong(sources)
   const directories = groupByDirectory(sources)
-  const isOneRun = all._tag === 'Right' && all.right.length === 1
+  const isOneRun = E.isRight(all) && all.right.length === 1
   if (isOneRun || directories.length === 1 || directories.every(({ length }) => length === 1))
     return all
   return pipe(

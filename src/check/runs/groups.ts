@@ -3,7 +3,7 @@
  * group is checked as a separate run. Lines from other groups are replaced by blank lines, so that
  * reported line numbers match the original file.
  */
-import { type Either, isLeft, left, map, right } from 'fp-ts/lib/Either.js'
+import * as E from 'fp-ts/lib/Either.js'
 import { linesOf } from '../../trace/lines.ts'
 import { MAX_LINE_LENGTH } from '../../trace/read.ts'
 import type { NamedRun } from './grouping.ts'
@@ -45,25 +45,25 @@ const groupIn = (line: string): string | undefined => {
  */
 const groupsIn = async (
   files: readonly RunFile[],
-): Promise<Either<InputProblem, readonly string[]>> => {
+): Promise<E.Either<InputProblem, readonly string[]>> => {
   const groups = new Set<string>()
   for (const { source } of files) {
     const { file } = source
     const opened = source.peek === undefined ? await source.open() : undefined
-    if (opened === undefined || isLeft(opened)) continue
+    if (opened === undefined || E.isLeft(opened)) continue
     let [count, hasGroups] = [0, false]
     for await (const batch of linesOf(opened.right, MAX_LINE_LENGTH)) {
-      if (isLeft(batch) && hasGroups) return left({ file, ...batch.left })
-      if (isLeft(batch)) break
+      if (E.isLeft(batch) && hasGroups) return E.left({ file, ...batch.left })
+      if (E.isLeft(batch)) break
       const found = batch.right.lines.flatMap(({ text }) => groupIn(text) ?? [])
       for (const group of found) groups.add(group)
-      if (groups.size > MAX_GROUPS) return left({ file, message: TOO_MANY_GROUPS })
+      if (groups.size > MAX_GROUPS) return E.left({ file, message: TOO_MANY_GROUPS })
       count += batch.right.lines.length
       hasGroups ||= found.length > 0
       if (count > 1 && !hasGroups) break
     }
   }
-  return right([...groups].toSorted((a, b) => a.localeCompare(b, undefined, { numeric: true })))
+  return E.right([...groups].toSorted((a, b) => a.localeCompare(b, undefined, { numeric: true })))
 }
 
 async function* filterGroup(
@@ -83,15 +83,15 @@ async function* filterGroup(
 const sourceForGroup = ({ file, open }: TraceSource, group: string): TraceSource => ({
   file,
   open: async () =>
-    map((bytes: AsyncIterable<Uint8Array>) => filterGroup(bytes, group))(await open()),
+    E.map((bytes: AsyncIterable<Uint8Array>) => filterGroup(bytes, group))(await open()),
 })
 
 /** Returns one run per Raft group, or the run itself if its lines name no groups. */
 export const splitIntoGroups = async (named: NamedRun): Promise<readonly NamedRun[]> => {
-  if (isLeft(named.run)) return [named]
+  if (E.isLeft(named.run)) return [named]
   const run = named.run.right
   const found = await groupsIn(run.files)
-  if (isLeft(found)) return [{ name: run.name, run: found }]
+  if (E.isLeft(found)) return [{ name: run.name, run: found }]
   const groups = found.right
   if (groups.length === 0) return [named]
   return groups.map((group) => {
@@ -101,6 +101,9 @@ export const splitIntoGroups = async (named: NamedRun): Promise<readonly NamedRu
       source: sourceForGroup(file.source, group),
     })
     const [first, ...others] = run.files
-    return { name, run: right({ ...run, name, group, files: [only(first), ...others.map(only)] }) }
+    return {
+      name,
+      run: E.right({ ...run, name, group, files: [only(first), ...others.map(only)] }),
+    }
   })
 }

@@ -2,8 +2,7 @@
  * Recognizes and validates per-server trace files. If a file has lines from only one server but
  * shows messages received from other servers, it must be one part of a larger run (ADR 0009).
  */
-import type { Either } from 'fp-ts/lib/Either.js'
-import { left, right } from 'fp-ts/lib/Either.js'
+import * as E from 'fp-ts/lib/Either.js'
 import { defaultMaxSessions } from '../../raft/Server.ts'
 import { sameStructure } from '../../mapping/sameStructure.ts'
 import { etcdHeaderCompletion } from '../../trace/EtcdHeader.ts'
@@ -129,20 +128,20 @@ const findServerConflict = (files: readonly TracePreview[]): InputProblem | unde
 /** Collects the initial states from all headers. Returns a problem if two headers conflict. */
 const collectInitialStates = (
   files: readonly TracePreview[],
-): Either<InputProblem, DeclaredStates> => {
+): E.Either<InputProblem, DeclaredStates> => {
   const declared = new Map<string, { readonly state: ObservedState; readonly file: string }>()
   for (const { file, header, servers } of files)
     for (const [server, state] of Object.entries(header.initial ?? {})) {
       const known = declared.get(server)
       if (known !== undefined && !sameStructure(known.state, state))
-        return left({
+        return E.left({
           file,
           line: 1,
           message: `initial.${server} does not match its value in ${known.file}; make the two match or remove one, ${SEPARATE_RUNS_HINT}`,
         })
       if (known === undefined || servers.includes(server)) declared.set(server, { state, file })
     }
-  return right(declared)
+  return E.right(declared)
 }
 
 /** Returns the header with its `initial` field set to the states collected from all files. */
@@ -158,29 +157,31 @@ const withInitial = (header: TraceHeader, declared: DeclaredStates): TraceHeader
  * Combines per-server trace files into one run. Returns a problem if the headers conflict or if the
  * files do not correspond one-to-one to the servers in the header.
  */
-export const combineIntoRun = (given: readonly TracePreview[]): Either<InputProblem, RunFiles> => {
+export const combineIntoRun = (
+  given: readonly TracePreview[],
+): E.Either<InputProblem, RunFiles> => {
   const completion = etcdHeaderCompletion(given.map(({ header }) => header))
-  if (completion._tag === 'Left') return left({ message: completion.left })
+  if (E.isLeft(completion)) return E.left({ message: completion.left })
   const files = given.map((file) => ({ ...file, header: completion.right(file.header) }))
   const [first, ...others] = files
-  if (first === undefined) return left({ message: 'no trace files were given' })
+  if (first === undefined) return E.left({ message: 'no trace files were given' })
   for (const { file, header } of files) {
     const message = findPolicyError(header)
-    if (message !== undefined) return left({ file, line: 1, message })
+    if (message !== undefined) return E.left({ file, line: 1, message })
   }
   for (const other of others) {
     const problem = findHeaderConflict(first, other)
-    if (problem !== undefined) return left(problem)
+    if (problem !== undefined) return E.left(problem)
   }
   const declared = collectInitialStates(files)
-  if (declared._tag === 'Left') return declared
+  if (E.isLeft(declared)) return declared
   const problem = findServerConflict(files)
-  if (problem !== undefined) return left(problem)
+  if (problem !== undefined) return E.left(problem)
   const { servers: ids } = first.header
   const absent = ids.filter((id) => !files.some(({ servers }) => servers.includes(id)))
   const idle = files.filter(({ servers }) => servers.length === 0)
   if (absent.length !== idle.length)
-    return left({
+    return E.left({
       message: `no trace file for ${absent.slice(idle.length).join(' or ')}, expected one per server in the header; add the file (a header is enough for an idle server), ${SEPARATE_RUNS_HINT}`,
     })
   const idleServers = absent[Symbol.iterator]()
@@ -190,7 +191,7 @@ export const combineIntoRun = (given: readonly TracePreview[]): Either<InputProb
   })
   const accept = files.flatMap(({ header }) => header.accept ?? [])
   const waive = files.flatMap(({ header }) => header.waive ?? [])
-  return right({
+  return E.right({
     name: files.map(({ file }) => file).join(' + '),
     header: {
       ...withInitial(first.header, declared.right),

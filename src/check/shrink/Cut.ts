@@ -2,6 +2,7 @@
  * Builds a header that lets a suffix of a long trace be checked on its own. The header holds each
  * server's state at the cut, and allows messages sent before the cut to arrive after it.
  */
+import * as E from 'fp-ts/lib/Either.js'
 import { type FunctionValue, items } from '../../tla/Embedding.ts'
 import type { Value } from '../../tla/Tla.ts'
 import { startOf } from '../../trace/initial.ts'
@@ -70,5 +71,5 @@ export const headerFrom = (header: TraceHeader, checker: Checker): TraceHeader |
     initial[id] = state
   }
   const cut: TraceHeader = { ...header, initial, inFlight: 'unknown' }
-  return header.servers.every((id) => startOf(cut, id)._tag === 'Right') ? cut : undefined
+  return header.servers.every((id) => E.isRight(startOf(cut, id))) ? cut : undefined
 }

@@ -2,6 +2,7 @@
  * Builds the possible initial states of each server that the trace header lists under `initial`. If
  * the header omits a variable such as votedFor, there is one state for each consistent value.
  */
+import * as E from 'fp-ts/lib/Either.js'
 import type { ServerId } from '../../raft/Server.ts'
 import {
   type FunctionValue,
@@ -174,7 +175,7 @@ export const initialStatesFromHeader = (
   const [initial = []] = spec.initialStates()
   const starts = header.servers.flatMap((id) => {
     const start = startOf(header, id)
-    if (start._tag === 'Left') throw new Error(start.left)
+    if (E.isLeft(start)) throw new Error(start.left)
     return start.right === undefined ? [] : [{ id, start: start.right }]
   })
   const startContext: StartContext = {

@@ -1,6 +1,5 @@
 /** Implements `check --model`, which validates traces against any TLA+ model instead of Raft. */
-import type { Either } from 'fp-ts/lib/Either.js'
-import { left, mapLeft, right } from 'fp-ts/lib/Either.js'
+import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import * as TE from 'fp-ts/lib/TaskEither.js'
 import type { ModelTraceResult } from '../../report/ModelTraceResult.ts'
@@ -43,7 +42,7 @@ export const loadModel = (
   io: Io,
   config: string,
   options: ModelOptions,
-): Promise<Either<Problem, CompiledModel>> =>
+): Promise<E.Either<Problem, CompiledModel>> =>
   pipe(
     () => filesOfModel(io, config, options),
     TE.flatMap(
@@ -60,7 +59,7 @@ export const loadModel = (
           read: lineReader(spec, options.mapping),
           initial: checkedInitialStates(spec),
         })),
-        mapLeft((diagnostic): Problem => ({ file: config, ...problemOfDiagnostic(diagnostic) })),
+        E.mapLeft((diagnostic): Problem => ({ file: config, ...problemOfDiagnostic(diagnostic) })),
       )
     }),
   )()
@@ -70,13 +69,13 @@ const showStep = ({ action = 'the step', args }: LoggedTlaStep): string =>
 
 const matchLine = ({ spec, read }: CompiledModel, states: readonly State[], text: string) => {
   const json = parseJson(text)
-  if (json._tag === 'Left') return json
+  if (E.isLeft(json)) return json
   return pipe(
     attempt(() => {
       const step = read(json.right as JsonInput)
       return { step, after: follow(spec, states, step) }
     }),
-    mapLeft((diagnostic) => showProblem(problemOfDiagnostic(diagnostic)).join(' ')),
+    E.mapLeft((diagnostic) => showProblem(problemOfDiagnostic(diagnostic)).join(' ')),
   )
 }
 
@@ -91,21 +90,21 @@ export const checkAgainstModel = async (
   model: CompiledModel,
   file: string,
   maxStates: number,
-): Promise<Either<Problem, ModelTraceResult>> => {
+): Promise<E.Either<Problem, ModelTraceResult>> => {
   const opened = await io.openFile(file)
-  if (opened._tag === 'Left') return opened
+  if (E.isLeft(opened)) return opened
   const subject = { file, module: model.spec.specification.module }
   let states = model.initial
   let events = 0
   for await (const batch of linesOf(opened.right, MAX_LINE_LENGTH)) {
-    if (batch._tag === 'Left') return left({ file, ...batch.left })
+    if (E.isLeft(batch)) return E.left({ file, ...batch.left })
     const { lines, tornLine } = batch.right
     for (const { number: line, text } of lines) {
       const matched = matchLine(model, states, text)
-      if (matched._tag === 'Left') return left({ file, line, message: matched.left })
+      if (E.isLeft(matched)) return E.left({ file, line, message: matched.left })
       const { step, after } = matched.right
       if ('kind' in after)
-        return right({
+        return E.right({
           ...subject,
           verdict: 'deviates',
           line,
@@ -113,7 +112,7 @@ export const checkAgainstModel = async (
           departure: after,
         })
       if (after.length > maxStates)
-        return right({ ...subject, verdict: 'inconclusive', line, states: after.length })
+        return E.right({ ...subject, verdict: 'inconclusive', line, states: after.length })
       states = after
       events++
     }
@@ -121,6 +120,6 @@ export const checkAgainstModel = async (
       io.stderr([`note: ${file}:${tornLine} is incomplete and was ignored`])
   }
   return events > 0
-    ? right({ ...subject, verdict: 'conforms', events })
-    : left({ file, message: 'the trace is empty, expected one JSON object per step' })
+    ? E.right({ ...subject, verdict: 'conforms', events })
+    : E.left({ file, message: 'the trace is empty, expected one JSON object per step' })
 }

@@ -1,6 +1,7 @@
 /** The `check` command, which validates traces against the TLA+ specification. */
 import { Option } from 'commander'
-import { type Either, isLeft, left, map } from 'fp-ts/lib/Either.js'
+import * as E from 'fp-ts/lib/Either.js'
+import { pipe } from 'fp-ts/lib/function.js'
 import { checkRuns, type CheckRunsOptions, type PendingRun } from '../../check/runs/checkRuns.ts'
 import { defaultLimits } from '../../check/state/CheckerState.ts'
 import type { Verdict } from '../../check/Verdict.ts'
@@ -10,7 +11,6 @@ import {
   showCheckedRun,
   showLineExplanation,
   showVerdictCounts,
-  type WrittenTrace,
 } from '../../report/Check.ts'
 import { count, plural } from '../../report/Format.ts'
 import { type ModelTraceResult, showModelTraceResult } from '../../report/ModelTraceResult.ts'
@@ -58,17 +58,18 @@ const checkOne = async (
   io: Io,
   { name, check }: PendingRun,
   options: CheckFilesOptions,
-): Promise<Either<Problem, ReportedRun>> => {
+): Promise<E.Either<Problem, ReportedRun>> => {
   const started = io.now()
   const checked = await check()
-  if (isLeft(checked)) return checked
+  if (E.isLeft(checked)) return checked
   // In a trace with several Raft groups, the line belongs to only one of the runs.
   const { explanation, run } = checked.right
   if (options.explain !== undefined && explanation === undefined && run.group === undefined)
-    return left({ file: name, line: options.explain, message: LINE_NOT_CHECKED })
+    return E.left({ file: name, line: options.explain, message: LINE_NOT_CHECKED })
   const seconds = (io.now() - started) / 1000
-  return map((written: readonly WrittenTrace[]) => ({ ...checked.right, seconds, written }))(
+  return pipe(
     await writeDivergenceFiles(io, checked.right, options),
+    E.map((written) => ({ ...checked.right, seconds, written })),
   )
 }
 
@@ -93,7 +94,7 @@ export const checkEach = async (
       onProgress: (events) => status.update(() => `${plural(events, 'event')} read`),
     }),
   })
-  if (isLeft(runs)) return reportProblem(io, options, runs.left)
+  if (E.isLeft(runs)) return reportProblem(io, options, runs.left)
   const invalid = await validateOutputFiles(io, options, runs.right.length)
   if (invalid !== undefined) return reportProblem(io, options, invalid)
   const pending = new Map(runs.right.map((run) => [run.name, run]))
@@ -103,7 +104,7 @@ export const checkEach = async (
         status.clear,
       )
       const problem = following?.problem()
-      return problem === undefined ? result : left(problem)
+      return problem === undefined ? result : E.left(problem)
     },
     ...presenter,
   })
@@ -116,7 +117,7 @@ export const runCheck = async (
   io: Io,
 ): Promise<ExitCode> => {
   const following = options.follow ? await follow(io, files) : undefined
-  if (following !== undefined && isLeft(following))
+  if (following !== undefined && E.isLeft(following))
     return reportProblem(io, options, following.left)
   const collect = [
     ...(options.html === undefined ? [] : (['recent'] as const)),
@@ -131,7 +132,7 @@ export const runCheck = async (
     ],
     toJson: checkedRunToJson,
     summarize: (results) => [
-      `${plural(results.length, 'run')}: ${showVerdictCounts(results.map(({ outcome }) => (isLeft(outcome) ? 'unusable' : outcome.right.verdict)))}`,
+      `${plural(results.length, 'run')}: ${showVerdictCounts(results.map(({ outcome }) => (E.isLeft(outcome) ? 'unusable' : outcome.right.verdict)))}`,
     ],
     report: (results) => writeReports(io, options, results),
   })
@@ -149,7 +150,7 @@ const checkWithModel = async (
   // Imported lazily because checking a Raft trace does not need the TLA+ parser or model checker.
   const { checkAgainstModel, loadModel } = await import('./anyModel.ts')
   const model = await loadModel(io, options.model, options)
-  if (model._tag === 'Left') return reportProblem(io, options, model.left)
+  if (E.isLeft(model)) return reportProblem(io, options, model.left)
   return processTraces(io, files, options.json, {
     run: (file) => checkAgainstModel(io, model.right, file, options.states ?? defaultLimits.states),
     exit: ({ verdict }) => MODEL_CODES[verdict],

@@ -1,7 +1,7 @@
 /** The optional reports of `check`: JUnit XML, an HTML page, and GitHub Actions annotations. */
 import { InvalidArgumentError, Option } from 'commander'
-import type { Either } from 'fp-ts/lib/Either.js'
-import { left, right } from 'fp-ts/lib/Either.js'
+import * as E from 'fp-ts/lib/Either.js'
+import * as RA from 'fp-ts/lib/ReadonlyArray.js'
 import type { ReportedRun } from '../../report/Check.ts'
 import { junitOf } from '../../report/Junit.ts'
 import { junitCaseOf, outcomeOf, unusable, type TraceOutcome } from '../../report/TraceOutcome.ts'
@@ -44,7 +44,7 @@ const outcomeOfResult = (
   { file, outcome }: TraceFileResult<ReportedRun>,
   verbose?: boolean,
 ): TraceOutcome =>
-  outcome._tag === 'Right'
+  E.isRight(outcome)
     ? outcomeOf(outcome.right, verbose)
     : unusable(outcome.left.file ?? file, outcome.left.line, outcome.left.message)
 
@@ -52,11 +52,11 @@ const writeHtmlReport = async (
   io: Io,
   file: string,
   results: readonly TraceFileResult<ReportedRun>[],
-): Promise<Either<Problem, void>> => {
-  const traces = results.flatMap(({ outcome }) => (outcome._tag === 'Right' ? [outcome.right] : []))
+): Promise<E.Either<Problem, void>> => {
+  const traces = RA.rights(results.map(({ outcome }) => outcome))
   const shown = traces.find(({ verdict }) => verdict !== 'passed') ?? traces[0]
   if (shown?.recent === undefined)
-    return left({ file, message: 'not written because no trace could be checked' })
+    return E.left({ file, message: 'not written because no trace could be checked' })
   const { runPage } = await import('../../report/run/Page.ts')
   return io.writeText(file, runPage(shown, shown.recent))
 }
@@ -72,12 +72,11 @@ export const writeReports = async (
 ): Promise<readonly Problem[]> => {
   const outcomes = results.map((result) => outcomeOfResult(result, verbose))
   const cases = outcomes.map(junitCaseOf)
-  const written = [
+  return RA.lefts([
     await reportToGitHub(io, outcomes),
     junit === undefined
-      ? right(undefined)
+      ? E.right(undefined)
       : await io.writeText(junit, junitOf('raft-conformance', cases)),
-    html === undefined ? right(undefined) : await writeHtmlReport(io, html, results),
-  ]
-  return written.flatMap((result) => (result._tag === 'Left' ? [result.left] : []))
+    html === undefined ? E.right(undefined) : await writeHtmlReport(io, html, results),
+  ])
 }

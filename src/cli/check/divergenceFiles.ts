@@ -2,7 +2,7 @@
  * Implements `check --prefix` and `check --cause`, which save the part of a run before its first
  * failing deviation, and a minimized trace that reproduces that deviation.
  */
-import { type Either, isLeft, map, right } from 'fp-ts/lib/Either.js'
+import * as E from 'fp-ts/lib/Either.js'
 import { createChecker } from '../../check/Checker.ts'
 import { type DeviationGroup, failsRun } from '../../check/ConformanceResult.ts'
 import { createSpecCache } from '../../check/RaftModel.ts'
@@ -126,15 +126,15 @@ const write = async (
   io: FileIo,
   file: string,
   { header, lines = [], note }: Excerpt,
-): Promise<Either<Problem, WrittenTrace>> => {
+): Promise<E.Either<Problem, WrittenTrace>> => {
   const written = { file, events: lines.length, note }
-  if (header === undefined) return right(written)
+  if (header === undefined) return E.right(written)
   const sink = await io.createText(file)
-  if (isLeft(sink)) return sink
+  if (E.isLeft(sink)) return sink
   await sink.right.write(`${headerText(header)}\n`)
   for (let at = 0; at < lines.length; at += LINES_PER_WRITE)
     await sink.right.write(`${lines.slice(at, at + LINES_PER_WRITE).join('\n')}\n`)
-  return map(() => written)(await sink.right.commit())
+  return E.as(await sink.right.commit(), written)
 }
 
 /** Writes the files that `--prefix` and `--cause` request. Returns a problem if a write fails. */
@@ -142,7 +142,7 @@ export const writeDivergenceFiles = async (
   io: FileIo,
   checked: CheckedRun,
   options: DivergenceOptions & RunSearchOptions,
-): Promise<Either<Problem, readonly WrittenTrace[]>> => {
+): Promise<E.Either<Problem, readonly WrittenTrace[]>> => {
   const failing = failingPrefix(checked)
   const written: WrittenTrace[] = []
   for (const [file, excerptOf] of [
@@ -153,8 +153,8 @@ export const writeDivergenceFiles = async (
     const excerpt =
       typeof failing === 'string' ? { note: failing } : await excerptOf(failing, options)
     const result = await write(io, file, excerpt)
-    if (isLeft(result)) return result
+    if (E.isLeft(result)) return result
     written.push(result.right)
   }
-  return right(written)
+  return E.right(written)
 }

@@ -2,7 +2,7 @@
  * Implements `check --follow`, which checks the trace files of one run while the servers are still
  * appending to them. ADR 0022 explains why this cannot report a false deviation.
  */
-import { type Either, isLeft, isRight, left, right } from 'fp-ts/lib/Either.js'
+import * as E from 'fp-ts/lib/Either.js'
 import type { RunOptions } from '../../check/runs/checkRun.ts'
 import { openSource, type TraceSource } from '../../check/runs/TraceSources.ts'
 import { plural } from '../../report/Format.ts'
@@ -35,7 +35,7 @@ const waitForFirstEvent = async (
   const source = { file, open: () => io.openFile(file) }
   for (let attempt = 0; ; attempt++) {
     const trace = await openSource(source)
-    if (isLeft(trace)) return trace.left
+    if (E.isLeft(trace)) return trace.left
     const { header, batches, close } = trace.right
     if (header.options === undefined) {
       await close()
@@ -47,7 +47,7 @@ const waitForFirstEvent = async (
       }
     }
     for await (const batch of batches) {
-      if (isLeft(batch)) return { file, ...batch.left }
+      if (E.isLeft(batch)) return { file, ...batch.left }
       const [first] = batch.right.lines
       if (first?.line.group !== undefined)
         return {
@@ -59,7 +59,7 @@ const waitForFirstEvent = async (
     }
     if (attempt === 0) io.stderr([`${file}: waiting for the first event`])
     const paused = await pause()
-    if (isRight(paused) && paused.right === 'interrupted') return undefined
+    if (E.isRight(paused) && paused.right === 'interrupted') return undefined
   }
 }
 
@@ -71,21 +71,21 @@ const waitForFirstEvent = async (
 export const follow = async (
   io: Io,
   files: readonly string[],
-): Promise<Either<Problem, FollowSession>> => {
+): Promise<E.Either<Problem, FollowSession>> => {
   const watch = io.watch()
   let problem: Problem | undefined
   for (const file of files) problem ??= await waitForFirstEvent(io, watch, file)
-  if (problem !== undefined) return left(problem)
+  if (problem !== undefined) return E.left(problem)
   let [events, reported, reportedAt, isFinalRead] = [0, 0, Number.NEGATIVE_INFINITY, false]
   const reportProgress = (): void => {
     if (events === reported || io.now() - reportedAt < PROGRESS_INTERVAL_MS) return
     ;[reported, reportedAt] = [events, io.now()]
     io.stderr([`so far: ${plural(events, 'event')} read`])
   }
-  return right({
+  return E.right({
     sources: files.map((file) => ({
       file,
-      open: () => Promise.resolve(right(watch.read(file))),
+      open: () => Promise.resolve(E.right(watch.read(file))),
       peek: () => io.openFile(file),
     })),
     onProgress: (count) => {
@@ -97,7 +97,7 @@ export const follow = async (
       if (isFinalRead) return false
       reportProgress()
       const paused = await watch.pause()
-      if (isLeft(paused)) problem = paused.left
+      if (E.isLeft(paused)) problem = paused.left
       else isFinalRead = paused.right === 'interrupted'
       return problem === undefined
     },

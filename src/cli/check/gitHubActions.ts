@@ -1,7 +1,6 @@
 /** Publishes the results of `check` to GitHub Actions as annotations and a job summary. */
 import { relative, resolve, sep } from 'node:path'
-import type { Either } from 'fp-ts/lib/Either.js'
-import { right } from 'fp-ts/lib/Either.js'
+import * as E from 'fp-ts/lib/Either.js'
 import { annotationOf, summaryOf } from '../../report/GitHub.ts'
 import type { TraceOutcome } from '../../report/TraceOutcome.ts'
 import type { Io } from '../io/Io.ts'
@@ -26,13 +25,13 @@ const pathInRepository = ({ cwd, environment }: Io, file: string): string | unde
 export const reportToGitHub = async (
   io: Io,
   outcomes: readonly TraceOutcome[],
-): Promise<Either<Problem, void>> => {
-  if (!isInGitHubActions(io)) return right(undefined)
+): Promise<E.Either<Problem, void>> => {
+  if (!isInGitHubActions(io)) return E.right(undefined)
   io.control(
     outcomes.map((outcome) => annotationOf(outcome, pathInRepository(io, outcome.file))).join(''),
   )
   const summary = io.environment['GITHUB_STEP_SUMMARY']
   return summary === undefined || summary === ''
-    ? right(undefined)
+    ? E.right(undefined)
     : io.appendText(summary, summaryOf(outcomes))
 }

@@ -1,5 +1,6 @@
 /** Loads one of the bundled models and compares the specification with the Raft core on it. */
-import { type Either, isLeft, left, right } from 'fp-ts/lib/Either.js'
+import * as E from 'fp-ts/lib/Either.js'
+import { pipe } from 'fp-ts/lib/function.js'
 import {
   excludedActions,
   withoutReplacedActions,
@@ -33,17 +34,17 @@ export const compareModel = async (
   io: Io,
   { model, memo }: ConformTask,
   progress: (progress: ConformProgress) => void,
-): Promise<Either<Problem, ModelComparison>> => {
+): Promise<E.Either<Problem, ModelComparison>> => {
   const started = io.now()
   const { name, config, spec, library } = model
   const text = await io.readText(config)
-  if (isLeft(text)) return text
+  if (E.isLeft(text)) return text
   const files = { config, spec, libraries: [library] }
   const compiled = await compileModel(io, files, withoutReplacedActions)
-  if (isLeft(compiled)) return compiled
+  if (E.isLeft(compiled)) return compiled
   const leavesOut = excludedActions(parseConfig({ file: config, text: text.right }))
   const random = 'random' in model ? model.random : undefined
-  const result = conform(
+  const compared = conform(
     {
       name,
       // A random run rarely repeats a state, so memoization would only slow it down.
@@ -57,13 +58,14 @@ export const compareModel = async (
     },
     { progress },
   )
-  if (isLeft(result)) return left({ file: config, message: result.left })
-  return right({
-    result: result.right,
-    seconds: (io.now() - started) / 1000,
-    failures:
-      'random' in model || result.right.difference !== undefined
-        ? []
-        : failuresOf(result.right, model),
-  })
+  return pipe(
+    compared,
+    E.mapLeft((message) => ({ file: config, message })),
+    E.map((result) => ({
+      result,
+      seconds: (io.now() - started) / 1000,
+      failures:
+        'random' in model || result.difference !== undefined ? [] : failuresOf(result, model),
+    })),
+  )
 }

@@ -1,6 +1,6 @@
 /** The `conform` command, which compares the Raft core with the specification on bounded models. */
 import { Argument, Option } from 'commander'
-import { type Either, isLeft, left, right } from 'fp-ts/lib/Either.js'
+import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import * as TE from 'fp-ts/lib/TaskEither.js'
 import { neverOccurring } from '../../conform/transitions/verdict.ts'
@@ -53,18 +53,20 @@ const selectModels = (
   catalog: readonly CatalogModel[],
   names: readonly string[],
   upTo: number,
-): Either<Problem, readonly CatalogModel[]> => {
+): E.Either<Problem, readonly CatalogModel[]> => {
   const unknown = names.find((name) => !catalog.some((model) => model.name === name))
   if (unknown !== undefined) {
     const known = catalog.map(({ name }) => name).join(', ')
-    return left({ message: `unknown model ${unknown}; expected one of ${known}` })
+    return E.left({ message: `unknown model ${unknown}; expected one of ${known}` })
   }
   const models = catalog.filter((model) =>
     names.length === 0 ? 'random' in model || model.distinct <= upTo : names.includes(model.name),
   )
   if (names.length === 0 && models.every((model) => 'random' in model))
-    return left({ message: `every model has more than ${plural(upTo, 'state')}; increase --up-to` })
-  return right(models.toSorted((a, b) => transitionsIn(b) - transitionsIn(a)))
+    return E.left({
+      message: `every model has more than ${plural(upTo, 'state')}; increase --up-to`,
+    })
+  return E.right(models.toSorted((a, b) => transitionsIn(b) - transitionsIn(a)))
 }
 
 /** Returns a progress line that sums the progress of all models. */
@@ -91,44 +93,23 @@ const makeProgress = (io: Io, models: readonly CatalogModel[]) => {
   }
 }
 
-/** Compares the models one at a time in the current thread, stopping at the first `Problem`. */
-const compareSequentially = async (
-  models: readonly CatalogModel[],
-  run: RunModel,
-): Promise<readonly Either<Problem, ModelComparison>[]> => {
-  const results: Either<Problem, ModelComparison>[] = []
-  for (const model of models) {
-    const result = await run(model)
-    results.push(result)
-    if (isLeft(result)) break
-  }
-  return results
-}
-
-type RunModel = (model: CatalogModel) => Promise<Either<Problem, ModelComparison>>
-
 /** Compares up to `workers` models in parallel. Returns all results, or the first `Problem`. */
 const compareAll = async (
   models: readonly CatalogModel[],
   memo: boolean,
   workers: number,
   io: Io,
-): Promise<Either<Problem, readonly ModelComparison[]>> => {
+): Promise<E.Either<Problem, readonly ModelComparison[]>> => {
   const progressLine = makeProgress(io, models)
   const pool = workers === 1 ? undefined : await startPool(workers)
   const task: RunTask = pool?.run ?? ((request, update) => compareModel(io, request, update))
-  const runModel: RunModel = (model) =>
+  const compare = (model: CatalogModel) => () =>
     task({ model, memo }, (now) => {
       progressLine.update(model.name, now)
     })
+  const traverse = pool === undefined ? TE.traverseSeqArray : TE.traverseArray
   try {
-    const results =
-      pool === undefined
-        ? await compareSequentially(models, runModel)
-        : await Promise.all(models.map(runModel))
-    const problem = results.find(isLeft)
-    if (problem !== undefined) return problem
-    return right(results.flatMap((result) => (isLeft(result) ? [] : [result.right])))
+    return await pipe(models, traverse(compare))()
   } finally {
     progressLine.clear()
     await pool?.close()
@@ -161,7 +142,7 @@ export const run = async (
     TE.flatMapEither((catalog) => selectModels(catalog, names, options.upTo)),
     TE.flatMap((models) => () => compareAll(models, options.memo, workersFor(models), io)),
   )()
-  if (isLeft(compared)) return reportProblem(io, options, compared.left)
+  if (E.isLeft(compared)) return reportProblem(io, options, compared.left)
   const all = names.length === 0 ? compared.right : []
   const conformance = {
     models: compared.right,

@@ -1,6 +1,6 @@
 /** Reads the catalogs of bundled models in `spec/models`. */
 import { join } from 'node:path'
-import { type Either, mapLeft } from 'fp-ts/lib/Either.js'
+import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import * as TE from 'fp-ts/lib/TaskEither.js'
 import * as t from 'io-ts'
@@ -52,8 +52,8 @@ const readJson = <A>(
   const problem = (message: string): Problem => ({ file, message })
   return pipe(
     () => io.readText(file),
-    TE.flatMapEither((text) => mapLeft(problem)(parseJson(text))),
-    TE.flatMapEither((json) => mapLeft(() => problem(invalid))(codec.decode(json))),
+    TE.flatMapEither((text) => E.mapLeft(problem)(parseJson(text))),
+    TE.flatMapEither((json) => E.mapLeft(() => problem(invalid))(codec.decode(json))),
   )
 }
 
@@ -61,7 +61,7 @@ const readJson = <A>(
  * Returns the conformance models in catalog order, followed by the models for random runs. Returns
  * a `Problem` if a catalog is missing or invalid.
  */
-export const readCatalog = (io: Io): Promise<Either<Problem, readonly CatalogModel[]>> => {
+export const readCatalog = (io: Io): Promise<E.Either<Problem, readonly CatalogModel[]>> => {
   const library = join(io.packageRoot, 'spec')
   const models = join(library, 'models')
   const filesOf = (directory: string, name: string): ModelFiles => ({

@@ -1,6 +1,7 @@
 /** Writes the counterexample file for `explore --out`. */
-import type { Either } from 'fp-ts/lib/Either.js'
-import { left, right } from 'fp-ts/lib/Either.js'
+import * as E from 'fp-ts/lib/Either.js'
+import { pipe } from 'fp-ts/lib/function.js'
+import * as TE from 'fp-ts/lib/TaskEither.js'
 import {
   itfOfCounterexample,
   raftTraceOfCounterexample,
@@ -20,14 +21,16 @@ export const writeCounterexample = async (
   file: string,
   compiled: CompiledSpec,
   exploration: Exploration,
-): Promise<Either<Problem, void>> => {
+): Promise<E.Either<Problem, void>> => {
   const text = isSpecBehavior(file)
-    ? right(writeItf(itfOfCounterexample(compiled, exploration)))
+    ? E.right(writeItf(itfOfCounterexample(compiled, exploration)))
     : raftTraceOfCounterexample(compiled, exploration)
-  return text._tag === 'Right'
-    ? io.writeText(file, text.right)
-    : left({
-        file,
-        message: `cannot write the counterexample as a raft-trace: ${text.left}; use a .json file name to write ITF instead`,
-      })
+  return pipe(
+    TE.fromEither(text),
+    TE.mapLeft((reason) => ({
+      file,
+      message: `cannot write the counterexample as a raft-trace: ${reason}; use a .json file name to write ITF instead`,
+    })),
+    TE.flatMap((contents) => () => io.writeText(file, contents)),
+  )()
 }

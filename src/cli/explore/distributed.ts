@@ -1,5 +1,6 @@
 /** Safeguards for TLC's distributed mode. */
 import { isIP } from 'node:net'
+import * as E from 'fp-ts/lib/Either.js'
 import { attempt, parseConfig } from '../../tla/Embedding.ts'
 import type { Io } from '../io/Io.ts'
 import { problemOfDiagnostic, type Problem } from '../Problem.ts'
@@ -45,9 +46,9 @@ export const validateDistributedMode = async (
   if (isIP(address) !== 4)
     return { message: `--distributed ${address}: expected an IPv4 address of this machine` }
   const text = await io.readText(file)
-  if (text._tag === 'Left') return text.left
+  if (E.isLeft(text)) return text.left
   const config = attempt(() => parseConfig({ file, text: text.right }))
-  if (config._tag === 'Left') return problemOfDiagnostic(config.left)
+  if (E.isLeft(config)) return problemOfDiagnostic(config.left)
   const { properties, postconditions, actionConstraints, view } = config.right
   const [name] = [...properties, ...postconditions, ...actionConstraints, view]
   if (name === undefined) return undefined

@@ -1,8 +1,7 @@
 /** The `explore` command, which checks any TLA+ model with the built-in model checker or TLC. */
 import { runInNewContext } from 'node:vm'
 import { Argument, Option } from 'commander'
-import type { Either } from 'fp-ts/lib/Either.js'
-import { left, right } from 'fp-ts/lib/Either.js'
+import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import * as TE from 'fp-ts/lib/TaskEither.js'
 import type { TimedExploration } from '../../report/Exploration.ts'
@@ -125,12 +124,10 @@ const exploreWithTlc = async (
   files: SpecFiles,
   { workers, checkDeadlock, distributed }: ExploreCommandOptions,
   io: Io,
-): Promise<Either<Problem, Result>> => {
+): Promise<E.Either<Problem, Result>> => {
   const problem =
     distributed !== undefined && (await validateDistributedMode(io, files.config, distributed))
-  if (problem) return left(problem)
-  const jar = await findTlcJar(io)
-  if (jar._tag === 'Left') return jar
+  if (problem) return E.left(problem)
   const job = {
     ...files,
     module: moduleNameOf(files.spec),
@@ -138,7 +135,10 @@ const exploreWithTlc = async (
     distributed,
     allowsDeadlock: checkDeadlock === false,
   }
-  return runTlc(jar.right, job, io.cwd)
+  return pipe(
+    () => findTlcJar(io),
+    TE.flatMap((jar) => () => runTlc(jar, job, io.cwd)),
+  )()
 }
 
 const showProgress = ({ generated, distinct, depth, queued }: SearchProgress): string =>
@@ -174,14 +174,14 @@ const exploreBuiltin = async (
   files: SpecFiles,
   options: ExploreCommandOptions,
   io: Io,
-): Promise<Either<Problem, Result>> => {
+): Promise<E.Either<Problem, Result>> => {
   const startedMs = io.now()
   const compiled = await compileModel(io, files, (config) => ({
     ...config,
     checkDeadlock: options.checkDeadlock ?? config.checkDeadlock,
     isSafetyOnly: !options.temporal,
   }))
-  if (compiled._tag === 'Left') return compiled
+  if (E.isLeft(compiled)) return compiled
   for (const notice of compiled.right.specification.notices) {
     const [first = '', ...rest] = showProblem(problemOfDiagnostic(notice))
     io.stderr([`note: ${first}`, ...rest])
@@ -205,12 +205,12 @@ const exploreBuiltin = async (
       ? search()
       : withTimeout(maxSeconds * 1000 - (io.now() - startedMs), search)
   progressLine.clear()
-  if (explored?._tag === 'Left') return left(problemOfDiagnostic(explored.left))
+  if (explored && E.isLeft(explored)) return E.left(problemOfDiagnostic(explored.left))
   if (options.out !== undefined && explored !== undefined && explored.right.states.length > 0) {
     // Import lazily, because loading the Raft codecs takes longer than checking a small model.
     const { writeCounterexample } = await import('./counterexampleFile.ts')
     const written = await writeCounterexample(io, options.out, compiled.right, explored.right)
-    if (written._tag === 'Left') return written
+    if (E.isLeft(written)) return written
   }
   const outcome: ExplorationOutcome = explored?.right.outcome ?? {
     module: compiled.right.specification.module,
@@ -219,7 +219,7 @@ const exploreBuiltin = async (
     ...reached(),
     actions: undefined,
   }
-  return right({ outcome, peakMemory: io.peakMemory() })
+  return E.right({ outcome, peakMemory: io.peakMemory() })
 }
 
 /**
@@ -228,18 +228,18 @@ const exploreBuiltin = async (
  */
 const requireInitialState =
   (config: string) =>
-  (result: Result): Either<Problem, Result> => {
+  (result: Result): E.Either<Problem, Result> => {
     const { ending } = result.outcome
     return ending._tag === 'EvaluationError' && ending.trace.length === 0
-      ? left({ file: config, ...problemOfDiagnostic(ending.diagnostic) })
-      : right(result)
+      ? E.left({ file: config, ...problemOfDiagnostic(ending.diagnostic) })
+      : E.right(result)
   }
 
 const exploreWithEngine = (
   config: string,
   options: ExploreCommandOptions,
   io: Io,
-): Promise<Either<Problem, Result>> => {
+): Promise<E.Either<Problem, Result>> => {
   const explore = options.engine === 'tlc' ? exploreWithTlc : exploreBuiltin
   return pipe(
     () => filesOfModel(io, config, options),
@@ -256,12 +256,12 @@ export const exploreAndReport = async (
   config: string,
   options: ExploreCommandOptions,
   io: Io,
-): Promise<Either<Problem, Result>> => {
+): Promise<E.Either<Problem, Result>> => {
   const problem = findConflict(options)
   const startedMs = io.now()
   const result =
-    problem === undefined ? await exploreWithEngine(config, options, io) : left(problem)
-  if (result._tag === 'Left') await reportProblem(io, options, result.left)
+    problem === undefined ? await exploreWithEngine(config, options, io) : E.left(problem)
+  if (E.isLeft(result)) await reportProblem(io, options, result.left)
   else {
     const exploration: TimedExploration = {
       ...result.right,
@@ -280,9 +280,7 @@ export const run = async (
   io: Io,
 ): Promise<ExitCode> => {
   const result = await exploreAndReport(config, options, io)
-  return result._tag === 'Left'
-    ? EXIT_INVALID_INPUT
-    : exitCodes[verdictOf(result.right.outcome.ending)]
+  return E.isLeft(result) ? EXIT_INVALID_INPUT : exitCodes[verdictOf(result.right.outcome.ending)]
 }
 
 const help = {

@@ -3,8 +3,8 @@ import { spawn } from 'node:child_process'
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { delimiter, dirname, join, resolve } from 'node:path'
-import type { Either } from 'fp-ts/lib/Either.js'
-import { left, right } from 'fp-ts/lib/Either.js'
+import * as E from 'fp-ts/lib/Either.js'
+import { pipe } from 'fp-ts/lib/function.js'
 import type { ExplorationOutcome } from '../../tla/Tla.ts'
 import type { Io } from '../io/Io.ts'
 import type { Problem } from '../Problem.ts'
@@ -38,17 +38,17 @@ const JAR_MISSING =
  */
 export const findTlcJar = async (
   io: Pick<Io, 'environment' | 'isFile' | 'listDirectory' | 'packageRoot'>,
-): Promise<Either<Problem, string>> => {
+): Promise<E.Either<Problem, string>> => {
   const named = io.environment['TLA2TOOLS_JAR']
   if (named !== undefined && named !== '') {
     return (await io.isFile(named))
-      ? right(named)
-      : left({ file: named, message: 'no such file; check the value of TLA2TOOLS_JAR' })
+      ? E.right(named)
+      : E.left({ file: named, message: 'no such file; check the value of TLA2TOOLS_JAR' })
   }
   const directory = join(io.packageRoot, '.judge')
   const names = await io.listDirectory(directory)
-  const jar = names._tag === 'Right' ? names.right.find((name) => name.endsWith('.jar')) : undefined
-  return jar === undefined ? left({ message: JAR_MISSING }) : right(join(directory, jar))
+  const jar = E.isRight(names) ? names.right.find((name) => name.endsWith('.jar')) : undefined
+  return jar === undefined ? E.left({ message: JAR_MISSING }) : E.right(join(directory, jar))
 }
 
 const MEMORY_INTERVAL_MS = 100
@@ -95,7 +95,7 @@ const runJava = (
   args: readonly string[],
   signal?: AbortSignal,
   onOutput?: (output: string) => void,
-): Promise<Either<Problem, JavaRun>> =>
+): Promise<E.Either<Problem, JavaRun>> =>
   new Promise((done, fail) => {
     const child = spawn('java', args, { stdio: ['ignore', 'pipe', 'pipe'] })
     let output = ''
@@ -114,14 +114,14 @@ const runJava = (
       process.off('exit', stop)
       if (systemErrorCode(error) !== 'ENOENT') fail(error)
       done(
-        left({
+        E.left({
           message: 'TLC requires Java, but "java" is not on the PATH; install Java 11 or later',
         }),
       )
     })
     child.on('close', () => {
       process.off('exit', stop)
-      done(right({ output, peakMemory: stopWatching() }))
+      done(E.right({ output, peakMemory: stopWatching() }))
     })
   })
 
@@ -168,7 +168,7 @@ const runDistributed = async (
   workDirectory: string,
   job: TlcRequest,
   cwd: string,
-): Promise<Either<Problem, JavaRun>> => {
+): Promise<E.Either<Problem, JavaRun>> => {
   const { distributed: address = '', spec, libraries, workers } = job
   const launcher = join(workDirectory, 'Bound.java')
   await writeFile(launcher, LAUNCHER_SOURCE)
@@ -182,10 +182,10 @@ const runDistributed = async (
   /** Runs the worker. If the worker fails, stops the server, which would otherwise wait forever. */
   const runWorker = async (): Promise<Problem | undefined> => {
     const run = await runJava([...start('TLCWorker', workDirectory), address], ended.signal)
-    if (ended.signal.aborted || (run._tag === 'Right' && workerCompleted(run.right.output)))
+    if (ended.signal.aborted || (E.isRight(run) && workerCompleted(run.right.output)))
       return undefined
     ended.abort()
-    return run._tag === 'Left'
+    return E.isLeft(run)
       ? run.left
       : { message: 'the TLC worker failed', details: run.right.output.trim().split('\n') }
   }
@@ -199,7 +199,7 @@ const runDistributed = async (
   )
   ended.abort()
   const problem = await worker.problem
-  return problem === undefined ? server : left(problem)
+  return problem === undefined ? server : E.left(problem)
 }
 
 /**
@@ -210,19 +210,18 @@ export const runTlc = async (
   jar: string,
   job: TlcRequest,
   cwd: string,
-): Promise<Either<Problem, TlcRun>> => {
+): Promise<E.Either<Problem, TlcRun>> => {
   const workDirectory = await mkdtemp(join(tmpdir(), 'raft-conformance-tlc-'))
   try {
     await mkdir(join(workDirectory, 'tmp'))
-    const run = await (job.distributed === undefined ? runSingleProcess : runDistributed)(
-      jar,
-      workDirectory,
-      job,
-      cwd,
+    const run = job.distributed === undefined ? runSingleProcess : runDistributed
+    return pipe(
+      await run(jar, workDirectory, job, cwd),
+      E.map(({ output, peakMemory }) => ({
+        outcome: parseTlcOutput(output, job.module),
+        peakMemory,
+      })),
     )
-    if (run._tag === 'Left') return run
-    const { output, peakMemory } = run.right
-    return right({ outcome: parseTlcOutput(output, job.module), peakMemory })
   } finally {
     await rm(workDirectory, { recursive: true, force: true })
   }

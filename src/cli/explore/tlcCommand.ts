@@ -4,8 +4,7 @@
  */
 import { dirname, join } from 'node:path'
 import { Command } from 'commander'
-import type { Either } from 'fp-ts/lib/Either.js'
-import { left, right } from 'fp-ts/lib/Either.js'
+import * as E from 'fp-ts/lib/Either.js'
 import type { Ending, Violation } from '../../tla/Tla.ts'
 import type { Io } from '../io/Io.ts'
 import type { Problem } from '../Problem.ts'
@@ -38,7 +37,7 @@ const SUPPORTED_FLAGS = [...FLAGS.keys()].join(' ')
 
 const parse = (
   args: readonly string[],
-): Either<string, { readonly module: string; readonly flags: ReadonlyMap<string, string> }> => {
+): E.Either<string, { readonly module: string; readonly flags: ReadonlyMap<string, string> }> => {
   const flags = new Map<string, string>()
   const modules: string[] = []
   const rest = [...args]
@@ -46,16 +45,16 @@ const parse = (
     const format = FLAGS.get(arg)
     const value = (format && rest.shift()) ?? ''
     if (format && !format[0].test(value))
-      return left(`invalid value "${value}" for ${arg}; expected ${format[1]}`)
+      return E.left(`invalid value "${value}" for ${arg}; expected ${format[1]}`)
     if (FLAGS.has(arg)) flags.set(arg, value)
     else if (arg.startsWith('-'))
-      return left(`${arg} is not supported; the supported options are ${SUPPORTED_FLAGS}`)
+      return E.left(`${arg} is not supported; the supported options are ${SUPPORTED_FLAGS}`)
     else modules.push(arg.replace(/\.tla$/, ''))
   }
   const [module, extra] = modules
   return module === undefined || extra !== undefined
-    ? left('expected exactly one module, such as Spec or Spec.tla')
-    : right({ module, flags })
+    ? E.left('expected exactly one module, such as Spec or Spec.tla')
+    : E.right({ module, flags })
 }
 
 /** TLC's exit codes, from `tlc2.output.EC.ExitStatus`. */
@@ -92,7 +91,7 @@ const run = async (
   io: Io,
 ): Promise<number> => {
   const parsed = parse(args)
-  if (parsed._tag === 'Left') {
+  if (E.isLeft(parsed)) {
     io.stderr([parsed.left])
     return USAGE
   }
@@ -117,9 +116,7 @@ const run = async (
     },
     io,
   )
-  return result._tag === 'Left'
-    ? exitOfProblem(result.left)
-    : exitOfEnding(result.right.outcome.ending)
+  return E.isLeft(result) ? exitOfProblem(result.left) : exitOfEnding(result.right.outcome.ending)
 }
 
 const HELP_FOOTER = `

@@ -2,8 +2,7 @@ import { rmSync } from 'node:fs'
 import { lstat, open, realpath, rename, rm } from 'node:fs/promises'
 import type { FileHandle } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
-import type { Either } from 'fp-ts/lib/Either.js'
-import { left, right } from 'fp-ts/lib/Either.js'
+import * as E from 'fp-ts/lib/Either.js'
 import type { TextSink } from './Io.ts'
 import type { Problem } from '../Problem.ts'
 import { problemOfSystemError } from './systemError.ts'
@@ -106,7 +105,7 @@ const sinkOf = (name: string, { handle, publish, close }: OpenFile): TextSink =>
     commit: async () => {
       await attempt(publish)
       await close()
-      return problem === undefined ? right(undefined) : left(problem)
+      return problem === undefined ? E.right(undefined) : E.left(problem)
     },
     discard: close,
   }
@@ -123,17 +122,17 @@ const sinkOf = (name: string, { handle, publish, close }: OpenFile): TextSink =>
 export const createText = async (
   name: string,
   path: string,
-): Promise<Either<Problem, TextSink>> => {
+): Promise<E.Either<Problem, TextSink>> => {
   try {
     const kind = await kindOf(path)
     if (kind === 'directory')
-      return left({ file: name, message: 'is a directory, expected a file' })
+      return E.left({ file: name, message: 'is a directory, expected a file' })
     const file =
       kind === 'special'
         ? await openSpecial(path)
         : await openAtomic(await destination(path, kind === 'file'))
-    return right(sinkOf(name, file))
+    return E.right(sinkOf(name, file))
   } catch (error) {
-    return left(problemOfSystemError(name, error))
+    return E.left(problemOfSystemError(name, error))
   }
 }

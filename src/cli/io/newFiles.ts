@@ -1,7 +1,6 @@
 import { mkdir, rm, writeFile } from 'node:fs/promises'
 import { dirname, resolve } from 'node:path'
-import type { Either } from 'fp-ts/lib/Either.js'
-import { left, right } from 'fp-ts/lib/Either.js'
+import * as E from 'fp-ts/lib/Either.js'
 import type { Problem } from '../Problem.ts'
 import { problemOfSystemError, systemErrorCode } from './systemError.ts'
 
@@ -24,7 +23,7 @@ const problemOf = (file: string, error: unknown): Problem =>
 export const createFiles = async (
   base: string,
   texts: ReadonlyMap<string, string>,
-): Promise<Either<Problem, void>> => {
+): Promise<E.Either<Problem, void>> => {
   const created: string[] = []
   for (const [file, text] of texts) {
     const path = resolve(base, file)
@@ -37,8 +36,8 @@ export const createFiles = async (
     } catch (error) {
       for (const createdPath of created.toReversed())
         await rm(createdPath, { recursive: true, force: true })
-      return left(problemOf(file, error))
+      return E.left(problemOf(file, error))
     }
   }
-  return right(undefined)
+  return E.right(undefined)
 }

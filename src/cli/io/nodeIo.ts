@@ -3,8 +3,8 @@ import { availableParallelism } from 'node:os'
 import { resolve } from 'node:path'
 import { performance } from 'node:perf_hooks'
 import { fileURLToPath } from 'node:url'
-import type { Either } from 'fp-ts/lib/Either.js'
-import { left, map, mapLeft, right } from 'fp-ts/lib/Either.js'
+import * as E from 'fp-ts/lib/Either.js'
+import { pipe } from 'fp-ts/lib/function.js'
 import { createText } from './atomicFile.ts'
 import { spawnAdapter } from './adapterProcess.ts'
 import { heapUse } from './heapUse.ts'
@@ -21,17 +21,18 @@ import { notUtf8, decodeUtf8 } from '../../trace/lines.ts'
 const packageRoot = fileURLToPath(new URL('../../../../', import.meta.url))
 
 /** Runs a file operation and converts an operating system error into a `Problem`. */
-const attempt = async <A>(file: string, work: () => Promise<A>): Promise<Either<Problem, A>> => {
+const attempt = async <A>(file: string, work: () => Promise<A>): Promise<E.Either<Problem, A>> => {
   try {
-    return right(await work())
+    return E.right(await work())
   } catch (error) {
-    return left(problemOfSystemError(file, error))
+    return E.left(problemOfSystemError(file, error))
   }
 }
 
-const decode = (file: string, bytes: Uint8Array): Either<Problem, string> =>
-  mapLeft((before: string) => ({ file, line: before.split('\n').length, message: notUtf8 }))(
+const decode = (file: string, bytes: Uint8Array): E.Either<Problem, string> =>
+  pipe(
     decodeUtf8(bytes),
+    E.mapLeft((before) => ({ file, line: before.split('\n').length, message: notUtf8 })),
   )
 
 const CHUNK_BYTES = 1 << 18
@@ -92,17 +93,17 @@ const exitOnWriteError = (name: string, stream: NodeJS.WriteStream): void => {
 const fileOperations = (cwd: string) => {
   const at = (path: string): string => resolve(cwd, path)
   return {
-    readText: async (path: string) => {
-      const bytes = await attempt(path, () =>
-        path === '-' ? readStandardInput() : readFile(at(path)),
-      )
-      return bytes._tag === 'Left' ? bytes : decode(path, bytes.right)
-    },
+    readText: async (path: string) =>
+      pipe(
+        await attempt(path, () => (path === '-' ? readStandardInput() : readFile(at(path)))),
+        E.flatMap((bytes) => decode(path, bytes)),
+      ),
     openFile: async (path: string) =>
-      path === '-' ? right(standardInput()) : attempt(path, () => openChunks(at(path))),
+      path === '-' ? E.right(standardInput()) : attempt(path, () => openChunks(at(path))),
     listDirectory: async (path: string) =>
-      map((names: readonly string[]) => names.toSorted())(
+      pipe(
         await attempt(path, () => readdir(at(path))),
+        E.map((names) => names.toSorted()),
       ),
     isFile: (path: string) => isFile(at(path)),
     appendText: (path: string, text: string) => attempt(path, () => appendFile(at(path), text)),
@@ -110,7 +111,7 @@ const fileOperations = (cwd: string) => {
     createFiles: (texts: ReadonlyMap<string, string>) => createFiles(cwd, texts),
     writeText: async (path: string, text: string) => {
       const sink = await createText(path, at(path))
-      if (sink._tag === 'Left') return sink
+      if (E.isLeft(sink)) return sink
       await sink.right.write(text)
       return sink.right.commit()
     },

@@ -1,7 +1,7 @@
 /** Follows files while other processes append to them, like `tail -f`. */
 import { open, stat } from 'node:fs/promises'
 import { setTimeout } from 'node:timers/promises'
-import { left, right } from 'fp-ts/lib/Either.js'
+import * as E from 'fp-ts/lib/Either.js'
 import { isObject } from '../../trace/Codec.ts'
 import { jsonValue } from '../../trace/Json.ts'
 import { MAX_LINE_LENGTH } from '../../trace/read.ts'
@@ -86,9 +86,9 @@ export const watch = (): Watch => {
       for (const { file, position, inode } of followedFiles) {
         const now = await stat(file).catch(() => undefined)
         if (now?.ino !== inode || (now?.size ?? 0) < position)
-          return left({ file, message: FILE_CHANGED })
+          return E.left({ file, message: FILE_CHANGED })
       }
-      return right(isInterrupted ? 'interrupted' : 'waited')
+      return E.right(isInterrupted ? 'interrupted' : 'waited')
     },
   }
 }

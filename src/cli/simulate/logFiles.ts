@@ -1,6 +1,5 @@
 /** Writes a simulated run as one trace file per server, for `simulate --per-server`. */
-import type { Either } from 'fp-ts/lib/Either.js'
-import { left, map, right } from 'fp-ts/lib/Either.js'
+import * as E from 'fp-ts/lib/Either.js'
 import type { Io, TextSink } from '../io/Io.ts'
 import type { Problem } from '../Problem.ts'
 
@@ -14,7 +13,7 @@ const serverLogPath = (path: string, server: string): string => {
 
 interface LogFiles {
   readonly write: (server: string, text: string) => Promise<void>
-  readonly commit: () => Promise<Either<Problem, void>>
+  readonly commit: () => Promise<E.Either<Problem, void>>
   readonly discard: () => Promise<void>
 }
 
@@ -22,20 +21,20 @@ const createLogFiles = async (
   io: Io,
   path: string,
   servers: readonly string[],
-): Promise<Either<Problem, LogFiles>> => {
+): Promise<E.Either<Problem, LogFiles>> => {
   const sinks = new Map<string, TextSink>()
   const discard = async (): Promise<void> => {
     for (const sink of sinks.values()) await sink.discard()
   }
   for (const server of servers) {
     const sink = await io.createText(serverLogPath(path, server))
-    if (sink._tag === 'Left') {
+    if (E.isLeft(sink)) {
       await discard()
       return sink
     }
     sinks.set(server, sink.right)
   }
-  return right({
+  return E.right({
     write: async (server, text) => {
       await sinks.get(server)?.write(text)
     },
@@ -43,11 +42,11 @@ const createLogFiles = async (
       for (const [server, sink] of sinks) {
         const committed = await sink.commit()
         sinks.delete(server)
-        if (committed._tag === 'Right') continue
+        if (E.isRight(committed)) continue
         await discard()
-        return left(committed.left)
+        return E.left(committed.left)
       }
-      return right(undefined)
+      return E.right(undefined)
     },
     discard,
   })
@@ -91,15 +90,15 @@ export const withServerLogs = async <A>(
   path: string,
   servers: readonly string[],
   run: (write: Write) => Promise<A>,
-): Promise<Either<Problem, A>> => {
+): Promise<E.Either<Problem, A>> => {
   const logs = await createLogFiles(io, path, servers)
-  if (logs._tag === 'Left') return logs
+  if (E.isLeft(logs)) return logs
   const { write, commit, discard } = logs.right
   try {
     const result = await run(async (text, server) => {
       for (const id of server === undefined ? servers : [server]) await write(id, text)
     })
-    return map(() => result)(await commit())
+    return E.as(await commit(), result)
   } catch (thrown) {
     await discard()
     throw thrown

@@ -1,6 +1,5 @@
 import { InvalidArgumentError, Option } from 'commander'
-import type { Either } from 'fp-ts/lib/Either.js'
-import { map, right } from 'fp-ts/lib/Either.js'
+import * as E from 'fp-ts/lib/Either.js'
 import { optionsNamed } from '../../raft/Server.ts'
 import { count, plural } from '../../report/Format.ts'
 import { type SimulationConfig, defaultConfig, serverIds, type RangeMs } from '../../sim/Config.ts'
@@ -142,12 +141,12 @@ const withFile = async <A>(
   io: Io,
   path: string,
   run: (write: TextSink['write']) => Promise<A>,
-): Promise<Either<Problem, A>> => {
+): Promise<E.Either<Problem, A>> => {
   const sink = await io.createText(path)
-  if (sink._tag === 'Left') return sink
+  if (E.isLeft(sink)) return sink
   try {
     const result = await run(sink.right.write)
-    return map(() => result)(await sink.right.commit())
+    return E.as(await sink.right.commit(), result)
   } catch (thrown) {
     await sink.right.discard()
     throw thrown
@@ -159,7 +158,7 @@ const writeHistory = (
   io: Io,
   path: string,
   history: readonly ClientOperation[],
-): Promise<Either<Problem, void>> =>
+): Promise<E.Either<Problem, void>> =>
   withFile(io, path, async (write) => {
     for (const operation of history) await write(`${formatOperation(operation)}\n`)
   })
@@ -250,8 +249,8 @@ const writeTo = async <A>(
   { out, perServer }: SimulateOptions,
   servers: readonly string[],
   run: (write: Write) => Promise<A>,
-): Promise<Either<Problem, A>> => {
-  if (out === undefined) return right(await run((text) => io.stdout(text.trimEnd().split('\n'))))
+): Promise<E.Either<Problem, A>> => {
+  if (out === undefined) return E.right(await run((text) => io.stdout(text.trimEnd().split('\n'))))
   return perServer ? withServerLogs(io, out, servers, run) : withFile(io, out, run)
 }
 
@@ -272,10 +271,10 @@ export const runSimulate = async (options: SimulateOptions, io: Io): Promise<Exi
     writeRun(config, write, options.perServer, progressLine, (operation) => history.push(operation))
   const written = await writeTo(io, options, serverIds(config.servers), run)
   progressLine.clear()
-  if (written._tag === 'Left') return reportProblem(io, options, written.left)
+  if (E.isLeft(written)) return reportProblem(io, options, written.left)
   if (options.history !== undefined) {
     const saved = await writeHistory(io, options.history, history)
-    if (saved._tag === 'Left') return reportProblem(io, options, saved.left)
+    if (E.isLeft(saved)) return reportProblem(io, options, saved.left)
   }
   io.stderr([
     ...summary(config, written.right),

@@ -1,7 +1,8 @@
 /** Locates and loads a TLA+ model's configuration file, root module, and imported modules. */
 import { basename, dirname, join } from 'node:path'
-import type { Either } from 'fp-ts/lib/Either.js'
-import { left, right } from 'fp-ts/lib/Either.js'
+import * as E from 'fp-ts/lib/Either.js'
+import { pipe } from 'fp-ts/lib/function.js'
+import * as TE from 'fp-ts/lib/TaskEither.js'
 import type { ModelConfig } from '../../tla/Embedding.ts'
 import { compile, type CompiledSpec, type ReadModule } from '../../tla/Tla.ts'
 import { readGrammar } from './grammar.ts'
@@ -34,29 +35,33 @@ const specNotFound = (config: string, names: readonly string[]): Problem => ({
  * Returns the root module for the configuration `X.cfg`. This is `X.tla` in the same directory, or
  * else the only `.tla` file there. Returns a `Problem` if there is no unique candidate.
  */
-const findSpec = async (io: Io, config: string): Promise<Either<Problem, string>> => {
+const findSpec = async (io: Io, config: string): Promise<E.Either<Problem, string>> => {
   const directory = dirname(config)
   const sameName = join(directory, `${withoutExtension(config)}.tla`)
-  if (await io.isFile(sameName)) return right(sameName)
+  if (await io.isFile(sameName)) return E.right(sameName)
   const listed = await io.listDirectory(directory)
-  if (listed._tag === 'Left') return listed
+  if (E.isLeft(listed)) return listed
   const specs = listed.right.filter((name) => name.endsWith('.tla'))
   const [only] = specs
   return only !== undefined && specs.length === 1
-    ? right(join(directory, only))
-    : left(specNotFound(config, specs))
+    ? E.right(join(directory, only))
+    : E.left(specNotFound(config, specs))
 }
 
 /**
  * Returns the files of a model, applying `--spec` and `--library`. Returns a `Problem` if the
  * configuration cannot be read or the root module cannot be determined.
  */
-export const filesOfModel = async (io: Io, config: string, { spec, library }: { readonly spec?: string; readonly library?: readonly string[] }): Promise<Either<Problem, SpecFiles>> => {
-  const text = await io.readText(config)
-  if (text._tag === 'Left') return text
-  const found = spec === undefined ? await findSpec(io, config) : right(spec)
-  return found._tag === 'Left' ? found : right({ config, spec: found.right, libraries: library ?? [] })
-}
+export const filesOfModel = (
+  io: Io,
+  config: string,
+  { spec, library }: { readonly spec?: string; readonly library?: readonly string[] },
+): Promise<E.Either<Problem, SpecFiles>> =>
+  pipe(
+    () => io.readText(config),
+    TE.flatMap(() => (spec === undefined ? () => findSpec(io, config) : TE.right(spec))),
+    TE.map((root) => ({ config, spec: root, libraries: library ?? [] })),
+  )()
 
 /**
  * Maps the name of each module in `directories` to its path. Earlier directories take precedence.
@@ -64,17 +69,17 @@ export const filesOfModel = async (io: Io, config: string, { spec, library }: { 
 const modulesIn = async (
   io: Io,
   directories: readonly string[],
-): Promise<Either<Problem, ReadonlyMap<string, string>>> => {
+): Promise<E.Either<Problem, ReadonlyMap<string, string>>> => {
   const paths = new Map<string, string>()
   for (const directory of directories) {
     const listed = await io.listDirectory(directory)
-    if (listed._tag === 'Left') return listed
+    if (E.isLeft(listed)) return listed
     for (const name of listed.right) {
       const module = withoutExtension(name)
       if (name.endsWith('.tla') && !paths.has(module)) paths.set(module, join(directory, name))
     }
   }
-  return right(paths)
+  return E.right(paths)
 }
 
 /**
@@ -85,9 +90,9 @@ const modulesIn = async (
 const readModules = async (
   io: Io,
   { spec, libraries }: SpecFiles,
-): Promise<Either<Problem, ReadModule>> => {
+): Promise<E.Either<Problem, ReadModule>> => {
   const found = await modulesIn(io, [dirname(spec), ...libraries])
-  if (found._tag === 'Left') return found
+  if (E.isLeft(found)) return found
   const modulePaths = new Map([...found.right, [moduleNameOf(spec), spec]])
   const sources = new Map<string, { readonly file: string; readonly text: string }>()
   const queue = [moduleNameOf(spec)]
@@ -95,11 +100,11 @@ const readModules = async (
     const file = modulePaths.get(module)
     if (file === undefined || sources.has(module)) continue
     const text = await io.readText(file)
-    if (text._tag === 'Left') return text
+    if (E.isLeft(text)) return text
     sources.set(module, { file, text: text.right })
     queue.push(...(text.right.match(/\w+/g) ?? []).filter((name) => modulePaths.has(name)))
   }
-  return right((module) => sources.get(module))
+  return E.right((module) => sources.get(module))
 }
 
 /**
@@ -107,21 +112,19 @@ const readModules = async (
  *
  * @param adjust modifies the parsed configuration before compilation
  */
-export const compileModel = async (
+export const compileModel = (
   io: Io,
   files: SpecFiles,
   adjust: (config: ModelConfig) => ModelConfig = (config) => config,
-): Promise<Either<Problem, CompiledSpec>> => {
-  const config = await io.readText(files.config)
-  if (config._tag === 'Left') return config
-  const read = await readModules(io, files)
-  if (read._tag === 'Left') return read
-  const compiled = compile({
-    grammar: await readGrammar(),
-    read: read.right,
-    root: moduleNameOf(files.spec),
-    config: { file: files.config, text: config.right },
-    adjust,
-  })
-  return compiled._tag === 'Left' ? left(problemOfDiagnostic(compiled.left)) : compiled
-}
+): Promise<E.Either<Problem, CompiledSpec>> =>
+  pipe(
+    TE.Do,
+    TE.bind('text', () => () => io.readText(files.config)),
+    TE.bind('read', () => () => readModules(io, files)),
+    TE.bindW('grammar', () => TE.fromTask(readGrammar)),
+    TE.flatMapEither(({ text, read, grammar }) => {
+      const config = { file: files.config, text }
+      const compiled = compile({ grammar, read, root: moduleNameOf(files.spec), config, adjust })
+      return pipe(compiled, E.mapLeft(problemOfDiagnostic))
+    }),
+  )()

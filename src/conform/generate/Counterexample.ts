@@ -2,8 +2,7 @@
  * Exports a counterexample from the model checker as a raft-trace or in the Informal Trace Format
  * (ITF).
  */
-import type { Either } from 'fp-ts/lib/Either.js'
-import { flatMap, flatten, map, mapLeft, right } from 'fp-ts/lib/Either.js'
+import * as E from 'fp-ts/lib/Either.js'
 import { pipe } from 'fp-ts/lib/function.js'
 import { attempt, type FunctionValue, items, labelOf, show } from '../../tla/Embedding.ts'
 import type { Exploration, Loop, CompiledSpec, State, Value } from '../../tla/Tla.ts'
@@ -92,7 +91,10 @@ const withNetwork = (state: ItfState): ItfState => {
     : state
 }
 
-const raftTraceOf = (machine: CompiledSpec, states: readonly State[]): Either<string, RunTrace> => {
+const raftTraceOf = (
+  machine: CompiledSpec,
+  states: readonly State[],
+): E.Either<string, RunTrace> => {
   const strings = (constant: string): readonly string[] => {
     const set = machine.specification.constants.find(({ name }) => name === constant)?.value
     return set?.kind === 'Set'
@@ -102,9 +104,11 @@ const raftTraceOf = (machine: CompiledSpec, states: readonly State[]): Either<st
   const initialVoters = strings('InitialVoters')
   return pipe(
     raftSteps(machine, labeled(machine, states)),
-    map((steps) => itfOf(machine, steps, null)),
-    flatMap((itf) => runOfItf({ ...itf, states: itf.states.map(withNetwork) }, strings('Options'))),
-    flatMap((run) => tryTraceOfRun(initialVoters.length > 0 ? { ...run, initialVoters } : run)),
+    E.map((steps) => itfOf(machine, steps, null)),
+    E.flatMap((itf) =>
+      runOfItf({ ...itf, states: itf.states.map(withNetwork) }, strings('Options')),
+    ),
+    E.flatMap((run) => tryTraceOfRun(initialVoters.length > 0 ? { ...run, initialVoters } : run)),
   )
 }
 
@@ -116,19 +120,22 @@ const raftTraceOfLasso = (
   machine: CompiledSpec,
   states: readonly State[],
   { to, step }: Loop,
-): Either<string, RunTrace> => {
-  const stem = raftTraceOf(machine, states.slice(0, to + 1))
-  if (stem._tag === 'Left') return stem
-  const full = raftTraceOf(machine, step ? [...states, ...states.slice(to, to + 1)] : states)
-  if (full._tag === 'Left') return full
-  const { header, lines } = full.right
-  const before = stem.right.lines.length
-  const note =
-    before < lines.length
-      ? `the actions from line ${before + 2} onward repeat forever`
-      : 'no server takes a step after the last line'
-  return right({ header: { ...header, note }, lines })
-}
+): E.Either<string, RunTrace> =>
+  pipe(
+    E.Do,
+    E.bind('stem', () => raftTraceOf(machine, states.slice(0, to + 1))),
+    E.bind('full', () =>
+      raftTraceOf(machine, step ? [...states, ...states.slice(to, to + 1)] : states),
+    ),
+    E.map(({ stem, full: { header, lines } }) => {
+      const before = stem.lines.length
+      const note =
+        before < lines.length
+          ? `the actions from line ${before + 2} onward repeat forever`
+          : 'no server takes a step after the last line'
+      return { header: { ...header, note }, lines }
+    }),
+  )
 
 /**
  * Returns the counterexample as the text of a raft-trace, or an error message if it is not a run of
@@ -137,14 +144,14 @@ const raftTraceOfLasso = (
 export const raftTraceOfCounterexample = (
   machine: CompiledSpec,
   found: Exploration,
-): Either<string, string> => {
+): E.Either<string, string> => {
   const loop = loopOf(found)
   return pipe(
     attempt(() =>
       loop ? raftTraceOfLasso(machine, found.states, loop) : raftTraceOf(machine, found.states),
     ),
-    mapLeft(({ message }) => message),
-    flatten,
-    map(({ header, lines }) => [headerText(header), ...lines.map(lineText), ''].join('\n')),
+    E.mapLeft(({ message }) => message),
+    E.flatten,
+    E.map(({ header, lines }) => [headerText(header), ...lines.map(lineText), ''].join('\n')),
   )
 }

@@ -2,8 +2,7 @@
  * Extracts the Raft steps from a run of a model that has extra variables, such as the clock in
  * `MCTiming`.
  */
-import type { Either } from 'fp-ts/lib/Either.js'
-import { left, right } from 'fp-ts/lib/Either.js'
+import * as E from 'fp-ts/lib/Either.js'
 import { compilerOf, createInstances, sameState } from '../../tla/Embedding.ts'
 import type { ActionLabel, CompiledSpec, State, Value } from '../../tla/Tla.ts'
 import { serverVariables } from '../../mapping/Projection.ts'
@@ -40,13 +39,13 @@ const equalExceptMessages = (a: ActionLabel, b: ActionLabel): boolean =>
 export const raftSteps = (
   machine: CompiledSpec,
   run: readonly LabeledState[],
-): Either<string, readonly LabeledState[]> => {
+): E.Either<string, readonly LabeledState[]> => {
   const { variables, definitions } = machine.specification
   const next = definitions.get('Next')?.body
   const own = variables.slice(0, RAFT_VARIABLE_COUNT)
   const extendsRaft = serverVariables.every((name) => own.some((one) => one.name === name))
   if (!extendsRaft || next === undefined || variables.length === RAFT_VARIABLE_COUNT)
-    return right(run)
+    return E.right(run)
   const specification = { ...machine.specification, variables: own, next }
   const instances = createInstances({ ...compilerOf(machine), specification })
   const stepsFrom = (from: State) => {
@@ -72,8 +71,8 @@ export const raftSteps = (
         ? stepsFrom(reached).find(({ label }) => equalExceptMessages(label, step.label))
         : step
     if (same === undefined)
-      return left(`no Raft action leads to state ${k + 1} of the counterexample`)
+      return E.left(`no Raft action leads to state ${k + 1} of the counterexample`)
     taken.push(same)
   }
-  return right(taken)
+  return E.right(taken)
 }

@@ -1,6 +1,5 @@
 /** Converts runs of the specification to and from the Informal Trace Format (ITF). */
-import type { Either } from 'fp-ts/lib/Either.js'
-import { left, right } from 'fp-ts/lib/Either.js'
+import * as E from 'fp-ts/lib/Either.js'
 import type { ItfState, ItfTrace, ItfValue } from '../../trace/itf.ts'
 import { forEachKind, type ValueKind, variables } from '../../trace/Variables.ts'
 import {
@@ -165,21 +164,21 @@ const stateOf = ({ variables }: ItfState): JsonRunState => {
 export const runOfItf = (
   { states, vars }: ItfTrace,
   options: readonly string[],
-): Either<string, JsonRun> => {
+): E.Either<string, JsonRun> => {
   const absent = Object.keys(varTypes).filter((name) => !vars.includes(name))
   if (absent.length > 0)
-    return left(
+    return E.left(
       `the trace is missing ${absent.join(', ')}, expected all variables of spec/Raft.tla`,
     )
   const [initial, ...rest] = states
   if (initial === undefined)
-    return left('the trace has no states, expected at least the initial state')
+    return E.left('the trace has no states, expected at least the initial state')
   const unnamed = rest.findIndex(({ action }) => action === null)
   if (unnamed >= 0)
-    return left(
+    return E.left(
       `states[${unnamed + 1}] has no action name, expected it in #meta.action or mbt::actionTaken`,
     )
-  return right({
+  return E.right({
     options,
     ...(states.some(({ variables }) => !isMap(variables['messages'])) && { sendsUnknown: true }),
     initial: stateOf(initial),

@@ -1,6 +1,5 @@
 /** Converts a run of the specification to a raft-trace with one line per action. */
-import type { Either } from 'fp-ts/lib/Either.js'
-import { left, right } from 'fp-ts/lib/Either.js'
+import * as E from 'fp-ts/lib/Either.js'
 import { explain } from '../../trace/explain.ts'
 import { FORMAT, TraceHeader, TraceLine, VERSION } from '../../trace/RaftTrace.ts'
 import type { SpecJson, JsonObject, JsonRun, JsonRunState, JsonRunStep } from './SpecRun.ts'
@@ -87,7 +86,7 @@ export interface RunTrace {
  * messages that it sent. Returns an error message if the trace format cannot represent the run,
  * which can happen with a run from another tool.
  */
-export const tryTraceOfRun = (run: JsonRun): Either<string, RunTrace> => {
+export const tryTraceOfRun = (run: JsonRun): E.Either<string, RunTrace> => {
   const header = TraceHeader.decode({
     format: FORMAT,
     version: VERSION,
@@ -97,18 +96,18 @@ export const tryTraceOfRun = (run: JsonRun): Either<string, RunTrace> => {
     options: run.options,
     complete: ['changes'],
   })
-  if (header._tag === 'Left') return left(explain('the run', header.left))
+  if (E.isLeft(header)) return E.left(explain('the run', header.left))
   const lines: TraceLine[] = []
   let before = run.initial
   for (const [k, step] of run.steps.entries()) {
     const line = TraceLine.decode(lineOf(step, before, run.sendsUnknown !== true))
     before = step.state
     if (networkActions.has(step.action)) continue
-    if (line._tag === 'Left')
-      return left(`step ${k + 1}, ${step.action}: ${explain('the line', line.left)}`)
+    if (E.isLeft(line))
+      return E.left(`step ${k + 1}, ${step.action}: ${explain('the line', line.left)}`)
     lines.push(line.right)
   }
-  return right({ header: header.right, lines })
+  return E.right({ header: header.right, lines })
 }
 
 /**
@@ -118,6 +117,6 @@ export const tryTraceOfRun = (run: JsonRun): Either<string, RunTrace> => {
  */
 export const traceOfRun = (run: JsonRun): RunTrace => {
   const trace = tryTraceOfRun(run)
-  if (trace._tag === 'Left') throw new Error(trace.left)
+  if (E.isLeft(trace)) throw new Error(trace.left)
   return trace.right
 }

@@ -3,8 +3,7 @@
  * compares the resulting state and sent messages with the logged ones. Replaying a trace that was
  * generated from the specification checks that the core can do everything in that trace.
  */
-import type { Either } from 'fp-ts/lib/Either.js'
-import { left, right } from 'fp-ts/lib/Either.js'
+import * as E from 'fp-ts/lib/Either.js'
 import { isNone } from 'fp-ts/lib/Option.js'
 import { type ActionName, actions, type Label, type Rules, runRule } from '../../raft/Actions.ts'
 import { initialServer } from '../../raft/Disk.ts'
@@ -64,7 +63,7 @@ export interface Replay {
    * `right(mismatch)` if it does not, and `left(message)` if the line has too little detail to
    * replay.
    */
-  readonly line: (line: TraceLine) => Either<string, ReplayMismatch | undefined>
+  readonly line: (line: TraceLine) => E.Either<string, ReplayMismatch | undefined>
   readonly report: () => ReplayReport
 }
 
@@ -297,20 +296,20 @@ export const createReplay = (header: TraceHeader, rules: Rules = {}): Replay => 
   return {
     line: (line) => {
       const before = states.get(line.server)
-      if (before === undefined) return left(`server ${line.server} is not listed in the header`)
+      if (before === undefined) return E.left(`server ${line.server} is not listed in the header`)
       const ended = run(rules, constants, line, before.server)
       if ('_tag' in ended)
-        return ended._tag === 'Underspecified' ? left(ended.message) : right(ended)
+        return ended._tag === 'Underspecified' ? E.left(ended.message) : E.right(ended)
       const restarted = namesOf(line).includes('Restart')
       const log = logAfter(before.log, ended.effects, ended.server, restarted)
       const differences = stateDifferences(observable(ended.server, log), line.state ?? {})
-      if (differences.length > 0) return right({ _tag: 'OtherState', differences })
+      if (differences.length > 0) return E.right({ _tag: 'OtherState', differences })
       const otherSends = compareSends(line, sentIn(ended.effects))
-      if (otherSends !== undefined) return right(otherSends)
+      if (otherSends !== undefined) return E.right(otherSends)
       states.set(line.server, { server: ended.server, log })
       events++
       coverage.line(line, namesOf(line))
-      return right(undefined)
+      return E.right(undefined)
     },
     report: () => ({ events, coverage: coverage.report() }),
   }

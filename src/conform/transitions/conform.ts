@@ -4,7 +4,7 @@
  * at the first mismatch, which yields a shortest counterexample. A model that is too large for this
  * search is compared in random runs instead.
  */
-import { type Either, isLeft, left, right } from 'fp-ts/lib/Either.js'
+import * as E from 'fp-ts/lib/Either.js'
 import type { State, Value } from '../../tla/Tla.ts'
 import { type ConformMismatch, mismatchOf } from './Mismatch.ts'
 import type { ConformFinding } from './Finding.ts'
@@ -181,14 +181,14 @@ const unusable = ({ spec }: ConformModel): string | undefined => {
     : 'conform must visit every state; remove VIEW and SYMMETRY from the model'
 }
 
-const startChecked = (model: ConformModel, options: ConformOptions): Either<string, Search> => {
+const startChecked = (model: ConformModel, options: ConformOptions): E.Either<string, Search> => {
   const reason = unusable(model)
-  if (reason !== undefined) return left(reason)
+  if (reason !== undefined) return E.left(reason)
   try {
-    return right(startSearch(model.spec, model.leavesOut, options))
+    return E.right(startSearch(model.spec, model.leavesOut, options))
   } catch (error) {
     if (!(error instanceof Error)) throw error
-    return left(error.message)
+    return E.left(error.message)
   }
 }
 
@@ -201,9 +201,9 @@ const startChecked = (model: ConformModel, options: ConformOptions): Either<stri
 export const conform = (
   model: ConformModel,
   options: ConformOptions = {},
-): Either<string, ConformResult> => {
+): E.Either<string, ConformResult> => {
   const started = startChecked(model, options)
-  if (isLeft(started)) return started
+  if (E.isLeft(started)) return started
   const run = started.right
   const finding =
     compareInit(run) ??
@@ -211,12 +211,12 @@ export const conform = (
       ? (compareAll(run) ?? replayAll(run))
       : compareRandomRuns(run, model.random))
   const result = resultOf(model, run)
-  if (finding === undefined) return right(result)
+  if (finding === undefined) return E.right(result)
   const { bindings } = run.setup.sides
   const why = (number: number, row: Int32Array): readonly string[] | undefined => {
     const instance = bindings.instance(number)
     const { action } = instance.label
     return model.explain?.(action, bindings.argumentsOf(instance), model.spec.space.decode(row))
   }
-  return right({ ...result, difference: mismatchOf(run.setup.sides, run.table, finding, why) })
+  return E.right({ ...result, difference: mismatchOf(run.setup.sides, run.table, finding, why) })
 }

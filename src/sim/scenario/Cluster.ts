@@ -2,8 +2,7 @@
  * A cluster that is driven only by scenario commands, with no timers or randomness. Executing a
  * command is a pure function that returns the next cluster state and the command's narration.
  */
-import type { Either } from 'fp-ts/lib/Either.js'
-import { left, right } from 'fp-ts/lib/Either.js'
+import * as E from 'fp-ts/lib/Either.js'
 import {
   afterCrash,
   diskAfter,
@@ -54,7 +53,7 @@ export interface Cluster {
 }
 
 /** The cluster and narration after a command, or Left with the reason that the command failed. */
-export type CommandResult = Either<
+export type CommandResult = E.Either<
   string,
   { readonly cluster: Cluster; readonly narration: readonly string[] }
 >
@@ -68,10 +67,10 @@ const withNode = (cluster: Cluster, id: ServerId, node: Node): Cluster => ({
 })
 
 const done = (cluster: Cluster, ...narration: readonly string[]): CommandResult =>
-  right({ cluster, narration })
+  E.right({ cluster, narration })
 
 const unknownServer = (cluster: Cluster, id: ServerId): CommandResult =>
-  left(`unknown server ${id}; expected one of ${cluster.constants.servers.join(', ')}`)
+  E.left(`unknown server ${id}; expected one of ${cluster.constants.servers.join(', ')}`)
 
 /** Returns a cluster in which every server is running and has an empty disk. */
 export const newCluster = (constants: Constants): Cluster => ({
@@ -180,7 +179,7 @@ const stepIfUp = (cluster: Cluster, request: StepRequest): CommandResult => {
   if (node === undefined) return unknownServer(cluster, request.id)
   return node.up
     ? takeStep(cluster, node, request)
-    : left(`${request.id} is down; restart it first`)
+    : E.left(`${request.id} is down; restart it first`)
 }
 
 const matches = (m: Message, { source, dest, type }: Selector): boolean =>
@@ -242,7 +241,7 @@ const restart = (cluster: Cluster, id: ServerId): CommandResult => {
 /** Disables a safety rule. Only one can be disabled, so that a violation has a single cause. */
 const strike = (cluster: Cluster, line: StrikableRuleName): CommandResult => {
   if (cluster.disabledRule !== null)
-    return left(`${cluster.disabledRule} is already disabled; a run can disable only one rule`)
+    return E.left(`${cluster.disabledRule} is already disabled; a run can disable only one rule`)
   const { prefix, condition } = strikableRules[line]
   return done({ ...cluster, disabledRule: line }, `rule disabled: ${prefix} ${condition}`)
 }
@@ -258,7 +257,7 @@ const partition = (cluster: Cluster, ids: readonly ServerId[]): CommandResult =>
   const unknownId = ids.find((id) => !servers.includes(id))
   if (unknownId !== undefined) return unknownServer(cluster, unknownId)
   const side = servers.filter((id) => ids.includes(id))
-  if (side.length === servers.length) return left('a partition needs a server on each side')
+  if (side.length === servers.length) return E.left('a partition needs a server on each side')
   return done({ ...cluster, partition: side }, describePartition(servers, side))
 }
 
@@ -389,7 +388,7 @@ const handleMessages = (
 ): CommandResult => {
   const chosen = select(cluster, command.selector)
   const [first] = chosen
-  if (first === undefined) return left(noSuchMessage(cluster))
+  if (first === undefined) return E.left(noSuchMessage(cluster))
   const { inFlight } = cluster
   switch (command._tag) {
     case 'Deliver':

@@ -1,6 +1,6 @@
 /** The commands of a scenario file, and their parser. */
-import type { Either } from 'fp-ts/lib/Either.js'
-import { left, right } from 'fp-ts/lib/Either.js'
+import * as E from 'fp-ts/lib/Either.js'
+import { pipe } from 'fp-ts/lib/function.js'
 import type { Event } from '../../raft/Event.ts'
 import {
   type Command as RaftCommand,
@@ -74,7 +74,7 @@ export type ScenarioCommand =
   | { readonly _tag: 'Show'; readonly ids: readonly ServerId[] }
   | { readonly _tag: 'Messages' }
 
-type Parsed<A> = Either<string, A>
+type Parsed<A> = E.Either<string, A>
 
 const USAGE = `one of:
   cluster ID... [joining ID...] [with OPTION, ...]
@@ -114,7 +114,7 @@ const MESSAGE_TYPES: readonly Message['type'][] = [
   'InstallSnapshotResponse',
 ]
 
-const usageError = (message: string): Parsed<never> => left(`${message}; expected ${USAGE}`)
+const usageError = (message: string): Parsed<never> => E.left(`${message}; expected ${USAGE}`)
 
 /** Returns the words before and after the first occurrence of `word`. */
 const splitAt = (
@@ -138,14 +138,14 @@ const parseCluster = (words: readonly string[]): Parsed<ScenarioCommand> => {
   const [initialVoters, joining] = splitAt(ids, 'joining')
   const servers = [...initialVoters, ...joining]
   const unknown = optionsError(names)
-  if (unknown !== null) return left(unknown)
+  if (unknown !== null) return E.left(unknown)
   const invalidId = servers.find((id) => !/^\w+$/.test(id))
   if (invalidId !== undefined)
-    return left(`invalid server ID ${invalidId}; use only letters, digits, and underscores`)
+    return E.left(`invalid server ID ${invalidId}; use only letters, digits, and underscores`)
   if (initialVoters.length === 0 || new Set(servers).size < servers.length)
     return usageError('a cluster needs at least one voter and unique server IDs')
   const constants = constantsOf(servers, { options: names, initialVoters })
-  return right({ _tag: 'Cluster', constants })
+  return E.right({ _tag: 'Cluster', constants })
 }
 
 const selector = (words: readonly string[]): Parsed<Selector> => {
@@ -156,8 +156,8 @@ const selector = (words: readonly string[]): Parsed<Selector> => {
     return usageError('select messages with FROM TO [TYPE]')
   const known = MESSAGE_TYPES.find((candidate) => candidate === type)
   if (type !== undefined && known === undefined)
-    return left(`unknown message type ${type}; expected one of ${MESSAGE_TYPES.join(', ')}`)
-  return right({
+    return E.left(`unknown message type ${type}; expected one of ${MESSAGE_TYPES.join(', ')}`)
+  return E.right({
     which: ordinal ? first : 'all',
     source: source === '*' ? null : source,
     dest: dest === '*' ? null : dest,
@@ -177,10 +177,7 @@ const crashPoint = (text: string): CrashPoint | null => {
 const withSelector = (
   words: readonly string[],
   make: (chosen: Selector) => ScenarioCommand,
-): Parsed<ScenarioCommand> => {
-  const chosen = selector(words)
-  return chosen._tag === 'Left' ? chosen : right(make(chosen.right))
-}
+): Parsed<ScenarioCommand> => pipe(selector(words), E.map(make))
 
 /** Parses the arguments of a command such as `add learner s4 through s1`, or returns null. */
 const parseMembershipRequest = (
@@ -257,16 +254,16 @@ const parseStepCommand = (
   const [id, value, ...rest] = words
   if (verb === 'deliver')
     return words.length === 0
-      ? right({ _tag: 'DeliverAll' })
+      ? E.right({ _tag: 'DeliverAll' })
       : withSelector(words, (chosen) => ({ _tag: 'Deliver', selector: chosen, crash }))
   const leaderRequest = request(verb, words)
   if (leaderRequest !== null)
-    return right({ _tag: 'Ask', id: leaderRequest[0], request: leaderRequest[1], crash })
+    return E.right({ _tag: 'Ask', id: leaderRequest[0], request: leaderRequest[1], crash })
   if (id === undefined) return null
   if (verb === 'client' && value !== undefined && rest.length === 0)
-    return right({ _tag: 'Client', id, value, crash })
+    return E.right({ _tag: 'Client', id, value, crash })
   const entry = Object.entries(SINGLE_SERVER_COMMANDS).find(([name]) => name === verb)
-  return value !== undefined || entry === undefined ? null : right({ _tag: entry[1], id, crash })
+  return value !== undefined || entry === undefined ? null : E.right({ _tag: entry[1], id, crash })
 }
 
 const parseOtherCommand = (
@@ -284,27 +281,27 @@ const parseOtherCommand = (
     case 'exchange':
       return id === undefined || other === undefined
         ? null
-        : right({ _tag: 'Exchange', among: words })
+        : E.right({ _tag: 'Exchange', among: words })
     case 'partition':
-      return id === undefined ? null : right({ _tag: 'Partition', ids: words })
+      return id === undefined ? null : E.right({ _tag: 'Partition', ids: words })
     case 'heal':
-      return id === undefined ? right({ _tag: 'Partition', ids: [] }) : null
+      return id === undefined ? E.right({ _tag: 'Partition', ids: [] }) : null
     case 'crash':
-      return id === undefined ? null : right({ _tag: 'Crash', id })
+      return id === undefined ? null : E.right({ _tag: 'Crash', id })
     case 'restart':
-      return id === undefined ? null : right({ _tag: 'Restart', id })
+      return id === undefined ? null : E.right({ _tag: 'Restart', id })
     case 'strike':
       return id === undefined || other !== undefined
         ? null
         : isStrikableRuleName(id)
-          ? right({ _tag: 'Strike', line: id })
-          : left(
+          ? E.right({ _tag: 'Strike', line: id })
+          : E.left(
               `cannot disable unknown rule ${id}; expected one of ${Object.keys(strikableRules).join(', ')}`,
             )
     case 'show':
-      return right({ _tag: 'Show', ids: words })
+      return E.right({ _tag: 'Show', ids: words })
     case 'messages':
-      return right({ _tag: 'Messages' })
+      return E.right({ _tag: 'Messages' })
     default:
       return null
   }

@@ -3,8 +3,8 @@
  * delivered message gets a moment of its own, so that a run can be narrated, drawn, and replayed
  * one step at a time.
  */
-import type { Either } from 'fp-ts/lib/Either.js'
-import { left, right } from 'fp-ts/lib/Either.js'
+import * as E from 'fp-ts/lib/Either.js'
+import { pipe } from 'fp-ts/lib/function.js'
 import type { Message } from '../../raft/Message.ts'
 import type { Constants } from '../../raft/Server.ts'
 import { OPTIONS } from '../../trace/RaftTrace.ts'
@@ -76,7 +76,7 @@ const tryPerform = (cluster: Cluster, command: AtomicCommand): ReturnType<typeof
     return perform(cluster, command)
   } catch (error) {
     const reason = error instanceof Error ? error.message : String(error)
-    return left(`a server stopped because its state is inconsistent: ${reason}`)
+    return E.left(`a server stopped because its state is inconsistent: ${reason}`)
   }
 }
 
@@ -125,14 +125,15 @@ const appendMoment = (
   text: string,
   command: AtomicCommand,
   location: CommandLocation,
-): Either<string, ScenarioRun> => {
+): E.Either<string, ScenarioRun> => {
   const before = lastOf(run)
-  if (run.length >= MAX_RUN_SIZE) return left(`a run can have at most ${MAX_RUN_SIZE - 1} steps`)
+  if (run.length >= MAX_RUN_SIZE) return E.left(`a run can have at most ${MAX_RUN_SIZE - 1} steps`)
   if (before.cluster.inFlight.length > MAX_RUN_SIZE)
-    return left(`at most ${MAX_RUN_SIZE} messages can be in flight`)
-  const result = tryPerform(before.cluster, command)
-  if (result._tag === 'Left') return result
-  return right([...run, momentAfter(before, text, result.right, location)])
+    return E.left(`at most ${MAX_RUN_SIZE} messages can be in flight`)
+  return pipe(
+    tryPerform(before.cluster, command),
+    E.map((result) => [...run, momentAfter(before, text, result, location)]),
+  )
 }
 
 const deliverFirstCommand = ({ source, dest }: Message): string => `deliver first ${source} ${dest}`
@@ -147,20 +148,20 @@ const deliverUntilIdle = (
   run: ScenarioRun,
   isSelected: (m: Message) => boolean,
   location: CommandLocation,
-): Either<string, ScenarioRun> => {
+): E.Either<string, ScenarioRun> => {
   let at = run
   for (let count = 0; count < MAX_DELIVERIES; count += 1) {
     const { cluster } = lastOf(at)
     const message = cluster.inFlight.find(isSelected)
-    if (message === undefined) return count === 0 ? left(noSuchMessage(cluster)) : right(at)
+    if (message === undefined) return count === 0 ? E.left(noSuchMessage(cluster)) : E.right(at)
     const { source, dest } = message
     const selector = { which: 'first', source, dest, type: null } as const
     const command = { _tag: 'Deliver', selector, crash: null } as const
     const after = appendMoment(at, deliverFirstCommand(message), command, location)
-    if (after._tag === 'Left') return after
+    if (E.isLeft(after)) return after
     at = after.right
   }
-  return left(`messages are still in flight after ${MAX_DELIVERIES} deliveries`)
+  return E.left(`messages are still in flight after ${MAX_DELIVERIES} deliveries`)
 }
 
 /** Delivers the matching messages in send order, excluding any that are sent along the way. */
@@ -169,18 +170,18 @@ const deliverEach = (
   text: string,
   command: Extract<ScenarioCommand, { readonly _tag: 'Deliver' }>,
   location: CommandLocation,
-): Either<string, ScenarioRun> => {
+): E.Either<string, ScenarioRun> => {
   const { type } = command.selector
   const suffix = `${type === null ? '' : ` ${type}`}${/ crash .*|$/.exec(text)?.[0] ?? ''}`
-  return select(lastOf(run).cluster, command.selector).reduce<Either<string, ScenarioRun>>(
+  return select(lastOf(run).cluster, command.selector).reduce<E.Either<string, ScenarioRun>>(
     (result, message) => {
       const { source, dest } = message
       const single = { ...command, selector: { which: 'first', source, dest, type } } as const
-      return result._tag === 'Left'
-        ? result
-        : appendMoment(result.right, `${deliverFirstCommand(message)}${suffix}`, single, location)
+      return E.flatMap(result, (at) =>
+        appendMoment(at, `${deliverFirstCommand(message)}${suffix}`, single, location),
+      )
     },
-    right(run),
+    E.right(run),
   )
 }
 
@@ -192,13 +193,13 @@ export const runCommand = (
   run: ScenarioRun,
   text: string,
   location: CommandLocation = noLocation,
-): Either<string, ScenarioRun> => {
+): E.Either<string, ScenarioRun> => {
   const parsed = parseCommand(text)
-  if (parsed._tag === 'Left') return parsed
+  if (E.isLeft(parsed)) return parsed
   const command = parsed.right
   switch (command._tag) {
     case 'Cluster':
-      return left('a scenario can have only one cluster command')
+      return E.left('a scenario can have only one cluster command')
     case 'DeliverAll':
       return deliverUntilIdle(run, () => true, location)
     case 'Exchange': {
@@ -248,12 +249,15 @@ export const firstMoment = (
 
 const MISSING_CLUSTER = 'a scenario must start with: cluster ID...'
 
-const startRun = (text: string, location: CommandLocation): Either<string, ScenarioRun> => {
-  const command = parseCommand(text)
-  if (command._tag === 'Left') return command
-  if (command.right._tag !== 'Cluster') return left(MISSING_CLUSTER)
-  return right([firstMoment(text, command.right.constants, location)])
-}
+const startRun = (text: string, location: CommandLocation): E.Either<string, ScenarioRun> =>
+  pipe(
+    parseCommand(text),
+    E.flatMap((command) =>
+      command._tag === 'Cluster'
+        ? E.right([firstMoment(text, command.constants, location)])
+        : E.left(MISSING_CLUSTER),
+    ),
+  )
 
 const QUIETLY = 'quietly '
 
@@ -267,7 +271,7 @@ const paragraph = (lines: readonly string[]): string =>
  * Runs a scenario to its end and returns its moments. Returns Left with the first command that
  * cannot be parsed or executed.
  */
-export const play = (scenario: string): Either<ScenarioProblem, ScenarioRun> => {
+export const play = (scenario: string): E.Either<ScenarioProblem, ScenarioRun> => {
   let run: ScenarioRun | null = null
   let prose: readonly string[] = []
   for (const block of parseScript(scenario)) {
@@ -280,15 +284,15 @@ export const play = (scenario: string): Either<ScenarioProblem, ScenarioRun> => 
       const location = { line, prose: paragraph(prose), quiet }
       for (const single of text.slice(quiet ? QUIETLY.length : 0).split('; ')) {
         const command = single.trim()
-        const after: Either<string, ScenarioRun> =
+        const after: E.Either<string, ScenarioRun> =
           run === null ? startRun(command, location) : runCommand(run, command, location)
-        if (after._tag === 'Left') return left({ line, command, message: after.left })
+        if (E.isLeft(after)) return E.left({ line, command, message: after.left })
         run = after.right
       }
     }
     prose = []
   }
-  return run === null ? left({ line: 1, command: '', message: MISSING_CLUSTER }) : right(run)
+  return run === null ? E.left({ line: 1, command: '', message: MISSING_CLUSTER }) : E.right(run)
 }
 
 /**

@@ -1,5 +1,4 @@
-import type { Either } from 'fp-ts/lib/Either.js'
-import { left, right } from 'fp-ts/lib/Either.js'
+import * as E from 'fp-ts/lib/Either.js'
 import type { Diagnostic } from './Diagnostic.ts'
 import { TlaError } from './Diagnostic.ts'
 
@@ -14,12 +13,12 @@ const stackOverflow: Diagnostic = {
  * Runs `work` and returns its result as a `Right`. Returns a `Left` with a diagnostic if it throws
  * a TlaError or a RangeError, which is treated as a stack overflow. Rethrows any other error.
  */
-export const attempt = <A>(work: () => A): Either<Diagnostic, A> => {
+export const attempt = <A>(work: () => A): E.Either<Diagnostic, A> => {
   try {
-    return right(work())
+    return E.right(work())
   } catch (error) {
-    if (error instanceof TlaError) return left(error.diagnostic)
-    if (error instanceof RangeError) return left(stackOverflow)
+    if (error instanceof TlaError) return E.left(error.diagnostic)
+    if (error instanceof RangeError) return E.left(stackOverflow)
     throw error
   }
 }
