@@ -79,6 +79,11 @@ const retry = async <A>(nodes: readonly ListNode[], send: (node: ListNode) => No
   }
 }
 
+const hasLargeSnapshot = async (node: ListNode): Promise<boolean> => {
+  const { state } = (await node.status()).server.snapshot.machine
+  return Array.isArray(state) && state.length > 4
+}
+
 const withJoin = test.macro(async (t, machine: ListMachine, expected: RegExp) => {
   const [data, trace] = [newDirectory(), newDirectory()]
   const [initialVoters, fourth] = [['a@h:1', 'b@h:2', 'c@h:3'], 'd@h:4']
@@ -91,14 +96,16 @@ const withJoin = test.macro(async (t, machine: ListMachine, expected: RegExp) =>
   }
   const first = await Promise.all(initialVoters.map(start))
   const clientId = await retry(first, (node) => node.openSession())
-  await retry(first, async (node) => {
-    const [inSession] = await Promise.all([
-      node.propose(0, { clientId, sequenceNum: 1 }),
-      node.openSession(),
-      ...Array.from({ length: 10 }, (_, k) => node.propose(k)),
-    ])
-    return inSession
-  })
+  // Propose until every snapshot has several commands, so that the fourth server needs one.
+  while (!(await Promise.all(first.map(hasLargeSnapshot))).every(Boolean))
+    await retry(first, async (node) => {
+      const [inSession] = await Promise.all([
+        node.propose(0, { clientId, sequenceNum: 1 }),
+        node.openSession(),
+        ...Array.from({ length: 10 }, (_, k) => node.propose(k)),
+      ])
+      return inSession
+    })
   await Promise.all(first.map((node) => node.stop()))
   const nodes = await Promise.all([...initialVoters, fourth].map(start))
   await retry(nodes, (node) => node.changeMembership({ voters: [fourth] }))

@@ -1,6 +1,7 @@
 /** The `check` command, which validates traces against the TLA+ specification. */
 import { Option } from 'commander'
-import { type Either, isLeft, left, map } from 'fp-ts/lib/Either.js'
+import * as E from 'fp-ts/lib/Either.js'
+import { pipe } from 'fp-ts/lib/function.js'
 import { checkRuns, type CheckRunsOptions, type PendingRun } from '../../check/runs/checkRuns.ts'
 import { defaultLimits } from '../../check/state/CheckerState.ts'
 import type { Verdict } from '../../check/Verdict.ts'
@@ -10,7 +11,6 @@ import {
   showCheckedRun,
   showLineExplanation,
   showVerdictCounts,
-  type WrittenTrace,
 } from '../../report/Check.ts'
 import { count, plural } from '../../report/Format.ts'
 import { type ModelTraceResult, showModelTraceResult } from '../../report/ModelTraceResult.ts'
@@ -66,24 +66,25 @@ const checkOne = async (
   io: Io,
   { name, check }: PendingRun,
   options: CheckFilesOptions,
-): Promise<Either<Problem, ReportedRun>> => {
+): Promise<E.Either<Problem, ReportedRun>> => {
   const started = io.now()
   const checked = await check()
-  if (isLeft(checked)) return checked
+  if (E.isLeft(checked)) return checked
   // In a trace with several Raft groups, the line belongs to only one of the runs.
   const { explanation, run } = checked.right
   if (options.explain !== undefined && explanation === undefined && run.group === undefined)
-    return left({ file: name, line: options.explain, message: LINE_NOT_CHECKED })
+    return E.left({ file: name, line: options.explain, message: LINE_NOT_CHECKED })
   const seconds = (io.now() - started) / 1000
-  return map((written: readonly WrittenTrace[]) => ({ ...checked.right, seconds, written }))(
+  return pipe(
     await writeDivergenceFiles(io, checked.right, options),
+    E.map((written) => ({ ...checked.right, seconds, written })),
   )
 }
 
 /** Groups complete files into runs. */
 const runsIn = async (io: Io, paths: readonly string[], options: CheckFilesOptions) => {
   const expanded = await expandDirectories(io, paths)
-  if (isLeft(expanded)) return expanded
+  if (E.isLeft(expanded)) return expanded
   const files = expanded.right
   const sources = await Promise.all(files.map((file) => sourceOf(io, file, options.itfOptions)))
   return checkRuns(sources, {
@@ -107,7 +108,7 @@ export const checkEach = async (
   const runs = await (options.follow
     ? follow(io, paths, options)
     : runsIn(io, paths, { ...options, onProgress }))
-  if (isLeft(runs)) return reportProblem(io, options, runs.left)
+  if (E.isLeft(runs)) return reportProblem(io, options, runs.left)
   const invalid = await validateOutputFiles(io, options, runs.right.length)
   if (invalid !== undefined) return reportProblem(io, options, invalid)
   const pending = new Map(runs.right.map((run) => [run.name, run]))
@@ -135,7 +136,7 @@ export const runCheck = (
     ],
     toJson: checkedRunToJson,
     summarize: (results) => [
-      `${plural(results.length, 'run')}: ${showVerdictCounts(results.map(({ outcome }) => (isLeft(outcome) ? 'unusable' : outcome.right.verdict)))}`,
+      `${plural(results.length, 'run')}: ${showVerdictCounts(results.map(({ outcome }) => (E.isLeft(outcome) ? 'unusable' : outcome.right.verdict)))}`,
     ],
     report: (results) => writeReports(io, options, results),
   })
@@ -153,7 +154,7 @@ const checkWithModel = async (
   // Imported lazily because checking a Raft trace does not need the TLA+ parser or model checker.
   const { checkAgainstModel, loadModel } = await import('./anyModel.ts')
   const model = await loadModel(io, options.model, options)
-  if (model._tag === 'Left') return reportProblem(io, options, model.left)
+  if (E.isLeft(model)) return reportProblem(io, options, model.left)
   return processTraces(io, files, options.json, {
     run: (file) => checkAgainstModel(io, model.right, file, options.states ?? defaultLimits.states),
     exit: ({ verdict }) => MODEL_CODES[verdict],

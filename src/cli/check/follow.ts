@@ -2,7 +2,7 @@
  * Implements `check --follow`, which checks the trace files of one run while the servers are still
  * appending to them. ADR 0022 explains why this cannot report a false deviation.
  */
-import { type Either, isLeft, isRight, left, right } from 'fp-ts/lib/Either.js'
+import * as E from 'fp-ts/lib/Either.js'
 import { checkRuns, type CheckRunsOptions, type PendingRun } from '../../check/runs/checkRuns.ts'
 import { openSource } from '../../check/runs/TraceSources.ts'
 import { plural } from '../../report/Format.ts'
@@ -29,7 +29,7 @@ const waitForFirstEvent = async (
   const source = { file, open: () => io.openFile(file) }
   for (let attempt = 0; ; attempt++) {
     const trace = await openSource(source)
-    if (isLeft(trace)) return trace.left
+    if (E.isLeft(trace)) return trace.left
     const { header, batches, close } = trace.right
     if (header.options === undefined) {
       await close()
@@ -41,7 +41,7 @@ const waitForFirstEvent = async (
       }
     }
     for await (const batch of batches) {
-      if (isLeft(batch)) return { file, ...batch.left }
+      if (E.isLeft(batch)) return { file, ...batch.left }
       const [first] = batch.right.lines
       if (first?.line.group !== undefined)
         return {
@@ -53,14 +53,14 @@ const waitForFirstEvent = async (
     }
     if (attempt === 0) io.stderr([`${file}: waiting for the first event`])
     const paused = await pause()
-    if (isRight(paused) && paused.right === 'interrupted') return undefined
+    if (E.isRight(paused) && paused.right === 'interrupted') return undefined
   }
 }
 
 /** Returns the servers in a file's current header, or none if the header cannot be read. */
 const serversIn = async (io: Io, file: string): Promise<readonly string[]> => {
   const trace = await openSource({ file, open: () => io.openFile(file) })
-  if (isLeft(trace)) return []
+  if (E.isLeft(trace)) return []
   await trace.right.close()
   return trace.right.header.servers
 }
@@ -84,7 +84,7 @@ const waitingWith = (io: Io, watch: Watch) => {
       if (isFinalRead) return false
       reportProgress()
       const paused = await watch.pause()
-      if (isLeft(paused)) problem = paused.left
+      if (E.isLeft(paused)) problem = paused.left
       else isFinalRead = paused.right === 'interrupted'
       return problem === undefined
     },
@@ -103,36 +103,36 @@ export const follow = async (
   paths: readonly string[],
   options: CheckRunsOptions,
   watch: Watch = io.watch(),
-): Promise<Either<Problem, readonly PendingRun[]>> => {
+): Promise<E.Either<Problem, readonly PendingRun[]>> => {
   const files = await expandDirectories(io, paths)
-  if (isLeft(files)) return files
+  if (E.isLeft(files)) return files
   const declared = new Map<string, readonly string[]>()
   for (const file of files.right) {
     const problem = await waitForFirstEvent(io, watch, file)
-    if (problem !== undefined) return left(problem)
+    if (problem !== undefined) return E.left(problem)
     declared.set(file, await serversIn(io, file))
   }
   const sources = files.right.map((file) => ({
     file,
-    open: () => Promise.resolve(right(watch.read(file))),
+    open: () => Promise.resolve(E.right(watch.read(file))),
     peek: () => io.openFile(file),
   }))
   const { problem: watchProblem, ...waiting } = waitingWith(io, watch)
   const runs = await checkRuns(sources, { ...options, ...waiting, oneRun: sources.length > 1 })
   const checkOrStartOver = async ({ check }: PendingRun): ReturnType<PendingRun['check']> => {
     const checked = await check()
-    const problem = watchProblem() ?? (isLeft(checked) ? checked.left : undefined)
-    if (problem === undefined) return checked
-    const { file = '' } = problem
-    const before = declared.get(file)
-    if (before === undefined || (await serversIn(io, file)).every((id) => before.includes(id)))
-      return left(problem)
-    io.stderr([`${file}: the header lists a new server; starting over`])
-    const again = await follow(io, paths, options, watch)
-    // The files form one run, because Raft groups were rejected.
-    return isLeft(again) ? again : (again.right[0] as PendingRun).check()
+    // The result is void if a file was replaced, because the check did not see that file's later sends.
+    for (const [file, before] of declared) {
+      if ((await serversIn(io, file)).every((id) => before.includes(id))) continue
+      io.stderr([`${file}: the header lists a new server; starting over`])
+      const again = await follow(io, paths, options, watch)
+      // The files form one run, because Raft groups were rejected.
+      return E.isLeft(again) ? again : (again.right[0] as PendingRun).check()
+    }
+    const problem = watchProblem()
+    return problem === undefined ? checked : E.left(problem)
   }
-  return isLeft(runs)
+  return E.isLeft(runs)
     ? runs
-    : right(runs.right.map((run) => ({ ...run, check: () => checkOrStartOver(run) })))
+    : E.right(runs.right.map((run) => ({ ...run, check: () => checkOrStartOver(run) })))
 }
