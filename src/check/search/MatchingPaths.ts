@@ -1,7 +1,7 @@
 /** Finds the paths from one possible state that match a trace line (see `Search.ts`). */
 import { withRecoveredCommit } from '../catalog/CommitVariants.ts'
 import type { ActionName } from '../../raft/Actions.ts'
-import type { FunctionValue } from '../../tla/Embedding.ts'
+import { type FunctionValue, sameState } from '../../tla/Embedding.ts'
 import type { ObservedMessage } from '../../trace/Observed.ts'
 import { isSend, namesOf } from '../../trace/RaftTrace.ts'
 import { anyInput, takeNamedAction } from './Inputs.ts'
@@ -219,15 +219,32 @@ const inferEarlierApply = (search: LineSearch, start: SearchNode): SearchNode =>
     : start
 }
 
-/** Takes the actions in the line's `actions` list, in order. */
+const isPlain = ({ sent, benign, mismatches }: SearchNode): boolean =>
+  sent.length + benign.length + mismatches.length === 0
+
+/** Drops each plain node that has the same state as an earlier plain node. */
+const withoutDuplicates = (nodes: readonly SearchNode[]): readonly SearchNode[] =>
+  nodes.filter(
+    (node) =>
+      !isPlain(node) ||
+      nodes.find((first) => isPlain(first) && sameState(first.state, node.state)) === node,
+  )
+
+/**
+ * Takes the actions in the line's `actions` list, in order. Paths that differ only in unlogged commits meet
+ * at AdvanceCommitIndex, and are merged there so that the committed entries are applied only once.
+ */
 const takeListedActions = (
   search: LineSearch,
-  start: SearchNode,
+  starts: readonly SearchNode[],
   m: Message,
 ): readonly SearchNode[] =>
   (search.line.actions ?? []).reduce<readonly SearchNode[]>(
-    (nodes, name) => chain(nodes, (node) => takeRepeatedly(search, node, name, m)),
-    [inferEarlierApply(search, start)],
+    (nodes, name) => {
+      const reached = chain(nodes, (node) => takeRepeatedly(search, node, name, m))
+      return name === 'AdvanceCommitIndex' ? withoutDuplicates(reached) : reached
+    },
+    starts.map((start) => inferEarlierApply(search, start)),
   )
 
 /** Handles a message, first taking UpdateTerm if the receiver must adopt the message's term. */
@@ -307,11 +324,10 @@ export const matchingPaths = (
   const starts = chain(variants, (node) =>
     all ? closure(search, node) : beforeInput(search, node, m),
   )
-  const reached = chain(starts, (node) =>
+  const reached =
     search.line.actions === undefined
-      ? takeInferredActions(search, node, m, all)
-      : takeListedActions(search, node, m),
-  )
+      ? chain(starts, (node) => takeInferredActions(search, node, m, all))
+      : takeListedActions(search, starts, m)
   const ended = chain(reached, (node) =>
     afterSends(search, withObservedNextIndex(search, matchExtraSends(search, node))),
   )
