@@ -70,6 +70,14 @@ const internalActionsByRole: Readonly<Partial<Record<string, readonly ActionName
 }
 
 /**
+ * Returns true if the line lists the AppendNewConfiguration that ends the leader's current change. The
+ * action then cannot also occur unlogged.
+ */
+const listsEndOfChange = ({ line: { actions = [] } }: LineSearch): boolean =>
+  actions.includes('AppendNewConfiguration') &&
+  !actions.some((name) => name === 'ChangeConfiguration' || name === 'BecomeLeader')
+
+/**
  * Returns the nodes that follow by one internal action. After a commit, further commits and completed
  * writes are skipped, because the node before that commit leads to the same states.
  */
@@ -81,6 +89,7 @@ const internalActions = (
   ...(isLeader(node) && !followsCommit ? commitEachIndex(search, node) : []),
   ...(internalActionsByRole[textOf(node.view.role) ?? ''] ?? [])
     .filter((name) => isPossible(name, search.context.options))
+    .filter((name) => name !== 'AppendNewConfiguration' || !listsEndOfChange(search))
     .flatMap((name) => attempt(search, node, name)),
   ...(followsCommit ? [] : completeOne(search, node)),
   ...(search.context.options.ConfigurationAppliedLate ? applyNextChange(search, node) : []),
