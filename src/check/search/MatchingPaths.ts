@@ -219,6 +219,20 @@ const inferEarlierApply = (search: LineSearch, start: SearchNode): SearchNode =>
     : start
 }
 
+const keepsCommitIndex = (name: ActionName): boolean =>
+  isSend(name) || name === 'ApplyEntry' || name === 'StepDown' || name === 'ServeRead'
+
+/**
+ * Returns the logged commitIndex if the listed action at position `k` is the last of several commits.
+ * The earlier ones can commit any lower index.
+ */
+const finalCommitAt = ({ line: { actions = [], state } }: LineSearch, k: number) =>
+  actions[k] === 'AdvanceCommitIndex' &&
+  actions.indexOf('AdvanceCommitIndex') < k &&
+  actions.slice(k + 1).every(keepsCommitIndex)
+    ? state?.commitIndex
+    : undefined
+
 const isPlain = ({ sent, benign, mismatches }: SearchNode): boolean =>
   sent.length + benign.length + mismatches.length === 0
 
@@ -240,8 +254,11 @@ const takeListedActions = (
   m: Message,
 ): readonly SearchNode[] =>
   (search.line.actions ?? []).reduce<readonly SearchNode[]>(
-    (nodes, name) => {
-      const reached = chain(nodes, (node) => takeRepeatedly(search, node, name, m))
+    (nodes, name, k) => {
+      const N = finalCommitAt(search, k)
+      const reached = chain(nodes, (node) =>
+        N === undefined ? takeRepeatedly(search, node, name, m) : attempt(search, node, name, N),
+      )
       return name === 'AdvanceCommitIndex' ? withoutDuplicates(reached) : reached
     },
     starts.map((start) => inferEarlierApply(search, start)),
