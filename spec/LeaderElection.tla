@@ -6,13 +6,17 @@ EXTENDS Terms
 
 \* TRUE if server i may start an election: it is a voter in its effective configuration or
 \* in its latest committed configuration. A server that is being removed may still be
-\* needed as leader until its removal is committed (dissertation §4.2.2).
+\* needed as leader until its removal is committed (dissertation §4.2.2). A restart resets
+\* commitIndex, so the configuration that precedes an uncommitted latest configuration
+\* counts too.
 \*
 \* With ConfigurationAppliedLate, the server must first apply every configuration that it
 \* knows to be committed.
 MayCampaign(i) ==
+  LET beforeLatest == LatestConfigurationIndex(i, LastIndex(i)) - 1 IN
   /\ i \in Voters(ConfigurationOf(i))
            \cup Voters(LatestConfiguration(i, commitIndex[i]))
+           \cup Voters(LatestConfiguration(i, Max(commitIndex[i], beforeLatest)))
   /\ ConfigurationAppliedLate =>
        LatestConfigurationIndex(i, commitIndex[i]) <= lastApplied[i]
 

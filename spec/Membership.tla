@@ -31,14 +31,31 @@ MayChange(i) ==
   /\ SingleServerChanges =>
        commitIndex[i] > 0 /\ TermAt(i, commitIndex[i]) = currentTerm[i]
 
-\* Leader i appends a configuration entry to its log.
+\* The first index that leader i knows to have its own term, or its last index + 1 if there
+\* is none. BecomeLeader set nextIndex to this index, unless it has been compacted since.
+TermStart(i) ==
+  LastIndex(i) + 1 - Cardinality({k \in KnownIndexes(i) : TermAt(i, k) = currentTerm[i]})
+
+\* A per-peer variable of leader i, with the value n for each server that joins the cluster
+\* in the given configuration.
+ResetJoining(progress, i, configuration, n) ==
+  LET joining == Members(configuration) \ Members(ConfigurationOf(i))
+  IN  [progress EXCEPT ![i] = [j \in Peers(i) |-> IF j \in joining THEN n ELSE progress[i][j]]]
+
+\* Leader i appends a configuration entry to its log. With ProgressReset, a server that
+\* joins does not inherit the progress from an earlier membership.
 AppendConfiguration(i, configuration) ==
   /\ log' = [log EXCEPT ![i] =
        Append(@, [term |-> currentTerm[i], configuration |-> configuration])]
   /\ WriteLog(i)
+  /\ nextIndex' =
+       IF ProgressReset THEN ResetJoining(nextIndex, i, configuration, TermStart(i)) ELSE nextIndex
+  /\ matchIndex' =
+       IF ProgressReset THEN ResetJoining(matchIndex, i, configuration, 0) ELSE matchIndex
+  /\ snapshotOffset' =
+       IF ProgressReset THEN ResetJoining(snapshotOffset, i, configuration, 0) ELSE snapshotOffset
   /\ UNCHANGED <<messages, currentTerm, votedFor, snapshotVars, commitVars, role,
-                 heardFromLeader, candidateVars, nextIndex, matchIndex, snapshotOffset,
-                 transferTarget, readVars>>
+                 heardFromLeader, candidateVars, transferTarget, readVars>>
 
 \* Leader i adds server j as a learner. It clears roundEnd, so that a catch-up round from
 \* an earlier membership of j does not count.

@@ -22,8 +22,8 @@ CONSTANTS
 
 KnownOptions ==
   {"ConflictHint", "LeaderNoOp", "PreVote", "CheckQuorum", "LeadershipTransfer",
-   "JointConsensus", "SingleServerChanges", "CatchUp", "Compaction", "ClientSessions",
-   "ReadIndex", "LeaseRead", "AsynchronousStorage", "ConfigurationAppliedLate"}
+   "JointConsensus", "SingleServerChanges", "CatchUp", "ProgressReset", "Compaction",
+   "ClientSessions", "ReadIndex", "LeaseRead", "AsynchronousStorage", "ConfigurationAppliedLate"}
 
 ASSUME Options \subseteq KnownOptions
 ASSUME InitialVoters \subseteq Server /\ InitialVoters # {}
@@ -56,6 +56,8 @@ SingleServerChanges == "SingleServerChanges" \in Options
 \* A new server must catch up as a learner before it becomes a voter (dissertation
 \* §4.2.1).
 CatchUp == "CatchUp" \in Options
+\* A leader discards its nextIndex and matchIndex for a server that joins, as etcd does.
+ProgressReset == "ProgressReset" \in Options
 \* A server can replace its applied entries with a snapshot (§7).
 Compaction == "Compaction" \in Options
 \* A request that a client retries is executed at most once (§8, dissertation §6.3).

@@ -225,10 +225,12 @@ NextIndexAboveMatchIndex ==
 CommitIndexMonotonic ==
   [][\A i \in Server : commitIndex'[i] >= commitIndex[i] \/ Restart(i)]_<<vars, safetyVars>>
 
-\* A leader's matchIndex values never decrease during its term.
+\* A leader's matchIndex values never decrease during its term. With ProgressReset, this
+\* applies only to the members of its configuration.
 MatchIndexMonotonic ==
   [][\A i \in Server : \A j \in Peers(i) :
        /\ role[i] = "Leader" /\ role'[i] = "Leader"
        /\ currentTerm'[i] = currentTerm[i]
+       /\ ProgressReset => j \in Members(ConfigurationOf(i))
        => matchIndex'[i][j] >= matchIndex[i][j]]_<<vars, safetyVars>>
 =============================================================================

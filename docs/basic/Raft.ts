@@ -19,7 +19,7 @@ type Index = number
 /** A client's command for the state machine. Raft does not interpret it. */
 type Command = string
 
-/** A map from the id of every other server in the cluster to a value. */
+/** A map from the id of every other server that the leader knows to a value. */
 type PerPeer<A> = Readonly<Record<ServerId, A>>
 
 /** A server's role (§5.1), together with the volatile state that exists only in that role. */
@@ -67,13 +67,13 @@ const follower: Role = { _tag: 'Follower' }
 
 /** The settings that all servers of a cluster share: the specification's CONSTANTS. */
 interface Constants {
-  /** The ids of all servers, sorted. */
+  /** The ids of the servers that are known in advance, sorted. */
   readonly servers: readonly ServerId[]
   /** The state machine that the servers replicate. */
   readonly machine: StateMachine
 }
 
-/** Returns the ids of all servers except `id`, sorted. */
+/** Returns the ids in `constants.servers` except `id`, sorted. */
 const peersOf = (constants: Constants, id: ServerId): readonly ServerId[] =>
   constants.servers.filter((other) => other !== id)
 
@@ -504,10 +504,9 @@ export const HandleAppendEntriesRequest: Rule<Received> = (_constants, s, { m })
  * Handles an AppendEntries response (Figure 2, §5.3). On success, the leader advances the sender's
  * matchIndex and nextIndex. On rejection, it lowers nextIndex to retry from an earlier entry.
  * Responses can be delayed or duplicated, so matchIndex never decreases and nextIndex always stays
- * above matchIndex.
- *
- * Ignores the response if it is from an earlier term or the server is not the leader. Returns
- * `none` for other message types and for a higher term, which UpdateTerm must adopt first.
+ * above matchIndex. Ignores the response if it is from an earlier term or the server is not the
+ * leader. Returns `none` for other message types and for a higher term, which UpdateTerm must adopt
+ * first.
  */
 export const HandleAppendEntriesResponse: Rule<Received> = (_constants, s, { m }) => {
   if (m.type !== 'AppendEntriesResponse') return none
@@ -570,7 +569,7 @@ export const AdvanceCommitIndex: Rule<{ readonly N: Index }> = (constants, s, { 
   if (N > s.log.length) return none
   if (termAt(s.log, N) !== s.currentTerm) return none
   const { matchIndex } = s.role
-  const replicas = peersOf(constants, s.id).filter((j) => ofPeer(matchIndex, j) >= N)
+  const replicas = Object.keys(matchIndex).filter((j) => ofPeer(matchIndex, j) >= N)
   const itself = s.log.length >= N ? [s.id] : []
   if (!isMajority([...itself, ...replicas], constants.servers)) return none
   const change = { commitIndex: N }

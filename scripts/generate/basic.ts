@@ -36,6 +36,8 @@ const CALLS = {
   updated: ([s = '', changes = '']: readonly string[]) => `{ ...${s}, ${changes.slice(1)}`,
   isVoter: () => 'true',
   membersOf: () => 'constants.servers',
+  withMembers: () => 'constants',
+  tracks: () => 'true',
   'constants.servers.includes': () => 'true',
   isQuorum: ([, servers = '']: readonly string[]) => `isMajority(${servers}, constants.servers)`,
 }
@@ -103,6 +105,7 @@ export const basicRaft = async (): Promise<ReadonlyMap<string, string>> => {
 const COMPANION_OPTIONS: Readonly<Record<string, readonly string[]>> = {
   LeadershipTransfer: ['CheckQuorum'],
   CatchUp: ['JointConsensus'],
+  ProgressReset: ['JointConsensus'],
   LeaseRead: ['ReadIndex', 'CheckQuorum'],
   ConfigurationAppliedLate: ['JointConsensus'],
 }

@@ -153,6 +153,7 @@ export const RAFT: ModuleSignature = {
     ...all('Machine', 'before whole'),
     v: 'Command',
     bag: NETWORK,
+    progress: `Node → ${PER_PEER}`,
     sessions: SESSIONS,
     data: 'List Chunk',
     entry: 'Entry',

@@ -49,6 +49,7 @@ const variations: readonly Options[] = [
   ['ReadIndex', SLOW_APPLY],
   [...LEASE_OPTIONS, SLOW_APPLY],
   ['Compaction', 'ConflictHint'],
+  ['JointConsensus', 'ProgressReset'],
   ['ConfigurationAppliedLate'],
   ['JointConsensus', 'ConfigurationAppliedLate'],
   ['LeadershipTransfer', 'SingleServerChanges', 'ConfigurationAppliedLate'],
@@ -111,6 +112,7 @@ const requiredOptions: readonly (readonly [RegExp, VectorOption])[] = [
   [/MayChange: .*commitIndex/, 'SingleServerChanges'],
   [/TimeoutNow.*MayCampaign/, 'ConfigurationAppliedLate'],
   [/CaughtUp/, 'CatchUp'],
+  [/TermStart/, 'ProgressReset'],
   [
     /MayCampaign: .*lastApplied|Serve.*lastApplied.*(false|fails)|LeaseReadBehind|CoversWhatIs|SnapshotComparedWith|StandsBeforeApp|CommittedForgotten|LogAfterSnapshot.*too high/,
     SLOW_APPLY,

@@ -8,7 +8,7 @@ import { type Effect, persist } from './Effect.ts'
 import { entryAt, termAt } from './Log.ts'
 import { isQuorum } from './Quorum.ts'
 import { type NoParameters, type Rule, taken } from './Rule.ts'
-import { type Index, ofPeer, peersOf, updated } from './Server.ts'
+import { type Index, ofPeer, updated } from './Server.ts'
 import { configurationOf } from './ServerConfiguration.ts'
 import { applied } from './StateMachine.ts'
 import { durableIndex } from './Storage.ts'
@@ -28,7 +28,7 @@ export const AdvanceCommitIndex: Rule<{ readonly N: Index }> = (constants, s, { 
   if (N > s.log.length) return none
   if (termAt(s.log, N) !== s.currentTerm) return none
   const { matchIndex } = s.role
-  const replicas = peersOf(constants, s.id).filter((j) => ofPeer(matchIndex, j) >= N)
+  const replicas = Object.keys(matchIndex).filter((j) => ofPeer(matchIndex, j) >= N)
   const itself = durableIndex(s) >= N ? [s.id] : []
   if (!isQuorum(configurationOf(constants, s), [...itself, ...replicas])) return none
   const change = { commitIndex: N }

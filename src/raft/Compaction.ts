@@ -11,13 +11,15 @@ import type { InstallSnapshotRequest } from './Message.ts'
 import { type NoParameters, type Received, type Rule, taken } from './Rule.ts'
 import {
   type Constants,
-  forEachPeer,
   type IncomingSnapshot,
+  type Leader,
   ofPeer,
   type Server,
   type ServerId,
   type Snapshot,
   type SnapshotData,
+  tracks,
+  withPeers,
 } from './Server.ts'
 import { configurationUpTo } from './ServerConfiguration.ts'
 import { dataOf, machineOf } from './StateMachine.ts'
@@ -28,6 +30,11 @@ const withSnapshot = (s: Server, snapshot: Snapshot): Server => {
     discardThrough(log, snapshot.lastIncludedIndex, snapshot.lastIncludedTerm)
   return { ...s, snapshot, log: compact(s.log), stored: s.stored.map(compact) }
 }
+
+const restartTransfers = (leader: Leader): Leader => ({
+  ...leader,
+  snapshotOffset: withPeers({}, Object.keys(leader.snapshotOffset), 0),
+})
 
 /**
  * Takes a snapshot at lastApplied and discards the entries that it covers. The snapshot includes
@@ -47,10 +54,7 @@ export const TakeSnapshot: Rule<NoParameters> = (constants, s) => {
     machine: s.machine,
   }
   const after = withSnapshot(s, snapshot)
-  const role =
-    s.role._tag === 'Leader'
-      ? { ...s.role, snapshotOffset: forEachPeer(constants, s.id, 0) }
-      : s.role
+  const role = s.role._tag === 'Leader' ? restartTransfers(s.role) : s.role
   return taken({ ...after, role }, [persist({ snapshot })])
 }
 
@@ -174,13 +178,14 @@ export const HandleInstallSnapshotRequest: Rule<Received> = (constants, s, { m }
  * matchIndex and nextIndex past that snapshot. Otherwise, it continues from the reported offset,
  * unless it has taken a newer snapshot in the meantime.
  *
- * Ignores the response if it is from an earlier term or the server is not the leader. Returns
- * `none` for other message types and for a higher term.
+ * Ignores the response if it is from an earlier term or an unknown server, or if the server is not
+ * the leader. Returns `none` for other message types and for a higher term.
  */
 export const HandleInstallSnapshotResponse: Rule<Received> = (_constants, s, { m }) => {
   if (m.type !== 'InstallSnapshotResponse') return none
   if (m.term > s.currentTerm) return none
   if (s.role._tag !== 'Leader' || m.term !== s.currentTerm) return taken(s, [])
+  if (!tracks(s.role, m.source)) return taken(s, [])
   if (!m.done && m.lastIncludedIndex !== s.snapshot.lastIncludedIndex) return taken(s, [])
   const { nextIndex, matchIndex, snapshotOffset } = s.role
   const j = m.source

@@ -11,14 +11,15 @@ import type { PreVoteRequest, RequestVoteRequest } from './Message.ts'
 import { isQuorum } from './Quorum.ts'
 import { type NoParameters, type Received, type Rule, type Step, taken } from './Rule.ts'
 import { type Constants, forEachPeer, type Role, type Server, type ServerId } from './Server.ts'
-import { configurationOf, configurationUpTo } from './ServerConfiguration.ts'
+import { configurationOf, configurationUpTo, withMembers } from './ServerConfiguration.ts'
 import { appendEntry } from './Storage.ts'
 import { isDisregarded, termComesFirst } from './Terms.ts'
 
 /**
  * Returns true if the server may start an election: it is a voter in its effective configuration or
  * in its latest committed configuration. A server that is being removed may still be needed as
- * leader until its removal is committed (dissertation §4.2.2).
+ * leader until its removal is committed (dissertation §4.2.2). A restart resets commitIndex, so the
+ * configuration that precedes an uncommitted latest configuration counts too.
  *
  * With ConfigurationAppliedLate, the server must first apply every configuration that it knows to
  * be committed.
@@ -31,7 +32,11 @@ export const mayCampaign = (constants: Constants, s: Server): boolean => {
     return false
   return (
     isVoter(configurationOf(constants, s), s.id) ||
-    isVoter(configurationUpTo(s, s.commitIndex), s.id)
+    isVoter(configurationUpTo(s, s.commitIndex), s.id) ||
+    isVoter(
+      configurationUpTo(s, Math.max(s.commitIndex, latestConfigurationIndex(s.log) - 1)),
+      s.id,
+    )
   )
 }
 
@@ -153,10 +158,10 @@ export const BecomeLeader: Rule<NoParameters> = (constants, s) => {
     ...s,
     role: {
       _tag: 'Leader',
-      nextIndex: forEachPeer(constants, s.id, s.log.length + 1),
-      matchIndex: forEachPeer(constants, s.id, 0),
-      snapshotOffset: forEachPeer(constants, s.id, 0),
-      roundEnd: forEachPeer(constants, s.id, 0),
+      nextIndex: forEachPeer(withMembers(constants, s), s.id, s.log.length + 1),
+      matchIndex: forEachPeer(withMembers(constants, s), s.id, 0),
+      snapshotOffset: forEachPeer(withMembers(constants, s), s.id, 0),
+      roundEnd: forEachPeer(withMembers(constants, s), s.id, 0),
       transferTarget: null,
       readRound: 0,
       readIndex: 0,

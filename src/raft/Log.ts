@@ -212,7 +212,10 @@ export const lastIndexOfTerm = (log: Log, term: Term): Index => {
   return lastTerm(upTo) === term ? upTo.length : 0
 }
 
-/** Returns the lowest index that is known to have `term`. The term must occur in the log. */
+/**
+ * Returns the lowest index that is known to have `term`, or the last index + 1 if the whole log has
+ * lower terms.
+ */
 export const firstIndexOfTerm = (log: Log, term: Term): Index => {
   const before = upToTerm(log, term - 1)
   return lastTerm(before) === term ? before.length : before.length + 1

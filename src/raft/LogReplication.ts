@@ -29,6 +29,7 @@ import {
   type Role,
   type Server,
   type ServerId,
+  tracks,
 } from './Server.ts'
 import { configurationOf } from './ServerConfiguration.ts'
 import { acknowledged, appendEntry, withLog, writeLog } from './Storage.ts'
@@ -263,11 +264,14 @@ const updatedReadAcks = (
  *
  * Ignores the response if it is from an earlier term or the server is not the leader. Returns
  * `none` for other message types and for a higher term, which UpdateTerm must adopt first.
+ *
+ * With membership changes (§6), also ignores a sender that the leader does not track.
  */
 export const HandleAppendEntriesResponse: Rule<Received> = (_constants, s, { m }) => {
   if (m.type !== 'AppendEntriesResponse') return none
   if (m.term > s.currentTerm) return none
   if (s.role._tag !== 'Leader' || m.term !== s.currentTerm) return taken(s, [])
+  if (!tracks(s.role, m.source)) return taken(s, [])
   const j = m.source
   const next = ofPeer(s.role.nextIndex, j)
   const match = ofPeer(s.role.matchIndex, j)

@@ -13,7 +13,7 @@ import {
   withoutServers,
   withServer,
 } from './Configuration.ts'
-import { latestConfigurationIndex, termAt } from './Log.ts'
+import { firstIndexOfTerm, latestConfigurationIndex, termAt } from './Log.ts'
 import { type NoParameters, type Rule, type Step, taken } from './Rule.ts'
 import {
   type Constants,
@@ -22,6 +22,8 @@ import {
   ofPeer,
   type Server,
   type ServerId,
+  tracks,
+  withPeers,
 } from './Server.ts'
 import { configurationOf, configurationUpTo } from './ServerConfiguration.ts'
 import { appendEntry } from './Storage.ts'
@@ -61,12 +63,46 @@ export const mayChange = (constants: Constants, s: Server): Leader | null => {
     : null
 }
 
-/** Appends a configuration entry to the leader's log. */
+/**
+ * Returns the leader with initial progress for each server that joins in `configuration` and that it
+ * does not track yet. nextIndex starts at the first known index of the leader's term. BecomeLeader
+ * chose the same index for the other servers, unless that entry has been compacted since.
+ *
+ * With ProgressReset, the leader also discards its progress for a joining server that it tracks.
+ */
+const withJoiningServers = (
+  constants: Constants,
+  s: Server,
+  configuration: Configuration,
+): Server => {
+  const { role } = s
+  if (role._tag !== 'Leader') return s
+  const members = [s.id, ...membersOf(configurationOf(constants, s))]
+  const joining = withoutServers(membersOf(configuration), members).filter(
+    (j) => constants.options.ProgressReset || !tracks(role, j),
+  )
+  return {
+    ...s,
+    role: {
+      ...role,
+      nextIndex: withPeers(role.nextIndex, joining, firstIndexOfTerm(s.log, s.currentTerm)),
+      matchIndex: withPeers(role.matchIndex, joining, 0),
+      snapshotOffset: withPeers(role.snapshotOffset, joining, 0),
+      roundEnd: withPeers(role.roundEnd, joining, 0),
+    },
+  }
+}
+
+/** Appends a configuration entry to the leader's log, and starts to track the servers that join. */
 export const appendConfiguration = (
   constants: Constants,
   s: Server,
   configuration: Configuration,
-): Option<Step> => appendEntry(constants, s, { term: s.currentTerm, configuration })
+): Option<Step> =>
+  appendEntry(constants, withJoiningServers(constants, s, configuration), {
+    term: s.currentTerm,
+    configuration,
+  })
 
 /**
  * Adds server `j` as a learner. Clears roundEnd, so that a catch-up round from an earlier

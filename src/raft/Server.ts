@@ -24,7 +24,7 @@ export type Index = number
 /** A client's command for the state machine. Raft does not interpret it. */
 export type Command = string
 
-/** A map from the id of every other server in the cluster to a value. */
+/** A map from the id of every other server that the leader knows to a value. */
 export type PerPeer<A> = Readonly<Record<ServerId, A>>
 
 /** A server's role (§5.1), together with the volatile state that exists only in that role. */
@@ -164,7 +164,10 @@ export const followerWithLeaderContact: Role = { _tag: 'Follower', heardFromLead
 
 /** The settings that all servers of a cluster share: the specification's CONSTANTS. */
 export interface Constants {
-  /** The ids of all servers, sorted. With membership changes (§6), some may join later. */
+  /**
+   * The ids of the servers that are known in advance, sorted. With membership changes (§6), servers
+   * can also join under other ids.
+   */
   readonly servers: readonly ServerId[]
   /** The voters in the initial configuration (§6), sorted. */
   readonly initialVoters: readonly ServerId[]
@@ -196,6 +199,8 @@ export interface Options {
   readonly SingleServerChanges: boolean
   /** A new server must catch up as a learner before it becomes a voter (dissertation §4.2.1). */
   readonly CatchUp: boolean
+  /** A leader discards its nextIndex and matchIndex for a server that joins, as etcd does. */
+  readonly ProgressReset: boolean
   /** A server can replace its applied entries with a snapshot (§7). */
   readonly Compaction: boolean
   /** A request that a client retries is executed at most once (§8, dissertation §6.3). */
@@ -230,6 +235,7 @@ export const optionsNamed = (names: readonly string[]): Options => ({
   JointConsensus: names.includes('JointConsensus'),
   SingleServerChanges: names.includes('SingleServerChanges'),
   CatchUp: names.includes('CatchUp'),
+  ProgressReset: names.includes('ProgressReset'),
   Compaction: names.includes('Compaction'),
   ClientSessions: names.includes('ClientSessions'),
   ReadIndex: names.includes('ReadIndex'),
@@ -276,13 +282,23 @@ export const constantsOf = (
   }
 }
 
-/** Returns the ids of all servers except `id`, sorted. */
+/** Returns the ids in `constants.servers` except `id`, sorted. */
 export const peersOf = (constants: Constants, id: ServerId): readonly ServerId[] =>
   constants.servers.filter((other) => other !== id)
 
 /** Returns a map from every peer of `id` to `value`. */
 export const forEachPeer = <A>(constants: Constants, id: ServerId, value: A): PerPeer<A> =>
   Object.fromEntries(peersOf(constants, id).map((peer) => [peer, value]))
+
+/** Returns the map with each of `peers` set to `value`. Adds the peers that it lacks. */
+export const withPeers = <A>(
+  perPeer: PerPeer<A>,
+  peers: readonly ServerId[],
+  value: A,
+): PerPeer<A> => ({ ...perPeer, ...Object.fromEntries(peers.map((peer) => [peer, value])) })
+
+/** Returns true if the leader has a nextIndex and a matchIndex for server `j`. */
+export const tracks = ({ matchIndex }: Leader, j: ServerId): boolean => Object.hasOwn(matchIndex, j)
 
 /** Returns the value for `peer`. Throws if `peer` is not in the map. */
 export const ofPeer = <A>(perPeer: PerPeer<A>, peer: ServerId): A =>

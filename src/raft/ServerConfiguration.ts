@@ -3,7 +3,7 @@
  * whether or not it is committed. If that entry is truncated, the server falls back to the previous
  * configuration.
  */
-import type { Configuration } from './Configuration.ts'
+import { type Configuration, membersOf, serverSet } from './Configuration.ts'
 import { truncate, latestConfiguration } from './Log.ts'
 import type { Constants, Index, Server } from './Server.ts'
 
@@ -20,3 +20,19 @@ export const configurationUpTo = ({ log, snapshot }: Server, index: Index): Conf
  */
 export const configurationOf = (constants: Constants, s: Server): Configuration =>
   configurationUpTo(s, constants.options.ConfigurationAppliedLate ? s.lastApplied : s.log.length)
+
+/**
+ * Returns the constants with the members of the server's effective and latest configurations added
+ * to `servers`. The two configurations differ only with ConfigurationAppliedLate.
+ */
+export const withMembers = (constants: Constants, s: Server): Constants =>
+  constants.options.JointConsensus || constants.options.SingleServerChanges
+    ? {
+        ...constants,
+        servers: serverSet([
+          ...constants.servers,
+          ...membersOf(configurationOf(constants, s)),
+          ...membersOf(configurationUpTo(s, s.log.length)),
+        ]),
+      }
+    : constants

@@ -66,7 +66,15 @@ const simulated = (seed: number): InMemoryTrace => {
 /** Option combinations for random runs. Together they cover every option except ClientSessions. */
 export const clusters: readonly Pick<RandomRun, 'options'>[] = [
   { options: ['PreVote', 'CheckQuorum', 'LeadershipTransfer', 'JointConsensus', 'CatchUp'] },
-  { options: ['LeaderNoOp', 'CheckQuorum', 'LeadershipTransfer', 'SingleServerChanges'] },
+  {
+    options: [
+      'LeaderNoOp',
+      'CheckQuorum',
+      'LeadershipTransfer',
+      'SingleServerChanges',
+      'ProgressReset',
+    ],
+  },
   {
     options: ['PreVote', 'JointConsensus', 'ConfigurationAppliedLate'],
   },

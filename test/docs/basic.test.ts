@@ -60,7 +60,13 @@ test('basic Raft has the same state counts as the full specification without opt
 })
 
 /** Models that together enable every option. */
-const WITH_OPTIONS = ['TogetherWrites', 'AppliedLateMachine', 'TogetherStorage', 'LeaseTransfer']
+const WITH_OPTIONS = [
+  'TogetherWrites',
+  'AppliedLateMachine',
+  'TogetherStorage',
+  'LeaseTransfer',
+  'TogetherSessions',
+]
 
 for (const model of WITH_OPTIONS)
   test(`specializing the specification to the options of ${model} preserves its state counts`, async (t) => {

@@ -19,7 +19,7 @@ import { advanceIf, isFromCurrentTerm, replicas } from './Commitment.ts'
 import { defineMutant } from './define.ts'
 import { electedIf } from './LeaderElection.ts'
 import type { Mutant } from './Mutant.ts'
-import { mapStep, withAlteredState, mapMessages, withRole } from './patch.ts'
+import { mapStep, withAlteredState, mapMessages, withOptions, withRole } from './patch.ts'
 
 const JointConsensus = { JointConsensus: true }
 const CatchUp = { JointConsensus: true, CatchUp: true }
@@ -164,6 +164,19 @@ const removals: readonly Mutant[] = [
     },
   }),
   defineMutant({
+    name: 'RestartStopsRemovedLeader',
+    catalogNumber: 38,
+    section: 'D 4.2',
+    options: { SingleServerChanges: true },
+    describe: 'a server that joined later and removed itself cannot campaign after a restart',
+    replaces: {
+      Timeout: (constants, s, argument) =>
+        isOutside(constants, s) && !isVoter(configurationUpTo(s, s.commitIndex), s.id)
+          ? none
+          : Timeout(constants, s, argument),
+    },
+  }),
+  defineMutant({
     name: 'LeavesBeforeItIsCommitted',
     catalogNumber: 38,
     describe: 'a leader steps down before its own removal is committed',
@@ -276,6 +289,13 @@ const learners: readonly Mutant[] = [
         role._tag === 'Leader' ? withRole(step, role) : step,
       ),
     },
+  }),
+  defineMutant({
+    name: 'RejoiningServerKeepsProgress',
+    section: 'D 4.2',
+    options: { ...JointConsensus, ProgressReset: true },
+    describe: 'a server that is removed and added again keeps its earlier matchIndex and nextIndex',
+    replaces: { AddLearner: withOptions(AddLearner, { ProgressReset: false }) },
   }),
   defineMutant({
     name: 'RoundWithoutEnd',

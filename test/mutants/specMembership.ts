@@ -100,7 +100,8 @@ const elections: readonly SpecMutant[] = [
     section: 'D 4.2',
     module: 'LeaderElection.tla',
     passage: `
-           \\cup Voters(LatestConfiguration(i, commitIndex[i]))`,
+           \\cup Voters(LatestConfiguration(i, commitIndex[i]))
+           \\cup Voters(LatestConfiguration(i, Max(commitIndex[i], beforeLatest)))`,
     replacement: '',
   },
   {

@@ -20,6 +20,7 @@ import {
   configurationEntry,
   entries,
   joint,
+  type PlainServer,
   run,
   threeServers,
   voteRequest,
@@ -256,6 +257,19 @@ test('bug 38: a removed server may campaign until its removal is committed', (t)
   const removed = aFollower({ currentTerm: 1, log: [without] })
   t.not(run(Timeout, removed, {}), null)
   t.is(run(Timeout, { ...removed, commitIndex: 1 }, {}), null)
+})
+
+test('bug 38: a server that joined later may campaign after a restart until its removal is committed', (t) => {
+  const constants = constantsOf(['s1', 's2', 's3'], { initialVoters: ['s2', 's3'] })
+  const joined = configurationEntry(1, stable(['s1', 's2', 's3']))
+  const campaigns = (log: PlainServer['log'], commitIndex: number) =>
+    run(Timeout, aFollower({ currentTerm: 1, log, commitIndex }), {}, constants) !== null
+  t.true(campaigns([joined, without], 0))
+  t.false(campaigns([joined, without], 2))
+  t.false(
+    campaigns([joined, without, without], 0),
+    'a later change shows that the removal is committed',
+  )
 })
 
 test('a new voter may campaign before the joint configuration that adds it is committed', (t) => {

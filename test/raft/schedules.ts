@@ -208,6 +208,7 @@ export const membershipSchedule: fc.Arbitrary<readonly ScheduleMove[]> = fc.arra
 interface RunSettings {
   readonly constants: Constants
   readonly policy: Policy
+  readonly known: readonly ServerId[]
 }
 
 export interface ScheduledCluster {
@@ -339,14 +340,14 @@ const restartServer = (
 }
 
 const deliverEvent = (
-  { constants, policy }: RunSettings,
+  { constants, policy, known }: RunSettings,
   world: ScheduledCluster,
   network: readonly Message[],
   before: Server,
   disk: Disk,
   event: Event,
 ): ScheduleStep => {
-  const { server, effects, labels } = step(constants, before, event, policy)
+  const { server, effects, labels } = step({ ...constants, servers: known }, before, event, policy)
   const reached = event._tag === 'WriteCompleted' ? afterWrite(disk) : disk
   const after = deepFreeze(server)
   const sent = effects.flatMap((effect) => (effect._tag === 'Send' ? [effect.message] : []))
@@ -389,16 +390,19 @@ const applyMove = (
  * Runs a schedule and returns every server transition, in order. The default policy sends one entry
  * per request, so leaderCommit is often past the request's last entry, a case that followers often
  * get wrong.
+ *
+ * @param known the ids that the servers know in advance. The schedule uses all of `constants.servers`.
  */
 export const runSchedule = (
   constants: Constants,
   moves: readonly ScheduleMove[],
   policy: Policy = { maxEntries: 1, maxChunks: 1 },
+  known: readonly ServerId[] = constants.servers,
 ): readonly ScheduleStep[] => {
   const history: ScheduleStep[] = []
   let world = initialCluster(constants)
   moves.forEach((move, k) => {
-    const next = applyMove({ constants, policy }, world, move, k)
+    const next = applyMove({ constants, policy, known }, world, move, k)
     if ('world' in next) history.push(next)
     world = 'world' in next ? next.world : next
   })

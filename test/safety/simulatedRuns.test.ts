@@ -15,7 +15,7 @@ import { monitorLines } from './handWritten.ts'
 const OPTION_SETS: readonly (readonly OptionName[])[] = [
   [],
   ['PreVote', 'CheckQuorum', 'LeadershipTransfer', 'JointConsensus', 'CatchUp'],
-  ['LeaderNoOp', 'CheckQuorum', 'LeadershipTransfer', 'SingleServerChanges'],
+  ['LeaderNoOp', 'CheckQuorum', 'LeadershipTransfer', 'SingleServerChanges', 'ProgressReset'],
   ['PreVote', 'JointConsensus', 'ConfigurationAppliedLate'],
   ['PreVote', 'SingleServerChanges', 'CatchUp', 'ConflictHint', 'AsynchronousStorage'],
   ['Compaction', 'ConflictHint', 'LeaderNoOp', 'JointConsensus'],

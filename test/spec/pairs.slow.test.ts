@@ -8,8 +8,10 @@ import { conform } from '../../src/conform/transitions/conform.ts'
 import { memoSpecRunner } from '../../src/conform/transitions/memoSpecRunner.ts'
 import type { Rules } from '../../src/raft/Actions.ts'
 import { AdvanceCommitIndex } from '../../src/raft/Commitment.ts'
+import { ChangeConfiguration } from '../../src/raft/JointConsensus.ts'
 import { BecomeLeader } from '../../src/raft/LeaderElection.ts'
 import { HandleAppendEntriesRequest } from '../../src/raft/LogReplication.ts'
+import { AddLearner } from '../../src/raft/Membership.ts'
 import { withOptions } from '../mutants/patch.ts'
 import { configText, loadModel } from './loadModel.ts'
 import type { OptionName } from '../../src/trace/RaftTrace.ts'
@@ -21,6 +23,10 @@ const rulesIgnoring: Partial<Record<OptionName, Rules>> = {
     HandleAppendEntriesRequest: withOptions(HandleAppendEntriesRequest, { ConflictHint: false }),
   },
   LeaderNoOp: { BecomeLeader: withOptions(BecomeLeader, { LeaderNoOp: false }) },
+  ProgressReset: {
+    AddLearner: withOptions(AddLearner, { ProgressReset: false }),
+    ChangeConfiguration: withOptions(ChangeConfiguration, { ProgressReset: false }),
+  },
   ConfigurationAppliedLate: {
     AdvanceCommitIndex: withOptions(AdvanceCommitIndex, { ConfigurationAppliedLate: false }),
   },

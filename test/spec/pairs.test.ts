@@ -20,5 +20,5 @@ test('every pair of compatible options takes effect together in some model', (t)
     pairs().flatMap(([a, b]) => (reason(a, b) === undefined ? [] : [[a, b, reason(a, b)]])),
   )
   t.is(missing.length, 2)
-  t.is(pairs().length, 91)
+  t.is(pairs().length, 105)
 })

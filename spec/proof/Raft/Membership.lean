@@ -121,9 +121,23 @@ theorem appendConfiguration (R : Refines s a) (h : AppendConfiguration s s' i ne
     change := fun _ => ⟨id, g, (V.leader role).2 ▸ latest, committed, overlap, joint, simple⟩
     applied := fun _ late p within ends =>
       Nat.le_trans (prefix_of_latest latest within ends).length_le (withinApplied late) }
-  refine (V.appendEntry R.invariant may).justified h.messages' h.snapshot' ?_ fun j other => ?_
+  have reset : ValidServer a i { s.server i with matchIndex := s'.matchIndex i } := by
+    refine { V with matchIndex := fun leads j other => ?_ }
+    obtain ⟨n, found, replica⟩ := V.matchIndex leads j other
+    have old : (s.matchIndex i).get j = some n := found
+    rw [h.matchIndex']
+    split
+    · by_cases joins : j ∈ Members new \ Members (ConfigurationOf s i)
+      · exact ⟨0, by simp [ResetJoining, except, function, Peers, other] at joins ⊢; grind,
+          .inl (Nat.zero_le _)⟩
+      · exact ⟨n, by simp [ResetJoining, except, function, app, Peers, other, old] at joins ⊢; grind,
+          replica⟩
+    · exact ⟨n, old, replica⟩
+  refine (reset.appendEntry R.invariant { may with }).justified h.messages' h.snapshot' ?_
+    fun j other => ?_
   · simp_step h [h.WriteLog.stored_at, ServerState.appendEntry, append]
-  · simp_step h [h.WriteLog.stored_at, other]
+  · by_cases option : ProgressReset <;>
+      simp_step h [h.WriteLog.stored_at, ResetJoining, option, other]
 
 /-- A change that keeps the old voters is safe because each new quorum is also an old quorum. -/
 theorem keepVoters (R : Refines s a) (h : AppendConfiguration s s' i new) (may : MayChange s i)

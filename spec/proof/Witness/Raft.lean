@@ -169,7 +169,7 @@ private theorem Occurs.step {s s'} (h : Occurs s) (next : Next s s') : Occurs s'
 
 attribute [local simp] funext_iff forall_servers subSeq append minus selectLast
   AsynchronousStorage CatchUp CheckQuorum Compaction ConfigurationAppliedLate LeaderNoOp LeaseRead
-  PreVote SingleServerChanges
+  PreVote ProgressReset SingleServerChanges
   InitialMachine NoSnapshot NoIncomingSnapshot FirstNextIndex NoOffsets Peers Voters Members
   LastIncluded LastIndex EntryAt EntriesOf EntriesUpTo TermAt LatestConfigurationIndex
   LatestConfiguration ConfigurationOf Entry.configuration WriteLog CompactStored DataOf

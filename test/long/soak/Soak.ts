@@ -7,7 +7,11 @@ import { draw, seeded } from '../../../src/sim/Random.ts'
  */
 const BASE = ['ConflictHint', 'LeaderNoOp', 'ClientSessions', 'Compaction']
 const ELECTIONS = [[], ['PreVote'], ['PreVote', 'CheckQuorum', 'LeadershipTransfer']]
-const CHANGES = [[], ['JointConsensus', 'CatchUp'], ['SingleServerChanges', 'CatchUp']]
+const CHANGES = [
+  [],
+  ['JointConsensus', 'CatchUp'],
+  ['SingleServerChanges', 'CatchUp', 'ProgressReset'],
+]
 const READS = [[], ['ReadIndex'], ['PreVote', 'CheckQuorum', 'ReadIndex', 'LeaseRead']]
 const STORAGE = [[], ['AsynchronousStorage'], ['ConfigurationAppliedLate']]
 
