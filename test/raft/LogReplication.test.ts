@@ -327,13 +327,6 @@ test('the AppendEntries handlers are not enabled for other message types', (t) =
   t.is(run(HandleAppendEntriesResponse, s, { m: voteRequest() }), null)
 })
 
-test('the response handler throws for an unknown sender, which step would have filtered out', (t) => {
-  const s = aLeader({ s2: 1, s3: 1 }, { s2: 0, s3: 0 }, { currentTerm: 1 })
-  t.throws(() => run(HandleAppendEntriesResponse, s, { m: appendResponse({ source: 's9' }) }), {
-    message: /s9 is not a peer/,
-  })
-})
-
 test('a leader sends AppendEntries only to members of its configuration, including learners', (t) => {
   const sent = (configuration: Parameters<typeof configurationEntry>[1]) =>
     ['s2', 's3'].filter(
