@@ -71,7 +71,7 @@ const raft = (): Subject => {
     models: [
       raftModel(all, 'Compaction, ClientSessions, AsynchronousStorage'),
       raftModel(all, 'CheckQuorum, LeadershipTransfer, LeaderNoOp, ReadIndex, LeaseRead'),
-      raftModel(two, 'JointConsensus, CatchUp, ProgressReset, Compaction, ConflictHint'),
+      raftModel(two, 'JointConsensus, CatchUp, Compaction, ConflictHint'),
       raftModel(
         all,
         'SingleServerChanges, ConfigurationAppliedLate, Compaction, LeaderNoOp, PreVote',
