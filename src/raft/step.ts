@@ -4,7 +4,9 @@
  * send requests. It also returns the actions that it took, so every run can be checked against the
  * specification.
  */
-import { flow, pipe } from 'fp-ts/lib/function.js'
+import { tailRec } from 'fp-ts/lib/ChainRec.js'
+import * as E from 'fp-ts/lib/Either.js'
+import { pipe } from 'fp-ts/lib/function.js'
 import * as O from 'fp-ts/lib/Option.js'
 import * as RA from 'fp-ts/lib/ReadonlyArray.js'
 import { match, P } from 'ts-pattern'
@@ -12,7 +14,9 @@ import { type Label, type Rules, runRule } from './Actions.ts'
 import type { Effect } from './Effect.ts'
 import type { BatchableEvent, Event } from './Event.ts'
 import { defaultPolicy, type Policy, sendActions } from './Policy.ts'
-import type { Constants, Index, Server, ServerId } from './Server.ts'
+import type { Message } from './Message.ts'
+import type { Step } from './Rule.ts'
+import type { Constants, Index, Leader, Server, ServerId } from './Server.ts'
 import { durableIndex } from './Storage.ts'
 
 /** The result of handling one event. */
@@ -25,10 +29,7 @@ export interface Outcome {
   readonly labels: readonly Label[]
 }
 
-/**
- * The actions that a server takes on its own, in the order in which `step` tries them. The list
- * matches `InternalActions` in `spec/Raft.tla`.
- */
+/** The actions that a server takes on its own: `InternalActions` in `spec/Raft.tla`. */
 export const internalActions = [
   'UpdateTerm',
   'BecomeCandidate',
@@ -40,30 +41,52 @@ export const internalActions = [
   'ServeRead',
 ] as const
 
-type InternalAction = (typeof internalActions)[number]
-
 /**
  * Returns the indexes that a leader should try to commit, highest first. The set of servers that
  * store the entry at N changes only at the leader's own durable index and at each matchIndex, so no
  * other index can be the highest one that a quorum stores.
  */
-const commitCandidates = (s: Server): readonly Index[] =>
-  s.role._tag === 'Leader'
-    ? [durableIndex(s), ...Object.values(s.role.matchIndex)]
-        .filter((N) => N > s.commitIndex)
-        .sort((a, b) => b - a)
-    : []
+const commitCandidates = (s: Server, { matchIndex }: Leader): readonly Index[] =>
+  [durableIndex(s), ...Object.values(matchIndex)]
+    .filter((N) => N > s.commitIndex)
+    .sort((a, b) => b - a)
 
 /**
- * Returns an internal action with each choice of arguments to try, best first. Only
- * AdvanceCommitIndex has several choices, one for each index that it might commit.
+ * Returns the internal actions that the server's role allows, in the order to try them. UpdateTerm
+ * needs a message, so `eventActions` puts it just before that message's handler.
  */
-const instances = (action: InternalAction, s: Server): readonly Label[] => {
-  // UpdateTerm needs a message, so eventActions runs it just before that message's handler.
-  if (action === 'UpdateTerm') return []
-  return action === 'AdvanceCommitIndex'
-    ? commitCandidates(s).map((N) => ({ action, i: s.id, N }))
-    : [{ action, i: s.id }]
+const internalActionsOf = (s: Server): readonly Label<(typeof internalActions)[number]>[] => {
+  const { id: i, role } = s
+  const apply = { action: 'ApplyEntry', i } as const
+  switch (role._tag) {
+    case 'Follower':
+      return [apply]
+    case 'PreCandidate':
+      return [{ action: 'BecomeCandidate', i }, apply]
+    case 'Candidate':
+      return [{ action: 'BecomeLeader', i }, apply]
+    case 'Leader':
+      return [
+        ...commitCandidates(s, role).map((N) => ({ action: 'AdvanceCommitIndex', i, N }) as const),
+        { action: 'AppendNewConfiguration', i },
+        { action: 'StepDown', i },
+        apply,
+        { action: 'ServeRead', i },
+      ]
+  }
+}
+
+/** The handler for each type of message. A name built at run time would be slow to look up. */
+const handlers: { readonly [T in Message['type']]: `Handle${T}` } = {
+  RequestVoteRequest: 'HandleRequestVoteRequest',
+  RequestVoteResponse: 'HandleRequestVoteResponse',
+  PreVoteRequest: 'HandlePreVoteRequest',
+  PreVoteResponse: 'HandlePreVoteResponse',
+  TimeoutNowRequest: 'HandleTimeoutNowRequest',
+  AppendEntriesRequest: 'HandleAppendEntriesRequest',
+  AppendEntriesResponse: 'HandleAppendEntriesResponse',
+  InstallSnapshotRequest: 'HandleInstallSnapshotRequest',
+  InstallSnapshotResponse: 'HandleInstallSnapshotResponse',
 }
 
 /** For each event without a payload, the actions to try, in order. */
@@ -106,7 +129,7 @@ export const eventActions = (i: ServerId, event: Event): readonly Label[] =>
   match<Event, readonly Label[]>(event)
     .with({ _tag: 'Receive' }, ({ message: m }) => [
       { action: 'UpdateTerm', m },
-      { action: `Handle${m.type}`, m },
+      { action: handlers[m.type], m },
     ])
     .with({ _tag: 'Batch' }, ({ events }) => events.map((each) => batchableAction(i, each)))
     .with({ _tag: 'ClientRequest' }, { _tag: 'SessionRequest' }, (each) => [
@@ -137,13 +160,11 @@ const isValidEvent = ({ servers, options }: Constants, s: Server, event: Event):
  * The accumulator of the fold: the server's state so far, and the actions that led to it. The actions
  * form a linked list, newest first, so that adding one does not copy the others.
  */
-interface Progress {
-  readonly server: Server
-  readonly last: {
-    readonly label: Label
-    readonly effects: readonly Effect[]
-    readonly before: Progress
-  } | null
+type Progress = { readonly server: Server; readonly before: null } | Taken
+
+interface Taken extends Step {
+  readonly label: Label
+  readonly before: Progress
 }
 
 /** Takes one more action, or returns `none` if that action is not enabled. */
@@ -154,59 +175,44 @@ const takeWith =
   (before, label) =>
     pipe(
       runRule(constants, before.server, label, rules),
-      O.map(({ server, effects }) => ({ server, last: { label, effects, before } })),
+      O.map(({ server, effects }) => ({ server, effects, label, before })),
     )
 
 /** Takes the first enabled action in the list. */
 const takeFirst = (take: Take, progress: Progress, labels: readonly Label[]): O.Option<Progress> =>
-  pipe(
-    labels,
-    RA.findFirstMap((label) => take(progress, label)),
-  )
+  RA.findFirstMap((label: Label) => take(progress, label))(labels)
 
 /** Takes each action in the list that is enabled when its turn comes. */
 const takeEach = (take: Take, start: Progress, labels: readonly Label[]): Progress =>
   labels.reduce((progress, label) => O.toNullable(take(progress, label)) ?? progress, start)
 
-/** Takes the first internal action that is enabled. */
-const takeInternal = (take: Take, progress: Progress): O.Option<Progress> =>
-  pipe(
-    internalActions,
-    RA.findFirstMap((action) => takeFirst(take, progress, instances(action, progress.server))),
-  )
-
 /**
- * Takes internal actions until none is enabled. Applying an entry enables no action that precedes
- * ApplyEntry in the list, so consecutive entries are applied without trying those actions again. The
+ * Takes internal actions until none is enabled. Applying an entry enables no action that is tried
+ * before ApplyEntry, so consecutive entries are applied without trying those actions again. The
  * exception is ConfigurationAppliedLate, where applying an entry can change the configuration.
  */
-const settle = ({ options }: Constants, take: Take, start: Progress): Progress => {
-  const next = (progress: Progress): O.Option<Progress> => {
-    const label = progress.last?.label
-    const isApplying = label?.action === 'ApplyEntry' && !options.ConfigurationAppliedLate
-    const applied = isApplying ? take(progress, label) : O.none
-    return O.isSome(applied) ? applied : takeInternal(take, progress)
-  }
-  return (
-    RA.unfold(
-      start,
-      flow(
-        next,
-        O.map((after) => [after, after]),
-      ),
-    ).at(-1) ?? start
-  )
-}
+const settle = ({ options }: Constants, take: Take, start: Progress): Progress =>
+  tailRec(start, (progress) => {
+    const isApplying =
+      progress.before !== null &&
+      progress.label.action === 'ApplyEntry' &&
+      !options.ConfigurationAppliedLate
+    const applied = isApplying ? take(progress, progress.label) : O.none
+    const next = O.isSome(applied)
+      ? applied
+      : takeFirst(take, progress, internalActionsOf(progress.server))
+    return O.isSome(next) ? E.left(next.value) : E.right(progress)
+  })
 
-/** Converts the accumulator to arrays. This is a loop because flatMap is several times as slow. */
+/** Converts the accumulator to arrays. It uses loops because flatMap is several times as slow. */
 const outcomeOf = (end: Progress): Outcome => {
+  const mutableTaken: Taken[] = []
+  for (let taken = end; taken.before !== null; taken = taken.before) mutableTaken.push(taken)
+  mutableTaken.reverse()
   const mutableEffects: Effect[] = []
-  const mutableLabels: Label[] = []
-  for (let taken = end.last; taken !== null; taken = taken.before.last) {
-    mutableEffects.push(...taken.effects.toReversed())
-    mutableLabels.push(taken.label)
-  }
-  return { server: end.server, effects: mutableEffects.reverse(), labels: mutableLabels.reverse() }
+  for (const { effects } of mutableTaken) for (const effect of effects) mutableEffects.push(effect)
+  const labels = mutableTaken.map(({ label }) => label)
+  return { server: end.server, effects: mutableEffects, labels }
 }
 
 /**
@@ -227,7 +233,7 @@ export const step = (
   rules?: Rules,
 ): Outcome => {
   const take = takeWith(constants, rules)
-  const idle: Progress = { server, last: null }
+  const idle: Progress = { server, before: null }
   const triggered = isValidEvent(constants, server, event) ? eventActions(server.id, event) : []
   // A read is served under the lease if possible, and starts a read round only otherwise.
   const begun =
