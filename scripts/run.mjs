@@ -19,6 +19,7 @@ const TASKS = {
     corruptions: ['test/long/corruptions/main', 'Count the corrupted traces that check accepts'],
     faults: ['examples/store/faults/main', 'Inject faults into the example key-value store'],
     bench: ['test/long/bench/main', 'Measure the speed and memory use of check'],
+    core: ['test/long/core/main', 'Benchmark the core against etcd-io/raft (needs Go)'],
     throughput: ['examples/store/throughput/main', 'Benchmark the example store against etcd'],
   },
   demo: {
